@@ -21,6 +21,7 @@ mod built_page;
 mod dist;
 mod engines;
 mod interop;
+mod labs;
 mod node;
 mod packages;
 mod page;

@@ -12,6 +12,7 @@ use crate::built_page;
 use crate::dist::{self, SWEPT_SEEDS};
 use crate::engines;
 use crate::interop;
+use crate::labs;
 use crate::node;
 use crate::project::Project;
 use crate::rust;
@@ -35,7 +36,7 @@ pub(super) struct Step {
 }
 
 /// The fast ones come first, so that simple mistakes show early.
-pub(super) const STEPS: [Step; 20] = [
+pub(super) const STEPS: [Step; 22] = [
     step("fmt", "the code is formatted", fmt),
     step("imports", "the modules of each crate import one way", imports),
     step("clippy", "no lint fires, natively", clippy),
@@ -48,6 +49,7 @@ pub(super) const STEPS: [Step; 20] = [
     ),
     step("api", "the libraries offer all that version 0.1.0 did", api),
     step("native", "unit, black-box and documentation tests", native),
+    step("labs", "the Go sources are clean; Rafts in Go are recorded and searched", labs),
     step("interop", "500 clusters of our nodes and raft-rs's keep every promise", interop),
     step("sweep", "3,000 clusters under faults keep every rule, and met every kind of them", sweep),
     step("wasm", "the tests that need a browser, in headless Chromium", wasm).in_browser(),
@@ -67,6 +69,7 @@ pub(super) const STEPS: [Step; 20] = [
         long_native,
     )
     .on_request(),
+    step("long-labs", "the search finds classic mistakes of Rafts in Go", long_labs).on_request(),
     step("long-interop", "30,000 clusters of our nodes and raft-rs's", long_interop).on_request(),
     step(
         "long-sweep",
@@ -162,6 +165,15 @@ fn native(project: &Project) -> Result<Outcome> {
     }
     sh::run(project.cargo().args(["nextest", "run", "--workspace"]))?;
     passes(project.cargo().args(["test", "--workspace", "--doc"]))
+}
+
+fn labs(project: &Project) -> Result<Outcome> {
+    labs::lint(project)?;
+    passes(&mut labs::tests(project, "with_go")?)
+}
+
+fn long_labs(project: &Project) -> Result<Outcome> {
+    passes(&mut labs::tests(project, "with_go_long")?)
 }
 
 /// More seeds for the tests with random runs. Without these variables, each test uses a few.

@@ -1,0 +1,46 @@
+//! Checks the Go sources, and runs the tests that need Go.
+
+use std::path::PathBuf;
+use std::process::Command;
+
+use anyhow::{Result, bail};
+
+use crate::project::Project;
+use crate::{sh, tools};
+
+/// Formats and vets the Go sources. Files of an overlay compile only inside a lab, so the tests of
+/// `raft-labs` vet those.
+///
+/// # Errors
+/// Go cannot be installed, or it has a complaint.
+pub(crate) fn lint(project: &Project) -> Result<()> {
+    let go = tools::go().ensure(project)?;
+    let mut gofmt = sh::command(sh::executable(&go, "gofmt"), &project.root);
+    let files = sh::read(gofmt.args(["-l", "sim/labs/go", "tests/labs"]))?;
+    if !files.is_empty() {
+        bail!("run `gofmt -w` on:\n{files}");
+    }
+    for module in modules(project)? {
+        sh::run(sh::command(sh::executable(&go, "go"), &module).args(["vet", "./..."]))?;
+    }
+    Ok(())
+}
+
+/// Runs the ignored tests in all modules with this name, with Go on `PATH`.
+///
+/// # Errors
+/// Go cannot be installed.
+pub(crate) fn tests(project: &Project, module: &str) -> Result<Command> {
+    let mut cargo = project.cargo();
+    sh::prefix_path(&mut cargo, &[tools::go().ensure(project)?])?;
+    // With the whole workspace, cargo reuses the build of the other tests.
+    cargo.args(["test", "--quiet", "--workspace", "--tests", "--", "--ignored"]);
+    cargo.arg(format!("{module}::"));
+    Ok(cargo)
+}
+
+fn modules(project: &Project) -> Result<Vec<PathBuf>> {
+    let mut git = sh::command("git", &project.root);
+    let files = sh::read(git.args(["ls-files", "tests/labs/*go.mod"]))?;
+    Ok(files.lines().map(|file| project.root.join(file).with_file_name("")).collect())
+}
