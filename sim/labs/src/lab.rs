@@ -1,0 +1,145 @@
+//! Recognises the folder of a course by the content of its files.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use regex_lite::Regex;
+
+use crate::error::{Error, Result};
+
+/// The name of the module that an overlay makes of a lab without `go.mod`.
+const ADDED_MODULE: &str = "lab";
+/// Deep enough for `repository/labs/6.824/src/raft`.
+const SEARCH_DEPTH: usize = 4;
+const SKIPPED_FOLDERS: [&str; 3] = ["vendor", "node_modules", "target"];
+
+/// The skeleton that a Raft is written in.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Course {
+    /// MIT 6.824/6.5840 until 2024: `Persister`, `ApplyMsg` and the tester are in package `raft`.
+    Mit,
+    /// MIT 6.5840 since 2025: `raft1`, with `raftapi` and `tester1` beside it.
+    Mit2025,
+    /// TinyKV's project 2.
+    TinyKv,
+}
+
+/// A student's Raft. Its packages are named relative to [`Lab::root`], with `/`.
+#[derive(Clone, Debug)]
+pub struct Lab {
+    /// The skeleton.
+    pub course: Course,
+    /// The absolute folder of `go.mod`. Without that file, the folder above the Raft.
+    pub root: PathBuf,
+    /// The name of the Go module.
+    pub module: String,
+    /// The package of the Raft, such as `raft` or `raft1`.
+    pub package: String,
+}
+
+impl Lab {
+    /// Finds the Raft in `path`, below it, or elsewhere in the module that `path` belongs to.
+    ///
+    /// # Errors
+    /// `path` cannot be read, or it has no Raft or several.
+    pub fn find(path: &Path) -> Result<Self> {
+        let mut start = absolute(path)?;
+        if start.is_file() {
+            start.pop();
+        }
+        let mut found = search(&start, SEARCH_DEPTH)?;
+        if let (true, Some(root)) = (found.is_empty(), module_root(&start)) {
+            found = search(root, 1)?;
+        }
+        match found.as_slice() {
+            [] => Err(Error::NoLab(path.to_owned())),
+            [(folder, course)] => Self::at(folder, *course),
+            _ => Err(Error::SeveralLabs(found.into_iter().map(|(folder, _)| folder).collect())),
+        }
+    }
+
+    /// The package `name` beside the Raft, such as `labrpc` or `proto/pkg/eraftpb`.
+    pub fn sibling(&self, name: &str) -> String {
+        match self.package.rsplit_once('/') {
+            Some((parent, _)) => format!("{parent}/{name}"),
+            None => name.to_owned(),
+        }
+    }
+
+    /// The path by which a file of an overlay imports `package`.
+    pub fn import_path(&self, package: &str) -> String {
+        format!("{}/{package}", self.module)
+    }
+
+    /// The Go files of `package` with its tests, sorted. Empty if there is no such package.
+    pub fn go_files(&self, package: &str) -> Vec<String> {
+        let names = go_file_names(&self.root.join(package));
+        names.map(|name| format!("{package}/{name}")).collect()
+    }
+
+    fn at(folder: &Path, course: Course) -> Result<Self> {
+        let root = module_root(folder).or(folder.parent()).unwrap_or(folder);
+        let parts = folder.strip_prefix(root).unwrap_or(folder).iter();
+        let parts: Vec<_> = parts.map(|part| part.to_string_lossy()).collect();
+        let package = if parts.is_empty() { ".".to_owned() } else { parts.join("/") };
+        let go_mod = read_source(&root.join("go.mod")).unwrap_or_default();
+        let name = Regex::new(r#"(?m)^\s*module\s+"?([^\s"]+)"#)?.captures(&go_mod);
+        let module = name.map_or(ADDED_MODULE.to_owned(), |name| name[1].to_owned());
+        Ok(Self { course, root: root.to_owned(), module, package })
+    }
+}
+
+/// Reads a source file, without a byte order mark and with Unix line ends.
+pub(crate) fn read_source(path: &Path) -> Result<String> {
+    let bytes = fs::read(path).map_err(Error::at(path))?;
+    Ok(String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}').replace("\r\n", "\n"))
+}
+
+/// Go compares the paths of an overlay as text, so links must be resolved.
+fn absolute(path: &Path) -> Result<PathBuf> {
+    let resolved = fs::canonicalize(path).map_err(Error::at(path))?;
+    // Windows resolves to `\\?\C:\…`, which cannot be a program's current folder.
+    if cfg!(windows) { std::path::absolute(path).map_err(Error::at(path)) } else { Ok(resolved) }
+}
+
+fn module_root(folder: &Path) -> Option<&Path> {
+    folder.ancestors().find(|folder| folder.join("go.mod").is_file())
+}
+
+/// The sorted names in `folder`, without those that Go ignores.
+fn names(folder: &Path) -> impl Iterator<Item = String> + use<> {
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    let mut names: Vec<_> =
+        entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
+    names.sort();
+    names.into_iter().filter(|name| !name.starts_with(['.', '_']))
+}
+
+fn go_file_names(folder: &Path) -> impl Iterator<Item = String> + use<> {
+    names(folder).filter(|name| name.ends_with(".go"))
+}
+
+fn search(folder: &Path, depth: usize) -> Result<Vec<(PathBuf, Course)>> {
+    if let Some(course) = course_of(folder)? {
+        return Ok(vec![(folder.to_owned(), course)]);
+    }
+    let mut found = Vec::new();
+    for name in names(folder).filter(|name| !SKIPPED_FOLDERS.contains(&name.as_str())) {
+        let inner = folder.join(name);
+        if depth > 0 && inner.is_dir() && !inner.is_symlink() {
+            found.extend(search(&inner, depth - 1)?);
+        }
+    }
+    Ok(found)
+}
+
+fn course_of(folder: &Path) -> Result<Option<Course>> {
+    let sources = go_file_names(folder).filter_map(|name| read_source(&folder.join(name)).ok());
+    let text = sources.collect::<Vec<_>>().join("\n");
+    if !text.contains("Raft") || !Regex::new(r"(?m)^(type)?\s+Raft\s+struct")?.is_match(&text) {
+        return Ok(None);
+    }
+    let courses =
+        [("eraftpb\"", Course::TinyKv), ("raftapi\"", Course::Mit2025), ("labrpc\"", Course::Mit)];
+    Ok(courses.into_iter().find(|(import, _)| text.contains(import)).map(|(_, course)| course))
+}

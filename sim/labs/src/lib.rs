@@ -1,0 +1,14 @@
+//! Builds the Go Raft of a course (MIT 6.824/6.5840, TinyKV) together with our own files.
+//!
+//! [`Lab::find`] recognises the folder and [`Go::find`] the compiler. An [`Overlay`] holds added
+//! and edited files in a temporary folder, so the student's files never change.
+
+mod error;
+mod go;
+mod lab;
+mod overlay;
+
+pub use error::{Error, Result};
+pub use go::Go;
+pub use lab::{Course, Lab};
+pub use overlay::Overlay;
