@@ -1,0 +1,54 @@
+//! Copies one of the small Go Rafts, with or without a mistake. Tests include this file by `#[path]`.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// Copies the lab `mit` or `tinykv` into the folder `to`, and returns the folder of its package `raft`.
+///
+/// `mistake` is the name of a patch in the lab's folder `mistakes`, which the copy does not contain.
+pub fn copy_lab(lab: &str, mistake: Option<&str>, to: &Path) -> PathBuf {
+    let from = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .ancestors()
+        .map(|folder| folder.join("tests/labs").join(lab))
+        .find(|folder| folder.is_dir())
+        .expect("the lab exists");
+    copy_folder(&from, to);
+    if let Some(name) = mistake {
+        let patch = fs::read_to_string(from.join(format!("mistakes/{name}.patch")))
+            .expect("the mistake exists");
+        apply_patch(&patch, to);
+    }
+    to.join(if lab == "mit" { "src/raft" } else { "raft" })
+}
+
+/// Replaces a text that occurs exactly once in the file.
+pub fn replace_once(file: &Path, old: &str, new: &str) {
+    let text = fs::read_to_string(file).expect("the file is readable").replace("\r\n", "\n");
+    assert_eq!(text.matches(old).count(), 1, "{} must contain this once:\n{old}", file.display());
+    fs::write(file, text.replace(old, new)).expect("the file is writable");
+}
+
+fn copy_folder(from: &Path, to: &Path) {
+    fs::create_dir_all(to).expect("the folder is writable");
+    for entry in fs::read_dir(from).expect("the lab is readable").flatten() {
+        let target = to.join(entry.file_name());
+        if entry.path().is_file() {
+            fs::copy(entry.path(), target).expect("the file is copied");
+        } else if entry.file_name() != "mistakes" {
+            copy_folder(&entry.path(), &target);
+        }
+    }
+}
+
+/// Applies a unified diff of one file, without the program `patch`, which Windows lacks.
+fn apply_patch(patch: &str, folder: &Path) {
+    let file =
+        patch.lines().find_map(|line| line.strip_prefix("+++ b/")).expect("the patch names a file");
+    for hunk in patch.split("\n@@").skip(1) {
+        let without = |sign: char| -> String {
+            let lines = hunk.lines().skip(1).filter(|line| !line.starts_with(sign));
+            lines.flat_map(|line| [line.get(1..).unwrap_or_default(), "\n"]).collect()
+        };
+        replace_once(&folder.join(file), &without('+'), &without('-'));
+    }
+}
