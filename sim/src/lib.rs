@@ -13,6 +13,7 @@
 //! | `judge/` | runs a scenario and checks it, also after its faults are healed |
 //! | `nemesis/`, `search/`, `shrink.rs` | random scenarios, and the smallest one that fails |
 //! | `bugs/` | the bug zoo: clusters with one deliberate bug each |
+//! | `recording/` | what another Raft did, and the invariants that it broke |
 //! | `timeline/` | going back in time, and branches |
 //! | `sharing/`, `lesson/` | links, files, traces and reports, and lessons in links |
 //! | `input/` | reading files and links from strangers |
@@ -40,6 +41,7 @@ pub mod judge;
 pub mod lesson;
 pub mod linearizability;
 mod nemesis;
+pub mod recording;
 mod rng;
 mod scenario;
 pub mod search;

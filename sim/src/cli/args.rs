@@ -46,6 +46,8 @@ pub(crate) struct Args {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Action {
+    /// Judge a recording of your own Raft, and tell what happened
+    Play(PlayArgs),
     /// Run a scenario and judge it
     Run(RunArgs),
     /// Run a scenario and tell what happened
@@ -68,6 +70,19 @@ pub(crate) enum Action {
     Bench(BenchArgs),
     /// Say whether a history of clients is linearizable
     CheckHistory(HistoryArgs),
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct PlayArgs {
+    /// A recording, or one file for each peer; - is the standard input
+    #[arg(value_name = "FILE", required = true)]
+    pub(crate) files: Vec<PathBuf>,
+    /// How many events to show before the first broken rule, or before the end
+    #[arg(long, value_name = "N", default_value_t = 20)]
+    pub(crate) last: usize,
+    /// Show all events, also heartbeats and lost messages
+    #[arg(long, conflicts_with = "last")]
+    pub(crate) all: bool,
 }
 
 /// The options that select a run.

@@ -7,6 +7,7 @@
 //! | `files.rs` | scenarios from files and links, and links to the page |
 //! | `run.rs` | `run`, `replay`, `shrink`, `report`: one scenario |
 //! | `trace.rs` | `trace`, `verify`: one scenario, line by line |
+//! | `play.rs`, `findings.rs` | a recording, and the rules that it breaks |
 //! | `sweep.rs` | many seeds |
 //! | `merge.rs` | the parts of a sweep |
 //! | `zoo.rs` | bugs, and the seeds that catch them |
@@ -25,6 +26,8 @@ mod bench;
 #[cfg(not(target_arch = "wasm32"))]
 mod files;
 #[cfg(not(target_arch = "wasm32"))]
+mod findings;
+#[cfg(not(target_arch = "wasm32"))]
 mod history;
 #[cfg(not(target_arch = "wasm32"))]
 mod merge;
@@ -32,6 +35,8 @@ mod merge;
 mod output;
 #[cfg(not(target_arch = "wasm32"))]
 mod parallel;
+#[cfg(not(target_arch = "wasm32"))]
+mod play;
 #[cfg(not(target_arch = "wasm32"))]
 mod run;
 #[cfg(not(target_arch = "wasm32"))]
@@ -68,6 +73,7 @@ fn main() -> std::process::ExitCode {
     let args = args::Args::parse();
     let out = output::Output::new(&args);
     let code = match args.action {
+        Action::Play(args) => play::play(&args, &out),
         Action::Run(args) => run::run(&args, &out),
         Action::Replay(args) => run::replay(&args, &out),
         Action::Shrink(args) => run::shrink(&args, &out),

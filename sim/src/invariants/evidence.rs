@@ -246,4 +246,20 @@ evidence! {
     LedBefore { leader: Peer, term: u64, follower: Peer }
         "{leader} led term {term} before {follower} was cut off"
     LeadsAfterReturn { leader: Peer, term: u64 } "{leader} leads term {term} after its return"
+
+    // Recordings of other Rafts.
+    RestartsInTerm { peer: Peer, term: u64 } "{peer} restarts in term {term}"
+    RestartsWithoutVote { peer: Peer, term: u64 } "{peer} restarts in term {term} without a vote"
+    RestartsWithout { peer: Peer, entry: EntryId } "{peer} restarts without {entry}"
+    HasCommand { peer: Peer, entry: EntryId, command: String } "{peer} has {command:?} as {entry}"
+    HasAfterTerm { peer: Peer, entry: EntryId, term: u64 }
+        "{peer} has {entry} after an entry of term {term}"
+    Removes { peer: Peer, entry: EntryId } "{peer} removes {entry}"
+    LeadsWithout { peer: Peer, term: u64, entry: EntryId } "{peer} wins term {term} without {entry}"
+    MissingOn { entry: EntryId, peers: Peers } "peers {peers} do not have {entry}"
+    AppliesIndex { peer: Peer, index: u64 } "{peer} applies entry {index}"
+    AppliesCommand { peer: Peer, index: u64, command: String }
+        "{peer} applies {command:?} as entry {index}"
+    Healthy { peers: Peers } "peers {peers} run and reach each other from now on"
+    HasNotApplied { peer: Peer, command: String } "{peer} has still not applied {command:?}"
 }

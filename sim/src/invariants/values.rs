@@ -13,6 +13,11 @@ pub trait Wording {
         format!("n{id}")
     }
 
+    /// Several peers: `[1, 3]`.
+    fn peers(&self, ids: &[u64]) -> String {
+        format!("{ids:?}")
+    }
+
     /// A log entry: `7@2`.
     fn entry(&self, id: EntryId) -> String {
         id.to_string()
@@ -115,8 +120,8 @@ impl Value for PeerNumber {
 }
 
 impl Value for Peers {
-    fn show(&self, _: &dyn Wording) -> String {
-        format!("{:?}", self.0)
+    fn show(&self, wording: &dyn Wording) -> String {
+        wording.peers(&self.0)
     }
 
     fn rename(&mut self, name: &dyn Fn(u64) -> u64) {

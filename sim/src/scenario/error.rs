@@ -60,6 +60,9 @@ pub enum ScenarioError {
     /// The commands are not in the order of time.
     #[error("command {0} is earlier than the one before it")]
     Order(usize),
+    /// The world plays a recording.
+    #[error("what was recorded cannot be changed")]
+    Recorded,
     /// A peer cannot start.
     #[error("peer {peer} cannot start: {reason}")]
     Start {

@@ -64,7 +64,7 @@ impl Timeline {
     /// # Errors
     /// What cannot be done; nothing is done then.
     pub fn apply(&mut self, command: Command) -> Result<bool, TimelineError> {
-        command.validate(self.world.scenario().stores())?;
+        self.world.validate(&command)?;
         if self.world.violation().is_some() {
             return Err(TimelineError::Broken);
         }

@@ -8,6 +8,7 @@ use super::records::{
     EventRow, FROM_OUTSIDE, Fate, FlightRow, Leadership, Mark, MarkKind, TermRow,
 };
 use super::tape::{ROWS_MAX, Tape, ends};
+use crate::recording::{Action, Observation};
 use crate::scenario::outcome::Outcome;
 use crate::world::World;
 use crate::world::events::{EventKind, HappeningKind, NextEvent};
@@ -71,13 +72,17 @@ impl Tape {
         }
         match kind {
             EventKind::Command => self.record_all_peers(world),
+            EventKind::Recorded if peer == 0 => self.record_all_peers(world),
             _ => self.record_peer(world, peer),
         }
         for violation in world.violations().iter().skip(self.violations) {
             self.mark(world, MarkKind::Violation, violation.peer, 0, 0);
         }
         self.violations = world.violations().len();
-        self.bound(ROWS_MAX);
+        // A recording has a limit of its own, and all of it must be drawn.
+        if world.recording().is_none() {
+            self.bound(ROWS_MAX);
+        }
     }
 
     /// Records the messages in flight, because they can be seen only there.
@@ -92,7 +97,11 @@ impl Tape {
             // A message that was in flight when the tape began was sent earlier.
             let begins = self.events.len() == 0;
             let sent_us = if begins { flight.sent_us } else { world.now_us() };
-            self.push_flight(row(flight, sent_us));
+            let mut row = row(flight, sent_us);
+            if let Some((_, message)) = world.recording().and_then(|all| all.message(flight.id)) {
+                row.entries = u32::try_from(message.entries.unwrap_or(0)).unwrap_or(u32::MAX);
+            }
+            self.push_flight(row);
         }
     }
 
@@ -153,16 +162,14 @@ impl Tape {
                 };
                 self.settle(world, flight, fate);
             }
-            HappeningKind::Role { peer, term, to, .. } => match to {
-                StateRole::Leader => self.record_election(world, *peer, *term),
-                StateRole::Candidate | StateRole::PreCandidate => {
-                    self.mark(world, MarkKind::Candidate, *peer, *term, 0);
-                }
-                StateRole::Follower => {}
-            },
-            HappeningKind::Committed { peer, last, .. } if last.index > self.committed => {
-                self.committed = last.index;
-                self.mark(world, MarkKind::Commit, *peer, last.term, last.index);
+            HappeningKind::Role { peer, term, to, .. } => {
+                self.record_role(world, *peer, *term, *to)
+            }
+            HappeningKind::Committed { peer, last, .. } => {
+                self.record_commit(world, *peer, last.term, last.index)
+            }
+            HappeningKind::Recorded { peer, observation } => {
+                self.record_observation(world, *peer, observation)
             }
             HappeningKind::Invoked { request, .. } => {
                 self.mark(world, MarkKind::Asked, 0, 0, *request);
@@ -200,9 +207,50 @@ impl Tape {
         row.settled_in = event;
     }
 
-    fn record_election(&mut self, world: &World, peer: u64, term: u64) {
-        self.mark(world, MarkKind::Leader, peer, term, 0);
-        self.record_leadership(world, peer, term);
+    fn record_observation(&mut self, world: &World, peer: u64, observation: &Observation) {
+        let mut mark = |kind, index| self.mark(world, kind, peer, 0, index);
+        match observation {
+            Observation::Started { again: true, .. } => mark(MarkKind::Start, 0),
+            Observation::Line(Action::Crash { error: None, .. }) => mark(MarkKind::Crash, 0),
+            Observation::Line(Action::Crash { .. }) => mark(MarkKind::Failure, 0),
+            Observation::Line(Action::Partition { .. }) => {
+                mark(MarkKind::Partition, ways_cut(world))
+            }
+            Observation::Line(Action::Heal) => mark(MarkKind::Heal, 0),
+            Observation::Line(Action::Case) => self.committed = 0,
+            Observation::Role { term, to: Some(role), .. } => {
+                self.record_role(world, peer, term.unwrap_or(0), *role)
+            }
+            Observation::Committed { index, entry, .. } => {
+                self.record_commit(
+                    world,
+                    peer,
+                    entry.as_ref().map_or(0, |entry| entry.term),
+                    *index,
+                );
+            }
+            _ => {}
+        }
+    }
+
+    fn record_role(&mut self, world: &World, peer: u64, term: u64, role: StateRole) {
+        match role {
+            StateRole::Leader => {
+                self.mark(world, MarkKind::Leader, peer, term, 0);
+                self.record_leadership(world, peer, term);
+            }
+            StateRole::Candidate | StateRole::PreCandidate => {
+                self.mark(world, MarkKind::Candidate, peer, term, 0)
+            }
+            StateRole::Follower => {}
+        }
+    }
+
+    fn record_commit(&mut self, world: &World, peer: u64, term: u64, index: u64) {
+        if index > self.committed {
+            self.committed = index;
+            self.mark(world, MarkKind::Commit, peer, term, index);
+        }
     }
 
     fn record_leadership(&mut self, world: &World, peer: u64, term: u64) {
@@ -237,18 +285,17 @@ impl Tape {
     fn record_peer(&mut self, world: &World, id: u64) {
         self.record_flights(world);
         let Some(node) = world.node(id) else { return };
-        let peer = node.peer();
         // A store without a peer is in no term.
         let gone = node.is_up();
-        let term = peer.map(|peer| peer.raft().term()).or(gone.then_some(0));
+        let term = world.term(id).or(gone.then_some(0));
         self.record_term(world, id, term);
-        let leads = peer.is_some_and(|peer| peer.raft().role() == StateRole::Leader);
+        let leads = world.role(id) == Some(StateRole::Leader);
         let (at_us, event) = (world.now_us(), world.events_handled());
         let leaderships = &mut self.leaderships;
         self.open_leaderships.retain(|&number| {
             let Some(leadership) = leaderships.get(number) else { return false };
-            let over =
-                u64::from(leadership.peer) == id && !(leads && term == Some(leadership.term));
+            let over = u64::from(leadership.peer) == id
+                && !(leads && term.unwrap_or(0) == leadership.term);
             if over && let Some(leadership) = leaderships.get_mut(number) {
                 (leadership.until_us, leadership.until_event) = (Some(at_us), event);
             }

@@ -8,12 +8,14 @@ use raft_core::{CommitBasis, EntryId, StateRole, describe};
 use thiserror::Error;
 
 use crate::describe::peer_event;
+use crate::recording::{Observation, Recording};
 use crate::scenario::Op;
 use crate::scenario::faults::{
     ClientFault, ClockFault, CrashPoint, DiskFault, FlightFault, LinkFault, Links, Millis,
 };
 use crate::scenario::message_filter::MessageFilter;
 use crate::scenario::outcome::{Outcome, Refusal};
+use crate::scenario::wording::TextStyle;
 use crate::world::hardware::disk::DiskError;
 use crate::world::hardware::network::MessageInFlight;
 
@@ -64,6 +66,8 @@ pub enum EventKind {
     RuleEnd,
     /// The regular client writes its next key.
     RegularWrite,
+    /// A change of a recording that is not the arrival of a message.
+    Recorded,
 }
 
 /// An event that is about to happen.
@@ -328,6 +332,13 @@ pub enum HappeningKind {
         /// The pause between its writes. 0 if it stops.
         every_us: u64,
     },
+    /// The effect of a line of a recording.
+    Recorded {
+        /// The id of the peer; 0 for the network or the test.
+        peer: u64,
+        /// The effect.
+        observation: Arc<Observation>,
+    },
 }
 
 /// The reason why a peer stopped by itself.
@@ -361,6 +372,7 @@ impl HappeningKind {
             | Self::Torn { peer }
             | Self::Started { peer }
             | Self::Failed { peer, .. } => Some(*peer),
+            Self::Recorded { peer, .. } => (*peer != 0).then_some(*peer),
             Self::Duplicated(_)
             | Self::Meddled { .. }
             | Self::Partitioned { .. }
@@ -381,6 +393,21 @@ impl HappeningKind {
             | Self::Retried { .. }
             | Self::Ended { .. }
             | Self::WritesSet { .. } => None,
+        }
+    }
+
+    /// The sentence for a happening of a world that plays this recording.
+    pub fn in_recording(&self, recording: &Recording, style: TextStyle) -> String {
+        let message = |flight: &MessageInFlight| {
+            let recorded = recording.message(flight.id);
+            recorded.map(|(from, message)| message.sentence(from, style)).unwrap_or_default()
+        };
+        match self {
+            Self::Recorded { observation, .. } => observation.sentence(style),
+            Self::Delivered(flight) => message(flight),
+            Self::Lost(flight) if style == TextStyle::Chinese => message(flight) + " ✗ 无人收到",
+            Self::Lost(flight) => message(flight) + " ✗ not received",
+            other => other.to_string(),
         }
     }
 
@@ -468,6 +495,9 @@ impl fmt::Display for HappeningKind {
             Self::Retried { request, target } => write!(f, "c{request} asks n{target}"),
             Self::Invoked { request, op } => write!(f, "c{request} {op}"),
             Self::Ended { request, outcome, .. } => write!(f, "c{request} {outcome}"),
+            Self::Recorded { observation, .. } => {
+                f.write_str(&observation.sentence(TextStyle::English))
+            }
             Self::WritesSet { every_us: 0 } => f.write_str("the regular client stops writing"),
             Self::WritesSet { every_us } => {
                 write!(f, "the regular client writes a key every {}", Millis(*every_us))

@@ -124,11 +124,24 @@ impl World {
     /// The leader. If there are several, the one of the highest term: a deposed leader may not know
     /// yet.
     pub fn leader(&self) -> Option<u64> {
-        let leaders = self.nodes().filter_map(|(id, node)| {
-            let raft = node.peer()?.raft();
-            (raft.role() == StateRole::Leader).then_some((raft.term(), id))
-        });
-        leaders.max().map(|(_, id)| id)
+        let leaders = self.nodes().filter(|(id, _)| self.role(*id) == Some(StateRole::Leader));
+        leaders.map(|(id, _)| (self.term(id), id)).max().map(|(_, id)| id)
+    }
+
+    /// The role of the peer on machine `id`; none if no peer runs there, or if it was not recorded.
+    pub fn role(&self, id: u64) -> Option<StateRole> {
+        match self.recorded_peer(id) {
+            Some(peer) => peer.state.role.filter(|_| !peer.is_down),
+            None => Some(self.node(id)?.peer()?.raft().role()),
+        }
+    }
+
+    /// The term of the peer on machine `id`; none if no peer runs there, or if it was not recorded.
+    pub fn term(&self, id: u64) -> Option<u64> {
+        match self.recorded_peer(id) {
+            Some(peer) => peer.state.term.filter(|_| !peer.is_down),
+            None => Some(self.node(id)?.peer()?.raft().term()),
+        }
     }
 
     /// The condition of machine `id`, which decides the faults that apply to it.
@@ -204,7 +217,7 @@ impl World {
 
     /// Number of messages between peers so far. It is also the number of the last one.
     pub fn flights_sent(&self) -> u64 {
-        self.network.sent()
+        self.playing.as_ref().map_or(self.network.sent(), |playing| playing.flights_sent)
     }
 
     /// Number of the last happening.

@@ -14,6 +14,7 @@
 //! | `message_filters.rs` | filters for messages that are sent |
 //! | `requests.rs` | attempts, answers and time-outs of requests |
 //! | `regular_client.rs` | a client that writes one key after the other |
+//! | `recorded.rs` | peers and messages that a recording sets |
 //! | `observe_for_checks.rs` | what the invariants are told |
 //! | `answers.rs`, `reference_store/` | whether peers answer and hold what the log says |
 //! | `history.rs` | what clients saw, for the linearizability checker |
@@ -44,6 +45,7 @@ mod observe_for_checks;
 mod pause_and_crash;
 mod peers;
 mod queue;
+mod recorded;
 mod reference_store;
 mod regular_client;
 mod requests;
@@ -60,6 +62,7 @@ use raft_kv::{Batches, Engines, StoreRules, bootstrap_after, bootstrap_store, si
 use self::answers::AnswerCheck;
 use self::observe_for_checks::LastObserved;
 use self::queue::{Fifo, Next, Queue, ScheduledEvent};
+use self::recorded::Playing;
 use self::regular_client::RegularClient;
 use crate::bugs::driver_bugs::DriverBugs;
 use crate::bugs::variant::ClusterVariant;
@@ -126,6 +129,8 @@ pub struct World {
     answers: Option<AnswerCheck>,
     /// True if happenings include the decisions inside of the peers.
     listens: bool,
+    /// The recording that sets the peers; none if they decide for themselves.
+    playing: Option<Playing>,
 }
 
 /// What an earlier run left after a power cut.
@@ -285,6 +290,7 @@ impl World {
             other_places: BTreeMap::new(),
             answers: None,
             listens: false,
+            playing: None,
         };
         for TimedCommand { at_us, command } in &scenario.commands {
             if *at_us >= resume.now_us {
@@ -312,9 +318,13 @@ impl World {
     }
 
     /// The first violation of each broken invariant, in the order of time. Without
-    /// [`Scenario::end_rule`] there is at most one, and it has ended the run.
+    /// [`Scenario::end_rule`] there is at most one, and it has ended the run. A recording has those of
+    /// its [`findings`](Self::findings).
     pub fn violations(&self) -> &[Violation] {
-        self.checker.violations()
+        match self.recording() {
+            Some(recording) => &recording.violations()[..self.findings().len()],
+            None => self.checker.violations(),
+        }
     }
 
     /// Ends the run at the first violation, whatever [`Scenario::end_rule`] says.
@@ -328,7 +338,7 @@ impl World {
     /// # Errors
     /// A command that does not fit this cluster; nothing is done.
     pub fn apply(&mut self, command: Command) -> Result<(), ScenarioError> {
-        command.validate(self.scenario.stores())?;
+        self.validate(&command)?;
         self.run_until(self.now_us);
         self.add_command(TimedCommand { at_us: self.now_us, command });
         self.run_until(self.now_us);
@@ -342,10 +352,18 @@ impl World {
     /// # Errors
     /// A command that does not fit this cluster, or that is of the past; nothing is done.
     pub fn plan(&mut self, timed: TimedCommand) -> Result<(), ScenarioError> {
-        timed.command.validate(self.scenario.stores())?;
+        self.validate(&timed.command)?;
         in_range("time of a command", timed.at_us, self.now_us, u64::MAX)?;
         self.add_command(timed);
         Ok(())
+    }
+
+    /// Refuses a command that does not fit this world.
+    pub(crate) fn validate(&self, command: &Command) -> Result<(), ScenarioError> {
+        if self.playing.is_some() {
+            return Err(ScenarioError::Recorded);
+        }
+        command.validate(self.scenario.stores())
     }
 
     /// Adds a command to the scenario and to the queue.
@@ -420,6 +438,7 @@ impl World {
             ScheduledEvent::Retry { request, hint } => self.attempt(request, hint),
             ScheduledEvent::FilterEnd { filter } => self.end_filter(filter),
             ScheduledEvent::RegularWrite { pause } => self.write_regularly(pause),
+            ScheduledEvent::Recorded { peer, flight, .. } => self.play_change(peer, flight),
             ScheduledEvent::Command(command) => self.execute(Arc::unwrap_or_clone(command)),
         }
     }

@@ -42,6 +42,7 @@ impl World {
             ScheduledEvent::Retry { request, .. } => (EventKind::Retry, 0, request),
             ScheduledEvent::FilterEnd { filter } => (EventKind::RuleEnd, 0, filter),
             ScheduledEvent::RegularWrite { .. } => (EventKind::RegularWrite, 0, 0),
+            ScheduledEvent::Recorded { kind, peer, flight } => (kind, peer, flight),
             ScheduledEvent::Command(ref command) => {
                 (EventKind::Command, command.peer().unwrap_or(0), 0)
             }

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use raft_core::proto::raft_cmdpb::RaftCmdResponse;
 
 use crate::scenario::command::Command;
+use crate::world::events::EventKind;
 
 /// An event that is scheduled.
 #[derive(Clone, Debug)]
@@ -35,6 +36,8 @@ pub(super) enum ScheduledEvent {
     FilterEnd { filter: u64 },
     /// The regular client writes its next key, if this is still its latest pause.
     RegularWrite { pause: u64 },
+    /// The next change of a recording is played.
+    Recorded { kind: EventKind, peer: u64, flight: u64 },
     /// A command is executed. It is shared by all copies of a world, because many may be scheduled.
     Command(Arc<Command>),
 }

@@ -10,6 +10,7 @@ use super::format::{Ms, say};
 impl Lang {
     pub fn happening(self, what: &HappeningKind) -> String {
         match what {
+            HappeningKind::Recorded { observation, .. } => observation.sentence(self.into()),
             HappeningKind::Inside { peer, event } => self.inside(*peer, event),
             HappeningKind::Delivered(_)
             | HappeningKind::Lost(_)

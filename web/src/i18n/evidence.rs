@@ -315,6 +315,18 @@ chinese! {
         "{heartbeats} 次心跳、{followers} 个跟随者需要 {messages} 条消息"
     MessagesSent { messages } "却发送了 {messages} 条"
     LedBefore { leader, term, follower } "在{follower} 被切断之前，任期 {term} 的领导者是{leader}"
+    RestartsInTerm { peer, term } "{peer} 重启后处于任期 {term}"
+    RestartsWithoutVote { peer, term } "{peer} 在任期 {term} 重启，却没有投票记录"
+    RestartsWithout { peer, entry } "{peer} 重启后没有条目 {entry}"
+    HasCommand { peer, entry, command } "{peer} 的条目 {entry}是 {command:?}"
+    HasAfterTerm { peer, entry, term } "{peer} 的条目 {entry}接在任期 {term} 的条目之后"
+    Removes { peer, entry } "{peer} 删除条目 {entry}"
+    LeadsWithout { peer, term, entry } "{peer} 没有条目 {entry}，却赢得任期 {term}"
+    MissingOn { entry, peers } "节点 {peers} 没有条目 {entry}"
+    AppliesIndex { peer, index } "{peer} 应用条目 {index}"
+    AppliesCommand { peer, index, command } "{peer} 把 {command:?} 作为条目 {index} 应用"
+    Healthy { peers } "节点 {peers} 从此都在运行且互相连通"
+    HasNotApplied { peer, command } "{peer} 仍未应用 {command:?}"
     LeadsAfterReturn { leader, term } "它回来之后，任期 {term} 的领导者是{leader}"
 }
 

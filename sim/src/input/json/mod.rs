@@ -62,6 +62,12 @@ impl JsonError {
         Self(Box::new(Mistake { line, field: String::new(), problem: problem.into() }))
     }
 
+    /// The same error, in the field with this name.
+    pub(crate) fn in_field(mut self, name: &str) -> Self {
+        self.0.field = name.into();
+        self
+    }
+
     /// The line, counted from 1.
     pub fn line(&self) -> usize {
         self.0.line

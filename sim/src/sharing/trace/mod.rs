@@ -369,6 +369,7 @@ fn kind(what: &HappeningKind) -> &'static str {
         HappeningKind::Invoked { .. } => "invoked",
         HappeningKind::ClientsSet { .. } => "clients_set",
         HappeningKind::WritesSet { .. } => "writes_set",
+        HappeningKind::Recorded { .. } => "recorded",
         HappeningKind::AttemptLost { .. } => "attempt_lost",
         HappeningKind::AttemptCopied { .. } => "attempt_copied",
         HappeningKind::AnswerLost { .. } => "answer_lost",

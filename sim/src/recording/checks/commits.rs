@@ -1,0 +1,116 @@
+//! An entry is committed only when that is safe, and then it stays.
+
+use std::collections::BTreeMap;
+
+use raft_core::EntryId;
+
+use super::{Change, Findings, Place};
+use crate::invariants::Evidence;
+use crate::invariants::evidence::{Peer, Peers};
+use crate::recording::{Content, Observation, Symptom};
+
+/// The first commit of each index.
+#[derive(Default)]
+pub(super) struct Commits(BTreeMap<u64, Commit>);
+
+#[derive(Clone, Copy)]
+struct Commit {
+    place: Place,
+    entry: EntryId,
+    /// The term of the peer that committed it. Only leaders from this term on must have the entry.
+    in_term: Option<u64>,
+}
+
+impl Commit {
+    fn fact(self) -> (Place, Evidence) {
+        (self.place, Evidence::Commits { peer: self.place.peer(), entry: self.entry })
+    }
+}
+
+impl Commits {
+    pub(super) fn check(&mut self, change: &Change<'_>, findings: &mut Findings<'_>) {
+        for seen in change.seen {
+            if let Observation::Removed { first, .. } = *seen {
+                self.check_removed(change, first, findings);
+            }
+        }
+        if let Some(term) = change.won_term() {
+            self.check_new_leader(change, term, findings);
+        }
+        let (old, Some(new)) = (change.before.commit.unwrap_or(0), change.peer.state.commit) else {
+            return;
+        };
+        if new < old {
+            let before = Evidence::HadCommit { peer: change.place.peer(), value: old };
+            let facts =
+                [(change.earlier(), before), (change.place, Evidence::HasNow { value: new })];
+            findings.add(Symptom::CommitFalls, Some(old), facts);
+        } else if new > old {
+            self.add(change, old, new, findings);
+        }
+    }
+
+    /// A leader of an earlier term may still overwrite a committed entry on a peer outside of the
+    /// majority (figure 8 of the paper), unless that peer knows of the commit.
+    fn check_removed(&self, change: &Change<'_>, entry: EntryId, findings: &mut Findings<'_>) {
+        let Some(commit) = self.0.get(&entry.index).filter(|commit| commit.entry == entry) else {
+            return;
+        };
+        let knows = change.before.commit >= Some(entry.index);
+        let is_current = commit.in_term.is_some() && change.peer.state.term >= commit.in_term;
+        if (knows || is_current) && change.peer.log.lacks(entry) {
+            let now = (change.place, Evidence::Removes { peer: change.place.peer(), entry });
+            findings.add(Symptom::CommittedEntryCut, Some(entry.index), [commit.fact(), now]);
+        }
+    }
+
+    fn check_new_leader(&self, change: &Change<'_>, term: u64, findings: &mut Findings<'_>) {
+        let is_earlier = |commit: &&Commit| commit.in_term.is_some_and(|earlier| earlier < term);
+        let latest = self.0.values().rfind(is_earlier);
+        if let Some(commit) = latest.filter(|commit| change.peer.log.lacks(commit.entry)) {
+            let (peer, entry) = (change.place.peer(), commit.entry);
+            let now = (change.place, Evidence::LeadsWithout { peer, term, entry });
+            findings.add(Symptom::LeaderLacksEntry, Some(entry.index), [commit.fact(), now]);
+        }
+    }
+
+    fn add(&mut self, change: &Change<'_>, old: u64, new: u64, findings: &mut Findings<'_>) {
+        let (place, in_term) = (change.place, change.peer.state.term);
+        let mut newest = None;
+        for (index, entry) in change.peer.log.entries_from(old + 1).take_while(|(at, _)| *at <= new)
+        {
+            let commit = Commit { place, entry: EntryId::new(entry.term, index), in_term };
+            let first = *self.0.entry(index).or_insert(commit);
+            if first.entry != commit.entry {
+                findings.add(Symptom::CommitsDiffer, Some(index), [first.fact(), commit.fact()]);
+            }
+            newest = (first.place.event == place.event && index == new).then_some(commit);
+        }
+        // The commit index that a peer starts with was decided before the recording.
+        if let Some(commit) = newest.filter(|_| !change.starts()) {
+            check_decision(change, commit, findings);
+        }
+    }
+}
+
+/// Checks a commit that no peer knew of before.
+fn check_decision(change: &Change<'_>, commit: Commit, findings: &mut Findings<'_>) {
+    let Commit { place, entry, in_term } = commit;
+    let lacking = (1..).zip(change.peers).filter(|(_, peer)| peer.log.lacks(entry));
+    let lacking: Vec<u64> = lacking.map(|(id, _)| id).collect();
+    // An entry that all peers have is safe whatever its term (section 5.4.2).
+    let Some(&id) = lacking.first() else { return };
+    if lacking.len() * 2 >= change.peers.len() && change.recording.has(Content::Members) {
+        let symptom = match change.peer.leads() {
+            true => Symptom::CommitWithoutMajority,
+            false => Symptom::FollowerCommitsAlone,
+        };
+        let before = Evidence::MissingOn { entry, peers: Peers(lacking) };
+        findings.add(symptom, Some(entry.index), [(Place { id, ..place }, before), commit.fact()]);
+    } else if let Some(term) = in_term.filter(|term| change.peer.leads() && *term != entry.term)
+        && change.before.commit.is_some()
+    {
+        let before = (change.earlier(), Evidence::Leads { peer: Peer(place.id), term });
+        findings.add(Symptom::OldTermCommitted, Some(entry.index), [before, commit.fact()]);
+    }
+}

@@ -1,0 +1,92 @@
+//! One leader and one vote in a term, and terms that never fall.
+
+use std::collections::BTreeMap;
+
+use raft_core::StateRole;
+
+use super::{Change, Findings, Place, Sent};
+use crate::invariants::Evidence;
+use crate::invariants::evidence::Peer;
+use crate::recording::{Content, MessageType, Symptom, Vote};
+
+#[derive(Default)]
+pub(super) struct Elections {
+    /// The first leader of each term.
+    leaders: BTreeMap<u64, Place>,
+    /// The first vote of each peer in each term.
+    votes: BTreeMap<(u64, u64), Ballot>,
+}
+
+/// A vote for the peer with the id `candidate`.
+#[derive(Clone, Copy)]
+pub(super) struct Ballot {
+    pub(super) place: Place,
+    pub(super) term: u64,
+    pub(super) candidate: u64,
+}
+
+impl Ballot {
+    /// The vote that a message gives. A candidate's request shows its vote for itself.
+    pub(super) fn in_message(change: &Change<'_>, sent: &Sent<'_>) -> Option<Self> {
+        let (place, state, message) = (change.place, change.peer.state, sent.message);
+        let term = sent.request.and_then(|request| request.term).or(message.term)?;
+        let campaigns = state.role == Some(StateRole::Candidate) && state.term == Some(term);
+        let candidate = match message.kind {
+            MessageType::VoteResponse if message.reject == Some(false) => {
+                change.recording.id_of(message.to)
+            }
+            MessageType::Vote if campaigns => place.id,
+            _ => return None,
+        };
+        Some(Self { place, term, candidate })
+    }
+
+    pub(super) fn fact(self) -> (Place, Evidence) {
+        let Self { place, term, candidate } = self;
+        (place, Evidence::Voted { peer: place.peer(), candidate: Peer(candidate), term })
+    }
+}
+
+impl Elections {
+    pub(super) fn check(&mut self, change: &Change<'_>, findings: &mut Findings<'_>) {
+        let (place, peer) = (change.place, change.place.peer());
+        if let Some((old, new)) = change.before.term.zip(change.peer.state.term)
+            && new < old
+        {
+            let before = (change.earlier(), Evidence::HadTerm { peer, value: old });
+            findings.add(
+                Symptom::TermFalls,
+                None,
+                [before, (place, Evidence::HasNow { value: new })],
+            );
+        }
+        // A test cuts a peer off before it takes its disk, so a lost vote need not have been saved.
+        let sent = change.sent().filter(|sent| !sent.is_lost);
+        let ballots = sent.filter_map(|sent| Ballot::in_message(change, &sent));
+        for ballot in ballots.chain(self.ballot_in_state(change)) {
+            let first = *self.votes.entry((place.id, ballot.term)).or_insert(ballot);
+            if first.candidate != ballot.candidate {
+                findings.add(Symptom::TwoVotes, None, [first.fact(), ballot.fact()]);
+            }
+        }
+        if let Some(term) = change.won_term() {
+            let first = *self.leaders.entry(term).or_insert(place);
+            if first.id != place.id {
+                let leads = |place: Place| (place, Evidence::Leads { peer: place.peer(), term });
+                findings.add(Symptom::TwoLeaders, None, [leads(first), leads(place)]);
+            }
+        }
+    }
+
+    /// The state counts only if responses are not recorded: a vote in memory binds nobody yet.
+    fn ballot_in_state(&self, change: &Change<'_>) -> Option<Ballot> {
+        let (recording, state) = (change.recording, change.peer.state);
+        let (Vote::For(number), term) = (state.vote?, state.term?) else { return None };
+        let candidate = recording.id_of(number);
+        // Many Rafts note the leader as their vote when they hear of it. That does no harm.
+        let has_won = self.leaders.get(&term).is_some_and(|leader| leader.id == candidate);
+        let is_unsent = recording.has(Content::Messages) && candidate == change.place.id;
+        let counts = !(recording.has(Content::VoteResponses) || has_won || is_unsent);
+        (counts && candidate != 0).then_some(Ballot { place: change.place, term, candidate })
+    }
+}

@@ -1,0 +1,180 @@
+//! The invariants of Raft, judged from outside.
+//!
+//! The checks in `invariants/` see every write of our own peers, and hold them to our own design.
+//! These see only some facts, and must accept every correct Raft. So a check fails only if two
+//! recorded facts contradict each other, never because a fact is unknown.
+
+mod commits;
+mod elections;
+mod logs;
+mod progress;
+mod restarts;
+
+use raft_core::{EntryId, StateRole};
+
+use super::{
+    Action, Content, Finding, Message, Observation, RecordedPeer, Recording, Sighting, State,
+    Symptom, position,
+};
+use crate::invariants::evidence::Peer;
+use crate::invariants::{Evidence, Violation};
+use crate::scenario::moment::Moment;
+
+/// The event and the id of the peer that a fact is about.
+#[derive(Clone, Copy, Debug, Default)]
+struct Place {
+    event: u64,
+    id: u64,
+}
+
+impl Place {
+    fn peer(self) -> Peer {
+        Peer(self.id)
+    }
+}
+
+/// One change of a peer, and the cluster after it.
+struct Change<'a> {
+    recording: &'a Recording,
+    place: Place,
+    before: State,
+    peer: &'a RecordedPeer,
+    peers: &'a [RecordedPeer],
+    seen: &'a [Observation],
+}
+
+/// A message that a change has sent.
+struct Sent<'a> {
+    message: &'a Message,
+    request: Option<&'a Message>,
+    is_lost: bool,
+}
+
+impl Change<'_> {
+    /// The same peer just before the change.
+    fn earlier(&self) -> Place {
+        Place { event: self.place.event - 1, ..self.place }
+    }
+
+    /// Returns true if the peer led this term before the change, and still does.
+    fn keeps_leading(&self) -> bool {
+        let led = self.before.role == Some(StateRole::Leader);
+        led && self.peer.leads() && self.before.term == self.peer.state.term
+    }
+
+    /// The term that the peer has just won.
+    fn won_term(&self) -> Option<u64> {
+        self.peer.state.term.filter(|_| self.peer.leads() && !self.keeps_leading())
+    }
+
+    fn starts(&self) -> bool {
+        matches!(self.seen.first(), Some(Observation::Started { .. }))
+    }
+
+    fn sent(&self) -> impl Iterator<Item = Sent<'_>> {
+        let Recording { events, flights, .. } = self.recording;
+        self.recording.lines_of(self.place.event).filter_map(|line| {
+            let (_, _, message) = events[line].action.sent()?;
+            let flight = flights.all.get(flights.begun_by(line).start)?;
+            let is_lost =
+                flight.end.is_some_and(|end| matches!(events[end].action, Action::Lost { .. }));
+            Some(Sent { message, request: self.recording.request_of(flight), is_lost })
+        })
+    }
+}
+
+/// The first finding of each symptom.
+struct Findings<'a> {
+    recording: &'a Recording,
+    all: Vec<Finding>,
+}
+
+impl Findings<'_> {
+    fn add(&mut self, symptom: Symptom, index: Option<u64>, facts: [(Place, Evidence); 2]) {
+        if self.all.iter().any(|found| found.symptom == symptom) {
+            return;
+        }
+        let [(earlier, before), (later, now)] = facts;
+        let sightings = [earlier, later].map(|place| sighting(self.recording, place));
+        let Sighting { moment, id, peer } = &sightings[1];
+        let entry = index.and_then(|index| Some(EntryId::new(peer.log.term(index)?, index)));
+        let evidence = Box::new([before, now]);
+        let violation = Violation::new(symptom.invariant(), moment.at_us, *id, entry, evidence);
+        self.all.push(Finding { symptom, violation, index, sightings });
+    }
+}
+
+/// Plays one peer's lines again. Findings are rare, so no earlier states are kept for them.
+fn sighting(recording: &Recording, Place { event, id }: Place) -> Sighting {
+    let end = if event == 0 { 0 } else { recording.lines_of(event).end };
+    let (mut peer, mut seen) = (RecordedPeer::default(), Vec::new());
+    let number = (id != 0).then(|| recording.number_of(id));
+    for line in &recording.events[..end] {
+        if line.action == Action::Case {
+            peer = RecordedPeer::default();
+        } else if line.action.peer() == number {
+            peer.follow(&line.action, recording.has(Content::Logs), &mut seen);
+            seen.clear();
+        }
+    }
+    let at_us = recording.events[..end].last().map_or(0, |last| last.at_us);
+    Sighting { moment: Moment { events: event, at_us }, id, peer }
+}
+
+/// The memory of all checks about one cluster.
+#[derive(Default)]
+struct Checks {
+    restarts: restarts::Restarts,
+    elections: elections::Elections,
+    logs: logs::Logs,
+    commits: commits::Commits,
+    applies: progress::Applies,
+    /// True if the test has played a peer's part, and so may have broken the rules itself.
+    is_staged: bool,
+}
+
+impl Checks {
+    /// A check comes before those whose findings it explains.
+    fn check(&mut self, change: &Change<'_>, findings: &mut Findings<'_>) {
+        self.is_staged |= change.sent().any(|sent| sent.message.by_test);
+        if self.is_staged || change.peer.is_down {
+            return;
+        }
+        self.restarts.check(change, findings);
+        self.elections.check(change, findings);
+        self.logs.check(change, findings);
+        self.commits.check(change, findings);
+        self.applies.check(change, findings);
+    }
+}
+
+/// Returns the findings, and true if a test has played a peer's part.
+pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, bool) {
+    let mut findings = Findings { recording, all: Vec::new() };
+    let mut peers = vec![RecordedPeer::default(); recording.header.peers.len()];
+    let (mut checks, mut seen, mut is_staged) = (Checks::default(), Vec::new(), false);
+    for event in 1..=recording.end().events {
+        let lines = recording.events_of(event);
+        let Some(number) = lines[0].action.peer() else {
+            if lines[0].action == Action::Case {
+                checks = Checks::default();
+                peers.fill(RecordedPeer::default());
+            }
+            progress::check_deadline(event, &peers, &mut findings);
+            continue;
+        };
+        let place = Place { event, id: recording.id_of(number) };
+        let peer = &mut peers[position(place.id)];
+        let starts = matches!(lines[0].action, Action::Start { .. });
+        let before = if starts { State::default() } else { peer.state };
+        seen.clear();
+        for line in lines {
+            peer.follow(&line.action, recording.has(Content::Logs), &mut seen);
+        }
+        let peer = &peers[position(place.id)];
+        let change = Change { recording, place, before, peer, peers: &peers, seen: &seen };
+        checks.check(&change, &mut findings);
+        is_staged |= checks.is_staged;
+    }
+    (findings.all, is_staged)
+}

@@ -1,0 +1,115 @@
+//! All peers apply the same commands in the same order, and healthy peers do so in time.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::{Change, Findings, Place};
+use crate::invariants::Evidence;
+use crate::invariants::evidence::{Peer, Peers};
+use crate::recording::{Action, Event, Observation, PEERS_MAX, RecordedPeer, Symptom, position};
+
+/// Applies are compared only with each other. A Raft that hides its empty entries from the service
+/// counts them otherwise than its log.
+#[derive(Default)]
+pub(super) struct Applies {
+    /// The first apply of each index.
+    first: BTreeMap<u64, (Place, Option<Arc<str>>)>,
+    /// The latest apply of each peer; none after a start or a snapshot.
+    latest: [Option<(Place, u64)>; PEERS_MAX],
+}
+
+impl Applies {
+    pub(super) fn check(&mut self, change: &Change<'_>, findings: &mut Findings<'_>) {
+        for seen in change.seen {
+            let latest = &mut self.latest[position(change.place.id)];
+            match seen {
+                Observation::Line(Action::Apply { index, command, snapshot: false, .. }) => {
+                    self.check_order(change, *index, findings);
+                    self.check_command(change.place, *index, command.as_ref(), findings);
+                }
+                Observation::Started { .. } | Observation::Line(Action::Apply { .. }) => {
+                    *latest = None
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn check_order(&mut self, change: &Change<'_>, index: u64, findings: &mut Findings<'_>) {
+        let place = change.place;
+        let Some((earlier, last)) = self.latest[position(place.id)].replace((place, index)) else {
+            return;
+        };
+        // An index that nobody applies has an empty entry. A damaged file may lack a line.
+        let next = last.max(change.peer.log.snapshot_index()) + 1;
+        let skips =
+            next < index && self.first.contains_key(&next) && change.recording.problems.is_empty();
+        if index <= last || skips {
+            let fact =
+                |place: Place, index| (place, Evidence::AppliesIndex { peer: place.peer(), index });
+            findings.add(
+                Symptom::AppliesOutOfOrder,
+                Some(index),
+                [fact(earlier, last), fact(place, index)],
+            );
+        }
+    }
+
+    fn check_command(
+        &mut self,
+        place: Place,
+        index: u64,
+        command: Option<&Arc<str>>,
+        findings: &mut Findings<'_>,
+    ) {
+        let (earlier, first) = self.first.entry(index).or_insert_with(|| (place, command.cloned()));
+        if let Some((first, command)) = first.as_ref().zip(command).filter(|(a, b)| a != b) {
+            let fact = |place: Place, command: &str| {
+                (
+                    place,
+                    Evidence::AppliesCommand { peer: place.peer(), index, command: command.into() },
+                )
+            };
+            findings.add(
+                Symptom::AppliesDiffer,
+                Some(index),
+                [fact(*earlier, first), fact(place, command)],
+            );
+        }
+    }
+}
+
+/// Checks the event if it is an `Expect`.
+pub(super) fn check_deadline(event: u64, cluster: &[RecordedPeer], findings: &mut Findings<'_>) {
+    let recording = findings.recording;
+    let line = recording.lines_of(event).start;
+    let Action::Expect { since_us, peers, command } = &recording.events[line].action else {
+        return;
+    };
+    let ids: Vec<u64> =
+        peers.iter().map(|peer| recording.id_of(*peer)).filter(|id| *id != 0).collect();
+    let healed =
+        recording.changes.partition_point(|line| recording.events[*line].at_us <= *since_us);
+    let before = (
+        Place { event: event.min(healed as u64), id: 0 },
+        Evidence::Healthy { peers: Peers(ids.clone()) },
+    );
+    let peer = |id: &u64| &cluster[position(*id)];
+    if !ids.iter().map(peer).any(RecordedPeer::leads) {
+        return findings.add(
+            Symptom::NoLeader,
+            None,
+            [before, (Place { event, id: 0 }, Evidence::NobodyLeads {})],
+        );
+    }
+    let Some(command) = command else { return };
+    let index = recording.events[..line].iter().find_map(|Event { action, .. }| match action {
+        Action::Apply { index, command: Some(applied), .. } if applied == command => Some(*index),
+        _ => None,
+    });
+    let reached = |peer: &RecordedPeer| peer.applied.unwrap_or(0).max(peer.log.snapshot_index());
+    if let Some(&id) = ids.iter().find(|id| index.is_none_or(|index| reached(peer(id)) < index)) {
+        let now = Evidence::HasNotApplied { peer: Peer(id), command: command.to_string() };
+        findings.add(Symptom::NoAgreement, index, [before, (Place { event, id }, now)]);
+    }
+}

@@ -1,0 +1,99 @@
+//! After a crash, a peer still has the term, the vote and the entries that it has told others of.
+
+use raft_core::EntryId;
+
+use super::elections::Ballot;
+use super::{Change, Findings, Place, Sent};
+use crate::invariants::Evidence;
+use crate::recording::{MessageType, Observation, PEERS_MAX, Symptom, Vote, position};
+
+#[derive(Default)]
+pub(super) struct Restarts([Promises; PEERS_MAX]);
+
+/// The facts that a peer's messages have told. Anything else may be lost in a crash.
+#[derive(Default)]
+struct Promises {
+    term: Option<(Place, u64)>,
+    vote: Option<Ballot>,
+    entry: Option<(Place, EntryId)>,
+    /// True from a start until the log is recorded.
+    awaits_log: bool,
+}
+
+impl Restarts {
+    pub(super) fn check(&mut self, change: &Change<'_>, findings: &mut Findings<'_>) {
+        let promises = &mut self.0[position(change.place.id)];
+        if change.before.term.is_none() {
+            promises.check_state(change, findings);
+        }
+        promises.awaits_log |= change.starts();
+        if promises.awaits_log && change.peer.log.last_index().is_some() {
+            promises.awaits_log = false;
+            promises.check_log(change, findings);
+        }
+        // What a running peer gives up by itself is not lost in a crash. Other checks judge that.
+        if change.peer.state.vote == Some(Vote::Nobody) {
+            promises.vote = None;
+        }
+        if change.seen.iter().any(|seen| matches!(seen, Observation::Removed { .. })) {
+            promises.entry = None;
+        }
+        change.sent().filter(|sent| !sent.is_lost).for_each(|sent| promises.add(change, &sent));
+    }
+}
+
+impl Promises {
+    fn check_state(&self, change: &Change<'_>, findings: &mut Findings<'_>) {
+        let (place, peer, state) = (change.place, change.place.peer(), change.peer.state);
+        let Some(term) = state.term else { return };
+        if let Some((earlier, value)) = self.term.filter(|(_, told)| term < *told) {
+            let before = (earlier, Evidence::HadTerm { peer, value });
+            findings.add(
+                Symptom::TermLost,
+                None,
+                [before, (place, Evidence::RestartsInTerm { peer, term })],
+            );
+        }
+        if let Some(ballot) = self.vote.filter(|ballot| ballot.term == term)
+            && state.vote == Some(Vote::Nobody)
+        {
+            let now = (place, Evidence::RestartsWithoutVote { peer, term });
+            findings.add(Symptom::VoteLost, None, [ballot.fact(), now]);
+        }
+    }
+
+    fn check_log(&mut self, change: &Change<'_>, findings: &mut Findings<'_>) {
+        let peer = change.place.peer();
+        // A log that is first recorded in a later term may be that of a new leader already.
+        let is_as_started =
+            change.starts() || change.peer.state.term <= self.term.map(|(_, term)| term);
+        if let Some((earlier, entry)) =
+            self.entry.take_if(|(_, entry)| change.peer.log.lacks(*entry))
+            && is_as_started
+        {
+            let before = (earlier, Evidence::Acknowledges { peer, entry });
+            let now = (change.place, Evidence::RestartsWithout { peer, entry });
+            findings.add(Symptom::EntriesLost, Some(entry.index), [before, now]);
+        }
+    }
+
+    fn add(&mut self, change: &Change<'_>, sent: &Sent<'_>) {
+        let (place, message) = (change.place, sent.message);
+        // A message of another term is a pre-vote, or it has waited while the peer went on.
+        let Some(term) = message.term.filter(|term| change.peer.state.term == Some(*term)) else {
+            return;
+        };
+        if self.term.is_none_or(|(_, told)| told != term) {
+            self.term = Some((place, term));
+        }
+        self.vote = Ballot::in_message(change, sent).or(self.vote);
+        if message.kind == MessageType::AppendResponse
+            && message.reject == Some(false)
+            && let Some(index) = message.index.or_else(|| sent.request?.last_index())
+            && let Some(entry) = change.peer.log.entry(index)
+            && self.entry.is_none_or(|(_, told)| told.index < index)
+        {
+            self.entry = Some((place, EntryId::new(entry.term, index)));
+        }
+    }
+}

@@ -1,0 +1,145 @@
+//! The lines of a recording as values. Peers have the user's own numbers here.
+
+use std::sync::Arc;
+
+use raft_core::StateRole;
+
+use super::message::Message;
+use crate::scenario::moment::Moment;
+
+/// The first line of a recording.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Header {
+    /// The numbers of the peers. Peers that only the events name are added.
+    pub peers: Vec<u64>,
+    /// The program or the course.
+    pub made_by: String,
+    /// The name of the test; empty if the run was not a test.
+    pub test: String,
+    /// True if there is no clock, and times count steps of [`STEP_US`](super::STEP_US).
+    pub steps: bool,
+    /// True if the peers are not all voters all the time. Majorities are not judged then.
+    pub members_change: bool,
+    /// The moment that the page shows first.
+    pub open_at: Option<Moment>,
+}
+
+/// One line of a recording.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Event {
+    /// The time in microseconds.
+    pub at_us: u64,
+    /// The content of the line.
+    pub action: Action,
+}
+
+/// The kinds of lines. `docs/recording.md` explains their fields.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the fields are those of the format")]
+pub enum Action {
+    /// A peer starts, for the first time or after a crash.
+    Start { peer: u64 },
+    /// A peer stops. With an error, it stops by itself.
+    Crash { peer: u64, error: Option<String> },
+    /// The known fields of `state` have changed.
+    State { peer: u64, state: State },
+    /// After this index, the log is exactly these entries.
+    Log { peer: u64, after: u64, entries: Vec<Entry> },
+    /// A snapshot replaces the log up to this index.
+    Snapshot { peer: u64, index: u64, term: Option<u64> },
+    /// The state machine gets an entry, or a snapshot up to this index.
+    Apply { peer: u64, index: u64, command: Option<Arc<str>>, snapshot: bool },
+    /// A client gives the peer a command.
+    Propose { peer: u64, command: Arc<str> },
+    /// The election timer runs out.
+    Timeout { peer: u64 },
+    /// A message leaves.
+    Send { peer: u64, id: u64, message: Box<Message> },
+    /// A message arrives.
+    Receive { peer: u64, id: u64 },
+    /// A message will never arrive.
+    Lost { id: u64 },
+    /// The answer to a call is back. A [`Recording`](super::Recording) has a `Send` and a
+    /// `Receive` in its place.
+    Reply { id: u64, term: Option<u64>, reject: Option<bool> },
+    /// Only peers of one group reach each other.
+    Partition { groups: Vec<Vec<u64>> },
+    /// All peers reach each other.
+    Heal,
+    /// A text for the reader.
+    Note { text: String },
+    /// A test builds a new cluster.
+    Case,
+    /// One of these healthy peers must lead by now, and all must have applied the command.
+    Expect { since_us: u64, peers: Vec<u64>, command: Option<Arc<str>> },
+    /// The test is over.
+    End { passed: bool, text: String },
+}
+
+/// The state of a peer beside its log. None means unknown.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names are those of the paper")]
+pub struct State {
+    pub term: Option<u64>,
+    pub role: Option<StateRole>,
+    pub vote: Option<Vote>,
+    pub commit: Option<u64>,
+}
+
+/// A peer's vote in its current term.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Vote {
+    /// The peer has not voted.
+    Nobody,
+    /// The peer has voted for this one.
+    For(u64),
+}
+
+/// An entry of a recorded log.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Entry {
+    /// The term of the leader that created it.
+    pub term: u64,
+    /// The command as text; none if it was not recorded.
+    pub command: Option<Arc<str>>,
+}
+
+impl Entry {
+    /// Returns true if the terms differ, or if both commands are known and differ.
+    pub(super) fn differs_from(&self, other: &Self) -> bool {
+        let commands = self.command.as_ref().zip(other.command.as_ref());
+        self.term != other.term || commands.is_some_and(|(one, other)| one != other)
+    }
+}
+
+impl Action {
+    /// The sender, the id and the message of a `Send`.
+    pub fn sent(&self) -> Option<(u64, u64, &Message)> {
+        let Self::Send { peer, id, message } = self else { return None };
+        Some((*peer, *id, message))
+    }
+
+    /// The peer that acts; none for lines about the network or the test.
+    pub fn peer(&self) -> Option<u64> {
+        match *self {
+            Self::Start { peer }
+            | Self::Crash { peer, .. }
+            | Self::State { peer, .. }
+            | Self::Log { peer, .. }
+            | Self::Snapshot { peer, .. }
+            | Self::Apply { peer, .. }
+            | Self::Propose { peer, .. }
+            | Self::Timeout { peer }
+            | Self::Send { peer, .. }
+            | Self::Receive { peer, .. } => Some(peer),
+            Self::Lost { .. }
+            | Self::Reply { .. }
+            | Self::Partition { .. }
+            | Self::Heal
+            | Self::Note { .. }
+            | Self::Case
+            | Self::Expect { .. }
+            | Self::End { .. } => None,
+        }
+    }
+}

@@ -1,0 +1,86 @@
+//! A broken invariant in a recording: how it shows, and the two moments that disagree.
+
+use super::RecordedPeer;
+use crate::invariants::{Invariant, Violation};
+use crate::scenario::moment::Moment;
+
+/// A way to break an invariant. Each has its own usual causes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "`Recording::headline` has the sentence of each")]
+pub enum Symptom {
+    TwoLeaders,
+    TwoVotes,
+    VoteLost,
+    TermLost,
+    EntriesLost,
+    TermFalls,
+    CommitFalls,
+    LeaderCutsLog,
+    CommittedEntryCut,
+    LogsDiffer,
+    TermsOutOfOrder,
+    LeaderLacksEntry,
+    OldTermCommitted,
+    CommitWithoutMajority,
+    FollowerCommitsAlone,
+    CommitsDiffer,
+    AppliesDiffer,
+    AppliesOutOfOrder,
+    NoLeader,
+    NoAgreement,
+}
+
+impl Symptom {
+    /// The invariant that is broken.
+    pub fn invariant(self) -> Invariant {
+        match self {
+            Self::TwoLeaders => Invariant::ElectionSafety,
+            Self::TwoVotes | Self::VoteLost => Invariant::VoteOnce,
+            Self::TermLost | Self::TermFalls | Self::CommitFalls => Invariant::Monotonicity,
+            Self::EntriesLost => Invariant::Outbox,
+            Self::LeaderCutsLog => Invariant::LeaderAppendOnly,
+            Self::CommittedEntryCut => Invariant::Truncation,
+            Self::LogsDiffer => Invariant::LogMatching,
+            Self::TermsOutOfOrder => Invariant::LogOrder,
+            Self::LeaderLacksEntry => Invariant::LeaderCompleteness,
+            Self::OldTermCommitted => Invariant::CommitRule,
+            Self::CommitWithoutMajority | Self::FollowerCommitsAlone => Invariant::CommitDurability,
+            Self::CommitsDiffer | Self::AppliesDiffer | Self::AppliesOutOfOrder => {
+                Invariant::StateMachineSafety
+            }
+            Self::NoLeader => Invariant::MajorityProgress,
+            Self::NoAgreement => Invariant::Convergence,
+        }
+    }
+}
+
+/// The first time that a symptom shows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Finding {
+    /// The way in which the invariant is broken.
+    pub symptom: Symptom,
+    /// The invariant and its two facts. Peers have their ids in the world.
+    pub violation: Violation,
+    /// The index of the entry that the facts are about.
+    pub index: Option<u64>,
+    /// The place of each of the two facts.
+    pub sightings: [Sighting; 2],
+}
+
+/// A peer at the moment of a fact.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Sighting {
+    /// The moment just after the fact.
+    pub moment: Moment,
+    /// The id of the peer in the world; 0 if the fact is about no single peer.
+    pub id: u64,
+    /// The peer as it was then.
+    pub peer: RecordedPeer,
+}
+
+impl Finding {
+    /// The moment just after the invariant broke.
+    pub fn moment(&self) -> Moment {
+        self.sightings[1].moment
+    }
+}

@@ -1,0 +1,187 @@
+//! Matches the lines that send messages with those that receive them.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use super::order::sort;
+use super::{Action, Event, Message, Problem, STEP_US};
+
+/// The way of a message, or of one copy of it. The numbers are positions of lines.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Flight {
+    pub(crate) send: usize,
+    /// The arrival or the loss; none if the recording ends first.
+    pub(crate) end: Option<usize>,
+    /// The line that sent the request, if this is a response.
+    pub(crate) request: Option<usize>,
+}
+
+/// All flights of a recording, in the order of sending.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Flights {
+    pub(crate) all: Vec<Flight>,
+    /// For each line that ends a flight, the position of that flight.
+    ended_by: Vec<usize>,
+    /// The median time from sending to arrival.
+    pub(crate) usual_delay_us: u64,
+}
+
+impl Flights {
+    /// Rewrites the events so that each message has a `Send` and then its `Receive`s or one `Lost`.
+    /// A second call changes nothing, so a saved recording keeps its moments.
+    pub(super) fn new(events: &mut Vec<Event>) -> (Self, Option<Problem>) {
+        expand_replies(events);
+        let count = put_arrivals_after_sends(events);
+        let usual_delay_us = mark_losses(events);
+        let mut flights = Self { all: Vec::new(), ended_by: vec![0; events.len()], usual_delay_us };
+        for Sent { send, request, ends } in match_lines(events) {
+            if ends.is_empty() {
+                flights.all.push(Flight { send, end: None, request });
+            }
+            for end in ends {
+                flights.ended_by[end] = flights.all.len();
+                flights.all.push(Flight { send, end: Some(end), request });
+            }
+        }
+        (flights, (count > 0).then_some(Problem::NeverSent { count }))
+    }
+
+    /// The flights that a `Send` begins.
+    pub(crate) fn begun_by(&self, line: usize) -> Range<usize> {
+        let first_from = |line| self.all.partition_point(|flight| flight.send < line);
+        first_from(line)..first_from(line + 1)
+    }
+
+    /// The flight that a `Receive` or a `Lost` ends.
+    pub(crate) fn ended_by(&self, line: usize) -> usize {
+        self.ended_by[line]
+    }
+}
+
+/// The lines about one message.
+struct Sent {
+    send: usize,
+    request: Option<usize>,
+    ends: Vec<usize>,
+}
+
+/// If an id is used again, a line is about the latest message with it.
+fn match_lines(events: &[Event]) -> Vec<Sent> {
+    let mut all: Vec<Sent> = Vec::new();
+    let mut by_id: BTreeMap<u64, usize> = BTreeMap::new();
+    for (line, event) in events.iter().enumerate() {
+        match &event.action {
+            Action::Send { id, message, .. } => {
+                let request = message.answers.and_then(|id| Some(all[*by_id.get(&id)?].send));
+                by_id.insert(*id, all.len());
+                all.push(Sent { send: line, request, ends: Vec::new() });
+            }
+            Action::Receive { id, .. } | Action::Lost { id } | Action::Reply { id, .. } => {
+                if let Some(&sent) = by_id.get(id) {
+                    all[sent].ends.push(line);
+                }
+            }
+            _ => {}
+        }
+    }
+    all
+}
+
+/// Adds a `Send` and a `Receive` for each `Reply`.
+fn expand_replies(events: &mut Vec<Event>) {
+    if !events.iter().any(|event| matches!(event.action, Action::Reply { .. })) {
+        return;
+    }
+    let ids = events.iter().filter_map(|event| event.action.sent().map(|(_, id, _)| id));
+    let mut id = ids.max().unwrap_or(0);
+    for Sent { send, ends, .. } in match_lines(events) {
+        let Some((caller, call, request)) = events[send].action.sent() else { continue };
+        let (peer, kind) = (request.to, request.kind.response());
+        let mut arrived_us = None;
+        for line in ends {
+            let at_us = events[line].at_us;
+            match events[line].action {
+                Action::Receive { .. } => arrived_us = Some(at_us),
+                Action::Reply { term, reject, .. } => {
+                    if arrived_us.is_none() {
+                        events.push(Event { at_us, action: Action::Receive { peer, id: call } });
+                    }
+                    id = id.wrapping_add(1);
+                    let (to, kind, answers) = (caller, kind.clone(), Some(call));
+                    let message = Message { to, kind, term, reject, answers, ..Message::default() };
+                    let action = Action::Send { peer, id, message: message.into() };
+                    events.push(Event { at_us: arrived_us.unwrap_or(at_us), action });
+                    events[line].action = Action::Receive { peer: caller, id };
+                }
+                _ => {}
+            }
+        }
+    }
+    sort(events);
+}
+
+/// An arrival stands before its sending if two clocks differ a little. Returns the number of
+/// arrivals that were dropped because nobody sent their message.
+fn put_arrivals_after_sends(events: &mut Vec<Event>) -> u64 {
+    // Sender and receiver of each message, and receiver and number of the early arrivals.
+    let mut links: BTreeMap<u64, (u64, u64)> = BTreeMap::new();
+    let mut early: BTreeMap<u64, (u64, u64)> = BTreeMap::new();
+    let mut unmatched = 0;
+    for event in std::mem::take(events) {
+        match event.action {
+            Action::Send { peer, id, ref message } => {
+                let (at_us, to) = (event.at_us, message.to);
+                links.insert(id, (peer, to));
+                let copies =
+                    early.remove(&id).filter(|early| early.0 == to).map_or(0, |early| early.1);
+                unmatched -= copies;
+                // A message to oneself never touches the network.
+                if peer != to {
+                    events.push(event);
+                    events.extend(
+                        (0..copies)
+                            .map(|_| Event { at_us, action: Action::Receive { peer: to, id } }),
+                    );
+                }
+            }
+            Action::Receive { peer, id } => match links.get(&id) {
+                Some(&(from, to)) if to == peer => events.extend((from != to).then_some(event)),
+                _ => {
+                    early.entry(id).or_insert((peer, 0)).1 += 1;
+                    unmatched += 1;
+                }
+            },
+            Action::Reply { .. } => unmatched += 1,
+            _ => events.push(event),
+        }
+    }
+    unmatched
+}
+
+/// Gives each message that never arrives one `Lost`, half of the usual delay after its sending: a
+/// sender notices a loss only seconds later. Returns the usual delay.
+fn mark_losses(events: &mut Vec<Event>) -> u64 {
+    let is_loss = |event: &Event| matches!(event.action, Action::Lost { .. });
+    let (mut delays, mut missing) = (Vec::new(), Vec::new());
+    for Sent { send, ends, .. } in match_lines(events) {
+        match ends.iter().map(|&end| &events[end]).find(|end| !is_loss(end)) {
+            Some(arrival) => delays.push(arrival.at_us - events[send].at_us),
+            None => missing.push((&events[send], !ends.is_empty())),
+        }
+    }
+    delays.sort_unstable();
+    let usual_us = delays.get(delays.len() / 2).map_or(STEP_US, |delay| *delay.max(&2));
+    let longest_us = delays.last().copied().unwrap_or(usual_us);
+    let end_us = events.iter().rfind(|event| !is_loss(event)).map_or(0, |last| last.at_us);
+    let loss = |(send, is_said): (&Event, bool)| {
+        let action = Action::Lost { id: send.action.sent()?.1 };
+        let is_overdue = send.at_us + longest_us < end_us;
+        (is_said || is_overdue)
+            .then(|| Event { at_us: end_us.min(send.at_us + usual_us / 2), action })
+    };
+    let losses: Vec<Event> = missing.into_iter().filter_map(loss).collect();
+    events.retain(|event| !is_loss(event));
+    events.extend(losses);
+    sort(events);
+    usual_us
+}

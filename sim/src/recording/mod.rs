@@ -1,0 +1,218 @@
+//! A recording of any Raft: what its peers did, one event a line (`docs/recording.md`).
+//!
+//! [`World::playing`](crate::World::playing) plays it. In events, peers have the user's *numbers*.
+//! In a world and in violations they have *ids*, which count from 1.
+//!
+//! | file | what it does |
+//! | --- | --- |
+//! | `event.rs`, `message.rs` | the lines as values |
+//! | `read.rs`, `write.rs`, `problem.rs` | the lines as JSON |
+//! | `order.rs`, `flights.rs` | sorts the lines, and matches sendings with arrivals |
+//! | `peer.rs`, `log.rs` | a peer whose state the lines set |
+//! | `checks/`, `finding.rs`, `contents.rs` | the invariants that can be judged from outside |
+//! | `wording/` | events and findings in both languages, for the terminal and the page |
+//!
+//! ```
+//! use raft_sim::recording::{Recording, Symptom};
+//!
+//! let recording = Recording::read(
+//!     r#"{"at":10,"peer":0,"do":"state","term":1,"role":"leader"}
+//!        {"at":20,"peer":1,"do":"state","term":1,"role":"leader"}"#,
+//! )?;
+//! assert_eq!(recording.findings()[0].symptom, Symptom::TwoLeaders);
+//! # Ok::<(), raft_sim::recording::RecordingError>(())
+//! ```
+
+mod checks;
+mod contents;
+mod event;
+mod finding;
+mod flights;
+mod log;
+mod message;
+mod order;
+mod peer;
+mod problem;
+mod read;
+mod wording;
+mod write;
+
+use std::ops::Range;
+
+pub use self::contents::Content;
+use self::contents::Contents;
+pub use self::event::{Action, Entry, Event, Header, State, Vote};
+pub use self::finding::{Finding, Sighting, Symptom};
+pub(crate) use self::flights::Flight;
+use self::flights::Flights;
+pub use self::log::RecordedLog;
+pub use self::message::{Message, MessageType};
+pub use self::peer::{Observation, RecordedPeer};
+pub use self::problem::{Problem, RecordingError};
+pub use self::read::Reader;
+use crate::invariants::Violation;
+use crate::scenario::moment::Moment;
+
+/// The version of the format.
+pub const VERSION: u64 = 1;
+/// The time of one step in a recording without a clock.
+pub const STEP_US: u64 = 1_000;
+/// The most events that are read.
+pub const EVENTS_MAX: usize = 2_000_000;
+/// The most peers that are shown.
+pub const PEERS_MAX: usize = crate::scenario::STORES_MAX;
+
+/// The events of a run in the order of time, with the invariants that they break.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Recording {
+    header: Header,
+    events: Vec<Event>,
+    /// The first line of each change. A world handles one change as one event.
+    changes: Vec<usize>,
+    pub(crate) flights: Flights,
+    contents: Contents,
+    problems: Vec<Problem>,
+    findings: Vec<Finding>,
+    violations: Vec<Violation>,
+    is_staged: bool,
+}
+
+impl Recording {
+    /// Reads a file. Damaged lines are left out and named by [`problems`](Self::problems).
+    ///
+    /// # Errors
+    /// There is nothing to show.
+    pub fn read(text: &str) -> Result<Self, RecordingError> {
+        let mut reader = Reader::default();
+        let end = if text.contains('\n') { '\n' } else { '\r' };
+        text.split(end).for_each(|line| reader.read_line(line));
+        reader.finish()
+    }
+
+    /// Orders and judges events.
+    pub fn new(header: Header, events: Vec<Event>) -> Self {
+        Self::with_problems(header, events, Vec::new())
+    }
+
+    /// As [`new`](Self::new), for events from a file that had these problems.
+    pub fn with_problems(
+        mut header: Header,
+        mut events: Vec<Event>,
+        mut problems: Vec<Problem>,
+    ) -> Self {
+        problems.extend(order::keep_in_range(&mut events));
+        problems.extend(order::list_peers(&mut header, &mut events));
+        let (flights, unmatched) = Flights::new(&mut events);
+        problems.extend(unmatched);
+        let mut recording = Self {
+            changes: order::changes(&events),
+            contents: Contents::new(&events, header.members_change),
+            header,
+            events,
+            flights,
+            problems,
+            findings: Vec::new(),
+            violations: Vec::new(),
+            is_staged: false,
+        };
+        (recording.findings, recording.is_staged) = checks::judge(&recording);
+        recording.violations =
+            recording.findings.iter().map(|found| found.violation.clone()).collect();
+        recording
+    }
+
+    /// The first line. Its peers are complete and in ascending order.
+    pub fn header(&self) -> &Header {
+        &self.header
+    }
+
+    /// The events in the order of time.
+    pub fn events(&self) -> &[Event] {
+        &self.events
+    }
+
+    /// The parts of the file that are not shown.
+    pub fn problems(&self) -> &[Problem] {
+        &self.problems
+    }
+
+    /// The first finding of each symptom, in the order of time.
+    pub fn findings(&self) -> &[Finding] {
+        &self.findings
+    }
+
+    /// The violations of the [`findings`](Self::findings).
+    pub fn violations(&self) -> &[Violation] {
+        &self.violations
+    }
+
+    /// Returns true if a test has played a peer's part. Its cluster is not judged from there on.
+    pub fn is_staged(&self) -> bool {
+        self.is_staged
+    }
+
+    /// Whether the test has passed, and what it printed; none if no line says so.
+    pub fn test_result(&self) -> Option<(bool, &str)> {
+        // Only lines of left-over threads follow the end. The page asks for this in every frame.
+        self.events.iter().rev().take(1_000).find_map(|event| match &event.action {
+            Action::End { passed, text } => Some((*passed, text.as_str())),
+            _ => None,
+        })
+    }
+
+    /// The time of the last event.
+    pub fn end_us(&self) -> u64 {
+        self.events.last().map_or(0, |last| last.at_us)
+    }
+
+    /// The moment after the last event.
+    pub fn end(&self) -> Moment {
+        Moment { events: self.changes.len() as u64, at_us: self.end_us() }
+    }
+
+    /// The median time that a message takes.
+    pub fn usual_delay_us(&self) -> u64 {
+        self.flights.usual_delay_us
+    }
+
+    /// The id of the peer with the user's number; 0 if there is none.
+    pub fn id_of(&self, number: u64) -> u64 {
+        (1..).zip(&self.header.peers).find(|(_, peer)| **peer == number).map_or(0, |(id, _)| id)
+    }
+
+    /// The user's number of the peer with this id.
+    pub fn number_of(&self, id: u64) -> u64 {
+        self.header.peers.get(position(id)).copied().unwrap_or(id)
+    }
+
+    /// The message of a flight in the world, with the number of its sender.
+    pub fn message(&self, flight: u64) -> Option<(u64, &Message)> {
+        let (from, _, message) =
+            self.events[self.flights.all.get(position(flight))?.send].action.sent()?;
+        Some((from, message))
+    }
+
+    /// The request that a flight in the world answers.
+    pub fn request(&self, flight: u64) -> Option<&Message> {
+        self.request_of(self.flights.all.get(position(flight))?)
+    }
+
+    pub(crate) fn request_of(&self, flight: &Flight) -> Option<&Message> {
+        self.events[flight.request?].action.sent().map(|(_, _, message)| message)
+    }
+
+    /// The lines that the world's event with this number plays.
+    pub fn events_of(&self, event: u64) -> &[Event] {
+        &self.events[self.lines_of(event)]
+    }
+
+    pub(crate) fn lines_of(&self, event: u64) -> Range<usize> {
+        let start = |at: usize| self.changes.get(at).copied().unwrap_or(self.events.len());
+        start(position(event))..start(position(event).saturating_add(1))
+    }
+}
+
+/// The position in a list of a peer, a flight or an event. Their numbers count from 1.
+pub(crate) fn position(number: u64) -> usize {
+    usize::try_from(number.wrapping_sub(1)).unwrap_or(usize::MAX)
+}

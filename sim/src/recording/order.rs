@@ -1,0 +1,96 @@
+//! Brings events into the order of time, and leaves out those that cannot be shown.
+
+use std::collections::BTreeSet;
+
+use super::{Action, Event, Header, PEERS_MAX, Problem, Vote};
+use crate::scenario::RUN_US_MAX;
+
+/// The largest term or index. Sums of them cannot overflow, and JavaScript shows them exactly.
+const NUMBER_MAX: u64 = 1 << 53;
+/// A recording that begins later than this has times of a wall clock. They are moved to begin at 0.
+const START_US_MAX: u64 = 10_000_000;
+
+/// Events with the same time keep their order.
+pub(super) fn sort(events: &mut [Event]) {
+    events.sort_by_key(|event| event.at_us);
+}
+
+/// Sorts the events, and drops those with numbers that no run has.
+pub(super) fn keep_in_range(events: &mut Vec<Event>) -> Option<Problem> {
+    sort(events);
+    // One wrong time must not make all others wrong, so the distance is to the middle.
+    let (all, middle_us) = (events.len(), events.get(events.len() / 2)?.at_us);
+    events.retain(|event| {
+        event.at_us.abs_diff(middle_us) <= RUN_US_MAX / 2
+            && largest_number(&event.action) <= Some(NUMBER_MAX)
+    });
+    if let Some(start_us) = events.first().map(|first| first.at_us).filter(|us| *us > START_US_MAX)
+    {
+        for event in events.iter_mut() {
+            event.at_us -= start_us;
+            if let Action::Expect { since_us, .. } = &mut event.action {
+                *since_us = since_us.saturating_sub(start_us);
+            }
+        }
+    }
+    let count = (all - events.len()) as u64;
+    (count > 0).then_some(Problem::OutOfRange { count })
+}
+
+fn largest_number(action: &Action) -> Option<u64> {
+    match action {
+        Action::State { state, .. } => state.term.max(state.commit),
+        Action::Log { after, entries, .. } => {
+            entries.iter().map(|entry| entry.term).max().max(Some(*after))
+        }
+        Action::Snapshot { index, term, .. } => Some(*index).max(*term),
+        Action::Apply { index, .. } => Some(*index),
+        Action::Send { message, .. } => message.term.max(message.index).max(message.entries),
+        _ => None,
+    }
+}
+
+/// Lists all peers in the header, in ascending order, and drops those that a world has no room for.
+pub(super) fn list_peers(header: &mut Header, events: &mut Vec<Event>) -> Option<Problem> {
+    let mut all = BTreeSet::new();
+    all.extend(header.peers.iter().copied().chain(events.iter().flat_map(named_peers)));
+    header.peers = all.iter().copied().take(PEERS_MAX).collect();
+    events.retain(|event| named_peers(event).all(|peer| header.peers.contains(&peer)));
+    if !all.contains(&0) {
+        for event in events {
+            if let Action::State { state, .. } = &mut event.action
+                && state.vote == Some(Vote::For(0))
+            {
+                state.vote = Some(Vote::Nobody);
+            }
+        }
+    }
+    let too_many = all.len() > PEERS_MAX;
+    // Majorities cannot be counted without the others.
+    header.members_change |= too_many;
+    too_many.then_some(Problem::TooManyPeers { peers: all.len() as u64 })
+}
+
+fn named_peers(event: &Event) -> impl Iterator<Item = u64> {
+    let receiver = match &event.action {
+        Action::Send { message, .. } => Some(message.to),
+        _ => None,
+    };
+    event.action.peer().into_iter().chain(receiver)
+}
+
+/// The position of the first line of each change. A change is what one peer does at one time after
+/// one input, or a line without a peer.
+pub(super) fn changes(events: &[Event]) -> Vec<usize> {
+    let continues = |earlier: &Event, event: &Event| {
+        let is_input = matches!(
+            event.action,
+            Action::Start { .. } | Action::Crash { .. } | Action::Receive { .. }
+        );
+        let peer = event.action.peer();
+        !is_input && peer.is_some() && (earlier.at_us, earlier.action.peer()) == (event.at_us, peer)
+    };
+    (0..events.len())
+        .filter(|&line| line == 0 || !continues(&events[line - 1], &events[line]))
+        .collect()
+}

@@ -1,0 +1,35 @@
+//! Why a text is no recording, and what is missing from one that opens.
+
+use thiserror::Error;
+
+use super::{EVENTS_MAX, PEERS_MAX, VERSION};
+use crate::input::json::JsonError;
+
+/// The reason why nothing of a text can be shown.
+#[derive(Clone, Debug, Error, PartialEq, Eq)]
+pub enum RecordingError {
+    /// No line is an event of a peer. The error is that of the first damaged line.
+    #[error("no line is an event of a peer{}", .0.as_ref().map(|error| format!(" ({error})")).unwrap_or_default())]
+    NoEvents(Option<JsonError>),
+    /// Another version wrote the recording.
+    #[error("the recording has version {0}, this program reads version {VERSION}")]
+    Version(u64),
+}
+
+/// A part of a recording that is not shown.
+#[derive(Clone, Debug, Error, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the sentence of a variant says what its values are")]
+pub enum Problem {
+    #[error("damaged lines left out: {count}; the first is {first}")]
+    Damaged { count: u64, first: JsonError },
+    #[error("the file is cut off in line {line}: what happened later is missing")]
+    Cut { line: usize },
+    #[error("only the first {EVENTS_MAX} events are shown")]
+    TooLong,
+    #[error("only the first {PEERS_MAX} of {peers} peers are shown")]
+    TooManyPeers { peers: u64 },
+    #[error("events left out because their time, term or index is out of range: {count}")]
+    OutOfRange { count: u64 },
+    #[error("arrivals left out because no line sends their message: {count}")]
+    NeverSent { count: u64 },
+}

@@ -1,0 +1,76 @@
+//! Events and findings of a recording in both languages. Peers have the user's numbers.
+
+/// One sentence in both languages, with the values in scope named in braces.
+macro_rules! say {
+    ($style:expr, $english:literal, $chinese:literal) => {
+        match $style {
+            TextStyle::Chinese => format!($chinese),
+            _ => format!($english),
+        }
+    };
+}
+
+mod events;
+mod findings;
+
+use raft_core::EntryId;
+
+use super::{Content, Recording, STEP_US};
+use crate::invariants::evidence::Wording;
+use crate::scenario::wording::TextStyle;
+
+/// A value, or a question mark if it was not recorded.
+fn known(value: Option<u64>) -> String {
+    value.map_or_else(|| "?".into(), |value| value.to_string())
+}
+
+fn listed(numbers: &[u64]) -> String {
+    numbers.iter().map(u64::to_string).collect::<Vec<_>>().join(", ")
+}
+
+impl Recording {
+    /// A time in seconds, or in steps if the recording has no clock.
+    pub fn time(&self, at_us: u64, style: TextStyle) -> String {
+        let step = at_us / STEP_US;
+        match self.header.steps {
+            true => say!(style, "step {step}", "第 {step} 步"),
+            false => format!("{}.{:03} s", at_us / 1_000_000, at_us / 1_000 % 1_000),
+        }
+    }
+}
+
+/// Writes the evidence of a violation in English, with the user's numbers of the peers.
+impl Wording for Recording {
+    fn peer(&self, id: u64) -> String {
+        format!("peer {}", self.number_of(id))
+    }
+
+    fn peers(&self, ids: &[u64]) -> String {
+        listed(&ids.iter().map(|id| self.number_of(*id)).collect::<Vec<_>>())
+    }
+
+    fn entry(&self, id: EntryId) -> String {
+        format!("entry {} (term {})", id.index, id.term)
+    }
+}
+
+impl Content {
+    /// The name after "the recording has no".
+    pub fn name(self, style: TextStyle) -> &'static str {
+        let (english, chinese) = match self {
+            Self::Terms => ("terms", "任期"),
+            Self::Roles => ("roles", "角色"),
+            Self::Votes | Self::VoteResponses => ("votes", "投票"),
+            Self::Logs => ("log entries", "日志条目"),
+            Self::Commits => ("commit indexes", "提交索引"),
+            Self::Applies => ("applied commands", "已应用的命令"),
+            Self::Messages => ("messages", "消息"),
+            Self::Crashes => ("crashes", "崩溃"),
+            Self::Members => ("fixed list of members", "固定的成员列表"),
+            Self::Deadlines => ("deadlines for healthy peers", "健康节点的期限"),
+            Self::Clients => ("answers to clients", "给客户端的回答"),
+            Self::Internals => ("disks, timers or settings", "磁盘、计时器和设置"),
+        };
+        if style == TextStyle::Chinese { chinese } else { english }
+    }
+}

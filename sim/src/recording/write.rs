@@ -1,0 +1,148 @@
+//! Writes the lines of a recording.
+
+use std::fmt::{self, Display};
+
+use raft_core::StateRole;
+
+use super::{Action, Entry, Event, Header, Message, Recording, State, VERSION, Vote};
+
+/// The fields of a line after its first one.
+#[derive(Default)]
+struct Fields(String);
+
+impl Fields {
+    fn json(mut self, name: &str, value: &dyn Display) -> Self {
+        self.0 += &format!(",\"{name}\":{value}");
+        self
+    }
+
+    fn known(self, name: &str, value: Option<impl Display>) -> Self {
+        match value {
+            Some(value) => self.json(name, &value),
+            None => self,
+        }
+    }
+
+    fn text(self, name: &str, text: Option<&str>) -> Self {
+        self.known(name, text.map(quoted))
+    }
+
+    fn flag(self, name: &str, is_set: bool) -> Self {
+        self.known(name, is_set.then_some(true))
+    }
+
+    fn state(self, state: &State) -> Self {
+        let role = state.role.map(|role| match role {
+            StateRole::Follower => "follower",
+            StateRole::PreCandidate => "pre_candidate",
+            StateRole::Candidate => "candidate",
+            StateRole::Leader => "leader",
+        });
+        let vote = state.vote.map(|vote| match vote {
+            Vote::Nobody => "-1".into(),
+            Vote::For(peer) => peer.to_string(),
+        });
+        self.known("term", state.term)
+            .text("role", role)
+            .known("vote", vote)
+            .known("commit", state.commit)
+    }
+
+    fn message(self, message: &Message) -> Self {
+        self.json("to", &message.to)
+            .text("type", Some(message.kind.name()))
+            .known("answers", message.answers)
+            .known("term", message.term)
+            .known("index", message.index)
+            .known("log_term", message.log_term)
+            .known("entries", message.entries)
+            .known("commit", message.commit)
+            .known("reject", message.reject)
+            .flag("by_test", message.by_test)
+    }
+}
+
+fn quoted(text: &str) -> String {
+    // This cannot fail: every string is valid JSON.
+    serde_json::to_string(text).unwrap_or_default()
+}
+
+fn list<T>(items: &[T], write: fn(&T) -> String) -> String {
+    format!("[{}]", items.iter().map(write).collect::<Vec<_>>().join(","))
+}
+
+fn entry(Entry { term, command }: &Entry) -> String {
+    match command {
+        Some(command) => format!("[{term},{}]", quoted(command)),
+        None => format!("[{term}]"),
+    }
+}
+
+fn fields(action: &Action) -> Fields {
+    let line = |name| Fields::default().known("peer", action.peer()).text("do", Some(name));
+    match action {
+        Action::Start { .. } => line("start"),
+        Action::Crash { error, .. } => line("crash").text("error", error.as_deref()),
+        Action::State { state, .. } => line("state").state(state),
+        Action::Log { after, entries, .. } => {
+            line("log").json("after", after).json("entries", &list(entries, entry))
+        }
+        Action::Snapshot { index, term, .. } => {
+            line("snapshot").json("index", index).known("term", *term)
+        }
+        Action::Apply { index, command, snapshot, .. } => line("apply")
+            .json("index", index)
+            .text("command", command.as_deref())
+            .flag("snapshot", *snapshot),
+        Action::Propose { command, .. } => line("propose").text("command", Some(command)),
+        Action::Timeout { .. } => line("timeout"),
+        Action::Send { id, message, .. } => line("send").json("id", id).message(message),
+        Action::Receive { id, .. } => line("receive").json("id", id),
+        Action::Lost { id } => line("lost").json("id", id),
+        Action::Reply { id, term, reject } => {
+            line("reply").json("id", id).known("term", *term).known("reject", *reject)
+        }
+        Action::Partition { groups } => {
+            line("partition").json("groups", &list(groups, |group| list(group, u64::to_string)))
+        }
+        Action::Heal => line("heal"),
+        Action::Note { text } => line("note").text("text", Some(text)),
+        Action::Case => line("case"),
+        Action::Expect { since_us, peers, command } => line("expect")
+            .json("since", since_us)
+            .json("peers", &list(peers, u64::to_string))
+            .text("command", command.as_deref()),
+        Action::End { passed, text } => line("end").json("passed", passed).text("text", Some(text)),
+    }
+}
+
+/// One line, without a line break.
+impl Display for Event {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{{\"at\":{}{}}}", self.at_us, fields(&self.action).0)
+    }
+}
+
+/// One line, without a line break.
+impl Display for Header {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let moment =
+            self.open_at.map(|at| format!(r#"{{"events":{},"at_us":{}}}"#, at.events, at.at_us));
+        let fields = Fields::default()
+            .json("peers", &list(&self.peers, u64::to_string))
+            .text("made_by", Some(&*self.made_by).filter(|text| !text.is_empty()))
+            .text("test", Some(&*self.test).filter(|text| !text.is_empty()))
+            .flag("steps", self.steps)
+            .flag("members_change", self.members_change)
+            .known("open_at", moment);
+        write!(f, "{{\"recording\":{VERSION}{}}}", fields.0)
+    }
+}
+
+/// The whole file. It reads as the same recording, with the same moments.
+impl Display for Recording {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "{}", self.header)?;
+        self.events.iter().try_for_each(|event| writeln!(f, "{event}"))
+    }
+}
