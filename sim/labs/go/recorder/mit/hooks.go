@@ -1,0 +1,64 @@
+// `raft-sim record` adds this file beside recorder.go, and calls to it in Make and in the tester.
+
+package raft
+
+import (
+	"os"
+	"reflect"
+	"sync"
+	"time"
+)
+
+var recPeersByApplyChannel sync.Map
+
+// recMake runs at the start of Make, and its result at the end. `made` points to Make's result.
+func recMake(ends interface{}, me int64, applyChannel, made interface{}) func() {
+	p := recNewPeer(reflect.ValueOf(ends), me)
+	if p == nil {
+		return func() {}
+	}
+	if p.cluster.isDaemon {
+		go recExitWithTester(os.Getppid())
+	}
+	recPeersByApplyChannel.Store(reflect.ValueOf(applyChannel).Pointer(), p)
+	return func() {
+		if rf, ok := reflect.ValueOf(made).Elem().Interface().(*Raft); ok && rf != nil {
+			p.watch(rf)
+			p.attachTo(recLockOf(rf))
+		}
+	}
+}
+
+func (p *recPeer) attachTo(lock *recMutex) {
+	if lock == nil {
+		p.ifAlive(func() { p.cluster.note("Raft has no sync.Mutex, so states and logs are not recorded.") })
+		return
+	}
+	attached := make(chan struct{})
+	go func() {
+		lock.Lock()
+		lock.peer = p
+		lock.Unlock()
+		close(attached)
+	}()
+	select {
+	case <-attached:
+	case <-time.After(50 * time.Millisecond): // the lock's holder may be waiting for the tester
+	}
+}
+
+// recApplied runs in the tester. A tap would give the channel a buffer, which hides deadlocks.
+func recApplied(applyChannel, message interface{}) {
+	if found, ok := recPeersByApplyChannel.Load(reflect.ValueOf(applyChannel).Pointer()); ok {
+		p := found.(*recPeer)
+		p.ifAlive(func() { p.applied(reflect.ValueOf(message)) })
+	}
+}
+
+// recExitWithTester ends a daemon whose tester has died without stopping it.
+func recExitWithTester(tester int) {
+	for os.Getppid() == tester {
+		time.Sleep(100 * time.Millisecond)
+	}
+	os.Exit(1)
+}

@@ -1,0 +1,928 @@
+// Records the tests of a 6.824 or 6.5840 Raft for the Raft playground. MIT or Apache-2.0.
+//
+// Put this file beside raft.go, and change one word in `type Raft struct`:
+//
+//	mu sync.Mutex   ->   mu recMutex
+//
+// Then `go test -run 3B` writes one file for each test into the folder `recordings`.
+// Undo both steps before you hand in.
+//
+// This is one file so that it is easy to add. Its parts are the lock, the file, fields, the state,
+// the log, messages and applied commands. It is written in Go 1.15, as the older labs are.
+
+package raft
+
+import (
+	"bytes"
+	"encoding/gob"
+	"encoding/json"
+	"fmt"
+	"hash/crc32"
+	"io/ioutil"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"runtime"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+	"unsafe"
+)
+
+// The lock
+
+// recMutex records the Raft around it before each Unlock, when the state is consistent.
+type recMutex struct {
+	sync.RWMutex
+	peer *recPeer
+}
+
+func (m *recMutex) Lock() {
+	m.RWMutex.Lock()
+	if m.peer == nil && recGivenFile == "" {
+		m.attach()
+	}
+	if m.peer != nil {
+		atomic.StoreInt64(&m.peer.changedAt, recNow())
+	}
+}
+
+func (m *recMutex) Unlock() {
+	if m.peer != nil {
+		m.peer.look()
+	}
+	m.RWMutex.Unlock()
+}
+
+// attach starts to record the Raft that has m as a field, unless Make is still filling it.
+func (m *recMutex) attach() {
+	if len(recRaft.lock) != 1 || strings.Contains(recStacks(false), ".Make(") {
+		return
+	}
+	offset := recRaftType.Field(recRaft.lock[0]).Offset
+	rf := (*Raft)(unsafe.Pointer(uintptr(unsafe.Pointer(m)) - offset))
+	raft := reflect.ValueOf(rf)
+	if m.peer = recNewPeer(recRaft.peers.in(raft), recRaft.me.number(raft)); m.peer != nil {
+		m.peer.watch(rf)
+		m.peer.tapApplyChannel()
+		m.peer.look()
+	}
+}
+
+// The file
+
+// recGivenFile is set by `raft-sim record`, which adds hooks to Make and to the tester.
+var recGivenFile = os.Getenv("RAFT_RECORDING")
+
+var (
+	recLastTime, recLastID int64
+
+	recGuard    sync.Mutex                      // for the variables below, all clusters and all peers
+	recClusters = map[interface{}]*recCluster{} // by the channel of their network
+	recPeers    = map[*Raft]*recPeer{}
+	recRoles    = map[string]string{} // from the student's constants to the format's names
+)
+
+type recCluster struct {
+	file  *os.File
+	peers map[int64]*recPeer // the latest life of each
+	notes map[string]bool
+	isDaemon bool
+}
+
+// recPeer is one life of a peer, from Make to Kill.
+type recPeer struct {
+	changedAt        int64 // the time of the next change: after its causes, before its messages
+	me               int64
+	cluster          *recCluster
+	raft             reflect.Value
+	started, crashed bool
+
+	state        recState
+	askedInTerm  int64 // the term of its latest request for a vote
+	handlers     int   // the number of running RPC handlers
+	snapshot     int64
+	entries      []recEntry // after the snapshot
+	hasLog bool // false until its first `log` line
+	logIsUnknown bool
+	lastApplied int64
+	offered      map[int64]bool // snapshots that CondInstallSnapshot may have refused
+}
+
+// recNow returns µs of the wall clock, which all processes share, and never the same value twice.
+func recNow() int64 {
+	for {
+		last, now := atomic.LoadInt64(&recLastTime), time.Now().UnixNano()/1000
+		if now <= last {
+			now = last + 1
+		}
+		if atomic.CompareAndSwapInt64(&recLastTime, last, now) {
+			return now
+		}
+	}
+}
+
+func recStacks(all bool) string {
+	for size := 1 << 14; ; size *= 8 {
+		buffer := make([]byte, size)
+		if used := runtime.Stack(buffer, all); used < size {
+			return string(buffer[:used])
+		}
+	}
+}
+
+// recIsDaemon returns true if the peer has a process of its own, as in the labs since 2026.
+func recIsDaemon(end reflect.Value) bool {
+	call := end.FieldByName("callf")
+	return call.IsValid() && !call.IsNil()
+}
+
+// recNewPeer returns nil for a Raft without a network, as a student's unit test may build.
+func recNewPeer(ends reflect.Value, me int64) *recPeer {
+	if !ends.IsValid() || ends.Len() == 0 || ends.Index(0).IsNil() {
+		return nil
+	}
+	recGuard.Lock()
+	defer recGuard.Unlock()
+	first := ends.Index(0).Elem()
+	network := recExport(first.FieldByName("ch")).Interface()
+	if recClusters[network] == nil {
+		file := recOpenFile(ends.Len(), recIsDaemon(first))
+		recClusters[network] = &recCluster{file, map[int64]*recPeer{}, map[string]bool{}, recIsDaemon(first)}
+	}
+	p := &recPeer{me: me, cluster: recClusters[network], changedAt: recNow(), offered: map[int64]bool{}}
+	if old := p.cluster.peers[me]; old != nil {
+		old.crash(p.changedAt - 1)
+	}
+	p.cluster.peers[me] = p
+	p.cluster.loadLayout()
+	for to := 0; to < ends.Len(); to++ {
+		if end := ends.Index(to); !end.IsNil() {
+			p.tapEnd(to, end.Elem())
+		}
+	}
+	return p
+}
+
+func recOpenFile(peers int, isDaemon bool) *os.File {
+	path, test, flags := recGivenFile, "test", os.O_CREATE|os.O_WRONLY|os.O_APPEND
+	if isDaemon {
+		// The tester's random name is the only thing that the processes of one test share.
+		test = "test-" + os.Args[len(os.Args)-peers-1]
+		recLastID = int64(os.Getpid()) * 1e7
+	} else if path == "" {
+		caller := regexp.MustCompile(`\.(Test\w+)\(.*\n.*\ntesting\.tRunner`)
+		if found := caller.FindStringSubmatch(recStacks(true)); found != nil {
+			test = found[1]
+		}
+		flags |= os.O_TRUNC
+	}
+	if path == "" {
+		path = filepath.Join("recordings", test+".jsonl")
+		os.Mkdir("recordings", 0777) // OpenFile reports a failure
+	}
+	file, err := os.OpenFile(path, flags, 0666)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "recorder.go:", err)
+		os.Exit(1)
+	}
+	if info, err := file.Stat(); err == nil && info.Size() == 0 {
+		numbers := make([]int, peers)
+		for i := range numbers {
+			numbers[i] = i
+		}
+		fmt.Fprintf(file, `{"recording":1,"peers":%s,"made_by":"6.5840","test":%s}`+"\n", recJSON(numbers), recJSON(test))
+	}
+	return file
+}
+
+func (p *recPeer) watch(rf *Raft) {
+	recGuard.Lock()
+	defer recGuard.Unlock()
+	p.raft, recPeers[rf] = reflect.ValueOf(rf), p
+	for name, field := range map[string]recField{
+		"currentTerm": recRaft.term, "votedFor": recRaft.vote, "role": recRaft.role,
+		"commitIndex": recRaft.commit, "log": recRaft.log,
+	} {
+		if field == nil {
+			p.cluster.note("Raft has no field with a name like " + name + ", so that is not recorded.")
+		}
+	}
+}
+
+// write adds events of one moment. It has no buffer, because a failing test ends with log.Fatalf.
+func (p *recPeer) write(at int64, events ...string) {
+	if p.crashed || len(events) == 0 {
+		return
+	}
+	if !p.started {
+		p.started, events = true, append([]string{`"start"`}, events...)
+	}
+	var lines bytes.Buffer
+	for _, event := range events {
+		fmt.Fprintf(&lines, `{"at":%d,"peer":%d,"do":%s}`+"\n", at, p.me, event)
+	}
+	p.cluster.file.Write(lines.Bytes())
+}
+
+func (c *recCluster) note(text string) {
+	if !c.notes[text] {
+		c.notes[text] = true
+		fmt.Fprintf(c.file, `{"at":%d,"do":"note","text":%s}`+"\n", recNow(), recJSON("Recorder: "+text))
+	}
+}
+
+func (p *recPeer) crash(at int64) {
+	p.write(at, `"crash"`)
+	p.crashed, p.entries = true, nil
+}
+
+// ifAlive runs record under recGuard. It first notices killed peers, since Kill only sets a field.
+func (p *recPeer) ifAlive(record func()) {
+	recGuard.Lock()
+	defer recGuard.Unlock()
+	for _, peer := range p.cluster.peers {
+		if !peer.crashed && recRaft.dead.number(peer.raft) > 0 {
+			peer.crash(recNow())
+		}
+	}
+	if !p.crashed {
+		record()
+	}
+}
+
+func recJSON(value interface{}) []byte {
+	text, _ := json.Marshal(value) // only texts and numbers
+	return text
+}
+
+// recCommand returns a short JSON text. Long commands stay distinct by a checksum.
+func recCommand(command interface{}) []byte {
+	if command == nil {
+		return recJSON("")
+	}
+	text := fmt.Sprint(command)
+	if len(text) > 32 {
+		text = fmt.Sprintf("%.20s… %08x", text, crc32.ChecksumIEEE([]byte(text)))
+	}
+	return recJSON(text)
+}
+
+// Fields
+
+// recField is the path to a field through nested structs, or nil if there is no such field.
+type recField []int
+
+const (
+	recIndexName    = `(index|idx|ind|id)`
+	recSnapshotName = `.*(include|snap|compact).*`
+)
+
+var recRaftType = reflect.TypeOf((*Raft)(nil)).Elem()
+
+// If the recorder misses a field of yours, add its name here, in lower case and without `_`.
+var recRaft = struct {
+	lock, peers, me, dead, persister, applyChannel recField
+	term, vote, role, commit                       recField
+	log, snapshotIndex, snapshotTerm, logOffset    recField
+}{
+	lock:          recFind(recRaftType, recIsLock, `mu`, `.*`),
+	peers:         recFind(recRaftType, recIs(reflect.Slice), `peers`),
+	me:            recFind(recRaftType, recIsNumber, `me`),
+	dead:          recFind(recRaftType, recIs(reflect.Int32), `dead`),
+	persister:     recFind(recRaftType, recIs(reflect.Struct), `persister`),
+	applyChannel:  recFind(recRaftType, recIsApplyChannel, `.*`),
+	term:          recFind(recRaftType, recIsNumber, `cur.*term.*`, `(my|now)?term(id)?`),
+	vote:          recFind(recRaftType, recIsNumber, `voted?(for|to).*`, `voted?`),
+	role:          recFind(recRaftType, recIsRole, `.*role`, `stat(e|us)`, `(cur.*|raft|server|node|peer|my)(stat(e|us)|type)`, `identity|mode|isleader`),
+	commit:        recFind(recRaftType, recIsNumber, `(last)?commit(t?ed)?(log)?`+recIndexName+`?`),
+	log:           recFind(recRaftType, recIsLog, `logs?`, `.*(log|entr).*`, `.*`),
+	snapshotIndex: recFind(recRaftType, recIsNumber, `lastincluded?`+recIndexName, recSnapshotName+recIndexName),
+	snapshotTerm:  recFind(recRaftType, recIsNumber, recSnapshotName+`term`),
+	logOffset:     recFind(recRaftType, recIsNumber, `(log)?(offset|base|start|first)(log)?`+recIndexName+`?`, `index0`),
+}
+
+// recForeignField matches fields of a Raft that do not hold its present state.
+var recForeignField = regexp.MustCompile(`pending|waiting|args?$|msg$|^rf$|^raft$`)
+
+// recFind returns the field whose type fits and whose name matches the earliest pattern.
+// A nested field has two names: `snapshot.Index` is `index` and `snapshotindex`.
+func recFind(t reflect.Type, fits func(reflect.Type) bool, patterns ...string) recField {
+	for _, pattern := range patterns {
+		name := regexp.MustCompile(`^(` + pattern + `)$`)
+		for depth := 0; depth < 3; depth++ {
+			if field := recFindAt(recPointee(t), depth, "", fits, name); field != nil {
+				return field
+			}
+		}
+	}
+	return nil
+}
+
+func recFindAt(t reflect.Type, depth int, outer string, fits func(reflect.Type) bool, pattern *regexp.Regexp) recField {
+	for i := 0; t.Kind() == reflect.Struct && i < t.NumField(); i++ {
+		name := strings.ToLower(strings.Replace(t.Field(i).Name, "_", "", -1))
+		inner := recPointee(t.Field(i).Type)
+		switch {
+		case inner.Kind() != reflect.Chan && recForeignField.MatchString(name):
+		case depth == 0 && fits(inner) && (pattern.MatchString(name) || pattern.MatchString(outer+name)):
+			return recField{i}
+		case depth > 0 && name != "persister" && strings.HasPrefix(inner.PkgPath(), recRaftType.PkgPath()):
+			if rest := recFindAt(inner, depth-1, name, fits, pattern); rest != nil {
+				return append(recField{i}, rest...)
+			}
+		}
+	}
+	return nil
+}
+
+func recPointee(t reflect.Type) reflect.Type {
+	if t.Kind() == reflect.Ptr {
+		return t.Elem()
+	}
+	return t
+}
+
+func recIs(kind reflect.Kind) func(reflect.Type) bool {
+	return func(t reflect.Type) bool { return t.Kind() == kind }
+}
+
+func recIsLock(t reflect.Type) bool { return t.Name() == "recMutex" }
+
+func recIsNumber(t reflect.Type) bool {
+	isAtomic := t.PkgPath() == "sync/atomic" && strings.Contains(strings.ToLower(t.Name()), "int")
+	return isAtomic || t.Kind() >= reflect.Int && t.Kind() <= reflect.Uint64
+}
+
+func recIsRole(t reflect.Type) bool {
+	return recIsNumber(t) || t.Kind() == reflect.String || t.Kind() == reflect.Bool
+}
+
+func recIsLog(t reflect.Type) bool {
+	return t.Kind() == reflect.Slice && recFind(t.Elem(), recIsNumber, `.*term.*`) != nil
+}
+
+func recIsApplyChannel(t reflect.Type) bool {
+	return t.Kind() == reflect.Chan && t.Elem().Name() == "ApplyMsg"
+}
+
+// in returns the field of v. The result is not valid if the field is missing or behind nil.
+func (f recField) in(v reflect.Value) reflect.Value {
+	if f == nil {
+		return reflect.Value{}
+	}
+	for _, i := range f {
+		if v = reflect.Indirect(v); v.IsValid() {
+			v = v.Field(i)
+		}
+	}
+	return reflect.Indirect(v)
+}
+
+// number returns the field of v, or -1. It loads atomically, as some Rafts store without the lock.
+func (f recField) number(v reflect.Value) int64 {
+	if v = f.in(v); v.Kind() == reflect.Struct {
+		v = v.FieldByName("v") // of atomic.Int64 and its like
+	}
+	switch v.Kind() {
+	case reflect.Int32, reflect.Uint32:
+		return int64(atomic.LoadInt32((*int32)(unsafe.Pointer(v.UnsafeAddr()))))
+	case reflect.Int64, reflect.Uint64:
+		return atomic.LoadInt64((*int64)(unsafe.Pointer(v.UnsafeAddr())))
+	case reflect.Int, reflect.Int8, reflect.Int16:
+		return v.Int()
+	case reflect.Uint, reflect.Uint8, reflect.Uint16:
+		return int64(v.Uint())
+	}
+	return -1
+}
+
+func (f recField) value(v reflect.Value) interface{} {
+	if v = f.in(v); v.IsValid() {
+		return recExport(v).Interface()
+	}
+	return nil
+}
+
+// recExport makes a private field readable and writable.
+func recExport(v reflect.Value) reflect.Value {
+	return reflect.NewAt(v.Type(), unsafe.Pointer(v.UnsafeAddr())).Elem()
+}
+
+// recKnown returns a field of an event, or nothing if the value is unknown.
+func recKnown(name string, value int64) string {
+	if value < 0 {
+		return ""
+	}
+	return `,"` + name + `":` + strconv.FormatInt(value, 10)
+}
+
+// The state
+
+type recState struct {
+	term, vote, commit int64
+	role               string
+}
+
+// look records all changes since the last call. The caller holds the Raft's lock.
+func (p *recPeer) look() {
+	p.ifAlive(func() {
+		defer func() {
+			if recover() != nil {
+				p.cluster.note("the log changes without the Raft's lock, so changes may appear late.")
+			}
+		}()
+		old, now := p.state, p.readState()
+		var events []string
+		if old.role != "" && now.role == "candidate" && now.term == old.term+1 && now.vote == p.me {
+			events = append(events, `"timeout"`)
+		}
+		logEvents := p.logEvents(old.role == "leader" && now.role == "leader")
+		if p.logIsUnknown {
+			now.commit = -1
+		}
+		if p.state = now; now != old {
+			events = append(events, now.event())
+		}
+		p.write(atomic.LoadInt64(&p.changedAt), append(events, logEvents...)...)
+	})
+}
+
+func (p *recPeer) readState() recState {
+	term := recRaft.term.number(p.raft)
+	if !p.hasLog && term <= 0 && recRaft.commit != nil && recRaft.commit.number(p.raft) == -1 {
+		if log := recRaft.log.in(p.raft); log.IsValid() && log.Len() == 0 {
+			recLayout.Bias = 1
+			p.cluster.saveLayout()
+		}
+	}
+	return recState{term, recRaft.vote.number(p.raft), recRaft.commit.index(p.raft), p.readRole(term)}
+}
+
+// readRole learns the student's constants from the first election: a peer starts as a follower,
+// and a candidate that has asked for votes can only get a third role in that term by winning.
+func (p *recPeer) readRole(term int64) string {
+	field := recRaft.role.in(p.raft)
+	if !field.IsValid() {
+		return ""
+	}
+	constant := strconv.FormatInt(recRaft.role.number(p.raft), 10)
+	if !recIsNumber(field.Type()) {
+		constant = strings.ToLower(fmt.Sprint(field))
+	}
+	hasAsked := p.state.role == "candidate" && p.state.term == term && p.askedInTerm == term
+	switch {
+	case recRoles[constant] != "":
+	case len(recRoles) == 0 || constant == "follower":
+		recRoles[constant] = "follower"
+	case hasAsked || constant == "leader" || constant == "true":
+		recRoles[constant] = "leader"
+	default:
+		recRoles[constant] = "candidate"
+	}
+	return recRoles[constant]
+}
+
+func (s recState) event() string {
+	event := `"state"` + recKnown("term", s.term)
+	if s.role != "" {
+		event += `,"role":"` + s.role + `"`
+	}
+	if recRaft.vote != nil && (s.vote < 0 || s.term == 0) {
+		event += `,"vote":-1`
+	} else {
+		event += recKnown("vote", s.vote)
+	}
+	return event + recKnown("commit", s.commit)
+}
+
+// The log
+
+type recEntry struct {
+	term    int64
+	command interface{}
+}
+
+// recLayout says how the student counts. It is learnt from the first peer and the first snapshot.
+var recLayout struct {
+	Bias  int64  // 1 if the first entry has index 0
+	Shift *int64 // the index of log[0] minus that of the snapshot
+}
+
+// A restarted daemon cannot learn the layout again, so it reads this file.
+func (c *recCluster) layoutFile() string {
+	folder, name := filepath.Split(c.file.Name())
+	return filepath.Join(folder, "."+name+".layout")
+}
+
+func (c *recCluster) saveLayout() {
+	if c.isDaemon {
+		ioutil.WriteFile(c.layoutFile(), recJSON(recLayout), 0666)
+	}
+}
+
+func (c *recCluster) loadLayout() {
+	if text, err := ioutil.ReadFile(c.layoutFile()); err == nil {
+		json.Unmarshal(text, &recLayout)
+	}
+}
+
+// index returns the field of v as the paper counts, or -1.
+func (f recField) index(v reflect.Value) int64 {
+	if f == nil {
+		return -1
+	}
+	return f.number(v) + recLayout.Bias
+}
+
+// logEvents returns the changes of snapshot and log.
+func (p *recPeer) logEvents(isLeader bool) (events []string) {
+	log := recRaft.log.in(p.raft)
+	if !log.IsValid() || p.logIsUnknown {
+		return nil
+	}
+	fields := recFieldsOf(log.Type().Elem())
+	first, snapshot, ok := p.locate(log, fields)
+	if !ok {
+		p.logIsUnknown = true
+		p.cluster.note("logs are not recorded after a snapshot. Give your entries a field Index, or Raft a field lastIncludedIndex.")
+		return nil
+	}
+	if snapshot > p.snapshot {
+		term := recRaft.snapshotTerm.number(p.raft)
+		if term <= 0 && first == snapshot && log.Len() > 0 {
+			term = fields.term.number(log.Index(0))
+		}
+		events = append(events, p.compact(snapshot, term))
+	}
+	covered := int(p.snapshot + 1 - first)
+	if covered > log.Len() {
+		covered = log.Len()
+	}
+	return append(events, p.entryEvents(log.Slice(covered, log.Len()), fields, isLeader)...)
+}
+
+// locate returns the index of log[0] and that of the snapshot.
+func (p *recPeer) locate(log reflect.Value, fields *recFields) (first, snapshot int64, ok bool) {
+	if snapshot = recRaft.snapshotIndex.index(p.raft); recRaft.snapshotIndex == nil {
+		snapshot = recRaft.logOffset.index(p.raft)
+	}
+	first, hasIndexes := recFirstIndex(log, fields)
+	switch {
+	case hasIndexes && first > 1 && (recRaft.snapshotIndex == nil || snapshot < first-1):
+		return first, first, true // log[0] keeps the snapshot's index and term
+	case snapshot > 1 && hasIndexes && first > 0:
+		return first, snapshot, true
+	case snapshot > 1:
+		shift := p.shift(snapshot, log.Len())
+		return snapshot + shift, snapshot, shift == 0 || shift == 1
+	case log.Len() > 0 && fields.isPlaceholder(log.Index(0)):
+		first = 0
+	default:
+		first = 1
+	}
+	mayBeCut := !p.hasLog || int(first)+log.Len() <= len(p.entries) || p.handlers > 0
+	return first, 0, hasIndexes || recRaft.snapshotIndex != nil || !mayBeCut || !p.hasSavedSnapshot()
+}
+
+// recFirstIndex counts back from the last entry, because log[0] may be an empty placeholder.
+func recFirstIndex(log reflect.Value, fields *recFields) (first int64, ok bool) {
+	if log.Len() == 0 || fields.entryIndex == nil {
+		return 0, false
+	}
+	first = fields.entryIndex.index(log.Index(log.Len()-1)) - int64(log.Len()-1)
+	return first, first >= 0
+}
+
+// shift learns from the first snapshot of a test, which leaves the end of the log where it is.
+func (p *recPeer) shift(snapshot int64, length int) int64 {
+	if recLayout.Shift == nil {
+		p.cluster.loadLayout()
+	}
+	if recLayout.Shift == nil {
+		last := p.snapshot + int64(len(p.entries))
+		if last <= snapshot && length <= 1 {
+			last = snapshot
+		}
+		shift := last - int64(length-1) - snapshot
+		recLayout.Shift = &shift
+		p.cluster.saveLayout()
+	}
+	return *recLayout.Shift
+}
+
+func (p *recPeer) hasSavedSnapshot() bool {
+	field := recRaft.persister.in(p.raft)
+	if !field.IsValid() {
+		return false
+	}
+	persister, ok := recExport(field).Addr().Interface().(interface{ ReadSnapshot() []byte })
+	return ok && len(persister.ReadSnapshot()) > 0
+}
+
+func (p *recPeer) compact(index, term int64) string {
+	if covered := int(index - p.snapshot); covered < len(p.entries) {
+		p.entries = p.entries[covered:]
+	} else {
+		p.entries = nil
+	}
+	if p.snapshot = index; term == 0 {
+		term = -1
+	}
+	return `"snapshot"` + recKnown("index", index) + recKnown("term", term)
+}
+
+func (p *recPeer) entryEvents(log reflect.Value, fields *recFields, isLeader bool) (events []string) {
+	same := 0
+	for ; same < log.Len() && same < len(p.entries); same++ {
+		entry, known := log.Index(same), p.entries[same]
+		// Comparing commands is slow. Only a handler replaces entries, and mostly near the end.
+		isAtRisk := p.handlers > 0 && log.Len()-same <= 64
+		if fields.term.number(entry) != known.term || isAtRisk && !reflect.DeepEqual(fields.command.value(entry), known.command) {
+			break
+		}
+	}
+	if same == log.Len() && same == len(p.entries) && p.hasLog {
+		return nil
+	}
+	p.entries, p.hasLog = p.entries[:same], true
+	var texts []string
+	for i := same; i < log.Len(); i++ {
+		entry := recEntry{fields.term.number(log.Index(i)), fields.command.value(log.Index(i))}
+		p.entries = append(p.entries, entry)
+		texts = append(texts, fmt.Sprintf("[%d,%s]", entry.term, recCommand(entry.command)))
+		if isLeader && entry.command != nil {
+			events = append(events, fmt.Sprintf(`"propose","command":%s`, recCommand(entry.command)))
+		}
+	}
+	return append(events, fmt.Sprintf(`"log","after":%d,"entries":[%s]`, p.snapshot+int64(same), strings.Join(texts, ",")))
+}
+
+// Messages
+
+// recFields are the fields of an entry, a request or a reply.
+type recFields struct {
+	term, entryIndex, command                     recField
+	index, logTerm, entries, commit, preVote, yes recField
+}
+
+var recFieldsByType = map[reflect.Type]*recFields{} // under recGuard
+
+func recFieldsOf(t reflect.Type) *recFields {
+	if recFieldsByType[t] == nil {
+		recFieldsByType[t] = &recFields{
+			term:       recFind(t, recIsNumber, `term`, `(cur.*|leader|candidate|follower|reply|log|entry|command)s?term`, `term.*`),
+			entryIndex: recFind(t, recIsNumber, `(log|entry)?(index|idx)`, `commandindex`),
+			command:    recFind(t, recIs(reflect.Interface), `command|cmd`, `.*`),
+			index:      recFind(t, recIsNumber, `pre.*`+recIndexName, `.*last.*log`+recIndexName, `.*(last|snap).*`+recIndexName),
+			logTerm:    recFind(t, recIsNumber, `pre.*term`, `.*(last|snap).*term`),
+			entries:    recFind(t, recIsLog, `.*`),
+			commit:     recFind(t, recIsNumber, `.*commit.*`),
+			preVote:    recFind(t, recIs(reflect.Bool), `(is)?pre(vote)?`),
+			yes:        recFind(t, recIs(reflect.Bool), `.*(succ|grant|accept|agree).*`, `ok|voted?|result`),
+		}
+	}
+	return recFieldsByType[t]
+}
+
+// isPlaceholder returns true for the unused entry at index 0.
+func (f *recFields) isPlaceholder(entry reflect.Value) bool {
+	return f.term.number(entry) <= 0 || f.entryIndex.index(entry) == 0 && f.command.value(entry) == nil
+}
+
+func recMessageType(method string, args reflect.Value) string {
+	name := strings.ToLower(method)
+	if strings.Contains(name, "prevote") || recFieldsOf(args.Type()).preVote.value(args) == true {
+		return "pre_vote"
+	}
+	for _, known := range []string{"vote", "snapshot", "append", "heartbeat"} {
+		if strings.Contains(name, known) {
+			return known
+		}
+	}
+	return method
+}
+
+// tapEnd leads all calls of a labrpc.ClientEnd through p.send and p.receiveReply.
+func (p *recPeer) tapEnd(to int, end reflect.Value) {
+	if recIsDaemon(end) {
+		forward := (*func(string, string, []byte) ([]byte, bool))(unsafe.Pointer(end.FieldByName("callf").UnsafeAddr()))
+		original := *forward
+		*forward = func(name, method string, args []byte) ([]byte, bool) {
+			id, wrapped := p.send(to, method, args)
+			if wrapped == nil {
+				return original(name, method, args)
+			}
+			reply, ok := original(name, recHandler, wrapped)
+			return p.receiveReply(id, reply, ok), ok
+		}
+		return
+	}
+	network, tap := recSwapChannel(end.FieldByName("ch"))
+	done := reflect.SelectCase{Dir: reflect.SelectRecv}
+	if field := end.FieldByName("done"); field.IsValid() {
+		done.Chan = recExport(field)
+	}
+	go func() {
+		for {
+			chosen, request, _ := reflect.Select([]reflect.SelectCase{done, {Dir: reflect.SelectRecv, Chan: tap}})
+			if chosen == 0 {
+				return
+			}
+			p.relay(to, recCopy(request), network, done)
+		}
+	}()
+}
+
+// relay passes a request of labrpc on to the network, and later its reply back to the caller.
+func (p *recPeer) relay(to int, request, network reflect.Value, done reflect.SelectCase) {
+	method, args := recExport(request.FieldByName("svcMeth")), recExport(request.FieldByName("args"))
+	id, wrapped := p.send(to, method.String(), args.Bytes())
+	if wrapped != nil {
+		method.SetString(recHandler)
+		args.SetBytes(wrapped)
+		if argsType := request.FieldByName("argsType"); argsType.IsValid() {
+			recExport(argsType).Set(reflect.ValueOf(reflect.TypeOf(wrapped)))
+		}
+	}
+	caller, replies := recSwapChannel(request.FieldByName("replyCh"))
+	if chosen, _, _ := reflect.Select([]reflect.SelectCase{done, {Dir: reflect.SelectSend, Chan: network, Send: request}}); chosen == 0 {
+		replies.Close() // the caller gets a failure
+	}
+	go func() {
+		reply, _ := replies.Recv()
+		if reply = recCopy(reply); wrapped != nil {
+			body := recExport(reply.FieldByName("reply"))
+			body.SetBytes(p.receiveReply(id, body.Bytes(), reply.FieldByName("ok").Bool()))
+		}
+		caller.Send(reply)
+	}()
+}
+
+// recSwapChannel puts a new channel into a field.
+func recSwapChannel(field reflect.Value) (old, fresh reflect.Value) {
+	field = recExport(field)
+	old, fresh = recCopy(field), reflect.MakeChan(reflect.ChanOf(reflect.BothDir, field.Type().Elem()), 0)
+	field.Set(fresh)
+	return old, fresh
+}
+
+func recCopy(v reflect.Value) reflect.Value {
+	addressable := reflect.New(v.Type()).Elem()
+	addressable.Set(v)
+	return addressable
+}
+
+func recEncode(value interface{}) []byte {
+	var buffer bytes.Buffer
+	gob.NewEncoder(&buffer).Encode(value) // the caller's labrpc reports a reply that it cannot decode
+	return buffer.Bytes()
+}
+
+// recDecodeArgs returns a pointer to the arguments of a handler. Like labrpc, it ignores errors.
+func recDecodeArgs(handler reflect.Method, encoded []byte) reflect.Value {
+	args := reflect.New(recPointee(handler.Type.In(1)))
+	gob.NewDecoder(bytes.NewReader(encoded)).DecodeValue(args)
+	return args
+}
+
+// send records a request and wraps it for RecordedCall. It returns nil if Raft has no such method.
+func (p *recPeer) send(to int, method string, encoded []byte) (id int64, wrapped []byte) {
+	handler, ok := reflect.PtrTo(recRaftType).MethodByName(strings.TrimPrefix(method, "Raft."))
+	if !ok || handler.Type.NumIn() != 3 {
+		return 0, nil
+	}
+	id = atomic.AddInt64(&recLastID, 2) // the reply has the next number
+	args := recDecodeArgs(handler, encoded)
+	isRecorded := false
+	p.ifAlive(func() {
+		fields, kind := recFieldsOf(args.Type()), recMessageType(handler.Name, args)
+		event := fmt.Sprintf(`"send","id":%d,"to":%d,"type":"%s"`, id, to, kind) + recKnown("term", fields.term.number(args))
+		event += recKnown("index", fields.index.index(args)) + recKnown("log_term", fields.logTerm.number(args))
+		if entries := fields.entries.in(args); entries.IsValid() {
+			event += recKnown("entries", int64(entries.Len()))
+		}
+		p.write(recNow(), event+recKnown("commit", fields.commit.index(args)))
+		if isRecorded = true; kind == "vote" {
+			p.askedInTerm = fields.term.number(args)
+		}
+	})
+	if !isRecorded {
+		return 0, nil
+	}
+	return id, recEncode(append([]byte(fmt.Sprintln(id, p.me, handler.Index)), encoded...))
+}
+
+const recHandler = "Raft.RecordedCall"
+
+// RecordedCall receives every request together with its number, and calls the student's handler.
+func (rf *Raft) RecordedCall(wrapped []byte, encodedReply *[]byte) {
+	var id, from, method int64
+	request := bytes.NewBuffer(wrapped)
+	fmt.Fscanln(request, &id, &from, &method)
+	handler := reflect.TypeOf(rf).Method(int(method))
+	args, reply := recDecodeArgs(handler, request.Bytes()), reflect.New(handler.Type.In(2).Elem())
+	if handler.Type.In(1).Kind() != reflect.Ptr {
+		args = args.Elem()
+	}
+	if p := recPeerOf(rf); p != nil {
+		p.ifAlive(func() {
+			p.handlers++
+			p.write(recNow(), `"receive"`+recKnown("id", id))
+		})
+		defer p.ifAlive(func() {
+			if p.handlers--; *encodedReply != nil { // a handler that panics sends nothing
+				p.write(recNow(), recReplyEvent(id, from, recMessageType(handler.Name, args), args, reply))
+			}
+		})
+	}
+	handler.Func.Call([]reflect.Value{reflect.ValueOf(rf), args, reply})
+	*encodedReply = recEncode(reply.Interface())
+}
+
+func recPeerOf(rf *Raft) *recPeer {
+	recGuard.Lock()
+	p := recPeers[rf]
+	recGuard.Unlock()
+	if lock := recLockOf(rf); p == nil && lock != nil {
+		lock.Lock() // attaches a Raft that has not used its lock yet
+		defer lock.Unlock()
+		return lock.peer
+	}
+	return p
+}
+
+func recLockOf(rf *Raft) *recMutex {
+	if field := recRaft.lock.in(reflect.ValueOf(rf)); field.IsValid() {
+		return recExport(field).Addr().Interface().(*recMutex)
+	}
+	return nil
+}
+
+func recReplyEvent(id, to int64, kind string, args, reply reflect.Value) string {
+	fields := recFieldsOf(reply.Type())
+	term := fields.term.number(reply)
+	event := fmt.Sprintf(`"send","id":%d,"to":%d,"type":"%s_response","answers":%d`, id+1, to, kind, id) + recKnown("term", term)
+	if yes := fields.yes.in(reply); yes.IsValid() {
+		return fmt.Sprintf(`%s,"reject":%t`, event, !yes.Bool())
+	}
+	if kind == "snapshot" { // the paper's reply has only a term
+		return fmt.Sprintf(`%s,"reject":%t`, event, term > recFieldsOf(args.Type()).term.number(args))
+	}
+	return event
+}
+
+// receiveReply records and unwraps a reply of RecordedCall.
+func (p *recPeer) receiveReply(id int64, wrapped []byte, ok bool) (reply []byte) {
+	if ok {
+		p.ifAlive(func() { p.write(recNow(), `"receive"`+recKnown("id", id+1)) })
+		atomic.StoreInt64(&p.changedAt, recNow()) // the caller may hold the lock while it waits
+		gob.NewDecoder(bytes.NewReader(wrapped)).Decode(&reply)
+	}
+	return reply
+}
+
+// Applied commands
+
+func (p *recPeer) tapApplyChannel() {
+	field := recRaft.applyChannel.in(p.raft)
+	if !field.IsValid() || field.IsNil() {
+		return
+	}
+	tester, tap := recSwapChannel(field)
+	go func() {
+		for message, ok := tap.Recv(); ok; message, ok = tap.Recv() {
+			p.ifAlive(func() { p.applied(message) })
+			tester.Send(message)
+		}
+		tester.Close()
+	}()
+}
+
+// applied records an ApplyMsg.
+func (p *recPeer) applied(message reflect.Value) {
+	field := message.FieldByName
+	isSet := func(name string) bool { return field(name).Kind() == reflect.Bool && field(name).Bool() }
+	snapshot := func(index int64) { p.write(recNow(), `"apply","snapshot":true`+recKnown("index", index)) }
+	index, isCommand := field("CommandIndex"), isSet("CommandValid")
+	if !index.IsValid() { // until 2017
+		index, isCommand = field("Index"), !isSet("UseSnapshot")
+	}
+	switch {
+	case isSet("SnapshotValid") && field("SnapshotIndex").Kind() == reflect.Int:
+		if _, mayRefuse := reflect.PtrTo(recRaftType).MethodByName("CondInstallSnapshot"); mayRefuse {
+			p.offered[field("SnapshotIndex").Int()] = true
+		} else {
+			snapshot(field("SnapshotIndex").Int())
+		}
+	case isCommand && index.Kind() == reflect.Int:
+		if before := index.Int() - 1; p.offered[before] && before != p.lastApplied {
+			snapshot(before)
+		}
+		p.lastApplied = index.Int()
+		p.write(recNow(), fmt.Sprintf(`"apply","index":%d,"command":%s`, index.Int(), recCommand(field("Command").Interface())))
+	}
+}

@@ -1,0 +1,54 @@
+// `raft-sim record` adds this file beside recorder.go, and calls to it in the tests' helpers.
+
+package raft
+
+import (
+	"encoding/json"
+	"reflect"
+)
+
+// RecTester records an action of the tester: the fields of a line, as for fmt.Sprintf.
+func RecTester(format string, values ...interface{}) {
+	rec.Lock()
+	defer rec.Unlock()
+	if rec.file != nil {
+		recEvent(format, values...)
+	}
+}
+
+// RecPartition records that only peers of one group reach each other.
+func RecPartition(groups ...[]uint64) {
+	text, _ := json.Marshal(groups) // cannot fail for numbers
+	RecTester(`"do":"partition","groups":%s`, text)
+}
+
+// recNetwork records all Rafts of a test's network, also those that never get a message.
+// It returns the numbers of the peers.
+func recNetwork(network interface{}) (ids []uint64) {
+	peers := reflect.ValueOf(network)
+	for id := uint64(1); peers.Kind() == reflect.Map && id <= uint64(peers.Len()); id++ {
+		if peer := peers.MapIndex(reflect.ValueOf(id)); peer.IsValid() {
+			r, _ := peer.Interface().(*Raft)
+			recCall(r, nil)()
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+func recIsolate(network interface{}, isolated uint64) {
+	others := []uint64{}
+	for _, id := range recNetwork(network) {
+		if id == isolated && rec.isolated != nil {
+			rec.isolated[id] = true
+		} else if !rec.isolated[id] {
+			others = append(others, id)
+		}
+	}
+	RecPartition(others)
+}
+
+func recRecover() {
+	rec.isolated = map[uint64]bool{}
+	RecTester(`"do":"heal"`)
+}
