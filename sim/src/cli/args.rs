@@ -74,9 +74,12 @@ pub(crate) enum Action {
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct PlayArgs {
-    /// A recording, or one file for each peer; - is the standard input
+    /// A recording or a state trace of etcd raft, or one file for each peer; - is the standard input
     #[arg(value_name = "FILE", required = true)]
     pub(crate) files: Vec<PathBuf>,
+    /// Read plain logs by the patterns in this file (docs/other-rafts.md)
+    #[arg(long, value_name = "FILE")]
+    pub(crate) patterns: Option<PathBuf>,
     /// How many events to show before the first broken rule, or before the end
     #[arg(long, value_name = "N", default_value_t = 20)]
     pub(crate) last: usize,

@@ -6,6 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use raft_sim::recording::Recording;
+use raft_sim::recording::import::{self, LineMeaning, Patterns};
 use raft_sim::{Happening, HappeningKind, MessageKind, TextStyle, World, text};
 
 use crate::args::PlayArgs;
@@ -18,7 +19,11 @@ const FILE_BYTES_MAX: u64 = 512 << 20;
 pub(crate) fn play(args: &PlayArgs, out: &Output) -> Result<u8, String> {
     let texts: Vec<String> = args.files.iter().map(|path| read(path)).collect::<Result<_, _>>()?;
     let name = args.files.iter().map(|path| files::name(path)).collect::<Vec<_>>().join(", ");
-    let recording = Recording::read(&texts.join("\n"));
+    let mut text = texts.join("\n");
+    if let Some(patterns) = &args.patterns {
+        text = translate(&text, patterns, out)?;
+    }
+    let recording = import::read(&text);
     let recording =
         Arc::new(recording.map_err(|error| format!("{name} is no recording: {error}"))?);
     let digest = format!("{:016x}", say_events(&recording, args, out).digest());
@@ -38,6 +43,30 @@ pub(crate) fn play(args: &PlayArgs, out: &Output) -> Result<u8, String> {
     Ok(if recording.findings().is_empty() { CLEAN } else { BROKEN })
 }
 
+/// Turns a plain log into a recording, and says how much of it the patterns understand.
+fn translate(log: &str, path: &Path, out: &Output) -> Result<String, String> {
+    let (name, patterns) = (files::name(path), Patterns::read(&read(path)?));
+    if let Some(error) = patterns.errors().first() {
+        return Err(findings::printable(&format!("{name}: {error}")));
+    }
+    let (mut all, mut understood, mut invalid) = (0, 0, None);
+    for line in log.lines().filter(|line| !line.trim().is_empty()) {
+        all += 1;
+        match patterns.meaning(line) {
+            LineMeaning::Events(_) => understood += 1,
+            LineMeaning::Invalid(error) => invalid = invalid.or(Some(format!("; {error}"))),
+            LineMeaning::Unknown => {}
+        }
+    }
+    let invalid = findings::printable(&invalid.unwrap_or_default());
+    let summary = format!("{name} understands {understood} of {}{invalid}", counted(all, "line"));
+    if understood == 0 {
+        return Err(summary);
+    }
+    out.say(&summary);
+    Ok(patterns.translate(log))
+}
+
 fn read(path: &Path) -> Result<String, String> {
     let (name, mut bytes) = (files::name(path), Vec::new());
     let read =
@@ -46,7 +75,7 @@ fn read(path: &Path) -> Result<String, String> {
         return Err(format!("{name} has more than {} MiB", FILE_BYTES_MAX >> 20));
     }
     // A damaged byte must lose only its line.
-    Ok(text::decode(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into_owned()))
+    text::decode_damaged(&bytes).map_err(|error| format!("{name}: {error}"))
 }
 
 /// Plays the recording, and returns the world at its end.

@@ -133,6 +133,23 @@ pub fn decode(bytes: &[u8]) -> Result<String, TextError> {
     })
 }
 
+/// As [`decode`], but replaces damaged characters, so that they lose only their lines.
+///
+/// # Errors
+/// Returns an error if the bytes do not even begin like text.
+pub fn decode_damaged(bytes: &[u8]) -> Result<String, TextError> {
+    decode(bytes).or_else(|error| {
+        let mut decoder = Decoder { raw: bytes.to_vec(), ..Decoder::default() };
+        // Half a character at the end stays in the decoder.
+        decoder.decode(false)?;
+        let is_binary = decoder.text.iter().take(32).any(|byte| *byte < b'\t');
+        if is_binary || decoder.text.is_empty() {
+            return Err(error);
+        }
+        Ok(String::from_utf8_lossy(&decoder.text).into_owned())
+    })
+}
+
 /// Reads a file of any encoding and any length as UTF-8. The content of a UTF-8 file is not
 /// checked.
 #[derive(Debug)]

@@ -10,6 +10,7 @@
 //! | `order.rs`, `flights.rs` | sorts the lines, and matches sendings with arrivals |
 //! | `peer.rs`, `log.rs` | a peer whose state the lines set |
 //! | `checks/`, `finding.rs`, `contents.rs` | the invariants that can be judged from outside |
+//! | `import/` | traces of etcd raft, and plain logs |
 //! | `wording/` | events and findings in both languages, for the terminal and the page |
 //!
 //! ```
@@ -28,6 +29,7 @@ mod contents;
 mod event;
 mod finding;
 mod flights;
+pub mod import;
 mod log;
 mod message;
 mod order;

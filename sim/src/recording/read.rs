@@ -218,7 +218,7 @@ fn entry(node: &Node<'_>) -> Result<Entry> {
     Ok(Entry { term: position(term)?, command })
 }
 
-fn role(node: &Node<'_>) -> Result<StateRole> {
+pub(super) fn role(node: &Node<'_>) -> Result<StateRole> {
     Ok(match word(node)?.trim_start_matches("state") {
         "follower" => StateRole::Follower,
         "pre_candidate" | "precandidate" => StateRole::PreCandidate,
@@ -247,7 +247,7 @@ fn is_negative(node: &Node<'_>) -> bool {
     node.number().is_some_and(|number| number.whole().is_some_and(i128::is_negative))
 }
 
-fn number(node: &Node<'_>) -> Result<u64> {
+pub(super) fn number(node: &Node<'_>) -> Result<u64> {
     // Nearly all numbers are plain digits, and a long recording has millions.
     if let Value::Number(digits) = node.value
         && let Ok(number) = digits.parse()
@@ -268,7 +268,7 @@ fn numbers(node: &Node<'_>) -> Result<Vec<u64>> {
     list(node, number)
 }
 
-fn text(node: &Node<'_>) -> Result<String> {
+pub(super) fn text(node: &Node<'_>) -> Result<String> {
     node.text().map(String::from).ok_or_else(|| unexpected(node, "a text"))
 }
 
@@ -280,7 +280,7 @@ fn word(node: &Node<'_>) -> Result<String> {
     text(node).map(|text| text.trim().to_ascii_lowercase())
 }
 
-fn flag(node: &Node<'_>) -> Result<bool> {
+pub(super) fn flag(node: &Node<'_>) -> Result<bool> {
     word(node)?.parse().map_err(|_| unexpected(node, "true or false"))
 }
 
@@ -289,11 +289,19 @@ fn list<T>(node: &Node<'_>, read: fn(&Node<'_>) -> Result<T>) -> Result<Vec<T>> 
     items.iter().map(read).collect()
 }
 
-fn optional<T>(node: &Node<'_>, name: &str, read: fn(&Node<'_>) -> Result<T>) -> Result<Option<T>> {
+pub(super) fn optional<T>(
+    node: &Node<'_>,
+    name: &str,
+    read: fn(&Node<'_>) -> Result<T>,
+) -> Result<Option<T>> {
     node.get(name).map(|field| read(field).map_err(|error| error.in_field(name))).transpose()
 }
 
-fn required<T>(node: &Node<'_>, name: &str, read: fn(&Node<'_>) -> Result<T>) -> Result<T> {
+pub(super) fn required<T>(
+    node: &Node<'_>,
+    name: &str,
+    read: fn(&Node<'_>) -> Result<T>,
+) -> Result<T> {
     optional(node, name, read)?.ok_or_else(|| missing(node, name))
 }
 

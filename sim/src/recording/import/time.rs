@@ -1,0 +1,88 @@
+//! Times as programs write them into their logs.
+
+use std::collections::BTreeSet;
+
+use crate::input::json::Decimal;
+
+const SECOND_US: u64 = 1_000_000;
+const DAY_S: u64 = 86_400;
+/// The number of digits of the longest number that is read.
+const DIGITS_MAX: usize = 30;
+
+/// The number of digits at the start of a text.
+pub(super) fn digits(text: &str) -> usize {
+    text.bytes().take(DIGITS_MAX).take_while(u8::is_ascii_digit).count()
+}
+
+/// Reads a time at the start of a text. Returns it in microseconds, with the rest of the text.
+///
+/// It is a clock time, perhaps behind a date, or a number of units of `10^places` microseconds.
+/// Without `places`, a number with a fraction counts seconds, and a whole one milliseconds.
+pub(super) fn read(text: &str, places: Option<i32>) -> Option<(u64, &str)> {
+    let has_fraction = text[digits(text)..].starts_with('.');
+    clock(text).or_else(|| decimal(text, places.unwrap_or(if has_fraction { 6 } else { 3 })))
+}
+
+/// Reads `15:04:05.000123`, `2024/01/02 15:04:05` or `2024-01-02T15:04:05Z`. It ignores a zone.
+fn clock(text: &str) -> Option<(u64, &str)> {
+    let (days, text) = date(text).unwrap_or((0, text));
+    let (hours, text) = part(text, b":")?;
+    let (minutes, text) = part(text, b":")?;
+    let (seconds_us, text) = decimal(text, 6)?;
+    let minute_us = (days * DAY_S + hours * 3_600 + minutes * 60) * SECOND_US;
+    let zone = match text.as_bytes() {
+        [b'Z', ..] => 1,
+        [b'+' | b'-', zone @ ..] if days > 0 => {
+            1 + zone.iter().take(5).take_while(|byte| matches!(byte, b'0'..=b':')).count()
+        }
+        _ => 0,
+    };
+    Some((minute_us.checked_add(seconds_us)?, &text[zone..]))
+}
+
+/// Reads a date as the number of days since the year 0.
+fn date(text: &str) -> Option<(u64, &str)> {
+    let (year, text) = part(text, b"/-")?;
+    let (month, text) = part(text, b"/-")?;
+    let (day, text) = part(text, b" T")?;
+    // Years begin in March here, so that a leap day is the last one.
+    let (year, month) =
+        if month > 2 { (year, month - 3) } else { (year.checked_sub(1)?, month + 9) };
+    Some((year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + day, text))
+}
+
+/// Reads up to four digits and one of the separators.
+fn part<'a>(text: &'a str, separators: &[u8]) -> Option<(u64, &'a str)> {
+    let (number, rest) = text.split_at(digits(text).min(4));
+    let rest = separators.contains(rest.as_bytes().first()?).then(|| &rest[1..])?;
+    Some((number.parse().ok()?, rest))
+}
+
+fn decimal(text: &str, places: i32) -> Option<(u64, &str)> {
+    let whole = Some(digits(text)).filter(|&whole| whole > 0)?;
+    let fraction = text[whole..].strip_prefix('.').map_or(0, digits);
+    let (number, rest) = text.split_at(if fraction > 0 { whole + 1 + fraction } else { whole });
+    Some((u64::try_from(Decimal::parse(number)?.in_parts(places)?).ok()?, rest))
+}
+
+/// Orders lines by their times. Returns for each one its time since the first line, and its index.
+///
+/// A line without a time follows the line before it. Lines with the same time get one microsecond
+/// each, because a recording would take them for one change. If no line has a time, they count steps.
+pub(super) fn in_order(times: &[Option<u64>]) -> Vec<(u64, usize)> {
+    let Some(first_us) = times.iter().flatten().min() else {
+        return (0..times.len()).map(|at| (at as u64 * crate::recording::STEP_US, at)).collect();
+    };
+    let (mut order, mut written_us) = (BTreeSet::new(), 0);
+    for (at, time) in (0_u64..).zip(times) {
+        written_us = time.map_or(written_us, |time| time - first_us);
+        order.insert((written_us, at));
+    }
+    let mut free_us = 0;
+    let spread = |(written_us, at): (u64, u64)| {
+        let at_us = written_us.max(free_us);
+        free_us = at_us.saturating_add(1);
+        Some((at_us, usize::try_from(at).ok()?))
+    };
+    order.into_iter().filter_map(spread).collect()
+}
