@@ -119,9 +119,13 @@ fn install_views(api: &Object, session: &Rc<Session>) {
         Ok(s.read(|simulation| simulation.world().scenario().seed.to_string()).into())
     });
     let s = Rc::clone(session);
-    getter(api, "scenario", move || to_js(&s.read(|simulation| simulation.timeline().scenario())));
+    getter(api, "scenario", move || {
+        refuse_recording(&s, "scenario")?;
+        to_js(&s.read(|simulation| simulation.timeline().scenario()))
+    });
     let s = Rc::clone(session);
     getter(api, "link", move || {
+        refuse_recording(&s, "link")?;
         let shared = s.read(|simulation| simulation.shared(BTreeMap::new()));
         Ok(shared.to_link().map_err(|error| caller_error(&error.to_string()))?.into())
     });
@@ -297,6 +301,16 @@ fn method(api: &Object, name: &str, call: impl Fn(JsValue) -> Result<JsValue, Js
 
 fn refused(error: &TimelineError) -> JsValue {
     caller_error(&error.to_string())
+}
+
+/// Fails if a recording is shown, because no scenario repeats it.
+fn refuse_recording(session: &Session, call: &str) -> Result<(), JsValue> {
+    if session.shows_recording() {
+        return Err(caller_error(&format!(
+            "raft.{call}(): a recording has none; Share saves its file"
+        )));
+    }
+    Ok(())
 }
 
 fn run_action(session: &Session, action: SessionAction) -> Result<JsValue, JsValue> {

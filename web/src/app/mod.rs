@@ -1,5 +1,6 @@
 //! Starts the page. In a worker, starts to handle tasks.
 
+mod file_drop;
 mod js_api;
 mod notices;
 mod page;

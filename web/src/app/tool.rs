@@ -11,13 +11,29 @@ use crate::panels::fields::Fields;
 use crate::panels::lessons::{LessonList, LessonPanel};
 use crate::panels::rules::{Bugs, Rules, Search};
 use crate::panels::store::{Answers, Store};
+use crate::panels::your_raft::YourRaft;
 use crate::ui::{PanelProps, Tool};
 use crate::widgets::tool_frame::ToolFrame;
 
 pub(super) fn tool_panel(tool: Tool, panel: &PanelProps) -> Html {
     // With another key, a panel starts anew: what was chosen in it may not exist in another run.
     let run = panel.session.open_count();
+    let is_recorded = panel.session.shows_recording();
+    let unavailable = |why: &'static str| {
+        html! {
+            <ToolFrame panel={panel.clone()} title={tool.name(panel.lang)}><p class="hint">{ why }</p></ToolFrame>
+        }
+    };
     match tool {
+        Tool::Store | Tool::Answers if is_recorded => {
+            unavailable(panel.lang.recording_has_no_store())
+        }
+        Tool::Faults | Tool::Bugs | Tool::Search if is_recorded => {
+            unavailable(panel.lang.recording_has_no_faults())
+        }
+        Tool::YourRaft | Tool::Recordings | Tool::Example | Tool::TestOutput | Tool::Patterns => {
+            html! { <YourRaft panel={panel.clone()} {tool} /> }
+        }
         Tool::Lessons => html! { <LessonList ..panel.clone() /> },
         Tool::Lesson => html! { <LessonPanel ..panel.clone() /> },
         Tool::Store => html! { <Store ..panel.clone() /> },

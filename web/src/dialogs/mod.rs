@@ -16,7 +16,7 @@ use clusters::Clusters;
 use compare::CompareForm;
 use help::Help;
 use new_run::NewRun;
-use share::Share;
+use share::{Share, share_recording};
 
 use crate::model::simulation::Simulation;
 use crate::ui::{Dialog, PanelProps, UiAction, ViewSettings};
@@ -67,6 +67,7 @@ pub(crate) fn dialog(open: Dialog, panel: &PanelProps, view_settings: ViewSettin
     let (title, content) = match open {
         Dialog::Help => (lang.help(), html! { <Help ..props /> }),
         Dialog::NewRun => (lang.new_run(), html! { <NewRun ..props /> }),
+        Dialog::Share if panel.session.shows_recording() => (lang.share(), share_recording(panel)),
         Dialog::Share => (lang.share(), html! { <Share dialog={props} {view_settings} /> }),
         Dialog::Compare => {
             let form = html! { <CompareForm ..props /> };

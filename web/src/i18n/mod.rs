@@ -41,6 +41,7 @@ mod story_faults;
 mod timeline;
 mod toolbar;
 mod versions;
+mod your_raft;
 
 use raft_sim::TextStyle;
 

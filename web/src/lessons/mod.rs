@@ -6,6 +6,7 @@
 //! | `gallery.rs` | the list of lessons, and where the ids of released versions lead |
 //! | `player/` | plays a lesson, from the page or from a user |
 //! | `progress.rs` | the lessons that the reader has finished |
+//! | `test_output.rs` | the lessons for the output of a lab's test |
 //! | `draft/` | the lesson that the user writes, as plain data |
 //! | `check_form/` | every condition of a task as a form |
 //!
@@ -44,11 +45,13 @@ pub(crate) mod draft;
 mod gallery;
 mod player;
 pub(crate) mod progress;
+mod test_output;
 #[cfg(test)]
 mod tests;
 
 pub(crate) use self::gallery::{Group, Lesson, renewed};
 pub(crate) use self::player::{LessonAction, LessonPlayer, QuestionView};
+pub(crate) use self::test_output::lessons_for_output;
 
 /// View settings of a link: the id of a lesson of the page, and the place of the reader.
 pub(crate) const LESSON_ID: &str = "story";

@@ -17,3 +17,4 @@ pub(crate) mod rules;
 pub(crate) mod sentence;
 pub(crate) mod store;
 pub(crate) mod toolbar;
+pub(crate) mod your_raft;

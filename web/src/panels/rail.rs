@@ -27,6 +27,7 @@ pub(crate) fn Rail(props: &RailProps) -> Html {
         (Tool::Rules, Icon::Rules),
         (Tool::Events, Icon::Events),
         (Tool::Charts, Icon::Charts),
+        (Tool::YourRaft, Icon::YourRaft),
     ];
     let diagram = has_diagram.then_some((Tool::Diagram, Icon::Diagram));
     let tool = |(tool, sign): (Tool, Icon)| {

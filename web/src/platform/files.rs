@@ -3,7 +3,7 @@
 use js_sys::Array;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Blob, BlobPropertyBag, File, HtmlAnchorElement, Url, window};
+use web_sys::{Blob, BlobPropertyBag, File, FileList, HtmlAnchorElement, Response, Url, window};
 
 /// How long the data stays available for the browser, in milliseconds.
 const SAVE_MS: i32 = 60_000;
@@ -48,7 +48,7 @@ pub(crate) enum ReadError {
 }
 
 /// Reads a file of at most `bytes_max` bytes.
-pub(crate) async fn read(file: &File, bytes_max: usize) -> Result<Vec<u8>, ReadError> {
+pub(crate) async fn read(file: &Blob, bytes_max: usize) -> Result<Vec<u8>, ReadError> {
     #[expect(clippy::cast_precision_loss, reason = "a few MiB")]
     if file.size() > bytes_max as f64 {
         return Err(ReadError::TooLong { bytes: file.size(), max: bytes_max });
@@ -56,4 +56,22 @@ pub(crate) async fn read(file: &File, bytes_max: usize) -> Result<Vec<u8>, ReadE
     let buffer = JsFuture::from(file.array_buffer()).await;
     let buffer = buffer.map_err(|_| ReadError::Unreadable)?;
     Ok(js_sys::Uint8Array::new(&buffer).to_vec())
+}
+
+/// The files of an input or of a drop.
+pub(crate) fn listed(list: Option<FileList>) -> Vec<File> {
+    let Some(list) = list else { return Vec::new() };
+    (0..list.length()).filter_map(|at| list.get(at)).collect()
+}
+
+/// Copies a text out of the program's memory.
+pub(crate) fn blob(text: &str) -> Option<Blob> {
+    Blob::new_with_u8_array_sequence(&Array::of1(&js_sys::Uint8Array::from(text.as_bytes()))).ok()
+}
+
+/// Loads a file that is published beside the page.
+pub(crate) async fn fetch(name: &str) -> Option<Blob> {
+    let response = JsFuture::from(window()?.fetch_with_str(name)).await.ok()?;
+    let response = Some(response.unchecked_into::<Response>()).filter(Response::ok)?;
+    Some(JsFuture::from(response.blob().ok()?).await.ok()?.unchecked_into())
 }

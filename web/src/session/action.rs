@@ -1,7 +1,7 @@
 //! The actions of the user on the cluster of this tab.
 
 use raft_sim::timeline::TimelineError;
-use raft_sim::{Command, Moment, Reads, Scenario, SharedRun};
+use raft_sim::{Command, Moment, Reads, Scenario, ScenarioError, SharedRun};
 
 use super::Session;
 use super::draft::DraftAction;
@@ -78,6 +78,19 @@ impl SessionAction {
         )
     }
 
+    /// Returns true if the action changes the run or needs its scenario. A recording allows neither.
+    fn needs_live_run(&self) -> bool {
+        matches!(
+            self,
+            Self::Command(_)
+                | Self::StartWorkload(_)
+                | Self::ServeReads(..)
+                | Self::Fork
+                | Self::Reset
+                | Self::Draft(_)
+        )
+    }
+
     /// Returns true if the action needs the moment that the simulation is seeking.
     fn waits_for_seek(&self) -> bool {
         match self {
@@ -95,6 +108,9 @@ impl Session {
         if self.is_observing() && !action.is_allowed_while_observing() {
             return Err(TimelineError::ReadOnly);
         }
+        if self.shows_recording() && action.needs_live_run() {
+            return Err(ScenarioError::Recorded.into());
+        }
         if action.waits_for_seek() && !self.finish_seek() {
             return Err(TimelineError::OnTheWay);
         }
@@ -110,6 +126,9 @@ impl Session {
             SessionAction::SetRunning(running) => {
                 if running && self.read(|now| now.world().violation().is_some()) {
                     return Err(TimelineError::Broken);
+                }
+                if running && self.shows_recording() && !self.finish_seek() {
+                    return Err(TimelineError::OnTheWay);
                 }
                 self.simulation.borrow_mut().set_running(running);
             }

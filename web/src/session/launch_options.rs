@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use raft_sim::{LinkError, SharedRun};
 
+use super::recordings::RECORDING;
 use crate::platform::url;
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -74,7 +75,7 @@ impl LaunchOptions {
     /// Returns true if the saved cluster is not opened.
     pub(crate) fn in_memory(&self) -> bool {
         let runs_another = self.seed.is_some() || self.shared.is_some() || self.lesson.is_some();
-        self.memory || self.embed || runs_another
+        self.memory || self.embed || runs_another || self.view.contains_key(RECORDING)
     }
 }
 

@@ -9,6 +9,7 @@ mod draft;
 pub(crate) mod launch_options;
 mod lesson;
 mod notices;
+mod recordings;
 mod run_origin;
 mod saved_cluster;
 mod seek;
@@ -23,10 +24,12 @@ use raft_sim::{Command, Moment, Op, Origin, Scenario, ScenarioError, Settings, S
 pub(crate) use self::action::SessionAction;
 pub(crate) use self::draft::DraftAction;
 pub(crate) use self::notices::{Notice, NoticeAction, NoticeKind};
+pub(crate) use self::recordings::RecordingAction;
 pub(crate) use self::saved_cluster::{OpenOptions, unix_time_ms};
 
 use self::background_jobs::BackgroundJobs;
 use self::launch_options::LaunchOptions;
+use self::recordings::Recordings;
 use self::saved_cluster::SavedCluster;
 use crate::lessons::draft::LessonDraft;
 use crate::lessons::{LESSON_ID, LESSON_STEP, Lesson, LessonPlayer, renewed};
@@ -68,6 +71,7 @@ pub(crate) struct Session {
     /// The page is in a frame of another page.
     embedded: bool,
     jobs: BackgroundJobs,
+    recordings: Recordings,
 }
 
 impl Session {
@@ -106,6 +110,7 @@ impl Session {
             view: RefCell::new(Some(launch.view.clone())),
             embedded: launch.embed,
             jobs: BackgroundJobs::default(),
+            recordings: Recordings::default(),
         });
         if launch.in_memory() {
             session.start_detached();
@@ -133,6 +138,9 @@ impl Session {
                 session.show_notice(NoticeKind::NoLesson(id));
             }
             None => {}
+        }
+        if let Some(open) = RecordingAction::of_view(&launch.view) {
+            session.finish_recording_action(open).await;
         }
         if !launch.in_memory() {
             session.open_saved().await;
@@ -246,6 +254,7 @@ impl Session {
         self.forget_origin();
         self.jobs.clear_run();
         self.forget_recording();
+        self.forget_shown_recording();
         // The requests of the old cluster end as `unknown`.
         let abandoned = self.pending_requests.take();
         abandoned.into_iter().for_each(|(_, done)| done());

@@ -2,6 +2,7 @@
 
 use raft_sim::LinkError;
 
+use super::recordings::RecordingNotice;
 use super::run_origin::OtherVersionRun;
 use crate::i18n::Lang;
 use crate::model::simulation::LoadError;
@@ -34,6 +35,7 @@ pub(crate) enum NoticeKind {
     /// No tab runs the saved cluster any more, but this tab is busy with another run.
     SavedClusterFree,
     NotExported(ClusterListError),
+    Recording(RecordingNotice),
     /// A newer version of the page is available.
     Update,
 }
@@ -81,8 +83,14 @@ impl NoticeKind {
             Self::ObservedClusterFree => lang.watching_free().into(),
             Self::SavedClusterFree => lang.cluster_vacant().into(),
             Self::NotExported(error) => error.text(lang),
+            Self::Recording(notice) => notice.text(lang),
             Self::Update => lang.update_ready().into(),
         }
+    }
+
+    /// Returns true if the notice describes the run that is shown.
+    pub(super) fn is_about_run(&self) -> bool {
+        matches!(self, Self::LinkOpened | Self::LessonRenewed | Self::RunInMemory | Self::Observing)
     }
 
     /// Starts with the least harmful one.
@@ -92,6 +100,7 @@ impl NoticeKind {
             | Self::LessonRenewed
             | Self::LinkRefused(_)
             | Self::NoLesson(_)
+            | Self::Recording(RecordingNotice::Missing)
             | Self::RunInMemory => &[NoticeAction::OpenSavedCluster],
             Self::Warning(Warning::Damaged { .. }) | Self::NotExported(_) => {
                 &[NoticeAction::ShowClusters]
@@ -99,6 +108,7 @@ impl NoticeKind {
             Self::NotOpened(OpenError::Missing | OpenError::Sandboxed)
             | Self::Warning(_)
             | Self::OtherVersion(_)
+            | Self::Recording(_)
             | Self::Opening => &[],
             Self::SavedClusterFree => &[NoticeAction::OpenSavedCluster, NoticeAction::ShowClusters],
             Self::NotOpened(OpenError::Held) | Self::DiskLost(DiskLost::Fenced) => {

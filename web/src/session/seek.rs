@@ -20,6 +20,9 @@ impl Session {
         if timeline.run_until(moment.at_us, in_time) || timeline.world().violation().is_some() {
             self.finish_at(timeline, moment);
             self.seek_target.set(None);
+            if simulation.is_recording() {
+                self.arrive_in_recording(&mut simulation);
+            }
             if let Some(player) = self.lesson.borrow_mut().as_mut() {
                 // If a command of the step fails, its text is still useful.
                 let _ = player.arrive(&mut simulation);
@@ -58,6 +61,9 @@ impl Session {
         let goes =
             !matches!(action, SessionAction::RenameBranch(..) | SessionAction::RemoveBranch(_));
         if goes && !self.finish_seek() {
+            if self.shows_recording() {
+                return Err(TimelineError::OnTheWay);
+            }
             // The user goes elsewhere, so the old target does not matter.
             self.seek_target.set(None);
         }
@@ -74,6 +80,11 @@ impl Session {
         let timeline = simulation.timeline_mut();
         match action {
             SessionAction::StepEvent => drop(timeline.step()),
+            SessionAction::StepTick if self.shows_recording() => {
+                // Unlike a tick, this stops at the end.
+                let world = timeline.world();
+                timeline.go_to_time(world.now_us() + world.scenario().settings.tick_us);
+            }
             SessionAction::StepTick => timeline.tick(),
             SessionAction::BackEvent => drop(timeline.step_back()),
             SessionAction::BackTick => timeline.tick_back(),

@@ -17,7 +17,7 @@ use crate::i18n::Lang;
 pub(crate) use crate::model::selection::Selection;
 use crate::model::time_window::TimeWindow;
 use crate::platform::theme::Theme;
-use crate::session::{Session, SessionAction};
+use crate::session::{RecordingAction, Session, SessionAction};
 use crate::view::PtrEq;
 
 /// What the sheet of a small screen shows.
@@ -86,6 +86,7 @@ pub(crate) enum UiAction {
     Act(SessionAction),
     /// Several actions in order.
     All(Vec<SessionAction>),
+    Recordings(RecordingAction),
     Select(Selection),
     /// The same from within a tool, which stays open.
     SelectInTool(Selection),

@@ -24,6 +24,16 @@ pub(crate) enum Tool {
     /// What happened, and why.
     Events,
     Charts,
+    /// The steps to record the user's own Raft.
+    YourRaft,
+    /// The recordings that the browser keeps.
+    Recordings,
+    /// Hints for the example of a recording.
+    Example,
+    /// Lessons for the output of a lab's test.
+    TestOutput,
+    /// Patterns for a plain log.
+    Patterns,
     /// All fields of the selection.
     Fields,
     /// What the shapes mean.
@@ -35,7 +45,7 @@ pub(crate) enum Tool {
 }
 
 impl Tool {
-    const ALL: [Self; 14] = [
+    const ALL: [Self; 19] = [
         Self::Lessons,
         Self::Lesson,
         Self::Store,
@@ -46,6 +56,11 @@ impl Tool {
         Self::Search,
         Self::Events,
         Self::Charts,
+        Self::YourRaft,
+        Self::Recordings,
+        Self::Example,
+        Self::TestOutput,
+        Self::Patterns,
         Self::Fields,
         Self::Shapes,
         Self::Diagram,
@@ -65,6 +80,11 @@ impl Tool {
             Self::Search => "search",
             Self::Events => "events",
             Self::Charts => "charts",
+            Self::YourRaft => "your-raft",
+            Self::Recordings => "recordings",
+            Self::Example => "example",
+            Self::TestOutput => "test-output",
+            Self::Patterns => "patterns",
             Self::Fields => "inspector",
             Self::Shapes => "shapes",
             Self::Diagram => "time",
@@ -89,6 +109,11 @@ impl Tool {
             Self::Search => lang.tool_search(),
             Self::Events => lang.tool_events(),
             Self::Charts => lang.tool_charts(),
+            Self::YourRaft => lang.tool_your_raft(),
+            Self::Recordings => lang.tool_recordings(),
+            Self::Example => lang.tool_example(),
+            Self::TestOutput => lang.tool_test_output(),
+            Self::Patterns => lang.tool_patterns(),
             Self::Fields => lang.tool_fields(),
             Self::Shapes => lang.shapes_title(),
             Self::Diagram => lang.tool_diagram(),
@@ -102,13 +127,24 @@ impl Tool {
             Self::Lesson => Some(Self::Lessons),
             Self::Answers => Some(Self::Store),
             Self::Bugs | Self::Search => Some(Self::Rules),
+            Self::Recordings | Self::Example | Self::TestOutput | Self::Patterns => {
+                Some(Self::YourRaft)
+            }
             _ => None,
         }
     }
 
     /// Returns true if the tool stands below the logs. The others take their place.
     pub(crate) fn is_below_logs(self) -> bool {
-        matches!(self, Self::Lesson | Self::Store)
+        matches!(
+            self,
+            Self::Lesson
+                | Self::Store
+                | Self::YourRaft
+                | Self::Recordings
+                | Self::Example
+                | Self::TestOutput
+        )
     }
 }
 

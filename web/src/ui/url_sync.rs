@@ -1,7 +1,7 @@
 //! Keeps the URL in step with the page, so that a reload or a copied URL shows the same.
 //!
 //! For a run in memory, the fragment holds the whole run. For the saved cluster it holds only the
-//! view settings, because the cluster is in the database.
+//! view settings, because the cluster is in the database. For a recording they name its id and moment.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -121,6 +121,8 @@ const INTERVAL_MS: f64 = 500.0;
 pub(crate) struct UrlSync {
     /// The revision and the settings that the URL holds.
     held: Option<(u64, ViewSettings)>,
+    /// The value of [`Session::open_count`] for `held`.
+    held_opening: u64,
     text: String,
     /// The value of [`Session::open_count`] for the run in `text`.
     opening: u64,
@@ -138,11 +140,16 @@ impl UrlSync {
         let is_held = self.held.as_ref().is_some_and(|(held, seen)| {
             seen == view_settings && (*held == revision || !stands || !session.is_detached())
         });
-        if is_held {
+        if is_held && self.held_opening == session.open_count() {
             return;
         }
         self.held = Some((revision, view_settings.clone()));
-        let link = if session.is_detached() {
+        self.held_opening = session.open_count();
+        let link = if session.shows_recording() {
+            let mut view = view_settings.unusual().to_map();
+            session.name_recording(&mut view);
+            Some(url::encode_pairs(&view))
+        } else if session.is_detached() {
             session.shared(view_settings.to_map()).to_link().ok()
         } else {
             None
@@ -166,6 +173,7 @@ impl UrlSync {
     /// at it, or try it elsewhere.
     pub(crate) fn keep(&mut self, session: &Session, view_settings: ViewSettings) {
         self.reset();
+        self.held_opening = session.open_count();
         self.held = Some((session.revision(), view_settings));
     }
 

@@ -6,6 +6,7 @@ pub(crate) mod context_menu;
 pub(crate) mod copy;
 pub(crate) mod event_details;
 pub(crate) mod icon;
+pub(crate) mod lesson_links;
 pub(crate) mod number_input;
 pub(crate) mod phrase;
 pub(crate) mod picture;

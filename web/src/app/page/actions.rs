@@ -13,7 +13,8 @@ use crate::platform::url;
 use crate::platform::window;
 use crate::session::launch_options::LaunchOptions;
 use crate::session::{
-    DraftAction, Notice, NoticeAction, NoticeKind, OpenOptions, Session, SessionAction,
+    DraftAction, Notice, NoticeAction, NoticeKind, OpenOptions, RecordingAction, Session,
+    SessionAction,
 };
 use crate::ui::keys::{self, ShortcutAction};
 use crate::ui::shortcuts::{self, Problem};
@@ -52,6 +53,9 @@ impl App {
         match launch.shared {
             Some(Ok(shared)) => self.act(session, UiAction::Act(SessionAction::Open(shared))),
             Some(Err(error)) => session.show_notice(NoticeKind::LinkRefused(error)),
+            None if let Some(open) = RecordingAction::of_view(&launch.view) => {
+                session.act_on_recordings(open)
+            }
             None => self.look_as(ViewSettings::from_map(&launch.view)),
         }
         self.dialog = None;
@@ -118,6 +122,10 @@ impl App {
                 self.problem = outcome.find_map(Result::err).map(Problem::Refused);
                 self.return_to_lesson(session);
             }
+            UiAction::Recordings(action) => {
+                self.dialog = None;
+                session.act_on_recordings(action);
+            }
             UiAction::Select(what) => self.select(session, what),
             UiAction::SelectInTool(what) => self.selected = Some(what),
             UiAction::Deselect => {
@@ -128,7 +136,7 @@ impl App {
             UiAction::CloseTool => self.close_tool(),
             UiAction::LeaveTools => self.leave_tools(),
             UiAction::DropProblem => self.problem = None,
-            UiAction::Open(dialog) => self.dialog = dialog,
+            UiAction::Open(dialog) => self.open_dialog(session, dialog),
             UiAction::ShowMessages(shown_messages) => self.shown_messages = shown_messages,
             UiAction::ShowFate(show) => self.show_fate = show,
             UiAction::FoldTime if self.narrow => self.close_tool(),
@@ -161,6 +169,14 @@ impl App {
         self.notices = session.notices();
     }
 
+    fn open_dialog(&mut self, session: &Session, dialog: Option<Dialog>) {
+        if dialog == Some(Dialog::Share) && session.shows_recording() {
+            // The file names the moment that is shown. Pausing a recording cannot fail.
+            let _ = session.act(SessionAction::SetRunning(false));
+        }
+        self.dialog = dialog;
+    }
+
     /// Selects something, and shows its details in front of the open tool. The tool stays in front
     /// if it uses the selection itself.
     fn select(&mut self, session: &Session, what: Selection) {
@@ -179,7 +195,8 @@ impl App {
         self.set_large(false);
         (self.tool, self.tool_in_front, self.problem) = (Some(tool), true, None);
         self.sheet_tab = SheetTab::Context;
-        self.sheet = if tool.is_below_logs() { DrawerState::Half } else { DrawerState::Full };
+        let fits_half = tool.is_below_logs() && !matches!(tool, Tool::YourRaft | Tool::TestOutput);
+        self.sheet = if fits_half { DrawerState::Half } else { DrawerState::Full };
         // On a small screen all tools share one place that scrolls.
         window::scroll_to_top("#sheet-body");
     }
@@ -206,7 +223,7 @@ impl App {
         self.leave_tools();
     }
 
-    fn leave_tools(&mut self) {
+    pub(super) fn leave_tools(&mut self) {
         if self.selected.as_ref().is_some_and(|selected| tool_that_shows(selected).is_some()) {
             self.selected = None;
         }

@@ -9,6 +9,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::Element;
 use yew::prelude::*;
 
+use super::file_drop::{DRAG_EVENTS, dropped_files};
 use super::notices::Notices;
 use super::phone_sheet::PhoneSheet;
 use super::render_schedule::{Part, RenderSchedule};
@@ -16,7 +17,6 @@ use super::returning_visitor;
 use super::tool::tool_panel;
 use crate::i18n::{Lang, language};
 use crate::lessons::LessonPlayer;
-use crate::model::simulation::Simulation;
 use crate::model::time_window::TimeWindow;
 use crate::panels::cluster::Cluster;
 use crate::panels::comparison::{ComparedSentence, OtherRun, Parting, this_run};
@@ -32,7 +32,7 @@ use crate::platform::animation_frame;
 use crate::platform::build_info as release;
 use crate::platform::theme::Theme;
 use crate::platform::window;
-use crate::session::{Notice, NoticeAction, NoticeKind, Session};
+use crate::session::{Notice, NoticeAction, NoticeKind, RecordingAction, Session};
 use crate::ui::shortcuts::Problem;
 use crate::ui::{
     Dialog, DrawerState, PanelProps, Selection, SheetTab, ShownMessages, Tool, UiAction, UrlSync,
@@ -98,6 +98,8 @@ pub(crate) struct App {
     task_done: bool,
     /// A rule is broken, as far as the page has seen.
     is_broken: bool,
+    /// The open tool needs the list of recordings, and the page has asked for it.
+    lists_recordings: bool,
     dialog: Option<Dialog>,
     shown_messages: ShownMessages,
     show_fate: bool,
@@ -164,6 +166,7 @@ impl Component for App {
             tool_in_front: false,
             task_done: false,
             is_broken: false,
+            lists_recordings: false,
             dialog: None,
             shown_messages: ShownMessages::default(),
             show_fate: false,
@@ -184,6 +187,9 @@ impl Component for App {
             on_remedy: link.callback(|(notice, action)| Msg::NoticeAction(notice, action)),
             on_dismiss: link.callback(Msg::Dismiss),
         };
+        if !session.is_embedded() {
+            listen_for_files(&app.on);
+        }
         app.follow_lesson(session);
         app.look_as_told(session);
         if app.notices.iter().any(|notice| matches!(notice.kind, NoticeKind::LinkRefused(_))) {
@@ -271,6 +277,10 @@ impl Component for App {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
+        let lists = matches!(self.tool, Some(Tool::YourRaft | Tool::Recordings));
+        if !std::mem::replace(&mut self.lists_recordings, lists) && lists {
+            ctx.props().session.act_on_recordings(RecordingAction::List);
+        }
         if let Some(began_ms) = self.frame_began_ms.take() {
             ctx.props().session.times().borrow_mut().add(animation_frame::now_ms() - began_ms);
         }
@@ -358,7 +368,7 @@ impl App {
 
     /// The picture of the cluster with its sentence.
     fn stage(&self, props: &PanelProps, words: PanelProps) -> Html {
-        let is_past = props.session.read(Simulation::is_in_the_past);
+        let is_past = props.session.read(|now| now.is_in_the_past() && !now.is_recording());
         let shapes = props.does::<MouseEvent>(UiAction::Show(Tool::Shapes));
         let compares = props.session.jobs().is_comparing();
         html! {
@@ -494,7 +504,10 @@ impl App {
             // The task is done, so show the lesson with its next text.
             self.tool_in_front = true;
         }
-        let is_broken = session.read(|now| now.world().violation().is_some());
+        let is_broken = session.read(|now| {
+            let world = now.world();
+            world.violation().is_some() || now.is_recording() && !world.findings().is_empty()
+        });
         if !std::mem::replace(&mut self.is_broken, is_broken) && is_broken && self.narrow {
             // The sheet has the two facts that disagree.
             self.sheet_tab = SheetTab::Context;
@@ -510,6 +523,11 @@ impl App {
     fn notice_opening(&mut self, session: &Session) {
         if std::mem::replace(&mut self.opening, session.open_count()) != self.opening {
             (self.problem, self.selected) = (None, None);
+            if session.shows_recording() {
+                // The context tells what went wrong in the recording.
+                self.leave_tools();
+                self.is_broken = false;
+            }
         }
     }
 }
@@ -527,6 +545,16 @@ fn tool_that_shows(selected: &Selection) -> Option<Tool> {
 /// The headline of the open diagram says all that the context would say of it.
 fn is_told_by_diagram(selected: &Selection) -> bool {
     matches!(selected, Selection::Entry { .. } | Selection::Request(_))
+}
+
+fn listen_for_files(on: &Callback<UiAction>) {
+    let open = on.filter_reform(|event: DragEvent| {
+        Some(UiAction::Recordings(RecordingAction::OpenFiles(dropped_files(&event)?)))
+    });
+    let open = Callback::from(move |event| open.emit(event).unwrap_or_default());
+    for event in DRAG_EVENTS {
+        listen(event, open.clone());
+    }
 }
 
 /// Hears of an event of the window for as long as the page lives.

@@ -3,6 +3,7 @@
 use std::cell::Cell;
 
 use bytes::Bytes;
+use raft_sim::recording::import;
 use raft_sim::sharing::trace::{Header, Trace, TraceError, Verifier};
 use raft_sim::text::{self, TextError};
 use raft_sim::{LinkError, PROGRAM_VERSION, SharedRun};
@@ -62,6 +63,8 @@ pub(super) enum Unopened {
     Unread(ReadError),
     /// It is an exported cluster.
     Cluster,
+    /// It is a recording, which the session opens.
+    Recording,
     /// It is something else altogether.
     Nothing,
     /// It is no text.
@@ -77,7 +80,7 @@ impl InWords for Unopened {
         match self {
             Self::Unread(error) => error.in_words(lang),
             Self::Cluster => lang.file_of_cluster().into(),
-            Self::Nothing => lang.file_of_nothing().into(),
+            Self::Nothing | Self::Recording => lang.file_of_nothing().into(),
             Self::Text(error) => error.in_words(lang),
             Self::Link(error) => error.in_words(lang),
             Self::Trace(error) => error.in_words(lang),
@@ -102,6 +105,9 @@ pub(super) async fn opened(
     let text = text::decode(bytes);
     let text =
         text.map_err(|error| if is_cluster() { Unopened::Cluster } else { Unopened::Text(error) })?;
+    if import::is_recording(&text) {
+        return Err(Unopened::Recording);
+    }
     let mut lines = text.lines();
     let first = lines.next().unwrap_or_default();
     if !first.starts_with("{\"trace\"") {

@@ -1,6 +1,7 @@
 //! Handing on what is shown: as a link, a file, a report or a test; and taking what others hand on.
 
 mod files;
+mod recording;
 
 use std::rc::Rc;
 
@@ -10,12 +11,13 @@ use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use self::files::{TRACE_BYTES_MAX, Unopened, breather, opened, trace};
+pub(super) use self::recording::share_recording;
 use super::DialogProps;
 use crate::i18n::format_ms;
 use crate::model::simulation::Simulation;
 use crate::platform::files::{read, save};
 use crate::platform::url;
-use crate::session::{PLAY, Session, SessionAction};
+use crate::session::{PLAY, RecordingAction, Session, SessionAction};
 use crate::ui::{PanelProps, UiAction, ViewSettings};
 use crate::widgets::copy::copy;
 use crate::widgets::icon::{Icon, icon};
@@ -226,6 +228,9 @@ fn open(panel: &PanelProps, said: &UseStateHandle<Html>) -> Callback<Event> {
                     }
                 }
                 Ok(None) => {}
+                Err(Unopened::Recording) => {
+                    on.emit(UiAction::Recordings(RecordingAction::OpenFiles(vec![file])));
+                }
                 Err(error) => said.set(lang.file_refused(lang.reason(&error)).into()),
             }
         });

@@ -3,8 +3,10 @@
 //! | file | what it does |
 //! | --- | --- |
 //! | `mod.rs` | time, commands and clients |
+//! | `recording.rs` | plays a recording |
 //! | `saving.rs` | starts from what the browser has saved, and says what it has to save |
 
+mod recording;
 mod saving;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -91,9 +93,13 @@ impl Simulation {
         &mut self.playback
     }
 
-    /// Plays or pauses. From now on, only the user stops the run.
+    /// Plays or pauses. From now on, only the user stops the run. A recording that has ended
+    /// plays again.
     pub fn set_running(&mut self, running: bool) {
         self.story = None;
+        if running && self.is_recording() && self.timeline.is_at_head() {
+            self.timeline.go_to(self.timeline.start());
+        }
         self.playback.set_running(running);
     }
 
@@ -139,10 +145,11 @@ impl Simulation {
         let advance_us = self.playback.frame(frame_ms);
         if advance_us > 0 {
             let target_us = self.world().now_us() + advance_us;
-            let target_us = self.stop_us.map_or(target_us, |stop_us| target_us.min(stop_us));
+            let stop_us = self.stop_us.or(self.end_us());
+            let target_us = stop_us.map_or(target_us, |stop_us| target_us.min(stop_us));
             let reached = self.run_until(target_us, in_time);
             self.playback.set_slowed(!reached);
-            if self.stop_us.is_some_and(|stop_us| self.world().now_us() >= stop_us) {
+            if stop_us.is_some_and(|stop_us| self.world().now_us() >= stop_us) {
                 self.stop_us = None;
                 self.playback.set_running(false);
             }

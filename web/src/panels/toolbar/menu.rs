@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::i18n::Lang;
 use crate::platform::theme::Theme;
-use crate::session::SessionAction;
+use crate::session::{RecordingAction, SessionAction};
 use crate::ui::keys::{ShortcutAction, key_label};
 use crate::ui::{Dialog, PanelProps, ShownMessages, UiAction};
 use crate::widgets::icon::{Icon, icon};
@@ -23,6 +23,7 @@ pub(super) struct MenuProps {
     pub(super) speed: Option<f64>,
     pub(super) shown_messages: ShownMessages,
     pub(super) show_fate: bool,
+    pub(super) shows_recording: bool,
 }
 
 impl PartialEq for MenuProps {
@@ -34,6 +35,7 @@ impl PartialEq for MenuProps {
             && self.speed == other.speed
             && self.shown_messages == other.shown_messages
             && self.show_fate == other.show_fate
+            && self.shows_recording == other.shows_recording
     }
 }
 
@@ -119,8 +121,12 @@ fn all(props: &MenuProps, show: &impl Fn(Page) -> Callback<MouseEvent>) -> Html 
             }
             { entry(Icon::Share, lang.share(), opens(Dialog::Share), Html::default()) }
             { entry(Icon::Clusters, lang.clusters(), opens(Dialog::Clusters), Html::default()) }
-            { entry(Icon::Compare, lang.compare_with(), opens(Dialog::Compare), Html::default()) }
-            { entry(Icon::Heal, lang.reset(), show(Page::Reset), Html::default()) }
+            if props.shows_recording {
+                { entry(Icon::Close, lang.close_recording(), does(UiAction::Recordings(RecordingAction::Close)), Html::default()) }
+            } else {
+                { entry(Icon::Compare, lang.compare_with(), opens(Dialog::Compare), Html::default()) }
+                { entry(Icon::Heal, lang.reset(), show(Page::Reset), Html::default()) }
+            }
             <hr />
             { entry(Icon::Sliders, lang.what_the_stage_shows(), show(Page::Stage), deeper()) }
             if !is_narrow {

@@ -14,6 +14,7 @@ use crate::model::entry_text::shortened;
 use crate::model::simulation::Simulation;
 use crate::platform::theme::Theme;
 use crate::platform::url;
+use crate::session::RecordingAction;
 use crate::ui::{Dialog, PanelProps, ShownMessages, Tool, UiAction, ViewSettings, use_view};
 use crate::view::has_lost_data;
 use crate::widgets::icon::{Icon, icon};
@@ -35,7 +36,8 @@ pub(crate) struct ToolbarProps {
 #[derive(Clone, Debug, PartialEq)]
 struct ToolbarView {
     saved: bool,
-    broken: bool,
+    /// The number of broken rules. For a recording, those of the whole run.
+    broken: usize,
     /// A disk has lost data, so no rule is checked.
     lost_data: bool,
     seed: u64,
@@ -54,7 +56,10 @@ impl ToolbarView {
         let Settings { latency, loss_permille, .. } = world.scenario().settings;
         Self {
             saved: simulation.is_saved(),
-            broken: !world.violations().is_empty(),
+            broken: match world.recording() {
+                Some(recording) => recording.violations().len(),
+                None => world.violations().len().min(1),
+            },
             lost_data: has_lost_data(simulation.timeline()),
             seed: world.scenario().seed,
             peers: world.nodes().count(),
@@ -71,10 +76,21 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
     let lang = panel.lang;
     let view = use_view(|| panel.session.read(ToolbarView::of));
     let embedded = panel.session.is_embedded();
+    let shows_recording = panel.session.shows_recording();
     html! {
         <header class="toolbar">
             <h1 class="page-name">{ logo() }<span>{ lang.page_name() }</span></h1>
-            if !embedded && !props.narrow { { run(&view, panel) } }
+            if !embedded && !props.narrow {
+                { run(&view, panel) }
+                if shows_recording {
+                    <button
+                        class="quiet only-icon close-recording" aria-label={lang.close_recording()}
+                        onclick={panel.does::<MouseEvent>(UiAction::Recordings(RecordingAction::Close))}
+                    >
+                        { icon(Icon::Close) }
+                    </button>
+                }
+            }
             <span class="grow" />
             { rules(&view, panel) }
             if embedded {
@@ -89,6 +105,7 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
                 <Menu
                     panel={panel.clone()} theme={props.theme} narrow={props.narrow.then(|| run(&view, panel))}
                     speed={view.speed} shown_messages={props.shown_messages} show_fate={props.show_fate}
+                    {shows_recording}
                 />
             }
         </header>
@@ -110,6 +127,11 @@ fn logo() -> Html {
 /// What runs here, and whether it is kept.
 fn run(view: &ToolbarView, panel: &PanelProps) -> Html {
     let lang = panel.lang;
+    if let Some(shown) = panel.session.shown_recording() {
+        return html! {
+            <p class="run recorded"><b>{ lang.tool_your_raft() }</b>{ " " }{ lang.recorded_in(&shown.name) }</p>
+        };
+    }
     let place = match view.latency_us {
         _ if view.unreliable => lang.place_wifi(),
         0..=1_000 => lang.place_rack(),
@@ -138,20 +160,28 @@ fn run(view: &ToolbarView, panel: &PanelProps) -> Html {
 
 fn rules(view: &ToolbarView, panel: &PanelProps) -> Html {
     let lang = panel.lang;
-    let (class, told) = if view.broken {
-        let told = html! { <strong role="alert">{ lang.one_rule_broken() }</strong> };
+    let (sound, sound_hint) = match panel.session.shows_recording() {
+        true => (lang.no_rule_broken(), lang.no_rule_broken_hint()),
+        false => (lang.all_rules_hold(), lang.rules_hold_hint()),
+    };
+    let (class, told) = if view.broken > 0 {
+        let count = match view.broken {
+            1 => lang.one_rule_broken().into(),
+            count => lang.rules_broken(count),
+        };
+        let told = html! { <strong role="alert">{ count }</strong> };
         ("rules-badge broken", html! { <>{ icon(Icon::Alert) }{ told }</> })
     } else if view.lost_data {
         ("rules-badge unsure", html! { <>{ icon(Icon::Disk) }{ lang.disk_lost_data() }</> })
     } else {
-        ("rules-badge", html! { <>{ icon(Icon::Check) }{ lang.all_rules_hold() }</> })
+        ("rules-badge", html! { <>{ icon(Icon::Check) }{ sound }</> })
     };
     if panel.session.is_embedded() {
         // The tool that it would open is on the whole page.
         return html! { <span {class}>{ told }</span> };
     }
     let show = panel.does::<MouseEvent>(UiAction::Show(Tool::Rules));
-    let hint = if view.lost_data { lang.disk_lost() } else { lang.rules_hold_hint() };
+    let hint = if view.lost_data { lang.disk_lost() } else { sound_hint };
     html! { <button {class} onclick={show} title={hint}>{ told }</button> }
 }
 

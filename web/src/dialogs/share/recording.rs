@@ -1,0 +1,39 @@
+//! Shares a recording as one file that opens at the moment that is shown.
+
+use std::rc::Rc;
+
+use raft_sim::recording::Header;
+use yew::prelude::*;
+
+use crate::i18n::format_ms;
+use crate::platform::files;
+use crate::session::Session;
+use crate::ui::{PanelProps, UiAction};
+use crate::widgets::icon::{Icon, icon};
+
+pub(in crate::dialogs) fn share_recording(panel: &PanelProps) -> Html {
+    let (lang, session) = (panel.lang, Rc::clone(&panel.session));
+    let at = format_ms(session.read(|now| now.world().now_us()));
+    let onclick = panel.on.reform(move |_: MouseEvent| {
+        save(&session);
+        UiAction::Open(None)
+    });
+    html! {
+        <div class="window-body share" tabindex="0">
+            <p class="lead">{ lang.share_recording(&at) }</p>
+            <div class="acts"><button class="main" {onclick}>{ icon(Icon::Share) }{ lang.share_save_run() }</button></div>
+        </div>
+    }
+}
+
+fn save(session: &Session) -> Option<()> {
+    let name = session.shown_recording()?.name;
+    let text = session.read(|now| {
+        let recording = now.world().recording()?;
+        let header =
+            Header { open_at: Some(now.timeline().moment()), ..recording.header().clone() };
+        let text = recording.to_string();
+        Some(format!("{header}\n{}", text.split_once('\n')?.1))
+    })?;
+    files::save(&format!("{}.jsonl", name.trim_end_matches(".jsonl")), "application/jsonl", &text)
+}

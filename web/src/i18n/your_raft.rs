@@ -1,0 +1,196 @@
+//! The tool "Your Raft", and the notices about recordings. In the steps and hints, braces mark code.
+
+use raft_sim::recording::import::{PatternError, PatternProblem};
+use raft_sim::recording::{EVENTS_MAX, PEERS_MAX, Problem, RecordingError, VERSION};
+
+use super::{InWords, Lang, texts};
+
+texts! {
+    tool_your_raft { "Your Raft" "你的 Raft" }
+    tool_recordings { "Your recordings" "你的运行记录" }
+    tool_example { "Find the mistake" "找出错误" }
+    tool_test_output { "What did your test print?" "测试输出了什么？" }
+    tool_patterns { "Open a plain log" "打开普通日志" }
+    recorded_in(name: &str) { "in {name}" "（{name}）" }
+    close_recording { "Close the recording" "关闭运行记录" }
+    rules_broken(count: usize) { "{count} rules broken" "{count} 条规则被破坏" }
+    no_rule_broken { "No rule broken" "未发现违规" }
+    no_rule_broken_hint {
+        "Rules are judged as far as the recording has their facts"
+        "只根据运行记录中已有的事实检查规则"
+    }
+
+    kind_of_raft { "Your Raft is for" "你的 Raft 属于" }
+    other_raft { "Other" "其他" }
+    step_get_program { "Get raft-sim" "获取 raft-sim" }
+    step_add_recorder { "Add a recorder" "加入记录器" }
+    step_run { "Record your test" "记录你的测试" }
+    step_open { "Open it here" "在此打开" }
+    get_program {
+        "It records your own Raft, and changes none of your files."
+        "它记录你自己的 Raft，不改动你的任何文件。"
+    }
+    download { "Download" "下载" }
+    use_one_file { "Or add one Go file" "或加入一个 Go 文件" }
+    use_program { "Or use raft-sim" "或使用 raft-sim" }
+    or_search_faults { "Or search for a run that fails:" "或搜索会出错的运行：" }
+    add_recorder(folder: &str) {
+        "Put it into {{{folder}}}. Its first lines name the word to change."
+        "把它放入 {{{folder}}}。文件开头说明了要改哪个词。"
+    }
+    recorder_writes { "Each test writes a {.jsonl} file." "每个测试写出一个 {.jsonl} 文件。" }
+    other_recorders {
+        "For raft-rs and raft-core, the crate {raft-recorder}. Others write a line of JSON for each event."
+        "raft-rs 和 raft-core 可用 {raft-recorder}。其他实现为每个事件写一行 JSON。"
+    }
+    other_files {
+        "The state trace of etcd raft needs no recorder: it opens as it is. A plain log opens with a few patterns that you write here."
+        "etcd raft 的状态轨迹（state trace）无需记录器，可直接打开。普通日志只需在此写几条模式即可打开。"
+    }
+    see_how { "See how" "查看方法" }
+    drop_it_here {
+        "Drop it to see which rule broke. It stays on this computer."
+        "拖入运行记录，查看哪条规则被破坏。文件不会上传。"
+    }
+    choose_file { "Choose a file" "选择文件" }
+    try_example { "Try an example" "试试示例" }
+    read_manual { "Manual" "使用手册" }
+
+    kept_recordings(count: usize) { "Your recordings ({count})" "你的运行记录（{count}）" }
+    no_recordings { "This browser has no recordings." "此浏览器中没有运行记录。" }
+    recording_failed { "failed" "失败" }
+    delete_recording(name: &str) { "Delete {name}" "删除 {name}" }
+
+    example_task {
+        "This Raft has one wrong line, and its test failed. You see the moment at which a rule first broke. Step back to find out why."
+        "这个 Raft 有一行写错了，测试因此失败。现在显示的是规则首次被破坏的时刻。请后退查找原因。"
+    }
+    example_hint_1 { "Look at the entry that the leader has just committed. Which term is it from?" "看看领导者刚提交的条目。它属于哪个任期？" }
+    example_hint_2 {
+        "A majority has that entry. Could a peer without it still win an election?"
+        "多数派都有该条目。没有它的节点是否仍可能当选？"
+    }
+    example_hint_3 {
+        "The leader counts copies of an entry from an older term. It must also check {log[N].term == currentTerm}."
+        "领导者统计了旧任期条目的副本数。它还必须检查 {log[N].term == currentTerm}。"
+    }
+    give_hint { "Give me a hint" "给我提示" }
+    show_broken_rule { "Show what broke" "查看被破坏的规则" }
+    paste_output {
+        "Paste the output of a failed test of 6.5840 or TinyKV."
+        "请粘贴 6.5840 或 TinyKV 测试失败时的输出。"
+    }
+    output_known { "These lessons show its usual causes:" "以下课程演示了常见的原因：" }
+    output_unknown {
+        "No lesson is about this message. A recording of the test shows what happened."
+        "没有与此消息对应的课程。该测试的运行记录可以显示发生了什么。"
+    }
+
+    patterns_label { "Patterns" "模式" }
+    patterns_lead {
+        "Copy a line of your log, and replace what changes by {time}, {peer}, {term} or {*}. After =>, say what it means: state, send, receive, log, apply, crash or start."
+        "复制一行日志，把会变化的部分换成 {time}、{peer}、{term} 或 {*}。在 => 之后写出含义：state、send、receive、log、apply、crash 或 start。"
+    }
+    choose_log { "Choose a log or patterns" "选择日志或模式文件" }
+    save_patterns { "Save the patterns" "保存模式" }
+    play_log { "Play the log" "播放日志" }
+    lines_understood(name: &str, count: usize, all: usize) {
+        "{name}: {count} of {all} lines understood" "{name}：{all} 行中已识别 {count} 行"
+    }
+    first_lines_understood(name: &str, count: usize, all: usize) {
+        "{name}: {count} of the first {all} lines understood" "{name}：前 {all} 行中已识别 {count} 行"
+    }
+    show_all_lines { "Show all lines" "显示所有行" }
+    show_other_lines { "Show only the others" "只显示未识别的行" }
+
+    recording_has_no_store {
+        "A recording has no running store, so there is nothing to ask."
+        "运行记录中没有正在运行的存储，因此无法发送请求。"
+    }
+    recording_has_no_faults {
+        "A recording cannot be changed, so there is nothing to crash or cut."
+        "运行记录无法更改，因此不能让节点崩溃或切断链路。"
+    }
+    share_recording(at: &str) {
+        "One file holds the whole recording. Dropped on this page, it opens at this moment: {at} s."
+        "一个文件即包含完整的运行记录。把它拖入本页面，就会在当前时刻（{at} 秒）打开。"
+    }
+
+    recording_is_read { "Reading the file…" "正在读取文件…" }
+    recording_refused(name: &str, why: &str) {
+        "{name} was not opened: {why}." "未能打开 {name}：{why}。"
+    }
+    file_is_empty { "it is empty" "文件是空的" }
+    recording_damaged(problems: &str) {
+        "This recording is shown as far as it can be read ({problems})."
+        "此运行记录只显示了能读取的部分（{problems}）。"
+    }
+    recording_not_saved(why: &str) {
+        "The recording is open, but not saved: {why}. After a reload, open its file again."
+        "运行记录已打开，但未能保存：{why}。重新加载后请再次打开该文件。"
+    }
+    no_room_to_save { "the browser's storage is full" "浏览器的存储空间已满" }
+    saving_refused { "the browser refuses to store it" "浏览器拒绝存储" }
+    recording_not_deleted {
+        "The browser did not delete the recording. Reload the page, and try again."
+        "浏览器未能删除该运行记录。请重新加载页面后再试。"
+    }
+    recording_missing {
+        "This browser does not have the recording that the address names. Drop its file on the page."
+        "此浏览器中没有地址所指的运行记录。请把它的文件拖入本页面。"
+    }
+    example_missing {
+        "The example could not be loaded. Check the network, and try again."
+        "未能加载示例。请检查网络后再试。"
+    }
+}
+
+impl InWords for Problem {
+    fn in_words(&self, lang: Lang) -> String {
+        match self {
+            _ if lang == Lang::En => self.to_string(),
+            Self::Damaged { count, first } => {
+                format!("略去了 {count} 行损坏的内容，首处是{}", first.in_words(lang))
+            }
+            Self::Cut { line } => format!("文件在第 {line} 行被截断，之后的事件缺失"),
+            Self::TooLong => format!("只显示前 {EVENTS_MAX} 个事件"),
+            Self::TooManyPeers { peers } => format!("只显示 {peers} 个节点中的前 {PEERS_MAX} 个"),
+            Self::OutOfRange { count } => {
+                format!("略去了 {count} 个时间、任期或索引超出范围的事件")
+            }
+            Self::NeverSent { count } => format!("略去了 {count} 条没有发送记录的消息"),
+        }
+    }
+}
+
+impl InWords for RecordingError {
+    fn in_words(&self, lang: Lang) -> String {
+        match self {
+            _ if lang == Lang::En => self.to_string(),
+            Self::NoEvents(None) => "没有任何一行是节点的事件".into(),
+            Self::NoEvents(Some(first)) => {
+                format!("没有任何一行是节点的事件（{}）", first.in_words(lang))
+            }
+            Self::Version(version) => {
+                format!("运行记录的版本是 {version}，本程序只能读取版本 {VERSION}")
+            }
+        }
+    }
+}
+
+impl InWords for PatternError {
+    fn in_words(&self, lang: Lang) -> String {
+        let problem = match &self.problem {
+            _ if lang == Lang::En => return self.to_string(),
+            PatternProblem::Incomplete => "请依次写出一行日志、=> 和事件（如 state）".into(),
+            PatternProblem::Placeholder(name) => {
+                format!("没有占位符 {{{name}}}；{{*}} 表示任意文本")
+            }
+            PatternProblem::Event(name) => format!("没有事件 {name}"),
+            PatternProblem::Field(word) => format!("{word} 没有设置此事件的任何字段"),
+            PatternProblem::Missing(name) => format!("此事件需要 {{{name}}}"),
+            PatternProblem::Value(name, value) => format!("{name} 不能是 {value}"),
+        };
+        format!("模式的第 {} 行：{problem}", self.line)
+    }
+}

@@ -1,0 +1,69 @@
+//! Finds the lessons on the mistakes that make a lab's test print a message.
+
+use super::Lesson;
+
+/// Words from the output of the tests of 6.5840 and TinyKV, in lower case, and the lessons on their
+/// usual causes. The name of a unit test says more than a general message, so it comes first.
+const CAUSES: [(&str, &[&str]); 18] = [
+    ("onlycommitslogfromcurrentterm", &["commit-rule-broken"]),
+    ("followerappendentries", &["shrinking-log"]),
+    ("followercheckm", &["heartbeat-check"]),
+    ("testvoter2", &["newer-log"]),
+    ("leadersyncfollowerlog", &["log-repair"]),
+    ("apply error", DISAGREEMENT),
+    ("committed values do not match", DISAGREEMENT),
+    ("(>1) leaders", &["late-vote", "lost-vote"]),
+    ("expected one leader", &["timer-restart", "split-vote"]),
+    ("expected no leader", &["late-vote", "partition"]),
+    ("failed to reach agreement", &["log-repair", "timer-restart", "split-vote"]),
+    ("got index 2 but expected 1", &["first-entry"]),
+    ("committed but no majority", &["match-index", "partition"]),
+    ("apply out of order", &["snapshot"]),
+    ("log size too large", &["snapshot"]),
+    ("logs were not trimmed", &["snapshot"]),
+    ("not linearizable", &["stale-read", "lost-answer", "same-index"]),
+    ("duplicate element", &["lost-answer"]),
+];
+
+/// The mistakes that let two peers apply different commands.
+const DISAGREEMENT: &[&str] =
+    &["commit-rule-broken", "shrinking-log", "heartbeat-check", "match-index", "lost-vote"];
+
+/// The lessons for the output of a test. Empty if it has no known message.
+pub(crate) fn lessons_for_output(output: &str) -> Vec<&'static Lesson> {
+    // `go test -v` also names the tests that pass.
+    let lines = output.lines().filter(|line| !line.contains("--- PASS") && !line.contains("=== "));
+    let output = lines.collect::<Vec<_>>().join("\n").to_ascii_lowercase();
+    let mut lessons = Vec::new();
+    for (_, ids) in CAUSES.iter().filter(|(words, _)| output.contains(words)) {
+        for lesson in ids.iter().filter_map(|id| Lesson::by_id(id)) {
+            if !lessons.contains(&lesson) {
+                lessons.push(lesson);
+            }
+        }
+    }
+    lessons
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn ids(output: &str) -> Vec<&'static str> {
+        lessons_for_output(output).iter().map(|lesson| lesson.id).collect()
+    }
+
+    #[test]
+    fn every_message_leads_to_its_lessons() {
+        for (words, lessons) in CAUSES {
+            assert_eq!(ids(&words.to_uppercase()), lessons, "{words}");
+        }
+    }
+
+    #[test]
+    fn a_test_that_passed_leads_nowhere() {
+        let name = "TestFollowerAppendEntries2AB";
+        assert_eq!(ids(&format!("=== RUN {name}\n--- PASS: {name}")), [""; 0]);
+        assert_eq!(ids(&format!("=== RUN {name}\n--- FAIL: {name}")), ["shrinking-log"]);
+    }
+}

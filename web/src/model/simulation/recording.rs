@@ -1,0 +1,33 @@
+//! A simulation that plays a recording.
+
+use std::sync::Arc;
+
+use raft_sim::recording::Recording;
+use raft_sim::{Moment, World};
+
+use super::Simulation;
+
+impl Simulation {
+    /// A paused simulation at the start of the recording.
+    pub fn playing(recording: Arc<Recording>) -> Self {
+        Self::of(World::playing(recording), false)
+    }
+
+    pub fn is_recording(&self) -> bool {
+        self.world().recording().is_some()
+    }
+
+    /// The time at which a recording ends. Other runs have no end.
+    pub(super) fn end_us(&self) -> Option<u64> {
+        Some(self.world().recording()?.end_us())
+    }
+
+    /// Goes from the end of a recording to `moment`, or else to the first broken rule. If there is
+    /// neither, plays from the start.
+    pub fn begin_recording_at(&mut self, moment: Option<Moment>) {
+        let broken = || Some(self.world().recording()?.findings().first()?.moment());
+        let moment = moment.or_else(broken);
+        self.playback.set_running(moment.is_none());
+        self.timeline.go_to(moment.unwrap_or(self.timeline.start()));
+    }
+}

@@ -1,0 +1,51 @@
+//! The recordings that the browser keeps.
+
+use js_sys::Date;
+use wasm_bindgen::JsValue;
+use yew::prelude::*;
+
+use super::{Form, button, paragraph};
+use crate::session::RecordingAction;
+use crate::storage::StoredRecording;
+use crate::widgets::icon::{Icon, icon};
+
+impl Form<'_> {
+    pub(super) fn list(&self) -> Html {
+        let recordings = self.panel.session.recordings();
+        if recordings.is_empty() {
+            return paragraph(self.panel.lang.no_recordings());
+        }
+        html! { <ul class="rows recordings">{ for recordings.iter().map(|stored| self.row(stored)) }</ul> }
+    }
+
+    fn row(&self, StoredRecording { id, name, added_ms, failed, .. }: &StoredRecording) -> Html {
+        let lang = self.panel.lang;
+        let is_shown = self.panel.session.shown_recording().is_some_and(|shown| shown.id == *id);
+        let added = Date::new(&JsValue::from_f64(*added_ms as f64));
+        let added = String::from(added.to_locale_string(lang.code(), &JsValue::UNDEFINED));
+        let ask =
+            |id: Option<String>| self.sets(move |choices, _| choices.deleting.clone_from(&id));
+        let open = self.does(RecordingAction::Open(id.clone(), None));
+        let is_asked = self.choices.deleting.as_ref() == Some(id);
+        html! {
+            <li>
+                <button aria-pressed={is_shown.to_string()} onclick={open}>
+                    <span>{ name }</span>
+                    if *failed { <b class="problem">{ lang.recording_failed() }</b> }
+                    <small>{ added }</small>
+                </button>
+                if is_asked {
+                    <div class="confirm" onclick={ask(None)}>
+                        { button("danger", lang.delete_yes(), self.does(RecordingAction::Delete(id.clone()))) }
+                    </div>
+                }
+                <button
+                    class="only-icon" onclick={ask((!is_asked).then(|| id.clone()))}
+                    aria-label={if is_asked { lang.reset_no().into() } else { lang.delete_recording(name) }}
+                >
+                    { icon(if is_asked { Icon::Close } else { Icon::Trash }) }
+                </button>
+            </li>
+        }
+    }
+}

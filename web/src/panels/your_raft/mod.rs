@@ -1,0 +1,134 @@
+//! The tool "Your Raft", which opens recordings of the user's own Raft.
+//!
+//! | file | content |
+//! | --- | --- |
+//! | `steps.rs` | how to record a test and open it |
+//! | `list.rs` | the recordings that the browser keeps |
+//! | `help.rs` | hints for the example; lessons for the output of a test |
+//! | `patterns.rs` | the editor of patterns for a plain log |
+
+mod help;
+mod list;
+mod patterns;
+mod steps;
+
+use web_sys::{HtmlInputElement, HtmlTextAreaElement};
+use yew::prelude::*;
+
+use crate::platform::files;
+use crate::session::RecordingAction;
+use crate::ui::{PanelProps, Tool, UiAction};
+use crate::widgets::icon::{Icon, icon};
+use crate::widgets::phrase::phrase;
+use crate::widgets::tool_frame::ToolFrame;
+
+const REPOSITORY: &str = env!("CARGO_PKG_REPOSITORY");
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct YourRaftProps {
+    pub(crate) panel: PanelProps,
+    /// [`Tool::YourRaft`], or a tool that belongs to it.
+    pub(crate) tool: Tool,
+}
+
+/// The user's choices in the tool.
+#[derive(Clone, Default)]
+struct Choices {
+    /// The index of the course; one more stands for any other Raft.
+    course: usize,
+    /// The steps use the recorder of one file in place of `raft-sim`.
+    one_file: bool,
+    /// The id of the recording whose deletion the user must confirm.
+    deleting: Option<String>,
+    /// The number of the example's hints that are shown.
+    hints: usize,
+    /// The pasted output of a test.
+    output: Option<String>,
+    /// The preview leaves out the lines that a pattern understands.
+    hides_understood: bool,
+}
+
+/// The data that every part of the tool draws from.
+struct Form<'a> {
+    panel: &'a PanelProps,
+    choices: UseStateHandle<Choices>,
+}
+
+#[component]
+pub(crate) fn YourRaft(props: &YourRaftProps) -> Html {
+    let YourRaftProps { panel, tool } = props;
+    let form = Form { panel, choices: use_state(Choices::default) };
+    let preview = use_mut_ref(patterns::Preview::default);
+    let has_no_example = *tool == Tool::Example && !panel.session.shows_example();
+    let tool = if has_no_example { Tool::YourRaft } else { *tool };
+    let (aside, body) = match tool {
+        Tool::Recordings => (form.file_button("soft", panel.lang.choose_file()), form.list()),
+        Tool::Example => (Html::default(), form.example()),
+        Tool::TestOutput => (Html::default(), form.test_output()),
+        Tool::Patterns => form.patterns(&mut preview.borrow_mut()),
+        _ => (form.courses(), form.steps()),
+    };
+    html! {
+        <ToolFrame panel={panel.clone()} title={tool.name(panel.lang)} {aside}>
+            <div class="your-raft">{ body }</div>
+        </ToolFrame>
+    }
+}
+
+impl Form<'_> {
+    /// A callback that changes the choices.
+    fn sets<E>(&self, change: impl Fn(&mut Choices, E) + 'static) -> Callback<E> {
+        let choices = self.choices.clone();
+        Callback::from(move |event| {
+            let mut next = (*choices).clone();
+            change(&mut next, event);
+            choices.set(next);
+        })
+    }
+
+    fn does(&self, action: RecordingAction) -> Callback<MouseEvent> {
+        self.panel.does(UiAction::Recordings(action))
+    }
+
+    fn file_button(&self, class: &'static str, label: &'static str) -> Html {
+        let onchange = self.panel.on.reform(|event: Event| {
+            let input: HtmlInputElement = event.target_unchecked_into();
+            let chosen = files::listed(input.files());
+            // The same file may be chosen again after the next test run.
+            input.set_value("");
+            UiAction::Recordings(RecordingAction::OpenFiles(chosen))
+        });
+        html! {
+            <label class={classes!(class, "file")}>
+                { icon(Icon::Share) }{ label }<input type="file" multiple=true {onchange} />
+            </label>
+        }
+    }
+}
+
+fn button(class: &'static str, label: &str, onclick: Callback<MouseEvent>) -> Html {
+    html! { <button {class} {onclick}>{ label }</button> }
+}
+
+/// A link to a page of the repository.
+fn link(class: &'static str, label: &'static str, path: &str) -> Html {
+    html! { <a {class} href={format!("{REPOSITORY}/{path}")} target="_blank" rel="noopener">{ label }</a> }
+}
+
+/// A paragraph of the page's own text, with its `{parts in braces}` as code.
+fn paragraph(text: &str) -> Html {
+    html! { <p>{ phrase(text, |code| html! { <code>{ code }</code> }) }</p> }
+}
+
+fn text_area(
+    label: &'static str,
+    hint: &'static str,
+    value: String,
+    on: &Callback<String>,
+) -> Html {
+    let oninput =
+        on.reform(|event: InputEvent| event.target_unchecked_into::<HtmlTextAreaElement>().value());
+    html! {
+        <textarea class="field" aria-label={label} placeholder={hint} spellcheck="false" {value} {oninput} />
+    }
+}

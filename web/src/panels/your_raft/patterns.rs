@@ -1,0 +1,119 @@
+//! The editor of patterns. It shows at once which lines of a plain log they understand.
+
+use std::rc::Rc;
+
+use raft_sim::recording::import::{LineMeaning, Patterns};
+use yew::prelude::*;
+
+use super::{Form, button, link, text_area};
+use crate::i18n::Lang;
+use crate::model::entry_text::shortened;
+use crate::platform::files;
+use crate::session::RecordingAction;
+
+/// The numbers of lines that are tried and shown after each key, and of characters in each.
+const LINES_TRIED: usize = 3_000;
+const LINES_SHOWN: usize = 100;
+const CHARACTERS_SHOWN: usize = 300;
+
+const SAMPLE_PATTERNS: &str = "\
+{time} S{peer} becomes leader in term {term} => state role=leader
+{time} S{peer} asks S{to} for a vote => send type=vote
+{time} S{peer} applies {index}: {command} => apply";
+
+/// The result of the patterns. It is kept, because the tool is drawn again in every frame.
+#[derive(Default)]
+pub(super) struct Preview {
+    log: Rc<str>,
+    /// The patterns, the language, and whether understood lines are left out.
+    settings: Option<(String, Lang, bool)>,
+    tried: usize,
+    understood: usize,
+    errors: Vec<Html>,
+    rows: Vec<Html>,
+}
+
+impl Preview {
+    fn update(&mut self, log: &Rc<str>, patterns: &str, lang: Lang, hides_understood: bool) {
+        let settings = Some((patterns.to_owned(), lang, hides_understood));
+        if Rc::ptr_eq(&self.log, log) && self.settings == settings {
+            return;
+        }
+        *self = Self { log: Rc::clone(log), settings, ..Self::default() };
+        let patterns = Patterns::read(patterns);
+        for error in patterns.errors() {
+            self.errors.push(html! { <p class="problem">{ lang.reason(error) }</p> });
+        }
+        for line in log.lines().filter(|line| !line.trim().is_empty()).take(LINES_TRIED) {
+            let meaning = patterns.meaning(line);
+            let is_understood = matches!(meaning, LineMeaning::Events(_));
+            self.tried += 1;
+            self.understood += usize::from(is_understood);
+            if self.rows.len() < LINES_SHOWN && !(is_understood && hides_understood) {
+                self.rows.push(row(line, &meaning, lang));
+            }
+        }
+    }
+}
+
+fn row(line: &str, meaning: &LineMeaning, lang: Lang) -> Html {
+    let (class, meaning) = match meaning {
+        LineMeaning::Unknown => ("unmatched", String::new()),
+        LineMeaning::Events(events) => ("understood", format!("✓ {events}")),
+        LineMeaning::Invalid(error) => ("problem", lang.reason(error)),
+    };
+    html! { <li {class}>{ shortened(line, CHARACTERS_SHOWN) }<b>{ shortened(&meaning, CHARACTERS_SHOWN) }</b></li> }
+}
+
+impl Form<'_> {
+    /// The main button, and the editor.
+    pub(super) fn patterns(&self, preview: &mut Preview) -> (Html, Html) {
+        let (lang, session) = (self.panel.lang, Rc::clone(&self.panel.session));
+        let log = session.plain_log();
+        let patterns = log.patterns.unwrap_or_default();
+        preview.update(&log.text, &patterns, lang, self.choices.hides_understood);
+        let typed = Callback::from(move |patterns| session.set_patterns(patterns));
+        let editor = text_area(lang.patterns_label(), SAMPLE_PATTERNS, patterns.clone(), &typed);
+        let save = Callback::from(move |_| {
+            files::save("raft.patterns", "text/plain", &patterns);
+        });
+        let can_open =
+            preview.errors.is_empty() && (preview.understood > 0 || preview.tried == LINES_TRIED);
+        let open = html! {
+            <button class="main" disabled={!can_open} onclick={self.does(RecordingAction::OpenLog)}>
+                { lang.play_log() }
+            </button>
+        };
+        let body = html! {
+            <div class="patterns">
+                <p>{ lang.patterns_lead() }</p>
+                { editor }
+                <div role="status">{ for preview.errors.clone() }</div>
+                <div class="acts">
+                    { self.file_button("soft", lang.choose_log()) }
+                    { button("soft", lang.save_patterns(), save) }
+                    { link("link", lang.read_manual(), "blob/main/docs/other-rafts.md#plain-logs") }
+                </div>
+                if preview.tried > 0 { { self.lines(&log.name, preview) } }
+            </div>
+        };
+        (open, body)
+    }
+
+    fn lines(&self, name: &str, preview: &Preview) -> Html {
+        let lang = self.panel.lang;
+        let count = match preview.tried {
+            LINES_TRIED => lang.first_lines_understood(name, preview.understood, LINES_TRIED),
+            tried => lang.lines_understood(name, preview.understood, tried),
+        };
+        let hides = self.choices.hides_understood;
+        let label = if hides { lang.show_all_lines() } else { lang.show_other_lines() };
+        let turn = self.sets(move |choices, _| choices.hides_understood = !hides);
+        html! {
+            <>
+                <div class="more-ways"><b role="status">{ count }</b>{ button("link", label, turn) }</div>
+                <ol class="log-lines" tabindex="0" aria-label={name.to_owned()}>{ for preview.rows.clone() }</ol>
+            </>
+        }
+    }
+}

@@ -1,0 +1,123 @@
+//! The three steps from a test to its picture.
+
+use yew::prelude::*;
+
+use super::{Form, button, link, paragraph};
+use crate::session::RecordingAction;
+use crate::ui::{Tool, UiAction};
+use crate::widgets::segments::Segments;
+
+/// The commands and the recorder for the lab of a course.
+struct Course {
+    name: &'static str,
+    /// The folder of the student's Raft, and a part of the lab.
+    folder: &'static str,
+    part: &'static str,
+    /// The recorder of one file, beside `index.html`, and the folder that it goes into.
+    recorder: &'static str,
+    recorder_folder: &'static str,
+}
+
+const COURSES: [Course; 2] = [
+    Course {
+        name: "6.5840",
+        folder: "./src/raft",
+        part: "3B",
+        recorder: "recorder.go",
+        recorder_folder: "src/labrpc",
+    },
+    Course {
+        name: "TinyKV",
+        folder: "./raft",
+        part: "2AB",
+        recorder: "recorder.go",
+        recorder_folder: "raft",
+    },
+];
+
+impl Form<'_> {
+    pub(super) fn courses(&self) -> Html {
+        let lang = self.panel.lang;
+        let names = vec![COURSES[0].name.into(), COURSES[1].name.into(), lang.other_raft().into()];
+        let on_choose = self.sets(|choices, course| choices.course = course);
+        html! { <Segments label={lang.kind_of_raft()} {names} chosen={Some(self.choices.course)} {on_choose} /> }
+    }
+
+    pub(super) fn steps(&self) -> Html {
+        let lang = self.panel.lang;
+        let [get, run] = match COURSES.get(self.choices.course) {
+            Some(course) if self.choices.one_file => self.steps_with_one_file(course),
+            Some(course) => self.steps_with_program(course),
+            None => self.steps_for_others(),
+        };
+        let open = vec![
+            paragraph(lang.drop_it_here()),
+            self.file_button("main", lang.choose_file()),
+            button("link", lang.try_example(), self.does(RecordingAction::open_example())),
+        ];
+        let door = |tool, label: &str| button("link", label, self.panel.does(UiAction::Show(tool)));
+        let kept = self.panel.session.recordings().len();
+        html! {
+            <>
+                <ol class="record-steps">{ get }{ run }{ step(lang.step_open(), open) }</ol>
+                <div class="more-ways">
+                    if kept > 0 { { door(Tool::Recordings, &lang.kept_recordings(kept)) } }
+                    { door(Tool::TestOutput, lang.tool_test_output()) }
+                    { door(Tool::Patterns, lang.tool_patterns()) }
+                    { link("link", lang.read_manual(), "blob/main/docs/your-raft.md") }
+                </div>
+            </>
+        }
+    }
+
+    fn steps_with_program(&self, Course { folder, part, .. }: &Course) -> [Html; 2] {
+        let lang = self.panel.lang;
+        let get = vec![
+            paragraph(lang.get_program()),
+            link("soft", lang.download(), "releases/latest"),
+            self.other_way(lang.use_one_file()),
+        ];
+        let run = vec![
+            command(&format!("raft-sim record {folder} -run {part}")),
+            paragraph(lang.or_search_faults()),
+            command(&format!("raft-sim peers {folder}")),
+        ];
+        [step(lang.step_get_program(), get), step(lang.step_run(), run)]
+    }
+
+    fn steps_with_one_file(&self, course: &Course) -> [Html; 2] {
+        let lang = self.panel.lang;
+        let get = vec![
+            paragraph(&lang.add_recorder(course.recorder_folder)),
+            html! { <a class="soft" href={course.recorder} download={course.recorder}>{ lang.download() }</a> },
+            self.other_way(lang.use_program()),
+        ];
+        let run = vec![
+            command(&format!("go test -run {}", course.part)),
+            paragraph(lang.recorder_writes()),
+        ];
+        [step(lang.step_add_recorder(), get), step(lang.step_run(), run)]
+    }
+
+    fn steps_for_others(&self) -> [Html; 2] {
+        let lang = self.panel.lang;
+        let get = vec![
+            paragraph(lang.other_recorders()),
+            link("soft", lang.see_how(), "blob/main/docs/other-rafts.md"),
+        ];
+        let run = vec![paragraph(lang.other_files())];
+        [step(lang.step_add_recorder(), get), step(lang.step_run(), run)]
+    }
+
+    fn other_way(&self, label: &str) -> Html {
+        button("link", label, self.sets(|choices, _| choices.one_file = !choices.one_file))
+    }
+}
+
+fn step(title: &'static str, parts: Vec<Html>) -> Html {
+    html! { <li><h3>{ title }</h3>{ for parts }</li> }
+}
+
+fn command(line: &str) -> Html {
+    html! { <pre>{ line }</pre> }
+}

@@ -1,0 +1,182 @@
+//! Reads recordings, etcd's traces, plain logs and their patterns from files.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use raft_sim::recording::Recording;
+use raft_sim::recording::import::{self, Patterns};
+use raft_sim::{Moment, text};
+use web_sys::{Blob, File};
+
+use super::notice::{RecordingNotice, Refusal};
+use super::{EXAMPLE, Session};
+use crate::platform::files::{self, ReadError};
+use crate::platform::wait;
+use crate::session::unix_time_ms;
+use crate::storage::StoredRecording;
+
+/// Limit of a file: about two million events.
+const BYTES_MAX: usize = 200 << 20;
+/// A file of this size takes long enough for a notice, which the page needs this time to draw.
+const LONG_BYTES: f64 = 2e6;
+const DRAW_MS: i32 = 50;
+/// The example, beside `index.html`.
+const EXAMPLE_FILE: &str = "example-recording.jsonl";
+/// The key of the patterns in localStorage.
+const PATTERNS: &str = "raft-playground-patterns";
+
+/// A log that is not a recording, and the patterns that the user writes for it.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct PlainLog {
+    pub(crate) name: String,
+    pub(crate) text: Rc<str>,
+    /// None until the user has written or loaded some.
+    pub(crate) patterns: Option<String>,
+}
+
+/// The name and the text of a file.
+type TextFile = (String, String);
+
+impl Session {
+    pub(crate) fn plain_log(&self) -> PlainLog {
+        let mut log = self.recordings.log.borrow_mut();
+        if log.patterns.is_none() {
+            log.patterns = local_storage().and_then(|storage| storage.get_item(PATTERNS).ok()?);
+        }
+        log.clone()
+    }
+
+    pub(crate) fn set_patterns(&self, patterns: String) {
+        if let Some(storage) = local_storage() {
+            // Without storage they stay until the tab closes, and can be saved as a file.
+            let _ = storage.set_item(PATTERNS, &patterns);
+        }
+        self.recordings.log.borrow_mut().patterns = Some(patterns);
+        self.mark_changed();
+    }
+
+    pub(super) async fn open_files(&self, files: &[File]) {
+        let (mut recordings, mut logs) = (Vec::new(), Vec::new());
+        for file in files {
+            match self.read_text(file).await {
+                Ok(text) if import::is_recording(&text) => recordings.push((file.name(), text)),
+                Ok(text) if Patterns::is_file(&text) => {
+                    self.set_patterns(text);
+                    self.show_tool("patterns");
+                }
+                Ok(text) => logs.push((file.name(), text)),
+                Err(why) => self.tell(RecordingNotice::Refused(file.name(), why)),
+            }
+        }
+        if let Some((name, text)) = joined(&logs) {
+            let patterns = self.plain_log().patterns;
+            self.recordings.log.replace(PlainLog { name, text: text.into(), patterns });
+            self.show_tool("patterns");
+        }
+        let texts: Vec<&str> = recordings.iter().map(|(_, text)| text.as_str()).collect();
+        if import::are_parts(&texts) {
+            recordings = joined(&recordings).into_iter().collect();
+        }
+        self.add_recordings(recordings).await;
+    }
+
+    pub(super) async fn open_log(&self) {
+        let PlainLog { name, text, patterns } = self.plain_log();
+        let lines = Patterns::read(&patterns.unwrap_or_default()).translate(&text);
+        self.add_recordings(vec![(name, lines)]).await;
+    }
+
+    /// Keeps all recordings, and shows the first one that failed, or else the first one.
+    async fn add_recordings(&self, files: Vec<TextFile>) {
+        let (added_ms, are_several) = (unix_time_ms(), files.len() > 1);
+        let mut first: Option<(StoredRecording, Recording)> = None;
+        for (name, text) in files {
+            match parse(&name, &text, added_ms) {
+                Ok((stored, recording)) => {
+                    self.keep_recording(&stored).await;
+                    if first.as_ref().is_none_or(|(first, _)| stored.failed && !first.failed) {
+                        first = Some((stored, recording));
+                    }
+                }
+                Err(why) => self.tell(RecordingNotice::Refused(name, why)),
+            }
+        }
+        if let Some((stored, recording)) = first {
+            if are_several {
+                self.show_tool("recordings");
+            }
+            self.show_recording(stored, recording, None);
+        }
+    }
+
+    pub(super) async fn open_recording(&self, id: &str, moment: Option<Moment>) {
+        let (name, blob) = if id == EXAMPLE {
+            let Some(blob) = files::fetch(EXAMPLE_FILE).await else {
+                return self.tell(RecordingNotice::NoExample);
+            };
+            (EXAMPLE_FILE.into(), blob)
+        } else {
+            self.load_recordings().await;
+            let Some(stored) = self.recordings.find(id) else {
+                return self.tell(RecordingNotice::Missing);
+            };
+            (stored.name, stored.text)
+        };
+        match self.read_text(&blob).await.and_then(|text| parse(&name, &text, 0)) {
+            Ok((stored, recording)) => {
+                if id == EXAMPLE && moment.is_none() {
+                    self.show_tool("example");
+                }
+                self.show_recording(StoredRecording { id: id.into(), ..stored }, recording, moment);
+            }
+            Err(why) => self.tell(RecordingNotice::Refused(name, why)),
+        }
+    }
+
+    async fn read_text(&self, blob: &Blob) -> Result<String, Refusal> {
+        if blob.size() > LONG_BYTES {
+            self.tell(RecordingNotice::Reading);
+            wait::sleep(DRAW_MS).await;
+        }
+        let bytes = files::read(blob, BYTES_MAX).await;
+        // The notice stays on the screen while the caller parses the text, because that blocks.
+        self.remove_recording_notices(|notice| *notice == RecordingNotice::Reading);
+        let text = text::decode_damaged(&bytes.map_err(Refusal::Unread)?).map_err(Refusal::Text)?;
+        if text.trim().is_empty() { Err(Refusal::Empty) } else { Ok(text) }
+    }
+
+    /// Asks the page to open the tool that has this name in URLs.
+    fn show_tool(&self, code: &str) {
+        let mut view = BTreeMap::new();
+        view.insert("tab".into(), code.into());
+        self.view.replace(Some(view));
+    }
+}
+
+fn parse(name: &str, text: &str, added_ms: u64) -> Result<(StoredRecording, Recording), Refusal> {
+    let recording = import::read(text).map_err(Refusal::Recording)?;
+    let test = &recording.header().test;
+    let stored = StoredRecording {
+        id: StoredRecording::id_of(text),
+        name: if test.is_empty() { name.into() } else { test.clone() },
+        added_ms,
+        failed: !recording.violations().is_empty()
+            || matches!(recording.test_result(), Some((false, _))),
+        text: files::blob(text).ok_or(Refusal::Unread(ReadError::Unreadable))?,
+    };
+    Ok((stored, recording))
+}
+
+/// The texts one after the other, with the name of the first file.
+fn joined(files: &[TextFile]) -> Option<TextFile> {
+    let mut all = String::new();
+    for (_, text) in files {
+        all += text.trim_end();
+        all.push('\n');
+    }
+    Some((files.first()?.0.clone(), all))
+}
+
+fn local_storage() -> Option<web_sys::Storage> {
+    web_sys::window()?.local_storage().ok()?
+}

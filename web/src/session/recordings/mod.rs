@@ -1,0 +1,213 @@
+//! The user's recordings: their list, and the one that is shown.
+//!
+//! A recording is a run in memory, so it never touches a saved cluster. The URL names it and its
+//! moment, and a reload reads it from the browser's database.
+
+mod files;
+mod notice;
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use raft_sim::Moment;
+use raft_sim::recording::Recording;
+use wasm_bindgen_futures::spawn_local;
+use web_sys::File;
+
+use self::files::PlainLog;
+pub(crate) use self::notice::RecordingNotice;
+use super::{NoticeKind, OpenOptions, Session};
+use crate::model::first_run::first_run;
+use crate::model::simulation::Simulation;
+use crate::storage::StoredRecording;
+
+/// View settings of a URL: the id of a recording, and the moment as `events-microseconds`.
+pub(super) const RECORDING: &str = "recording";
+const MOMENT: &str = "moment";
+/// The id of the page's own example.
+const EXAMPLE: &str = "example";
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum RecordingAction {
+    /// Read the list from the database.
+    List,
+    /// Open files that the user has chosen or dropped.
+    OpenFiles(Vec<File>),
+    /// Open the recording with this id.
+    Open(String, Option<Moment>),
+    /// Open the plain log by its patterns.
+    OpenLog,
+    Delete(String),
+    /// Go back to the saved cluster.
+    Close,
+}
+
+impl RecordingAction {
+    pub(crate) fn open_example() -> Self {
+        Self::Open(EXAMPLE.into(), None)
+    }
+
+    /// Opens the recording that the view settings of a URL name.
+    pub(crate) fn of_view(view: &BTreeMap<String, String>) -> Option<Self> {
+        let moment = view.get(MOMENT).and_then(|moment| {
+            let (events, at_us) = moment.split_once('-')?;
+            Some(Moment { events: events.parse().ok()?, at_us: at_us.parse().ok()? })
+        });
+        Some(Self::Open(view.get(RECORDING)?.clone(), moment))
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Recordings {
+    /// The newest comes first.
+    list: RefCell<Vec<StoredRecording>>,
+    /// Ids of the listed recordings that the browser has not saved.
+    unsaved: RefCell<Vec<String>>,
+    shown: RefCell<Option<StoredRecording>>,
+    /// The moment to show when the simulation has run through the recording.
+    open_at: Cell<Option<Moment>>,
+    log: RefCell<PlainLog>,
+}
+
+impl Recordings {
+    fn find(&self, id: &str) -> Option<StoredRecording> {
+        self.list.borrow().iter().find(|stored| stored.id == id).cloned()
+    }
+
+    fn remove(&self, id: &str) {
+        self.list.borrow_mut().retain(|stored| stored.id != id);
+    }
+
+    fn insert(&self, stored: StoredRecording) {
+        self.remove(&stored.id);
+        let mut list = self.list.borrow_mut();
+        let rank = |stored: &StoredRecording| (stored.added_ms, stored.failed);
+        let at = list.iter().take_while(|other| rank(other) >= rank(&stored)).count();
+        list.insert(at, stored);
+    }
+}
+
+impl Session {
+    pub(crate) fn recordings(&self) -> Vec<StoredRecording> {
+        self.recordings.list.borrow().clone()
+    }
+
+    pub(crate) fn shown_recording(&self) -> Option<StoredRecording> {
+        self.recordings.shown.borrow().clone()
+    }
+
+    pub(crate) fn shows_recording(&self) -> bool {
+        self.recordings.shown.borrow().is_some()
+    }
+
+    pub(crate) fn shows_example(&self) -> bool {
+        self.shown_recording().is_some_and(|shown| shown.id == EXAMPLE)
+    }
+
+    /// Adds the recording that is shown, and its moment, to the view settings of a URL.
+    pub(crate) fn name_recording(&self, view: &mut BTreeMap<String, String>) {
+        let Some(shown) = self.shown_recording() else { return };
+        let Moment { events, at_us } = self.read(|now| now.timeline().moment());
+        view.insert(RECORDING.into(), shown.id);
+        view.insert(MOMENT.into(), format!("{events}-{at_us}"));
+    }
+
+    /// Starts the action. A notice tells if it fails.
+    pub(crate) fn act_on_recordings(self: &Rc<Self>, action: RecordingAction) {
+        let session = Rc::clone(self);
+        spawn_local(async move { session.finish_recording_action(action).await });
+    }
+
+    pub(super) async fn finish_recording_action(self: &Rc<Self>, action: RecordingAction) {
+        if action != RecordingAction::List {
+            self.remove_recording_notices(|notice| !notice.is_about_shown());
+        }
+        match action {
+            RecordingAction::List => self.load_recordings().await,
+            RecordingAction::OpenFiles(files) => self.open_files(&files).await,
+            RecordingAction::Open(id, moment) => self.open_recording(&id, moment).await,
+            RecordingAction::OpenLog => self.open_log().await,
+            RecordingAction::Delete(id) => self.delete_recording(&id).await,
+            RecordingAction::Close => self.close_recording().await,
+        }
+        self.mark_changed();
+    }
+
+    async fn load_recordings(&self) {
+        // A browser without storage has no recordings. The user learns of it when one is not saved.
+        let Ok(loaded) = StoredRecording::load_all().await else { return };
+        // Another tab may have deleted some.
+        let unsaved = self.recordings.unsaved.borrow();
+        self.recordings.list.borrow_mut().retain(|stored| unsaved.contains(&stored.id));
+        for stored in loaded {
+            self.recordings.insert(stored);
+        }
+    }
+
+    /// Adds a recording to the list. If the browser cannot save it, it stays until the tab closes.
+    async fn keep_recording(&self, stored: &StoredRecording) {
+        if let Err(error) = stored.save().await {
+            self.recordings.unsaved.borrow_mut().push(stored.id.clone());
+            self.tell(RecordingNotice::NotSaved(error));
+        }
+        self.recordings.insert(stored.clone());
+    }
+
+    async fn delete_recording(self: &Rc<Self>, id: &String) {
+        let deleted = StoredRecording::delete(id).await;
+        if deleted.is_err() && !self.recordings.unsaved.borrow().contains(id) {
+            return self.tell(RecordingNotice::NotDeleted);
+        }
+        self.recordings.remove(id);
+        if self.shown_recording().is_some_and(|shown| shown.id == *id) {
+            self.close_recording().await;
+        }
+    }
+
+    async fn close_recording(self: &Rc<Self>) {
+        // This run stays if the saved cluster is empty or cannot be opened.
+        if let Ok(first) = Simulation::new(&first_run(), true) {
+            self.saved_cluster.detach();
+            self.replace(first);
+        }
+        let opening = OpenOptions { keep_run: true, unasked: true, ..OpenOptions::default() };
+        self.open_cluster(self.cluster(), opening).await;
+    }
+
+    /// Shows a recording. The next frames run through it, so that the player has the whole run.
+    fn show_recording(&self, stored: StoredRecording, recording: Recording, at: Option<Moment>) {
+        let problems = recording.problems().to_vec();
+        let end = recording.end();
+        self.recordings.open_at.set(at.or(recording.header().open_at));
+        self.saved_cluster.detach();
+        self.replace(Simulation::playing(Arc::new(recording)));
+        self.recordings.shown.replace(Some(stored));
+        self.seek_target.set(Some(end));
+        self.notices.borrow_mut().retain(|notice| !notice.kind.is_about_run());
+        if !problems.is_empty() {
+            self.tell(RecordingNotice::Damaged(problems));
+        }
+        self.finish_seek();
+    }
+
+    /// Goes to the first moment to show, after the simulation has run through the recording.
+    pub(super) fn arrive_in_recording(&self, simulation: &mut Simulation) {
+        simulation.begin_recording_at(self.recordings.open_at.take());
+    }
+
+    pub(super) fn forget_shown_recording(&self) {
+        self.recordings.shown.take();
+        self.remove_recording_notices(RecordingNotice::is_about_shown);
+    }
+
+    fn tell(&self, notice: RecordingNotice) {
+        self.show_notice(NoticeKind::Recording(notice));
+    }
+
+    fn remove_recording_notices(&self, is_over: fn(&RecordingNotice) -> bool) {
+        let mut notices = self.notices.borrow_mut();
+        notices.retain(|notice| !matches!(&notice.kind, NoticeKind::Recording(it) if is_over(it)));
+    }
+}

@@ -1,0 +1,67 @@
+//! Notices about recordings and their files.
+
+use raft_sim::recording::{Problem, RecordingError};
+use raft_sim::text::TextError;
+
+use crate::i18n::Lang;
+use crate::platform::files::ReadError;
+use crate::storage::OpenError;
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum RecordingNotice {
+    /// A long file is being read.
+    Reading,
+    /// The file with this name was not opened.
+    Refused(String, Refusal),
+    /// The problems of the recording that is shown.
+    Damaged(Vec<Problem>),
+    NotSaved(OpenError),
+    NotDeleted,
+    /// The URL names a recording that this browser does not have.
+    Missing,
+    /// The example did not arrive.
+    NoExample,
+}
+
+/// The reason why a file is not opened.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Refusal {
+    Unread(ReadError),
+    Text(TextError),
+    Empty,
+    Recording(RecordingError),
+}
+
+impl RecordingNotice {
+    /// Returns true if the notice ends when another run is shown.
+    pub(super) fn is_about_shown(&self) -> bool {
+        matches!(self, Self::Damaged(..))
+    }
+
+    pub(crate) fn text(&self, lang: Lang) -> String {
+        match self {
+            Self::Reading => lang.recording_is_read().into(),
+            Self::Refused(name, why) => lang.recording_refused(name, &why.text(lang)),
+            Self::Damaged(problems) => {
+                let parts: Vec<String> = problems.iter().map(|it| lang.reason(it)).collect();
+                lang.recording_damaged(&parts.join(lang.pick("; ", "；")))
+            }
+            Self::NotSaved(OpenError::Full) => lang.recording_not_saved(lang.no_room_to_save()),
+            Self::NotSaved(_) => lang.recording_not_saved(lang.saving_refused()),
+            Self::NotDeleted => lang.recording_not_deleted().into(),
+            Self::Missing => lang.recording_missing().into(),
+            Self::NoExample => lang.example_missing().into(),
+        }
+    }
+}
+
+impl Refusal {
+    fn text(&self, lang: Lang) -> String {
+        match self {
+            Self::Unread(error) => lang.reason(error),
+            Self::Text(error) => lang.reason(error),
+            Self::Empty => lang.file_is_empty().into(),
+            Self::Recording(error) => lang.reason(error),
+        }
+    }
+}

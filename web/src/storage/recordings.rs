@@ -1,0 +1,79 @@
+//! The recordings that the user has opened, in a database of their own.
+//!
+//! The key is the id, and the value is `[id, name, added_ms, failed, text]`. The text is a blob, so
+//! the list is read without the texts.
+
+use js_sys::Array;
+use wasm_bindgen::prelude::*;
+use web_sys::{Blob, IdbDatabase, IdbObjectStore, IdbOpenDbRequest, IdbRequest};
+
+use super::error::{BrowserError, OpenError};
+use super::{NAME, idb};
+
+const VERSION: u32 = 1;
+const STORE: &str = "recordings";
+
+/// A recording as the browser keeps it.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct StoredRecording {
+    /// Made from the text, so that a file that is opened twice is kept once.
+    pub(crate) id: String,
+    /// The name of the test, or else of the file.
+    pub(crate) name: String,
+    /// In milliseconds since 1970.
+    pub(crate) added_ms: u64,
+    /// True if the test failed or a rule is broken.
+    pub(crate) failed: bool,
+    pub(crate) text: Blob,
+}
+
+impl StoredRecording {
+    pub(crate) fn id_of(text: &str) -> String {
+        format!("{:08x}{:x}", crc32fast::hash(text.as_bytes()), text.len())
+    }
+
+    /// All recordings whose records are intact.
+    pub(crate) async fn load_all() -> Result<Vec<Self>, OpenError> {
+        let values: Array = request(&|store| store.get_all()).await?.unchecked_into();
+        Ok(values.iter().filter_map(|value| Self::decode(value.dyn_ref()?)).collect())
+    }
+
+    pub(crate) async fn save(&self) -> Result<(), OpenError> {
+        let (id, name) = (JsValue::from_str(&self.id), JsValue::from_str(&self.name));
+        let added_ms = idb::from_u64(self.added_ms);
+        let value = Array::of5(&id, &name, &added_ms, &self.failed.into(), &self.text);
+        request(&|store| store.put_with_key(&value, &id)).await.map(drop)
+    }
+
+    pub(crate) async fn delete(id: &str) -> Result<(), OpenError> {
+        request(&|store| store.delete(&id.into())).await.map(drop)
+    }
+
+    fn decode(value: &Array) -> Option<Self> {
+        Some(Self {
+            id: value.get(0).as_string()?,
+            name: value.get(1).as_string()?,
+            added_ms: idb::to_u64(&value.get(2))?,
+            failed: value.get(3).is_truthy(),
+            text: value.get(4).dyn_into().ok()?,
+        })
+    }
+}
+
+/// Makes one request. Returns its result when its transaction is complete.
+async fn request(
+    make: &dyn Fn(&IdbObjectStore) -> Result<IdbRequest, JsValue>,
+) -> Result<JsValue, OpenError> {
+    let create = |request: &IdbOpenDbRequest, _: u64| {
+        let database: IdbDatabase = request.result()?.unchecked_into();
+        database.create_object_store(STORE).map(drop)
+    };
+    let database = idb::open(&format!("{NAME}.{STORE}"), Some(VERSION), Box::new(create)).await?;
+    let transaction = database.write_one(STORE);
+    // The browser closes the database after the transaction.
+    database.close();
+    let transaction = transaction?;
+    let request = make(&idb::store(&transaction, STORE)?).map_err(BrowserError::from)?;
+    idb::until_complete(&transaction).await?;
+    Ok(request.result().map_err(BrowserError::from)?)
+}
