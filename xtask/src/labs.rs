@@ -41,6 +41,6 @@ pub(crate) fn tests(project: &Project, module: &str) -> Result<Command> {
 
 fn modules(project: &Project) -> Result<Vec<PathBuf>> {
     let mut git = sh::command("git", &project.root);
-    let files = sh::read(git.args(["ls-files", "tests/labs/*go.mod"]))?;
+    let files = sh::read(git.args(["ls-files", "*/labs/*go.mod"]))?;
     Ok(files.lines().map(|file| project.root.join(file).with_file_name("")).collect())
 }

@@ -40,6 +40,9 @@ pub enum Error {
         /// The package that was searched.
         folder: PathBuf,
     },
+    /// This function still has the body that the skeleton gives it.
+    #[error("there is no Raft to run yet: `{0}` is not written")]
+    Unwritten(&'static str),
     /// The Go compiler has failed with this output.
     #[error("Go cannot build the lab:\n{0}")]
     Build(String),

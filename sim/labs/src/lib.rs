@@ -3,11 +3,13 @@
 //! [`Lab::find`] recognises the folder and [`Go::find`] the compiler. An [`Overlay`] holds added
 //! and edited files in a temporary folder, so the student's files never change.
 
+mod child;
 mod error;
 mod go;
 mod lab;
 mod overlay;
 
+pub use child::ChildProgram;
 pub use error::{Error, Result};
 pub use go::Go;
 pub use lab::{Course, Lab};

@@ -1,0 +1,30 @@
+package raft
+
+// Part 2AC for a student who has not written it yet. The overlay adds this file to package raft.
+// It needs only the skeleton's names. The child skips a Ready that brings nothing new.
+
+import pb "github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb"
+
+func NewRawNode(config *Config) (*RawNode, error) { return &RawNode{Raft: newRaft(config)}, nil }
+
+func (rn *RawNode) HasReady() bool { return true }
+
+func (rn *RawNode) Ready() Ready {
+	r := rn.Raft
+	return Ready{
+		HardState:        pb.HardState{Term: r.Term, Vote: r.Vote, Commit: r.RaftLog.committed},
+		Entries:          r.RaftLog.unstableEntries(),
+		CommittedEntries: r.RaftLog.nextEnts(),
+		Messages:         r.msgs,
+	}
+}
+
+func (rn *RawNode) Advance(ready Ready) {
+	rn.Raft.msgs = nil
+	for _, entry := range ready.Entries {
+		rn.Raft.RaftLog.stabled = entry.Index
+	}
+	for _, entry := range ready.CommittedEntries {
+		rn.Raft.RaftLog.applied = entry.Index
+	}
+}

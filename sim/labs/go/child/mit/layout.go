@@ -1,0 +1,163 @@
+//go:build go1.25
+
+package main
+
+// Reads the state and the log of the student's Raft. All goroutines rest, so no lock is needed.
+
+import (
+	"fmt"
+	"reflect"
+
+	"raftsim/protocol"
+)
+
+const nobody = int64(-1)
+
+var (
+	voteField   = newField(isNumber, `voted?(for|to)(id)?`)
+	roleField   = newField(isRole, `(cur|curr|current|my|raft|server|node|peer)?(role|state|status|identity)`)
+	commitField = newField(isNumber, `(last)?commit(t?ed)?(index|idx|id)?`)
+	logField    = newField(isLog, `(raft|rf)?logs?(entries|entry|entrys|list)?`, `entries|entrys|ents|taillog`)
+
+	entryTermField    = newField(isNumber, `term`, `(log|entry|command|received?|leader|current)term|term(id|num|number|received)`)
+	entryCommandField = newField(isInterface, `command|cmd`, `.*`)
+)
+
+func isRole(t reflect.Type) bool { return isNumber(t) || t.Kind() == reflect.String }
+
+func isLog(t reflect.Type) bool {
+	if t.Kind() != reflect.Slice {
+		return false
+	}
+	entry := pointee(t.Elem())
+	return entry.Kind() == reflect.Struct && entryTermField.path(entry) != nil && entryCommandField.path(entry) != nil
+}
+
+// A layout says what the values in the student's fields mean.
+type layout struct {
+	follower any   // the role of a new peer
+	hasVote  bool  // false also if "no vote" looks like a vote for peer 0
+	shift    int64 // 1 if the Raft counts its entries from 0
+	// indexes has the results of Start. They locate a log that a snapshot has shortened.
+	indexes map[protocol.Entry]int64
+	// ownIndexes is true if the Raft hides entries from the service, so that their indexes differ.
+	ownIndexes bool
+	compacted  bool
+}
+
+// learnLayout looks at a peer that has just started with an empty disk.
+func learnLayout(p *peer) *layout {
+	raft := reflect.ValueOf(p.raft)
+	l := &layout{follower: roleOf(raft), indexes: map[protocol.Entry]int64{}}
+	l.hasVote = voteField.in(raft).IsValid() && voteOf(p) == nobody
+	commit, hasCommit := number(commitField.in(raft))
+	if commit == -1 {
+		l.shift = 1
+	}
+	require := func(found bool, what, example string) {
+		if !found {
+			p.note("The %s is not shown, because Raft has no field like %s.", what, example)
+		}
+	}
+	require(l.hasVote, "vote", "`votedFor int` that begins as -1")
+	require(hasCommit, "commit index", "`commitIndex int`")
+	require(logField.in(raft).IsValid(), "log", "`log []Entry` with Term and Command")
+	return l
+}
+
+func roleOf(raft reflect.Value) any {
+	role := roleField.in(raft)
+	if value, ok := number(role); ok {
+		return value
+	}
+	return role.String()
+}
+
+func voteOf(p *peer) int64 {
+	vote, ok := number(voteField.in(reflect.ValueOf(p.raft)))
+	if !ok || vote < 0 || vote >= int64(len(p.cluster.peers)) {
+		return nobody
+	}
+	return vote
+}
+
+func (l *layout) observe(p *peer, a *protocol.Answer) {
+	raft := reflect.ValueOf(p.raft)
+	state := protocol.Event{"term": max(p.term, 0), "role": "follower"}
+	if p.leads {
+		state["role"] = "leader"
+	} else if roleOf(raft) != l.follower {
+		state["role"] = "candidate"
+	}
+	if l.hasVote {
+		state["vote"] = voteOf(p)
+	}
+	if commit, ok := number(commitField.in(raft)); ok {
+		state["commit"] = max(commit+l.shift, 0)
+	}
+	if slice := logField.in(raft); slice.IsValid() {
+		if saved := findSnapshot(p.saved()...); saved.Index > p.snapshot.Index {
+			p.snapshot = saved
+		}
+		log := l.locate(readEntries(slice), p.snapshot)
+		p.snapshot = log.Snapshot
+		p.reporter.Log(a, log)
+	}
+	p.reporter.State(a, state)
+}
+
+func readEntries(slice reflect.Value) []protocol.Entry {
+	entryType := pointee(slice.Type().Elem())
+	termPath, commandPath := entryTermField.path(entryType), entryCommandField.path(entryType)
+	entries := make([]protocol.Entry, slice.Len())
+	for i := range entries {
+		if entry := reflect.Indirect(slice.Index(i)); entry.IsValid() {
+			// Behind a nil pointer the field is not valid, which reads as zero.
+			term, _ := entry.FieldByIndexErr(termPath)
+			command, _ := entry.FieldByIndexErr(commandPath)
+			entries[i].Term, _ = number(term)
+			entries[i].Command = commandText(command)
+		}
+	}
+	// Some Rafts allocate their log in advance.
+	for len(entries) > 0 && entries[len(entries)-1] == (protocol.Entry{}) {
+		entries = entries[:len(entries)-1]
+	}
+	return entries
+}
+
+func commandText(command reflect.Value) string {
+	if !command.IsValid() || command.IsNil() {
+		return ""
+	}
+	if command.Elem().Kind() == reflect.String {
+		return command.Elem().String()
+	}
+	return fmt.Sprint(reflect.Indirect(command.Elem()))
+}
+
+// locate finds the indexes of the entries. It relies on no field, because students keep the offset
+// of their log in many ways, with or without a placeholder in front.
+func (l *layout) locate(entries []protocol.Entry, snapshot protocol.Snapshot) protocol.Log {
+	// A first entry that no client has proposed is a placeholder, or the empty entry of a later term.
+	if len(entries) > 0 && l.indexes[entries[0]] == 0 && entries[0].Term <= snapshot.Term {
+		entries = entries[1:]
+	}
+	for position, entry := range entries {
+		index, proposed := l.indexes[entry]
+		if !proposed {
+			continue
+		}
+		before := index - int64(position) - 1
+		if !l.compacted {
+			l.ownIndexes = l.ownIndexes || before != 0
+			continue
+		}
+		if before > snapshot.Index {
+			snapshot = protocol.Snapshot{Index: before}
+		}
+		entries = entries[min(int(snapshot.Index-before), len(entries)):]
+		break
+	}
+	return protocol.Log{Snapshot: snapshot, Entries: entries}
+}

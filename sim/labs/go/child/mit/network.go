@@ -1,0 +1,166 @@
+//go:build go1.25
+
+package main
+
+// Turns the student's calls into messages of the simulator.
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/gob"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+
+	"raftsim/protocol"
+)
+
+// A link is the name of a ClientEnd. The overlay makes labrpc pass each Call on to it.
+type link struct {
+	from *peer
+	to   int
+}
+
+type call struct {
+	link
+	method  string
+	request *message
+	result  chan reflect.Value // the reply; closed if the call fails
+}
+
+func (c *call) fail() { close(c.result) }
+
+// A message is the request or the reply of a call.
+type message struct {
+	id   int64
+	call *call
+	to   int
+	body reflect.Value
+}
+
+func (m *message) isRequest() bool { return m == m.call.request }
+
+func (p *peer) clientEnds(sliceType reflect.Type) reflect.Value {
+	ends := reflect.Zero(sliceType)
+	for to := range p.cluster.peers {
+		end := reflect.New(sliceType.Elem().Elem())
+		exported(end.Elem().FieldByName("endname")).Set(reflect.ValueOf(link{p, to}))
+		ends = reflect.Append(ends, end)
+	}
+	return ends
+}
+
+// Call runs in the student's goroutine. For a crashed peer it never returns, so no retry can spin.
+func (l link) Call(method string, args, reply any) bool {
+	codec := &l.from.cluster.codec
+	c := &call{link: l, method: method[strings.LastIndex(method, ".")+1:], result: make(chan reflect.Value, 1)}
+	c.request = &message{call: c, to: l.to, body: codec.clone(reflect.ValueOf(args))}
+	l.from.send(c.request)
+	body, ok := <-c.result
+	if !l.from.isUp() {
+		select {}
+	}
+	if ok {
+		codec.copy(body, reflect.ValueOf(reply))
+	}
+	return ok
+}
+
+func (p *peer) send(m *message) {
+	p.cluster.post(func() {
+		switch {
+		case !p.isUp():
+		case m.to == p.id:
+			p.finishHandling(m)
+			p.receive(m)
+		default:
+			p.outbox = append(p.outbox, m)
+		}
+	})
+}
+
+func (p *peer) finishHandling(m *message) {
+	p.handling = slices.DeleteFunc(p.handling, func(c *call) bool { return c == m.call })
+}
+
+// flushOutbox numbers the messages in an order that does not depend on Go's scheduler.
+func (p *peer) flushOutbox(a *protocol.Answer) {
+	slices.SortStableFunc(p.outbox, func(x, y *message) int {
+		if x.to != y.to {
+			return cmp.Compare(x.to, y.to)
+		}
+		return cmp.Compare(fmt.Sprint(p.describe(x)), fmt.Sprint(p.describe(y)))
+	})
+	for _, m := range p.outbox {
+		p.cluster.lastID++
+		m.id = p.cluster.lastID
+		p.cluster.inFlight[m.id] = m
+		p.finishHandling(m)
+		a.Add(p.id, "send", p.describe(m))
+	}
+	p.outbox = nil
+}
+
+func (c *cluster) arrive(id int64, lost bool) error {
+	m := c.inFlight[id]
+	delete(c.inFlight, id)
+	switch {
+	case m == nil:
+		return fmt.Errorf("message %d is not in the network", id)
+	case lost || !c.peers[m.to].isUp():
+		m.call.fail()
+	default:
+		c.peers[m.to].receive(m)
+	}
+	return nil
+}
+
+func (p *peer) receive(m *message) {
+	if !m.isRequest() {
+		m.call.result <- m.body
+		return
+	}
+	p.handling = append(p.handling, m.call)
+	p.life.Go(func() {
+		handler := p.method(m.call.method)
+		if !handler.IsValid() || handler.Type().NumIn() != 2 {
+			panic(fmt.Sprintf("a peer calls %q, but Raft has no such exported method with args and reply", m.call.method))
+		}
+		reply := reflect.New(handler.Type().In(1).Elem())
+		handler.Call([]reflect.Value{m.body, reply})
+		p.send(&message{call: m.call, to: m.call.from.id, body: p.cluster.codec.clone(reply)})
+	})
+}
+
+// A codec copies values by gob, as labrpc does: private fields get lost, and zeros overwrite nothing.
+// One stream serves the whole run, because gob compiles each type again for a new stream.
+type codec struct {
+	mu      sync.Mutex
+	encoder *gob.Encoder
+	decoder *gob.Decoder
+}
+
+func (c *codec) clone(value reflect.Value) reflect.Value {
+	pointer := reflect.New(value.Type())
+	c.copy(value, pointer)
+	return pointer.Elem()
+}
+
+func (c *codec) copy(value, into reflect.Value) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.encoder == nil {
+		stream := new(bytes.Buffer)
+		c.encoder, c.decoder = gob.NewEncoder(stream), gob.NewDecoder(stream)
+	}
+	err := c.encoder.EncodeValue(value)
+	if err == nil {
+		err = c.decoder.DecodeValue(into)
+	}
+	if err != nil {
+		c.encoder = nil
+		panic(fmt.Sprintf("cannot send a %v: %v", value.Type(), err))
+	}
+}

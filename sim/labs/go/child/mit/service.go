@@ -1,0 +1,145 @@
+//go:build go1.25
+
+package main
+
+// The service above a Raft. It reads applyCh and makes snapshots, as the course's tester does.
+
+import (
+	"bytes"
+	"encoding/binary"
+	"reflect"
+
+	"raftsim/protocol"
+)
+
+// snapshotMark begins each snapshot, so that it is found even inside the student's own encoding.
+const snapshotMark = "raft-sim snapshot"
+
+// The fields of ApplyMsg. Until 2017 it has Index, and no CommandValid.
+var (
+	commandValidField  = newField(isBool, `commandvalid`)
+	commandIndexField  = newField(isNumber, `commandindex`, `index`)
+	snapshotValidField = newField(isBool, `snapshotvalid`, `usesnapshot`)
+	snapshotDataField  = newField(isBytes, `snapshot`, `.*`)
+	snapshotIndexField = newField(isNumber, `snapshotindex`)
+	snapshotTermField  = newField(isNumber, `snapshotterm`)
+)
+
+// conditionalInstaller is a Raft of 2021 or 2022, which lets the service ask before it installs.
+type conditionalInstaller interface {
+	CondInstallSnapshot(term, index int, snapshot []byte) bool
+}
+
+type service struct {
+	peer      *peer
+	applyCh   reflect.Value
+	compactCh chan protocol.Snapshot
+
+	// The main goroutine owns these.
+	installed   int64
+	lastIndex   int64
+	lastCommand string
+}
+
+func encodeSnapshot(snapshot protocol.Snapshot) []byte {
+	data := binary.BigEndian.AppendUint64([]byte(snapshotMark), uint64(snapshot.Index))
+	return binary.BigEndian.AppendUint64(data, uint64(snapshot.Term))
+}
+
+// findSnapshot returns the newest snapshot in the contents, or one with index 0.
+func findSnapshot(contents ...[]byte) (newest protocol.Snapshot) {
+	for _, content := range contents {
+		var found protocol.Snapshot
+		_, rest, _ := bytes.Cut(content, []byte(snapshotMark))
+		if _, err := binary.Decode(rest, binary.BigEndian, &found); err == nil && found.Index > newest.Index {
+			newest = found
+		}
+	}
+	return newest
+}
+
+func startService(p *peer, applyMsg reflect.Type) *service {
+	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, applyMsg), 0)
+	s := &service{peer: p, applyCh: applyCh, compactCh: make(chan protocol.Snapshot)}
+	s.noteSnapshot(findSnapshot(p.saved()...).Index)
+	p.life.Go(s.run)
+	return s
+}
+
+func (s *service) run() {
+	cases := []reflect.SelectCase{
+		{Dir: reflect.SelectRecv, Chan: s.applyCh},
+		{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(s.compactCh)},
+	}
+	for {
+		_, value, open := reflect.Select(cases)
+		if !open || !s.peer.isUp() {
+			return
+		}
+		if snapshot, ok := value.Interface().(protocol.Snapshot); ok {
+			invoke(s.peer.method("Snapshot"), snapshot.Index, encodeSnapshot(snapshot))
+		} else if valid := snapshotValidField.in(value); valid.IsValid() && valid.Bool() {
+			s.install(value)
+		} else if valid := commandValidField.in(value); !valid.IsValid() || valid.Bool() {
+			index, _ := number(commandIndexField.in(value))
+			command := commandText(entryCommandField.in(value))
+			s.peer.cluster.post(func() { s.noteCommand(index, command) })
+		}
+	}
+}
+
+func (s *service) install(message reflect.Value) {
+	data := snapshotDataField.in(message)
+	if !data.IsValid() || data.Len() == 0 {
+		return
+	}
+	<-s.peer.made
+	index, _ := number(snapshotIndexField.in(message))
+	term, _ := number(snapshotTermField.in(message))
+	if raft, asks := s.peer.raft.(conditionalInstaller); !asks || raft.CondInstallSnapshot(int(term), int(index), data.Bytes()) {
+		snapshot := findSnapshot(data.Bytes())
+		s.peer.cluster.post(func() { s.noteSnapshot(snapshot.Index) })
+	}
+}
+
+func (s *service) noteSnapshot(index int64) {
+	if index != s.lastIndex {
+		s.peer.applied = append(s.peer.applied, protocol.Event{"index": index, "snapshot": true})
+	}
+	s.installed, s.lastIndex, s.lastCommand = index, index, ""
+}
+
+func (s *service) noteCommand(index int64, command string) {
+	// The testers accept the placeholder at index 0. That of 2021 skips commands behind a snapshot.
+	if _, skips := s.peer.raft.(conditionalInstaller); index <= 0 || skips && index <= s.installed {
+		return
+	}
+	s.lastIndex, s.lastCommand = index, command
+	s.peer.applied = append(s.peer.applied, protocol.Event{"index": index, "command": command})
+}
+
+// compact makes a snapshot at the command that was applied last, unless the service is busy.
+func (p *peer) compact() {
+	s, l := p.service, p.cluster.layout
+	if l == nil || s.lastIndex <= p.snapshot.Index {
+		return
+	}
+	if l.ownIndexes {
+		p.note("No snapshots are made, because Start returns other indexes than the log has.")
+		return
+	}
+	snapshot := protocol.Snapshot{Index: s.lastIndex}
+	for entry, index := range l.indexes {
+		if index == s.lastIndex && entry.Command == s.lastCommand {
+			snapshot.Term = max(snapshot.Term, entry.Term)
+		}
+	}
+	if snapshot.Term == 0 {
+		return
+	}
+	select {
+	case s.compactCh <- snapshot:
+		l.compacted, s.lastCommand = true, ""
+	default:
+	}
+}

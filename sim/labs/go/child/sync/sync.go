@@ -1,0 +1,131 @@
+//go:build go1.25
+
+// Package sync replaces Go's own in the student's files. Virtual time stops while a goroutine waits
+// for a real mutex, so a lock that is held over an RPC would never be released. These locks wait on
+// channels.
+package sync
+
+import (
+	"sync"
+	"time"
+
+	"raftsim/life"
+	"raftsim/protocol"
+)
+
+// A wait of this virtual time is reported, because it is probably a deadlock.
+const longWait = 3 * time.Second
+
+type (
+	Cond      = sync.Cond
+	Locker    = sync.Locker
+	Map       = sync.Map
+	Once      = sync.Once
+	Pool      = sync.Pool
+	WaitGroup = sync.WaitGroup
+)
+
+var NewCond, OnceFunc = sync.NewCond, sync.OnceFunc
+
+func OnceValue[T any](f func() T) func() T               { return sync.OnceValue(f) }
+func OnceValues[T, U any](f func() (T, U)) func() (T, U) { return sync.OnceValues(f) }
+
+type Mutex struct{ lock RWMutex }
+
+func (m *Mutex) Lock()         { m.lock.Lock() }
+func (m *Mutex) Unlock()       { m.lock.Unlock() }
+func (m *Mutex) TryLock() bool { return m.lock.TryLock() }
+
+// A mode is the amount by which a holder changes RWMutex.holders.
+type mode int
+
+const (
+	reading mode = 1
+	writing mode = -1
+)
+
+type waiter struct {
+	mode    mode
+	granted chan struct{}
+}
+
+// RWMutex serves waiters in order, so a loop that sleeps with the lock starves nobody.
+type RWMutex struct {
+	mu      sync.Mutex
+	holders mode // the number of readers, or -1 for a writer
+	queue   []waiter
+}
+
+func (m *RWMutex) Lock()           { m.acquire(writing) }
+func (m *RWMutex) RLock()          { m.acquire(reading) }
+func (m *RWMutex) Unlock()         { m.release(writing) }
+func (m *RWMutex) RUnlock()        { m.release(reading) }
+func (m *RWMutex) TryLock() bool   { return m.try(writing) }
+func (m *RWMutex) TryRLock() bool  { return m.try(reading) }
+func (m *RWMutex) RLocker() Locker { return readLocker{m} }
+
+type readLocker struct{ lock *RWMutex }
+
+func (r readLocker) Lock()   { r.lock.RLock() }
+func (r readLocker) Unlock() { r.lock.RUnlock() }
+
+func isObserver() bool {
+	l := life.Current()
+	return l != nil && l.IgnoresLocks
+}
+
+func (m *RWMutex) try(wanted mode) bool {
+	if isObserver() {
+		return true
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return len(m.queue) == 0 && m.take(wanted)
+}
+
+func (m *RWMutex) take(wanted mode) bool {
+	free := m.holders == 0 || m.holders > 0 && wanted == reading
+	if free {
+		m.holders += wanted
+	}
+	return free
+}
+
+func (m *RWMutex) acquire(wanted mode) {
+	if m.try(wanted) {
+		return
+	}
+	granted := make(chan struct{})
+	m.mu.Lock()
+	m.queue = append(m.queue, waiter{wanted, granted})
+	m.serveQueue()
+	m.mu.Unlock()
+	select {
+	case <-granted:
+	case <-time.After(longWait):
+		if l := life.Current(); l != nil {
+			l.OnLongWait(protocol.Here())
+		}
+		<-granted
+	}
+}
+
+func (m *RWMutex) release(held mode) {
+	if isObserver() {
+		return
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.holders*held <= 0 {
+		panic("sync: unlock of unlocked mutex")
+	}
+	m.holders -= held
+	m.serveQueue()
+}
+
+func (m *RWMutex) serveQueue() {
+	for len(m.queue) > 0 && m.take(m.queue[0].mode) {
+		close(m.queue[0].granted)
+		m.queue = m.queue[1:]
+	}
+}

@@ -1,0 +1,125 @@
+//go:build go1.21
+
+// This program runs the package raft of TinyKV as a child of the simulator. It takes the place of
+// the raftstore: it ticks, steps, and handles each Ready.
+package main
+
+import (
+	"fmt"
+
+	pb "github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb"
+	raft "github.com/pingcap-incubator/tinykv/raft"
+
+	"raftsim/protocol"
+	_ "raftsim/rand"
+)
+
+// The values of the course's tests of the raftstore.
+const (
+	tickUs         = 50_000
+	electionTicks  = 10
+	heartbeatTicks = 2
+)
+
+type cluster struct {
+	disks    map[int]*disk
+	running  map[int]*peer
+	inFlight map[int64][]byte
+	lastID   int64
+
+	peersFromStorage bool
+}
+
+func main() {
+	c := &cluster{disks: map[int]*disk{}, running: map[int]*peer{}, inFlight: map[int64][]byte{}}
+	protocol.NewServer().Serve(c.handle)
+}
+
+func (c *cluster) handle(q protocol.Question, a *protocol.Answer) {
+	defer func() {
+		if value := recover(); value != nil {
+			delete(c.running, q.Peer)
+			a.Add(q.Peer, "crash", protocol.Event{"error": protocol.DescribePanic(value)})
+		}
+	}()
+	var err error
+	switch q.Do {
+	case "hello":
+		c.hello(q.Peers, a)
+	case "lose":
+		delete(c.inFlight, q.ID)
+	case "crash":
+		delete(c.running, q.Peer)
+	case "start":
+		err = c.start(q.Peer, a)
+	default:
+		err = c.drive(q, a)
+	}
+	if err != nil {
+		a.Error = err.Error()
+	}
+}
+
+func (c *cluster) hello(peers int, a *protocol.Answer) {
+	a.Hello = &protocol.Hello{Protocol: protocol.Version, MadeBy: "TinyKV", TickUs: tickUs, Snapshots: protocol.HasSnapshots()}
+	c.peersFromStorage = takesPeersFromStorage()
+	for id := 1; id <= peers; id++ {
+		a.Peers = append(a.Peers, id)
+		c.disks[id] = &disk{peers: peers}
+	}
+}
+
+// drive gives a running peer one input. Like the raftstore, it goes on if the Raft refuses that.
+func (c *cluster) drive(q protocol.Question, a *protocol.Answer) error {
+	p := c.running[q.Peer]
+	switch {
+	case p == nil:
+		return fmt.Errorf("peer %d is down", q.Peer)
+	case (q.Do == "saved") != (p.saving != nil):
+		return fmt.Errorf("the question %q does not fit the disk of peer %d", q.Do, q.Peer)
+	case q.Do == "saved":
+		if err := p.finishReady(a); err != nil {
+			return err
+		}
+	case q.Do == "tick":
+		p.tick(a)
+	case q.Do == "compact":
+		p.disk.compact()
+	case q.Do == "propose":
+		if p.node.Raft.State == raft.StateLeader {
+			_ = p.node.Propose([]byte(q.Command))
+		}
+	case q.Do == "deliver":
+		m, err := c.take(q.ID, q.Keep)
+		if err != nil {
+			return err
+		}
+		_ = p.node.Step(m)
+	default:
+		return fmt.Errorf("the question %q is unknown", q.Do)
+	}
+	return p.handleReadies(a)
+}
+
+func (c *cluster) take(id int64, keep bool) (m pb.Message, err error) {
+	data, found := c.inFlight[id]
+	if !found {
+		return m, fmt.Errorf("message %d is not in the network", id)
+	}
+	if !keep {
+		delete(c.inFlight, id)
+	}
+	err = m.Unmarshal(data)
+	return m, err
+}
+
+// send encodes the message, so that two peers never share an entry.
+func (c *cluster) send(from int, m pb.Message, a *protocol.Answer) error {
+	data, err := m.Marshal()
+	if err == nil {
+		c.lastID++
+		c.inFlight[c.lastID] = data
+		a.Add(from, "send", describe(c.lastID, m))
+	}
+	return err
+}

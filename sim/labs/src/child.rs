@@ -1,0 +1,68 @@
+//! Builds a lab's Raft into a program that speaks `docs/peer-protocol.md`.
+//!
+//! The Go side is in `go/child`. Edits of the student's files add no line, so panics and the
+//! watchdog name the lines that the student sees.
+
+mod mit;
+mod sources;
+mod tinykv;
+
+use std::path::PathBuf;
+use std::process::Command;
+
+use crate::error::Result;
+use crate::go::Go;
+use crate::lab::{Course, Lab};
+use crate::overlay::Overlay;
+
+/// The first Go without the setting `asynctimerchan`.
+const GO_WITHOUT_OLD_TIMERS: u32 = 27;
+
+/// A built program that runs all peers of one run. Dropping it removes the program.
+#[derive(Debug)]
+pub struct ChildProgram {
+    overlay: Overlay,
+    go: Go,
+    program: PathBuf,
+    prepared: sources::Prepared,
+}
+
+impl ChildProgram {
+    /// Builds the program without changing a file of the lab.
+    ///
+    /// # Errors
+    /// Go is missing or too old, the lab lacks a part of its skeleton, or it does not compile.
+    pub fn build(lab: &Lab) -> Result<Self> {
+        let mut overlay = Overlay::new(lab)?;
+        sources::prepare_any_course(&mut overlay)?;
+        let (go, prepared) = match lab.course {
+            Course::Mit | Course::Mit2025 => (Go::find(mit::GO)?, mit::prepare(&mut overlay)?),
+            Course::TinyKv => (Go::find(tinykv::GO)?, tinykv::prepare(&mut overlay)?),
+        };
+        // Stack traces need no debug information, and the linker is much faster without it.
+        let flags = ["-buildvcs=false", "-ldflags=-s -w"].map(String::from);
+        let program = overlay.build(&go, prepared.main_package, &flags)?;
+        Ok(Self { overlay, go, program, prepared })
+    }
+
+    /// The command for one run. The caller sets `RAFT_SIM_SEED`.
+    ///
+    /// Files that the Raft writes to its current or temporary folder are removed with the program.
+    pub fn command(&self) -> Command {
+        let mut command = Command::new(&self.program);
+        let folder = self.overlay.folder();
+        command.current_dir(folder).envs(["TMPDIR", "TMP", "TEMP"].map(|name| (name, folder)));
+        // An old `go` line in go.mod selects timers that cannot run under virtual time.
+        let timers = if self.go.minor < GO_WITHOUT_OLD_TIMERS { ",asynctimerchan=0" } else { "" };
+        command.env("GODEBUG", format!("randseednop=0{timers}"));
+        // With one thread and few collections, goroutines run in nearly the same order each time.
+        command.env("GOMAXPROCS", "1").env("GOGC", "800");
+        command.env("RAFT_SIM_SNAPSHOTS", self.prepared.snapshots.to_string());
+        command
+    }
+
+    /// Sentences for the user on the parts of the lab that the program replaces or leaves out.
+    pub fn notes(&self) -> &[String] {
+        &self.prepared.notes
+    }
+}

@@ -1,0 +1,13 @@
+//! The child programs on our own small Rafts, changed as students change theirs.
+
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "helpers of tests")]
+
+#[path = "../../../../tests/labs/copy.rs"]
+mod copy;
+mod run;
+mod student;
+
+mod with_go {
+    mod mit;
+    mod tinykv;
+}

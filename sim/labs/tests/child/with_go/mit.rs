@@ -1,0 +1,185 @@
+//! The child for 6.824/6.5840.
+
+use serde_json::json;
+
+use crate::run::{Run, assert_seed_decides};
+use crate::student::Student;
+
+/// A Raft that misbehaves when a client proposes one of these commands.
+const TRAPS: &str = r#"package raft
+
+import "log"
+
+var outside = make(chan int)
+
+func (rf *Raft) trap(command interface{}) {
+	switch command {
+	case "panic":
+		go func(none []int) {
+			none[3]++
+		}(nil)
+	case "fatal":
+		go rf.giveUp(struct{}{})
+	case "deadlock":
+		rf.mu.Lock()
+	case "spin":
+		go func() { for !rf.killed() {} }()
+	case "channel":
+		<-outside
+	}
+}
+
+func (rf *Raft) giveUp(
+	reason interface{},
+) (ok bool) {
+	log.Fatalf("giving up")
+	return
+}
+"#;
+
+#[test]
+#[ignore = "needs Go"]
+fn a_raft_that_prints_and_seeds_by_the_clock_repeats_its_run() {
+    let student = Student::new("mit");
+    student.write("noise.go", "package raft\nimport \"os\"\nvar out = os.Stdout\n");
+    let own = "var own = rand.New(rand.NewSource(time.Now().UnixNano()))\ntype RequestVoteArgs";
+    student.replace("election.go", "type RequestVoteArgs", own);
+    student.replace("election.go", "rand.Int63n", "own.Int63n");
+    student.replace("raft.go", "rf.tick()", "rf.tick(); out.WriteString(\"no line end\")");
+    student.replace_all("\n", "\r\n");
+    let program = student.build();
+    assert_seed_decides(&program);
+
+    let mut run = Run::new(&program, 1);
+    run.propose("x=1");
+    assert_eq!(run.hello["snapshots"], true);
+    run.expect(&json!({"peer": run.leader(), "role": "candidate", "vote": run.leader()}));
+    let append = run.expect(&json!({"type": "append", "index": 0, "log_term": 0, "entries": 1}));
+    run.expect(&json!({"answers": append["id"], "term": append["term"], "reject": false}));
+    run.expect(&json!({"role": "follower", "commit": 1}));
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn a_lock_held_over_a_call_and_a_strict_comparison_after_a_sleep_work() {
+    let student = Student::new("mit");
+    let call =
+        "\tif !rf.peers[peer].Call(\"Raft.AppendEntries\", args, &reply) {\n\t\treturn\n\t}\n";
+    let lock = "\trf.mu.Lock()\n\tdefer rf.mu.Unlock()\n";
+    student.replace("replication.go", &format!("{call}{lock}"), &format!("{lock}{call}"));
+    let strict = "start := time.Now(); time.Sleep(tickInterval); if time.Since(start) > tickInterval { rf.tick() }";
+    student.replace("raft.go", "rf.tick()\n\t\ttime.Sleep(tickInterval)", strict);
+    Run::new(&student.build(), 1).catch_up();
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn panics_deadlocks_and_loops_are_named_with_file_and_line() {
+    let student = Student::new("mit");
+    student.write("traps.go", TRAPS);
+    student.replace("raft.go", "\trf.advanceCommit()", "\trf.trap(command)");
+    let program = student.build();
+    let after = |command| {
+        let mut run = Run::new(&program, 1);
+        let leader = run.leader();
+        run.propose(command);
+        run.pass_ms(3_000);
+        (run, leader)
+    };
+    std::thread::scope(|scope| {
+        for (command, code, advice) in
+            [("spin", "for !rf", "time.Sleep"), ("channel", "<-outside", "package variables")]
+        {
+            let student = &student;
+            scope.spawn(move || {
+                let (run, _) = after(command);
+                student.assert_names(&run.error, "traps.go", code);
+                assert!(run.error.contains(advice), "{}", run.error);
+            });
+        }
+        for (command, code) in [("panic", "none[3]"), ("fatal", "giving up")] {
+            let (run, leader) = after(command);
+            let crash = run.expect(&json!({"do": "crash", "peer": leader}));
+            student.assert_names(crash["error"].as_str().unwrap(), "traps.go", code);
+            assert_ne!(run.leader(), leader, "the other peers go on");
+        }
+        let (run, _) = after("deadlock");
+        let notes: String = run.events.iter().filter_map(|event| event["text"].as_str()).collect();
+        student.assert_names(&notes, "traps.go", "rf.mu.Lock()");
+    });
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn a_lab_of_2017_has_no_module_and_another_apply_message() {
+    let student = Student::new("mit");
+    student.remove("../go.mod");
+    student.remove("config.go");
+    student.replace_all("6.5840/", "");
+    student.replace_all("CommandValid: true, ", "");
+    student.replace_all("CommandValid bool", "");
+    student.replace_all("CommandIndex", "Index");
+    student.replace_all("Raft) Snapshot(", "Raft) TakeSnapshot(");
+    student.replace_all("votedFor", "favourite");
+    let program = student.build();
+    assert!(program.notes()[0].starts_with("Snapshots are not tried"));
+    let mut run = Run::new(&program, 1);
+    run.catch_up();
+    assert!(run.events.iter().all(|event| event["vote"].is_null()));
+    assert!(run.expect(&json!({"do": "note"}))["text"].to_string().contains("vote is not shown"));
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn a_lab_of_2021_has_an_old_go_line_and_installs_snapshots_on_request() {
+    let student = Student::new("mit");
+    student.replace("../go.mod", "1.21", "1.15");
+    student.replace_all("6.5840", "6.824");
+    student.replace_all("package raft", "//go:build go1.21\n\npackage raft");
+    student.replace_all("lastIncludedIndex", "dropped");
+    student.replace(
+        "snapshot.go",
+        "rf.compact(args.LastIncludedIndex, args.LastIncludedTerm, args.Data)\n\t\trf.commitTo(args.LastIncludedIndex)",
+        "rf.applyCh <- ApplyMsg{false, nil, 0, true, args.Data, args.LastIncludedTerm, args.LastIncludedIndex}",
+    );
+    student.write(
+        "install.go",
+        "package raft
+        func (rf *Raft) CondInstallSnapshot(term int, index int, data []byte) bool {
+            rf.mu.Lock()
+            defer rf.mu.Unlock()
+            rf.compact(index, term, data)
+            rf.commitIndex, rf.lastApplied = index, index
+            return true
+        }",
+    );
+    Run::new(&student.build(), 1).catch_up();
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn a_lab_of_2025_takes_its_types_from_other_packages() {
+    let mut student = Student::new("mit");
+    student.remove("config.go");
+    let persister = student.remove("persister.go").replace("package raft", "package tester");
+    student.replace_all("*Persister", "*tester.Persister");
+    student.write("../tester1/persister.go", &persister);
+    student.write(
+        "../raftapi/api.go",
+        "package raftapi\ntype Raft interface{ GetState() (int, bool) }",
+    );
+    student.replace("raft.go", "\"bytes\"", "\"bytes\"\n\"6.5840/raftapi\"\n\"6.5840/tester1\"");
+    student.replace("raft.go", "ApplyMsg) *Raft {", "ApplyMsg) raftapi.Raft {");
+    let renamed = student.raft.with_file_name("raft1");
+    std::fs::rename(&student.raft, &renamed).unwrap();
+    student.raft = renamed;
+    Run::new(&student.build(), 1).catch_up();
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn an_error_of_the_compiler_names_the_students_line() {
+    let student = Student::new("mit");
+    student.replace("raft.go", "rf.lastApplied++", "rf.misspelt++");
+    student.assert_names(&student.try_build().unwrap_err().to_string(), "raft.go", "misspelt");
+}
