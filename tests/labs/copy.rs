@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 /// Copies the lab `mit` or `tinykv` into the folder `to`, and returns the folder of its package `raft`.
 ///
 /// `mistake` is the name of a patch in the lab's folder `mistakes`, which the copy does not contain.
-pub fn copy_lab(lab: &str, mistake: Option<&str>, to: &Path) -> PathBuf {
+pub(crate) fn copy_lab(lab: &str, mistake: Option<&str>, to: &Path) -> PathBuf {
     let from = Path::new(env!("CARGO_MANIFEST_DIR"))
         .ancestors()
         .map(|folder| folder.join("tests/labs").join(lab))
@@ -22,7 +22,7 @@ pub fn copy_lab(lab: &str, mistake: Option<&str>, to: &Path) -> PathBuf {
 }
 
 /// Replaces a text that occurs exactly once in the file.
-pub fn replace_once(file: &Path, old: &str, new: &str) {
+pub(crate) fn replace_once(file: &Path, old: &str, new: &str) {
     let text = fs::read_to_string(file).expect("the file is readable").replace("\r\n", "\n");
     assert_eq!(text.matches(old).count(), 1, "{} must contain this once:\n{old}", file.display());
     fs::write(file, text.replace(old, new)).expect("the file is writable");

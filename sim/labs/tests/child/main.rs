@@ -4,6 +4,7 @@
 
 #[path = "../../../../tests/labs/copy.rs"]
 mod copy;
+mod own_tests;
 mod run;
 mod student;
 
