@@ -14,6 +14,7 @@
 //! | `nemesis/`, `search/`, `shrink.rs` | random scenarios, and the smallest one that fails |
 //! | `bugs/` | the bug zoo: clusters with one deliberate bug each |
 //! | `recording/` | what another Raft did, and the invariants that it broke |
+//! | `foreign/` | runs another Raft as a child process, and records it |
 //! | `timeline/` | going back in time, and branches |
 //! | `sharing/`, `lesson/` | links, files, traces and reports, and lessons in links |
 //! | `input/` | reading files and links from strangers |
@@ -35,6 +36,8 @@
 pub mod bugs;
 mod compat;
 mod describe;
+#[cfg(not(target_arch = "wasm32"))]
+pub mod foreign;
 mod input;
 mod invariants;
 pub mod judge;

@@ -1,5 +1,7 @@
 //! The command line.
 
+mod peers;
+
 use std::num::NonZeroUsize;
 use std::ops::Range;
 use std::path::PathBuf;
@@ -8,6 +10,8 @@ use std::time::Duration;
 use clap::{Parser, Subcommand};
 use raft_sim::bugs::Bug;
 use raft_sim::{FaultClass, NemesisSettings};
+
+pub(crate) use self::peers::PeersArgs;
 
 const THREADS_MAX: usize = 1_024;
 
@@ -48,6 +52,8 @@ pub(crate) struct Args {
 pub(crate) enum Action {
     /// Judge a recording of your own Raft, and tell what happened
     Play(PlayArgs),
+    /// Find a run that breaks your own Raft
+    Peers(PeersArgs),
     /// Run a scenario and judge it
     Run(RunArgs),
     /// Run a scenario and tell what happened

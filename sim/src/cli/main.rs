@@ -8,6 +8,7 @@
 //! | `run.rs` | `run`, `replay`, `shrink`, `report`: one scenario |
 //! | `trace.rs` | `trace`, `verify`: one scenario, line by line |
 //! | `play.rs`, `findings.rs` | a recording, and the rules that it breaks |
+//! | `peers/` | the search for a run that breaks the user's Raft |
 //! | `sweep.rs` | many seeds |
 //! | `merge.rs` | the parts of a sweep |
 //! | `zoo.rs` | bugs, and the seeds that catch them |
@@ -35,6 +36,8 @@ mod merge;
 mod output;
 #[cfg(not(target_arch = "wasm32"))]
 mod parallel;
+#[cfg(not(target_arch = "wasm32"))]
+mod peers;
 #[cfg(not(target_arch = "wasm32"))]
 mod play;
 #[cfg(not(target_arch = "wasm32"))]
@@ -74,6 +77,7 @@ fn main() -> std::process::ExitCode {
     let out = output::Output::new(&args);
     let code = match args.action {
         Action::Play(args) => play::play(&args, &out),
+        Action::Peers(args) => peers::peers(&args, &out),
         Action::Run(args) => run::run(&args, &out),
         Action::Replay(args) => run::replay(&args, &out),
         Action::Shrink(args) => run::shrink(&args, &out),

@@ -30,7 +30,7 @@ mod checkpoint;
 pub(crate) mod client;
 mod clocks;
 pub(crate) mod counters;
-mod digest;
+pub(crate) mod digest;
 mod disks;
 pub(crate) mod events;
 mod faults;

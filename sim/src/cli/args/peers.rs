@@ -1,0 +1,63 @@
+//! The options of `peers`.
+
+use std::num::NonZeroUsize;
+use std::ops::Range;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use clap::ArgGroup;
+use clap::builder::{PossibleValue, PossibleValuesParser};
+use raft_sim::foreign::Directed;
+
+use super::{duration, seeds, threads};
+
+#[derive(Debug, clap::Args)]
+#[command(group(ArgGroup::new("raft").required(true).args(["folder", "exec", "replay"])))]
+#[command(group(ArgGroup::new("task").args(["seeds", "scenario", "check", "repeat", "replay"])))]
+pub(crate) struct PeersArgs {
+    /// The folder of a Raft of 6.824, 6.5840 or TinyKV, such as ./src/raft
+    pub(crate) folder: Option<PathBuf>,
+    /// A shell command that speaks the peer protocol, such as "python3 raft.py"
+    #[arg(long, value_name = "COMMAND")]
+    pub(crate) exec: Option<String>,
+    /// Only the random runs of these seeds [default: all directed scenarios, then 0..200]
+    #[arg(long, value_name = "A..B", value_parser = seeds)]
+    pub(crate) seeds: Option<Range<u64>>,
+    /// Only this directed scenario
+    #[arg(long, value_name = "NAME", value_parser = scenarios())]
+    pub(crate) scenario: Option<String>,
+    /// Say what the program answers wrongly, instead of searching
+    #[arg(long)]
+    pub(crate) check: bool,
+    /// Run the faults of this .answers file again, with your Raft as it is now
+    #[arg(long, value_name = "FILE")]
+    pub(crate) repeat: Option<PathBuf>,
+    /// Replay this .answers file without your Raft, and compare the digest
+    #[arg(long, value_name = "FILE")]
+    pub(crate) replay: Option<PathBuf>,
+    /// Let peers take snapshots in random runs (lab 3D, project 2C)
+    #[arg(long)]
+    pub(crate) snapshots: bool,
+    /// Go on after a failure, and report the first run of each kind of failure
+    #[arg(long)]
+    pub(crate) keep_going: bool,
+    /// Start no run after this time; without --seeds, search until then
+    #[arg(long, value_name = "TIME", value_parser = duration)]
+    pub(crate) time: Option<Duration>,
+    /// Most runs for making a failing run smaller
+    #[arg(long, value_name = "N", default_value_t = 300)]
+    pub(crate) tries: usize,
+    /// The real time that one answer may take
+    #[arg(long, value_name = "TIME", default_value = "10s", value_parser = duration)]
+    pub(crate) timeout: Duration,
+    /// Runs at the same time [default: one for each core]
+    #[arg(long, short, value_name = "N", value_parser = threads)]
+    pub(crate) jobs: Option<NonZeroUsize>,
+    /// The folder for recordings and answers
+    #[arg(long, value_name = "FOLDER", default_value = "recordings")]
+    pub(crate) out: PathBuf,
+}
+
+fn scenarios() -> PossibleValuesParser {
+    Directed::ALL.map(|directed| PossibleValue::new(directed.name).help(directed.about)).into()
+}

@@ -1,0 +1,119 @@
+//! The command `peers`: finds the run that breaks the user's own Raft.
+
+mod report;
+mod search;
+
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use raft_labs::{ChildProgram, Lab};
+use raft_sim::foreign::{Check, Program, Run, StoredRun, check_protocol};
+use raft_sim::text;
+use serde_json::json;
+
+use self::report::{Report, say_lines};
+use crate::args::PeersArgs;
+use crate::output::{Colour, Output};
+use crate::{BROKEN, CLEAN};
+
+pub(crate) fn peers(args: &PeersArgs, out: &Output) -> Result<u8, String> {
+    if let Some(path) = &args.replay {
+        return replay(path, args, out);
+    }
+    let repeated = args.repeat.as_deref().map(read).transpose()?;
+    let program = program(args, out)?;
+    match args.repeat.as_deref().zip(repeated) {
+        Some((path, stored)) => repeat(&program, path, &stored, args, out),
+        None if args.check => check(&program, out),
+        None => search::search(&program, args, out),
+    }
+}
+
+fn program(args: &PeersArgs, out: &Output) -> Result<Program, String> {
+    // Children have their own process groups, so the terminal's Ctrl-C does not reach them.
+    let interrupted = Arc::new(AtomicBool::new(false));
+    let flag = Arc::clone(&interrupted);
+    ctrlc::set_handler(move || flag.store(true, Ordering::Relaxed))
+        .map_err(|error| error.to_string())?;
+    let mut program = match &args.folder {
+        None => Program::shell(args.exec.as_deref().unwrap_or_default()),
+        Some(folder) => {
+            let lab = Lab::find(folder).map_err(|error| error.to_string())?;
+            out.say(&format!("building {}; the first build can take a minute", folder.display()));
+            let built = ChildProgram::build(&lab).map_err(|error| error.to_string())?;
+            built.notes().iter().for_each(|note| say_lines(out, Colour::Yellow, note));
+            Program::new(move || built.command())
+        }
+    };
+    (program.timeout, program.interrupted) = (args.timeout, interrupted);
+    Ok(program)
+}
+
+fn check(program: &Program, out: &Output) -> Result<u8, String> {
+    let checks = check_protocol(program).map_err(|error| error.to_string())?;
+    for Check { name, problem } in &checks {
+        match problem {
+            None => out.say(&format!("ok     {name}")),
+            Some(problem) => say_lines(out, Colour::Red, &format!("WRONG  {name}: {problem}")),
+        }
+    }
+    out.tell(&json!({ "checks": checks }));
+    Ok(if checks.iter().all(|check| check.problem.is_none()) { CLEAN } else { BROKEN })
+}
+
+fn repeat(
+    program: &Program,
+    path: &Path,
+    stored: &StoredRun,
+    args: &PeersArgs,
+    out: &Output,
+) -> Result<u8, String> {
+    let run = Run::new(program, &stored.plan).map_err(|error| error.to_string())?;
+    let is_same = stored.first_difference(&run.stored).is_none();
+    out.say(match is_same {
+        true => "your Raft gives the stored answers again",
+        false => {
+            "your Raft gives other answers now: it has changed, or it does not repeat its runs"
+        }
+    });
+    let mut json = Report::write(&run, &name(path, "again"), args)?.say(out);
+    if run.defect.is_none() {
+        out.say("one run proves little: search again without --repeat");
+    }
+    json["repeats"] = is_same.into();
+    out.tell(&json);
+    Ok(code(&run))
+}
+
+fn replay(path: &Path, args: &PeersArgs, out: &Output) -> Result<u8, String> {
+    let stored = read(path)?;
+    let refuse = |reason: String| {
+        format!("{}: {reason}. Was it changed, or written by another version?", path.display())
+    };
+    let run = Run::replay(&stored).map_err(|error| refuse(error.to_string()))?;
+    let (old, new) = (stored.digest, run.stored.digest);
+    if old != new {
+        return Err(refuse(format!("its digest is {old:016x}, but the replay has {new:016x}")));
+    }
+    out.say("the stored answers give the same run, with the same digest");
+    out.tell(&Report::write(&run, &name(path, "replayed"), args)?.say(out));
+    Ok(code(&run))
+}
+
+/// The name for the files of a second run, which must not replace those of the first.
+fn name(path: &Path, suffix: &str) -> String {
+    format!("{}-{suffix}", path.file_stem().unwrap_or_default().display())
+}
+
+fn code(run: &Run) -> u8 {
+    if run.defect.is_some() { BROKEN } else { CLEAN }
+}
+
+fn read(path: &Path) -> Result<StoredRun, String> {
+    let name = path.display();
+    let bytes = std::fs::read(path).map_err(|error| format!("{name}: {error}"))?;
+    let text = text::decode(&bytes).map_err(|error| format!("{name}: {error}"))?;
+    StoredRun::read(&text)
+        .map_err(|reason| format!("{name} is no complete .answers file: {reason}"))
+}

@@ -1,0 +1,83 @@
+//! Writes the files of a run, and tells the user what went wrong and what to do next.
+
+use std::path::{Path, PathBuf};
+
+use raft_sim::foreign::{Defect, Run};
+use serde_json::Value;
+
+use crate::args::PeersArgs;
+use crate::output::{Colour, Output};
+use crate::{files, findings};
+
+/// A run whose files are written.
+pub(super) struct Report<'a> {
+    run: &'a Run,
+    recording: PathBuf,
+    answers: PathBuf,
+    /// The command line that repeats the run.
+    repeat: String,
+}
+
+impl<'a> Report<'a> {
+    pub(super) fn write(run: &'a Run, name: &str, args: &PeersArgs) -> Result<Self, String> {
+        files::prepare(Some(&args.out))?;
+        let write = |extension: &str, text: String| {
+            let path = args.out.join(format!("{name}.{extension}"));
+            std::fs::write(&path, text).map_err(|error| format!("{}: {error}", path.display()))?;
+            Ok::<_, String>(path)
+        };
+        let recording = write("jsonl", run.recording.to_string())?;
+        let answers = write("answers", run.stored.to_string())?;
+        let path = |path: &Path| quoted(&path.to_string_lossy());
+        let options = match (&args.folder, &args.exec) {
+            (Some(folder), _) => format!("{} --repeat", path(folder)),
+            (None, Some(line)) => format!("--exec {} --repeat", quoted(line)),
+            (None, None) => "--replay".into(),
+        };
+        let first = args.repeat.as_ref().or(args.replay.as_ref()).unwrap_or(&answers);
+        let repeat = format!("raft-sim peers {options} {}", path(first));
+        Ok(Self { run, recording, answers, repeat })
+    }
+
+    /// Prints the report as text, and returns it as JSON.
+    pub(super) fn say(&self, out: &Output) -> Value {
+        let Run { recording, defect, stored, .. } = self.run;
+        let mut json = findings::json(recording);
+        if let Some(Defect::Child(error)) = defect {
+            say_lines(out, Colour::Red, &error.to_string());
+            json["error"] = error.to_string().into();
+        } else {
+            findings::say(recording, out);
+        }
+        let (file, digest) = (self.recording.to_string_lossy(), format!("{:016x}", stored.digest));
+        out.say("");
+        findings::say_how_to_open(&file, out);
+        out.say(&format!("read it: raft-sim play {}", quoted(&file)));
+        out.say(&format!("repeat it: {}", self.repeat));
+        json["recording"] = file.into();
+        json["answers"] = self.answers.to_string_lossy().into();
+        json["repeat"] = self.repeat.as_str().into();
+        json["digest"] = digest.into();
+        json
+    }
+}
+
+/// Prints a text that may contain a child's output. Its first line has the colour.
+pub(super) fn say_lines(out: &Output, colour: Colour, text: &str) {
+    let mut lines = text.lines().map(findings::printable);
+    out.say(&out.paint(colour, &lines.next().unwrap_or_default()));
+    lines.for_each(|line| out.say(&line));
+}
+
+pub(super) fn printable_lines(text: &str) -> String {
+    text.lines().map(findings::printable).collect::<Vec<_>>().join("\n")
+}
+
+/// One argument for the system's shell.
+fn quoted(word: &str) -> String {
+    if cfg!(windows) {
+        return format!("\"{}\"", word.replace('"', "\\\""));
+    }
+    // This fails only for a NUL, which no argument contains.
+    shlex::try_quote(word).unwrap_or_default().into()
+}

@@ -1,0 +1,153 @@
+//! Asks the child, checks its answers and records their events.
+
+use std::collections::BTreeMap;
+
+use super::{Cluster, Input, Task};
+use crate::foreign::error::ChildError;
+use crate::foreign::prints::shortened;
+use crate::foreign::protocol::{Answer, Hello, Question};
+use crate::foreign::stored::Exchange;
+use crate::recording::{Action, Event};
+
+/// A usual run needs less than a hundredth of this.
+const ANSWER_BYTES_MAX: usize = 48 << 20;
+const FLIGHTS_MAX: usize = 50_000;
+/// Of 1,000 applied entries, so many are followed by a snapshot.
+const COMPACT_PERMILLE: u32 = 200;
+
+impl Cluster<'_> {
+    /// Says hello, and starts all peers.
+    pub(in crate::foreign) fn begin(&mut self) -> Result<(), ChildError> {
+        let peers = self.peers.len() as u64;
+        self.ask(0, Question::hello(peers, self.seed))?;
+        let line = self.history.exchanges.last().map_or("", |last| &last.answer);
+        self.history.hello = Hello::read(line, peers).map_err(|reason| self.wrong(reason))?;
+        self.ids().try_for_each(|peer| self.start(peer))
+    }
+
+    /// Asks a question. Returns false if the child has stopped before `at_us`.
+    pub(super) fn ask(&mut self, at_us: u64, question: Question<'_>) -> Result<bool, ChildError> {
+        let own_line = match question {
+            Question::Start { peer } => Some(Action::Start { peer }),
+            Question::Deliver { peer, id, .. } => Some(Action::Receive { peer, id }),
+            Question::Propose { peer, command } => {
+                Some(Action::Propose { peer, command: command.into() })
+            }
+            _ => None,
+        };
+        let own_line = own_line.map(|action| Event { at_us, action });
+        // If the child dies, the recording should show its last input.
+        let Answer { mut events, saving, stopped_us, error } = self
+            .exchange(at_us, question)
+            .inspect_err(|_| self.history.events.extend(own_line.clone()))?;
+        self.now_us = stopped_us.unwrap_or(at_us);
+        if let (Some(own_line), None) = (own_line, stopped_us) {
+            events.insert(events.partition_point(|event| event.at_us < at_us), own_line);
+        }
+        events.into_iter().try_for_each(|event| self.take(event))?;
+        if let Some(error) = error {
+            return Err(ChildError::Reported(error));
+        }
+        if saving {
+            let peer = question.running_peer().filter(|_| stopped_us.is_none());
+            let peer = peer.and_then(|number| self.id_of(number));
+            self.begin_write(peer.ok_or_else(|| self.wrong("no peer can be `saving` now"))?);
+        }
+        if self.answer_bytes > ANSWER_BYTES_MAX || self.flights.len() > FLIGHTS_MAX {
+            return Err(self.flood());
+        }
+        Ok(stopped_us.is_none())
+    }
+
+    fn exchange(&mut self, at_us: u64, question: Question<'_>) -> Result<Answer, ChildError> {
+        let is_hello = matches!(question, Question::Hello { .. });
+        let number = self.history.exchanges.len() as u64 + 1;
+        let question = question.line(number, at_us);
+        let answer = self.child.ask(&question);
+        let answer = answer.inspect_err(|error| self.history.unanswered = Some(error.clone()))?;
+        let from_us = if self.history.hello.tick_us.is_some() { at_us } else { self.now_us };
+        let read = Answer::read(&answer, number, from_us, at_us);
+        self.answer_bytes += question.len() + answer.len();
+        self.history.exchanges.push(Exchange { question, answer });
+        let read = read.map_err(|reason| self.wrong(reason))?;
+        if is_hello && read.events.iter().any(|event| event.action.peer().is_some()) {
+            return Err(self.wrong("no peer runs before `start`"));
+        }
+        Ok(read)
+    }
+
+    /// Records an event and follows its effect.
+    fn take(&mut self, event: Event) -> Result<(), ChildError> {
+        let Some(number) = event.action.peer() else {
+            self.history.events.push(event);
+            return Ok(());
+        };
+        let id = self.id_of(number).filter(|&id| self.peer(id).is_up);
+        let id = id.ok_or_else(|| self.wrong(format!("peer {number} is not running")))?;
+        match &event.action {
+            Action::State { state, .. } => {
+                let peer = self.peer_mut(id);
+                peer.term = state.term.unwrap_or(peer.term);
+                peer.role = state.role.or(peer.role);
+            }
+            Action::Apply { command, .. } => {
+                self.peer_mut(id).applied.extend(command.clone());
+                let compacts = self.compacts && self.history.hello.snapshots;
+                if compacts && self.rng.chance(COMPACT_PERMILLE) {
+                    self.schedule(self.now_us + 1, Task::Input { peer: id, input: Input::Compact });
+                }
+            }
+            Action::Send { id: message_id, message, .. } => {
+                if !self.used_ids.insert(*message_id) {
+                    return Err(self.wrong(format!("an earlier `send` has the id {message_id}")));
+                }
+                if event.at_us < self.now_us {
+                    return Err(self.wrong("a `send` before `at` needs `stopped_at` with its time"));
+                }
+                let Some(to) = self.id_of(message.to) else {
+                    // Real transports drop these, such as a proposal for an unknown leader.
+                    self.history.unknown_receiver.get_or_insert(message.to);
+                    self.schedule(self.now_us + 1_000, Task::Lose { id: *message_id });
+                    return Ok(());
+                };
+                self.send(*message_id, id, to, message);
+            }
+            Action::Crash { error, .. } => {
+                let error = error.clone().unwrap_or_default();
+                self.history.events.push(event);
+                return Err(ChildError::Panic { peer: number, error });
+            }
+            _ => {}
+        }
+        self.history.events.push(event);
+        Ok(())
+    }
+
+    /// The error for a mistake in the last answer.
+    fn wrong(&self, reason: impl Into<String>) -> ChildError {
+        let last = self.history.exchanges.last();
+        let lines = last.map(|last| (last.question.clone(), shortened(&last.answer)));
+        let (question, answer) = lines.unwrap_or_default();
+        ChildError::Protocol { reason: reason.into(), question, answer }
+    }
+
+    /// The error for too many answers. It names the most frequent message.
+    fn flood(&self) -> ChildError {
+        let mut counts = BTreeMap::new();
+        for event in &self.history.events {
+            if let Action::Send { peer, message, .. } = &event.action {
+                *counts.entry((*peer, message.kind.name())).or_insert(0_u64) += 1;
+            }
+        }
+        let (mebibytes, millis) = (self.answer_bytes >> 20, self.now_us / 1_000);
+        let most = counts.into_iter().max_by_key(|(_, count)| *count);
+        let most = most.map(|((peer, kind), count)| {
+            format!(
+                ", and peer {peer} has sent {count} messages of type {kind}. Does it send in a loop \
+                 without a pause, or several messages for each one that it gets?"
+            )
+        });
+        let most = most.unwrap_or_default();
+        ChildError::Flood(format!("{mebibytes} MiB of answers in {millis} virtual ms{most}"))
+    }
+}

@@ -1,0 +1,36 @@
+//! The ways in which a child ends a run without breaking a rule of Raft.
+
+use std::time::Duration;
+
+/// The reason why a run cannot go on.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[allow(missing_docs, reason = "the messages explain the variants and their fields")]
+#[non_exhaustive]
+pub enum ChildError {
+    #[error("the program cannot be started: {0}")]
+    Start(String),
+    #[error("the program ended ({status}) before it answered {question}{prints}")]
+    Died { status: String, question: String, prints: String },
+    #[error(
+        "the program did not answer {question} within {timeout:?}. Does it loop or wait forever? \
+         Does it flush each answer, and begin it with {{\"answer\":?{prints}"
+    )]
+    Silent { timeout: Duration, question: String, prints: String },
+    #[error(
+        "the program's answer is wrong: {reason}\n  question: {question}\n  answer:   {answer}"
+    )]
+    Protocol { reason: String, question: String, answer: String },
+    #[error("the program floods the simulator: {0}")]
+    Flood(String),
+    #[error("the program cannot go on: {0}")]
+    Reported(String),
+    #[error("peer {peer} stopped by itself: {error}")]
+    Panic { peer: u64, error: String },
+    #[error("the stored answers do not fit the run from question {0} on")]
+    NotStored(u64),
+    #[error("the run is not valid: {0}")]
+    Plan(String),
+    #[error("interrupted")]
+    Interrupted,
+}

@@ -1,0 +1,34 @@
+//! Runs somebody else's Raft, as a child process, under the simulator's network, disks, clients
+//! and faults. The result is a [`Recording`](crate::recording::Recording), which the rules judge.
+//! `docs/peer-protocol.md` describes the conversation with the child.
+//!
+//! | file | content |
+//! | --- | --- |
+//! | `protocol.rs` | questions and answers |
+//! | `process.rs`, `prints.rs` | the child process, its watchdog and its own output |
+//! | `stored.rs` | the answers of a run, which replay it without the child |
+//! | `cluster/` | virtual time, network, disks and crashes around the child's peers |
+//! | `plan.rs`, `directed/` | the faults of a run: random, or aimed at a classic mistake |
+//! | `recovery.rs` | the end of each run: a healed majority must elect and commit |
+//! | `run.rs` | runs a plan, judges it and makes it smaller |
+//! | `check.rs` | the protocol checker |
+
+mod check;
+mod cluster;
+mod directed;
+mod error;
+mod plan;
+mod prints;
+mod process;
+mod protocol;
+mod recovery;
+mod run;
+mod stored;
+
+pub use self::check::{Check, check_protocol};
+pub use self::directed::Directed;
+pub use self::error::ChildError;
+pub use self::plan::{Faults, Plan};
+pub use self::process::Program;
+pub use self::run::{Defect, Run};
+pub use self::stored::StoredRun;

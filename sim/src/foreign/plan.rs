@@ -1,0 +1,164 @@
+//! The faults of a run.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use super::cluster::{Cluster, FAST_LATENCY};
+use super::directed::Directed;
+use super::error::ChildError;
+use crate::nemesis::{FaultClass, Nemesis, NemesisSettings};
+use crate::rng::{WorldRng, mix};
+use crate::scenario::command::Command;
+use crate::scenario::faults::Links;
+use crate::scenario::message_filter::{FilterAction, MessageFilter, MessageKind};
+use crate::scenario::{Op, Scenario, Settings, Span, TimedCommand};
+
+/// Makes the random numbers differ from those of the cluster with the same seed.
+const SALT: u64 = 0x0050_4545_5253;
+const FAULTS_US: u64 = 12_000_000;
+/// The time in which the last command shows its effect, before the faults end.
+const LAST_COMMAND_US: u64 = 1_500_000;
+/// The faults that need no access to a peer's code. Those that change leaders are drawn twice.
+const CLASSES: [FaultClass; 16] = {
+    use FaultClass::*;
+    [
+        Loss,
+        Duplicates,
+        Tails,
+        SlowLinks,
+        Replays,
+        OneWayCuts,
+        Clogs,
+        Partitions,
+        Partitions,
+        Isolation,
+        Crashes,
+        Crashes,
+        MassCrashes,
+        SlowDisks,
+        Drift,
+        Jumps,
+    ]
+};
+
+/// Everything that the simulator decides about a run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Plan {
+    /// The faults and the clients' commands.
+    pub faults: Faults,
+    /// True if peers are asked to take snapshots.
+    pub snapshots: bool,
+}
+
+/// The two kinds of runs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Faults {
+    /// A [`Directed`] scenario, which reacts to the peers.
+    Directed {
+        /// The name of the scenario.
+        name: String,
+        /// The seed of delays, and of the child's timers.
+        seed: u64,
+    },
+    /// Commands at fixed times. Each request gives a new command to every leader.
+    Timed(Box<Scenario>),
+}
+
+impl Plan {
+    /// The plan of a directed scenario.
+    pub fn directed(name: &str, seed: u64) -> Self {
+        Self { faults: Faults::Directed { name: name.into(), seed }, snapshots: false }
+    }
+
+    /// Draws the faults of a seed.
+    pub fn random(seed: u64) -> Self {
+        let mut rng = WorldRng::new(mix(seed, SALT));
+        let latency = rng.pick(&[FAST_LATENCY, Span { min_us: 2_000, max_us: 60_000 }]);
+        let mut scenario = empty_scenario(seed, rng.pick(&[3, 3, 5]), latency);
+        // A child is slow, so the faults of a long run are packed into a short one.
+        let density = rng.pick(&[2, 4, 8]);
+        let settings = NemesisSettings {
+            faults_us: Some(FAULTS_US * density),
+            peers: Some(scenario.peers),
+            requests_per_second: Some(1),
+            latency: Some(latency),
+            classes: CLASSES.into(),
+            ..NemesisSettings::default()
+        };
+        if rng.chance(400) {
+            scenario.commands.push(TimedCommand { at_us: 0, command: slow_votes(&mut rng) });
+        }
+        for TimedCommand { at_us, command } in Nemesis::scenario(seed, &settings).commands {
+            let command = match command {
+                Command::HealAll => continue,
+                Command::Request { .. } => {
+                    Command::request(Op::Put { key: "x".into(), value: String::new() })
+                }
+                fault => fault,
+            };
+            scenario.commands.push(TimedCommand { at_us: at_us / density, command });
+        }
+        Self { faults: Faults::Timed(Box::new(scenario)), snapshots: false }
+    }
+
+    /// The seed of delays, and of the child's timers.
+    pub fn seed(&self) -> u64 {
+        match &self.faults {
+            Faults::Directed { seed, .. } => *seed,
+            Faults::Timed(scenario) => scenario.seed,
+        }
+    }
+
+    /// The seed, the size and the speeds of the cluster.
+    pub(super) fn scenario(&self) -> Result<Scenario, ChildError> {
+        match &self.faults {
+            Faults::Directed { name, seed } => {
+                Ok(empty_scenario(*seed, Directed::named(name)?.peers, FAST_LATENCY))
+            }
+            Faults::Timed(scenario) => {
+                let scenario = Scenario { spares: 0, ..Scenario::clone(scenario) };
+                scenario.validate_limits().map_err(|error| ChildError::Plan(error.to_string()))?;
+                Ok(scenario)
+            }
+        }
+    }
+
+    /// Executes the faults. Returns false if a directed scenario has not reached its situation.
+    pub(super) fn execute(&self, cluster: &mut Cluster<'_>) -> Result<bool, ChildError> {
+        cluster.compacts = self.snapshots;
+        match &self.faults {
+            Faults::Directed { name, .. } => Directed::named(name)?.execute(cluster),
+            Faults::Timed(scenario) => {
+                for TimedCommand { at_us, command } in &scenario.commands {
+                    cluster.run_for(at_us.saturating_sub(cluster.now_us))?;
+                    cluster.apply(command)?;
+                }
+                cluster.run_for(LAST_COMMAND_US).map(|()| true)
+            }
+        }
+    }
+}
+
+/// A name that fits a title and a file.
+impl fmt::Display for Plan {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.faults {
+            Faults::Directed { name, seed } => write!(f, "{name}-{seed}"),
+            Faults::Timed(scenario) => write!(f, "seed-{}", scenario.seed),
+        }
+    }
+}
+
+fn empty_scenario(seed: u64, peers: u64, latency: Span) -> Scenario {
+    let settings = Settings { latency, ..Settings::default() };
+    Scenario { peers, settings, ..Scenario::new(seed) }
+}
+
+/// Slow votes make candidates meet in one term, and make answers outlive their election.
+fn slow_votes(rng: &mut WorldRng) -> Command {
+    let what = FilterAction::Delay { delay_us: rng.pick(&[60_000, 150_000, 300_000]) };
+    let (kinds, for_us) = (vec![MessageKind::Votes], Some(FAULTS_US / rng.pick(&[1, 3])));
+    Command::Rule { rule: MessageFilter { on: Links::All, kinds, what, for_us, count: None } }
+}

@@ -1,0 +1,60 @@
+//! The last output of a child beside its answers. It explains why the child died or hangs.
+
+use std::collections::VecDeque;
+use std::io::{self, Write};
+use std::sync::{Arc, Mutex, PoisonError};
+
+/// Go prints the stacks of all threads after a fatal error, and only the first one matters.
+const KEPT_BYTES: usize = 1 << 20;
+const SHOWN_LINES: usize = 14;
+const SHOWN_CHARS: usize = 300;
+
+/// A bounded buffer, shared by the readers of stdout and stderr.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Prints(Arc<Mutex<VecDeque<u8>>>);
+
+impl Prints {
+    pub(super) fn add(&self, bytes: &[u8]) {
+        let mut kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        kept.extend(bytes);
+        let excess = kept.len().saturating_sub(KEPT_BYTES);
+        kept.drain(..excess);
+    }
+
+    /// The start of a panic, or else the last lines, as the end of an error message.
+    pub(super) fn excerpt(&self) -> String {
+        let mut kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let text = String::from_utf8_lossy(kept.make_contiguous());
+        let mut lines: Vec<_> = text.lines().filter(|line| !line.trim().is_empty()).collect();
+        lines.dedup();
+        let is_panic = |line: &&str| {
+            line.starts_with("panic: ")
+                || line.starts_with("fatal error: ")
+                || line.contains(" panicked at ")
+        };
+        let last_lines = lines.len().saturating_sub(SHOWN_LINES);
+        let first = lines.iter().rposition(is_panic).unwrap_or(last_lines);
+        let shown = lines.iter().skip(first).take(SHOWN_LINES);
+        let shown: String = shown.map(|line| format!("\n  {}", shortened(line))).collect();
+        if shown.is_empty() { shown } else { format!("\nIt printed:{shown}") }
+    }
+}
+
+impl Write for Prints {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.add(bytes);
+        Ok(bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+/// The start of a line that may be too long for a message.
+pub(super) fn shortened(line: &str) -> String {
+    match line.char_indices().nth(SHOWN_CHARS) {
+        Some((end, _)) => format!("{}…", &line[..end]),
+        None => line.into(),
+    }
+}

@@ -1,0 +1,248 @@
+//! The child process. This is the only file of the library that uses real time and threads.
+//!
+//! The run's own thread writes and reads the pipes, because a run has thousands of questions. A
+//! watchdog ends a child that does not answer, which closes the pipes and wakes that thread.
+
+use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
+use std::process::{self, ChildStdin, ChildStdout, Command, Stdio};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
+use std::thread::{self, JoinHandle};
+use std::time::Duration;
+
+use tempfile::TempDir;
+
+use super::error::ChildError;
+use super::prints::Prints;
+use super::protocol::Child;
+
+const ANSWER_START: &str = "{\"answer\"";
+const LINE_BYTES_MAX: u64 = 8 << 20;
+const WATCH_EVERY: Duration = Duration::from_millis(50);
+/// The time for a child's last output, such as a stack trace.
+const LAST_OUTPUT: Duration = Duration::from_secs(1);
+
+/// A program that speaks the peer protocol. Each run starts it again.
+pub struct Program {
+    command: Box<dyn Fn() -> Command + Send + Sync>,
+    in_temporary_folder: bool,
+    /// The real time that one answer may take.
+    pub timeout: Duration,
+    /// Setting this ends all running children, and their runs with [`ChildError::Interrupted`].
+    pub interrupted: Arc<AtomicBool>,
+}
+
+impl Program {
+    /// A program that runs in a temporary folder, so that its log files are removed.
+    pub fn new(command: impl Fn() -> Command + Send + Sync + 'static) -> Self {
+        Self {
+            command: Box::new(command),
+            in_temporary_folder: true,
+            timeout: Duration::from_secs(10),
+            interrupted: Arc::default(),
+        }
+    }
+
+    /// A line for the system's shell. It runs in the current folder.
+    pub fn shell(line: &str) -> Self {
+        let line = line.to_owned();
+        Self { in_temporary_folder: false, ..Self::new(move || system::shell(&line)) }
+    }
+
+    /// Returns true once [`interrupted`](Self::interrupted) is set.
+    pub fn is_interrupted(&self) -> bool {
+        self.interrupted.load(Relaxed)
+    }
+
+    pub(super) fn start(&self, seed: u64) -> io::Result<Process> {
+        let mut command = (self.command)();
+        let folder = self.in_temporary_folder.then(TempDir::new).transpose()?;
+        if let Some(folder) = &folder {
+            command
+                .current_dir(folder)
+                .envs(["TMPDIR", "TMP", "TEMP"].map(|name| (name, folder.path())));
+        }
+        command.env("RAFT_SIM_SEED", seed.to_string());
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        system::new_group(&mut command);
+        let mut child = command.spawn()?;
+        let pipes = child.stdin.take().zip(child.stdout.take()).zip(child.stderr.take());
+        let ((stdin, stdout), mut stderr) = pipes.ok_or(io::ErrorKind::BrokenPipe)?;
+
+        let prints = Prints::default();
+        let (mut sink, (closed, stderr_closed)) = (prints.clone(), mpsc::channel());
+        thread::spawn(move || closed.send(io::copy(&mut stderr, &mut sink)));
+        let watchdog = Arc::new(Watchdog {
+            group: child.id(),
+            timeout: self.timeout,
+            interrupted: self.interrupted.clone(),
+            turns: AtomicU64::new(0),
+            expired: AtomicBool::new(false),
+        });
+        let (shared, (stop, stopped)) = (watchdog.clone(), mpsc::channel());
+        let watching = Some((stop, thread::spawn(move || shared.watch(&stopped))));
+        let (stdout, _folder) = (BufReader::new(stdout), folder);
+        Ok(Process { child, stdin, stdout, prints, stderr_closed, watchdog, watching, _folder })
+    }
+}
+
+struct Watchdog {
+    group: u32,
+    timeout: Duration,
+    interrupted: Arc<AtomicBool>,
+    /// Counts questions and answers, so it is odd while the child has to answer.
+    turns: AtomicU64,
+    expired: AtomicBool,
+}
+
+impl Watchdog {
+    /// Ends the child and its descendants when the run is over, stuck or interrupted.
+    fn watch(&self, stopped: &Receiver<()>) {
+        // Add up short waits, so that the time of a suspended computer does not count.
+        let (mut last_turn, mut waited) = (0, Duration::ZERO);
+        while stopped.recv_timeout(WATCH_EVERY) == Err(RecvTimeoutError::Timeout)
+            && !self.interrupted.load(Relaxed)
+        {
+            let turn = self.turns.load(Relaxed);
+            let is_waiting = turn == last_turn && turn % 2 == 1;
+            waited = if is_waiting { waited + WATCH_EVERY } else { Duration::ZERO };
+            last_turn = turn;
+            if waited >= self.timeout {
+                self.expired.store(true, Relaxed);
+                // Python and Ruby then print the line at which they are.
+                system::interrupt(self.group);
+                let _ = stopped.recv_timeout(LAST_OUTPUT);
+                break;
+            }
+        }
+        system::kill(self.group);
+    }
+}
+
+/// A running child. Dropping it ends the child and all processes that it has started.
+pub(super) struct Process {
+    child: process::Child,
+    stdin: ChildStdin,
+    stdout: BufReader<ChildStdout>,
+    prints: Prints,
+    stderr_closed: Receiver<io::Result<u64>>,
+    watchdog: Arc<Watchdog>,
+    watching: Option<(Sender<()>, JoinHandle<()>)>,
+    _folder: Option<TempDir>,
+}
+
+impl Process {
+    /// Ends the child and returns its exit status in words.
+    fn end(&mut self) -> String {
+        // The watchdog must finish first: after `wait`, another process may get the child's id.
+        if let Some((stop, thread)) = self.watching.take() {
+            drop(stop);
+            let _ = thread.join();
+        }
+        let _ = self.child.kill();
+        self.child.wait().map_or_else(|error| error.to_string(), |status| status.to_string())
+    }
+
+    fn explain_closed_pipe(&mut self, question: &str) -> ChildError {
+        let _ = self.stderr_closed.recv_timeout(LAST_OUTPUT);
+        let (status, question, prints) = (self.end(), question.into(), self.prints.excerpt());
+        if self.watchdog.interrupted.load(Relaxed) {
+            ChildError::Interrupted
+        } else if self.watchdog.expired.load(Relaxed) {
+            ChildError::Silent { timeout: self.watchdog.timeout, question, prints }
+        } else {
+            ChildError::Died { status, question, prints }
+        }
+    }
+}
+
+impl Child for Process {
+    fn ask(&mut self, question: &str) -> Result<String, ChildError> {
+        if self.watchdog.interrupted.load(Relaxed) {
+            return Err(ChildError::Interrupted);
+        }
+        self.watchdog.turns.fetch_add(1, Relaxed);
+        // If the child is gone, its remaining output says more than this error.
+        let _ = self.stdin.write_all(format!("{question}\n").as_bytes());
+        loop {
+            let mut bytes = Vec::new();
+            let _ = self.stdout.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', &mut bytes);
+            if bytes.len() as u64 == LINE_BYTES_MAX {
+                return Err(ChildError::Flood("a line of its output has more than 8 MiB".into()));
+            }
+            if !bytes.ends_with(b"\n") {
+                self.prints.add(&bytes);
+                return Err(self.explain_closed_pipe(question));
+            }
+            // A print without a line break may stand before the answer.
+            let line = String::from_utf8_lossy(&bytes);
+            let (print, answer) = line.split_at(line.find(ANSWER_START).unwrap_or(line.len()));
+            self.prints.add(print.as_bytes());
+            // An interrupted child may flush the answer that it has kept in its buffer.
+            if !answer.is_empty() && !self.watchdog.expired.load(Relaxed) {
+                self.watchdog.turns.fetch_add(1, Relaxed);
+                return Ok(answer.trim_end().into());
+            }
+        }
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        self.end();
+    }
+}
+
+#[cfg(unix)]
+mod system {
+    use std::os::unix::process::CommandExt as _;
+    use std::process::Command;
+
+    use nix::sys::signal::{Signal, killpg};
+    use nix::unistd::Pid;
+
+    pub(super) fn shell(line: &str) -> Command {
+        let mut command = Command::new("sh");
+        command.args(["-c", line]);
+        command
+    }
+
+    pub(super) fn new_group(command: &mut Command) {
+        command.process_group(0);
+    }
+
+    pub(super) fn interrupt(group: u32) {
+        let _ = killpg(Pid::from_raw(group.cast_signed()), Signal::SIGINT);
+    }
+
+    pub(super) fn kill(group: u32) {
+        // This fails if the processes have ended already.
+        let _ = killpg(Pid::from_raw(group.cast_signed()), Signal::SIGKILL);
+    }
+}
+
+#[cfg(windows)]
+mod system {
+    use std::os::windows::process::CommandExt as _;
+    use std::process::Command;
+
+    pub(super) fn shell(line: &str) -> Command {
+        let mut command = Command::new("cmd");
+        command.raw_arg(format!("/S /C \"{line}\""));
+        command
+    }
+
+    pub(super) fn new_group(command: &mut Command) {
+        const CREATE_NEW_PROCESS_GROUP: u32 = 0x200;
+        command.creation_flags(CREATE_NEW_PROCESS_GROUP);
+    }
+
+    /// Windows has no such signal.
+    pub(super) fn interrupt(_group: u32) {}
+
+    pub(super) fn kill(group: u32) {
+        // This fails if the processes have ended already.
+        let _ = Command::new("taskkill").args(["/T", "/F", "/PID", &group.to_string()]).output();
+    }
+}

@@ -1,0 +1,163 @@
+//! Questions to a child, and its answers. Peers have the child's own numbers here.
+
+use serde::{Deserialize, Serialize};
+
+use super::error::ChildError;
+use crate::input::json::{self, Node, Value};
+use crate::recording::{Action, Event};
+
+const VERSION: u64 = 1;
+
+/// The source of answers: a process, or the stored answers of an earlier run.
+pub(super) trait Child {
+    /// Returns the line that answers this line.
+    fn ask(&mut self, question: &str) -> Result<String, ChildError>;
+}
+
+/// The questions of `docs/peer-protocol.md`.
+#[derive(Clone, Copy, Debug, Serialize)]
+#[serde(tag = "do", rename_all = "snake_case")]
+pub(super) enum Question<'a> {
+    Hello { protocol: u64, peers: u64, seed: u64 },
+    Start { peer: u64 },
+    Crash { peer: u64 },
+    Deliver { peer: u64, id: u64, keep: bool },
+    Lose { id: u64 },
+    Propose { peer: u64, command: &'a str },
+    Tick { peer: u64 },
+    Wait,
+    Saved { peer: u64 },
+    Compact { peer: u64 },
+}
+
+impl Question<'_> {
+    pub(super) fn hello(peers: u64, seed: u64) -> Self {
+        Self::Hello { protocol: VERSION, peers, seed }
+    }
+
+    pub(super) fn line(self, number: u64, at_us: u64) -> String {
+        #[derive(Serialize)]
+        struct Line<'a> {
+            ask: u64,
+            at: u64,
+            #[serde(flatten)]
+            question: Question<'a>,
+        }
+        // This cannot fail: all keys are field names.
+        serde_json::to_string(&Line { ask: number, at: at_us, question: self }).unwrap_or_default()
+    }
+
+    /// The peer that runs because of this question.
+    pub(super) fn running_peer(self) -> Option<u64> {
+        match self {
+            Self::Start { peer }
+            | Self::Deliver { peer, .. }
+            | Self::Propose { peer, .. }
+            | Self::Tick { peer }
+            | Self::Saved { peer }
+            | Self::Compact { peer } => Some(peer),
+            Self::Hello { .. } | Self::Crash { .. } | Self::Lose { .. } | Self::Wait => None,
+        }
+    }
+}
+
+/// The answer to `hello`.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default)]
+pub(super) struct Hello {
+    protocol: u64,
+    /// The numbers of the peers, in ascending order.
+    pub(super) peers: Vec<u64>,
+    pub(super) made_by: String,
+    /// None if the child has a virtual clock of its own.
+    pub(super) tick_us: Option<u64>,
+    pub(super) calls: bool,
+    pub(super) snapshots: bool,
+}
+
+impl Hello {
+    pub(super) fn read(line: &str, peers: u64) -> Result<Self, String> {
+        let mut hello: Self = json::from_json(line).map_err(|error| error.reason())?;
+        hello.peers.sort_unstable();
+        hello.peers.dedup();
+        if hello.protocol != VERSION {
+            return Err(format!("`protocol` must be {VERSION}"));
+        }
+        if hello.peers.len() as u64 != peers {
+            return Err(format!("`peers` must be a list of {peers} different numbers"));
+        }
+        if hello.tick_us.is_some_and(|tick_us| !(1_000..=1_000_000).contains(&tick_us)) {
+            return Err("`tick_us` must be between 1000 and 1000000".into());
+        }
+        Ok(hello)
+    }
+}
+
+/// The answer to any question.
+#[derive(Debug)]
+pub(super) struct Answer {
+    /// The events in the order of their times.
+    pub(super) events: Vec<Event>,
+    pub(super) saving: bool,
+    pub(super) stopped_us: Option<u64>,
+    pub(super) error: Option<String>,
+}
+
+impl Answer {
+    /// Reads the answer to question `number`, which moves the time from `from_us` to `to_us`.
+    pub(super) fn read(line: &str, number: u64, from_us: u64, to_us: u64) -> Result<Self, String> {
+        let node = json::parse(line).map_err(|error| error.reason())?;
+        let error: Option<String> = field(&node, "error")?;
+        // A watchdog that reports an error may not know the number.
+        if error.is_none() && field(&node, "answer")? != Some(number) {
+            return Err(format!("`answer` must be {number}: each question gets one answer"));
+        }
+        let stopped_us = time(&node, "stopped_at", from_us, to_us)?;
+        if stopped_us.is_some() && from_us == to_us {
+            return Err("`stopped_at` is not possible, because no time has to pass".into());
+        }
+        let lines = match node.get("events").map(|events| &events.value) {
+            None => &[][..],
+            Some(Value::List(lines)) => lines,
+            Some(_) => return Err("`events` must be a list".into()),
+        };
+        let read = |(position, line)| {
+            event(line, from_us, stopped_us.unwrap_or(to_us))
+                .map_err(|reason| format!("events[{position}]: {reason}"))
+        };
+        let mut events = lines.iter().enumerate().map(read).collect::<Result<Vec<_>, _>>()?;
+        events.sort_by_key(|event| event.at_us);
+        Ok(Self { events, saving: field(&node, "saving")?.unwrap_or(false), stopped_us, error })
+    }
+}
+
+fn event(line: &Node<'_>, from_us: u64, to_us: u64) -> Result<Event, String> {
+    let action = Action::read(line).map_err(|error| error.reason())?;
+    match action {
+        Action::State { .. }
+        | Action::Log { .. }
+        | Action::Snapshot { .. }
+        | Action::Apply { .. }
+        | Action::Send { .. }
+        | Action::Timeout { .. }
+        | Action::Note { .. }
+        | Action::Crash { error: Some(_), .. } => {
+            Ok(Event { at_us: time(line, "at", from_us, to_us)?.unwrap_or(to_us), action })
+        }
+        _ => Err("only the simulator writes this kind of line".into()),
+    }
+}
+
+fn time(node: &Node<'_>, name: &str, from_us: u64, to_us: u64) -> Result<Option<u64>, String> {
+    match field(node, name)? {
+        Some(at_us) if !(from_us..=to_us).contains(&at_us) => {
+            Err(format!("`{name}` must be between {from_us} and {to_us}"))
+        }
+        at_us => Ok(at_us),
+    }
+}
+
+fn field<T: serde::de::DeserializeOwned>(node: &Node<'_>, name: &str) -> Result<Option<T>, String> {
+    let value = node.get(name).cloned().map(T::deserialize).transpose();
+    value.map_err(|error| format!("`{name}`: {}", error.reason()))
+}

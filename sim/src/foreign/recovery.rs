@@ -1,0 +1,49 @@
+//! Liveness: a healed majority elects a leader, and applies a new command.
+
+use super::cluster::Cluster;
+use super::error::ChildError;
+use crate::recording::Action;
+
+/// Twice the time that the labs' tests allow for an agreement.
+const RECOVERY_US: u64 = 20_000_000;
+/// A correct leader may repair a log by one entry for each heartbeat, backwards and then forwards.
+const RECOVERY_PER_ENTRY_US: u64 = 400_000;
+/// A command is lost if its leader is deposed, so the client repeats it.
+const RETRY_US: u64 = 2_000_000;
+
+/// Ends all faults and expects progress. With an odd seed, a minority stays down.
+pub(super) fn heal_and_expect(cluster: &mut Cluster<'_>, seed: u64) -> Result<(), ChildError> {
+    let mut peers: Vec<_> = cluster.ids().collect();
+    if seed % 2 == 1 {
+        // Leaders go down first, so that the majority has to elect.
+        peers.sort_by_key(|&peer| (cluster.leads(peer), !cluster.peer(peer).is_up));
+        let minority = peers.split_off(peers.len() / 2 + 1);
+        minority.into_iter().try_for_each(|peer| cluster.crash(peer))?;
+        peers.sort_unstable();
+    }
+    cluster.end_faults();
+    peers.iter().try_for_each(|&peer| cluster.start(peer))?;
+    cluster.note("The faults are over. The running peers must elect a leader and apply a command.");
+    expect_progress(cluster, &peers)
+}
+
+/// Runs until these peers have a leader and have applied a new command, or until their time is
+/// over. Records the line by which the rules judge that.
+pub(super) fn expect_progress(cluster: &mut Cluster<'_>, peers: &[u64]) -> Result<(), ChildError> {
+    let (since_us, command) = (cluster.now_us, cluster.new_command());
+    let end_us = since_us + RECOVERY_US + cluster.proposals * RECOVERY_PER_ENTRY_US;
+    let leader = |cluster: &Cluster<'_>| cluster.leader_among(peers);
+    let done = |cluster: &Cluster<'_>| {
+        let is_applied = peers.iter().all(|&peer| cluster.peer(peer).applied.contains(&command));
+        leader(cluster).filter(|_| is_applied)
+    };
+    while cluster.now_us < end_us && done(cluster).is_none() {
+        if let Some(leader) = cluster.run_until(end_us - cluster.now_us, leader)? {
+            cluster.propose(leader, &command)?;
+            cluster.run_until(RETRY_US, done)?;
+        }
+    }
+    let peers = peers.iter().map(|&peer| cluster.number(peer)).collect();
+    cluster.record(Action::Expect { since_us, peers, command: Some(command) });
+    Ok(())
+}

@@ -1,0 +1,172 @@
+//! Runs a plan, judges its recording, and makes a failing run smaller.
+
+use std::mem::discriminant;
+
+use super::cluster::{Cluster, History};
+use super::error::ChildError;
+use super::plan::{Faults, Plan};
+use super::process::Program;
+use super::protocol::Child;
+use super::recovery::heal_and_expect;
+use super::stored::{Replay, StoredRun};
+use crate::recording::{Action, Event, Header, Recording, Symptom};
+use crate::shrink::shrink;
+use crate::world::digest::fingerprint;
+
+/// A recording goes on for this time after a broken rule, to show its first consequences.
+const AFTERMATH_US: u64 = 100_000;
+
+/// The first thing that went wrong in a run.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Defect {
+    /// A rule of Raft is broken. The first finding of the recording has the facts.
+    Rule(Symptom),
+    /// The child has ended the run.
+    Child(ChildError),
+}
+
+impl Defect {
+    /// Returns true for hangs and floods. Each run with one takes seconds.
+    pub fn is_slow(&self) -> bool {
+        use ChildError::{Flood, Reported, Silent};
+        matches!(self, Self::Child(Silent { .. } | Reported(_) | Flood(_)))
+    }
+
+    /// Returns true for the same symptom, or for the same kind of error.
+    pub fn is_like(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Rule(one), Self::Rule(other)) => one == other,
+            (Self::Child(one), Self::Child(other)) => discriminant(one) == discriminant(other),
+            _ => false,
+        }
+    }
+}
+
+/// A finished run of foreign peers.
+#[derive(Debug)]
+pub struct Run {
+    /// The events, up to shortly after the defect.
+    pub recording: Recording,
+    /// None if all went well.
+    pub defect: Option<Defect>,
+    /// The plan and the answers, from which the run can be replayed.
+    pub stored: StoredRun,
+    /// False if the peers never got into the situation of a directed scenario.
+    pub is_complete: bool,
+    /// False if the program has not answered `hello`.
+    pub has_begun: bool,
+    pub(super) unknown_receiver: Option<u64>,
+}
+
+impl Run {
+    /// Starts the program, and runs the plan with it.
+    ///
+    /// # Errors
+    /// The program cannot be started, the plan is not valid, or the run was interrupted. All
+    /// other errors are the run's defect.
+    pub fn new(program: &Program, plan: &Plan) -> Result<Self, ChildError> {
+        let process = program.start(plan.seed());
+        Self::with(&mut process.map_err(|error| ChildError::Start(error.to_string()))?, plan)
+    }
+
+    /// Runs a stored run again, without the program.
+    ///
+    /// # Errors
+    /// The plan is not valid, or leads to other questions than the stored ones.
+    pub fn replay(stored: &StoredRun) -> Result<Self, ChildError> {
+        Self::with(&mut Replay::new(stored), &stored.plan)
+    }
+
+    fn with(child: &mut dyn Child, plan: &Plan) -> Result<Self, ChildError> {
+        let mut cluster = Cluster::new(child, &plan.scenario()?);
+        let mut result = cluster.begin().and_then(|()| plan.execute(&mut cluster));
+        let is_complete = result == Ok(true);
+        let mut violation = first_violation(&cluster.history, plan);
+        if result.is_ok() && violation.is_none() {
+            result = heal_and_expect(&mut cluster, plan.seed()).and(result);
+            violation = first_violation(&cluster.history, plan);
+        }
+        let error = match result {
+            Err(
+                error @ (ChildError::Interrupted | ChildError::Plan(_) | ChildError::NotStored(_)),
+            ) => return Err(error),
+            result => result.err(),
+        };
+        let mut history = cluster.history;
+        if let Some((_, at_us)) = violation {
+            history.events.retain(|event| event.at_us <= at_us + AFTERMATH_US);
+        }
+        let defect =
+            violation.map(|(symptom, _)| Defect::Rule(symptom)).or(error.map(Defect::Child));
+        Ok(Self::finish(history, plan, defect, is_complete))
+    }
+
+    fn finish(history: History, plan: &Plan, defect: Option<Defect>, is_complete: bool) -> Self {
+        let header = header(&history, plan);
+        let has_begun = !header.peers.is_empty();
+        let History { mut events, exchanges, unanswered, unknown_receiver, .. } = history;
+        let text = match &defect {
+            Some(Defect::Child(error)) => error.to_string(),
+            _ => String::new(),
+        };
+        let at_us = events.last().map_or(0, |last| last.at_us);
+        events.push(Event { at_us, action: Action::End { passed: defect.is_none(), text } });
+        let digest = digest(&events);
+        let stored = StoredRun { plan: plan.clone(), digest, exchanges, unanswered };
+        let recording = Recording::new(header, events);
+        Self { recording, defect, stored, is_complete, has_begun, unknown_receiver }
+    }
+
+    /// Searches for a smaller run with the same defect, in at most `tries` runs. `progress` gets
+    /// the number of commands that are left after each. An interruption keeps the best run so far.
+    ///
+    /// Directed scenarios and [slow](Defect::is_slow) defects stay as they are.
+    pub fn shrink(self, program: &Program, tries: usize, mut progress: impl FnMut(usize)) -> Self {
+        let Plan { faults: Faults::Timed(mut scenario), snapshots } = self.stored.plan.clone()
+        else {
+            return self;
+        };
+        let Some(wanted) = self.defect.clone().filter(|defect| !defect.is_slow()) else {
+            return self;
+        };
+        // One later command stays, so that the faults last until the defect.
+        let needed =
+            scenario.commands.partition_point(|timed| timed.at_us <= self.recording.end_us());
+        scenario.commands.truncate(needed + 1);
+        let (mut best, mut commands) = (self, scenario.commands.len());
+        shrink(&scenario, tries, |candidate| {
+            // The labs never have fewer peers, so a correct solution need not work with them.
+            if candidate.peers < 3 || program.is_interrupted() {
+                return false;
+            }
+            let plan = Plan { faults: Faults::Timed(Box::new(candidate.clone())), snapshots };
+            let fails = |run: &Self| run.defect.as_ref().is_some_and(|it| it.is_like(&wanted));
+            let smaller = Self::new(program, &plan).ok().filter(fails);
+            let is_kept = smaller.is_some();
+            if let Some(run) = smaller {
+                (best, commands) = (run, candidate.commands.len());
+            }
+            progress(commands);
+            is_kept
+        });
+        best
+    }
+}
+
+fn header(history: &History, plan: &Plan) -> Header {
+    let (peers, made_by) = (history.hello.peers.clone(), history.hello.made_by.clone());
+    Header { peers, made_by, test: plan.to_string(), ..Header::default() }
+}
+
+/// The first symptom and its time.
+fn first_violation(history: &History, plan: &Plan) -> Option<(Symptom, u64)> {
+    let recording = Recording::new(header(history, plan), history.events.clone());
+    recording.findings().first().map(|first| (first.symptom, first.violation.at_us))
+}
+
+/// Leaves out texts for the reader, so that better wording does not change a digest.
+fn digest(events: &[Event]) -> u64 {
+    let is_text = |event: &Event| matches!(event.action, Action::Note { .. } | Action::End { .. });
+    let lines = events.iter().filter(|event| !is_text(event)).map(Event::to_string);
+    fingerprint(lines.collect::<String>().as_bytes())
+}

@@ -1,0 +1,76 @@
+//! `raft-sim peers`, from outside. The children are the Python example and the Rafts of `tests/labs`.
+#![cfg(unix)]
+#![allow(clippy::unwrap_used, clippy::expect_used, reason = "helpers of tests")]
+
+mod bad_children;
+#[allow(unreachable_pub, reason = "several tests share the file")]
+#[path = "../../../tests/labs/copy.rs"]
+mod copy;
+mod example;
+mod mistakes;
+
+use std::fs;
+use std::path::PathBuf;
+use std::process::Command;
+use std::sync::LazyLock;
+
+use serde_json::Value;
+use tempfile::TempDir;
+
+const PYTHON: &str = "python3 raft.py";
+
+/// The search path as Python sees it. A version manager puts the real interpreter first in it,
+/// which starts much faster than the manager's wrapper.
+static PATH: LazyLock<String> = LazyLock::new(|| {
+    let script = "import os; print(os.environ['PATH'], end='')";
+    let output = Command::new("python3").args(["-c", script]).output();
+    String::from_utf8(output.expect("these tests need python3").stdout).unwrap()
+});
+
+/// The folder in which a user types commands.
+struct Folder(TempDir);
+
+impl Folder {
+    fn new() -> Self {
+        Self(TempDir::new().unwrap())
+    }
+
+    /// A folder with the Python example, in which some texts are replaced.
+    fn with_example(changes: &[(&str, &str)]) -> Self {
+        let folder = Self::new();
+        fs::write(folder.file("raft.py"), include_str!("../../examples/raft.py")).unwrap();
+        changes.iter().for_each(|(old, new)| copy::replace_once(&folder.file("raft.py"), old, new));
+        folder
+    }
+
+    fn file(&self, name: &str) -> PathBuf {
+        self.0.path().join(name)
+    }
+
+    fn command(&self, args: &[&str]) -> Command {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_raft-sim"));
+        command.current_dir(&self.0).env("PATH", &*PATH).arg("peers").args(args);
+        command
+    }
+
+    /// Runs `raft-sim peers`, checks its exit code, and returns all its output.
+    #[track_caller]
+    fn text(&self, args: &[&str], code: i32) -> String {
+        let output = self.command(args).output().unwrap();
+        let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert_eq!(output.status.code(), Some(code), "{text}");
+        text
+    }
+
+    #[track_caller]
+    fn json(&self, args: &[&str], code: i32) -> Value {
+        serde_json::from_str(&self.text(&[args, &["--json"]].concat(), code)).unwrap()
+    }
+}
+
+#[track_caller]
+fn assert_has(text: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(text.contains(part), "{part:?} is missing in:\n{text}");
+    }
+}

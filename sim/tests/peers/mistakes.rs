@@ -1,0 +1,121 @@
+//! Ten classic mistakes in two shapes of Raft, and the same Rafts without them.
+
+use raft_labs::{ChildProgram, Lab};
+use raft_sim::foreign::{Defect, Directed, Plan, Program, Run};
+use raft_sim::recording::Symptom;
+
+use crate::Folder;
+use crate::copy::copy_lab;
+
+const LABS: [&str; 2] = ["mit", "tinykv"];
+
+/// Each mistake with the scenario that shows it, and its symptom.
+fn mistakes(lab: &str) -> [(&'static str, &'static str, Symptom); 10] {
+    // Two mistakes are in different places in the two shapes.
+    let either = |mit, tinykv| if lab == "mit" { mit } else { tinykv };
+    [
+        ("commit-old-term", "old-entries", Symptom::OldTermCommitted),
+        ("vote-twice", "two-candidates", Symptom::TwoVotes),
+        ("vote-not-saved", "voter-restarts", Symptom::VoteLost),
+        ("timer-reset", "deaf-leader", Symptom::NoLeader),
+        ("stale-truncate", "late-append", Symptom::CommittedEntryCut),
+        ("late-vote", "late-vote", Symptom::TwoLeaders),
+        ("heartbeat-unchecked", "old-leader-returns", Symptom::CommitsDiffer),
+        ("match-too-far", either("late-answer", "stale-tail"), Symptom::CommitWithoutMajority),
+        ("longer-log-wins", "stale-candidate", Symptom::LeaderLacksEntry),
+        ("log-not-saved", either("all-restart", "old-leader-returns"), Symptom::EntriesLost),
+    ]
+}
+
+fn build(lab: &str, mistake: Option<&str>) -> Program {
+    let folder = Folder::new();
+    let lab = Lab::find(&copy_lab(lab, mistake, folder.0.path())).unwrap();
+    let built = ChildProgram::build(&lab).unwrap();
+    Program::new(move || built.command())
+}
+
+mod with_go {
+    use super::*;
+
+    fn scenarios_show_the_mistakes(lab: &str) {
+        for (mistake, scenario, symptom) in mistakes(lab) {
+            let program = build(lab, Some(mistake));
+            let run = |seed| Run::new(&program, &Plan::directed(scenario, seed)).unwrap();
+            let failed = (0..3).map(run).find(|run| run.defect.is_some()).expect(mistake);
+            assert_eq!(failed.defect, Some(Defect::Rule(symptom)), "{mistake}");
+            assert!(Run::replay(&failed.stored).unwrap().stored == failed.stored, "{mistake}");
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn a_scenario_shows_each_mistake_of_the_raft_with_threads() {
+        scenarios_show_the_mistakes("mit");
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn a_scenario_shows_each_mistake_of_the_raft_with_ticks() {
+        scenarios_show_the_mistakes("tinykv");
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn the_correct_rafts_reach_and_survive_each_scenario() {
+        for lab in LABS {
+            let program = build(lab, None);
+            for Directed { name, .. } in Directed::ALL {
+                let is_reached = (0..3).any(|seed| {
+                    let run = Run::new(&program, &Plan::directed(name, seed)).unwrap();
+                    assert_eq!(run.defect, None, "{lab}, {name}, seed {seed}");
+                    run.is_complete
+                });
+                assert!(is_reached, "{lab}, {name}");
+            }
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn the_command_needs_only_the_folder() {
+        let folder = Folder::new();
+        copy_lab("mit", Some("vote-twice"), folder.0.path());
+        let text = folder.text(&["./src/raft"], 1);
+        crate::assert_has(&text, &["one vote a term", "raft-sim peers ./src/raft --repeat "]);
+    }
+}
+
+mod with_go_long {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn random_runs_alone_find_seven_of_ten_mistakes() {
+        for lab in LABS {
+            let found = mistakes(lab).into_iter().filter(|(mistake, ..)| {
+                let program = build(lab, Some(mistake));
+                let first = (0..200).find_map(|seed| {
+                    match Run::new(&program, &Plan::random(seed)).unwrap().defect? {
+                        Defect::Rule(symptom) => Some((seed, symptom)),
+                        Defect::Child(_) => None,
+                    }
+                });
+                println!("{lab} {mistake}: {first:?}");
+                first.is_some()
+            });
+            assert!(found.count() >= 7, "{lab}");
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn random_runs_do_not_accuse_the_correct_rafts() {
+        for lab in LABS {
+            let program = build(lab, None);
+            for seed in 0..100 {
+                let plan = Plan { snapshots: seed % 3 == 0, ..Plan::random(seed) };
+                assert_eq!(Run::new(&program, &plan).unwrap().defect, None, "{lab}, seed {seed}");
+            }
+        }
+    }
+}
