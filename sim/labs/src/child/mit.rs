@@ -18,15 +18,24 @@ const FILES: &[(&str, &str)] = embed![
     "mit/messages.go",
     "mit/network.go",
     "mit/peer.go",
+    "mit/proposals.go",
     "mit/service.go",
     "sync/sync.go",
 ];
+
+const SAVES_NOTHING: &str = "persist() is empty (lab 3C), so expect findings after each crash.";
+const NO_SNAPSHOTS: &str =
+    "Snapshots are not tried, because Snapshot(index, snapshot) is missing or empty.";
 
 /// The parameters and results of a function, with the brace that opens its body.
 const SIGNATURE: &str = r"\((?:[^{}]|\{\})*?\)(?:[^{}\n]|\{\})*\{";
 
 pub(super) fn prepare(overlay: &mut Overlay) -> Result<Prepared> {
     let (files, code) = (sources::raft_files(overlay), sources::raft_code(overlay)?);
+    let has = |pattern: &str| Regex::new(pattern).map(|pattern| pattern.is_match(&code));
+    if has(r"RequestVoteArgs struct \{\s*\}")? && code.matches(".Call(").count() <= 1 {
+        return Err(Error::Unwritten("RequestVote"));
+    }
     sources::add(overlay, FILES);
     redirect_calls(overlay)?;
     sources::replace_import(overlay, &files, "sync", "sync")?;
@@ -35,10 +44,11 @@ pub(super) fn prepare(overlay: &mut Overlay) -> Result<Prepared> {
     import_life(overlay, &files)?;
 
     // Until 2020 each student invented an interface for snapshots, which we cannot call.
-    let written = Regex::new(r"\*Raft\)\s*Snapshot\(\w+ int,\s*\w+ \[\]byte\)\s*\{\s*[^\s}]")?;
-    let snapshots = written.is_match(&code);
-    let note = "Snapshots are not tried, because Snapshot(index, snapshot) is missing or empty.";
-    let notes = if snapshots { Vec::new() } else { vec![note.to_owned()] };
+    let snapshots = has(r"\*Raft\)\s*Snapshot\(\w+ int,\s*\w+ \[\]byte\)\s*\{\s*[^\s}]")?;
+    let saves = !has(r"\) persist\(\)\s*\{\s*\}")?;
+    let notes = [(saves, SAVES_NOTHING), (snapshots, NO_SNAPSHOTS)];
+    let notes =
+        notes.iter().filter(|(written, _)| !written).map(|(_, note)| (*note).to_owned()).collect();
     Ok(Prepared { main_package: "raftsim/mit", snapshots, notes })
 }
 

@@ -15,13 +15,14 @@ import (
 )
 
 type cluster struct {
-	began    time.Time
-	peers    []*peer // the latest life of each; nil before the first start
-	inFlight map[int64]*message
-	lastID   int64
-	layout   *layout // nil until the first Make has returned
-	noted    map[string]bool
-	codec    codec
+	began     time.Time
+	peers     []*peer // the latest life of each; nil before the first start
+	inFlight  map[int64]*message
+	lastID    int64
+	layout    *layout // nil until the first Make has returned
+	noted     map[string]bool
+	codec     codec
+	proposals proposals
 
 	mu      sync.Mutex
 	updates []func()
@@ -30,7 +31,7 @@ type cluster struct {
 
 func newCluster() *cluster {
 	return &cluster{
-		began: time.Now(), inFlight: map[int64]*message{},
+		began: time.Now(), inFlight: map[int64]*message{}, proposals: proposals{},
 		noted: map[string]bool{}, wake: make(chan struct{}, 1),
 	}
 }

@@ -35,28 +35,26 @@ func isLog(t reflect.Type) bool {
 
 // A layout says what the values in the student's fields mean.
 type layout struct {
-	follower any   // the role of a new peer
-	hasVote  bool  // false also if "no vote" looks like a vote for peer 0
-	shift    int64 // 1 if the Raft counts its entries from 0
-	// indexes has the results of Start. They locate a log that a snapshot has shortened.
-	indexes map[protocol.Entry]int64
+	follower any      // the role of a new peer
+	hasVote  bool     // false also if "no vote" looks like a vote for peer 0
+	shift    int64    // 1 if the Raft counts its entries from 0
+	missing  []string // a note for each field that was not found
 	// ownIndexes is true if the Raft hides entries from the service, so that their indexes differ.
 	ownIndexes bool
 	compacted  bool
 }
 
 // learnLayout looks at a peer that has just started with an empty disk.
-func learnLayout(p *peer) *layout {
-	raft := reflect.ValueOf(p.raft)
-	l := &layout{follower: roleOf(raft), indexes: map[protocol.Entry]int64{}}
-	l.hasVote = voteField.in(raft).IsValid() && voteOf(p) == nobody
+func learnLayout(raft reflect.Value, peers int) *layout {
+	l := &layout{follower: roleOf(raft)}
+	l.hasVote = voteField.in(raft).IsValid() && voteOf(raft, peers) == nobody
 	commit, hasCommit := number(commitField.in(raft))
 	if commit == -1 {
 		l.shift = 1
 	}
 	require := func(found bool, what, example string) {
 		if !found {
-			p.note("The %s is not shown, because Raft has no field like %s.", what, example)
+			l.missing = append(l.missing, fmt.Sprintf("The %s is not shown, because Raft has no field like %s.", what, example))
 		}
 	}
 	require(l.hasVote, "vote", "`votedFor int` that begins as -1")
@@ -73,9 +71,9 @@ func roleOf(raft reflect.Value) any {
 	return role.String()
 }
 
-func voteOf(p *peer) int64 {
-	vote, ok := number(voteField.in(reflect.ValueOf(p.raft)))
-	if !ok || vote < 0 || vote >= int64(len(p.cluster.peers)) {
+func voteOf(raft reflect.Value, peers int) int64 {
+	vote, ok := number(voteField.in(raft))
+	if !ok || vote < 0 || vote >= int64(peers) {
 		return nobody
 	}
 	return vote
@@ -90,7 +88,7 @@ func (l *layout) observe(p *peer, a *protocol.Answer) {
 		state["role"] = "candidate"
 	}
 	if l.hasVote {
-		state["vote"] = voteOf(p)
+		state["vote"] = voteOf(raft, len(p.cluster.peers))
 	}
 	if commit, ok := number(commitField.in(raft)); ok {
 		state["commit"] = max(commit+l.shift, 0)
@@ -99,7 +97,10 @@ func (l *layout) observe(p *peer, a *protocol.Answer) {
 		if saved := findSnapshot(p.saved()...); saved.Index > p.snapshot.Index {
 			p.snapshot = saved
 		}
-		log := l.locate(readEntries(slice), p.snapshot)
+		log := l.locate(readEntries(slice), p.snapshot, p.cluster.proposals)
+		for i, entry := range log.Entries {
+			log.Entries[i].Command = asProposed(entry.Command)
+		}
 		p.snapshot = log.Snapshot
 		p.reporter.Log(a, log)
 	}
@@ -136,19 +137,25 @@ func commandText(command reflect.Value) string {
 	return fmt.Sprint(reflect.Indirect(command.Elem()))
 }
 
+// isPlaceholder judges a log's first entry. A leader's empty entry has a later term than the snapshot.
+// Some Rafts turn an old entry into the placeholder by overwriting its term.
+func isPlaceholder(first protocol.Entry, snapshot protocol.Snapshot, proposed proposals) bool {
+	id, found := proposed[first.Command]
+	return first.Term <= snapshot.Term && (!found || id.index > 0 && id.term != first.Term)
+}
+
 // locate finds the indexes of the entries. It relies on no field, because students keep the offset
 // of their log in many ways, with or without a placeholder in front.
-func (l *layout) locate(entries []protocol.Entry, snapshot protocol.Snapshot) protocol.Log {
-	// A first entry that no client has proposed is a placeholder, or the empty entry of a later term.
-	if len(entries) > 0 && l.indexes[entries[0]] == 0 && entries[0].Term <= snapshot.Term {
+func (l *layout) locate(entries []protocol.Entry, snapshot protocol.Snapshot, proposed proposals) protocol.Log {
+	if len(entries) > 0 && isPlaceholder(entries[0], snapshot, proposed) {
 		entries = entries[1:]
 	}
 	for position, entry := range entries {
-		index, proposed := l.indexes[entry]
-		if !proposed {
+		id := proposed[entry.Command]
+		if id.index == 0 || id.term != entry.Term {
 			continue
 		}
-		before := index - int64(position) - 1
+		before := id.index - int64(position) - 1
 		if !l.compacted {
 			l.ownIndexes = l.ownIndexes || before != 0
 			continue

@@ -24,11 +24,13 @@ func TestALogIsLocatedHoweverItIsKept(t *testing.T) {
 		"only a placeholder":         {entries{entry(1, "")}, upToB, "{{2 1} []}"},
 		"only an empty entry":        {entries{empty}, upToB, "{{2 1} [{2 }]}"},
 		"last compacted entry stays": {entries{b, empty, c}, upToB, "{{2 1} [{2 } {2 c}]}"},
+		"placeholder was an entry":   {entries{entry(1, "c")}, upToB, "{{2 1} []}"},
 		"log is not shortened yet":   {entries{{}, a, b, empty}, upToB, "{{2 1} [{2 }]}"},
 		"snapshot is not saved yet":  {entries{{}, empty, c}, none, "{{2 0} [{2 } {2 c}]}"},
 	} {
-		l := layout{indexes: map[protocol.Entry]int64{a: 1, b: 2, c: 4}, compacted: true}
-		if got := fmt.Sprint(l.locate(test.log, test.snapshot)); got != test.want {
+		l := layout{compacted: true}
+		proposed := proposals{"a": {1, 1}, "b": {2, 1}, "c": {4, 2}}
+		if got := fmt.Sprint(l.locate(test.log, test.snapshot, proposed)); got != test.want {
 			t.Errorf("%s: got %s, want %s", name, got, test.want)
 		}
 	}

@@ -55,18 +55,17 @@ func (c *cluster) start(id int, earlier *peer) *peer {
 	p.persister = reflect.New(parameter(2).Elem())
 	if earlier != nil {
 		p.persister = earlier.persister
-		if earlier.term > 0 && len(bytes.Join(p.saved(), nil)) == 0 {
-			p.note("A peer restarts with an empty persister. Has it called persist()?")
-		}
 	}
 	p.service = startService(p, parameter(3).Elem())
 	me := reflect.ValueOf(id).Convert(parameter(1))
 	args := []reflect.Value{p.clientEnds(parameter(0)), me, p.persister, p.service.applyCh}
 	p.life.Go(func() {
 		raft := makeRaft.Call(args)[0].Interface().(labRaft)
+		// The Raft's goroutines have not run yet. Some start an election at once.
+		layout := learnLayout(reflect.ValueOf(raft), len(c.peers))
 		c.post(func() {
 			if p.raft = raft; c.layout == nil {
-				c.layout = learnLayout(p)
+				c.layout, p.notes = layout, append(p.notes, layout.missing...)
 			}
 			close(p.made)
 		})
@@ -104,11 +103,11 @@ func (p *peer) crash() {
 }
 
 func (p *peer) propose(command string) {
+	command = p.cluster.proposals.add(command)
 	p.life.Go(func() {
 		// Start returns the index, the term, and true if the peer leads.
 		if results := invoke(p.method("Start"), command); results[2].Bool() {
-			entry := protocol.Entry{Term: results[1].Int(), Command: command}
-			p.cluster.post(func() { p.cluster.layout.indexes[entry] = results[0].Int() })
+			p.cluster.post(func() { p.cluster.proposals[command] = entryID{results[0].Int(), results[1].Int()} })
 		}
 	})
 }

@@ -115,7 +115,7 @@ func (s *service) noteCommand(index int64, command string) {
 		return
 	}
 	s.lastIndex, s.lastCommand = index, command
-	s.peer.applied = append(s.peer.applied, protocol.Event{"index": index, "command": command})
+	s.peer.applied = append(s.peer.applied, protocol.Event{"index": index, "command": asProposed(command)})
 }
 
 // compact makes a snapshot at the command that was applied last, unless the service is busy.
@@ -128,17 +128,12 @@ func (p *peer) compact() {
 		p.note("No snapshots are made, because Start returns other indexes than the log has.")
 		return
 	}
-	snapshot := protocol.Snapshot{Index: s.lastIndex}
-	for entry, index := range l.indexes {
-		if index == s.lastIndex && entry.Command == s.lastCommand {
-			snapshot.Term = max(snapshot.Term, entry.Term)
-		}
-	}
-	if snapshot.Term == 0 {
+	last := p.cluster.proposals[s.lastCommand]
+	if last.index != s.lastIndex {
 		return
 	}
 	select {
-	case s.compactCh <- snapshot:
+	case s.compactCh <- protocol.Snapshot{Index: last.index, Term: last.term}:
 		l.compacted, s.lastCommand = true, ""
 	default:
 	}

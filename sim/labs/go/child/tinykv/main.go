@@ -94,6 +94,7 @@ func (c *cluster) drive(q protocol.Question, a *protocol.Answer) error {
 		if err != nil {
 			return err
 		}
+		p.received, p.receivedID = m, q.ID
 		_ = p.node.Step(m)
 	default:
 		return fmt.Errorf("the question %q is unknown", q.Do)
@@ -114,12 +115,18 @@ func (c *cluster) take(id int64, keep bool) (m pb.Message, err error) {
 }
 
 // send encodes the message, so that two peers never share an entry.
-func (c *cluster) send(from int, m pb.Message, a *protocol.Answer) error {
+func (c *cluster) send(from *peer, m pb.Message, a *protocol.Answer) error {
 	data, err := m.Marshal()
-	if err == nil {
-		c.lastID++
-		c.inFlight[c.lastID] = data
-		a.Add(from, "send", describe(c.lastID, m))
+	if err != nil {
+		return err
 	}
-	return err
+	c.lastID++
+	c.inFlight[c.lastID] = data
+	event := describe(c.lastID, m)
+	// Some Rafts answer with their term from before the request. The vote belongs to the request's term.
+	if from.receivedID != 0 && isResponseTo(from.received, m) {
+		event["answers"] = from.receivedID
+	}
+	a.Add(from.id, "send", event)
+	return nil
 }

@@ -58,6 +58,17 @@ func entriesOf(log *raft.RaftLog, d *disk) []pb.Entry {
 	return d.entries
 }
 
+var responses = map[pb.MessageType]pb.MessageType{
+	pb.MessageType_MsgRequestVote: pb.MessageType_MsgRequestVoteResponse,
+	pb.MessageType_MsgAppend:      pb.MessageType_MsgAppendResponse,
+	pb.MessageType_MsgHeartbeat:   pb.MessageType_MsgHeartbeatResponse,
+}
+
+func isResponseTo(request, m pb.Message) bool {
+	response, expected := responses[request.MsgType]
+	return expected && m.MsgType == response && m.To == request.From
+}
+
 // describe names only the fields whose meaning the course's tests fix.
 func describe(id int64, m pb.Message) protocol.Event {
 	event := protocol.Event{"id": id, "to": m.To, "type": m.MsgType.String(), "term": m.Term}

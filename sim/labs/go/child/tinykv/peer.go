@@ -26,6 +26,10 @@ type peer struct {
 	saving   *write
 	rounds   int
 	reporter protocol.Reporter
+
+	// The message whose Readies are being handled, if the id is not 0.
+	received   pb.Message
+	receivedID int64
 }
 
 // A write is a Ready whose messages wait for the disk.
@@ -97,7 +101,7 @@ func (p *peer) handleReadies(a *protocol.Answer) error {
 			break
 		}
 	}
-	p.rounds = 0
+	p.rounds, p.receivedID = 0, 0
 	p.observe(p.disk, a)
 	return nil
 }
@@ -115,7 +119,7 @@ func (p *peer) finishReady(a *protocol.Answer) error {
 		if to := int(m.To); to == p.id {
 			toItself = append(toItself, m)
 		} else if p.cluster.disks[to] != nil {
-			if err := p.cluster.send(p.id, m, a); err != nil {
+			if err := p.cluster.send(p, m, a); err != nil {
 				return err
 			}
 		}

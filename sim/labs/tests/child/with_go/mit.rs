@@ -183,3 +183,34 @@ fn an_error_of_the_compiler_names_the_students_line() {
     student.replace("raft.go", "rf.lastApplied++", "rf.misspelt++");
     student.assert_names(&student.try_build().unwrap_err().to_string(), "raft.go", "misspelt");
 }
+
+#[test]
+#[ignore = "needs Go"]
+fn an_election_right_after_make_and_a_repeated_command_are_read_rightly() {
+    let student = Student::new("mit");
+    student.replace("raft.go", "rf.resetElectionTimer()\n\tgo", "go");
+    let program = student.build();
+    let mut run = Run::new(&program, 1);
+    run.expect(&json!({"peer": 0, "term": 1, "role": "candidate", "vote": 0}));
+    run.propose("x=1");
+    run.tell(run.leader(), json!({"do": "compact"}));
+    run.propose("x=2");
+    run.propose("x=2");
+    run.assert_applied("x=2");
+    assert_eq!(run.expect(&json!({"do": "snapshot"}))["index"], 1);
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn unwritten_parts_are_named() {
+    let student = Student::new("mit");
+    student.replace(
+        "raft.go",
+        "persist() {",
+        "persist() {\n\t// Later.\n}\nfunc (rf *Raft) draft() {",
+    );
+    assert!(student.build().notes()[0].contains("persist() is empty"));
+    student.write("election.go", "package raft\ntype RequestVoteArgs struct {\n\t// Later.\n}");
+    student.remove("replication.go");
+    assert!(student.try_build().unwrap_err().to_string().contains("is not written"));
+}

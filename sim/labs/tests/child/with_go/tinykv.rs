@@ -109,3 +109,12 @@ fn a_bare_skeleton_is_refused() {
     student.replace("raft.go", "\treturn r\n", "\treturn nil\n");
     assert!(student.try_build().unwrap_err().to_string().contains("`newRaft` is not written"));
 }
+
+#[test]
+#[ignore = "needs Go"]
+fn a_vote_names_its_request_because_its_own_term_may_be_stale() {
+    let program = Student::new("tinykv").build();
+    let run = Run::new(&program, 1);
+    let vote = run.expect(&json!({"type": "MsgRequestVoteResponse"}));
+    run.expect(&json!({"type": "MsgRequestVote", "id": vote["answers"], "to": vote["peer"]}));
+}
