@@ -95,7 +95,9 @@ fn say_events(recording: &Arc<Recording>, args: &PlayArgs, out: &Output) -> Worl
         latest.drain(..latest.len().saturating_sub(args.last));
         told = world.happened();
     }
-    latest.iter().for_each(|happening| out.say(&line(recording, happening)));
+    for happening in &latest {
+        out.say(&line(recording, happening));
+    }
     world
 }
 

@@ -70,7 +70,7 @@ impl RecordedPeer {
                 return self.set_log(peer, after, entries, seen);
             }
             Action::Crash { ref error, .. } => {
-                (self.is_down, self.error) = (true, error.as_deref().map(Arc::from))
+                (self.is_down, self.error) = (true, error.as_deref().map(Arc::from));
             }
             Action::Snapshot { index, .. } if index == self.log.snapshot_index() => return,
             Action::Snapshot { index, term, .. } => self.log.compact(index, term),

@@ -163,13 +163,13 @@ impl Tape {
                 self.settle(world, flight, fate);
             }
             HappeningKind::Role { peer, term, to, .. } => {
-                self.record_role(world, *peer, *term, *to)
+                self.record_role(world, *peer, *term, *to);
             }
             HappeningKind::Committed { peer, last, .. } => {
-                self.record_commit(world, *peer, last.term, last.index)
+                self.record_commit(world, *peer, last.term, last.index);
             }
             HappeningKind::Recorded { peer, observation } => {
-                self.record_observation(world, *peer, observation)
+                self.record_observation(world, *peer, observation);
             }
             HappeningKind::Invoked { request, .. } => {
                 self.mark(world, MarkKind::Asked, 0, 0, *request);
@@ -214,12 +214,12 @@ impl Tape {
             Observation::Line(Action::Crash { error: None, .. }) => mark(MarkKind::Crash, 0),
             Observation::Line(Action::Crash { .. }) => mark(MarkKind::Failure, 0),
             Observation::Line(Action::Partition { .. }) => {
-                mark(MarkKind::Partition, ways_cut(world))
+                mark(MarkKind::Partition, ways_cut(world));
             }
             Observation::Line(Action::Heal) => mark(MarkKind::Heal, 0),
             Observation::Line(Action::Case) => self.committed = 0,
             Observation::Role { term, to: Some(role), .. } => {
-                self.record_role(world, peer, term.unwrap_or(0), *role)
+                self.record_role(world, peer, term.unwrap_or(0), *role);
             }
             Observation::Committed { index, entry, .. } => {
                 self.record_commit(
@@ -240,7 +240,7 @@ impl Tape {
                 self.record_leadership(world, peer, term);
             }
             StateRole::Candidate | StateRole::PreCandidate => {
-                self.mark(world, MarkKind::Candidate, peer, term, 0)
+                self.mark(world, MarkKind::Candidate, peer, term, 0);
             }
             StateRole::Follower => {}
         }

@@ -440,13 +440,7 @@ impl fmt::Display for HappeningKind {
                 let (from, to) = (describe::role(*from), describe::role(*to));
                 write!(f, "n{peer}@{term} {from} ⇨ {to}")
             }
-            Self::Inside { peer, event } => {
-                let words = peer_event::sentence(*peer, event);
-                match words.or_else(|| peer_event::in_etcds_words(*peer, event)) {
-                    Some(words) => f.write_str(&words),
-                    None => f.write_str(&peer_event::in_short(*peer, event)),
-                }
-            }
+            Self::Inside { peer, event } => f.write_str(&inside(*peer, event)),
             Self::Committed { peer, last, .. } => write!(f, "n{peer} commit {last}"),
             Self::Crashed { peer, lost_write: false } => write!(f, "n{peer} crashed"),
             Self::Crashed { peer, lost_write: true } => {
@@ -504,6 +498,12 @@ impl fmt::Display for HappeningKind {
             }
         }
     }
+}
+
+fn inside(peer: u64, event: &raft_core::Event) -> String {
+    peer_event::sentence(peer, event)
+        .or_else(|| peer_event::in_etcds_words(peer, event))
+        .unwrap_or_else(|| peer_event::in_short(peer, event))
 }
 
 /// A pair of peers is named once if both directions work.

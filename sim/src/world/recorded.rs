@@ -84,10 +84,10 @@ impl World {
             match (&event.action, playing.peers.get_mut(position(id))) {
                 (Action::Receive { .. }, Some(peer)) => self.play_arrival(&recording, flight, peer),
                 (Action::Lost { .. }, _) => {
-                    self.flights.remove(flight).into_iter().for_each(|lost| self.note_lost(lost))
+                    self.flights.remove(flight).into_iter().for_each(|lost| self.note_lost(lost));
                 }
                 (action, Some(peer)) => {
-                    peer.follow(action, recording.has(Content::Logs), &mut seen)
+                    peer.follow(action, recording.has(Content::Logs), &mut seen);
                 }
                 (action, None) => {
                     self.play_cluster_line(action, &mut playing);

@@ -28,7 +28,7 @@ impl Applies {
                     self.check_command(change.place, *index, command.as_ref(), findings);
                 }
                 Observation::Started { .. } | Observation::Line(Action::Apply { .. }) => {
-                    *latest = None
+                    *latest = None;
                 }
                 _ => {}
             }

@@ -1,0 +1,140 @@
+//! Each check fails on a wrong run, and passes on a right one that looks alike.
+
+use raft_sim::recording::Symptom::{self, *};
+use raft_sim::recording::{Content, Recording};
+use raft_sim::{Invariant, TextStyle};
+
+use crate::{HEALTHY, file, recorded};
+
+/// The first symptom if the healthy run goes on like this. `|` separates changes.
+fn first(script: &str) -> Option<Symptom> {
+    let recording = recorded(&format!("{HEALTHY}{}", script.replace('|', "\n")));
+    recording.findings().first().map(|finding| finding.symptom)
+}
+
+/// Plays the script with `wrong` and with `right` in the place of `?`.
+#[track_caller]
+fn tells_apart(symptom: Symptom, script: &str, wrong: &str, right: &str) {
+    assert_eq!(first(&script.replace('?', wrong)), Some(symptom));
+    assert_eq!(first(&script.replace('?', right)), None);
+}
+
+#[test]
+fn a_term_has_one_leader_and_one_vote_of_each_peer() {
+    tells_apart(TwoLeaders, "0 crash | 1 state term=? role='leader'", "1", "2");
+    tells_apart(TwoVotes, "1 send id=9 to=2 type='vote_response' term=1 reject=?", "false", "true");
+    tells_apart(TwoVotes, "0 send id=9 to=2 type='vote_response' term=? reject=false", "1", "2");
+    tells_apart(TermFalls, "1 state term=?", "0", "2");
+    assert_eq!(first("1 state vote=-1 | 1 state vote=2"), None, "nobody has heard of this vote");
+    assert_eq!(first("1 state term=2 role='leader' | 0 state term=2"), None, "its role is unknown");
+}
+
+#[test]
+fn without_messages_the_state_tells_the_votes() {
+    let twice = recorded("1 state term=1 vote=0 \n 1 state vote=2");
+    assert_eq!(twice.findings()[0].symptom, TwoVotes);
+    let notes_the_leader =
+        "1 state term=1 vote=0 \n 2 state term=1 role='leader' \n 1 state vote=2";
+    assert_eq!(recorded(notes_the_leader).findings(), []);
+}
+
+#[test]
+fn a_crash_may_lose_only_what_nobody_has_heard_of() {
+    tells_apart(TermLost, "1 crash | 1 start; state term=?", "0", "1");
+    tells_apart(VoteLost, "1 crash | 1 start; state term=1 vote=?", "-1", "0");
+    tells_apart(EntriesLost, "1 crash | 1 start; state term=1; log after=0 entries=?", "[]", "[1]");
+    let unsent = "1 state term=5 vote=2; log after=1 entries=[5]";
+    assert_eq!(
+        first(&format!(
+            "{unsent} | 1 crash | 1 start; state term=1 vote=0; log after=0 entries=[1]"
+        )),
+        None
+    );
+}
+
+#[test]
+fn logs_match_and_lose_nothing_that_must_stay() {
+    tells_apart(LogsDiffer, "2 log after=0 entries=[[1?]]", ",'b'", "");
+    tells_apart(LogsDiffer, "1 log after=1 entries=[3] | 2 log after=0 entries=[?,3]", "2", "1");
+    tells_apart(TermsOutOfOrder, "2 log after=0 entries=[3,?]", "2", "3");
+    let cut = "0 log after=1 entries=[1] | 0 log after=1 entries=[]; state ?";
+    tells_apart(LeaderCutsLog, cut, "term=1", "term=2 role='follower'");
+    tells_apart(CommittedEntryCut, "1 log after=0 entries=[]?", "", "; snapshot index=1");
+    tells_apart(LeaderLacksEntry, "? state term=2 role='leader'", "2", "1");
+    assert_eq!(
+        first("2 log after=4 entries=[1]; state term=2 role='leader'"),
+        None,
+        "a gap is unknown"
+    );
+}
+
+#[test]
+fn an_entry_is_committed_by_a_majority_in_its_own_term() {
+    let alone = "0 log after=1 entries=[1] | 1 log after=1 entries=? | 0 state commit=2";
+    tells_apart(CommitWithoutMajority, alone, "[]", "[1]");
+    tells_apart(FollowerCommitsAlone, "1 log after=1 entries=[1]; state commit=?", "2", "1");
+    let both =
+        "0 log after=1 entries=[1,3]; state term=3 role='leader' | 1 log after=1 entries=[1,3]";
+    tells_apart(OldTermCommitted, &format!("{both} | 0 state commit=?"), "2", "3");
+    assert_eq!(
+        first(&format!("{both} | 2 log after=0 entries=[1,1] | 0 state commit=2")),
+        None,
+        "all have it"
+    );
+    tells_apart(CommitsDiffer, "2 log after=0 entries=[?]; state commit=1", "2", "1");
+    tells_apart(CommitFalls, "0 ? state term=1 commit=0", "", "crash; start;");
+}
+
+#[test]
+fn all_apply_the_same_in_order() {
+    tells_apart(AppliesDiffer, "1 apply index=1 command='?'", "b", "a");
+    tells_apart(AppliesOutOfOrder, "0 ? apply index=1", "", "crash; start;");
+    tells_apart(AppliesOutOfOrder, "1 apply index=? | 0 apply index=3", "2", "1");
+}
+
+#[test]
+fn healthy_peers_elect_and_agree_in_time() {
+    tells_apart(NoLeader, "- expect since=0 peers=[?,1]", "2", "0");
+    tells_apart(
+        NoAgreement,
+        "? apply index=1 | - expect since=0 peers=[0,1] command='a'",
+        "2",
+        "1",
+    );
+}
+
+#[test]
+fn what_a_test_stages_is_not_judged_until_its_next_case() {
+    let staged = "2 send id=9 to=1 type='append' by_test=? | 1 state role='leader'";
+    tells_apart(TwoLeaders, staged, "false", "true");
+    let next = staged.replace('?', "true")
+        + "| - case | 1 state term=1 role='leader' | 2 state term=? role='leader'";
+    tells_apart(TwoLeaders, &next, "1", "2");
+}
+
+#[test]
+fn a_finding_has_both_moments_and_the_users_numbers() {
+    let recording = recorded(&format!("{HEALTHY} 2 apply index=1 command='b'"));
+    let finding = &recording.findings()[0];
+    assert_eq!(
+        recording.headline(finding, TextStyle::English),
+        "Peers 0 and 2 do not agree on entry 1."
+    );
+    assert_eq!(finding.sightings.each_ref().map(|seen| seen.moment.at_us), [9_000, 10_000]);
+    assert_eq!(
+        finding.violation.evidence[0].in_english(&recording),
+        "peer 0 applies \"a\" as entry 1"
+    );
+    assert!(finding.sightings[0].peer.leads());
+}
+
+#[test]
+fn a_rule_that_cannot_be_judged_names_what_is_missing() {
+    let sparse = recorded("0 state term=1 role='leader'");
+    assert_eq!(sparse.missing_for(Invariant::ElectionSafety), None);
+    assert_eq!(sparse.missing_for(Invariant::LogMatching), Some(Content::Logs));
+    let alone = file(&format!("{HEALTHY} 0 log after=1 entries=[1]; state commit=2"));
+    let changing = Recording::read(&alone.replacen("{", "{\"members_change\":true,", 1)).unwrap();
+    assert_eq!(changing.findings(), []);
+    assert_eq!(changing.missing_for(Invariant::CommitDurability), Some(Content::Members));
+}

@@ -1,0 +1,96 @@
+//! Files as people save, join, cut and damage them.
+
+use std::io::Write as _;
+use std::process::{Command, Stdio};
+
+use raft_sim::recording::{Problem, Recording, RecordingError};
+
+use crate::{HEALTHY, file, recorded};
+
+#[test]
+fn line_ends_marks_and_unknown_fields_change_nothing() {
+    let text = file(HEALTHY);
+    for variant in [
+        text.replace('\n', "\r\n"),
+        text.replace('\n', "\r"),
+        text.replace('\n', "\n\n"),
+        text.replace('\n', ""),
+        format!("\u{feff}{text}"),
+        format!("```json\n{text}```"),
+        format!("[\n{}]", text.replace('\n', ",\n")),
+        text.replace("000,", "000.4,\"goroutine\":[7],"),
+        text.lines().skip(1).collect::<Vec<_>>().join("\n"),
+    ] {
+        assert_eq!(Recording::read(&variant), Ok(recorded(HEALTHY)), "{variant}");
+    }
+}
+
+#[test]
+fn files_of_single_peers_are_joined_by_time() {
+    let text = file(HEALTHY);
+    let mut lines: Vec<&str> = text.lines().collect();
+    lines.sort_by_key(|line| line.split(',').nth(1));
+    assert_eq!(Recording::read(&lines.join("\n")), Ok(recorded(HEALTHY)));
+}
+
+#[test]
+fn a_damaged_or_cut_line_loses_only_itself() {
+    let (text, all) = (file(HEALTHY), recorded(HEALTHY).events().len());
+    let damaged = Recording::read(&text.replacen("\"term\":0", "\"term\":\"x\"", 1)).unwrap();
+    assert_eq!(damaged.events().len(), all - 1);
+    let said = damaged.problems()[0].to_string();
+    assert!(said.contains("line 3: term: \"x\" stands where a whole number"), "{said}");
+    let cut = Recording::read(&text[..text.len() - 9]).unwrap();
+    assert_eq!(cut.events().len(), all - 1);
+    assert_eq!(cut.problems(), [Problem::Cut { line: text.lines().count() }]);
+}
+
+#[test]
+fn what_cannot_be_shown_is_named() {
+    let problems = |script: &str| Recording::read(&file(script)).unwrap().problems().to_vec();
+    assert_eq!(problems("0 receive id=7"), [Problem::NeverSent { count: 1 }]);
+    assert_eq!(
+        problems(&format!("0 log after={} entries=[1]", u64::MAX)),
+        [Problem::OutOfRange { count: 1 }]
+    );
+    let many: Vec<String> = (0..11).map(|peer| format!("{peer} start")).collect();
+    assert_eq!(problems(&many.join("\n")), [Problem::TooManyPeers { peers: 11 }]);
+    assert_eq!(Recording::read(""), Err(RecordingError::NoEvents(None)));
+    assert_eq!(Recording::read("{\"recording\":2}"), Err(RecordingError::Version(2)));
+}
+
+#[test]
+fn times_of_a_wall_clock_begin_at_zero() {
+    let text = file(HEALTHY).replace("\"at\":", "\"at\":179800000000");
+    assert_eq!(Recording::read(&text).unwrap().end_us(), 8_000);
+}
+
+#[test]
+fn the_example_of_the_manual_is_a_recording() {
+    let example = include_str!("../../../docs/recording.md").split("```").nth(1).unwrap();
+    let recording = Recording::read(example.trim_start_matches("json")).unwrap();
+    assert!(recording.problems().is_empty() && recording.findings().is_empty());
+}
+
+#[test]
+fn the_terminal_names_the_rule_and_prints_no_control_characters() {
+    let play = |text: &str| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_raft-sim"));
+        let mut child = command
+            .args(["play", "-"])
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .unwrap();
+        child.stdin.take().unwrap().write_all(text.as_bytes()).unwrap();
+        let output = child.wait_with_output().unwrap();
+        (output.status.code().unwrap(), String::from_utf8(output.stdout).unwrap())
+    };
+    assert_eq!((play(&file(HEALTHY)).0, play("hello").0), (0, 2));
+    let (code, said) = play(&file(&format!("{HEALTHY} 2 apply index=1 command='\\u001b[2J'")));
+    assert!(
+        said.contains("Peer 0 leads term 1") && said.contains("Peers 0 and 2 do not agree"),
+        "{said}"
+    );
+    assert!(code == 1 && !said.contains('\x1b'));
+}
