@@ -23,7 +23,7 @@ impl Lang {
 
 texts! {
     event_number(number: u64) { "Event {number}" "事件 {number}" }
-    go_there(at: &str) { "Go to {at} s" "前往 {at} 秒" }
+    go_there(at: &str) { "Go to {at}" "前往 {at}" }
     go_to_event(number: u64) { "Go to event {number}" "前往事件 {number}" }
     planned_by(event: u64) { "Caused by event {event}" "起因：事件 {event}" }
     network_was_cut { "The network was cut" "网络被切断" }

@@ -29,6 +29,7 @@ mod message_filters;
 mod message_title;
 mod messages;
 mod peer_events;
+mod recording;
 mod settings;
 mod sharing;
 mod storage;

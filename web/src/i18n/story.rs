@@ -31,6 +31,9 @@ impl Lang {
     /// What just happened, and why.
     pub fn told(self, event: &StoryEvent) -> (String, String) {
         match event {
+            StoryEvent::Recorded(seen) => {
+                (self.with_stop(&seen.sentence(self.into())), String::new())
+            }
             StoryEvent::Begins { peers: 1 } => (
                 self.pick("One peer starts.", "一个节点启动。").into(),
                 self.pick("It will vote for itself and lead.", "它会投票给自己并成为领导者。")

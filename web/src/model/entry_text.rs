@@ -22,6 +22,11 @@ pub fn entry_text(entry: &Entry) -> String {
     shortened(&text, CARD)
 }
 
+/// The same for the command of a recorded entry, which may be unknown.
+pub fn command_text(command: Option<&str>) -> String {
+    shortened(command.unwrap_or("?"), CARD)
+}
+
 /// The start of a text that is too long.
 pub fn shortened(text: &str, length: usize) -> String {
     match text.char_indices().nth(length) {

@@ -4,6 +4,7 @@ pub mod comparison;
 pub mod entry_text;
 pub mod first_run;
 pub mod linearizability;
+pub mod observations;
 pub mod peer_history;
 pub mod playback;
 pub mod request_keys;

@@ -1,5 +1,6 @@
 //! Slow motion: one sees each message fly, and does not wait long where none does.
 
+use raft_sim::recording::{Recording, STEP_US};
 use raft_sim::{MessageInFlight, MessageKind, Request, World};
 
 use super::playback::PlaybackClock;
@@ -15,12 +16,36 @@ pub(super) fn adapt(playback: &mut PlaybackClock, world: &World) {
     if !playback.is_slow_motion() {
         return;
     }
+    if let Some(recording) = world.recording() {
+        return adapt_to_recording(playback, world, recording);
+    }
     let settings = &world.scenario().settings;
     let latency_us = u64::midpoint(settings.latency.min_us, settings.latency.max_us);
     let timeout_us = settings.tick_us * u64::from(settings.election_tick) * 3 / 2;
     match is_eventful(world) {
         true => playback.stretch(latency_us, FLIGHT_US),
         false => playback.stretch(timeout_us, TIMEOUT_US),
+    }
+}
+
+/// Messages of a real program may take a thousandth of the time between them. So that no frame skips
+/// one, a frame goes no further than to the next event.
+fn adapt_to_recording(playback: &mut PlaybackClock, world: &World, recording: &Recording) {
+    const FRAME_US: u64 = 16_000;
+    let (now_us, delay_us) = (world.now_us(), recording.usual_delay_us());
+    let is_news = |flight: &MessageInFlight| {
+        let kind = flight.message.message.as_deref().map(MessageKind::of);
+        kind != Some(MessageKind::Heartbeats)
+            && flight.dies_us.is_none()
+            && now_us < flight.sent_us + 2 * delay_us
+    };
+    if recording.header().steps {
+        playback.stretch(STEP_US, FLIGHT_US);
+    } else if world.flights().any(is_news) {
+        playback.stretch(delay_us, FLIGHT_US);
+    } else {
+        let gap_us = world.next_event_us().map_or(0, |next_us| next_us.saturating_sub(now_us));
+        playback.stretch(gap_us.max(delay_us / 4).min(FRAME_US / 2), FRAME_US);
     }
 }
 

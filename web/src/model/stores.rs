@@ -24,3 +24,8 @@ pub fn hearing(world: &World, store: u64) -> Vec<u64> {
     let hears = |id: &u64| *id == store || world.is_connected(store, *id);
     voters(world, store).into_iter().filter(|id| is_up(id) && hears(id)).collect()
 }
+
+/// The numbers that are shown for the machines, in the order of their ids.
+pub fn peer_numbers(world: &World) -> Vec<u64> {
+    world.nodes().map(|(id, _)| world.peer_number(id)).collect()
+}

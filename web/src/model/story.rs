@@ -38,7 +38,7 @@ impl Story {
         }
         let first = world.happenings().next();
         let is_whole = first.is_none_or(|first| first.number == 1);
-        if self.lines.is_empty() && self.happened == 0 && is_whole {
+        if self.lines.is_empty() && self.happened == 0 && is_whole && world.recording().is_none() {
             let what = StoryEvent::Begins { peers: world.nodes().count() };
             let at_us = first.map_or(world.now_us(), |first| first.at_us);
             self.lines.push(StoryLine { number: 0, event: 0, at_us, what });

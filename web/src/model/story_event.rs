@@ -1,13 +1,17 @@
 //! One thing that happened in a run, with its reason.
 
+use std::sync::Arc;
+
 use raft_core::eraftpb::Entry;
 use raft_core::{EntryId, Event, StateRole};
+use raft_sim::recording::Observation;
 use raft_sim::timeline::Timeline;
 use raft_sim::{
     ClockFault, DiskFault, Happening, HappeningKind, LinkFault, Links, Op, Outcome, World,
 };
 
 use super::entry_text::written_pair;
+use super::observations;
 use super::stores::{hearing, store_of, voters};
 
 /// Happenings that are searched for votes.
@@ -106,6 +110,8 @@ pub enum StoryEvent {
     },
     /// Any other fault, or the end of one.
     Changed(HappeningKind),
+    /// Something that a recording tells, without its reason.
+    Recorded(Arc<Observation>),
 }
 
 impl StoryEvent {
@@ -114,6 +120,7 @@ impl StoryEvent {
         match self {
             Self::Begins { .. } => 0,
             Self::Asked { .. } => 1,
+            Self::Recorded(observation) => observations::weight(observation).unwrap_or(0),
             // The time of a rule is over by itself.
             Self::Committed { .. }
             | Self::GaveUp { .. }
@@ -129,6 +136,9 @@ impl StoryEvent {
     pub fn of(timeline: &Timeline, happening: &Happening) -> Option<Self> {
         let world = timeline.world();
         match &happening.what {
+            HappeningKind::Recorded { observation, .. } => {
+                observations::weight(observation).map(|_| Self::Recorded(Arc::clone(observation)))
+            }
             HappeningKind::Role { .. } => Self::of_role(world, happening),
             HappeningKind::Invoked { .. }
             | HappeningKind::Committed { .. }

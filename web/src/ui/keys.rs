@@ -139,7 +139,7 @@ pub(crate) fn pressed(
     shift: bool,
     ctrl: bool,
 ) -> Option<(ShortcutAction, Option<u64>)> {
-    let digit = code.parse().ok().filter(|digit| (1..=9).contains(digit));
+    let digit = code.parse().ok().filter(|digit| (0..=9).contains(digit));
     if digit.is_some() && !shift && !ctrl {
         return Some((ShortcutAction::SelectPeer, digit));
     }
@@ -224,7 +224,7 @@ mod tests {
     fn capitals_are_letters_and_digits_are_peers() {
         assert_eq!(pressed("X", true, false), Some((ShortcutAction::Power, None)));
         assert_eq!(pressed("4", false, false), Some((ShortcutAction::SelectPeer, Some(4))));
-        assert_eq!(pressed("0", false, false), None);
+        assert_eq!(pressed("0", false, false), Some((ShortcutAction::SelectPeer, Some(0))));
         assert_eq!(pressed("x", false, true), None, "that cuts text");
         assert_eq!(pressed("z", false, false), Some((ShortcutAction::Pause, None)));
         assert_eq!(pressed("z", false, true), Some((ShortcutAction::Undo, None)));

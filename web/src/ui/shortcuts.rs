@@ -56,11 +56,11 @@ pub(crate) fn resolve(
         ShortcutAction::Faster => act(SessionAction::ChangeSpeed { faster: true }),
         ShortcutAction::Undo => act(SessionAction::Undo),
         ShortcutAction::Fork => act(SessionAction::Fork),
-        ShortcutAction::SelectPeer => {
-            let there =
-                |id: &u64| session.read(|simulation| simulation.world().node(*id).is_some());
-            peer.filter(there).map(Selection::Peer).map(UiAction::Select)
-        }
+        ShortcutAction::SelectPeer => session.read(|simulation| {
+            let world = simulation.world();
+            let (id, _) = world.nodes().find(|(id, _)| Some(world.peer_number(*id)) == peer)?;
+            Some(UiAction::Select(Selection::Peer(id)))
+        }),
         ShortcutAction::Console => Some(UiAction::Show(Tool::Store)),
         ShortcutAction::Gallery => Some(UiAction::Show(Tool::Lessons)),
         ShortcutAction::ReplicationScene => {

@@ -80,6 +80,7 @@ pub(crate) fn of_selection(
     lang: Lang,
 ) -> Vec<AvailableAction> {
     match *selected {
+        _ if world.recording().is_some() => Vec::new(),
         Selection::Peer(id) => of_peer(world, id, lang),
         Selection::Flight(id) => of_message(world, id, lang),
         Selection::Link(a, b) => of_link(world, a, b, lang),

@@ -39,7 +39,7 @@ impl EventDetails {
             .take_while(|happening| happening.event == event)
             .map(|happening| Effect {
                 number: happening.number,
-                text: lang.happening(&happening.what),
+                text: lang.happening_in(world, &happening.what),
                 etcd: happening.what.in_etcds_words(),
                 why: Explanation::of(happening, world, lang),
                 causes: causes(timeline, happening, lang),

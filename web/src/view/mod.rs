@@ -11,7 +11,9 @@ use std::rc::Rc;
 
 pub(crate) use event_details::{Effect, EventDetails};
 pub(crate) use explanation::{Explanation, Fact, LogEnd, Shown, Side};
-pub(crate) use violations::{has_lost_data, in_stores, peers_of, violation_of, violation_peers};
+pub(crate) use violations::{
+    finding_here, has_lost_data, in_stores, peers_of, violation_of, violation_peers,
+};
 
 /// Shared data that is compared by pointer, because a comparison by value would take long.
 #[derive(Debug)]

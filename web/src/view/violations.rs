@@ -1,5 +1,6 @@
 //! The broken rule of a run, with the peers that take part in it.
 
+use raft_sim::recording::Finding;
 use raft_sim::search::loses_durable_data;
 use raft_sim::timeline::Timeline;
 use raft_sim::{Node, Violation, World};
@@ -9,8 +10,16 @@ pub(crate) fn violation_of(world: &World) -> Option<Violation> {
     Some(in_stores(world.violation()?, world))
 }
 
+/// The first rule that the last event of a recording has broken.
+pub(crate) fn finding_here(world: &World) -> Option<&Finding> {
+    world.findings().iter().find(|finding| finding.moment().events == world.events_handled())
+}
+
 /// The peers that take part in the broken rule, if one is broken.
 pub(crate) fn violation_peers(world: &World) -> Vec<u64> {
+    if let Some(finding) = finding_here(world) {
+        return finding.violation.peers();
+    }
     violation_of(world).map_or_else(Vec::new, |violation| peers_of(&violation, world))
 }
 

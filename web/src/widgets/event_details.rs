@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use crate::i18n::{Lang, capital, format_ms};
+use crate::i18n::{Lang, capital};
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, Selection, UiAction};
 use crate::view::{Effect, EventDetails, Explanation, Fact, LogEnd, Shown, Side};
@@ -16,10 +16,11 @@ const SOURCES: &str = env!("CARGO_PKG_REPOSITORY");
 /// The button that leads to the moment of an event.
 pub(crate) fn go_there(story: &EventDetails, panel: &PanelProps) -> Html {
     let go = UiAction::Act(SessionAction::GoToEvent(story.event));
+    let time = |at_us| panel.session.read(|now| panel.lang.exact_time_in(now.world(), at_us));
     html! {
         <button type="button" class="main" onclick={panel.does::<MouseEvent>(go)}>
             { match story.at_us {
-                Some(at_us) => panel.lang.go_there(&format_ms(at_us)),
+                Some(at_us) => panel.lang.go_there(&time(at_us)),
                 None => panel.lang.go_to_event(story.event),
             } }
         </button>
@@ -61,6 +62,7 @@ pub(crate) fn why(told: &Effect, panel: &PanelProps) -> Html {
             { for others.iter().map(|fact| html! { <p class="fact">{ fact.sentence(lang) }</p> }) }
             if let Some(decision) = decision { <p>{ decision }</p> }
             if let Some(rule) = rule { <p class="rule">{ rule }</p> }
+            { for why.lines.iter().map(|line| html! { <p class="source"><code>{ line }</code></p> }) }
             { causes(told, panel) }
             { source(&told.why, lang) }
         </div>
@@ -122,7 +124,7 @@ fn shown(what: &Shown, lang: Lang) -> Html {
 }
 
 /// The last entries of a log, as in the logs. Of a log that has changed since only the last one.
-fn log_end(end: &LogEnd) -> Html {
+pub(crate) fn log_end(end: &LogEnd) -> Html {
     let last = [(end.last, end.last.index.to_string())];
     let entries = if end.entries.is_empty() { &last[..] } else { &end.entries[..] };
     let cell = |(at, (id, text)): (usize, &(raft_core::EntryId, String))| {

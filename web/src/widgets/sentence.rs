@@ -4,20 +4,25 @@ use std::cmp::Reverse;
 
 use raft_core::StateRole;
 use raft_sim::timeline::Timeline;
-use raft_sim::{Node, World};
+use raft_sim::{Happening, HappeningKind, Node, World};
 use yew::prelude::*;
 
 use crate::i18n::Lang;
+use crate::model::entry_text::shortened;
+use crate::model::observations;
 use crate::model::stores::{hearing, voters};
 use crate::model::story::{Story, StoryLine};
 use crate::platform::animation_frame::now_ms;
-use crate::view::violation_of;
+use crate::view::{finding_here, violation_of};
 use crate::widgets::icon::{Icon, icon};
 
 /// A sentence stands at least so long, in milliseconds: one has to be able to read it.
 const STANDS_MS: f64 = 2_500.0;
 /// After so long without news the sentence says what goes on all the time.
 const QUIET_MS: f64 = 6_000.0;
+
+/// The most characters of a headline that has a text of the user.
+const WHAT_MAX: usize = 70;
 
 /// What the sentence says.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -35,6 +40,47 @@ impl SentenceView {
     pub(crate) fn of_opening(done: u64, lang: Lang) -> Self {
         let (what, why) = (lang.on_the_way().into(), lang.on_the_way_hint().into());
         Self { what, why, broken: false, done: Some(done) }
+    }
+
+    /// The rule that the last event of a recording has broken.
+    fn of_finding(world: &World, lang: Lang) -> Option<Self> {
+        let (recording, finding) = (world.recording()?, finding_here(world)?);
+        let why = lang
+            .facts_of(recording, finding)
+            .map(|fact| lang.with_stop(&shortened(&fact, WHAT_MAX)))
+            .join(" ");
+        Some(Self { what: recording.headline(finding, lang.into()), why, broken: true, done: None })
+    }
+
+    /// The last event of a recording: its weightiest effect, and then the others.
+    fn of_recorded_event(world: &World, lang: Lang) -> Self {
+        let event = world.events_handled();
+        let all = || world.happenings().filter(|happening| happening.event == event);
+        let weight = |happening: &&Happening| match &happening.what {
+            HappeningKind::Recorded { observation, .. } => Some(observations::weight(observation)),
+            _ => None,
+        };
+        let text =
+            |happening: &Happening| lang.with_stop(&lang.happening_in(world, &happening.what));
+        let main = all().rev().max_by_key(weight);
+        let others = all().filter(|other| main.is_some_and(|main| main.number != other.number));
+        let sent = world.flights().filter(|flight| flight.sent_by == event).filter_map(|flight| {
+            let (from, message) = world.recording()?.message(flight.id)?;
+            Some(lang.sent_message(&message.sentence(from, lang.into())))
+        });
+        let mut texts = main.into_iter().chain(others).map(text).chain(sent);
+        let (what, why) = match texts.next() {
+            Some(first) => (first, texts.take(3).collect::<Vec<_>>()),
+            None if event == 0 => {
+                (lang.recording_begins().into(), vec![lang.recording_begins_hint().into()])
+            }
+            None => (lang.nothing_changes().into(), Vec::new()),
+        };
+        Self {
+            what: shortened(&what, WHAT_MAX),
+            why: shortened(&why.join(" "), 2 * WHAT_MAX),
+            ..Self::default()
+        }
     }
 }
 
@@ -67,6 +113,17 @@ impl Shown {
             return SentenceView { what, why: words.broken.to_owned(), broken: true, done: None };
         }
         self.story.follow(timeline, opened);
+        if world.recording().is_some() {
+            // Somebody who steps wants to read of each event. While it plays, nobody could.
+            let told = self.choose(now_ms(), runs).or_else(|| self.line.clone()).filter(|_| runs);
+            return SentenceView::of_finding(world, lang).unwrap_or_else(|| match told {
+                Some(line) => SentenceView {
+                    what: shortened(&lang.told(&line.what).0, WHAT_MAX),
+                    ..SentenceView::default()
+                },
+                None => SentenceView::of_recorded_event(world, lang),
+            });
+        }
         let (what, why) = match (self.choose(now_ms(), runs), world.leader()) {
             (Some(line), _) => lang.told(&line.what),
             (None, Some(leader)) => match deserted_leader(world, leader) {

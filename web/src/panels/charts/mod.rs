@@ -12,6 +12,7 @@ use self::numbers::{NumbersView, table, written};
 use self::plots::{Bars, Latencies, Leaders, name_of};
 use crate::i18n::{Lang, format_ms};
 use crate::model::peer_history::{TimeSpan, TimeSpanKind};
+use crate::model::simulation::Simulation;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction};
 use crate::view::PtrEq;
@@ -61,7 +62,10 @@ pub(crate) fn Charts(panel: &PanelProps) -> Html {
     html! {
         <ToolFrame panel={panel.clone()} title={lang.tool_charts()} {aside}>
             { charts(panel, &view, now_us, &looked_us) }
-            <Numbers panel={panel.clone()} whole={*whole} now={view.column(now_us)} />
+            // The table has requests and bytes, which no recording has.
+            if !panel.session.read(Simulation::is_recording) {
+                <Numbers panel={panel.clone()} whole={*whole} now={view.column(now_us)} />
+            }
         </ToolFrame>
     }
 }
@@ -150,13 +154,15 @@ fn charts(
             aria-valuetext={format!("{} s: {}", format_ms(shown_us), lang.list(&told))}
             onpointermove={moved} onpointerleave={left} onblur={blurred} onclick={click} onkeydown={key}
         >
-            <h3>
-                { lang.chart_how_long() }
-                <small>{ how_long(view, column, is_looked, lang) }</small>
-            </h3>
-            <div class="chart latency">
-                <Latencies view={view.clone()} {lang} />{ moment() }
-            </div>
+            if !panel.session.read(Simulation::is_recording) {
+                <h3>
+                    { lang.chart_how_long() }
+                    <small>{ how_long(view, column, is_looked, lang) }</small>
+                </h3>
+                <div class="chart latency">
+                    <Latencies view={view.clone()} {lang} />{ moment() }
+                </div>
+            }
             <h3>
                 { lang.chart_who_leads() }
                 <small>{ leader(view, shown_us, lang) }</small>
@@ -271,9 +277,8 @@ fn Numbers(props: &NumbersProps) -> Html {
     };
     let names = [lang.charts_count(), lang.charts_bytes()].map(AttrValue::from).to_vec();
     let content = || {
-        let read = |simulation: &crate::model::simulation::Simulation| {
-            NumbersView::of(simulation.timeline(), *whole, *by_bytes)
-        };
+        let read =
+            |simulation: &Simulation| NumbersView::of(simulation.timeline(), *whole, *by_bytes);
         html! {
             <>
                 <Segments

@@ -5,6 +5,7 @@ use raft_sim::MessageKind;
 use raft_sim::timeline::{Leadership, MarkKind, Tape, Timeline};
 
 use crate::model::peer_history::{TimeSpan, TimeSpanKind, time_spans};
+use crate::model::stores::peer_numbers;
 
 pub(super) const COLUMNS: usize = 40;
 /// The shorter one of the two windows.
@@ -91,7 +92,7 @@ impl ChartsView {
             median_us: part_of(&took, 50),
             medians,
             leaderless: window.leaderless(),
-            lanes,
+            lanes: peer_numbers(timeline.world()),
             spans,
             rates: window.rates(),
             terms: window.terms(),

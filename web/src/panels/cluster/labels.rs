@@ -80,8 +80,9 @@ fn word(peer: &PeerView, lang: Lang) -> (String, bool) {
         None => {}
     }
     let strong = peer.power != PeerStatus::Up || peer.leads() || peer.campaigns();
-    if !strong && peer.leader == 0 && peer.vote != 0 && peer.vote != peer.id {
-        return (capital(lang.voted_for(peer.vote)), false);
+    if let Some(vote) = peer.vote.filter(|vote| !strong && peer.leader == 0 && *vote != peer.number)
+    {
+        return (capital(lang.voted_for(vote)), false);
     }
     (peer.role_label(lang), strong)
 }

@@ -14,7 +14,7 @@ mod tooltip;
 use std::rc::Rc;
 
 use raft_sim::lesson::Highlight;
-use raft_sim::{MessageInFlight, MessageKind, World};
+use raft_sim::{MessageKind, World};
 use yew::prelude::*;
 
 pub(crate) use self::legend::Legend;
@@ -60,16 +60,23 @@ pub(crate) fn Cluster(props: &ClusterProps) -> Html {
     let marked = use_view(|| panel.session.read(|simulation| violation_peers(simulation.world())));
     let pointed = panel.session.read_lesson(LessonPlayer::highlight).flatten();
     let (session, lang) = (Rc::clone(&panel.session), panel.lang);
-    let text = Rc::new(move |id| {
-        let words = |flight: &MessageInFlight| lang.flight_with_entries(flight);
-        session.read(|simulation| simulation.world().flight(id).map(words))
-    });
+    let text =
+        Rc::new(move |id| session.read(|simulation| message_text(simulation.world(), id, lang)));
     html! {
         <Picture
             {view} marked={(*marked).clone()} pointed={pointed_peer(pointed)} panel={panel.clone()}
             shown_messages={props.shown_messages} show_fate={props.show_fate} still={props.still}
             told={props.told} text={MessageText(text)} is_own=true
         />
+    }
+}
+
+fn message_text(world: &World, id: u64, lang: Lang) -> Option<String> {
+    match world.recording() {
+        Some(recording) => {
+            recording.message(id).map(|(from, message)| message.sentence(from, lang.into()))
+        }
+        None => world.flight(id).map(|flight| lang.flight_with_entries(flight)),
     }
 }
 
@@ -94,8 +101,7 @@ pub(crate) fn OtherCluster(props: &ClusterProps) -> Html {
     let view = use_view(|| jobs.read(|compare| view_of(compare.world(), props.still)));
     let (session, lang) = (Rc::clone(&panel.session), panel.lang);
     let text = Rc::new(move |id| {
-        let words = |flight: &MessageInFlight| lang.flight_with_entries(flight);
-        session.jobs().read(|compare| compare.world().flight(id).map(words)).flatten()
+        session.jobs().read(|compare| message_text(compare.world(), id, lang)).flatten()
     });
     let Some(view) = (*view).clone() else { return Html::default() };
     html! {
@@ -144,7 +150,7 @@ fn Picture(props: &PictureProps) -> Html {
     let room = use_room(&frame);
     let layout = Layout::new(room.units(), view.peers.len());
     let places = (*use_memo((), |()| MessagePlaces::default())).clone();
-    let pointer = use_pointer(panel, &frame, room, layout, &places);
+    let pointer = use_pointer(panel, &frame, room, layout, &places).allowed_in(view);
     let animation = {
         let text = text.clone();
         use_animation_layer(moving(props, &layout), room, places, move |id| (text.0)(id))
@@ -190,10 +196,12 @@ fn Picture(props: &PictureProps) -> Html {
             { animation.canvas }
             if is_here {
                 <svg class="peers" viewBox={view_box}>
-                    <Client
-                        {layout} selected={panel.is_selected(&Selection::Client)} {lang}
-                        on={panel.on.clone()}
-                    />
+                    if !view.is_recorded {
+                        <Client
+                            {layout} selected={panel.is_selected(&Selection::Client)} {lang}
+                            on={panel.on.clone()}
+                        />
+                    }
                     <Peers
                         {steady} names={PtrEq::from(&names)} {layout} selected={selected_peer(panel)}
                         marked={props.marked.clone()} pointed={props.pointed} {still} {lang}
@@ -206,6 +214,13 @@ fn Picture(props: &PictureProps) -> Html {
             { messages_as_buttons(props) }
             { menu }
         </div>
+    }
+}
+
+impl PointerHandlers {
+    /// In a recording one can select, but neither cut nor open a menu.
+    fn allowed_in(self, view: &StageView) -> Self {
+        if view.is_recorded { Self { click: self.click, ..Self::default() } } else { self }
     }
 }
 
@@ -298,7 +313,7 @@ fn moving(props: &PictureProps, layout: &Layout) -> Moving {
     let runs = |peer: &&PeerView| {
         peer.power == PeerStatus::Up
             && peer.member == Member::Voter
-            && !(peer.leads() || peer.paused || *still)
+            && !(peer.leads() || peer.paused || *still || view.is_recorded)
     };
     let timers = view.peers.iter().filter(runs).map(|peer| Timer {
         at: layout.place(peer.id),

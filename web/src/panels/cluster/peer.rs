@@ -143,15 +143,18 @@ fn numbers(view: &PeerView, radius: f64, still: bool, lang: Lang) -> Html {
         (false, false) => (0.56, 3.0, 20.0),
     };
     let under = match view.power {
+        PeerStatus::Up if view.known_term().is_none() => {
+            if tight { "t ?" } else { lang.term_unknown() }.into()
+        }
         PeerStatus::Up if tight => format!("t {}", view.term),
         PeerStatus::Up => lang.term_is(view.term),
         _ => view.role_word(lang).into(),
     };
     html! {
         <>
-            <text class="number" y={tenths(up)} font-size={tenths(radius * size)}>{ view.id }</text>
+            <text class="number" y={tenths(up)} font-size={tenths(radius * size)}>{ view.number }</text>
             <text class="term-number" y={tenths(down)}>{ under }</text>
-            if still && view.power == PeerStatus::Up && !view.leads() {
+            if still && view.power == PeerStatus::Up && !view.leads() && view.recorded.is_none() {
                 <text class="ticks" x={tenths(radius + 14.0)} y={tenths(-radius * 0.6)}>
                     { view.ticks_left }
                 </text>

@@ -3,6 +3,7 @@
 use yew::prelude::*;
 
 use super::about_model::{AboutView, Stop};
+use crate::model::simulation::Simulation;
 use crate::ui::{PanelProps, Selection, Tool, UiAction, use_view};
 use crate::view::available_actions::{self, ActionGroup, AvailableAction};
 use crate::widgets::actions::{FOLDED, action_button, group_name, is_folded};
@@ -66,6 +67,9 @@ pub(super) fn About(props: &AboutProps) -> Html {
                 <div class="verbs" role="group" aria-label={lang.column_actions()}>
                     { verbs(&actions, &group, panel) }
                     { of_entry(selected, panel) }
+                    if panel.session.read(Simulation::is_recording) {
+                        <p class="hint">{ lang.cannot_be_changed() }</p>
+                    }
                 </div>
             </div>
         </>
@@ -79,17 +83,22 @@ fn has_long_verbs(selected: &Selection) -> bool {
 
 /// The same picture as on the stage.
 fn picture(view: &AboutView, selected: &Selection, panel: &PanelProps) -> Html {
+    let number =
+        |id: &u64| Some(panel.session.read(|simulation| simulation.world().peer_number(*id)));
     match selected {
         Selection::Peer(id) => {
             let leads = panel.session.read(|simulation| simulation.world().leader()) == Some(*id);
-            let look = match (view.facts.is_empty(), leads) {
+            let is_down = panel.session.read(|simulation| {
+                simulation.world().recorded_peer(*id).is_some_and(|peer| peer.is_down)
+            });
+            let look = match (is_down || view.facts.is_empty(), leads) {
                 (true, _) => SmallPeer::Down,
                 (_, true) => SmallPeer::Leader,
                 _ => SmallPeer::Follower,
             };
             html! {
                 <svg class="picture" viewBox="-24 -30 48 54" aria-hidden="true">
-                    { small_peer((0, 0), 20, look, (Some(*id), view.term, false)) }
+                    { small_peer((0, 0), 20, look, (number(id), view.term, false)) }
                 </svg>
             }
         }
@@ -101,8 +110,8 @@ fn picture(view: &AboutView, selected: &Selection, panel: &PanelProps) -> Html {
         Selection::Link(a, b) => html! {
             <svg class="picture" viewBox="-27 -16 54 32" aria-hidden="true">
                 <path class="arrow" d="M-8 0H8" />
-                { small_peer((-16, 0), 9, SmallPeer::Follower, (Some(*a), view.term, false)) }
-                { small_peer((16, 0), 9, SmallPeer::Follower, (Some(*b), view.term, false)) }
+                { small_peer((-16, 0), 9, SmallPeer::Follower, (number(a), view.term, false)) }
+                { small_peer((16, 0), 9, SmallPeer::Follower, (number(b), view.term, false)) }
             </svg>
         },
         Selection::Flight(_) if !view.card.is_empty() => html! {
@@ -125,7 +134,7 @@ fn stop(stop: &Stop) -> Html {
 
 /// The way to the core's own names.
 fn every_field(selected: &Selection, panel: &PanelProps) -> Html {
-    if has_long_verbs(selected) {
+    if has_long_verbs(selected) || panel.session.read(Simulation::is_recording) {
         return Html::default();
     }
     html! {

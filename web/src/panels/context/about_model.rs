@@ -39,6 +39,9 @@ impl AboutView {
     /// None for what has its fields only.
     pub(super) fn of(timeline: &Timeline, selected: &Selection, lang: Lang) -> Option<Self> {
         let world = timeline.world();
+        if let Some(recording) = world.recording() {
+            return super::about_recorded::about(timeline, recording, selected, lang);
+        }
         match *selected {
             Selection::Peer(id) => peer(world, id, lang),
             Selection::Flight(id) => Some(message(world, id, lang)),
@@ -235,9 +238,7 @@ fn entry(timeline: &Timeline, index: u64, term: u64, lang: Lang) -> AboutView {
     });
     let know = committed_on.count();
     let tape = timeline.tape();
-    let (now_us, time) = (world.now_us(), |at_us: u64| {
-        format!("{}.{:02} s", at_us / 1_000_000, at_us / 10_000 % 100)
-    });
+    let (now_us, time) = (world.now_us(), |at_us: u64| lang.time_in(world, at_us));
     let commit = tape.commit_of(index).filter(|mark| mark.at_us <= now_us && know > 0);
     let leader = tape
         .leaderships_between(0, now_us)

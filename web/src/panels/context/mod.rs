@@ -2,14 +2,19 @@
 
 mod about;
 mod about_model;
+mod about_recorded;
 mod broken;
+mod story;
 mod try_this;
+mod verdict;
 
 use yew::prelude::*;
 
 use self::about::About;
 use self::broken::Broken;
 use self::try_this::TryThis;
+use self::verdict::Verdict;
+use crate::model::simulation::Simulation;
 use crate::ui::PanelProps;
 
 #[component]
@@ -17,6 +22,9 @@ pub(crate) fn Context(panel: &PanelProps) -> Html {
     let is_broken = panel.session.read(|simulation| simulation.world().violation().is_some());
     let content = match &panel.selected {
         Some(selected) => html! { <About panel={panel.clone()} selected={selected.clone()} /> },
+        None if panel.session.read(Simulation::is_recording) => {
+            html! { <Verdict ..panel.clone() /> }
+        }
         None if is_broken => html! { <Broken ..panel.clone() /> },
         None => html! { <TryThis ..panel.clone() /> },
     };

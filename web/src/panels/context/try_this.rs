@@ -3,16 +3,13 @@
 use raft_sim::{Command, Op, World};
 use yew::prelude::*;
 
+use super::story::StorySoFar;
 use crate::lessons::Lesson;
-use crate::model::story::{Story, StoryLine};
 use crate::model::suggestions::{Suggestion, next_write};
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction, use_view};
 use crate::widgets::icon::Icon;
 use crate::widgets::picture::{SmallPeer, five, small_peer};
-
-/// Lines of the story that there is room for.
-const LINES: usize = 6;
 
 #[component]
 pub(super) fn TryThis(panel: &PanelProps) -> Html {
@@ -23,15 +20,6 @@ pub(super) fn TryThis(panel: &PanelProps) -> Html {
             (Suggestion::of(world), simulation.is_in_the_past(), term(world), next_text(world))
         })
     });
-    let story = use_mut_ref(Story::default);
-    let lines = use_view(|| {
-        panel.session.read(|simulation| {
-            let mut story = story.borrow_mut();
-            story.follow(simulation.timeline(), panel.session.open_count());
-            let told = |line: &&StoryLine| lang.story_line(&line.what).is_some();
-            story.lines.iter().filter(told).take(LINES).cloned().collect::<Vec<_>>()
-        })
-    });
     let (suggestions, is_past, term, write) = &*view;
     html! {
         <>
@@ -40,11 +28,7 @@ pub(super) fn TryThis(panel: &PanelProps) -> Html {
                 if *is_past { <p>{ lang.begins_branch() }</p> }
             </header>
             <div class="tries">{ for suggestions.iter().enumerate().map(|each| card(each, (*term, write), panel)) }</div>
-            <section class="so-far" aria-labelledby="story-title">
-                <h2 id="story-title">{ lang.story_title() }</h2>
-                if lines.is_empty() { <p class="hint">{ lang.story_empty() }</p> }
-                <ol>{ for lines.iter().map(|each| line(each, panel)) }</ol>
-            </section>
+            <StorySoFar ..panel.clone() />
         </>
     }
 }
@@ -92,19 +76,6 @@ fn card(
             <strong>{ title }</strong>
             <span>{ watch }</span>
         </button>
-    }
-}
-
-fn line(line: &StoryLine, panel: &PanelProps) -> Html {
-    let go = panel.does::<MouseEvent>(UiAction::Act(SessionAction::GoToEvent(line.event)));
-    let at_us = line.at_us;
-    html! {
-        <li key={line.number}>
-            <button onclick={go}>
-                <time>{ format!("{}.{:02} s", at_us / 1_000_000, at_us / 10_000 % 100) }</time>
-                <span>{ panel.lang.story_line(&line.what) }</span>
-            </button>
-        </li>
     }
 }
 

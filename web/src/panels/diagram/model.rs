@@ -4,6 +4,7 @@ use raft_sim::timeline::{Fate, FlightRow, Mark, MarkKind, Tape, Timeline};
 
 use super::way::{Way, op_text};
 use crate::model::peer_history::{TimeSpan, time_spans};
+use crate::model::stores::peer_numbers;
 
 /// A message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,6 +50,12 @@ pub(super) struct DiagramView {
     pub now_us: u64,
     /// The peers, one per row.
     pub lanes: Vec<u64>,
+    /// The numbers that are shown for them.
+    pub numbers: Vec<u64>,
+    /// A recording has no clients.
+    pub has_clients: bool,
+    /// Times count the steps of a recording without a clock.
+    pub in_steps: bool,
     /// The times during which a link was cut.
     pub cuts: Vec<(u64, u64)>,
     /// In the order of drawing.
@@ -84,6 +91,7 @@ impl DiagramView {
         let tape = timeline.tape();
         let lanes: Vec<u64> = timeline.world().nodes().map(|(id, _)| id).collect();
         let lane = |peer: u8| lanes.iter().position(|&id| id == u64::from(peer));
+        let recording = timeline.world().recording();
         let mut arrows = Vec::new();
         let mut left_out = 0;
         for flight in tape.flights_between(from_us.saturating_sub(LONG_US), to_us) {
@@ -118,6 +126,9 @@ impl DiagramView {
             arrows,
             marks: marks.map(|&mark| (lane(mark.peer), mark)).collect(),
             requests: requests(timeline, from_us, to_us),
+            numbers: peer_numbers(timeline.world()),
+            has_clients: recording.is_none(),
+            in_steps: recording.is_some_and(|recording| recording.header().steps),
             lanes,
             left_out,
             way,

@@ -1,5 +1,6 @@
 //! The lanes, the chosen way, and all words of the diagram. They are few, so they are drawn as SVG.
 
+use raft_sim::recording::STEP_US;
 use raft_sim::timeline::{Mark, MarkKind};
 use yew::prelude::*;
 
@@ -49,7 +50,7 @@ pub(super) fn picture(view: &DiagramView, (width, height): (f64, f64), lang: Lan
             </defs>
             { for times.map(|at_us| html! {
                 <text key={at_us} class="time" x={f(place.x(at_us))} y="13">
-                    { seconds(at_us, decimals) }
+                    { if view.in_steps { (at_us / STEP_US).to_string() } else { seconds(at_us, decimals) } }
                 </text>
             }) }
             <g clip-path="url(#diagram-part)">
@@ -66,7 +67,7 @@ pub(super) fn picture(view: &DiagramView, (width, height): (f64, f64), lang: Lan
                 <rect class="later" x={f(now)} y={f(TOP - 4.0)} width={f(width)} height={f(height)} />
                 <rect class="now" x={f(now - 1.5)} y={f(TOP - 6.0)} width="3" height={f(height)} rx="1.5" />
             </g>
-            { for view.lanes.iter().enumerate().map(|(at, peer)| html! {
+            { for view.numbers.iter().enumerate().map(|(at, peer)| html! {
                 <text
                     key={format!("peer {peer}")} class="lane-name" x={f(place.left * 0.4)}
                     y={f(place.y(at) + 5.0)}
@@ -74,14 +75,20 @@ pub(super) fn picture(view: &DiagramView, (width, height): (f64, f64), lang: Lan
                     { peer }
                 </text>
             }) }
-            <g
-                class="client"
-                transform={format!("translate({} {})", f(place.left * 0.5), f(place.clients()))}
-            >
-                <rect x="-12" y="-10" width="24" height="20" rx="5" />
-                <path d="M-4-3l3 3-3 3M1 3.5h4" />
-            </g>
+            if view.has_clients { { client_sign(&place) } }
         </svg>
+    }
+}
+
+fn client_sign(place: &Place) -> Html {
+    html! {
+        <g
+            class="client"
+            transform={format!("translate({} {})", f(place.left * 0.5), f(place.clients()))}
+        >
+            <rect x="-12" y="-10" width="24" height="20" rx="5" />
+            <path d="M-4-3l3 3-3 3M1 3.5h4" />
+        </g>
     }
 }
 

@@ -10,6 +10,7 @@ use yew::prelude::*;
 
 use self::model::{EventLine, Events as EventList, Filter, Importance};
 use crate::i18n::Lang;
+use crate::model::stores::peer_numbers;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, Selection, Tool, UiAction};
 use crate::view::{Effect, EventDetails, PtrEq};
@@ -36,7 +37,7 @@ pub(crate) fn Events(panel: &PanelProps) -> Html {
             filter.shows(line) && only.is_none_or(|only| line.peer == Some(only))
         };
         let lines: Vec<Rc<EventLine>> = list.lines.iter().filter(shown).cloned().collect();
-        (lines, simulation.world().scenario().stores())
+        (lines, peer_numbers(simulation.world()))
     });
     let chosen = match panel.selected {
         Some(Selection::Event(event)) => Some(event),
@@ -91,7 +92,7 @@ pub(crate) fn Events(panel: &PanelProps) -> Html {
     };
     html! {
         <ToolFrame
-            panel={panel.clone()} title={Tool::Events.name(lang)} aside={peer_choice(&only, peers, lang)}
+            panel={panel.clone()} title={Tool::Events.name(lang)} aside={peer_choice(&only, &peers, lang)}
         >
             <Segments
                 label={lang.which_events()}
@@ -123,9 +124,9 @@ fn use_details(panel: &PanelProps, chosen: Option<u64>) -> Rc<Option<EventDetail
     })
 }
 
-fn peer_choice(only: &UseStateHandle<Option<u64>>, peers: u64, lang: Lang) -> Html {
+fn peer_choice(only: &UseStateHandle<Option<u64>>, peers: &[u64], lang: Lang) -> Html {
     let names = std::iter::once(lang.all_peers().into())
-        .chain((1..=peers).map(|id| AttrValue::from(lang.peer_number(id))))
+        .chain(peers.iter().map(|number| AttrValue::from(lang.peer_number(*number))))
         .collect::<Vec<AttrValue>>();
     let choose = {
         let only = only.clone();
@@ -231,17 +232,12 @@ fn EventRow(props: &EventRowProps) -> Html {
                 aria-pressed={chosen.to_string()}
                 onclick={on_choose.reform(move |_: MouseEvent| (number, event))}
             >
-                <time>{ seconds(line.at_us) }</time>
+                <time>{ &line.time }</time>
                 { icon(line.sign) }
                 <span>{ &line.text }</span>
             </button>
         </li>
     }
-}
-
-/// `21.41`: the milliseconds stand in the lens.
-fn seconds(at_us: u64) -> String {
-    format!("{}.{:02}", at_us / 1_000_000, at_us / 10_000 % 100)
 }
 
 /// The line and the event of the row that has the keyboard.

@@ -4,10 +4,12 @@ use std::rc::Rc;
 
 use raft_core::eraftpb::MessageType;
 use raft_core::{Ballot, CommitBasis, Event, Rejected, StateRole};
+use raft_sim::recording::{Action, Observation};
 use raft_sim::timeline::{Mark, MarkKind, Timeline};
 use raft_sim::{Happening, HappeningKind, MessageInFlight, World};
 
 use crate::i18n::Lang;
+use crate::model::observations;
 use crate::model::story::StoryEvent;
 use crate::widgets::icon::Icon;
 
@@ -20,6 +22,8 @@ pub(super) struct EventLine {
     /// The event in which it happened.
     pub event: u64,
     pub at_us: u64,
+    /// The time without its unit.
+    pub time: String,
     pub text: String,
     /// The text in the words of etcd's log.
     pub in_etcds_words: Option<String>,
@@ -138,6 +142,7 @@ fn forgotten(timeline: &Timeline, lang: Lang) -> Vec<Rc<EventLine>> {
             number,
             event: mark.event,
             at_us: mark.at_us,
+            time: time(world, mark.at_us, lang),
             text,
             in_etcds_words: None,
             peer: Some(u64::from(mark.peer)).filter(|peer| *peer > 0),
@@ -147,14 +152,14 @@ fn forgotten(timeline: &Timeline, lang: Lang) -> Vec<Rc<EventLine>> {
         }))
     };
     // Each is one of the happenings that are forgotten, so their numbers are free.
-    let lines = (1..).zip(&marks).filter_map(line);
+    let lines = (1..).zip(&marks).skip(marks.len().saturating_sub(4 * KEPT)).filter_map(line);
     let mut lines: Vec<_> = lines.collect();
     lines.reverse();
     lines
 }
 
 fn of_mark(world: &World, mark: &Mark, lang: Lang) -> Option<(String, Topic, Icon)> {
-    let (peer, term) = (u64::from(mark.peer), mark.term);
+    let (peer, term) = (world.peer_number(mark.peer.into()), mark.term);
     let story = |what: StoryEvent| lang.story_line(&what).as_deref().map(without_stop);
     Some(match mark.kind {
         MarkKind::Leader => {
@@ -181,6 +186,10 @@ fn of_mark(world: &World, mark: &Mark, lang: Lang) -> Option<(String, Topic, Ico
     })
 }
 
+fn time(world: &World, at_us: u64, lang: Lang) -> String {
+    lang.time_in(world, at_us).trim_end_matches(" s").into()
+}
+
 /// Lines of a list have no full stop.
 fn without_stop(text: &str) -> String {
     text.trim_end_matches(['.', '。']).to_owned()
@@ -193,7 +202,9 @@ fn line(timeline: &Timeline, happening: &Happening, lang: Lang) -> EventLine {
         number: happening.number,
         event: happening.event,
         at_us: happening.at_us,
-        text: in_story(timeline, happening, lang).unwrap_or_else(|| lang.happening(what)),
+        time: time(timeline.world(), happening.at_us, lang),
+        text: in_story(timeline, happening, lang)
+            .unwrap_or_else(|| lang.happening_in(timeline.world(), what)),
         in_etcds_words: what.in_etcds_words(),
         peer: what.peer(),
         importance,
@@ -220,6 +231,7 @@ fn kind(what: &HappeningKind, event: u64) -> (Importance, Topic, Icon) {
     use Importance::{Detail, Important, Plain};
     use Topic::{Elections, Entries, Faults};
     match what {
+        HappeningKind::Recorded { observation, .. } => recorded(observation),
         HappeningKind::Delivered(flight) => of_message(flight, Icon::Right),
         HappeningKind::Lost(flight) => match of_message(flight, Icon::Close) {
             (Detail, ..) => (Detail, Faults, Icon::Close),
@@ -265,6 +277,32 @@ fn kind(what: &HappeningKind, event: u64) -> (Importance, Topic, Icon) {
         | HappeningKind::Torn { .. } => (Important, Faults, Icon::Disk),
         _ => (Important, Faults, Icon::Crash),
     }
+}
+
+fn recorded(observation: &Observation) -> (Importance, Topic, Icon) {
+    use Topic::{Elections, Entries, Faults};
+    let (topic, sign) = match observation {
+        Observation::Role { to: Some(StateRole::Leader), .. } => (Elections, Icon::Crown),
+        Observation::Role { to: Some(StateRole::Follower), .. } => (Elections, Icon::Down),
+        Observation::Role { .. } => (Elections, Icon::Help),
+        Observation::Voted { .. } => (Elections, Icon::Vote),
+        Observation::Line(Action::Timeout { .. }) => (Elections, Icon::Clock),
+        Observation::Committed { .. } | Observation::Line(Action::Apply { .. }) => {
+            (Entries, Icon::Check)
+        }
+        Observation::Removed { .. } => (Entries, Icon::Trash),
+        Observation::Appended { .. } | Observation::Line(Action::Snapshot { .. }) => {
+            (Entries, Icon::Disk)
+        }
+        Observation::Line(Action::Propose { .. }) => (Entries, Icon::Request),
+        Observation::Started { .. } => (Faults, Icon::Play),
+        Observation::Line(Action::Crash { .. }) => (Faults, Icon::Crash),
+        Observation::Line(Action::Partition { .. }) => (Faults, Icon::Wall),
+        Observation::Line(Action::Heal) => (Faults, Icon::Heal),
+        Observation::Line(_) => (Faults, Icon::Jump),
+    };
+    let matters = observations::weight(observation).is_some();
+    (if matters { Importance::Important } else { Importance::Plain }, topic, sign)
 }
 
 fn inside(event: &Event) -> (Importance, Topic, Icon) {

@@ -25,6 +25,8 @@ struct EntryLook {
     /// It is the last committed one.
     ends: bool,
     selected: bool,
+    /// A broken rule is about it.
+    marked: bool,
     /// Tab leads to it. Arrows lead to the others.
     is_entrance: bool,
     lang: Lang,
@@ -34,6 +36,8 @@ struct EntryLook {
 struct Place {
     element: Element,
     entry: Option<(Element, EntryLook)>,
+    /// The class that says why there is no entry.
+    gap: &'static str,
 }
 
 /// The entries of one peer.
@@ -84,9 +88,12 @@ impl Entries {
                         selected, Some(Selection::Entry { index, term })
                             if (*index, *term) == (cell.index, cell.term)
                     ),
+                    marked: lane.marked && view.disputed == Some(cell.index),
                     is_entrance: entrance == Some((row, column)),
                     lang,
                 });
+                let index = view.first + column as u64;
+                place.show_gap(if look.is_none() { view.gap(lane, index) } else { "" }, lang)?;
                 drawn += usize::from(place.show(look)?);
             }
             count = row + 1;
@@ -138,7 +145,19 @@ impl Place {
     fn new() -> Result<Self, JsValue> {
         let element = document()?.create_element("span")?;
         element.set_attribute("role", "gridcell")?;
-        Ok(Self { element, entry: None })
+        Ok(Self { element, entry: None, gap: "" })
+    }
+
+    fn show_gap(&mut self, gap: &'static str, lang: Lang) -> Result<(), JsValue> {
+        if std::mem::replace(&mut self.gap, gap) == gap {
+            return Ok(());
+        }
+        self.element.set_class_name(gap);
+        match gap {
+            "" => self.element.remove_attribute("title"),
+            "compacted" => self.element.set_attribute("title", lang.in_snapshot()),
+            _ => self.element.set_attribute("title", lang.not_recorded()),
+        }
     }
 
     /// Returns true if it looked otherwise before.
@@ -182,16 +201,17 @@ impl EntryLook {
     }
 
     fn attributes(&self) -> [(&'static str, String); 5] {
-        let Self { cell, row, starts, ends, selected, is_entrance, lang } = self;
+        let Self { cell, row, starts, ends, selected, marked, is_entrance, lang } = self;
         let mut class = format!("cell {}", term_class(cell.term));
         let marks = [
             (if cell.committed { " committed" } else { " stored" }, true),
             (" end", *ends),
             (" start", *starts),
-            (" unstable", !cell.stable),
+            (" unstable", cell.stable == Some(false)),
             (" waiting", cell.committed && !cell.applied),
             (" doomed", cell.conflict.is_some()),
             (" chosen", *selected),
+            (" marked", *marked),
         ];
         marks.iter().filter(|(_, is_so)| *is_so).for_each(|(mark, _)| class += mark);
         [
@@ -249,7 +269,11 @@ fn describe(cell: &Cell, lang: Lang) -> String {
         (false, true) => lang.legend_committed(),
         (false, false) => lang.legend_uncommitted(),
     };
-    let disk = if cell.stable { lang.on_disk() } else { lang.not_on_disk() };
+    let disk = match cell.stable {
+        Some(true) => lang.on_disk(),
+        Some(false) => lang.not_on_disk(),
+        None => &cell.text,
+    };
     let mut text = lang.entry_sentence(cell.index, cell.term, progress, disk);
     if let Some(term) = cell.conflict {
         text += &lang.conflict_sentence(term);

@@ -2,6 +2,7 @@
 
 mod entries;
 mod model;
+mod recorded;
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
@@ -34,7 +35,7 @@ pub(crate) fn Logs(props: &PanelProps) -> Html {
         // Scroll to an entry only once, when it is selected. After that the user may scroll away
         // from it.
         let (from, first) = (from.clone(), view.first);
-        let index = props.selected.as_ref().and_then(Selection::index);
+        let index = props.selected.as_ref().and_then(Selection::index).or(view.disputed);
         // Until its size is known, nothing is in sight.
         use_effect_with(index.filter(|_| room.size.0 > 0), move |index| {
             if let Some(column) = index.and_then(|index| column_to_see(index, first, columns)) {
@@ -220,20 +221,23 @@ fn heading(index: u64, writes: bool, props: &GridProps) -> Html {
 fn row_of(lane: &LogRow, props: &GridProps) -> Html {
     let (peer, lang) = (lane.peer, props.lang);
     let selected = props.selected == Some(Selection::Peer(peer));
+    let down_hint =
+        if props.view.is_recorded { lang.state_before_crash() } else { lang.lane_down() };
     let leads = lane.leader.then(|| lane.cells.iter().flatten().map(|cell| cell.term).max());
     html! {
         <div key={peer} class={classes!("row", (!lane.up).then_some("off"))} role="row">
             <button
-                class={classes!("who", selected.then_some("selected"))} role="rowheader" tabindex="-1"
+                class={classes!("who", selected.then_some("selected"), lane.marked.then_some("marked"))}
+                role="rowheader" tabindex="-1"
                 onclick={props.does(UiAction::Select(Selection::Peer(peer)))}
             >
-                { peer }
+                { lane.number }
                 if let Some(term) = leads {
                     <span class={term_class(term.unwrap_or_default())} title={lang.leader()}>
                         { crown() }
                     </span>
                 }
-                if !lane.up { <small title={lang.lane_down()}>{ lang.down() }</small> }
+                if !lane.up { <small title={down_hint}>{ lang.down() }</small> }
             </button>
         </div>
     }

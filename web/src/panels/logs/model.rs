@@ -10,7 +10,9 @@ use raft_core::proto::raft_serverpb::{RaftApplyState, RaftLocalState};
 use raft_kv::{MemEngine, key_layout};
 use raft_sim::{Node, World};
 
+use super::recorded;
 use crate::model::entry_text::entry_text;
+use crate::view::finding_here;
 
 /// The cluster has only one region.
 const REGION: u64 = 1;
@@ -25,8 +27,8 @@ pub(crate) struct Cell {
     /// The peer knows that the entry is committed.
     pub(crate) committed: bool,
     pub(crate) applied: bool,
-    /// The entry is durable on this peer.
-    pub(crate) stable: bool,
+    /// The entry is durable on this peer. A recording does not say.
+    pub(crate) stable: Option<bool>,
     /// The leader has an entry of this other term at the index, so this one will be overwritten.
     pub(crate) conflict: Option<u64>,
 }
@@ -34,6 +36,10 @@ pub(crate) struct Cell {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct LogRow {
     pub(crate) peer: u64,
+    /// The number that is shown.
+    pub(crate) number: u64,
+    /// The peer takes part in the rule that a recording has just broken.
+    pub(crate) marked: bool,
     /// If the peer is down, the row shows its disk.
     pub(crate) up: bool,
     pub(crate) leader: bool,
@@ -72,13 +78,19 @@ pub(crate) struct LogView {
     pub(crate) lanes: Vec<LogRow>,
     /// None if all have it.
     pub(crate) copies: Option<Copies>,
+    /// The index that the rule is about which a recording has just broken.
+    pub(crate) disputed: Option<u64>,
+    pub(crate) is_recorded: bool,
 }
 
 impl LogView {
     /// Shows `columns` columns from index `from` on, or the latest ones.
     pub(crate) fn of(world: &World, from: Option<u64>, columns: u64) -> Self {
         let before_first = world.scenario().settings.first_index - 1;
-        let marks: Vec<LogProgress> = world.nodes().map(|(_, node)| marks(node)).collect();
+        let marks =
+            |(id, node)| world.recorded_peer(id).map_or_else(|| marks(node), recorded::marks);
+        let marks: Vec<LogProgress> = world.nodes().map(marks).collect();
+        let finding = finding_here(world);
         let newest = marks.iter().map(|marks| marks.last).max().unwrap_or(0);
         let oldest = marks.iter().map(|marks| marks.truncated).min().unwrap_or(0);
         let oldest = oldest.max(before_first) + 1;
@@ -90,14 +102,30 @@ impl LogView {
         let theirs: Vec<(Entry, Rc<str>)> = theirs.into_iter().map(with_text).collect();
         let lanes = world.nodes().zip(marks).map(|((id, node), marks)| LogRow {
             peer: id,
-            up: node.peer().is_some(),
-            leader: node.peer().is_some_and(|p| p.raft().role() == StateRole::Leader),
-            cells: cells(node, marks, (first, last), &theirs),
+            number: world.peer_number(id),
+            marked: finding.is_some_and(|finding| finding.violation.peers().contains(&id)),
+            up: world.recorded_peer(id).map_or(node.peer().is_some(), |peer| !peer.is_down),
+            leader: world.role(id) == Some(StateRole::Leader),
+            cells: match world.recorded_peer(id) {
+                Some(peer) => recorded::cells(world, peer, (first, last)),
+                None => cells(node, marks, (first, last), &theirs),
+            },
             marks,
         });
         let lanes: Vec<LogRow> = lanes.collect();
         let copies = leader.and_then(|leader| copies(world, leader));
-        Self { first, last, oldest, newest, lanes, copies }
+        let (disputed, is_recorded) =
+            (finding.and_then(|finding| finding.index), world.recording().is_some());
+        Self { first, last, oldest, newest, lanes, copies, disputed, is_recorded }
+    }
+
+    /// The class of a place without an entry: in a recording, the entry may exist nevertheless.
+    pub(crate) fn gap(&self, lane: &LogRow, index: u64) -> &'static str {
+        match index {
+            _ if !self.is_recorded || index > lane.marks.last => "",
+            _ if index <= lane.marks.truncated => "compacted",
+            _ => "unknown",
+        }
     }
 
     /// The indices of entries that write or delete a key.
@@ -191,7 +219,7 @@ fn cell(entry: Entry, of_leader: Option<&(Entry, Rc<str>)>, marks: LogProgress) 
         text,
         committed: index <= marks.committed,
         applied: index <= marks.applied,
-        stable: index <= marks.stabled,
+        stable: Some(index <= marks.stabled),
         conflict: of_leader.map(|(theirs, _)| theirs.term).filter(|&theirs| theirs != term),
     }
 }

@@ -54,14 +54,14 @@ impl PlayerView {
 pub(crate) fn Player(props: &PlayerProps) -> Html {
     let PlayerProps { panel, diagram, has_button, large } = props;
     let view = use_view(|| panel.session.read(PlayerView::of));
-    let now_us = panel.session.read(|simulation| simulation.world().now_us());
     let lang = panel.lang;
+    let time = panel.session.read(|now| lang.time_in(now.world(), now.world().now_us()));
     html! {
         <footer class="player" aria-label={lang.time_controls()}>
             <Transport view={(*view).clone()} large={*large} {lang} on={panel.on.clone()} />
             <Strip panel={panel.clone()} framed={*diagram} />
             <output class="clock" aria-label={lang.clock_label()}>
-                { format!("{}.{:02} s", now_us / 1_000_000, now_us / 10_000 % 100) }
+                { time }
             </output>
             if *has_button {
                 <button

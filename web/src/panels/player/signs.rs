@@ -25,11 +25,14 @@ impl Sign {
 }
 
 /// What happened by itself. The recorder also has marks for commands, but without their details.
-pub(super) fn of_mark(kind: MarkKind) -> Option<Sign> {
+/// A recording has no commands, so its marks tell of the network, too.
+pub(super) fn of_mark(kind: MarkKind, is_recorded: bool) -> Option<Sign> {
     Some(match kind {
         MarkKind::Violation => Sign::of(Icon::Alert, 5),
         MarkKind::Leader => Sign::of(Icon::Crown, 4),
         MarkKind::Crash | MarkKind::Failure => Sign::of(Icon::Crash, 3),
+        MarkKind::Partition if is_recorded => Sign::of(Icon::Wall, 2),
+        MarkKind::Heal if is_recorded => Sign::of(Icon::Heal, 1),
         _ => return None,
     })
 }

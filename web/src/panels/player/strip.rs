@@ -8,6 +8,7 @@ use super::frame::Frame;
 use super::signs::Sign;
 use super::strip_model::{Band, OtherBranch, StripKey, StripView, WIDTH};
 use crate::i18n::Lang;
+use crate::model::simulation::Simulation;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction};
 use crate::view::PtrEq;
@@ -95,7 +96,7 @@ pub(super) fn Strip(props: &StripProps) -> Html {
                 />
             }
             { for view.branches.iter().map(|other| branch(other, panel)) }
-            if is_past {
+            if is_past && !panel.session.read(Simulation::is_recording) {
                 <button
                     class="quiet to-now" title={lang.go_to_present()}
                     onclick={panel.does::<MouseEvent>(UiAction::Act(SessionAction::GoToPresent))}

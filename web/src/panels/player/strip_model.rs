@@ -76,6 +76,9 @@ impl StripKey {
 
 /// Where the strip begins and ends.
 fn ends(timeline: &Timeline) -> (u64, u64) {
+    if let Some(recording) = timeline.world().recording() {
+        return (0, recording.end_us() + recording.end_us() / 40 + 1);
+    }
     let (from_us, head_us) = (timeline.start().at_us, timeline.head().at_us);
     let ends = timeline.branches().iter().map(|branch| branch.head().at_us);
     let longest_us = ends.max().unwrap_or(head_us).max(head_us) - from_us;
@@ -98,7 +101,8 @@ impl StripView {
         let led = tape.leaderships_between(from_us, head_us);
         let led =
             led.map(|led| (place(led.from_us), place(led.until_us.unwrap_or(head_us)), led.term));
-        let happened = |mark: &Mark| Some((place(mark.at_us), of_mark(mark.kind)?));
+        let is_recorded = timeline.world().recording().is_some();
+        let happened = |mark: &Mark| Some((place(mark.at_us), of_mark(mark.kind, is_recorded)?));
         let commands = &timeline.head_world().scenario().commands;
         let done = of_commands(commands)
             .filter(|(at_us, _)| (from_us..=head_us).contains(at_us))

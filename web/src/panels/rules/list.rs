@@ -2,14 +2,15 @@
 
 use std::rc::Rc;
 
-use raft_sim::Invariant;
 use raft_sim::bugs::BUGS;
 use raft_sim::search::{RunVerdict, with_final_heal};
+use raft_sim::{Invariant, Violation, World};
 use yew::prelude::*;
 
 use super::model::{CheckTiming, ChecksView, RuleGroup, RuleLine, RuleState, ViolationView};
 use super::{does, refusal};
-use crate::i18n::{Lang, capital, format_ms, grouped};
+use crate::i18n::{Lang, ViolationWords, capital, grouped};
+use crate::model::simulation::Simulation;
 use crate::session::SessionAction;
 use crate::session::background_jobs::{self, VerdictState};
 use crate::ui::{Dialog, PanelProps, Selection, Tool, UiAction, use_view};
@@ -60,12 +61,15 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
     let honest = does(panel, &problem, |session| background_jobs::restart_with_bug(session, None));
     let explained = view.rules.iter().find(|line| Some(line.rule) == *chosen);
     let violation = view.broken.iter().find(|broken| Some(broken.violation.invariant) == *chosen);
+    let is_own = !panel.session.read(Simulation::is_recording);
     let lens = match (violation, explained) {
         (Some(violation), _) => Some(broken_rule(violation, panel)),
         (None, Some(line)) => Some(about_rule(line, lang)),
-        (None, None) => (*group == RuleGroup::AtTheEnd).then(|| judge(verdict.as_ref(), panel)),
+        (None, None) => {
+            (is_own && *group == RuleGroup::AtTheEnd).then(|| judge(verdict.as_ref(), panel))
+        }
     };
-    let doors = doors(lens.is_some(), panel);
+    let doors = is_own.then(|| doors(lens.is_some(), panel));
     html! {
         <ToolFrame panel={panel.clone()} title={lang.rules_heading()} aside={summary(&view, lang)}>
             <Segments
@@ -160,6 +164,7 @@ fn state(state: RuleState, lang: Lang) -> &'static str {
         RuleState::NotJudged => lang.rule_unjudged(),
         RuleState::NotPromised => lang.rule_not_owed(),
         RuleState::Stopped => lang.rule_stopped(),
+        RuleState::NotRecorded(_) => lang.rule_not_recorded(),
     }
 }
 
@@ -170,6 +175,10 @@ fn about_rule(line: &RuleLine, lang: Lang) -> Html {
         CheckTiming::EveryEvent => lang.rule_every_event(),
         CheckTiming::Both => lang.rule_both(),
         CheckTiming::ByJudge => lang.rule_by_judge(),
+    };
+    let checked = match line.state {
+        RuleState::NotRecorded(content) => lang.rule_needs(content.name(lang.into())),
+        _ => checked.into(),
     };
     html! {
         <div class="lens">
@@ -184,7 +193,11 @@ fn about_rule(line: &RuleLine, lang: Lang) -> Html {
 /// The broken rule: the two facts that disagree, and the ways there.
 fn broken_rule(broken: &ViolationView, panel: &PanelProps) -> Html {
     let (lang, violation) = (panel.lang, &broken.violation);
-    let words = lang.violation(violation);
+    let (words, time) = panel.session.read(|simulation| {
+        let world = simulation.world();
+        (words_of(world, violation, lang), lang.exact_time_in(world, violation.at_us))
+    });
+    let number = |id| panel.session.read(|simulation| simulation.world().peer_number(id));
     let act = |action| panel.does::<MouseEvent>(UiAction::Act(action));
     let select = |what| panel.does::<MouseEvent>(UiAction::SelectInTool(what));
     let entry = violation.entry.map(|id| {
@@ -202,7 +215,7 @@ fn broken_rule(broken: &ViolationView, panel: &PanelProps) -> Html {
                 if let Some(event) = broken.event {
                     if broken.is_other_moment {
                         <button class="main" onclick={act(SessionAction::GoToEvent(event))}>
-                            { format!("{} ({} s)", lang.go_to_violation(), format_ms(violation.at_us)) }
+                            { format!("{} ({time})", lang.go_to_violation()) }
                         </button>
                     } else {
                         <button
@@ -217,7 +230,7 @@ fn broken_rule(broken: &ViolationView, panel: &PanelProps) -> Html {
                 }
                 { for broken.peers.iter().map(|&id| html! {
                     <button class="soft" onclick={select(Selection::Peer(id))}>
-                        { lang.select_peer(id) }
+                        { lang.select_peer(number(id)) }
                     </button>
                 }) }
                 { entry.unwrap_or_default() }
@@ -230,6 +243,18 @@ fn broken_rule(broken: &ViolationView, panel: &PanelProps) -> Html {
             </p>
         </div>
     }
+}
+
+fn words_of(world: &World, violation: &Violation, lang: Lang) -> ViolationWords {
+    let mut words = lang.violation(violation);
+    if let Some(recording) = world.recording()
+        && let Some(finding) =
+            recording.findings().iter().find(|found| found.violation == *violation)
+    {
+        words.headline = recording.headline(finding, lang.into());
+        [words.before, words.now] = lang.facts_of(recording, finding);
+    }
+    words
 }
 
 /// What the judge says, or the way to ask one.

@@ -1,6 +1,7 @@
 //! The state of each rule: it holds, it is broken, or only a judge can tell.
 
 use raft_sim::bugs::{self, Bug, Implementation};
+use raft_sim::recording::{Content, Recording};
 use raft_sim::search::RunVerdict;
 use raft_sim::timeline::Timeline;
 use raft_sim::{Invariant, Settings, Violation};
@@ -78,6 +79,8 @@ pub(super) enum RuleState {
     NotPromised,
     /// The run stopped earlier, because another rule was broken.
     Stopped,
+    /// A recording lacks these facts.
+    NotRecorded(Content),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -114,6 +117,9 @@ impl ChecksView {
     /// The rules of the branch that is shown. `judged` is the verdict on it, if there is one.
     pub(super) fn of(timeline: &Timeline, judged: Option<&RunVerdict>) -> Self {
         let (world, head) = (timeline.world(), timeline.head_world());
+        if let Some(recording) = world.recording() {
+            return Self::of_recording(recording, timeline.moment().events);
+        }
         let noticed = head.violations().iter().map(|violation| {
             let violation = in_stores(violation, head);
             let event = timeline.tape().event_at(violation.at_us);
@@ -144,6 +150,28 @@ impl ChecksView {
         let line = |rule| RuleLine { rule, checked: CheckTiming::of(rule), state: state(rule) };
         let rules = Invariant::ALL.into_iter().map(line).collect();
         Self { rules, broken, lost, events: timeline.head().events, bug: world.scenario().bug }
+    }
+
+    /// The rules in a whole recording, while the page shows the moment after event `now`.
+    fn of_recording(recording: &Recording, now: u64) -> Self {
+        let found = recording.findings().iter().map(|finding| ViolationView {
+            violation: finding.violation.clone(),
+            event: Some(finding.moment().events),
+            peers: finding.violation.peers(),
+            is_other_moment: finding.moment().events != now,
+        });
+        let line = |rule| {
+            let is_broken = recording.violations().iter().any(|broken| broken.invariant == rule);
+            let state =
+                recording.missing_for(rule).map_or(RuleState::Holds, RuleState::NotRecorded);
+            RuleLine {
+                rule,
+                checked: CheckTiming::of(rule),
+                state: if is_broken { RuleState::Broken } else { state },
+            }
+        };
+        let (rules, events) = (Invariant::ALL.map(line).to_vec(), recording.events().len() as u64);
+        Self { rules, broken: found.collect(), lost: false, events, bug: None }
     }
 }
 

@@ -18,6 +18,7 @@ use raft_sim::{Happening, HappeningKind, World};
 pub(crate) use self::fact::{Fact, LogEnd, Shown, Side};
 use self::fact::{Relation, Voter, fact, reached};
 use crate::i18n::Lang;
+use crate::model::entry_text::shortened;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Explanation {
@@ -35,6 +36,8 @@ pub(crate) struct Explanation {
     pub source: Option<String>,
     /// The event that caused this one.
     pub cause: Option<u64>,
+    /// The lines of a recording that the event has played.
+    pub lines: Vec<String>,
 }
 
 /// The place where a decision is made.
@@ -71,10 +74,20 @@ impl Explanation {
             function: some(place.function),
             source,
             cause: None,
+            lines: Vec::new(),
         }
     }
 
     pub(crate) fn of(happening: &Happening, world: &World, lang: Lang) -> Self {
+        if let Some(recording) = world.recording() {
+            let lines = recording.events_of(happening.event).iter().take(4);
+            let lines = lines.map(|line| shortened(&line.to_string(), 200)).collect();
+            return Self {
+                decision: Some(lang.no_reason_recorded().into()),
+                lines,
+                ..Self::default()
+            };
+        }
         let why = match &happening.what {
             HappeningKind::Inside { peer, event } => inside(lang, *peer, event),
             HappeningKind::Role { peer, term, to, .. } => {

@@ -4,7 +4,7 @@ use raft_core::eraftpb::{Message, MessageType};
 use raft_core::proto::raft_serverpb::SnapshotProgress;
 use raft_sim::{ClientMessage, MessageInFlight, MessageKind, Op, World};
 
-use super::to_f64;
+use super::{recorded, to_f64};
 use crate::model::entry_text::{entry_text, shortened};
 
 /// A message between peers.
@@ -68,12 +68,12 @@ pub(super) fn client_message(world: &World, message: &ClientMessage) -> ClientMe
     ClientMessageView { request, peer, is_answer, progress, text, lost, refuses }
 }
 
-pub(super) fn lost_message(flight: &MessageInFlight) -> FlightView {
+pub(super) fn lost_message(world: &World, flight: &MessageInFlight) -> FlightView {
     let died_us = flight.dies_us.unwrap_or(flight.arrives_us);
-    FlightView { will_be_lost: true, ..flight_view(flight, died_us) }
+    FlightView { will_be_lost: true, ..flight_view(world, flight, died_us) }
 }
 
-pub(super) fn flight_view(flight: &MessageInFlight, now_us: u64) -> FlightView {
+pub(super) fn flight_view(world: &World, flight: &MessageInFlight, now_us: u64) -> FlightView {
     let nothing = Message::default();
     let parcel = &flight.message;
     let message = parcel.message.as_deref().unwrap_or(&nothing);
@@ -91,7 +91,7 @@ pub(super) fn flight_view(flight: &MessageInFlight, now_us: u64) -> FlightView {
     } else {
         (MessageKind::of(message), answer(message), message.term, entries)
     };
-    FlightView {
+    let mut view = FlightView {
         id: flight.id,
         from: flight.from,
         to: flight.to,
@@ -105,7 +105,11 @@ pub(super) fn flight_view(flight: &MessageInFlight, now_us: u64) -> FlightView {
         text,
         held: flight.held,
         will_be_lost: flight.dies_us.is_some(),
+    };
+    if let Some(recording) = world.recording() {
+        recorded::flight(recording, flight, &mut view);
     }
+    view
 }
 
 /// Returns whether an answer accepts. None for other messages.

@@ -3,6 +3,7 @@
 mod cut;
 mod link;
 mod message;
+mod recorded;
 
 use raft_core::StateRole;
 use raft_sim::{HappeningKind, Node, World};
@@ -45,14 +46,18 @@ pub(crate) enum Member {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct PeerView {
     pub(crate) id: u64,
+    /// The number that is shown. In a recording it is the user's own.
+    pub(crate) number: u64,
+    /// None for a peer of ours, of which everything is known.
+    pub(crate) recorded: Option<recorded::Known>,
     /// If this is not `Up`, the fields from `role` to `votes` are empty, and so is `store`. The
     /// other fields describe the machine, and are always set.
     pub(crate) power: PeerStatus,
     pub(crate) role: StateRole,
     pub(crate) member: Member,
     pub(crate) term: u64,
-    /// The peer that got its vote in this term. 0 if none.
-    pub(crate) vote: u64,
+    /// The number of the peer that got its vote in this term.
+    pub(crate) vote: Option<u64>,
     /// 0 if unknown.
     pub(crate) leader: u64,
     pub(crate) committed: u64,
@@ -111,6 +116,7 @@ impl PeerView {
             (PeerStatus::Down, ..) => lang.down(),
             (PeerStatus::Failed(_), ..) => lang.stopped(),
             (PeerStatus::Empty, ..) => lang.no_peer(),
+            _ if self.recorded.is_some_and(|known| !known.role) => lang.role_unknown(),
             (PeerStatus::Up, true, ..) => lang.paused(),
             (PeerStatus::Up, _, Member::Outsider, StateRole::Follower) => lang.removed(),
             (PeerStatus::Up, _, _, StateRole::Leader) => lang.leader(),
@@ -121,7 +127,12 @@ impl PeerView {
         }
     }
 
-    /// The same as a label of its own.
+    /// The term; none if a recording does not say it.
+    pub(crate) fn known_term(&self) -> Option<u64> {
+        self.recorded.is_none_or(|known| known.term).then_some(self.term)
+    }
+
+    /// The role as a label of its own.
     pub(crate) fn role_label(&self, lang: Lang) -> String {
         capital(self.role_word(lang).into())
     }
@@ -162,9 +173,14 @@ impl PeerView {
     /// One sentence for screen readers and tooltips.
     pub(crate) fn sentence(&self, lang: Lang) -> String {
         let mut text = match &self.power {
-            PeerStatus::Down => lang.peer_down(self.id),
-            PeerStatus::Failed(reason) => lang.peer_stopped(self.id, reason),
+            PeerStatus::Down => lang.peer_down(self.number),
+            PeerStatus::Failed(reason) => lang.peer_stopped(self.number, reason),
             PeerStatus::Empty => lang.store_empty(self.id),
+            PeerStatus::Up if self.recorded.is_some() => {
+                let term =
+                    self.known_term().map_or(lang.term_unknown().into(), |term| lang.term_is(term));
+                lang.recorded_peer_sentence(self.number, self.role_word(lang), &term)
+            }
             PeerStatus::Up => {
                 let role = self.role_word(lang);
                 lang.peer_sentence(self.id, role, self.term, self.last, self.committed)
@@ -198,6 +214,8 @@ pub(crate) struct StageView {
     pub(crate) links: Vec<Link>,
     /// The peer that the client waits for, else the leader.
     pub(crate) asked: Option<u64>,
+    /// A recording has neither a client nor timers.
+    pub(crate) is_recorded: bool,
 }
 
 impl StageView {
@@ -208,13 +226,18 @@ impl StageView {
         let pairs = ids.iter().flat_map(|&a| ids.iter().map(move |&b| (a, b)));
         let recent = world.happenings().rev().take_while(|h| h.at_us + CROSS_US >= now_us);
         let open = world.requests().next_back().filter(|request| request.outcome.is_none());
+        let is_recorded = world.recording().is_some();
         Self {
-            asked: open.map(|request| request.target).or_else(|| world.leader()),
+            is_recorded,
+            asked: open
+                .map(|request| request.target)
+                .or_else(|| world.leader())
+                .filter(|_| !is_recorded),
             peers: world.nodes().map(|(id, node)| peer(world, id, node, has_labels)).collect(),
-            flights: world.flights().map(|flight| flight_view(flight, now_us)).collect(),
+            flights: world.flights().map(|flight| flight_view(world, flight, now_us)).collect(),
             losses: recent
                 .filter_map(|happening| match &happening.what {
-                    HappeningKind::Lost(flight) => Some(lost_message(flight)),
+                    HappeningKind::Lost(flight) => Some(lost_message(world, flight)),
                     _ => None,
                 })
                 .collect(),
@@ -270,7 +293,9 @@ fn peer(world: &World, id: u64, node: &Node, has_label: bool) -> PeerView {
         role: StateRole::Follower,
         member: Member::Outsider,
         term: 0,
-        vote: 0,
+        vote: None,
+        number: world.peer_number(id),
+        recorded: None,
         leader: 0,
         committed: 0,
         applied: 0,
@@ -285,10 +310,13 @@ fn peer(world: &World, id: u64, node: &Node, has_label: bool) -> PeerView {
         outside: node.is_outside_the_model(),
         store: if has_label { StoredKeys::of(node) } else { StoredKeys::default() },
     };
+    if let Some(peer) = world.recorded_peer(id) {
+        return recorded::peer(world, peer, view);
+    }
     let Some(peer) = node.peer() else { return view };
     let (raft, log) = (peer.raft(), peer.raft().log());
     (view.role, view.term) = (raft.role(), raft.term());
-    view.vote = if raft.vote() == 0 { 0 } else { store_of(world, raft.vote()) };
+    view.vote = (raft.vote() != 0).then(|| store_of(world, raft.vote()));
     view.leader = if raft.leader() == 0 { 0 } else { store_of(world, raft.leader()) };
     (view.committed, view.applied) = (log.committed(), log.applied());
     view.last = log.last_index();

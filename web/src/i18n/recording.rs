@@ -1,0 +1,111 @@
+//! The panels while they show a recording. `raft_sim::recording` has the sentences of its events and
+//! findings, because the terminal prints them, too.
+
+use raft_sim::recording::{Content, Finding, Recording};
+use raft_sim::{HappeningKind, World};
+
+use super::{Lang, capital, format_ms, texts};
+
+texts! {
+    not_recorded { "not recorded" "未录制" }
+    role_unknown { "role unknown" "角色未知" }
+    term_unknown { "term ?" "任期 ?" }
+    recorded_peer_sentence(number: u64, role: &str, term: &str) {
+        "Peer {number}, {role}, {term}" "节点 {number}，{role}，{term}"
+    }
+    in_snapshot { "in its snapshot" "在快照中" }
+    recording_begins { "The recording begins." "录制开始。" }
+    recording_begins_hint { "Play it, or step from event to event." "播放，或逐个事件查看。" }
+    sent_message(message: &str) { "Sent {message}." "发出 {message}。" }
+    nothing_changes { "Nothing changes." "没有变化。" }
+    cannot_be_changed {
+        "What was recorded cannot be changed, so there is nothing to crash or cut."
+        "已录制的内容无法更改，所以不能让节点崩溃或切断链路。"
+    }
+    missing_contents(list: &str) { "Not recorded: {list}. " "未录制：{list}。" }
+    timers_and_disks { "timers, disks" "计时器，磁盘" }
+    counts_steps { "This test has no clock, so time counts steps. " "这个测试没有时钟，所以时间按步计算。" }
+    staged_by_test {
+        "Where the test plays a peer's part itself, no rule is judged. "
+        "测试自己扮演节点的部分不检查规则。"
+    }
+    no_rule_broken { "No rule that can be judged is broken" "能检查的规则都没有被破坏" }
+    test_has_passed { "The test passed." "测试通过。" }
+    test_has_failed { "The test failed:" "测试失败：" }
+    where_to_look { "Where to look: " "去哪里找：" }
+    next_broken_rule(at: usize, all: usize) { "Next broken rule ({at} of {all})" "下一条被破坏的规则（{at} / {all}）" }
+    first_broken_rule { "First broken rule" "第一条被破坏的规则" }
+    copy_a_report { "Copy a report" "复制报告" }
+    rule_not_recorded { "cannot be judged" "无法检查" }
+    rule_needs(content: &str) { "the recording has no {content}" "录制中没有{content}" }
+    state_before_crash { "This is what it had before it stopped." "这是它停止之前的状态。" }
+    fact_applied { "Applied up to" "已应用到" }
+    fact_snapshot { "Snapshot up to" "快照到" }
+    fact_sent { "Sent" "发出" }
+    fact_stored_on { "Stored on" "保存于" }
+    fact_committed_on { "Committed on" "已提交于" }
+    never_received { "nobody received it" "无人收到" }
+    answers_request(request: &str) { "It answers: {request}" "它回答的是：{request}" }
+    no_cut_recorded { "The recording tells of no cut here." "录制中这里没有被切断。" }
+    no_reason_recorded {
+        "A recording tells what a peer did, not why. These are its lines:"
+        "录制只记下节点做了什么，没有原因。以下是相应的行："
+    }
+}
+
+impl Lang {
+    /// A happening of this world. In a recording, peers have the user's numbers.
+    pub(crate) fn happening_in(self, world: &World, what: &HappeningKind) -> String {
+        match world.recording() {
+            Some(recording) => what.in_recording(recording, self.into()),
+            None => self.happening(what),
+        }
+    }
+
+    /// A time of this world: in hundredths of a second, or as a recording counts it.
+    pub(crate) fn time_in(self, world: &World, at_us: u64) -> String {
+        match world.recording() {
+            Some(recording) => recording.time(at_us, self.into()),
+            None => format!("{}.{:02} s", at_us / 1_000_000, at_us / 10_000 % 100),
+        }
+    }
+
+    /// The same in milliseconds.
+    pub(crate) fn exact_time_in(self, world: &World, at_us: u64) -> String {
+        match world.recording() {
+            Some(recording) => recording.time(at_us, self.into()),
+            None => format_ms(at_us) + self.pick(" s", " 秒"),
+        }
+    }
+
+    /// The same text with a full stop.
+    pub(crate) fn with_stop(self, text: &str) -> String {
+        text.trim_end_matches(['.', '。']).to_owned() + self.pick(".", "。")
+    }
+
+    /// The two facts of a finding, without full stops.
+    pub(crate) fn facts_of(self, recording: &Recording, finding: &Finding) -> [String; 2] {
+        finding.violation.evidence.each_ref().map(|fact| match self {
+            Self::En => capital(fact.in_english(recording)),
+            Self::Zh => {
+                let mut fact = fact.clone();
+                fact.rename_peers(&|id| recording.number_of(id));
+                self.evidence(&fact)
+            }
+        })
+    }
+
+    /// What a recording leaves out, and that it cannot be changed.
+    pub(crate) fn limits_of(self, recording: &Recording) -> String {
+        use Content::{Applies, Commits, Logs, Messages, Roles, Terms, Votes};
+        let all = [Terms, Roles, Votes, Logs, Commits, Applies, Messages].into_iter();
+        let missing =
+            all.filter(|content| !recording.has(*content)).map(|content| content.name(self.into()));
+        let missing: Vec<String> =
+            [self.timers_and_disks()].into_iter().chain(missing).map(String::from).collect();
+        let steps = if recording.header().steps { self.counts_steps() } else { "" };
+        let staged = if recording.is_staged() { self.staged_by_test() } else { "" };
+        [steps, staged, &self.missing_contents(&self.list(&missing)), self.cannot_be_changed()]
+            .concat()
+    }
+}

@@ -1,0 +1,56 @@
+//! Peers and messages of a recording in the picture of the cluster.
+
+use raft_core::StateRole;
+use raft_sim::recording::{MessageType, RecordedPeer, Recording, Vote};
+use raft_sim::{MessageInFlight, MessageKind, World};
+
+use super::{FlightView, Member, PeerStatus, PeerView};
+use crate::model::entry_text::command_text;
+
+/// The facts of a peer that a recording has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Known {
+    pub(crate) role: bool,
+    pub(crate) term: bool,
+}
+
+/// Fills in the view of a machine on which no peer of ours runs.
+pub(super) fn peer(world: &World, peer: &RecordedPeer, mut view: PeerView) -> PeerView {
+    let state = peer.state;
+    view.recorded = Some(Known { role: state.role.is_some(), term: state.term.is_some() });
+    if peer.is_down {
+        let failed = |error: &str| PeerStatus::Failed(error.into());
+        return PeerView { power: peer.error.as_deref().map_or(PeerStatus::Down, failed), ..view };
+    }
+    (view.power, view.member) = (PeerStatus::Up, Member::Voter);
+    (view.role, view.term) = (state.role.unwrap_or(StateRole::Follower), state.term.unwrap_or(0));
+    if let Some(Vote::For(number)) = state.vote {
+        view.vote = Some(number);
+    }
+    view.leader = world.leader().filter(|leader| world.term(*leader) == state.term).unwrap_or(0);
+    if view.role == StateRole::Candidate {
+        let own = (view.vote == Some(view.number)).then_some((view.id, true));
+        let answer =
+            |id| peer.votes.iter().chain(&own).find(|vote| vote.0 == id).map(|vote| vote.1);
+        view.votes = world.nodes().map(|(id, _)| (id, answer(id))).collect();
+    }
+    view
+}
+
+/// Corrects the view of a message with what the recording says of it.
+pub(super) fn flight(recording: &Recording, flight: &MessageInFlight, view: &mut FlightView) {
+    let Some((_, message)) = recording.message(flight.id) else { return };
+    view.count = message.entries.unwrap_or(0);
+    let last = flight.message.message.as_ref().and_then(|drawn| drawn.entries.last());
+    view.text = match (&message.kind, message.index) {
+        (MessageType::Snapshot, Some(index)) => format!("–{index}"),
+        _ => command_text(last.and_then(|entry| str::from_utf8(&entry.data).ok())),
+    };
+    if view.count > 1 {
+        view.text += &format!("+{}", view.count - 1);
+    }
+    // An answer that says neither yes nor no must not be drawn as one of them.
+    if view.answer.is_some() && message.reject.is_none() && view.kind != MessageKind::Heartbeats {
+        (view.kind, view.answer) = (MessageKind::Others, None);
+    }
+}

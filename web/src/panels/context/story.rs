@@ -1,0 +1,40 @@
+//! The story so far: the latest things that mattered. A click leads to the moment of each.
+
+use yew::prelude::*;
+
+use crate::model::story::{Story, StoryLine};
+use crate::session::SessionAction;
+use crate::ui::{PanelProps, UiAction};
+
+/// Lines of the story that there is room for.
+const LINES: usize = 6;
+
+#[component]
+pub(super) fn StorySoFar(panel: &PanelProps) -> Html {
+    let lang = panel.lang;
+    let story = use_mut_ref(Story::default);
+    let lines: Vec<Html> = panel.session.read(|simulation| {
+        let mut story = story.borrow_mut();
+        story.follow(simulation.timeline(), panel.session.open_count());
+        let item = |line: &StoryLine| {
+            let text = lang.story_line(&line.what)?;
+            let go = panel.does::<MouseEvent>(UiAction::Act(SessionAction::GoToEvent(line.event)));
+            Some(html! {
+                <li key={line.number}>
+                    <button onclick={go}>
+                        <time>{ lang.time_in(simulation.world(), line.at_us) }</time>
+                        <span>{ text }</span>
+                    </button>
+                </li>
+            })
+        };
+        story.lines.iter().filter_map(item).take(LINES).collect()
+    });
+    html! {
+        <section class="so-far" aria-labelledby="story-title">
+            <h2 id="story-title">{ lang.story_title() }</h2>
+            if lines.is_empty() { <p class="hint">{ lang.story_empty() }</p> }
+            <ol>{ for lines }</ol>
+        </section>
+    }
+}

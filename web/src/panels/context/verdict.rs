@@ -1,0 +1,179 @@
+//! The verdict on a recording: a broken rule with its two facts and where to look, or else the story.
+
+use std::sync::Arc;
+
+use raft_core::{EntryId, StateRole};
+use raft_sim::recording::{Finding, Recording, Sighting};
+use yew::prelude::*;
+
+use super::story::StorySoFar;
+use crate::i18n::Lang;
+use crate::lessons::lessons_for_output;
+use crate::model::entry_text::{command_text, shortened};
+use crate::session::SessionAction;
+use crate::ui::{PanelProps, UiAction};
+use crate::view::{LogEnd, finding_here};
+use crate::widgets::copy::copy;
+use crate::widgets::event_details::log_end;
+use crate::widgets::lesson_links::lesson_links;
+use crate::widgets::picture::{SmallPeer, small_peer};
+
+/// The most characters of a failed test's output that are shown.
+const OUTPUT_MAX: usize = 400;
+
+#[component]
+pub(super) fn Verdict(panel: &PanelProps) -> Html {
+    let (lang, copied) = (panel.lang, use_state(Html::default));
+    let (recording, now) = panel.session.read(|simulation| {
+        let world = simulation.world();
+        (world.recording().cloned(), finding_here(world).map(Finding::moment))
+    });
+    // A finding stays while the user steps through what led to it.
+    let shown = use_mut_ref(|| (0, 0));
+    let Some(recording) = recording else { return Html::default() };
+    let (opened, findings) = (panel.session.open_count(), recording.findings());
+    let (of_run, last) = *shown.borrow();
+    let here = findings.iter().position(|finding| Some(finding.moment()) == now);
+    let at = here.unwrap_or(if of_run == opened { last } else { 0 });
+    *shown.borrow_mut() = (opened, at);
+    let limits = html! { <p class="hint limits">{ lang.limits_of(&recording) }</p> };
+    let Some(finding) = findings.get(at) else {
+        return html! {
+            <>
+                <header class="plain"><h2>{ lang.no_rule_broken() }</h2></header>
+                { test_result(&recording, panel) }
+                <StorySoFar ..panel.clone() />
+                { limits }
+            </>
+        };
+    };
+    let facts = finding.sightings.iter().zip(lang.facts_of(&recording, finding));
+    let copy_report = {
+        let (recording, copied) = (Arc::clone(&recording), copied.clone());
+        Callback::from(move |_: MouseEvent| copy(report(&recording, lang), lang, copied.clone()))
+    };
+    html! {
+        <>
+            <header>
+                <h2>{ lang.facts_disagree() }</h2>
+                <p class="hint">{ lang.invariant(finding.violation.invariant).says }</p>
+            </header>
+            <div class="sightings">
+                { for facts.map(|(seen, fact)| figure(&recording, finding, seen, &fact, panel)) }
+            </div>
+            <p class="advice"><b>{ lang.where_to_look() }</b>{ finding.symptom.where_to_look(lang.into()) }</p>
+            <p class="acts">
+                { ways(findings, finding, here.is_some(), panel) }
+                <button class="soft" onclick={copy_report}>{ lang.copy_a_report() }</button>
+                <span role="status">{ (*copied).clone() }</span>
+            </p>
+            { test_result(&recording, panel) }
+            { limits }
+        </>
+    }
+}
+
+fn go_to(event: u64, panel: &PanelProps) -> Callback<MouseEvent> {
+    panel.does(UiAction::Act(SessionAction::GoToEvent(event)))
+}
+
+/// The buttons that lead to this finding and to the next one.
+fn ways(all: &[Finding], finding: &Finding, is_here: bool, panel: &PanelProps) -> Html {
+    let (lang, event) = (panel.lang, finding.moment().events);
+    let (target, label) = if is_here {
+        (event - 1, lang.before_violation())
+    } else {
+        (event, lang.go_to_violation())
+    };
+    let next = all.iter().position(|other| other.moment().events > event).unwrap_or(0);
+    let next_event = all[next].moment().events;
+    html! {
+        <>
+            <button class="main" onclick={go_to(target, panel)}>{ label }</button>
+            if next_event != event {
+                <button class="soft" onclick={go_to(next_event, panel)}>
+                    { if next == 0 { lang.first_broken_rule().into() } else { lang.next_broken_rule(next + 1, all.len()) } }
+                </button>
+            }
+        </>
+    }
+}
+
+/// One fact, with its peer as it was then. A click leads to its moment.
+fn figure(
+    recording: &Recording,
+    finding: &Finding,
+    seen: &Sighting,
+    fact: &str,
+    panel: &PanelProps,
+) -> Html {
+    let Sighting { moment, id, peer } = seen;
+    let look = match peer.state.role {
+        _ if peer.is_down => SmallPeer::Down,
+        Some(StateRole::Leader) => SmallPeer::Leader,
+        Some(StateRole::Candidate | StateRole::PreCandidate) => SmallPeer::Candidate,
+        _ => SmallPeer::Follower,
+    };
+    let log = finding.index.and_then(|index| {
+        let end = index.min(peer.log.last_index()?);
+        let near = peer.log.entries_from(end.saturating_sub(1)).take_while(|(at, _)| *at <= end);
+        let entries: Vec<_> = near
+            .map(|(at, entry)| {
+                (EntryId::new(entry.term, at), command_text(entry.command.as_deref()))
+            })
+            .collect();
+        Some(LogEnd {
+            last: entries.last()?.0,
+            entries,
+            committed: peer.state.commit.unwrap_or(0),
+            peer: *id,
+        })
+    });
+    let named = (Some(recording.number_of(*id)), peer.state.term.unwrap_or(0), false);
+    html! {
+        <button onclick={go_to(moment.events, panel)}>
+            <span><b>{ recording.time(moment.at_us, panel.lang.into()) }</b>{ " " }{ shortened(fact, 120) }</span>
+            if *id != 0 {
+                <span class="compared" aria-hidden="true">
+                    <svg viewBox="-20 -29 40 48">{ small_peer((0, 0), 15, look, named) }</svg>
+                    { log.as_ref().map(log_end) }
+                </span>
+            }
+        </button>
+    }
+}
+
+fn test_result(recording: &Recording, panel: &PanelProps) -> Html {
+    match recording.test_result() {
+        None => Html::default(),
+        Some((true, _)) => html! { <p class="advice">{ panel.lang.test_has_passed() }</p> },
+        Some((false, output)) => html! {
+            <>
+                <p class="advice">
+                    <b>{ panel.lang.test_has_failed() }</b>{ " " }<samp>{ shortened(output.trim(), OUTPUT_MAX) }</samp>
+                </p>
+                { lesson_links(&lessons_for_output(output), panel) }
+            </>
+        },
+    }
+}
+
+/// All findings as Markdown, for a question to a teacher or an issue.
+fn report(recording: &Recording, lang: Lang) -> String {
+    let (header, style) = (recording.header(), lang.into());
+    let mut text = format!("{} {}\n", header.made_by, header.test);
+    for finding in recording.findings() {
+        let rule = lang.invariant(finding.violation.invariant);
+        text += &format!(
+            "\n## {}\n\n{} {}\n\n",
+            recording.headline(finding, style),
+            rule.id,
+            rule.says
+        );
+        for (seen, fact) in finding.sightings.iter().zip(lang.facts_of(recording, finding)) {
+            text += &format!("- {}: {fact}\n", recording.time(seen.moment.at_us, style));
+        }
+        text += &format!("\n{}{}\n", lang.where_to_look(), finding.symptom.where_to_look(style));
+    }
+    text.trim_start().into()
+}

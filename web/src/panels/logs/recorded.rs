@@ -1,0 +1,39 @@
+//! The logs of a recording.
+
+use raft_sim::World;
+use raft_sim::recording::RecordedPeer;
+
+use super::model::{Cell, LogProgress};
+use crate::model::entry_text::command_text;
+
+pub(super) fn marks(peer: &RecordedPeer) -> LogProgress {
+    let (committed, applied) = (peer.state.commit.unwrap_or(0), peer.applied.unwrap_or(0));
+    let last = peer.log.last_index().unwrap_or(committed.max(applied));
+    LogProgress { truncated: peer.log.snapshot_index(), committed, applied, stabled: last, last }
+}
+
+pub(super) fn cells(
+    world: &World,
+    peer: &RecordedPeer,
+    (first, last): (u64, u64),
+) -> Vec<Option<Cell>> {
+    let marks = marks(peer);
+    // A leader of an older term overwrites nothing here.
+    let leader = world.leader().and_then(|id| world.recorded_peer(id));
+    let leader = leader.filter(|leader| leader.state.term >= peer.state.term);
+    let cell = |index| {
+        let entry = peer.log.entry(index)?;
+        let committed = index <= marks.committed;
+        let theirs = leader.and_then(|leader| leader.log.term(index));
+        Some(Cell {
+            index,
+            term: entry.term,
+            text: command_text(entry.command.as_deref()).into(),
+            committed,
+            applied: index <= marks.applied,
+            stable: None,
+            conflict: theirs.filter(|theirs| *theirs != entry.term && !committed),
+        })
+    };
+    (first..=last).map(cell).collect()
+}
