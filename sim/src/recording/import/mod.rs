@@ -53,7 +53,7 @@ pub fn are_parts(texts: &[&str]) -> bool {
         });
         match peers.next() {
             Some(owner) if !owners.contains(&owner) && peers.all(|peer| peer == owner) => {
-                owners.push(owner)
+                owners.push(owner);
             }
             _ => return false,
         }

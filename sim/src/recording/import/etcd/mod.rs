@@ -70,7 +70,7 @@ fn read_lines(text: &str) -> Result<(Vec<Line>, Vec<Problem>), RecordingError> {
                 lines.push(Line { time_us, ..line });
             }
             Err(_) if numbered.peek().is_none() && !lines.is_empty() => {
-                cut = Some(Problem::Cut { line: number })
+                cut = Some(Problem::Cut { line: number });
             }
             Err(error) => {
                 count += 1;
