@@ -162,6 +162,15 @@ impl Recording {
         })
     }
 
+    /// The latest note, if it is shortly before the world's event with this number.
+    pub fn note_before(&self, event: u64) -> Option<&str> {
+        let mut earlier = self.events[..self.lines_of(event).start].iter().rev().take(200);
+        earlier.find_map(|event| match &event.action {
+            Action::Note { text } => Some(text.as_str()),
+            _ => None,
+        })
+    }
+
     /// The time of the last event.
     pub fn end_us(&self) -> u64 {
         self.events.last().map_or(0, |last| last.at_us)

@@ -42,5 +42,5 @@ const HEALTHY: &str = "
     0 receive id=3; state role='leader'
     0 log after=0 entries=[[1,'a']]; send id=4 to=1 type='Raft.AppendEntries' term=1 index=0 entries=1
     1 receive id=4; log after=0 entries=[[1,'a']]
-    0 reply id=4 term=1 reject=false; state commit=1; apply index=1 command='a'
+    0 reply id=4 reject=false; state commit=1; apply index=1 command='a'
 ";

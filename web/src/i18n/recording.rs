@@ -29,9 +29,10 @@ texts! {
         "Where the test plays a peer's part itself, no rule is judged. "
         "测试自己扮演节点的部分不检查规则。"
     }
-    no_rule_broken { "No rule that can be judged is broken" "能检查的规则都没有被破坏" }
+    no_judged_rule_broken { "No rule that can be judged is broken" "能检查的规则都没有被破坏" }
     test_has_passed { "The test passed." "测试通过。" }
-    test_has_failed { "The test failed:" "测试失败：" }
+    test_has_failed { "The test failed." "测试失败。" }
+    latest_note { "Just before: " "在此之前：" }
     where_to_look { "Where to look: " "去哪里找：" }
     next_broken_rule(at: usize, all: usize) { "Next broken rule ({at} of {all})" "下一条被破坏的规则（{at} / {all}）" }
     first_broken_rule { "First broken rule" "第一条被破坏的规则" }

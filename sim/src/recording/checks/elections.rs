@@ -29,7 +29,7 @@ impl Ballot {
     /// The vote that a message gives. A candidate's request shows its vote for itself.
     pub(super) fn in_message(change: &Change<'_>, sent: &Sent<'_>) -> Option<Self> {
         let (place, state, message) = (change.place, change.peer.state, sent.message);
-        let term = sent.request.and_then(|request| request.term).or(message.term)?;
+        let term = sent.term()?;
         let campaigns = state.role == Some(StateRole::Candidate) && state.term == Some(term);
         let candidate = match message.kind {
             MessageType::VoteResponse if message.reject == Some(false) => {

@@ -50,6 +50,14 @@ struct Sent<'a> {
     is_lost: bool,
 }
 
+impl Sent<'_> {
+    /// Many Rafts leave the term of a yes unset. It is that of the request.
+    fn term(&self) -> Option<u64> {
+        let accepted = self.request.filter(|_| self.message.reject == Some(false));
+        accepted.and_then(|request| request.term).or(self.message.term)
+    }
+}
+
 impl Change<'_> {
     /// The same peer just before the change.
     fn earlier(&self) -> Place {

@@ -80,7 +80,7 @@ impl Promises {
     fn add(&mut self, change: &Change<'_>, sent: &Sent<'_>) {
         let (place, message) = (change.place, sent.message);
         // A message of another term is a pre-vote, or it has waited while the peer went on.
-        let Some(term) = message.term.filter(|term| change.peer.state.term == Some(*term)) else {
+        let Some(term) = sent.term().filter(|term| change.peer.state.term == Some(*term)) else {
             return;
         };
         if self.term.is_none_or(|(_, told)| told != term) {

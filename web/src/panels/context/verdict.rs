@@ -40,7 +40,7 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
     let Some(finding) = findings.get(at) else {
         return html! {
             <>
-                <header class="plain"><h2>{ lang.no_rule_broken() }</h2></header>
+                <header class="plain"><h2>{ lang.no_judged_rule_broken() }</h2></header>
                 { test_result(&recording, panel) }
                 <StorySoFar ..panel.clone() />
                 { limits }
@@ -61,6 +61,9 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
             <div class="sightings">
                 { for facts.map(|(seen, fact)| figure(&recording, finding, seen, &fact, panel)) }
             </div>
+            if let Some(note) = recording.note_before(finding.moment().events) {
+                <p class="advice"><b>{ lang.latest_note() }</b>{ shortened(note, OUTPUT_MAX) }</p>
+            }
             <p class="advice"><b>{ lang.where_to_look() }</b>{ finding.symptom.where_to_look(lang.into()) }</p>
             <p class="acts">
                 { ways(findings, finding, here.is_some(), panel) }
@@ -146,6 +149,7 @@ fn figure(
 fn test_result(recording: &Recording, panel: &PanelProps) -> Html {
     match recording.test_result() {
         None => Html::default(),
+        Some((false, "")) if !recording.findings().is_empty() => Html::default(),
         Some((true, _)) => html! { <p class="advice">{ panel.lang.test_has_passed() }</p> },
         Some((false, output)) => html! {
             <>

@@ -280,7 +280,7 @@ mod tests {
         for lane in &view.lanes {
             let last = lane.cells.last().unwrap().as_ref().unwrap();
             assert_eq!((last.index, lane.marks.last), (view.last, view.last));
-            assert!(last.committed && last.applied && last.stable);
+            assert!(last.committed && last.applied && last.stable == Some(true));
         }
         assert_eq!(view.lanes.iter().filter(|lane| lane.leader).count(), 1);
     }

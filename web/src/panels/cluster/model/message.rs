@@ -158,13 +158,14 @@ mod tests {
         };
         let piece = SnapshotChunk { term: 7, index: 9, number: 3, ..SnapshotChunk::default() };
         let piece = RaftMessage { snapshot_chunk: Some(piece.into()), ..RaftMessage::default() };
-        let view = flight_view(&flight(piece), 5);
+        let world = World::new(&raft_sim::Scenario::new(1)).unwrap();
+        let view = flight_view(&world, &flight(piece), 5);
         assert_eq!((view.kind, view.answer), (MessageKind::Snapshots, None));
         assert_eq!((view.term, view.count, view.text.as_str()), (7, 4, "–9"));
         let answer =
             SnapshotAck { progress: SnapshotProgress::Refused.into(), ..SnapshotAck::default() };
         let answer = RaftMessage { snapshot_ack: Some(answer), ..RaftMessage::default() };
-        let view = flight_view(&flight(answer), 5);
+        let view = flight_view(&world, &flight(answer), 5);
         assert_eq!((view.kind, view.answer), (MessageKind::Snapshots, Some(false)));
     }
 
