@@ -50,6 +50,8 @@ mod scenario;
 pub mod search;
 pub mod sharing;
 mod shrink;
+#[doc(hidden)]
+pub mod sorting;
 pub mod timeline;
 mod world;
 

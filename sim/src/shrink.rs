@@ -8,6 +8,7 @@
 
 use crate::scenario::command::Command;
 use crate::scenario::{Op, Scenario, Settings, TimedCommand};
+use crate::sorting;
 
 /// Number of other seeds that a smaller scenario is tried with.
 const SEEDS: u64 = 6;
@@ -143,7 +144,7 @@ impl<F: FnMut(&Scenario) -> bool> Search<F> {
         let Scenario { peers, spares, .. } = self.best;
         let sizes = (1..=peers).flat_map(|peers| (0..=spares).map(move |spares| (peers, spares)));
         let mut sizes: Vec<_> = sizes.collect();
-        sizes.sort_by_key(|&(peers, spares)| (peers + spares, spares));
+        sorting::sort_by_key(&mut sizes, |&(peers, spares)| (peers + spares, spares));
         for (peers, spares) in sizes {
             let mut candidate = Scenario { peers, spares, ..self.best.clone() };
             let stores = candidate.stores();

@@ -11,6 +11,7 @@ use std::rc::Rc;
 use super::key_effects::{KeyEffect, Makes, NOTHING, Step, Then, Value};
 use super::partition::Job;
 use super::texts::Texts;
+use crate::sorting;
 
 /// Relevant texts of a key, by number.
 pub(super) type RelevantTexts = BTreeSet<(u32, Value)>;
@@ -77,7 +78,7 @@ impl<'t> KeyTexts<'t> {
     fn follow(self, texts: &Texts<'_>) -> (BTreeSet<Value>, BTreeMap<Value, Makes>) {
         let Self { asked, written, added } = self;
         let asked: Vec<&str> = asked.into_iter().collect();
-        let lengths: BTreeSet<usize> = added.keys().map(|text| text.len()).collect();
+        let lengths: BTreeSet<usize> = sorting::inserted(added.keys().map(|text| text.len()));
         let mut next = texts.count();
         let mut numbers: BTreeMap<&str, Value> = BTreeMap::new();
         let mut makes: BTreeMap<Value, Vec<(Value, Value)>> = BTreeMap::new();
@@ -92,7 +93,7 @@ impl<'t> KeyTexts<'t> {
                 })
             })
         };
-        let mut seen: BTreeSet<&str> = open.iter().copied().collect();
+        let mut seen: BTreeSet<&str> = sorting::inserted(open.iter().copied());
         while let Some(text) = open.pop() {
             let from = number(text);
             for length in &lengths {
@@ -113,12 +114,12 @@ impl<'t> KeyTexts<'t> {
             }
         }
         let sorted = |mut makes: Vec<(Value, Value)>| {
-            makes.sort_unstable();
+            sorting::sort(&mut makes);
             Rc::from(makes)
         };
-        let makes = makes.into_iter().map(|(text, makes)| (text, sorted(makes))).collect();
+        let makes = sorting::inserted(makes.into_iter().map(|(text, makes)| (text, sorted(makes))));
         let nothing = numbers.contains_key("").then_some(NOTHING);
-        (numbers.into_values().chain(nothing).collect(), makes)
+        (sorting::inserted(numbers.into_values().chain(nothing)), makes)
     }
 }
 

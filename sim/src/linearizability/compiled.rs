@@ -8,6 +8,7 @@ use super::history::{Answer, Call, History, Operation, Outcome};
 use super::key_effects::{Draft, Key, KeyEffect, NEVER, NOTHING, Value};
 use super::replay::within;
 use super::texts::Texts;
+use crate::sorting;
 
 /// An operation. It must take effect if it was answered, and may otherwise.
 #[derive(Clone, Debug)]
@@ -73,7 +74,7 @@ impl<'a> Compiled<'a> {
                 compiled.task(operation, at, invoked, returned)?;
             }
         }
-        compiled.tasks.sort_unstable_by_key(|task| task.invoked);
+        sorting::sort_by_key(&mut compiled.tasks, |task| task.invoked);
         Some(compiled)
     }
 
@@ -155,7 +156,7 @@ fn moments(history: &History) -> Vec<(u32, u32)> {
         ends.push((operation.invoked, false, at));
         ends.extend(operation.returned().map(|returned| (returned, true, at)));
     }
-    ends.sort_unstable();
+    sorting::sort(&mut ends);
     let mut moments = vec![(0, NEVER); operations.len()];
     for (moment, (_, is_return, at)) in (0..NEVER).zip(ends) {
         if let Some((invoked, returned)) = moments.get_mut(at) {

@@ -17,6 +17,7 @@ use super::possible_states::Budget;
 use super::reason::Reason;
 use super::search::{Ending, search};
 use super::texts::Texts;
+use crate::sorting;
 
 /// The reason why there is no order: two facts that contradict each other.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -146,7 +147,7 @@ impl Core<'_> {
         let ends = all.iter().filter(|task| task.returned != NEVER && task.returned >= self.moment);
         let mut ends: Vec<(u32, usize)> =
             ends.map(|task| (task.returned, task.operation)).collect();
-        ends.sort_unstable();
+        sorting::sort(&mut ends);
         let at_first = (self.moment, self.operation);
         for (moment, operation) in ends.into_iter().take(FUTURES_MAX) {
             (self.moment, self.operation) = (moment, operation);
@@ -243,7 +244,7 @@ impl Core<'_> {
         let operation = |at: usize| history.operations().get(at);
         let mut others: Vec<&Task> =
             self.answers().filter(|task| task.operation != self.operation).collect();
-        others.sort_unstable_by_key(|task| task.returned);
+        sorting::sort_by_key(&mut others, |task| task.returned);
         let mut core: Vec<usize> = others.iter().map(|task| task.operation).collect();
         core.push(self.operation);
         let keys = self.keys.iter().filter_map(|key| compiled.keys.get(*key as usize));

@@ -4,6 +4,7 @@ use serde::Serialize;
 use thiserror::Error;
 
 use super::history::{Answer, Call, History, HistoryError, Operation, Outcome};
+use crate::sorting;
 
 /// The maximum length of an event. The answer to a scan may contain many values.
 pub const LINE_BYTES_MAX: usize = 32 << 20;
@@ -258,6 +259,6 @@ pub fn write_history(history: &History) -> Result<Vec<String>, serde_json::Error
         };
         lines.push((at, true, line(kind, at, fields)));
     }
-    lines.sort_by_key(|(at, ends, _)| (*at, *ends));
+    sorting::sort_by_key(&mut lines, |(at, ends, _)| (*at, *ends));
     lines.iter().map(|(.., line)| serde_json::to_string(line)).collect()
 }

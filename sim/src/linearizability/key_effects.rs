@@ -10,6 +10,7 @@ use std::cmp::Ordering;
 use std::rc::Rc;
 
 use super::texts::Texts;
+use crate::sorting;
 
 /// A key, by its index in the history.
 pub(super) type Key = u32;
@@ -275,7 +276,7 @@ impl Draft {
         if needs.is_some() {
             forbids.clear();
         }
-        forbids.sort_unstable();
+        sorting::sort(&mut forbids);
         forbids.dedup();
         KeyEffect { needs, or_nothing, forbids, then }
     }

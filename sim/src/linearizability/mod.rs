@@ -51,6 +51,8 @@ mod replay;
 mod search;
 mod texts;
 
+use crate::sorting;
+
 pub use explain::Explanation;
 pub use format::{
     BYTES_MAX, FormatError, LINE_BYTES_MAX, LineError, OPERATIONS_MAX, write_history,
@@ -138,7 +140,7 @@ pub fn check_within(history: &History, states_max: u64) -> Verdict {
     if undecided {
         return Verdict::Undecided;
     }
-    order.sort_by_key(|(moment, _)| *moment);
+    sorting::sort_by_key(&mut order, |(moment, _)| *moment);
     let id = |at: usize| history.operations().get(at).map(|operation| operation.id);
     Verdict::Linearizable { witness: order.into_iter().filter_map(|(_, at)| id(at)).collect() }
 }

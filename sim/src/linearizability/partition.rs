@@ -7,6 +7,7 @@ use super::appends::{self, RelevantTexts};
 use super::compiled::{Compiled, Task};
 use super::key_effects::{Key, KeyEffect, NEVER, NOTHING, Step, Then, UNSEEN, Value};
 use super::texts::Texts;
+use crate::sorting;
 
 /// The kind of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -155,7 +156,7 @@ impl Part {
                 events.push(Event { moment, kind, job: at });
             }
         }
-        events.sort_unstable();
+        sorting::sort(&mut events);
         let mut part = Self { keys: keys.len(), jobs, events, slots: 0 };
         part.find_twins();
         part.number_slots();

@@ -6,6 +6,7 @@ use std::ops::Bound;
 use thiserror::Error;
 
 use super::history::{Answer, Call, History, Operation, Outcome};
+use crate::sorting;
 
 /// A key-value store in one process.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -116,7 +117,7 @@ pub enum ReplayError {
 /// If the order is none that explains what the clients saw.
 pub fn replay(history: &History, ids: &[u64]) -> Result<(), ReplayError> {
     let mut left: BTreeMap<u64, &Operation> =
-        history.operations().iter().map(|operation| (operation.id, operation)).collect();
+        sorting::inserted(history.operations().iter().map(|operation| (operation.id, operation)));
     let mut order = Vec::with_capacity(ids.len());
     for id in ids {
         let operation = left.remove(id).filter(|o| o.outcome != Outcome::Refused);
@@ -151,7 +152,7 @@ pub fn replay(history: &History, ids: &[u64]) -> Result<(), ReplayError> {
 /// gives its answer. It is left out if that is nowhere.
 pub(crate) fn first_fits(history: &History, ids: &[u64]) -> Vec<u64> {
     let operations: BTreeMap<u64, &Operation> =
-        history.operations().iter().map(|operation| (operation.id, operation)).collect();
+        sorting::inserted(history.operations().iter().map(|operation| (operation.id, operation)));
     let (mut store, mut kept) = (Store::new(), BTreeSet::new());
     let mut fits = |id: u64| {
         let Some(operation) = operations.get(&id).filter(|_| !kept.contains(&id)) else {

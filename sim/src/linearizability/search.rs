@@ -20,6 +20,7 @@ use super::bitset::GrowingSet;
 use super::key_effects::{KeyEffect, NOTHING, UNSEEN};
 use super::partition::{Event, Job, Kind, Part, Role};
 use super::possible_states::{Budget, Link, Log, PossibleStates, State, Target};
+use crate::sorting;
 
 /// The result of a search.
 #[derive(Debug)]
@@ -534,7 +535,7 @@ impl<'a, const W: usize> Search<'a, W> {
                 order.push((step, turn, place, link));
             }
         }
-        order.sort_unstable_by_key(|(step, turn, place, _)| (*step, *turn, *place));
+        sorting::sort_by_key(&mut order, |(step, turn, place, _)| (*step, *turn, *place));
         order.dedup_by_key(|(.., link)| link.job);
         let found = order.iter().filter_map(|(.., link)| {
             let moment = self.part.events.get(link.event as usize)?.moment;
@@ -570,7 +571,7 @@ impl<'a, const W: usize> Search<'a, W> {
                 hidden.push((place, at));
             }
         }
-        hidden.sort_unstable();
+        sorting::sort(&mut hidden);
         let mut hidden = hidden.into_iter().peekable();
         let mut whole = Vec::with_capacity(chain.len());
         for (place, link) in chain.into_iter().enumerate() {

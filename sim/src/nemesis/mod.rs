@@ -18,6 +18,7 @@ use crate::scenario::command::{CLIENTS_MAX, Command};
 use crate::scenario::{
     COMMANDS_MAX, HOUR_US, Op, PEERS_MAX, Reads, Scenario, Settings, Span, TimedCommand,
 };
+use crate::sorting;
 
 /// Makes the random numbers differ from those of a world with the same seed.
 const SALT: u64 = 0x004E_454D_4553_4953;
@@ -122,11 +123,11 @@ impl Nemesis {
         if settings.requests_per_second.is_none() {
             uncommon::add(seed, scenario.peers, faults_us, &mut scenario.settings, &mut commands);
         }
-        faults.sort_by_cached_key(|timed| timed.at_us);
+        sorting::sort_by_key(&mut faults, |timed| timed.at_us);
         faults.truncate(COMMANDS_MAX - REQUESTS_MAX - 1);
         commands.extend(faults);
         commands.retain(|timed| timed.at_us < faults_us);
-        commands.sort_by_cached_key(|timed| timed.at_us);
+        sorting::sort_by_key(&mut commands, |timed| timed.at_us);
         commands.push(TimedCommand { at_us: faults_us, command: Command::HealAll });
         scenario.commands = commands;
         let calm_us = election_us(&scenario.settings) * u64::from(settings.calm_timeouts);

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use super::{Action, Event, Header, PEERS_MAX, Problem, Vote};
 use crate::scenario::RUN_US_MAX;
+use crate::sorting;
 
 /// The largest term or index. Sums of them cannot overflow, and JavaScript shows them exactly.
 const NUMBER_MAX: u64 = 1 << 53;
@@ -12,7 +13,7 @@ const START_US_MAX: u64 = 10_000_000;
 
 /// Events with the same time keep their order.
 pub(super) fn sort(events: &mut [Event]) {
-    events.sort_by_key(|event| event.at_us);
+    sorting::sort_by_key(events, |event| event.at_us);
 }
 
 /// Sorts the events, and drops those with numbers that no run has.

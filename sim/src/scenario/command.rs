@@ -8,6 +8,7 @@ use crate::scenario::faults::{
 };
 use crate::scenario::message_filter::MessageFilter;
 use crate::scenario::{HOUR_US, Op, STORES_MAX, ScenarioError, in_range};
+use crate::sorting;
 
 const WAYS_MAX: usize = STORES_MAX * STORES_MAX;
 
@@ -180,7 +181,7 @@ impl Command {
     pub fn ring(peers: u64) -> Self {
         let both = |a: u64| [(a, a % peers + 1), (a % peers + 1, a)];
         let mut ways: Vec<_> = (1..=peers).flat_map(both).filter(|(a, b)| a != b).collect();
-        ways.sort_unstable();
+        sorting::sort(&mut ways);
         // In a ring of two peers, both neighbours are the same peer.
         ways.dedup();
         Self::OnlyLinks { ways }

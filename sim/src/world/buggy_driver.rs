@@ -11,6 +11,7 @@ use raft_kv::{Batches, MemEngine, WriteBatch, key_layout};
 
 use super::World;
 use crate::bugs::driver_bugs::{DriverBugs, SendOrder};
+use crate::sorting;
 use crate::world::hardware::node::REGION;
 
 impl World {
@@ -43,9 +44,9 @@ impl World {
             SendOrder::Map => {
                 let receivers: HashMap<u64, ()> = messages.iter().map(|m| (to(m), ())).collect();
                 let order: Vec<u64> = receivers.into_keys().collect();
-                messages.sort_by_key(|m| order.iter().position(|&store| store == to(m)));
+                sorting::sort_by_key(messages, |m| order.iter().position(|&store| store == to(m)));
             }
-            SendOrder::Hash { bits } => messages.sort_by_key(|m| hash(to(m), bits)),
+            SendOrder::Hash { bits } => sorting::sort_by_key(messages, |m| hash(to(m), bits)),
         }
     }
 }

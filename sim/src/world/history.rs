@@ -10,6 +10,7 @@ use super::World;
 use crate::linearizability::{self, Answer, Call, History, Operation, Verdict};
 use crate::scenario::Op;
 use crate::scenario::outcome::{Outcome, Reply};
+use crate::sorting;
 use crate::world::client::{Next, Request};
 
 impl World {
@@ -119,7 +120,7 @@ impl World {
     fn final_state(&self, history: &History) -> BTreeMap<String, Option<String>> {
         let operations = history.operations().iter();
         let written = operations.flat_map(|operation| written(&operation.call));
-        let mut held: BTreeMap<_, _> = written.map(|key| (key.clone(), None)).collect();
+        let mut held: BTreeMap<_, _> = sorting::inserted(written.map(|key| (key.clone(), None)));
         let peers = self.nodes.iter().filter_map(|(_, node)| node.peer());
         let Some(peer) = peers.max_by_key(|peer| peer.storage().applied_index()) else {
             return BTreeMap::new();
@@ -153,7 +154,7 @@ impl World {
             places.map(|&place| (place, operation.invoked, operation.id))
         });
         witness.extend(copied);
-        witness.sort_unstable();
+        sorting::sort(&mut witness);
         let mut witness: Vec<u64> = witness.into_iter().map(|(.., id)| id).collect();
         if !self.other_places.is_empty() {
             witness = linearizability::first_fits(history, &witness);

@@ -6,6 +6,7 @@ use raft_kv::Engines;
 
 use super::{Resume, World};
 use crate::scenario::initial_disks::{DiskContents, InitialDisks};
+use crate::sorting;
 
 impl InitialDisks {
     /// The disks of this world after a power cut at this moment.
@@ -33,7 +34,7 @@ impl InitialDisks {
     /// The same in the form that the world uses.
     pub(crate) fn to_resume(&self) -> Resume {
         let disks: BTreeMap<u64, Engines> =
-            (1..).zip(self.disks.iter().map(DiskContents::engines)).collect();
+            sorting::inserted((1..).zip(self.disks.iter().map(DiskContents::engines)));
         let Self { now_us, epoch, last_request, .. } = *self;
         Resume { now_us, epoch, last_request, disks }
     }

@@ -1,6 +1,6 @@
 //! What is worth trying at the moment.
 
-use raft_sim::{Command, Op, World};
+use raft_sim::{Command, Op, World, sorting};
 
 use super::stores::{hearing, voters};
 
@@ -121,7 +121,7 @@ fn leaders(world: &World) -> Vec<u64> {
         .filter(|(_, raft)| raft.role() == raft_core::StateRole::Leader)
         .map(|(id, raft)| (raft.term(), id))
         .collect();
-    leaders.sort_unstable();
+    sorting::sort(&mut leaders);
     leaders.into_iter().map(|(_, id)| id).collect()
 }
 

@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use raft_sim::sorting;
 use wasm_bindgen::prelude::*;
 
 /// Number of frames in [`FrameTimes`].
@@ -90,7 +91,7 @@ impl FrameTimes {
     /// The time that the given share of the frames (0 to 1) did not exceed. 0 without frames.
     pub(crate) fn percentile(&self, share: f64) -> f64 {
         let mut sorted = self.times_ms.clone();
-        sorted.sort_by(f64::total_cmp);
+        sorting::sort_by(&mut sorted, f64::total_cmp);
         #[expect(clippy::cast_precision_loss, reason = "a few hundred")]
         let position = (sorted.len() as f64 * share).ceil() - 1.0;
         #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "clamped")]

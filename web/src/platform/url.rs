@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use raft_sim::sorting;
 use web_sys::window;
 
 /// The URL without its query and its fragment.
@@ -32,7 +33,7 @@ pub(crate) fn decode_pairs(fragment: &str) -> Option<BTreeMap<String, String>> {
         return None;
     }
     let pairs = fragment.split('&').filter_map(|pair| pair.split_once('='));
-    Some(pairs.map(|(name, text)| (name.to_owned(), unescaped(text))).collect())
+    Some(sorting::inserted(pairs.map(|(name, text)| (name.to_owned(), unescaped(text)))))
 }
 
 fn escaped(text: &str) -> String {

@@ -11,6 +11,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use js_sys::Array;
+use raft_sim::sorting;
 use wasm_bindgen::prelude::*;
 use web_sys::{IdbDatabase, IdbOpenDbRequest, IdbTransaction};
 
@@ -82,7 +83,7 @@ impl ClusterList {
         let found = self.find_unlisted().await?;
         let list = self.update(|list| list.add_missing(&found)).await?;
         let mut all: Vec<ClusterEntry> = list.entries.into_values().collect();
-        all.sort_by_key(|saved| Reverse((saved.used_ms, saved.id)));
+        sorting::sort_by_key(&mut all, |saved| Reverse((saved.used_ms, saved.id)));
         Ok(all)
     }
 

@@ -17,6 +17,7 @@
 use std::collections::BTreeMap;
 
 use bytes::{Buf, Bytes};
+use raft_sim::sorting;
 
 use super::batch::Engine;
 use super::error::{DamageKind, FileError};
@@ -58,7 +59,7 @@ impl ExportFile {
         file.bytes(cluster.as_deref().unwrap_or_default());
         let sound = peers.iter().map(|(&id, records)| (id, (1, records)));
         let damaged = damaged.iter().map(|(&id, damage)| (id, (0, &damage.readable)));
-        let all: BTreeMap<_, _> = sound.chain(damaged).collect();
+        let all: BTreeMap<_, _> = sorting::inserted(sound.chain(damaged));
         file.count(all.len());
         let mut records_count = 0;
         for (id, (is_sound, records)) in all {

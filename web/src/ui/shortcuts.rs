@@ -3,7 +3,7 @@
 
 use raft_core::StateRole;
 use raft_sim::timeline::TimelineError;
-use raft_sim::{ClockFault, Command, FlightFault, Op, World};
+use raft_sim::{ClockFault, Command, FlightFault, Op, World, sorting};
 
 use super::keys::ShortcutAction;
 use super::{Dialog, Selection, Tool, UiAction};
@@ -154,7 +154,7 @@ fn shifted_timers(world: &World, wanted: impl Fn(u32, u32) -> u32) -> Vec<Comman
             (raft.role() != StateRole::Leader && !node.is_paused()).then_some((left, id))
         })
         .collect();
-    left.sort_unstable();
+    sorting::sort(&mut left);
     let most = left.last().map_or(0, |&(left, _)| left);
     let commands = (0..).zip(&left).filter_map(|(position, &(left, peer))| {
         let ticks = left.saturating_sub(wanted(position, most).max(1));

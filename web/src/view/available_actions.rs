@@ -5,7 +5,7 @@ use raft_core::StateRole;
 use raft_sim::{
     ClientFault, ClockFault, Command, CrashPoint, DiskFault, FilterAction, FlightFault, LinkFault,
     Links, MachineState, MemberChange, MessageFilter, MessageInFlight, MessageKind, Op,
-    ProcessFault, Role, World,
+    ProcessFault, Role, World, sorting,
 };
 
 use crate::i18n::Lang;
@@ -193,7 +193,7 @@ fn members(actions: &mut ActionList, world: &World, id: u64, lang: Lang) {
 /// The messages on their way to `peer` in the order of their arrival. Held messages come last.
 pub(crate) fn inbox(world: &World, peer: u64) -> Vec<&MessageInFlight> {
     let mut flights: Vec<&MessageInFlight> = world.flights().filter(|f| f.to == peer).collect();
-    flights.sort_by_key(|flight| (flight.held, flight.arrives_us, flight.id));
+    sorting::sort_by_key(&mut flights, |flight| (flight.held, flight.arrives_us, flight.id));
     flights
 }
 

@@ -11,6 +11,7 @@ use raft_core::proto::raft_cmdpb::{
 use raft_kv::{MemEngine, key_layout};
 
 use super::Difference;
+use crate::sorting;
 
 /// The value of a key from the entry at an index on. None means that the key does not exist.
 type Version = (u64, Option<Bytes>);
@@ -35,7 +36,7 @@ impl Values {
         let version = |(key, value): (&[u8], &Bytes)| {
             (Bytes::copy_from_slice(key), vec![(index, Some(value.clone()))])
         };
-        Self { versions: pairs(engine).map(version).collect() }
+        Self { versions: sorting::inserted(pairs(engine).map(version)) }
     }
 
     fn get(&self, key: &[u8], version: u64) -> Option<&Bytes> {

@@ -54,7 +54,7 @@ impl App {
             Some(Ok(shared)) => self.act(session, UiAction::Act(SessionAction::Open(shared))),
             Some(Err(error)) => session.show_notice(NoticeKind::LinkRefused(error)),
             None if let Some(open) = RecordingAction::of_view(&launch.view) => {
-                session.act_on_recordings(open)
+                session.act_on_recordings(open);
             }
             None => self.look_as(ViewSettings::from_map(&launch.view)),
         }

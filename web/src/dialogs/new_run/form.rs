@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use raft_sim::{Reads, Scenario, Settings, Span, TimedCommand};
+use raft_sim::{Reads, Scenario, Settings, Span, TimedCommand, sorting};
 
 use super::places::Place;
 use super::units::{NoNumber, Unit};
@@ -173,7 +173,7 @@ impl Form {
     fn of(scenario: &Scenario) -> Self {
         let text = |number: Number| (number, number.unit().text(number.of(scenario)));
         Self {
-            texts: Number::ALL.into_iter().map(text).collect(),
+            texts: sorting::inserted(Number::ALL.into_iter().map(text)),
             switches: scenario.settings,
             seed: scenario.seed.to_string(),
             bug: scenario.bug,

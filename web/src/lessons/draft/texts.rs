@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use raft_sim::lesson::{Question, QuestionTexts};
+use raft_sim::sorting;
 
 use super::LessonDraft;
 use crate::i18n::Lang;
@@ -250,5 +251,5 @@ pub(crate) fn labs_of_text(text: &str) -> BTreeMap<String, String> {
         let (course, part) = (course.trim(), part.trim());
         (!course.is_empty() && !part.is_empty()).then(|| (course.into(), part.into()))
     };
-    text.split([';', '；']).filter_map(pair).collect()
+    sorting::inserted(text.split([';', '；']).filter_map(pair))
 }

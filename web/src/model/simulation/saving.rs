@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use raft_kv::{Batches, Engines, MemEngine};
-use raft_sim::{JsonError, Resume, Scenario, ScenarioError, Settings, World, from_json};
+use raft_sim::{JsonError, Resume, Scenario, ScenarioError, Settings, World, from_json, sorting};
 use serde::{Deserialize, Serialize};
 
 use super::Simulation;
@@ -43,7 +43,9 @@ impl Simulation {
             now_us: record.now_us,
             epoch: contents.position.epoch,
             last_request: record.last_request,
-            disks: contents.peers.iter().map(|(&id, records)| (id, engines(records))).collect(),
+            disks: sorting::inserted(
+                contents.peers.iter().map(|(&id, records)| (id, engines(records))),
+            ),
         };
         let mut loaded = Self::of(World::resume(&record.scenario, resume)?, running);
         loaded.damaged = contents.damaged.keys().copied().collect();

@@ -14,7 +14,7 @@ mod tooltip;
 use std::rc::Rc;
 
 use raft_sim::lesson::Highlight;
-use raft_sim::{MessageKind, World};
+use raft_sim::{MessageKind, World, sorting};
 use yew::prelude::*;
 
 pub(crate) use self::legend::Legend;
@@ -323,7 +323,7 @@ fn moving(props: &PictureProps, layout: &Layout) -> Moving {
     });
     let mut messages: Vec<MovingMessage> = losses.chain(flights).chain(client).collect();
     // Heartbeats hide nothing.
-    messages.sort_by_key(|message| !message.look.is_beat());
+    sorting::sort_by_key(&mut messages, |message| !message.look.is_beat());
     Moving { messages, timers: timers.collect() }
 }
 

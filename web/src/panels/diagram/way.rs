@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use raft_core::eraftpb::MessageType::{MsgAppend, MsgAppendResponse};
 use raft_sim::timeline::{FlightRow, Mark, MarkKind, Tape, Timeline};
-use raft_sim::{EventKind, Op, World};
+use raft_sim::{EventKind, Op, World, sorting};
 
 use crate::model::entry_text::written_pair;
 use crate::model::request_keys::request_of;
@@ -217,7 +217,7 @@ fn deciding(tape: &Tape, world: &World, since_us: u64, commit: &Mark, index: u64
         .filter(|flight| is(flight, MsgAppendResponse) && flight.to == commit.peer)
         .filter(|flight| flight.index >= index)
         .collect();
-    answers.sort_by_key(|flight| flight.settled_in);
+    sorting::sort_by_key(&mut answers, |flight| flight.settled_in);
     let mut from = Vec::new();
     let mut deciding = BTreeSet::new();
     for answer in answers {

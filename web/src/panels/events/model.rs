@@ -6,7 +6,7 @@ use raft_core::eraftpb::MessageType;
 use raft_core::{Ballot, CommitBasis, Event, Rejected, StateRole};
 use raft_sim::recording::{Action, Observation};
 use raft_sim::timeline::{Mark, MarkKind, Timeline};
-use raft_sim::{Happening, HappeningKind, MessageInFlight, World};
+use raft_sim::{Happening, HappeningKind, MessageInFlight, World, sorting};
 
 use crate::i18n::Lang;
 use crate::model::observations;
@@ -135,7 +135,7 @@ fn forgotten(timeline: &Timeline, lang: Lang) -> Vec<Rc<EventLine>> {
     let tape = timeline.tape();
     let marks = tape.marks_between(0, first.at_us).chain(tape.commits_between(0, first.at_us));
     let mut marks: Vec<&Mark> = marks.filter(|mark| mark.event < first.event).collect();
-    marks.sort_by_key(|mark| mark.event);
+    sorting::sort_by_key(&mut marks, |mark| mark.event);
     let line = |(number, mark): (u64, &&Mark)| {
         let (text, topic, sign) = of_mark(world, mark, lang)?;
         Some(Rc::new(EventLine {

@@ -1,6 +1,6 @@
 //! Which peer reaches which, as a table and as six well-known networks.
 
-use raft_sim::{Command, LinkFault, Links, World};
+use raft_sim::{Command, LinkFault, Links, World, sorting};
 
 use crate::i18n::Lang;
 use crate::view::available_actions::{mend_direction, mend_directions};
@@ -57,7 +57,7 @@ impl Reach {
             }
         }
         // The smaller part has the shorter name.
-        parts.sort_by_key(Vec::len);
+        sorting::sort_by_key(&mut parts, Vec::len);
         Some(parts)
     }
 }
@@ -210,9 +210,9 @@ pub(super) fn networks(world: &World, chosen: Option<u64>) -> Vec<Network> {
         }
         let open = links.iter().flat_map(|(a, b)| [(ids[*a], ids[*b]), (ids[*b], ids[*a])]);
         let mut ways: Vec<_> = open.collect();
-        ways.sort_unstable();
+        sorting::sort(&mut ways);
         let mut present = now.open.clone();
-        present.sort_unstable();
+        sorting::sort(&mut present);
         let command = match shape {
             NetworkShape::Whole => Command::Heal,
             NetworkShape::TwoParts => Command::Partition { groups: vec![ids[..count / 2].into()] },

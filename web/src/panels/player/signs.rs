@@ -3,7 +3,7 @@
 use raft_sim::timeline::MarkKind;
 use raft_sim::{
     ClientFault, ClockFault, Command, FilterAction, FlightFault, LinkFault, MessageFilter,
-    TimedCommand,
+    TimedCommand, sorting,
 };
 
 use crate::widgets::icon::Icon;
@@ -103,7 +103,7 @@ fn of_link(fault: LinkFault) -> Icon {
 
 /// The signs that there is room for, from left to right.
 pub(super) fn with_room(mut signs: Vec<(u64, Sign)>) -> Vec<(u64, Sign)> {
-    signs.sort_by_key(|(at, _)| *at);
+    sorting::sort_by_key(&mut signs, |(at, _)| *at);
     let mut drawn: Vec<(u64, Sign)> = Vec::new();
     for (at, sign) in signs {
         match drawn.last_mut() {

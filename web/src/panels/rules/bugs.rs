@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use raft_sim::bugs::MinimalScenario;
+use raft_sim::sorting;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -36,7 +37,9 @@ pub(crate) fn Bugs(panel: &PanelProps) -> Html {
     };
     let mut shown: Vec<BugRow> = rows.iter().filter(|row| row.has(&words, lang)).copied().collect();
     // First list the bugs whose name contains the typed words, then those whose story does.
-    shown.sort_by_key(|row| !lang.bug(row.id).unwrap_or_default().contains(words.trim()));
+    sorting::sort_by_key(&mut shown, |row| {
+        !lang.bug(row.id).unwrap_or_default().contains(words.trim())
+    });
     let row = shown.iter().find(|row| Some(row.id) == *chosen).or_else(|| shown.first());
     let on_choose = {
         let chosen = chosen.clone();

@@ -2,7 +2,7 @@
 
 use raft_core::StateRole;
 use raft_kv::key_layout;
-use raft_sim::{Node, World};
+use raft_sim::{Node, World, sorting};
 
 use crate::model::entry_text::writes;
 
@@ -52,7 +52,7 @@ impl StoreView {
         let held = stores.iter().flat_map(|(_, pairs)| pairs.iter().map(|(key, _)| *key));
         let mut names: Vec<&[u8]> =
             held.chain(next.iter().map(|next| next.key.as_bytes())).collect();
-        names.sort_unstable();
+        sorting::sort(&mut names);
         names.dedup();
         let left_out = names.len().saturating_sub(KEYS_MAX);
         let line = |name: &&[u8]| {
