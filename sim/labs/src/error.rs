@@ -46,6 +46,20 @@ pub enum Error {
     /// The Go compiler has failed with this output.
     #[error("Go cannot build the lab:\n{0}")]
     Build(String),
+    /// The value of `-run` is no regular expression.
+    #[error("-run needs a regular expression, such as 3B: {0}")]
+    RunPattern(String),
+    /// The value of `-run` selects no test.
+    #[error("no test matches `{run}`. These can be recorded: [{}]", .all.join(" "))]
+    NoTest {
+        /// The value of `-run`.
+        run: String,
+        /// The names of the lab's tests.
+        all: Vec<String>,
+    },
+    /// The tests' program has refused a flag, or has died before the first test.
+    #[error("the tests do not start:\n{0}")]
+    TestsDoNotStart(String),
     /// A file cannot be read, written or run.
     #[error("{}: {source}", .path.display())]
     Io {

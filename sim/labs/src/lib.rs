@@ -8,6 +8,7 @@ mod error;
 mod go;
 mod lab;
 mod overlay;
+pub mod record;
 
 pub use child::ChildProgram;
 pub use error::{Error, Result};

@@ -1,6 +1,7 @@
 //! The command line.
 
 mod peers;
+mod record;
 
 use std::num::NonZeroUsize;
 use std::ops::Range;
@@ -12,6 +13,7 @@ use raft_sim::bugs::Bug;
 use raft_sim::{FaultClass, NemesisSettings};
 
 pub(crate) use self::peers::PeersArgs;
+pub(crate) use self::record::{RecordArgs, with_go_flags};
 
 const THREADS_MAX: usize = 1_024;
 
@@ -50,6 +52,8 @@ pub(crate) struct Args {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Action {
+    /// Run the tests of your lab (6.824, 6.5840, TinyKV) and record each
+    Record(RecordArgs),
     /// Judge a recording of your own Raft, and tell what happened
     Play(PlayArgs),
     /// Find a run that breaks your own Raft

@@ -7,6 +7,7 @@
 //! | `files.rs` | scenarios from files and links, and links to the page |
 //! | `run.rs` | `run`, `replay`, `shrink`, `report`: one scenario |
 //! | `trace.rs` | `trace`, `verify`: one scenario, line by line |
+//! | `record.rs` | the tests of a lab, recorded |
 //! | `play.rs`, `findings.rs` | a recording, and the rules that it breaks |
 //! | `peers/` | the search for a run that breaks the user's Raft |
 //! | `sweep.rs` | many seeds |
@@ -41,6 +42,8 @@ mod peers;
 #[cfg(not(target_arch = "wasm32"))]
 mod play;
 #[cfg(not(target_arch = "wasm32"))]
+mod record;
+#[cfg(not(target_arch = "wasm32"))]
 mod run;
 #[cfg(not(target_arch = "wasm32"))]
 mod sweep;
@@ -73,9 +76,10 @@ fn main() -> std::process::ExitCode {
     use args::Action;
     use clap::Parser as _;
 
-    let args = args::Args::parse();
+    let args = args::Args::parse_from(args::with_go_flags(std::env::args_os()));
     let out = output::Output::new(&args);
     let code = match args.action {
+        Action::Record(args) => record::record(&args, &out),
         Action::Play(args) => play::play(&args, &out),
         Action::Peers(args) => peers::peers(&args, &out),
         Action::Run(args) => run::run(&args, &out),

@@ -87,9 +87,9 @@ var (
 )
 
 type recCluster struct {
-	file  *os.File
-	peers map[int64]*recPeer // the latest life of each
-	notes map[string]bool
+	file     *os.File
+	peers    map[int64]*recPeer // the latest life of each
+	notes    map[string]bool
 	isDaemon bool
 }
 
@@ -106,9 +106,9 @@ type recPeer struct {
 	handlers     int   // the number of running RPC handlers
 	snapshot     int64
 	entries      []recEntry // after the snapshot
-	hasLog bool // false until its first `log` line
+	hasLog       bool       // false until its first `log` line
 	logIsUnknown bool
-	lastApplied int64
+	lastApplied  int64
 	offered      map[int64]bool // snapshots that CondInstallSnapshot may have refused
 }
 
@@ -440,14 +440,14 @@ func (p *recPeer) look() {
 		if old.role != "" && now.role == "candidate" && now.term == old.term+1 && now.vote == p.me {
 			events = append(events, `"timeout"`)
 		}
-		logEvents := p.logEvents(old.role == "leader" && now.role == "leader")
+		events = append(events, p.logEvents(old.role == "leader" && now.role == "leader")...)
 		if p.logIsUnknown {
 			now.commit = -1
 		}
 		if p.state = now; now != old {
 			events = append(events, now.event())
 		}
-		p.write(atomic.LoadInt64(&p.changedAt), append(events, logEvents...)...)
+		p.write(atomic.LoadInt64(&p.changedAt), events...)
 	})
 }
 

@@ -48,6 +48,11 @@ func recIsolate(network interface{}, isolated uint64) {
 	RecPartition(others)
 }
 
+func recNote(network interface{}, action string, values ...interface{}) {
+	recNetwork(network)
+	RecTester(`"do":"note","text":"The test `+action+`."`, values...)
+}
+
 func recRecover() {
 	rec.isolated = map[uint64]bool{}
 	RecTester(`"do":"heal"`)

@@ -59,8 +59,8 @@ type recPeer struct {
 	raft              *Raft
 	id                uint64
 	started           bool
-	depth             int // of nested calls
-	change []string // events that are not written yet
+	depth             int      // of nested calls
+	change            []string // events that are not written yet
 	state             recState
 	snapshot, applied uint64
 	entries           []pb.Entry // after the snapshot
@@ -88,8 +88,8 @@ var recRoles = map[StateType]string{StateFollower: "follower", StateCandidate: "
 // recCall runs before a method of the student, and its result after it. m may be nil.
 func recCall(r *Raft, m *pb.Message) func() {
 	if r == nil || r.RaftLog == nil { // newRaft is not written yet
- return func() {}
-}
+		return func() {}
+	}
 	rec.Lock()
 	defer rec.Unlock()
 	p := recPeerOf(r)
@@ -292,6 +292,8 @@ func (p *recPeer) look() {
 		p.add(`"start"`)
 		p.applied = r.RaftLog.applied
 	}
+	p.lookAtSnapshot()
+	p.lookAtLog()
 	if now := (recState{r.Term, r.Vote, r.RaftLog.committed, r.State}); now != p.state || !p.started {
 		role, ok := recRoles[now.role]
 		if !ok {
@@ -300,8 +302,6 @@ func (p *recPeer) look() {
 		p.state = now
 		p.add(`"state","term":%d,"role":"%s","vote":%d,"commit":%d`, now.term, role, now.vote, now.commit)
 	}
-	p.lookAtSnapshot()
-	p.lookAtLog()
 	p.lookAtApplied()
 	p.lookAtMessages()
 	p.flush()

@@ -1,0 +1,234 @@
+//! Runs a lab's own tests with a recorder added.
+//!
+//! Each test gets its own process. So a test that ends with `log.Fatalf` or a panic does not stop
+//! the others, and no goroutine of one test writes into the recording of the next.
+
+mod failure;
+mod lines;
+mod mit;
+mod tinykv;
+
+use std::fs::{self, File};
+use std::io;
+use std::path::{Path, PathBuf};
+use std::process::{Command, ExitStatus, Stdio};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::thread;
+use std::time::Duration;
+
+use regex_lite::Regex;
+use tempfile::TempDir;
+
+use crate::error::{Error, Result};
+use crate::go::Go;
+use crate::lab::{Course, Lab};
+use crate::overlay::Overlay;
+
+/// Go 1.16 has brought `-overlay`.
+const OLDEST_GO: u32 = 16;
+/// Larger files in a package are old logs, not settings that a test reads.
+const COPIED_BYTES_MAX: u64 = 1 << 20;
+
+/// The options of `go test`.
+#[derive(Clone, Debug, Default)]
+pub struct TestOptions {
+    /// The regular expression of `-run`. If it is empty, all tests run.
+    pub run: String,
+    /// Flags for the compiler, such as `-race`.
+    pub build_flags: Vec<String>,
+    /// Flags for the tests' program, such as `-test.timeout=1m`.
+    pub test_flags: Vec<String>,
+}
+
+/// A lab's tests, built with the recorder.
+#[derive(Debug)]
+pub struct Recorder {
+    overlay: Overlay,
+    options: TestOptions,
+    tests: Vec<Test>,
+    /// The program of one peer, in the labs since 2026.
+    daemon: Option<PathBuf>,
+}
+
+/// A test of the lab.
+#[derive(Clone, Debug)]
+pub struct Test {
+    /// The name of its function.
+    pub name: String,
+    package: String,
+    program: PathBuf,
+}
+
+/// The result of one test.
+#[derive(Debug)]
+pub struct TestRun {
+    /// The lines of the output that say why the test has failed. None if it has passed.
+    pub failure: Option<String>,
+    /// The JSON lines. None if the test has not run a Raft.
+    pub recording: Option<String>,
+    /// The file with all that the test has printed. It is removed with this value.
+    pub output: PathBuf,
+    _folder: TempDir,
+}
+
+impl Recorder {
+    /// Builds the tests that `options` selects.
+    ///
+    /// # Errors
+    /// Go is missing, the lab does not compile, or no test matches.
+    pub fn build(lab: &Lab, options: TestOptions) -> Result<Self> {
+        let go = Go::find(OLDEST_GO)?;
+        let wanted = Regex::new(options.run.split('/').next().unwrap_or_default())
+            .map_err(|error| Error::RunPattern(error.to_string()))?;
+        let (overlay, packages) = Self::overlay(lab)?;
+        let mut recorder = Self { overlay, options, tests: Vec::new(), daemon: None };
+        let mut all = Vec::new();
+        for package in packages {
+            let mut names = declared_tests(&recorder.overlay, &package)?;
+            all.extend(names.iter().cloned());
+            names.retain(|name| wanted.is_match(name));
+            if !names.is_empty() {
+                recorder.add_tests(&go, &package, &names)?;
+            }
+        }
+        if recorder.tests.is_empty() {
+            return Err(Error::NoTest { run: recorder.options.run, all });
+        }
+        if let Some(main) = mit::daemon_source(lab) {
+            let flags = &recorder.options.build_flags;
+            recorder.daemon = Some(recorder.overlay.build(&go, &main, flags)?);
+        }
+        Ok(recorder)
+    }
+
+    /// The selected tests, in Go's order.
+    pub fn tests(&self) -> &[Test] {
+        &self.tests
+    }
+
+    /// Runs one test. If `interrupted` becomes true, the test is stopped and counts as failed.
+    ///
+    /// # Errors
+    /// The temporary folder cannot be used.
+    pub fn run(&self, test: &Test, interrupted: &AtomicBool) -> Result<TestRun> {
+        self.try_run(test, interrupted).map_err(Error::at(self.overlay.folder()))
+    }
+
+    /// Returns the lab with the recorder, and its packages with tests.
+    fn overlay(lab: &Lab) -> Result<(Overlay, Vec<String>)> {
+        let mut overlay = Overlay::new(lab)?;
+        // The student may have added the recorder already.
+        for file in lab.go_files(&lab.package) {
+            if overlay.read(&file)?.contains("var recGivenFile =") {
+                overlay.put(&file, "package raft\n");
+            }
+        }
+        let packages = match lab.course {
+            Course::Mit | Course::Mit2025 => mit::add_recorder(&mut overlay)?,
+            Course::TinyKv => tinykv::add_recorder(&mut overlay)?,
+        };
+        Ok((overlay, packages))
+    }
+
+    /// Only the program knows which of `names` are not in a comment or behind a build tag.
+    fn add_tests(&mut self, go: &Go, package: &str, names: &[String]) -> Result<()> {
+        let program = self.overlay.build_tests(go, package, &self.options.build_flags)?;
+        let list = || {
+            let folder = TempDir::new_in(self.overlay.folder())?;
+            let mut command = self.command(&program, package, folder.path())?;
+            command.args(&self.options.test_flags).arg("-test.list=.").output()
+        };
+        let output = list().map_err(Error::at(&program))?;
+        if !output.status.success() {
+            let text = String::from_utf8_lossy(&output.stderr);
+            let reason = text.split("\nUsage of").next().unwrap_or_default();
+            return Err(Error::TestsDoNotStart(reason.trim().to_owned()));
+        }
+        for name in String::from_utf8_lossy(&output.stdout).lines().map(str::to_owned) {
+            if names.contains(&name) {
+                self.tests.push(Test { name, package: package.into(), program: program.clone() });
+            }
+        }
+        Ok(())
+    }
+
+    fn try_run(&self, test: &Test, interrupted: &AtomicBool) -> io::Result<TestRun> {
+        let folder = TempDir::new_in(self.overlay.folder())?;
+        let (raw, output) = (folder.path().join("raw.jsonl"), folder.path().join("output.txt"));
+        let subtests = self.options.run.find('/').map_or("", |at| &self.options.run[at..]);
+        let mut command = self.command(&test.program, &test.package, folder.path())?;
+        command.arg(format!("-test.run=^{}${subtests}", test.name)).args(&self.options.test_flags);
+        let file = File::create(&output)?;
+        command.env("RAFT_RECORDING", &raw).stdout(file.try_clone()?).stderr(file);
+        let failure = match wait(&mut command, interrupted)? {
+            Some(status) if status.success() => None,
+            Some(status) => {
+                let text = failure::excerpt(io::BufReader::new(File::open(&output)?))?;
+                Some(if text.is_empty() { format!("The test ended with {status}.") } else { text })
+            }
+            None => Some("The test was interrupted.".to_owned()),
+        };
+        // A recording is for sharing, so it does not name the student's home folder.
+        let root = format!("{}/", self.overlay.lab().root.display()).replace('\\', "/");
+        let failure = failure.map(|text| text.replace(&root, ""));
+        let raw = if raw.exists() { fs::read(raw)? } else { Vec::new() };
+        let recording =
+            lines::finish(&String::from_utf8_lossy(&raw), &test.name, failure.as_deref());
+        Ok(TestRun { failure, recording, output, _folder: folder })
+    }
+
+    /// Tests write logs and databases, so they run in a copy of their package inside `folder`.
+    fn command(&self, program: &Path, package: &str, folder: &Path) -> io::Result<Command> {
+        let (lab, src) = (self.overlay.lab(), folder.join("src"));
+        copy_data_files(&lab.root.join(package), &src.join(package))?;
+        if let Some(daemon) = &self.daemon {
+            // The tester looks for it there.
+            fs::create_dir_all(src.join("main"))?;
+            fs::hard_link(daemon, src.join("main").join(mit::DAEMON))?;
+        }
+        let mut command = Command::new(program);
+        command.current_dir(src.join(package)).stdin(Stdio::null());
+        if lab.course == Course::TinyKv {
+            command.env("TMPDIR", folder).env("TMP", folder);
+        }
+        Ok(command)
+    }
+}
+
+fn declared_tests(overlay: &Overlay, package: &str) -> Result<Vec<String>> {
+    let test = Regex::new(r"(?m)^\s*func\s+(Test[^\s(]*)\s*\(\w+ \*testing\.T\)")?;
+    let mut names = Vec::new();
+    for file in overlay.lab().go_files(package) {
+        names.extend(test.captures_iter(&overlay.read(&file)?).map(|found| found[1].to_owned()));
+    }
+    names.retain(|name| overlay.lab().course != Course::TinyKv || tinykv::is_recordable(name));
+    Ok(names)
+}
+
+fn copy_data_files(from: &Path, to: &Path) -> io::Result<()> {
+    fs::create_dir_all(to)?;
+    for entry in fs::read_dir(from)?.flatten() {
+        let (path, metadata) = (entry.path(), entry.metadata()?);
+        let ending = path.extension().unwrap_or_default();
+        let is_data = ["go", "jsonl", "log"].iter().all(|other| ending != *other);
+        if metadata.is_dir() && entry.file_name() != ".git" {
+            copy_data_files(&path, &to.join(entry.file_name()))?;
+        } else if metadata.is_file() && is_data && metadata.len() <= COPIED_BYTES_MAX {
+            fs::copy(path, to.join(entry.file_name()))?;
+        }
+    }
+    Ok(())
+}
+
+/// Runs the command. Returns none if it was interrupted.
+fn wait(command: &mut Command, interrupted: &AtomicBool) -> io::Result<Option<ExitStatus>> {
+    let mut child = command.spawn()?;
+    while !interrupted.load(Ordering::Relaxed) {
+        if let Some(status) = child.try_wait()? {
+            return Ok(Some(status));
+        }
+        thread::sleep(Duration::from_millis(10));
+    }
+    child.kill()?;
+    child.wait().map(|_| None)
+}
