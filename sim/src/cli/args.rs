@@ -17,6 +17,12 @@ pub(crate) use self::record::{RecordArgs, with_go_flags};
 
 const THREADS_MAX: usize = 1_024;
 
+/// A released program names the published page, any other that of `cargo xtask serve`.
+const PAGE: &str = match option_env!("RAFT_PLAYGROUND_PAGE") {
+    Some(url) => url,
+    None => "http://127.0.0.1:8080/",
+};
+
 const EXAMPLES: &str = "\
 Examples:
   raft-sim sweep --seeds 0..10000                 run 10,000 seeds on all cores
@@ -46,7 +52,7 @@ pub(crate) struct Args {
     #[arg(long, short, global = true)]
     pub(crate) quiet: bool,
     /// Where the page is that links open
-    #[arg(long, global = true, value_name = "URL", default_value = "http://127.0.0.1:8080/")]
+    #[arg(long, global = true, value_name = "URL", default_value = PAGE)]
     pub(crate) page: String,
 }
 
