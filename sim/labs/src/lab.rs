@@ -51,6 +51,13 @@ impl Lab {
         if let (true, Some(root)) = (found.is_empty(), module_root(&start)) {
             found = search(root, 1)?;
         }
+        // A backup of raft.go has no tests beside it.
+        let has_tests = |(folder, _): &(PathBuf, Course)| {
+            go_file_names(folder).any(|name| name.ends_with("_test.go"))
+        };
+        if found.iter().any(has_tests) {
+            found.retain(has_tests);
+        }
         match found.as_slice() {
             [] => Err(Error::NoLab(path.to_owned())),
             [(folder, course)] => Self::at(folder, *course),

@@ -298,7 +298,7 @@ var recRaft = struct {
 	term:          recFind(recRaftType, recIsNumber, `cur.*term.*`, `(my|now)?term(id)?`),
 	vote:          recFind(recRaftType, recIsNumber, `voted?(for|to).*`, `voted?`),
 	role:          recFind(recRaftType, recIsRole, `.*role`, `stat(e|us)`, `(cur.*|raft|server|node|peer|my)(stat(e|us)|type)`, `identity|mode|isleader`),
-	commit:        recFind(recRaftType, recIsNumber, `(last)?commit(t?ed)?(log)?`+recIndexName+`?`),
+	commit:        recFind(recRaftType, recIsNumber, `(last)?commit(t?ed)?(log)?`+recIndexName+`?`, `(cur|high|max|last|log).*commit.*`+recIndexName),
 	log:           recFind(recRaftType, recIsLog, `logs?`, `.*(log|entr).*`, `.*`),
 	snapshotIndex: recFind(recRaftType, recIsNumber, `lastincluded?`+recIndexName, recSnapshotName+recIndexName),
 	snapshotTerm:  recFind(recRaftType, recIsNumber, recSnapshotName+`term`),
@@ -441,9 +441,7 @@ func (p *recPeer) look() {
 			events = append(events, `"timeout"`)
 		}
 		events = append(events, p.logEvents(old.role == "leader" && now.role == "leader")...)
-		if p.logIsUnknown {
-			now.commit = -1
-		}
+		now.commit = p.absoluteCommit(now.commit)
 		if p.state = now; now != old {
 			events = append(events, now.event())
 		}
@@ -460,6 +458,25 @@ func (p *recPeer) readState() recState {
 		}
 	}
 	return recState{term, recRaft.vote.number(p.raft), recRaft.commit.index(p.raft), p.readRole(term)}
+}
+
+// absoluteCommit allows for a Raft whose commit index counts from its snapshot.
+func (p *recPeer) absoluteCommit(commit int64) int64 {
+	if p.logIsUnknown || commit < 0 {
+		return -1
+	}
+	if p.snapshot > 0 && recLayout.CommitIsRelative == nil {
+		p.cluster.loadLayout()
+	}
+	if p.snapshot > 0 && recLayout.CommitIsRelative == nil {
+		isRelative := commit == p.state.commit-p.snapshot
+		recLayout.CommitIsRelative = &isRelative
+		p.cluster.saveLayout()
+	}
+	if p.snapshot > 0 && *recLayout.CommitIsRelative {
+		return p.snapshot + commit
+	}
+	return commit
 }
 
 // readRole learns the student's constants from the first election: a peer starts as a follower,
@@ -510,6 +527,8 @@ type recEntry struct {
 var recLayout struct {
 	Bias  int64  // 1 if the first entry has index 0
 	Shift *int64 // the index of log[0] minus that of the snapshot
+
+	CommitIsRelative *bool
 }
 
 // A restarted daemon cannot learn the layout again, so it reads this file.
@@ -674,11 +693,11 @@ var recFieldsByType = map[reflect.Type]*recFields{} // under recGuard
 func recFieldsOf(t reflect.Type) *recFields {
 	if recFieldsByType[t] == nil {
 		recFieldsByType[t] = &recFields{
-			term:       recFind(t, recIsNumber, `term`, `(cur.*|leader|candidate|follower|reply|log|entry|command)s?term`, `term.*`),
+			term:       recFind(t, recIsNumber, `term`, `(cur.*|leader|candidate|follower|reply|log|entry|command)s?term`, `.*term.*`),
 			entryIndex: recFind(t, recIsNumber, `(log|entry)?(index|idx)`, `commandindex`),
 			command:    recFind(t, recIs(reflect.Interface), `command|cmd`, `.*`),
-			index:      recFind(t, recIsNumber, `pre.*`+recIndexName, `.*last.*log`+recIndexName, `.*(last|snap).*`+recIndexName),
-			logTerm:    recFind(t, recIsNumber, `pre.*term`, `.*(last|snap).*term`),
+			index:      recFind(t, recIsNumber, `pre.*`+recIndexName, `.*last.*log`+recIndexName, `.*(last|snap).*`+recIndexName, `.*index.*before.*`),
+			logTerm:    recFind(t, recIsNumber, `pre.*term`, `.*(last|snap).*term`, `.*term.*before.*`),
 			entries:    recFind(t, recIsLog, `.*`),
 			commit:     recFind(t, recIsNumber, `.*commit.*`),
 			preVote:    recFind(t, recIs(reflect.Bool), `(is)?pre(vote)?`),
@@ -808,6 +827,8 @@ func (p *recPeer) send(to int, method string, encoded []byte) (id int64, wrapped
 		p.write(recNow(), event+recKnown("commit", fields.commit.index(args)))
 		if isRecorded = true; kind == "vote" {
 			p.askedInTerm = fields.term.number(args)
+		} else if kind == "append" && p.state.term == 0 && fields.term.number(args) > 0 {
+			p.cluster.note("Raft changes its state without its lock, so states and logs may appear late or never.")
 		}
 	})
 	if !isRecorded {

@@ -1,0 +1,34 @@
+//! `raft-sim record` and the one-file recorders, on copies of the Rafts in `tests/labs`.
+
+#![cfg(test)]
+#![cfg(not(target_arch = "wasm32"))]
+
+#[allow(unreachable_pub, reason = "several crates include this file")]
+#[path = "../../../tests/labs/copy.rs"]
+mod copy;
+mod student;
+mod with_go;
+
+use raft_labs::{Course, Lab};
+use student::{Student, refusal};
+
+#[test]
+fn a_lab_is_found_from_its_repository_its_package_a_file_and_a_neighbour() {
+    let student = Student::new("mit", None);
+    student.write("../../backup/raft.go", &student.read("raft.go"));
+    for path in ["../..", ".", "raft.go", "../labrpc"] {
+        let lab = Lab::find(&student.raft.join(path)).unwrap();
+        assert_eq!((lab.course, &*lab.module, &*lab.package), (Course::Mit, "6.5840", "raft"));
+    }
+    student.write("../../backup/raft_test.go", "package raft");
+    let error = refusal(&mut student.command(""));
+    assert!(error.contains("several Rafts") && error.contains("backup"), "{error}");
+}
+
+#[test]
+fn a_folder_without_a_raft_and_a_machine_without_go_get_advice() {
+    let student = Student::new("tinykv", None);
+    assert!(refusal(student.command("").env("PATH", "")).contains("https://go.dev/dl/"));
+    student.remove("raft.go");
+    assert!(refusal(&mut student.command("")).contains("folder with your raft.go"));
+}
