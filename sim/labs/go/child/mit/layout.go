@@ -94,9 +94,8 @@ func (l *layout) observe(p *peer, a *protocol.Answer) {
 		state["commit"] = max(commit+l.shift, 0)
 	}
 	if slice := logField.in(raft); slice.IsValid() {
-		if saved := findSnapshot(p.saved()...); saved.Index > p.snapshot.Index {
-			p.snapshot = saved
-		}
+		// A Raft may shorten its log now and save the snapshot later.
+		p.raiseSnapshot(findSnapshot(p.persister, raft))
 		log := l.locate(readEntries(slice), p.snapshot, p.cluster.proposals)
 		for i, entry := range log.Entries {
 			log.Entries[i].Command = asProposed(entry.Command)

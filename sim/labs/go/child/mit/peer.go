@@ -81,21 +81,14 @@ func (p *peer) method(name string) reflect.Value {
 	return reflect.ValueOf(p.raft).MethodByName(name)
 }
 
-// saved returns the contents of the persister, whose methods differ from year to year.
-func (p *peer) saved() (contents [][]byte) {
-	for _, field := range byteFields(p.persister) {
-		contents = append(contents, field.Bytes())
-	}
-	return contents
-}
-
 func (p *peer) crash() {
 	p.life.End()
 	// The old goroutines keep the old persister, so their late writes are lost.
-	contents := p.saved()
+	// The copy goes by fields, because the methods differ from year to year.
+	saved := byteFields(p.persister)
 	p.persister = reflect.New(p.persister.Type().Elem())
 	for i, field := range byteFields(p.persister) {
-		field.SetBytes(bytes.Clone(contents[i]))
+		field.SetBytes(bytes.Clone(saved[i].Bytes()))
 	}
 	for _, call := range p.handling {
 		call.fail()

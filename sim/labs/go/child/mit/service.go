@@ -46,22 +46,36 @@ func encodeSnapshot(snapshot protocol.Snapshot) []byte {
 	return binary.BigEndian.AppendUint64(data, uint64(snapshot.Term))
 }
 
-// findSnapshot returns the newest snapshot in the contents, or one with index 0.
-func findSnapshot(contents ...[]byte) (newest protocol.Snapshot) {
-	for _, content := range contents {
-		var found protocol.Snapshot
-		_, rest, _ := bytes.Cut(content, []byte(snapshotMark))
-		if _, err := binary.Decode(rest, binary.BigEndian, &found); err == nil && found.Index > newest.Index {
-			newest = found
+// decodeSnapshot returns index 0 if the data has no snapshot.
+func decodeSnapshot(data []byte) (snapshot protocol.Snapshot) {
+	if _, rest, _ := bytes.Cut(data, []byte(snapshotMark)); len(rest) >= 16 {
+		snapshot.Index, snapshot.Term = int64(binary.BigEndian.Uint64(rest)), int64(binary.BigEndian.Uint64(rest[8:]))
+	}
+	return snapshot
+}
+
+// findSnapshot returns the newest snapshot in the fields of these structs.
+func findSnapshot(holders ...reflect.Value) (newest protocol.Snapshot) {
+	for _, holder := range holders {
+		for _, field := range byteFields(holder) {
+			if found := decodeSnapshot(field.Bytes()); found.Index > newest.Index {
+				newest = found
+			}
 		}
 	}
 	return newest
 }
 
+func (p *peer) raiseSnapshot(snapshot protocol.Snapshot) {
+	if snapshot.Index >= p.snapshot.Index {
+		p.snapshot = snapshot
+	}
+}
+
 func startService(p *peer, applyMsg reflect.Type) *service {
 	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, applyMsg), 0)
 	s := &service{peer: p, applyCh: applyCh, compactCh: make(chan protocol.Snapshot)}
-	s.noteSnapshot(findSnapshot(p.saved()...).Index)
+	s.noteSnapshot(findSnapshot(p.persister))
 	p.life.Go(s.run)
 	return s
 }
@@ -78,6 +92,7 @@ func (s *service) run() {
 		}
 		if snapshot, ok := value.Interface().(protocol.Snapshot); ok {
 			invoke(s.peer.method("Snapshot"), snapshot.Index, encodeSnapshot(snapshot))
+			s.peer.cluster.post(func() { s.peer.raiseSnapshot(snapshot) })
 		} else if valid := snapshotValidField.in(value); valid.IsValid() && valid.Bool() {
 			s.install(value)
 		} else if valid := commandValidField.in(value); !valid.IsValid() || valid.Bool() {
@@ -97,12 +112,14 @@ func (s *service) install(message reflect.Value) {
 	index, _ := number(snapshotIndexField.in(message))
 	term, _ := number(snapshotTermField.in(message))
 	if raft, asks := s.peer.raft.(conditionalInstaller); !asks || raft.CondInstallSnapshot(int(term), int(index), data.Bytes()) {
-		snapshot := findSnapshot(data.Bytes())
-		s.peer.cluster.post(func() { s.noteSnapshot(snapshot.Index) })
+		snapshot := decodeSnapshot(data.Bytes())
+		s.peer.cluster.post(func() { s.noteSnapshot(snapshot) })
 	}
 }
 
-func (s *service) noteSnapshot(index int64) {
+func (s *service) noteSnapshot(snapshot protocol.Snapshot) {
+	s.peer.raiseSnapshot(snapshot)
+	index := snapshot.Index
 	if index != s.lastIndex {
 		s.peer.applied = append(s.peer.applied, protocol.Event{"index": index, "snapshot": true})
 	}

@@ -214,3 +214,11 @@ fn unwritten_parts_are_named() {
     student.remove("replication.go");
     assert!(student.try_build().unwrap_err().to_string().contains("is not written"));
 }
+
+#[test]
+#[ignore = "needs Go"]
+fn a_snapshot_that_is_saved_later_does_not_look_like_a_cut_log() {
+    let student = Student::new("mit");
+    student.replace("snapshot.go", "rf.persist()", "");
+    Run::new(&student.build(), 1).catch_up();
+}
