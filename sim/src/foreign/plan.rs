@@ -78,7 +78,8 @@ impl Plan {
         let latency = rng.pick(&[FAST_LATENCY, Span { min_us: 2_000, max_us: 60_000 }]);
         let mut scenario = empty_scenario(seed, rng.pick(&[3, 3, 5]), latency);
         // A child is slow, so the faults of a long run are packed into a short one.
-        let density = rng.pick(&[2, 4, 8]);
+        let density = rng.pick(&[2, 2, 4, 8]);
+        let shifts = density == 2;
         let settings = NemesisSettings {
             faults_us: Some(FAULTS_US * density),
             peers: Some(scenario.peers),
@@ -87,18 +88,23 @@ impl Plan {
             classes: CLASSES.into(),
             ..NemesisSettings::default()
         };
-        if rng.chance(400) {
+        if !shifts && rng.chance(600) {
             scenario.commands.push(TimedCommand { at_us: 0, command: slow_votes(&mut rng) });
         }
         for TimedCommand { at_us, command } in Nemesis::scenario(seed, &settings).commands {
             let command = match command {
                 Command::HealAll => continue,
+                Command::Partition { .. } | Command::Heal if shifts => continue,
                 Command::Request { .. } => {
                     Command::request(Op::Put { key: "x".into(), value: String::new() })
                 }
                 fault => fault,
             };
             scenario.commands.push(TimedCommand { at_us: at_us / density, command });
+        }
+        if shifts {
+            scenario.commands.extend(shifting_partitions(&mut rng, scenario.peers));
+            scenario.commands.sort_by_key(|timed| timed.at_us);
         }
         Self { faults: Faults::Timed(Box::new(scenario)), snapshots: false }
     }
@@ -156,9 +162,24 @@ fn empty_scenario(seed: u64, peers: u64, latency: Span) -> Scenario {
     Scenario { peers, settings, ..Scenario::new(seed) }
 }
 
+/// Cuts off one minority after the other, each for about an election. Logs then diverge, and get
+/// no time to be repaired.
+fn shifting_partitions(rng: &mut WorldRng, peers: u64) -> Vec<TimedCommand> {
+    let lasts = Span { min_us: 400_000, max_us: rng.pick(&[1_200_000, 2_400_000]) };
+    let (mut commands, mut at_us, mut first) = (Vec::new(), rng.in_span(lasts), rng.below(peers));
+    while at_us < FAULTS_US {
+        first += 1 + rng.below(peers - 1);
+        let minority = (first..first + peers / 2).map(|at| at % peers + 1).collect();
+        commands
+            .push(TimedCommand { at_us, command: Command::Partition { groups: vec![minority] } });
+        at_us += rng.in_span(lasts);
+    }
+    commands
+}
+
 /// Slow votes make candidates meet in one term, and make answers outlive their election.
 fn slow_votes(rng: &mut WorldRng) -> Command {
-    let what = FilterAction::Delay { delay_us: rng.pick(&[60_000, 150_000, 300_000]) };
+    let what = FilterAction::Delay { delay_us: rng.pick(&[60_000, 150_000, 300_000, 500_000]) };
     let (kinds, for_us) = (vec![MessageKind::Votes], Some(FAULTS_US / rng.pick(&[1, 3])));
     Command::Rule { rule: MessageFilter { on: Links::All, kinds, what, for_us, count: None } }
 }

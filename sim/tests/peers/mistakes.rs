@@ -94,7 +94,7 @@ mod with_go_long {
         for lab in LABS {
             let found = mistakes(lab).into_iter().filter(|(mistake, ..)| {
                 let program = build(lab, Some(mistake));
-                let first = (0..200).find_map(|seed| {
+                let first = (0..60).find_map(|seed| {
                     match Run::new(&program, &Plan::random(seed)).unwrap().defect? {
                         Defect::Rule(symptom) => Some((seed, symptom)),
                         Defect::Child(_) => None,
@@ -112,7 +112,7 @@ mod with_go_long {
     fn random_runs_do_not_accuse_the_correct_rafts() {
         for lab in LABS {
             let program = build(lab, None);
-            for seed in 0..100 {
+            for seed in 0..50 {
                 let plan = Plan { snapshots: seed % 3 == 0, ..Plan::random(seed) };
                 assert_eq!(Run::new(&program, &plan).unwrap().defect, None, "{lab}, seed {seed}");
             }

@@ -48,7 +48,8 @@ pub(super) fn search(program: &Program, args: &PeersArgs, out: &Output) -> Resul
         if !missed.is_empty() {
             out.say(&format!("your Raft never got into the situation of: {}", missed.join(", ")));
         }
-        out.say("a search proves nothing: --time 10m searches longer, --snapshots adds snapshots");
+        let snapshots = if args.snapshots { "" } else { ", --snapshots adds snapshots" };
+        out.say(&format!("other runs may still fail: --time searches longer{snapshots}"));
     }
     let failures = failures.into_iter().map(|run| follow_up(run, program, args, out));
     let failures = failures.collect::<Result<Vec<_>, _>>()?;
