@@ -1,0 +1,81 @@
+//! The state that all clones of a recorder share: the writer, the clock and the ids of messages.
+
+use std::collections::VecDeque;
+use std::io::{self, Write};
+use std::time::Instant;
+
+use serde_json::Value;
+
+use crate::values::Message;
+
+/// The number of the latest messages that may still arrive.
+const WINDOW: usize = 10_000;
+
+struct Sent {
+    id: u64,
+    message: Message,
+    has_arrived: bool,
+}
+
+pub(crate) struct Output {
+    writer: Box<dyn Write + Send>,
+    /// The first error of the writer.
+    error: Option<io::Error>,
+    started: Instant,
+    /// The time of the test's own clock.
+    virtual_us: Option<u64>,
+    last_us: u64,
+    /// The newest comes first.
+    sent: VecDeque<Sent>,
+}
+
+impl Output {
+    pub(crate) fn new(writer: Box<dyn Write + Send>) -> Self {
+        let started = Instant::now();
+        Self { writer, error: None, started, virtual_us: None, last_us: 0, sent: VecDeque::new() }
+    }
+
+    pub(crate) fn set_time_us(&mut self, now_us: u64) {
+        self.virtual_us = Some(now_us);
+    }
+
+    /// Each call gets a later time, because lines of a peer with the same time are one change.
+    pub(crate) fn next_time_us(&mut self) -> u64 {
+        let real_us = || u64::try_from(self.started.elapsed().as_micros()).unwrap_or(u64::MAX);
+        self.last_us = self.virtual_us.unwrap_or_else(real_us).max(self.last_us.saturating_add(1));
+        self.last_us
+    }
+
+    pub(crate) fn write(&mut self, line: &Value) {
+        if self.error.is_none() {
+            self.error = self.writer.write_all(format!("{line}\n").as_bytes()).err();
+        }
+    }
+
+    pub(crate) fn finish(&mut self) -> io::Result<()> {
+        match &self.error {
+            Some(error) => Err(io::Error::new(error.kind(), error.to_string())),
+            None => self.writer.flush(),
+        }
+    }
+
+    /// Returns the id of the message.
+    pub(crate) fn send(&mut self, message: Message) -> u64 {
+        let id = self.sent.front().map_or(1, |last| last.id + 1);
+        self.sent.truncate(WINDOW);
+        self.sent.push_front(Sent { id, message, has_arrived: false });
+        id
+    }
+
+    /// The id of the newest equal message that has not arrived. If all have, this one is a copy.
+    pub(crate) fn receive(&mut self, message: &Message) -> Option<u64> {
+        let mut copied = None;
+        for sent in self.sent.iter_mut().filter(|sent| sent.message == *message) {
+            if !std::mem::replace(&mut sent.has_arrived, true) {
+                return Some(sent.id);
+            }
+            copied = copied.or(Some(sent.id));
+        }
+        copied
+    }
+}
