@@ -1,8 +1,8 @@
 //! Times as programs write them into their logs.
 
-use std::collections::BTreeSet;
-
 use crate::input::json::Decimal;
+use crate::recording::STEP_US;
+use crate::sorting;
 
 const SECOND_US: u64 = 1_000_000;
 const DAY_S: u64 = 86_400;
@@ -71,18 +71,18 @@ fn decimal(text: &str, places: i32) -> Option<(u64, &str)> {
 /// each, because a recording would take them for one change. If no line has a time, they count steps.
 pub(super) fn in_order(times: &[Option<u64>]) -> Vec<(u64, usize)> {
     let Some(first_us) = times.iter().flatten().min() else {
-        return (0..times.len()).map(|at| (at as u64 * crate::recording::STEP_US, at)).collect();
+        return (0..times.len()).map(|at| (at as u64 * STEP_US, at)).collect();
     };
-    let (mut order, mut written_us) = (BTreeSet::new(), 0);
-    for (at, time) in (0_u64..).zip(times) {
+    let (mut order, mut written_us) = (Vec::new(), 0);
+    for (at, time) in times.iter().enumerate() {
         written_us = time.map_or(written_us, |time| time - first_us);
-        order.insert((written_us, at));
+        order.push((written_us, at));
     }
+    sorting::sort(&mut order);
     let mut free_us = 0;
-    let spread = |(written_us, at): (u64, u64)| {
-        let at_us = written_us.max(free_us);
+    for (at_us, _) in &mut order {
+        *at_us = free_us.max(*at_us);
         free_us = at_us.saturating_add(1);
-        Some((at_us, usize::try_from(at).ok()?))
-    };
-    order.into_iter().filter_map(spread).collect()
+    }
+    order
 }
