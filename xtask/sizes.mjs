@@ -17,7 +17,7 @@ const WASM_MAX = 800_000;
 const START_MAX = 860_000;
 const TOLERANCE = 1.5;
 // Not loaded before the page can be used.
-const LATER = /^(worker.*\.js|sw\.js|.*\.png|.*\.webmanifest)$/;
+const LATER = /^(worker.*\.js|sw\.js|.*\.png|.*\.webmanifest|.*\.go|.*\.jsonl)$/;
 
 const files = readdirSync(folder, { recursive: true, withFileTypes: true })
   .filter((entry) => entry.isFile())

@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use js_sys::{Function, Object, Promise};
 use raft_core::{StateRole, describe};
+use raft_sim::recording::{RecordedPeer, Vote};
 use raft_sim::timeline::TimelineError;
 use raft_sim::{Command, Happening, Op, Outcome, Reply, SharedRun, World};
 use serde::Serialize;
@@ -43,8 +44,9 @@ struct PeerState {
     failure: Option<String>,
     role: Option<&'static str>,
     term: u64,
-    vote: u64,
-    leader: u64,
+    /// In a recording, none if the vote is unknown or not given, because a peer may have the number 0.
+    vote: Option<u64>,
+    leader: Option<u64>,
     committed: u64,
     applied: u64,
     last_index: u64,
@@ -386,6 +388,9 @@ fn state(session: &Session) -> State {
 
 fn peers(world: &World) -> Vec<PeerState> {
     let nodes = world.nodes().map(|(id, node)| {
+        if let Some(peer) = world.recorded_peer(id) {
+            return recorded_peer(world.peer_number(id), peer);
+        }
         let raft = node.peer().map(raft_kv::Peer::raft);
         let role = raft.map_or(StateRole::Follower, raft_core::Raft::role);
         let state = raft.map(raft_core::Raft::hard_state).unwrap_or_default();
@@ -402,8 +407,8 @@ fn peers(world: &World) -> Vec<PeerState> {
             failure: node.failure().map(ToOwned::to_owned),
             role: raft.map(|_| describe::role(role)),
             term: state.term,
-            vote: state.vote,
-            leader: raft.map_or(0, raft_core::Raft::leader),
+            vote: Some(state.vote),
+            leader: Some(raft.map_or(0, raft_core::Raft::leader)),
             committed: state.commit,
             applied: raft.map_or(0, |raft| raft.log().applied()),
             last_index: raft.map_or(0, |raft| raft.log().last_index()),
@@ -412,4 +417,21 @@ fn peers(world: &World) -> Vec<PeerState> {
         }
     });
     nodes.collect()
+}
+
+fn recorded_peer(id: u64, peer: &RecordedPeer) -> PeerState {
+    PeerState {
+        id,
+        up: !peer.is_down,
+        failure: peer.error.as_deref().map(ToOwned::to_owned),
+        role: peer.state.role.filter(|_| !peer.is_down).map(describe::role),
+        term: peer.state.term.unwrap_or(0),
+        vote: if let Some(Vote::For(vote)) = peer.state.vote { Some(vote) } else { None },
+        leader: peer.leads().then_some(id),
+        committed: peer.state.commit.unwrap_or(0),
+        applied: peer.applied.unwrap_or(0),
+        last_index: peer.log.last_index().unwrap_or(0),
+        log: peer.log.entries_from(0).map(|(index, entry)| (index, entry.term)).collect(),
+        keys: Vec::new(),
+    }
 }

@@ -31,6 +31,9 @@ pub(super) fn tool_panel(tool: Tool, panel: &PanelProps) -> Html {
         Tool::Faults | Tool::Bugs | Tool::Search if is_recorded => {
             unavailable(panel.lang.recording_has_no_faults())
         }
+        Tool::Fields | Tool::Logs if is_recorded => {
+            unavailable(panel.lang.recording_has_no_fields())
+        }
         Tool::YourRaft | Tool::Recordings | Tool::Example | Tool::TestOutput | Tool::Patterns => {
             html! { <YourRaft panel={panel.clone()} {tool} /> }
         }

@@ -34,11 +34,15 @@ texts! {
     use_one_file { "Or add one Go file" "或加入一个 Go 文件" }
     use_program { "Or use raft-sim" "或使用 raft-sim" }
     or_search_faults { "Or search for a run that fails:" "或搜索会出错的运行：" }
-    add_recorder(folder: &str) {
-        "Put it into {{{folder}}}. Its first lines name the word to change."
-        "把它放入 {{{folder}}}。文件开头说明了要改哪个词。"
+    save_recorder { "Save recorder.go" "保存 recorder.go" }
+    add_recorder(old: &str, new: &str) {
+        "Put it beside {{raft.go}}. There, change {{{old}}} to {{{new}}}."
+        "放在 {{raft.go}} 旁边，并把其中的 {{{old}}} 改为 {{{new}}}。"
     }
-    recorder_writes { "Each test writes a {.jsonl} file." "每个测试写出一个 {.jsonl} 文件。" }
+    recorder_writes {
+        "Run it in that folder. Each test writes a file into {recordings/}."
+        "在该目录中运行。每个测试会在 {recordings/} 中写出一个文件。"
+    }
     other_recorders {
         "For raft-rs and raft-core, the crate {raft-recorder}. Others write a line of JSON for each event."
         "raft-rs 和 raft-core 可用 {raft-recorder}。其他实现为每个事件写一行 JSON。"
@@ -111,6 +115,10 @@ texts! {
         "A recording cannot be changed, so there is nothing to crash or cut."
         "运行记录无法更改，因此不能让节点崩溃或切断链路。"
     }
+    recording_has_no_fields {
+        "A recording has only the fields that you see when you select something."
+        "运行记录只包含选中对象时显示的那些字段。"
+    }
     share_recording(at: &str) {
         "One file holds the whole recording. Dropped on this page, it opens at this moment: {at} s."
         "一个文件即包含完整的运行记录。把它拖入本页面，就会在当前时刻（{at} 秒）打开。"
@@ -139,9 +147,9 @@ texts! {
         "This browser does not have the recording that the address names. Drop its file on the page."
         "此浏览器中没有地址所指的运行记录。请把它的文件拖入本页面。"
     }
-    example_missing {
-        "The example could not be loaded. Check the network, and try again."
-        "未能加载示例。请检查网络后再试。"
+    file_not_loaded(name: &str) {
+        "{name} could not be loaded. Check the network, and try again."
+        "未能加载 {name}。请检查网络后再试。"
     }
 }
 

@@ -16,7 +16,8 @@ pub(crate) fn save_bytes(name: &str, bytes: &[u8]) -> Option<()> {
     save_part(name, "application/octet-stream", &js_sys::Uint8Array::from(bytes))
 }
 
-fn save_part(name: &str, kind: &str, part: &JsValue) -> Option<()> {
+/// Saves a string, an array of bytes or a blob.
+pub(crate) fn save_part(name: &str, kind: &str, part: &JsValue) -> Option<()> {
     let document = window()?.document()?;
     let options = BlobPropertyBag::new();
     options.set_type(kind);

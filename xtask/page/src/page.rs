@@ -55,10 +55,15 @@ pub(crate) fn assemble(
     let (mut html, links) = take_links(&html)?;
     let mut files = Files::new();
     let mut styles = Vec::new();
-    for Link { rel, href } in &links {
+    for Link { rel, href, folder } in &links {
         match rel.as_str() {
             "css" => styles.push(read_text(www, href)?),
-            "copy-file" => drop(files.insert(href.clone(), read(www, href)?)),
+            "copy-file" => {
+                let name = href.rsplit('/').next().unwrap_or(href);
+                let path =
+                    folder.as_ref().map_or(name.to_owned(), |folder| format!("{folder}/{name}"));
+                files.insert(path, read(www, href)?);
+            }
             // The program, which is built already.
             "rust" => {}
             other => bail!("www/index.html has a data-trunk link with the unknown rel=\"{other}\""),
@@ -142,6 +147,8 @@ fn add_hashed(files: &mut Files, name: &str, bytes: Bytes) -> Hashed {
 struct Link {
     rel: String,
     href: String,
+    /// The folder of the page that a copy goes into.
+    folder: Option<String>,
 }
 
 /// Returns `html` without its `data-trunk` links, and these links.
@@ -160,7 +167,8 @@ fn take_links(html: &str) -> Result<(String, Vec<Link>)> {
             let (value, _) = tag.split_once(&format!("{name}=\""))?.1.split_once('"')?;
             Some(value.to_owned())
         };
-        let link = value("rel").zip(value("href")).map(|(rel, href)| Link { rel, href });
+        let folder = value("data-target-path");
+        let link = value("rel").zip(value("href")).map(|(rel, href)| Link { rel, href, folder });
         links.push(link.with_context(|| format!("<link{tag}> needs rel=\"…\" and href=\"…\""))?);
         // The line of the link is not left empty.
         rest.truncate(rest.trim_end().len());
@@ -223,6 +231,7 @@ mod tests {
             }
         }
         assert_eq!(html.matches("rel=\"stylesheet\"").count(), 1);
+        assert_ne!(files["mit/recorder.go"], files["tinykv/recorder.go"]);
     }
 
     #[test]
@@ -231,7 +240,7 @@ mod tests {
             "<head>\n  <link data-trunk rel=\"css\" href=\"a.css\" />\n  <link rel=\"icon\" />\n";
         let (rest, links) = take_links(html).unwrap();
         assert_eq!(rest, "<head>\n  <link rel=\"icon\" />\n");
-        assert_eq!(links, [Link { rel: "css".into(), href: "a.css".into() }]);
+        assert_eq!(links, [Link { rel: "css".into(), href: "a.css".into(), folder: None }]);
         assert!(take_links("<link data-trunk rel=\"css\">").is_err());
     }
 

@@ -504,10 +504,7 @@ impl App {
             // The task is done, so show the lesson with its next text.
             self.tool_in_front = true;
         }
-        let is_broken = session.read(|now| {
-            let world = now.world();
-            world.violation().is_some() || now.is_recording() && !world.findings().is_empty()
-        });
+        let is_broken = session.read(|now| now.world().violation().is_some());
         if !std::mem::replace(&mut self.is_broken, is_broken) && is_broken && self.narrow {
             // The sheet has the two facts that disagree.
             self.sheet_tab = SheetTab::Context;
@@ -526,7 +523,8 @@ impl App {
             if session.shows_recording() {
                 // The context tells what went wrong in the recording.
                 self.leave_tools();
-                self.is_broken = false;
+                self.sheet_tab = SheetTab::Context;
+                self.raise_sheet();
             }
         }
     }

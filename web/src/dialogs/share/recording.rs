@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use raft_sim::recording::Header;
+use raft_sim::recording::{Action, Event, Header};
 use yew::prelude::*;
 
 use crate::i18n::format_ms;
@@ -32,7 +32,12 @@ fn save(session: &Session) -> Option<()> {
         let recording = now.world().recording()?;
         let header =
             Header { open_at: Some(now.timeline().moment()), ..recording.header().clone() };
-        let text = recording.to_string();
+        let mut text = recording.to_string();
+        // The new file is intact, so notes tell what the original lacked.
+        for problem in recording.problems() {
+            let action = Action::Note { text: problem.to_string() };
+            text += &format!("{}\n", Event { at_us: recording.end_us(), action });
+        }
         Some(format!("{header}\n{}", text.split_once('\n')?.1))
     })?;
     files::save(&format!("{}.jsonl", name.trim_end_matches(".jsonl")), "application/jsonl", &text)

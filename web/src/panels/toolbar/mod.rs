@@ -4,7 +4,7 @@ mod menu;
 
 use std::rc::Rc;
 
-use raft_sim::Settings;
+use raft_sim::{Settings, Violation};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlAnchorElement;
 use yew::prelude::*;
@@ -57,7 +57,7 @@ impl ToolbarView {
         Self {
             saved: simulation.is_saved(),
             broken: match world.recording() {
-                Some(recording) => recording.violations().len(),
+                Some(recording) => count_rules(recording.violations()),
                 None => world.violations().len().min(1),
             },
             lost_data: has_lost_data(simulation.timeline()),
@@ -68,6 +68,14 @@ impl ToolbarView {
             speed: (!playback.is_slow_motion()).then(|| playback.speed()),
         }
     }
+}
+
+/// Several violations may break the same rule.
+fn count_rules(violations: &[Violation]) -> usize {
+    let is_first = |&at: &usize| {
+        violations[..at].iter().all(|earlier| earlier.invariant != violations[at].invariant)
+    };
+    (0..violations.len()).filter(is_first).count()
 }
 
 #[component]
@@ -164,11 +172,12 @@ fn rules(view: &ToolbarView, panel: &PanelProps) -> Html {
         true => (lang.no_rule_broken(), lang.no_rule_broken_hint()),
         false => (lang.all_rules_hold(), lang.rules_hold_hint()),
     };
-    let (class, told) = if view.broken > 0 {
-        let count = match view.broken {
-            1 => lang.one_rule_broken().into(),
-            count => lang.rules_broken(count),
-        };
+    let broken = match view.broken {
+        0 => None,
+        1 => Some(lang.one_rule_broken().into()),
+        count => Some(lang.rules_broken(count)),
+    };
+    let (class, told) = if let Some(count) = broken.clone() {
         let told = html! { <strong role="alert">{ count }</strong> };
         ("rules-badge broken", html! { <>{ icon(Icon::Alert) }{ told }</> })
     } else if view.lost_data {
@@ -182,7 +191,8 @@ fn rules(view: &ToolbarView, panel: &PanelProps) -> Html {
     }
     let show = panel.does::<MouseEvent>(UiAction::Show(Tool::Rules));
     let hint = if view.lost_data { lang.disk_lost() } else { sound_hint };
-    html! { <button {class} onclick={show} title={hint}>{ told }</button> }
+    // The text of an alert does not count for the name of its button.
+    html! { <button {class} onclick={show} title={hint} aria-label={broken}>{ told }</button> }
 }
 
 /// From a page in another page to the whole one, where the same is shown.

@@ -75,7 +75,7 @@ impl Form<'_> {
         let typed = Callback::from(move |patterns| session.set_patterns(patterns));
         let editor = text_area(lang.patterns_label(), SAMPLE_PATTERNS, patterns.clone(), &typed);
         let save = Callback::from(move |_| {
-            files::save("raft.patterns", "text/plain", &patterns);
+            files::save_bytes("raft.patterns", patterns.as_bytes());
         });
         let can_open =
             preview.errors.is_empty() && (preview.understood > 0 || preview.tried == LINES_TRIED);

@@ -13,9 +13,10 @@ struct Course {
     /// The folder of the student's Raft, and a part of the lab.
     folder: &'static str,
     part: &'static str,
-    /// The recorder of one file, beside `index.html`, and the folder that it goes into.
+    /// The recorder of one file, beside `index.html`.
     recorder: &'static str,
-    recorder_folder: &'static str,
+    /// The words of `raft.go` that the user changes for it, before and after.
+    change: [&'static str; 2],
 }
 
 const COURSES: [Course; 2] = [
@@ -23,15 +24,15 @@ const COURSES: [Course; 2] = [
         name: "6.5840",
         folder: "./src/raft",
         part: "3B",
-        recorder: "recorder.go",
-        recorder_folder: "src/labrpc",
+        recorder: "mit/recorder.go",
+        change: ["mu sync.Mutex", "mu recMutex"],
     },
     Course {
         name: "TinyKV",
-        folder: "./raft",
+        folder: ".",
         part: "2AB",
-        recorder: "recorder.go",
-        recorder_folder: "raft",
+        recorder: "tinykv/recorder.go",
+        change: ["*Raft) Step(", "*Raft) recStep("],
     },
 ];
 
@@ -88,8 +89,12 @@ impl Form<'_> {
     fn steps_with_one_file(&self, course: &Course) -> [Html; 2] {
         let lang = self.panel.lang;
         let get = vec![
-            paragraph(&lang.add_recorder(course.recorder_folder)),
-            html! { <a class="soft" href={course.recorder} download={course.recorder}>{ lang.download() }</a> },
+            paragraph(&lang.add_recorder(course.change[0], course.change[1])),
+            button(
+                "soft",
+                lang.save_recorder(),
+                self.does(RecordingAction::SaveRecorder(course.recorder)),
+            ),
             self.other_way(lang.use_program()),
         ];
         let run = vec![

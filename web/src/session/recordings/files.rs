@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use raft_sim::recording::Recording;
 use raft_sim::recording::import::{self, Patterns};
-use raft_sim::{Moment, text};
+use raft_sim::{Moment, SharedRun, text};
 use web_sys::{Blob, File};
 
 use super::notice::{RecordingNotice, Refusal};
@@ -64,6 +64,10 @@ impl Session {
                     self.set_patterns(text);
                     self.show_tool("patterns");
                 }
+                Ok(text) if let Ok(shared) = SharedRun::from_file(text.as_bytes()) => {
+                    // A file from Share is no log. Reading it has checked its scenario.
+                    let _ = self.open_shared(&shared);
+                }
                 Ok(text) => logs.push((file.name(), text)),
                 Err(why) => self.tell(RecordingNotice::Refused(file.name(), why)),
             }
@@ -112,7 +116,7 @@ impl Session {
     pub(super) async fn open_recording(&self, id: &str, moment: Option<Moment>) {
         let (name, blob) = if id == EXAMPLE {
             let Some(blob) = files::fetch(EXAMPLE_FILE).await else {
-                return self.tell(RecordingNotice::NoExample);
+                return self.tell(RecordingNotice::NotLoaded(EXAMPLE_FILE));
             };
             (EXAMPLE_FILE.into(), blob)
         } else {
@@ -130,6 +134,14 @@ impl Session {
                 self.show_recording(StoredRecording { id: id.into(), ..stored }, recording, moment);
             }
             Err(why) => self.tell(RecordingNotice::Refused(name, why)),
+        }
+    }
+
+    /// A link with `download` may bypass the service worker, and fail without a network.
+    pub(super) async fn save_recorder(&self, path: &'static str) {
+        match files::fetch(path).await {
+            Some(blob) => drop(files::save_part("recorder.go", "application/octet-stream", &blob)),
+            None => self.tell(RecordingNotice::NotLoaded(path)),
         }
     }
 

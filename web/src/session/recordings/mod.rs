@@ -39,6 +39,8 @@ pub(crate) enum RecordingAction {
     Open(String, Option<Moment>),
     /// Open the plain log by its patterns.
     OpenLog,
+    /// Save the recorder that has this path in the page.
+    SaveRecorder(&'static str),
     Delete(String),
     /// Go back to the saved cluster.
     Close,
@@ -129,6 +131,7 @@ impl Session {
             RecordingAction::OpenFiles(files) => self.open_files(&files).await,
             RecordingAction::Open(id, moment) => self.open_recording(&id, moment).await,
             RecordingAction::OpenLog => self.open_log().await,
+            RecordingAction::SaveRecorder(path) => self.save_recorder(path).await,
             RecordingAction::Delete(id) => self.delete_recording(&id).await,
             RecordingAction::Close => self.close_recording().await,
         }
@@ -171,6 +174,7 @@ impl Session {
         if let Ok(first) = Simulation::new(&first_run(), true) {
             self.saved_cluster.detach();
             self.replace(first);
+            self.mark_changed();
         }
         let opening = OpenOptions { keep_run: true, unasked: true, ..OpenOptions::default() };
         self.open_cluster(self.cluster(), opening).await;

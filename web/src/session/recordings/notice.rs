@@ -19,8 +19,8 @@ pub(crate) enum RecordingNotice {
     NotDeleted,
     /// The URL names a recording that this browser does not have.
     Missing,
-    /// The example did not arrive.
-    NoExample,
+    /// This file of the page did not arrive.
+    NotLoaded(&'static str),
 }
 
 /// The reason why a file is not opened.
@@ -50,7 +50,7 @@ impl RecordingNotice {
             Self::NotSaved(_) => lang.recording_not_saved(lang.saving_refused()),
             Self::NotDeleted => lang.recording_not_deleted().into(),
             Self::Missing => lang.recording_missing().into(),
-            Self::NoExample => lang.example_missing().into(),
+            Self::NotLoaded(name) => lang.file_not_loaded(name),
         }
     }
 }
