@@ -32,7 +32,7 @@ test("a whole visit stays within the policy", async (t) => {
   assert.equal(await page.evaluate(() => window.raft.put("fruit", "apple")), "ok");
   await page.evaluate(() => window.raft.crash(2));
   await page.getByRole("button", { name: "Diagram" }).click();
-  for (const name of ["Store", "Faults", "Rules", "Events", "Charts"]) await tool(page, name);
+  for (const name of ["Store", "Faults", "Rules", "Events", "Charts", "Your Raft"]) await tool(page, name);
   await selectPeer(page, 3);
   for (const name of ["New run", "Share", "Clusters", "Compare", "Help"]) {
     if (name === "New run") await page.getByRole("button", { name }).click();

@@ -3,7 +3,7 @@
 /** No client writes by itself, so that a saved cluster holds what the test has put there. */
 export const QUIET = "quiet=1";
 
-/** Opens a tool of the rail: Store, Faults, Rules, Events or Charts. Resolves to its panel. */
+/** Opens a tool of the rail, such as Store. Resolves to its panel. */
 export async function tool(page, name) {
   const tab = page.getByRole("tab", { name: "Tools" });
   if (await tab.isVisible()) await tab.click();

@@ -6,6 +6,7 @@ import { axeFaults, installAxe } from "./axe.mjs";
 import { launch } from "./browser.mjs";
 import { assertSound, leader, open } from "./cluster.mjs";
 import { layoutFaults } from "./layout.mjs";
+import { PATTERN, PLAIN_LOG, drop, recording } from "./recordings.mjs";
 import { serve } from "./server.mjs";
 
 /** The tools, as addresses name them. */
@@ -19,6 +20,10 @@ const TOOLS = [
   "search",
   "events",
   "charts",
+  "your-raft",
+  "recordings",
+  "test-output",
+  "patterns",
   "shapes",
   "time",
 ];
@@ -85,6 +90,20 @@ async function lookAtMenu(page, look) {
   assert.ok(dialogs.length >= 4, `the menu has only these dialogs: ${dialogs}`);
 }
 
+/** Looks at a plain log, at the example, and at a recording with every tool. */
+async function lookAtRecordings(page, look) {
+  await drop(page, { "test.log": PLAIN_LOG, "raft.patterns": PATTERN });
+  await page.locator(".log-lines .understood").first().waitFor();
+  await look("the patterns of a log");
+  await address(page, { recording: "example" });
+  await page.locator(".your-raft .acts .main").click();
+  await look("the example");
+  await drop(page, { "run.jsonl": recording("TestFigure8Unreliable3C", { broken: true }) });
+  await page.locator("#tool").waitFor({ state: "detached" });
+  await look("a recording");
+  await lookAtTools(page, (view) => look(`${view} of a recording`));
+}
+
 /**
  * Asserts that everything can be read, reached and heard in each view of a window of this size. `look` is
  * "light", "dark", "forced" (the colours of the system) or "still" (reduced motion); `zoom` is how much
@@ -120,6 +139,8 @@ export async function assertViews(t, { width, height, look, locale, zoom = 1, ax
   await lookAtTools(page, search);
   await lookAtSelected(page, search);
   await lookAtMenu(page, search);
-  assert.deepEqual([...found].map(([fault, view]) => `${view}: ${fault}`), []);
   await assertSound(page, browser);
+  await lookAtRecordings(page, search);
+  assert.deepEqual([...found].map(([fault, view]) => `${view}: ${fault}`), []);
+  assert.deepEqual(browser.errors, []);
 }

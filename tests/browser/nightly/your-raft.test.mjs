@@ -1,0 +1,144 @@
+// The tool "Your Raft" with several files, damaged files, plain logs, and a browser that stores nothing.
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { test } from "node:test";
+import { fileURLToPath } from "node:url";
+
+import { launch } from "../lib/browser.mjs";
+import { open, state, until } from "../lib/cluster.mjs";
+import { more, panel, tool } from "../lib/page.mjs";
+import { PATTERN, PLAIN_LOG, choose, download, drop, recording, shown } from "../lib/recordings.mjs";
+import { kept } from "../lib/release.mjs";
+import { serve } from "../lib/server.mjs";
+
+const source = (path) => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
+const button = (page, name) => page.getByRole("button", { name });
+const notice = (page, hasText) => page.locator(".notice").filter({ hasText }).waitFor();
+
+function flow(name, steps, { query = "?paused=1&speed=1", ...options } = {}) {
+  test(name, async (t) => {
+    const browser = await launch(t, options);
+    await steps(await open(browser, await serve(t), query));
+    assert.deepEqual(browser.errors, []);
+  });
+}
+
+flow("of several tests the failed one opens, and a sound one plays to its end", async (page) => {
+  await choose(page, { a: recording("<i>Sound</i>"), b: recording("TestBroken", { broken: true }) });
+  await shown(page, "TestBroken");
+  await button(page, /^<i>Sound/).click();
+  await shown(page, "<i>Sound</i>");
+  await until(page, (now) => now.now_us === 530_000 && !now.running);
+  await button(page, "No rule broken").waitFor();
+});
+
+flow("the files of three peers are one recording", async (page) => {
+  await drop(page, { ...[0, 1, 2].map((only) => recording("TestParts", { only })) });
+  await shown(page, "TestParts");
+  assert.deepEqual((await state(page)).notices, []);
+  await button(await tool(page, "Your Raft"), "Your recordings (1)").waitFor();
+});
+
+flow("a damaged file shows the rest, and a useless one changes nothing", async (page) => {
+  const text = recording("TestCut").replace('"do":"apply"', '"do":apply').slice(0, -9);
+  await choose(page, { "windows.jsonl": Buffer.from(`\ufeff${text}`, "utf16le").subarray(0, -1) });
+  await notice(page, /damaged lines left out: 1.*cut off in line 92/);
+  const picture = await readFile(source("www/icon-192.png"));
+  await choose(page, { "a.png": picture, empty: "", newer: '{"recording":2}' });
+  await notice(page, "a.png was not opened: it is no text");
+  await notice(page, "empty was not opened: it is empty");
+  await notice(page, "newer was not opened: the recording has version 2");
+  await shown(page, "TestCut");
+});
+
+flow("a recording that the browser cannot save stays until the tab closes", async (page) => {
+  await page.evaluate(() => {
+    const { put } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.put = function (...args) {
+      if (this.name === "recordings") throw new DOMException("full", "QuotaExceededError");
+      return put.apply(this, args);
+    };
+  });
+  await drop(page, { a: recording("TestFull") });
+  await notice(page, "not saved: the browser's storage is full");
+  await button(page, "Close the recording").click();
+  await button(await tool(page, "Your Raft"), "Your recordings (1)").click();
+  await button(page, /^TestFull/).click();
+  await shown(page, "TestFull");
+  await page.waitForURL(/recording=/);
+  await page.reload();
+  await notice(page, "does not have the recording");
+});
+
+flow("a trace of etcd opens, also from Share", async (page) => {
+  await more(page, "Share");
+  await page.getByLabel("Open a file").setInputFiles(source("sim/tests/import/etcd.ndjson"));
+  await shown(page, "etcd.ndjson");
+  await button(page, "No rule broken").waitFor();
+});
+
+flow("patterns are written beside the log, saved and loaded", async (page) => {
+  await drop(page, { "test.log": PLAIN_LOG });
+  await page.getByText("0 of 3 lines understood").waitFor();
+  const editor = page.getByRole("textbox", { name: "Patterns" });
+  await editor.fill("S{server} => state");
+  await page.getByText("there is no placeholder {server}").waitFor();
+  await editor.fill("");
+  await editor.pressSequentially(PATTERN);
+  await page.getByText("2 of 3 lines understood").waitFor();
+  await button(page, "Show only the others").click();
+  await page.locator(".log-lines li:only-child", { hasText: "<b>sleeps</b>" }).waitFor();
+  const file = await download(page, button(page, "Save the patterns"));
+  await editor.fill("");
+  await page.getByLabel("Choose a log or patterns").setInputFiles(await file.path());
+  await button(page, "Play the log").click();
+  await shown(page, "test.log");
+  await button(page, "1 rule broken").waitFor();
+  await page.reload();
+  await button(await tool(page, "Your Raft"), "Open a plain log").click();
+  assert.equal(await editor.inputValue(), PATTERN);
+});
+
+flow("the output of a test leads to a lesson, recorded or pasted", async (page) => {
+  await drop(page, { a: recording("TestBroken", { broken: true }) });
+  await shown(page, "TestBroken");
+  await button(await tool(page, "Your Raft"), "What did your test print?").click();
+  await button(page, "The late yes").waitFor();
+  await panel(page).getByRole("textbox").fill("apply error: commit index=6 server=0 1 != server=4 2");
+  await button(page, "Counted too early").click();
+  await page.getByRole("heading", { name: "Counted too early" }).waitFor();
+});
+
+flow("the recorders are those of raft-sim", async (page) => {
+  await button(await tool(page, "Your Raft"), "Or add one Go file").click();
+  for (const [name, folder] of Object.entries({ "6.5840": "mit", TinyKV: "tinykv" })) {
+    await page.getByRole("radio", { name }).click();
+    const file = await download(page, button(page, "Save recorder.go"));
+    assert.equal(file.suggestedFilename(), "recorder.go");
+    const own = source(`sim/labs/go/recorder/${folder}/recorder.go`);
+    assert.equal(await readFile(await file.path(), "utf8"), await readFile(own, "utf8"));
+  }
+});
+
+async function solveExample(page) {
+  await button(await tool(page, "Your Raft"), "Try an example").click();
+  await button(page, /rules? broken/).waitFor();
+  for (let hint = 0; hint < 3; hint += 1) await button(page, "Give me a hint").click();
+  await button(page, "Counted too early").waitFor();
+}
+
+flow("the hints of the example end at its lesson", solveExample);
+
+flow(
+  "the example and a recorder need no network",
+  async (page) => {
+    await kept(page);
+    await page.context().setOffline(true);
+    await page.reload();
+    await solveExample(page);
+    await button(await tool(page, "Your Raft"), "Or add one Go file").click();
+    await download(page, button(page, "Save recorder.go"));
+  },
+  { serviceWorkers: "allow" },
+);
