@@ -140,10 +140,12 @@ impl Overlay {
         Ok(list)
     }
 
-    /// Turns `"labrpc"` (until 2018) and `"../labrpc"` (2020) into imports of the module, in the
-    /// Raft and in all packages that it needs.
+    /// Turns `"labrpc"` (until 2018), `"../labrpc"` (2020) and `"name/src/labrpc"` into imports of
+    /// the module, in the Raft and in all packages that it needs.
     fn modernise_imports(&mut self) -> Result<()> {
-        let import = Regex::new(r#"(?m)^(\s*(?:import\s+)?(?:[\w.]+ +)?)"(?:\.\./)?([\w/-]+)""#)?;
+        let import = Regex::new(
+            r#"(?m)^(\s*(?:import\s+)?(?:[\w.]+ +)?)"(?:\.\./|[\w./-]+/src/)?([\w/-]+)""#,
+        )?;
         let declaration = Regex::new(r"(?m)^(func|type|var|const)\b")?;
         let mut packages = BTreeSet::from([self.lab.package.clone()]);
         let mut files = self.lab.go_files(&self.lab.package);

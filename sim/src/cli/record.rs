@@ -1,6 +1,7 @@
 //! The command `record`: runs the tests of a lab, and writes one recording for each.
 
-use std::fs;
+use std::fs::{self, File};
+use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -13,6 +14,9 @@ use serde_json::json;
 use crate::args::RecordArgs;
 use crate::output::{Colour, Output, counted};
 use crate::{BROKEN, CLEAN, findings};
+
+/// An endless loop with a `DPrintf` prints gigabytes. Only this much of the end is kept.
+const OUTPUT_BYTES_MAX: u64 = 32 << 20;
 
 /// A test that has run.
 struct Outcome {
@@ -34,6 +38,15 @@ impl Outcome {
     /// The outcome with the highest rank is the one to open.
     fn rank(&self) -> [bool; 3] {
         [self.run.failure.is_some(), self.breaks_rule(), self.recording.is_some()]
+    }
+
+    fn output(&self) -> Result<Vec<u8>, Error> {
+        let read = || -> io::Result<Vec<u8>> {
+            let (mut file, mut bytes) = (File::open(&self.run.output)?, Vec::new());
+            file.seek(SeekFrom::Start(file.metadata()?.len().saturating_sub(OUTPUT_BYTES_MAX)))?;
+            file.read_to_end(&mut bytes).map(|_| bytes)
+        };
+        read().map_err(Error::at(&self.run.output))
     }
 
     fn file(&self, ending: &str) -> PathBuf {
@@ -61,8 +74,7 @@ fn record_tests(args: &RecordArgs, interrupted: &AtomicBool, out: &Output) -> Re
         let outcome = repeat(&recorder, test, args, interrupted)?;
         save(&outcome)?;
         if args.verbose {
-            let output = fs::read(&outcome.run.output).map_err(Error::at(&outcome.run.output))?;
-            out.say(String::from_utf8_lossy(&output).trim_end());
+            out.say(String::from_utf8_lossy(&outcome.output()?).trim_end());
         }
         say_test(test, &outcome, out);
         let stops = args.failfast && outcome.run.failure.is_some();
@@ -127,7 +139,7 @@ fn save(outcome: &Outcome) -> Result<(), Error> {
         fs::write(&recording, text).map_err(Error::at(&recording))?;
     }
     if !outcome.is_clean() {
-        fs::copy(&outcome.run.output, &log).map_err(Error::at(&log))?;
+        fs::write(&log, outcome.output()?).map_err(Error::at(&log))?;
     }
     Ok(())
 }

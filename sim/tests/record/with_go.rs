@@ -67,6 +67,7 @@ fn a_panic_and_a_timeout_end_their_own_recordings_only() {
 fn a_lab_from_before_modules_with_other_names_and_windows_line_ends_is_recorded() {
     let student = Student::new("mit", None);
     student.remove("../go.mod");
+    student.replace("config.go", "6.5840/labrpc", "6.824/src/labrpc");
     for (old, new) in [
         ("6.5840/labrpc", "../labrpc"),
         ("6.5840/labgob", "labgob"),
@@ -86,14 +87,16 @@ fn a_lab_from_before_modules_with_other_names_and_windows_line_ends_is_recorded(
 
 #[test]
 #[ignore = "needs Go"]
-fn a_commit_index_that_counts_from_the_snapshot_raises_no_alarm() {
+fn a_commit_index_that_counts_from_the_snapshot_and_from_1_raises_no_alarm() {
     let student = Student::new("mit", None);
     student.replace_everywhere("commitIndex", "agreed");
     student.replace("raft.go", "type Raft struct {", "type Raft struct { commitIndex int");
+    student.replace("raft.go", "&Raft{", "&Raft{commitIndex: 1, ");
     student.replace_everywhere("rf.mu.Unlock()", "rf.unlock()");
-    let unlock = "func (rf *Raft) unlock() { rf.commitIndex = rf.agreed - rf.lastIncludedIndex; rf.mu.Unlock() }";
+    let unlock = "func (rf *Raft) unlock() { rf.commitIndex = rf.agreed - rf.lastIncludedIndex + 1; rf.mu.Unlock() }";
     student.write("unlock.go", &format!("package raft\n{unlock}"));
     student.record("-run 3D", 0);
+    assert_clean(&student.recording("TestSnapshotInstall3D"), &[r#""vote":-1,"commit":0"#]);
 }
 
 #[test]
@@ -128,7 +131,7 @@ fn tinykv_is_recorded_in_steps_with_and_without_the_program() {
     let parts = [r#""steps":true"#, r#""role":"leader""#, "MsgSnapshot", r#""do":"snapshot""#];
     assert_clean(&student.recording("TestRestoreSnapshot2C"), &parts);
     assert_clean(&student.recording("TestOldLeaderRejoins2AB"), &["partition", "heal"]);
-    assert_clean(&student.recording("TestRawNodeRestart2AC"), &["crash", "apply"]);
+    assert_clean(&student.recording("TestRawNodeRestart2AC"), &["crash", r#""by_test":true"#]);
 
     student.write("recorder.go", go_file!("tinykv/recorder.go"));
     student.replace("raft.go", "Raft) Step(", "Raft) recStep(");

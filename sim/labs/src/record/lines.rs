@@ -53,6 +53,10 @@ pub(super) fn finish(raw: &str, test: &str, failure: Option<&str>) -> Option<Str
         if let (Ok(line), Some((_, rest))) = (serde_json::from_str(text), text.split_once(',')) {
             cluster.add(&line, rest);
         }
+        // Other processes write on, but their lines alone would seem to break rules.
+        if text.contains("Recorder: the recording is full") {
+            break;
+        }
     }
     cluster.show_network();
     cluster.lines.sort_by_key(|(at_us, _)| *at_us);

@@ -168,7 +168,6 @@ impl Recorder {
             }
             None => Some("The test was interrupted.".to_owned()),
         };
-        // A recording is for sharing, so it does not name the student's home folder.
         let root = format!("{}/", self.overlay.lab().root.display()).replace('\\', "/");
         let failure = failure.map(|text| text.replace(&root, ""));
         let raw = if raw.exists() { fs::read(raw)? } else { Vec::new() };

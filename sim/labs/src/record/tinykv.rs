@@ -13,8 +13,14 @@ const MODULE: &str = "github.com/pingcap-incubator/tinykv/";
 /// A type, its method, and the statement that the method begins with. `$1` is the receiver.
 type Hook = (&'static str, &'static str, &'static str);
 
-const RAFT_HOOKS: [Hook; 7] = [
+const RAFT_HOOKS: [Hook; 8] = [
     ("Raft", r"(?:tick|readMessages)\(\)", "defer recCall($1, nil)()"),
+    // Some tests call these handlers without `Step`.
+    (
+        "Raft",
+        r"handle(?:AppendEntries|Heartbeat|Snapshot)\(([a-z]\w*) pb\.Message\)",
+        "defer recCall($1, &$2)()",
+    ),
     ("RawNode", r"(?:Ready|Advance)\(", "defer recCall($1.Raft, nil)()"),
     ("network", r"send\(", "recNetwork($1.peers)"),
     ("network", r"isolate\((\w+) ", "recIsolate($1.peers, $2)"),

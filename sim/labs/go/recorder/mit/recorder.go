@@ -74,6 +74,9 @@ func (m *recMutex) attach() {
 
 // The file
 
+// recBytesMax ends the recording of an endless loop.
+const recBytesMax = 64 << 20
+
 // recGivenFile is set by `raft-sim record`, which adds hooks to Make and to the tester.
 var recGivenFile = os.Getenv("RAFT_RECORDING")
 
@@ -91,6 +94,7 @@ type recCluster struct {
 	peers    map[int64]*recPeer // the latest life of each
 	notes    map[string]bool
 	isDaemon bool
+	size     int // in bytes
 }
 
 // recPeer is one life of a peer, from Make to Kill.
@@ -151,7 +155,7 @@ func recNewPeer(ends reflect.Value, me int64) *recPeer {
 	network := recExport(first.FieldByName("ch")).Interface()
 	if recClusters[network] == nil {
 		file := recOpenFile(ends.Len(), recIsDaemon(first))
-		recClusters[network] = &recCluster{file, map[int64]*recPeer{}, map[string]bool{}, recIsDaemon(first)}
+		recClusters[network] = &recCluster{file, map[int64]*recPeer{}, map[string]bool{}, recIsDaemon(first), 0}
 	}
 	p := &recPeer{me: me, cluster: recClusters[network], changedAt: recNow(), offered: map[int64]bool{}}
 	if old := p.cluster.peers[me]; old != nil {
@@ -215,7 +219,7 @@ func (p *recPeer) watch(rf *Raft) {
 
 // write adds events of one moment. It has no buffer, because a failing test ends with log.Fatalf.
 func (p *recPeer) write(at int64, events ...string) {
-	if p.crashed || len(events) == 0 {
+	if p.crashed || len(events) == 0 || p.cluster.size > recBytesMax {
 		return
 	}
 	if !p.started {
@@ -226,6 +230,9 @@ func (p *recPeer) write(at int64, events ...string) {
 		fmt.Fprintf(&lines, `{"at":%d,"peer":%d,"do":%s}`+"\n", at, p.me, event)
 	}
 	p.cluster.file.Write(lines.Bytes())
+	if p.cluster.size += lines.Len(); p.cluster.size > recBytesMax {
+		p.cluster.note("the recording is full. The rest of the test is missing.")
+	}
 }
 
 func (c *recCluster) note(text string) {
@@ -451,13 +458,17 @@ func (p *recPeer) look() {
 
 func (p *recPeer) readState() recState {
 	term := recRaft.term.number(p.raft)
-	if !p.hasLog && term <= 0 && recRaft.commit != nil && recRaft.commit.number(p.raft) == -1 {
-		if log := recRaft.log.in(p.raft); log.IsValid() && log.Len() == 0 {
+	if !p.hasLog && term == 0 && recRaft.commit != nil {
+		commit, log := recRaft.commit.number(p.raft), recRaft.log.in(p.raft)
+		if commit == -1 && log.IsValid() && log.Len() == 0 {
 			recLayout.Bias = 1
+			p.cluster.saveLayout()
+		} else if commit == 1 {
+			recLayout.CommitIsNext = true
 			p.cluster.saveLayout()
 		}
 	}
-	return recState{term, recRaft.vote.number(p.raft), recRaft.commit.index(p.raft), p.readRole(term)}
+	return recState{term, recRaft.vote.number(p.raft), recRaft.commit.commitIndex(p.raft), p.readRole(term)}
 }
 
 // absoluteCommit allows for a Raft whose commit index counts from its snapshot.
@@ -528,7 +539,8 @@ var recLayout struct {
 	Bias  int64  // 1 if the first entry has index 0
 	Shift *int64 // the index of log[0] minus that of the snapshot
 
-	CommitIsRelative *bool
+	CommitIsNext     bool  // commitIndex is the first entry that is not committed
+	CommitIsRelative *bool // commitIndex counts from the snapshot
 }
 
 // A restarted daemon cannot learn the layout again, so it reads this file.
@@ -555,6 +567,13 @@ func (f recField) index(v reflect.Value) int64 {
 		return -1
 	}
 	return f.number(v) + recLayout.Bias
+}
+
+func (f recField) commitIndex(v reflect.Value) int64 {
+	if recLayout.CommitIsNext {
+		return f.index(v) - 1
+	}
+	return f.index(v)
 }
 
 // logEvents returns the changes of snapshot and log.
@@ -824,7 +843,7 @@ func (p *recPeer) send(to int, method string, encoded []byte) (id int64, wrapped
 		if entries := fields.entries.in(args); entries.IsValid() {
 			event += recKnown("entries", int64(entries.Len()))
 		}
-		p.write(recNow(), event+recKnown("commit", fields.commit.index(args)))
+		p.write(recNow(), event+recKnown("commit", fields.commit.commitIndex(args)))
 		if isRecorded = true; kind == "vote" {
 			p.askedInTerm = fields.term.number(args)
 		} else if kind == "append" && p.state.term == 0 && fields.term.number(args) > 0 {

@@ -37,6 +37,9 @@ func (r *Raft) Step(m pb.Message) error {
 // RecDescribe turns the data of an entry into text.
 var RecDescribe = func(data []byte) string { return string(data) }
 
+// recBytesMax ends the recording of an endless loop.
+const recBytesMax = 64 << 20
+
 // recGivenFile is set by `raft-sim record`, which runs one test and adds more hooks.
 var recGivenFile = os.Getenv("RAFT_RECORDING")
 
@@ -44,6 +47,7 @@ var recGivenFile = os.Getenv("RAFT_RECORDING")
 var rec struct {
 	sync.Mutex
 	file       *os.File
+	size       int // of the file, in bytes
 	test       string
 	hasClock   bool // true under raftstore; the unit tests count steps
 	start      time.Time
@@ -93,6 +97,9 @@ func recCall(r *Raft, m *pb.Message) func() {
 	rec.Lock()
 	defer rec.Unlock()
 	p := recPeerOf(r)
+	if rec.size > recBytesMax {
+		return func() {}
+	}
 	if p.depth++; p.depth == 1 {
 		p.look() // a test may have changed the Raft directly
 	}
@@ -165,7 +172,7 @@ func recOpenFile(r *Raft) {
 	}
 	rec.file.Close()
 	rec.file, rec.test, rec.hasClock = file, test, hasClock
-	rec.start, rec.at, rec.caseAt, rec.lastID = time.Now(), 0, 0, 0
+	rec.start, rec.at, rec.caseAt, rec.lastID, rec.size = time.Now(), 0, 0, 0, 0
 	recNewCase()
 	fmt.Fprintf(file, `{"recording":1,"made_by":"TinyKV","test":"%s","steps":%t}`+"\n", test, !hasClock)
 }
@@ -183,7 +190,18 @@ func recAdvanceTime() {
 // recEvent writes a line with a moment of its own.
 func recEvent(format string, values ...interface{}) {
 	recAdvanceTime()
-	fmt.Fprintf(rec.file, `{"at":%d,%s}`+"\n", rec.at, fmt.Sprintf(format, values...))
+	recWrite(fmt.Sprintf(`{"at":%d,%s}`+"\n", rec.at, fmt.Sprintf(format, values...)))
+}
+
+func recWrite(lines string) {
+	if rec.size > recBytesMax {
+		return
+	}
+	if rec.size += len(lines); rec.size > recBytesMax {
+		const note = "Recorder: the recording is full. The rest of the test is missing."
+		lines += fmt.Sprintf(`{"at":%d,"do":"note","text":"%s"}`+"\n", rec.at, note)
+	}
+	rec.file.WriteString(lines)
 }
 
 // add adds a line to the peer's present change.
@@ -201,11 +219,11 @@ func (p *recPeer) flush() {
 		recAdvanceTime()
 		at = rec.at
 	}
-	var lines bytes.Buffer
+	var lines strings.Builder
 	for _, event := range p.change {
 		fmt.Fprintf(&lines, `{"at":%d,"peer":%d,"do":%s}`+"\n", at, p.id, event)
 	}
-	rec.file.Write(lines.Bytes())
+	recWrite(lines.String())
 	p.started, p.change = true, nil
 }
 
