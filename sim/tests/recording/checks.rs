@@ -30,6 +30,13 @@ fn a_term_has_one_leader_and_one_vote_of_each_peer() {
 }
 
 #[test]
+fn a_yes_with_a_later_term_is_no_vote_in_the_term_of_its_request() {
+    let late = "2 send id=8 to=1 type='vote' term=1 | 1 state term=2 vote=2 \
+        | 1 receive id=8; send id=9 to=2 type='vote_response' answers=8 term=? reject=false";
+    tells_apart(TwoVotes, late, "0", "2");
+}
+
+#[test]
 fn without_messages_the_state_tells_the_votes() {
     let twice = recorded("1 state term=1 vote=0 \n 1 state vote=2");
     assert_eq!(twice.findings()[0].symptom, TwoVotes);

@@ -51,10 +51,10 @@ struct Sent<'a> {
 }
 
 impl Sent<'_> {
-    /// Many Rafts leave the term of a yes unset. It is that of the request.
+    /// Many Rafts leave the term of a yes unset or stale. It is at least that of the request.
     fn term(&self) -> Option<u64> {
         let accepted = self.request.filter(|_| self.message.reject == Some(false));
-        accepted.and_then(|request| request.term).or(self.message.term)
+        accepted.and_then(|request| request.term).max(self.message.term)
     }
 }
 
