@@ -24,7 +24,7 @@ test("a recording from its file to its deletion", async (t) => {
   assert.equal((await state(page)).head_us, 600_000);
   await button(/rules? broken/).waitFor();
   for (const call of ["crash(1)", "put('a', 'b')", "link()", "reset()"]) {
-    await assert.rejects(page.evaluate(`window.raft.${call}`), /recording/, call);
+    await assert.rejects(page.evaluate(`window.raft.${call}`), /recorded cannot be changed|a recording has none/, call);
   }
   await (await tool(page, "Faults")).getByText("nothing to crash or cut").waitFor();
 

@@ -117,7 +117,7 @@ flow("the recorders are those of raft-sim", async (page) => {
     const file = await download(page, button(page, "Save recorder.go"));
     assert.equal(file.suggestedFilename(), "recorder.go");
     const own = source(`sim/labs/go/recorder/${folder}/recorder.go`);
-    assert.equal(await readFile(await file.path(), "utf8"), await readFile(own, "utf8"));
+    assert.ok((await readFile(await file.path())).equals(await readFile(own)), own);
   }
 });
 

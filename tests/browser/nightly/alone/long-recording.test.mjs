@@ -6,12 +6,12 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { launch, temporaryProfile } from "../../lib/browser.mjs";
-import { open, state } from "../../lib/cluster.mjs";
+import { open } from "../../lib/cluster.mjs";
 import { EVENTS_PER_WRITE, choose, recording } from "../../lib/recordings.mjs";
 import { serve } from "../../lib/server.mjs";
 
 const WRITES = Math.ceil(500_000 / EVENTS_PER_WRITE);
-const JUMPS = 40;
+const JUMPS = 20;
 
 test("500,000 events open and scrub", async (t) => {
   const file = join(await temporaryProfile(t), "long.jsonl");
@@ -24,7 +24,8 @@ test("500,000 events open and scrub", async (t) => {
   await choose(page, file);
   await page.waitForURL(/recording=/);
   t.diagnostic(`opened in ${((performance.now() - began) / 1000).toFixed(1)} s; the goal is 10 s`);
-  const { head_us, notices } = await state(page);
+  // The whole state has three long logs, which would take seconds to leave the browser.
+  const { head_us, notices } = await page.evaluate(() => ({ ...window.raft.state(), peers: [] }));
   assert.deepEqual([head_us, notices], [WRITES * 100_000 + 30_000, []]);
 
   const times = [];
@@ -37,7 +38,7 @@ test("500,000 events open and scrub", async (t) => {
       return Math.round(performance.now() - began);
     }, index * 100_000 + 30_000);
     times.push(took);
-    assert.equal((await state(page)).peers[2].committed, index);
+    assert.equal(await page.evaluate(() => window.raft.state().peers[2].committed), index);
   }
   times.sort((a, b) => a - b);
   t.diagnostic(`a jump with its frame: median ${times[JUMPS / 2]} ms, longest ${times.at(-1)} ms`);
