@@ -66,13 +66,13 @@ texts! {
     delete_recording(name: &str) { "Delete {name}" "删除 {name}" }
 
     example_task {
-        "This Raft has one wrong line, and its test failed. You see the moment at which a rule first broke. Step back to find out why."
-        "这个 Raft 有一行写错了，测试因此失败。现在显示的是规则首次被破坏的时刻。请后退查找原因。"
+        "This Raft has one wrong line, and its test failed. You see the moment at which a rule first broke. Why is this commit not safe?"
+        "这个 Raft 有一行写错了，测试因此失败。现在显示的是规则首次被破坏的时刻。这次提交为什么不安全？"
     }
-    example_hint_1 { "Look at the entry that the leader has just committed. Which term is it from?" "看看领导者刚提交的条目。它属于哪个任期？" }
+    example_hint_1 { "Look at entry 2 of peer 1. Whose log is the newest?" "看看节点 1 的条目 2。谁的日志最新？" }
     example_hint_2 {
-        "A majority has that entry. Could a peer without it still win an election?"
-        "多数派都有该条目。没有它的节点是否仍可能当选？"
+        "Peer 1 can still win an election. Go to the end: what has become of 102?"
+        "节点 1 仍可能当选。跳到结尾看看：102 怎么样了？"
     }
     example_hint_3 {
         "The leader counts copies of an entry from an older term. It must also check {log[N].term == currentTerm}."
