@@ -52,7 +52,7 @@ pub(crate) fn say_unjudged(recording: &Recording, out: &Output) {
         out.say(&format!("not judged without {}: {}", missing.name(STYLE), rules.join(", ")));
     }
     if recording.is_staged() {
-        out.say("not judged: what follows after the test has played a peer's part itself");
+        out.say("not judged: clusters in which the test plays a peer's part itself");
     }
 }
 

@@ -148,7 +148,7 @@ impl Recording {
         &self.violations
     }
 
-    /// Returns true if a test has played a peer's part. Its cluster is not judged from there on.
+    /// Returns true if a test has played a peer's part. That cluster is not judged.
     pub fn is_staged(&self) -> bool {
         self.is_staged
     }

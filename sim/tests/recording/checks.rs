@@ -111,8 +111,8 @@ fn healthy_peers_elect_and_agree_in_time() {
 }
 
 #[test]
-fn what_a_test_stages_is_not_judged_until_its_next_case() {
-    let staged = "2 send id=9 to=1 type='append' by_test=? | 1 state role='leader'";
+fn a_case_that_the_test_stages_is_not_judged() {
+    let staged = "1 state role='leader' | 2 send id=9 to=1 type='append' by_test=?";
     tells_apart(TwoLeaders, staged, "false", "true");
     let next = staged.replace('?', "true")
         + "| - case | 1 state term=1 role='leader' | 2 state term=? role='leader'";

@@ -13,8 +13,8 @@ mod restarts;
 use raft_core::{EntryId, StateRole};
 
 use super::{
-    Action, Content, Finding, Message, Observation, RecordedPeer, Recording, Sighting, State,
-    Symptom, position,
+    Action, Content, Event, Finding, Message, Observation, RecordedPeer, Recording, Sighting,
+    State, Symptom, position,
 };
 use crate::invariants::evidence::Peer;
 use crate::invariants::{Evidence, Violation};
@@ -137,15 +137,12 @@ struct Checks {
     logs: logs::Logs,
     commits: commits::Commits,
     applies: progress::Applies,
-    /// True if the test has played a peer's part, and so may have broken the rules itself.
-    is_staged: bool,
 }
 
 impl Checks {
     /// A check comes before those whose findings it explains.
     fn check(&mut self, change: &Change<'_>, findings: &mut Findings<'_>) {
-        self.is_staged |= change.sent().any(|sent| sent.message.by_test);
-        if self.is_staged || change.peer.is_down {
+        if change.peer.is_down {
             return;
         }
         self.restarts.check(change, findings);
@@ -156,16 +153,27 @@ impl Checks {
     }
 }
 
-/// Returns the findings, and true if a test has played a peer's part.
+/// Returns true if the test plays a peer's part in the case that begins with these events. Such a
+/// test also makes up logs and states, and so may break the rules itself.
+fn is_staged(events: &[Event]) -> bool {
+    let mut case = events.iter().take_while(|event| event.action != Action::Case);
+    case.any(|event| event.action.sent().is_some_and(|(_, _, message)| message.by_test))
+}
+
+/// Returns the findings, and true if some case was not judged because it is staged.
 pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, bool) {
     let mut findings = Findings { recording, all: Vec::new() };
     let mut peers = vec![RecordedPeer::default(); recording.header.peers.len()];
-    let (mut checks, mut seen, mut is_staged) = (Checks::default(), Vec::new(), false);
+    let (mut checks, mut seen) = (Checks::default(), Vec::new());
+    let mut skips = is_staged(&recording.events);
+    let mut has_skipped = skips;
     for event in 1..=recording.end().events {
         let lines = recording.events_of(event);
         let Some(number) = lines[0].action.peer() else {
             if lines[0].action == Action::Case {
                 checks = Checks::default();
+                skips = is_staged(&recording.events[recording.lines_of(event).end..]);
+                has_skipped |= skips;
                 peers.fill(RecordedPeer::default());
             }
             progress::check_deadline(event, &peers, &mut findings);
@@ -181,8 +189,9 @@ pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, bool) {
         }
         let peer = &peers[position(place.id)];
         let change = Change { recording, place, before, peer, peers: &peers, seen: &seen };
-        checks.check(&change, &mut findings);
-        is_staged |= checks.is_staged;
+        if !skips {
+            checks.check(&change, &mut findings);
+        }
     }
-    (findings.all, is_staged)
+    (findings.all, has_skipped)
 }
