@@ -89,9 +89,9 @@ pub(crate) fn join_to_javascript(linked: &Path, profile: Profile) -> Result<Prog
     Ok(Program { script: read(&folder.join("raft-web.js"))?, wasm: read(&wasm)? })
 }
 
-/// For size: the compiler has done what makes it fast. Without the limit (in instructions), functions with one
-/// caller grow into a few giants, which takes minutes longer and makes the program larger.
-const OPTIMISATIONS: [&str; 3] = ["-Os", "--one-caller-inline-max-function-size", "100"];
+/// For the size after compression. In the order of their names, the copies of a generic function stand
+/// together, where brotli finds them. Higher levels take longer and make the download no smaller.
+const OPTIMISATIONS: [&str; 2] = ["-O1", "--reorder-functions-by-name"];
 
 /// Runs `wasm-opt`, which `cargo xtask` puts on the `PATH`, and returns the file that it has written. It takes
 /// a minute or more, so the same program is not optimised twice.
