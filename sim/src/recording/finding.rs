@@ -54,7 +54,7 @@ impl Symptom {
     }
 }
 
-/// The first time that a symptom shows.
+/// The first time that an invariant is broken.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
     /// The way in which the invariant is broken.

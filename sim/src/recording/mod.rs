@@ -138,7 +138,7 @@ impl Recording {
         &self.problems
     }
 
-    /// The first finding of each symptom, in the order of time.
+    /// The first finding of each invariant, in the order of time.
     pub fn findings(&self) -> &[Finding] {
         &self.findings
     }

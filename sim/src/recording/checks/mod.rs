@@ -91,7 +91,7 @@ impl Change<'_> {
     }
 }
 
-/// The first finding of each symptom.
+/// The first finding of each invariant.
 struct Findings<'a> {
     recording: &'a Recording,
     all: Vec<Finding>,
@@ -99,7 +99,7 @@ struct Findings<'a> {
 
 impl Findings<'_> {
     fn add(&mut self, symptom: Symptom, index: Option<u64>, facts: [(Place, Evidence); 2]) {
-        if self.all.iter().any(|found| found.symptom == symptom) {
+        if self.all.iter().any(|found| found.violation.invariant == symptom.invariant()) {
             return;
         }
         let [(earlier, before), (later, now)] = facts;
