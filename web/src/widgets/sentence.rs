@@ -45,10 +45,20 @@ impl SentenceView {
     /// The rule that the last event of a recording has broken.
     fn of_finding(world: &World, lang: Lang) -> Option<Self> {
         let (recording, finding) = (world.recording()?, finding_here(world)?);
-        let why = lang
+        let [before, now] = lang
             .facts_of(recording, finding)
-            .map(|fact| lang.with_stop(&shortened(&fact, WHAT_MAX)))
-            .join(" ");
+            .map(|fact| lang.with_stop(&shortened(&fact, WHAT_MAX)));
+        let mut at_once =
+            world.happenings().filter(|happening| happening.event == finding.moment().events);
+        // The context has both facts. The message that set off the second one stands only here.
+        let why = match at_once
+            .find(|happening| matches!(happening.what, HappeningKind::Delivered(_)))
+        {
+            Some(arrival) => {
+                format!("{now} {}", lang.just_received(&lang.happening_in(world, &arrival.what)))
+            }
+            None => format!("{before} {now}"),
+        };
         Some(Self { what: recording.headline(finding, lang.into()), why, broken: true, done: None })
     }
 

@@ -135,13 +135,16 @@ fn figure(
     let named = (Some(recording.number_of(*id)), peer.state.term.unwrap_or(0), false);
     html! {
         <button onclick={go_to(moment.events, panel)}>
-            <span><b>{ recording.time(moment.at_us, panel.lang.into()) }</b>{ " " }{ shortened(fact, 120) }</span>
-            if *id != 0 {
-                <span class="compared" aria-hidden="true">
-                    <svg viewBox="-20 -29 40 48">{ small_peer((0, 0), 15, look, named) }</svg>
-                    { log.as_ref().map(log_end) }
-                </span>
-            }
+            <span>{ shortened(fact, 120) }</span>
+            <span class="then">
+                if *id != 0 {
+                    <span class="compared" aria-hidden="true">
+                        <svg viewBox="-20 -29 40 48">{ small_peer((0, 0), 15, look, named) }</svg>
+                        { log.as_ref().map(log_end) }
+                    </span>
+                }
+                <time>{ recording.time(moment.at_us, panel.lang.into()) }</time>
+            </span>
         </button>
     }
 }

@@ -301,7 +301,8 @@ fn recorded(observation: &Observation) -> (Importance, Topic, Icon) {
         Observation::Line(Action::Heal) => (Faults, Icon::Heal),
         Observation::Line(_) => (Faults, Icon::Jump),
     };
-    let matters = observations::weight(observation).is_some();
+    let matters = observations::weight(observation).is_some()
+        || matches!(observation, Observation::Voted { .. });
     (if matters { Importance::Important } else { Importance::Plain }, topic, sign)
 }
 

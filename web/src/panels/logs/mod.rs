@@ -223,7 +223,7 @@ fn row_of(lane: &LogRow, props: &GridProps) -> Html {
     let selected = props.selected == Some(Selection::Peer(peer));
     let down_hint =
         if props.view.is_recorded { lang.state_before_crash() } else { lang.lane_down() };
-    let leads = lane.leader.then(|| lane.cells.iter().flatten().map(|cell| cell.term).max());
+    let leads = lane.leader.then_some(lane.term);
     html! {
         <div key={peer} class={classes!("row", (!lane.up).then_some("off"))} role="row">
             <button

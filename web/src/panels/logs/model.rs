@@ -43,6 +43,8 @@ pub(crate) struct LogRow {
     /// If the peer is down, the row shows its disk.
     pub(crate) up: bool,
     pub(crate) leader: bool,
+    /// The term of the peer. A recorded leader may have no entry of it.
+    pub(crate) term: Option<u64>,
     /// One cell per column. None where the log has no entry.
     pub(crate) cells: Vec<Option<Cell>>,
     pub(crate) marks: LogProgress,
@@ -105,6 +107,7 @@ impl LogView {
             number: world.peer_number(id),
             marked: finding.is_some_and(|finding| finding.violation.peers().contains(&id)),
             up: world.recorded_peer(id).map_or(node.peer().is_some(), |peer| !peer.is_down),
+            term: world.term(id),
             leader: world.role(id) == Some(StateRole::Leader),
             cells: match world.recorded_peer(id) {
                 Some(peer) => recorded::cells(world, peer, (first, last)),
