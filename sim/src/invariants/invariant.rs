@@ -371,6 +371,26 @@ mod tests {
     }
 
     #[test]
+    fn evidence_with_any_kind_of_value_is_read_as_it_was_written() {
+        use crate::invariants::evidence::{Fingerprint, Peers, Replies};
+        use crate::scenario::outcome::{Outcome, Reply};
+        let (entry, nothing) = (EntryId::new(2, 7), Reply::Value(None));
+        for evidence in [
+            Evidence::LoggedWith { entry, data: Fingerprint(u64::MAX) },
+            Evidence::KeyShouldHold { version: 1, key: "1.0".into(), value: None },
+            Evidence::SeveralLead { peers: Peers(vec![1, 2]) },
+            Evidence::Answers {
+                store: Peer(1),
+                answer: Replies(vec![None, Some(nothing.clone())]),
+            },
+            Evidence::ReadEnds { outcome: Some(Outcome::Done(nothing)) },
+        ] {
+            assert_eq!(crate::from_json(&serde_json::to_string(&evidence).unwrap()), Ok(evidence));
+        }
+        assert!(crate::from_json::<Evidence>(r#"{"Leads":{"peer":1}}"#).is_err());
+    }
+
+    #[test]
     fn every_rule_has_an_id_a_name_and_a_sentence_of_its_own() {
         let unique = |of: fn(Invariant) -> &'static str| {
             let mut words: Vec<_> = Invariant::ALL.map(of).to_vec();

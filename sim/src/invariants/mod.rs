@@ -41,6 +41,7 @@ mod membership;
 mod mirror;
 mod monotonicity;
 mod outbox;
+mod read_evidence;
 mod slots;
 mod snapshot;
 mod terms;

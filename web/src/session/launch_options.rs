@@ -46,7 +46,8 @@ impl LaunchOptions {
                 "quiet" => launch.quiet = value == "1",
                 "large" => large = value == "1",
                 "speed" => {
-                    launch.speed = value.parse().ok().filter(|speed: &f64| speed.is_finite());
+                    launch.speed =
+                        raft_sim::from_json(value).ok().filter(|speed: &f64| speed.is_finite());
                 }
                 _ => {}
             }

@@ -129,7 +129,8 @@ impl Room {
     fn of(element: &Element) -> Self {
         let style = root().and_then(|root| window()?.get_computed_style(&root).ok().flatten());
         let font = style.and_then(|style| style.get_property_value("font-size").ok());
-        let pixels = font.and_then(|font| font.trim_end_matches("px").parse::<f64>().ok());
+        let pixels =
+            font.map(|font| js_sys::parse_float(&font)).filter(|pixels| pixels.is_finite());
         let size = (element.client_width(), element.client_height());
         Self { size, unit: pixels.unwrap_or(16.0) / 16.0 }
     }
