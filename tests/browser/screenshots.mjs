@@ -109,6 +109,12 @@ const breakRule = async (page) => {
   await page.getByText("These two facts disagree").waitFor();
 };
 
+const verdict = async (page) => {
+  await page.getByText("Give me a hint").waitFor();
+  await page.locator("#tool header button").first().click();
+  await page.getByText("These two facts disagree").waitFor();
+};
+
 /** The pictures: what to do in the page, what to click then, how to show it. */
 const PICTURES = [
   { name: "first-sight", act: [elect, write, replicate] },
@@ -119,6 +125,7 @@ const PICTURES = [
   { name: "why", act: [elect], then: [open("Events"), line(/ leads term /)] },
   { name: "scene", theme: "dark", query: "scene=commit-rule", then: [next, next, next] },
   { name: "broken-rule", then: [breakRule] },
+  { name: "your-raft", query: "paused=1#recording=example", then: [verdict] },
   { name: "clients", act: [elect, share], then: [answers] },
   { name: "chinese", locale: "zh-CN", act: [elect, write, replicate] },
   { name: "phone", size: [375, 812], act: [elect, write, replicate] },
