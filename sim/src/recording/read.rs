@@ -309,7 +309,7 @@ fn missing(node: &Node<'_>, name: &str) -> JsonError {
     JsonError::new(node.line, JsonProblem::MissingField(name.into()))
 }
 
-fn unexpected(node: &Node<'_>, expected: &str) -> JsonError {
+pub(super) fn unexpected(node: &Node<'_>, expected: &str) -> JsonError {
     let (found, expected) = (node.to_string(), expected.into());
     JsonError::new(node.line, JsonProblem::Unexpected { found, expected })
 }

@@ -75,3 +75,17 @@ fn the_terminal_names_the_damaged_lines() {
     let end = format!("cut off in line {}", TRACE.lines().count());
     assert!(code == 0 && said.contains("line 3: log") && said.contains(&end), "{said}");
 }
+
+#[test]
+fn times_may_be_milliseconds() {
+    let lines = (0..).zip(TRACE.lines()).map(|(at, line)| {
+        format!("{{\"ts\":{},{}\n", 1_750_000_000_000_u64 + 2 * at, line.split_once(',').unwrap().1)
+    });
+    assert_eq!(import::read(&lines.collect::<String>()), import::read(TRACE));
+}
+
+#[test]
+fn an_unknown_event_is_reported() {
+    let recording = import::read(&TRACE.replacen("InitState", "Init", 1)).unwrap();
+    assert!(matches!(recording.problems(), [Problem::Damaged { count: 1, .. }]));
+}

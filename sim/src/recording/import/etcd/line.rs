@@ -2,7 +2,7 @@
 
 use crate::input::json::{JsonError, Node, Value};
 use crate::recording::import::time;
-use crate::recording::read::{flag, number, optional, required, role, text};
+use crate::recording::read::{flag, number, optional, required, role, text, unexpected};
 use crate::recording::{Message, MessageType, State, Vote};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -47,7 +47,11 @@ impl Line {
             (name, Some(node)) if name.starts_with("Receive") => {
                 Kind::Receive(required(node, "from", number)?, message(node)?)
             }
-            _ => Kind::Other,
+            (
+                "BecomeCandidate" | "BecomeLeader" | "Commit" | "Replicate" | "ApplyConfChange",
+                _,
+            ) => Kind::Other,
+            _ => return Err(unexpected(event.get("name").unwrap_or(event), "InitState, Ready, …")),
         };
         let hard_state = |name| required(event.get("state").unwrap_or(event), name, number);
         let vote = match &kind {
@@ -65,7 +69,7 @@ impl Line {
         };
         let time = line.get("ts").or_else(|| line.get("time")).and_then(Node::text);
         Ok(Self {
-            time_us: time.and_then(|time| Some(time::read(&time, Some(6))?.0)),
+            time_us: time.and_then(|time| time_us(&time)),
             kind,
             peer: required(event, "nid", number)?,
             state,
@@ -73,6 +77,17 @@ impl Line {
             voters: items(items(event.get("conf")).first()).len(),
         })
     }
+}
+
+/// Loggers count seconds, milliseconds, microseconds or nanoseconds since 1970. The length tells which.
+fn time_us(text: &str) -> Option<u64> {
+    let places = match time::digits(text) {
+        13 => 3,
+        16 => 0,
+        19 => -3,
+        _ => 6,
+    };
+    Some(time::read(text, Some(places))?.0)
 }
 
 /// The trace has all fields for every type. This keeps those that the type uses.
