@@ -675,6 +675,11 @@ func (p *recPeer) compact(index, term int64) string {
 
 func (p *recPeer) entryEvents(log reflect.Value, fields *recFields, isLeader bool) (events []string) {
 	same := 0
+	// Most calls find a long log unchanged, or longer.
+	last := len(p.entries) - 1
+	if p.handlers == 0 && 0 <= last && last < log.Len() && fields.term.number(log.Index(last)) == p.entries[last].term {
+		same = len(p.entries)
+	}
 	for ; same < log.Len() && same < len(p.entries); same++ {
 		entry, known := log.Index(same), p.entries[same]
 		// Comparing commands is slow. Only a handler replaces entries, and mostly near the end.
