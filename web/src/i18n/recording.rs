@@ -16,7 +16,7 @@ texts! {
     in_snapshot { "in its snapshot" "在快照中" }
     recording_begins { "The recording begins." "录制开始。" }
     recording_begins_hint { "Play it, or step from event to event." "播放，或逐个事件查看。" }
-    sent_message(message: &str) { "Sent {message}." "发出 {message}。" }
+    sent_message(message: &str) { "On its way: {message}." "已发出：{message}。" }
     just_received(message: &str) { "It has just received {message}." "它刚收到 {message}。" }
     nothing_changes { "Nothing changes." "没有变化。" }
     cannot_be_changed {

@@ -93,30 +93,7 @@ impl App {
 
     pub(super) fn act(&mut self, session: &Rc<Session>, what: UiAction) {
         match what {
-            UiAction::Act(action) => {
-                let tells = matches!(
-                    action,
-                    SessionAction::StartLesson(_)
-                        | SessionAction::Open(_)
-                        | SessionAction::Lesson(
-                            LessonAction::Next | LessonAction::Back | LessonAction::Restart
-                        )
-                );
-                if action == SessionAction::Reset {
-                    self.selected = None;
-                }
-                let is_command = matches!(action, SessionAction::Command(_));
-                self.make_room_for_author(&action);
-                let outcome = session.act(action);
-                self.notice_opening(session);
-                self.problem = outcome.err().map(Problem::Refused);
-                if tells {
-                    self.follow_lesson(session);
-                    self.look_as_told(session);
-                } else if is_command {
-                    self.return_to_lesson(session);
-                }
-            }
+            UiAction::Act(action) => self.act_in_session(session, action),
             UiAction::All(actions) => {
                 let mut outcome = actions.into_iter().map(|action| session.act(action));
                 self.problem = outcome.find_map(Result::err).map(Problem::Refused);
@@ -146,7 +123,8 @@ impl App {
             UiAction::OpenDiagram => self.diagram = true,
             UiAction::ShowSheet(tab) => {
                 self.sheet_tab = tab;
-                let has_context = self.selected.is_some() || self.tool.is_some();
+                let has_context =
+                    self.selected.is_some() || self.tool.is_some() || session.shows_recording();
                 self.sheet = match tab == SheetTab::Context && !has_context {
                     true => DrawerState::Closed,
                     false => DrawerState::Half,
@@ -167,6 +145,31 @@ impl App {
         }
         self.revision = session.revision();
         self.notices = session.notices();
+    }
+
+    fn act_in_session(&mut self, session: &Rc<Session>, action: SessionAction) {
+        let tells = matches!(
+            action,
+            SessionAction::StartLesson(_)
+                | SessionAction::Open(_)
+                | SessionAction::Lesson(
+                    LessonAction::Next | LessonAction::Back | LessonAction::Restart
+                )
+        );
+        if action == SessionAction::Reset {
+            self.selected = None;
+        }
+        let is_command = matches!(action, SessionAction::Command(_));
+        self.make_room_for_author(&action);
+        let outcome = session.act(action);
+        self.notice_opening(session);
+        self.problem = outcome.err().map(Problem::Refused);
+        if tells {
+            self.follow_lesson(session);
+            self.look_as_told(session);
+        } else if is_command {
+            self.return_to_lesson(session);
+        }
     }
 
     fn open_dialog(&mut self, session: &Session, dialog: Option<Dialog>) {

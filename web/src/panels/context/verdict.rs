@@ -40,7 +40,7 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
     let Some(finding) = findings.get(at) else {
         return html! {
             <>
-                <header class="plain"><h2>{ lang.no_judged_rule_broken() }</h2></header>
+                <header><h2>{ lang.no_judged_rule_broken() }</h2></header>
                 { test_result(&recording, panel) }
                 <StorySoFar ..panel.clone() />
                 { limits }

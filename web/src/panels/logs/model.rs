@@ -110,7 +110,7 @@ impl LogView {
             term: world.term(id),
             leader: world.role(id) == Some(StateRole::Leader),
             cells: match world.recorded_peer(id) {
-                Some(peer) => recorded::cells(world, peer, (first, last)),
+                Some(peer) => recorded::cells(peer, (first, last)),
                 None => cells(node, marks, (first, last), &theirs),
             },
             marks,

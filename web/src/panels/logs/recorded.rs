@@ -1,6 +1,5 @@
 //! The logs of a recording.
 
-use raft_sim::World;
 use raft_sim::recording::RecordedPeer;
 
 use super::model::{Cell, LogProgress};
@@ -12,19 +11,11 @@ pub(super) fn marks(peer: &RecordedPeer) -> LogProgress {
     LogProgress { truncated: peer.log.snapshot_index(), committed, applied, stabled: last, last }
 }
 
-pub(super) fn cells(
-    world: &World,
-    peer: &RecordedPeer,
-    (first, last): (u64, u64),
-) -> Vec<Option<Cell>> {
+pub(super) fn cells(peer: &RecordedPeer, (first, last): (u64, u64)) -> Vec<Option<Cell>> {
     let marks = marks(peer);
-    // A leader of an older term overwrites nothing here.
-    let leader = world.leader().and_then(|id| world.recorded_peer(id));
-    let leader = leader.filter(|leader| leader.state.term >= peer.state.term);
     let cell = |index| {
         let entry = peer.log.entry(index)?;
         let committed = index <= marks.committed;
-        let theirs = leader.and_then(|leader| leader.log.term(index));
         Some(Cell {
             index,
             term: entry.term,
@@ -32,7 +23,8 @@ pub(super) fn cells(
             committed,
             applied: index <= marks.applied,
             stable: None,
-            conflict: theirs.filter(|theirs| *theirs != entry.term && !committed),
+            // Nobody can tell which entry a Raft with a mistake will overwrite.
+            conflict: None,
         })
     };
     (first..=last).map(cell).collect()
