@@ -59,6 +59,9 @@ test("a scan answers in key order, and a follower refuses and says why", async (
   await page.getByRole("combobox", { name: "Whom to ask" }).selectOption(`peer ${(id % 5) + 1}`);
   await ask(page, "get a");
   await latest(page).getByText(/refused: .*does not lead: ask peer \d/).waitFor({ timeout: PATIENCE_MS });
+  await ask(page, "put d 4");
+  await page.getByRole("button", { name: "Ask the leader: put d 4" }).click();
+  await until(page, (now) => now.peers.every(({ keys }) => keys.some(([key]) => key === "d")));
   await assertSound(page, browser);
 });
 

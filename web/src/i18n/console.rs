@@ -20,6 +20,7 @@ texts! {
     }
     open_quote { "A quote is not closed." "引号没有闭合。" }
     asks_whom { "Ask {peer} as {client}" "以{client}的身份询问{peer}" }
+    ask_the_leader(request: &str) { "Ask the leader: {request}" "改问领导者：{request}" }
     whom_to_ask { "Whom to ask" "询问谁" }
     who_asks { "Who asks" "谁来询问" }
     the_leader { "the leader" "领导者" }

@@ -4,6 +4,8 @@ use yew::prelude::*;
 
 use super::requests_model::RequestLine;
 use crate::i18n::Lang;
+use crate::model::entry_text::shortened;
+use crate::session::SessionAction;
 use crate::ui::{Selection, UiAction};
 use crate::view::PtrEq;
 use crate::widgets::rows::{move_along, reached};
@@ -45,11 +47,20 @@ pub(super) fn Requests(props: &RequestsProps) -> Html {
             </li>
         }
     };
+    let again = requests.iter().rev().find_map(|line| {
+        let action = SessionAction::Command(line.for_leader.clone()?);
+        let onclick = on.reform(move |_: MouseEvent| UiAction::Act(action.clone()));
+        let label = lang.ask_the_leader(&shortened(&line.text, 18));
+        Some(html! { <button class="soft ask-again" {onclick}>{ label }</button> })
+    });
     html! {
-        <div class="said">
-            <ol aria-label={lang.requests_list()} onkeydown={|event| move_along(&event)}>
-                { for requests.iter().map(row) }
-            </ol>
-        </div>
+        <>
+            <div class="said">
+                <ol aria-label={lang.requests_list()} onkeydown={|event| move_along(&event)}>
+                    { for requests.iter().map(row) }
+                </ol>
+            </div>
+            { again }
+        </>
     }
 }

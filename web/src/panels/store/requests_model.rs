@@ -1,6 +1,6 @@
 //! The latest requests, as the console shows them.
 
-use raft_sim::{Outcome, Reply, Request};
+use raft_sim::{Command, Outcome, Refusal, Reply, Request};
 
 use super::command_line::line_of;
 use crate::i18n::Lang;
@@ -57,6 +57,8 @@ pub(super) struct RequestLine {
     pub latency_ms: Option<u64>,
     /// It reads or writes the selected key.
     pub is_marked: bool,
+    /// The same request for the leader, if a follower has refused its client's latest one.
+    pub for_leader: Option<Command>,
 }
 
 /// The oldest of them first. `key` is the selected one.
@@ -70,10 +72,23 @@ pub(super) fn lines(simulation: &Simulation, key: Option<&str>, lang: Lang) -> V
         notes: notes(request, lang),
         latency_ms: request.ended_us.map(|end| (end - request.invoked_us) / 1_000),
         is_marked: key.is_some_and(|key| touches_key(&request.op, key)),
+        for_leader: for_leader(simulation, request),
     };
     let mut lines: Vec<_> = latest.map(line).collect();
     lines.reverse();
     lines
+}
+
+fn for_leader(simulation: &Simulation, request: &Request) -> Option<Command> {
+    let Some(Refusal::Peer(error)) = &request.refusal else { return None };
+    let latest = simulation.world().requests().rfind(|other| other.client == request.client)?;
+    let is_sent_away =
+        request.only.is_some() && matches!(**error, raft_kv::Error::NotLeader { .. });
+    (is_sent_away && latest.id == request.id).then(|| Command::Request {
+        client: request.client,
+        op: request.op.clone(),
+        to: None,
+    })
 }
 
 pub(super) fn request_text(request: &Request, lang: Lang) -> String {
