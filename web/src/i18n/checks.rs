@@ -15,6 +15,7 @@ texts! {
     rule_every_event { "checked after every event" "每个事件之后检查" }
     rule_both { "checked after every event, and once more at the end" "每个事件之后检查，结束时再检查一次" }
     rule_by_judge { "checked at the end of a run" "运行结束时检查" }
+    if_broken { "If not: " "否则：" }
     rule_holds { "holds" "成立" }
     rule_broken { "broken" "被破坏" }
     rule_unjudged { "not checked yet" "尚未检查" }

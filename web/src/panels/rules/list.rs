@@ -138,7 +138,7 @@ fn RuleRows(props: &RuleRowsProps) -> Html {
                     { sign }
                     <span>
                         <b>{ capital(words.name.into()) }</b>
-                        <small>{ words.broken }</small>
+                        <small>{ lang.if_broken() }{ words.broken }</small>
                     </span>
                     <small class={(line.state == RuleState::Holds).then_some("sr-only")}>
                         { state(line.state, *lang) }
