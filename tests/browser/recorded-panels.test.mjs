@@ -29,7 +29,7 @@ test("a sparse recording in all panels", async (t) => {
   await shown(page, "TestSparse");
 
   await page.getByText("Peers 70 and 71 do not agree on entry 2.").waitFor();
-  await page.getByText("It has just received 70 → 71 Append").waitFor();
+  await page.getByText("It last received 70 → 71 Append").waitFor();
   await button("Peer 72, role unknown, term ?").waitFor();
   await page.locator(".grid .cell.marked").nth(1).waitFor();
   assert.equal(await page.locator(".grid .unknown").count(), 1);

@@ -279,5 +279,6 @@ evidence! {
     AppliesCommand { peer: Peer, index: u64, command: String }
         "{peer} applies {command:?} as entry {index}"
     Healthy { peers: Peers } "peers {peers} run and reach each other from now on"
+    NoneOfThemLeads {} "still none of them leads"
     HasNotApplied { peer: Peer, command: String } "{peer} has still not applied {command:?}"
 }

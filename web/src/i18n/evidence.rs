@@ -326,6 +326,7 @@ chinese! {
     AppliesIndex { peer, index } "{peer} 应用条目 {index}"
     AppliesCommand { peer, index, command } "{peer} 把 {command:?} 作为条目 {index} 应用"
     Healthy { peers } "节点 {peers} 从此都在运行且互相连通"
+    NoneOfThemLeads {} "它们之中仍然没有领导者"
     HasNotApplied { peer, command } "{peer} 仍未应用 {command:?}"
     LeadsAfterReturn { leader, term } "它回来之后，任期 {term} 的领导者是{leader}"
 }

@@ -17,7 +17,7 @@ texts! {
     recording_begins { "The recording begins." "录制开始。" }
     recording_begins_hint { "Play it, or step from event to event." "播放，或逐个事件查看。" }
     sent_message(message: &str) { "On its way: {message}." "已发出：{message}。" }
-    just_received(message: &str) { "It has just received {message}." "它刚收到 {message}。" }
+    last_received(message: &str) { "It last received {message}." "它最后收到的是 {message}。" }
     nothing_changes { "Nothing changes." "没有变化。" }
     cannot_be_changed {
         "What was recorded cannot be changed, so there is nothing to crash or cut."
@@ -33,6 +33,8 @@ texts! {
     no_judged_rule_broken { "No rule that can be judged is broken" "能检查的规则都没有被破坏" }
     test_has_passed { "The test passed." "测试通过。" }
     test_has_failed { "The test failed." "测试失败。" }
+    lessons_on_mistake { "Learn more in a lesson:" "在课程中了解更多：" }
+    log_up_to(index: u64) { "log ends at {index}" "日志止于 {index}" }
     latest_note { "The situation: " "当时的情况：" }
     where_to_look { "Where to look: " "去哪里找：" }
     next_broken_rule(at: usize, all: usize) { "Next broken rule ({at} of {all})" "下一条被破坏的规则（{at} / {all}）" }

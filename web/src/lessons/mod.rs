@@ -51,7 +51,7 @@ mod tests;
 
 pub(crate) use self::gallery::{Group, Lesson, renewed};
 pub(crate) use self::player::{LessonAction, LessonPlayer, QuestionView};
-pub(crate) use self::test_output::lessons_for_output;
+pub(crate) use self::test_output::{lessons_for_output, lessons_for_symptom};
 
 /// View settings of a link: the id of a lesson of the page, and the place of the reader.
 pub(crate) const LESSON_ID: &str = "story";

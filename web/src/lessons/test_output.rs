@@ -1,5 +1,7 @@
 //! Finds the lessons on the mistakes that make a lab's test print a message.
 
+use raft_sim::recording::Symptom;
+
 use super::Lesson;
 
 /// Words from the output of the tests of 6.5840 and TinyKV, in lower case, and the lessons on their
@@ -28,6 +30,25 @@ const CAUSES: [(&str, &[&str]); 18] = [
 /// The mistakes that let two peers apply different commands.
 const DISAGREEMENT: &[&str] =
     &["commit-rule-broken", "shrinking-log", "heartbeat-check", "match-index", "lost-vote"];
+
+/// The lessons on the mistakes that show in this way. They fit better than those for a test's output.
+pub(crate) fn lessons_for_symptom(symptom: Symptom) -> Vec<&'static Lesson> {
+    use Symptom::*;
+    let ids: &[&str] = match symptom {
+        TwoLeaders => &["late-vote"],
+        TwoVotes | VoteLost | TermLost => &["lost-vote"],
+        EntriesLost => &["power-cut"],
+        CommittedEntryCut => &["shrinking-log"],
+        LeaderLacksEntry => &["newer-log"],
+        OldTermCommitted => &["commit-rule-broken"],
+        CommitWithoutMajority => &["match-index", "shrinking-log"],
+        FollowerCommitsAlone | CommitsDiffer => &["heartbeat-check"],
+        LogsDiffer | TermsOutOfOrder | NoAgreement => &["log-repair"],
+        NoLeader => &["timer-restart", "split-vote"],
+        TermFalls | CommitFalls | LeaderCutsLog | AppliesDiffer | AppliesOutOfOrder => &[],
+    };
+    ids.iter().filter_map(|id| Lesson::by_id(id)).collect()
+}
 
 /// The lessons for the output of a test. Empty if it has no known message.
 pub(crate) fn lessons_for_output(output: &str) -> Vec<&'static Lesson> {

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use raft_core::StateRole;
+use raft_sim::recording::Observation;
 use raft_sim::timeline::Timeline;
 use raft_sim::{Happening, HappeningKind, Node, World};
 use yew::prelude::*;
@@ -48,14 +49,10 @@ impl SentenceView {
         let [before, now] = lang
             .facts_of(recording, finding)
             .map(|fact| lang.with_stop(&shortened(&fact, WHAT_MAX)));
-        let mut at_once =
-            world.happenings().filter(|happening| happening.event == finding.moment().events);
-        // The context has both facts. The message that set off the second one stands only here.
-        let why = match at_once
-            .find(|happening| matches!(happening.what, HappeningKind::Delivered(_)))
-        {
+        // The context has both facts. The message that may have set off the second one stands only here.
+        let why = match last_arrival(world, finding.violation.peer) {
             Some(arrival) => {
-                format!("{now} {}", lang.just_received(&lang.happening_in(world, &arrival.what)))
+                format!("{now} {}", lang.last_received(&lang.happening_in(world, arrival)))
             }
             None => format!("{before} {now}"),
         };
@@ -180,6 +177,20 @@ impl Shown {
         self.is_quiet = reads_along && now_ms - self.since_ms > QUIET_MS;
         self.line.clone().filter(|_| !self.is_quiet)
     }
+}
+
+/// The latest message that a recorded peer has received since its start.
+fn last_arrival(world: &World, peer: u64) -> Option<&HappeningKind> {
+    let is_start = |what: &HappeningKind| match what {
+        HappeningKind::Recorded { observation, .. } => {
+            matches!(**observation, Observation::Started { .. })
+        }
+        _ => false,
+    };
+    let latest = world.happenings().rev().map(|happening| &happening.what);
+    let mut own =
+        latest.filter(|what| what.peer() == Some(peer)).take_while(|what| !is_start(what));
+    own.find(|what| matches!(what, HappeningKind::Delivered(_)))
 }
 
 /// Another peer that takes itself for the leader, but reaches no majority.

@@ -99,7 +99,7 @@ pub(super) fn check_deadline(event: u64, cluster: &[RecordedPeer], findings: &mu
         return findings.add(
             Symptom::NoLeader,
             None,
-            [before, (Place { event, id: 0 }, Evidence::NobodyLeads {})],
+            [before, (Place { event, id: 0 }, Evidence::NoneOfThemLeads {})],
         );
     }
     let Some(command) = command else { return };

@@ -138,8 +138,8 @@ sentences! {
         "where your leader moves commitIndex. It may count copies only of an entry of its own term (paper, figure 8)."
         "领导者推进 commitIndex 的地方。它只能对自己任期的条目统计副本数（论文图 8）。"
     CommitWithoutMajority
-        "where your leader sets and counts matchIndex: take it from what was sent, ignore answers of an older term, reset it after an election. Or a follower cut its log on a late append."
-        "领导者设置和统计 matchIndex 的地方：按发出的内容计算，忽略旧任期的回答，当选后重置。也可能是跟随者因迟到的追加截断了日志。"
+        "where your leader sets and counts matchIndex: take it from what was sent, ignore answers of an older term, reset it after an election. Or a follower confirms more than the append brought, or cuts its log on a late one."
+        "领导者设置和统计 matchIndex 的地方：按发出的内容计算，忽略旧任期的回答，当选后重置。也可能是跟随者确认了超出本次追加的条目，或因迟到的追加截断了日志。"
     FollowerCommitsAlone | CommitsDiffer
         "where a follower sets commitIndex. It may commit only entries that are known to match the leader's log, also on a heartbeat."
         "跟随者设置 commitIndex 的地方。它只能提交确认与领导者日志一致的条目，心跳也不例外。"

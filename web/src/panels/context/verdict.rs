@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use super::story::StorySoFar;
 use crate::i18n::Lang;
-use crate::lessons::lessons_for_output;
+use crate::lessons::{lessons_for_output, lessons_for_symptom};
 use crate::model::entry_text::{command_text, shortened};
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction};
@@ -143,25 +143,36 @@ fn figure(
                         { log.as_ref().map(log_end) }
                     </span>
                 }
-                <time>{ recording.time(moment.at_us, panel.lang.into()) }</time>
+                <small>
+                    <time>{ recording.time(moment.at_us, panel.lang.into()) }</time>
+                    { finding.index.and(peer.log.last_index()).map(|last| panel.lang.log_up_to(last)) }
+                </small>
             </span>
         </button>
     }
 }
 
+/// How the test ended, and the lessons on what went wrong first.
 fn test_result(recording: &Recording, panel: &PanelProps) -> Html {
-    match recording.test_result() {
-        None => Html::default(),
-        Some((false, "")) if !recording.findings().is_empty() => Html::default(),
-        Some((true, _)) => html! { <p class="advice">{ panel.lang.test_has_passed() }</p> },
-        Some((false, output)) => html! {
-            <>
+    let (lang, result) = (panel.lang, recording.test_result());
+    let output = result.map_or("", |(_, output)| output.trim());
+    let lessons = recording.findings().first().map(|first| lessons_for_symptom(first.symptom));
+    let lessons =
+        lessons.filter(|some| !some.is_empty()).unwrap_or_else(|| lessons_for_output(output));
+    html! {
+        <>
+            if matches!(result, Some((true, _))) {
+                <p class="advice">{ lang.test_has_passed() }</p>
+            } else if result.is_some() && (recording.findings().is_empty() || !output.is_empty()) {
                 <p class="advice">
-                    <b>{ panel.lang.test_has_failed() }</b>{ " " }<samp>{ shortened(output.trim(), OUTPUT_MAX) }</samp>
+                    <b>{ lang.test_has_failed() }</b>{ " " }<samp>{ shortened(output, OUTPUT_MAX) }</samp>
                 </p>
-                { lesson_links(&lessons_for_output(output), panel) }
-            </>
-        },
+            }
+            if !lessons.is_empty() {
+                <p class="advice">{ lang.lessons_on_mistake() }</p>
+                { lesson_links(&lessons, panel) }
+            }
+        </>
     }
 }
 

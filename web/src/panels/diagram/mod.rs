@@ -34,7 +34,8 @@ const STANDS_MS: f64 = 2_500.0;
 #[component]
 pub(crate) fn Diagram(panel: &PanelProps) -> Html {
     let lang = panel.lang;
-    let all = use_state_eq(|| false);
+    // In a Raft with a mistake, any heartbeat may matter.
+    let all = use_state_eq(|| panel.session.read(Simulation::is_recording));
     let (plot, canvas) = (use_node_ref(), use_node_ref());
     let (room, colours) = (use_room(&plot), use_colours());
     let told = use_mut_ref(|| None::<(u64, f64)>);

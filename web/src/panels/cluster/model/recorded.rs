@@ -47,7 +47,7 @@ pub(super) fn flight(recording: &Recording, flight: &MessageInFlight, view: &mut
         _ => command_text(last.and_then(|entry| str::from_utf8(&entry.data).ok())),
     };
     if view.count > 1 {
-        view.text += &format!("+{}", view.count - 1);
+        view.text += &format!(" +{}", view.count - 1);
     }
     // An answer that says neither yes nor no must not be drawn as one of them.
     if view.answer.is_some() && message.reject.is_none() && view.kind != MessageKind::Heartbeats {
