@@ -5,8 +5,28 @@ use std::process::Command;
 
 use anyhow::{Result, bail};
 
+use crate::packages::Package;
 use crate::project::Project;
 use crate::{sh, tools};
+
+const PYTHON: Package = Package {
+    name: "Python 3",
+    debian: &["python3"],
+    lines: &[
+        ("apt-get", "sudo apt-get install -y python3"),
+        ("dnf", "sudo dnf install -y python3"),
+        ("pacman", "sudo pacman -S python"),
+        ("brew", "brew install python"),
+    ],
+};
+
+/// The tests of the peer protocol run its example in Python, except on Windows.
+///
+/// # Errors
+/// Python is missing and cannot be installed.
+pub(crate) fn ensure_python() -> Result<()> {
+    PYTHON.ensure(|| (cfg!(windows) || sh::is_on_path("python3")).then_some(()))
+}
 
 /// Formats and vets the Go sources. Files of an overlay compile only inside a lab, so the tests of
 /// `raft-labs` vet those.

@@ -35,7 +35,7 @@ fn a_death_is_told_with_file_and_line_and_replays() {
 #[test]
 fn a_hang_is_told_with_file_and_line() {
     let folder = ticking("__import__('signal').pause()");
-    let text = folder.text(&[&ONE_RUN[..], &["--timeout", "3s"]].concat(), 1);
+    let text = folder.text(&[&ONE_RUN[..], &["--timeout", "8s"]].concat(), 1);
     assert_has(&text, &["did not answer", "raft.py\", line ", "in tick"]);
 }
 

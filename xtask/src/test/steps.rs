@@ -157,6 +157,7 @@ fn api(project: &Project) -> Result<Outcome> {
 /// Uses nextest if it is installed, because that runs all test binaries at once. `cargo test` runs
 /// the examples in the documentation.
 fn native(project: &Project) -> Result<Outcome> {
+    labs::ensure_python()?;
     for example in ["cluster", "tcp"] {
         sh::run(project.cargo().args(["run", "--quiet", "--example", example]))?;
     }
