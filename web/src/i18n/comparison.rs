@@ -150,7 +150,7 @@ impl Lang {
                 self.pick("a client has waited long enough", "客户端等待已久").into()
             }
             EventKind::Deadline => self.pick("a client gives up", "客户端放弃").into(),
-            EventKind::Recorded => self.pick("a recorded change", "录制的变化").into(),
+            EventKind::Recorded => self.pick("a recorded change", "运行记录的变化").into(),
             EventKind::RegularWrite => self.pick("a client writes", "客户端写入").into(),
             EventKind::Retry => self.pick("a client asks again", "客户端再次请求").into(),
             EventKind::Command => {

@@ -113,7 +113,7 @@ macro_rules! texts {
 macro_rules! text {
     ($(#[$doc:meta])* $name:ident { $en:literal $zh:literal }) => {
         $(#[$doc])*
-        #[doc = concat!("“", $en, "”.")]
+        #[doc = concat!("`` ", $en, " ``")]
         pub fn $name(self) -> &'static str {
             match self {
                 Self::En => $en,
@@ -123,7 +123,7 @@ macro_rules! text {
     };
     ($(#[$doc:meta])* $name:ident ($($argument:ident : $type:ty),+) { $en:literal $zh:literal }) => {
         $(#[$doc])*
-        #[doc = concat!("“", $en, "”.")]
+        #[doc = concat!("`` ", $en, " ``")]
         pub fn $name(self, $($argument: $type),+) -> String {
             match self {
                 Self::En => format!($en),

@@ -7,23 +7,23 @@ use raft_sim::{HappeningKind, World};
 use super::{Lang, capital, format_ms, texts};
 
 texts! {
-    not_recorded { "not recorded" "未录制" }
+    not_recorded { "not recorded" "未记录" }
     role_unknown { "role unknown" "角色未知" }
     term_unknown { "term ?" "任期 ?" }
     recorded_peer_sentence(number: u64, role: &str, term: &str) {
         "Peer {number}, {role}, {term}" "节点 {number}，{role}，{term}"
     }
     in_snapshot { "in its snapshot" "在快照中" }
-    recording_begins { "The recording begins." "录制开始。" }
+    recording_begins { "The recording begins." "运行记录开始。" }
     recording_begins_hint { "Play it, or step from event to event." "播放，或逐个事件查看。" }
     sent_message(message: &str) { "On its way: {message}." "已发出：{message}。" }
     last_received(message: &str) { "It last received {message}." "它最后收到的是 {message}。" }
     nothing_changes { "Nothing changes." "没有变化。" }
     cannot_be_changed {
         "What was recorded cannot be changed, so there is nothing to crash or cut."
-        "已录制的内容无法更改，所以不能让节点崩溃或切断链路。"
+        "已记录的内容无法更改，所以不能让节点崩溃或切断链路。"
     }
-    missing_contents(list: &str) { "Not recorded: {list}. " "未录制：{list}。" }
+    missing_contents(list: &str) { "Not recorded: {list}. " "未记录：{list}。" }
     timers_and_disks { "timers, disks" "计时器，磁盘" }
     counts_steps { "This test has no clock, so time counts steps. " "这个测试没有时钟，所以时间按步计算。" }
     staged_by_test {
@@ -41,7 +41,7 @@ texts! {
     first_broken_rule { "First broken rule" "第一条被破坏的规则" }
     copy_a_report { "Copy a report" "复制报告" }
     rule_not_recorded { "cannot be judged" "无法检查" }
-    rule_needs(content: &str) { "the recording has no {content}" "录制中没有{content}" }
+    rule_needs(content: &str) { "the recording has no {content}" "运行记录中没有{content}" }
     state_before_crash { "This is what it had before it stopped." "这是它停止之前的状态。" }
     fact_applied { "Applied up to" "已应用到" }
     fact_snapshot { "Snapshot up to" "快照到" }
@@ -50,10 +50,10 @@ texts! {
     fact_committed_on { "Committed on" "已提交于" }
     never_received { "nobody received it" "无人收到" }
     answers_request(request: &str) { "It answers: {request}" "它回答的是：{request}" }
-    no_cut_recorded { "The recording tells of no cut here." "录制中这里没有被切断。" }
+    no_cut_recorded { "The recording tells of no cut here." "运行记录中这里没有被切断。" }
     no_reason_recorded {
         "A recording tells what a peer did, not why. These are its lines:"
-        "录制只记下节点做了什么，没有原因。以下是相应的行："
+        "运行记录只记下节点做了什么，没有原因。以下是相应的行："
     }
 }
 
