@@ -131,3 +131,12 @@ fn an_arrival_belongs_to_the_newest_departure_or_is_a_note() {
     assert_eq!(arrival.action, Action::Receive { peer: 1, id: 2 });
     assert_eq!(last.action, Action::Note { text: "1 from 2".into() });
 }
+
+#[test]
+fn a_clock_may_have_a_comma_and_pass_midnight() {
+    for (first, second) in [("10:00:00,900", "10:00:01,100"), ("23:59:59.9", "00:00:00.1")] {
+        let log = format!("{first} S0 term 1\n{second} S0 term 2");
+        let recording = recording("{time} S{peer} term {term} => state", &log);
+        assert_eq!((recording.end_us(), recording.findings().len()), (200_000, 0), "{log}");
+    }
+}

@@ -90,14 +90,14 @@ flow("patterns are written beside the log, saved and loaded", async (page) => {
   await button(page, "Show only the others").click();
   await page.locator(".log-lines li:only-child", { hasText: "<b>sleeps</b>" }).waitFor();
   const file = await download(page, button(page, "Save the patterns"));
-  await editor.fill("");
+  await editor.fill("my draft");
   await page.getByLabel("Choose a log or patterns").setInputFiles(await file.path());
   await button(page, "Play the log").click();
   await shown(page, "test.log");
   await button(page, "1 rule broken").waitFor();
   await page.reload();
   await button(await tool(page, "Your Raft"), "Open a plain log").click();
-  assert.equal(await editor.inputValue(), PATTERN);
+  assert.equal(await editor.inputValue(), `${PATTERN}\n# my draft`);
 });
 
 flow("the output of a test leads to a lesson, recorded or pasted", async (page) => {

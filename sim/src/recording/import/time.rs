@@ -29,7 +29,8 @@ fn clock(text: &str) -> Option<(u64, &str)> {
     let (hours, text) = part(text, b":")?;
     let (minutes, text) = part(text, b":")?;
     let (seconds_us, text) = decimal(text, 6)?;
-    let minute_us = (days * DAY_S + hours * 3_600 + minutes * 60) * SECOND_US;
+    let (millis_us, text) = millis_after_comma(text).unwrap_or((0, text));
+    let minute_us = (days * DAY_S + hours * 3_600 + minutes * 60) * SECOND_US + millis_us;
     let zone = match text.as_bytes() {
         [b'Z', ..] => 1,
         [b'+' | b'-', zone @ ..] if days > 0 => {
@@ -38,6 +39,21 @@ fn clock(text: &str) -> Option<(u64, &str)> {
         _ => 0,
     };
     Some((minute_us.checked_add(seconds_us)?, &text[zone..]))
+}
+
+/// Python and Java log `15:04:05,123`.
+fn millis_after_comma(text: &str) -> Option<(u64, &str)> {
+    decimal(text.strip_prefix(',').filter(|rest| digits(rest) == 3)?, 3)
+}
+
+/// If a clock without a date shows only evening and early morning, the morning is of the next day.
+fn past_midnight(times: &[Option<u64>]) -> Vec<Option<u64>> {
+    const DAY_US: u64 = DAY_S * SECOND_US;
+    let quarter = |time_us: u64| time_us / (DAY_US / 4);
+    let is_night = times.iter().flatten().all(|time_us| matches!(quarter(*time_us), 0 | 3));
+    let moved =
+        |time_us| if is_night && quarter(time_us) == 0 { time_us + DAY_US } else { time_us };
+    times.iter().map(|time| time.map(moved)).collect()
 }
 
 /// Reads a date as the number of days since the year 0.
@@ -70,6 +86,7 @@ fn decimal(text: &str, places: i32) -> Option<(u64, &str)> {
 /// A line without a time follows the line before it. Lines with the same time get one microsecond
 /// each, because a recording would take them for one change. If no line has a time, they count steps.
 pub(super) fn in_order(times: &[Option<u64>]) -> Vec<(u64, usize)> {
+    let times = past_midnight(times);
     let Some(first_us) = times.iter().flatten().min() else {
         return (0..times.len()).map(|at| (at as u64 * STEP_US, at)).collect();
     };

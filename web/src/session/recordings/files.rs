@@ -55,13 +55,24 @@ impl Session {
         self.mark_changed();
     }
 
+    /// The user's earlier patterns stay as comments, because they may be saved nowhere else.
+    fn load_patterns(&self, mut text: String) {
+        for old in self.plain_log().patterns.unwrap_or_default().lines() {
+            let old = old.trim_start_matches("# ");
+            if !text.contains(old) {
+                text += &format!("\n# {old}");
+            }
+        }
+        self.set_patterns(text);
+    }
+
     pub(super) async fn open_files(&self, files: &[File]) {
         let (mut recordings, mut logs) = (Vec::new(), Vec::new());
         for file in files {
             match self.read_text(file).await {
                 Ok(text) if import::is_recording(&text) => recordings.push((file.name(), text)),
                 Ok(text) if Patterns::is_file(&text) => {
-                    self.set_patterns(text);
+                    self.load_patterns(text);
                     self.show_tool("patterns");
                 }
                 Ok(text) if let Ok(shared) = SharedRun::from_file(text.as_bytes()) => {
