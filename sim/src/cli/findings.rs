@@ -27,6 +27,9 @@ pub(crate) fn say(recording: &Recording, out: &Output) {
             }
         }
     }
+    if recording.is_staged() {
+        out.say("not judged: clusters in which the test plays a peer's part itself");
+    }
     for problem in recording.problems() {
         out.say(&out.paint(Colour::Yellow, &printable(&problem.to_string())));
     }
@@ -50,9 +53,6 @@ pub(crate) fn say_unjudged(recording: &Recording, out: &Output) {
     }
     for (missing, rules) in groups {
         out.say(&format!("not judged without {}: {}", missing.name(STYLE), rules.join(", ")));
-    }
-    if recording.is_staged() {
-        out.say("not judged: clusters in which the test plays a peer's part itself");
     }
 }
 

@@ -1,5 +1,6 @@
 //! The kinds of facts that a recording has, and so the invariants that can be judged.
 
+use super::checks::is_staged;
 use super::{Action, Event, MessageType, Recording};
 use crate::invariants::Invariant;
 
@@ -17,6 +18,8 @@ pub enum Content {
     Applies,
     Messages,
     Crashes,
+    /// A cluster in which the test plays no peer's part.
+    OwnCluster,
     /// A list of members that holds for the whole run.
     Members,
     /// Times by which a healthy cluster must have made progress.
@@ -36,6 +39,8 @@ impl Contents {
         let mut bits = 0;
         let mut add = |content: Content, has: bool| bits |= u16::from(has) << content as u16;
         add(Content::Members, !members_change);
+        let mut cases = events.split(|event| event.action == Action::Case);
+        add(Content::OwnCluster, cases.any(|case| !case.is_empty() && !is_staged(case)));
         for event in events {
             match &event.action {
                 Action::State { state, .. } => {
@@ -83,7 +88,7 @@ impl Recording {
             Invariant::Truncation => &[Logs, Commits],
             Invariant::Monotonicity => &[Terms],
             Invariant::Outbox => &[Logs, Messages, Crashes],
-            Invariant::Convergence | Invariant::MajorityProgress => &[Deadlines],
+            Invariant::Convergence | Invariant::MajorityProgress => &[Deadlines, Roles],
             Invariant::ReadFreshness
             | Invariant::Linearizability
             | Invariant::ExactlyOnce
@@ -95,6 +100,6 @@ impl Recording {
             | Invariant::Quiet
             | Invariant::Undisturbed => &[Internals],
         };
-        needed.iter().copied().find(|content| !self.has(*content))
+        [OwnCluster].iter().chain(needed).copied().find(|content| !self.has(*content))
     }
 }

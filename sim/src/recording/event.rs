@@ -20,6 +20,8 @@ pub struct Header {
     pub steps: bool,
     /// True if the peers are not all voters all the time. Majorities are not judged then.
     pub members_change: bool,
+    /// True if lines of the run are missing. A gap among the applied entries then proves nothing.
+    pub incomplete: bool,
     /// The moment that the page shows first.
     pub open_at: Option<Moment>,
 }

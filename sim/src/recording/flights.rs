@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use super::causality::put_arrivals_after_sends;
 use super::order::sort;
 use super::{Action, Event, Message, Problem, STEP_US};
 
@@ -65,19 +66,21 @@ struct Sent {
     ends: Vec<usize>,
 }
 
-/// If an id is used again, a line is about the latest message with it.
+/// If an id is used again, a line is about the latest message with it, to its peer if it has one.
 fn match_lines(events: &[Event]) -> Vec<Sent> {
     let mut all: Vec<Sent> = Vec::new();
-    let mut by_id: BTreeMap<u64, usize> = BTreeMap::new();
+    let mut by_id: BTreeMap<(u64, Option<u64>), usize> = BTreeMap::new();
     for (line, event) in events.iter().enumerate() {
         match &event.action {
             Action::Send { id, message, .. } => {
-                let request = message.answers.and_then(|id| Some(all[*by_id.get(&id)?].send));
-                by_id.insert(*id, all.len());
+                let request = message
+                    .answers
+                    .and_then(|id| Some(all[*by_id.get(&(id, event.action.peer()))?].send));
+                by_id.extend([None, Some(message.to)].map(|receiver| ((*id, receiver), all.len())));
                 all.push(Sent { send: line, request, ends: Vec::new() });
             }
             Action::Receive { id, .. } | Action::Lost { id } | Action::Reply { id, .. } => {
-                if let Some(&sent) = by_id.get(id) {
+                if let Some(&sent) = by_id.get(&(*id, event.action.peer())) {
                     all[sent].ends.push(line);
                 }
             }
@@ -97,20 +100,21 @@ fn expand_replies(events: &mut Vec<Event>) {
     for Sent { send, ends, .. } in match_lines(events) {
         let Some((caller, call, request)) = events[send].action.sent() else { continue };
         let (peer, kind) = (request.to, request.kind.response());
-        let mut arrived_us = None;
+        let mut arrival = None;
         for line in ends {
             let at_us = events[line].at_us;
             match events[line].action {
-                Action::Receive { .. } => arrived_us = Some(at_us),
+                Action::Receive { .. } => arrival = Some(line),
                 Action::Reply { term, reject, .. } => {
-                    if arrived_us.is_none() {
+                    if arrival.is_none() {
                         events.push(Event { at_us, action: Action::Receive { peer, id: call } });
                     }
                     id = id.wrapping_add(1);
                     let (to, kind, answers) = (caller, kind.clone(), Some(call));
                     let message = Message { to, kind, term, reject, answers, ..Message::default() };
                     let action = Action::Send { peer, id, message: message.into() };
-                    events.push(Event { at_us: arrived_us.unwrap_or(at_us), action });
+                    let sent_us = arrival.and_then(|from| handled_us(&events[from..line], peer));
+                    events.push(Event { at_us: sent_us.unwrap_or(at_us), action });
                     events[line].action = Action::Receive { peer: caller, id };
                 }
                 _ => {}
@@ -120,42 +124,14 @@ fn expand_replies(events: &mut Vec<Event>) {
     sort(events);
 }
 
-/// An arrival stands before its sending if two clocks differ a little. Returns the number of
-/// arrivals that were dropped because nobody sent their message.
-fn put_arrivals_after_sends(events: &mut Vec<Event>) -> u64 {
-    // Sender and receiver of each message, and receiver and number of the early arrivals.
-    let mut links: BTreeMap<u64, (u64, u64)> = BTreeMap::new();
-    let mut early: BTreeMap<u64, (u64, u64)> = BTreeMap::new();
-    let mut unmatched = 0;
-    for event in std::mem::take(events) {
-        match event.action {
-            Action::Send { peer, id, ref message } => {
-                let (at_us, to) = (event.at_us, message.to);
-                links.insert(id, (peer, to));
-                let copies =
-                    early.remove(&id).filter(|early| early.0 == to).map_or(0, |early| early.1);
-                unmatched -= copies;
-                // A message to oneself never touches the network.
-                if peer != to {
-                    events.push(event);
-                    events.extend(
-                        (0..copies)
-                            .map(|_| Event { at_us, action: Action::Receive { peer: to, id } }),
-                    );
-                }
-            }
-            Action::Receive { peer, id } => match links.get(&id) {
-                Some(&(from, to)) if to == peer => events.extend((from != to).then_some(event)),
-                _ => {
-                    early.entry(id).or_insert((peer, 0)).1 += 1;
-                    unmatched += 1;
-                }
-            },
-            Action::Reply { .. } => unmatched += 1,
-            _ => events.push(event),
-        }
-    }
-    unmatched
+/// The time of the peer's last change of state or log that follows the arrival in the first line.
+fn handled_us(events: &[Event], peer: u64) -> Option<u64> {
+    let (arrival, later) = events.split_first()?;
+    // A handler is quick, but its answer may fly for thousands of lines.
+    let own = later.iter().take(50).filter(|event| event.action.peer() == Some(peer));
+    let changes =
+        own.take_while(|event| matches!(event.action, Action::State { .. } | Action::Log { .. }));
+    Some(changes.last().unwrap_or(arrival).at_us)
 }
 
 /// Gives each message that never arrives one `Lost`, half of the usual delay after its sending: a

@@ -7,7 +7,7 @@
 //! | --- | --- |
 //! | `event.rs`, `message.rs` | the lines as values |
 //! | `read.rs`, `write.rs`, `problem.rs` | the lines as JSON |
-//! | `order.rs`, `flights.rs` | sorts the lines, and matches sendings with arrivals |
+//! | `order.rs`, `causality.rs`, `flights.rs` | sorts the lines, and matches sendings with arrivals |
 //! | `peer.rs`, `log.rs` | a peer whose state the lines set |
 //! | `checks/`, `finding.rs`, `contents.rs` | the invariants that can be judged from outside |
 //! | `import/` | traces of etcd raft, and plain logs |
@@ -24,6 +24,7 @@
 //! # Ok::<(), raft_sim::recording::RecordingError>(())
 //! ```
 
+mod causality;
 mod checks;
 mod contents;
 mod event;
@@ -106,6 +107,7 @@ impl Recording {
         problems.extend(order::list_peers(&mut header, &mut events));
         let (flights, unmatched) = Flights::new(&mut events);
         problems.extend(unmatched);
+        header.incomplete |= !problems.is_empty();
         let mut recording = Self {
             changes: order::changes(&events),
             contents: Contents::new(&events, header.members_change),

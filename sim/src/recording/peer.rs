@@ -50,16 +50,17 @@ impl RecordedPeer {
         !self.is_down && self.state.role == Some(StateRole::Leader)
     }
 
-    /// Follows one of the peer's lines, and adds its effects to `seen`. `has_logs` says whether the
-    /// recording has any.
-    pub(crate) fn follow(&mut self, action: &Action, has_logs: bool, seen: &mut Vec<Observation>) {
+    /// Forgets everything for the next case of a test. A peer that was down will count as restarted.
+    pub(crate) fn begin_case(&mut self) {
+        *self = Self { has_run: self.is_down, ..Self::default() };
+    }
+
+    /// Follows one of the peer's lines, and adds its effects to `seen`.
+    pub(crate) fn follow(&mut self, action: &Action, seen: &mut Vec<Observation>) {
         let again = std::mem::replace(&mut self.has_run, true);
         match *action {
             Action::Start { peer } => {
                 *self = Self { has_run: true, ..Self::default() };
-                if has_logs && !again {
-                    self.log.replace(0, &[]);
-                }
                 return seen.push(Observation::Started { peer, again });
             }
             // Threads of a killed peer may run on for a while.

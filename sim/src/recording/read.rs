@@ -95,6 +95,7 @@ impl Reader {
         }
         header.steps |= optional(node, "steps", flag)? == Some(true);
         header.members_change |= optional(node, "members_change", flag)? == Some(true);
+        header.incomplete |= optional(node, "incomplete", flag)? == Some(true);
         if let Some(moment) = node.get("open_at") {
             let events = required(moment, "events", number)?;
             header.open_at = Some(Moment { events, at_us: required(moment, "at_us", number)? });

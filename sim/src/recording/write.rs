@@ -134,6 +134,7 @@ impl Display for Header {
             .text("test", Some(&*self.test).filter(|text| !text.is_empty()))
             .flag("steps", self.steps)
             .flag("members_change", self.members_change)
+            .flag("incomplete", self.incomplete)
             .known("open_at", moment);
         write!(f, "{{\"recording\":{VERSION}{}}}", fields.0)
     }

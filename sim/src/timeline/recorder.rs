@@ -217,7 +217,10 @@ impl Tape {
                 mark(MarkKind::Partition, ways_cut(world));
             }
             Observation::Line(Action::Heal) => mark(MarkKind::Heal, 0),
-            Observation::Line(Action::Case) => self.committed = 0,
+            Observation::Line(Action::Case) => {
+                mark(MarkKind::Links, 0);
+                self.committed = 0;
+            }
             Observation::Role { term, to: Some(role), .. } => {
                 self.record_role(world, peer, term.unwrap_or(0), *role);
             }

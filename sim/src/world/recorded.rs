@@ -13,8 +13,8 @@ use super::queue::ScheduledEvent;
 use super::{Resume, World};
 use crate::bugs::variant::ClusterVariant;
 use crate::recording::{
-    Action, Content, Finding, Flight, Message, MessageType, Observation, RecordedPeer, Recording,
-    STEP_US, position,
+    Action, Finding, Flight, Message, MessageType, Observation, RecordedPeer, Recording, STEP_US,
+    position,
 };
 use crate::scenario::Scenario;
 
@@ -87,7 +87,7 @@ impl World {
                     self.flights.remove(flight).into_iter().for_each(|lost| self.note_lost(lost));
                 }
                 (action, Some(peer)) => {
-                    peer.follow(action, recording.has(Content::Logs), &mut seen);
+                    peer.follow(action, &mut seen);
                 }
                 (action, None) => {
                     self.play_cluster_line(action, &mut playing);
@@ -140,7 +140,7 @@ impl World {
             Action::Heal => self.network.heal(),
             Action::Case => {
                 self.network.heal();
-                playing.peers.fill(RecordedPeer::default());
+                playing.peers.iter_mut().for_each(RecordedPeer::begin_case);
             }
             _ => {}
         }

@@ -145,3 +145,25 @@ fn a_rule_that_cannot_be_judged_names_what_is_missing() {
     assert_eq!(changing.findings(), []);
     assert_eq!(changing.missing_for(Invariant::CommitDurability), Some(Content::Members));
 }
+
+#[test]
+fn a_mistake_shows_whoever_is_first_and_however_far_it_goes() {
+    tells_apart(AppliesOutOfOrder, "0 apply index=3 | 1 apply index=?", "2", "3");
+    tells_apart(CommitWithoutMajority, "0 log after=1 entries=[1]; state commit=?", "3", "1");
+    let call = "0 send id=9 to=2 type='vote' term=1 | 2 receive id=9 | 2 state term=1 | 0 reply id=9 reject=false";
+    tells_apart(TermLost, &format!("{call} | 2 crash | 2 start; state term=?"), "0", "1");
+}
+
+#[test]
+fn unknown_facts_accuse_nobody() {
+    for script in [
+        "1 start | 2 start | 0 log after=0 entries=[1]; state term=1 role='leader' commit=1",
+        "0 state term=1 | - expect since=0 peers=[0,1]",
+        "0 apply index=5 command='a' | - case | 0 apply index=1 command='a' | - expect since=0 peers=[0] command='a'",
+    ] {
+        assert_eq!(recorded(&script.replace('|', "\n")).findings(), [], "{script}");
+    }
+    let staged =
+        recorded("0 state term=1 role='leader'; send id=1 to=1 type='append' by_test=true");
+    assert_eq!(staged.missing_for(Invariant::ElectionSafety), Some(Content::OwnCluster));
+}

@@ -94,3 +94,23 @@ fn the_terminal_names_the_rule_and_prints_no_control_characters() {
     );
     assert!(code == 1 && !said.contains('\x1b'));
 }
+
+#[test]
+fn messages_order_the_lines_of_joined_files_with_a_coarse_clock() {
+    let text = recorded(HEALTHY).to_string();
+    let mut lines: Vec<&str> =
+        text.lines().skip(1).map(|line| line.split_once(',').unwrap().1).collect();
+    lines.sort_by_key(|line| line.split(',').next());
+    let joined: String = lines.iter().map(|line| format!("{{\"at\":0,{line}\n")).collect();
+    let recording = Recording::read(&joined).unwrap();
+    let saved = recording.to_string();
+    assert!(saved.rfind("[[1,").unwrap() < saved.find("\"commit\":1").unwrap(), "{saved}");
+    assert!(recording.findings().is_empty() && recording.problems().is_empty());
+}
+
+#[test]
+fn a_damaged_file_keeps_its_verdict_when_it_is_saved() {
+    let text = file("0 apply index=2 \n 1 apply index=1 \n 1 apply index=? \n 1 apply index=3");
+    let saved = Recording::read(&text).unwrap().to_string();
+    assert_eq!(Recording::read(&saved).unwrap().findings(), []);
+}

@@ -34,9 +34,9 @@ fn recorded(script: &str) -> Recording {
 
 /// Peer 1 elects peer 0 for term 1, and both have entry 1, which is committed. Peer 2 hears nothing.
 const HEALTHY: &str = "
-    0 start; state term=0 role='follower' vote=-1 commit=0
-    1 start; state term=0 role='follower' vote=-1 commit=0
-    2 start; state term=0 role='follower' vote=-1 commit=0
+    0 start; state term=0 role='follower' vote=-1 commit=0; log after=0 entries=[]
+    1 start; state term=0 role='follower' vote=-1 commit=0; log after=0 entries=[]
+    2 start; state term=0 role='follower' vote=-1 commit=0; log after=0 entries=[]
     0 state term=1 role='candidate' vote=0; send id=1 to=1 type='RequestVote' term=1; send id=2 to=2 type='vote' term=1
     1 receive id=1; state term=1 vote=0; send id=3 to=0 type='MsgVoteResp' answers=1 term=1 reject=false
     0 receive id=3; state role='leader'

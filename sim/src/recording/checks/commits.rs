@@ -84,10 +84,13 @@ impl Commits {
             if first.entry != commit.entry {
                 findings.add(Symptom::CommitsDiffer, Some(index), [first.fact(), commit.fact()]);
             }
-            newest = (first.place.event == place.event && index == new).then_some(commit);
+            newest = (first.place.event == place.event
+                && Some(index) == change.peer.log.last_index().min(Some(new)))
+            .then_some(commit);
         }
         // The commit index that a peer starts with was decided before the recording.
-        if let Some(commit) = newest.filter(|_| !change.starts()) {
+        let is_new = change.before.commit.is_some() || change.peer.leads() && !change.starts();
+        if let Some(commit) = newest.filter(|_| is_new) {
             check_decision(change, commit, findings);
         }
     }

@@ -39,8 +39,9 @@ impl Logs {
                         [(change.earlier(), had), now],
                     );
                 }
-                Observation::Appended { first, .. } => {
-                    for (index, entry) in log.entries_from(first) {
+                Observation::Appended { first, last, .. } => {
+                    for (index, entry) in log.entries_from(first).take_while(|(at, _)| *at <= last)
+                    {
                         let previous_term = log.entry(index - 1).map(|previous| previous.term);
                         self.check_entry(
                             index,

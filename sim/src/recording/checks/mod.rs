@@ -13,8 +13,8 @@ mod restarts;
 use raft_core::{EntryId, StateRole};
 
 use super::{
-    Action, Content, Event, Finding, Message, Observation, RecordedPeer, Recording, Sighting,
-    State, Symptom, position,
+    Action, Event, Finding, Message, Observation, RecordedPeer, Recording, Sighting, State,
+    Symptom, position,
 };
 use crate::invariants::evidence::Peer;
 use crate::invariants::{Evidence, Violation};
@@ -108,7 +108,9 @@ impl Findings<'_> {
         let entry = index.and_then(|index| Some(EntryId::new(peer.log.term(index)?, index)));
         let evidence = Box::new([before, now]);
         let violation = Violation::new(symptom.invariant(), moment.at_us, *id, entry, evidence);
-        self.all.push(Finding { symptom, violation, index, sightings });
+        // A skipped apply is noticed only after its moment.
+        let at = self.all.partition_point(|found| found.moment() <= *moment);
+        self.all.insert(at, Finding { symptom, violation, index, sightings });
     }
 }
 
@@ -121,7 +123,7 @@ fn sighting(recording: &Recording, Place { event, id }: Place) -> Sighting {
         if line.action == Action::Case {
             peer = RecordedPeer::default();
         } else if line.action.peer() == number {
-            peer.follow(&line.action, recording.has(Content::Logs), &mut seen);
+            peer.follow(&line.action, &mut seen);
             seen.clear();
         }
     }
@@ -155,7 +157,7 @@ impl Checks {
 
 /// Returns true if the test plays a peer's part in the case that begins with these events. Such a
 /// test also makes up logs and states, and so may break the rules itself.
-fn is_staged(events: &[Event]) -> bool {
+pub(super) fn is_staged(events: &[Event]) -> bool {
     let mut case = events.iter().take_while(|event| event.action != Action::Case);
     case.any(|event| event.action.sent().is_some_and(|(_, _, message)| message.by_test))
 }
@@ -176,7 +178,9 @@ pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, bool) {
                 has_skipped |= skips;
                 peers.fill(RecordedPeer::default());
             }
-            progress::check_deadline(event, &peers, &mut findings);
+            if !skips {
+                progress::check_deadline(event, &checks.applies, &peers, &mut findings);
+            }
             continue;
         };
         let place = Place { event, id: recording.id_of(number) };
@@ -185,7 +189,7 @@ pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, bool) {
         let before = if starts { State::default() } else { peer.state };
         seen.clear();
         for line in lines {
-            peer.follow(&line.action, recording.has(Content::Logs), &mut seen);
+            peer.follow(&line.action, &mut seen);
         }
         let peer = &peers[position(place.id)];
         let change = Change { recording, place, before, peer, peers: &peers, seen: &seen };

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::{Change, Findings, Place};
 use crate::invariants::Evidence;
 use crate::invariants::evidence::{Peer, Peers};
-use crate::recording::{Action, Event, Observation, PEERS_MAX, RecordedPeer, Symptom, position};
+use crate::recording::{Action, Content, Observation, PEERS_MAX, RecordedPeer, Symptom, position};
 
 /// Applies are compared only with each other. A Raft that hides its empty entries from the service
 /// counts them otherwise than its log.
@@ -16,6 +16,9 @@ pub(super) struct Applies {
     first: BTreeMap<u64, (Place, Option<Arc<str>>)>,
     /// The latest apply of each peer; none after a start or a snapshot.
     latest: [Option<(Place, u64)>; PEERS_MAX],
+    /// The applies before and after each skipped index. It may be an empty entry, unless another
+    /// peer applies it.
+    skipped: BTreeMap<u64, [(Place, u64); 2]>,
 }
 
 impl Applies {
@@ -24,6 +27,9 @@ impl Applies {
             let latest = &mut self.latest[position(change.place.id)];
             match seen {
                 Observation::Line(Action::Apply { index, command, snapshot: false, .. }) => {
+                    if let Some(steps) = self.skipped.get(index) {
+                        out_of_order(*steps, findings);
+                    }
                     self.check_order(change, *index, findings);
                     self.check_command(change.place, *index, command.as_ref(), findings);
                 }
@@ -40,18 +46,13 @@ impl Applies {
         let Some((earlier, last)) = self.latest[position(place.id)].replace((place, index)) else {
             return;
         };
-        // An index that nobody applies has an empty entry. A damaged file may lack a line.
+        let steps = [(earlier, last), (place, index)];
         let next = last.max(change.peer.log.snapshot_index()) + 1;
-        let skips =
-            next < index && self.first.contains_key(&next) && change.recording.problems.is_empty();
-        if index <= last || skips {
-            let fact =
-                |place: Place, index| (place, Evidence::AppliesIndex { peer: place.peer(), index });
-            findings.add(
-                Symptom::AppliesOutOfOrder,
-                Some(index),
-                [fact(earlier, last), fact(place, index)],
-            );
+        let skips = next < index && !change.recording.header.incomplete;
+        if index <= last || skips && self.first.contains_key(&next) {
+            out_of_order(steps, findings);
+        } else if skips {
+            self.skipped.insert(next, steps);
         }
     }
 
@@ -79,8 +80,19 @@ impl Applies {
     }
 }
 
+fn out_of_order(steps: [(Place, u64); 2], findings: &mut Findings<'_>) {
+    let facts =
+        steps.map(|(place, index)| (place, Evidence::AppliesIndex { peer: place.peer(), index }));
+    findings.add(Symptom::AppliesOutOfOrder, Some(steps[1].1), facts);
+}
+
 /// Checks the event if it is an `Expect`.
-pub(super) fn check_deadline(event: u64, cluster: &[RecordedPeer], findings: &mut Findings<'_>) {
+pub(super) fn check_deadline(
+    event: u64,
+    applies: &Applies,
+    cluster: &[RecordedPeer],
+    findings: &mut Findings<'_>,
+) {
     let recording = findings.recording;
     let line = recording.lines_of(event).start;
     let Action::Expect { since_us, peers, command } = &recording.events[line].action else {
@@ -95,7 +107,7 @@ pub(super) fn check_deadline(event: u64, cluster: &[RecordedPeer], findings: &mu
         Evidence::Healthy { peers: Peers(ids.clone()) },
     );
     let peer = |id: &u64| &cluster[position(*id)];
-    if !ids.iter().map(peer).any(RecordedPeer::leads) {
+    if recording.has(Content::Roles) && !ids.iter().map(peer).any(RecordedPeer::leads) {
         return findings.add(
             Symptom::NoLeader,
             None,
@@ -103,10 +115,11 @@ pub(super) fn check_deadline(event: u64, cluster: &[RecordedPeer], findings: &mu
         );
     }
     let Some(command) = command else { return };
-    let index = recording.events[..line].iter().find_map(|Event { action, .. }| match action {
-        Action::Apply { index, command: Some(applied), .. } if applied == command => Some(*index),
-        _ => None,
-    });
+    let index = applies
+        .first
+        .iter()
+        .find(|(_, first)| first.1.as_ref() == Some(command))
+        .map(|(index, _)| *index);
     let reached = |peer: &RecordedPeer| peer.applied.unwrap_or(0).max(peer.log.snapshot_index());
     if let Some(&id) = ids.iter().find(|id| index.is_none_or(|index| reached(peer(id)) < index)) {
         let now = Evidence::HasNotApplied { peer: Peer(id), command: command.to_string() };

@@ -66,6 +66,10 @@ impl Content {
             Self::Applies => ("applied commands", "已应用的命令"),
             Self::Messages => ("messages", "消息"),
             Self::Crashes => ("crashes", "崩溃"),
+            Self::OwnCluster => (
+                "clusters whose peers write all messages themselves",
+                "全部消息都由节点自己发出的集群",
+            ),
             Self::Members => ("fixed list of members", "固定的成员列表"),
             Self::Deadlines => ("deadlines for healthy peers", "健康节点的期限"),
             Self::Clients => ("answers to clients", "给客户端的回答"),

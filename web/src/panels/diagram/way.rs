@@ -131,7 +131,7 @@ impl Way {
     }
 
     fn of_entry(tape: &Tape, world: &World, index: u64, term: u64) -> Option<Self> {
-        let commit = tape.commit_of(index).filter(|mark| mark.at_us <= world.now_us());
+        let commit = commit_of(tape, world, index);
         let entries = world.nodes().filter_map(|(_, node)| {
             let log = node.peer()?.raft().log();
             let inside = index <= log.last_index();
@@ -163,6 +163,20 @@ impl Way {
             commit: commit.map(|mark| (mark.peer.into(), mark.at_us)),
         })
     }
+}
+
+/// The commit that first included an index, up to the present moment.
+fn commit_of<'a>(tape: &'a Tape, world: &World, index: u64) -> Option<&'a Mark> {
+    if world.recording().is_none() {
+        return tape.commit_of(index).filter(|mark| mark.at_us <= world.now_us());
+    }
+    // Indexes begin again with each case of a test.
+    let (mut found, mut highest) = (None, 0);
+    for mark in tape.commits_between(0, world.now_us()) {
+        found = found.filter(|_| mark.index > highest).or((mark.index >= index).then_some(mark));
+        highest = mark.index;
+    }
+    found
 }
 
 /// `x = 4`, or the operation as it is written for the console.
