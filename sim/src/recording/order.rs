@@ -19,7 +19,7 @@ pub(super) fn sort(events: &mut [Event]) {
 /// Sorts the events, and drops those with numbers that no run has.
 pub(super) fn keep_in_range(events: &mut Vec<Event>) -> Option<Problem> {
     sort(events);
-    // One wrong time must not make all others wrong, so the distance is to the middle.
+    // Measure from the median time, so that one wrong time drops only its own event.
     let (all, middle_us) = (events.len(), events.get(events.len() / 2)?.at_us);
     events.retain(|event| {
         event.at_us.abs_diff(middle_us) <= RUN_US_MAX / 2

@@ -173,7 +173,7 @@ impl World {
     }
 }
 
-/// The message of the core that is drawn alike. Of the entries it has only the last one, with its
+/// Converts a recorded message for drawing. Of the entries it has only the last one, with its
 /// command as data. [`Recording::message`] has the message as it was recorded.
 fn in_core(
     message: &Message,

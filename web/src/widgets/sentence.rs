@@ -49,7 +49,7 @@ impl SentenceView {
         let [before, now] = lang
             .facts_of(recording, finding)
             .map(|fact| lang.with_stop(&shortened(&fact, WHAT_MAX)));
-        // The context has both facts. The message that may have set off the second one stands only here.
+        // The context panel shows both facts, so show the last received message here.
         let why = match last_arrival(world, finding.violation.peer) {
             Some(arrival) => {
                 format!("{now} {}", lang.last_received(&lang.happening_in(world, arrival)))
@@ -121,7 +121,7 @@ impl Shown {
         }
         self.story.follow(timeline, opened);
         if world.recording().is_some() {
-            // Somebody who steps wants to read of each event. While it plays, nobody could.
+            // Describe every event while paused, and only important ones while playing.
             let told = self.choose(now_ms(), runs).or_else(|| self.line.clone()).filter(|_| runs);
             return SentenceView::of_finding(world, lang).unwrap_or_else(|| match told {
                 Some(line) => SentenceView {

@@ -12,7 +12,7 @@ use crate::recording::{Action, Event};
 /// A usual run needs less than a hundredth of this.
 const ANSWER_BYTES_MAX: usize = 48 << 20;
 const FLIGHTS_MAX: usize = 50_000;
-/// Of 1,000 applied entries, so many are followed by a snapshot.
+/// The chance of a snapshot after each applied entry, in thousandths.
 const COMPACT_PERMILLE: u32 = 200;
 
 impl Cluster<'_> {

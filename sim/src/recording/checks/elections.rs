@@ -60,7 +60,8 @@ impl Elections {
                 [before, (place, Evidence::HasNow { value: new })],
             );
         }
-        // A test cuts a peer off before it takes its disk, so a lost vote need not have been saved.
+        // Ignore votes in lost messages. A test disconnects a peer and then copies its disk, so the
+        // copy may lack them.
         let sent = change.sent().filter(|sent| !sent.is_lost);
         let ballots = sent.filter_map(|sent| Ballot::in_message(change, &sent));
         for ballot in ballots.chain(self.ballot_in_state(change)) {

@@ -142,7 +142,7 @@ struct Checks {
 }
 
 impl Checks {
-    /// A check comes before those whose findings it explains.
+    /// The checks run in this order so that a cause is reported before its effects.
     fn check(&mut self, change: &Change<'_>, findings: &mut Findings<'_>) {
         if change.peer.is_down {
             return;

@@ -8,8 +8,8 @@ use crate::invariants::Evidence;
 use crate::invariants::evidence::{Peer, Peers};
 use crate::recording::{Action, Content, Observation, PEERS_MAX, RecordedPeer, Symptom, position};
 
-/// Applies are compared only with each other. A Raft that hides its empty entries from the service
-/// counts them otherwise than its log.
+/// Applies are compared only with each other. Their indexes differ from those of the log if a Raft
+/// hides empty entries from its service.
 #[derive(Default)]
 pub(super) struct Applies {
     /// The first apply of each index.

@@ -10,7 +10,7 @@ use crate::recording::{MessageType, Observation, PEERS_MAX, Symptom, Vote, posit
 #[derive(Default)]
 pub(super) struct Restarts([Promises; PEERS_MAX]);
 
-/// The facts that a peer's messages have told. Anything else may be lost in a crash.
+/// The term, vote and entry that a peer has confirmed in messages. Anything else may be lost in a crash.
 #[derive(Default)]
 struct Promises {
     term: Option<(Place, u64)>,
@@ -31,7 +31,7 @@ impl Restarts {
             promises.awaits_log = false;
             promises.check_log(change, findings);
         }
-        // What a running peer gives up by itself is not lost in a crash. Other checks judge that.
+        // Stop tracking a vote or entry that a running peer removes. Other checks judge the removal.
         if change.peer.state.vote == Some(Vote::Nobody) {
             promises.vote = None;
         }
@@ -64,7 +64,7 @@ impl Promises {
 
     fn check_log(&mut self, change: &Change<'_>, findings: &mut Findings<'_>) {
         let peer = change.place.peer();
-        // A log that is first recorded in a later term may be that of a new leader already.
+        // If the term has risen since the restart, a new leader may have overwritten the log.
         let is_as_started =
             change.starts() || change.peer.state.term <= self.term.map(|(_, term)| term);
         if let Some((earlier, entry)) =

@@ -80,7 +80,7 @@ pub(crate) struct LogView {
     pub(crate) lanes: Vec<LogRow>,
     /// None if all have it.
     pub(crate) copies: Option<Copies>,
-    /// The index that the rule is about which a recording has just broken.
+    /// The log index of the finding at the current event.
     pub(crate) disputed: Option<u64>,
     pub(crate) is_recorded: bool,
 }

@@ -17,7 +17,7 @@ use crate::storage::StoredRecording;
 
 /// Limit of a file: about two million events.
 const BYTES_MAX: usize = 200 << 20;
-/// A file of this size takes long enough for a notice, which the page needs this time to draw.
+/// For a larger file, show a notice and wait `DRAW_MS` for the page to draw it.
 const LONG_BYTES: f64 = 2e6;
 const DRAW_MS: i32 = 50;
 /// The example, beside `index.html`.
