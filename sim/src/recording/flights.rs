@@ -33,6 +33,7 @@ impl Flights {
     pub(super) fn new(events: &mut Vec<Event>) -> (Self, Option<Problem>) {
         expand_replies(events);
         let count = put_arrivals_after_sends(events);
+        make_ids_unique(events);
         let usual_delay_us = mark_losses(events);
         let mut flights = Self { all: Vec::new(), ended_by: vec![0; events.len()], usual_delay_us };
         for Sent { send, request, ends } in match_lines(events) {
@@ -132,6 +133,27 @@ fn handled_us(events: &[Event], peer: u64) -> Option<u64> {
     let changes =
         own.take_while(|event| matches!(event.action, Action::State { .. } | Action::Log { .. }));
     Some(changes.last().unwrap_or(arrival).at_us)
+}
+
+/// Renumbers all messages if an id is used twice. Otherwise a `Lost` could end the wrong one.
+fn make_ids_unique(events: &mut [Event]) {
+    let mut ids: Vec<u64> =
+        events.iter().filter_map(|event| Some(event.action.sent()?.1)).collect();
+    ids.sort_unstable();
+    if ids.windows(2).all(|pair| pair[0] != pair[1]) {
+        return;
+    }
+    for Sent { send, request, ends } in match_lines(events) {
+        for line in ends.into_iter().chain([send]) {
+            match &mut events[line].action {
+                Action::Send { id, message, .. } => {
+                    (*id, message.answers) = (send as u64, request.map(|line| line as u64));
+                }
+                Action::Receive { id, .. } | Action::Lost { id } => *id = send as u64,
+                _ => {}
+            }
+        }
+    }
 }
 
 /// Gives each message that never arrives one `Lost`, half of the usual delay after its sending: a
