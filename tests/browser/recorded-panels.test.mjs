@@ -20,11 +20,14 @@ const LINES = [
   { at: 40_000, peer: 71, do: "apply", index: 2, command: "y" },
 ];
 
+/** A peer by its id in the world. "Peer 1 2 3" is the heading of the logs. */
+const ID = /peers? [1-3]\b(?! \d)/i;
+
 test("a sparse recording in all panels", async (t) => {
   const browser = await launch(t);
   const page = await open(browser, await serve(t), "?paused=1");
   const button = (name) => page.getByRole("button", { name });
-  const hasOwnNumbers = async () => assert.doesNotMatch(await page.locator("body").ariaSnapshot(), /peers? [1-3]\b/i);
+  const hasOwnNumbers = async () => assert.doesNotMatch(await page.locator("body").ariaSnapshot(), ID);
   await drop(page, { "run.jsonl": LINES.map((line) => JSON.stringify(line)).join("\n") });
   await shown(page, "TestSparse");
 

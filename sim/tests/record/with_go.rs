@@ -149,3 +149,14 @@ fn a_failed_test_of_tinykv_is_reported_as_json() {
     assert_eq!(line["passed"], false);
     assert_eq!(line["violations"][0]["name"], "leader completeness", "{line}");
 }
+
+#[test]
+#[ignore = "needs Go"]
+fn a_peer_that_campaigns_before_make_returns_has_the_right_roles() {
+    let student = Student::new("mit", None);
+    let early = "if me == 0 { rf.mu.Lock(); rf.startElection(); rf.mu.Unlock() }; go rf.ticker()";
+    student.replace("raft.go", "go rf.ticker()", early);
+    student.record("-run Rejoin", 0);
+    let roles = [r#""term":0,"role":"follower""#, r#""term":1,"role":"candidate""#, "leader"];
+    assert_clean(&student.recording("TestRejoin3B"), &roles);
+}

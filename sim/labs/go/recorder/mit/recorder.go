@@ -104,6 +104,8 @@ type recPeer struct {
 	cluster          *recCluster
 	raft             reflect.Value
 	started, crashed bool
+	isFirstLife bool // false also if that is unknown
+	madeAt int64
 
 	state        recState
 	askedInTerm  int64 // the term of its latest request for a vote
@@ -158,6 +160,7 @@ func recNewPeer(ends reflect.Value, me int64) *recPeer {
 		recClusters[network] = &recCluster{file, map[int64]*recPeer{}, map[string]bool{}, recIsDaemon(first), 0}
 	}
 	p := &recPeer{me: me, cluster: recClusters[network], changedAt: recNow(), offered: map[int64]bool{}}
+	p.madeAt, p.isFirstLife = p.changedAt, p.cluster.peers[me] == nil && !p.cluster.isDaemon
 	if old := p.cluster.peers[me]; old != nil {
 		old.crash(p.changedAt - 1)
 	}
@@ -223,7 +226,8 @@ func (p *recPeer) write(at int64, events ...string) {
 		return
 	}
 	if !p.started {
-		p.started, events = true, append([]string{`"start"`}, events...)
+		p.started = true
+p.write(p.madeAt, `"start"`)
 	}
 	var lines bytes.Buffer
 	for _, event := range events {
@@ -502,9 +506,13 @@ func (p *recPeer) readRole(term int64) string {
 		constant = strings.ToLower(fmt.Sprint(field))
 	}
 	hasAsked := p.state.role == "candidate" && p.state.term == term && p.askedInTerm == term
+	// A goroutine may start an election before Make returns, and so before the first look.
+	campaignsAtOnce := p.state.role == "" && term > 0 && (p.isFirstLife || p.askedInTerm == term)
 	switch {
 	case recRoles[constant] != "":
-	case len(recRoles) == 0 || constant == "follower":
+	case campaignsAtOnce && field.Kind() != reflect.Bool:
+		recRoles[constant] = "candidate"
+	case constant == "follower" || !hasAsked && !recKnowsFollower():
 		recRoles[constant] = "follower"
 	case hasAsked || constant == "leader" || constant == "true":
 		recRoles[constant] = "leader"
@@ -512,6 +520,15 @@ func (p *recPeer) readRole(term int64) string {
 		recRoles[constant] = "candidate"
 	}
 	return recRoles[constant]
+}
+
+func recKnowsFollower() bool {
+for _, role := range recRoles {
+if role == "follower" {
+return true
+}
+}
+return false
 }
 
 func (s recState) event() string {
