@@ -110,8 +110,7 @@ const breakRule = async (page) => {
 };
 
 const verdict = async (page) => {
-  await page.getByText("Give me a hint").waitFor();
-  await page.locator("#tool header button").first().click();
+  await page.getByRole("button", { name: "Show what broke" }).click();
   await page.getByText("These two facts disagree").waitFor();
 };
 

@@ -76,9 +76,11 @@ impl ChartsView {
         let patience_us = u64::from(settings.election_tick) * settings.tick_us;
         let until_us = window.head_us.min(to_us);
         let mut spans = time_spans(window.tape, &lanes, (from_us, until_us), patience_us);
+        // Thin spans are left out only if they are many. A short recording has no others.
+        let are_few = timeline.world().recording().is_some() && spans.len() < COLUMNS;
         spans.retain(|span| {
             let is_seen = (span.to_us - span.from_us) * APART >= to_us - from_us;
-            is_seen && !matches!(span.kind, TimeSpanKind::Campaigns(_))
+            (is_seen || are_few) && !matches!(span.kind, TimeSpanKind::Campaigns(_))
         });
         let mut answered = window.answered();
         let mut took: Vec<u64> = answered.iter().map(|request| request.took_us).collect();

@@ -19,7 +19,7 @@ use crate::widgets::lesson_links::lesson_links;
 use crate::widgets::picture::{SmallPeer, small_peer};
 
 /// The most characters of a failed test's output that are shown.
-const OUTPUT_MAX: usize = 400;
+const OUTPUT_MAX: usize = 200;
 
 #[component]
 pub(super) fn Verdict(panel: &PanelProps) -> Html {
