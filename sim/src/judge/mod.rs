@@ -27,6 +27,7 @@ use crate::nemesis::{LATE_MAX_US, Nemesis, NemesisSettings};
 use crate::scenario::command::Command;
 use crate::scenario::{Scenario, ScenarioError, Settings};
 use crate::shrink::{Shrunk, shrink};
+use crate::sorting;
 use crate::world::World;
 use crate::world::events::Happening;
 use listener::ListenedRun;
@@ -311,7 +312,8 @@ impl RunConfig {
     pub fn run(&self, seed: u64) -> Result<Verdict, ScenarioError> {
         let nemesis = self.plan(seed);
         let mut verdict = judge_scenario(nemesis.scenario, self.variant)?;
-        verdict.coverage.faults = nemesis.classes.into_iter().map(|(c, n)| (c, n.into())).collect();
+        verdict.coverage.faults =
+            sorting::inserted(nemesis.classes.into_iter().map(|(c, n)| (c, n.into())));
         Ok(verdict)
     }
 

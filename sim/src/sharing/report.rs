@@ -232,7 +232,7 @@ fn test(
         Some(violation) => {
             let (rule, at_us) = (violation.invariant.id(), violation.at_us);
             let expected = format!("Some((\"{rule}\", {at_us}))");
-            (format!("seed_{seed}_breaks_{}", rule.to_lowercase()), expected)
+            (format!("seed_{seed}_breaks_{}", rule.to_ascii_lowercase()), expected)
         }
     };
     let fence = fence(&json);
@@ -241,7 +241,7 @@ fn test(
         let what = sentence(&timed.command).replace(char::is_control, " ");
         let _ = writeln!(text, "/// - At {}, `{}`.", seconds(timed.at_us), what.replace('`', "'"));
     }
-    let run_name = name.to_uppercase();
+    let run_name = name.to_ascii_uppercase();
     format!(
         "const {run_name}: &str = r{fence}\"{json}\"{fence};\n\n\
          {text}#[test]\nfn {name}() -> Result<(), Box<dyn std::error::Error>> {{\n    \

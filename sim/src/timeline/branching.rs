@@ -11,6 +11,7 @@ use super::tape::ROWS_MAX;
 use super::{Branch, Timeline, owner};
 use crate::scenario::command::Command;
 use crate::scenario::{ScenarioError, TimedCommand};
+use crate::sorting;
 
 /// Most branches.
 pub const BRANCHES_MAX: usize = 64;
@@ -200,7 +201,7 @@ impl Timeline {
         }
         loop {
             let tapes = self.branches.iter().flat_map(|branch| branch.tape.addresses());
-            let chunks = tapes.collect::<BTreeSet<_>>().len();
+            let chunks = sorting::inserted::<BTreeSet<_>, _>(tapes).len();
             if chunks as u64 * CHUNK_LENGTH as u64 <= ROWS_OF_ALL_MAX {
                 return;
             }

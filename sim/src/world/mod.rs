@@ -73,6 +73,7 @@ use crate::scenario::faults::{LinkFault, Links};
 use crate::scenario::initial_disks::InitialDisks;
 use crate::scenario::message_filter::ActiveFilters;
 use crate::scenario::{COMMANDS_MAX, Scenario, ScenarioError, TimedCommand, in_range};
+use crate::sorting;
 use crate::world::client::{Clients, Request};
 use crate::world::counters::Counters;
 use crate::world::digest::Digest;
@@ -191,8 +192,8 @@ impl World {
             return Ok(Self::start_from(scenario, start.to_resume(), variant));
         }
         let disk = |id| Self::fresh_disk(scenario, id).map(|disk| (id, disk));
-        let disks = scenario.store_ids().map(disk).collect::<Result<_, _>>()?;
-        let resume = Resume { disks, ..Resume::default() };
+        let disks = scenario.store_ids().map(disk).collect::<Result<Vec<_>, _>>()?;
+        let resume = Resume { disks: sorting::inserted(disks), ..Resume::default() };
         Self::start(scenario, resume, variant)
     }
 

@@ -140,9 +140,6 @@ impl Lang {
 
     /// The fault between clients and peers, as a sentence.
     pub(super) fn client_fault(self, fault: ClientFault) -> String {
-        let sentence = fault.sentence(self.into());
-        let mut rest = sentence.chars();
-        let first = rest.next().into_iter().flat_map(char::to_uppercase);
-        first.chain(rest).collect()
+        super::capital(fault.sentence(self.into()))
     }
 }

@@ -42,12 +42,11 @@ impl fmt::Display for Ms {
 }
 
 /// The same with a capital letter, for the start of a sentence.
-pub(crate) fn capital(text: String) -> String {
-    let mut signs = text.chars();
-    match signs.next() {
-        Some(first) => first.to_uppercase().chain(signs).collect(),
-        None => text,
+pub(crate) fn capital(mut text: String) -> String {
+    if let Some(first) = text.get_mut(..1) {
+        first.make_ascii_uppercase();
     }
+    text
 }
 
 /// A part of 1,000 as people read it: `12.5 %`.

@@ -41,7 +41,7 @@ impl Lang {
     pub(crate) fn all_fields_of(self, selected: &Selection) -> String {
         let name = selected.name(self);
         let mut signs = name.chars();
-        let first = signs.next().map(char::to_lowercase).into_iter().flatten();
+        let first = signs.next().map(|first| first.to_ascii_lowercase()).into_iter();
         self.every_field_of(&first.chain(signs).collect::<String>())
     }
 }

@@ -143,7 +143,7 @@ pub(crate) fn pressed(
     if digit.is_some() && !shift && !ctrl {
         return Some((ShortcutAction::SelectPeer, digit));
     }
-    let lower = code.to_lowercase();
+    let lower = code.to_ascii_lowercase();
     let code = if code.chars().count() == 1 { lower.as_str() } else { code };
     let is = |key: &&Shortcut| key.code == code && key.ctrl == ctrl;
     // Capitals are the same as letters; shift counts where both lines exist.

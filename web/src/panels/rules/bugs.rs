@@ -32,7 +32,7 @@ pub(crate) fn Bugs(panel: &PanelProps) -> Html {
         let words = words.clone();
         Callback::from(move |event: InputEvent| {
             let input = event.target_dyn_into::<HtmlInputElement>();
-            words.set(input.map(|input| input.value().to_lowercase()).unwrap_or_default());
+            words.set(input.map(|input| input.value().to_ascii_lowercase()).unwrap_or_default());
         })
     };
     let mut shown: Vec<BugRow> = rows.iter().filter(|row| row.has(&words, lang)).copied().collect();

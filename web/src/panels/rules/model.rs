@@ -222,7 +222,7 @@ impl BugRow {
             lang.invariant(self.breaks).name,
         ];
         let is_id = |rule: &Invariant| rule.id().eq_ignore_ascii_case(words);
-        texts.iter().any(|text| text.to_lowercase().contains(words))
+        texts.iter().any(|text| text.to_ascii_lowercase().contains(words))
             || self.id.to_string() == words
             || self.expected.iter().any(is_id)
     }

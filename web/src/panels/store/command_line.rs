@@ -107,7 +107,7 @@ fn operation(words: &[Word]) -> Result<Op, LineError> {
     let Some((first, rest)) = words.split_first() else {
         return Err(usage("batch"));
     };
-    let name = first.text.to_lowercase();
+    let name = first.text.to_ascii_lowercase();
     let Some((command, _)) = EXAMPLES.iter().find(|(command, _)| *command == name) else {
         return Err(LineError::UnknownCommand(first.text.clone()));
     };
