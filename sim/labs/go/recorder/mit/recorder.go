@@ -104,8 +104,8 @@ type recPeer struct {
 	cluster          *recCluster
 	raft             reflect.Value
 	started, crashed bool
-	isFirstLife bool // false also if that is unknown
-	madeAt int64
+	isFirstLife      bool // false also if that is unknown
+	madeAt           int64
 
 	state        recState
 	askedInTerm  int64 // the term of its latest request for a vote
@@ -227,7 +227,7 @@ func (p *recPeer) write(at int64, events ...string) {
 	}
 	if !p.started {
 		p.started = true
-p.write(p.madeAt, `"start"`)
+		p.write(p.madeAt, `"start"`)
 	}
 	var lines bytes.Buffer
 	for _, event := range events {
@@ -523,12 +523,12 @@ func (p *recPeer) readRole(term int64) string {
 }
 
 func recKnowsFollower() bool {
-for _, role := range recRoles {
-if role == "follower" {
-return true
-}
-}
-return false
+	for _, role := range recRoles {
+		if role == "follower" {
+			return true
+		}
+	}
+	return false
 }
 
 func (s recState) event() string {
