@@ -46,7 +46,7 @@ test("everything can be done to a peer, and only what makes sense is offered", a
   for (const [names, command] of [
     [["Hand leadership to it"], { request: { client: 0, op: { transfer_leader: { to: id } }, to: null } }],
     [["Role", "Make it a learner"], role("learner")],
-    [["Pause"], { pause: { peer: id } }],
+    [[`Pause peer ${id}`], { pause: { peer: id } }],
     [["Go on"], { resume: { peer: id } }],
     [["Clock", "Freeze the clock"], { clock: { peer: id, fault: "freeze" } }],
     [["Clock", "Run at the right speed"], { clock: { peer: id, fault: { rate: { permille: 1000 } } } }],
@@ -178,7 +178,7 @@ test("one sentence says what happens to messages, until it ends", async (t) => {
   await choose(page, "How long", "until you end it");
   await choose(page, "How many messages", "the next 2");
   await press(page, "Start");
-  await lines.getByText("2 messages left").waitFor();
+  await lines.getByText("messages left: 2").waitFor();
   await dropped.getByRole("button").click();
   assert.deepEqual(await last(page), { clear_rules: { id: 1 } });
   assert.equal(await lines.count(), 1);
