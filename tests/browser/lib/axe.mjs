@@ -10,6 +10,8 @@ export const installAxe = (page) => page.evaluate(AXE);
 
 /** What axe calls serious or critical in the open view, one line each. */
 export async function axeFaults(page) {
+  // A colour in the middle of its transition has less contrast than at either end.
+  await page.evaluate(() => document.getAnimations().forEach((change) => change.finish()));
   const { violations } = await page.evaluate(() => window.axe.run(document, { resultTypes: ["violations"] }));
   return violations
     .filter(({ impact }) => ["serious", "critical"].includes(impact))

@@ -28,6 +28,7 @@ test("charts show figures after a second of load, and lead to their time", async
   await charts.getByText(/^half of them under \d+ ms$/).waitFor();
   await charts.getByText("All numbers as a table").click();
   const table = charts.getByRole("group", { name: "All numbers as a table" }).getByRole("table");
+  await table.waitFor();
   const columns = await table.getByRole("columnheader").allInnerTexts();
   const rows = await table.getByRole("row").evaluateAll((all) =>
     all.slice(1).map((row) => [...row.cells].map((cell) => Number.parseFloat(cell.textContent))));
@@ -40,6 +41,7 @@ test("charts show figures after a second of load, and lead to their time", async
   const highest = (name) => Math.max(...rows.map((row) => row[columns.indexOf(name)] || 0));
   const count = highest("Heartbeats and answers");
   await charts.getByRole("radio", { name: "Bytes a second" }).click();
+  await charts.getByRole("radio", { name: "Bytes a second", checked: true }).waitFor();
   const bytes = await table.getByRole("row").evaluateAll((all, at) =>
     all.slice(1).map((row) => Number.parseFloat(row.cells[at].textContent) || 0),
   columns.indexOf("Heartbeats and answers"));
