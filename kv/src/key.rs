@@ -10,7 +10,7 @@ use bytes::Bytes;
 
 /// The longest key that is stored inline. This covers all internal keys, and user keys of up to 15
 /// bytes in the default column family.
-const SHORT: usize = 23;
+pub(crate) const SHORT: usize = 23;
 
 /// A key of an engine, in byte order. Short keys are stored inline and compared word by word,
 /// because most of the work of a map is comparing keys.
@@ -19,8 +19,9 @@ pub struct Key(Repr);
 
 #[derive(Clone)]
 enum Repr {
-    /// The bytes after the first `len` are zero.
-    Short { len: u8, bytes: [u8; SHORT] },
+    /// The key, zeros, and its length in the last byte. The zeros look like a longer key that ends
+    /// with zeros, and the length makes that key the greater one.
+    Short([u8; SHORT + 1]),
     /// A key with more than [`SHORT`] bytes.
     Long(Bytes),
 }
@@ -40,7 +41,15 @@ impl Key {
             here.copy_from_slice(part);
             rest = behind;
         }
-        Self(Repr::Short { len, bytes })
+        Self::padded(bytes, len)
+    }
+
+    /// Creates a key of the first `len` bytes. The other bytes must be zero.
+    #[inline]
+    pub(crate) fn padded(bytes: [u8; SHORT], len: u8) -> Self {
+        let mut short = [len; SHORT + 1];
+        short[..SHORT].copy_from_slice(&bytes);
+        Self(Repr::Short(short))
     }
 
     /// Creates a key if it can be stored inline.
@@ -52,7 +61,7 @@ impl Key {
     /// The bytes of the key. A long key shares its memory.
     pub fn to_bytes(&self) -> Bytes {
         match &self.0 {
-            Repr::Short { .. } => Bytes::copy_from_slice(self),
+            Repr::Short(_) => Bytes::copy_from_slice(self),
             Repr::Long(bytes) => bytes.clone(),
         }
     }
@@ -64,31 +73,24 @@ impl Deref for Key {
     #[inline]
     fn deref(&self) -> &[u8] {
         match &self.0 {
-            Repr::Short { len, bytes } => &bytes[..usize::from(*len)],
+            Repr::Short(bytes) => &bytes[..usize::from(bytes[SHORT])],
             Repr::Long(bytes) => bytes,
         }
     }
 }
 
-/// A short key as three words. The last word overlaps the second one. This is correct, because the
-/// overlapping bytes are compared only if they are equal.
-#[inline]
-fn words(bytes: &[u8; SHORT]) -> [u64; 3] {
-    let word = |at: usize| bytes[at..].first_chunk().map_or(0, |word| u64::from_be_bytes(*word));
-    [word(0), word(8), word(SHORT - 8)]
-}
-
 impl Ord for Key {
     #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
-        match (&self.0, &other.0) {
-            (Repr::Short { len, bytes }, Repr::Short { len: others_len, bytes: others }) => {
-                // The padding of a short key looks like a longer key that ends with zeros. The
-                // longer key is the greater one.
-                words(bytes).cmp(&words(others)).then_with(|| len.cmp(others_len))
+        let (Repr::Short(own), Repr::Short(others)) = (&self.0, &other.0) else {
+            return self[..].cmp(&other[..]);
+        };
+        for (own, others) in own.as_chunks().0.iter().zip(others.as_chunks().0) {
+            if own != others {
+                return u64::from_be_bytes(*own).cmp(&u64::from_be_bytes(*others));
             }
-            _ => self[..].cmp(&other[..]),
         }
+        Ordering::Equal
     }
 }
 
@@ -102,7 +104,10 @@ impl PartialOrd for Key {
 impl PartialEq for Key {
     #[inline]
     fn eq(&self, other: &Self) -> bool {
-        self.cmp(other).is_eq()
+        match (&self.0, &other.0) {
+            (Repr::Short(own), Repr::Short(others)) => own == others,
+            _ => self[..] == other[..],
+        }
     }
 }
 

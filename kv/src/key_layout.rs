@@ -13,7 +13,7 @@
 //!
 //! TinyKV has no sessions. Their keys follow the pattern of the other records of a region.
 
-use crate::key::Key;
+use crate::key::{Key, SHORT};
 
 const LOCAL: u8 = 0x01;
 const REGION_RAFT: u8 = 0x02;
@@ -34,28 +34,32 @@ pub const CFS: [&str; 3] = ["default", "write", "lock"];
 /// The length of a log entry's key.
 const RAFT_LOG_LEN: usize = 19;
 
-fn region_key(kind: u8, region: u64, suffix: u8, rest: &[u8]) -> Key {
-    Key::of(&[&[LOCAL, kind], &region.to_be_bytes(), &[suffix], rest])
+fn region_key(kind: u8, region: u64, suffix: u8, number: Option<u64>) -> Key {
+    let mut bytes = [0; SHORT];
+    (bytes[0], bytes[1], bytes[10]) = (LOCAL, kind, suffix);
+    bytes[2..10].copy_from_slice(&region.to_be_bytes());
+    bytes[11..RAFT_LOG_LEN].copy_from_slice(&number.unwrap_or(0).to_be_bytes());
+    Key::padded(bytes, if number.is_some() { 19 } else { 11 })
 }
 
 /// The key of a log entry. The value is an `Entry`.
 pub fn raft_log(region: u64, index: u64) -> Key {
-    region_key(REGION_RAFT, region, RAFT_LOG, &index.to_be_bytes())
+    region_key(REGION_RAFT, region, RAFT_LOG, Some(index))
 }
 
 /// The key of the log's state. The value is a `RaftLocalState`.
 pub fn raft_state(region: u64) -> Key {
-    region_key(REGION_RAFT, region, RAFT_STATE, &[])
+    region_key(REGION_RAFT, region, RAFT_STATE, None)
 }
 
 /// The key of the applied index. The value is a `RaftApplyState`.
 pub fn apply_state(region: u64) -> Key {
-    region_key(REGION_RAFT, region, APPLY_STATE, &[])
+    region_key(REGION_RAFT, region, APPLY_STATE, None)
 }
 
 /// The key of a session. The value is a `SessionState`.
 pub fn session(region: u64, client: u64) -> Key {
-    region_key(REGION_RAFT, region, SESSION, &client.to_be_bytes())
+    region_key(REGION_RAFT, region, SESSION, Some(client))
 }
 
 /// The client id in the key of a session, or `None` for other keys.
@@ -65,7 +69,7 @@ pub fn session_client(key: &[u8]) -> Option<u64> {
 
 /// The key range of all sessions of a region.
 pub fn sessions(region: u64) -> (Key, Key) {
-    let bound = |suffix| region_key(REGION_RAFT, region, suffix, &[]);
+    let bound = |suffix| region_key(REGION_RAFT, region, suffix, None);
     (bound(SESSION), bound(SESSION + 1))
 }
 
@@ -76,7 +80,7 @@ pub fn family(cf: &str) -> (Key, Key) {
 
 /// The key of the region. The value is a `RegionLocalState`.
 pub fn region_state(region: u64) -> Key {
-    region_key(REGION_META, region, REGION_STATE, &[])
+    region_key(REGION_META, region, REGION_STATE, None)
 }
 
 /// The index in the key of a log entry, or `None` for other keys.
