@@ -12,11 +12,14 @@ use crate::key::Key;
 /// A key and its value.
 pub type Record = (Key, Bytes);
 
+/// A key and its new value. `None` is a deletion.
+pub(crate) type Write = (Key, Option<Bytes>);
+
 /// Writes that take effect together, in this order. An empty value is a valid value and not a
 /// deletion.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WriteBatch {
-    writes: Vec<(Key, Option<Bytes>)>,
+    writes: Vec<Write>,
 }
 
 impl WriteBatch {
@@ -33,6 +36,21 @@ impl WriteBatch {
     /// Removes `key`.
     pub fn delete(&mut self, key: Key) {
         self.writes.push((key, None));
+    }
+
+    /// Makes room for this number of further writes.
+    pub(crate) fn reserve(&mut self, count: usize) {
+        self.writes.reserve(count);
+    }
+
+    /// The writes after the first `count`.
+    pub(crate) fn after(&self, count: usize) -> &[Write] {
+        self.writes.get(count..).unwrap_or_default()
+    }
+
+    /// Adds these writes after the present ones.
+    pub(crate) fn extend_from(&mut self, writes: &[Write]) {
+        self.writes.extend_from_slice(writes);
     }
 
     /// Adds the writes of `other` after the present ones. If both write a key, `other` wins.
@@ -138,10 +156,24 @@ impl MemEngine {
 
     /// Applies a batch.
     pub fn write(&mut self, batch: &WriteBatch) {
-        for (key, value) in &batch.writes {
+        self.write_all(&batch.writes);
+    }
+
+    pub(crate) fn write_all(&mut self, writes: &[Write]) {
+        for (key, value) in writes {
             match value {
                 Some(value) => self.put(key.clone(), value.clone()),
                 None => self.delete(key),
+            };
+        }
+    }
+
+    /// Like [`write`](Self::write), but moves the records, which is faster than sharing them.
+    pub fn write_owned(&mut self, batch: WriteBatch) {
+        for (key, value) in batch.writes {
+            match value {
+                Some(value) => self.put(key, value),
+                None => self.delete(&key),
             };
         }
     }
@@ -270,6 +302,12 @@ impl Engines {
         self.raft.write(&batches.raft);
         self.kv.write(&batches.kv);
     }
+
+    /// Like [`write`](Self::write), but moves the records, which is faster than sharing them.
+    pub fn write_owned(&mut self, batches: Batches) {
+        self.raft.write_owned(batches.raft);
+        self.kv.write_owned(batches.kv);
+    }
 }
 
 /// One batch for each engine. Both must be written as one atomic unit.
@@ -309,6 +347,9 @@ mod tests {
         assert_eq!(engine.get(b"a"), None);
         assert_eq!(engine.get(b"b"), Some(&bytes("")), "an empty value is a value");
         assert_eq!(engine.get(b"c"), Some(&bytes("2")));
+        let mut owner = MemEngine::default();
+        owner.write_owned(batch);
+        assert_eq!(owner, engine);
     }
 
     #[test]

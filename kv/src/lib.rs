@@ -61,7 +61,7 @@ pub use engine::{Batches, Engines, MemEngine, Record, ViewId, WriteBatch};
 pub use error::{Error, Result};
 pub use key::Key;
 pub use peer::{
-    Accepted, Answer, DriverWork, Executed, LogGc, Outbox, Peer, PeerConfig, ReadPolicy,
+    Accepted, Answer, ApplyCache, DriverWork, Executed, LogGc, Outbox, Peer, PeerConfig, ReadPolicy,
 };
 pub use region::{check_epoch, check_key_in_region, is_epoch_stale, single_region};
 pub use rules::StoreRules;

@@ -71,6 +71,23 @@ impl Sessions {
         response.map_err(|error| Error::corrupt(b"session", &error))
     }
 
+    /// The record of a session.
+    pub(crate) fn state(&self, client: u64) -> Option<&SessionState> {
+        self.by_client.get(&client)
+    }
+
+    /// Sets or removes the record of a session in the table alone. The caller changes the engine.
+    pub(crate) fn replace(&mut self, client: u64, state: Option<SessionState>) {
+        let before = match state {
+            Some(state) => {
+                self.bytes += state.response.len();
+                self.by_client.insert(client, state)
+            }
+            None => self.by_client.remove(&client),
+        };
+        self.bytes -= before.map_or(0, |state| state.response.len());
+    }
+
     /// Opens a session. The index of the log entry is its id.
     pub(crate) fn open(&mut self, index: u64, writer: &mut Writer<'_>) {
         self.set(index, SessionState { used: index, ..Default::default() }, writer);
@@ -112,17 +129,12 @@ impl Sessions {
 
     fn write(&mut self, client: u64, state: SessionState, writer: &mut Writer<'_>) {
         writer.put(key_layout::session(writer.region, client), state.encode_to_vec().into());
-        self.bytes += state.response.len();
-        if let Some(before) = self.by_client.insert(client, state) {
-            self.bytes -= before.response.len();
-        }
+        self.replace(client, Some(state));
     }
 
     fn forget(&mut self, client: u64, writer: &mut Writer<'_>) {
-        if let Some(state) = self.by_client.remove(&client) {
-            self.bytes -= state.response.len();
-            writer.delete(&key_layout::session(writer.region, client));
-        }
+        writer.delete(&key_layout::session(writer.region, client));
+        self.replace(client, None);
     }
 }
 

@@ -4,7 +4,7 @@ use std::ops::Deref;
 
 use bytes::Bytes;
 
-use crate::engine::{MemEngine, Record, ViewId};
+use crate::engine::{MemEngine, Record, ViewId, Write};
 use crate::key::Key;
 use crate::key_layout;
 
@@ -12,47 +12,73 @@ use crate::key_layout;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct StateMachine {
     engine: MemEngine,
-    /// The sum of the fingerprints of all records in the state machine.
+    totals: Totals,
+}
+
+/// Sums over the user data and the sessions.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Totals {
+    /// The sum of the fingerprints of all records.
     fingerprint: u64,
-    /// The size of the keys and values of these records.
+    /// The size of all keys and values.
     bytes: u64,
+}
+
+impl Totals {
+    fn add(&mut self, key: &[u8], value: &[u8]) {
+        self.fingerprint = self.fingerprint.wrapping_add(fingerprint(key, value));
+        self.bytes += (key.len() + value.len()) as u64;
+    }
+
+    fn subtract(&mut self, key: &[u8], value: &[u8]) {
+        self.fingerprint = self.fingerprint.wrapping_sub(fingerprint(key, value));
+        self.bytes -= (key.len() + value.len()) as u64;
+    }
 }
 
 impl StateMachine {
     pub(crate) fn new(engine: MemEngine) -> Self {
-        let all = engine.iter().map(|(key, value)| fingerprint(key, value));
-        let fingerprint = all.fold(0, u64::wrapping_add);
-        let bytes = engine.iter().map(|(key, value)| size(key, value)).sum();
-        Self { engine, fingerprint, bytes }
+        let mut totals = Totals::default();
+        let records = engine.iter().filter(|(key, _)| key_layout::is_state(key));
+        records.for_each(|(key, value)| totals.add(key, value));
+        Self { engine, totals }
     }
 
     /// A fingerprint of the user data and the sessions. It does not depend on the order of the writes,
     /// so it is equal on replicas that have applied the same entries.
     pub(crate) fn fingerprint(&self) -> u64 {
-        self.fingerprint
+        self.totals.fingerprint
     }
 
     /// The size of the user data and the sessions in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        self.bytes
+        self.totals.bytes
+    }
+
+    pub(crate) fn totals(&self) -> Totals {
+        self.totals
     }
 
     pub(crate) fn put(&mut self, key: &Key, value: Bytes) {
-        let now = fingerprint(key, &value);
-        self.bytes += size(key, &value);
-        let before = self.engine.put(key.clone(), value);
-        self.changed(key, before.as_ref(), now);
+        let is_state = key_layout::is_state(key);
+        if is_state {
+            self.totals.add(key, &value);
+        }
+        if let Some(before) = self.engine.put(key.clone(), value).filter(|_| is_state) {
+            self.totals.subtract(key, &before);
+        }
     }
 
     pub(crate) fn delete(&mut self, key: &Key) {
-        let before = self.engine.delete(key);
-        self.changed(key, before.as_ref(), 0);
+        if let Some(before) = self.engine.delete(key).filter(|_| key_layout::is_state(key)) {
+            self.totals.subtract(key, &before);
+        }
     }
 
-    fn changed(&mut self, key: &Key, before: Option<&Bytes>, now: u64) {
-        self.bytes -= before.map_or(0, |value| size(key, value));
-        let before = before.map_or(0, |value| fingerprint(key, value));
-        self.fingerprint = self.fingerprint.wrapping_add(now).wrapping_sub(before);
+    /// Repeats the writes of an equal state machine, whose totals were `after` then.
+    pub(crate) fn repeat(&mut self, writes: &[Write], after: Totals) {
+        self.engine.write_all(writes);
+        self.totals = after;
     }
 
     /// See [`MemEngine::open_view`].
@@ -84,16 +110,8 @@ impl Deref for StateMachine {
     }
 }
 
-/// The size of one record, or 0 if it does not belong to the state machine.
-fn size(key: &[u8], value: &[u8]) -> u64 {
-    if key_layout::is_state(key) { (key.len() + value.len()) as u64 } else { 0 }
-}
-
-/// The fingerprint of one record, or 0 if it does not belong to the state machine.
+/// The fingerprint of one record.
 fn fingerprint(key: &[u8], value: &[u8]) -> u64 {
-    if !key_layout::is_state(key) {
-        return 0;
-    }
     let mix = |hash: u64, word: u64| {
         let mixed = (hash ^ word).wrapping_mul(0xFF51_AFD7_ED55_8CCD);
         mixed ^ (mixed >> 32)

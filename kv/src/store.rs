@@ -13,7 +13,7 @@ use crate::empty_store::EmptyStore;
 use crate::engine::Engines;
 use crate::error::{Error, Result};
 use crate::key_layout;
-use crate::peer::{Accepted, DriverWork, Outbox, Peer, PeerConfig};
+use crate::peer::{Accepted, ApplyCache, DriverWork, Outbox, Peer, PeerConfig};
 use crate::storage::store_ident;
 use crate::token::Token;
 
@@ -139,6 +139,15 @@ impl<T: Tracer + Clone> Store<T> {
     /// See [`Peer::handle_ready`].
     pub fn handle_ready(&mut self) -> Result<Option<DriverWork>> {
         self.peer_mut().map_or(Ok(None), Peer::handle_ready)
+    }
+
+    /// Like [`handle_ready`](Self::handle_ready), but shares the results of commands with the other
+    /// stores that use `cache`.
+    ///
+    /// # Errors
+    /// See [`Peer::handle_ready`].
+    pub fn handle_ready_with(&mut self, cache: &mut ApplyCache) -> Result<Option<DriverWork>> {
+        self.peer_mut().map_or(Ok(None), |peer| peer.next_work(Some(cache)))
     }
 
     /// Reports that the batches of work `number` are written. See [`Peer::persisted`]. If this work

@@ -5,7 +5,8 @@ use raft_core::eraftpb::{Entry, EntryType};
 use raft_core::proto::raft_cmdpb::{RaftCmdRequest, RaftCmdResponse, Session};
 use raft_core::{EntryId, Tracer};
 
-use super::{Answer, DriverWork, Executed, Peer};
+use super::apply_cache::CommandResult;
+use super::{Answer, ApplyCache, DriverWork, Executed, Peer};
 use crate::apply::{Op, check_requests, execute};
 use crate::command;
 use crate::error::{Error, Result};
@@ -13,30 +14,45 @@ use crate::region::check_epoch;
 use crate::rules::SessionVerdict;
 
 impl<T: Tracer> Peer<T> {
-    pub(super) fn apply(&mut self, work: &mut DriverWork) -> Result<()> {
-        let mut last = None;
-        for position in 0..work.applied.len() {
-            last = Some(work.applied[position].index);
-            self.apply_entry(position, work)?;
+    pub(super) fn apply(
+        &mut self,
+        entries: &[Entry],
+        mut cache: Option<&mut ApplyCache>,
+        work: &mut DriverWork,
+    ) -> Result<()> {
+        let Some(last) = entries.last() else { return Ok(()) };
+        // Most commands write a key and a session. The applied index follows them.
+        work.batches.kv.reserve(2 * entries.len() + 1);
+        for entry in entries {
+            self.apply_entry(entry, cache.as_deref_mut(), work)?;
         }
-        if let Some(last) = last {
-            self.shorten_log(last, work)?;
-            self.node.store_mut().set_applied(last, &mut work.batches.kv);
-        }
+        self.shorten_log(last.index, work)?;
+        self.node.store_mut().set_applied(last.index, &mut work.batches.kv);
         Ok(())
     }
 
-    fn apply_entry(&mut self, position: usize, work: &mut DriverWork) -> Result<()> {
-        let entry = work.applied[position].clone();
-        let resolved = self.proposals.resolve(EntryId::of(&entry));
+    fn apply_entry(
+        &mut self,
+        entry: &Entry,
+        cache: Option<&mut ApplyCache>,
+        work: &mut DriverWork,
+    ) -> Result<()> {
+        let resolved = self.proposals.resolve(EntryId::of(entry));
         let term = self.raft().term();
         for token in resolved.stale {
             work.answers.push(Answer::new(token, Error::StaleCommand.to_response(term)));
         }
         let response = match entry.entry_type() {
-            EntryType::EntryNormal => self.apply_normal(&entry, work),
+            EntryType::EntryNormal => {
+                // The cache has no responses, so the peer that must answer executes the command.
+                let known = cache.as_deref().filter(|_| resolved.proposer.is_none());
+                if known.is_some_and(|cache| self.repeat_result(entry, cache, work)) {
+                    return Ok(());
+                }
+                self.apply_normal(entry, cache, work)
+            }
             EntryType::EntryConfChange | EntryType::EntryConfChangeV2 => {
-                self.apply_membership(&entry, work)
+                self.apply_membership(entry, work)
             }
         };
         let response = response.or_else(|error| self.refusal(error))?;
@@ -46,7 +62,23 @@ impl<T: Tracer> Peer<T> {
         Ok(())
     }
 
-    fn apply_normal(&mut self, entry: &Entry, work: &mut DriverWork) -> Result<RaftCmdResponse> {
+    /// Repeats the writes of a peer that has applied this entry in the same state. Returns false if
+    /// the cache knows no such peer.
+    fn repeat_result(&mut self, entry: &Entry, cache: &ApplyCache, work: &mut DriverWork) -> bool {
+        let Some(result) = cache.get(entry) else { return false };
+        let repeated = self.node.store_mut().repeat_change(&result.change, &mut work.batches.kv);
+        if repeated {
+            work.executed.extend(result.executed.clone());
+        }
+        repeated
+    }
+
+    fn apply_normal(
+        &mut self,
+        entry: &Entry,
+        cache: Option<&mut ApplyCache>,
+        work: &mut DriverWork,
+    ) -> Result<RaftCmdResponse> {
         // The first entry of a new leader is empty.
         if entry.data.is_empty() {
             return Ok(RaftCmdResponse::default());
@@ -56,12 +88,30 @@ impl<T: Tracer> Peer<T> {
         if let Some(admin) = &request.admin_request {
             return Ok(self.apply_compaction(admin, entry.index, work));
         }
+        let (before, written) = (self.storage().totals(), work.batches.kv.len());
+        let response = self.apply_command(&request, entry, work)?;
+        if let Some(cache) = cache.filter(|cache| cache.is_new(entry.index)) {
+            let change = self.storage().describe_change(before, work.batches.kv.after(written));
+            let executed = work.executed.last().filter(|last| last.index == entry.index).cloned();
+            cache
+                .push(entry.index, CommandResult { command: entry.data.clone(), change, executed });
+        }
+        Ok(response)
+    }
+
+    /// Applies the command of a client. In a session, a command is executed only once.
+    fn apply_command(
+        &mut self,
+        request: &RaftCmdRequest,
+        entry: &Entry,
+        work: &mut DriverWork,
+    ) -> Result<RaftCmdResponse> {
         let Some(session) = request.session else {
-            return self.execute(&request, entry.index, work);
+            return self.execute(request, entry.index, work);
         };
         let last = self.storage().sessions().last(session.client_id);
         match (self.config.store_rules.session_verdict)(last, session.sequence) {
-            SessionVerdict::Execute => self.execute_in_session(&request, session, entry, work),
+            SessionVerdict::Execute => self.execute_in_session(request, session, entry, work),
             SessionVerdict::Repeat => {
                 let before = self.storage().sessions().answer(session.client_id)?;
                 self.record(session, &before, (entry.index, false), work);

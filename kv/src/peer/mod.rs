@@ -7,6 +7,7 @@
 //! | `propose.rs` | checking and proposing requests |
 //! | `ready.rs` | the work for the driver |
 //! | `apply.rs` | applying committed entries |
+//! | `apply_cache.rs` | results of commands that the peers of a simulator share |
 //! | `admin.rs` | membership changes and leadership transfer |
 //! | `log_gc.rs` | removal of old log entries |
 //! | `transfers.rs` | sending and receiving snapshots |
@@ -14,6 +15,7 @@
 
 mod admin;
 mod apply;
+mod apply_cache;
 mod config;
 mod log_gc;
 mod propose;
@@ -28,6 +30,7 @@ use raft_core::proto::raft_cmdpb::RaftCmdResponse;
 use raft_core::proto::raft_serverpb::RaftMessage;
 use raft_core::{EntryId, Raft, RawNode, Ready, SnapshotStatus, StateRole, Status, Tracer};
 
+pub use self::apply_cache::ApplyCache;
 pub use self::config::{LogGc, PeerConfig, ReadPolicy};
 use self::log_gc::CatchUp;
 pub use self::propose::Accepted;

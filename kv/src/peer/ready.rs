@@ -6,7 +6,7 @@ use raft_core::proto::raft_cmdpb::{RaftCmdResponse, RaftResponseHeader, Response
 use raft_core::proto::raft_serverpb::RaftMessage;
 use raft_core::{EntryId, Ready, SoftState, Tracer};
 
-use super::{Answer, Peer};
+use super::{Answer, ApplyCache, Peer};
 use crate::apply::{self, Op};
 use crate::engine::Batches;
 use crate::error::{Error, Result};
@@ -63,6 +63,13 @@ impl<T: Tracer> Peer<T> {
     /// Returns an error if a record cannot be read or the type of an entry is unknown. The peer
     /// cannot continue.
     pub fn handle_ready(&mut self) -> Result<Option<DriverWork>> {
+        self.next_work(None)
+    }
+
+    pub(crate) fn next_work(
+        &mut self,
+        cache: Option<&mut ApplyCache>,
+    ) -> Result<Option<DriverWork>> {
         if self.in_flight.is_some() || self.is_destroyed() {
             return Ok(None);
         }
@@ -85,9 +92,9 @@ impl<T: Tracer> Peer<T> {
         self.save(&ready, &mut work)?;
         self.receiver.drop_unneeded(self.node.raft().log().committed());
         work.appended = std::mem::take(&mut ready.entries);
-        work.applied = std::mem::take(&mut ready.committed_entries);
         self.note_reads(&ready);
-        self.apply(&mut work)?;
+        self.apply(&ready.committed_entries, cache, &mut work)?;
+        work.applied = std::mem::take(&mut ready.committed_entries);
         self.serve_reads(&mut work.answers)?;
         if !self.is_leader() {
             self.abandon_transfers();

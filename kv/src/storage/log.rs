@@ -17,6 +17,10 @@ pub(super) struct Log {
 }
 
 impl Log {
+    pub(super) fn reserve(&mut self, count: usize) {
+        self.entries.reserve(count);
+    }
+
     pub(super) fn push(&mut self, entry: Entry) {
         self.bytes += size(&entry);
         self.entries.push_back(entry);

@@ -10,9 +10,11 @@
 //! | `log.rs` | the entries in memory, and their size |
 //! | `bootstrap.rs` | the first records of a store and of a region |
 //! | `states.rs` | region, members, applied and truncated index |
+//! | `change.rs` | the writes of a command, repeated from another peer |
 //! | `install.rs` | installing a snapshot, and destroying the peer |
 
 mod bootstrap;
+mod change;
 mod install;
 mod log;
 mod states;
@@ -30,6 +32,7 @@ pub use self::bootstrap::{
     INIT_LOG_INDEX, INIT_LOG_TERM, bootstrap, bootstrap_after, bootstrap_store,
     clear_prepare_bootstrap, clear_prepare_bootstrap_state, prepare_bootstrap, store_ident,
 };
+pub(crate) use self::change::StateChange;
 pub(crate) use self::install::Installation;
 use self::log::Log;
 use crate::engine::{Batches, Engines, MemEngine, WriteBatch};
@@ -146,6 +149,9 @@ impl PeerStorage {
         let key = |index| key_layout::raft_log(self.region.id, index);
         let first = self.truncated.index.saturating_add(1);
         let mut records = raft.range(&key(first), &key(state.last_index.saturating_add(1)));
+        // The state may be damaged, so it alone must not decide how much memory is taken.
+        let count = usize::try_from(state.last_index - self.truncated.index).unwrap_or(usize::MAX);
+        self.log.reserve(count.min(raft.len()));
         for index in first..=state.last_index {
             let (key, value) = records
                 .next()
@@ -197,6 +203,8 @@ impl PeerStorage {
         };
         self.log.truncate(kept);
         let region = self.region.id;
+        // The record of the log's state follows the entries.
+        batch.reserve(new.len() + 1);
         for entry in new {
             self.log.push(entry.clone());
             batch.put_message(key_layout::raft_log(region, entry.index), entry);

@@ -1,0 +1,62 @@
+//! The change that one command makes to a state machine, for other peers in the same state.
+
+use std::sync::Arc;
+
+use raft_core::proto::metapb::Region;
+use raft_core::proto::raft_serverpb::SessionState;
+
+use super::PeerStorage;
+use crate::engine::{Write, WriteBatch};
+use crate::key_layout;
+use crate::state_machine::Totals;
+
+/// The writes of one command, and the state in which they were made.
+#[derive(Debug)]
+pub(crate) struct StateChange {
+    region: Arc<Region>,
+    before: Totals,
+    after: Totals,
+    writes: Vec<Write>,
+    /// The new records of the sessions that `writes` changes. `None` is a removed session.
+    sessions: Vec<(u64, Option<SessionState>)>,
+}
+
+impl StateChange {
+    /// The size of the values that it writes.
+    pub(crate) fn bytes(&self) -> usize {
+        self.writes.iter().filter_map(|(_, value)| value.as_ref()).map(bytes::Bytes::len).sum()
+    }
+}
+
+impl PeerStorage {
+    pub(crate) fn totals(&self) -> Totals {
+        self.kv.totals()
+    }
+
+    /// Describes the `writes` that have just changed the state machine from the totals `before`.
+    pub(crate) fn describe_change(&self, before: Totals, writes: &[Write]) -> StateChange {
+        let clients = writes.iter().filter_map(|(key, _)| key_layout::session_client(key));
+        let sessions = clients.map(|client| (client, self.sessions.state(client).cloned()));
+        StateChange {
+            region: self.region.clone(),
+            before,
+            after: self.totals(),
+            writes: writes.to_vec(),
+            sessions: sessions.collect(),
+        }
+    }
+
+    /// Makes the change of another peer. Returns false and does nothing if that peer had another
+    /// state or another region.
+    pub(crate) fn repeat_change(&mut self, change: &StateChange, batch: &mut WriteBatch) -> bool {
+        if self.totals() != change.before || self.region != change.region {
+            return false;
+        }
+        self.kv.repeat(&change.writes, change.after);
+        batch.extend_from(&change.writes);
+        for (client, state) in &change.sessions {
+            self.sessions.replace(*client, state.clone());
+        }
+        true
+    }
+}
