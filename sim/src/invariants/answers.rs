@@ -5,7 +5,9 @@
 //! An attempt may reach a peer several times, because the network can copy messages. Each copy
 //! counts.
 
-use std::collections::BTreeMap;
+use std::collections::hash_map::Entry;
+
+use rustc_hash::FxHashMap;
 
 use super::checker_state::CheckerState;
 use super::evidence::{Evidence, Peer};
@@ -14,7 +16,7 @@ use super::{BrokenInvariant, Invariant};
 
 /// The number of answers that are still due, by store, request and attempt.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct PendingAnswers(BTreeMap<(u64, u64, u32), u32>);
+pub(crate) struct PendingAnswers(FxHashMap<(u64, u64, u32), u32>);
 
 impl PendingAnswers {
     pub(super) fn add(&mut self, fact: &Fact<'_>) {
@@ -24,11 +26,10 @@ impl PendingAnswers {
             }
             Fact::Refused { store, request, attempt }
             | Fact::Replied { store, request, attempt } => {
-                let name = (store, request, attempt);
-                if let Some(count) = self.0.get_mut(&name) {
-                    *count -= 1;
-                    if *count == 0 {
-                        self.0.remove(&name);
+                if let Entry::Occupied(mut count) = self.0.entry((store, request, attempt)) {
+                    *count.get_mut() -= 1;
+                    if *count.get() == 0 {
+                        count.remove();
                     }
                 }
             }
@@ -39,16 +40,11 @@ impl PendingAnswers {
         }
     }
 
-    /// The answers that are due from a store: store, request and attempt, with their number.
-    fn entries(&self, store: u64) -> impl Iterator<Item = ((u64, u64, u32), u32)> {
-        let all = (store, 0, 0)..=(store, u64::MAX, u32::MAX);
-        self.0.range(all).map(|(name, count)| (*name, *count))
-    }
-
     /// The number of answers that are due from a store, and the first request that waits for one.
     pub(crate) fn of_store(&self, store: u64) -> (usize, Option<u64>) {
-        let count = self.entries(store).map(|(_, count)| count as usize).sum();
-        (count, self.entries(store).next().map(|((_, request, _), _)| request))
+        let due = || self.0.iter().filter(|((of, ..), _)| *of == store);
+        let count = due().map(|(_, count)| *count as usize).sum();
+        (count, due().map(|((_, request, _), _)| *request).min())
     }
 
     fn contains(&self, store: u64, request: u64, attempt: u32) -> bool {

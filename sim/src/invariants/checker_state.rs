@@ -139,10 +139,16 @@ impl CheckerState {
 
     fn peer_mut(&mut self, id: u64) -> &mut PeerHistory {
         match usize::try_from(id) {
+            Ok(position) if position < self.peers.len() => &mut self.peers[position],
+            _ => self.new_or_later_peer(id),
+        }
+    }
+
+    #[cold]
+    fn new_or_later_peer(&mut self, id: u64) -> &mut PeerHistory {
+        match usize::try_from(id) {
             Ok(position) if position < FIRST_IDS => {
-                if position >= self.peers.len() {
-                    self.peers.resize_with(position + 1, PeerHistory::default);
-                }
+                self.peers.resize_with(position + 1, PeerHistory::default);
                 &mut self.peers[position]
             }
             _ => self.later.entry(id).or_default(),
@@ -181,6 +187,7 @@ impl CheckerState {
     }
 
     /// Records a fact. Call it after the checks of this fact.
+    #[cfg_attr(not(debug_assertions), inline(always))]
     pub(crate) fn add(&mut self, fact: &Fact<'_>) {
         match *fact {
             Fact::Started { peer, state, base } => self.started(peer, state, base),

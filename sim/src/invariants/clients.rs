@@ -14,9 +14,10 @@
 //! - No later term can have committed anything by then. Otherwise its quorum would not have
 //!   confirmed the older term.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 use raft_core::EntryId;
+use rustc_hash::FxHashMap;
 
 use super::checker_state::CheckerState;
 use super::evidence::{Evidence, Fingerprint};
@@ -32,9 +33,9 @@ pub(crate) struct Clients {
     /// The latest version in any answer.
     heard: u64,
     /// For each open request, when it was sent: the value of `heard`, and the last committed index.
-    open: BTreeMap<u64, (u64, u64)>,
+    open: FxHashMap<u64, (u64, u64)>,
     /// Applied commands by client, in the order of their sequence numbers.
-    executed: BTreeMap<u64, VecDeque<Executed>>,
+    executed: FxHashMap<u64, VecDeque<Executed>>,
 }
 
 impl Clients {
@@ -56,7 +57,7 @@ impl Clients {
             }
             Fact::Executed { command, .. } => {
                 let known = self.executed.entry(command.client).or_default();
-                if let Err(place) = known.binary_search_by_key(&command.sequence, |c| c.sequence) {
+                if let Err(place) = search(known, command.sequence) {
                     known.insert(place, command);
                     if known.len() > COMMANDS_MAX {
                         known.pop_front();
@@ -69,8 +70,16 @@ impl Clients {
 
     fn executed(&self, command: Executed) -> Option<Executed> {
         let known = self.executed.get(&command.client)?;
-        let place = known.binary_search_by_key(&command.sequence, |c| c.sequence).ok()?;
-        known.get(place).copied()
+        known.get(search(known, command.sequence).ok()?).copied()
+    }
+}
+
+/// A binary search that tries the end first, because most commands are the latest of their client.
+fn search(known: &VecDeque<Executed>, sequence: u64) -> Result<usize, usize> {
+    match known.back() {
+        Some(last) if last.sequence == sequence => Ok(known.len() - 1),
+        Some(last) if last.sequence < sequence => Err(known.len()),
+        _ => known.binary_search_by_key(&sequence, |command| command.sequence),
     }
 }
 

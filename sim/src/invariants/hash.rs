@@ -17,14 +17,12 @@ impl Hash {
 
     /// Hashes bytes with their length, so that `ab, c` and `a, bc` differ.
     pub(crate) fn bytes(self, bytes: &[u8]) -> Self {
-        let (words, rest) = bytes.as_chunks::<8>();
+        let (words, _) = bytes.as_chunks::<8>();
         let mut hash = self.number(bytes.len() as u64);
         for word in words {
             hash = hash.number(u64::from_le_bytes(*word));
         }
-        let mut last = [0; 8];
-        last[..rest.len()].copy_from_slice(rest);
-        hash.number(u64::from_le_bytes(last))
+        hash.number(last_word(bytes))
     }
 
     pub(crate) const fn value(self) -> u64 {
@@ -32,9 +30,29 @@ impl Hash {
     }
 }
 
+/// The bytes after the last whole word, as a little-endian number. It is faster than a copy into an
+/// array of zeros.
+pub(crate) fn last_word(bytes: &[u8]) -> u64 {
+    match (bytes.last_chunk(), bytes.len() % 8) {
+        (_, 0) => 0,
+        (Some(last), rest) => u64::from_le_bytes(*last) >> (8 * (8 - rest)),
+        (None, _) => bytes.iter().rev().fold(0, |word, &byte| word << 8 | u64::from(byte)),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_last_word_is_the_rest_padded_with_zeros() {
+        let bytes: Vec<u8> = (200..225).collect();
+        for length in 0..=bytes.len() {
+            let (rest, mut padded) = (&bytes[length - length % 8..length], [0; 8]);
+            padded[..rest.len()].copy_from_slice(rest);
+            assert_eq!(last_word(&bytes[..length]), u64::from_le_bytes(padded), "{length}");
+        }
+    }
 
     #[test]
     fn lengths_orders_and_boundaries_count() {

@@ -57,7 +57,7 @@ pub(crate) use self::fact::{
     Answer, DurableNumbers, Executed, Fact, FollowerProgress, Logged, Members, Sent, Snapshot,
     State,
 };
-pub(crate) use self::hash::Hash;
+pub(crate) use self::hash::{Hash, last_word};
 pub use self::invariant::{Invariant, Violation};
 pub(crate) use self::terms::Terms;
 
@@ -169,6 +169,8 @@ impl Checker {
     }
 
     /// Checks a fact, then remembers it.
+    // Each caller has one kind of fact. Inlined, only the code for that kind remains.
+    #[cfg_attr(not(debug_assertions), inline(always))]
     pub(crate) fn check(&mut self, at_us: u64, fact: &Fact<'_>) {
         if self.disabled || self.ended {
             return;
@@ -185,6 +187,7 @@ impl Checker {
 
     /// Records a violation, unless this rule was broken before. `peer` is 0 if no single peer broke
     /// the rule.
+    #[cold]
     pub(crate) fn report(&mut self, at_us: u64, peer: u64, broken: BrokenInvariant) {
         let BrokenInvariant { invariant, entry, evidence } = broken;
         if self.disabled || self.ended || !self.seen.unbroken(invariant) {
@@ -202,6 +205,7 @@ trait OrCheck {
 }
 
 impl OrCheck for Option<BrokenInvariant> {
+    #[cfg_attr(not(debug_assertions), inline(always))]
     fn or_check(self, seen: &CheckerState, next: impl FnOnce() -> Self) -> Self {
         self.filter(|broken| seen.unbroken(broken.invariant)).or_else(next)
     }
@@ -209,6 +213,7 @@ impl OrCheck for Option<BrokenInvariant> {
 
 /// The first rule that the fact breaks, and that was never broken before. The order matters: a rule
 /// comes before those whose violations it explains.
+#[cfg_attr(not(debug_assertions), inline(always))]
 fn find_violation(seen: &CheckerState, fact: &Fact<'_>) -> Option<BrokenInvariant> {
     let broken = match *fact {
         Fact::State { peer, state } => check_changed_state(seen, peer, &state),

@@ -1,7 +1,6 @@
 //! The operations of clients on a key-value store, with the times at which they began and ended.
 
-use std::collections::BTreeSet;
-
+use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -161,7 +160,7 @@ pub enum HistoryError {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct History {
     operations: Vec<Operation>,
-    ids: BTreeSet<u64>,
+    ids: FxHashSet<u64>,
 }
 
 impl History {

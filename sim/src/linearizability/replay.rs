@@ -1,12 +1,12 @@
 //! A store without concurrency. It tells the answers that an order of operations must get.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Bound;
 
+use rustc_hash::FxHashMap;
 use thiserror::Error;
 
 use super::history::{Answer, Call, History, Operation, Outcome};
-use crate::sorting;
 
 /// A key-value store in one process.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -24,7 +24,7 @@ impl Store {
     pub fn call(&mut self, call: &Call) -> Answer {
         match call {
             Call::Put { key, value } => {
-                self.pairs.insert(key.clone(), value.clone());
+                self.put(key, value);
                 Answer::Done
             }
             Call::Append { key, value } => {
@@ -52,12 +52,19 @@ impl Store {
                 let swapped = found == *expected;
                 match new {
                     _ if !swapped => {}
-                    Some(new) => drop(self.pairs.insert(key.clone(), new.clone())),
+                    Some(new) => self.put(key, new),
                     None => drop(self.pairs.remove(key)),
                 }
                 Answer::Swapped { swapped, found: Some(found) }
             }
             Call::Batch(calls) => Answer::Batch(calls.iter().map(|call| self.call(call)).collect()),
+        }
+    }
+
+    fn put(&mut self, key: &str, value: &str) {
+        match self.pairs.get_mut(key) {
+            Some(old) => value.clone_into(old),
+            None => drop(self.pairs.insert(key.to_owned(), value.to_owned())),
         }
     }
 }
@@ -116,15 +123,15 @@ pub enum ReplayError {
 ///
 /// If the order is none that explains what the clients saw.
 pub fn replay(history: &History, ids: &[u64]) -> Result<(), ReplayError> {
-    let mut left: BTreeMap<u64, &Operation> =
-        sorting::inserted(history.operations().iter().map(|operation| (operation.id, operation)));
+    let mut left = by_id(history);
     let mut order = Vec::with_capacity(ids.len());
     for id in ids {
         let operation = left.remove(id).filter(|o| o.outcome != Outcome::Refused);
         order.push(operation.ok_or(ReplayError::Misplaced(*id))?);
     }
-    if let Some(missing) = left.values().find(|operation| operation.returned().is_some()) {
-        return Err(ReplayError::Missing(missing.id));
+    let answered = left.values().filter(|operation| operation.returned().is_some());
+    if let Some(missing) = answered.map(|operation| operation.id).min() {
+        return Err(ReplayError::Missing(missing));
     }
     // An operation must not come before one that had returned when it was sent.
     let mut last: Option<&Operation> = None;
@@ -148,20 +155,20 @@ pub fn replay(history: &History, ids: &[u64]) -> Result<(), ReplayError> {
     Ok(())
 }
 
+fn by_id(history: &History) -> FxHashMap<u64, &Operation> {
+    history.operations().iter().map(|operation| (operation.id, operation)).collect()
+}
+
 /// Removes repetitions from `ids`. A read that occurs several times stays where the store first
 /// gives its answer. It is left out if that is nowhere.
 pub(crate) fn first_fits(history: &History, ids: &[u64]) -> Vec<u64> {
-    let operations: BTreeMap<u64, &Operation> =
-        sorting::inserted(history.operations().iter().map(|operation| (operation.id, operation)));
-    let (mut store, mut kept) = (Store::new(), BTreeSet::new());
+    let (mut store, mut left) = (Store::new(), by_id(history));
     let mut fits = |id: u64| {
-        let Some(operation) = operations.get(&id).filter(|_| !kept.contains(&id)) else {
-            return false;
-        };
+        let Some(operation) = left.get(&id) else { return false };
         let answer = store.call(&operation.call);
         let reads = matches!(operation.call, Call::Get { .. } | Call::Scan { .. });
         let fits = !reads || operation.answer().is_none_or(|got| agrees(got, &answer));
-        fits && kept.insert(id)
+        fits && left.remove(&id).is_some()
     };
     ids.iter().copied().filter(|&id| fits(id)).collect()
 }

@@ -4,6 +4,8 @@ use prost::Message as _;
 use raft_core::eraftpb::{Entry, Message};
 use raft_core::proto::raft_serverpb::RaftMessage;
 
+use crate::invariants::last_word;
+
 /// A hash of 64 bits. Every number goes in as 64 bits and bytes in little-endian order, whatever
 /// the platform's own sizes are. It tells runs apart, but does not protect from forgery.
 #[derive(Clone, Copy, Debug)]
@@ -28,9 +30,7 @@ impl Digest {
             self.number(u64::from_le_bytes(*word));
         }
         if !rest.is_empty() {
-            let mut last = [0; 8];
-            last[..rest.len()].copy_from_slice(rest);
-            self.number(u64::from_le_bytes(last));
+            self.number(last_word(bytes));
         }
     }
 
