@@ -1,7 +1,8 @@
 //! Checks answers and stored data against the log (I16 to I18). Each answer is compared when it
 //! leaves the peer, and every store at the end of a run.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
+use std::collections::hash_map::Entry as Slot;
 
 use raft_core::EntryId;
 use raft_core::eraftpb::Entry;
@@ -9,6 +10,7 @@ use raft_core::proto::errorpb;
 use raft_core::proto::raft_cmdpb::{RaftCmdResponse, Request, Response};
 use raft_core::proto::raft_serverpb::RaftApplyState;
 use raft_kv::key_layout;
+use rustc_hash::FxHashMap;
 
 use super::World;
 use crate::invariants::evidence::{Evidence, Peer, Replies};
@@ -28,9 +30,21 @@ pub(super) struct AnswerCheck {
     reference: Option<Reference>,
     /// The entries that each attempt became and that are not answered yet, in the order in which a
     /// store answers them. Copies of an attempt may become several.
-    owed: BTreeMap<Attempt, VecDeque<EntryId>>,
+    owed: FxHashMap<Attempt, VecDeque<EntryId>>,
     /// The requests of clients, by the entry that contains them.
-    asked: BTreeMap<EntryId, Vec<Request>>,
+    asked: FxHashMap<EntryId, Vec<Request>>,
+}
+
+impl AnswerCheck {
+    /// The entry that the next answer to an attempt is for.
+    fn take_owed(&mut self, of: Attempt) -> Option<EntryId> {
+        let Slot::Occupied(mut entries) = self.owed.entry(of) else { return None };
+        let first = entries.get_mut().pop_front();
+        if entries.get().is_empty() {
+            entries.remove();
+        }
+        first
+    }
 }
 
 impl World {
@@ -78,7 +92,7 @@ impl World {
     /// A store answers an attempt that it did not refuse.
     pub(super) fn compare_answer(&mut self, of: Attempt, response: &RaftCmdResponse) {
         let Some(check) = &mut self.answers else { return };
-        let entry = check.owed.get_mut(&of).and_then(VecDeque::pop_front);
+        let entry = check.take_owed(of);
         let reference = self.answers.as_ref().and_then(|check| check.reference.as_ref());
         let (Some(reference), None) = (reference, &response.admin_response) else { return };
         let (store, request, _) = of;

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use super::World;
+use super::history::KeptHistory;
 use crate::scenario::TimedCommand;
 
 /// Size of a machine with an empty log and an empty store.
@@ -53,7 +54,7 @@ impl World {
             }
         }
         let happenings = self.happenings.as_ref().map_or(0, VecDeque::len) as u64;
-        let past = self.past.as_ref().map_or(0, Vec::len) as u64;
+        let past = self.past.as_ref().map_or(0, KeptHistory::len) as u64;
         bytes
             + FLIGHT_BYTES * self.flights.iter().count() as u64
             + HAPPENING_BYTES * happenings

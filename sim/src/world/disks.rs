@@ -10,10 +10,15 @@ use crate::world::hardware::node::{Node, NodeState, Writing};
 use crate::world::hardware::paused_input::DeferredInput;
 
 impl World {
-    /// Tells the checkers that a write is durable, and adds it to the journal.
-    fn record_durable(&mut self, id: u64, batches: Batches) {
+    /// Makes a write durable, tells the checkers, and adds it to the journal.
+    fn make_durable(&mut self, id: u64, batches: Batches) {
         self.observe_durable(id, &batches);
-        self.record_change(id, batches);
+        if let Some(journal) = &mut self.journal {
+            journal.push((id, batches.clone()));
+        }
+        if let Some(node) = self.nodes.get_mut(id) {
+            node.disk.write(batches);
+        }
     }
 
     /// Adds a change of a disk to the journal, for programs that keep a copy of the disks.
@@ -34,26 +39,24 @@ impl World {
         }
         self.trace.number(id);
         self.trace.number(number);
-        let mut durable = Vec::new();
-        match node.disk.sync() {
+        let durable = match node.disk.sync() {
             Err(reason) if !self.driver_bugs.ignored_errors => {
                 return match &mut node.paused_input {
                     Some(paused_input) => paused_input.written(DeferredInput::WriteFailed(reason)),
                     None => self.write_failed(id, reason),
                 };
             }
-            Err(_) => writing.work.batches = Batches::default(),
-            Ok(()) => {
-                durable = node.disk.flush();
-                node.disk.write(&writing.work.batches);
-                durable.push(std::mem::take(&mut writing.work.batches));
-            }
-        }
+            synced => synced.is_ok(),
+        };
+        let batches = std::mem::take(&mut writing.work.batches);
         writing.durable = true;
         let paused_input = node.paused_input.as_mut();
         let is_paused =
             paused_input.map(|paused_input| paused_input.written(DeferredInput::Written)).is_some();
-        durable.into_iter().for_each(|batches| self.record_durable(id, batches));
+        if durable {
+            self.flush(id);
+            self.make_durable(id, batches);
+        }
         if !is_paused {
             self.write_done(id);
         }
@@ -69,8 +72,8 @@ impl World {
     /// Makes all unsynced writes of a disk durable.
     pub(super) fn flush(&mut self, id: u64) {
         let Some(node) = self.nodes.get_mut(id) else { return };
-        for batches in node.disk.flush() {
-            self.record_durable(id, batches);
+        for batches in node.disk.take_unsynced() {
+            self.make_durable(id, batches);
         }
     }
 
@@ -143,7 +146,7 @@ impl World {
         }
         self.note(HappeningKind::Unsynced { peer: id, kept: kept.len(), lost });
         for batches in kept {
-            self.record_durable(id, batches);
+            self.make_durable(id, batches);
         }
     }
 
@@ -155,11 +158,8 @@ impl World {
             1 => Batches { raft: WriteBatch::default(), kv: batches.kv },
             _ => return,
         };
-        if let Some(node) = self.nodes.get_mut(id) {
-            node.disk.write(&half);
-            self.note(HappeningKind::Torn { peer: id });
-            self.record_durable(id, half);
-        }
+        self.note(HappeningKind::Torn { peer: id });
+        self.make_durable(id, half);
     }
 
     /// Simulates a torn write ([`DiskFault::Tear`]): the power fails in the middle of a write.

@@ -1,17 +1,69 @@
 //! The history of requests, for the linearizability checker.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use bytes::Bytes;
 use prost::Message;
 use raft_core::proto::raft_cmdpb::RaftCmdResponse;
 use raft_kv::{DriverWork, key_layout};
+use rustc_hash::FxHashMap;
 
 use super::World;
 use crate::linearizability::{self, Answer, Call, History, Operation, Verdict};
 use crate::scenario::Op;
 use crate::scenario::outcome::{Outcome, Reply};
 use crate::sorting;
-use crate::world::client::{Next, Request};
+use crate::world::client::{Next, Request, read_result};
+
+/// A position in the log: an index, and 0 for its entry or 1 for the state after it.
+type Place = (u64, u8);
+
+/// The positions in the log at which a request may have taken effect.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Places {
+    /// The position that the client's answer is for.
+    pub(super) answered: Option<Place>,
+    /// The positions of other copies of the request. A read may belong to any of them.
+    pub(super) others: Vec<Place>,
+}
+
+/// An operation, with what only the simulator knows about it.
+#[derive(Clone, Debug)]
+struct KeptOperation {
+    operation: Operation,
+    /// Its session and its number in it.
+    session: Option<(u64, u64)>,
+    places: Places,
+}
+
+/// The first execution of a command of a session.
+#[derive(Clone, Debug)]
+struct Effect {
+    at_us: u64,
+    index: u64,
+    /// The encoded answer.
+    reply: Bytes,
+}
+
+/// The operations on keys that have ended.
+#[derive(Clone, Debug, Default)]
+pub(super) struct KeptHistory {
+    ended: Vec<KeptOperation>,
+    /// By session and number in the session.
+    effects: FxHashMap<(u64, u64), Effect>,
+}
+
+impl KeptHistory {
+    pub(super) fn len(&self) -> usize {
+        self.ended.len()
+    }
+}
+
+impl KeptOperation {
+    fn of(request: &Request, places: Places) -> Option<Self> {
+        Some(Self { operation: operation(request)?, session: request.session, places })
+    }
+}
 
 impl World {
     /// Remembers all requests that end from now on, for [`history`](Self::history).
@@ -24,18 +76,20 @@ impl World {
     /// the first peer executed it, or it never will. That leaves less to search, and shows a store
     /// that gives other clients a wrong answer about it.
     pub fn settled_history(&self) -> History {
-        self.make_history(|request, operation| {
+        self.make_history(|session, operation| {
             let unknown = operation.outcome == linearizability::Outcome::Unknown;
-            let Some(command) = request.session.filter(|_| unknown) else { return };
-            match self.took_effect.get(&command) {
-                None => operation.outcome = linearizability::Outcome::Refused,
-                Some((at, _, reply)) => {
-                    let reply = RaftCmdResponse::decode(reply.clone()).ok();
-                    let reply = reply.and_then(|response| request.reply(&response));
-                    if let Some(answer) = reply.as_ref().and_then(answer) {
-                        operation.outcome = linearizability::Outcome::Done { at: *at, answer };
-                    }
-                }
+            if !unknown || session.is_none() {
+                return;
+            }
+            let Some(Effect { at_us, reply, .. }) = self.effect_of(session) else {
+                return operation.outcome = linearizability::Outcome::Refused;
+            };
+            let batch_size =
+                if let Call::Batch(calls) = &operation.call { Some(calls.len()) } else { None };
+            let response = RaftCmdResponse::decode(reply.clone()).ok();
+            let reply = response.and_then(|response| read_result(&response, batch_size));
+            if let Some(answer) = reply.as_ref().and_then(answer) {
+                operation.outcome = linearizability::Outcome::Done { at: *at_us, answer };
             }
         })
     }
@@ -69,12 +123,15 @@ impl World {
         history
     }
 
-    fn make_history(&self, tell: impl Fn(&Request, &mut Operation)) -> History {
+    /// The operations that have ended, and then those under way. `settle` gets the session of each.
+    fn make_history(&self, settle: impl Fn(Option<(u64, u64)>, &mut Operation)) -> History {
         let mut history = History::new();
+        let ended = self.ended_operations().iter();
+        let ended = ended.map(|kept| (kept.session, kept.operation.clone()));
         let open = self.clients.iter().filter(|request| request.outcome.is_none());
-        for request in self.past.iter().flatten().chain(open) {
-            let Some(mut operation) = operation(request) else { continue };
-            tell(request, &mut operation);
+        let open = open.filter_map(|request| Some((request.session, operation(request)?)));
+        for (session, mut operation) in ended.chain(open) {
+            settle(session, &mut operation);
             // This cannot fail: ids are unique, and each answer has the kind of its call.
             let fits = history.push(operation);
             debug_assert_eq!(fits, Ok(()));
@@ -82,14 +139,19 @@ impl World {
         history
     }
 
+    fn ended_operations(&self) -> &[KeptOperation] {
+        self.past.as_ref().map_or(&[], |past| &past.ended)
+    }
+
+    fn effect_of(&self, session: Option<(u64, u64)>) -> Option<&Effect> {
+        self.past.as_ref()?.effects.get(&session?)
+    }
+
     /// Remembers a request that has ended.
-    pub(super) fn remember(&mut self, request: u64) {
+    pub(super) fn remember(&mut self, request: u64, places: Places) {
         let Some(past) = &mut self.past else { return };
-        let Some(request) = self.clients.get(request) else { return };
-        if let Some(command) = request.session {
-            self.sessions.insert(request.id, command);
-        }
-        past.push(request.clone());
+        let request = self.clients.get(request);
+        past.ended.extend(request.and_then(|request| KeptOperation::of(request, places)));
     }
 
     /// Checks the history of a settled world for linearizability. The log gives an order that
@@ -118,9 +180,13 @@ impl World {
     /// The final state: what the peer with the highest applied index holds. Keys that clients wrote
     /// and that are not there have no value.
     fn final_state(&self, history: &History) -> BTreeMap<String, Option<String>> {
-        let operations = history.operations().iter();
-        let written = operations.flat_map(|operation| written(&operation.call));
-        let mut held: BTreeMap<_, _> = sorting::inserted(written.map(|key| (key.clone(), None)));
+        let mut written = BTreeSet::new();
+        history
+            .operations()
+            .iter()
+            .for_each(|operation| add_written(&operation.call, &mut written));
+        let mut held: BTreeMap<_, _> =
+            sorting::inserted(written.into_iter().map(|key| (key.to_owned(), None)));
         let peers = self.nodes.iter().filter_map(|(_, node)| node.peer());
         let Some(peer) = peers.max_by_key(|peer| peer.storage().applied_index()) else {
             return BTreeMap::new();
@@ -134,29 +200,35 @@ impl World {
         held
     }
 
+    /// Checks a history that begins with the operations that have ended.
     fn judge(&self, history: &History) -> Verdict {
-        let mut witness: Vec<_> = history
-            .operations()
-            .iter()
-            .filter(|operation| operation.answer().is_some())
-            .filter_map(|operation| {
+        let (ended, mut has_copies) = (self.ended_operations(), false);
+        let mut witness = Vec::with_capacity(history.operations().len());
+        for (position, operation) in history.operations().iter().enumerate() {
+            let mut add = |place: Place| witness.push((place, operation.invoked, operation.id));
+            let Some(KeptOperation { session, places, .. }) = ended.get(position) else {
                 // An operation that no client sent is a read at the end.
-                let at_end = (operation.id > self.clients.last_id()).then_some((u64::MAX, 0));
-                let place = at_end.or_else(|| self.place(operation.id))?;
-                Some((place, operation.invoked, operation.id))
-            })
-            .collect();
-        // A write that was copied belongs where it took effect, and a read where its answer is
-        // right.
-        let reads = |call: &Call| matches!(call, Call::Get { .. } | Call::Scan { .. });
-        let copied = history.operations().iter().filter(|o| reads(&o.call)).flat_map(|operation| {
-            let places = self.other_places.get(&operation.id).into_iter().flatten();
-            places.map(|&place| (place, operation.invoked, operation.id))
-        });
-        witness.extend(copied);
+                if operation.id > self.clients.last_id() {
+                    add((u64::MAX, 0));
+                }
+                continue;
+            };
+            // A command of a session belongs where it took effect first, although its answer may be
+            // for a later copy.
+            let first = self.effect_of(*session).map(|effect| (effect.index, 0));
+            if let Some(place) = first.or(places.answered).filter(|_| operation.answer().is_some())
+            {
+                add(place);
+            }
+            // A read that was copied belongs where its answer is right.
+            if matches!(operation.call, Call::Get { .. } | Call::Scan { .. }) {
+                has_copies |= !places.others.is_empty();
+                places.others.iter().copied().for_each(add);
+            }
+        }
         sorting::sort(&mut witness);
         let mut witness: Vec<u64> = witness.into_iter().map(|(.., id)| id).collect();
-        if !self.other_places.is_empty() {
+        if has_copies {
             witness = linearizability::first_fits(history, &witness);
         }
         match linearizability::replay(history, &witness) {
@@ -165,38 +237,13 @@ impl World {
         }
     }
 
-    /// A command of a session belongs where it took effect first, although its answer may be for a
-    /// later copy.
-    fn place(&self, request: u64) -> Option<(u64, u8)> {
-        let session = self.sessions.get(&request);
-        let effect = session.and_then(|command| self.took_effect.get(command));
-        effect.map(|(_, index, _)| (*index, 0)).or_else(|| self.places.get(&request).copied())
-    }
-
-    /// Records the position in the log at which a request took effect: at an entry, or after it.
-    pub(super) fn remember_place(&mut self, request: u64, place: Option<(u64, u8)>) {
-        if let (Some(_), Some(place)) = (&self.past, place) {
-            self.places.entry(request).or_insert(place);
-        }
-    }
-
-    /// Tries the other places of a read: if copies of it were answered, too, it may belong where
-    /// any of them does.
-    pub(super) fn remember_other_places(&mut self, request: u64, places: Vec<(u64, u8)>) {
-        if self.past.is_some() && !places.is_empty() {
-            self.other_places.insert(request, places);
-        }
-    }
-
     /// Notes the commands of sessions that a peer has executed.
     pub(super) fn remember_effects(&mut self, work: &DriverWork) {
-        if self.past.is_none() {
-            return;
-        }
+        let Some(past) = &mut self.past else { return };
         for command in work.executed.iter().filter(|command| command.effect) {
-            let name = (command.client, command.sequence);
-            let effect = || (self.now_us, command.index, command.reply.clone());
-            self.took_effect.entry(name).or_insert_with(effect);
+            let (at_us, index) = (self.now_us, command.index);
+            let effect = || Effect { at_us, index, reply: command.reply.clone() };
+            past.effects.entry((command.client, command.sequence)).or_insert_with(effect);
         }
     }
 }
@@ -215,15 +262,15 @@ fn operation(request: &Request) -> Option<Operation> {
     Some(Operation { id, client, invoked, call, outcome })
 }
 
-/// The keys that a call names and may write.
-fn written(call: &Call) -> Vec<&String> {
+/// Adds the keys that a call names and may write.
+fn add_written<'a>(call: &'a Call, keys: &mut BTreeSet<&'a str>) {
     match call {
         Call::Put { key, .. }
         | Call::Append { key, .. }
         | Call::Delete { key }
-        | Call::Cas { key, .. } => vec![key],
-        Call::Batch(calls) => calls.iter().flat_map(written).collect(),
-        Call::Get { .. } | Call::Scan { .. } | Call::DeleteRange { .. } => Vec::new(),
+        | Call::Cas { key, .. } => drop(keys.insert(key)),
+        Call::Batch(calls) => calls.iter().for_each(|call| add_written(call, keys)),
+        Call::Get { .. } | Call::Scan { .. } | Call::DeleteRange { .. } => {}
     }
 }
 

@@ -12,7 +12,7 @@ use crate::scenario::condition::{LinkState, MachineState};
 use crate::scenario::faults::{ClientFault, CrashPoint};
 use crate::scenario::message_filter::ActiveFilter;
 use crate::scenario::outcome::Outcome;
-use crate::world::client::{ClientMessage, Request};
+use crate::world::client::{ClientMessage, Clients, Request};
 use crate::world::counters::Counters;
 use crate::world::digest::Digest;
 use crate::world::events::{Happening, HappeningKind};
@@ -25,13 +25,13 @@ const HAPPENINGS_MAX: usize = 2_000;
 impl World {
     pub(super) fn note(&mut self, what: HappeningKind) {
         self.counters.happened(&what);
-        self.remember_happening(|| what);
+        self.remember_happening(|_| what);
     }
 
     pub(super) fn note_delivered(&mut self, flight: &Arc<MessageInFlight>) {
         self.counters.delivered(flight);
         self.because = flight.follows;
-        self.remember_happening(|| HappeningKind::Delivered(flight.clone()));
+        self.remember_happening(|_| HappeningKind::Delivered(flight.clone()));
         self.because = self.happened;
     }
 
@@ -52,27 +52,29 @@ impl World {
         }
     }
 
-    /// `op` is given if happenings are remembered.
-    pub(super) fn note_invoked(&mut self, request: u64, op: Option<Op>) {
-        let op = Arc::new(op.unwrap_or(Op::OpenSession));
-        self.remember_happening(|| HappeningKind::Invoked { request, op });
+    pub(super) fn note_invoked(&mut self, request: u64) {
+        self.remember_happening(|clients| {
+            let op = clients.get(request).map_or(Op::OpenSession, |asked| asked.op.clone());
+            HappeningKind::Invoked { request, op: Arc::new(op) }
+        });
     }
 
     pub(super) fn note_declined(&mut self, request: u64, target: u64, error: &errorpb::Error) {
-        let asked = self.clients.get(request).filter(|_| self.happenings.is_some());
-        let refusal = asked.and_then(|request| request.refusal_in(error));
-        let error = Arc::new(error.clone());
-        self.remember_happening(|| HappeningKind::Declined { request, target, error, refusal });
+        self.remember_happening(|clients| {
+            let refusal = clients.get(request).and_then(|asked| asked.refusal_in(error));
+            HappeningKind::Declined { request, target, error: Arc::new(error.clone()), refusal }
+        });
     }
 
     pub(super) fn note_ended(&mut self, request: u64) {
-        let Some(ended) = self.clients.get(request) else { return };
-        let Some(outcome) = &ended.outcome else { return };
+        let Some(ended) = self.clients.get(request).filter(|r| r.outcome.is_some()) else { return };
         self.counters.ended(ended);
-        let refusal = ended.refusal.clone();
-        let outcome = self.happenings.is_some().then(|| outcome.clone());
-        let outcome = Arc::new(outcome.unwrap_or(Outcome::Unknown));
-        self.remember_happening(|| HappeningKind::Ended { request, outcome, refusal });
+        self.remember_happening(|clients| {
+            let ended = clients.get(request);
+            let outcome = ended.and_then(|ended| ended.outcome.clone()).unwrap_or(Outcome::Unknown);
+            let refusal = ended.and_then(|ended| ended.refusal.clone());
+            HappeningKind::Ended { request, outcome: Arc::new(outcome), refusal }
+        });
     }
 
     /// The text of a happening; empty if happenings are not remembered.
@@ -80,7 +82,8 @@ impl World {
         if self.happenings.is_some() { words.to_string() } else { String::new() }
     }
 
-    fn remember_happening(&mut self, what: impl FnOnce() -> HappeningKind) {
+    /// Counts a happening. `what` is called only if happenings are remembered.
+    fn remember_happening(&mut self, what: impl FnOnce(&Clients) -> HappeningKind) {
         self.happened += 1;
         let (number, at_us) = (self.happened, self.now_us);
         let follows = Some(self.because).filter(|&because| because != 0);
@@ -89,7 +92,8 @@ impl World {
         }
         let (event, cause) = (self.events_handled, self.cause);
         let Some(happenings) = &mut self.happenings else { return };
-        happenings.push_back(Happening { number, at_us, event, cause, follows, what: what() });
+        let what = what(&self.clients);
+        happenings.push_back(Happening { number, at_us, event, cause, follows, what });
         if happenings.len() > HAPPENINGS_MAX {
             happenings.pop_front();
         }

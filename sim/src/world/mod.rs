@@ -55,11 +55,13 @@ mod tampering_tests;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use bytes::Bytes;
 use raft_core::Rules;
-use raft_kv::{Batches, Engines, StoreRules, bootstrap_after, bootstrap_store, single_region};
+use raft_kv::{
+    ApplyCache, Batches, Engines, StoreRules, bootstrap_after, bootstrap_store, single_region,
+};
 
 use self::answers::AnswerCheck;
+use self::history::KeptHistory;
 use self::observe_for_checks::LastObserved;
 use self::queue::{Fifo, Next, Queue, ScheduledEvent};
 use self::recorded::Playing;
@@ -74,7 +76,7 @@ use crate::scenario::initial_disks::InitialDisks;
 use crate::scenario::message_filter::ActiveFilters;
 use crate::scenario::{COMMANDS_MAX, Scenario, ScenarioError, TimedCommand, in_range};
 use crate::sorting;
-use crate::world::client::{Clients, Request};
+use crate::world::client::Clients;
 use crate::world::counters::Counters;
 use crate::world::digest::Digest;
 use crate::world::events::{Happening, HappeningKind};
@@ -95,6 +97,7 @@ pub struct World {
     queue: Queue,
     rng: WorldRng,
     nodes: Nodes,
+    apply_cache: ApplyCache,
     network: Network,
     flights: MessagesInFlight,
     message_filters: ActiveFilters,
@@ -114,18 +117,8 @@ pub struct World {
     trace: Digest,
     /// Durable writes for a copy outside of the world; none if there is no such copy.
     journal: Option<Vec<(u64, Batches)>>,
-    /// Finished requests of clients; none if they are not remembered.
-    past: Option<Vec<Request>>,
-    /// For each command of a session: when it was executed first, where in the log, and its answer.
-    /// Empty if requests are not remembered.
-    took_effect: BTreeMap<(u64, u64), (u64, u64, Bytes)>,
-    /// For each request, the position in the log at which it took effect.
-    places: BTreeMap<u64, (u64, u8)>,
-    /// For each request, its session and its number in the session.
-    sessions: BTreeMap<u64, (u64, u64)>,
-    /// Other places in the log where a read may have taken effect, because several copies of it
-    /// were answered.
-    other_places: BTreeMap<u64, Vec<(u64, u8)>>,
+    /// The operations that have ended; none if they are not remembered.
+    past: Option<KeptHistory>,
     /// The expected answers; none if answers are not compared.
     answers: Option<AnswerCheck>,
     /// True if happenings include the decisions inside of the peers.
@@ -269,6 +262,7 @@ impl World {
             queue: Queue::default(),
             rng: WorldRng::new(mix(scenario.seed, resume.epoch)),
             nodes: scenario.store_ids().map(node).collect(),
+            apply_cache: ApplyCache::default(),
             network: Network::new(scenario.stores(), settings),
             flights: MessagesInFlight::default(),
             message_filters: ActiveFilters::default(),
@@ -285,10 +279,6 @@ impl World {
             trace: Digest::new(),
             journal: None,
             past: None,
-            took_effect: BTreeMap::new(),
-            places: BTreeMap::new(),
-            sessions: BTreeMap::new(),
-            other_places: BTreeMap::new(),
             answers: None,
             listens: false,
             playing: None,

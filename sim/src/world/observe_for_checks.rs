@@ -7,15 +7,15 @@
 //! Observations name peers by their ids, the world names stores. The peer of a store may be
 //! replaced by another one.
 
-use std::collections::BTreeMap;
-
 use prost::Message as _;
 use raft_core::eraftpb::{Entry, EntryType, MessageType};
 use raft_core::proto::raft_serverpb::{RaftApplyState, RaftLocalState, RaftMessage};
 use raft_core::{EntryId, Raft, StateRole, Storage as _};
 use raft_kv::{Accepted, Batches, DriverWork, Key, PeerStorage, key_layout};
+use rustc_hash::FxHashMap;
 
 use super::World;
+use super::history::Places;
 use crate::invariants::{
     Answer, Checker, DurableNumbers, Executed, Fact, FollowerProgress, Hash, Logged, Members, Sent,
     Snapshot, State,
@@ -31,14 +31,14 @@ pub(super) struct LastObserved {
     raft_state: Key,
     apply_state: Key,
     /// For each request under way the results at the peers, by attempt.
-    asked: BTreeMap<u64, Vec<(u32, Answer)>>,
+    asked: FxHashMap<u64, Vec<(u32, Answer)>>,
 }
 
 impl Default for LastObserved {
     fn default() -> Self {
         let (raft_state, apply_state) =
             (key_layout::raft_state(REGION), key_layout::apply_state(REGION));
-        Self { peers: Vec::new(), raft_state, apply_state, asked: BTreeMap::new() }
+        Self { peers: Vec::new(), raft_state, apply_state, asked: FxHashMap::default() }
     }
 }
 
@@ -346,8 +346,13 @@ impl World {
     }
 
     /// A client knows how its request ended. Copies of an attempt may have become several entries,
-    /// and the answer may be for any of them.
-    pub(super) fn observe_answered(&mut self, request: u64, attempt: u32, outcome: &Outcome) {
+    /// and the answer may be for any of them. Returns where in the log it may have taken effect.
+    pub(super) fn observe_answered(
+        &mut self,
+        request: u64,
+        attempt: u32,
+        outcome: &Outcome,
+    ) -> Places {
         let heard = self.watch.asked.remove(&request).unwrap_or_default();
         let of_attempt =
             || heard.iter().filter(|(of, _)| *of == attempt).map(|(_, answer)| *answer);
@@ -365,12 +370,8 @@ impl World {
             Answer::Unlogged => None,
         };
         let place = written.or(answer).and_then(stands);
-        self.remember_place(request, place);
-        if heard.len() > 1 {
-            let places = heard.iter().filter_map(|(_, answer)| stands(*answer));
-            let places = places.filter(|other| Some(*other) != place).collect();
-            self.remember_other_places(request, places);
-        }
+        let others = heard.iter().filter_map(|(_, answer)| stands(*answer));
+        let others = others.filter(|other| heard.len() > 1 && Some(*other) != place).collect();
         let op = self.clients.get(request).map(|request| &request.op);
         let fact = match (answer, outcome) {
             (Some(answer), Outcome::Done(_)) => Fact::Answered { request, answer },
@@ -382,6 +383,7 @@ impl World {
             _ => Fact::GaveUp { request },
         };
         self.checker.check(self.now_us, &fact);
+        Places { answered: place, others }
     }
 
     /// A client has given up.

@@ -185,7 +185,7 @@ impl World {
             let NodeState::Up { store, writing: None } = &mut node.state else { return };
             self.because = node.because;
             let before = Before::of(store);
-            match store.handle_ready() {
+            match store.handle_ready_with(&mut self.apply_cache) {
                 Ok(None) if changed => return self.observe_rest(id),
                 Ok(None) => return,
                 Ok(Some(mut work)) => {
@@ -211,7 +211,7 @@ impl World {
     /// Gives the batches to the disk. Without any, the work is done at once.
     fn start_write(&mut self, id: u64, mut work: DriverWork) {
         if work.batches.is_empty() {
-            return self.finish(id, work, None);
+            return self.finish(id, &mut work, None);
         }
         self.change_batches(id, &mut work.batches);
         if self.is_armed_with(id, CrashPoint::BeforeWrite) {
@@ -225,13 +225,13 @@ impl World {
             if !self.driver_bugs.ignored_errors {
                 return self.write_failed(id, reason);
             }
-            return self.finish(id, work, None);
+            return self.finish(id, &mut work, None);
         }
         let settings = &self.scenario.settings;
         if !work.must_sync && settings.write_back_us > 0 {
             let point = node.armed;
             self.write_back(id, std::mem::take(&mut work.batches));
-            return self.finish(id, work, point);
+            return self.finish(id, &mut work, point);
         }
         let sync_us = self.rng.in_span(node.disk.sync.unwrap_or(settings.sync));
         node.written_because = self.because;
@@ -255,10 +255,10 @@ impl World {
         let Some(node) = self.nodes.get_mut(id) else { return };
         let point = node.armed;
         let NodeState::Up { writing, .. } = &mut node.state else { return };
-        let Some(Writing { work, .. }) = writing.take_if(|writing| writing.durable) else { return };
+        let Some(mut written) = writing.take_if(|writing| writing.durable) else { return };
         self.because = node.written_because;
         let happened = self.happened;
-        self.finish(id, work, point);
+        self.finish(id, &mut written.work, point);
         // The cause of the next work is what the peer learned from that, if anything.
         if let Some(node) = self.nodes.get_mut(id).filter(|_| self.happened > happened) {
             node.because = self.happened;
@@ -268,17 +268,17 @@ impl World {
 
     /// The batches are durable: the messages and answers can leave, and the peer can count its own
     /// log. If the machine is to crash at a `point` of this, it does.
-    fn finish(&mut self, id: u64, mut work: DriverWork, point: Option<CrashPoint>) {
+    fn finish(&mut self, id: u64, work: &mut DriverWork, point: Option<CrashPoint>) {
         let sent = match point {
             Some(CrashPoint::AfterWrite) => 0,
             Some(CrashPoint::AfterSending { messages }) => messages as usize,
             _ => usize::MAX,
         };
-        self.send_all(id, &mut work, sent);
+        self.send_all(id, work, sent);
         if let Some(point @ (CrashPoint::AfterWrite | CrashPoint::AfterSending { .. })) = point {
             return self.crash_at(id, point);
         }
-        self.answer_all(id, &mut work);
+        self.answer_all(id, work);
         if let Some(point @ CrashPoint::AfterAnswers) = point {
             return self.crash_at(id, point);
         }
@@ -327,9 +327,9 @@ impl World {
 
     /// Sends at most `limit` of the messages.
     fn send_all(&mut self, id: u64, work: &mut DriverWork, limit: usize) {
-        let mut messages = std::mem::take(&mut work.messages);
-        self.change_order(&mut messages);
-        for message in messages.into_iter().take(limit) {
+        self.change_order(&mut work.messages);
+        work.messages.truncate(limit);
+        for message in work.messages.drain(..) {
             self.send_one(id, message);
         }
     }
@@ -352,7 +352,8 @@ impl World {
     /// Sends the messages and answers that do not depend on a write.
     fn send_outbox(&mut self, id: u64) {
         let store = self.nodes.get_mut(id).and_then(|node| node.store_mut());
-        let Some(outbox) = store.map(Store::take_outbox) else { return };
+        let outbox = store.map(Store::take_outbox).filter(|outbox| !outbox.is_empty());
+        let Some(outbox) = outbox else { return };
         for message in outbox.messages {
             self.send_one(id, message);
         }
@@ -362,7 +363,7 @@ impl World {
     }
 
     fn answer_all(&mut self, id: u64, work: &mut DriverWork) {
-        for answer in std::mem::take(&mut work.answers) {
+        for answer in work.answers.drain(..) {
             self.answer_from(id, answer);
         }
     }

@@ -25,7 +25,7 @@ pub(super) enum ScheduledEvent {
     /// A copy of a client's attempt reaches a peer.
     AttemptCopyArrives { request: u64, attempt: u32, target: u64 },
     /// A peer's answer reaches a client.
-    Answered { request: u64, attempt: u32, response: Box<RaftCmdResponse> },
+    Answered { request: u64, attempt: u32, response: Arc<RaftCmdResponse> },
     /// A client's attempt times out.
     AttemptTimeout { request: u64, attempt: u32 },
     /// A client's request times out.
@@ -109,6 +109,8 @@ pub(super) struct Queue {
     fifos: [VecDeque<QueuedEvent>; FIFOS],
     /// The place of the first event in each FIFO, or [`NO_EVENT`] if the FIFO is empty.
     first: [u128; FIFOS],
+    /// The FIFO whose first event is the earliest.
+    earliest: usize,
     planned: u64,
     /// Number of the event that is being handled. It causes those that are scheduled meanwhile.
     cause: u64,
@@ -128,7 +130,7 @@ const NO_EVENT: u128 = u128::MAX;
 impl Default for Queue {
     fn default() -> Self {
         let (events, fifos) = (BinaryHeap::new(), Default::default());
-        Self { events, fifos, first: [NO_EVENT; FIFOS], planned: 0, cause: 0 }
+        Self { events, fifos, first: [NO_EVENT; FIFOS], earliest: 0, planned: 0, cause: 0 }
     }
 }
 
@@ -171,7 +173,12 @@ impl Queue {
         let number = fifo as usize;
         let (fifo, place) = (&mut self.fifos[number], planned.place());
         match fifo.back() {
-            None => self.first[number] = place,
+            None => {
+                if place < self.first[self.earliest] {
+                    self.earliest = number;
+                }
+                self.first[number] = place;
+            }
             Some(last) if last.place() < place => {}
             Some(_) => return self.events.push(planned),
         }
@@ -190,6 +197,7 @@ impl Queue {
                 let fifo = &mut self.fifos[number];
                 let planned = fifo.pop_front();
                 self.first[number] = fifo.front().map_or(NO_EVENT, QueuedEvent::place);
+                self.earliest = (0..FIFOS).min_by_key(|&fifo| self.first[fifo]).unwrap_or(0);
                 planned
             }
             false => self.events.pop(),
@@ -227,13 +235,7 @@ impl Queue {
 
     /// The earliest place among the FIFOs, and the number of that FIFO.
     fn first_in_fifos(&self) -> (u128, usize) {
-        let mut first = (self.first[0], 0);
-        for (number, &place) in self.first.iter().enumerate().skip(1) {
-            if place < first.0 {
-                first = (place, number);
-            }
-        }
-        first
+        (self.first[self.earliest], self.earliest)
     }
 
     fn first_in_heap(&self) -> u128 {

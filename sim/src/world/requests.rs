@@ -6,6 +6,7 @@ use raft_core::proto::metapb::{Peer, Region};
 use raft_core::proto::raft_cmdpb::RaftCmdResponse;
 use raft_kv::{Accepted, Answer, Token};
 
+use super::history::Places;
 use super::{Fifo, ScheduledEvent, World};
 use crate::bugs::driver_bugs::StoreBug;
 use crate::scenario::Op;
@@ -15,6 +16,7 @@ use crate::world::client::{Next, NextStep, Request, Trip};
 use crate::world::events::HappeningKind;
 use crate::world::hardware::node::Node;
 use crate::world::hardware::paused_input::DeferredInput;
+use crate::world::hardware::refusal::RefusalAnswer;
 
 /// Pause before a client asks again. Without it, a cluster without a leader would be flooded.
 const RETRY_PAUSE_US: u64 = 100_000;
@@ -32,9 +34,8 @@ pub(super) fn attempt_of(Token(token): Token) -> (u64, u32) {
 impl World {
     pub(super) fn invoke(&mut self, client: u64, op: Op, to: Option<u64>) {
         let in_turn = self.scenario.settings.sessions && !op.is_admin() && op != Op::OpenSession;
-        let asked = self.happenings.is_some().then(|| op.clone());
         let request = self.clients.invoke(client, op, to, self.now_us);
-        self.note_invoked(request, asked);
+        self.note_invoked(request);
         self.observe_invoked(request);
         let deadline = self.now_us + self.scenario.settings.client_deadline_us;
         self.queue.push_in_order(Fifo::Deadlines, deadline, ScheduledEvent::Deadline { request });
@@ -151,7 +152,7 @@ impl World {
     /// Gives an attempt to a peer, whether or not its client still waits for it.
     pub(super) fn propose(&mut self, request: u64, attempt: u32, target: u64) {
         let Some(node) = self.nodes.get(target).filter(|node| node.is_up()) else { return };
-        let Some(asked) = self.clients.get(request) else { return };
+        let Some(asked) = self.clients.get_mut(request) else { return };
         let follower_reads = self.scenario.settings.follower_reads;
         let command = match node.peer() {
             Some(peer) => asked.command(peer.region(), peer.me(), follower_reads),
@@ -161,19 +162,15 @@ impl World {
         self.observe_asked(target, request, attempt);
         let wrong =
             (self.driver_bugs.store != StoreBug::None).then(|| self.change_command(&command));
-        let (mut accepted, mut verdict, mut refusal) = (Accepted::Answered, Ok(()), None);
+        let mut verdict = Ok(Accepted::Answered);
         self.run_on_store(target, |store| {
             let taken = store.propose(wrong.as_ref().unwrap_or(&command), token(request, attempt));
-            verdict = taken.map(|what| accepted = what).map_err(|error| {
-                let term = store.peer().map_or(0, |peer| peer.raft().term());
-                let response = error.to_response(term);
-                refusal = Some(Arc::new(error));
-                response
-            });
+            verdict =
+                taken.map_err(|error| (error, store.peer().map_or(0, |peer| peer.raft().term())));
             Ok(())
         });
         match verdict {
-            Ok(()) => {
+            Ok(accepted) => {
                 self.observe_accepted(request, attempt, accepted);
                 // If the peer stopped while it handled the attempt, there is no answer.
                 let is_up = self.nodes.get(target).is_some_and(Node::is_up);
@@ -186,11 +183,15 @@ impl World {
                     open.taken(attempt);
                 }
             }
-            Err(response) => {
+            Err((error, term)) => {
                 self.observe_refused(target, request, attempt);
+                let Some(node) = self.nodes.get_mut(target) else { return };
+                let refusal = RefusalAnswer::reuse(&mut node.last_refusal, error, term);
                 if let Some(open) = self.clients.open(request) {
-                    open.refused_with = refusal;
+                    open.refused_with = Some(refusal.error.clone());
+                    open.refused_requests = command.requests;
                 }
+                let response = refusal.response.clone();
                 self.answer(target, token(request, attempt), response);
             }
         }
@@ -201,11 +202,11 @@ impl World {
         let (request, attempt) = attempt_of(answer.token);
         self.observe_reply(id, request, attempt, &answer);
         self.compare_answer((id, request, attempt), &answer.response);
-        self.answer(id, answer.token, answer.response);
+        self.answer(id, answer.token, Arc::new(answer.response));
     }
 
     /// Sends the answer of `peer` to a client.
-    fn answer(&mut self, peer: u64, token: Token, response: RaftCmdResponse) {
+    fn answer(&mut self, peer: u64, token: Token, response: Arc<RaftCmdResponse>) {
         let (request, attempt) = attempt_of(token);
         let because = self.because;
         let travel = self.network.client_latency(&mut self.rng);
@@ -218,7 +219,6 @@ impl World {
         if lost {
             return self.note(HappeningKind::AnswerLost { request });
         }
-        let response = Box::new(response);
         self.queue
             .push(self.now_us + travel, ScheduledEvent::Answered { request, attempt, response });
     }
@@ -251,8 +251,11 @@ impl World {
                     self.clients.set_leader(request, Some(target));
                 }
                 let expired = error.is_some_and(|error| error.session_expired.is_some());
-                self.observe_answered(request, attempt, &outcome);
-                self.end(request, outcome, expired);
+                let places = self.observe_answered(request, attempt, &outcome);
+                if let Some(open) = self.clients.open(request) {
+                    open.end(outcome, self.now_us);
+                    self.ended(request, places, expired);
+                }
             }
             Next::Retry { hint: Some(leader) } => self.attempt(request, Some(leader)),
             Next::Retry { hint: None } => {
@@ -289,19 +292,12 @@ impl World {
         open.give_up(self.now_us);
         self.because = open.asked_by;
         self.observe_gave_up(request);
-        self.ended(request, false);
-    }
-
-    fn end(&mut self, request: u64, outcome: Outcome, expired: bool) {
-        if let Some(open) = self.clients.open(request) {
-            open.end(outcome, self.now_us);
-            self.ended(request, expired);
-        }
+        self.ended(request, Places::default(), false);
     }
 
     /// Ends a request, so that the client can send its next one.
-    fn ended(&mut self, request: u64, expired: bool) {
-        self.remember(request);
+    fn ended(&mut self, request: u64, places: Places, expired: bool) {
+        self.remember(request, places);
         self.note_ended(request);
         if let Some(client) = self.clients.ended(request, expired) {
             self.send_next_request(client);

@@ -210,7 +210,7 @@ fn after_all_disks_lost(key: &str, value: Option<&'static str>) -> Option<Violat
             None => change.kv.delete(key),
             Some(value) => change.kv.put(key, value.into()),
         }
-        world.nodes.get_mut(peer).unwrap().disk.write(&change);
+        world.nodes.get_mut(peer).unwrap().disk.write(change);
     }
     for peer in 1..=5 {
         world.apply(Command::Restart { peer }).unwrap();
@@ -285,7 +285,7 @@ fn a_crash_between_two_transactions_is_noticed_at_the_next_start() {
     };
     while torn(&world).is_none() && world.step() {}
     let (id, half) = torn(&world).unwrap();
-    world.nodes.get_mut(id).unwrap().disk.write(&half);
+    world.nodes.get_mut(id).unwrap().disk.write(half);
     world.apply(Command::Crash { peer: id }).unwrap();
     world.apply(Command::Restart { peer: id }).unwrap();
     let refused = world.node(id).unwrap().failure().is_some();

@@ -1,6 +1,8 @@
 //! All clients and their requests: whose turn it is, and which are remembered.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
+
+use rustc_hash::FxHashMap;
 
 use crate::scenario::outcome::{Outcome, Reply};
 
@@ -19,7 +21,7 @@ pub(crate) struct Clients {
     next_id: u64,
     /// The ended requests that are still in memory.
     ended: VecDeque<u64>,
-    states: BTreeMap<u64, ClientState>,
+    states: FxHashMap<u64, ClientState>,
 }
 
 /// The data that a client keeps between its requests.
@@ -82,7 +84,7 @@ impl Clients {
         usize::try_from(id.checked_sub(self.first_id)?).ok()
     }
 
-    fn get_mut(&mut self, id: u64) -> Option<&mut Request> {
+    pub(crate) fn get_mut(&mut self, id: u64) -> Option<&mut Request> {
         let place = self.place(id)?;
         self.requests.get_mut(place)?.as_mut()
     }

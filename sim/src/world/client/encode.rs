@@ -11,7 +11,7 @@ use crate::scenario::{MemberChange, Op, Role};
 impl Request {
     /// The request as `peer` of `region` gets it.
     pub(crate) fn command(
-        &self,
+        &mut self,
         region: &Region,
         peer: Peer,
         follower_reads: bool,
@@ -19,7 +19,11 @@ impl Request {
         if let Some(admin) = admin_of(&self.op, region) {
             return command::admin(region, peer, admin);
         }
-        let mut command = command::command(region, peer, self.store_requests());
+        let mut requests = std::mem::take(&mut self.refused_requests);
+        if requests.is_empty() {
+            requests = self.store_requests();
+        }
+        let mut command = command::command(region, peer, requests);
         if let (Some(header), true) = (&mut command.header, follower_reads) {
             header.replica_read = self.only.is_some();
         }

@@ -23,4 +23,4 @@ mod tests;
 pub(crate) use self::clients::{Clients, NextStep};
 pub(crate) use self::request::Trip;
 pub use self::request::{ClientMessage, Request};
-pub(crate) use self::response::{Next, read_reply};
+pub(crate) use self::response::{Next, read_reply, read_result};

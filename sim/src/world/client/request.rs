@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use raft_core::proto::errorpb;
+use raft_core::proto::raft_cmdpb::Request as StoreRequest;
 
 use crate::scenario::Op;
 use crate::scenario::outcome::{NO_LEADER, Outcome, Refusal};
@@ -72,6 +73,8 @@ pub struct Request {
     pub(crate) answer: Option<Trip>,
     /// The latest error of a peer that did not take an attempt.
     pub(crate) refused_with: Option<Arc<raft_kv::Error>>,
+    /// The operations of an attempt that a peer did not take, for the next attempt.
+    pub(crate) refused_requests: Vec<StoreRequest>,
     /// True if the network copied an attempt.
     copied: bool,
     /// True if an attempt was not refused. It may take effect, with or without an answer.
@@ -115,6 +118,7 @@ impl Request {
             question: None,
             answer: None,
             refused_with: None,
+            refused_requests: Vec::new(),
             copied: false,
             maybe_taken: false,
             last_taken: 0,
@@ -208,6 +212,7 @@ impl Request {
     pub(crate) fn end(&mut self, outcome: Outcome, now_us: u64) {
         self.ended_us = Some(now_us);
         self.outcome = Some(outcome);
+        self.refused_requests = Vec::new();
     }
 
     /// The outcome of a request whose time is over.

@@ -17,6 +17,13 @@ pub(crate) enum Next {
     Retry { hint: Option<u64> },
 }
 
+impl Op {
+    /// The number of operations of a batch; none for any other operation.
+    pub(crate) fn batch_size(&self) -> Option<usize> {
+        if let Self::Batch { ops } = self { Some(ops.len()) } else { None }
+    }
+}
+
 impl Request {
     /// Decides what to do after this answer.
     pub(crate) fn read(&self, response: &RaftCmdResponse) -> Next {
@@ -26,20 +33,8 @@ impl Request {
         if let Some(admin) = &response.admin_response {
             return Next::End(Outcome::Done(read_admin(admin)));
         }
-        self.reply(response)
+        read_result(response, self.op.batch_size())
             .map_or(Next::Retry { hint: None }, |reply| Next::End(Outcome::Done(reply)))
-    }
-
-    /// Reads the result from an answer without an error.
-    pub(crate) fn reply(&self, response: &RaftCmdResponse) -> Option<Reply> {
-        let replies: Option<Vec<_>> = response.responses.iter().map(read_reply).collect();
-        match (&self.op, replies) {
-            (Op::Batch { ops }, Some(replies)) if replies.len() == ops.len() => {
-                Some(Reply::Batch(replies))
-            }
-            (Op::Batch { .. }, _) | (_, None) => None,
-            (_, Some(replies)) => replies.into_iter().next(),
-        }
     }
 
     fn read_error(&self, error: &errorpb::Error) -> Next {
@@ -69,6 +64,19 @@ impl Request {
             }
             None => Next::End(Outcome::Refused(error.message.clone())),
         }
+    }
+}
+
+/// Reads the result from an answer without an error. `batch_size` is none if the request is no
+/// batch.
+pub(crate) fn read_result(response: &RaftCmdResponse, batch_size: Option<usize>) -> Option<Reply> {
+    let responses = &response.responses;
+    match batch_size {
+        None => read_reply(responses.first()?),
+        Some(size) if size == responses.len() => {
+            responses.iter().map(read_reply).collect::<Option<_>>().map(Reply::Batch)
+        }
+        Some(_) => None,
     }
 }
 

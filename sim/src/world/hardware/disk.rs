@@ -127,7 +127,7 @@ pub(crate) struct Disk {
 /// The fate of the unsynced writes after a power cut.
 #[derive(Debug, Default)]
 pub(crate) struct Survivors {
-    /// The writes that are durable, oldest first.
+    /// The writes that survive, oldest first.
     pub(crate) kept: Vec<Batches>,
     /// The number of lost writes.
     pub(crate) lost: usize,
@@ -184,11 +184,9 @@ impl Disk {
         self.unsynced.push(batches);
     }
 
-    /// Makes all unsynced writes durable, and returns them.
-    pub(crate) fn flush(&mut self) -> Vec<Batches> {
-        let unsynced = std::mem::take(&mut self.unsynced);
-        unsynced.iter().for_each(|batches| self.write(batches));
-        unsynced
+    /// Takes the unsynced writes, oldest first. The caller [writes](Self::write) them.
+    pub(crate) fn take_unsynced(&mut self) -> Vec<Batches> {
+        std::mem::take(&mut self.unsynced)
     }
 
     /// Ends a sync. If it fails, its writes are not durable.
@@ -226,7 +224,7 @@ impl Disk {
             }
         }
         let before = self.durable.clone();
-        self.write(&half);
+        self.write(half.clone());
         let undo = difference(&self.durable, &before);
         // A write of a single record is written completely or not at all.
         self.torn = (of > 1).then_some(Torn { there: of / 2, of, undo });
@@ -234,8 +232,8 @@ impl Disk {
     }
 
     /// Makes one write durable.
-    pub(crate) fn write(&mut self, batches: &Batches) {
-        self.durable.write(batches);
+    pub(crate) fn write(&mut self, batches: Batches) {
+        self.durable.write_owned(batches);
         if let Some(kept) = &mut self.kept {
             kept.reported += 1;
         }
@@ -254,8 +252,8 @@ impl Disk {
         self.damages.retain(|d| d.side.of(durable).get(&d.key) == Some(&d.returned));
     }
 
-    /// Cuts the power. The disk keeps a random number of the unsynced writes, but never one without
-    /// all before it.
+    /// Cuts the power. A random number of the unsynced writes survives, but never one without all
+    /// before it. The caller [writes](Self::write) them.
     pub(crate) fn power_off(
         &mut self,
         in_progress: Option<Batches>,
@@ -270,7 +268,6 @@ impl Disk {
         let all = unsynced.len();
         let kept = usize::try_from(rng.below(all as u64 + 1)).unwrap_or(all);
         unsynced.truncate(kept);
-        unsynced.iter().for_each(|batches| self.write(batches));
         Survivors { lost: all - kept, kept: unsynced }
     }
 
@@ -336,7 +333,7 @@ impl Disk {
         (self.sync, self.full) = (None, false);
         (self.fails_write, self.fails_sync, self.tears_next_write) = (false, false, false);
         if let Some(Torn { undo, .. }) = self.torn.take() {
-            self.write(&undo);
+            self.write(undo);
         }
         for Damage { side, key, written, .. } in std::mem::take(&mut self.damages) {
             self.durable.write(&side.put(key, written));
@@ -456,11 +453,12 @@ mod tests {
         let mut seen = std::collections::BTreeSet::new();
         for seed in 0..100 {
             let mut disk = Disk::default();
-            disk.write(&write("synced", "1"));
+            disk.write(write("synced", "1"));
             disk.buffer(write("first", "1"));
             disk.buffer(write("second", "1"));
             let survivors = disk.power_off(Some(write("third", "1")), &mut WorldRng::new(seed));
             assert_eq!(survivors.kept.len() + survivors.lost, 3);
+            survivors.kept.iter().for_each(|batches| disk.write(batches.clone()));
             let has = ["synced", "first", "second", "third"].map(|key| value(&disk, key).is_some());
             assert!(has.is_sorted_by(|a, b| a >= b), "{has:?}");
             assert_eq!(has.iter().filter(|has| **has).count(), 1 + survivors.kept.len());
@@ -472,17 +470,17 @@ mod tests {
     #[test]
     fn a_disk_lies_until_it_is_mended() {
         let mut disk = Disk::default();
-        disk.write(&write("before", "1"));
+        disk.write(write("before", "1"));
         disk.set(DiskFault::Lie);
         for _ in 0..2 {
-            disk.write(&write("since", "1"));
+            disk.write(write("since", "1"));
             assert_eq!(disk.reported(), 1);
             assert!(value(&disk, "since").is_some(), "nobody notices before a crash");
             disk.lose_reported();
             assert_eq!(disk.reported(), 0);
             assert!(value(&disk, "before").is_some() && value(&disk, "since").is_none());
         }
-        disk.write(&write("since", "1"));
+        disk.write(write("since", "1"));
         disk.set(DiskFault::Mend);
         disk.lose_reported();
         assert!(value(&disk, "since").is_some());
@@ -491,12 +489,12 @@ mod tests {
     #[test]
     fn a_damaged_record_is_named_until_it_is_overwritten_or_mended() {
         let mut disk = Disk::default();
-        disk.write(&write("a", "one"));
-        disk.write(&write("b", ""));
+        disk.write(write("a", "one"));
+        disk.write(write("b", ""));
         assert_eq!(disk.verify(), Ok(()));
         disk.set(DiskFault::Corrupt { record: 2 });
         assert!(disk.verify().unwrap_err().to_string().starts_with("key a on its disk is damaged"));
-        disk.write(&write("a", "two"));
+        disk.write(write("a", "two"));
         assert_eq!(disk.verify(), Ok(()), "written anew");
         disk.set(DiskFault::Corrupt { record: 1 });
         assert!(disk.verify().unwrap_err().to_string().starts_with("key b"), "an empty value, too");
@@ -508,7 +506,7 @@ mod tests {
     #[test]
     fn of_a_torn_write_half_is_there_until_it_is_taken_back() {
         let mut disk = Disk::default();
-        disk.write(&write("a", "old"));
+        disk.write(write("a", "old"));
         disk.set(DiskFault::Tear);
         assert!(disk.accept().is_err() && disk.will_tear_next_write());
         let mut both = write("a", "new");

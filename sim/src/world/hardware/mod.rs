@@ -5,3 +5,4 @@ pub(crate) mod in_flight;
 pub(crate) mod network;
 pub(crate) mod node;
 pub(crate) mod paused_input;
+pub(crate) mod refusal;

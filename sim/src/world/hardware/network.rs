@@ -163,9 +163,9 @@ impl Network {
     }
 
     fn each(&mut self, mut action: impl FnMut(u64, u64, &mut Link)) {
-        let peers = self.peers;
-        for (position, link) in (0..).zip(&mut self.links) {
-            action(position / peers + 1, position % peers + 1, link);
+        let mut links = self.links.iter_mut();
+        for from in 1..=self.peers {
+            (1..=self.peers).zip(&mut links).for_each(|(to, link)| action(from, to, link));
         }
     }
 

@@ -11,6 +11,7 @@ use crate::scenario::condition::DiskState;
 use crate::scenario::faults::CrashPoint;
 use crate::world::hardware::disk::Disk;
 use crate::world::hardware::paused_input::PausedInput;
+use crate::world::hardware::refusal::RefusalAnswer;
 
 /// The cluster that all stores belong to.
 pub(crate) const CLUSTER: u64 = 1;
@@ -55,6 +56,8 @@ pub struct Node {
     pub(crate) because: u64,
     /// The same for the write under way.
     pub(crate) written_because: u64,
+    /// The latest answer with which the store refused a request.
+    pub(crate) last_refusal: Option<RefusalAnswer>,
 }
 
 /// The period of a clock that stands still.
@@ -129,6 +132,7 @@ impl Node {
             installed: false,
             because: 0,
             written_because: 0,
+            last_refusal: None,
         }
     }
 

@@ -1,0 +1,45 @@
+//! The answer with which a store refuses a request.
+
+use std::sync::Arc;
+
+use raft_core::proto::raft_cmdpb::RaftCmdResponse;
+use raft_kv::Error;
+
+/// An error, and the answer that tells a client of it.
+#[derive(Clone, Debug)]
+pub(crate) struct RefusalAnswer {
+    pub(crate) error: Arc<Error>,
+    pub(crate) response: Arc<RaftCmdResponse>,
+    term: u64,
+}
+
+impl RefusalAnswer {
+    /// The answer for this error in this term. It replaces `last` unless that is the same. A follower
+    /// refuses request after request in the same words, and writing them costs more than refusing.
+    pub(crate) fn reuse(last: &mut Option<Self>, error: Error, term: u64) -> &Self {
+        last.take_if(|last| last.term != term || *last.error != error);
+        last.get_or_insert_with(|| {
+            let response = Arc::new(error.to_response(term));
+            Self { error: Arc::new(error), response, term }
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_answer_is_reused_only_for_the_same_error_in_the_same_term() {
+        let mut last = None;
+        let mut answer = |error: Error, term| {
+            let response = RefusalAnswer::reuse(&mut last, error.clone(), term).response.clone();
+            assert_eq!(*response, error.to_response(term));
+            response
+        };
+        let first = answer(Error::StaleCommand, 1);
+        assert!(Arc::ptr_eq(&first, &answer(Error::StaleCommand, 1)));
+        answer(Error::StaleCommand, 2);
+        answer(Error::RegionNotFound(1), 2);
+    }
+}
