@@ -13,8 +13,8 @@ use raft_core::proto::raft_cmdpb::{AdminRequest, RaftCmdRequest, RaftCmdResponse
 use raft_core::proto::raft_serverpb::{RaftApplyState, RaftMessage, RaftTruncatedState};
 use raft_core::{StateRole, Storage as _};
 use raft_kv::{
-    Accepted, Answer, Engines, Error, Peer, PeerConfig, PeerStorage, Store, StoreConfig, Token,
-    bootstrap, bootstrap_store, command, key_layout, single_region,
+    Accepted, Answer, ApplyCache, Engines, Error, Peer, PeerConfig, PeerStorage, Store,
+    StoreConfig, Token, bootstrap, bootstrap_store, command, key_layout, single_region,
 };
 
 /// The first peer on a store has the same id as the store.
@@ -32,6 +32,8 @@ pub(crate) struct Group {
     pub(crate) answers: Vec<Answer>,
     /// All delivered messages.
     pub(crate) sent: Vec<RaftMessage>,
+    /// The cache that all stores use, if there is one.
+    pub(crate) cache: Option<ApplyCache>,
     filter: Filter,
     config: PeerConfig,
     last_token: u64,
@@ -71,6 +73,7 @@ impl Group {
             cut_off: Vec::new(),
             answers: Vec::new(),
             sent: Vec::new(),
+            cache: None,
             filter: Box::new(|_| true),
             config,
             last_token: 1_000,
@@ -157,7 +160,11 @@ impl Group {
     }
 
     pub(crate) fn work(&mut self, id: u64) -> Option<Vec<RaftMessage>> {
-        let work = self.store(id).handle_ready().unwrap()?;
+        let store = self.stores.get_mut(&id).unwrap();
+        let work = match &mut self.cache {
+            Some(cache) => store.handle_ready_with(cache).unwrap()?,
+            None => store.handle_ready().unwrap()?,
+        };
         self.disks.get_mut(&id).unwrap().write(&work.batches);
         self.check_disk(id);
         self.answers.extend(work.answers);
