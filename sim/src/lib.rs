@@ -16,6 +16,7 @@
 //! | `recording/` | what another Raft did, and the invariants that it broke |
 //! | `foreign/` | runs another Raft as a child process, and records it |
 //! | `timeline/` | going back in time, and branches |
+//! | `workload.rs`, `comparison/` | clients that send requests to a timeline, and a second run with one setting changed |
 //! | `sharing/`, `lesson/` | links, files, traces and reports, and lessons in links |
 //! | `input/` | reading files and links from strangers |
 //! | `describe/` | commands and events in English sentences |
@@ -34,6 +35,7 @@
 //! ```
 
 pub mod bugs;
+pub mod comparison;
 mod compat;
 mod describe;
 #[cfg(not(target_arch = "wasm32"))]
@@ -53,6 +55,7 @@ mod shrink;
 #[doc(hidden)]
 pub mod sorting;
 pub mod timeline;
+pub mod workload;
 mod world;
 
 pub use bugs::driver_bugs::{DriverBugs, SendOrder, StoreBug};

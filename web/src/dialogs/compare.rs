@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
+use raft_sim::comparison::SettingChange;
 use yew::prelude::*;
 
 use super::DialogProps;
 use crate::i18n::capital;
-use crate::model::comparison::SettingChange;
 use crate::session::background_jobs;
 use crate::ui::{DrawerState, UiAction};
 use crate::widgets::rows::{move_along, reached};

@@ -1,11 +1,11 @@
 //! Two runs side by side.
 
 use raft_core::eraftpb::MessageType;
+use raft_sim::comparison::{EventSummary, SettingChange};
 use raft_sim::{EventKind, Reads};
 
 use super::format::say;
 use super::{Lang, texts};
-use crate::model::comparison::{EventSummary, SettingChange};
 
 texts! {
     compare_hint {

@@ -1,10 +1,10 @@
 //! The store: its console, its keys, and what clients saw. The event list has its words here, too.
 
+use raft_sim::workload::WorkloadKind;
 use raft_sim::{Outcome, Refusal, Reply};
 
 use super::format::say;
 use super::{Lang, texts};
-use crate::model::workload::WorkloadKind;
 
 texts! {
     asked_peer(peer: u64) { "asked peer {peer}" "询问节点 {peer}" }

@@ -1,6 +1,5 @@
 //! The simulation and what runs beside it. Nothing here knows the DOM.
 
-pub mod comparison;
 pub mod entry_text;
 pub mod first_run;
 pub mod linearizability;
@@ -19,4 +18,3 @@ mod story_event;
 pub mod suggestions;
 pub mod time_window;
 pub mod worker_tasks;
-pub mod workload;

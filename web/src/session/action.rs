@@ -1,12 +1,12 @@
 //! The actions of the user on the cluster of this tab.
 
 use raft_sim::timeline::TimelineError;
+use raft_sim::workload::WorkloadSettings;
 use raft_sim::{Command, Moment, Reads, Scenario, ScenarioError, SharedRun};
 
 use super::Session;
 use super::draft::DraftAction;
 use crate::lessons::{Lesson, LessonAction};
-use crate::model::workload::WorkloadSettings;
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum SessionAction {

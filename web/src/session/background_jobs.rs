@@ -5,6 +5,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
+use raft_sim::comparison::{Comparison, SettingChange};
 use raft_sim::search::{
     BugSearch, BugSearchSettings, FailingRun, RunVerdict, SearchStep, judge_run,
 };
@@ -12,7 +13,6 @@ use raft_sim::timeline::{Timeline, TimelineError};
 use raft_sim::{Moment, Scenario, SharedRun, World};
 use wasm_bindgen::prelude::*;
 
-use crate::model::comparison::{Comparison, SettingChange};
 use crate::model::search_progress::{SearchProgress, SearchStage};
 use crate::model::worker_tasks::{WorkerEvent, WorkerTask};
 use crate::platform::animation_frame::now_ms;

@@ -8,17 +8,19 @@
 
 mod recording;
 mod saving;
+#[cfg(test)]
+mod workload_tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use raft_sim::timeline::{Timeline, TimelineError};
+use raft_sim::workload::{WorkloadSettings, Workloads};
 use raft_sim::{Command, Scenario, ScenarioError, SharedRun, World};
 
 pub use self::saving::LoadError;
 use crate::model::playback::PlaybackClock;
 use crate::model::slow_motion;
 use crate::model::story::Story;
-use crate::model::workload::{WorkloadSettings, Workloads};
 
 pub struct Simulation {
     timeline: Timeline,

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
+use raft_sim::comparison::{Comparison, Divergence, SettingChange};
 use yew::prelude::*;
 
 use crate::i18n::{Lang, capital};
-use crate::model::comparison::{Comparison, Divergence, SettingChange};
 use crate::model::simulation::Simulation;
 use crate::panels::cluster::{ClusterProps, OtherCluster};
 use crate::session::{SessionAction, background_jobs};

@@ -1,12 +1,10 @@
 //! What changes how the store is asked: clients that keep asking, and the way reads are served.
 
 use raft_sim::Reads;
+use raft_sim::workload::{CLIENTS_MAX, WORKLOADS_MAX, Workload, WorkloadKind, WorkloadSettings};
 use yew::prelude::*;
 
 use crate::i18n::Lang;
-use crate::model::workload::{
-    CLIENTS_MAX, WORKLOADS_MAX, Workload, WorkloadKind, WorkloadSettings,
-};
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction, use_view};
 use crate::widgets::icon::{Icon, icon};

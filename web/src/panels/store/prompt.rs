@@ -1,11 +1,11 @@
 //! The line of the console, with its commands as buttons and the choice of who asks whom.
 
+use raft_sim::workload::CLIENTS_MAX;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::command_line::{EXAMPLES, LineError, SentLines, TypedRequest, parse};
 use crate::i18n::Lang;
-use crate::model::workload::CLIENTS_MAX;
 use crate::session::SessionAction;
 use crate::ui::UiAction;
 use crate::widgets::icon::{Icon, icon};

@@ -1,91 +1,29 @@
 //! Runs a second simulation with one setting changed, and finds the first event that differs.
 
+mod setting_change;
+#[cfg(test)]
+mod tests;
+
 use raft_core::eraftpb::MessageType;
-use raft_sim::bugs::BUGS;
-use raft_sim::timeline::{EventRow, FlightRow, Tape, Timeline};
-use raft_sim::{EventKind, Moment, Reads, Scenario, ScenarioError, Span, World};
+
+pub use self::setting_change::SettingChange;
+use crate::scenario::moment::Moment;
+use crate::scenario::{ScenarioError, TimedCommand};
+use crate::timeline::{EventRow, FlightRow, Tape, Timeline};
+use crate::world::World;
+use crate::world::events::EventKind;
 
 /// Memory limit for the history of the second run, in bytes.
 const BUDGET: u64 = 24 << 20;
-/// Slow enough to disturb elections.
-const SLOW: Span = Span { min_us: 80_000, max_us: 160_000 };
-/// A loss rate with a visible effect.
-const LOSS_PERMILLE: u32 = 100;
 /// Limit of the messages that are listed for one event.
 const SENT_MAX: u64 = 40;
-
-/// The setting in which the second run differs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SettingChange {
-    PreVote(bool),
-    CheckQuorum(bool),
-    Reads(Reads),
-    FollowerReads(bool),
-    Fifo(bool),
-    Sessions(bool),
-    BroadcastCommit(bool),
-    /// Lost messages, in permille.
-    Loss(u32),
-    Latency(Span),
-    /// None is the correct implementation.
-    Bug(Option<u32>),
-}
-
-impl SettingChange {
-    /// All changes that make a valid scenario, except new bugs.
-    pub fn all(scenario: &Scenario) -> Vec<Self> {
-        let now = &scenario.settings;
-        let mut all = vec![Self::PreVote(!now.pre_vote), Self::CheckQuorum(!now.check_quorum)];
-        all.extend(Reads::ALL.into_iter().filter(|way| *way != now.reads).map(Self::Reads));
-        all.push(Self::FollowerReads(!now.follower_reads));
-        all.push(Self::Fifo(!now.fifo));
-        all.push(Self::Sessions(!now.sessions));
-        all.push(Self::BroadcastCommit(!now.broadcast_commit));
-        all.push(Self::Loss(if now.loss_permille == 0 { LOSS_PERMILLE } else { 0 }));
-        let usual = Scenario::new(0).settings.latency;
-        all.push(Self::Latency(if now.latency == SLOW { usual } else { SLOW }));
-        if scenario.bug.is_some() {
-            all.push(Self::Bug(None));
-        }
-        all.retain(|change| change.apply_to(scenario).validate().is_ok());
-        all
-    }
-
-    /// All changes, then all bugs that a cluster can have from its start.
-    pub fn choices(scenario: &Scenario) -> Vec<Self> {
-        let made = BUGS.iter().filter(|bug| bug.is_made());
-        let others = made.filter(|bug| scenario.bug != Some(bug.id));
-        let bugs = others.map(|bug| Self::Bug(Some(bug.id)));
-        Self::all(scenario).into_iter().chain(bugs).collect()
-    }
-
-    pub fn apply_to(self, scenario: &Scenario) -> Scenario {
-        let mut changed = scenario.clone();
-        let settings = &mut changed.settings;
-        match self {
-            Self::PreVote(on) => settings.pre_vote = on,
-            Self::CheckQuorum(on) => settings.check_quorum = on,
-            Self::Reads(way) => {
-                settings.reads = way;
-                // Leases need check quorum.
-                settings.check_quorum |= way == Reads::Lease;
-            }
-            Self::FollowerReads(on) => settings.follower_reads = on,
-            Self::Fifo(on) => settings.fifo = on,
-            Self::Sessions(on) => settings.sessions = on,
-            Self::BroadcastCommit(on) => settings.broadcast_commit = on,
-            Self::Loss(permille) => settings.loss_permille = permille,
-            Self::Latency(span) => settings.latency = span,
-            Self::Bug(bug) => changed.bug = bug,
-        }
-        changed
-    }
-}
 
 /// The first event that differs, as one of the two runs has it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EventSummary {
+    /// Its virtual time.
     pub at_us: u64,
+    /// Its kind.
     pub kind: EventKind,
     /// 0 if the event belongs to no peer.
     pub peer: u64,
@@ -93,12 +31,14 @@ pub struct EventSummary {
     pub sent: Vec<(Option<MessageType>, Vec<u64>)>,
 }
 
+/// The first event in which two runs differ.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Divergence {
     /// The number of the event.
     pub event: u64,
-    /// None if this run has no such event.
+    /// The event in the present run. None if it has no such event.
     pub here: Option<EventSummary>,
+    /// The same in the second run.
     pub there: Option<EventSummary>,
 }
 
@@ -111,6 +51,7 @@ struct CompareProgress {
     flight: u64,
 }
 
+/// A second run that follows the present one.
 #[derive(Debug)]
 pub struct Comparison {
     change: SettingChange,
@@ -152,6 +93,7 @@ impl Comparison {
         })
     }
 
+    /// The setting in which the second run differs.
     pub fn change(&self) -> SettingChange {
         self.change
     }
@@ -199,7 +141,7 @@ impl Comparison {
     fn take_commands(&mut self, here: &Timeline, in_time: &impl Fn() -> bool) -> bool {
         let branch = here.branch();
         let new: Vec<_> = branch.commands().skip(self.done).map(|(_, timed)| timed).collect();
-        let late = |timed: &&&raft_sim::TimedCommand| timed.at_us < self.other.head().at_us;
+        let late = |timed: &&&TimedCommand| timed.at_us < self.other.head().at_us;
         if branch.id() != self.branch || new.first().is_some_and(|timed| late(&timed)) {
             // The user has gone to another past. Start again.
             if let Ok(anew) = Self::new(here, self.change) {
@@ -304,132 +246,4 @@ fn summary(tape: &Tape, event: u64, identical_events: u64) -> Option<EventSummar
         }
     }
     Some(EventSummary { at_us: row.at_us, kind: row.kind, peer: row.peer.into(), sent })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use raft_sim::{Command, Op};
-
-    fn timeline() -> Timeline {
-        Timeline::new(World::new(&Scenario::new(7)).unwrap())
-    }
-
-    fn beside(here: &mut Timeline, change: SettingChange, until_us: u64) -> Comparison {
-        let mut compare = Comparison::new(here, change).unwrap();
-        for step in 1..=100 {
-            here.run_until(until_us / 100 * step, || true);
-            compare.follow(here, || true);
-        }
-        compare
-    }
-
-    #[test]
-    fn with_pre_vote_the_first_campaign_is_where_two_runs_part() {
-        let mut here = timeline();
-        let compare = beside(&mut here, SettingChange::PreVote(true), 2_000_000);
-        let divergence = compare.divergence().unwrap();
-        let (here_did, there_did) =
-            (divergence.here.as_ref().unwrap(), divergence.there.as_ref().unwrap());
-        assert_eq!((here_did.kind, there_did.kind), (EventKind::Tick, EventKind::Tick));
-        assert_eq!(here_did.at_us, there_did.at_us);
-        // A vote request waits until the new term is durable. A pre-vote request does not, because
-        // it changes no term.
-        assert_eq!(here_did.sent, []);
-        assert_eq!(there_did.sent[0].0, Some(MessageType::MsgRequestPreVote));
-        assert_eq!(there_did.sent[0].1.len(), 4);
-        assert_eq!(compare.world().now_us(), here.world().now_us());
-    }
-
-    #[test]
-    fn a_setting_without_effect_gives_identical_runs() {
-        let mut here = timeline();
-        let compare = beside(&mut here, SettingChange::Reads(Reads::Log), 2_000_000);
-        assert_eq!(compare.divergence(), None);
-        assert_eq!(compare.identical_events(), here.world().events_handled());
-        assert_eq!(compare.world().digest(), {
-            let settings = raft_sim::Settings { reads: Reads::Log, ..Default::default() };
-            let scenario = Scenario { settings, ..Scenario::new(7) };
-            let mut world = World::new(&scenario).unwrap();
-            world.run_until(2_000_000);
-            world.digest()
-        });
-    }
-
-    #[test]
-    fn commands_are_applied_to_both_runs_at_the_same_time() {
-        let mut here = timeline();
-        let mut compare = beside(&mut here, SettingChange::Reads(Reads::Log), 2_000_000);
-        here.apply(Command::request(Op::Get { key: "k".into() })).unwrap();
-        compare.follow(&here, || true);
-        assert_eq!(compare.world().last_request(), 1);
-        assert_eq!(compare.divergence(), None);
-        here.run_until(3_000_000, || true);
-        compare.follow(&here, || true);
-        let divergence = compare.divergence().unwrap();
-        assert!(divergence.here.as_ref().unwrap().at_us > 2_000_000);
-        assert_eq!(divergence.here.as_ref().unwrap().kind, EventKind::Asked);
-    }
-
-    #[test]
-    fn both_go_back_together_and_stand_after_the_same_event_where_they_part() {
-        let mut here = timeline();
-        let mut compare = beside(&mut here, SettingChange::PreVote(true), 2_000_000);
-        let event = compare.divergence().unwrap().event;
-        for number in [event, event - 1, event - 3] {
-            here.go_to_event(number);
-            compare.follow(&here, || true);
-            assert_eq!(compare.world().events_handled(), number);
-            assert_eq!(compare.world().now_us(), here.world().now_us());
-        }
-    }
-
-    #[test]
-    fn another_branch_is_compared_from_the_start_on() {
-        let mut here = timeline();
-        let mut compare = beside(&mut here, SettingChange::PreVote(true), 2_000_000);
-        let first = compare.divergence().cloned();
-        here.go_to_time(1_000_000);
-        here.apply(Command::Crash { peer: 1 }).unwrap();
-        here.run_until(1_500_000, || true);
-        compare.follow(&here, || true);
-        compare.follow(&here, || true);
-        assert!(!compare.world().node(1).unwrap().is_up());
-        assert_eq!(compare.divergence().is_some(), first.is_some_and(|d| d.event > 0));
-    }
-
-    #[test]
-    fn a_long_seek_is_spread_over_several_frames() {
-        let mut here = timeline();
-        here.run_until(5_000_000, || true);
-        let mut compare = Comparison::new(&here, SettingChange::PreVote(true)).unwrap();
-        compare.follow(&here, || false);
-        assert!(compare.is_behind() && compare.world().now_us() < 5_000_000);
-        compare.follow(&here, || true);
-        assert!(!compare.is_behind() && compare.divergence().is_some());
-    }
-
-    #[test]
-    fn without_its_first_events_a_run_is_compared_at_the_same_time() {
-        let mut here = timeline();
-        here.run_until(3_000_000, || true);
-        for change in SettingChange::all(&here.scenario()) {
-            let mut compare = Comparison::new(&here, change).unwrap();
-            compare.forgotten = true;
-            compare.follow(&here, || true);
-            assert_eq!(compare.world().now_us(), 3_000_000, "{change:?}");
-        }
-    }
-
-    #[test]
-    fn every_setting_change_changes_one_setting() {
-        let scenario = Scenario { bug: Some(4), ..Scenario::new(7) };
-        assert_eq!(SettingChange::all(&scenario).len(), 11);
-        for change in SettingChange::all(&scenario) {
-            let changed = change.apply_to(&scenario);
-            assert_ne!(changed, scenario, "{change:?}");
-            assert_eq!(changed.validate(), Ok(()), "{change:?}");
-        }
-        assert_eq!(SettingChange::Bug(Some(9)).apply_to(&scenario).bug, Some(9));
-    }
 }

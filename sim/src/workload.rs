@@ -2,12 +2,30 @@
 //!
 //! Each request is an ordinary command at the newest state. So replays, links and branches contain
 //! it. No requests are sent while the user looks at the past.
+//!
+//! ```
+//! use raft_sim::workload::{WorkloadSettings, Workloads};
+//! use raft_sim::{Scenario, Timeline, World};
+//!
+//! let mut timeline = Timeline::new(World::new(&Scenario::new(1))?);
+//! let mut workloads = Workloads::default();
+//! workloads.start(WorkloadSettings::default(), timeline.world().now_us());
+//! while let Some(next_us) = workloads.next_us() {
+//!     timeline.run_until(next_us, || true);
+//!     workloads.send_due_requests(&mut timeline);
+//! }
+//! assert!(timeline.scenario().commands.len() > 50);
+//! # Ok::<(), raft_sim::ScenarioError>(())
+//! ```
 
-use raft_sim::timeline::{Timeline, TimelineError};
-use raft_sim::{Command, Op, Outcome, Reply};
+use crate::scenario::Op;
+use crate::scenario::command::Command;
+use crate::scenario::outcome::{Outcome, Reply};
+use crate::timeline::{Timeline, TimelineError};
 
 /// Limit of the clients in one workload.
 pub const CLIENTS_MAX: u64 = 8;
+/// Limit of the workloads that run at the same time.
 pub const WORKLOADS_MAX: usize = 4;
 /// Limit of the requests in one workload. More would not fit into a link or a file.
 pub const REQUESTS_MAX: u64 = 2_000;
@@ -18,6 +36,7 @@ const KEYS: u64 = 3;
 const CONTENDED: &str = "x";
 const COUNTER: &str = "counter";
 
+/// The operations that the clients of a workload send.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum WorkloadKind {
     /// Each client reads a few keys in turn.
@@ -36,9 +55,12 @@ impl WorkloadKind {
     pub const ALL: [Self; 4] = [Self::Conflict, Self::Counter, Self::Readers, Self::Writers];
 }
 
+/// The description of a workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct WorkloadSettings {
+    /// The operations.
     pub kind: WorkloadKind,
+    /// Number of clients, at most [`CLIENTS_MAX`].
     pub clients: u64,
     /// Virtual time between two requests of a client. A client waits longer if it has no answer
     /// yet.
@@ -75,8 +97,10 @@ struct Client {
     counter: Option<Option<String>>,
 }
 
+/// A workload that runs.
 #[derive(Clone, Debug)]
 pub struct Workload {
+    /// Its settings, within their limits.
     pub settings: WorkloadSettings,
     /// Number of requests so far.
     pub sent: u64,
@@ -184,10 +208,12 @@ impl Client {
     }
 }
 
+/// The workloads of one timeline.
 #[derive(Clone, Debug, Default)]
 pub struct Workloads(Vec<Workload>);
 
 impl Workloads {
+    /// The workloads that have not ended, oldest first.
     pub fn iter(&self) -> impl Iterator<Item = &Workload> {
         self.0.iter()
     }
@@ -220,109 +246,5 @@ impl Workloads {
         }
         let sent = self.0.iter_mut().try_for_each(|workload| workload.send_due_requests(timeline));
         self.0.retain(|workload| sent.is_ok() && !workload.is_over());
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::model::linearizability::LinearizabilityView;
-    use crate::model::simulation::Simulation;
-    use raft_sim::lesson::{Check, On};
-    use raft_sim::{Scenario, World};
-
-    fn simulation(sessions: bool) -> Simulation {
-        let mut scenario = Scenario::new(3);
-        scenario.settings.sessions = sessions;
-        let mut simulation = Simulation::new(&scenario, true).unwrap();
-        simulation.timeline_mut().run_until(2_000_000, || true);
-        simulation.playback_mut().set_speed(4.0);
-        simulation
-    }
-
-    /// Runs frames for `seconds` of virtual time.
-    fn play(simulation: &mut Simulation, seconds: u64) {
-        let end_us = simulation.world().now_us() + seconds * 1_000_000;
-        simulation.playback_mut().skip_gap();
-        let mut frame = 0;
-        while simulation.world().now_us() < end_us {
-            simulation.frame(f64::from(frame) * 16.0, || true);
-            frame += 1;
-        }
-    }
-
-    fn start(simulation: &mut Simulation, kind: WorkloadKind) {
-        let settings = WorkloadSettings { kind, every_ms: 100, ..WorkloadSettings::default() };
-        simulation.start_workload(settings).unwrap();
-    }
-
-    #[test]
-    fn a_load_asks_for_as_long_as_it_is_to_and_has_an_order() {
-        for kind in WorkloadKind::ALL {
-            let mut simulation = simulation(true);
-            start(&mut simulation, kind);
-            play(&mut simulation, 12);
-            assert_eq!(simulation.workloads().iter().count(), 0, "its time is over");
-            let world = simulation.world();
-            let sent = world.scenario().commands.len();
-            assert!((100..=400).contains(&sent), "{kind:?}: {sent}");
-            let view = LinearizabilityView::of(world, false);
-            assert!(view.clients == 4 && view.order.holds(), "{kind:?}: {view:?}");
-        }
-    }
-
-    #[test]
-    fn counters_lose_no_step() {
-        let mut simulation = simulation(true);
-        start(&mut simulation, WorkloadKind::Counter);
-        play(&mut simulation, 14);
-        let swaps = simulation.world().requests().filter(|request| {
-            matches!(request.outcome, Some(Outcome::Done(Reply::Swapped { done: true, .. })))
-        });
-        let swaps = swaps.count();
-        assert!(swaps > 10);
-        let counted =
-            Check::Value { key: COUNTER.into(), value: Some(swaps.to_string()), on: On::default() };
-        assert!(counted.holds(simulation.world()));
-    }
-
-    #[test]
-    fn a_replay_of_the_scenario_holds_every_request() {
-        let mut simulation = simulation(false);
-        start(&mut simulation, WorkloadKind::Conflict);
-        play(&mut simulation, 5);
-        let scenario = simulation.timeline().scenario();
-        let mut again = World::new(&scenario).unwrap();
-        again.run_until(simulation.world().now_us());
-        assert_eq!(again.digest(), simulation.world().digest());
-    }
-
-    #[test]
-    fn a_workload_continues_on_a_branch_and_leaves_the_past_unchanged() {
-        let mut simulation = simulation(false);
-        start(&mut simulation, WorkloadKind::Writers);
-        play(&mut simulation, 4);
-        let head = simulation.timeline().head();
-        simulation.timeline_mut().go_to_time(3_000_000);
-        play(&mut simulation, 1);
-        assert_eq!((simulation.timeline().head(), simulation.is_in_the_past()), (head, true));
-        simulation.apply(Command::Heal).unwrap();
-        let before = simulation.world().last_request();
-        play(&mut simulation, 2);
-        assert!(simulation.world().last_request() > before + 10);
-        let id = simulation.workloads().iter().next().unwrap().id();
-        simulation.stop_workload(id);
-        let before = simulation.world().last_request();
-        play(&mut simulation, 1);
-        assert_eq!(simulation.world().last_request(), before);
-    }
-
-    #[test]
-    fn a_workload_that_is_started_in_the_past_begins_a_branch() {
-        let mut simulation = simulation(false);
-        simulation.timeline_mut().go_to_time(1_000_000);
-        start(&mut simulation, WorkloadKind::Writers);
-        play(&mut simulation, 2);
-        assert!(simulation.world().last_request() > 10 && !simulation.is_in_the_past());
     }
 }

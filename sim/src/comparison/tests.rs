@@ -1,0 +1,127 @@
+//! Tests of two runs side by side.
+
+use super::*;
+use crate::scenario::command::Command;
+use crate::scenario::{Op, Reads, Scenario, Settings};
+
+fn timeline() -> Timeline {
+    Timeline::new(World::new(&Scenario::new(7)).unwrap())
+}
+
+fn beside(here: &mut Timeline, change: SettingChange, until_us: u64) -> Comparison {
+    let mut compare = Comparison::new(here, change).unwrap();
+    for step in 1..=100 {
+        here.run_until(until_us / 100 * step, || true);
+        compare.follow(here, || true);
+    }
+    compare
+}
+
+#[test]
+fn with_pre_vote_the_first_campaign_is_where_two_runs_part() {
+    let mut here = timeline();
+    let compare = beside(&mut here, SettingChange::PreVote(true), 2_000_000);
+    let divergence = compare.divergence().unwrap();
+    let (here_did, there_did) =
+        (divergence.here.as_ref().unwrap(), divergence.there.as_ref().unwrap());
+    assert_eq!((here_did.kind, there_did.kind), (EventKind::Tick, EventKind::Tick));
+    assert_eq!(here_did.at_us, there_did.at_us);
+    // A vote request waits until the new term is durable. A pre-vote request does not, because
+    // it changes no term.
+    assert_eq!(here_did.sent, []);
+    assert_eq!(there_did.sent[0].0, Some(MessageType::MsgRequestPreVote));
+    assert_eq!(there_did.sent[0].1.len(), 4);
+    assert_eq!(compare.world().now_us(), here.world().now_us());
+}
+
+#[test]
+fn a_setting_without_effect_gives_identical_runs() {
+    let mut here = timeline();
+    let compare = beside(&mut here, SettingChange::Reads(Reads::Log), 2_000_000);
+    assert_eq!(compare.divergence(), None);
+    assert_eq!(compare.identical_events(), here.world().events_handled());
+    assert_eq!(compare.world().digest(), {
+        let settings = Settings { reads: Reads::Log, ..Default::default() };
+        let scenario = Scenario { settings, ..Scenario::new(7) };
+        let mut world = World::new(&scenario).unwrap();
+        world.run_until(2_000_000);
+        world.digest()
+    });
+}
+
+#[test]
+fn commands_are_applied_to_both_runs_at_the_same_time() {
+    let mut here = timeline();
+    let mut compare = beside(&mut here, SettingChange::Reads(Reads::Log), 2_000_000);
+    here.apply(Command::request(Op::Get { key: "k".into() })).unwrap();
+    compare.follow(&here, || true);
+    assert_eq!(compare.world().last_request(), 1);
+    assert_eq!(compare.divergence(), None);
+    here.run_until(3_000_000, || true);
+    compare.follow(&here, || true);
+    let divergence = compare.divergence().unwrap();
+    assert!(divergence.here.as_ref().unwrap().at_us > 2_000_000);
+    assert_eq!(divergence.here.as_ref().unwrap().kind, EventKind::Asked);
+}
+
+#[test]
+fn both_go_back_together_and_stand_after_the_same_event_where_they_part() {
+    let mut here = timeline();
+    let mut compare = beside(&mut here, SettingChange::PreVote(true), 2_000_000);
+    let event = compare.divergence().unwrap().event;
+    for number in [event, event - 1, event - 3] {
+        here.go_to_event(number);
+        compare.follow(&here, || true);
+        assert_eq!(compare.world().events_handled(), number);
+        assert_eq!(compare.world().now_us(), here.world().now_us());
+    }
+}
+
+#[test]
+fn another_branch_is_compared_from_the_start_on() {
+    let mut here = timeline();
+    let mut compare = beside(&mut here, SettingChange::PreVote(true), 2_000_000);
+    let first = compare.divergence().cloned();
+    here.go_to_time(1_000_000);
+    here.apply(Command::Crash { peer: 1 }).unwrap();
+    here.run_until(1_500_000, || true);
+    compare.follow(&here, || true);
+    compare.follow(&here, || true);
+    assert!(!compare.world().node(1).unwrap().is_up());
+    assert_eq!(compare.divergence().is_some(), first.is_some_and(|d| d.event > 0));
+}
+
+#[test]
+fn a_long_seek_is_spread_over_several_frames() {
+    let mut here = timeline();
+    here.run_until(5_000_000, || true);
+    let mut compare = Comparison::new(&here, SettingChange::PreVote(true)).unwrap();
+    compare.follow(&here, || false);
+    assert!(compare.is_behind() && compare.world().now_us() < 5_000_000);
+    compare.follow(&here, || true);
+    assert!(!compare.is_behind() && compare.divergence().is_some());
+}
+
+#[test]
+fn without_its_first_events_a_run_is_compared_at_the_same_time() {
+    let mut here = timeline();
+    here.run_until(3_000_000, || true);
+    for change in SettingChange::all(&here.scenario()) {
+        let mut compare = Comparison::new(&here, change).unwrap();
+        compare.forgotten = true;
+        compare.follow(&here, || true);
+        assert_eq!(compare.world().now_us(), 3_000_000, "{change:?}");
+    }
+}
+
+#[test]
+fn every_setting_change_changes_one_setting() {
+    let scenario = Scenario { bug: Some(4), ..Scenario::new(7) };
+    assert_eq!(SettingChange::all(&scenario).len(), 11);
+    for change in SettingChange::all(&scenario) {
+        let changed = change.apply_to(&scenario);
+        assert_ne!(changed, scenario, "{change:?}");
+        assert_eq!(changed.validate(), Ok(()), "{change:?}");
+    }
+    assert_eq!(SettingChange::Bug(Some(9)).apply_to(&scenario).bug, Some(9));
+}
