@@ -74,6 +74,7 @@ pub use scenario::initial_disks::{DiskContents, InitialDisks, Records};
 pub use scenario::message_filter::{ActiveFilter, FilterAction, MessageFilter, MessageKind};
 pub use scenario::moment::Moment;
 pub use scenario::outcome::{Outcome, Refusal, Reply};
+pub use scenario::values::abridged;
 pub use scenario::wording::TextStyle;
 pub use scenario::{
     MemberChange, Op, Reads, Role, Scenario, ScenarioError, Settings, Span, TimedCommand, VERSION,

@@ -66,6 +66,38 @@ fn the_answer_to_a_retry_is_judged() {
     assert_eq!(broken(&scenario, StoreBug::ForgetsAnswers), Some(Invariant::ExactlyOnce));
 }
 
+/// A store drops large answers and keeps their sessions, so their clients go on.
+#[test]
+fn a_session_whose_answer_was_dropped_for_its_size_is_no_false_alarm() {
+    let read =
+        |client| Command::Request { client, op: Op::Batch { ops: vec![get("k"); 16] }, to: None };
+    let mut scenario = asked([put("k", &"x".repeat(64 << 10))]);
+    scenario.settings.sessions = true;
+    // Each answer has 1 MiB. Late copies ask for answers that are gone.
+    let delay = raft_sim::Span { min_us: 7_000_000, max_us: 7_000_000 };
+    let late = Command::Clients { fault: ClientFault::Replay { permille: 1_000, delay } };
+    let commands = [late].into_iter().chain((1..=8).chain(1..=8).map(read));
+    let timed =
+        |(second, command): (u64, Command)| TimedCommand { at_us: second * 1_000_000, command };
+    scenario.commands.extend((5..).zip(commands).map(timed));
+    assert_eq!(judge(&scenario, ClusterVariant::default()).unwrap().violation, None);
+}
+
+/// The reference store forgets old states. It must still know the values that they left.
+#[test]
+fn a_wrong_store_is_noticed_after_many_long_values() {
+    let fill = |round: u8| {
+        let value = char::from(b'0' + round).to_string().repeat(64 << 10);
+        Op::Batch { ops: vec![put("long", &value); 15].into_iter().chain([get("old")]).collect() }
+    };
+    let read = Op::Batch { ops: vec![get("long"); 16] };
+    let ops =
+        [put("old", "1")].into_iter().chain((0..25).flat_map(|round| [fill(round), read.clone()]));
+    let range = Op::DeleteRange { start: "old".into(), end: String::new() };
+    let scenario = asked(ops.chain([range]));
+    assert_eq!(broken(&scenario, StoreBug::MiscountsRange), Some(Invariant::Linearizability));
+}
+
 /// Without sessions each copy of a write takes effect. That is not an error.
 #[test]
 fn a_write_that_comes_twice_without_a_session_may_take_effect_twice() {

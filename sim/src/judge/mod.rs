@@ -90,7 +90,7 @@ fn judge_scenario(scenario: Scenario, variant: ClusterVariant) -> Result<Verdict
 fn new_world(scenario: &Scenario, variant: ClusterVariant) -> Result<World, ScenarioError> {
     let mut world = World::with_variant(scenario, variant)?;
     world.end_at_first_violation();
-    world.keep_history();
+    world.keep_history_for_judge();
     world.compare_answers();
     Ok(world)
 }
@@ -250,6 +250,10 @@ pub(crate) fn check_linearizability(world: &mut World, settled: bool) -> Result<
     if world.violation().is_some() || !sessions || world.epoch() > 0 {
         return Ok(());
     }
+    if world.is_history_given_up() {
+        world.counters_mut().undecided += 1;
+        return Ok(());
+    }
     let verdict = if settled {
         world.judge_end()
     } else {
@@ -325,7 +329,7 @@ impl RunConfig {
     pub fn run_load(&self, seed: u64) -> Result<Verdict, ScenarioError> {
         let scenario = self.scenario(seed);
         let mut world = World::with_variant(&scenario, self.variant)?;
-        world.keep_history();
+        world.keep_history_for_judge();
         Ok(run_and_check(world, scenario, ListenedRun::new(None), &StopCondition::default()))
     }
 

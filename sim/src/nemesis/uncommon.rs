@@ -9,7 +9,8 @@ use raft_kv::{CHUNK_BYTES, SESSIONS_MAX};
 use super::REQUESTS_MAX;
 use crate::rng::{WorldRng, mix};
 use crate::scenario::command::Command;
-use crate::scenario::{BATCH_MAX, Op, Settings, TimedCommand, VALUE_BYTES_MAX};
+use crate::scenario::values::SHORT_VALUE_BYTES_MAX;
+use crate::scenario::{BATCH_MAX, Op, Settings, TimedCommand};
 
 /// Makes its random numbers differ from all others of the seed.
 const SALT: u64 = 0x554E_434F_4D4D_4F4E;
@@ -85,11 +86,12 @@ fn vary(op: &mut Op, rng: &mut WorldRng) {
 
 /// Writes long values before all others, to separate keys. They make the snapshot large.
 fn large_state(faults_us: u64) -> Vec<TimedCommand> {
-    let values = PIECES * CHUNK_BYTES / VALUE_BYTES_MAX;
+    let values = PIECES * CHUNK_BYTES / SHORT_VALUE_BYTES_MAX;
     let batches = values.div_ceil(BATCH_MAX);
+    let zeros = "0".repeat(SHORT_VALUE_BYTES_MAX - 3);
     let put = |number: usize| Op::Put {
         key: format!("a{number:03}"),
-        value: format!("{number:0VALUE_BYTES_MAX$}"),
+        value: format!("{zeros}{number:03}"),
     };
     let batch = |number: usize| {
         let ops = (0..BATCH_MAX).map(|place| put(number * BATCH_MAX + place)).collect();

@@ -9,6 +9,7 @@ pub(crate) mod initial_disks;
 pub(crate) mod message_filter;
 pub(crate) mod moment;
 pub(crate) mod outcome;
+pub(crate) mod values;
 pub(crate) mod wording;
 
 use std::fmt;
@@ -22,6 +23,7 @@ pub(crate) use self::error::in_range;
 
 use self::command::Command;
 use self::initial_disks::InitialDisks;
+use self::values::{VALUE_BYTES_MAX, abridged, long_bytes, validate_long_bytes};
 use crate::input::bounded;
 
 /// Version of the format that this crate writes.
@@ -34,7 +36,6 @@ const TINYKV_FIRST_INDEX: u64 = raft_kv::INIT_LOG_INDEX + 1;
 const FAR_LATENCY: Span = Span { min_us: 90_000, max_us: 110_000 };
 const KEY_BYTES_MAX: usize = 64;
 pub(crate) const BATCH_MAX: usize = 16;
-pub(crate) const VALUE_BYTES_MAX: usize = 1_024;
 pub(crate) const HOUR_US: u64 = 3_600_000_000;
 /// Longest run, and longest time after its last command at which it can be opened. The page can
 /// play 64 days in one day at its highest speed. The bound keeps a file from running forever.
@@ -326,13 +327,14 @@ impl fmt::Display for MemberChange {
 impl fmt::Display for Op {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Put { key, value } => write!(f, "put {key}={value}"),
+            Self::Put { key, value } => write!(f, "put {key}={}", abridged(value)),
             Self::Get { key } => write!(f, "get {key}"),
             Self::Delete { key } => write!(f, "delete {key}"),
             Self::DeleteRange { start, end } => write!(f, "delete {start}..{end}"),
             Self::Cas { key, expected, new } => {
-                let or_none = |value: &Option<String>| value.clone().unwrap_or_else(|| "∅".into());
-                write!(f, "cas {key} {}→{}", or_none(expected), or_none(new))
+                let [expected, new] =
+                    [expected, new].map(|value| abridged(value.as_deref().unwrap_or("∅")));
+                write!(f, "cas {key} {expected}→{new}")
             }
             Self::Batch { ops } => {
                 let ops: Vec<_> = ops.iter().map(ToString::to_string).collect();
@@ -407,6 +409,7 @@ impl Scenario {
         let start_us = self.start.as_ref().map_or(0, |start| start.now_us);
         self.start.as_ref().map_or(Ok(()), |start| start.validate(self.stores()))?;
         in_range("number of commands", self.commands.len() as u64, 0, COMMANDS_MAX as u64)?;
+        validate_long_bytes(long_bytes(&self.commands))?;
         for (position, pair) in self.commands.windows(2).enumerate() {
             if pair[1].at_us < pair[0].at_us {
                 return Err(ScenarioError::Order(position + 1));

@@ -5,6 +5,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::values::abridged;
+
 /// The outcome of a request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Outcome {
@@ -76,13 +78,13 @@ impl fmt::Display for Reply {
         match self {
             Self::Written => f.write_str("ok"),
             Self::Value(None) => f.write_str("not found"),
-            Self::Value(Some(value)) => write!(f, "= {}", Self::visible(value)),
+            Self::Value(Some(value)) => write!(f, "= {}", abridged(Self::visible(value))),
             Self::Pairs(pairs) => write!(f, "{} pairs", pairs.len()),
             Self::Deleted(count) => write!(f, "{count} keys removed"),
             Self::Swapped { done: true, .. } => f.write_str("swapped"),
             Self::Swapped { previous: None, .. } => f.write_str("not swapped: no such key"),
             Self::Swapped { previous: Some(value), .. } => {
-                write!(f, "not swapped: it holds {}", Self::visible(value))
+                write!(f, "not swapped: it holds {}", abridged(Self::visible(value)))
             }
             Self::Batch(replies) => {
                 let replies: Vec<_> = replies.iter().map(ToString::to_string).collect();

@@ -10,6 +10,7 @@ use super::chunked_list::CHUNK_LENGTH;
 use super::tape::ROWS_MAX;
 use super::{Branch, Timeline, owner};
 use crate::scenario::command::Command;
+use crate::scenario::values::validate_long_bytes;
 use crate::scenario::{ScenarioError, TimedCommand};
 use crate::sorting;
 
@@ -74,9 +75,12 @@ impl Timeline {
         if done >= DONE_MAX {
             return Err(TimelineError::Commands);
         }
+        let long_bytes = self.long_bytes + command.long_bytes();
+        validate_long_bytes(long_bytes)?;
         if forks {
             self.fork()?;
         }
+        self.long_bytes = long_bytes;
         let now_us = self.world.now_us();
         while self.advance(now_us) {}
         let timed = TimedCommand { at_us: now_us, command };

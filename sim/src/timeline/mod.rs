@@ -40,6 +40,7 @@ pub use self::records::{EventRow, Fate, FlightRow, Leadership, Mark, MarkKind, T
 pub use self::records::Leadership as Reign;
 pub use self::tape::{ROWS_MAX, Tape};
 pub use crate::scenario::moment::Moment;
+use crate::scenario::values::long_bytes;
 use crate::scenario::{COMMANDS_MAX, Scenario, TimedCommand};
 use crate::world::World;
 
@@ -54,6 +55,8 @@ pub struct Timeline {
     world: World,
     /// The commands of the first world.
     known: Vec<TimedCommand>,
+    /// The size of the long values in all commands so far, in any branch.
+    long_bytes: usize,
     start: Moment,
     branches: Vec<Branch>,
     /// Index of the current branch.
@@ -89,6 +92,7 @@ impl Timeline {
         let view = View { path: &[], spans: &[], cursor: start.events, head: start };
         checkpoints.add(first, &view);
         Self {
+            long_bytes: long_bytes(&world.scenario().commands),
             known: world.scenario().commands.clone(),
             world,
             start,

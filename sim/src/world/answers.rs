@@ -15,6 +15,7 @@ use rustc_hash::FxHashMap;
 use super::World;
 use crate::invariants::evidence::{Evidence, Peer, Replies};
 use crate::invariants::{BrokenInvariant, Invariant};
+use crate::scenario::values::abridged;
 use crate::world::client::read_reply;
 use crate::world::hardware::node::{Node, REGION};
 use crate::world::reference_store::{Difference, Expected, Reference};
@@ -217,9 +218,8 @@ fn replies(responses: &[Response]) -> Replies {
 /// A key that does not hold what the log says.
 fn lost(store: u64, version: u64, difference: &Difference) -> Option<BrokenInvariant> {
     let Difference { key, expected, found } = difference;
-    let value = |value: &Option<bytes::Bytes>| {
-        value.as_ref().map(|value| format!("{:?}", String::from_utf8_lossy(value)))
-    };
+    let value =
+        |value: &Option<bytes::Bytes>| value.as_ref().map(|value| format!("{:?}", abridged(value)));
     let key = String::from_utf8_lossy(key).into_owned();
     let before = Evidence::KeyShouldHold { version, key, value: value(expected) };
     let now = Evidence::KeyHolds { store: Peer(store), value: value(found) };

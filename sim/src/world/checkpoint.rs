@@ -1,10 +1,10 @@
 //! Copies of a world, to come back to its past.
 
-use std::collections::VecDeque;
-
 use super::World;
 use super::history::KeptHistory;
+use super::latest_happenings::LatestHappenings;
 use crate::scenario::TimedCommand;
+use crate::scenario::values::long_bytes;
 
 /// Size of a machine with an empty log and an empty store.
 const NODE_BYTES: u64 = 8_000;
@@ -37,6 +37,7 @@ impl World {
 
     /// Gives a copy the commands of its scenario.
     pub(crate) fn set_commands(&mut self, commands: Vec<TimedCommand>) {
+        self.long_bytes = long_bytes(&commands);
         self.scenario.commands = commands;
     }
 
@@ -53,12 +54,15 @@ impl World {
                 bytes += RECORD_BYTES * peer.kv().len() as u64;
             }
         }
-        let happenings = self.happenings.as_ref().map_or(0, VecDeque::len) as u64;
+        let happenings = self.happenings.as_ref().map_or(0, |all| all.len()) as u64;
+        let values = self.happenings.as_ref().map_or(0, LatestHappenings::value_bytes);
+        let values = (values + self.clients.value_bytes()) as u64;
         let past = self.past.as_ref().map_or(0, KeptHistory::len) as u64;
         bytes
             + FLIGHT_BYTES * self.flights.iter().count() as u64
             + HAPPENING_BYTES * happenings
             + REQUEST_BYTES * (self.clients.iter().count() as u64 + past)
+            + values
             + self.queue.bytes()
     }
 }

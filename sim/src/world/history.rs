@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use prost::Message;
 use raft_core::proto::raft_cmdpb::RaftCmdResponse;
-use raft_kv::{DriverWork, key_layout};
+use raft_kv::{DriverWork, Executed, key_layout};
 use rustc_hash::FxHashMap;
 
 use super::World;
@@ -45,15 +45,36 @@ struct Effect {
     reply: Bytes,
 }
 
+/// The size of the history that a judge keeps. Checking it takes about three times as much.
+const JUDGED_BYTES_MAX: usize = 128 << 20;
+/// The size of an operation or an effect without its values. It is the same on every platform.
+const ITEM_BYTES: usize = 160;
+
 /// The operations on keys that have ended.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub(super) struct KeptHistory {
     ended: Vec<KeptOperation>,
     /// By session and number in the session.
     effects: FxHashMap<(u64, u64), Effect>,
+    /// The bytes that may still be added. None after the history was given up for its size.
+    room: Option<usize>,
 }
 
 impl KeptHistory {
+    fn with_room(room: Option<usize>) -> Self {
+        Self { ended: Vec::new(), effects: FxHashMap::default(), room }
+    }
+
+    /// Takes room for an item with values of this size. Returns false and gives the history up if
+    /// there is none.
+    fn make_room(&mut self, value_bytes: usize) -> bool {
+        self.room = self.room.and_then(|room| room.checked_sub(ITEM_BYTES + value_bytes));
+        if self.room.is_none() {
+            *self = Self::with_room(None);
+        }
+        self.room.is_some()
+    }
+
     pub(super) fn len(&self) -> usize {
         self.ended.len()
     }
@@ -68,7 +89,18 @@ impl KeptOperation {
 impl World {
     /// Remembers all requests that end from now on, for [`history`](Self::history).
     pub fn keep_history(&mut self) {
-        self.past.get_or_insert_default();
+        self.past.get_or_insert_with(|| KeptHistory::with_room(Some(usize::MAX)));
+    }
+
+    /// As [`keep_history`](Self::keep_history), for a run of any length. A history that grows too
+    /// large is given up, and its verdict is undecided.
+    pub(crate) fn keep_history_for_judge(&mut self) {
+        self.past = Some(KeptHistory::with_room(Some(JUDGED_BYTES_MAX)));
+    }
+
+    /// Returns true if the history was given up for its size.
+    pub(crate) fn is_history_given_up(&self) -> bool {
+        self.past.as_ref().is_some_and(|past| past.room.is_none())
     }
 
     /// The [`history`](Self::history) of a settled world: no request and no copy of one is under
@@ -151,6 +183,7 @@ impl World {
     pub(super) fn remember(&mut self, request: u64, places: Places) {
         let Some(past) = &mut self.past else { return };
         let request = self.clients.get(request);
+        let request = request.filter(|request| past.make_room(request.value_bytes()));
         past.ended.extend(request.and_then(|request| KeptOperation::of(request, places)));
     }
 
@@ -241,9 +274,11 @@ impl World {
     pub(super) fn remember_effects(&mut self, work: &DriverWork) {
         let Some(past) = &mut self.past else { return };
         for command in work.executed.iter().filter(|command| command.effect) {
-            let (at_us, index) = (self.now_us, command.index);
-            let effect = || Effect { at_us, index, reply: command.reply.clone() };
-            past.effects.entry((command.client, command.sequence)).or_insert_with(effect);
+            let Executed { client, sequence, index, ref reply, .. } = *command;
+            if !past.effects.contains_key(&(client, sequence)) && past.make_room(reply.len()) {
+                let effect = Effect { at_us: self.now_us, index, reply: reply.clone() };
+                past.effects.insert((client, sequence), effect);
+            }
         }
     }
 }

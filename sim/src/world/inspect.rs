@@ -19,9 +19,6 @@ use crate::world::events::{Happening, HappeningKind};
 use crate::world::hardware::network::MessageInFlight;
 use crate::world::hardware::node::Node;
 
-/// Number of happenings that are remembered.
-const HAPPENINGS_MAX: usize = 2_000;
-
 impl World {
     pub(super) fn note(&mut self, what: HappeningKind) {
         self.counters.happened(&what);
@@ -93,10 +90,7 @@ impl World {
         let (event, cause) = (self.events_handled, self.cause);
         let Some(happenings) = &mut self.happenings else { return };
         let what = what(&self.clients);
-        happenings.push_back(Happening { number, at_us, event, cause, follows, what });
-        if happenings.len() > HAPPENINGS_MAX {
-            happenings.pop_front();
-        }
+        happenings.push(Happening { number, at_us, event, cause, follows, what });
     }
 
     /// Counts happenings from now on, and no longer remembers them. That changes neither the run
@@ -209,7 +203,7 @@ impl World {
 
     /// The latest happenings, oldest first.
     pub fn happenings(&self) -> impl DoubleEndedIterator<Item = &Happening> {
-        self.happenings.iter().flatten()
+        self.happenings.as_deref().into_iter().flatten()
     }
 
     /// The happenings after number `number`, oldest first, as far as they are remembered.

@@ -20,6 +20,7 @@
 //! | `history.rs` | what clients saw, for the linearizability checker |
 //! | `buggy_driver.rs`, `buggy_store.rs` | mistakes of the bug zoo |
 //! | `events.rs`, `counters.rs` | what happened, as values and as totals |
+//! | `latest_happenings.rs` | how much of that is remembered |
 //! | `inspect.rs`, `next_event.rs` | what tools can see, and the digest |
 //! | `checkpoint.rs`, `moment.rs`, `initial_disks.rs` | copies, positions and disks of a run |
 
@@ -38,6 +39,7 @@ pub(crate) mod hardware;
 mod history;
 mod initial_disks;
 mod inspect;
+mod latest_happenings;
 mod message_filters;
 mod moment;
 mod next_event;
@@ -52,7 +54,7 @@ mod requests;
 #[cfg(test)]
 mod tampering_tests;
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use raft_core::Rules;
@@ -62,6 +64,7 @@ use raft_kv::{
 
 use self::answers::AnswerCheck;
 use self::history::KeptHistory;
+use self::latest_happenings::LatestHappenings;
 use self::observe_for_checks::LastObserved;
 use self::queue::{Fifo, Next, Queue, ScheduledEvent};
 use self::recorded::Playing;
@@ -74,12 +77,13 @@ use crate::scenario::command::Command;
 use crate::scenario::faults::{LinkFault, Links};
 use crate::scenario::initial_disks::InitialDisks;
 use crate::scenario::message_filter::ActiveFilters;
+use crate::scenario::values::{LONG_BYTES_MAX, long_bytes};
 use crate::scenario::{COMMANDS_MAX, Scenario, ScenarioError, TimedCommand, in_range};
 use crate::sorting;
 use crate::world::client::Clients;
 use crate::world::counters::Counters;
 use crate::world::digest::Digest;
-use crate::world::events::{Happening, HappeningKind};
+use crate::world::events::HappeningKind;
 use crate::world::hardware::in_flight::MessagesInFlight;
 use crate::world::hardware::network::Network;
 use crate::world::hardware::node::{CLUSTER, Node, Nodes, REGION};
@@ -88,6 +92,8 @@ use crate::world::hardware::node::{CLUSTER, Node, Nodes, REGION};
 #[derive(Clone, Debug)]
 pub struct World {
     scenario: Scenario,
+    /// The size of the long values in the commands of the scenario.
+    long_bytes: usize,
     rules: Rules,
     store_rules: StoreRules,
     driver_bugs: DriverBugs,
@@ -106,7 +112,7 @@ pub struct World {
     checker: Checker,
     watch: LastObserved,
     /// The latest happenings; none if they are not remembered.
-    happenings: Option<VecDeque<Happening>>,
+    happenings: Option<LatestHappenings>,
     happened: u64,
     /// Number of the happening that causes what is done now; 0 if there is none.
     because: u64,
@@ -254,6 +260,7 @@ impl World {
             |id| Node::new(disks.remove(&id).unwrap_or_default(), resume.epoch, settings.tick_us);
         let mut world = Self {
             scenario: scenario.clone(),
+            long_bytes: long_bytes(&scenario.commands),
             rules: variant.rules,
             store_rules: variant.store_rules,
             driver_bugs: variant.flaws,
@@ -270,7 +277,7 @@ impl World {
             regular_client: RegularClient::default(),
             checker: Checker::with_end_rule(scenario.end_invariant()),
             watch: LastObserved::default(),
-            happenings: Some(VecDeque::new()),
+            happenings: Some(LatestHappenings::default()),
             happened: 0,
             because: 0,
             counters: Counters::starting_after(settings.before_first_entry().index),
@@ -298,7 +305,7 @@ impl World {
     }
 
     /// The scenario of this world, with every command that was applied so far. If these are more
-    /// than a scenario may have, it has the first ones and one too many.
+    /// or larger than a scenario may have, it has the first ones and one too many.
     pub fn scenario(&self) -> &Scenario {
         &self.scenario
     }
@@ -361,7 +368,8 @@ impl World {
     fn add_command(&mut self, timed: TimedCommand) {
         // Keep one command more than allowed. The scenario is then refused, instead of replaying an
         // incomplete run. More commands are not kept, so that memory is bounded.
-        if self.scenario.commands.len() <= COMMANDS_MAX {
+        if self.scenario.commands.len() <= COMMANDS_MAX && self.long_bytes <= LONG_BYTES_MAX {
+            self.long_bytes += timed.command.long_bytes();
             // Commands that are still to come stay behind this one.
             let position = self.scenario.commands.partition_point(|c| c.at_us <= timed.at_us);
             self.scenario.commands.insert(position, timed.clone());

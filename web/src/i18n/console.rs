@@ -1,7 +1,7 @@
 //! The store: its console, its keys, and what clients saw. The event list has its words here, too.
 
 use raft_sim::workload::WorkloadKind;
-use raft_sim::{Outcome, Refusal, Reply};
+use raft_sim::{Outcome, Refusal, Reply, abridged};
 
 use super::format::say;
 use super::{Lang, texts};
@@ -165,14 +165,14 @@ impl Lang {
             Outcome::Done(Reply::Written) => self.done().into(),
             Outcome::Done(Reply::Value(Some(value))) if value.trim() == value => match &**value {
                 "" => "\"\"".into(),
-                value => value.into(),
+                value => abridged(value).into(),
             },
-            Outcome::Done(Reply::Value(Some(value))) => format!("\"{value}\""),
+            Outcome::Done(Reply::Value(Some(value))) => format!("\"{}\"", abridged(value)),
             Outcome::Done(Reply::Pairs(pairs)) if pairs.is_empty() => {
                 self.pick("no keys", "没有键").into()
             }
             Outcome::Done(Reply::Pairs(pairs)) => {
-                let pairs = pairs.iter().map(|(key, value)| format!("{key}={value}"));
+                let pairs = pairs.iter().map(|(key, value)| format!("{key}={}", abridged(value)));
                 pairs.collect::<Vec<_>>().join(", ")
             }
             Outcome::Done(Reply::Batch(replies)) => {

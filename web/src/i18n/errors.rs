@@ -297,6 +297,12 @@ const MEASURED: &[Measure] = &[
     ("number of steps", "number of steps", "步骤数", Unit::Number),
     ("number of answers", "number of answers", "答案数", Unit::Number),
     ("number of commands", "number of commands", "命令数", Unit::Number),
+    (
+        "KiB in long values",
+        "total size in KiB of values over 1 KiB",
+        "超过 1 KiB 的值的总大小（KiB）",
+        Unit::Number,
+    ),
     ("number of changes", "number of changes", "变更数", Unit::Number),
     ("number of messages", "number of messages", "消息数", Unit::Number),
     ("heartbeat ticks", "number of ticks of a heartbeat", "心跳 tick 数", Unit::Number),

@@ -2,7 +2,7 @@
 
 use raft_core::proto::errorpb;
 use raft_core::{CommitBasis, StateRole};
-use raft_sim::{HappeningKind, Outcome, Refusal, Reply};
+use raft_sim::{HappeningKind, Outcome, Refusal, Reply, abridged};
 
 use super::Lang;
 use super::format::{Ms, say};
@@ -301,7 +301,7 @@ impl Lang {
         match reply {
             Reply::Written => self.pick("ok", "成功").into(),
             Reply::Value(None) => self.pick("not found", "不存在").into(),
-            Reply::Value(Some(value)) => format!("= {}", Reply::visible(value)),
+            Reply::Value(Some(value)) => format!("= {}", abridged(Reply::visible(value))),
             Reply::Pairs(pairs) => {
                 let count = pairs.len();
                 say!(self, "pairs: {count}", "{count} 个键值对")
@@ -316,7 +316,7 @@ impl Lang {
                 self.pick("not swapped, no such key", "未交换，键不存在").into()
             }
             Reply::Swapped { previous: Some(value), .. } => {
-                let value = Reply::visible(value);
+                let value = abridged(Reply::visible(value));
                 say!(self, "not swapped, it holds {value}", "未交换，当前值为 {value}")
             }
             Reply::Batch(replies) => {

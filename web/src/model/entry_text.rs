@@ -3,6 +3,7 @@
 use prost::Message as _;
 use raft_core::eraftpb::{Entry, EntryType};
 use raft_core::proto::raft_cmdpb::{RaftCmdRequest, Request};
+use raft_sim::abridged;
 
 /// Characters that a card has room for.
 const CARD: usize = 9;
@@ -76,7 +77,7 @@ fn request_text(request: &Request) -> String {
 }
 
 fn text(bytes: &[u8]) -> String {
-    String::from_utf8_lossy(bytes).into_owned()
+    abridged(bytes).into_owned()
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! The keys that a client's request reads or writes.
 
-use raft_sim::{Op, Request, World};
+use raft_sim::{Op, Request, World, abridged};
 
 pub fn keys_of(op: &Op) -> Box<dyn Iterator<Item = &str> + '_> {
     match op {
@@ -30,7 +30,7 @@ pub fn request_of<'a>(
     until_us: Option<u64>,
 ) -> Option<&'a Request> {
     let asks = |request: &&Request| {
-        matches!(&request.op, Op::Put { key: k, value: v } if k == key && v == value)
+        matches!(&request.op, Op::Put { key: k, value: v } if k == key && abridged(v) == **value)
             && until_us.is_none_or(|until_us| request.invoked_us <= until_us)
     };
     world.requests().rev().find(asks)

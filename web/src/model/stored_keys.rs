@@ -1,7 +1,7 @@
 //! What the store of a peer holds, as far as there is room for it.
 
 use raft_kv::key_layout;
-use raft_sim::Node;
+use raft_sim::{Node, abridged};
 
 use super::entry_text::{entry_text, shortened, writes};
 
@@ -21,7 +21,7 @@ impl StoredKeys {
     /// Empty for a peer that does not run.
     pub fn of(node: &Node) -> Self {
         let Some(peer) = node.peer() else { return Self::default() };
-        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+        let text = |bytes: &[u8]| abridged(bytes).into_owned();
         // Keys of users come after those of the store itself.
         let from = key_layout::data("default", b"");
         let pairs = peer.kv().range(&from, &[0xff]).filter_map(|(key, value)| {

@@ -7,7 +7,7 @@ use raft_core::{EntryId, Event, StateRole};
 use raft_sim::recording::Observation;
 use raft_sim::timeline::Timeline;
 use raft_sim::{
-    ClockFault, DiskFault, Happening, HappeningKind, LinkFault, Links, Op, Outcome, World,
+    ClockFault, DiskFault, Happening, HappeningKind, LinkFault, Links, Op, Outcome, World, abridged,
 };
 
 use super::entry_text::written_pair;
@@ -156,7 +156,7 @@ impl StoryEvent {
                 let peer = world.request(*request)?.target;
                 let asked = world.node(peer).and_then(|node| node.peer());
                 let leads = asked.is_some_and(|peer| peer.raft().role() == StateRole::Leader);
-                Self::Asked { key: key.clone(), value: value.clone(), peer, leads }
+                Self::Asked { key: key.clone(), value: abridged(value).into(), peer, leads }
             }
             HappeningKind::Committed {
                 peer,
@@ -191,7 +191,7 @@ impl StoryEvent {
                     Outcome::Unknown => true,
                 };
                 let refused_by = request.only.filter(|_| !taken);
-                Self::GaveUp { key: key.clone(), value: value.clone(), taken, refused_by }
+                Self::GaveUp { key: key.clone(), value: abridged(value).into(), taken, refused_by }
             }
             _ => return None,
         })

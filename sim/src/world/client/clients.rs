@@ -11,6 +11,8 @@ use crate::scenario::Op;
 
 /// Finished requests that are remembered.
 pub(super) const HISTORY_MAX: usize = 1_000;
+/// The size of the values in these requests and their answers. The latest request stays in any case.
+const HISTORY_BYTES_MAX: usize = 16 << 20;
 
 /// All requests of a run.
 #[derive(Clone, Debug, Default)]
@@ -21,6 +23,8 @@ pub(crate) struct Clients {
     next_id: u64,
     /// The ended requests that are still in memory.
     ended: VecDeque<u64>,
+    /// The size of their values.
+    ended_bytes: usize,
     states: FxHashMap<u64, ClientState>,
 }
 
@@ -68,10 +72,11 @@ impl Clients {
     }
 
     fn forget_oldest(&mut self) {
-        while self.ended.len() > HISTORY_MAX {
-            let oldest = self.ended.pop_front().and_then(|id| self.place(id));
-            if let Some(place) = oldest {
-                self.requests[place] = None;
+        while self.ended.len() > if self.ended_bytes > HISTORY_BYTES_MAX { 1 } else { HISTORY_MAX }
+        {
+            let place = self.ended.pop_front().and_then(|id| self.place(id));
+            if let Some(oldest) = place.and_then(|place| self.requests[place].take()) {
+                self.ended_bytes -= oldest.value_bytes();
             }
         }
         while self.requests.front().is_some_and(Option::is_none) {
@@ -95,6 +100,11 @@ impl Clients {
 
     pub(crate) fn get(&self, id: u64) -> Option<&Request> {
         self.requests.get(self.place(id)?)?.as_ref()
+    }
+
+    /// The size of the values in all requests that are remembered.
+    pub(crate) fn value_bytes(&self) -> usize {
+        self.iter().map(Request::value_bytes).sum()
     }
 
     pub(crate) fn last_id(&self) -> u64 {
@@ -169,6 +179,7 @@ impl Clients {
         self.ended.push_back(id);
         let place = self.place(id)?;
         let request = self.requests.get(place)?.as_ref()?;
+        self.ended_bytes += request.value_bytes();
         let state = self.states.get_mut(&request.client).filter(|state| state.busy == Some(id))?;
         state.busy = None;
         if expired {

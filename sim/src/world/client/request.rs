@@ -129,6 +129,11 @@ impl Request {
         }
     }
 
+    /// The size of the values in its operation and its answer.
+    pub(crate) fn value_bytes(&self) -> usize {
+        self.op.value_bytes() + self.outcome.as_ref().map_or(0, Outcome::value_bytes)
+    }
+
     /// The messages of this request that are on their way.
     pub(crate) fn messages(&self, now_us: u64) -> impl Iterator<Item = ClientMessage> + use<> {
         let &Self { id: request, client, .. } = self;

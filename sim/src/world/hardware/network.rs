@@ -6,11 +6,14 @@ use raft_core::proto::raft_serverpb::RaftMessage;
 use crate::rng::WorldRng;
 use crate::scenario::condition::LinkState;
 use crate::scenario::faults::{ClientFault, LinkFault, Links};
+use crate::scenario::values::abridged;
 use crate::scenario::{Settings, Span};
 
 /// Most messages that a clogged link holds. Like any queue it is bounded, and what comes later is
 /// lost.
 const HELD_MAX: u32 = 1_000;
+/// The largest entry that a text shows in full. It has room for any request with short values.
+const SHOWN_ENTRY_BYTES_MAX: usize = 40 << 10;
 
 /// A message between two peers that is under way.
 #[derive(Clone, Debug, PartialEq)]
@@ -38,9 +41,13 @@ pub struct MessageInFlight {
 }
 
 impl MessageInFlight {
-    /// The message in words.
+    /// The message in words. The data of very large entries is [`abridged`].
     pub fn text(&self) -> String {
-        self.message.message.as_deref().map(describe::message).unwrap_or_default()
+        let Some(mut message) = self.message.message.clone() else { return String::new() };
+        for entry in message.entries.iter_mut().filter(|e| e.data.len() > SHOWN_ENTRY_BYTES_MAX) {
+            entry.data = abridged(&entry.data).into_owned().into();
+        }
+        describe::message(&message)
     }
 
     /// Time of the end of the flight, unless the message is held.

@@ -14,14 +14,13 @@
 mod sessions;
 mod values;
 
-use std::collections::BTreeMap;
-
 use bytes::Bytes;
 use prost::Message;
 use raft_core::EntryId;
 use raft_core::eraftpb::{Entry, EntryType};
 use raft_core::proto::raft_cmdpb::{CmdType, RaftCmdRequest, Request, Response};
 use raft_kv::{MemEngine, Peer};
+use rustc_hash::FxHashMap;
 
 use self::sessions::Sessions;
 use self::values::Values;
@@ -38,7 +37,15 @@ pub(crate) enum Expected {
     SessionExpired,
     /// The session has executed a later command already.
     StaleSequence,
+    /// An earlier entry has executed the command, and its answer was dropped for its size.
+    AnswerForgotten,
 }
+
+/// The size of the commands and answers after which the reference forgets those before them. A peer
+/// that lags further is not compared until it has caught up.
+const KEPT_BYTES: usize = 16 << 20;
+/// The size of what is kept for a command, without its values. It is the same on every platform.
+const COMMAND_BYTES: usize = 400;
 
 /// A store that executes each committed entry once.
 #[derive(Clone, Debug)]
@@ -46,10 +53,13 @@ pub(crate) struct Reference {
     values: Values,
     sessions: Sessions,
     /// For each index: the term of the entry, and the answer to its command.
-    expected: BTreeMap<u64, (u64, Expected)>,
-    /// The index of the last entry in the initial state.
+    expected: FxHashMap<u64, (u64, Expected)>,
+    /// The index of the last entry in the oldest state that is known.
     first: u64,
     applied: u64,
+    /// The next value of `first`, and the size of the commands and answers after that entry.
+    next_first: u64,
+    bytes: usize,
 }
 
 impl Reference {
@@ -59,8 +69,10 @@ impl Reference {
         Self {
             values: Values::of_engine(peer.kv(), applied),
             sessions: Sessions::of_engine(peer.kv()),
-            expected: BTreeMap::new(),
+            expected: FxHashMap::default(),
             first: applied,
+            next_first: applied,
+            bytes: 0,
             applied,
         }
     }
@@ -87,7 +99,8 @@ impl Reference {
             Some(session) => match self.sessions.last(session.client_id) {
                 None => Some(Expected::SessionExpired),
                 Some((last, _)) if session.sequence < last => Some(Expected::StaleSequence),
-                Some((last, responses)) if session.sequence == last => {
+                Some((last, None)) if session.sequence == last => Some(Expected::AnswerForgotten),
+                Some((last, Some(responses))) if session.sequence == last => {
                     let responses = responses.to_vec();
                     self.sessions.record(session, responses.clone(), entry.index);
                     Some(Expected::Repeated(responses))
@@ -98,9 +111,22 @@ impl Reference {
                 }),
             },
         };
-        if let Some(expected) = expected {
-            self.expected.insert(entry.index, (entry.term, expected));
+        let Some(expected) = expected else { return };
+        self.bytes += COMMAND_BYTES + entry.data.len();
+        if let Expected::Executed(responses) | Expected::Repeated(responses) = &expected {
+            self.bytes += responses.iter().map(Message::encoded_len).sum::<usize>();
         }
+        self.expected.insert(entry.index, (entry.term, expected));
+        if self.bytes > KEPT_BYTES {
+            self.forget_old_states();
+        }
+    }
+
+    fn forget_old_states(&mut self) {
+        let first = std::mem::replace(&mut self.next_first, self.applied);
+        (self.first, self.bytes) = (first, 0);
+        self.expected.retain(|&index, _| index > first);
+        self.values.forget_before(first);
     }
 
     /// Executes the requests of one command. Returns none if one of them is not a request of a

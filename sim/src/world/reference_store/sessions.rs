@@ -1,5 +1,6 @@
 //! The sessions that a store must remember (thesis 6.3).
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use prost::Message;
@@ -13,15 +14,16 @@ use crate::world::hardware::node::REGION;
 #[derive(Clone, Debug, Default)]
 struct Remembered {
     sequence: u64,
-    responses: Vec<Response>,
+    /// None if they were dropped for their size.
+    responses: Option<Vec<Response>>,
     /// The encoded length of the responses, as the store counts it.
     bytes: usize,
     /// The index of the last entry that used the session.
     used: u64,
 }
 
-/// All sessions. Above [`SESSIONS_MAX`] sessions or [`SESSION_BYTES_MAX`] bytes, the session that
-/// was unused for longest is dropped.
+/// All sessions. Above [`SESSIONS_MAX`] sessions, the one that was unused for longest is dropped.
+/// Above [`SESSION_BYTES_MAX`] bytes, the largest answer is dropped and its session stays.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sessions {
     by_id: BTreeMap<u64, Remembered>,
@@ -41,16 +43,17 @@ impl Sessions {
             };
             let bytes = response.len();
             let responses = RaftCmdResponse::decode(response).unwrap_or_default().responses;
+            let responses = (bytes > 0).then_some(responses);
             sessions.bytes += bytes;
             sessions.by_id.insert(id, Remembered { sequence, responses, bytes, used });
         }
         sessions
     }
 
-    /// The number of a session's last command, with its responses. Returns none if there is no such
-    /// session.
-    pub(super) fn last(&self, id: u64) -> Option<(u64, &[Response])> {
-        self.by_id.get(&id).map(|session| (session.sequence, &session.responses[..]))
+    /// The number of a session's last command, with its responses if they are kept. Returns none if
+    /// there is no such session.
+    pub(super) fn last(&self, id: u64) -> Option<(u64, Option<&[Response]>)> {
+        self.by_id.get(&id).map(|session| (session.sequence, session.responses.as_deref()))
     }
 
     /// Opens a session for the entry at `index`, which is also the id of the session.
@@ -63,19 +66,27 @@ impl Sessions {
         let answer = RaftCmdResponse { responses, ..RaftCmdResponse::default() };
         let bytes = answer.encoded_len();
         let Session { client_id, sequence } = session;
-        let responses = answer.responses;
+        let responses = Some(answer.responses);
         self.set(client_id, Remembered { sequence, responses, bytes, used: index });
     }
 
     fn set(&mut self, id: u64, session: Remembered) {
-        self.bytes += session.bytes;
+        let latest = session.bytes;
+        self.bytes += latest;
         let before = self.by_id.insert(id, session);
         self.bytes -= before.map_or(0, |before| before.bytes);
-        while self.by_id.len() > SESSIONS_MAX || self.bytes > SESSION_BYTES_MAX {
+        while self.by_id.len() > SESSIONS_MAX {
             let others = self.by_id.iter().filter(|(other, _)| **other != id);
             let silent = others.min_by_key(|(_, session)| session.used).map(|(id, _)| *id);
             let Some(forgotten) = silent.and_then(|id| self.by_id.remove(&id)) else { return };
             self.bytes -= forgotten.bytes;
+        }
+        while self.bytes - latest > SESSION_BYTES_MAX {
+            let others = self.by_id.iter_mut().filter(|(other, _)| **other != id);
+            let largest = others.max_by_key(|(_, session)| (session.bytes, Reverse(session.used)));
+            let Some((_, largest)) = largest else { return };
+            self.bytes -= std::mem::take(&mut largest.bytes);
+            largest.responses = None;
         }
     }
 }

@@ -62,6 +62,14 @@ impl Values {
         versions.push((index, value));
     }
 
+    /// Forgets the values that no key had after the entry at `index`, or later.
+    pub(super) fn forget_before(&mut self, index: u64) {
+        for versions in self.versions.values_mut() {
+            let later = versions.partition_point(|(since, _)| *since <= index);
+            versions.drain(..later.saturating_sub(1));
+        }
+    }
+
     /// The response to a read of the state after the entry at `version`. Returns none if the
     /// request does not read keys.
     pub(super) fn read(&self, request: &Request, version: u64) -> Option<Response> {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use raft_core::eraftpb::MessageType::{MsgAppend, MsgAppendResponse};
 use raft_sim::timeline::{FlightRow, Mark, MarkKind, Tape, Timeline};
-use raft_sim::{EventKind, Op, World, sorting};
+use raft_sim::{EventKind, Op, World, abridged, sorting};
 
 use crate::model::entry_text::written_pair;
 use crate::model::request_keys::request_of;
@@ -182,7 +182,7 @@ fn commit_of<'a>(tape: &'a Tape, world: &World, index: u64) -> Option<&'a Mark> 
 /// `x = 4`, or the operation as it is written for the console.
 pub(super) fn op_text(op: &Op) -> String {
     match op {
-        Op::Put { key, value } => format!("{key} = {value}"),
+        Op::Put { key, value } => format!("{key} = {}", abridged(value)),
         op => op.to_string(),
     }
 }

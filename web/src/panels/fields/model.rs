@@ -5,14 +5,17 @@ use std::collections::BTreeSet;
 use raft_core::{Progress, ProgressState, StateRole, describe};
 use raft_kv::{DriverWork, MemEngine, Peer, key_layout};
 use raft_sim::timeline::Timeline;
-use raft_sim::{EventRecorder, HappeningKind, Node, World};
+use raft_sim::{EventRecorder, HappeningKind, Node, World, abridged};
 
 use super::records::{engine, key_name, record};
 use crate::i18n::Lang;
+use crate::model::entry_text::shortened;
 use crate::view::{Effect, EventDetails};
 
 /// Limit of the entries and messages that are listed for a `Ready`.
 const LISTED_MAX: usize = 12;
+/// The text of a message contains the data of all its entries.
+const MESSAGE_CHARS_MAX: usize = 2_000;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Section {
@@ -221,7 +224,7 @@ fn ready(work: &DriverWork, lang: Lang) -> Section {
     }
     for message in work.messages.iter().take(LISTED_MAX) {
         let text = message.message.as_deref().map(describe::message).unwrap_or_default();
-        rows.push((vec!["send".into(), String::new(), text], true));
+        rows.push((vec!["send".into(), String::new(), shortened(&text, MESSAGE_CHARS_MAX)], true));
     }
     for entry in work.applied.iter().take(LISTED_MAX) {
         let id = format!("{}@{}", entry.index, entry.term);
@@ -279,7 +282,7 @@ pub(super) fn entry(world: &World, index: u64, term: u64, lang: Lang) -> Vec<Sec
 pub(super) fn key(world: &World, key: &str) -> Vec<Section> {
     let name = key_layout::data("default", key.as_bytes());
     let value = |engine: &MemEngine| {
-        let value = engine.get(&name).map(|value| String::from_utf8_lossy(value).into_owned());
+        let value = engine.get(&name).map(|value| abridged(value).into_owned());
         value.unwrap_or_else(none)
     };
     let rows = world.nodes().map(|(id, node)| {

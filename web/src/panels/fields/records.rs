@@ -4,7 +4,7 @@ use bytes::Bytes;
 use raft_core::eraftpb::Entry;
 use raft_core::proto::raft_serverpb::{RaftApplyState, RaftLocalState, RegionLocalState};
 use raft_kv::{MemEngine, key_layout};
-use raft_sim::Node;
+use raft_sim::{Node, abridged};
 
 use super::model::{Section, Table, Title};
 use crate::i18n::Lang;
@@ -84,7 +84,7 @@ pub(super) fn record(key: &[u8], value: &Bytes, lang: Lang) -> String {
         });
     }
     if key_layout::user_key(key).is_some() {
-        return String::from_utf8_lossy(value).into_owned();
+        return abridged(value).into_owned();
     }
     format!("{} bytes", value.len())
 }

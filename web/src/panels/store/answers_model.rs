@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use raft_sim::timeline::{MarkKind, Timeline};
-use raft_sim::{Op, Outcome, Reply, Request};
+use raft_sim::{Op, Outcome, Reply, Request, abridged};
 
 use super::requests_model::RequestState;
 use crate::model::entry_text::shortened;
@@ -197,16 +197,18 @@ fn short_text(request: &Request) -> String {
         _ => None,
     };
     match (&request.op, answer) {
-        (Op::Put { key, value }, _) => format!("{key}={value}"),
+        (Op::Put { key, value }, _) => format!("{key}={}", abridged(value)),
         (Op::Delete { key }, _) => format!("−{key}"),
         (Op::DeleteRange { start, end }, _) => format!("−{start}..{end}"),
-        (Op::Get { key }, Some(Reply::Value(Some(value)))) => format!("{key}? {value}"),
+        (Op::Get { key }, Some(Reply::Value(Some(value)))) => format!("{key}? {}", abridged(value)),
         (Op::Get { key }, Some(_)) => format!("{key}? ∅"),
         (Op::Get { key }, None) => format!("{key}?"),
         (Op::Cas { key, new, .. }, Some(Reply::Swapped { done: false, .. })) => {
-            format!("{key}≠{}", new.as_deref().unwrap_or("∅"))
+            format!("{key}≠{}", abridged(new.as_deref().unwrap_or("∅")))
         }
-        (Op::Cas { key, new, .. }, _) => format!("{key}⇄{}", new.as_deref().unwrap_or("∅")),
+        (Op::Cas { key, new, .. }, _) => {
+            format!("{key}⇄{}", abridged(new.as_deref().unwrap_or("∅")))
+        }
         (Op::Scan { start, end, .. }, _) => format!("{start}..{end}?"),
         (Op::Batch { ops }, _) => format!("[{}]", ops.len()),
         _ => "…".into(),

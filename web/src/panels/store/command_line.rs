@@ -1,6 +1,6 @@
 //! What is typed into the console: `put x 8`, `get x @2`, `batch put x 1; delete y`.
 
-use raft_sim::Op;
+use raft_sim::{Op, abridged};
 
 /// An absent key, as `cas` names it.
 const ABSENT: &str = "-";
@@ -180,8 +180,9 @@ pub(super) fn line_of(op: &Op) -> Option<String> {
     })
 }
 
-/// A word in quotes, if it would mean something else without them.
+/// A word in quotes, if it would mean something else without them. A long value is abridged.
 fn quoted(text: &str) -> String {
+    let text = abridged(text);
     let is_plain = !text.is_empty()
         && text != ABSENT
         && !text.starts_with('@')

@@ -2,7 +2,7 @@
 
 use raft_core::StateRole;
 use raft_kv::key_layout;
-use raft_sim::{Node, World, sorting};
+use raft_sim::{Node, World, abridged, sorting};
 
 use crate::model::entry_text::writes;
 
@@ -56,14 +56,12 @@ impl StoreView {
         names.dedup();
         let left_out = names.len().saturating_sub(KEYS_MAX);
         let line = |name: &&[u8]| {
-            let held = |pairs: &Pairs<'_>| {
-                let place = pairs.binary_search_by_key(name, |(key, _)| *key).ok()?;
-                Some(text(pairs[place].1))
-            };
-            let value = stores.iter().find(|(id, _)| *id == peer).and_then(|(_, p)| held(p));
+            let value =
+                stores.iter().find(|(id, _)| *id == peer).and_then(|(_, p)| value_of(p, name));
             let next = next.iter().rev().find(|next| next.key.as_bytes() == *name);
-            let others = stores.iter().map(|(id, pairs)| (*id, held(pairs)));
-            let others: Vec<_> = others.filter(|(_, other)| *other != value).collect();
+            let others = stores.iter().map(|(id, pairs)| (*id, value_of(pairs, name)));
+            let others = others.filter(|(_, other)| !is_same(*other, value));
+            let others: Vec<_> = others.map(|(id, other)| (id, other.map(text))).collect();
             let has = |(id, node): (u64, &Node)| match next {
                 Some(next) => has_entry(node, next),
                 None => node.peer().is_some() && others.iter().all(|(other, _)| *other != id),
@@ -72,7 +70,7 @@ impl StoreView {
                 key: text(name),
                 holders: world.nodes().map(has).collect(),
                 next: next.map(|next| next.value.clone()),
-                value,
+                value: value.map(text),
                 others,
             }
         };
@@ -109,6 +107,16 @@ fn has_entry(node: &Node, write: &NextWrite) -> bool {
 /// Keys and values of users, in the order of the keys.
 type Pairs<'a> = Vec<(&'a [u8], &'a [u8])>;
 
+fn value_of<'a>(pairs: &Pairs<'a>, key: &[u8]) -> Option<&'a [u8]> {
+    let place = pairs.binary_search_by_key(&key, |(key, _)| *key).ok()?;
+    Some(pairs[place].1)
+}
+
+/// Peers mostly share the memory of a value, so a long one need not be read.
+fn is_same(a: Option<&[u8]>, b: Option<&[u8]>) -> bool {
+    a.zip(b).is_some_and(|(a, b)| std::ptr::eq(a, b)) || a == b
+}
+
 fn pairs(engine: &raft_kv::MemEngine) -> Pairs<'_> {
     engine
         .iter()
@@ -117,7 +125,7 @@ fn pairs(engine: &raft_kv::MemEngine) -> Pairs<'_> {
 }
 
 fn text(bytes: &[u8]) -> String {
-    String::from_utf8_lossy(bytes).into_owned()
+    abridged(bytes).into_owned()
 }
 
 #[cfg(test)]

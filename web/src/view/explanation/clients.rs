@@ -1,7 +1,7 @@
 //! Explains events outside the core: clients, machines and the network.
 
 use raft_core::proto::errorpb;
-use raft_sim::{HappeningKind, World};
+use raft_sim::{HappeningKind, World, abridged};
 
 use super::{Explanation, Fact, Place, Relation, Shown, fact, source_file};
 use crate::i18n::{Lang, Ms};
@@ -86,7 +86,7 @@ fn declined(lang: Lang, target: u64, error: &errorpb::Error, sentence: String) -
 }
 
 fn bounds(lang: Lang, outside: &errorpb::KeyNotInRegion) -> Fact {
-    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+    let text = |bytes: &[u8]| abridged(bytes).into_owned();
     let key = (("key", "键"), text(&outside.key));
     if outside.key < outside.start_key {
         let first = ("first key of the region", "区域的第一个键");

@@ -2,7 +2,7 @@
 
 use raft_core::eraftpb::{Message, MessageType};
 use raft_core::proto::raft_serverpb::SnapshotProgress;
-use raft_sim::{ClientMessage, MessageInFlight, MessageKind, Op, World};
+use raft_sim::{ClientMessage, MessageInFlight, MessageKind, Op, World, abridged};
 
 use super::{recorded, to_f64};
 use crate::model::entry_text::{entry_text, shortened};
@@ -56,7 +56,7 @@ pub(super) fn client_message(world: &World, message: &ClientMessage) -> ClientMe
     let &ClientMessage { request, peer, is_answer, sent_us, arrives_us, lost, refuses, .. } =
         message;
     let text = match world.request(request).map(|request| &request.op) {
-        Some(Op::Put { key, value }) => format!("{key}={value}"),
+        Some(Op::Put { key, value }) => format!("{key}={}", abridged(value)),
         Some(Op::Get { key }) => format!("{key}?"),
         Some(Op::Delete { key }) => format!("−{key}"),
         _ => "…".into(),
