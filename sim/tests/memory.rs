@@ -4,6 +4,8 @@
 #![cfg(not(target_arch = "wasm32"))]
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test may panic")]
 
+mod sizes;
+
 use raft_sim::timeline::ROWS_MAX;
 use raft_sim::{Command, Op, Scenario, Timeline, World};
 

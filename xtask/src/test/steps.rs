@@ -65,7 +65,7 @@ pub(super) const STEPS: [Step; 22] = [
     step("deny", "licences, sources and advisories of the dependencies", deny).on_request(),
     step(
         "long-native",
-        "the tests of TinyKV and MIT, fuzzed clusters, kills and power cuts with more seeds",
+        "the tests of TinyKV and MIT, fuzzed clusters, kills and power cuts with more seeds; full sizes",
         long_native,
     )
     .on_request(),
@@ -178,7 +178,7 @@ fn long_labs(project: &Project) -> Result<Outcome> {
 }
 
 /// More seeds for the tests with random runs. Without these variables, each test uses a few.
-const MORE_SEEDS: [(&str, &str); 7] = [
+const MORE_SEEDS: [(&str, &str); 8] = [
     ("SEEDS", "200"),
     ("FUZZ_INPUTS", "500000"),
     ("TINYKV_SEEDS", "20"),
@@ -186,12 +186,13 @@ const MORE_SEEDS: [(&str, &str); 7] = [
     ("FUZZ_CLUSTERS", "9000"),
     ("KILL_SEEDS", "20"),
     ("POWER_SEEDS", "200"),
+    ("FULL_SIZES", "1"),
 ];
 
 fn long_native(project: &Project) -> Result<Outcome> {
     let mut cargo = project.cargo();
     cargo.args(["test", "--workspace"]);
-    for suite in ["seeds", "tinykv", "mit", "fuzz_corpus", "kill", "power"] {
+    for suite in ["seeds", "tinykv", "mit", "fuzz_corpus", "kill", "power", "memory"] {
         cargo.args(["--test", suite]);
     }
     passes(cargo.envs(MORE_SEEDS))
