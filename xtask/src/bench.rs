@@ -66,7 +66,7 @@ pub(crate) fn bench(project: &Project, args: &[String]) -> Result<()> {
     };
     run("raft-bench")?;
     let all = wasm.is_none() && !args.iter().any(|arg| arg == "--help" || arg == "-h");
-    if all { run("counts") } else { Ok(()) }
+    if all { ["counts", "instructions"].into_iter().try_for_each(run) } else { Ok(()) }
 }
 
 /// Builds a wasm module with the core and as little else as possible.

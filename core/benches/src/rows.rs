@@ -50,7 +50,7 @@ impl Row {
 impl fmt::Display for Row {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { name, unit, ours, peer } = self;
-        write!(f, "{name:<49} {ours:>12.1} {peer:>12.1} {unit:<11} {:>6.3}", self.ratio())
+        write!(f, "{name:<49} {ours:>12.1} {peer:>12.1} {unit:<12} {:>6.3}", self.ratio())
     }
 }
 

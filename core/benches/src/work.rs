@@ -5,7 +5,7 @@ use bytes::Bytes;
 use crate::Cluster;
 
 /// The number of entries between two compactions.
-const COMPACT_EVERY: u64 = 1024;
+pub const COMPACT_EVERY: u64 = 1024;
 
 /// Proposes `count` commands in groups of `burst`, and completes all work after each group.
 pub fn commit<C: Cluster>(cluster: &mut C, payload: &Bytes, burst: u64, count: u64) {
