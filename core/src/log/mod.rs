@@ -16,6 +16,8 @@ mod unstable;
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
+use bytes::Bytes;
+
 pub use self::unstable::Persisted;
 pub(crate) use self::unstable::Rewrite;
 use self::unstable::Unstable;
@@ -162,16 +164,15 @@ impl<S: Storage> RaftLog<S> {
     /// - [`StorageError::Compacted`] for earlier entries
     /// - [`StorageError::Unavailable`] after the last entry
     pub fn term(&self, index: u64) -> Result<u64, StorageError> {
-        if index > self.last_index() {
-            return Err(StorageError::Unavailable);
+        if index >= self.unstable.offset() {
+            return self.unstable.term(index).ok_or(StorageError::Unavailable);
         }
-        if let Some(term) = self.unstable.term(index) {
-            return Ok(term);
-        }
-        if index + 1 < self.first_index()? {
-            return Err(StorageError::Compacted);
-        }
-        self.storage.term(index)
+        let first = match self.unstable.snapshot_id() {
+            Some(id) if id.index == index => return Ok(id.term),
+            Some(id) => id.index + 1,
+            None => self.storage.first_index()?,
+        };
+        if index + 1 < first { Err(StorageError::Compacted) } else { self.storage.term(index) }
     }
 
     /// Returns true if the log contains an entry with this index and term.
@@ -189,10 +190,7 @@ impl<S: Storage> RaftLog<S> {
             // This is the usual case: a follower that keeps up needs only entries that are still in
             // memory.
             let found = self.unstable.slice(low, high);
-            let found = &found[..count_within(found, max_size)];
-            let mut entries = Vec::with_capacity(found.len());
-            entries.extend_from_slice(found);
-            return Ok(entries);
+            return Ok(found[..count_within(found, max_size)].iter().map(copy).collect());
         }
         let mut entries = Vec::new();
         self.append_slice(low, high, max_size, &mut entries)?;
@@ -200,6 +198,7 @@ impl<S: Storage> RaftLog<S> {
     }
 
     /// Like [`slice`](Self::slice), but into an empty vector, so that its memory is used again.
+    #[inline(never)]
     fn append_slice(
         &self,
         low: u64,
@@ -286,7 +285,7 @@ impl<S: Storage> RaftLog<S> {
         &mut self,
         previous: EntryId,
         leader_commit: u64,
-        mut entries: Vec<Entry>,
+        entries: Vec<Entry>,
         rules: &Rules,
     ) -> Result<Option<Appended>> {
         if !(rules.log_matches)(previous, self.known_term(previous.index)?) {
@@ -294,15 +293,28 @@ impl<S: Storage> RaftLog<S> {
         }
         let last = previous.index + entries.len() as u64;
         let mut appended = Appended { last, ..Appended::default() };
-        if let Some(first_new) = self.first_new(&entries, rules)? {
-            appended.conflict = self.conflict_at(&entries[first_new])?;
-            if first_new > 0 {
-                entries.drain(..first_new);
-            }
-            appended.rewrite = self.unstable.truncate_and_append(entries);
+        if entries.first().is_none_or(|first| first.index > self.last_index()) {
+            self.unstable.append(entries);
+        } else {
+            (appended.conflict, appended.rewrite) = self.merge(entries, rules)?;
         }
         self.commit_to((rules.follower_commit)(self.committed, leader_commit, last));
         Ok(Some(appended))
+    }
+
+    /// Appends entries that overlap the log. The log keeps its entries up to the first conflict.
+    #[cold]
+    fn merge(
+        &mut self,
+        mut entries: Vec<Entry>,
+        rules: &Rules,
+    ) -> Result<(Option<Conflict>, Rewrite)> {
+        let Some(first_new) = self.first_new(&entries, rules)? else {
+            return Ok((None, Rewrite::None));
+        };
+        let conflict = self.conflict_at(&entries[first_new])?;
+        entries.drain(..first_new);
+        Ok((conflict, self.unstable.truncate_and_append(entries)))
     }
 
     /// The term of the entry at `index`, if the log still contains it.
@@ -435,9 +447,7 @@ impl<S: Storage> RaftLog<S> {
 
     /// Hands out the data that must be written. The same data is handed out only once.
     pub(crate) fn offer(&mut self, entries: &mut Vec<Entry>) -> Option<Box<Snapshot>> {
-        if self.unstable.has_unoffered() {
-            entries.extend_from_slice(self.unstable.unoffered());
-        }
+        entries.extend(self.unstable.unoffered().iter().map(copy));
         let snapshot = self.unstable.unoffered_snapshot().cloned().map(Box::new);
         self.unstable.offer_all();
         snapshot
@@ -463,9 +473,9 @@ impl<S: Storage> RaftLog<S> {
     /// Returns true if the next `Ready` would contain entries to apply. A received snapshot is
     /// applied first, without other entries.
     pub(crate) fn has_next_committed(&self, unstable: bool) -> bool {
-        !self.applying_paused
+        self.applicable(unstable) > self.applying
+            && !self.applying_paused
             && self.unstable.snapshot().is_none()
-            && self.applicable(unstable) > self.applying
     }
 
     /// Committed entries that were not handed out yet, up to the size limit (TinyKV `nextEnts`).
@@ -492,11 +502,24 @@ impl<S: Storage> RaftLog<S> {
         unstable: bool,
         entries: &mut Vec<Entry>,
     ) -> Result<(), StorageError> {
-        if !self.has_next_committed(unstable) {
-            return Ok(());
-        }
+        debug_assert!(self.has_next_committed(unstable));
         let max_size = self.max_applying_size.saturating_sub(self.applying_size);
         let (low, high) = (self.applying + 1, self.applicable(unstable) + 1);
+        if self.unstable.take_all_settled(low, high, max_size, entries) {
+            return Ok(());
+        }
+        self.take_slice(low, high, max_size, entries)
+    }
+
+    /// Like [`append_slice`](Self::append_slice), but settled entries are moved and not read.
+    #[inline(never)]
+    fn take_slice(
+        &mut self,
+        low: u64,
+        high: u64,
+        max_size: u64,
+        entries: &mut Vec<Entry>,
+    ) -> Result<(), StorageError> {
         let offset = self.unstable.offset();
         match self.unstable.take_settled(low, high.min(offset), max_size, entries) {
             None => self.append_slice(low, high, max_size, entries),
@@ -536,6 +559,14 @@ impl<S: Storage> RaftLog<S> {
             self.applying_size >= self.max_applying_size || last.index < self.applicable(unstable);
         size
     }
+}
+
+/// Clones an entry. Few entries have a context, and even an empty `Bytes` is cloned by a call
+/// through a table.
+#[inline]
+fn copy(entry: &Entry) -> Entry {
+    let context = if entry.context.is_empty() { Bytes::new() } else { entry.context.clone() };
+    Entry { data: entry.data.clone(), context, ..*entry }
 }
 
 #[cfg(test)]

@@ -5,12 +5,12 @@ use alloc::vec::Vec;
 
 use crate::EntryId;
 use crate::proto::eraftpb::{Entry, Snapshot};
-use crate::storage::count_within;
+use crate::storage::{bound, count_within};
 
 /// Entries that must still be written, and at most one received snapshot.
 ///
 /// `entries[i]` has the index `offset + i`. Everything below `offset` is in the storage or in
-/// `snapshot`. Entries below `offered` were handed out in a `Ready`, and their write is not
+/// `snapshot`. The first `offered` entries were handed out in a `Ready`, and their write is not
 /// confirmed yet.
 #[derive(Clone, Debug)]
 pub(crate) struct Unstable {
@@ -18,18 +18,18 @@ pub(crate) struct Unstable {
     snapshot_offered: bool,
     entries: Vec<Entry>,
     offset: u64,
-    offered: u64,
+    offered: usize,
     /// Entries before `offset` that are on disk but were not handed out to be applied. They are
     /// kept, because they will be needed soon and need not be read from the disk.
     settled: Vec<Entry>,
-    /// The payload bytes of `settled`.
-    settled_bytes: usize,
+    /// The [`bound`] of the size of `settled`.
+    settled_bytes: u64,
 }
 
 /// Limits for `settled`. Without them a leader that has lost its followers would keep its whole log
 /// in memory.
 const MAX_SETTLED: usize = 1024;
-const MAX_SETTLED_BYTES: usize = 1024 * 1024;
+const MAX_SETTLED_BYTES: u64 = 1024 * 1024;
 
 /// The effect of a confirmed write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,7 +64,7 @@ impl Unstable {
             snapshot_offered: false,
             entries: Vec::new(),
             offset,
-            offered: offset,
+            offered: 0,
             settled: Vec::new(),
             settled_bytes: 0,
         }
@@ -77,7 +77,7 @@ impl Unstable {
 
     /// The index of the first entry that was not handed out.
     pub(crate) fn offered(&self) -> u64 {
-        self.offered
+        self.offset + self.offered as u64
     }
 
     pub(crate) fn last_index(&self) -> u64 {
@@ -97,12 +97,10 @@ impl Unstable {
         &self.entries
     }
 
-    /// The term at `index`, if this part of the log contains it.
+    /// The term at `index`, if this part of the log contains the entry.
+    #[inline]
     pub(crate) fn term(&self, index: u64) -> Option<u64> {
-        match self.position(index) {
-            Some(position) => self.entries.get(position).map(|entry| entry.term),
-            None => self.snapshot_id().filter(|id| id.index == index).map(|id| id.term),
-        }
+        self.entries.get(self.position(index)?).map(|entry| entry.term)
     }
 
     fn position(&self, index: u64) -> Option<usize> {
@@ -121,12 +119,12 @@ impl Unstable {
 
     /// Entries that the next `Ready` must write.
     pub(crate) fn unoffered(&self) -> &[Entry] {
-        self.slice(self.offered, u64::MAX)
+        self.entries.get(self.offered..).unwrap_or(&[])
     }
 
     /// Returns true if the next `Ready` must write something.
     pub(crate) fn has_unoffered(&self) -> bool {
-        self.offered <= self.last_index() || self.unoffered_snapshot().is_some()
+        self.offered < self.entries.len() || self.unoffered_snapshot().is_some()
     }
 
     /// The snapshot that the next `Ready` must write.
@@ -136,18 +134,19 @@ impl Unstable {
 
     /// Marks everything as handed out.
     pub(crate) fn offer_all(&mut self) {
-        self.offered = self.last_index() + 1;
+        self.offered = self.entries.len();
         self.snapshot_offered = self.snapshot.is_some();
     }
 
     /// Marks everything as not handed out.
     pub(crate) fn offer_again(&mut self) {
-        self.offered = self.offset;
+        self.offered = 0;
         self.snapshot_offered = false;
     }
 
     /// Handles the confirmation that the entries up to `id` are on disk. It is ignored if `id` was
     /// replaced during the write. The new entry will then overwrite the one on disk.
+    #[inline]
     pub(crate) fn stable_to(&mut self, id: EntryId, applying: u64) -> Persisted {
         let Some(position) = self.position(id.index) else {
             let of_snapshot = self.snapshot_id().is_some_and(|own| own.index == id.index);
@@ -161,7 +160,7 @@ impl Unstable {
         }
         self.settle(position + 1, applying);
         self.offset = id.index + 1;
-        self.offered = self.offered.max(self.offset);
+        self.offered = self.offered.saturating_sub(position + 1);
         self.release_spare_memory();
         Persisted::Known
     }
@@ -169,35 +168,53 @@ impl Unstable {
     /// Moves those of the first `count` entries to `settled` that were not handed out to be
     /// applied.
     fn settle(&mut self, count: usize, applying: u64) {
+        if self.settled.is_empty() && count == self.entries.len() && applying < self.offset {
+            core::mem::swap(&mut self.settled, &mut self.entries);
+            self.settled_bytes = bound(&self.settled);
+        } else {
+            self.settle_part(count, applying);
+        }
+        if self.settled.len() > MAX_SETTLED || self.settled_bytes > MAX_SETTLED_BYTES {
+            self.forget_settled();
+        }
+    }
+
+    #[inline(never)]
+    fn settle_part(&mut self, count: usize, applying: u64) {
         let continues = |last: &Entry| last.index + 1 == self.offset;
         if !self.settled.last().is_none_or(continues) {
             self.forget_settled();
         }
         let known = usize::try_from((applying + 1).saturating_sub(self.offset)).unwrap_or(count);
-        let bytes = self.settled_bytes + payload(&self.entries[known.min(count)..count]);
-        if known == 0
-            && self.settled.is_empty()
-            && count == self.entries.len()
-            && count <= MAX_SETTLED
-            && bytes <= MAX_SETTLED_BYTES
-        {
-            core::mem::swap(&mut self.settled, &mut self.entries);
-            self.settled_bytes = bytes;
-            return;
-        }
-        let drained = self.entries.drain(..count);
-        if self.settled.len() + count <= MAX_SETTLED && bytes <= MAX_SETTLED_BYTES {
-            self.settled.extend(drained.skip(known));
-            self.settled_bytes = bytes;
-        } else {
-            drop(drained);
-            self.forget_settled();
-        }
+        self.settled_bytes += bound(&self.entries[known.min(count)..count]);
+        self.settled.extend(self.entries.drain(..count).skip(known));
     }
 
+    #[cold]
     fn forget_settled(&mut self) {
         self.settled = Vec::new();
         self.settled_bytes = 0;
+    }
+
+    /// Moves all settled entries to the empty vector `entries`, if they are the entries `low..high`
+    /// and certainly fit into `max_size` bytes. Returns true if they were moved.
+    #[inline]
+    pub(crate) fn take_all_settled(
+        &mut self,
+        low: u64,
+        high: u64,
+        max_size: u64,
+        entries: &mut Vec<Entry>,
+    ) -> bool {
+        let fits = self.settled.first().is_some_and(|first| first.index == low)
+            && self.settled.len() as u64 == high - low
+            && self.settled_bytes <= max_size;
+        if fits {
+            core::mem::swap(entries, &mut self.settled);
+            self.settled_bytes = 0;
+            self.settled.shrink_to(64);
+        }
+        fits
     }
 
     /// Moves settled entries from `low..high` to `entries`, limited to `max_size` bytes. At least
@@ -215,13 +232,7 @@ impl Unstable {
         }
         let wanted = usize::try_from(high - low).unwrap_or(usize::MAX).min(self.settled.len());
         let count = count_within(&self.settled[..wanted], max_size);
-        if entries.is_empty() && count == self.settled.len() {
-            core::mem::swap(entries, &mut self.settled);
-            self.settled_bytes = 0;
-            self.settled.shrink_to(64);
-            return Some(low + count as u64);
-        }
-        self.settled_bytes -= payload(&self.settled[..count]);
+        self.settled_bytes -= bound(&self.settled[..count]);
         entries.extend(self.settled.drain(..count));
         if self.settled.is_empty() {
             self.settled.shrink_to(64);
@@ -248,7 +259,7 @@ impl Unstable {
     /// Replaces the whole log by a snapshot that must be written.
     pub(crate) fn restore(&mut self, snapshot: Snapshot) {
         self.offset = EntryId::of_snapshot(&snapshot).index + 1;
-        self.offered = self.offset;
+        self.offered = 0;
         self.entries.clear();
         self.forget_settled();
         self.snapshot = Some(Box::new(snapshot));
@@ -261,38 +272,39 @@ impl Unstable {
         self.entries.push(entry);
     }
 
+    /// Appends entries that follow the last one.
+    #[inline]
+    pub(crate) fn append(&mut self, mut entries: Vec<Entry>) {
+        let Some(first) = entries.first() else { return };
+        debug_assert_eq!(first.index, self.last_index() + 1);
+        if self.entries.is_empty() {
+            self.entries = entries;
+        } else {
+            self.entries.append(&mut entries);
+        }
+    }
+
     /// Appends entries and replaces all entries from their first index on.
-    pub(crate) fn truncate_and_append(&mut self, mut entries: Vec<Entry>) -> Rewrite {
+    pub(crate) fn truncate_and_append(&mut self, entries: Vec<Entry>) -> Rewrite {
         let Some(first) = entries.first().map(|entry| entry.index) else {
             return Rewrite::None;
         };
-        let next = self.last_index() + 1;
-        debug_assert!(first <= next, "gap: {} then {first}", self.last_index());
-        let rewrite = if first >= next {
-            if self.entries.is_empty() {
-                self.entries = entries;
-            } else {
-                self.entries.append(&mut entries);
-            }
+        let rewrite = if first > self.last_index() {
             Rewrite::None
         } else if first <= self.offset {
             self.offset = first;
-            self.entries = entries;
+            self.entries.clear();
             self.settled.retain(|entry| entry.index < first);
-            self.settled_bytes = payload(&self.settled);
+            self.settled_bytes = bound(&self.settled);
             Rewrite::Replaced(first)
         } else {
             self.entries.truncate(self.position(first).unwrap_or(0));
-            self.entries.append(&mut entries);
             Rewrite::Truncated(first)
         };
-        self.offered = self.offered.min(first);
+        self.offered = self.offered.min(self.entries.len());
+        self.append(entries);
         rewrite
     }
-}
-
-fn payload(entries: &[Entry]) -> usize {
-    entries.iter().map(|entry| entry.data.len()).sum()
 }
 
 #[cfg(test)]
@@ -348,7 +360,8 @@ mod tests {
         let mut log = unstable(&[1, 1], 5);
         log.offer_all();
         log.restore(snapshot(3, 9));
-        assert_eq!((log.offset(), log.last_index(), log.term(9)), (10, 9, Some(3)));
+        assert_eq!((log.offset(), log.last_index()), (10, 9));
+        assert_eq!(log.snapshot_id(), Some(EntryId::new(3, 9)));
         assert_eq!(log.term(8), None);
         assert!(log.unoffered_snapshot().is_some());
         log.offer_all();

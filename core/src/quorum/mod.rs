@@ -42,10 +42,17 @@ impl Majority {
     }
 
     /// Returns true if `id` is in the set.
+    #[inline]
     pub fn contains(&self, id: u64) -> bool {
-        // For so few ids a linear search is faster than a binary search.
+        // For so few ids a plain loop is faster than a binary search, and than `slice::contains`.
         const FEW: usize = 16;
-        if self.len() <= FEW { self.0.contains(&id) } else { self.0.binary_search(&id).is_ok() }
+        if self.len() <= FEW { self.iter().any(|own| own == id) } else { self.search(id).is_ok() }
+    }
+
+    /// The position of `id`, or the position where it would be inserted.
+    #[cold]
+    fn search(&self, id: u64) -> Result<usize, usize> {
+        self.0.binary_search(&id)
     }
 
     /// Returns true if both sets have a voter in common.
@@ -55,7 +62,7 @@ impl Majority {
 
     /// Adds `id`. Returns true if it was not in the set.
     pub fn insert(&mut self, id: u64) -> bool {
-        let place = self.0.binary_search(&id);
+        let place = self.search(id);
         if let Err(position) = place {
             self.0.insert(position, id);
         }
@@ -64,7 +71,7 @@ impl Majority {
 
     /// Removes `id`. Returns true if it was in the set.
     pub fn remove(&mut self, id: u64) -> bool {
-        let place = self.0.binary_search(&id);
+        let place = self.search(id);
         if let Ok(position) = place {
             self.0.remove(position);
         }
@@ -168,6 +175,7 @@ impl JointConfig {
     }
 
     /// Returns true if `id` is a voter in one of the halves.
+    #[inline]
     pub fn contains(&self, id: u64) -> bool {
         self.incoming.contains(id) || self.outgoing.contains(id)
     }

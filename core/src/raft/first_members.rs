@@ -37,6 +37,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Returns true if the log begins with changes that add the first members, as in etcd.
+    #[cold]
     fn log_names_members(&self) -> bool {
         self.log.slice(1, 2, 0).is_ok_and(|entries| names_members(&entries))
     }
@@ -47,6 +48,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Learns the first members from an append that contains them. Returns false if it does not.
+    #[cold]
     pub(super) fn learn_members(&mut self, message: &Message) -> Result<bool> {
         let named = message.snapshot.as_deref().and_then(|snapshot| snapshot.metadata.as_ref());
         let Some(members) = named.and_then(|metadata| metadata.conf_state.as_ref()) else {
@@ -57,6 +59,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Rejects an append and requests the members.
+    #[cold]
     pub(super) fn request_members(&mut self, leader: u64, previous: EntryId) -> Result<Outcome> {
         let last = self.log.last_id()?;
         self.send_after_persist(Message {

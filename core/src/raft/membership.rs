@@ -102,15 +102,17 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// The proposal may be dropped. The leader therefore repeats this check when it applies more
     /// entries and when a leadership transfer ends. A new leader also checks after it has committed
     /// an entry of its own term (Ongaro's correction of thesis 4.1).
+    #[inline]
     pub(super) fn maybe_auto_leave(&mut self) -> Result<()> {
-        let configuration = self.tracker.configuration();
-        if !configuration.auto_leave
-            || self.role != StateRole::Leader
-            || self.log.applied() < self.pending_conf_index.max(self.first_own)
-        {
-            return Ok(());
-        }
-        let left = configuration.clone();
+        let is_due = self.tracker.configuration().auto_leave
+            && self.role == StateRole::Leader
+            && self.log.applied() >= self.pending_conf_index.max(self.first_own);
+        if is_due { self.auto_leave() } else { Ok(()) }
+    }
+
+    #[cold]
+    fn auto_leave(&mut self) -> Result<()> {
+        let left = self.tracker.configuration().clone();
         // An entry without data decodes as an empty change, and no size limit can refuse it.
         let refused = match self.propose([Entry::from_empty_change()].to_vec()) {
             Ok(_) => None,

@@ -44,9 +44,9 @@ use alloc::vec::Vec;
 
 pub(crate) use self::message_kinds::{is_local, is_response, is_termless, message_type};
 use self::pending_changes::PendingChanges;
+pub(crate) use self::persist::{Batch, Write};
 pub use self::persist::{PersistConfirmation, Response};
 pub use self::replication::Proposal;
-pub(crate) use self::roles::local;
 pub use self::snapshot::SnapshotStatus;
 pub(crate) use self::snapshot::check_snapshot;
 use crate::EntryId;
@@ -161,6 +161,10 @@ pub struct Raft<S, T = ()> {
     /// Confirmations for this peer itself, in the order of the `Ready`s that they wait for. Used
     /// without `async_persist`.
     pub(crate) confirmations: VecDeque<(u64, PersistConfirmation)>,
+    /// The write and the batch of the latest `Ready`. Most applications advance a `Ready` before
+    /// they take the next one, so these two rarely have to enter `confirmations`.
+    pub(crate) latest_write: Option<Write>,
+    pub(crate) latest_batch: Option<Batch>,
     /// Messages and confirmations that wait for the disk, in order. Used with `async_persist`.
     pub(crate) after_persist: Vec<Response>,
     pub(crate) read_states: Vec<ReadState>,
@@ -247,6 +251,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             msgs: Vec::new(),
             late_msgs: Vec::new(),
             confirmations: VecDeque::new(),
+            latest_write: None,
+            latest_batch: None,
             last_ready: 0,
             after_persist: Vec::new(),
             read_states: Vec::new(),

@@ -17,16 +17,18 @@ use crate::types::StateRole;
 
 impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Returns true if [`make_appends`](Self::make_appends) would create a message.
+    #[inline]
     pub(crate) fn has_unsent_messages(&self) -> bool {
-        if self.role != StateRole::Leader {
-            return false;
-        }
+        self.role == StateRole::Leader && (self.heartbeat_due || self.has_unsent_appends())
+    }
+
+    fn has_unsent_appends(&self) -> bool {
         let (last, committed) = (self.log.last_index(), self.commit_to_broadcast());
         let eager = self.settings.eager;
         let needs_append = |pr: &crate::Progress| {
             if eager { pr.append_due } else { pr.wants_append(last, committed) }
         };
-        self.heartbeat_due || self.tracker.iter().any(|(id, pr)| id != self.id && needs_append(pr))
+        self.tracker.iter().any(|(id, pr)| id != self.id && needs_append(pr))
     }
 
     /// The commit index that justifies an append without entries, or 0.
@@ -56,10 +58,14 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     ///
     /// # Errors
     /// Returns an error if the storage cannot be read. The remaining appends stay scheduled.
+    #[inline]
     pub(super) fn send_if_eager(&mut self) -> Result<()> {
-        if !self.settings.eager || self.role != StateRole::Leader {
-            return Ok(());
-        }
+        let is_eager = self.settings.eager && self.role == StateRole::Leader;
+        if is_eager { self.send_scheduled() } else { Ok(()) }
+    }
+
+    #[inline(never)]
+    fn send_scheduled(&mut self) -> Result<()> {
         for position in 0..self.tracker.len() {
             if let Some((to, progress)) = self.tracker.at(position)
                 && progress.append_due
@@ -77,13 +83,18 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     ///
     /// # Errors
     /// Returns an error if the storage cannot be read. The remaining appends stay scheduled.
+    #[inline]
     pub(crate) fn make_appends(&mut self) -> Result<()> {
-        if self.role != StateRole::Leader {
-            return Ok(());
+        match self.role {
+            StateRole::Leader if self.settings.eager => self.send_scheduled(),
+            StateRole::Leader => self.send_needed(),
+            _ => Ok(()),
         }
-        if self.settings.eager {
-            return self.send_if_eager();
-        }
+    }
+
+    /// Sends the heartbeats that are due, and the appends that the progress of each follower needs.
+    #[inline(never)]
+    fn send_needed(&mut self) -> Result<()> {
         if core::mem::take(&mut self.heartbeat_due) {
             self.broadcast_heartbeat();
         }
@@ -110,13 +121,14 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Sends one append to `to`, or a snapshot if the entries are no longer in the log. An empty
     /// append is sent only with `even_if_empty`. Returns true if a message was sent.
     pub(super) fn send_append(&mut self, to: u64, even_if_empty: bool) -> Result<bool> {
-        let Some(progress) = self.tracker.get(to).filter(|progress| !progress.is_paused()) else {
+        let Some(progress) = self.tracker.get_mut(to).filter(|progress| !progress.is_paused())
+        else {
             return Ok(false);
         };
         if progress.requested_snapshot > 0 {
             return self.send_snapshot(to);
         }
-        let (previous, is_in_doubt) = (progress.next - 1, progress.is_in_doubt());
+        let previous = progress.next - 1;
         let log_term = match self.log.term(previous) {
             Ok(term) => term,
             Err(StorageError::Compacted) => return self.send_snapshot(to),
@@ -139,28 +151,33 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         let last_sent = previous + entries.len() as u64;
         let bytes = entries.iter().map(|entry| entry.data.len() as u64).sum();
         let commit = self.log.committed();
-        let (mut context, mut snapshot) = (bytes::Bytes::new(), None);
-        if is_in_doubt {
-            // Only the answer to this append shows which entries the follower has now.
-            let check_number =
-                self.tracker.get_mut(to).and_then(crate::Progress::next_check_number);
-            context = check_number.map_or(context, |number| number.to_le_bytes().to_vec().into());
-            snapshot = self.members_for(to);
-        }
-        self.send(Message {
+        progress.sent_append(last_sent, bytes, commit);
+        self.msgs.push(Message {
             msg_type: MessageType::MsgAppend.into(),
             to,
+            from: self.id,
+            term: self.term,
             log_term,
             index: previous,
             entries,
             commit,
-            snapshot,
-            context,
             ..Message::default()
         });
-        if let Some(progress) = self.tracker.get_mut(to) {
-            progress.sent_append(last_sent, bytes, commit);
+        if progress.is_in_doubt() {
+            self.add_check(to);
         }
         Ok(true)
+    }
+
+    /// Adds the number of a check and the first members to the append that was just made for `to`.
+    /// Only the answer to this append shows which entries the follower has now.
+    #[cold]
+    fn add_check(&mut self, to: u64) {
+        let number = self.tracker.get_mut(to).and_then(crate::Progress::next_check_number);
+        let members = self.members_for(to);
+        if let Some(append) = self.msgs.last_mut() {
+            append.context = number.map(|n| n.to_le_bytes().to_vec().into()).unwrap_or_default();
+            append.snapshot = members;
+        }
     }
 }

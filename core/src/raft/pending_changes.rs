@@ -102,9 +102,13 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// must do so before it compacts the log.
     pub(super) fn check_members(&mut self, before: u64, index: u64) {
         let change = self.changes.last_index();
-        if change <= before || change > index {
-            return;
+        if before < change && change <= index {
+            self.check_members_after(change);
         }
+    }
+
+    #[cold]
+    fn check_members_after(&mut self, change: u64) {
         if let Some(stored) = self.outdated_members() {
             self.changes.0.get_or_insert_default().unstored = change;
             let members = self.tracker.conf_state();
@@ -114,6 +118,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     /// The stored members, if they differ from the current ones. A snapshot that is being written
     /// does not count, because its members cannot be stored yet.
+    #[cold]
     fn outdated_members(&self) -> Option<ConfState> {
         if self.log.pending_snapshot().is_some() {
             return None;

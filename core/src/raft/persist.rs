@@ -67,6 +67,36 @@ pub enum PersistConfirmation {
     },
 }
 
+/// The data that a [`Ready`](crate::Ready) hands out to be written. The fields are those of
+/// [`PersistConfirmation::Stored`].
+#[derive(Clone, Debug)]
+pub(crate) struct Write {
+    pub(crate) term: u64,
+    pub(crate) last: Option<EntryId>,
+    pub(crate) snapshot: Option<Box<Snapshot>>,
+}
+
+impl Write {
+    pub(crate) fn confirmation(self) -> PersistConfirmation {
+        PersistConfirmation::Stored { term: self.term, last: self.last, snapshot: self.snapshot }
+    }
+}
+
+/// The entries that a [`Ready`](crate::Ready) hands out to be applied. The fields are those of
+/// [`PersistConfirmation::Applied`].
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Batch {
+    pub(crate) index: u64,
+    pub(crate) size: u64,
+    pub(crate) payload: u64,
+}
+
+impl Batch {
+    pub(crate) fn confirmation(self) -> PersistConfirmation {
+        PersistConfirmation::Applied { index: self.index, size: self.size, payload: self.payload }
+    }
+}
+
 impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Sends a message with this peer's id and term.
     pub(super) fn send(&mut self, mut message: Message) {
@@ -157,7 +187,58 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         own.map(|entry| entry.data.len() as u64).sum()
     }
 
+    /// Handles all confirmations that wait for `Ready` `number`, without `async_persist`. An error
+    /// does not stop the remaining ones. Returns the first error.
+    pub(crate) fn confirm_ready(&mut self, number: u64) -> Result<()> {
+        if let Err(error) = self.confirm_until_error(number) {
+            self.confirm_rest(number);
+            return Err(error);
+        }
+        self.check_changes()
+    }
+
+    /// Each confirmation is removed before it is handled, so another call continues after an error.
+    fn confirm_until_error(&mut self, number: u64) -> Result<()> {
+        while let Some((at, confirmation)) =
+            self.confirmations.pop_front_if(|(at, _)| *at <= number)
+        {
+            match confirmation {
+                PersistConfirmation::Applied { size, .. } if at < number => {
+                    self.return_unapplied(size);
+                }
+                confirmation => drop(self.receive(confirmation)?),
+            }
+        }
+        if number < self.last_ready {
+            return Ok(());
+        }
+        if let Some(write) = self.latest_write.take() {
+            self.written(write)?;
+        }
+        self.latest_batch.take().map_or(Ok(()), |batch| self.batch_applied(batch))
+    }
+
+    #[cold]
+    fn confirm_rest(&mut self, number: u64) {
+        // The caller reports the first error, so later ones are dropped.
+        while self.confirm_until_error(number).is_err() {}
+        let _ = self.check_changes();
+    }
+
+    /// Moves the confirmations of the latest `Ready` into the queue, because the application takes
+    /// another `Ready` first or reports a failed write.
+    pub(crate) fn queue_latest(&mut self) {
+        let number = self.last_ready;
+        let stored = self.latest_write.take().map(Write::confirmation);
+        let applied = self.latest_batch.take().map(Batch::confirmation);
+        for confirmation in [stored, applied].into_iter().flatten() {
+            let place = self.confirmations.partition_point(|(at, _)| *at <= number);
+            self.confirmations.insert(place, (number, confirmation));
+        }
+    }
+
     /// Handles a confirmation.
+    #[inline(never)]
     pub(crate) fn receive(&mut self, confirmation: PersistConfirmation) -> Result<Outcome> {
         match confirmation {
             PersistConfirmation::Append { term, index } => {
@@ -173,29 +254,42 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             }
             PersistConfirmation::Vote { ballot, term } => self.own_vote_persisted(ballot, term),
             PersistConfirmation::Stored { term, last, snapshot } => {
-                self.term_on_disk |= term > 0;
-                if let Some(last) = last {
-                    self.stored(term, last);
-                }
-                if let Some(snapshot) = snapshot {
-                    let index = EntryId::of_snapshot(&snapshot).index;
-                    // A snapshot contains only committed state, so it is valid in every term.
-                    self.log.stable_snapshot_to(index);
-                    if self.log.pending_snapshot().is_none() {
-                        self.superseded = 0;
-                    }
-                    self.applied(index, 0, 0)?;
-                }
-                Ok(Outcome::Handled)
+                self.written(Write { term, last, snapshot }).map(|()| Outcome::Handled)
             }
             PersistConfirmation::Applied { index, size, payload } => {
-                if index >= self.superseded {
-                    self.superseded = 0;
-                }
-                self.applied(index, size, payload)?;
-                Ok(Outcome::Handled)
+                self.batch_applied(Batch { index, size, payload }).map(|()| Outcome::Handled)
             }
         }
+    }
+
+    /// Handles the confirmation that `write` is on disk.
+    #[inline]
+    fn written(&mut self, write: Write) -> Result<()> {
+        self.term_on_disk |= write.term > 0;
+        if let Some(last) = write.last {
+            self.stored(write.term, last);
+        }
+        write.snapshot.map_or(Ok(()), |snapshot| self.snapshot_written(&snapshot))
+    }
+
+    #[cold]
+    fn snapshot_written(&mut self, snapshot: &Snapshot) -> Result<()> {
+        let index = EntryId::of_snapshot(snapshot).index;
+        // A snapshot contains only committed state, so it is valid in every term.
+        self.log.stable_snapshot_to(index);
+        if self.log.pending_snapshot().is_none() {
+            self.superseded = 0;
+        }
+        self.applied(index, 0, 0)
+    }
+
+    /// Handles the confirmation that `batch` is applied.
+    #[inline]
+    fn batch_applied(&mut self, batch: Batch) -> Result<()> {
+        if batch.index >= self.superseded {
+            self.superseded = 0;
+        }
+        self.applied(batch.index, batch.size, batch.payload)
     }
 
     pub(super) fn ignore_late_confirmation(&mut self, kind: MessageType, theirs: u64) -> Outcome {
@@ -225,6 +319,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Returns a batch of `size` bytes that was handed out but not applied.
+    #[cold]
     pub(crate) fn return_unapplied(&mut self, size: u64) {
         self.log.apply_again(size);
         self.changes.forget();
@@ -233,6 +328,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Handles a failed write of the `Ready`s from `number` on, without `async_persist`. Their
     /// confirmations wait for the next `Ready`.
     pub(crate) fn discard_unwritten_readies(&mut self, number: u64) {
+        self.queue_latest();
         let next = self.last_ready + 1;
         let mut confirmations = core::mem::take(&mut self.confirmations);
         for (at, confirmation) in confirmations.drain(..) {
@@ -279,6 +375,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Handles the confirmation that the state machine has applied all entries up to `index`.
+    #[inline]
     fn applied(&mut self, index: u64, size: u64, payload: u64) -> Result<()> {
         let before = self.log.applied();
         self.log.applied_batch(index, size);

@@ -21,7 +21,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     pub(crate) fn read_index(&mut self, context: Bytes) -> Result<Outcome> {
         let entries = vec![Entry { data: context, ..Entry::default() }];
         let msg_type = MessageType::MsgReadIndex.into();
-        self.step(Message { msg_type, entries, ..Message::default() })
+        self.handle_read_index(&mut Message { msg_type, entries, ..Message::default() })
     }
 
     pub(super) fn handle_read_index(&mut self, request: &mut Message) -> Result<Outcome> {

@@ -71,6 +71,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
+    #[cold]
     fn drop_proposal(&mut self, reason: DropReason) -> Error {
         self.trace(|raft| Event::ProposalDropped { reason, term: raft.term });
         Error::ProposalDropped(reason)
@@ -307,6 +308,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Rejects an append. The answer contains the last entry at which the logs may be equal: all
     /// later entries have terms that the leader's log cannot have at these indices. It also repeats
     /// the number of the append, if it has one, so that the leader knows which one was rejected.
+    #[cold]
     fn reject_append(
         &mut self,
         from: u64,
@@ -337,6 +339,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if message.index > last {
             return Err(Malformed::AckBeyondLog { index: message.index, last }.into());
         }
+        if message.commit <= self.log.committed() {
+            return self.acknowledged(from, message.index);
+        }
         let outcome = self.acknowledged(from, message.index)?;
         self.learn_commit_of_follower(message)?;
         Ok(outcome)
@@ -345,10 +350,13 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Learns the commit index of a follower that knows more than a new leader. The leader may lack
     /// a committed membership change and still count a member that has been removed. It would wait
     /// for this member forever.
+    #[inline]
     pub(super) fn learn_commit_of_follower(&mut self, message: &Message) -> Result<()> {
-        if message.commit <= self.log.committed() {
-            return Ok(());
-        }
+        if message.commit > self.log.committed() { self.adopt_commit(message) } else { Ok(()) }
+    }
+
+    #[cold]
+    fn adopt_commit(&mut self, message: &Message) -> Result<()> {
         let Some(progress) = self.tracker.get(message.from).filter(|_| self.settings.share_commit)
         else {
             return Ok(());
@@ -362,6 +370,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(())
     }
 
+    #[cold]
     fn handle_rejection(&mut self, message: &Message) -> Result<Outcome> {
         let (from, rejected) = (message.from, message.index);
         let Some(progress) = self.tracker.get_mut(from) else {
@@ -457,6 +466,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Resumes replication if the follower has caught up with the beginning of the log, no matter
     /// which snapshot it installed. If the log cannot be read now, the next append shows whether
     /// entries are missing.
+    #[cold]
     fn resume_after_snapshot(&mut self, from: u64) {
         let first = self.log.first_index().unwrap_or(0);
         if self.tracker.get(from).is_some_and(|progress| progress.matched + 1 >= first) {

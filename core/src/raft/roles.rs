@@ -3,7 +3,7 @@
 use super::Raft;
 use crate::config::SelfAck;
 use crate::error::{DropReason, Result};
-use crate::proto::eraftpb::{Entry, Message, MessageType};
+use crate::proto::eraftpb::Entry;
 use crate::read_only::DroppedRead;
 use crate::storage::Storage;
 use crate::trace::{Event, Tracer};
@@ -172,7 +172,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             timeout: raft.randomized_election_timeout,
         });
         self.election_elapsed = 0;
-        self.step(local(MessageType::MsgHup, self.id)).map(drop)
+        self.start_election().map(drop)
     }
 
     /// Handles the timers of a leader.
@@ -242,9 +242,4 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             progress.recent_active &= id == own;
         }
     }
-}
-
-/// Creates a message from a peer to itself.
-pub(crate) fn local(kind: MessageType, id: u64) -> Message {
-    Message { msg_type: kind.into(), to: id, from: id, ..Message::default() }
 }

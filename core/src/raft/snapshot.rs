@@ -26,6 +26,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Sends the latest snapshot to `to`, because the entries that it needs are gone. If the
     /// follower seems to be offline or no snapshot is available, the leader tries again after the
     /// follower's next message. Returns true if a snapshot was sent.
+    #[cold]
     pub(super) fn send_snapshot(&mut self, to: u64) -> Result<bool> {
         let Some(progress) = self.tracker.get(to) else {
             return Ok(false);
@@ -110,6 +111,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Handles a snapshot on a follower (InstallSnapshot).
+    #[cold]
     pub(crate) fn handle_snapshot(&mut self, message: &mut Message) -> Result<Outcome> {
         let snapshot = *message.snapshot.take().ok_or(Malformed::NoSnapshotMetadata)?;
         let ignored = self.restore(snapshot)?;
@@ -236,6 +238,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
+    #[cold]
     pub(super) fn send_snapshot_request(&mut self) -> Result<Outcome> {
         let last = self.log.last_id()?;
         self.send_after_persist(Message {
@@ -321,6 +324,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 }
 
 /// Checks that the snapshot has metadata, and that its term is possible for the sender.
+#[cold]
 pub(crate) fn check_snapshot(message: &Message) -> Result<(), Malformed> {
     let metadata = message.snapshot.as_deref().and_then(|snapshot| snapshot.metadata.as_ref());
     let Some(&SnapshotMetadata { index, term, .. }) = metadata else {

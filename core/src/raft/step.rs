@@ -51,31 +51,38 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             if kind == MessageType::MsgAppend {
                 check_entries(message)?;
             }
-            if let Some(outcome) = self.settle_term(kind, message)? {
+            let (own, theirs, reject) = (self.term, message.term, message.reject);
+            let verdict = (self.rules.compare_terms)(&TermCheck { own, theirs, kind, reject });
+            if (verdict != TermVerdict::Current || ballot_of_request(kind).is_some())
+                && let Some(outcome) = self.settle_term(verdict, kind, message)?
+            {
                 return Ok(outcome);
             }
         }
-        match kind {
-            MessageType::MsgHup => self.start_election(),
-            MessageType::MsgRequestVote => self.handle_vote_request(Ballot::Vote, message),
-            MessageType::MsgRequestPreVote => self.handle_vote_request(Ballot::PreVote, message),
-            MessageType::MsgPropose => self.handle_propose(message),
-            MessageType::MsgReadIndex => self.handle_read_index(message),
-            _ => match self.role {
-                StateRole::Follower => self.step_follower(kind, message),
-                StateRole::PreCandidate | StateRole::Candidate => {
-                    self.step_candidate(kind, message)
-                }
-                StateRole::Leader => self.step_leader(kind, message),
-            },
+        if is_from_leader(kind) && self.role != StateRole::Leader {
+            return self.step_from_leader(kind, message);
+        }
+        match (kind, self.role) {
+            (MessageType::MsgAppendResponse, StateRole::Leader) => {
+                self.handle_append_response(message)
+            }
+            (MessageType::MsgHeartbeatResponse, StateRole::Leader) => {
+                self.handle_heartbeat_response(message)
+            }
+            _ => self.step_other(kind, message),
         }
     }
 
-    /// Compares the term of the message with the own term. Returns an outcome if the message needs
+    /// Handles a message of another term, or a vote request. Returns an outcome if the message needs
     /// no further handling.
-    fn settle_term(&mut self, kind: MessageType, message: &Message) -> Result<Option<Outcome>> {
-        let (own, theirs, reject) = (self.term, message.term, message.reject);
-        let verdict = (self.rules.compare_terms)(&TermCheck { own, theirs, kind, reject });
+    #[cold]
+    fn settle_term(
+        &mut self,
+        verdict: TermVerdict,
+        kind: MessageType,
+        message: &Message,
+    ) -> Result<Option<Outcome>> {
+        let (own, theirs) = (self.term, message.term);
         match verdict {
             TermVerdict::Current => {
                 let ballot = ballot_of_request(kind).filter(|_| {
@@ -198,66 +205,57 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(self.reject(Rejected::LowerTerm { kind, from, theirs, own }))
     }
 
-    fn step_follower(&mut self, kind: MessageType, message: &mut Message) -> Result<Outcome> {
+    /// Handles an append, a heartbeat or a snapshot on a peer that is not the leader.
+    fn step_from_leader(&mut self, kind: MessageType, message: &mut Message) -> Result<Outcome> {
+        if self.role != StateRole::Follower {
+            if self.continues_pre_vote(kind, message) {
+                return self.step_from_leader_without_quorum(kind, message);
+            }
+            // Another peer has won the election of this term (5.2).
+            self.become_follower(self.term, message.from);
+        }
+        if kind == MessageType::MsgHeartbeat {
+            self.lacks_quorum = message.reject;
+        }
+        self.note_leader_message(message.from);
         match kind {
-            MessageType::MsgAppend => {
-                self.note_leader_message(message.from);
-                self.handle_append(message)
-            }
-            MessageType::MsgHeartbeat => {
-                self.lacks_quorum = message.reject;
-                self.note_leader_message(message.from);
-                self.handle_heartbeat(message)
-            }
-            MessageType::MsgSnapshot => {
-                self.note_leader_message(message.from);
-                self.handle_snapshot(message)
-            }
-            MessageType::MsgTransferLeader => Ok(self.forward_transfer(message)),
-            MessageType::MsgTimeoutNow => self.handle_timeout_now(message.from),
-            MessageType::MsgReadIndexResp => Ok(self.handle_read_index_response(message)),
-            _ => Ok(self.not_for_role(kind, message.from)),
+            MessageType::MsgAppend => self.handle_append(message),
+            MessageType::MsgHeartbeat => self.handle_heartbeat(message),
+            _ => self.handle_snapshot(message),
         }
     }
 
-    fn step_candidate(&mut self, kind: MessageType, message: &mut Message) -> Result<Outcome> {
-        match kind {
-            kind if self.continues_pre_vote(kind, message) => {
-                self.step_from_leader_without_quorum(kind, message)
-            }
-            kind if is_from_leader(kind) => {
-                // Another peer has won the election of this term (5.2).
-                self.become_follower(self.term, message.from);
-                self.step_follower(kind, message)
-            }
-            MessageType::MsgRequestVoteResponse if self.role == StateRole::Candidate => {
-                self.handle_vote_response(Ballot::Vote, message)
-            }
-            MessageType::MsgRequestPreVoteResponse if self.role == StateRole::PreCandidate => {
+    /// Handles the messages that are not part of replication.
+    #[inline(never)]
+    fn step_other(&mut self, kind: MessageType, message: &mut Message) -> Result<Outcome> {
+        use MessageType::*;
+        use StateRole::{Candidate, Follower, Leader, PreCandidate};
+        match (kind, self.role) {
+            (MsgHup, _) => self.start_election(),
+            (MsgRequestVote, _) => self.handle_vote_request(Ballot::Vote, message),
+            (MsgRequestPreVote, _) => self.handle_vote_request(Ballot::PreVote, message),
+            (MsgRequestVoteResponse, Candidate) => self.handle_vote_response(Ballot::Vote, message),
+            (MsgRequestPreVoteResponse, PreCandidate) => {
                 self.handle_vote_response(Ballot::PreVote, message)
             }
-            _ => Ok(self.not_for_role(kind, message.from)),
-        }
-    }
-
-    fn step_leader(&mut self, kind: MessageType, message: &mut Message) -> Result<Outcome> {
-        match kind {
-            MessageType::MsgBeat => {
+            (MsgPropose, _) => self.handle_propose(message),
+            (MsgReadIndex, _) => self.handle_read_index(message),
+            (MsgReadIndexResp, Follower) => Ok(self.handle_read_index_response(message)),
+            (MsgTransferLeader, _) => self.transfer_leader(message.from),
+            (MsgTimeoutNow, Follower) => self.handle_timeout_now(message.from),
+            (MsgBeat, Leader) => {
                 self.beat();
                 Ok(Outcome::Handled)
             }
-            MessageType::MsgCheckQuorum => {
+            (MsgCheckQuorum, Leader) => {
                 self.check_quorum();
                 Ok(Outcome::Handled)
             }
-            MessageType::MsgAppendResponse => self.handle_append_response(message),
-            MessageType::MsgHeartbeatResponse => self.handle_heartbeat_response(message),
-            MessageType::MsgTransferLeader => self.handle_transfer_leader(message.from),
             _ => Ok(self.not_for_role(kind, message.from)),
         }
     }
 
-    fn not_for_role(&mut self, kind: MessageType, from: u64) -> Outcome {
+    pub(super) fn not_for_role(&mut self, kind: MessageType, from: u64) -> Outcome {
         self.ignore(from, Ignored::NotForRole { kind, role: self.role })
     }
 
@@ -282,6 +280,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     /// Handles a message from a leader without a quorum. The pre-candidate accepts it, because the
     /// leader may get its quorum back.
+    #[cold]
     fn step_from_leader_without_quorum(
         &mut self,
         kind: MessageType,

@@ -7,18 +7,28 @@ use crate::outcome::{Ignored, Outcome};
 use crate::proto::eraftpb::{Message, MessageType};
 use crate::storage::Storage;
 use crate::trace::{Event, Tracer};
-use crate::types::NONE;
+use crate::types::{NONE, StateRole};
 
 impl<S: Storage, T: Tracer> Raft<S, T> {
+    /// Handles a request to transfer the leadership to `to`.
+    #[cold]
+    pub(crate) fn transfer_leader(&mut self, to: u64) -> Result<Outcome> {
+        match self.role {
+            StateRole::Leader => self.handle_transfer_leader(to),
+            StateRole::Follower => Ok(self.forward_transfer(to)),
+            StateRole::PreCandidate | StateRole::Candidate => {
+                Ok(self.not_for_role(MessageType::MsgTransferLeader, to))
+            }
+        }
+    }
+
     /// Forwards the request to the leader, which knows whether the target is up to date.
-    pub(super) fn forward_transfer(&mut self, message: &Message) -> Outcome {
+    fn forward_transfer(&mut self, target: u64) -> Outcome {
         if self.leader == NONE {
-            let reason = Ignored::NoLeader(MessageType::MsgTransferLeader);
-            return self.ignore(message.from, reason);
+            return self.ignore(target, Ignored::NoLeader(MessageType::MsgTransferLeader));
         }
         let msg_type = MessageType::MsgTransferLeader.into();
-        let (to, from) = (self.leader, message.from);
-        self.send(Message { msg_type, to, from, ..Message::default() });
+        self.send(Message { msg_type, to: self.leader, from: target, ..Message::default() });
         Outcome::Handled
     }
 
@@ -26,7 +36,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// otherwise after it has caught up. Proposals are refused during the transfer, for at most one
     /// election time-out. A later request replaces an earlier one. A request with the leader itself
     /// as the target cancels the transfer.
-    pub(super) fn handle_transfer_leader(&mut self, to: u64) -> Result<Outcome> {
+    fn handle_transfer_leader(&mut self, to: u64) -> Result<Outcome> {
         let Some(progress) = self.tracker.get(to) else {
             return Ok(self.ignore(to, Ignored::NotMember(to)));
         };
@@ -76,6 +86,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
+    #[cold]
     fn send_timeout_now(&mut self, to: u64, after_catch_up: bool) {
         // The message may arrive after the transfer was cancelled. The target then campaigns
         // without respecting a lease, so leases are no longer safe.
@@ -88,6 +99,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Starts a campaign because the leader asked for it. A pre-vote is not needed.
+    #[cold]
     pub(super) fn handle_timeout_now(&mut self, from: u64) -> Result<Outcome> {
         self.trace(|raft| Event::TimeoutNowReceived { from, term: raft.term });
         self.campaign_if_allowed(Campaign::Transfer)
@@ -96,7 +108,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Forgets the leader without starting a campaign. With check-quorum, a quorum of such peers
     /// can immediately elect another leader.
     pub(crate) fn forget_leader(&mut self) -> Outcome {
-        let follows = self.role == crate::StateRole::Follower;
+        let follows = self.role == StateRole::Follower;
         if follows && self.settings.read_only == crate::ReadOnly::LeaseBased {
             return self.ignore(self.id, Ignored::LeaseBased);
         }

@@ -17,7 +17,7 @@ use crate::outcome::Outcome;
 use crate::proto::eraftpb::{ConfChangeV2, ConfState, Entry, HardState, Message, MessageType};
 use crate::raft::{
     PersistConfirmation, Proposal, Raft, Response, SnapshotStatus, SoftState, check_snapshot,
-    is_local, is_response, is_termless, local, message_type,
+    is_local, is_response, is_termless, message_type,
 };
 use crate::storage::Storage;
 use crate::trace::Tracer;
@@ -292,7 +292,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// # Errors
     /// Returns an error if the storage cannot be read.
     pub fn transfer_leader(&mut self, transferee: u64) -> Result<Outcome> {
-        self.raft_mut().step(local(MessageType::MsgTransferLeader, transferee))
+        self.raft_mut().transfer_leader(transferee)
     }
 
     /// Makes a follower forget its leader without starting a campaign. An application that knows

@@ -2,13 +2,14 @@
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
+use core::mem;
 
 use super::RawNode;
 use crate::EntryId;
 use crate::error::{Error, Result};
 use crate::outcome::Outcome;
 use crate::proto::eraftpb::{Entry, HardState, Message, Snapshot};
-use crate::raft::{PersistConfirmation, Response, SoftState};
+use crate::raft::{Batch, PersistConfirmation, Response, SoftState, Write};
 use crate::read_only::{DroppedRead, ReadState};
 use crate::storage::Storage;
 use crate::trace::Tracer;
@@ -53,20 +54,13 @@ pub(super) struct Spare {
     messages: Vec<Message>,
 }
 
-impl Spare {
-    /// Keeps the vectors of `ready`, unless they are unusually large.
-    fn keep(&mut self, ready: &mut Ready) {
-        keep(&mut self.entries, &mut ready.entries);
-        keep(&mut self.committed_entries, &mut ready.committed_entries);
-        keep(&mut self.messages, &mut ready.messages);
-    }
-}
-
-fn keep<M>(spare: &mut Vec<M>, used: &mut Vec<M>) {
+/// Keeps the memory of `used` as the spare vector, unless it is unusually large.
+#[inline]
+fn keep<M>(spare: &mut Vec<M>, mut used: Vec<M>) {
     const MAX_KEPT: usize = 256;
-    used.clear();
     if used.capacity() > spare.capacity() && used.capacity() <= MAX_KEPT {
-        core::mem::swap(spare, used);
+        used.clear();
+        *spare = used;
     }
 }
 
@@ -91,7 +85,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
             || raft.confirmations.back().is_some_and(|(number, _)| *number > raft.last_ready)
             || !raft.after_persist.is_empty()
             || raft.log.has_unoffered()
-            || raft.log.has_next_committed(self.pipeline.is_none()) && self.may_hand_out_committed()
+            || self.has_committed()
             || !raft.read_states.is_empty()
             || !raft.dropped_reads.is_empty()
             || raft.timer_fired && self.pipeline.is_none() && self.advanced < raft.last_ready
@@ -100,11 +94,15 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
             || raft.has_unsent_messages()
     }
 
+    /// Returns true if the next `Ready` would contain entries to apply.
+    ///
     /// In the synchronous mode only one batch is applied at a time. If the application gives up a
     /// batch, it must get the same batch again before any later one.
-    fn may_hand_out_committed(&self) -> bool {
-        let log = &self.raft.log;
-        (self.pipeline.is_some() || log.applying_index() <= log.applied())
+    #[inline]
+    fn has_committed(&self) -> bool {
+        let (log, synchronous) = (&self.raft.log, self.pipeline.is_none());
+        log.has_next_committed(synchronous)
+            && (!synchronous || log.applying_index() <= log.applied())
             && !self.raft.lacks_members()
     }
 
@@ -124,54 +122,62 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
             self.offer_again();
         }
         self.raft.make_appends()?;
-        let stored = self.raft.unstable_last()?;
-        let mut committed = core::mem::take(&mut self.spare.committed_entries);
-        let unstable = self.pipeline.is_none();
-        if self.may_hand_out_committed()
-            && let Err(error) = self.raft.log.take_next_committed(unstable, &mut committed)
-        {
-            self.spare.committed_entries = committed;
-            return Err(error.into());
+        let last = self.raft.unstable_last()?;
+        let committed_entries =
+            if self.has_committed() { self.take_committed()? } else { Vec::new() };
+        let (mut entries, mut snapshot) = (Vec::new(), None);
+        if self.raft.log.has_unoffered() {
+            entries = mem::take(&mut self.spare.entries);
+            snapshot = self.raft.log.offer(&mut entries);
         }
-        let mut entries = core::mem::take(&mut self.spare.entries);
-        let snapshot = self.raft.log.offer(&mut entries);
-        let empty = core::mem::take(&mut self.spare.messages);
-        let mut messages = core::mem::replace(&mut self.raft.msgs, empty);
-        if messages.is_empty() {
-            core::mem::swap(&mut messages, &mut self.raft.late_msgs);
-        } else {
-            messages.append(&mut self.raft.late_msgs);
+        if last.is_some() || snapshot.is_some() || self.raft.must_persist_term() {
+            let (term, snapshot) = (self.raft.term, snapshot.clone());
+            self.raft.latest_write = Some(Write { term, last, snapshot });
         }
-        let hard_state = self.changed_hard_state();
-        let before = self.offered_hard_state;
-        let term_or_vote = |now: HardState| (now.term, now.vote) != (before.term, before.vote);
-        if let Some(state) = hard_state {
-            self.offered_hard_state = state;
-        }
+        let now = self.raft.hard_state();
+        let before = mem::replace(&mut self.offered_hard_state, now);
         self.raft.last_ready += 1;
-        self.raft.changes.hand_out(&committed);
-        self.queue_confirmations(stored, snapshot.as_deref(), &committed);
         let ready = Ready {
             number: self.raft.last_ready,
             soft_state: self.changed_soft_state(),
-            hard_state,
-            read_states: core::mem::take(&mut self.raft.read_states),
-            dropped_reads: core::mem::take(&mut self.raft.dropped_reads),
-            must_sync: !entries.is_empty() || hard_state.is_some_and(term_or_vote),
+            hard_state: (now != before).then_some(now),
+            read_states: mem::take(&mut self.raft.read_states),
+            dropped_reads: mem::take(&mut self.raft.dropped_reads),
+            must_sync: !entries.is_empty() || (now.term, now.vote) != (before.term, before.vote),
             entries,
             snapshot,
-            committed_entries: committed,
-            messages,
+            committed_entries,
+            messages: self.take_messages(),
         };
         if self.pipeline.is_some() {
+            self.fill_pipeline();
             self.settle();
         }
         Ok(ready)
     }
 
-    fn changed_hard_state(&self) -> Option<HardState> {
-        let now = self.raft.hard_state();
-        (now != self.offered_hard_state).then_some(now)
+    /// Takes the next batch of entries to apply.
+    fn take_committed(&mut self) -> Result<Vec<Entry>> {
+        let (raft, synchronous) = (&mut self.raft, self.pipeline.is_none());
+        raft.log.take_next_committed(synchronous, &mut self.spare.committed_entries)?;
+        let entries = mem::take(&mut self.spare.committed_entries);
+        if let Some(last) = entries.last() {
+            raft.changes.hand_out(&entries);
+            let size = raft.log.applying(&entries, synchronous);
+            let payload = raft.own_payload(&entries);
+            raft.latest_batch = Some(Batch { index: last.index, size, payload });
+        }
+        Ok(entries)
+    }
+
+    /// Takes all messages. Those that depend on the disk come last.
+    fn take_messages(&mut self) -> Vec<Message> {
+        let (early, late) = (&mut self.raft.msgs, &mut self.raft.late_msgs);
+        if !early.is_empty() && !late.is_empty() {
+            early.append(late);
+        }
+        let all = if late.is_empty() { early } else { late };
+        mem::replace(all, mem::take(&mut self.spare.messages))
     }
 
     fn changed_soft_state(&mut self) -> Option<SoftState> {
@@ -181,36 +187,17 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         changed.then_some(now)
     }
 
-    /// Schedules the messages and confirmations that wait until the `Ready` is written, and those
-    /// that wait until it is applied. `stored` is the last entry that is only in memory.
-    fn queue_confirmations(
-        &mut self,
-        stored: Option<EntryId>,
-        snapshot: Option<&Snapshot>,
-        committed: &[Entry],
-    ) {
-        let number = self.raft.last_ready;
-        if let Some(pipeline) = &mut self.pipeline {
-            let late = self.raft.after_persist.drain(..);
-            pipeline.responses.extend(late.map(|response| (number, response)));
-        }
-        if stored.is_some() || snapshot.is_some() || self.raft.must_persist_term() {
-            let snapshot = snapshot.cloned().map(Box::new);
-            let confirmation =
-                PersistConfirmation::Stored { term: self.raft.term, last: stored, snapshot };
-            match &mut self.pipeline {
-                Some(p) => p.responses.push_back((number, Response::Own(confirmation))),
-                None => self.raft.confirmations.push_back((number, confirmation)),
-            }
-        }
-        let size = self.raft.log.applying(committed, self.pipeline.is_none());
-        if let Some(last) = committed.last() {
-            let payload = self.raft.own_payload(committed);
-            let confirmation = PersistConfirmation::Applied { index: last.index, size, payload };
-            match &mut self.pipeline {
-                Some(pipeline) => pipeline.applying.push_back(confirmation),
-                None => self.raft.confirmations.push_back((number, confirmation)),
-            }
+    /// Schedules the messages and confirmations that wait until the latest `Ready` is written, and
+    /// the confirmation that waits until it is applied.
+    #[inline(never)]
+    fn fill_pipeline(&mut self) {
+        let (raft, Some(pipeline)) = (&mut self.raft, &mut self.pipeline) else { return };
+        let number = raft.last_ready;
+        let stored = raft.latest_write.take().map(|write| Response::Own(write.confirmation()));
+        let responses = raft.after_persist.drain(..).chain(stored);
+        pipeline.responses.extend(responses.map(|response| (number, response)));
+        if let Some(batch) = raft.latest_batch.take() {
+            pipeline.applying.push_back(batch.confirmation());
         }
     }
 
@@ -230,31 +217,24 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// - [`Error::UnknownReady`] for a `Ready` of another peer
     ///
     /// After one of the first two errors the rest of the report is still processed.
-    pub fn advance(&mut self, mut ready: Ready) -> Result<()> {
+    pub fn advance(&mut self, ready: Ready) -> Result<()> {
         if self.pipeline.is_some() {
             return Err(Error::WrongMode("advance"));
         }
         let number = self.handed_out(ready.number)?;
-        self.spare.keep(&mut ready);
-        let mut result = Ok(());
-        while let Some((at, confirmation)) =
-            self.raft.confirmations.pop_front_if(|(at, _)| *at <= number)
-        {
-            match confirmation {
-                PersistConfirmation::Applied { size, .. } if at < number => {
-                    self.raft.return_unapplied(size);
-                }
-                confirmation => result = result.and(self.raft.receive(confirmation).map(drop)),
-            }
-        }
+        keep(&mut self.spare.entries, ready.entries);
+        keep(&mut self.spare.committed_entries, ready.committed_entries);
+        keep(&mut self.spare.messages, ready.messages);
         self.advanced = self.advanced.max(number);
-        result = result.and(self.raft.check_changes());
+        let result = self.raft.confirm_ready(number);
         self.settle();
         result
     }
 
     /// Makes the next `Ready` repeat all data that is not known to be on disk.
+    #[cold]
     fn offer_again(&mut self) {
+        self.raft.queue_latest();
         self.raft.log.offer_again();
         self.offered_hard_state = HardState::default();
         self.offered_soft_state = SoftState::default();

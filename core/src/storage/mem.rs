@@ -227,8 +227,13 @@ impl MemStorage {
     /// # Errors
     /// See [`append`](Self::append). After an error `entries` is unchanged.
     pub fn append_from(&mut self, entries: &mut Vec<Entry>) -> Result<(), StorageError> {
+        if entries.is_empty() {
+            return Ok(());
+        }
         let skip = self.make_room(entries)?;
-        entries.drain(..skip);
+        if skip > 0 {
+            entries.drain(..skip);
+        }
         self.entries.append(entries);
         Ok(())
     }
@@ -236,6 +241,9 @@ impl MemStorage {
     /// Removes the entries that `entries` replace. Returns how many of the new entries are already
     /// compacted.
     fn make_room(&mut self, entries: &[Entry]) -> Result<usize, StorageError> {
+        if entries.first().is_none_or(|entry| entry.index == self.last() + 1) {
+            return Ok(0);
+        }
         let skip = entries.partition_point(|entry| entry.index < self.first());
         let Some(first_new) = entries.get(skip).map(|entry| entry.index) else {
             return Ok(entries.len());

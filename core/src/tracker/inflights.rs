@@ -39,6 +39,7 @@ impl Inflights {
 
     /// Adds an append that ends at `last_index`. The last append may exceed the byte limit.
     /// Otherwise an entry larger than the window could never be sent.
+    #[inline]
     pub(crate) fn add(&mut self, last_index: u64, bytes: u64) {
         debug_assert!(self.appends.back().is_none_or(|&(last, _)| last < last_index));
         self.appends.push_back((last_index, bytes));

@@ -15,6 +15,9 @@ use crate::quorum::{JointConfig, Majority};
 use crate::rules::{NonVoterProgress, Rules, Tally};
 use crate::types::NONE;
 
+/// Up to this number of members a linear search is faster than a binary search.
+const FEW: usize = 16;
+
 /// The members, their progress as the leader sees it, and the votes for a candidate.
 ///
 /// Only the leader needs a [`Progress`] for each member. Other peers allocate none.
@@ -109,19 +112,10 @@ impl ProgressTracker {
         Progress::new(next, Inflights::new(self.max_inflight_msgs, self.max_inflight_bytes))
     }
 
-    /// The position of `id`, or the position where it would be inserted. For few members a linear
-    /// search is faster than a binary search.
-    fn position(&self, id: u64) -> Result<usize, usize> {
-        const FEW: usize = 16;
-        if self.members.len() > FEW {
-            return self.members.binary_search_by_key(&id, |member| member.id);
-        }
-        let place = self.members.iter().position(|member| member.id >= id);
-        match place {
-            Some(place) if self.members[place].id == id => Ok(place),
-            Some(place) => Err(place),
-            None => Err(self.members.len()),
-        }
+    /// The position of `id`, or the position where it would be inserted.
+    #[cold]
+    fn search(&self, id: u64) -> Result<usize, usize> {
+        self.members.binary_search_by_key(&id, |member| member.id)
     }
 
     /// Voters and learners.
@@ -130,6 +124,7 @@ impl ProgressTracker {
     }
 
     /// Returns true if `id` is a voter or a learner.
+    #[inline]
     pub fn contains(&self, id: u64) -> bool {
         self.configuration.contains(id)
     }
@@ -152,12 +147,20 @@ impl ProgressTracker {
     }
 
     /// The progress of member `id`. Only a leader has it.
+    #[inline]
     pub fn get(&self, id: u64) -> Option<&Progress> {
-        self.position(id).ok().map(|position| &self.members[position].progress)
+        if self.members.len() > FEW {
+            return self.search(id).ok().map(|position| &self.members[position].progress);
+        }
+        self.members.iter().find(|member| member.id == id).map(|member| &member.progress)
     }
 
+    #[inline]
     pub(crate) fn get_mut(&mut self, id: u64) -> Option<&mut Progress> {
-        self.position(id).ok().map(|position| &mut self.members[position].progress)
+        if self.members.len() > FEW {
+            return self.search(id).ok().map(|position| &mut self.members[position].progress);
+        }
+        self.members.iter_mut().find(|member| member.id == id).map(|member| &mut member.progress)
     }
 
     /// All members with their progress, sorted by id. Empty if this peer is not the leader.
@@ -175,14 +178,14 @@ impl ProgressTracker {
         if !self.leads {
             return;
         }
-        if let Err(position) = self.position(id) {
+        if let Err(position) = self.search(id) {
             let progress = Progress { is_learner, recent_active: true, ..self.new_progress(next) };
             self.members.insert(position, Member { id, progress });
         }
     }
 
     pub(crate) fn remove(&mut self, id: u64) {
-        if let Ok(position) = self.position(id) {
+        if let Ok(position) = self.search(id) {
             self.members.remove(position);
         }
     }

@@ -263,6 +263,7 @@ impl Progress {
     }
 
     /// Records an append that was sent. It ended at `last_index` and had `bytes` of payload.
+    #[inline]
     pub(crate) fn sent_append(&mut self, last_index: u64, bytes: u64, commit: u64) {
         let carries_entries = last_index >= self.next;
         match self.state {
@@ -298,6 +299,7 @@ impl Progress {
 
     /// Returns true if the leader should send an append. `last_index` and `committed` describe the
     /// leader's log. With `committed` 0 a new commit index alone is no reason.
+    #[inline]
     pub(crate) fn wants_append(&self, last_index: u64, committed: u64) -> bool {
         if self.is_paused() {
             return false;
