@@ -94,6 +94,10 @@ impl Ours {
             persist(peer, &mut ready.entries, ready.hard_state);
             self.counters.applied += ready.committed_entries.len() as u64;
             self.counters.reads += ready.read_states.len() as u64;
+            if self.counting_bytes {
+                let sizes = ready.messages.iter().map(prost::Message::encoded_len);
+                self.bytes += sizes.sum::<usize>() as u64;
+            }
             for message in ready.messages.drain(..) {
                 self.deliver(message);
             }
@@ -104,9 +108,6 @@ impl Ours {
 
     fn deliver(&mut self, message: Message) {
         self.counters.messages += 1;
-        if self.counting_bytes {
-            self.bytes += prost::Message::encoded_len(&message) as u64;
-        }
         let (from, to) = (message.from as usize - 1, message.to as usize - 1);
         if self.connected[from] && self.connected[to] {
             self.peers[to].step(message).expect("a message of a correct peer");
