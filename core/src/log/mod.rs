@@ -16,8 +16,6 @@ mod unstable;
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use bytes::Bytes;
-
 pub use self::unstable::Persisted;
 pub(crate) use self::unstable::Rewrite;
 use self::unstable::Unstable;
@@ -185,12 +183,13 @@ impl<S: Storage> RaftLog<S> {
     /// # Errors
     /// - [`StorageError::Compacted`] before the first index
     /// - [`StorageError::Unavailable`] after the last index
+    #[inline]
     pub fn slice(&self, low: u64, high: u64, max_size: u64) -> Result<Vec<Entry>, StorageError> {
         if low >= self.unstable.offset() && high <= self.last_index() + 1 {
             // This is the usual case: a follower that keeps up needs only entries that are still in
             // memory.
             let found = self.unstable.slice(low, high);
-            return Ok(found[..count_within(found, max_size)].iter().map(copy).collect());
+            return Ok(found[..count_within(found, max_size)].to_vec());
         }
         let mut entries = Vec::new();
         self.append_slice(low, high, max_size, &mut entries)?;
@@ -440,14 +439,11 @@ impl<S: Storage> RaftLog<S> {
         self.unstable.has_unoffered()
     }
 
-    /// Returns true if some data is not known to be on disk.
-    pub(crate) fn has_unstable(&self) -> bool {
-        !self.unstable.entries().is_empty()
-    }
-
     /// Hands out the data that must be written. The same data is handed out only once.
     pub(crate) fn offer(&mut self, entries: &mut Vec<Entry>) -> Option<Box<Snapshot>> {
-        entries.extend(self.unstable.unoffered().iter().map(copy));
+        // A peer keeps this vector, so it must not grow beyond its needs.
+        entries.reserve_exact(self.unstable.unoffered().len());
+        entries.extend_from_slice(self.unstable.unoffered());
         let snapshot = self.unstable.unoffered_snapshot().cloned().map(Box::new);
         self.unstable.offer_all();
         snapshot
@@ -559,14 +555,6 @@ impl<S: Storage> RaftLog<S> {
             self.applying_size >= self.max_applying_size || last.index < self.applicable(unstable);
         size
     }
-}
-
-/// Clones an entry. Few entries have a context, and even an empty `Bytes` is cloned by a call
-/// through a table.
-#[inline]
-fn copy(entry: &Entry) -> Entry {
-    let context = if entry.context.is_empty() { Bytes::new() } else { entry.context.clone() };
-    Entry { data: entry.data.clone(), context, ..*entry }
 }
 
 #[cfg(test)]

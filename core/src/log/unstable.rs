@@ -109,10 +109,11 @@ impl Unstable {
 
     /// The entries `low..high`, as far as this part contains them.
     pub(crate) fn slice(&self, low: u64, high: u64) -> &[Entry] {
-        // Limit the indices before they become positions. A position may have only 32 bits, so the
-        // position of a very high index could otherwise look valid.
-        let end = self.last_index() + 1;
-        let clamp = |index: u64| self.position(index.min(end)).unwrap_or(0);
+        // A position may have only 32 bits. An index that is too high for it lies after the end.
+        let clamp = |index: u64| {
+            let position = usize::try_from(index.saturating_sub(self.offset));
+            position.unwrap_or(usize::MAX).min(self.entries.len())
+        };
         let (from, to) = (clamp(low), clamp(high));
         self.entries.get(from..to).unwrap_or(&[])
     }
@@ -167,6 +168,7 @@ impl Unstable {
 
     /// Moves those of the first `count` entries to `settled` that were not handed out to be
     /// applied.
+    #[inline]
     fn settle(&mut self, count: usize, applying: u64) {
         if self.settled.is_empty() && count == self.entries.len() && applying < self.offset {
             core::mem::swap(&mut self.settled, &mut self.entries);
@@ -241,6 +243,7 @@ impl Unstable {
     }
 
     /// Releases the memory that an unusually large batch needed.
+    #[inline]
     fn release_spare_memory(&mut self) {
         const KEEP: usize = 64;
         if self.entries.capacity() > KEEP && self.entries.len() < self.entries.capacity() / 4 {
@@ -393,6 +396,18 @@ mod tests {
         log.stable_to(EntryId::new(2, 7), 6);
         assert_eq!(log.take_settled(7, 8, u64::MAX, &mut out), Some(8));
         assert_eq!(out, [entry(1, 6), entry(2, 7)]);
+    }
+
+    #[test]
+    fn all_settled_entries_are_taken_only_if_all_are_wanted_and_fit() {
+        let mut log = unstable(&[1, 1], 5);
+        log.stable_to(EntryId::new(1, 6), 4);
+        let mut out = Vec::new();
+        for (low, high, max_size) in [(5, 6, 999), (5, 8, 999), (4, 6, 999), (5, 7, 1)] {
+            assert!(!log.take_all_settled(low, high, max_size, &mut out));
+        }
+        assert!(log.take_all_settled(5, 7, 999, &mut out));
+        assert_eq!(out, [entry(1, 5), entry(1, 6)]);
     }
 
     #[test]

@@ -112,6 +112,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     #[cold]
     fn auto_leave(&mut self) -> Result<()> {
+        self.quiet = false;
         let left = self.tracker.configuration().clone();
         // An entry without data decodes as an empty change, and no size limit can refuse it.
         let refused = match self.propose([Entry::from_empty_change()].to_vec()) {

@@ -135,7 +135,7 @@ pub struct Raft<S, T = ()> {
     pub(crate) election_elapsed: u32,
     pub(crate) randomized_election_timeout: u32,
     pub(crate) heartbeat_elapsed: u32,
-    /// True if nothing has happened since the last check for a `Ready` found nothing.
+    /// True if there is certainly no work for a `Ready`. Each event that can make work clears it.
     pub(crate) quiet: bool,
     /// True if the election timer has fired since the last `Ready`.
     pub(crate) timer_fired: bool,

@@ -119,7 +119,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Sends one append to `to`, or a snapshot if the entries are no longer in the log. An empty
-    /// append is sent only with `even_if_empty`. Returns true if a message was sent.
+    /// append is sent only with `even_if_empty`. Returns false if nothing was sent, or if the append
+    /// reached the end of the log.
     pub(super) fn send_append(&mut self, to: u64, even_if_empty: bool) -> Result<bool> {
         let Some(progress) = self.tracker.get_mut(to).filter(|progress| !progress.is_paused())
         else {
@@ -166,7 +167,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if progress.is_in_doubt() {
             self.add_check(to);
         }
-        Ok(true)
+        Ok(last_sent + 1 < end)
     }
 
     /// Adds the number of a check and the first members to the append that was just made for `to`.

@@ -6,6 +6,7 @@
 //! [`Ready`](crate::Ready) is on disk.
 
 use alloc::boxed::Box;
+use alloc::vec::Vec;
 
 use super::Raft;
 use crate::EntryId;
@@ -110,22 +111,24 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if message.from == crate::NONE {
             message.from = self.id;
         }
-        self.msgs.push(message);
+        push_sparingly(&mut self.msgs, message);
     }
 
     /// Sends an answer with this peer's term after all current data is on disk.
+    #[inline]
     pub(super) fn send_after_persist(&mut self, mut message: Message) {
         message.term = self.term;
         self.send_after_persist_with_own_term(message);
     }
 
     /// Sends an answer after all current data is on disk, and keeps its term.
+    #[inline]
     pub(super) fn send_after_persist_with_own_term(&mut self, mut message: Message) {
         message.from = self.id;
         if self.settings.async_persist {
             self.after_persist.push(Response::Send(message));
         } else {
-            self.late_msgs.push(message);
+            push_sparingly(&mut self.late_msgs, message);
         }
     }
 
@@ -173,8 +176,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// The last entry, if some entries are only in memory. It must be confirmed even if nothing new
     /// is written. An earlier confirmation may be invalid because of a new term, and the last
     /// confirmation of a term must cover all entries before it.
-    pub(crate) fn unstable_last(&self) -> Result<Option<EntryId>> {
-        if self.log.has_unstable() { Ok(Some(self.log.last_id()?)) } else { Ok(None) }
+    pub(crate) fn unstable_last(&self) -> Option<EntryId> {
+        let last = self.log.unstable_entries().last()?;
+        Some(EntryId::new(last.term, self.log.last_index()))
     }
 
     /// The payload bytes that no longer count as uncommitted when these entries are applied. Only
@@ -240,6 +244,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Handles a confirmation.
     #[inline(never)]
     pub(crate) fn receive(&mut self, confirmation: PersistConfirmation) -> Result<Outcome> {
+        self.quiet = false;
         match confirmation {
             PersistConfirmation::Append { term, index } => {
                 if term < self.term {
@@ -263,7 +268,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Handles the confirmation that `write` is on disk.
-    #[inline]
+    #[inline(always)]
     fn written(&mut self, write: Write) -> Result<()> {
         self.term_on_disk |= write.term > 0;
         if let Some(last) = write.last {
@@ -301,6 +306,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// already be replacing these entries in a write that is not complete. A read from the disk
     /// could then return the older entries, so the newer ones must stay in memory (etcd issue
     /// 12881).
+    #[inline(never)]
     fn stored(&mut self, term: u64, last: EntryId) {
         if term < self.term {
             let own = self.term;
@@ -391,10 +397,25 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// # Errors
     /// Returns an error if the storage cannot be read. No message is lost.
     #[cfg(test)]
-    pub(crate) fn take_messages(&mut self) -> Result<alloc::vec::Vec<Message>> {
+    pub(crate) fn take_messages(&mut self) -> Result<Vec<Message>> {
         self.make_appends()?;
         let mut messages = core::mem::take(&mut self.msgs);
         messages.append(&mut self.late_msgs);
         Ok(messages)
     }
+}
+
+/// Pushes `message`, and gives a new outbox room for only this one. A follower rarely has more in
+/// one `Ready`. The usual room for four would be a quarter of the memory of a group.
+#[inline]
+fn push_sparingly(outbox: &mut Vec<Message>, message: Message) {
+    if outbox.capacity() == 0 {
+        room_for_one(outbox);
+    }
+    outbox.push(message);
+}
+
+#[cold]
+fn room_for_one(outbox: &mut Vec<Message>) {
+    outbox.reserve_exact(1);
 }

@@ -258,9 +258,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         let (from, previous) = (message.from, EntryId::new(message.log_term, message.index));
         let committed = self.log.committed();
         if previous.index < committed {
-            // Committed entries are equal in all logs, so an old append contains nothing new.
-            self.acknowledge_append(from, committed);
-            return Ok(self.ignore(from, Ignored::StaleAppend { previous, committed }));
+            return Ok(self.answer_stale_append(from, previous));
         }
         if !self.may_take_without_members(message)
             && self.log.holds(previous)
@@ -280,6 +278,16 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(Outcome::Handled)
     }
 
+    /// Answers an append that begins before the commit index. Committed entries are equal in all
+    /// logs, so it contains nothing new.
+    #[cold]
+    fn answer_stale_append(&mut self, from: u64, previous: EntryId) -> Outcome {
+        let committed = self.log.committed();
+        self.acknowledge_append(from, committed);
+        self.ignore(from, Ignored::StaleAppend { previous, committed })
+    }
+
+    #[inline]
     fn acknowledge_append(&mut self, to: u64, index: u64) {
         let commit = if self.settings.share_commit { self.log.committed() } else { 0 };
         let msg_type = MessageType::MsgAppendResponse.into();

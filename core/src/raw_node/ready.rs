@@ -56,11 +56,11 @@ pub(super) struct Spare {
 
 /// Keeps the memory of `used` as the spare vector, unless it is unusually large.
 #[inline]
-fn keep<M>(spare: &mut Vec<M>, mut used: Vec<M>) {
+fn keep<M>(spare: &mut Vec<M>, used: &mut Vec<M>) {
     const MAX_KEPT: usize = 256;
     if used.capacity() > spare.capacity() && used.capacity() <= MAX_KEPT {
         used.clear();
-        *spare = used;
+        mem::swap(spare, used);
     }
 }
 
@@ -95,14 +95,16 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     }
 
     /// Returns true if the next `Ready` would contain entries to apply.
-    ///
-    /// In the synchronous mode only one batch is applied at a time. If the application gives up a
-    /// batch, it must get the same batch again before any later one.
     #[inline]
     fn has_committed(&self) -> bool {
-        let (log, synchronous) = (&self.raft.log, self.pipeline.is_none());
-        log.has_next_committed(synchronous)
-            && (!synchronous || log.applying_index() <= log.applied())
+        self.raft.log.has_next_committed(self.pipeline.is_none()) && self.may_hand_out_committed()
+    }
+
+    /// In the synchronous mode only one batch is applied at a time. If the application gives up a
+    /// batch, it must get the same batch again before any later one.
+    fn may_hand_out_committed(&self) -> bool {
+        let log = &self.raft.log;
+        (self.pipeline.is_some() || log.applying_index() <= log.applied())
             && !self.raft.lacks_members()
     }
 
@@ -122,7 +124,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
             self.offer_again();
         }
         self.raft.make_appends()?;
-        let last = self.raft.unstable_last()?;
+        let last = self.raft.unstable_last();
         let committed_entries =
             if self.has_committed() { self.take_committed()? } else { Vec::new() };
         let (mut entries, mut snapshot) = (Vec::new(), None);
@@ -151,8 +153,9 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         };
         if self.pipeline.is_some() {
             self.fill_pipeline();
-            self.settle();
         }
+        // A `Ready` takes all work, except for committed entries beyond its size limit.
+        self.raft.quiet = !self.has_committed();
         Ok(ready)
     }
 
@@ -217,23 +220,26 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// - [`Error::UnknownReady`] for a `Ready` of another peer
     ///
     /// After one of the first two errors the rest of the report is still processed.
-    pub fn advance(&mut self, ready: Ready) -> Result<()> {
+    pub fn advance(&mut self, mut ready: Ready) -> Result<()> {
         if self.pipeline.is_some() {
             return Err(Error::WrongMode("advance"));
         }
         let number = self.handed_out(ready.number)?;
-        keep(&mut self.spare.entries, ready.entries);
-        keep(&mut self.spare.committed_entries, ready.committed_entries);
-        keep(&mut self.spare.messages, ready.messages);
+        keep(&mut self.spare.entries, &mut ready.entries);
+        keep(&mut self.spare.committed_entries, &mut ready.committed_entries);
+        keep(&mut self.spare.messages, &mut ready.messages);
         self.advanced = self.advanced.max(number);
         let result = self.raft.confirm_ready(number);
-        self.settle();
+        if !self.raft.quiet || self.has_committed() {
+            self.settle();
+        }
         result
     }
 
     /// Makes the next `Ready` repeat all data that is not known to be on disk.
     #[cold]
     fn offer_again(&mut self) {
+        self.raft.quiet = false;
         self.raft.queue_latest();
         self.raft.log.offer_again();
         self.offered_hard_state = HardState::default();
@@ -264,7 +270,6 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
             None => self.raft.discard_unwritten_readies(number),
         }
         self.offer_again();
-        self.raft.quiet = false;
         Ok(())
     }
 

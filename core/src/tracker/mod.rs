@@ -369,6 +369,19 @@ mod tests {
     }
 
     #[test]
+    fn members_are_found_among_few_and_among_many() {
+        for count in [FEW as u64, FEW as u64 + 1] {
+            let mut t = tracker(&(1..=count).map(|n| 2 * n).collect::<Vec<_>>());
+            for id in 1..=2 * count + 1 {
+                t.get_mut(id).map(|progress| progress.acknowledge(id));
+                let expected = (id % 2 == 0).then_some(id);
+                assert_eq!(t.get(id).map(|progress| progress.matched), expected);
+                assert_eq!(t.contains(id), expected.is_some());
+            }
+        }
+    }
+
+    #[test]
     fn members_stay_in_the_order_of_their_ids() {
         let mut t = tracker(&[3, 1, 2, 3]);
         assert_eq!(t.conf_state().voters, [1, 2, 3]);

@@ -6,7 +6,7 @@ use core::cell::Cell;
 use crate::eraftpb::{ConfChangeType, Entry, HardState, Message, Snapshot};
 use crate::error::{Error, StorageError};
 use crate::tests::harness::*;
-use crate::{Config, MemStorage, ProgressState, RaftState, RawNode, Storage};
+use crate::{Appends, Config, MemStorage, ProgressState, RaftState, RawNode, Storage};
 
 /// A storage in which all reads of one kind fail.
 #[derive(Clone, Debug)]
@@ -351,4 +351,25 @@ fn direct_candidate_stops_if_it_cannot_read_the_commit_that_it_learned() {
     node.store().entries.set(None);
     node.step(vote_answer(2, 2, true)).unwrap();
     assert_eq!((node.raft().role(), node.raft().log().committed()), (Follower, 1));
+}
+
+/// The own vote makes the peer leader, and its first appends cannot be read. The rest of the same
+/// `Ready` still counts as done.
+#[test]
+fn direct_advance_continues_after_an_error() {
+    let mut storage = MemStorage::with_voters([1, 2, 3]);
+    storage.append(&entries_of(&[1, 1])).unwrap();
+    storage.set_hard_state(HardState { term: 1, vote: 0, commit: 2 });
+    let config = Config { appends: Appends::Eager, ..Config::new(1) };
+    let mut node = RawNode::new(&config, Broken::new(storage)).unwrap();
+    node.campaign().unwrap();
+    let ready = node.ready().unwrap();
+    assert_eq!(ready.committed_entries.len(), 2);
+    node.step(vote_answer(2, 2, true)).unwrap();
+    let error = StorageError::Corrupt("test");
+    node.store().term.set(Some(error));
+    assert_eq!(node.advance(ready), Err(error.into()));
+    assert_eq!((node.raft().role(), node.raft().log().applied()), (Leader, 2));
+    node.store().term.set(None);
+    assert_eq!(kinds(&settle_broken(&mut node)), [MsgAppend, MsgAppend]);
 }
