@@ -18,7 +18,13 @@ use bytes::Bytes;
 /// A cluster in one process with peer 1 as the leader.
 pub trait Cluster: Sized {
     /// Creates a cluster with the peers 1 to `peers`. Peer 1 is the leader, and all logs are equal.
-    fn new(peers: u64) -> Self;
+    fn new(peers: u64) -> Self {
+        Self::with_heartbeat(peers, 1)
+    }
+
+    /// Like [`new`](Self::new), with `ticks` between two heartbeats. The election time-out is ten
+    /// times as long.
+    fn with_heartbeat(peers: u64, ticks: u32) -> Self;
 
     /// Proposes a command to the leader. `raft-core` takes a shared buffer, and raft-rs takes a new
     /// vector, as their interfaces require.
@@ -39,6 +45,9 @@ pub trait Cluster: Sized {
     /// Advances the leader's clock by one tick.
     fn tick_leader(&mut self);
 
+    /// Advances the clocks of all peers by one tick. Returns false if no peer has work.
+    fn tick(&mut self) -> bool;
+
     /// Lets peer 2 campaign.
     fn campaign_second(&mut self);
 
@@ -52,6 +61,8 @@ pub trait Cluster: Sized {
 /// The counters of a cluster.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counters {
+    /// The number of `Ready`s on all peers.
+    pub readies: u64,
     /// The number of delivered messages.
     pub messages: u64,
     /// The number of applied entries on all peers.

@@ -26,13 +26,14 @@ pub fn config(id: u64) -> Config {
     Config { max_inflight_msgs: 256, max_size_per_msg: 1 << 20, ..Config::new(id) }
 }
 
-/// Creates one peer of `peers` with an empty log.
+/// Creates one peer of `peers` with an empty log. The election time-out lasts ten heartbeats.
 ///
 /// # Panics
-/// Never panics, because the settings are valid.
-pub fn peer(id: u64, peers: u64) -> Peer {
+/// Panics if `heartbeat_tick` is 0.
+pub fn peer(id: u64, peers: u64, heartbeat_tick: u32) -> Peer {
     let voters: Vec<u64> = (1..=peers).collect();
-    RawNode::new(&config(id), MemStorage::with_voters(voters)).expect("valid settings")
+    let config = Config { heartbeat_tick, election_tick: 10 * heartbeat_tick, ..config(id) };
+    RawNode::new(&config, MemStorage::with_voters(voters)).expect("valid settings")
 }
 
 /// Creates a follower of peer 1 in term 1, and `count` appends with `entries` entries each. Each
@@ -51,7 +52,7 @@ pub fn follower_and_appends(count: u64, entries: u64, size: usize) -> (Peer, Vec
         entries: (index + 1..=index + entries).map(entry).collect(),
         ..Message::default()
     };
-    (peer(2, 3), (0..count).map(|position| append(position * entries)).collect())
+    (peer(2, 3, 1), (0..count).map(|position| append(position * entries)).collect())
 }
 
 /// Passes one message to the peer and does the resulting work. Returns the number of messages to
@@ -92,6 +93,7 @@ impl Ours {
             let peer = &mut self.peers[position];
             let mut ready = peer.ready().expect("memory can be read");
             persist(peer, &mut ready.entries, ready.hard_state);
+            self.counters.readies += 1;
             self.counters.applied += ready.committed_entries.len() as u64;
             self.counters.reads += ready.read_states.len() as u64;
             if self.counting_bytes {
@@ -116,9 +118,9 @@ impl Ours {
 }
 
 impl Cluster for Ours {
-    fn new(peers: u64) -> Self {
+    fn with_heartbeat(peers: u64, ticks: u32) -> Self {
         let mut cluster = Self {
-            peers: (1..=peers).map(|id| peer(id, peers)).collect(),
+            peers: (1..=peers).map(|id| peer(id, peers, ticks)).collect(),
             connected: vec![true; peers as usize],
             counters: Counters::default(),
             counting_bytes: false,
@@ -158,6 +160,13 @@ impl Cluster for Ours {
 
     fn tick_leader(&mut self) {
         self.peers[0].tick().expect("memory can be read");
+    }
+
+    fn tick(&mut self) -> bool {
+        self.peers.iter_mut().fold(false, |has_work, peer| {
+            peer.tick().expect("memory can be read");
+            has_work | peer.has_ready()
+        })
     }
 
     fn campaign_second(&mut self) {

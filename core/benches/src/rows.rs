@@ -8,6 +8,7 @@ use bytes::Bytes;
 
 use crate::ours::{self, Ours};
 use crate::theirs::{self, Theirs};
+use crate::work::{GROUPS, Groups};
 use crate::{Cluster, work};
 
 /// A row of the table.
@@ -117,6 +118,8 @@ pub fn measure(effort: Effort, mut tell: impl FnMut(Row)) {
     }
     tell(idle_ticks(effort));
     tell(bare_ticks(effort));
+    tell(busy_second(effort, work::NO_HEARTBEATS, "no heartbeats"));
+    tell(busy_second(effort, work::TICKS_A_SECOND, "a heartbeat each"));
     tell(election(effort));
     tell(catching_up(effort));
     tell(reads(effort));
@@ -177,7 +180,7 @@ fn idle_ticks(effort: Effort) -> Row {
     let ours = |peer: &mut ours::Peer| peer.tick().is_ok() & !peer.has_ready();
     let theirs = |peer: &mut theirs::Peer| peer.tick() & !peer.has_ready();
     let figures = effort.pair(TICKS, || visit(&mut a, ours), || visit(&mut b, theirs));
-    time(format!("a tick of {IDLE_GROUPS} idle groups"), figures)
+    time(format!("a tick of {GROUPS} idle groups"), figures)
 }
 
 /// Only the ticks. Most of their time is spent waiting for memory.
@@ -185,17 +188,16 @@ fn bare_ticks(effort: Effort) -> Row {
     let (mut a, mut b) = idle_groups();
     let ours = |peer: &mut ours::Peer| peer.tick().is_ok();
     let figures = effort.pair(TICKS, || visit(&mut a, ours), || visit(&mut b, theirs::Peer::tick));
-    time(format!("a tick of {IDLE_GROUPS} idle groups that nobody asks"), figures)
+    time(format!("a tick of {GROUPS} idle groups that nobody asks"), figures)
 }
 
-const IDLE_GROUPS: u64 = 10_000;
 /// The number of ticks in a row. In the first one the caches still contain the groups of the other
 /// implementation.
 const TICKS: u64 = 50;
 
 fn idle_groups() -> (Vec<ours::Peer>, Vec<theirs::Peer>) {
-    let ours = (0..IDLE_GROUPS).map(ours::idle).collect();
-    (ours, (0..IDLE_GROUPS).map(|_| theirs::idle()).collect())
+    let ours = (0..GROUPS).map(ours::idle).collect();
+    (ours, (0..GROUPS).map(|_| theirs::idle()).collect())
 }
 
 fn visit<P>(groups: &mut [P], tick: impl Fn(&mut P) -> bool) {
@@ -204,6 +206,18 @@ fn visit<P>(groups: &mut [P], tick: impl Fn(&mut P) -> bool) {
             black_box(tick(peer));
         }
     }
+}
+
+/// A second of a process with many groups of three peers, in which few groups have a write.
+fn busy_second(effort: Effort, heartbeat_tick: u32, heartbeats: &str) -> Row {
+    const SECONDS: u64 = 3;
+    let payload = Bytes::from(vec![7; 256]);
+    let mut a = Groups::<Ours>::new(GROUPS, heartbeat_tick, &payload);
+    let mut b = Groups::<Theirs>::new(GROUPS, heartbeat_tick, &payload);
+    let ours = || (0..SECONDS).for_each(|_| a.busy_second(&payload));
+    let theirs = || (0..SECONDS).for_each(|_| b.busy_second(&payload));
+    let figures = effort.pair(SECONDS, ours, theirs);
+    time(format!("a busy second of {GROUPS} groups, {heartbeats}"), figures)
 }
 
 fn election(effort: Effort) -> Row {

@@ -26,17 +26,17 @@ fn logger() -> slog::Logger {
     slog::Logger::root(slog::Discard, slog::o!())
 }
 
-/// Creates one peer of `peers` with an empty log.
+/// Creates one peer of `peers` with an empty log. The election time-out lasts ten heartbeats.
 ///
 /// # Panics
-/// Never panics, because the settings are valid.
-pub fn peer(id: u64, peers: u64, election_tick: usize, batch_append: bool) -> Peer {
+/// Panics if `heartbeat_tick` is 0.
+pub fn peer(id: u64, peers: u64, heartbeat_tick: usize, batch_append: bool) -> Peer {
     let voters: Vec<u64> = (1..=peers).collect();
     let storage = MemStorage::new_with_conf_state((voters, Vec::new()));
     let config = Config {
         id,
-        election_tick,
-        heartbeat_tick: 1,
+        election_tick: 10 * heartbeat_tick,
+        heartbeat_tick,
         max_inflight_msgs: 256,
         max_size_per_msg: 1 << 20,
         batch_append,
@@ -61,7 +61,7 @@ pub fn follower_and_appends(count: u64, entries: u64, size: usize) -> (Peer, Vec
         append.entries = (index + 1..=index + entries).map(entry).collect::<Vec<_>>().into();
         append
     };
-    (peer(2, 3, 10, false), (0..count).map(|position| append(position * entries)).collect())
+    (peer(2, 3, 1, false), (0..count).map(|position| append(position * entries)).collect())
 }
 
 /// Passes one message to the peer and does the resulting work. Returns the number of messages to
@@ -74,6 +74,7 @@ pub fn step(peer: &mut Peer, message: Message) -> usize {
 /// Handles a `Ready` as described in the crate's documentation. Returns the messages to send.
 fn handle_ready(peer: &mut Peer, counters: &mut Counters) -> [Vec<Message>; 3] {
     let mut ready = peer.ready();
+    counters.readies += 1;
     let at_once = ready.take_messages();
     counters.applied += ready.take_committed_entries().len() as u64;
     counters.reads += ready.take_read_states().len() as u64;
@@ -97,12 +98,12 @@ fn handle_ready(peer: &mut Peer, counters: &mut Counters) -> [Vec<Message>; 3] {
 impl Theirs {
     /// Creates a cluster whose leaders add entries to an append that is not yet sent.
     pub fn batching(peers: u64) -> Self {
-        Self::start(peers, true)
+        Self::start(peers, 1, true)
     }
 
-    fn start(peers: u64, batch_append: bool) -> Self {
+    fn start(peers: u64, heartbeat_tick: usize, batch_append: bool) -> Self {
         let mut cluster = Self {
-            peers: (1..=peers).map(|id| peer(id, peers, 10, batch_append)).collect(),
+            peers: (1..=peers).map(|id| peer(id, peers, heartbeat_tick, batch_append)).collect(),
             connected: vec![true; peers as usize],
             counters: Counters::default(),
             reads: 0,
@@ -136,8 +137,8 @@ impl Theirs {
 }
 
 impl Cluster for Theirs {
-    fn new(peers: u64) -> Self {
-        Self::start(peers, false)
+    fn with_heartbeat(peers: u64, ticks: u32) -> Self {
+        Self::start(peers, ticks as usize, false)
     }
 
     fn propose(&mut self, payload: &Bytes) {
@@ -171,6 +172,11 @@ impl Cluster for Theirs {
         self.peers[0].tick();
     }
 
+    fn tick(&mut self) -> bool {
+        // The result of `tick` is cheaper than `has_ready` in this crate.
+        self.peers.iter_mut().fold(false, |has_work, peer| has_work | peer.tick())
+    }
+
     fn campaign_second(&mut self) {
         self.peers[1].campaign().expect("memory can be read");
     }
@@ -186,5 +192,5 @@ impl Cluster for Theirs {
 
 /// Creates a follower in an idle group of five, one of ten thousand such groups.
 pub fn idle() -> Peer {
-    peer(1, 5, 1_000_000, false)
+    peer(1, 5, 100_000, false)
 }

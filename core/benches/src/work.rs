@@ -56,6 +56,53 @@ pub fn catch_up<C: Cluster>(cluster: &mut C) {
     cluster.pump();
 }
 
+/// The number of groups in a process with many regions.
+pub const GROUPS: u64 = 10_000;
+/// The number of ticks in a second of [`Groups`].
+pub const TICKS_A_SECOND: u32 = 10;
+/// A distance between heartbeats that no measurement reaches, in ticks.
+pub const NO_HEARTBEATS: u32 = 1_000_000;
+
+/// Many groups of three peers in one process.
+pub struct Groups<C> {
+    /// The groups.
+    pub all: Vec<C>,
+    seconds: usize,
+}
+
+impl<C: Cluster> Groups<C> {
+    /// One group in this many has a write in each second.
+    pub const WRITE_EVERY: usize = 100;
+
+    /// Creates `count` groups with `heartbeat_tick` ticks between two heartbeats. Each group has
+    /// elected a leader and committed one command.
+    pub fn new(count: u64, heartbeat_tick: u32, payload: &Bytes) -> Self {
+        let group = |_| {
+            let mut group = C::with_heartbeat(3, heartbeat_tick);
+            commit(&mut group, payload, 1, 1);
+            group
+        };
+        Self { all: (0..count).map(group).collect(), seconds: 0 }
+    }
+
+    /// Does the work of one second: a write in one group of a hundred, and the ticks of all peers.
+    /// The next second writes to other groups, so their memory is not in the caches.
+    pub fn busy_second(&mut self, payload: &Bytes) {
+        let first = self.seconds % Self::WRITE_EVERY;
+        self.seconds += 1;
+        for group in self.all.iter_mut().skip(first).step_by(Self::WRITE_EVERY) {
+            commit(group, payload, 1, 1);
+        }
+        for _ in 0..TICKS_A_SECOND {
+            for group in &mut self.all {
+                if group.tick() {
+                    group.pump();
+                }
+            }
+        }
+    }
+}
+
 /// The number of commands of each kind in [`wasm_load`].
 pub const WASM_COMMITS: u64 = 20_000;
 

@@ -4,6 +4,7 @@
 use allocation_counter::AllocationInfo;
 use bytes::Bytes;
 use raft_bench::ours::{self, Ours};
+use raft_bench::work::{GROUPS, Groups, NO_HEARTBEATS, TICKS_A_SECOND};
 use raft_bench::{Cluster, work};
 
 const COMMITS: u64 = 1_000;
@@ -89,4 +90,42 @@ fn a_commit_takes_few_bytes_beside_its_payload() {
         cluster.pump();
         assert_eq!(cluster.bytes(), expected, "{peers} peers, payload of {size}");
     }
+}
+
+/// The `Ready`s and messages of each group in a busy second, and the allocations of all groups.
+fn of_busy_second(count: u64, heartbeat_tick: u32) -> (Vec<(u64, u64)>, u64) {
+    let payload = Bytes::from_static(&[7; 16]);
+    let mut groups = Groups::<Ours>::new(count, heartbeat_tick, &payload);
+    // The first heartbeat creates the outboxes for heartbeats and their answers.
+    groups.busy_second(&payload);
+    let before: Vec<_> = groups.all.iter().map(Ours::counters).collect();
+    let info = allocation_counter::measure(|| groups.busy_second(&payload));
+    let after = groups.all.iter().map(Ours::counters);
+    let work = after.zip(before).map(|(a, b)| (a.readies - b.readies, a.messages - b.messages));
+    (work.collect(), info.count_total)
+}
+
+/// Returns true if the group has a write in the second that [`of_busy_second`] measures.
+fn has_write(position: usize) -> bool {
+    position % Groups::<Ours>::WRITE_EVERY == 1
+}
+
+#[test]
+fn a_group_without_news_has_no_ready_and_allocates_nothing() {
+    let (work, allocations) = of_busy_second(GROUPS, NO_HEARTBEATS);
+    for (position, work) in work.into_iter().enumerate() {
+        assert_eq!(work, if has_write(position) { (6, 8) } else { (0, 0) }, "group {position}");
+    }
+    let (_, of_one_write) = of_busy_second(2, NO_HEARTBEATS);
+    assert_eq!(allocations, 100 * of_one_write);
+}
+
+#[test]
+fn a_heartbeat_takes_one_ready_for_each_peer_and_allocates_nothing() {
+    let (work, allocations) = of_busy_second(GROUPS, TICKS_A_SECOND);
+    for (position, work) in work.into_iter().enumerate() {
+        assert_eq!(work, if has_write(position) { (9, 12) } else { (3, 4) }, "group {position}");
+    }
+    let (_, of_one_write) = of_busy_second(2, TICKS_A_SECOND);
+    assert_eq!(allocations, 100 * of_one_write);
 }
