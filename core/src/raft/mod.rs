@@ -73,22 +73,25 @@ pub struct SoftState {
 }
 
 /// The settings from [`Config`] that a peer needs after its start.
+///
+/// A leader reads the two time-outs at each tick, so they come first. See [`Raft`].
 #[derive(Clone, Debug)]
+#[repr(C)]
 pub(crate) struct Settings {
     pub(crate) heartbeat_timeout: u32,
     pub(crate) election_timeout: u32,
-    pub(crate) pre_vote: bool,
-    pub(crate) check_quorum: bool,
-    pub(crate) read_only: ReadOnly,
     pub(crate) max_pending_reads: usize,
     pub(crate) max_size_per_msg: u64,
     pub(crate) max_uncommitted_size: u64,
+    pub(crate) priority: i64,
+    pub(crate) give_up_snapshot_after: u32,
+    pub(crate) pre_vote: bool,
+    pub(crate) check_quorum: bool,
+    pub(crate) read_only: ReadOnly,
     pub(crate) forward_proposals: bool,
     pub(crate) broadcast_commit: bool,
     pub(crate) step_down_on_removal: bool,
     pub(crate) validate_conf_changes: bool,
-    pub(crate) give_up_snapshot_after: u32,
-    pub(crate) priority: i64,
     pub(crate) share_commit: bool,
     pub(crate) self_ack: SelfAck,
     /// Appends are sent at once, and not with the next `Ready`.
@@ -148,6 +151,7 @@ pub struct Raft<S, T = ()> {
     /// Campaigns that this peer has started since it last knew a leader.
     campaigns: u32,
     pub(crate) role: StateRole,
+    pub(crate) settings: Settings,
     pub(crate) id: u64,
     pub(crate) term: u64,
     pub(crate) vote: u64,
@@ -196,7 +200,6 @@ pub struct Raft<S, T = ()> {
     heartbeat_due: bool,
     /// True if a storage error prevented a change of the commit index or the release of reads.
     commit_undecided: bool,
-    pub(crate) settings: Settings,
     pub(crate) rules: RuleBook,
     /// The number of the latest `Ready`.
     pub(crate) last_ready: u64,

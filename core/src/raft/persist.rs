@@ -210,7 +210,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
                 PersistConfirmation::Applied { size, .. } if at < number => {
                     self.return_unapplied(size);
                 }
-                confirmation => drop(self.receive(confirmation)?),
+                confirmation => _ = self.receive(confirmation)?,
             }
         }
         if number < self.last_ready {
@@ -268,6 +268,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Handles the confirmation that `write` is on disk.
+    // The body is two tests and two calls, which cost less than a call of this function.
     #[inline(always)]
     fn written(&mut self, write: Write) -> Result<()> {
         self.term_on_disk |= write.term > 0;

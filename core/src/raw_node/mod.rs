@@ -155,6 +155,11 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// Returns an error if a campaign starts and the storage cannot be read.
     #[inline]
     pub fn tick(&mut self) -> Result<()> {
+        // The last event may have made no `Ready`, for example an outdated acknowledgement. Without
+        // this check `has_ready` would search for work after each tick until the next `Ready`.
+        if !self.raft.quiet {
+            self.settle();
+        }
         self.raft.tick()
     }
 

@@ -74,6 +74,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
 
     /// Remembers that there is no more work. Until the next event [`has_ready`](Self::has_ready)
     /// then reads only one cache line instead of ten.
+    #[inline(never)]
     pub(super) fn settle(&mut self) {
         self.raft.quiet = !self.has_something();
     }

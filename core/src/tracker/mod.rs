@@ -373,7 +373,9 @@ mod tests {
         for count in [FEW as u64, FEW as u64 + 1] {
             let mut t = tracker(&(1..=count).map(|n| 2 * n).collect::<Vec<_>>());
             for id in 1..=2 * count + 1 {
-                t.get_mut(id).map(|progress| progress.acknowledge(id));
+                if let Some(progress) = t.get_mut(id) {
+                    progress.acknowledge(id);
+                }
                 let expected = (id % 2 == 0).then_some(id);
                 assert_eq!(t.get(id).map(|progress| progress.matched), expected);
                 assert_eq!(t.contains(id), expected.is_some());

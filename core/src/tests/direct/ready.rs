@@ -271,3 +271,24 @@ fn direct_ready_that_was_never_handed_out_is_not_advanced() {
     assert_eq!(node.advance(stranger), Err(Error::UnknownReady { number: 7, last: 0 }));
     assert_eq!(node.raft().role(), Candidate, "its own vote is not on disk");
 }
+
+/// `has_ready` of a quiet peer reads one flag. A process with many groups depends on this.
+#[test]
+fn direct_tick_makes_a_peer_quiet_after_an_event_without_work() {
+    let mut node = RawNode::new(&config(1, &[]), MemStorage::with_voters([1, 2, 3])).unwrap();
+    node.report_unreachable(2);
+    assert!(!node.raft.quiet && !node.has_ready());
+    node.tick().unwrap();
+    assert!(node.raft.quiet);
+    node.campaign().unwrap();
+    node.tick().unwrap();
+    assert!(node.has_ready());
+}
+
+#[test]
+fn direct_idle_tick_needs_only_the_first_cache_line() {
+    type Peer = crate::Raft<MemStorage>;
+    assert!(core::mem::offset_of!(Peer, role) < 64);
+    assert!(core::mem::offset_of!(Peer, settings.heartbeat_timeout) < 64);
+    assert!(core::mem::offset_of!(Peer, settings.election_timeout) < 64);
+}
