@@ -236,6 +236,8 @@ evidence! {
     HealedMustAgree { limit_us: u64 } "{limit_us} us after healing all must agree"
     OthersMustAgree { limit_us: u64, dead: Peers }
         "{limit_us} us after healing all but {dead} must agree"
+    OthersMustCampaign { peer: Peer } "{peer} campaigns but cannot win, so another voter must"
+    NobodyElseCampaigns {} "no other voter campaigns"
     IsDown { peer: Peer } "{peer} is down"
     NobodyLeads {} "nobody leads"
     SeveralLead { peers: Peers } "{peers} lead"

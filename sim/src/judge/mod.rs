@@ -224,8 +224,12 @@ fn check_recovery(
     let first = world.scenario().seed % (voters.len() as u64).max(1);
     let first = usize::try_from(first).unwrap_or_default();
     let dead: Vec<_> = voters.iter().cycle().skip(first).take(minority).copied().collect();
+    // A pre-vote keeps a stale candidate from raising terms. The check uses a copy of the world,
+    // so it is no part of the run's digest.
+    let disturbed = !world.scenario().settings.pre_vote && voters.len() >= 3;
+    let copy = disturbed.then(|| world.clone());
     liveness::majority_suffices(world, &dead)?;
-    Ok(())
+    copy.map_or(Ok(()), |mut copy| liveness::campaigns_despite_stale_candidate(&mut copy))
 }
 
 /// Checks that a new leader takes over when all links to the old one are cut. Only clusters with

@@ -291,6 +291,8 @@ chinese! {
 
     HealedMustAgree { limit_us } "恢复后 {limit_us} 微秒内所有节点必须一致"
     OthersMustAgree { limit_us, dead } "恢复后 {limit_us} 微秒内除 {dead} 外的节点必须一致"
+    OthersMustCampaign { peer } "{peer} 不断竞选却无法当选，必须有别的节点竞选"
+    NobodyElseCampaigns {} "没有别的节点竞选"
     IsDown { peer } "{peer} 没有运行"
     NobodyLeads {} "没有领导者"
     SeveralLead { peers } "{peers} 都是领导者"
