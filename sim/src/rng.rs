@@ -35,6 +35,21 @@ impl WorldRng {
         usize::try_from(self.below(length as u64)).unwrap_or_default()
     }
 
+    /// Draws a position in a list of this length, in proportion to its weight. Returns none if all
+    /// weights are 0.
+    pub(crate) fn weighted(
+        &mut self,
+        length: usize,
+        weight: &dyn Fn(usize) -> u64,
+    ) -> Option<usize> {
+        let drawn = self.below((0..length).map(weight).sum());
+        let mut sum = 0;
+        (0..length).find(|&position| {
+            sum += weight(position);
+            drawn < sum
+        })
+    }
+
     /// True in `permille` of 1,000 draws.
     pub(crate) fn chance(&mut self, permille: u32) -> bool {
         self.below(1_000) < u64::from(permille)

@@ -276,6 +276,37 @@ fn shards_share_the_seeds_and_the_number_of_threads_changes_nothing() {
 }
 
 #[test]
+fn a_sweep_learns_the_same_on_any_number_of_threads_and_prints_how_to_repeat_a_failure() {
+    // More seeds than the first round has, so later ones get the styles of earlier ones.
+    let args = "sweep --seeds 0..160 --shard 1/2 --bug 7 --stop-after 99 --shrink-tries 0 --faults-for 3s --json";
+    let with_jobs = |jobs: u32| {
+        let mut summary = run(&format!("{args} --jobs {jobs}")).json();
+        summary.as_object_mut().unwrap().remove("wall_seconds");
+        summary
+    };
+    let summary = with_jobs(1);
+    assert_eq!(summary, with_jobs(3));
+    let is_guided = |failure: &&Value| {
+        let own = format!("--style {} ", failure["seed"]);
+        !failure["command_line"].as_str().unwrap().contains(&own)
+    };
+    let failure = summary["failures"].as_array().unwrap().iter().find(is_guided).unwrap();
+    let line = failure["command_line"].as_str().unwrap().strip_prefix("raft-sim ").unwrap();
+    let again = run(&format!("{line} --json")).json();
+    assert_eq!(
+        (&again["digest"], &again["violation"]),
+        (&failure["digest_drawn"], &failure["violation"])
+    );
+}
+
+#[test]
+fn a_plain_sweep_runs_what_its_seeds_draw() {
+    let swept = run("sweep --seeds 3..4 --faults-for 5s --plain --json").json();
+    let single = run("run --seed 3 --faults-for 5s --json").json();
+    assert_eq!((&swept["search"], &swept["events"]), (&"plain".into(), &single["events"]));
+}
+
+#[test]
 fn a_bug_is_found_shrunk_written_and_replayed() {
     let folder = folder("found");
     let out = folder.to_str().unwrap();
@@ -628,11 +659,13 @@ fn parts_of_different_sweeps_are_not_added_up() {
     let file = |name: &str| folder.join(name).display().to_string();
     fs::write(file("a"), run("sweep --seeds 0..2 --faults-for 1s --json").out).unwrap();
     fs::write(file("b"), run("sweep --seeds 0..3 --faults-for 1s --json").out).unwrap();
+    fs::write(file("p"), run("sweep --seeds 0..2 --faults-for 1s --plain --json").out).unwrap();
     fs::write(file("c"), "{\"seeds\": 3}").unwrap();
     let twice = run(&format!("merge {} {} --json", file("a"), file("a")));
     assert_eq!((twice.code, &twice.json()["seeds"]), (0, &2.into()));
     for (files, reason) in [
         (format!("{} {}", file("a"), file("b")), "different sweeps"),
+        (format!("{} {}", file("a"), file("p")), "different sweeps"),
         (file("c"), "no output of `raft-sim sweep --json`"),
         (file("none"), "none"),
     ] {

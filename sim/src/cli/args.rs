@@ -110,9 +110,12 @@ pub(crate) struct RunSelection {
     /// A file or a link; - is the standard input
     #[arg(value_name = "SCENARIO", required_unless_present = "seed")]
     pub(crate) scenario: Option<PathBuf>,
-    /// What this seed draws, as in a sweep
+    /// What this seed draws, as in a sweep with --plain
     #[arg(long, conflicts_with = "scenario")]
     pub(crate) seed: Option<u64>,
+    /// Aim the faults as a sweep does, in the style of this seed; a sweep prints it with each failure
+    #[arg(long, value_name = "SEED", requires = "seed", conflicts_with = "scenario")]
+    pub(crate) style: Option<u64>,
     /// An honest cluster, whatever bug of the zoo the scenario has
     #[arg(long, conflicts_with = "bug")]
     pub(crate) honest: bool,
@@ -124,6 +127,9 @@ impl RunSelection {
     /// The arguments that select the same run.
     pub(crate) fn words(&self) -> String {
         let mut drawn = self.drawn.words();
+        if let Some(style) = self.style {
+            drawn.insert_str(0, &format!(" --style {style}"));
+        }
         if self.honest {
             drawn.insert_str(0, " --honest");
         }
@@ -199,6 +205,7 @@ impl SeedOptions {
 Examples:
   raft-sim run scenario.json
   raft-sim run --seed 17
+  raft-sim run --seed 17 --style 17               with aimed faults, as in a sweep
   raft-sim run --seed 17 --bug 4 --json
   raft-sim run --seed 17 --out seed-17.json       what is it that this seed draws?")]
 pub(crate) struct RunArgs {
@@ -335,6 +342,9 @@ pub(crate) struct SweepArgs {
     /// Run each seed twice and compare: the same seed must give the same run
     #[arg(long)]
     pub(crate) twice: bool,
+    /// Draw all faults before each run, and learn nothing from earlier runs
+    #[arg(long)]
+    pub(crate) plain: bool,
     #[command(flatten)]
     pub(crate) drawn: SeedOptions,
 }
@@ -372,6 +382,9 @@ pub(crate) struct ZooArgs {
     /// The first seed
     #[arg(long, value_name = "SEED", default_value_t = 0)]
     pub(crate) from: u64,
+    /// Draw all faults before each run, and learn nothing from earlier runs
+    #[arg(long)]
+    pub(crate) plain: bool,
     /// Print one table, in Markdown
     #[arg(long, conflicts_with = "json")]
     pub(crate) markdown: bool,

@@ -40,7 +40,11 @@ pub(crate) fn scenario(which: &RunSelection) -> Result<(Scenario, RunConfig), St
     }
     let Some(path) = &which.scenario else {
         let trial = trial(&which.drawn)?;
-        return Ok((trial.scenario(which.seed.unwrap_or(0)), trial));
+        let seed = which.seed.unwrap_or(0);
+        let Some(style) = which.style else { return Ok((trial.scenario(seed), trial)) };
+        // Aimed faults depend on the run, so only a run gives the scenario.
+        let run = trial.run_aimed(seed, style).map_err(|error| error.to_string())?;
+        return Ok((run.verdict.scenario, trial));
     };
     let mut scenario = read(path)?;
     scenario.bug = bug(&scenario, which)?;

@@ -20,6 +20,9 @@ struct Part {
     /// The seeds of the whole sweep.
     range: String,
     options: String,
+    /// `aimed` or `plain`. Parts of versions without this field are plain.
+    #[serde(default = "plain")]
+    search: String,
     classes: Vec<FaultClass>,
     least_hits: u64,
     shard: String,
@@ -32,6 +35,10 @@ struct Part {
     coverage: BTreeMap<String, Value>,
     least: Option<LeastSeeds>,
     undecided: u64,
+}
+
+fn plain() -> String {
+    "plain".into()
 }
 
 /// The seeds that did least.
@@ -55,6 +62,9 @@ struct Failure {
     violation: BrokenRule,
     scenario: Scenario,
     digest: String,
+    /// Repeats the run before it was shrunk. Parts of earlier versions have none.
+    #[serde(default)]
+    command_line: Option<String>,
     link: Option<String>,
     file: Option<String>,
 }
@@ -109,6 +119,7 @@ pub(crate) fn merge(args: &MergeArgs, out: &Output) -> Result<u8, String> {
     out.tell(&json!({
         "range": sweep.range,
         "options": sweep.options,
+        "search": sweep.search,
         "parts": count,
         "parts_lost": lost,
         "parts_unfinished": total.unfinished,
@@ -160,7 +171,7 @@ fn shard(text: &str) -> Option<(u64, u64)> {
 
 fn is_same_sweep(a: &Part, b: &Part) -> bool {
     let parts = |part: &Part| shard(&part.shard).map(|(_, of)| of);
-    (&a.range, &a.options, parts(a)) == (&b.range, &b.options, parts(b))
+    (&a.range, &a.options, &a.search, parts(a)) == (&b.range, &b.options, &b.search, parts(b))
 }
 
 #[derive(Debug, Default)]
@@ -308,7 +319,8 @@ fn say(total: &Total, lost: &[u64], parts: u64, sweep: &Part, out: &Output) {
         let kinds = if commands.is_empty() { "no command".into() } else { commands.join(", ") };
         out.say(&format!("{rule}, by {kinds}: {}", counted(seeds.len() as u64, "seed")));
         let length = counted(smallest.scenario.commands.len() as u64, "command");
-        let place = smallest.link.as_ref().or(smallest.file.as_ref());
+        let place =
+            smallest.link.as_ref().or(smallest.file.as_ref()).or(smallest.command_line.as_ref());
         let place = place.map(|place| format!(": {place}")).unwrap_or_default();
         out.say(&format!("  the smallest is seed {}, with {length}{place}", smallest.seed));
     }

@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use raft_sim::judge::{Batch, Coverage, CoveredItem, Least, RunConfig, Verdict};
 use raft_sim::linearizability::too_many_undecided;
-use raft_sim::search::SeedRunner;
+use raft_sim::search::{AimedRun, Guide, Round, SeedRunner};
 use raft_sim::{Invariant, Scenario, ScenarioError};
 use serde_json::{Map, Value, json};
 
@@ -25,8 +25,18 @@ struct Failure {
     seed: u64,
     /// The scenario of the seed, before it was shrunk.
     drawn: Scenario,
+    /// The digest of that scenario's run.
+    drawn_digest: u64,
+    /// The command line that repeats that run.
+    command: String,
     /// The verdict on the run that is shown. The run is shrunk if the options say so.
     verdict: Verdict,
+}
+
+/// The run of one seed.
+enum Run {
+    Plain(Verdict),
+    Aimed(AimedRun),
 }
 
 pub(crate) fn sweep(args: &SweepArgs, out: &Output) -> Result<u8, String> {
@@ -35,39 +45,10 @@ pub(crate) fn sweep(args: &SweepArgs, out: &Output) -> Result<u8, String> {
     let (part, parts) = args.shard;
     let range = args.seeds.clone();
     let planned = (range.end - range.start).saturating_sub(part).div_ceil(parts);
-    let seeds = (0..planned).map(|position| range.start + part + position * parts);
-    tell_seed_of_panics(args.drawn.words());
+    tell_command_of_panics();
 
     let start = Instant::now();
-    let deadline = args.time.map(|time| start + time);
-    let mut progress = Progress::new(out, "seeds", planned);
-    let mut batch = Batch::default();
-    let mut failures = Vec::new();
-    let mut refused = None;
-    let work = |seed| run(&runner, seed, args);
-    in_order(seeds, args.jobs, deadline, work, |result| {
-        let (verdict, failure) = match result {
-            Ok(done) => done,
-            Err(error) => {
-                refused = Some(error);
-                return ControlFlow::Break(());
-            }
-        };
-        batch.add(verdict);
-        if let Some(failure) = failure {
-            progress.clear();
-            refused = say_failure(&failure, args.out.as_deref(), out).err();
-            failures.push(failure);
-        }
-        progress.step(&format!(", {} broken", failures.len()));
-        let enough = failures.len() >= args.stop_after.get() || refused.is_some();
-        if enough { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-    });
-    progress.clear();
-    if let Some(reason) = refused {
-        return Err(reason);
-    }
-
+    let (batch, failures) = run_seeds(&runner, planned, args, out)?;
     let short = if failures.is_empty() {
         shortfall(&batch, &runner.config, planned, args)
     } else {
@@ -82,6 +63,7 @@ pub(crate) fn sweep(args: &SweepArgs, out: &Output) -> Result<u8, String> {
     out.tell(&json!({
         "range": format!("{}..{}", range.start, range.end),
         "options": args.drawn.words().trim(),
+        "search": if args.plain { "plain" } else { "aimed" },
         "classes": runner.config.nemesis.classes,
         "least_hits": hits(planned * parts, args),
         "seeds": batch.seeds,
@@ -121,43 +103,97 @@ fn shortfall(batch: &Batch, trial: &RunConfig, planned: u64, args: &SweepArgs) -
     none.into_iter().chain(met.into_iter().flatten()).chain(hard).collect()
 }
 
+/// Runs the `planned` seeds of this part round by round, and prints each failure when it is found.
+fn run_seeds(
+    runner: &SeedRunner,
+    planned: u64,
+    args: &SweepArgs,
+    out: &Output,
+) -> Result<(Batch, Vec<Failure>), String> {
+    let (part, parts) = args.shard;
+    let deadline = args.time.map(|time| Instant::now() + time);
+    let mut progress = Progress::new(out, "seeds", planned);
+    let (mut batch, mut guide, mut failures) = (Batch::default(), Guide::default(), Vec::new());
+    let (mut refused, mut enough, mut end) = (None, false, 0);
+    // A round with fewer runs than seeds has met the deadline.
+    while !enough && batch.seeds == end && end < planned {
+        let round = (!args.plain).then(|| guide.round());
+        end = round.as_ref().map_or(planned, |round| planned.min(end.saturating_add(round.seeds)));
+        let seeds = (batch.seeds..end).map(|position| args.seeds.start + part + position * parts);
+        let work =
+            |seed| run(runner, seed, round.as_ref(), args).map_err(|error| error.to_string());
+        in_order(seeds, args.jobs, deadline, work, |result| {
+            match result {
+                Err(error) => refused = Some(error),
+                Ok((run, failure)) => {
+                    batch.add(match run {
+                        Run::Plain(verdict) => verdict,
+                        Run::Aimed(run) => {
+                            guide.learn(&run);
+                            run.verdict
+                        }
+                    });
+                    if let Some(failure) = failure {
+                        progress.clear();
+                        refused = say_failure(&failure, args.out.as_deref(), out).err();
+                        failures.push(failure);
+                    }
+                    progress.step(&format!(", {} broken", failures.len()));
+                }
+            }
+            enough = failures.len() >= args.stop_after.get() || refused.is_some();
+            if enough { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        });
+    }
+    progress.clear();
+    refused.map_or(Ok((batch, failures)), Err)
+}
+
+/// Runs a seed, and shrinks its scenario if it fails. Without a round the seed is plain.
 fn run(
     runner: &SeedRunner,
     seed: u64,
+    round: Option<&Round>,
     args: &SweepArgs,
-) -> Result<(Verdict, Option<Failure>), String> {
-    let refuse = |error: ScenarioError| error.to_string();
-    SEED.set(Some(seed));
-    let verdict = runner.run(seed).map_err(refuse)?;
+) -> Result<(Run, Option<Failure>), ScenarioError> {
+    let style = round.map(|round| round.style(seed));
+    let aim = style.map(|style| format!(" --style {style}")).unwrap_or_default();
+    let command = format!("raft-sim run --seed {seed}{aim}{}", args.drawn.words());
+    RUNNING.set(Some(format!("seed {seed} panics: {command}")));
+    let run = match style {
+        None => Run::Plain(runner.run(seed)?),
+        Some(style) => Run::Aimed(runner.run_aimed(seed, style)?),
+    };
+    let (Run::Plain(verdict) | Run::Aimed(AimedRun { verdict, .. })) = &run;
     let failure = match &verdict.violation {
         None => None,
         Some(violation) => {
-            let drawn = verdict.scenario.clone();
+            let (drawn, drawn_digest) = (verdict.scenario.clone(), verdict.digest);
             // A difference between two runs cannot be shrunk.
             let single = violation.invariant != Invariant::Determinism;
             let verdict = if single {
-                let shrunk = runner.shrink(&drawn, violation, args.shrink_tries, |_| {});
-                shrunk.map_err(refuse)?.0
+                runner.shrink(&drawn, violation, args.shrink_tries, |_| {})?.0
             } else {
                 verdict.clone()
             };
-            Some(Failure { seed, drawn, verdict })
+            Some(Failure { seed, drawn, drawn_digest, command, verdict })
         }
     };
-    SEED.set(None);
-    Ok((verdict, failure))
+    RUNNING.set(None);
+    Ok((run, failure))
 }
 
 thread_local! {
-    static SEED: std::cell::Cell<Option<u64>> = const { std::cell::Cell::new(None) };
+    /// The line to print if the run on this thread panics.
+    static RUNNING: std::cell::Cell<Option<String>> = const { std::cell::Cell::new(None) };
 }
 
-/// Prints the seed if the program panics, so that the panic can be reproduced.
-fn tell_seed_of_panics(words: String) {
+/// Prints the command line of a run that panics, so that the panic can be reproduced.
+fn tell_command_of_panics() {
     let hook = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {
-        if let Some(seed) = SEED.get() {
-            let _ = writeln!(stderr(), "seed {seed} panics: raft-sim run --seed {seed}{words}");
+        if let Some(line) = RUNNING.take() {
+            let _ = writeln!(stderr(), "{line}");
         }
         hook(panic);
     }));
@@ -169,7 +205,7 @@ fn paths(folder: &Path, seed: u64) -> [PathBuf; 2] {
 }
 
 fn say_failure(failure: &Failure, folder: Option<&Path>, out: &Output) -> Result<(), String> {
-    let Failure { seed, drawn, verdict } = failure;
+    let Failure { seed, drawn, drawn_digest, command, verdict } = failure;
     if let Some(violation) = &verdict.violation {
         out.say(&format!("seed {seed}: {}", out.violation(violation)));
     }
@@ -180,6 +216,7 @@ fn say_failure(failure: &Failure, folder: Option<&Path>, out: &Output) -> Result
         counted(verdict.scenario.peers, "peer"),
         verdict.digest
     ));
+    out.say(&format!("  all of them, with digest {drawn_digest:016x}: {command}"));
     match folder {
         None => out.say(&files::json(&verdict.scenario)),
         Some(folder) => {
@@ -194,11 +231,13 @@ fn say_failure(failure: &Failure, folder: Option<&Path>, out: &Output) -> Result
 }
 
 fn failure_json(failure: &Failure, folder: Option<&Path>, out: &Output) -> Value {
-    let Failure { seed, drawn, verdict } = failure;
+    let Failure { seed, drawn, drawn_digest, command, verdict } = failure;
     json!({
         "seed": seed,
         "violation": verdict.violation.as_ref().map(violation_json),
         "digest": format!("{:016x}", verdict.digest),
+        "command_line": command,
+        "digest_drawn": format!("{drawn_digest:016x}"),
         "commands_drawn": drawn.commands.len(),
         "commands": verdict.scenario.commands.len(),
         "scenario": verdict.scenario,

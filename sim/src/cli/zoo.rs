@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use raft_sim::Invariant;
 use raft_sim::bugs::{BUGS, Bug, Implementation, MinimalScenario};
-use raft_sim::search::{Detection, first_detection};
+use raft_sim::search::{Detection, first_aimed_detection, first_detection};
 use serde_json::{Value, json};
 
 use crate::args::ZooArgs;
@@ -27,9 +27,9 @@ pub(crate) fn zoo(args: &ZooArgs, out: &Output) -> Result<u8, String> {
     }
     let mut progress = Progress::new(out, "hunts", bugs.len() as u64 * starts);
     let hunts = bugs.iter().flat_map(|bug| (0..starts).map(move |start| (*bug, start)));
+    let detect = if args.plain { first_detection } else { first_aimed_detection };
     let work = |(bug, start): (&Bug, u64)| {
-        let detection =
-            first_detection(bug, args.from.wrapping_add(start.wrapping_mul(START)), args.seeds);
+        let detection = detect(bug, args.from.wrapping_add(start.wrapping_mul(START)), args.seeds);
         detection.map(|detection| (bug.is_survived(&detection.scenario), detection))
     };
     let mut detections = Vec::new();
@@ -213,6 +213,7 @@ impl<'a> BugResult<'a> {
             "caught": self.is_caught(),
             "invariant": invariant.map(raft_sim::Invariant::id),
             "seeds": median.map(|detection| detection.seeds),
+            "events": median.map(|detection| detection.events),
             "seed": median.map(|detection| detection.seed),
             "starts": starts.collect::<Vec<_>>(),
             "expected": expected.iter().map(|rule| rule.id()).collect::<Vec<_>>(),

@@ -135,11 +135,37 @@ impl Default for StopCondition {
 fn run_and_check(
     mut world: World,
     scenario: Scenario,
-    mut observer: ListenedRun<'_>,
+    observer: ListenedRun<'_>,
     until: &StopCondition,
 ) -> Verdict {
     rule_coverage::reset();
     observer.prepare(&mut world);
+    finish_and_check(world, scenario, observer, until)
+}
+
+/// As [`judge`], but `steer` runs the world first and may apply commands. The verdict's scenario
+/// contains them, so [`judge`] repeats the run. `steer` must stop before the scenario's last command.
+pub(crate) fn judge_steered(
+    scenario: &Scenario,
+    variant: ClusterVariant,
+    steer: &mut dyn FnMut(&mut World),
+) -> Result<Verdict, ScenarioError> {
+    let mut world = new_world(scenario, variant)?;
+    let observer = ListenedRun::new(None);
+    rule_coverage::reset();
+    observer.prepare(&mut world);
+    steer(&mut world);
+    let scenario = world.scenario().clone();
+    Ok(finish_and_check(world, scenario, observer, &StopCondition::default()))
+}
+
+/// Runs the rest of a scenario and checks the world.
+fn finish_and_check(
+    mut world: World,
+    scenario: Scenario,
+    mut observer: ListenedRun<'_>,
+    until: &StopCondition,
+) -> Verdict {
     let end_of_scenario_us = end_of_scenario_us(&scenario);
     observer.run_until(&mut world, end_of_scenario_us.min(until.time_us));
     let recovery = if is_healed(&scenario) {
@@ -306,7 +332,7 @@ impl RunConfig {
         self.plan(seed).scenario
     }
 
-    fn plan(&self, seed: u64) -> Nemesis {
+    pub(crate) fn plan(&self, seed: u64) -> Nemesis {
         let mut nemesis = Nemesis::new(seed, &self.nemesis);
         (self.tweak)(&mut nemesis.scenario.settings);
         nemesis.scenario.bug = self.bug;

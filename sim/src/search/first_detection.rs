@@ -1,9 +1,11 @@
 //! The first seed on which a bug of the zoo is caught.
 
-use std::panic::catch_unwind;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
+use super::{AimedSearch, SeedRunner};
 use crate::bugs::Bug;
 use crate::invariants::Violation;
+use crate::judge::Verdict;
 use crate::scenario::Scenario;
 
 /// The first seed on which a bug was caught.
@@ -13,21 +15,42 @@ pub struct Detection {
     pub seed: u64,
     /// Number of seeds that were run.
     pub seeds: u64,
+    /// The sum of their events.
+    pub events: u64,
     /// The violation.
     pub violation: Violation,
     /// The scenario.
     pub scenario: Scenario,
 }
 
-/// Runs seeds from `start` on until the bug is caught, at most `seeds` of them. An assertion of the
-/// core may stop a run first. That proves nothing about the invariants, so it does not count.
+/// Runs plain seeds from `start` on until the bug is caught, at most `seeds` of them. An assertion of
+/// the core may stop a run first. That proves nothing about the invariants, so it does not count.
 pub fn first_detection(bug: &Bug, start: u64, seeds: u64) -> Option<Detection> {
-    let trial = bug.trial()?;
+    detect(bug, start, seeds, &mut |runner, seed| catch_unwind(|| runner.run(seed)).ok()?.ok())
+}
+
+/// As [`first_detection`], but by the search of a sweep that begins with seed `start`.
+pub fn first_aimed_detection(bug: &Bug, start: u64, seeds: u64) -> Option<Detection> {
+    let mut search = AimedSearch::default();
+    detect(bug, start, seeds, &mut |runner, seed| {
+        catch_unwind(AssertUnwindSafe(|| search.run(runner, seed))).ok()?.ok()
+    })
+}
+
+fn detect(
+    bug: &Bug,
+    start: u64,
+    seeds: u64,
+    run: &mut dyn FnMut(&SeedRunner, u64) -> Option<Verdict>,
+) -> Option<Detection> {
+    let runner = SeedRunner { config: bug.trial()?, twice: bug.shows_twice() };
+    let mut events = 0;
     (0..seeds).find_map(|tried| {
         let seed = start.wrapping_add(tried);
-        let verdict = catch_unwind(|| bug.play(&trial.scenario(seed))).ok()?.ok()?;
+        let verdict = run(&runner, seed)?;
+        events += verdict.events;
         let (violation, scenario) = (verdict.violation?, verdict.scenario);
-        Some(Detection { seed, seeds: tried + 1, violation, scenario })
+        Some(Detection { seed, seeds: tried + 1, events, violation, scenario })
     })
 }
 
@@ -42,6 +65,6 @@ mod tests {
         assert!(twice.expected.contains(&detection.violation.invariant), "{}", detection.violation);
         assert_eq!(detection.seed + 1, detection.seeds);
         assert!(first_detection(twice, 0, detection.seeds - 1).is_none());
-        assert!(Bug::by_id(71).is_none());
+        assert!(Bug::by_id(0).is_none());
     }
 }

@@ -6,7 +6,7 @@ use crate::judge::RunConfig;
 use crate::nemesis::NemesisSettings;
 use crate::scenario::Scenario;
 
-/// Some seeds of the sweep that every change must pass, with the digests at the end of their runs.
+/// Some plain seeds that every change must pass, with the digests at the end of their runs.
 pub const PINNED_SEEDS: [(u64, &str); 5] = [
     (0, "d3053d33cca176f3"),
     (1, "2104e7e31a4e18fe"),
@@ -26,10 +26,10 @@ pub struct ReplayedSeed {
     pub events: u64,
 }
 
-/// Runs a seed under faults to its end, as the sweep does.
+/// Runs a seed under faults to its end, as a plain sweep does.
 ///
 /// # Errors
-/// The invariant that the run breaks. The sweep would notice it, too.
+/// The invariant that the run breaks.
 pub fn replay_seed(seed: u64) -> Result<ReplayedSeed, String> {
     let config = RunConfig::honest(NemesisSettings::default());
     let verdict = config.run(seed).map_err(|error| error.to_string())?;

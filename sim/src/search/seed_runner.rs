@@ -1,5 +1,6 @@
 //! Running single seeds with one configuration, in the terminal and on the page.
 
+use super::AimedRun;
 use crate::invariants::Violation;
 use crate::judge::{RunConfig, Verdict, judge};
 use crate::scenario::{Scenario, ScenarioError};
@@ -15,12 +16,24 @@ pub struct SeedRunner {
 }
 
 impl SeedRunner {
-    /// Runs a seed to its end.
+    /// Runs a plain seed to its end.
     ///
     /// # Errors
     /// Settings with which nothing can be run.
     pub fn run(&self, seed: u64) -> Result<Verdict, ScenarioError> {
         if self.twice { self.config.run_twice(seed) } else { self.config.run(seed) }
+    }
+
+    /// As [`run`](Self::run), but with the aimed faults of [`RunConfig::run_aimed`].
+    ///
+    /// # Errors
+    /// Settings with which nothing can be run.
+    pub fn run_aimed(&self, seed: u64, style: u64) -> Result<AimedRun, ScenarioError> {
+        let mut run = self.config.run_aimed(seed, style)?;
+        if self.twice {
+            run.verdict = self.config.again(run.verdict)?;
+        }
+        Ok(run)
     }
 
     /// Searches in at most `tries` runs for the smallest scenario that breaks the same invariant, and

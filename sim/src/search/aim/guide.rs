@@ -1,0 +1,104 @@
+//! Learns from runs which styles meet rare things, and gives these styles to later seeds.
+
+use super::run::AimedRun;
+use super::situation::Situation;
+use crate::judge::{Effect, RuleOutcome, Verdict};
+use crate::rng::{WorldRng, mix};
+
+/// Makes the random numbers differ from all others of the seed.
+const SALT: u64 = 0x0047_5549_4445;
+/// Share of the seeds that get the style of an earlier run, in thousandths. The others try a new one.
+const GUIDED_PERMILLE: u32 = 400;
+/// Fewest runs of a round.
+const ROUND_MIN: u64 = 32;
+/// Most runs of a round.
+const ROUND_MAX: u64 = 4_096;
+/// The weight of a thing that one run has met. That of n runs is the n²-th part of it.
+const ONCE: u64 = 1 << 40;
+
+/// Counts what the runs of a search have met.
+///
+/// A search goes in rounds. All styles of a [`Round`] are chosen from the earlier rounds, so its runs
+/// may be made in any order, on any number of threads.
+#[derive(Clone, Debug)]
+pub struct Guide {
+    runs: u64,
+    /// The sum of their events.
+    events: u64,
+    /// One for each answer of a rule and for each effect.
+    items: Vec<Sighting>,
+    /// One for each situation.
+    situations: Vec<Sighting>,
+}
+
+/// The runs that have met one thing.
+#[derive(Clone, Copy, Debug, Default)]
+struct Sighting {
+    runs: u64,
+    /// The style of the latest one. The more often a style meets the thing, the likelier it is here.
+    style: u64,
+}
+
+/// Chooses the styles for some seeds in a row.
+#[derive(Clone, Debug)]
+pub struct Round {
+    /// Number of seeds.
+    pub seeds: u64,
+    /// Sightings of items and of situations. They are apart, because the many rare situations would
+    /// outweigh a rare answer of a rule.
+    groups: [Vec<Sighting>; 2],
+}
+
+impl Default for Guide {
+    fn default() -> Self {
+        let unseen = |count| vec![Sighting::default(); count];
+        let items = unseen(RuleOutcome::ALL.len() + Effect::EVERY.len());
+        Self { runs: 0, events: 0, items, situations: unseen(Situation::COUNT) }
+    }
+}
+
+impl Guide {
+    /// Counts a run. Call it in the order of the seeds.
+    pub fn learn(&mut self, run: &AimedRun) {
+        self.runs += 1;
+        let Verdict { violation, events, coverage, .. } = &run.verdict;
+        self.events += events;
+        // The style of a failure would show the same failure again. A long run meets more only
+        // because it is long, and its style would slow the search down.
+        let is_long = 2 * events > 3 * (self.events / self.runs);
+        if violation.is_some() || is_long || coverage.undecided() > 0 {
+            return;
+        }
+        let count = |sighting: &mut Sighting| {
+            *sighting = Sighting { runs: sighting.runs + 1, style: run.style };
+        };
+        let rules = RuleOutcome::ALL.iter().map(|&outcome| coverage.branch(outcome));
+        let hits = rules.chain(Effect::EVERY.iter().map(|&effect| coverage.effect(effect)));
+        self.items
+            .iter_mut()
+            .zip(hits)
+            .filter(|(_, hits)| *hits > 0)
+            .for_each(|(item, _)| count(item));
+        run.situations.numbers().for_each(|number| count(&mut self.situations[number]));
+    }
+
+    /// The next round. Rounds grow, because threads wait for each other at the end of each.
+    pub fn round(&self) -> Round {
+        let seen = |all: &Vec<Sighting>| all.iter().filter(|one| one.runs > 0).copied().collect();
+        let seeds = (self.runs / 4).clamp(ROUND_MIN, ROUND_MAX);
+        Round { seeds, groups: [&self.items, &self.situations].map(seen) }
+    }
+}
+
+impl Round {
+    /// The style for a seed: its own, or that of a run which met something that few runs have met.
+    pub fn style(&self, seed: u64) -> u64 {
+        let mut rng = WorldRng::new(mix(seed, SALT));
+        if !rng.chance(GUIDED_PERMILLE) {
+            return seed;
+        }
+        let group = &self.groups[rng.position(self.groups.len())];
+        let weight = |position: usize| ONCE / group[position].runs / group[position].runs;
+        rng.weighted(group.len(), &weight).map_or(seed, |position| group[position].style)
+    }
+}

@@ -1,0 +1,149 @@
+//! Runs one seed in one style, with moves that follow the state of the cluster.
+
+use super::moves::{Mix, Move};
+use super::situation::{Cluster, Situation, Situations};
+use crate::judge::{RunConfig, Verdict, judge_steered};
+use crate::nemesis::{FaultClass, Nemesis};
+use crate::rng::{WorldRng, mix};
+use crate::scenario::{COMMANDS_MAX, PEERS_MAX, ScenarioError};
+use crate::world::World;
+
+/// Makes the random numbers of a style differ from all others of the seed.
+const STYLE_SALT: u64 = 0x0053_5459_4C45;
+/// The same for the random numbers of the moves.
+const MOVES_SALT: u64 = 0x004D_4F56_4553;
+/// Share of the styles that have only plain faults, in thousandths. Moves aim at the states that
+/// we thought of. Plain faults also reach the others.
+const PLAIN_PERMILLE: u32 = 300;
+/// More than the commands of any move.
+const MOVE_COMMANDS_MAX: usize = 100;
+/// The longest pause between two moves, in messages that follow each other.
+const PAUSE_HOPS_MAX: u64 = 3;
+/// Number of moves that are drawn until one fits the cluster.
+const DRAWS_MAX: u32 = 8;
+
+/// A run of the search, for [`Guide::learn`](super::Guide::learn).
+#[derive(Clone, Debug)]
+pub struct AimedRun {
+    /// The verdict. Its scenario contains the commands of all moves.
+    pub verdict: Verdict,
+    /// The seed that drew the style.
+    pub style: u64,
+    pub(super) situations: Situations,
+}
+
+impl RunConfig {
+    /// Runs `seed` in the style that the seed `style` draws. The two numbers decide the whole run.
+    /// A sweep uses the same number for both, unless its [`Guide`](super::Guide) chooses a style.
+    ///
+    /// # Errors
+    /// Settings with which nothing can be run.
+    pub fn run_aimed(&self, seed: u64, style: u64) -> Result<AimedRun, ScenarioError> {
+        let (mut plan, moves) = self.draw_style(style);
+        plan.scenario.seed = seed;
+        let mut mover = Mover {
+            rng: WorldRng::new(mix(seed, MOVES_SALT)),
+            moves,
+            classes: &self.nemesis.classes,
+            situations: Situations::default(),
+            strikes: plan.classes,
+        };
+        let mut steer = |world: &mut World| mover.steer(world, plan.healed_us);
+        let mut verdict = judge_steered(&plan.scenario, self.variant, &mut steer)?;
+        for (class, strikes) in mover.strikes {
+            *verdict.coverage.faults.entry(class).or_default() += u64::from(strikes);
+        }
+        Ok(AimedRun { verdict, style, situations: mover.situations })
+    }
+
+    /// Draws the scenario that a run begins with, and the mix of its moves.
+    fn draw_style(&self, style: u64) -> (Nemesis, Mix) {
+        let mut rng = WorldRng::new(mix(style, STYLE_SALT));
+        let plain = self.plan(style);
+        if rng.chance(PLAIN_PERMILLE) {
+            return (plain, Mix::default());
+        }
+        // Few plain faults remain, because many would undo what the moves prepare.
+        let mut quieter = self.clone();
+        let kept_permille = rng.pick(&[0, 100, 300]);
+        // Late copies of reads make a history with many open requests too hard to judge.
+        let is_kept =
+            |class: &FaultClass| rng.chance(kept_permille) && *class != FaultClass::ClientCopies;
+        quieter.nemesis.classes.retain(is_kept);
+        // Moves cause more events in a second. A shorter run makes up for that.
+        quieter.nemesis.faults_us.get_or_insert(plain.healed_us * 2 / 3);
+        let mut plan = quieter.plan(style);
+        let scenario = &mut plan.scenario;
+        let allows = |class| self.nemesis.classes.contains(&class);
+        if allows(FaultClass::Members) {
+            scenario.spares = scenario.spares.max(rng.below(3).min(PEERS_MAX - scenario.peers));
+        }
+        // Short logs make snapshots frequent.
+        let entries_max = rng.pick(&[2, 10, u64::MAX, u64::MAX]);
+        scenario.settings.log_gc_entries = scenario.settings.log_gc_entries.min(entries_max);
+        (self.tweak)(&mut scenario.settings);
+        // A load that was asked for stays as it is.
+        let may_request = self.nemesis.requests_per_second.is_none();
+        (plan, Mix::draw(&mut rng, &|made: Move| made.class().map_or(may_request, allows)))
+    }
+}
+
+/// Makes the moves of one run.
+struct Mover<'a> {
+    rng: WorldRng,
+    moves: Mix,
+    /// The classes of faults that are allowed.
+    classes: &'a [FaultClass],
+    /// The situations so far.
+    situations: Situations,
+    /// The faults so far. A class may occur more than once.
+    strikes: Vec<(FaultClass, u32)>,
+}
+
+impl Mover<'_> {
+    /// Runs the world and makes moves until `end_us`, or until an invariant is broken.
+    fn steer(&mut self, world: &mut World, end_us: u64) {
+        let settings = world.scenario().settings;
+        // The time of a message and of the write that it causes. Moves at about this distance fall
+        // between the steps of an election or of a commit.
+        let hop_us = (settings.latency.max_us + settings.sync.max_us).max(settings.tick_us / 2);
+        loop {
+            let until_us = world.now_us() + 1 + self.rng.below(PAUSE_HOPS_MAX * hop_us);
+            run_until_election(world, until_us.min(end_us));
+            let is_full = world.scenario().commands.len() + MOVE_COMMANDS_MAX > COMMANDS_MAX;
+            if world.now_us() >= end_us || world.violation().is_some() || is_full {
+                return;
+            }
+            let cluster = Cluster::of(world);
+            self.situations.insert(Situation::of(world, &cluster));
+            self.make_move(world, &cluster);
+        }
+    }
+
+    fn make_move(&mut self, world: &mut World, cluster: &Cluster) {
+        for _ in 0..DRAWS_MAX {
+            let Some(made) = self.moves.next(&mut self.rng) else { return };
+            let commands = made.commands(world, cluster, self.classes, &mut self.rng);
+            if commands.is_empty() {
+                continue;
+            }
+            for command in commands {
+                let applied = world.apply(command);
+                debug_assert_eq!(applied, Ok(()), "{made:?}");
+            }
+            return self.strikes.extend(made.class().map(|class| (class, 1)));
+        }
+    }
+}
+
+/// Runs the world until this time, or until a peer becomes leader. The moment before a new leader's
+/// first commit is too short to be hit by chance.
+fn run_until_election(world: &mut World, time_us: u64) {
+    let elections = world.counters().elections;
+    while world.next_event_us().is_some_and(|next| next <= time_us) && world.step() {
+        if world.counters().elections > elections {
+            return;
+        }
+    }
+    world.run_until(time_us);
+}
