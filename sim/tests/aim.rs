@@ -1,8 +1,8 @@
 //! The search of a sweep: aimed runs can be repeated, keep to their options, and meet more.
 
 use raft_sim::bugs::Bug;
-use raft_sim::judge::{RuleOutcome, RunConfig, judge};
-use raft_sim::search::{Guide, first_aimed_detection};
+use raft_sim::judge::{RunConfig, judge};
+use raft_sim::search::first_aimed_detection;
 use raft_sim::{Command, FaultClass, Invariant, NemesisSettings};
 
 fn short() -> NemesisSettings {
@@ -74,31 +74,6 @@ fn clusters_of_all_sizes_survive_the_moves() {
             assert_eq!(verdict.violation, None, "{peers} peers, seed {seed}");
         }
     }
-}
-
-#[test]
-fn the_guide_prefers_the_style_that_met_something_rare() {
-    let quiet = NemesisSettings { classes: Vec::new(), requests_per_second: Some(5), ..short() };
-    let mut guide = Guide::default();
-    assert!((0..100).all(|seed| guide.round().style(seed) == seed));
-    let mut usual = RunConfig::honest(quiet).run_aimed(1, 1).unwrap();
-    let mut rare = RunConfig::honest(short()).run_aimed(2, 2).unwrap();
-    let refusals = [&usual, &rare].map(|run| run.verdict.coverage.branch(RuleOutcome::LogDiffers));
-    assert!(refusals[0] == 0 && refusals[1] > 0, "{refusals:?}");
-    (usual.verdict.events, rare.verdict.events) = (1_000, 1_000);
-    let guided = |guide: &Guide, style| {
-        let round = guide.round();
-        (100..1_100).filter(|&seed| round.style(seed) == style).count()
-    };
-    (0..30).for_each(|_| guide.learn(&usual));
-    let mut after_long_run = guide.clone();
-    guide.learn(&rare);
-    guide.learn(&usual);
-    assert!(guided(&guide, 2) > 300 && guided(&guide, 1) < 50);
-
-    rare.verdict.events = 10_000;
-    after_long_run.learn(&rare);
-    assert_eq!(guided(&after_long_run, 2), 0, "a long run would slow the search down");
 }
 
 /// Plain seeds need hundreds for bug 32. Bug 34 needs the judge's stale candidate.

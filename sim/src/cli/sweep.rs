@@ -33,12 +33,6 @@ struct Failure {
     verdict: Verdict,
 }
 
-/// The run of one seed.
-enum Run {
-    Plain(Verdict),
-    Aimed(AimedRun),
-}
-
 pub(crate) fn sweep(args: &SweepArgs, out: &Output) -> Result<u8, String> {
     let runner = SeedRunner { config: files::trial(&args.drawn)?, twice: args.twice };
     files::prepare(args.out.as_deref())?;
@@ -126,13 +120,8 @@ fn run_seeds(
             match result {
                 Err(error) => refused = Some(error),
                 Ok((run, failure)) => {
-                    batch.add(match run {
-                        Run::Plain(verdict) => verdict,
-                        Run::Aimed(run) => {
-                            guide.learn(&run);
-                            run.verdict
-                        }
-                    });
+                    guide.learn(&run);
+                    batch.add(run.verdict);
                     if let Some(failure) = failure {
                         progress.clear();
                         refused = say_failure(&failure, args.out.as_deref(), out).err();
@@ -155,16 +144,16 @@ fn run(
     seed: u64,
     round: Option<&Round>,
     args: &SweepArgs,
-) -> Result<(Run, Option<Failure>), ScenarioError> {
+) -> Result<(AimedRun, Option<Failure>), ScenarioError> {
     let style = round.map(|round| round.style(seed));
     let aim = style.map(|style| format!(" --style {style}")).unwrap_or_default();
     let command = format!("raft-sim run --seed {seed}{aim}{}", args.drawn.words());
     RUNNING.set(Some(format!("seed {seed} panics: {command}")));
     let run = match style {
-        None => Run::Plain(runner.run(seed)?),
-        Some(style) => Run::Aimed(runner.run_aimed(seed, style)?),
+        None => runner.run(seed)?.into(),
+        Some(style) => runner.run_aimed(seed, style)?,
     };
-    let (Run::Plain(verdict) | Run::Aimed(AimedRun { verdict, .. })) = &run;
+    let verdict = &run.verdict;
     let failure = match &verdict.violation {
         None => None,
         Some(violation) => {

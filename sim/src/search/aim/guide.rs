@@ -102,3 +102,47 @@ impl Round {
         rng.weighted(group.len(), &weight).map_or(seed, |position| group[position].style)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::judge::RunConfig;
+    use crate::nemesis::{FaultClass, NemesisSettings};
+
+    /// A run of 1,000 events under these faults, which claims this style.
+    fn run(classes: &[FaultClass], style: u64) -> AimedRun {
+        let (classes, faults_us) = (classes.to_vec(), Some(30_000_000));
+        let config =
+            RunConfig::honest(NemesisSettings { classes, faults_us, ..NemesisSettings::default() });
+        let run = config.run_aimed(1, 1).unwrap();
+        AimedRun { verdict: Verdict { events: 1_000, ..run.verdict }, style, ..run }
+    }
+
+    /// How many of 1,000 seeds get this style.
+    fn seeds_with(guide: &Guide, style: u64) -> usize {
+        let round = guide.round();
+        (100..1_100).filter(|&seed| round.style(seed) == style).count()
+    }
+
+    #[test]
+    fn the_first_round_gives_each_seed_its_own_style() {
+        let round = Guide::default().round();
+        assert!((0..100).all(|seed| round.style(seed) == seed));
+    }
+
+    #[test]
+    fn a_style_that_met_something_rare_is_preferred_unless_its_run_was_long() {
+        let (usual, mut rare) = (run(&[], 1), run(&NemesisSettings::default().classes, 2));
+        let mut guide = Guide::default();
+        (0..30).for_each(|_| guide.learn(&usual));
+        let mut after_long_run = guide.clone();
+        guide.learn(&rare);
+        guide.learn(&usual);
+        let counts = [1, 2].map(|style| seeds_with(&guide, style));
+        assert!(counts[0] < 50 && (300..500).contains(&counts[1]), "{counts:?}");
+
+        rare.verdict.events = 10_000;
+        after_long_run.learn(&rare);
+        assert_eq!(seeds_with(&after_long_run, 2), 0);
+    }
+}

@@ -32,6 +32,13 @@ pub struct AimedRun {
     pub(super) situations: Situations,
 }
 
+impl From<Verdict> for AimedRun {
+    /// A plain run: it is its own style, and nobody has looked at its situations.
+    fn from(verdict: Verdict) -> Self {
+        Self { style: verdict.scenario.seed, verdict, situations: Situations::default() }
+    }
+}
+
 impl RunConfig {
     /// Runs `seed` in the style that the seed `style` draws. The two numbers decide the whole run.
     /// A sweep uses the same number for both, unless its [`Guide`](super::Guide) chooses a style.
