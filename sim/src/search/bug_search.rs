@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::SeedRunner;
+use super::{AimedSearch, SeedRunner};
 use crate::bugs::Bug;
 use crate::invariants::Violation;
 use crate::judge::RunConfig;
@@ -83,9 +83,10 @@ pub enum SearchStep {
     Done,
 }
 
-/// A search under way.
+/// A search under way. It makes the same runs as a sweep.
 pub struct BugSearch {
     runner: SeedRunner,
+    search: AimedSearch,
     next: u64,
     left: u64,
     totals: SearchTotals,
@@ -116,7 +117,13 @@ impl BugSearch {
         }
         let runner = SeedRunner { config, twice: bug.is_some_and(Bug::shows_twice) };
         let left = settings.seeds.clamp(1, SEEDS_MAX);
-        Ok(Self { runner, next: settings.from, left, totals: SearchTotals::default() })
+        Ok(Self {
+            runner,
+            search: AimedSearch::default(),
+            next: settings.from,
+            left,
+            totals: SearchTotals::default(),
+        })
     }
 
     /// How much was searched so far.
@@ -131,7 +138,7 @@ impl BugSearch {
         }
         let seed = self.next;
         (self.next, self.left) = (seed.wrapping_add(1), self.left - 1);
-        if let Ok(verdict) = self.runner.run(seed) {
+        if let Ok(verdict) = self.search.run(&self.runner, seed) {
             self.totals.seeds += 1;
             self.totals.virtual_ms += verdict.virtual_us / 1_000;
             self.totals.events += verdict.events;
