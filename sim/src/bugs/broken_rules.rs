@@ -2,8 +2,9 @@
 
 use raft_core::proto::eraftpb::MessageType;
 use raft_core::rules::{
-    CommitCheck, NonVoterProgress, Rejection, TermCheck, TermVerdict, VoteRequest, VoteVerdict,
-    common_index, compare_terms, grant_vote, next_after_rejection,
+    CommitCheck, LeaseCheck, NonVoterProgress, Rejection, Tally, TermCheck, TermVerdict,
+    VoteRequest, VoteVerdict, common_index, compare_terms, grant_vote, lease_in_force,
+    next_after_rejection, tally,
 };
 use raft_core::{EntryId, Rules};
 use raft_kv::StoreRules;
@@ -88,6 +89,16 @@ broken! {
     serves_forgotten_sessions: StoreRules { session_verdict: execute_in_forgotten_session }
     forgets_sessions_in_use: StoreRules { session_used: |_| 0 }
     snapshot_sees_later_writes: StoreRules { snapshot_stands_still: || false }
+    one_half_commits: Rules { joint_commit: |incoming, _| incoming }
+    takes_late_heartbeat_answers: Rules { compare_terms: accept_late_heartbeat_answers }
+    forgets_promise: Rules { lease_in_force: ignore_promise }
+    takes_newer_or_longer: Rules { grant_vote: accept_newer_or_longer }
+    rounds_quorum_up: Rules { quorum: |voters| voters.div_ceil(2) }
+    counts_answers: Rules { tally: tally_answers }
+    executes_old_copies: StoreRules { session_verdict: execute_old_copies }
+    keeps_later_terms: Rules { conflicts: |incoming, own_term| incoming.term > own_term }
+    confirms_all_reads: Rules { reads_confirmed: confirm_all_reads }
+    serves_one_entry_early: StoreRules { may_serve: |applied, index| applied + 1 >= index }
 }
 
 /// A leader that steps back exactly to the last common entry replaces a stale tail with its first
@@ -206,4 +217,36 @@ fn execute_in_forgotten_session(last: Option<u64>, sequence: u64) -> SessionVerd
 
 fn never_step_back(rejection: &Rejection) -> Option<u64> {
     Some(rejection.next)
+}
+
+fn accept_late_heartbeat_answers(check: &TermCheck) -> TermVerdict {
+    let late_answer = check.kind == MessageType::MsgHeartbeatResponse;
+    if late_answer { accept_older_terms(check) } else { compare_terms(check) }
+}
+
+/// A voter waits only while it knows a leader. After a restart it knows none.
+fn ignore_promise(check: &LeaseCheck) -> bool {
+    lease_in_force(&LeaseCheck { promised: false, ..*check })
+}
+
+fn accept_newer_or_longer(request: &VoteRequest) -> VoteVerdict {
+    let is_as_long = request.candidate_last.index >= request.own_last.index;
+    if is_as_long { ignore_log(request) } else { grant_vote(request) }
+}
+
+/// A candidate also wins if a quorum has answered, and most of these answers are votes.
+fn tally_answers(granted: usize, refused: usize, quorum: usize, voters: usize) -> Tally {
+    let is_ahead = granted + refused >= quorum && granted > refused;
+    if is_ahead { Tally::Won } else { tally(granted, refused, quorum, voters) }
+}
+
+fn execute_old_copies(last: Option<u64>, sequence: u64) -> SessionVerdict {
+    match session_verdict(last, sequence) {
+        SessionVerdict::Stale => SessionVerdict::Execute,
+        verdict => verdict,
+    }
+}
+
+fn confirm_all_reads(quorum_position: u64, sent: u64, confirmed: u64) -> u64 {
+    if quorum_position > confirmed { sent } else { confirmed }
 }

@@ -24,7 +24,7 @@ fn words(id: u32) -> Option<&'static [&'static str; 4]> {
 }
 
 /// In the order of the numbers, from 1: the mistake and its story, each in English and in Chinese.
-const WORDS: [[&str; 4]; 70] = [
+const WORDS: [[&str; 4]; 80] = [
     [
         "an old entry is committed because three peers have it",
         "旧任期的条目因副本过半而提交",
@@ -444,5 +444,65 @@ const WORDS: [[&str; 4]; 70] = [
         "快照在发送过程中改变",
         "A large snapshot goes in several pieces. A write between them shows in the later ones only, so the pieces do not fit together.",
         "较大的快照分几段发送。其间的写入只出现在后面几段里，各段不再一致。",
+    ],
+    [
+        "the new members commit without the old ones",
+        "新成员不经旧成员就提交",
+        "While members change, old and new ones must both agree. Peer 1 asks only the new ones, so the old ones may elect a leader that lacks the entry.",
+        "成员变更期间，新旧成员都必须同意。节点 1 只问了新成员，旧成员可能选出缺少该条目的领导者。",
+    ],
+    [
+        "an old answer to a heartbeat counts",
+        "旧任期的心跳回答被计入",
+        "An answer from an earlier term reaches peer 1 late. Peer 1 takes it as proof that it still leads, and serves an old value.",
+        "更早任期的回答迟到了。节点 1 以此认定自己仍是领导者，返回了旧值。",
+    ],
+    [
+        "a restart forgets a promise to the leader",
+        "重启后忘记对领导者的承诺",
+        "The others have promised peer 1 not to vote for a while. They restart and vote at once, while peer 1 still serves reads by its lease.",
+        "其他节点曾向节点 1 承诺暂不投票。它们重启后立即投票，而节点 1 仍凭租约处理读请求。",
+    ],
+    [
+        "a long log wins a vote, even an old one",
+        "日志够长就能得票，哪怕更旧",
+        "The log of peer 1 is as long as the others, but ends in an older term. It is elected, and lacks a committed entry.",
+        "节点 1 的日志和别人一样长，但末尾任期更旧。它当选了，却缺少已提交的条目。",
+    ],
+    [
+        "two of four peers count as a majority",
+        "四个节点中的两个被当作多数派",
+        "Four peers are split in the middle. Peer 1 leads and commits with one other peer, and the other half could do the same.",
+        "四个节点被分成两半。节点 1 只靠另一个节点就当选并提交，另一半也能这样做。",
+    ],
+    [
+        "most of the answers are enough to win",
+        "多数回答同意就算当选",
+        "Peer 1 has three answers of five, and two of them are votes. It leads, while three peers elect peer 3 in the same term.",
+        "五个节点中节点 1 得到三个回答，其中两个是赞成票。它成为领导者，而同一任期里三个节点选出了节点 3。",
+    ],
+    [
+        "an old copy of a request is executed again",
+        "请求的旧副本被再次执行",
+        "A client writes twice. A copy of the first write arrives after the second, and brings the old value back.",
+        "客户端写了两次。第一次写入的副本在第二次之后到达，旧值又回来了。",
+    ],
+    [
+        "only a newer entry replaces another",
+        "只有更新的条目才能替换已有条目",
+        "Peer 1 leads again and sends an entry of an old term. Peer 2 keeps its own newer entry at that place, so the logs differ.",
+        "节点 1 再次当选，发来一个旧任期的条目。节点 2 保留了自己在该位置上更新的条目，两份日志从此不同。",
+    ],
+    [
+        "one confirmed read releases all others",
+        "一个读请求得到确认就放行全部",
+        "Late answers confirm an old read of peer 1. It also serves a newer read, although another peer leads by now.",
+        "迟到的回答确认了节点 1 较早的读请求。它连较新的读请求也一并处理，而此时领导者已是别的节点。",
+    ],
+    [
+        "a read is answered one entry too early",
+        "读请求早了一个条目就被回答",
+        "Peer 1 has one committed write left to apply. It answers a read before that, and the read misses the write.",
+        "节点 1 还有一个已提交的写入没有应用。它提前回答了读请求，结果漏掉了这次写入。",
     ],
 ];

@@ -54,6 +54,46 @@ pub(super) const SCENARIOS: &[MinimalScenario] = &[
          Meanwhile n2 is elected and commits its first entry. A second read comes to n1: if it \
          takes the round of the first one, the late answers confirm it without that entry.",
     ),
+    minimal(
+        72,
+        ReadFreshness,
+        an_answer_of_an_earlier_term,
+        "n2 confirms the first read of n1, and the answer is held up. n1 is deposed and elected \
+         again. Then n2 is elected, and n1 does not hear of it. Each term numbers its reads from \
+         1, so the late answer confirms the next read, without the entry of n2.",
+    ),
+    minimal(
+        73,
+        ReadFreshness,
+        voters_restart_in_a_lease,
+        "n1 is cut off with a lease: the others have promised not to vote for an election time- \
+         out. Both restart and know no leader, so they elect n2 at once. n2 commits its first \
+         entry, and n1 serves a read without it.",
+    ),
+    minimal(
+        77,
+        ExactlyOnce,
+        a_copy_after_the_next_write,
+        "A client writes twice, and a copy of the first write arrives after the second. A store \
+         that compares its number only with the last one takes it for new, and the first value \
+         returns.",
+    ),
+    minimal(
+        79,
+        ReadFreshness,
+        a_second_read,
+        "The answers that confirm a read of n1 are held up, while n2 is elected and commits its \
+         first entry. A second read comes to n1 and starts a round of its own. If the late \
+         answers release both reads, the second misses that entry.",
+    ),
+    minimal(
+        80,
+        ReadFreshness,
+        one_write_is_not_applied,
+        "n1 knows that its writes are committed, and applies one at a time to a slow disk. A read \
+         must wait until its index is applied. If it waits only until that index is the next to \
+         apply, it misses the last write.",
+    ),
 ];
 
 fn a_new_leader_is_asked() -> ScenarioBuilder {
@@ -140,4 +180,66 @@ fn a_second_read() -> ScenarioBuilder {
         .get(1, "x")
         .at(700)
         .link(to_n1, LinkFault::Burst)
+}
+
+fn an_answer_of_an_earlier_term() -> ScenarioBuilder {
+    let back = Links::One { from: 2, to: 1 };
+    ScenarioBuilder::of(3)
+        .at(100)
+        .campaign(1)
+        .at(300)
+        .link(back, LinkFault::Clog)
+        .get(1, "x")
+        .at(400)
+        .campaign(3)
+        .at(500)
+        .campaign(1)
+        .at(600)
+        .campaign(2)
+        .at(700)
+        // Otherwise n3 would tell n1 of the later term.
+        .link(Links::One { from: 3, to: 1 }, LinkFault::Cut)
+        .get(1, "x")
+        .at(800)
+        .link(back, LinkFault::Burst)
+}
+
+fn voters_restart_in_a_lease() -> ScenarioBuilder {
+    ScenarioBuilder::of(3)
+        .with(|settings| (settings.reads, settings.check_quorum) = (Reads::Lease, true))
+        .at(100)
+        .campaign(1)
+        .at(1_000)
+        .partition(&[1])
+        .crash(2)
+        .restart(2)
+        .crash(3)
+        .restart(3)
+        .campaign(2)
+        .at(1_200)
+        .get(1, "x")
+}
+
+fn a_copy_after_the_next_write() -> ScenarioBuilder {
+    ScenarioBuilder::of(3)
+        .with(|settings| settings.sessions = true)
+        .at(100)
+        .campaign(1)
+        .at(300)
+        .clients(ClientFault::Replay { permille: 1_000, delay: exactly(500) })
+        .put(1, "x", "one")
+        .put(1, "x", "two")
+}
+
+fn one_write_is_not_applied() -> ScenarioBuilder {
+    ScenarioBuilder::of(3)
+        .with(|settings| settings.apply_bytes_max = 1)
+        .at(100)
+        .campaign(1)
+        .at(300)
+        .puts(1, 6)
+        .at(327)
+        .get(1, "k6")
+        .at(339)
+        .disk(1, DiskFault::Slow { sync: exactly(200) })
 }

@@ -143,6 +143,30 @@ pub(super) const SCENARIOS: &[MinimalScenario] = &[
          keep the others from electing anybody, while nothing it sends is ever acknowledged. Only \
          a leader that steps down when no quorum answers ends that.",
     ),
+    minimal(
+        74,
+        LeaderCompleteness,
+        longer_log_of_an_older_term,
+        "n1 stops with a write on its disk that nobody else has. n2 is elected and commits an \
+         entry at the same index, then n1 returns and campaigns. The length may decide only \
+         between equal terms. If it is enough alone, n1 is elected without the entry.",
+    ),
+    minimal(
+        75,
+        CommitDurability,
+        two_of_four,
+        "Four peers are split in the middle. Half of the voters, rounded up, is a majority of \
+         three or five, but not of four: n1 is elected and commits with n2, and the other two \
+         could do the same.",
+    ),
+    minimal(
+        76,
+        ElectionSafety,
+        two_votes_of_three_answers,
+        "n1 and n3 campaign among five, and n1 reaches only n2 and n3. It has three answers, its \
+         own among them, and two are votes. If most of a quorum's answers are enough, n1 leads \
+         the term in which n4 and n5 elect n3.",
+    ),
 ];
 
 fn two_candidates() -> ScenarioBuilder {
@@ -277,4 +301,17 @@ fn a_leader_without_answers() -> ScenarioBuilder {
         .with(|settings| (settings.pre_vote, settings.check_quorum) = (true, true))
         .at(100)
         .heal_all()
+}
+
+fn two_of_four() -> ScenarioBuilder {
+    ScenarioBuilder::of(4).at(100).partition(&[1, 2]).campaign(1)
+}
+
+fn two_votes_of_three_answers() -> ScenarioBuilder {
+    ScenarioBuilder::of(5)
+        .at(100)
+        .link(Links::One { from: 1, to: 4 }, LinkFault::Cut)
+        .link(Links::One { from: 1, to: 5 }, LinkFault::Cut)
+        .campaign(1)
+        .campaign(3)
 }

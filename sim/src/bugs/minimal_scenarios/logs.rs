@@ -6,7 +6,7 @@ use crate::invariants::Invariant::{
     CommitDurability, CommitRule, Convergence, ElectionSafety, LogMatching, Outbox,
     StateMachineSafety,
 };
-use crate::scenario::faults::{DiskFault, LinkFault, Links};
+use crate::scenario::faults::{CrashPoint, DiskFault, LinkFault, Links};
 
 pub(super) const SCENARIOS: &[MinimalScenario] = &[
     minimal(
@@ -122,6 +122,14 @@ pub(super) const SCENARIOS: &[MinimalScenario] = &[
         "n1 is cut off while n2 and then n3 are elected. n3 sends what comes after the entry of n2, \
          which n1 does not have, so n1 rejects it. A leader that tries the same again and again never \
          brings n1 back.",
+    ),
+    minimal(
+        78,
+        LogMatching,
+        an_older_entry_wins,
+        "n1 and then n2 each stop with an entry that nobody else has, at the same index. n1 is \
+         elected again and sends its entry, which is of the older term. n2 must give up its own. \
+         If it keeps it, the logs differ before an entry that they share.",
     ),
 ];
 
@@ -280,4 +288,23 @@ fn a_missed_entry() -> ScenarioBuilder {
         .put(1, "x", "missed")
         .at(300)
         .heal()
+}
+
+fn an_older_entry_wins() -> ScenarioBuilder {
+    ScenarioBuilder::of(3)
+        .at(100)
+        .campaign(1)
+        .at(300)
+        .put_and_crash(1)
+        .at(400)
+        .campaign(2)
+        // The next write of n2 is its first entry.
+        .at(410)
+        .crash_at(2, CrashPoint::AfterWrite)
+        .at(500)
+        .restart(1)
+        .restart(2)
+        // In the term of n2 all votes are given.
+        .campaign(1)
+        .campaign(1)
 }

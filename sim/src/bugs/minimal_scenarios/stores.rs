@@ -135,6 +135,14 @@ pub(super) const SCENARIOS: &[MinimalScenario] = &[
          in two engines; written one after the other, the one says that the entries are there and \
          the other has none of them.",
     ),
+    minimal(
+        71,
+        Membership,
+        new_half_has_an_entry,
+        "n4 and n5 are to take the place of n2 and n3, who are cut off while both halves must \
+         agree. n1 commits the end of the change with n4 and n5. The old half has no majority for \
+         that entry, and may elect a leader without it.",
+    ),
 ];
 
 fn a_campaign() -> ScenarioBuilder {
@@ -290,4 +298,16 @@ fn crash_between_two_engines() -> ScenarioBuilder {
         // The snapshot has arrived, and the write of it takes 2 ms.
         .at(463)
         .crash(4)
+}
+
+fn new_half_has_an_entry() -> ScenarioBuilder {
+    ScenarioBuilder::of(3)
+        .spares(2)
+        .at(100)
+        .campaign(1)
+        .at(300)
+        .members(1, &[(2, Gone), (3, Gone), (4, Voter), (5, Voter)])
+        // The change is committed and applied; that it is over is not.
+        .at(345)
+        .partition(&[2, 3])
 }
