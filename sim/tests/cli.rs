@@ -654,6 +654,18 @@ fn the_parts_of_a_sweep_are_added_up_and_each_cause_is_shown_once() {
 }
 
 #[test]
+fn every_part_asks_the_same_of_the_whole_sweep() {
+    for (seeds, hits) in [(999, 0), (1_000, 100)] {
+        // The first part has two seeds, the last has one.
+        for shard in ["0/600", "599/600"] {
+            let part =
+                run(&format!("sweep --seeds 0..{seeds} --shard {shard} --faults-for 1s --json"));
+            assert_eq!(part.json()["least_hits"], hits, "{seeds} seeds, part {shard}");
+        }
+    }
+}
+
+#[test]
 fn parts_of_different_sweeps_are_not_added_up() {
     let folder = folder("merge-wrong");
     let file = |name: &str| folder.join(name).display().to_string();

@@ -59,7 +59,7 @@ pub(crate) fn sweep(args: &SweepArgs, out: &Output) -> Result<u8, String> {
         "options": args.drawn.words().trim(),
         "search": if args.plain { "plain" } else { "aimed" },
         "classes": runner.config.nemesis.classes,
-        "least_hits": hits(planned * parts, args),
+        "least_hits": hits(range.end - range.start, args),
         "seeds": batch.seeds,
         "seeds_planned": planned,
         "shard": format!("{part}/{parts}"),
