@@ -1,7 +1,7 @@
 //! Reads without a log entry (section 8, thesis 6.4). Each read requests a read index, waits until
 //! this index is applied, and then reads from the state machine.
 
-use std::collections::BTreeMap;
+use std::collections::VecDeque;
 
 use bytes::Bytes;
 use raft_core::proto::raft_cmdpb::Request;
@@ -15,12 +15,13 @@ pub(crate) struct Reads {
     salt: u64,
     asked: u64,
     /// Sorted by number, which is the order of the requests.
-    waiting: BTreeMap<u64, Read>,
+    waiting: VecDeque<Read>,
 }
 
 /// A read that waits.
 #[derive(Clone, Debug)]
 pub(crate) struct Read {
+    number: u64,
     pub(crate) token: Token,
     pub(crate) requests: Vec<Request>,
     /// The tick at which the read is given up.
@@ -31,7 +32,7 @@ pub(crate) struct Read {
 
 impl Reads {
     pub(crate) fn new(salt: u64) -> Self {
-        Self { salt, asked: 0, waiting: BTreeMap::new() }
+        Self { salt, asked: 0, waiting: VecDeque::new() }
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -46,33 +47,34 @@ impl Reads {
 
     /// Adds the read for the last context.
     pub(crate) fn push(&mut self, token: Token, requests: Vec<Request>, deadline: u64) {
-        self.waiting.insert(self.asked, Read { token, requests, deadline, index: None });
+        self.waiting.push_back(Read { number: self.asked, token, requests, deadline, index: None });
     }
 
-    fn number(&self, context: &[u8]) -> Option<u64> {
+    /// The position of the read with this context.
+    fn position(&self, context: &[u8]) -> Option<usize> {
         let (salt, number) = context.split_first_chunk::<8>()?;
         let number = u64::from_be_bytes(number.try_into().ok()?);
-        (u64::from_be_bytes(*salt) == self.salt).then_some(number)
+        let position = self.waiting.binary_search_by_key(&number, |read| read.number);
+        position.ok().filter(|_| u64::from_be_bytes(*salt) == self.salt)
     }
 
     /// Sets the read index. An answer to an unknown read is ignored.
     pub(crate) fn confirm(&mut self, context: &[u8], index: u64) {
-        let number = self.number(context);
-        if let Some(read) = number.and_then(|number| self.waiting.get_mut(&number)) {
+        if let Some(read) = self.position(context).and_then(|at| self.waiting.get_mut(at)) {
             read.index.get_or_insert(index);
         }
     }
 
     /// Removes a read that the core will not answer.
     pub(crate) fn drop_read(&mut self, context: &[u8]) -> Option<Token> {
-        let read = self.waiting.remove(&self.number(context)?)?;
+        let read = self.waiting.remove(self.position(context)?)?;
         Some(read.token)
     }
 
     /// Removes and returns the reads that can be served now, in the order of the requests.
     pub(crate) fn take_servable(&mut self, may_serve: impl Fn(u64) -> bool) -> Vec<Read> {
         let servable = |read: &Read| read.index.is_some_and(&may_serve);
-        if !self.waiting.values().any(servable) {
+        if !self.waiting.iter().any(servable) {
             return Vec::new();
         }
         self.take(servable)
@@ -81,7 +83,7 @@ impl Reads {
     /// Removes and returns the reads that have waited too long.
     pub(crate) fn take_expired(&mut self, tick: u64) -> Vec<Token> {
         // The deadlines have the same order as the requests.
-        if self.waiting.values().next().is_none_or(|read| read.deadline > tick) {
+        if self.waiting.front().is_none_or(|read| read.deadline > tick) {
             return Vec::new();
         }
         self.take(|read| read.deadline <= tick).into_iter().map(|read| read.token).collect()
@@ -89,11 +91,20 @@ impl Reads {
 
     /// Removes and returns all reads.
     pub(crate) fn take_all(&mut self) -> Vec<Token> {
-        std::mem::take(&mut self.waiting).into_values().map(|read| read.token).collect()
+        self.waiting.drain(..).map(|read| read.token).collect()
     }
 
     fn take(&mut self, wanted: impl Fn(&Read) -> bool) -> Vec<Read> {
-        self.waiting.extract_if(.., |_, read| wanted(read)).map(|(_, read)| read).collect()
+        // The wanted reads are nearly always the first ones, which a queue removes at no cost.
+        let (mut taken, mut position) = (Vec::new(), 0);
+        while let Some(read) = self.waiting.get(position) {
+            if wanted(read) {
+                taken.extend(self.waiting.remove(position));
+            } else {
+                position += 1;
+            }
+        }
+        taken
     }
 }
 

@@ -86,9 +86,8 @@ fn ten_hours() {
 
 #[test]
 fn a_hundred_thousand_writes() {
-    grows_with_its_size("writes", scaled(100_000), 300 * MB, |writes| {
-        write_to_timeline(5, writes, 16)
-    });
+    let work = |writes| write_to_timeline(5, writes, 16);
+    grows_with_its_size("writes", scaled(100_000), 300 * MB, work);
 }
 
 #[test]

@@ -187,7 +187,7 @@ impl CheckerState {
     }
 
     /// Records a fact. Call it after the checks of this fact.
-    #[cfg_attr(not(debug_assertions), inline(always))]
+    #[cfg_attr(not(any(debug_assertions, target_arch = "wasm32")), inline(always))]
     pub(crate) fn add(&mut self, fact: &Fact<'_>) {
         match *fact {
             Fact::Started { peer, state, base } => self.started(peer, state, base),

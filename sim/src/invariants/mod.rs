@@ -169,8 +169,9 @@ impl Checker {
     }
 
     /// Checks a fact, then remembers it.
-    // Each caller has one kind of fact. Inlined, only the code for that kind remains.
-    #[cfg_attr(not(debug_assertions), inline(always))]
+    // Each caller has one kind of fact. Inlined, only the code for that kind remains. The page is
+    // optimised for size, and would keep the code for all kinds.
+    #[cfg_attr(not(any(debug_assertions, target_arch = "wasm32")), inline(always))]
     pub(crate) fn check(&mut self, at_us: u64, fact: &Fact<'_>) {
         if self.disabled || self.ended {
             return;
@@ -205,7 +206,7 @@ trait OrCheck {
 }
 
 impl OrCheck for Option<BrokenInvariant> {
-    #[cfg_attr(not(debug_assertions), inline(always))]
+    #[cfg_attr(not(any(debug_assertions, target_arch = "wasm32")), inline(always))]
     fn or_check(self, seen: &CheckerState, next: impl FnOnce() -> Self) -> Self {
         self.filter(|broken| seen.unbroken(broken.invariant)).or_else(next)
     }
@@ -213,7 +214,7 @@ impl OrCheck for Option<BrokenInvariant> {
 
 /// The first rule that the fact breaks, and that was never broken before. The order matters: a rule
 /// comes before those whose violations it explains.
-#[cfg_attr(not(debug_assertions), inline(always))]
+#[cfg_attr(not(any(debug_assertions, target_arch = "wasm32")), inline(always))]
 fn find_violation(seen: &CheckerState, fact: &Fact<'_>) -> Option<BrokenInvariant> {
     let broken = match *fact {
         Fact::State { peer, state } => check_changed_state(seen, peer, &state),

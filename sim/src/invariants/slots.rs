@@ -1,6 +1,8 @@
 //! The entries that were seen at each log index, in a few bytes for each.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
+
+use rustc_hash::FxHashMap;
 
 /// One record for each index, without gaps. Indices before the first or far beyond the last record
 /// are not stored.
@@ -71,7 +73,7 @@ pub(crate) struct Slots {
     /// The entry that was seen first at each index. Term 0 means none.
     first_seen: IndexedRing<Slot>,
     /// Entries that were seen later at the same index, with another term.
-    others: BTreeMap<(u64, u64), Slot>,
+    others: FxHashMap<(u64, u64), Slot>,
 }
 
 impl Slots {
@@ -100,9 +102,7 @@ impl Slots {
     pub(crate) fn forget(&mut self, floor: u64) {
         self.floor = self.floor.max(floor);
         self.first_seen.forget(floor);
-        while let Some(entry) = self.others.first_entry().filter(|e| e.key().0 <= floor) {
-            entry.remove();
-        }
+        self.others.retain(|&(index, _), _| index > floor);
     }
 
     #[cfg(test)]

@@ -1,12 +1,12 @@
 //! The sessions that a store must remember (thesis 6.3).
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use prost::Message;
 use raft_core::proto::raft_cmdpb::{RaftCmdResponse, Response, Session};
 use raft_core::proto::raft_serverpb::SessionState;
 use raft_kv::{MemEngine, SESSION_BYTES_MAX, SESSIONS_MAX, key_layout};
+use rustc_hash::FxHashMap;
 
 use crate::world::hardware::node::REGION;
 
@@ -26,7 +26,7 @@ struct Remembered {
 /// Above [`SESSION_BYTES_MAX`] bytes, the largest answer is dropped and its session stays.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sessions {
-    by_id: BTreeMap<u64, Remembered>,
+    by_id: FxHashMap<u64, Remembered>,
     bytes: usize,
 }
 
@@ -77,13 +77,14 @@ impl Sessions {
         self.bytes -= before.map_or(0, |before| before.bytes);
         while self.by_id.len() > SESSIONS_MAX {
             let others = self.by_id.iter().filter(|(other, _)| **other != id);
-            let silent = others.min_by_key(|(_, session)| session.used).map(|(id, _)| *id);
+            let silent = others.map(|(id, session)| (session.used, *id)).min().map(|(_, id)| id);
             let Some(forgotten) = silent.and_then(|id| self.by_id.remove(&id)) else { return };
             self.bytes -= forgotten.bytes;
         }
         while self.bytes - latest > SESSION_BYTES_MAX {
             let others = self.by_id.iter_mut().filter(|(other, _)| **other != id);
-            let largest = others.max_by_key(|(_, session)| (session.bytes, Reverse(session.used)));
+            let largest =
+                others.max_by_key(|(id, session)| (session.bytes, Reverse(session.used), **id));
             let Some((_, largest)) = largest else { return };
             self.bytes -= std::mem::take(&mut largest.bytes);
             largest.responses = None;
