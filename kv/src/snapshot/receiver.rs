@@ -7,6 +7,7 @@ use raft_core::proto::raft_serverpb::{SnapshotAck, SnapshotChunk, SnapshotProgre
 
 use super::PATIENCE_TIMEOUTS;
 use super::stream::Decoder;
+use crate::checksum::Crc32;
 use crate::engine::Record;
 
 /// The received chunks of a snapshot. They are only in memory, so the sender starts again after a
@@ -25,7 +26,7 @@ struct IncomingSnapshot {
     /// The sender.
     from: u64,
     next: u64,
-    total: crc32fast::Hasher,
+    total: Crc32,
     stream: Decoder,
     complete: bool,
     /// Ticks since the last chunk.
@@ -129,18 +130,18 @@ impl Receiver {
 
 impl IncomingSnapshot {
     fn new(id: EntryId, from: u64) -> Self {
-        let total = crc32fast::Hasher::new();
+        let total = Crc32::default();
         let stream = Decoder::default();
         Self { id, from, next: 0, total, stream, complete: false, silent_ticks: 0 }
     }
 
     fn take(&mut self, chunk: &SnapshotChunk) -> Received {
         let wanted = |refused| answer(self.id, self.next, SnapshotProgress::Wanted, refused);
-        if crc32fast::hash(&chunk.data) != chunk.checksum {
+        if Crc32::of(&chunk.data) != chunk.checksum {
             return wanted(Some("its checksum is wrong"));
         }
         self.total.update(&chunk.data);
-        if chunk.last && self.total.clone().finalize() != chunk.total_checksum {
+        if chunk.last && self.total.value() != chunk.total_checksum {
             return self.refuse("the checksum of the whole is wrong");
         }
         if let Err(reason) = self.stream.take(&chunk.data) {

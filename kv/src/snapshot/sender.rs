@@ -9,6 +9,7 @@ use raft_core::proto::raft_serverpb::{SnapshotAck, SnapshotChunk, SnapshotProgre
 
 use super::WINDOW;
 use super::stream::{Encoder, RecordBatch};
+use crate::checksum::Crc32;
 use crate::engine::ViewId;
 
 /// The number of election time-outs without an answer after which chunks are sent again, and the
@@ -32,7 +33,7 @@ pub(crate) struct Sender {
     /// The chunks that are not yet acknowledged. The first one has the number `acknowledged`.
     window: VecDeque<SnapshotChunk>,
     acknowledged: u64,
-    total: crc32fast::Hasher,
+    total: Crc32,
     made_last: bool,
     silent_ticks: u32,
     tries: u32,
@@ -67,7 +68,7 @@ impl Sender {
             stream: Encoder::default(),
             window: VecDeque::new(),
             acknowledged: 0,
-            total: crc32fast::Hasher::new(),
+            total: Crc32::default(),
             made_last: false,
             silent_ticks: 0,
             tries: 0,
@@ -102,8 +103,8 @@ impl Sender {
             index: self.id.index,
             term: self.id.term,
             number: self.acknowledged + self.window.len() as u64,
-            checksum: crc32fast::hash(&data),
-            total_checksum: if last { self.total.clone().finalize() } else { 0 },
+            checksum: Crc32::of(&data),
+            total_checksum: if last { self.total.value() } else { 0 },
             data,
             last,
             acknowledged: 0,

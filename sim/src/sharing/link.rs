@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_with_limit};
+use raft_kv::Crc32;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -256,7 +257,7 @@ impl SharedRun {
         // The page calls this with every frame, so a run that is too long must be refused quickly.
         at_most("the link", json.len(), LINK_JSON_BYTES_MAX)?;
         let deflated = compress_to_vec(json.as_bytes(), LEVEL);
-        let mut bytes = crc32fast::hash(&deflated).to_be_bytes().to_vec();
+        let mut bytes = Crc32::of(&deflated).to_be_bytes().to_vec();
         bytes.extend(deflated);
         let mut link = base64::encode(&bytes);
         link.insert(0, LINK_VERSION);
@@ -281,7 +282,7 @@ impl SharedRun {
         let bytes = base64::decode(rest.as_str()).ok_or(LinkError::Letters)?;
         let (checksum, deflated) =
             bytes.split_first_chunk::<CHECKSUM_BYTES>().ok_or(LinkError::Checksum)?;
-        if crc32fast::hash(deflated) != u32::from_be_bytes(*checksum) {
+        if Crc32::of(deflated) != u32::from_be_bytes(*checksum) {
             return Err(LinkError::Checksum);
         }
         let inflated = decompress_to_vec_with_limit(deflated, INFLATED_BYTES_MAX);

@@ -11,7 +11,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use crc32fast::Hasher;
+use raft_kv::Crc32;
 
 use super::batch::{Batch, Engine};
 
@@ -29,7 +29,7 @@ pub(super) enum Place<'a> {
 impl Place<'_> {
     /// The checksum of `value` and its place. It reveals a value that was moved to another key.
     pub(super) fn checksum(self, value: &[u8]) -> u32 {
-        let mut hasher = Hasher::new();
+        let mut hasher = Crc32::default();
         match self {
             Self::Record(engine, peer, key) => {
                 hasher.update(&[engine as u8]);
@@ -42,7 +42,7 @@ impl Place<'_> {
             Self::PeerChecksums => hasher.update(b"seals"),
         }
         hasher.update(value);
-        hasher.finalize()
+        hasher.value()
     }
 
     /// Splits a stored value into value and checksum. None if the checksum is wrong.
