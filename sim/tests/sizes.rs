@@ -162,7 +162,7 @@ fn a_value_of_64_kib_comes_back_whole_and_a_longer_one_is_refused() {
     }
     let read = world.requests().last().unwrap().outcome.clone().unwrap();
     assert!(read == Outcome::Done(Reply::Value(Some("0".repeat(LONGEST)))));
-    assert_eq!(read.to_string(), "= 0000000000000000…0000000000000000 (65536 B)");
+    assert_eq!(read.to_string(), "= 00000000…00000000 (65536 B)");
 }
 
 #[test]

@@ -13,7 +13,7 @@ pub(crate) const SHORT_VALUE_BYTES_MAX: usize = 1_024;
 /// The size of all long values in the commands of a run. The number of commands bounds the others.
 pub(crate) const LONG_BYTES_MAX: usize = 32 << 20;
 /// The bytes that a text shows of each end of a long value.
-const END_BYTES: usize = 16;
+const END_BYTES: usize = 8;
 
 /// A value as texts show it. One of more than 1,024 bytes becomes its two ends and its length.
 pub fn abridged<V: AsRef<[u8]> + ?Sized>(value: &V) -> Cow<'_, str> {
@@ -95,8 +95,8 @@ mod tests {
         let short = "x".repeat(SHORT_VALUE_BYTES_MAX);
         assert_eq!(abridged(&short), short);
         let long = format!("a{short}z");
-        assert_eq!(abridged(&long), "axxxxxxxxxxxxxxx…xxxxxxxxxxxxxxxz (1026 B)");
-        assert_eq!(abridged(&"值".repeat(400)), "值值值值值…值值值值值 (1200 B)");
+        assert_eq!(abridged(&long), "axxxxxxx…xxxxxxxz (1026 B)");
+        assert_eq!(abridged(&"值".repeat(400)), "值值…值值 (1200 B)");
     }
 
     #[test]
