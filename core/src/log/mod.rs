@@ -183,7 +183,6 @@ impl<S: Storage> RaftLog<S> {
     /// # Errors
     /// - [`StorageError::Compacted`] before the first index
     /// - [`StorageError::Unavailable`] after the last index
-    #[inline]
     pub fn slice(&self, low: u64, high: u64, max_size: u64) -> Result<Vec<Entry>, StorageError> {
         if low >= self.unstable.offset() && high <= self.last_index() + 1 {
             // This is the usual case: a follower that keeps up needs only entries that are still in

@@ -42,7 +42,6 @@ impl Majority {
     }
 
     /// Returns true if `id` is in the set.
-    #[inline]
     pub fn contains(&self, id: u64) -> bool {
         // For so few ids a plain loop is faster than a binary search, and than `slice::contains`.
         const FEW: usize = 16;
@@ -175,7 +174,6 @@ impl JointConfig {
     }
 
     /// Returns true if `id` is a voter in one of the halves.
-    #[inline]
     pub fn contains(&self, id: u64) -> bool {
         self.incoming.contains(id) || self.outgoing.contains(id)
     }

@@ -115,14 +115,12 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Sends an answer with this peer's term after all current data is on disk.
-    #[inline]
     pub(super) fn send_after_persist(&mut self, mut message: Message) {
         message.term = self.term;
         self.send_after_persist_with_own_term(message);
     }
 
     /// Sends an answer after all current data is on disk, and keeps its term.
-    #[inline]
     pub(super) fn send_after_persist_with_own_term(&mut self, mut message: Message) {
         message.from = self.id;
         if self.settings.async_persist {

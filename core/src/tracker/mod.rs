@@ -124,7 +124,6 @@ impl ProgressTracker {
     }
 
     /// Returns true if `id` is a voter or a learner.
-    #[inline]
     pub fn contains(&self, id: u64) -> bool {
         self.configuration.contains(id)
     }
@@ -147,7 +146,6 @@ impl ProgressTracker {
     }
 
     /// The progress of member `id`. Only a leader has it.
-    #[inline]
     pub fn get(&self, id: u64) -> Option<&Progress> {
         if self.members.len() > FEW {
             return self.search(id).ok().map(|position| &self.members[position].progress);
@@ -155,7 +153,6 @@ impl ProgressTracker {
         self.members.iter().find(|member| member.id == id).map(|member| &member.progress)
     }
 
-    #[inline]
     pub(crate) fn get_mut(&mut self, id: u64) -> Option<&mut Progress> {
         if self.members.len() > FEW {
             return self.search(id).ok().map(|position| &mut self.members[position].progress);
