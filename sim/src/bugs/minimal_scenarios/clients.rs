@@ -66,8 +66,8 @@ pub(super) const SCENARIOS: &[MinimalScenario] = &[
         73,
         ReadFreshness,
         voters_restart_in_a_lease,
-        "n1 is cut off with a lease: the others have promised not to vote for an election time- \
-         out. Both restart and know no leader, so they elect n2 at once. n2 commits its first \
+        "n1 is cut off with a lease: the others have promised not to vote for an election \
+         time-out. Both restart and know no leader, so they elect n2 at once. n2 commits its first \
          entry, and n1 serves a read without it.",
     ),
     minimal(
