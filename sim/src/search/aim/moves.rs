@@ -88,6 +88,17 @@ impl Move {
         })
     }
 
+    /// The class of the fault that these commands of the move begin; none if they end one.
+    pub(super) fn begun_fault(self, commands: &[Command]) -> Option<FaultClass> {
+        match (self, commands) {
+            (Self::Reconnect | Self::DeliverLate | Self::Deliver | Self::Restart, _)
+            | (_, [Command::Link { fault: LinkFault::Duplicate { permille: 0 }, .. }])
+            | (_, [Command::Disk { fault: DiskFault::Mend, .. }]) => None,
+            (_, [Command::CrashAt { .. }]) => Some(FaultClass::CrashPoints),
+            _ => self.class(),
+        }
+    }
+
     /// How often it is drawn, relative to the others. Moves that seldom fit have high weights.
     fn weight(self) -> u64 {
         match self {

@@ -134,11 +134,12 @@ impl Mover<'_> {
             if commands.is_empty() {
                 continue;
             }
+            self.strikes.extend(made.begun_fault(&commands).map(|class| (class, 1)));
             for command in commands {
                 let applied = world.apply(command);
                 debug_assert_eq!(applied, Ok(()), "{made:?}");
             }
-            return self.strikes.extend(made.class().map(|class| (class, 1)));
+            return;
         }
     }
 }
