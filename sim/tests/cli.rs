@@ -186,6 +186,17 @@ fn a_sweep_that_met_too_little_is_no_success() {
 }
 
 #[test]
+fn the_run_that_did_least_can_be_repeated() {
+    let sweep = run("sweep --seeds 0..80 --faults-for 2s --json").json();
+    for what in ["commits", "elections"] {
+        let least = &sweep["least"][what];
+        let (seed, style) = (&least["seed"], &least["style"]);
+        let again = run(&format!("run --seed {seed} --style {style} --faults-for 2s --json"));
+        assert_eq!(again.json()[what], least["count"], "{least}");
+    }
+}
+
+#[test]
 fn a_folder_that_cannot_be_made_is_refused_before_anything_is_run() {
     let file = folder("plain").join("file");
     fs::write(&file, "").unwrap();

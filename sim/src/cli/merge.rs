@@ -52,6 +52,9 @@ struct LeastSeeds {
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 struct SeedCount {
     seed: u64,
+    /// None for a plain seed.
+    #[serde(default)]
+    style: Option<u64>,
     count: u64,
 }
 

@@ -20,6 +20,9 @@ use crate::{BROKEN, CLEAN, TOO_LITTLE, files};
 /// A sweep with this number of seeds must meet every kind of fault and message.
 const SEEDS_OF_A_SWEEP: u64 = 1_000;
 
+/// The style of each seed.
+type Styles = BTreeMap<u64, u64>;
+
 /// A seed whose run broke an invariant.
 struct Failure {
     seed: u64,
@@ -42,7 +45,7 @@ pub(crate) fn sweep(args: &SweepArgs, out: &Output) -> Result<u8, String> {
     tell_command_of_panics();
 
     let start = Instant::now();
-    let (batch, failures) = run_seeds(&runner, planned, args, out)?;
+    let (batch, failures, styles) = run_seeds(&runner, planned, args, out)?;
     let short = if failures.is_empty() {
         shortfall(&batch, &runner.config, planned, args)
     } else {
@@ -69,7 +72,7 @@ pub(crate) fn sweep(args: &SweepArgs, out: &Output) -> Result<u8, String> {
         "violations": failures.len(),
         "failures": told.collect::<Vec<_>>(),
         "coverage": coverage_json(&batch.coverage),
-        "least": least_json(&batch),
+        "least": least_json(&batch, &styles),
         "undecided": batch.coverage.undecided(),
         "shortfall": short,
     }));
@@ -98,17 +101,18 @@ fn shortfall(batch: &Batch, trial: &RunConfig, planned: u64, args: &SweepArgs) -
 }
 
 /// Runs the `planned` seeds of this part round by round, and prints each failure when it is found.
+/// Also returns the styles of the aimed seeds that did least.
 fn run_seeds(
     runner: &SeedRunner,
     planned: u64,
     args: &SweepArgs,
     out: &Output,
-) -> Result<(Batch, Vec<Failure>), String> {
+) -> Result<(Batch, Vec<Failure>, Styles), String> {
     let (part, parts) = args.shard;
     let deadline = args.time.map(|time| Instant::now() + time);
     let mut progress = Progress::new(out, "seeds", planned);
     let (mut batch, mut guide, mut failures) = (Batch::default(), Guide::default(), Vec::new());
-    let (mut refused, mut enough, mut end) = (None, false, 0);
+    let (mut refused, mut enough, mut end, mut styles) = (None, false, 0, Styles::new());
     // A round with fewer runs than seeds has met the deadline.
     while !enough && batch.seeds == end && end < planned {
         let round = (!args.plain).then(|| guide.round());
@@ -121,7 +125,9 @@ fn run_seeds(
                 Err(error) => refused = Some(error),
                 Ok((run, failure)) => {
                     guide.learn(&run);
+                    styles.extend((!args.plain).then_some((run.verdict.scenario.seed, run.style)));
                     batch.add(run.verdict);
+                    styles.retain(|seed, _| batch.least.iter().flatten().any(|of| of.0 == *seed));
                     if let Some(failure) = failure {
                         progress.clear();
                         refused = say_failure(&failure, args.out.as_deref(), out).err();
@@ -135,7 +141,7 @@ fn run_seeds(
         });
     }
     progress.clear();
-    refused.map_or(Ok((batch, failures)), Err)
+    refused.map_or(Ok((batch, failures, styles)), Err)
 }
 
 /// Runs a seed, and shrinks its scenario if it fails. Without a round the seed is plain.
@@ -277,8 +283,8 @@ fn coverage_json(coverage: &Coverage) -> Value {
     json
 }
 
-fn least_json(batch: &Batch) -> Value {
-    let seed = |(seed, count)| json!({ "seed": seed, "count": count });
+fn least_json(batch: &Batch, styles: &Styles) -> Value {
+    let seed = |(seed, count)| json!({ "seed": seed, "style": styles.get(&seed), "count": count });
     match batch.least {
         None => Value::Null,
         Some([commits, elections, reads]) => json!({
