@@ -9,7 +9,7 @@
 use std::time::Instant;
 
 use raft_sim::judge::judge;
-use raft_sim::sharing::trace::{Header, Trace};
+use raft_sim::sharing::trace::{Header, Trace, verify};
 use raft_sim::{
     ClusterVariant, Command, Op, Outcome, Reply, Scenario, ScenarioError, TimedCommand, Timeline,
     TimelineError, World,
@@ -117,7 +117,7 @@ fn long_values_without_end() {
 
 #[test]
 fn a_long_run_that_is_judged() {
-    grows_with_its_size("judged seconds", scaled(2_000), 400 * MB, |seconds| {
+    grows_with_its_size("judged seconds", scaled(3_600), 400 * MB, |seconds| {
         let verdict = judge(&busy_writer(seconds), ClusterVariant::default()).unwrap();
         assert_eq!(verdict.violation, None);
         assert!(verdict.coverage.commits() > 100 * seconds);
@@ -175,6 +175,20 @@ fn the_trace_of_the_largest_request_has_short_lines() {
     let lines: Vec<String> = trace.skip(1).collect();
     assert!(lines.iter().any(|line| line.contains("MsgApp") && line.contains(" B)")));
     assert!(lines.iter().all(|line| line.len() < 10_000));
+}
+
+#[test]
+fn a_trace_with_a_full_append_of_escaped_bytes_can_be_verified() {
+    let put =
+        |number| request(number, Op::Put { key: "k".into(), value: "\u{1}".repeat(39 << 10) });
+    let mut commands = vec![TimedCommand { at_us: 0, command: Command::Crash { peer: 3 } }];
+    commands.extend((0..30).map(|number| TimedCommand { at_us: 3 * SECOND, command: put(number) }));
+    commands.push(TimedCommand { at_us: 6 * SECOND, command: Command::Restart { peer: 3 } });
+    let scenario = Scenario { peers: 3, commands, ..Scenario::new(1) };
+    let header = Header { until_us: 8 * SECOND, ..Header::new(&scenario) };
+    let lines: Vec<String> = Trace::new(header).unwrap().collect();
+    assert!(lines[1..].iter().any(|line| line.len() > 4 << 20));
+    verify(&mut lines.join("\n").as_bytes()).unwrap();
 }
 
 #[test]

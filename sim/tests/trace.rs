@@ -117,7 +117,7 @@ fn a_head_that_cannot_be_run_is_refused() {
     let long = vec![b'x'; HEADER_BYTES_MAX + 3];
     assert!(matches!(verify(&mut &long[..]), Err(TraceError::Long(1))));
     let mut long = lines(&scenario());
-    long[3] = "x".repeat(3 << 20);
+    long[3] = "x".repeat(9 << 20);
     assert!(matches!(compare(&long), Err(TraceError::Long(4))));
     assert!(matches!(verify(&mut &b"\xff\n"[..]), Err(TraceError::Header(_))));
 }

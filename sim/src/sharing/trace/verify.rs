@@ -11,8 +11,8 @@ use crate::scenario::ScenarioError;
 use crate::sharing::origin::{FIRST_VERSION, PROGRAM_VERSION};
 use crate::world::World;
 
-/// Longest line except for the first. It can hold the longest request with every letter escaped.
-const LINE_BYTES_MAX: usize = 2 << 20;
+/// Longest line except for the first. It can hold an append of the usual 1 MiB with every byte escaped.
+const LINE_BYTES_MAX: usize = 8 << 20;
 /// Most letters of a line that an error shows.
 const SHOWN_CHARS_MAX: usize = 2_000;
 
