@@ -245,7 +245,7 @@ impl LeastSeeds {
     }
 
     fn seeds(self) -> [(u64, u64); 3] {
-        [self.commits, self.elections, self.reads].map(|SeedCount { seed, count }| (seed, count))
+        [self.commits, self.elections, self.reads].map(|least| (least.seed, least.count))
     }
 }
 
