@@ -232,11 +232,11 @@ impl Catalogue {
 
 impl Peer {
     /// A text with all state that influences the future of the peer. It does not contain clocks,
-    /// because no timer fires by itself, nor the numbers of `Ready`s, settings and random numbers.
+    /// because no timer fires by itself, nor the numbers of `Ready`s, rules and random numbers.
     fn key(&self) -> String {
         let raft = format!("{:?}", self.node.raft());
         let (_clocks, raft) = raft.split_once("role: ").unwrap();
-        let (raft, _settings) = raft.split_once("settings: ").unwrap();
+        let (raft, _rules) = raft.split_once(" rules: ").unwrap();
         let mut key = String::from(raft);
         for ready in &self.unwritten {
             let _ = write!(key, " {:?} {:?}", ready.hard_state, ready.entries);
