@@ -4,19 +4,18 @@
 //! the links and the peers. A browser lays out and paints a whole drawing anew as soon as one thing in it
 //! changes, and that takes longer than everything else on the page.
 
-use std::collections::{HashMap, VecDeque};
 use std::f64::consts::TAU;
 use std::rc::Rc;
 
-use wasm_bindgen::JsCast;
-use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, window};
+use web_sys::CanvasRenderingContext2d;
 
 use super::geometry::Point;
-use super::message_icon::{Look, REACH};
+use super::message_icon::Look;
+use super::sprites::{Sprite, Sprites};
 use crate::widgets::canvas::{Colours, Paper};
 
-/// So many messages are kept painted at least.
-const KEPT: usize = 64;
+/// More messages have no tails. They cover each other's, and a tail takes longer to paint than its message.
+const TAILED_MAX: usize = 100;
 
 /// What moves, as it is at a moment.
 #[derive(Default)]
@@ -45,96 +44,30 @@ pub(super) struct Timer {
     pub(super) odd: bool,
 }
 
-/// A canvas with one message.
-type Painted = Rc<(HtmlCanvasElement, CanvasRenderingContext2d)>;
-
-/// Messages that were painted once, to be copied: most look alike.
-#[derive(Default)]
-pub(super) struct PaintedMessages {
-    colours: Rc<Colours>,
-    /// Real pixels a unit of the picture.
-    scale: f64,
-    painted: HashMap<Rc<Look>, Painted>,
-    /// The oldest first. A browser takes long to make a canvas, so a new message takes the oldest one.
-    order: VecDeque<Rc<Look>>,
-    /// How many are kept: more than are on their way, or each would be painted anew in each frame.
-    room: usize,
-}
-
-impl PaintedMessages {
-    /// Paints all that moves. `unit` is the number of pixels of a unit.
-    pub(super) fn paint(
-        &mut self,
-        paper: &Paper,
-        moving: &Moving,
-        unit: f64,
-        colours: &Rc<Colours>,
-    ) -> Option<()> {
-        let scale = paper.ratio * unit;
-        if self.colours != *colours || self.scale.to_bits() != scale.to_bits() {
-            *self = Self { colours: Rc::clone(colours), scale, ..Self::default() };
-        }
-        let context = &paper.context;
-        context.set_transform(scale, 0.0, 0.0, scale, 0.0, 0.0).ok()?;
-        moving.timers.iter().try_for_each(|each| timer(context, each, colours))?;
+/// Paints all that moves. `unit` is the number of pixels of a unit.
+pub(super) fn paint(
+    paper: &Paper,
+    moving: &Moving,
+    unit: f64,
+    colours: &Rc<Colours>,
+    sprites: &mut Sprites,
+) -> Option<()> {
+    let (context, scale) = (&paper.context, paper.ratio * unit);
+    context.set_transform(scale, 0.0, 0.0, scale, 0.0, 0.0).ok()?;
+    moving.timers.iter().try_for_each(|each| timer(context, each, colours))?;
+    if moving.messages.len() <= TAILED_MAX {
         tails(context, moving, colours);
-        // Whole pixels: what was painted is copied and not blurred.
-        context.set_transform(1.0, 0.0, 0.0, 1.0, 0.0, 0.0).ok()?;
-        let (left, top) = self.middle();
-        self.room = KEPT.max(moving.messages.len() * 3 / 2);
-        // Heartbeats follow each other, and look alike.
-        let mut last: Option<(&Look, Painted)> = None;
-        for MovingMessage { look, at, .. } in &moving.messages {
-            let (x, y) = ((at.x * scale).round() - left, (at.y * scale).round() - top);
-            let painted = match last.take() {
-                Some((shown, painted)) if shown == look => painted,
-                _ => self.painted(look)?,
-            };
-            let (_, painted) = last.insert((look, painted));
-            context.draw_image_with_html_canvas_element(&painted.0, x, y).ok()?;
-        }
-        Some(())
     }
-
-    /// The middle of a canvas with a message, in whole real pixels.
-    fn middle(&self) -> (f64, f64) {
-        ((REACH.0 * self.scale).ceil(), (REACH.1 * self.scale).ceil())
+    // Whole pixels: what was painted is copied and not blurred.
+    context.set_transform(1.0, 0.0, 0.0, 1.0, 0.0, 0.0).ok()?;
+    let cards = moving.messages.iter().filter(|message| !message.look.is_dot()).count();
+    sprites.prepare(colours, scale, cards);
+    for MovingMessage { look, at, .. } in &moving.messages {
+        let Sprite { canvas, middle, .. } = sprites.of(look)?;
+        let (x, y) = ((at.x * scale).round() - middle.0, (at.y * scale).round() - middle.1);
+        context.draw_image_with_html_canvas_element(canvas, x, y).ok()?;
     }
-
-    fn painted(&mut self, look: &Look) -> Option<Painted> {
-        if let Some(painted) = self.painted.get(look) {
-            return Some(Rc::clone(painted));
-        }
-        let middle = self.middle();
-        let canvas = if self.order.len() < self.room {
-            Rc::new(new_canvas(middle)?)
-        } else {
-            self.order.pop_front().and_then(|oldest| self.painted.remove(&oldest))?
-        };
-        let context = &canvas.1;
-        context.save();
-        context.set_transform(1.0, 0.0, 0.0, 1.0, 0.0, 0.0).ok()?;
-        context.clear_rect(0.0, 0.0, middle.0 * 2.0, middle.1 * 2.0);
-        context.set_transform(self.scale, 0.0, 0.0, self.scale, middle.0, middle.1).ok()?;
-        let done = look.paint(context, &self.colours);
-        context.restore();
-        done?;
-        let look = Rc::new(look.clone());
-        self.order.push_back(Rc::clone(&look));
-        self.painted.insert(look, Rc::clone(&canvas));
-        Some(canvas)
-    }
-}
-
-fn new_canvas(middle: (f64, f64)) -> Option<(HtmlCanvasElement, CanvasRenderingContext2d)> {
-    let canvas = window()?.document()?.create_element("canvas").ok()?;
-    let canvas: HtmlCanvasElement = canvas.dyn_into().ok()?;
-    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a few pixels")]
-    let side = |half: f64| (half * 2.0) as u32;
-    canvas.set_width(side(middle.0));
-    canvas.set_height(side(middle.1));
-    let context = canvas.get_context("2d").ok()??.dyn_into().ok()?;
-    Some((canvas, context))
+    Some(())
 }
 
 /// Short lines that show where messages come from, also in a picture that stands still.

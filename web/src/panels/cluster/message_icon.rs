@@ -11,6 +11,8 @@ use crate::widgets::picture::HEART;
 
 /// How far a message reaches from its middle, with all that is around it.
 pub(super) const REACH: (f64, f64) = (60.0, 27.0);
+/// The same for a [dot](Look::is_dot).
+pub(super) const DOT_REACH: (f64, f64) = (11.0, 11.0);
 pub(super) const CROWN: &str = "M-13 8-15-6l8 5.5L0-10l7 9.5L15-6 13 8Z";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -106,6 +108,12 @@ impl Look {
 
     pub(super) fn is_beat(&self) -> bool {
         matches!(self.shape, Shape::Heartbeat | Shape::Beat)
+    }
+
+    /// Returns true for a small sign without words and marks. Most messages are one of a few such signs.
+    pub(super) fn is_dot(&self) -> bool {
+        let is_small = self.is_beat() || matches!(self.shape, Shape::Stored | Shape::Refused);
+        is_small && !(self.lost || self.held || self.selected)
     }
 
     fn is_code(&self) -> bool {

@@ -9,6 +9,7 @@ mod model;
 mod network;
 mod peer;
 mod pointer;
+mod sprites;
 mod tooltip;
 
 use std::rc::Rc;

@@ -6,8 +6,9 @@ use std::rc::Rc;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-use super::animation::{Moving, PaintedMessages};
+use super::animation::{Moving, paint};
 use super::geometry::{Point, tenths};
+use super::sprites::Sprites;
 use crate::widgets::canvas::{Room, paper, use_colours};
 
 /// A pointer this near to the middle of a message points to it, in units of the picture.
@@ -45,7 +46,7 @@ pub(super) fn use_animation_layer(
 ) -> AnimationLayer {
     let (canvas, element) = (use_node_ref(), use_node_ref());
     let colours = use_colours();
-    let painted = use_mut_ref(PaintedMessages::default);
+    let sprites = use_mut_ref(Sprites::default);
     let tooltip = use_memo((), |()| Tooltip::default());
     let renew = {
         let (tooltip, places, element) = (Rc::clone(&tooltip), places.clone(), element.clone());
@@ -55,7 +56,7 @@ pub(super) fn use_animation_layer(
         let (canvas, renew) = (canvas.clone(), Rc::clone(&renew));
         use_effect(move || {
             if let Some(paper) = paper(&canvas, room.size) {
-                painted.borrow_mut().paint(&paper, &moving, room.unit, &colours);
+                paint(&paper, &moving, room.unit, &colours, &mut sprites.borrow_mut());
             }
             let of_peers = moving.messages.iter().filter(|message| message.id > 0);
             *places.0.borrow_mut() = of_peers.map(|message| (message.id, message.at)).collect();

@@ -6,8 +6,8 @@
 
 use std::collections::VecDeque;
 
-use wasm_bindgen::JsValue;
-use web_sys::{Document, Element};
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{Document, Element, HtmlElement};
 
 use super::model::{Cell, LogView};
 use crate::i18n::Lang;
@@ -35,7 +35,7 @@ struct EntryLook {
 /// The place of an entry in one row. It is empty where the log has no entry.
 struct Place {
     element: Element,
-    entry: Option<(Element, EntryLook)>,
+    entry: Option<(HtmlElement, EntryLook)>,
     /// The class that says why there is no entry.
     gap: &'static str,
 }
@@ -173,7 +173,7 @@ impl Place {
         };
         let (button, last) = match last {
             Some((button, last)) => (button, Some(last)),
-            None => (document()?.create_element("button")?, None),
+            None => (document()?.create_element("button")?.unchecked_into(), None),
         };
         look.draw(&button, last.as_ref())?;
         if last.is_none() {
@@ -185,62 +185,79 @@ impl Place {
 }
 
 impl EntryLook {
-    /// Changes what differs from `last`.
-    fn draw(&self, button: &Element, last: Option<&Self>) -> Result<(), JsValue> {
-        let known = last.map(Self::attributes);
-        for (at, (name, value)) in self.attributes().into_iter().enumerate() {
-            if known.as_ref().is_none_or(|known| known[at].1 != value) {
-                button.set_attribute(name, &value)?;
-            }
+    /// Changes what differs from `last`. Each text that goes to the browser is decoded there, names of
+    /// attributes too, so nothing is set twice.
+    fn draw(&self, button: &HtmlElement, last: Option<&Self>) -> Result<(), JsValue> {
+        let Self { cell, row, selected, is_entrance, lang, .. } = self;
+        let differs = |same: &dyn Fn(&Self) -> bool| !last.is_some_and(same);
+        if differs(&|last| (last.cell.term, last.marks()) == (cell.term, self.marks())) {
+            let marks = self.marks().into_iter().flatten();
+            button.set_class_name(
+                &marks.fold(format!("cell {}", term_class(cell.term)), |a, b| a + b),
+            );
         }
-        let content = |look: &Self| (look.starts.then_some(look.cell.term), look.cell.text.clone());
-        if last.map(content) != Some(content(self)) {
-            self.write(button)?;
+        if differs(&|last| (&last.cell, last.lang) == (cell, *lang)) {
+            button.set_attribute("aria-label", &describe(cell, *lang))?;
+        }
+        if differs(&|last| last.selected == *selected) {
+            button.set_attribute("aria-pressed", if *selected { "true" } else { "false" })?;
+        }
+        if differs(&|last| (last.row, last.cell.index) == (*row, cell.index)) {
+            button.set_attribute("data-place", &format!("{row}-{}", cell.index))?;
+        }
+        if differs(&|last| last.is_entrance == *is_entrance) {
+            button.set_tab_index(if *is_entrance { 0 } else { -1 });
+        }
+        // The first entry in sight gets the number of its term whenever the window moves.
+        let keeps_text = |last: &Self| last.cell.text == cell.text && last.term_shown().is_none();
+        if differs(&|last| (&last.cell.text, last.term_shown()) == (&cell.text, self.term_shown()))
+        {
+            if differs(&keeps_text) {
+                self.write_text(button)?;
+            }
+            self.write_term(button)?;
         }
         Ok(())
     }
 
-    fn attributes(&self) -> [(&'static str, String); 5] {
-        let Self { cell, row, starts, ends, selected, marked, is_entrance, lang } = self;
-        let mut class = format!("cell {}", term_class(cell.term));
-        let marks = [
-            (if cell.committed { " committed" } else { " stored" }, true),
-            (" end", *ends),
-            (" start", *starts),
-            (" unstable", cell.stable == Some(false)),
-            (" waiting", cell.committed && !cell.applied),
-            (" doomed", cell.conflict.is_some()),
-            (" chosen", *selected),
-            (" marked", *marked),
-        ];
-        marks.iter().filter(|(_, is_so)| *is_so).for_each(|(mark, _)| class += mark);
+    /// Its classes, each after a space.
+    fn marks(&self) -> [Option<&'static str>; 8] {
+        let Self { cell, starts, ends, selected, marked, .. } = self;
         [
-            ("class", class),
-            ("aria-label", describe(cell, *lang)),
-            ("aria-pressed", if *selected { "true" } else { "false" }.into()),
-            ("data-place", format!("{row}-{}", cell.index)),
-            ("tabindex", if *is_entrance { "0" } else { "-1" }.into()),
+            Some(if cell.committed { " committed" } else { " stored" }),
+            ends.then_some(" end"),
+            starts.then_some(" start"),
+            (cell.stable == Some(false)).then_some(" unstable"),
+            (cell.committed && !cell.applied).then_some(" waiting"),
+            cell.conflict.map(|_| " doomed"),
+            selected.then_some(" chosen"),
+            marked.then_some(" marked"),
         ]
     }
 
-    /// The number of the term where it starts, and what the entry does.
-    fn write(&self, button: &Element) -> Result<(), JsValue> {
+    fn term_shown(&self) -> Option<u64> {
+        self.starts.then_some(self.cell.term)
+    }
+
+    /// Replaces the content of the button by what the entry does.
+    fn write_text(&self, button: &Element) -> Result<(), JsValue> {
         let document = document()?;
-        button.set_text_content(None);
-        if self.starts {
-            let term = document.create_element("b")?;
-            term.set_text_content(Some(&self.cell.term.to_string()));
-            button.append_child(&term)?;
-        }
         let text = document.create_element("span")?;
         if self.cell.text.is_empty() {
-            let sign = crown(&document)?;
-            text.append_child(&sign)?;
+            text.append_child(&crown(&document)?.into())?;
         } else {
             text.set_text_content(Some(&self.cell.text));
         }
-        button.append_child(&text)?;
+        button.replace_children_with_node_1(&text);
         Ok(())
+    }
+
+    /// Puts the number of the term before the text, if the term starts here.
+    fn write_term(&self, button: &Element) -> Result<(), JsValue> {
+        let Some(term) = self.term_shown() else { return Ok(()) };
+        let number = document()?.create_element("b")?;
+        number.set_text_content(Some(&term.to_string()));
+        button.prepend_with_node_1(&number)
     }
 }
 

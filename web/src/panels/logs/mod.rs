@@ -2,6 +2,7 @@
 
 mod entries;
 mod model;
+mod pace;
 mod recorded;
 
 use wasm_bindgen::JsCast;
@@ -10,7 +11,9 @@ use yew::prelude::*;
 
 use self::entries::Entries;
 use self::model::{Cell, Copies, LogRow, LogView};
+use self::pace::Pace;
 use crate::i18n::Lang;
+use crate::platform::animation_frame::now_ms;
 use crate::ui::{PanelProps, Selection, UiAction, use_view};
 use crate::view::PtrEq;
 use crate::widgets::canvas::{Room, use_room};
@@ -186,6 +189,8 @@ fn Grid(props: &GridProps) -> Html {
             }
         })
     };
+    let pace = use_mut_ref(Pace::default);
+    let busy = pace.borrow_mut().is_busy(view.newest, now_ms()).then_some("busy");
     let class = match view.lanes.len() {
         0..=5 => "",
         6 | 7 => "seven",
@@ -193,7 +198,7 @@ fn Grid(props: &GridProps) -> Html {
     };
     html! {
         <div
-            class={classes!("grid", class)} role="grid" aria-label={lang.log_label()} ref={grid}
+            class={classes!("grid", class, busy)} role="grid" aria-label={lang.log_label()} ref={grid}
             onclick={select} onkeydown={Callback::from(|event| move_focus(&event))}
         >
             <div class="row indices" role="row">

@@ -141,10 +141,18 @@ fn Picture(props: &PictureProps) -> Html {
             { for view.bands.iter().enumerate().map(|(at, each)| band(each, (top, height), words(at, each))) }
             if place.is_none() {
                 { for view.signs.iter().map(|each| sign(*each)) }
-                { for view.writes.iter().map(|at| html! {
-                    <rect class="write" x={percent(*at)} y="41" width="2" height="5" rx="1" />
-                }) }
+                { writes(&view.writes) }
             }
+        </svg>
+    }
+}
+
+/// A notch for each write. They are one element, because there may be 160 and all move as the run grows.
+fn writes(places: &[u64]) -> Html {
+    let notches: String = places.iter().map(|at| format!("M{at} 1v3")).collect();
+    html! {
+        <svg y="41" height="5" viewBox={format!("0 0 {WIDTH} 5")} preserveAspectRatio="none">
+            <path class="writes" d={notches} />
         </svg>
     }
 }

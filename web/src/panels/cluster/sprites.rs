@@ -1,0 +1,103 @@
+//! Messages that were painted once, to be copied in every frame: most look alike.
+
+use std::collections::{HashMap, VecDeque};
+use std::rc::Rc;
+
+use wasm_bindgen::JsCast;
+use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, window};
+
+use super::message_icon::{DOT_REACH, Look, REACH};
+use crate::widgets::canvas::Colours;
+
+/// So many cards are kept at least.
+const KEPT: usize = 64;
+
+/// A canvas with one message.
+pub(super) struct Sprite {
+    pub(super) canvas: HtmlCanvasElement,
+    /// Half of its size, in whole real pixels.
+    pub(super) middle: (f64, f64),
+    context: CanvasRenderingContext2d,
+}
+
+/// The sprites of one theme and size.
+#[derive(Default)]
+pub(super) struct Sprites {
+    colours: Rc<Colours>,
+    /// Real pixels a unit of the picture.
+    scale: f64,
+    /// There are few kinds of dots, so all are kept. Their canvases are small, because a copy takes time
+    /// for empty pixels, too.
+    dots: Vec<(Look, Sprite)>,
+    /// All other messages.
+    cards: HashMap<Rc<Look>, Sprite>,
+    /// The oldest card first. A browser takes long to make a canvas, so a new card takes the oldest one.
+    order: VecDeque<Rc<Look>>,
+    /// How many cards are kept: more than are on their way, or each would be painted anew in each frame.
+    room: usize,
+}
+
+impl Sprites {
+    /// Begins a frame with this number of messages that are no dots.
+    pub(super) fn prepare(&mut self, colours: &Rc<Colours>, scale: f64, cards: usize) {
+        if self.colours != *colours || self.scale.to_bits() != scale.to_bits() {
+            *self = Self { colours: Rc::clone(colours), scale, ..Self::default() };
+        }
+        self.room = KEPT.max(cards * 3 / 2);
+    }
+
+    /// The sprite of a message; none if the browser refuses to paint it.
+    pub(super) fn of(&mut self, look: &Look) -> Option<&Sprite> {
+        if look.is_dot() { self.dot(look) } else { self.card(look) }
+    }
+
+    fn dot(&mut self, look: &Look) -> Option<&Sprite> {
+        let known = self.dots.iter().position(|(dot, _)| dot == look);
+        if known.is_none() {
+            let sprite = Sprite::new(DOT_REACH, self.scale)?;
+            sprite.paint(look, self.scale, &self.colours)?;
+            self.dots.push((look.clone(), sprite));
+        }
+        Some(&self.dots[known.unwrap_or(self.dots.len() - 1)].1)
+    }
+
+    fn card(&mut self, look: &Look) -> Option<&Sprite> {
+        if !self.cards.contains_key(look) {
+            let sprite = if self.order.len() < self.room {
+                Sprite::new(REACH, self.scale)?
+            } else {
+                self.order.pop_front().and_then(|oldest| self.cards.remove(&oldest))?
+            };
+            sprite.paint(look, self.scale, &self.colours)?;
+            let look = Rc::new(look.clone());
+            self.order.push_back(Rc::clone(&look));
+            self.cards.insert(look, sprite);
+        }
+        self.cards.get(look)
+    }
+}
+
+impl Sprite {
+    fn new(reach: (f64, f64), scale: f64) -> Option<Self> {
+        let middle = ((reach.0 * scale).ceil(), (reach.1 * scale).ceil());
+        let canvas = window()?.document()?.create_element("canvas").ok()?;
+        let canvas: HtmlCanvasElement = canvas.dyn_into().ok()?;
+        #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a few pixels")]
+        let side = |half: f64| (half * 2.0) as u32;
+        canvas.set_width(side(middle.0));
+        canvas.set_height(side(middle.1));
+        let context = canvas.get_context("2d").ok()??.dyn_into().ok()?;
+        Some(Self { canvas, middle, context })
+    }
+
+    /// Replaces what the canvas shows.
+    fn paint(&self, look: &Look, scale: f64, colours: &Colours) -> Option<()> {
+        let Self { context, middle, .. } = self;
+        context.clear_rect(0.0, 0.0, middle.0 * 2.0, middle.1 * 2.0);
+        context.save();
+        let placed = context.set_transform(scale, 0.0, 0.0, scale, middle.0, middle.1);
+        let done = placed.ok().and_then(|()| look.paint(context, colours));
+        context.restore();
+        done
+    }
+}
