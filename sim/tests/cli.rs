@@ -48,6 +48,70 @@ fn folder(name: &str) -> PathBuf {
     folder
 }
 
+/// Five peers, and the first election.
+const QUIET: &str = r#"{"version":1,"seed":1,"peers":5}"#;
+
+#[test]
+fn a_workload_becomes_commands_that_repeat_its_run() {
+    let file = folder("workload").join("busy.json");
+    let file = file.to_str().unwrap();
+    let args = ["workload", "-", "--kind", "counter", "--seconds", "5", "--out", file, "--json"];
+    let loaded = run_with(&args, QUIET);
+    assert_eq!(loaded.code, 0, "{loaded:?}");
+    assert!(loaded.json()["requests"].as_u64() > Some(20), "{loaded:?}");
+    assert_eq!(loaded.json()["requests"], loaded.json()["commands"]);
+    assert!(fs::read_to_string(file).unwrap().contains(r#""cas""#));
+    assert_eq!(run_with(&["run", file, "--json"], "").json()["digest"], loaded.json()["digest"]);
+}
+
+#[test]
+fn a_workload_shows_a_bug_that_needs_clients_and_ends_at_a_broken_rule() {
+    assert_eq!(run_with(&["run", "-", "--bug", "63"], QUIET).code, 0);
+    let counter = run_with(&["workload", "-", "--bug", "63", "--kind", "counter"], QUIET);
+    assert_eq!(counter.code, 1, "{counter:?}");
+    // Bug 2 shows at the first campaign.
+    let early = run_with(&["workload", "-", "--bug", "2", "--seconds", "600", "--json"], QUIET);
+    assert!(early.code == 1 && early.json()["requests"].as_u64() < Some(10), "{early:?}");
+}
+
+#[test]
+fn a_comparison_names_the_first_event_that_differs() {
+    let pre_vote = !Scenario::new(1).settings.pre_vote;
+    let [other, same] = [pre_vote, !pre_vote].map(|on| format!("pre_vote={on}"));
+    let compared = run_with(&["compare", "-", "--with", &other, "--with", &same, "--json"], QUIET);
+    assert_eq!(compared.code, 0, "{compared:?}");
+    let all = compared.json();
+    let [other, same] = [&all["others"][0], &all["others"][1]];
+    let events = ["without", "with"].map(|run| other["difference"][run].as_str().unwrap());
+    assert_eq!(events.map(|event| event.contains("MsgRequestPreVote")), [!pre_vote, pre_vote]);
+    assert_eq!((&same["difference"], &same["run"]), (&Value::Null, &all["run"]));
+
+    let buggy = run_with(&["compare", "-", "--with", "bug=2"], QUIET);
+    assert!(buggy.code == 1 && buggy.out.starts_with("no rule is broken"), "{buggy:?}");
+    let every = run_with(&["compare", "-"], QUIET);
+    assert!(
+        every.out.contains("with reads=lease:") && every.out.contains("with fifo="),
+        "{every:?}"
+    );
+}
+
+#[test]
+fn a_wrong_change_or_workload_is_refused_before_anything_runs() {
+    for (args, reason) in [
+        ("compare --seed 1 --with pre_vote", "a change is"),
+        ("compare --seed 1 --with reads=fast", "a change is"),
+        ("compare --seed 1 --with bug=999", "there is no bug"),
+        ("compare --seed 1 --with loss_permille=2000", "loss_permille=2000: "),
+        ("compare --seed 1 --with latency_us=9..3", "latency_us=9..3: "),
+        ("workload --seed 1 --kind all", "none of conflict"),
+        ("workload --seed 1 --clients 9", "1..=8"),
+    ] {
+        let refused = run(args);
+        assert!(refused.code == 2 && refused.err.contains(reason), "{args}: {refused:?}");
+        assert_eq!(refused.out, "");
+    }
+}
+
 #[test]
 fn help_shows_examples_and_exit_codes() {
     let help = run("--help");

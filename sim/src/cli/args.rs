@@ -1,7 +1,9 @@
 //! The command line.
 
+mod compare;
 mod peers;
 mod record;
+mod workload;
 
 use std::num::NonZeroUsize;
 use std::ops::Range;
@@ -12,8 +14,10 @@ use clap::{Parser, Subcommand};
 use raft_sim::bugs::Bug;
 use raft_sim::{FaultClass, NemesisSettings};
 
+pub(crate) use self::compare::{CompareArgs, written};
 pub(crate) use self::peers::PeersArgs;
 pub(crate) use self::record::{RecordArgs, with_go_flags};
+pub(crate) use self::workload::WorkloadArgs;
 
 const THREADS_MAX: usize = 1_024;
 
@@ -68,6 +72,10 @@ pub(crate) enum Action {
     Run(RunArgs),
     /// Run a scenario and tell what happened
     Replay(ReplayArgs),
+    /// Add clients to a scenario, and judge it
+    Workload(WorkloadArgs),
+    /// Run a scenario again with one setting changed, and find the first event that differs
+    Compare(CompareArgs),
     /// Reduce a scenario that fails to the little that it takes
     Shrink(ShrinkArgs),
     /// Run many seeds: faults of all kinds, then healing

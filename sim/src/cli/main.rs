@@ -7,6 +7,7 @@
 //! | `files.rs` | scenarios from files and links, and links to the page |
 //! | `run.rs` | `run`, `replay`, `shrink`, `report`: one scenario |
 //! | `trace.rs` | `trace`, `verify`: one scenario, line by line |
+//! | `workload.rs`, `compare.rs` | one scenario with clients added, or with one setting changed |
 //! | `record.rs` | the tests of a lab, recorded |
 //! | `play.rs`, `findings.rs` | a recording, and the rules that it breaks |
 //! | `peers/` | the search for a run that breaks the user's Raft |
@@ -25,6 +26,8 @@ fn main() {}
 mod args;
 #[cfg(not(target_arch = "wasm32"))]
 mod bench;
+#[cfg(not(target_arch = "wasm32"))]
+mod compare;
 #[cfg(not(target_arch = "wasm32"))]
 mod files;
 #[cfg(not(target_arch = "wasm32"))]
@@ -49,6 +52,8 @@ mod run;
 mod sweep;
 #[cfg(not(target_arch = "wasm32"))]
 mod trace;
+#[cfg(not(target_arch = "wasm32"))]
+mod workload;
 #[cfg(not(target_arch = "wasm32"))]
 mod zoo;
 
@@ -84,6 +89,8 @@ fn main() -> std::process::ExitCode {
         Action::Peers(args) => peers::peers(&args, &out),
         Action::Run(args) => run::run(&args, &out),
         Action::Replay(args) => run::replay(&args, &out),
+        Action::Workload(args) => workload::workload(&args, &out),
+        Action::Compare(args) => compare::compare(&args, &out),
         Action::Shrink(args) => run::shrink(&args, &out),
         Action::Sweep(args) => sweep::sweep(&args, &out),
         Action::Merge(args) => merge::merge(&args, &out),

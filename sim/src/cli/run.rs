@@ -13,7 +13,7 @@ use crate::output::{Output, Progress, code, counted, print, violation_json};
 use crate::{BROKEN, CLEAN, files};
 
 /// Runs a scenario. Runs it twice if its bug shows only in the difference between two runs.
-fn judged(scenario: &Scenario, trial: &RunConfig) -> Result<Verdict, String> {
+pub(crate) fn judged(scenario: &Scenario, trial: &RunConfig) -> Result<Verdict, String> {
     let refuse = |error: ScenarioError| error.to_string();
     let verdict = judge(scenario, trial.variant).map_err(refuse)?;
     let twice = scenario.bug.and_then(Bug::by_id).is_some_and(Bug::shows_twice);

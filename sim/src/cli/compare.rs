@@ -1,0 +1,116 @@
+//! The command `compare`: a run beside the same one with one setting changed.
+
+use raft_sim::comparison::{Comparison, Divergence, EventSummary, SettingChange};
+use raft_sim::judge::Verdict;
+use raft_sim::{EventKind, Scenario, ScenarioError, Timeline, World};
+use serde_json::{Value, json};
+
+use crate::args::{CompareArgs, SeedOptions, written};
+use crate::output::{Output, code, seconds};
+use crate::run::judged;
+use crate::{BROKEN, files};
+
+/// The runs advance in steps of this length, so that neither forgets an event before it is compared.
+const STEP_US: u64 = 100_000;
+
+pub(crate) fn compare(args: &CompareArgs, out: &Output) -> Result<u8, String> {
+    let (scenario, trial) = files::scenario(&args.which)?;
+    let changes =
+        if args.with.is_empty() { SettingChange::all(&scenario) } else { args.with.clone() };
+    let refuse = |change, error: ScenarioError| format!("{}: {error}", written(change));
+    for &change in &changes {
+        change.apply_to(&scenario).validate().map_err(|error| refuse(change, error))?;
+    }
+    let first = judged(&scenario, &trial)?;
+    out.say_verdict(&first, &args.which.words());
+    let mut codes = vec![code(&first)];
+    let mut others = Vec::new();
+    for change in changes {
+        let changed = change.apply_to(&scenario);
+        let bug = changed.bug.and_then(raft_sim::bugs::Bug::by_id);
+        let verdict =
+            judged(&changed, &files::trial(&SeedOptions { bug, ..args.which.drawn.clone() })?)?;
+        let end_us = first.virtual_us.max(verdict.virtual_us);
+        let found = divergence(&scenario, change, end_us).map_err(|error| refuse(change, error))?;
+        out.say(&format!("\nwith {}:", written(change)));
+        say_divergence(found.as_ref(), out);
+        out.say_verdict(&verdict, "");
+        codes.push(code(&verdict));
+        others.push(other_json(change, found.as_ref(), &verdict, out));
+    }
+    out.tell(&json!({ "run": out.verdict(&first), "others": others }));
+    Ok(if codes.contains(&BROKEN) { BROKEN } else { codes.into_iter().max().unwrap_or_default() })
+}
+
+/// The first event that the change makes another one, up to `end_us`.
+fn divergence(
+    scenario: &Scenario,
+    change: SettingChange,
+    end_us: u64,
+) -> Result<Option<Divergence>, ScenarioError> {
+    let mut timeline = Timeline::new(World::new(scenario)?);
+    let mut comparison = Comparison::new(&timeline, change)?;
+    let mut now_us = 0;
+    while now_us < end_us && comparison.divergence().is_none() {
+        now_us = end_us.min(now_us + STEP_US);
+        timeline.run_until(now_us, || true);
+        comparison.follow(&timeline, || true);
+    }
+    Ok(comparison.divergence().cloned())
+}
+
+fn say_divergence(found: Option<&Divergence>, out: &Output) {
+    let Some(Divergence { event, here, there }) = found else {
+        return out.say("the events and messages that both runs have are the same");
+    };
+    out.say(&format!("event {event} is the first that differs"));
+    for (name, summary) in [("without", here), ("with", there)] {
+        let text = summary.as_ref().map_or("no such event".into(), told);
+        out.say(&format!("  {name:<7} {text}"));
+    }
+}
+
+fn told(summary: &EventSummary) -> String {
+    let EventSummary { at_us, kind, peer, sent } = summary;
+    let mut text = format!("{:.6} s ", seconds(*at_us));
+    if *peer != 0 {
+        text += &format!("n{peer}: ");
+    }
+    text += event_words(*kind);
+    for (kind, receivers) in sent {
+        let receivers: Vec<_> = receivers.iter().map(|id| format!("n{id}")).collect();
+        let kind = kind.map_or("a chunk of a snapshot", |kind| kind.as_str_name());
+        text += &format!("; sends {kind} to {}", receivers.join(", "));
+    }
+    text
+}
+
+fn event_words(kind: EventKind) -> &'static str {
+    match kind {
+        EventKind::Tick => "the clock ticks",
+        EventKind::Arrival => "a message arrives or is lost",
+        EventKind::Synced => "a write is durable",
+        EventKind::Flush => "the disk syncs earlier writes",
+        EventKind::Asked => "a request arrives",
+        EventKind::Answered => "an answer reaches its client",
+        EventKind::Impatience => "an attempt of a client times out",
+        EventKind::Deadline => "a client gives up",
+        EventKind::Retry => "a client asks again",
+        EventKind::Command => "a command runs",
+        EventKind::RuleEnd => "a filter ends",
+        EventKind::RegularWrite => "the regular client writes",
+        EventKind::Recorded => "a recorded change",
+    }
+}
+
+fn other_json(
+    change: SettingChange,
+    found: Option<&Divergence>,
+    verdict: &Verdict,
+    out: &Output,
+) -> Value {
+    let difference = found.map(|Divergence { event, here, there }| {
+        json!({ "event": event, "without": here.as_ref().map(told), "with": there.as_ref().map(told) })
+    });
+    json!({ "change": written(change), "difference": difference, "run": out.verdict(verdict) })
+}
