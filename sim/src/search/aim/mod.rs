@@ -10,12 +10,14 @@
 //! | file | what it does |
 //! | --- | --- |
 //! | `run.rs` | runs one seed in one style |
-//! | `moves.rs` | the moves, and their commands |
+//! | `moves.rs` | the moves, and how often a style makes each |
+//! | `plan.rs` | the commands of each move |
 //! | `situation.rs` | describes a cluster by a few facts, without ids and indices |
 //! | `guide.rs` | learns from runs, and chooses the styles of later ones |
 
 mod guide;
 mod moves;
+mod plan;
 mod run;
 mod situation;
 

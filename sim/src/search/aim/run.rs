@@ -1,11 +1,11 @@
 //! Runs one seed in one style, with moves that follow the state of the cluster.
 
-use super::moves::{Mix, Move};
+use super::moves::{Focus, Mix, Move};
 use super::situation::{Cluster, Situation, Situations};
 use crate::judge::{RunConfig, Verdict, judge_steered};
 use crate::nemesis::{FaultClass, Nemesis};
 use crate::rng::{WorldRng, mix};
-use crate::scenario::{COMMANDS_MAX, PEERS_MAX, ScenarioError};
+use crate::scenario::{COMMANDS_MAX, PEERS_MAX, Reads, ScenarioError, Span};
 use crate::world::World;
 
 /// Makes the random numbers of a style differ from all others of the seed.
@@ -14,7 +14,14 @@ const STYLE_SALT: u64 = 0x0053_5459_4C45;
 const MOVES_SALT: u64 = 0x004D_4F56_4553;
 /// Share of the styles that have only plain faults, in thousandths. Moves aim at the states that
 /// we thought of. Plain faults also reach the others.
-const PLAIN_PERMILLE: u32 = 300;
+const PLAIN_PERMILLE: u32 = 250;
+/// The focus of the other styles is one of these.
+const FOCUSES: [Focus; 10] = {
+    use Focus::{Leaders, Leases, Reads};
+    [Leaders, Leaders, Leaders, Leaders, Leaders, Leaders, Leaders, Reads, Reads, Leases]
+};
+/// Share of the styles about reads that have three peers, whatever their seed draws, in thousandths.
+const SMALL_PERMILLE: u32 = 600;
 /// More than the commands of any move.
 const MOVE_COMMANDS_MAX: usize = 100;
 /// The longest pause between two moves, in messages that follow each other.
@@ -70,17 +77,15 @@ impl RunConfig {
         if rng.chance(PLAIN_PERMILLE) {
             return (plain, Mix::default());
         }
-        // Few plain faults remain, because many would undo what the moves prepare.
-        let mut quieter = self.clone();
-        let kept_permille = rng.pick(&[0, 100, 300]);
-        // Late copies of reads make a history with many open requests too hard to judge.
-        let is_kept =
-            |class: &FaultClass| rng.chance(kept_permille) && *class != FaultClass::ClientCopies;
-        quieter.nemesis.classes.retain(is_kept);
-        // Moves cause more events in a second. A shorter run makes up for that.
-        quieter.nemesis.faults_us.get_or_insert(plain.healed_us * 2 / 3);
-        let mut plan = quieter.plan(style);
+        let focus = rng.pick(&FOCUSES);
+        let mut plan = self.quieter(&plain, focus, &mut rng).plan(style);
         let scenario = &mut plan.scenario;
+        if focus != Focus::Leaders {
+            let (settings, leases) = (&mut scenario.settings, focus == Focus::Leases);
+            settings.reads = if leases { Reads::Lease } else { Reads::Index };
+            // With these two, the peers would soon tell a deposed leader of the later term.
+            (settings.check_quorum, settings.pre_vote) = (leases, leases && settings.pre_vote);
+        }
         let allows = |class| self.nemesis.classes.contains(&class);
         if allows(FaultClass::Members) {
             scenario.spares = scenario.spares.max(rng.below(3).min(PEERS_MAX - scenario.peers));
@@ -88,10 +93,44 @@ impl RunConfig {
         // Short logs make snapshots frequent.
         let entries_max = rng.pick(&[2, 10, u64::MAX, u64::MAX]);
         scenario.settings.log_gc_entries = scenario.settings.log_gc_entries.min(entries_max);
+        if entries_max == 2 && rng.chance(500) {
+            // A slow state machine makes them older than the commit index.
+            scenario.settings.apply_bytes_max = 1;
+        }
         (self.tweak)(&mut scenario.settings);
         // A load that was asked for stays as it is.
         let may_request = self.nemesis.requests_per_second.is_none();
-        (plan, Mix::draw(&mut rng, &|made: Move| made.class().map_or(may_request, allows)))
+        (plan, Mix::draw(&mut rng, focus, &|made: Move| made.class().map_or(may_request, allows)))
+    }
+
+    /// The configuration for a style with moves. What was asked for stays as it is.
+    fn quieter(&self, plain: &Nemesis, focus: Focus, rng: &mut WorldRng) -> Self {
+        let mut quieter = self.clone();
+        let nemesis = &mut quieter.nemesis;
+        if focus == Focus::Leaders {
+            // Few plain faults remain, because many would undo what the moves prepare.
+            let kept_permille = rng.pick(&[0, 100, 300]);
+            // Late copies of reads make a history with many open requests too hard to judge.
+            nemesis
+                .classes
+                .retain(|class| rng.chance(kept_permille) && *class != FaultClass::ClientCopies);
+            // Moves cause more events in a second. A shorter run makes up for that.
+            nemesis.faults_us.get_or_insert(plain.healed_us * 2 / 3);
+        } else {
+            // Among three peers, one late answer makes a majority.
+            if rng.chance(SMALL_PERMILLE) {
+                nemesis.peers.get_or_insert(3);
+            }
+            // Among the plain faults are wrong clocks, which no lease survives.
+            nemesis.classes.clear();
+            // A leader must be replaced within one election time-out, while it still trusts its lease.
+            let up_to = |max_us: u64| Span { min_us: 1 + max_us / 4, max_us: 1 + max_us };
+            let tick_us = plain.scenario.settings.tick_us;
+            nemesis.latency.get_or_insert(up_to(tick_us / 4));
+            nemesis.sync.get_or_insert(up_to(tick_us / 8));
+            nemesis.faults_us.get_or_insert(plain.healed_us / 3);
+        }
+        quieter
     }
 }
 

@@ -12,6 +12,7 @@ pub(super) struct Member {
     pub(super) role: StateRole,
     pub(super) term: u64,
     pub(super) last: EntryId,
+    pub(super) committed: u64,
 }
 
 /// The running peers of a world.
@@ -32,12 +33,25 @@ impl Cluster {
                     role: raft.role(),
                     term: raft.term(),
                     last: raft.log().last_id().ok()?,
+                    committed: raft.log().committed(),
                 })
             })
             .collect();
         let leader = world.leader();
         let leader = members.iter().find(|member| Some(member.id) == leader).copied();
         Self { members, leader }
+    }
+
+    /// Returns true if the member still leads, and lacks what a later leader has committed.
+    pub(super) fn is_deposed(&self, member: &Member) -> bool {
+        let is_behind = |leader: Member| member.committed < leader.committed;
+        member.role == StateRole::Leader && self.leader.is_some_and(is_behind)
+    }
+
+    /// Returns true if the messages of this peer get through to a majority, itself included.
+    pub(super) fn reaches_majority(&self, world: &World, id: u64) -> bool {
+        let is_reached = |member: &&Member| member.id == id || world.is_connected(id, member.id);
+        2 * self.members.iter().filter(is_reached).count() as u64 > world.scenario().peers
     }
 
     /// The links, as sender and receiver, that hold a message of an older term than the receiver's.
@@ -81,14 +95,10 @@ impl Situation {
         };
         let log = raft.log();
         let first = log.first_index().unwrap_or(0);
-        let reached = cluster
-            .members
-            .iter()
-            .filter(|member| member.id == leader.id || world.is_connected(leader.id, member.id));
         let facts = [
             // A peer leads, reaches a majority, and has committed in its term.
             true,
-            2 * reached.count() as u64 > world.scenario().peers,
+            cluster.reaches_majority(world, leader.id),
             log.term(log.committed()) == Ok(leader.term),
             any(&|member| matches!(member.role, StateRole::Candidate | StateRole::PreCandidate)),
             any(&|member| member.role == StateRole::Leader && member.id != leader.id),
