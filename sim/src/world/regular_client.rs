@@ -6,11 +6,20 @@ use super::{ScheduledEvent, World};
 use crate::rng::mix;
 use crate::scenario::Op;
 use crate::scenario::command::CLIENTS_MAX;
+use crate::world::client::Request;
 use crate::world::events::HappeningKind;
 
 /// The number of this client. Those of commands have lower ones.
-pub(crate) const REGULAR_CLIENT: u64 = CLIENTS_MAX;
+const REGULAR_CLIENT: u64 = CLIENTS_MAX;
 const KEYS: [&str; 3] = ["x", "y", "z"];
+
+impl Request {
+    /// Returns true if it comes from the client that
+    /// [writes all the time](crate::Settings::write_every_us), and not from a command.
+    pub fn is_regular(&self) -> bool {
+        self.client == REGULAR_CLIENT
+    }
+}
 
 /// The state of this client.
 #[derive(Clone, Debug, Default)]

@@ -24,6 +24,7 @@ texts! {
     whom_to_ask { "Whom to ask" "询问谁" }
     who_asks { "Who asks" "谁来询问" }
     the_leader { "the leader" "领导者" }
+    regular_client { "automatic client" "自动客户端" }
     client_number(id: u64) { "client {id}" "客户端 {id}" }
     console_hint {
         "Put a key, crash the leader, then get the key: in every majority, some peer has it."
@@ -74,13 +75,13 @@ texts! {
     earlier_requests { "Earlier requests" "更早的请求" }
     latest_requests { "Latest" "最新" }
     requests_left_out(count: usize) { "{count} earlier" "更早的 {count} 个" }
-    request_of_client(client: u64, request: &str, result: &str) {
-        "Client {client}: {request}, {result}"
-        "客户端 {client}：{request}，{result}"
+    request_of_client(client: &str, request: &str, result: &str) {
+        "{client}: {request}, {result}"
+        "{client}：{request}，{result}"
     }
-    request_sent(client: u64, target: u64, at: &str) {
-        "Client {client} asked peer {target} at {at} s."
-        "客户端 {client} 在 {at} 秒询问节点 {target}。"
+    request_sent(client: &str, target: u64, at: &str) {
+        "{client} asked peer {target} at {at} s."
+        "{client} 在 {at} 秒询问节点 {target}。"
     }
     request_took(ms: u64) { "It took {ms} ms." "用时 {ms} 毫秒。" }
     attempts_told(again: usize, lost: usize, answers: usize) {

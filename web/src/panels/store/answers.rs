@@ -6,9 +6,9 @@ use raft_sim::Request;
 use yew::prelude::*;
 
 use super::answers_model::{AnswersView, Attempts, LEFT, Pill, Place, Until, Wanted, recent_keys};
-use super::requests_model::{request_text, result};
+use super::requests_model::{client_name, request_text, result};
 use super::use_verdict;
-use crate::i18n::format_ms;
+use crate::i18n::{capital, format_ms};
 use crate::model::linearizability::{Contradiction, Linearizability, LinearizabilityView};
 use crate::model::request_keys::{keys_of, touches_key};
 use crate::session::SessionAction;
@@ -223,7 +223,11 @@ fn pill(
         let request = simulation.world().request(pill.id)?;
         let (text, result) =
             (request_text(request, panel.lang), result(simulation, request, panel.lang));
-        Some(panel.lang.request_of_client(request.client, &text, &result))
+        Some(panel.lang.request_of_client(
+            &capital(client_name(request, panel.lang)),
+            &text,
+            &result,
+        ))
     });
     let class = classes!(
         "pill",
@@ -279,8 +283,9 @@ fn request(panel: &PanelProps, id: u64, close: &Callback<MouseEvent>) -> Html {
     let told = panel.session.read(|simulation| {
         let request = simulation.world().request(id)?;
         let attempts = Attempts::of(simulation.timeline(), request);
-        let Request { client, target, invoked_us, ended_us, .. } = *request;
-        let mut text = vec![lang.request_sent(client, target, &format_ms(invoked_us))];
+        let Request { target, invoked_us, ended_us, .. } = *request;
+        let client = capital(client_name(request, lang));
+        let mut text = vec![lang.request_sent(&client, target, &format_ms(invoked_us))];
         text.extend(ended_us.map(|end| lang.request_took((end - invoked_us) / 1_000)));
         if attempts != Attempts::default() {
             let Attempts { again, lost, answers_lost } = attempts;

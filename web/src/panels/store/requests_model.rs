@@ -9,6 +9,8 @@ use crate::model::simulation::Simulation;
 
 /// Limit of the requests that are shown.
 const SHOWN: usize = 40;
+/// The same for those of the client that writes all the time. More would push the user's own out of sight.
+const REGULAR_SHOWN: usize = 2;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RequestState {
@@ -63,7 +65,12 @@ pub(super) struct RequestLine {
 
 /// The oldest of them first. `key` is the selected one.
 pub(super) fn lines(simulation: &Simulation, key: Option<&str>, lang: Lang) -> Vec<RequestLine> {
-    let latest = simulation.world().requests().rev().take(SHOWN);
+    let mut regular = 0;
+    let is_shown = |request: &&Request| {
+        regular += usize::from(request.is_regular());
+        !request.is_regular() || regular <= REGULAR_SHOWN
+    };
+    let latest = simulation.world().requests().rev().filter(is_shown).take(SHOWN);
     let line = |request: &Request| RequestLine {
         id: request.id,
         text: request_text(request, lang),
@@ -91,6 +98,14 @@ fn for_leader(simulation: &Simulation, request: &Request) -> Option<Command> {
     })
 }
 
+pub(super) fn client_name(request: &Request, lang: Lang) -> String {
+    if request.is_regular() {
+        lang.regular_client().into()
+    } else {
+        lang.client_number(request.client)
+    }
+}
+
 pub(super) fn request_text(request: &Request, lang: Lang) -> String {
     line_of(&request.op).unwrap_or_else(|| lang.op(&request.op))
 }
@@ -108,7 +123,7 @@ pub(super) fn result(simulation: &Simulation, request: &Request, lang: Lang) -> 
 fn notes(request: &Request, lang: Lang) -> String {
     let mut notes = Vec::new();
     if request.client > 0 {
-        notes.push(lang.client_number(request.client));
+        notes.push(client_name(request, lang));
     }
     notes.extend(request.only.map(|peer| lang.asked_peer(peer)));
     if request.attempts > 1 {
@@ -157,6 +172,19 @@ mod tests {
             lines.into_iter().filter(|line| line.is_marked).map(|line| line.id).collect::<Vec<_>>()
         };
         assert_eq!((marked("b"), marked("c"), marked("x")), (vec![1, 2], vec![3], vec![]));
+    }
+
+    #[test]
+    fn the_client_that_writes_all_the_time_has_a_name_and_leaves_room() {
+        let mut simulation = Simulation::new(&Scenario::new(1), true).unwrap();
+        simulation.step(3_000);
+        simulation.apply(put("own", "v")).unwrap();
+        simulation.apply(Command::WriteEvery { every_us: 10_000 }).unwrap();
+        simulation.step(10_000);
+        assert!(simulation.world().requests().count() > SHOWN);
+        let lines = lines(&simulation, None, Lang::En);
+        assert_eq!((lines.len(), lines[0].text.as_str()), (1 + REGULAR_SHOWN, "put own v"));
+        assert_eq!(lines[1].notes, "automatic client");
     }
 
     #[test]
