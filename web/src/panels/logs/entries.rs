@@ -52,6 +52,33 @@ struct Row {
 #[derive(Default)]
 pub(super) struct Entries {
     rows: Vec<Row>,
+    blanks: Option<Blanks>,
+}
+
+/// Elements to copy. That takes one call, and to make them anew takes several with texts.
+struct Blanks {
+    place: Element,
+    /// Neither selected nor reached by Tab.
+    button: Element,
+    text: Element,
+    term: Element,
+}
+
+impl Blanks {
+    fn new() -> Result<Self, JsValue> {
+        let document = document()?;
+        let [place, button, text, term] =
+            ["span", "button", "span", "b"].map(|tag| document.create_element(tag));
+        let blanks = Self { place: place?, button: button?, text: text?, term: term? };
+        blanks.place.set_attribute("role", "gridcell")?;
+        blanks.button.set_attribute("aria-pressed", "false")?;
+        blanks.button.set_attribute("tabindex", "-1")?;
+        Ok(blanks)
+    }
+}
+
+fn copy(blank: &Element) -> Result<Element, JsValue> {
+    blank.clone_node().map(JsCast::unchecked_into)
 }
 
 impl Entries {
@@ -66,6 +93,8 @@ impl Entries {
         selected: Option<&Selection>,
         lang: Lang,
     ) -> Result<usize, JsValue> {
+        let blanks = self.blanks.take().map_or_else(Blanks::new, Ok)?;
+        let blanks = &*self.blanks.insert(blanks);
         let entrance = entrance(view);
         let mut drawn = 0;
         let mut count = 0;
@@ -76,7 +105,7 @@ impl Entries {
                 self.rows.push(Row { element, first: view.first, places: VecDeque::new() });
             }
             let places = &mut self.rows[row];
-            places.move_to(view.first, lane.cells.len())?;
+            places.move_to(view.first, lane.cells.len(), blanks)?;
             for (column, (place, cell)) in places.places.iter_mut().zip(&lane.cells).enumerate() {
                 let before = column.checked_sub(1).and_then(|at| lane.cells[at].as_ref());
                 let look = cell.as_ref().map(|cell| EntryLook {
@@ -94,7 +123,7 @@ impl Entries {
                 });
                 let index = view.first + column as u64;
                 place.show_gap(if look.is_none() { view.gap(lane, index) } else { "" }, lang)?;
-                drawn += usize::from(place.show(look)?);
+                drawn += usize::from(place.show(look, blanks)?);
             }
             count = row + 1;
         }
@@ -111,7 +140,7 @@ fn entrance(view: &LogView) -> Option<(usize, usize)> {
 
 impl Row {
     /// Moves the window. Places that stay in sight keep their elements.
-    fn move_to(&mut self, first: u64, count: usize) -> Result<(), JsValue> {
+    fn move_to(&mut self, first: u64, count: usize, blanks: &Blanks) -> Result<(), JsValue> {
         let end = first + count as u64;
         while self.first < first && self.drop_place(VecDeque::pop_front) {
             self.first += 1;
@@ -121,14 +150,14 @@ impl Row {
             self.first = first;
         }
         while self.first > first {
-            let place = Place::new()?;
+            let place = Place::new(blanks)?;
             let next = self.places.front().map(|place| &*place.element);
             self.element.insert_before(&place.element, next)?;
             self.places.push_front(place);
             self.first -= 1;
         }
         while self.places.len() < count {
-            let place = Place::new()?;
+            let place = Place::new(blanks)?;
             self.element.append_child(&place.element)?;
             self.places.push_back(place);
         }
@@ -142,10 +171,8 @@ impl Row {
 }
 
 impl Place {
-    fn new() -> Result<Self, JsValue> {
-        let element = document()?.create_element("span")?;
-        element.set_attribute("role", "gridcell")?;
-        Ok(Self { element, entry: None, gap: "" })
+    fn new(blanks: &Blanks) -> Result<Self, JsValue> {
+        Ok(Self { element: copy(&blanks.place)?, entry: None, gap: "" })
     }
 
     fn show_gap(&mut self, gap: &'static str, lang: Lang) -> Result<(), JsValue> {
@@ -161,7 +188,7 @@ impl Place {
     }
 
     /// Returns true if it looked otherwise before.
-    fn show(&mut self, look: Option<EntryLook>) -> Result<bool, JsValue> {
+    fn show(&mut self, look: Option<EntryLook>, blanks: &Blanks) -> Result<bool, JsValue> {
         let shown = self.entry.as_ref().map(|(_, look)| look);
         if shown == look.as_ref() {
             return Ok(false);
@@ -173,9 +200,9 @@ impl Place {
         };
         let (button, last) = match last {
             Some((button, last)) => (button, Some(last)),
-            None => (document()?.create_element("button")?.unchecked_into(), None),
+            None => (copy(&blanks.button)?.unchecked_into(), None),
         };
-        look.draw(&button, last.as_ref())?;
+        look.draw(&button, last.as_ref(), blanks)?;
         if last.is_none() {
             self.element.append_child(&button)?;
         }
@@ -187,7 +214,12 @@ impl Place {
 impl EntryLook {
     /// Changes what differs from `last`. Each text that goes to the browser is decoded there, names of
     /// attributes too, so nothing is set twice.
-    fn draw(&self, button: &HtmlElement, last: Option<&Self>) -> Result<(), JsValue> {
+    fn draw(
+        &self,
+        button: &HtmlElement,
+        last: Option<&Self>,
+        blanks: &Blanks,
+    ) -> Result<(), JsValue> {
         let Self { cell, row, selected, is_entrance, lang, .. } = self;
         let differs = |same: &dyn Fn(&Self) -> bool| !last.is_some_and(same);
         if differs(&|last| (last.cell.term, last.marks()) == (cell.term, self.marks())) {
@@ -199,13 +231,13 @@ impl EntryLook {
         if differs(&|last| (&last.cell, last.lang) == (cell, *lang)) {
             button.set_attribute("aria-label", &describe(cell, *lang))?;
         }
-        if differs(&|last| last.selected == *selected) {
+        if last.is_some_and(|last| last.selected) != *selected {
             button.set_attribute("aria-pressed", if *selected { "true" } else { "false" })?;
         }
         if differs(&|last| (last.row, last.cell.index) == (*row, cell.index)) {
             button.set_attribute("data-place", &format!("{row}-{}", cell.index))?;
         }
-        if differs(&|last| last.is_entrance == *is_entrance) {
+        if last.is_some_and(|last| last.is_entrance) != *is_entrance {
             button.set_tab_index(if *is_entrance { 0 } else { -1 });
         }
         // The first entry in sight gets the number of its term whenever the window moves.
@@ -213,9 +245,9 @@ impl EntryLook {
         if differs(&|last| (&last.cell.text, last.term_shown()) == (&cell.text, self.term_shown()))
         {
             if differs(&keeps_text) {
-                self.write_text(button)?;
+                self.write_text(button, blanks)?;
             }
-            self.write_term(button)?;
+            self.write_term(button, blanks)?;
         }
         Ok(())
     }
@@ -240,11 +272,10 @@ impl EntryLook {
     }
 
     /// Replaces the content of the button by what the entry does.
-    fn write_text(&self, button: &Element) -> Result<(), JsValue> {
-        let document = document()?;
-        let text = document.create_element("span")?;
+    fn write_text(&self, button: &Element, blanks: &Blanks) -> Result<(), JsValue> {
+        let text = copy(&blanks.text)?;
         if self.cell.text.is_empty() {
-            text.append_child(&crown(&document)?.into())?;
+            text.append_child(&crown(&document()?)?.into())?;
         } else {
             text.set_text_content(Some(&self.cell.text));
         }
@@ -253,9 +284,9 @@ impl EntryLook {
     }
 
     /// Puts the number of the term before the text, if the term starts here.
-    fn write_term(&self, button: &Element) -> Result<(), JsValue> {
+    fn write_term(&self, button: &Element, blanks: &Blanks) -> Result<(), JsValue> {
         let Some(term) = self.term_shown() else { return Ok(()) };
-        let number = document()?.create_element("b")?;
+        let number = copy(&blanks.term)?;
         number.set_text_content(Some(&term.to_string()));
         button.prepend_with_node_1(&number)
     }

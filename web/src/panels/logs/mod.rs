@@ -156,12 +156,6 @@ struct GridProps {
     on: Callback<UiAction>,
 }
 
-impl GridProps {
-    fn does(&self, what: UiAction) -> Callback<MouseEvent> {
-        self.on.reform(move |_| what.clone())
-    }
-}
-
 /// The entries. They are drawn anew only when they, or what is selected, change.
 #[component]
 fn Grid(props: &GridProps) -> Html {
@@ -224,27 +218,50 @@ fn heading(index: u64, writes: bool, props: &GridProps) -> Html {
 
 /// A row with its peer. [`Entries`] adds the entries.
 fn row_of(lane: &LogRow, props: &GridProps) -> Html {
-    let (peer, lang) = (lane.peer, props.lang);
-    let selected = props.selected == Some(Selection::Peer(peer));
-    let down_hint =
-        if props.view.is_recorded { lang.state_before_crash() } else { lang.lane_down() };
-    let leads = lane.leader.then_some(lane.term);
+    let LogRow { peer, number, up, marked, .. } = *lane;
     html! {
-        <div key={peer} class={classes!("row", (!lane.up).then_some("off"))} role="row">
-            <button
-                class={classes!("who", selected.then_some("selected"), lane.marked.then_some("marked"))}
-                role="rowheader" tabindex="-1"
-                onclick={props.does(UiAction::Select(Selection::Peer(peer)))}
-            >
-                { lane.number }
-                if let Some(term) = leads {
-                    <span class={term_class(term.unwrap_or_default())} title={lang.leader()}>
-                        { crown() }
-                    </span>
-                }
-                if !lane.up { <small title={down_hint}>{ lang.down() }</small> }
-            </button>
+        <div key={peer} class={if up { "row" } else { "row off" }} role="row">
+            <RowHeader
+                {peer} {number} {up} {marked} selected={props.selected == Some(Selection::Peer(peer))}
+                leads={lane.leader.then(|| lane.term.unwrap_or_default())}
+                is_recorded={props.view.is_recorded} lang={props.lang} on={props.on.clone()}
+            />
         </div>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct RowHeaderProps {
+    peer: u64,
+    number: u64,
+    up: bool,
+    marked: bool,
+    selected: bool,
+    /// The term in which the peer leads.
+    leads: Option<u64>,
+    is_recorded: bool,
+    lang: Lang,
+    on: Callback<UiAction>,
+}
+
+/// The peer of a row. It is a component, so that new entries do not draw it again.
+#[component]
+fn RowHeader(props: &RowHeaderProps) -> Html {
+    let RowHeaderProps { peer, number, up, marked, selected, leads, is_recorded, lang, .. } =
+        *props;
+    let down_hint = if is_recorded { lang.state_before_crash() } else { lang.lane_down() };
+    html! {
+        <button
+            class={classes!("who", selected.then_some("selected"), marked.then_some("marked"))}
+            role="rowheader" tabindex="-1"
+            onclick={props.on.reform(move |_| UiAction::Select(Selection::Peer(peer)))}
+        >
+            { number }
+            if let Some(term) = leads {
+                <span class={term_class(term)} title={lang.leader()}>{ crown() }</span>
+            }
+            if !up { <small title={down_hint}>{ lang.down() }</small> }
+        </button>
     }
 }
 
