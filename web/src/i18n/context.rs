@@ -20,7 +20,7 @@ texts! {
     try_this { "Try this" "试一试" }
     begins_branch { "What you do here begins a new branch of the run. The old one stays." "在这里所做的操作会开始新的分支，原来的分支保留。" }
     every_field { "Show every field" "显示全部字段" }
-    its_way { "Show its way" "显示它的路径" }
+    its_way { "Show its messages" "显示相关消息" }
     back { "Back" "返回" }
 
     fact_term { "Term" "任期" }
@@ -84,14 +84,14 @@ texts! {
     entry_is_safe { "A majority has stored it, so it cannot get lost." "多数节点已保存它，所以不会丢失。" }
     entry_waits { "It counts once a majority has stored it." "多数节点保存之后才算数。" }
     entry_asked_again {
-        "The client got no answer at first and asked again. So it may stand in the log twice."
-        "客户端起初没有得到回答，又请求了一次，所以它可能在日志中出现两次。"
+        "The request reached a leader more than once. So it may stand in the log twice."
+        "这个请求不止一次到达领导者，所以它可能在日志中出现两次。"
     }
     stop_asked { "The client asked" "客户端发出请求" }
     stop_written(leader: u64) { "Peer {leader} wrote it down" "节点 {leader} 写入日志" }
     stop_majority { "A majority stores it" "多数节点已保存" }
     stop_answered { "The client got its answer" "客户端得到回答" }
-    stop_all { "Everybody knows" "所有节点都知道" }
+    stop_all { "All know that it is safe" "所有节点都知道它已安全" }
     count_of(count: usize, all: usize) { "{count} of {all}" "{count} / {all}" }
 
     facts_disagree { "These two facts disagree" "这两个事实互相矛盾" }

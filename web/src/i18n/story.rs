@@ -2,7 +2,7 @@
 
 use super::format::{capital, say};
 use super::{Lang, texts};
-use crate::model::story::StoryEvent;
+use crate::model::story::{Reception, StoryEvent};
 
 texts! {
     story_title { "The story so far" "至此发生了什么" }
@@ -53,6 +53,18 @@ impl Lang {
             StoryEvent::Committed { index, written, holders, peers, leader, .. } => {
                 self.told_of_commit(*index, written.as_ref(), (holders, *peers), *leader)
             }
+            StoryEvent::Inherited { leader, older } => (
+                say!(
+                    self,
+                    "Peer {leader} commits the older entries up to {older}.",
+                    "节点 {leader} 提交了直到 {older} 的旧条目。"
+                ),
+                self.pick(
+                    "A majority has stored its own first entry, and with it all before. Now the stores catch up.",
+                    "多数节点保存了它自己的第一个条目，也就保存了之前的所有条目。现在各存储会跟上。",
+                )
+                .into(),
+            ),
             StoryEvent::Leads { peer, term, voters, peers } => {
                 let count = voters.len();
                 let voters = capital(self.peers(voters));
@@ -80,25 +92,13 @@ impl Lang {
     /// A write that is not committed, or never will be.
     fn told_of_open_write(self, event: &StoryEvent) -> (String, String) {
         match event {
-            StoryEvent::Asked { key, value, peer, leads } => (
+            StoryEvent::Asked { key, value, peer, reception } => (
                 say!(
                     self,
                     "The client asks to set {key} to {value}.",
                     "客户端请求把 {key} 设为 {value}。"
                 ),
-                if *leads {
-                    say!(
-                        self,
-                        "Peer {peer} adds an entry to its log and sends a copy to every other peer.",
-                        "节点 {peer} 在自己的日志里追加一个条目，并把副本发给其他每个节点。"
-                    )
-                } else {
-                    say!(
-                        self,
-                        "It asks peer {peer}, which does not lead and cannot write it down.",
-                        "它问的是节点 {peer}，而这个节点不是领导者，无法写入。"
-                    )
-                },
+                self.reception(*peer, *reception),
             ),
             StoryEvent::Stuck { peer, entry, written, holders, peers } => {
                 let what = self.written(entry.index, written.as_ref());
@@ -130,6 +130,32 @@ impl Lang {
             }
             StoryEvent::GaveUp { .. } => self.told_of_failed_write(event),
             _ => Default::default(),
+        }
+    }
+
+    /// The sentence stands for seconds, so it must stay true when the client has found the leader.
+    fn reception(self, peer: u64, reception: Reception) -> String {
+        match reception {
+            Reception::Taken => say!(
+                self,
+                "Peer {peer} adds an entry to its log and sends a copy to every other peer.",
+                "节点 {peer} 在自己的日志里追加一个条目，并把副本发给其他每个节点。"
+            ),
+            Reception::Refused => say!(
+                self,
+                "It asks peer {peer}, which does not lead and cannot write it down.",
+                "它问的是节点 {peer}，而这个节点不是领导者，无法写入。"
+            ),
+            Reception::SentOn => say!(
+                self,
+                "Peer {peer} does not lead, so the client looks for the leader. Only that one can write it down.",
+                "节点 {peer} 不是领导者，所以客户端接着寻找领导者。只有领导者能写入。"
+            ),
+            Reception::Unheard => say!(
+                self,
+                "It asks peer {peer}, which is down. The client cannot know that, and waits until its time-out.",
+                "它问的是已宕机的节点 {peer}。客户端无从得知，只能等到超时。"
+            ),
         }
     }
 

@@ -3,7 +3,7 @@
 use raft_sim::Happening;
 use raft_sim::timeline::Timeline;
 
-pub use super::story_event::StoryEvent;
+pub use super::story_event::{Reception, StoryEvent};
 
 /// Lines that are kept.
 const KEPT: usize = 40;
@@ -159,6 +159,24 @@ mod tests {
     }
 
     #[test]
+    fn a_write_that_only_the_crashed_leader_knew_to_be_safe_is_told_again() {
+        let mut world = World::new(&crate::model::first_run::first_run()).unwrap();
+        world.listen();
+        let mut timeline = Timeline::new(world);
+        while !matches!(told(&timeline)[0], StoryEvent::Committed { .. }) {
+            timeline.step();
+        }
+        assert!(!told(&timeline).iter().any(|line| matches!(line, StoryEvent::Inherited { .. })));
+        let old = timeline.world().leader().unwrap();
+        timeline.apply(Command::Crash { peer: old }).unwrap();
+        run(&mut timeline, 1_000_000);
+        let (lines, leader) = (told(&timeline), timeline.world().leader().unwrap());
+        assert!(lines.contains(&StoryEvent::Inherited { leader, older: 2 }), "{lines:?}");
+        let is_unheard = |line: &StoryEvent| matches!(line, StoryEvent::Asked { peer, reception: Reception::Unheard, .. } if *peer == old);
+        assert!(lines.iter().any(is_unheard), "{lines:?}");
+    }
+
+    #[test]
     fn a_write_and_an_election_are_told_with_their_reasons() {
         let mut timeline = timeline();
         run(&mut timeline, 2_000_000);
@@ -184,8 +202,12 @@ mod tests {
         let only = leader % 5 + 1;
         let put = Op::Put { key: "x".into(), value: "8".into() };
         timeline.apply(Command::Request { client: 1, to: Some(only), op: put }).unwrap();
-        let asked =
-            StoryEvent::Asked { key: "x".into(), value: "8".into(), peer: only, leads: false };
+        let asked = StoryEvent::Asked {
+            key: "x".into(),
+            value: "8".into(),
+            peer: only,
+            reception: Reception::Refused,
+        };
         assert_eq!(told(&timeline)[0], asked, "whoever is asked, not who leads");
         timeline.apply(Command::Crash { peer: leader }).unwrap();
         assert_eq!(told(&timeline)[0], StoryEvent::Crashed { peer: leader, led: true });

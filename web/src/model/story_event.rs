@@ -7,7 +7,8 @@ use raft_core::{EntryId, Event, StateRole};
 use raft_sim::recording::Observation;
 use raft_sim::timeline::Timeline;
 use raft_sim::{
-    ClockFault, DiskFault, Happening, HappeningKind, LinkFault, Links, Op, Outcome, World, abridged,
+    ClockFault, DiskFault, Happening, HappeningKind, LinkFault, Links, Op, Outcome, Request, World,
+    abridged,
 };
 
 use super::entry_text::written_pair;
@@ -16,6 +17,19 @@ use super::stores::{hearing, store_of, voters};
 
 /// Happenings that are searched for votes.
 const SEARCHED: usize = 4_000;
+
+/// What becomes of a write at the peer that its client asks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reception {
+    /// The peer leads.
+    Taken,
+    /// The peer does not lead, and the client asks no other.
+    Refused,
+    /// The peer does not lead, and the client goes on to look for the leader.
+    SentOn,
+    /// The peer does not run.
+    Unheard,
+}
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum StoryEvent {
@@ -28,7 +42,7 @@ pub enum StoryEvent {
         key: String,
         value: String,
         peer: u64,
-        leads: bool,
+        reception: Reception,
     },
     /// An entry is on a majority. `written` has the key and the value if it writes one key.
     Committed {
@@ -39,6 +53,11 @@ pub enum StoryEvent {
         leader: u64,
         /// No rule is broken, so nothing can undo it.
         safe: bool,
+    },
+    /// The first entry of a leader is committed, and with it entries of earlier terms up to `older`.
+    Inherited {
+        leader: u64,
+        older: u64,
     },
     /// `reach` peers can hear it, itself among them. `again`: nobody won the term before.
     Campaigns {
@@ -123,6 +142,7 @@ impl StoryEvent {
             Self::Recorded(observation) => observations::weight(observation).unwrap_or(0),
             // The time of a rule is over by itself.
             Self::Committed { .. }
+            | Self::Inherited { .. }
             | Self::GaveUp { .. }
             | Self::Changed(HappeningKind::RuleEnded { .. }) => 2,
             Self::Campaigns { .. } | Self::SteppedDown { .. } => 3,
@@ -153,13 +173,13 @@ impl StoryEvent {
         Some(match &happening.what {
             HappeningKind::Invoked { op, request } => {
                 let Op::Put { key, value } = &**op else { return None };
-                let peer = world.request(*request)?.target;
-                let asked = world.node(peer).and_then(|node| node.peer());
-                let leads = asked.is_some_and(|peer| peer.raft().role() == StateRole::Leader);
-                Self::Asked { key: key.clone(), value: abridged(value).into(), peer, leads }
+                let request = world.request(*request)?;
+                let (peer, reception) = (request.target, reception(world, request));
+                Self::Asked { key: key.clone(), value: abridged(value).into(), peer, reception }
             }
             HappeningKind::Committed {
                 peer,
+                from,
                 last,
                 by: Some(raft_core::CommitBasis::Counted),
                 ..
@@ -167,8 +187,7 @@ impl StoryEvent {
                 let holders = holders(world, happening, *peer, last.index);
                 let entry = entry(world, *last)?;
                 if entry.data.is_empty() {
-                    // The first entry of a new leader says nothing to a client.
-                    return None;
+                    return Self::of_first_entry(world, *peer, *from, last.index);
                 }
                 let (written, peers) = (written_pair(&entry), voters(world, *peer).len());
                 let safe = world.violations().is_empty();
@@ -195,6 +214,16 @@ impl StoryEvent {
             }
             _ => return None,
         })
+    }
+
+    /// The first entry of a new leader says nothing to a client, but it may commit writes that the earlier
+    /// leader left. `from` is the commit index before it.
+    fn of_first_entry(world: &World, leader: u64, from: u64, index: u64) -> Option<Self> {
+        let logs = world.nodes().filter_map(|(_, node)| Some(node.peer()?.raft().log()));
+        let mut logs = logs.filter(|log| log.committed() >= index);
+        let left = logs.find_map(|log| log.slice(from + 1, index, u64::MAX).ok())?;
+        let older = left.iter().rfind(|entry| !entry.data.is_empty())?.index;
+        Some(Self::Inherited { leader, older })
     }
 
     fn of_role(world: &World, happening: &Happening) -> Option<Self> {
@@ -350,6 +379,15 @@ impl StoryEvent {
     /// A person did it, or may have: who acts wants to read of it at once.
     pub fn is_fault(&self) -> bool {
         self.weight() == 5
+    }
+}
+
+fn reception(world: &World, request: &Request) -> Reception {
+    match world.role(request.target) {
+        None => Reception::Unheard,
+        Some(StateRole::Leader) => Reception::Taken,
+        Some(_) if request.only.is_some() => Reception::Refused,
+        Some(_) => Reception::SentOn,
     }
 }
 

@@ -227,7 +227,15 @@ mod tests {
     }
 
     fn asked(number: u64) -> StoryLine {
-        line(number, StoryEvent::Asked { key: "x".into(), value: "1".into(), peer: 1, leads: true })
+        line(
+            number,
+            StoryEvent::Asked {
+                key: "x".into(),
+                value: "1".into(),
+                peer: 1,
+                reception: crate::model::story::Reception::Taken,
+            },
+        )
     }
 
     #[test]

@@ -183,6 +183,11 @@ fn cross(a: Point, b: Point, c: Point, d: Point) -> bool {
     side(a, b, c) != side(a, b, d) && side(c, d, a) != side(c, d, b)
 }
 
+/// About the width of a text in the small font of the picture. To measure it would lay out the page.
+pub(super) fn text_width(text: &str) -> f64 {
+    text.chars().map(|sign| if sign.is_ascii() { 7.4 } else { 12.5 }).sum()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

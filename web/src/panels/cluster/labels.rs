@@ -3,7 +3,7 @@
 
 use yew::prelude::*;
 
-use super::geometry::{Layout, Point, tenths};
+use super::geometry::{Layout, Point, tenths, text_width};
 use super::model::{LABELLED, PeerStatus, PeerView, Trouble};
 use super::peer::has_votes_below;
 use crate::i18n::{Lang, capital};
@@ -34,7 +34,7 @@ fn label(peer: &PeerView, layout: &Layout, lang: Lang) -> Html {
         };
         let place = match top {
             true => Point { x: at.x + radius + 13.0, y: at.y - radius * 0.62 },
-            false => Point { x: at.x, y: at.y + radius + 21.0 },
+            false => Point { x: inside(at.x, text, layout), y: at.y + radius + 21.0 },
         };
         return text_at(place, top, text, class);
     }
@@ -57,6 +57,12 @@ fn label(peer: &PeerView, layout: &Layout, lang: Lang) -> Html {
             if count <= LABELLED && !votes_below { { text_at(under, top, &store, "code") } }
         </>
     }
+}
+
+/// Moves the middle of a text away from the edge of the picture, as far as its width needs it.
+fn inside(x: f64, text: &str, layout: &Layout) -> f64 {
+    let half = text_width(text) / 2.0 + 6.0;
+    x.min(2.0 * layout.centre.x - half).max(half)
 }
 
 fn text_at(at: Point, start: bool, text: &str, class: &'static str) -> Html {

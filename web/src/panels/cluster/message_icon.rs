@@ -5,6 +5,7 @@ use std::f64::consts::TAU;
 use raft_sim::MessageKind;
 use web_sys::{CanvasRenderingContext2d, Path2d};
 
+use super::geometry::text_width;
 use super::model::{ClientMessageView, FlightView};
 use crate::widgets::canvas::{Colours, hue_of};
 use crate::widgets::picture::HEART;
@@ -130,8 +131,7 @@ impl Look {
             // The first entry of a new leader has no text.
             Shape::Entry if self.text.is_empty() => (17.0, high),
             _ => {
-                let wide = |sign: char| if sign.is_ascii() { 7.4 } else { 12.5 };
-                let text: f64 = self.text.chars().map(wide).sum();
+                let text = text_width(&self.text);
                 ((text + if self.small { 10.0 } else { 14.0 }) / 2.0, high)
             }
         }

@@ -139,7 +139,7 @@ fn numbers(view: &PeerView, radius: f64, still: bool, lang: Lang) -> Html {
     let tight = radius < 25.0;
     let (size, up, down) = match (tight, radius < 36.0) {
         (true, _) => (0.62, 1.0, 13.0),
-        (false, true) => (0.56, 3.0, 17.0),
+        (false, true) => (0.56, -1.0, 13.0),
         (false, false) => (0.56, 3.0, 20.0),
     };
     let under = match view.power {

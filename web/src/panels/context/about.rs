@@ -103,7 +103,10 @@ fn picture(view: &AboutView, selected: &Selection, panel: &PanelProps) -> Html {
             }
         }
         Selection::Entry { .. } => html! {
-            <span class={classes!("cell", "stored", term_class(view.term))} aria-hidden="true">
+            <span
+                class={classes!("cell", if view.is_committed { "committed" } else { "stored" }, term_class(view.term))}
+                aria-hidden="true"
+            >
                 <span>{ if view.card.is_empty() { crown() } else { html! { &view.card } } }</span>
             </span>
         },

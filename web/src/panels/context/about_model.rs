@@ -24,6 +24,8 @@ pub(super) struct AboutView {
     pub(super) term: u64,
     /// What a card shows.
     pub(super) card: String,
+    /// It is an entry that some peer knows to be committed.
+    pub(super) is_committed: bool,
 }
 
 /// A stop in the life of an entry.
@@ -252,7 +254,7 @@ fn entry(timeline: &Timeline, index: u64, term: u64, lang: Lang) -> AboutView {
     let request = written.and_then(|pair| request_of(world, &pair, commit.map(|mark| mark.at_us)));
     let line = match request {
         _ if found.is_some() && card.is_empty() => lang.entry_first(),
-        Some(request) if request.attempts > 1 => lang.entry_asked_again(),
+        Some(request) if request.may_come_twice() => lang.entry_asked_again(),
         _ if know > 0 => lang.entry_is_safe(),
         _ => lang.entry_waits(),
     };
@@ -273,7 +275,15 @@ fn entry(timeline: &Timeline, index: u64, term: u64, lang: Lang) -> AboutView {
         );
     }
     stop(lang.stop_all().into(), lang.count_of(know, peers), know == peers);
-    AboutView { title, line: line.into(), stops, term, card, ..AboutView::default() }
+    AboutView {
+        title,
+        line: line.into(),
+        stops,
+        term,
+        card,
+        is_committed: know > 0,
+        ..AboutView::default()
+    }
 }
 
 /// The entry in the log of a peer that runs.
@@ -297,6 +307,7 @@ fn next_election(timeout_ms: u64, lang: Lang) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::model::first_run::first_run;
     use raft_sim::{Command, LinkFault, Links, Op, Scenario};
 
     fn timeline() -> Timeline {
@@ -322,6 +333,16 @@ mod tests {
         timeline.go_to_time(2_050_000);
         let about = AboutView::of(&timeline, &selected, Lang::En).unwrap();
         assert!(about.stops.iter().any(|stop| !stop.reached), "{:?}", about.stops);
+    }
+
+    #[test]
+    fn a_write_that_only_looked_for_the_leader_is_not_said_to_stand_twice() {
+        let mut timeline = Timeline::new(World::new(&first_run()).unwrap());
+        timeline.run_until(800_000, || true);
+        assert!(timeline.world().request(1).unwrap().attempts > 1);
+        let first_write = Selection::Entry { index: 2, term: 1 };
+        let about = AboutView::of(&timeline, &first_write, Lang::En).unwrap();
+        assert_eq!((about.line.as_str(), about.is_committed), (Lang::En.entry_is_safe(), true));
     }
 
     #[test]

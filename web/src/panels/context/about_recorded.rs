@@ -109,5 +109,6 @@ fn entry(world: &World, index: u64, term: u64, lang: Lang) -> AboutView {
         term,
         card: command_text(command),
         stops: Vec::new(),
+        is_committed: !committed.is_empty(),
     }
 }
