@@ -77,7 +77,8 @@ pub use scenario::outcome::{Outcome, Refusal, Reply};
 pub use scenario::values::abridged;
 pub use scenario::wording::TextStyle;
 pub use scenario::{
-    MemberChange, Op, Reads, Role, Scenario, ScenarioError, Settings, Span, TimedCommand, VERSION,
+    COMMANDS_MAX, MemberChange, Op, Reads, Role, Scenario, ScenarioError, Settings, Span,
+    TimedCommand, VERSION,
 };
 pub use sharing::link::{
     ContentError, FILE_BYTES_MAX, INFLATED_BYTES_MAX, LINK_BYTES_MAX, LINK_VERSION, LinkError,

@@ -5,7 +5,7 @@ use std::io::Write as _;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
-use raft_sim::{Scenario, SharedRun};
+use raft_sim::{Scenario, SharedRun, World};
 use serde_json::Value;
 
 /// The output and the exit code of one call.
@@ -72,6 +72,25 @@ fn a_workload_shows_a_bug_that_needs_clients_and_ends_at_a_broken_rule() {
     // Bug 2 shows at the first campaign.
     let early = run_with(&["workload", "-", "--bug", "2", "--seconds", "600", "--json"], QUIET);
     assert!(early.code == 1 && early.json()["requests"].as_u64() < Some(10), "{early:?}");
+}
+
+#[test]
+fn a_workload_keeps_the_healing_last_and_begins_where_saved_disks_end() {
+    let file = folder("workload").join("healed.json");
+    let healed =
+        r#"{"version":1,"seed":1,"peers":3,"commands":[{"at_us":3000000,"command":"heal_all"}]}"#;
+    let loaded = run_with(&["workload", "-", "--out", file.to_str().unwrap()], healed);
+    assert_eq!(loaded.code, 0, "{loaded:?}");
+    let written = SharedRun::from_file(&fs::read(&file).unwrap()).unwrap().scenario.commands;
+    assert!(written.len() > 10 && written.last().unwrap().command == raft_sim::Command::HealAll);
+
+    let link = include_str!("../../tests/samples/0.1.0/disks.link").trim();
+    let mut late = SharedRun::from_link(link).unwrap().scenario;
+    late.commands.clear();
+    assert!(World::new(&late).unwrap().now_us() > 2_000_000);
+    let args = ["workload", "-", "--seconds", "2", "--json"];
+    let loaded = run_with(&args, &serde_json::to_string(&late).unwrap());
+    assert!(loaded.json()["requests"].as_u64() > Some(3), "{loaded:?}");
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use raft_sim::comparison::{Comparison, Divergence, EventSummary, SettingChange};
 use raft_sim::judge::Verdict;
-use raft_sim::{EventKind, Scenario, ScenarioError, Timeline, World};
+use raft_sim::{EventKind, Reads, Scenario, ScenarioError, SharedRun, Timeline, World};
 use serde_json::{Value, json};
 
 use crate::args::{CompareArgs, SeedOptions, written};
@@ -25,21 +25,39 @@ pub(crate) fn compare(args: &CompareArgs, out: &Output) -> Result<u8, String> {
     out.say_verdict(&first, &args.which.words());
     let mut codes = vec![code(&first)];
     let mut others = Vec::new();
+    // Later the judge acts, which is no part of the scenario.
+    let end_us = SharedRun::from(scenario.clone()).end_us();
     for change in changes {
         let changed = change.apply_to(&scenario);
         let bug = changed.bug.and_then(raft_sim::bugs::Bug::by_id);
         let verdict =
             judged(&changed, &files::trial(&SeedOptions { bug, ..args.which.drawn.clone() })?)?;
-        let end_us = first.virtual_us.max(verdict.virtual_us);
         let found = divergence(&scenario, change, end_us).map_err(|error| refuse(change, error))?;
         out.say(&format!("\nwith {}:", written(change)));
-        say_divergence(found.as_ref(), out);
+        say_divergence(found.as_ref(), end_us, out);
         out.say_verdict(&verdict, "");
+        if let Some(limit) = limit_of_raft(change).filter(|_| verdict.violation.is_some()) {
+            out.say(&format!("this need not be a bug: {limit}"));
+        }
         codes.push(code(&verdict));
         others.push(other_json(change, found.as_ref(), &verdict, out));
     }
     out.tell(&json!({ "run": out.verdict(&first), "others": others }));
     Ok(if codes.contains(&BROKEN) { BROKEN } else { codes.into_iter().max().unwrap_or_default() })
+}
+
+/// What Raft assumes, and the change may take away.
+fn limit_of_raft(change: SettingChange) -> Option<&'static str> {
+    match change {
+        SettingChange::Latency(_) => {
+            Some("Raft needs messages that are much faster than its time-outs")
+        }
+        SettingChange::Loss(_) => Some("Raft needs most of its messages to arrive"),
+        SettingChange::Reads(Reads::Lease) => {
+            Some("a lease needs clocks that run at the same speed")
+        }
+        _ => None,
+    }
 }
 
 /// The first event that the change makes another one, up to `end_us`.
@@ -50,7 +68,7 @@ fn divergence(
 ) -> Result<Option<Divergence>, ScenarioError> {
     let mut timeline = Timeline::new(World::new(scenario)?);
     let mut comparison = Comparison::new(&timeline, change)?;
-    let mut now_us = 0;
+    let mut now_us = timeline.world().now_us();
     while now_us < end_us && comparison.divergence().is_none() {
         now_us = end_us.min(now_us + STEP_US);
         timeline.run_until(now_us, || true);
@@ -59,9 +77,9 @@ fn divergence(
     Ok(comparison.divergence().cloned())
 }
 
-fn say_divergence(found: Option<&Divergence>, out: &Output) {
+fn say_divergence(found: Option<&Divergence>, end_us: u64, out: &Output) {
     let Some(Divergence { event, here, there }) = found else {
-        return out.say("the events and messages that both runs have are the same");
+        return out.say(&format!("no event differs in the first {:.3} s", seconds(end_us)));
     };
     out.say(&format!("event {event} is the first that differs"));
     for (name, summary) in [("without", here), ("with", there)] {

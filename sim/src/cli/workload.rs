@@ -1,7 +1,7 @@
 //! The command `workload`: adds the page's clients to a scenario.
 
-use raft_sim::workload::Workloads;
-use raft_sim::{Timeline, World};
+use raft_sim::workload::{WorkloadSettings, Workloads};
+use raft_sim::{COMMANDS_MAX, Command, Scenario, ScenarioError, Timeline, World};
 use serde_json::json;
 
 use crate::args::WorkloadArgs;
@@ -11,17 +11,7 @@ use crate::run::judged;
 
 pub(crate) fn workload(args: &WorkloadArgs, out: &Output) -> Result<u8, String> {
     let (scenario, trial) = files::scenario(&args.which)?;
-    let mut timeline = Timeline::new(World::new(&scenario).map_err(|error| error.to_string())?);
-    let mut workloads = Workloads::default();
-    workloads.start(args.settings(), 0);
-    // Time stands still once a rule is broken.
-    while let Some(next_us) = workloads.next_us()
-        && timeline.world().violation().is_none()
-    {
-        timeline.run_until(next_us, || true);
-        workloads.send_due_requests(&mut timeline);
-    }
-    let loaded = timeline.scenario();
+    let loaded = with_clients(&scenario, args.settings()).map_err(|error| error.to_string())?;
     let requests = loaded.commands.len().saturating_sub(scenario.commands.len()) as u64;
     let verdict = judged(&loaded, &trial)?;
     out.say(&format!("the clients sent {}", counted(requests, "request")));
@@ -35,4 +25,27 @@ pub(crate) fn workload(args: &WorkloadArgs, out: &Output) -> Result<u8, String> 
     told["requests"] = json!(requests);
     out.tell(&told);
     Ok(code(&verdict))
+}
+
+/// The scenario with the requests that the clients send in it.
+fn with_clients(
+    scenario: &Scenario,
+    settings: WorkloadSettings,
+) -> Result<Scenario, ScenarioError> {
+    let mut timeline = Timeline::new(World::new(scenario)?);
+    let mut workloads = Workloads::default();
+    workloads.start(settings, timeline.world().now_us());
+    // The judge checks the recovery only if the last command heals everything.
+    let healing = scenario.commands.last().filter(|last| last.command == Command::HealAll);
+    let end_us = healing.map_or(u64::MAX, |last| last.at_us);
+    let room = COMMANDS_MAX.saturating_sub(scenario.commands.len()) as u64;
+    // Time stands still once a rule is broken.
+    while let Some(next_us) = workloads.next_us().filter(|next_us| *next_us < end_us)
+        && workloads.iter().all(|workload| workload.sent + settings.clients <= room)
+        && timeline.world().violation().is_none()
+    {
+        timeline.run_until(next_us, || true);
+        workloads.send_due_requests(&mut timeline);
+    }
+    Ok(timeline.scenario())
 }

@@ -14,7 +14,8 @@ Examples:
   raft-sim workload scenario.json --clients 8 --every-ms 50 --out busy.json
 
 The clients begin at the start of the run. Each waits for its answer before it asks again. They stop
-after 2,000 requests. Their requests become commands of the scenario, which is then judged.")]
+after 2,000 requests, when the scenario is full, and before a last command that heals everything.
+Their requests become commands of the scenario, which is then judged.")]
 pub(crate) struct WorkloadArgs {
     #[command(flatten)]
     pub(crate) which: RunSelection,
