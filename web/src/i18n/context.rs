@@ -84,8 +84,8 @@ texts! {
     entry_is_safe { "A majority has stored it, so it cannot get lost." "多数节点已保存它，所以不会丢失。" }
     entry_waits { "It counts once a majority has stored it." "多数节点保存之后才算数。" }
     entry_asked_again {
-        "The request reached a leader more than once. So it may stand in the log twice."
-        "这个请求不止一次到达领导者，所以它可能在日志中出现两次。"
+        "The request was repeated, or the network copied it. So it may stand in the log twice."
+        "这个请求被重发过，或被网络复制过，所以它可能在日志中出现两次。"
     }
     stop_asked { "The client asked" "客户端发出请求" }
     stop_written(leader: u64) { "Peer {leader} wrote it down" "节点 {leader} 写入日志" }

@@ -163,7 +163,7 @@ mod tests {
         let mut world = World::new(&crate::model::first_run::first_run()).unwrap();
         world.listen();
         let mut timeline = Timeline::new(world);
-        while !matches!(told(&timeline)[0], StoryEvent::Committed { .. }) {
+        while timeline.world().request(1).is_none_or(|first| first.outcome.is_none()) {
             timeline.step();
         }
         assert!(!told(&timeline).iter().any(|line| matches!(line, StoryEvent::Inherited { .. })));
@@ -173,7 +173,7 @@ mod tests {
         let (lines, leader) = (told(&timeline), timeline.world().leader().unwrap());
         assert!(lines.contains(&StoryEvent::Inherited { leader, older: 2 }), "{lines:?}");
         let is_unheard = |line: &StoryEvent| matches!(line, StoryEvent::Asked { peer, reception: Reception::Unheard, .. } if *peer == old);
-        assert!(lines.iter().any(is_unheard), "{lines:?}");
+        assert_eq!(lines.iter().filter(|line| is_unheard(line)).count(), 1, "{lines:?}");
     }
 
     #[test]

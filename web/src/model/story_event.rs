@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use raft_core::eraftpb::Entry;
+use raft_core::eraftpb::{Entry, EntryType};
 use raft_core::{EntryId, Event, StateRole};
 use raft_sim::recording::Observation;
 use raft_sim::timeline::Timeline;
 use raft_sim::{
-    ClockFault, DiskFault, Happening, HappeningKind, LinkFault, Links, Op, Outcome, Request, World,
-    abridged,
+    ClockFault, DiskFault, Happening, HappeningKind, LinkFault, Links, Node, Op, Outcome, Request,
+    World, abridged,
 };
 
 use super::entry_text::written_pair;
@@ -187,7 +187,9 @@ impl StoryEvent {
                 let holders = holders(world, happening, *peer, last.index);
                 let entry = entry(world, *last)?;
                 if entry.data.is_empty() {
-                    return Self::of_first_entry(world, *peer, *from, last.index);
+                    let is_first = entry.entry_type == i32::from(EntryType::EntryNormal);
+                    return Self::of_first_entry(world, *peer, *from, last.index)
+                        .filter(|_| is_first);
                 }
                 let (written, peers) = (written_pair(&entry), voters(world, *peer).len());
                 let safe = world.violations().is_empty();
@@ -383,11 +385,14 @@ impl StoryEvent {
 }
 
 fn reception(world: &World, request: &Request) -> Reception {
+    let is_up = world.node(request.target).is_some_and(Node::is_up);
     match world.role(request.target) {
-        None => Reception::Unheard,
+        // After a step back the story is made anew, and the peer may have changed since.
+        _ if matches!(request.outcome, Some(Outcome::Done(_))) => Reception::Taken,
         Some(StateRole::Leader) => Reception::Taken,
-        Some(_) if request.only.is_some() => Reception::Refused,
-        Some(_) => Reception::SentOn,
+        _ if !is_up => Reception::Unheard,
+        _ if request.only.is_some() => Reception::Refused,
+        _ => Reception::SentOn,
     }
 }
 
