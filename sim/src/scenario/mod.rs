@@ -31,6 +31,7 @@ pub const VERSION: u32 = 1;
 pub(crate) const PEERS_MAX: u64 = 9;
 /// [`PEERS_MAX`] as a length.
 pub(crate) const STORES_MAX: usize = 9;
+/// The most commands of a scenario.
 pub const COMMANDS_MAX: usize = 10_000;
 const TINYKV_FIRST_INDEX: u64 = raft_kv::INIT_LOG_INDEX + 1;
 const FAR_LATENCY: Span = Span { min_us: 90_000, max_us: 110_000 };
