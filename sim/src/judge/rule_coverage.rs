@@ -110,7 +110,7 @@ branches! {
 }
 
 impl RuleOutcome {
-    /// Why no run can get this answer; none if one can.
+    /// Why a sweep need not meet this answer: no run, or hardly any, can get it. None if it must.
     pub fn out_of_reach(self) -> Option<&'static str> {
         Some(match self {
             Self::LeaderNoNews => "the core asks only about what is new",

@@ -93,7 +93,7 @@ impl RunConfig {
         // Short logs make snapshots frequent.
         let entries_max = rng.pick(&[2, 10, u64::MAX, u64::MAX]);
         scenario.settings.log_gc_entries = scenario.settings.log_gc_entries.min(entries_max);
-        if entries_max == 2 && rng.chance(500) {
+        if entries_max < u64::MAX && rng.chance(900) {
             // A slow state machine makes them older than the commit index.
             scenario.settings.apply_bytes_max = 1;
         }
