@@ -76,7 +76,7 @@ test("a new run takes place, peers and settings, and says in words what cannot b
   await press("Network");
   await press("Start");
   await dialog.getByRole("alert").getByText(/^Heartbeat: clocks tick/).waitFor();
-  assert.equal(await page.evaluate(() => document.activeElement.getAttribute("aria-label")), "Heartbeat");
+  await heartbeat.and(page.locator(":focus")).waitFor();
   await heartbeat.fill("220");
   await dialog.getByText("1 is not as usual").waitFor();
   await press("Heartbeat: back to the usual 200");

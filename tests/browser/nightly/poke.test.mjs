@@ -297,7 +297,7 @@ test("on a phone a finger that rests opens the menu, and a tap selects", async (
   const at = await middle(page, 3);
   const peer = drawn(page, 3);
   await page.touchscreen.tap(at.x, at.y);
-  assert.equal(await peer.getAttribute("aria-pressed"), "true");
+  await peer.and(page.locator('[aria-pressed="true"]')).waitFor();
   assert.equal(await page.getByRole("menu").count(), 0);
   const cdp = await page.context().newCDPSession(page);
   const touchPoints = [{ x: at.x, y: at.y }];
