@@ -60,8 +60,8 @@ impl Lang {
                     "节点 {leader} 提交了直到 {older} 的旧条目。"
                 ),
                 self.pick(
-                    "A majority has stored its own first entry, and with it all before. Now the stores catch up.",
-                    "多数节点保存了它自己的第一个条目，也就保存了之前的所有条目。现在各存储会跟上。",
+                    "A majority has stored the new leader's first entry and all before it. Now the stores catch up.",
+                    "多数节点保存了新领导者的第一个条目，也就保存了之前的所有条目。现在各存储会跟上。",
                 )
                 .into(),
             ),

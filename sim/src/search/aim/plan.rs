@@ -15,7 +15,7 @@ use crate::world::hardware::node::Node;
 const FIRST_CLIENT: u64 = 20;
 /// Number of keys, and of the clients that write them.
 const WRITERS: u64 = 4;
-/// Number of clients that read. They are more, because a read from a deposed leader stays open for long.
+/// Number of clients that read. There are more, because a read from a deposed leader stays open for long.
 const READERS: u64 = 12;
 
 /// Collects the commands of a move. Each method returns none if its move does not fit.
@@ -243,7 +243,7 @@ impl<'a> Plan<'a> {
         let (world, peer) = (self.world, self.cluster.leader?.id);
         // Two peers that hear nothing would leave a small cluster without a majority.
         let is_first = !world.scenario().store_ids().any(|any| is_deaf(world, any));
-        // Answers that are held already shall first become late, by another election.
+        // If answers to this peer are held, wait until it leads a later term. Only then are they late.
         let is_held = self.clogged_links().iter().any(|&(_, to)| to == peer);
         let is_late =
             self.cluster.links_with_late_messages(world).iter().any(|&(_, to)| to == peer);

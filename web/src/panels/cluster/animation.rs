@@ -14,7 +14,7 @@ use super::message_icon::Look;
 use super::sprites::{Sprite, Sprites};
 use crate::widgets::canvas::{Colours, Paper};
 
-/// More messages have no tails. They cover each other's, and a tail takes longer to paint than its message.
+/// With more messages no tails are painted: they would be hidden, and they take longer than the messages.
 const TAILED_MAX: usize = 100;
 
 /// What moves, as it is at a moment.

@@ -55,7 +55,7 @@ pub(super) struct Entries {
     blanks: Option<Blanks>,
 }
 
-/// Elements to copy. That takes one call, and to make them anew takes several with texts.
+/// Empty elements to copy. A copy takes one call to the browser; a new element takes several.
 struct Blanks {
     place: Element,
     /// Neither selected nor reached by Tab.
@@ -212,8 +212,7 @@ impl Place {
 }
 
 impl EntryLook {
-    /// Changes what differs from `last`. Each text that goes to the browser is decoded there, names of
-    /// attributes too, so nothing is set twice.
+    /// Changes only what differs from `last`, because the browser must decode every text that it gets.
     fn draw(
         &self,
         button: &HtmlElement,
