@@ -29,7 +29,7 @@ pub fn delete(cf: &str, key: impl Into<Bytes>) -> Request {
     Request { cmd_type: CmdType::Delete.into(), delete, ..Default::default() }
 }
 
-/// Requests the region, for a read view.
+/// Builds TinyKV's `Snap` read. The answer describes the region, and has no stored pairs.
 pub fn snap() -> Request {
     let snap = Some(SnapRequest {});
     Request { cmd_type: CmdType::Snap.into(), snap, ..Default::default() }

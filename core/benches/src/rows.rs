@@ -14,7 +14,7 @@ use crate::{Cluster, work};
 /// A row of the table.
 #[derive(Clone, Debug)]
 pub struct Row {
-    /// The name of the measurement.
+    /// The label of this row in the report.
     pub name: String,
     /// The unit of `ours` and `peer`.
     pub unit: &'static str,

@@ -19,8 +19,8 @@ impl<'a> Change<'a> {
         Self { at_us: output.next_time_us(), output, peer }
     }
 
-    /// The peer starts. Go on with the snapshot (`compact`), the entries and the state that it has
-    /// kept.
+    /// The peer starts with an empty log. If the peer has saved a snapshot, entries or a state,
+    /// call `compact`, `append` and `state` next.
     pub fn start(&mut self) -> &mut Self {
         self.write(json!({ "do": "start" }))
             .write(json!({ "do": "log", "after": 0, "entries": [] }))

@@ -28,8 +28,8 @@ pub struct Happening {
     pub at_us: u64,
     /// The number of the event that caused it. 0 at the start of the world.
     pub event: u64,
-    /// The number of the event that scheduled that event. 0 if it was scheduled at the start or
-    /// came from outside.
+    /// The number of the earlier event that scheduled `event`. 0 if `event` was scheduled at the
+    /// start or came from outside, as a command does.
     pub cause: u64,
     /// The number of the happening that caused this one. It may be several events earlier. None if
     /// it is unknown, as for timers and commands.

@@ -34,7 +34,8 @@ pub(super) enum ScheduledEvent {
     Retry { request: u64, hint: Option<u64> },
     /// A message filter ends.
     FilterEnd { filter: u64 },
-    /// The regular client writes its next key, if this is still its latest pause.
+    /// Pause number `pause` of the regular client ends, and the client writes its next key. The
+    /// world ignores the event if a later pause has begun.
     RegularWrite { pause: u64 },
     /// The next change of a recording is played.
     Recorded { kind: EventKind, peer: u64, flight: u64 },

@@ -46,7 +46,7 @@ pub(crate) struct Changer {
     pub(crate) done: u64,
 }
 
-/// A change and its open request.
+/// A membership change that the client repeats until `store` is a member (`there`) or is gone.
 struct Wish {
     op: Op,
     store: u64,

@@ -25,7 +25,7 @@ impl<M> Network<M> {
         self.in_flight.is_empty()
     }
 
-    /// Sends a message.
+    /// Queues a message behind those in flight. The test decides when it arrives.
     pub fn send(&mut self, message: M) {
         self.in_flight.push_back(message);
     }

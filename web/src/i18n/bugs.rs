@@ -23,7 +23,7 @@ fn words(id: u32) -> Option<&'static [&'static str; 4]> {
     WORDS.get(place)
 }
 
-/// In the order of the numbers, from 1: the mistake and its story, each in English and in Chinese.
+/// Row `n - 1` describes bug `n`: the mistake in English and Chinese, then its story in both.
 const WORDS: [[&str; 4]; 80] = [
     [
         "an old entry is committed because three peers have it",

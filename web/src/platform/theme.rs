@@ -33,7 +33,7 @@ impl Theme {
     pub(crate) fn choose(self) {
         self.show();
         if let Some(storage) = window().and_then(|window| window.local_storage().ok().flatten()) {
-            // Without storage the choice lasts until the page is closed.
+            // If the browser refuses the write, the choice lasts until the page is closed.
             let _ = match self {
                 Self::Auto => storage.remove_item(KEY),
                 chosen => storage.set_item(KEY, chosen.name()),

@@ -103,8 +103,8 @@ fn direct_append_that_begins_below_the_commit_index_is_confirmed_up_to_it() {
     }
 }
 
-/// The first entries of a late append may be compacted, while the entry before them is the last
-/// compacted one, whose term is known.
+/// The log keeps the term of its last compacted entry. So a follower can still check an append
+/// that starts right after this entry.
 #[test]
 fn direct_append_at_the_truncated_entry_is_checked_against_its_term() {
     for (log_term, accepted) in [(1, true), (2, false)] {

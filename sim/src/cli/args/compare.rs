@@ -23,7 +23,7 @@ The exit code is 1 if one of the runs breaks a rule."))]
 pub(crate) struct CompareArgs {
     #[command(flatten)]
     pub(crate) which: RunSelection,
-    /// The setting in which a second run differs; may be given again, for one more run
+    /// Compare with a run in which this setting is changed; each --with adds one run
     #[arg(long, value_name = "CHANGE", value_parser = change)]
     pub(crate) with: Vec<SettingChange>,
 }

@@ -18,7 +18,7 @@ pub(crate) enum Answer {
     Taken,
     /// The node returned an error.
     Refused(String),
-    /// The node panicked.
+    /// The node panicked with this message.
     Panicked(String),
 }
 

@@ -13,7 +13,7 @@ use crate::model::observations;
 use crate::model::story::StoryEvent;
 use crate::widgets::icon::Icon;
 
-/// Limit of the lines that are kept of each importance.
+/// The list keeps fewer than this many lines for each level of importance.
 const KEPT: usize = 300;
 
 #[derive(Clone, Debug, PartialEq, Eq)]

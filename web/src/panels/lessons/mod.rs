@@ -34,7 +34,7 @@ struct LessonView {
     ends: Option<Option<&'static str>>,
 }
 
-/// What is to be done.
+/// The task that the current step gives the reader.
 #[derive(Clone, Debug, PartialEq)]
 struct TaskView {
     text: String,

@@ -103,7 +103,8 @@ pub(crate) fn Answers(panel: &PanelProps) -> Html {
     }
 }
 
-/// The key of what is selected, or of the requests that disagree, or the first one.
+/// The key that the panel shows until the user chooses a key there. The selected key or request
+/// decides; else the last request of a violation; else the first of `keys`.
 fn first_key(panel: &PanelProps, order: &Linearizability, keys: &[String]) -> Option<Rc<str>> {
     let asked = match (&panel.selected, order) {
         (Some(Selection::Key(key)), _) => return Some(key.clone()),
