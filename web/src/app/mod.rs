@@ -3,6 +3,7 @@
 mod file_drop;
 mod js_api;
 mod notices;
+mod pace;
 mod page;
 mod phone_sheet;
 mod render_schedule;

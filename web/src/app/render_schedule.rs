@@ -2,6 +2,9 @@
 //!
 //! Nobody can read text that changes sixty times a second. So while time runs, each frame draws the
 //! stage and only one other part. After an action of the user, all parts are drawn at once.
+//!
+//! While the page is [busy](super::pace), all text changes at each turn. The browser takes longer
+//! than a frame to lay out and paint new logs, so the parts with text rest between their turns.
 
 /// A part of the page that is not drawn in every frame. The stage is drawn in every frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,11 +23,16 @@ pub(super) enum Part {
 const ROUND: [Part; 6] =
     [Part::Logs, Part::Player, Part::Words, Part::Logs, Part::Player, Part::Context];
 
+/// How long a part with text stays as it is while the page is busy.
+const REST_MS: f64 = 330.0;
+
 /// The revision of the data that each part shows.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(super) struct RenderSchedule {
     frame: usize,
     seen: [u64; 4],
+    /// When each part had its last turn.
+    drawn_ms: [f64; 4],
 }
 
 impl RenderSchedule {
@@ -35,10 +43,15 @@ impl RenderSchedule {
 
     /// Starts the next frame, and draws its part with this revision. Returns true if the revision
     /// is new to this part.
-    pub(super) fn next(&mut self, revision: u64) -> bool {
+    pub(super) fn next(&mut self, revision: u64, now_ms: f64, is_busy: bool) -> bool {
         self.frame = (self.frame + 1) % ROUND.len();
-        let seen = &mut self.seen[ROUND[self.frame] as usize];
-        std::mem::replace(seen, revision) != revision
+        let part = ROUND[self.frame];
+        let drawn_ms = &mut self.drawn_ms[part as usize];
+        if is_busy && part != Part::Player && now_ms - *drawn_ms < REST_MS {
+            return false;
+        }
+        *drawn_ms = now_ms;
+        std::mem::replace(&mut self.seen[part as usize], revision) != revision
     }
 
     /// The revision that this part shows.
@@ -58,14 +71,34 @@ mod tests {
         let mut schedule = RenderSchedule::default();
         for _ in &ROUND {
             let before = schedule;
-            assert!(schedule.next(1) || schedule.seen == before.seen);
+            assert!(schedule.next(1, 0.0, false) || schedule.seen == before.seen);
             let drawn =
                 PARTS.iter().filter(|&&part| schedule.revision(part) != before.revision(part));
             assert!(drawn.count() <= 1);
         }
         assert!(PARTS.iter().all(|&part| schedule.revision(part) == 1));
         // The revision does not change any more, so nothing has to be drawn.
-        assert!((0..ROUND.len()).all(|_| !schedule.next(1)));
+        assert!((0..ROUND.len()).all(|_| !schedule.next(1, 0.0, false)));
+    }
+
+    #[test]
+    fn a_busy_page_draws_its_text_a_few_times_a_second_and_catches_up_afterwards() {
+        let mut schedule = RenderSchedule::default();
+        let mut draws = [0; 4];
+        // Ten seconds at 60 frames a second.
+        for frame in 1..=600_u32 {
+            schedule.next(frame.into(), f64::from(frame) * 1_000.0 / 60.0, true);
+            for (draws, part) in draws.iter_mut().zip(PARTS) {
+                *draws += u32::from(schedule.revision(part) == frame.into());
+            }
+        }
+        let [logs, words, player, context] = draws;
+        assert!([logs, words, context].iter().all(|draws| (20..=30).contains(draws)), "{draws:?}");
+        assert_eq!(player, 200);
+        for _ in &ROUND {
+            schedule.next(601, 10_000.0, false);
+        }
+        assert!(PARTS.iter().all(|&part| schedule.revision(part) == 601));
     }
 
     #[test]

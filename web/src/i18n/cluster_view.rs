@@ -66,6 +66,7 @@ texts! {
     log_newer { "Newer entries" "更新的条目" }
     known_copies(count: usize, peers: usize) { "{count} of {peers}" "{count} / {peers}" }
     known_copies_hint { "How many peers have it on disk" "已有多少节点落盘" }
+    legend_term { "term" "任期" }
     legend_stored { "stored" "已保存" }
     legend_uncommitted { "not committed" "未提交" }
     legend_committed { "committed" "已提交" }

@@ -1,4 +1,4 @@
-//! The lessons of the page, in the order of the list.
+//! The lessons of the page, in the order of the list. `mod.rs` tells how to add a lesson.
 
 use std::borrow::Cow;
 use std::fs;

@@ -14,11 +14,12 @@ type FrameCallback = Closure<dyn FnMut(f64)>;
 
 /// The browser's monotonic clock.
 pub(crate) fn now_ms() -> f64 {
-    performance().map_or(0.0, |performance| performance.now())
-}
-
-fn performance() -> Option<web_sys::Performance> {
-    web_sys::window()?.performance()
+    thread_local! {
+        // Each frame asks many times, and to find the clock takes longer than to read it.
+        static CLOCK: Option<web_sys::Performance> =
+            web_sys::window().and_then(|window| window.performance());
+    }
+    CLOCK.with(|clock| clock.as_ref().map_or(0.0, web_sys::Performance::now))
 }
 
 /// Calls `on_frame` before every repaint. The browser does not repaint a hidden page; `on_hidden`

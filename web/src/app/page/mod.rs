@@ -11,6 +11,7 @@ use yew::prelude::*;
 
 use super::file_drop::{DRAG_EVENTS, dropped_files};
 use super::notices::Notices;
+use super::pace::{Pace, newest_index};
 use super::phone_sheet::PhoneSheet;
 use super::render_schedule::{Part, RenderSchedule};
 use super::returning_visitor;
@@ -87,6 +88,9 @@ pub(crate) enum Msg {
 pub(crate) struct App {
     revision: u64,
     schedule: RenderSchedule,
+    pace: Pace,
+    /// The logs grow faster than anybody can read them.
+    is_busy: bool,
     /// What is open: [`Session::opening`].
     opening: u64,
     notices: Vec<Notice>,
@@ -159,6 +163,8 @@ impl Component for App {
         let mut app = Self {
             revision: session.revision(),
             schedule: RenderSchedule::default(),
+            pace: Pace::default(),
+            is_busy: false,
             opening: session.open_count(),
             notices: session.notices(),
             selected: None,
@@ -224,6 +230,7 @@ impl Component for App {
             self.narrow.then_some("narrow"),
             diagram.then_some("with-diagram"),
             compares.then_some("comparing"),
+            self.is_busy.then_some("busy"),
             match self.sheet {
                 DrawerState::Closed => "sheet-closed",
                 DrawerState::Half => "sheet-half",
@@ -319,7 +326,7 @@ impl App {
     fn large_view(&self, props: &PanelProps, part: &impl Fn(Part) -> PanelProps) -> Html {
         let leave = props.does::<MouseEvent>(UiAction::SetLarge(false));
         html! {
-            <div class="app large">
+            <div class={classes!("app", "large", self.is_busy.then_some("busy"))}>
                 <main class="sheet">
                     { self.stage(props, part(Part::Words)) }
                     <div class="side">
@@ -484,8 +491,12 @@ impl App {
         session.frame(frame_ms);
         self.url_sync.update(session, &self.view_settings(), began_ms);
         let news = self.refresh(session);
+        let (runs, newest) = session.read(|now| (now.is_running(), newest_index(now.world())));
+        let was_busy = self.is_busy;
+        self.is_busy = self.pace.is_busy(newest, began_ms) && runs;
         // Each frame draws only one part. So a part may still be out of date when time has stopped.
-        let changed = self.schedule.next(self.revision) || news;
+        let part_is_old = self.schedule.next(self.revision, began_ms, self.is_busy);
+        let changed = part_is_old || news || self.is_busy != was_busy;
         if changed {
             // The frame ends when it is drawn.
             self.frame_began_ms = Some(began_ms);

@@ -9,19 +9,19 @@ use std::rc::Rc;
 
 use web_sys::CanvasRenderingContext2d;
 
+use super::crowd;
 use super::geometry::Point;
 use super::message_icon::Look;
 use super::sprites::{Sprite, Sprites};
 use crate::widgets::canvas::{Colours, Paper};
-
-/// With more messages no tails are painted: they would be hidden, and they take longer than the messages.
-const TAILED_MAX: usize = 100;
 
 /// What moves, as it is at a moment.
 #[derive(Default)]
 pub(super) struct Moving {
     pub(super) messages: Vec<MovingMessage>,
     pub(super) timers: Vec<Timer>,
+    /// The messages are too many for words and tails.
+    pub(super) is_crowded: bool,
 }
 
 pub(super) struct MovingMessage {
@@ -55,14 +55,18 @@ pub(super) fn paint(
     let (context, scale) = (&paper.context, paper.ratio * unit);
     context.set_transform(scale, 0.0, 0.0, scale, 0.0, 0.0).ok()?;
     moving.timers.iter().try_for_each(|each| timer(context, each, colours))?;
-    if moving.messages.len() <= TAILED_MAX {
+    let (signs, others): (Vec<_>, Vec<_>) =
+        moving.messages.iter().partition(|message| moving.is_crowded && message.look.is_sign());
+    if moving.is_crowded {
+        crowd::paint(context, &signs, colours)?;
+    } else {
         tails(context, moving, colours);
     }
     // Whole pixels: what was painted is copied and not blurred.
     context.set_transform(1.0, 0.0, 0.0, 1.0, 0.0, 0.0).ok()?;
-    let cards = moving.messages.iter().filter(|message| !message.look.is_dot()).count();
+    let cards = others.iter().filter(|message| !message.look.is_dot()).count();
     sprites.prepare(colours, scale, cards);
-    for MovingMessage { look, at, .. } in &moving.messages {
+    for MovingMessage { look, at, .. } in others {
         let Sprite { canvas, middle, .. } = sprites.of(look)?;
         let (x, y) = ((at.x * scale).round() - middle.0, (at.y * scale).round() - middle.1);
         context.draw_image_with_html_canvas_element(canvas, x, y).ok()?;

@@ -19,7 +19,9 @@ impl Point {
     }
 
     pub(super) fn distance(self, other: Self) -> f64 {
-        (self.x - other.x).hypot(self.y - other.y)
+        // Wasm has an instruction for the square root, but none for `hypot`.
+        let (across, down) = (self.x - other.x, self.y - other.y);
+        (across * across + down * down).sqrt()
     }
 
     /// The place at this share of the way to another one.
@@ -119,6 +121,11 @@ impl Layout {
     pub(crate) fn place(&self, id: u64) -> Point {
         let known = usize::try_from(id).ok().and_then(|id| self.places.get(id));
         known.copied().unwrap_or_else(|| self.on_ring(self.angle(id), 0.0))
+    }
+
+    /// Returns true if the links are too short for cards with text.
+    pub(super) fn is_cramped(&self) -> bool {
+        self.small && self.count >= 7
     }
 
     /// Half of the client's width.

@@ -14,6 +14,8 @@ use crate::widgets::picture::HEART;
 pub(super) const REACH: (f64, f64) = (60.0, 27.0);
 /// The same for a [dot](Look::is_dot).
 pub(super) const DOT_REACH: (f64, f64) = (11.0, 11.0);
+/// Half of the width and height of an entry without its text.
+pub(super) const BLANK_CARD: (f64, f64) = (9.0, 6.0);
 pub(super) const CROWN: &str = "M-13 8-15-6l8 5.5L0-10l7 9.5L15-6 13 8Z";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -51,6 +53,8 @@ pub(super) struct Look {
     text: String,
     hue: usize,
     pub(super) small: bool,
+    /// An entry has no room for its text.
+    blank: bool,
     lost: bool,
     held: bool,
     /// It will be lost, and the viewer wants to know.
@@ -71,6 +75,8 @@ pub(super) struct Words {
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Marks {
     pub(super) small: bool,
+    /// Entries have no room for their text.
+    pub(super) blank: bool,
     pub(super) lost: bool,
     pub(super) pale: bool,
     pub(super) selected: bool,
@@ -79,7 +85,10 @@ pub(super) struct Marks {
 impl Look {
     pub(super) fn of_flight(view: &FlightView, words: Words, marks: Marks) -> Self {
         let shape = shape(view);
+        let Marks { small, lost, pale, selected, .. } = marks;
+        let blank = marks.blank && shape == Shape::Entry;
         let text = match shape {
+            _ if blank => String::new(),
             Shape::Entry | Shape::Snapshot => view.text.clone(),
             Shape::Vote { only_asks: true } => words.pre_vote.into(),
             Shape::Vote { only_asks: false } => words.vote.into(),
@@ -87,14 +96,14 @@ impl Look {
             Shape::No => words.no.into(),
             _ => String::new(),
         };
-        let Marks { small, lost, pale, selected } = marks;
-        Self { shape, text, hue: hue_of(view.term), small, lost, held: view.held, pale, selected }
+        let (hue, held) = (hue_of(view.term), view.held);
+        Self { shape, text, hue, small, blank, lost, held, pale, selected }
     }
 
     /// For the legend.
     pub(super) fn sample(shape: Shape, text: &str, lost: bool) -> Self {
-        let [small, held, pale, selected] = [false; 4];
-        Self { shape, text: text.into(), hue: 1, small, lost, held, pale, selected }
+        let [small, blank, held, pale, selected] = [false; 5];
+        Self { shape, text: text.into(), hue: 1, small, blank, lost, held, pale, selected }
     }
 
     pub(super) fn of_client(view: &ClientMessageView, small: bool) -> Self {
@@ -103,8 +112,8 @@ impl Look {
             (true, true) => (Shape::Declined, String::new()),
             (false, _) => (Shape::Request, view.text.clone()),
         };
-        let (held, pale, selected) = (false, false, false);
-        Self { shape, text, hue: 0, small, lost: view.lost, held, pale, selected }
+        let [blank, held, pale, selected] = [false; 4];
+        Self { shape, text, hue: 0, small, blank, lost: view.lost, held, pale, selected }
     }
 
     pub(super) fn is_beat(&self) -> bool {
@@ -115,6 +124,12 @@ impl Look {
     pub(super) fn is_dot(&self) -> bool {
         let is_small = self.is_beat() || matches!(self.shape, Shape::Stored | Shape::Refused);
         is_small && !(self.lost || self.held || self.selected)
+    }
+
+    /// Returns true if a [crowd](super::crowd) has a sign that says all about this message.
+    pub(super) fn is_sign(&self) -> bool {
+        let is_plain_card = self.blank && !(self.lost || self.held || self.selected);
+        (self.is_dot() || is_plain_card) && !self.pale
     }
 
     fn is_code(&self) -> bool {
@@ -128,6 +143,7 @@ impl Look {
             Shape::Heartbeat | Shape::Stored | Shape::Refused | Shape::Other => (9.0, 9.0),
             Shape::Beat => (3.0, 3.0),
             Shape::Answer | Shape::Declined => (17.0, high),
+            Shape::Entry if self.blank => BLANK_CARD,
             // The first entry of a new leader has no text.
             Shape::Entry if self.text.is_empty() => (17.0, high),
             _ => {
@@ -188,6 +204,10 @@ impl Look {
                 rounded(paper, (0.0, 0.0), (wide, high), 5.0)?;
                 self.fill_and_rim(paper, colours)?;
                 self.write(paper, colours)?;
+            }
+            Shape::Entry if self.blank => {
+                rounded(paper, (0.0, 0.0), (wide, high), 3.0)?;
+                self.fill_and_rim(paper, colours)?;
             }
             _ => {
                 let round = if self.shape == Shape::Entry { 5.0 } else { high };

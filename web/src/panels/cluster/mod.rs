@@ -1,6 +1,7 @@
 //! The picture of the cluster: peers on a ring, the messages between them, and the client in the middle.
 
 mod animation;
+mod crowd;
 mod geometry;
 mod labels;
 mod legend;
@@ -12,10 +13,11 @@ mod pointer;
 mod sprites;
 mod tooltip;
 
+use std::cell::Cell;
 use std::rc::Rc;
 
 use raft_sim::lesson::Highlight;
-use raft_sim::{MessageKind, World, sorting};
+use raft_sim::{MessageKind, World};
 use yew::prelude::*;
 
 pub(crate) use self::legend::Legend;
@@ -56,8 +58,8 @@ pub(crate) struct ClusterProps {
 #[component]
 pub(crate) fn Cluster(props: &ClusterProps) -> Html {
     let panel = &props.panel;
-    let view =
-        use_view(|| panel.session.read(|simulation| view_of(simulation.world(), props.still)));
+    let crowded = use_memo((), |()| Cell::new(false));
+    let view = use_view(|| panel.session.read(|now| view_of(now.world(), props.still, &crowded)));
     let marked = use_view(|| panel.session.read(|simulation| violation_peers(simulation.world())));
     let pointed = panel.session.read_lesson(LessonPlayer::highlight).flatten();
     let (session, lang) = (Rc::clone(&panel.session), panel.lang);
@@ -81,8 +83,10 @@ fn message_text(world: &World, id: u64, lang: Lang) -> Option<String> {
     }
 }
 
-fn view_of(world: &World, still: bool) -> StageView {
-    let view = StageView::of(world);
+/// `crowded` keeps from frame to frame whether the stage is crowded.
+fn view_of(world: &World, still: bool, crowded: &Cell<bool>) -> StageView {
+    let view = StageView::after(world, crowded.get());
+    crowded.set(view.is_crowded);
     if still { view.stepped() } else { view }
 }
 
@@ -99,7 +103,8 @@ fn pointed_peer(highlight: Option<Highlight>) -> Option<u64> {
 pub(crate) fn OtherCluster(props: &ClusterProps) -> Html {
     let panel = &props.panel;
     let jobs = panel.session.jobs();
-    let view = use_view(|| jobs.read(|compare| view_of(compare.world(), props.still)));
+    let crowded = use_memo((), |()| Cell::new(false));
+    let view = use_view(|| jobs.read(|compare| view_of(compare.world(), props.still, &crowded)));
     let (session, lang) = (Rc::clone(&panel.session), panel.lang);
     let text = Rc::new(move |id| {
         session.jobs().read(|compare| message_text(compare.world(), id, lang)).flatten()
@@ -289,19 +294,19 @@ fn messages_as_buttons(props: &PictureProps) -> Html {
 /// Everything that moves, as far as the viewer wants to see it.
 fn moving(props: &PictureProps, layout: &Layout) -> Moving {
     let PictureProps { view, panel, still, .. } = props;
-    let small = layout.small;
+    let (small, blank) = (layout.small, view.is_crowded || layout.is_cramped());
     let words = words(panel.lang);
     let shown = |flight: &&FlightView| is_drawn(flight, props);
     let flights = view.flights.iter().filter(shown).map(|flight| {
         let selected = panel.is_selected(&Selection::Flight(flight.id));
         let pale = props.show_fate && flight.will_be_lost;
-        let marks = Marks { small, lost: false, pale, selected };
+        let marks = Marks { small, blank, lost: false, pale, selected };
         let look = Look::of_flight(flight, words, marks);
         let way = (flight.from, flight.to);
         place(layout, look, way, flight.progress, flight.id, Some(flight.term))
     });
     let losses = view.losses.iter().filter(shown).map(|flight| {
-        let marks = Marks { small, lost: true, ..Marks::default() };
+        let marks = Marks { small, blank, lost: true, ..Marks::default() };
         let look = Look::of_flight(flight, words, marks);
         let lost = place(layout, look, (flight.from, flight.to), flight.progress, 0, None);
         MovingMessage { tail: None, ..lost }
@@ -322,10 +327,11 @@ fn moving(props: &PictureProps, layout: &Layout) -> Moving {
         left: peer.timer,
         odd: peer.trouble() == Some(Trouble::Clock),
     });
-    let mut messages: Vec<MovingMessage> = losses.chain(flights).chain(client).collect();
-    // Heartbeats hide nothing.
-    sorting::sort_by_key(&mut messages, |message| !message.look.is_beat());
-    Moving { messages, timers: timers.collect() }
+    // Heartbeats come first, so that they hide nothing.
+    let (mut messages, others): (Vec<_>, Vec<_>) =
+        losses.chain(flights).chain(client).partition(|message| message.look.is_beat());
+    messages.extend(others);
+    Moving { messages, timers: timers.collect(), is_crowded: view.is_crowded }
 }
 
 fn words(lang: Lang) -> Words {
@@ -373,7 +379,7 @@ fn is_drawn(flight: &FlightView, props: &PictureProps) -> bool {
 /// Where a message is painted in a picture of this size, for tests.
 #[cfg(all(test, target_arch = "wasm32"))]
 pub(crate) fn place_of_message(world: &World, size: (f64, f64), id: u64) -> Option<(f64, f64)> {
-    let view = view_of(world, false);
+    let view = StageView::of(world);
     let layout = Layout::new(size, view.peers.len());
     let flight = view.flights.iter().find(|flight| flight.id == id)?;
     let marks = Marks { small: layout.small, ..Marks::default() };

@@ -2,7 +2,6 @@
 
 mod entries;
 mod model;
-mod pace;
 mod recorded;
 
 use wasm_bindgen::JsCast;
@@ -11,9 +10,7 @@ use yew::prelude::*;
 
 use self::entries::Entries;
 use self::model::{Cell, Copies, LogRow, LogView};
-use self::pace::Pace;
 use crate::i18n::Lang;
-use crate::platform::animation_frame::now_ms;
 use crate::ui::{PanelProps, Selection, UiAction, use_view};
 use crate::view::PtrEq;
 use crate::widgets::canvas::{Room, use_room};
@@ -139,6 +136,8 @@ fn legend(view: &LogView, lang: Lang) -> Html {
     let replaced = replaced.clone().any(|cell| cell.conflict.is_some());
     html! {
         <p class="legend">
+            // There is room for three.
+            if !replaced { <i class="term" aria-hidden="true">{ 1 }</i>{ lang.legend_term() } }
             <i class="cell stored" />{ lang.legend_stored() }
             <i class="cell committed end" />{ lang.legend_committed() }
             if replaced { <i class="cell stored doomed" />{ lang.legend_conflict() } }
@@ -183,8 +182,6 @@ fn Grid(props: &GridProps) -> Html {
             }
         })
     };
-    let pace = use_mut_ref(Pace::default);
-    let busy = pace.borrow_mut().is_busy(view.newest, now_ms()).then_some("busy");
     let class = match view.lanes.len() {
         0..=5 => "",
         6 | 7 => "seven",
@@ -192,7 +189,7 @@ fn Grid(props: &GridProps) -> Html {
     };
     html! {
         <div
-            class={classes!("grid", class, busy)} role="grid" aria-label={lang.log_label()} ref={grid}
+            class={classes!("grid", class)} role="grid" aria-label={lang.log_label()} ref={grid}
             onclick={select} onkeydown={Callback::from(|event| move_focus(&event))}
         >
             <div class="row indices" role="row">

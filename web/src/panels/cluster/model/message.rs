@@ -70,16 +70,22 @@ pub(super) fn client_message(world: &World, message: &ClientMessage) -> ClientMe
 
 pub(super) fn lost_message(world: &World, flight: &MessageInFlight) -> FlightView {
     let died_us = flight.dies_us.unwrap_or(flight.arrives_us);
-    FlightView { will_be_lost: true, ..flight_view(world, flight, died_us) }
+    FlightView { will_be_lost: true, ..flight_view(world, flight, died_us, true) }
 }
 
-pub(super) fn flight_view(world: &World, flight: &MessageInFlight, now_us: u64) -> FlightView {
+/// Without `has_text` the entries are not decoded, which takes most of the time.
+pub(super) fn flight_view(
+    world: &World,
+    flight: &MessageInFlight,
+    now_us: u64,
+    has_text: bool,
+) -> FlightView {
     let nothing = Message::default();
     let parcel = &flight.message;
     let message = parcel.message.as_deref().unwrap_or(&nothing);
     let entries = message.entries.len() as u64;
-    let mut text = message.entries.last().map(entry_text).unwrap_or_default();
-    if entries > 1 {
+    let mut text = message.entries.last().filter(|_| has_text).map(entry_text).unwrap_or_default();
+    if has_text && entries > 1 {
         text += &format!("+{}", entries - 1);
     }
     let (kind, answer, term, count) = if let Some(piece) = &parcel.snapshot_chunk {
@@ -159,13 +165,13 @@ mod tests {
         let piece = SnapshotChunk { term: 7, index: 9, number: 3, ..SnapshotChunk::default() };
         let piece = RaftMessage { snapshot_chunk: Some(piece.into()), ..RaftMessage::default() };
         let world = World::new(&raft_sim::Scenario::new(1)).unwrap();
-        let view = flight_view(&world, &flight(piece), 5);
+        let view = flight_view(&world, &flight(piece), 5, true);
         assert_eq!((view.kind, view.answer), (MessageKind::Snapshots, None));
         assert_eq!((view.term, view.count, view.text.as_str()), (7, 4, "–9"));
         let answer =
             SnapshotAck { progress: SnapshotProgress::Refused.into(), ..SnapshotAck::default() };
         let answer = RaftMessage { snapshot_ack: Some(answer), ..RaftMessage::default() };
-        let view = flight_view(&world, &flight(answer), 5);
+        let view = flight_view(&world, &flight(answer), 5, true);
         assert_eq!((view.kind, view.answer), (MessageKind::Snapshots, Some(false)));
     }
 

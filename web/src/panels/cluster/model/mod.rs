@@ -21,6 +21,10 @@ use self::message::{client_message, flight_view, lost_message};
 
 /// How long a lost message stays visible, in virtual microseconds.
 const CROSS_US: u64 = 60_000;
+/// The stage is crowded from the first number of moving messages on, until they are fewer than the
+/// second. With a single limit, the picture would flicker around it.
+const CROWD: (usize, usize) = (150, 100);
+
 /// Among more peers there is no room for what their stores hold.
 pub(crate) const LABELLED: usize = 5;
 
@@ -216,10 +220,20 @@ pub(crate) struct StageView {
     pub(crate) asked: Option<u64>,
     /// A recording has neither a client nor timers.
     pub(crate) is_recorded: bool,
+    /// The messages are too many to be read, so entries between peers have no text.
+    pub(crate) is_crowded: bool,
 }
 
 impl StageView {
+    #[cfg(test)]
     pub(crate) fn of(world: &World) -> Self {
+        Self::after(world, false)
+    }
+
+    /// The view that follows a frame which was crowded, or was not.
+    pub(crate) fn after(world: &World, was_crowded: bool) -> Self {
+        let moving = world.flights().filter(|flight| !flight.held).count();
+        let is_crowded = moving >= if was_crowded { CROWD.1 } else { CROWD.0 };
         let now_us = world.now_us();
         let ids: Vec<u64> = world.nodes().map(|(id, _)| id).collect();
         let has_labels = ids.len() <= LABELLED;
@@ -229,12 +243,16 @@ impl StageView {
         let is_recorded = world.recording().is_some();
         Self {
             is_recorded,
+            is_crowded,
             asked: open
                 .map(|request| request.target)
                 .or_else(|| world.leader())
                 .filter(|_| !is_recorded),
             peers: world.nodes().map(|(id, node)| peer(world, id, node, has_labels)).collect(),
-            flights: world.flights().map(|flight| flight_view(world, flight, now_us)).collect(),
+            flights: world
+                .flights()
+                .map(|flight| flight_view(world, flight, now_us, !is_crowded))
+                .collect(),
             losses: recent
                 .filter_map(|happening| match &happening.what {
                     HappeningKind::Lost(flight) => Some(lost_message(world, flight)),
@@ -407,6 +425,26 @@ mod tests {
             changes += usize::from(before.replace(places.clone()).is_some_and(|b| b != places));
         }
         assert!(changes < 40, "{changes} of 60 frames differ");
+    }
+
+    #[test]
+    fn a_crowd_begins_with_more_messages_than_it_ends_with() {
+        let mut scenario = Scenario::new(1);
+        // Each tick sends heartbeats, which stay on their way for a long time.
+        (scenario.settings.tick_us, scenario.settings.heartbeat_tick) = (10_000, 1);
+        scenario.settings.election_tick = 300;
+        (scenario.settings.latency.min_us, scenario.settings.latency.max_us) = (400_000, 400_000);
+        let mut world = World::new(&scenario).unwrap();
+        world.apply(Command::Campaign { peer: 1 }).unwrap();
+        let mut crowded_at = |messages| {
+            while world.flights().count() < messages {
+                world.step();
+            }
+            [false, true].map(|was_crowded| StageView::after(&world, was_crowded).is_crowded)
+        };
+        assert_eq!(crowded_at(50), [false, false]);
+        assert_eq!(crowded_at(120), [false, true]);
+        assert_eq!(crowded_at(200), [true, true]);
     }
 
     #[test]

@@ -1,0 +1,77 @@
+//! How a crowd of messages is painted: as small signs without words.
+//!
+//! Hundreds of cards would hide each other. A sign is also painted in a quarter of the time that
+//! the copy of a [sprite](super::sprites) takes.
+
+use std::f64::consts::TAU;
+
+use web_sys::CanvasRenderingContext2d;
+
+use super::animation::MovingMessage;
+use super::geometry::Point;
+use super::message_icon::{BLANK_CARD, Shape};
+use crate::widgets::canvas::Colours;
+
+/// Paints messages that are [signs](super::message_icon::Look::is_sign).
+pub(super) fn paint(
+    context: &CanvasRenderingContext2d,
+    signs: &[&MovingMessage],
+    colours: &Colours,
+) -> Option<()> {
+    context.set_line_width(2.0);
+    context.set_line_cap("round");
+    context.set_line_join("round");
+    // The browser has to read each colour as a text, so one colour serves many signs.
+    for same_term in signs.chunk_by(|a, b| a.term == b.term) {
+        let hue = colours.hue(same_term[0].term.unwrap_or_default());
+        context.set_stroke_style_str(&hue.line);
+        context.set_fill_style_str(&hue.line);
+        for message in same_term {
+            small_sign(context, message.look.shape, message.at)?;
+        }
+        context.set_fill_style_str(&hue.tint);
+        for message in same_term.iter().filter(|message| message.look.shape == Shape::Entry) {
+            card(context, message.at);
+        }
+    }
+    Some(())
+}
+
+/// Paints every sign but a card.
+fn small_sign(
+    context: &CanvasRenderingContext2d,
+    shape: Shape,
+    Point { x, y }: Point,
+) -> Option<()> {
+    context.begin_path();
+    match shape {
+        Shape::Heartbeat => {
+            context.move_to(x, y + 4.0);
+            context.bezier_curve_to(x - 10.0, y - 2.0, x - 2.0, y - 7.0, x, y - 2.0);
+            context.bezier_curve_to(x + 2.0, y - 7.0, x + 10.0, y - 2.0, x, y + 4.0);
+            context.fill();
+        }
+        Shape::Beat | Shape::Stored => {
+            let radius = if shape == Shape::Stored { 4.5 } else { 2.0 };
+            context.arc(x, y, radius, 0.0, TAU).ok()?;
+            context.fill();
+        }
+        Shape::Refused => {
+            for side in [-4.0, 4.0] {
+                context.move_to(x - side, y - 4.0);
+                context.line_to(x + side, y + 4.0);
+            }
+            context.stroke();
+        }
+        _ => {}
+    }
+    Some(())
+}
+
+fn card(context: &CanvasRenderingContext2d, at: Point) {
+    let (wide, high) = BLANK_CARD;
+    // Edges on whole pixels are sharp, and quick to paint.
+    let (left, top) = ((at.x - wide).round(), (at.y - high).round());
+    context.fill_rect(left, top, wide * 2.0, high * 2.0);
+    context.stroke_rect(left, top, wide * 2.0, high * 2.0);
+}
