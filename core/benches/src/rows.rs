@@ -191,8 +191,8 @@ fn bare_ticks(effort: Effort) -> Row {
     time(format!("a tick of {GROUPS} idle groups that nobody asks"), figures)
 }
 
-/// The number of ticks in a row. In the first one the caches still contain the groups of the other
-/// implementation.
+/// The number of ticks in a row. During the first tick the caches still contain the groups of the
+/// other implementation.
 const TICKS: u64 = 50;
 
 fn idle_groups() -> (Vec<ours::Peer>, Vec<theirs::Peer>) {

@@ -65,7 +65,7 @@ pub const NO_HEARTBEATS: u32 = 1_000_000;
 
 /// Many groups of three peers in one process.
 pub struct Groups<C> {
-    /// The groups.
+    /// One cluster for each group.
     pub all: Vec<C>,
     seconds: usize,
 }
