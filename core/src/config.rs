@@ -88,8 +88,8 @@ pub struct Config {
     pub max_committed_size_per_ready: u64,
     /// If true, a follower forwards proposals to its leader.
     pub forward_proposals: bool,
-    /// If true, a leader sends a new commit index immediately. Otherwise it sends it with the next
-    /// entries or heartbeat.
+    /// If true, a leader sends a new commit index immediately. Otherwise the index goes out with
+    /// the next entries or heartbeat.
     pub broadcast_commit: bool,
     /// If true, a leader becomes a follower when it is removed or becomes a learner.
     pub step_down_on_removal: bool,

@@ -47,15 +47,15 @@ pub enum Ignored {
         own: u64,
     },
     /// The voter received a message from its leader less than an election time-out ago, so it does
-    /// not vote for another one (thesis 4.2.3).
+    /// not vote for another peer (thesis 4.2.3).
     LeaseInForce {
         /// The kind of the requested vote.
         ballot: Ballot,
-        /// The candidate.
+        /// The id of the peer that asked for the vote.
         candidate: u64,
         /// The candidate's last entry.
         candidate_last: EntryId,
-        /// The leader.
+        /// The id of the leader that the voter follows.
         leader: u64,
         /// Ticks until the lease ends.
         remaining: u32,
@@ -198,7 +198,7 @@ pub enum Rejected {
     Vote {
         /// The kind of the vote.
         ballot: Ballot,
-        /// The candidate.
+        /// The id of the peer that asked for the vote.
         candidate: u64,
         /// The verdict of the rule, with its facts.
         verdict: VoteVerdict,

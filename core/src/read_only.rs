@@ -24,7 +24,7 @@ pub struct ReadState {
 /// A read that was accepted but can no longer be answered.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DroppedRead {
-    /// The reason.
+    /// Why the read cannot be answered.
     pub reason: crate::error::DropReason,
     /// The context that the caller chose for this read.
     pub context: Bytes,

@@ -48,7 +48,7 @@ impl Tracer for Vec<Event> {
 pub struct VoteFacts {
     /// The kind of the vote.
     pub ballot: Ballot,
-    /// The candidate.
+    /// The id of the peer that asks for the vote.
     pub candidate: u64,
     /// The candidate's last entry.
     pub candidate_last: EntryId,
@@ -240,7 +240,7 @@ pub enum Event {
     },
     /// A message did not have its normal effect.
     Ignored {
-        /// The reason.
+        /// Why the message was ignored.
         reason: Ignored,
         /// The sender.
         from: u64,
@@ -251,14 +251,14 @@ pub enum Event {
     Rejected(Rejected),
     /// A proposal was dropped.
     ProposalDropped {
-        /// The reason.
+        /// Why the proposal was dropped.
         reason: DropReason,
         /// The current term.
         term: u64,
     },
     /// A read request was dropped.
     ReadDropped {
-        /// The reason.
+        /// Why the request was dropped.
         reason: DropReason,
         /// The current term.
         term: u64,
@@ -271,7 +271,7 @@ pub enum Event {
         v1: bool,
         /// The configuration at that time.
         configuration: Configuration,
-        /// The reason.
+        /// Why the change was refused.
         reason: ConfChangeError,
     },
     /// A membership change took effect.
@@ -495,7 +495,7 @@ pub enum Event {
     },
     /// The peer has forgotten its leader.
     LeaderForgotten {
-        /// The leader.
+        /// The id of the forgotten leader.
         leader: u64,
         /// The current term.
         term: u64,
@@ -506,7 +506,7 @@ pub enum Event {
         from: u64,
         /// The new commit index.
         to: u64,
-        /// The reason.
+        /// The evidence that the entries are committed.
         by: CommitBasis,
     },
     /// The leader counted the copies of its entries.

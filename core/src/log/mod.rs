@@ -360,7 +360,7 @@ impl<S: Storage> RaftLog<S> {
     }
 
     /// Returns the last entry at or before `index` whose term is not higher than `term`. Another
-    /// log that has `term` at `index` can be equal to this one up to this entry, but not further.
+    /// log that has `term` at `index` can match this log up to the returned entry, but not further.
     /// The returned term is 0 if it is unknown.
     pub fn find_conflict_by_term(&self, index: u64, term: u64) -> EntryId {
         let mut index = index.min(self.last_index());
@@ -391,7 +391,7 @@ impl<S: Storage> RaftLog<S> {
 
     /// Handles the confirmation that entries up to `id` are on disk and will not be overwritten by
     /// a pending write (TinyKV `Stabled`). The result is not [`Persisted::Known`] if the entry in
-    /// memory is another one by now.
+    /// memory has been replaced since.
     pub fn stable_to(&mut self, id: EntryId) -> Persisted {
         self.unstable.stable_to(id, self.applying)
     }

@@ -1,10 +1,10 @@
 //! How a new peer learns the first members of its cluster.
 //!
 //! The log does not contain the first members. A new peer with an empty storage may receive the log
-//! from its beginning. If it did not know the first members, it would become the only member when
-//! it applies the first change. It therefore accepts no entries before it knows the members, and
-//! requests them from the leader. The leader sends them with its next append. A leader that does
-//! not know them, and every raft-rs leader, sends a snapshot, which contains the members.
+//! from its beginning. Without the first members, the peer would become the only member when it
+//! applies the first change. The peer therefore accepts no entries before it knows the members, and
+//! requests the members from the leader. The leader sends them with its next append. A leader that
+//! does not know them, and every raft-rs leader, sends a snapshot, which contains the members.
 
 use alloc::boxed::Box;
 

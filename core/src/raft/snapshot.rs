@@ -256,8 +256,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     /// Handles a follower's request for a snapshot that contains its whole log. The request also
     /// acknowledges the follower's last entry. The follower sends no other acknowledgements while
-    /// it waits. If its earlier ones were lost, its entries might never be committed, and no
-    /// snapshot would contain them.
+    /// it waits. If the earlier acknowledgements were lost, the follower's entries might never be
+    /// committed, and no snapshot would contain them.
     pub(super) fn handle_snapshot_request(&mut self, message: &Message) -> Result<Outcome> {
         let (from, last) = (message.from, EntryId::new(message.log_term, message.reject_hint));
         // The follower repeats its request until it has the snapshot.

@@ -118,7 +118,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         Ok(node)
     }
 
-    /// The tracer.
+    /// The tracer that receives the events of this peer.
     pub fn tracer(&self) -> &T {
         &self.raft.tracer
     }
@@ -139,7 +139,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         &self.raft
     }
 
-    /// The storage.
+    /// The storage from which the peer reads its log.
     pub fn store(&self) -> &S {
         self.raft.log.storage()
     }

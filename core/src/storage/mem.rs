@@ -15,7 +15,8 @@ use crate::proto::eraftpb::{ConfState, Entry, HardState, Snapshot, SnapshotMetad
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct MemStorage {
     hard_state: HardState,
-    /// Before the first snapshot is created, this one has index 0, no data and the first members.
+    /// Until the first snapshot is created, a placeholder with index 0, no data and the first
+    /// members.
     snapshot: Snapshot,
     /// The last entry that was removed from the log.
     truncated: EntryId,

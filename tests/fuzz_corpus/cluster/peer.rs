@@ -40,7 +40,7 @@ struct Open {
 pub(crate) struct Peer {
     pub(crate) config: Config,
     /// True if the state machine is only in memory and restarts from the last snapshot. Otherwise
-    /// it has a disk of its own, where it may be newer than the synced commit index.
+    /// the state machine has its own disk, and may be ahead of the synced commit index.
     rebuilds: bool,
     first_members: ConfState,
     pub(crate) node: Option<RawNode<Disk>>,

@@ -88,8 +88,7 @@ fn a_failed_write_that_is_reported_is_repeated_at_once() {
     }
 }
 
-/// No other peer sends a message to this one, and it may not campaign while the change is not
-/// applied.
+/// A lone peer receives no messages, and it may not campaign while the change is not applied.
 #[test]
 fn a_lone_peer_gets_a_given_up_batch_again_when_its_timer_runs_out() {
     let mut disk = MemStorage::with_voters([1]);
@@ -129,7 +128,7 @@ fn missing_entries_of_an_earlier_write_are_noticed_before_they_are_acknowledged(
     }
 }
 
-/// A write fails, and the entries in it are replaced before it is repeated.
+/// A write fails, and its entries are replaced before the write is repeated.
 #[test]
 fn replaced_entries_of_a_failed_write_need_not_be_stored() {
     let by_snapshot = {

@@ -251,8 +251,9 @@ fn next_below_match_after_a_delayed_rejection() {
     }
 }
 
-/// etcd/raft 84 and 110: a follower installed another snapshot than the leader has recorded, from
-/// another peer or an earlier one. The follower can continue with it, so the leader must accept it.
+/// etcd/raft 84 and 110: a follower installed another snapshot than the leader has recorded. That
+/// snapshot is older, or came from another peer. The follower can continue from there, so the
+/// leader must accept the follower's answer.
 #[test]
 fn snapshot_refused_though_it_reconnects() {
     let mut storage = MemStorage::with_voters([1, 2]);

@@ -93,7 +93,7 @@ fn direct_leader_replicates_before_its_own_disk_is_done_and_counts_itself_after(
 }
 
 /// An entry can be committed without the leader's own disk (thesis 10.2.1), but the leader applies
-/// it only after it is on disk.
+/// the entry only after its own disk has it.
 #[test]
 fn direct_entries_committed_by_others_are_applied_once_the_own_disk_has_them() {
     let mut node = leading();
