@@ -40,7 +40,7 @@ pub(crate) struct Journal {
     next: u64,
     /// The last key that was moved in the current pass over all keys.
     turn: Option<Key>,
-    /// All entries before this one can be removed after the current pass.
+    /// All entries with a lower number can be removed after the current pass.
     settled: u64,
 }
 

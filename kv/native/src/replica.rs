@@ -27,7 +27,7 @@ impl Replica {
         Ok(Self { store, disk, logged })
     }
 
-    /// The store.
+    /// The store, for reading its state.
     pub fn store(&self) -> &Store {
         &self.store
     }

@@ -150,7 +150,8 @@ impl NativeStore {
         transaction.commit().map_err(Error::database)
     }
 
-    /// Returns how many bytes of the file are used for what. This reads the whole index.
+    /// Returns the bytes that records, index and free space take in the file. This reads the whole
+    /// index.
     ///
     /// # Errors
     /// Returns an error if the disk fails.

@@ -65,7 +65,8 @@ pub(crate) struct Group {
     token: Token,
     leader: usize,
     cut_off: Option<usize>,
-    /// A follower that needs a snapshot after it was disconnected, and the first entry after it.
+    /// A reconnected follower that needs a snapshot, and the first index of the leader's log when
+    /// the follower returned.
     left_behind: Option<(usize, u64)>,
     /// The number of installed snapshots.
     pub(crate) snapshots: u64,
