@@ -67,8 +67,8 @@ impl EmptyStore {
         Err(Error::RegionNotFound(region_id))
     }
 
-    /// Answers a sender with an older epoch than the tombstone. If the region does not contain the
-    /// sender, it gets a removal notice. Otherwise its question is forwarded to a member, which may
+    /// Answers a sender with an older epoch than the tombstone. A sender that is not in the region
+    /// gets a removal notice. The question of any other sender is forwarded to a member, which may
     /// know more.
     fn answer(&mut self, region: &Region, message: &RaftMessage) {
         let Some(from) = message.from_peer else { return };

@@ -179,7 +179,7 @@ impl MemEngine {
     }
 
     /// Opens a view of these ranges. They must be in order and must not overlap. Close the view
-    /// when it is no longer needed. Otherwise it stores old values forever.
+    /// when it is no longer needed, because an open view keeps old values forever.
     pub fn open_view(&mut self, ranges: impl IntoIterator<Item = (Key, Key)>) -> ViewId {
         self.opened += 1;
         let id = ViewId(self.opened);

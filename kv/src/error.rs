@@ -31,7 +31,7 @@ pub enum Error {
     KeyNotInRegion {
         /// The requested key.
         key: Vec<u8>,
-        /// The region.
+        /// The region whose range does not contain the key.
         region: Box<Region>,
     },
     /// The region has changed since the request was created.
@@ -73,7 +73,7 @@ pub enum Error {
     AnswerForgotten {
         /// The session.
         client: u64,
-        /// The command.
+        /// The number of the command in its session.
         sequence: u64,
     },
     /// The command is too large.

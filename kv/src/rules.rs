@@ -121,9 +121,9 @@ pub fn may_change_members(committed_term: Option<u64>, term: u64) -> bool {
     committed_term == Some(term)
 }
 
-/// If more than `count_limit` applied entries follow the first one, the leader removes all except
-/// the last applied entry (TinyKV `onRaftGCLogTick`). Entries that are not applied must stay,
-/// because no other copy of their effect exists.
+/// If at least `count_limit` applied entries follow the entry at `first`, the leader removes all
+/// except the last applied entry (TinyKV `onRaftGCLogTick`). Entries that are not applied must
+/// stay, because no other copy of their effect exists.
 pub fn compact_to(first: u64, applied: u64, count_limit: u64) -> Option<u64> {
     let due = applied > first && applied - first >= count_limit;
     due.then(|| applied - 1).filter(|&index| index >= first)

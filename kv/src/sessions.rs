@@ -63,7 +63,7 @@ impl Sessions {
     /// Returns [`Error::AnswerForgotten`] if the answer was removed because of its size.
     pub(crate) fn answer(&self, client: u64) -> Result<RaftCmdResponse> {
         let state = self.by_client.get(&client).ok_or(Error::SessionExpired(client))?;
-        // A stored answer is never empty, so this one was removed.
+        // A stored answer is never empty, so an empty response means that the answer was removed.
         if state.response.is_empty() {
             return Err(Error::AnswerForgotten { client, sequence: state.sequence });
         }

@@ -1,8 +1,8 @@
 //! A store, whose replica is created and removed by membership changes (TinyKV `storeWorker`).
 //!
 //! A store that is not a member of the region has no peer. The first message from a leader or
-//! candidate to a new peer creates it without data, and a snapshot then fills it. When the peer is
-//! removed, a tombstone stays, so that late messages do not create it again.
+//! candidate to a new peer creates that peer without data. A snapshot then brings the data. When
+//! the peer is removed, a tombstone stays, so that late messages do not create the peer again.
 
 use raft_core::Tracer;
 use raft_core::proto::metapb;

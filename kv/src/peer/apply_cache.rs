@@ -15,9 +15,9 @@ const BYTES_MAX: usize = 8 << 20;
 
 /// The results of the latest commands, for a simulator that runs all replicas of a region.
 ///
-/// The first peer that applies a command executes it. Another peer repeats its writes, if it has the
-/// same entry, the same region and a state machine with the same fingerprint. Any other peer executes
-/// the command itself. So each peer does exactly what it would do without the cache.
+/// The first peer that applies a command executes it. Another peer repeats the cached writes if it
+/// has the same entry, the same region and a state machine with the same fingerprint. Any other
+/// peer executes the command itself. So each peer does exactly what it would do without the cache.
 ///
 /// All peers that use one cache must have the same [`StoreRules`](crate::StoreRules). A clone is
 /// empty.
