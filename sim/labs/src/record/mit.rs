@@ -63,7 +63,7 @@ fn hook_make(overlay: &mut Overlay, files: &[String]) -> Result<()> {
 }
 
 /// Replaces all locks of the package, so that literals and parameters still fit the Raft's lock.
-/// Only that one records.
+/// Only the Raft's lock records.
 fn replace_locks(overlay: &mut Overlay, files: &[String]) -> Result<()> {
     for file in files {
         let only = std::slice::from_ref(file);
