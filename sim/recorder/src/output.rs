@@ -67,7 +67,8 @@ impl Output {
         id
     }
 
-    /// The id of the newest equal message that has not arrived. If all have, this one is a copy.
+    /// The id of the newest equal message that has not arrived. If all have arrived, `message`
+    /// counts as a copy and gets the id of the newest.
     pub(crate) fn receive(&mut self, message: &Message) -> Option<u64> {
         let mut copied = None;
         for sent in self.sent.iter_mut().filter(|sent| sent.message == *message) {
