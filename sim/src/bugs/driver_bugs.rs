@@ -21,7 +21,7 @@ pub struct DriverBugs {
     pub kept_tails: bool,
     /// It reports a leader's entries as durable while they are being written.
     pub early_receipts: bool,
-    /// It takes an earlier snapshot for a later one, and reports that one as durable.
+    /// It mistakes an earlier snapshot for a later one, and reports the later snapshot as durable.
     pub stale_receipts: bool,
     /// It sends no snapshots.
     pub unsent_snapshots: bool,

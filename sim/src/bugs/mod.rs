@@ -50,7 +50,7 @@ pub enum Implementation {
     Missing(&'static str),
 }
 
-/// A cluster with a bug, and what it takes to show it.
+/// A cluster with a bug, and the conditions under which the bug shows.
 #[derive(Clone, Copy, Debug)]
 pub struct BrokenCluster {
     /// The difference to an honest cluster.
@@ -59,7 +59,7 @@ pub struct BrokenCluster {
     pub tweak: fn(&mut Settings),
     /// The classes of faults that show it; empty for all that Raft survives.
     pub classes: &'static [FaultClass],
-    /// True if it takes few peers and many requests to show it.
+    /// True if the bug needs few peers and many requests to show.
     pub crowded: bool,
 }
 
@@ -115,7 +115,7 @@ impl Scenario {
     /// The invariant of [`end_rule`](Self::end_rule).
     pub(crate) fn end_invariant(&self) -> Option<Invariant> {
         let id = self.end_rule.as_deref()?;
-        // Only a judge can see the others broken: it heals a run, or runs it twice.
+        // Only a judge can see the other invariants broken, by healing a run or running it twice.
         let mut checked =
             Invariant::ALL.into_iter().take_while(|rule| *rule != Invariant::Determinism);
         checked.find(|rule| rule.id() == id)

@@ -46,7 +46,7 @@ pub(crate) fn compare(args: &CompareArgs, out: &Output) -> Result<u8, String> {
     Ok(if codes.contains(&BROKEN) { BROKEN } else { codes.into_iter().max().unwrap_or_default() })
 }
 
-/// What Raft assumes, and the change may take away.
+/// The assumption of Raft that the change may break, if there is one.
 fn limit_of_raft(change: SettingChange) -> Option<&'static str> {
     match change {
         SettingChange::Latency(_) => {
@@ -60,7 +60,7 @@ fn limit_of_raft(change: SettingChange) -> Option<&'static str> {
     }
 }
 
-/// The first event that the change makes another one, up to `end_us`.
+/// The first event up to `end_us` that differs between the runs with and without the change.
 fn divergence(
     scenario: &Scenario,
     change: SettingChange,

@@ -14,7 +14,7 @@ pub enum TextError {
     Utf8 {
         /// The line, counted from 1.
         line: usize,
-        /// The byte.
+        /// The value of the invalid byte.
         byte: u8,
     },
     /// Half a character of UTF-16.

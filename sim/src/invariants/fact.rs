@@ -64,8 +64,7 @@ pub(crate) enum Fact<'a> {
     Answered { request: u64, answer: Answer },
     /// A client stopped waiting for its request.
     GaveUp { request: u64 },
-    /// A peer applied a client's command. `effect` is false if the peer recognized a repetition,
-    /// which changes nothing. `reply` is a hash of the reply.
+    /// A peer applied a client's command.
     Executed { peer: u64, command: Executed },
 }
 
@@ -161,7 +160,9 @@ pub(crate) struct Executed {
     pub(crate) sequence: u64,
     /// The index of the entry with the command.
     pub(crate) index: u64,
+    /// False if the peer recognized a repetition, which changes nothing.
     pub(crate) effect: bool,
+    /// A hash of the reply.
     pub(crate) reply: u64,
 }
 

@@ -27,7 +27,7 @@ impl Terms {
         Self { base, last: base.index, runs: Vec::new() }
     }
 
-    /// The id of the entry before the first one.
+    /// The id of the entry just before the log's first entry.
     pub(crate) fn base(&self) -> EntryId {
         self.base
     }
@@ -62,8 +62,8 @@ impl Terms {
         id.index < self.base.index || self.term(id.index) == Some(id.term)
     }
 
-    /// Puts an entry at `index` and removes all entries from there on. If the entry leaves a gap,
-    /// the log restarts with it, because the entries before it are unknown.
+    /// Puts an entry at its index and removes all entries from there on. If the entry leaves a gap,
+    /// the log restarts with this entry, because the earlier entries are unknown.
     pub(crate) fn push(&mut self, id: EntryId) {
         if id.index <= self.last {
             self.cut(id.index.saturating_sub(1));

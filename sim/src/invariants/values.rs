@@ -28,7 +28,7 @@ pub trait Wording {
         "nothing".into()
     }
 
-    /// What the store answered, such as a value or the number of deleted keys.
+    /// The store's reply, such as a value or the number of deleted keys.
     fn reply(&self, reply: &Reply) -> String {
         reply.to_string()
     }

@@ -11,9 +11,9 @@ use crate::scenario::Scenario;
 /// A run that broke an invariant.
 #[derive(Clone, Debug)]
 pub struct Failure {
-    /// The violation.
+    /// The broken invariant, with its evidence.
     pub violation: Violation,
-    /// The scenario.
+    /// The settings and commands of the failed run.
     pub scenario: Scenario,
     /// The digest of the world at the end.
     pub digest: u64,

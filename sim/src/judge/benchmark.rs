@@ -50,7 +50,7 @@ pub fn busy() -> RunConfig {
 /// another clock.
 #[derive(Clone, Debug, Default)]
 pub struct Load {
-    /// The runs.
+    /// The totals that any batch of runs has.
     pub batch: Batch,
     /// Virtual time under load.
     pub loaded_us: u64,

@@ -60,7 +60,7 @@ impl CoveredItem {
         faults.chain(effects).chain(messages).chain(rules.map(Self::Rule)).collect()
     }
 
-    /// How often the runs have met it.
+    /// The number of times that the runs have met this item.
     pub fn count(self, coverage: &Coverage) -> u64 {
         match self {
             Self::Fault(class) => coverage.faults.get(&class).copied().unwrap_or(0),

@@ -35,7 +35,7 @@ const KEY: &str = "~alive";
 /// The result of a cluster that agrees.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Converged {
-    /// The leader.
+    /// The id of the store whose peer leads.
     pub leader: u64,
     /// The term of the leader.
     pub term: u64,

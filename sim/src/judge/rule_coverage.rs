@@ -110,7 +110,8 @@ branches! {
 }
 
 impl RuleOutcome {
-    /// Why a sweep need not meet this answer: no run, or hardly any, can get it. None if it must.
+    /// The reason why no run, or hardly any, can get this answer. None if a sweep must meet the
+    /// answer.
     pub fn out_of_reach(self) -> Option<&'static str> {
         Some(match self {
             Self::LeaderNoNews => "the core asks only about what is new",
@@ -129,7 +130,7 @@ impl fmt::Display for RuleOutcome {
 
 const COUNT: usize = RuleOutcome::ALL.len();
 
-/// The counters.
+/// The number of times that each `RuleOutcome` occurred.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct OutcomeCounts([u64; COUNT]);
 

@@ -38,7 +38,7 @@ pub enum Check {
     Role {
         /// The id of the peer, from 1.
         peer: u64,
-        /// The role.
+        /// The expected role.
         role: PeerRole,
     },
     /// At least this many peers are candidates of the same term, and that term has no leader.
@@ -60,7 +60,7 @@ pub enum Check {
     },
     /// A key has this value in the state machines of some peers.
     Value {
-        /// The key.
+        /// The key whose value is checked.
         key: String,
         /// The expected value. None means that the key does not exist.
         #[serde(default)]
@@ -94,9 +94,9 @@ pub enum Check {
     Entry {
         /// The id of the peer, from 1.
         peer: u64,
-        /// The index.
+        /// The position in the log that is checked.
         index: u64,
-        /// The term.
+        /// The expected term of the entry.
         term: u64,
     },
     /// All peers that run have the same log, the same term and the same commit index.
@@ -113,7 +113,7 @@ pub enum Check {
     Sending {
         /// The id of the peer, from 1.
         to: u64,
-        /// The way.
+        /// The expected way of sending.
         by: Sending,
     },
     /// A peer runs.
@@ -142,7 +142,7 @@ pub enum Check {
     },
     /// A store has this role in the leader's configuration.
     Member {
-        /// The store.
+        /// The id of the store whose role is checked.
         store: u64,
         /// The role of the store.
         role: Role,
@@ -151,7 +151,7 @@ pub enum Check {
     Joint,
     /// The last completed read of a key returned this value.
     Read {
-        /// The key.
+        /// The key that was read.
         key: String,
         /// The expected value. None means that the key does not exist.
         #[serde(default)]
@@ -160,7 +160,7 @@ pub enum Check {
     /// The number of client requests in this state is in this range. Old requests that the world
     /// has forgotten do not count.
     Requests {
-        /// The state.
+        /// The state of the requests that count.
         state: RequestState,
         /// The lowest value that meets the condition.
         #[serde(default)]
@@ -208,9 +208,9 @@ pub enum Check {
     LastEntry {
         /// The id of the peer, from 1.
         peer: u64,
-        /// The index.
+        /// The expected index of the last entry.
         index: u64,
-        /// The term.
+        /// The expected term of the last entry.
         term: u64,
     },
     /// A peer has voted for this candidate in its present term.

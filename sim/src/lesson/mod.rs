@@ -118,11 +118,12 @@ pub struct Step {
         deserialize_with = "bounded::list::<_, _, COMMANDS_MAX>"
     )]
     pub commands: Vec<Command>,
-    /// How long time runs then, of up to an hour. After that it stands still: until the reader acts
-    /// if the step has a task, and again once the task is done.
+    /// The virtual time that passes after these commands, at most an hour. Then time stands still.
+    /// If the step has a task, time runs again from the reader's first action until the task is
+    /// done.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub play_us: Option<u64>,
-    /// The question.
+    /// A question for the reader, if the step has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub question: Option<Question>,
     /// The condition that ends the task, if there is one.
@@ -141,7 +142,7 @@ pub struct Step {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SolutionCommand {
-    /// The command.
+    /// The command that the page gives in place of the reader.
     pub command: Command,
     /// How long to wait before the next command, of up to an hour.
     #[serde(default, skip_serializing_if = "is_zero")]
@@ -152,7 +153,7 @@ pub struct SolutionCommand {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Highlight {
-    /// A peer.
+    /// One peer of the cluster.
     Peer {
         /// The id of the peer.
         peer: u64,

@@ -17,7 +17,7 @@ const ANSWER_BYTES_MAX: u64 = 400;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Question {
-    /// The question.
+    /// The wording of the question.
     pub text: String,
     /// Two to four answers.
     #[serde(deserialize_with = "bounded::list::<_, _, ANSWERS_MAX>")]

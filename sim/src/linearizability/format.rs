@@ -19,7 +19,7 @@ pub const OPERATIONS_MAX: usize = 1_000_000;
 pub struct FormatError {
     /// The number of the line, from 1.
     pub line: usize,
-    /// The problem.
+    /// The problem with that line.
     #[source]
     pub why: LineError,
 }
@@ -47,7 +47,7 @@ pub enum LineError {
     Missing {
         /// The operation.
         f: &'static str,
-        /// The field.
+        /// The name of the missing field.
         field: &'static str,
     },
     /// The answer to an operation lacks a field.
@@ -55,13 +55,13 @@ pub enum LineError {
     MissingAnswer {
         /// The operation.
         f: &'static str,
-        /// The field.
+        /// The name of the missing field.
         field: &'static str,
     },
     /// A process began an operation although its last one has not ended.
     #[error("process {process} has not ended what it began on line {began}")]
     Busy {
-        /// The process.
+        /// The id of the process with the open operation.
         process: u64,
         /// The line on which the last operation began.
         began: usize,

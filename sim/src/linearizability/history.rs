@@ -14,7 +14,7 @@ pub struct Operation {
     pub client: u64,
     /// When the client sent it, in any unit.
     pub invoked: u64,
-    /// The arguments.
+    /// The kind of the operation, with its arguments.
     pub call: Call,
     /// The result, as far as the client knows it.
     pub outcome: Outcome,
@@ -25,26 +25,26 @@ pub struct Operation {
 pub enum Call {
     /// Write a key.
     Put {
-        /// The key.
+        /// The key to write.
         key: String,
         /// The value. It may be empty.
         value: String,
     },
     /// Append to the value of a key. A missing key counts as empty.
     Append {
-        /// The key.
+        /// The key whose value grows.
         key: String,
         /// The text to append.
         value: String,
     },
     /// Read a key.
     Get {
-        /// The key.
+        /// The key to read.
         key: String,
     },
     /// Remove a key, whether it exists or not.
     Delete {
-        /// The key.
+        /// The key to remove.
         key: String,
     },
     /// Remove the keys from `start` to `end`, without `end`.
@@ -65,7 +65,7 @@ pub enum Call {
     },
     /// Replace the value of a key if it is the expected one.
     Cas {
-        /// The key.
+        /// The key whose value is compared and replaced.
         key: String,
         /// The expected value. None means that the key must not exist.
         expected: Option<String>,
@@ -104,7 +104,7 @@ pub enum Outcome {
     Done {
         /// The time at which the client got the answer.
         at: u64,
-        /// The answer.
+        /// The result that the client received.
         answer: Answer,
     },
     /// The operation was refused. It has no effect, now or later.

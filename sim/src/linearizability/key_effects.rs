@@ -32,11 +32,11 @@ pub(super) struct KeyEffect {
     pub(super) or_nothing: bool,
     /// The key must hold none of these.
     pub(super) forbids: Vec<Value>,
-    /// What the key holds afterwards.
+    /// The value of the key afterwards.
     pub(super) then: Then,
 }
 
-/// What a key holds after an operation.
+/// The value of a key after an operation.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Then {
     /// The same as before.
@@ -52,7 +52,6 @@ pub(super) enum Then {
 pub(super) enum Step {
     /// A compare-and-swap without a known answer.
     Swap { expected: Value, new: Value },
-    /// An append.
     Append { text: Value, makes: Makes },
 }
 
@@ -116,7 +115,7 @@ impl KeyEffect {
         self.needs.is_none_or(fits) && !self.forbids.contains(&value)
     }
 
-    /// What the key holds after the operation.
+    /// The value of the key after the operation, if the key held `value` before.
     pub(super) fn after(&self, value: Value) -> Value {
         match &self.then {
             Then::Keep => value,
@@ -166,7 +165,7 @@ impl KeyEffect {
     }
 }
 
-/// What is known about one key while an operation is compiled.
+/// The known facts about one key while an operation is compiled.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Draft {
     needs: Option<Value>,
@@ -190,8 +189,8 @@ impl Draft {
         Some(before == Some(texts.text(known).unwrap_or_default()))
     }
 
-    /// The values with which the key may have begun if it holds this now, and whether it may have
-    /// been absent.
+    /// The value with which the key began if it holds `value` now, and whether the key may have
+    /// been absent instead.
     fn at_first(&self, value: Value, texts: &mut Texts<'_>) -> Option<(Value, bool)> {
         let Some(added) = &self.added else { return Some((value, false)) };
         let before = texts.text(value)?.strip_suffix(added.as_str())?.to_owned();

@@ -172,7 +172,7 @@ impl<const W: usize> PossibleStates<W> {
         other.iter().all(|other| states.iter().any(|one| self.covers(one, other)))
     }
 
-    /// Adds a state unless another one covers it, and removes those that it covers.
+    /// Adds `state` unless a kept state covers it. Removes the kept states that `state` covers.
     fn keep(&self, kept: &mut Vec<State<W>>, state: State<W>) -> bool {
         if kept.iter().any(|other| self.covers(other, &state)) {
             return false;
@@ -313,7 +313,8 @@ impl<const W: usize> PossibleStates<W> {
             })
     }
 
-    /// Of jobs that do the same and are never answered, the first one goes first.
+    /// Returns true if `job` must wait for its twin. Unanswered jobs with equal effects take effect
+    /// in their order.
     fn waits(&self, job: &Job, state: &State<W>, jobs: &[Job]) -> bool {
         let twin = job.twin.filter(|twin| self.writes.binary_search(twin).is_ok());
         let twin = twin.and_then(|twin| jobs.get(twin as usize));

@@ -136,7 +136,7 @@ struct Search<'a, const W: usize> {
     furthest: usize,
 }
 
-/// The result of a step: the keys that caused it if it is impossible.
+/// The result of a step. An impossible step returns the keys that are to blame.
 type Step = Result<(), BlamedKeys>;
 
 impl<'a, const W: usize> Search<'a, W> {
@@ -520,8 +520,8 @@ impl<'a, const W: usize> Search<'a, W> {
     fn order(&self) -> Vec<(u32, usize)> {
         let mut order = Vec::new();
         for (key, possible) in (0..).zip(&self.possible_states) {
-            // Within one step: first the operations that led to one on several keys, then that one
-            // for all its keys, then those that followed.
+            // The order within one step: the operations that led to a multi-key operation, then the
+            // multi-key operation for all its keys, then the operations that followed.
             let (mut step, mut turn) = (0, StepPart::Before);
             for (at, link) in self.chain(key, possible).into_iter().enumerate() {
                 let several = self.job(link.job).is_some_and(|job| job.single().is_none());

@@ -72,7 +72,7 @@ impl Default for NemesisSettings {
 /// A scenario full of faults.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Nemesis {
-    /// The scenario.
+    /// The settings and commands of the run, faults included.
     pub scenario: Scenario,
     /// The classes of faults that are on, with the number of times each is used.
     pub classes: Vec<(FaultClass, u32)>,

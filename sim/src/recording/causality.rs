@@ -1,5 +1,6 @@
-//! Puts each arrival after its sending. In joined files it may stand earlier, if the clocks are coarse
-//! or differ a little. The receiver's later lines move with it, because they may follow from it.
+//! Puts each arrival after its sending. In joined files an arrival may come first, if the clocks
+//! are coarse or differ a little. The receiver's later lines move with the arrival, because they
+//! may depend on it.
 
 use std::collections::{BTreeMap, VecDeque};
 

@@ -93,7 +93,7 @@ pub struct State {
 pub enum Vote {
     /// The peer has not voted.
     Nobody,
-    /// The peer has voted for this one.
+    /// The peer has voted for the peer with this id.
     For(u64),
 }
 

@@ -67,7 +67,8 @@ struct Sent {
     ends: Vec<usize>,
 }
 
-/// If an id is used again, a line is about the latest message with it, to its peer if it has one.
+/// If an id is used again, a line refers to the latest message with that id. If the line names a
+/// peer, only messages to that peer count.
 fn match_lines(events: &[Event]) -> Vec<Sent> {
     let mut all: Vec<Sent> = Vec::new();
     let mut by_id: BTreeMap<(u64, Option<u64>), usize> = BTreeMap::new();

@@ -91,7 +91,7 @@ pub enum Command {
     },
     /// Changes how some links treat messages.
     Link {
-        /// The links.
+        /// The links that change.
         on: Links,
         /// The new behaviour of the links.
         fault: LinkFault,

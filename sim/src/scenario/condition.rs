@@ -17,7 +17,7 @@ pub struct MachineState {
     pub is_frozen: bool,
     /// The clock runs at the right speed.
     pub is_on_time: bool,
-    /// The disk.
+    /// The condition of the machine's disk.
     pub disk: DiskState,
 }
 

@@ -66,7 +66,7 @@ pub enum ScenarioError {
     /// A peer cannot start.
     #[error("peer {peer} cannot start: {reason}")]
     Start {
-        /// The peer.
+        /// The id of the peer that cannot start.
         peer: u64,
         /// Why.
         reason: raft_kv::Error,

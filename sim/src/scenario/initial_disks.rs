@@ -25,7 +25,7 @@ const EPOCH_MAX: u64 = 0xffff_ffff;
 /// Upper bound for the last request id, so that later ids do not overflow.
 const REQUEST_MAX: u64 = 1 << 48;
 
-/// What an earlier run left after a power cut. Every peer starts from its disk.
+/// The state that an earlier run left after a power cut. Every peer starts from its disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct InitialDisks {

@@ -128,7 +128,7 @@ describe! {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MessageFilter {
-    /// The links.
+    /// The links whose messages are filtered.
     #[serde(default)]
     pub on: Links,
     /// The kinds of messages; empty for all kinds.
@@ -136,10 +136,10 @@ pub struct MessageFilter {
     pub kinds: Vec<MessageKind>,
     /// The action for these messages.
     pub what: FilterAction,
-    /// After how long the filter ends; without it, it ends when it is cleared.
+    /// The lifetime of the filter. None means until the filter is cleared.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub for_us: Option<u64>,
-    /// Number of messages that it affects; without it, all.
+    /// The number of messages that the filter affects. None means all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count: Option<u32>,
 }

@@ -218,7 +218,7 @@ impl Default for Settings {
 pub struct TimedCommand {
     /// Virtual time.
     pub at_us: u64,
-    /// The command.
+    /// The command to execute at that time.
     pub command: Command,
 }
 
@@ -228,19 +228,19 @@ pub struct TimedCommand {
 pub enum Op {
     /// Write a key.
     Put {
-        /// The key.
+        /// The key to write.
         key: String,
         /// The value. It may be empty.
         value: String,
     },
     /// Read a key.
     Get {
-        /// The key.
+        /// The key to read.
         key: String,
     },
     /// Remove a key.
     Delete {
-        /// The key.
+        /// The key to remove.
         key: String,
     },
     /// Remove keys from `start` up to but without `end`.
@@ -253,7 +253,7 @@ pub enum Op {
     },
     /// Write a key if it holds the expected value. `None` stands for an absent key.
     Cas {
-        /// The key.
+        /// The key whose value is compared and replaced.
         key: String,
         /// The value that it must hold.
         expected: Option<String>,
@@ -296,7 +296,7 @@ pub enum Op {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MemberChange {
-    /// The store.
+    /// The id of the store whose peer changes its role.
     pub store: u64,
     /// The new role.
     pub role: Role,

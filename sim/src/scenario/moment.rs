@@ -10,8 +10,8 @@ pub(crate) const EVENTS_MAX: u64 = 1_000_000_000;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Moment {
-    /// Number of events before it. In JSON it may be left out. Then all events until this time are
-    /// before it.
+    /// The number of events before this moment. If JSON leaves the number out, the moment follows
+    /// all events up to `at_us`.
     #[serde(default = "all_events")]
     pub events: u64,
     /// Virtual time.

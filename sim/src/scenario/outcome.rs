@@ -18,7 +18,7 @@ pub enum Outcome {
     Unknown,
 }
 
-/// How [`Outcome::Refused`] puts [`Refusal::NoLeader`].
+/// The text of [`Refusal::NoLeader`] in [`Outcome::Refused`].
 pub(crate) const NO_LEADER: &str = "no leader was found in time";
 
 /// Why a request was refused.
@@ -47,7 +47,7 @@ pub enum Reply {
     Swapped {
         /// True if the key held the expected value and was written.
         done: bool,
-        /// The value that it held; none if it was absent.
+        /// The value that the key held; none if the key was absent.
         previous: Option<String>,
     },
     /// The results of a batch, one for each operation.

@@ -53,7 +53,7 @@ pub struct FailingRun {
     pub seed: u64,
     /// The run.
     pub scenario: Scenario,
-    /// The violation.
+    /// The broken invariant, with its evidence.
     pub finding: Violation,
     /// True if replaying the scenario breaks the invariant; false if only the judge's extra checks do.
     pub alone: bool,
@@ -64,7 +64,7 @@ pub struct FailingRun {
 pub struct ShrunkRun {
     /// It breaks the same invariant.
     pub found: FailingRun,
-    /// The numbers of commands on the way from the run that was found to this one.
+    /// The number of commands at each stage of shrinking, from the original run to the smallest.
     pub sizes: Vec<usize>,
     /// Number of runs that were tried.
     pub tries: usize,
@@ -173,7 +173,7 @@ impl BugSearch {
         // The same invariant, but at another time and perhaps with other facts.
         let violation = verdict.violation.as_ref();
         let again = violation.map(|now| self.failing_run(found.seed, shrunk.scenario, now));
-        // Keep the larger run if only that one can be replayed without a judge.
+        // Keep the larger run if the smaller run needs a judge and the larger run does not.
         let again = again.filter(|again| again.alone || !found.alone);
         let found = again.unwrap_or_else(|| found.clone());
         sizes.retain(|&size| size > found.scenario.commands.len());

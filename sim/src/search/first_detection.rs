@@ -11,15 +11,15 @@ use crate::scenario::Scenario;
 /// The first seed on which a bug was caught.
 #[derive(Clone, Debug)]
 pub struct Detection {
-    /// The seed.
+    /// The seed whose run showed the bug.
     pub seed: u64,
     /// Number of seeds that were run.
     pub seeds: u64,
     /// The sum of their events.
     pub events: u64,
-    /// The violation.
+    /// The invariant that the bug broke, with its evidence.
     pub violation: Violation,
-    /// The scenario.
+    /// The settings and commands of that run.
     pub scenario: Scenario,
 }
 

@@ -36,10 +36,10 @@ impl SeedRunner {
         Ok(run)
     }
 
-    /// Searches in at most `tries` runs for the smallest scenario that breaks the same invariant, and
-    /// runs that one. Calls `tried` after each run, with the number of its commands if it breaks the
-    /// invariant again. The verdict has no violation if nothing that was
-    /// found breaks an invariant again.
+    /// Searches in at most `tries` runs for the smallest scenario that breaks the same invariant,
+    /// and runs that scenario. Calls `tried` after each run, with the number of the run's commands
+    /// if the run breaks the invariant again. The verdict has no violation if the final run breaks
+    /// no invariant.
     ///
     /// # Errors
     /// A scenario that cannot be run.

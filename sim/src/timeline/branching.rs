@@ -64,7 +64,7 @@ impl Timeline {
     /// Returns true if it did.
     ///
     /// # Errors
-    /// What cannot be done; nothing is done then.
+    /// The command cannot be executed. Nothing changes then.
     pub fn apply(&mut self, command: Command) -> Result<bool, TimelineError> {
         self.world.validate(&command)?;
         if self.world.violation().is_some() {
@@ -172,7 +172,7 @@ impl Timeline {
     /// its parent becomes the current one.
     ///
     /// # Errors
-    /// There is no such branch, it is the first one, or others grow from it.
+    /// The branch does not exist, is the first branch, or has child branches while `all` is false.
     pub fn remove(&mut self, id: u64, all: bool) -> Result<(), TimelineError> {
         let branch = &self.branches[self.position(id)?];
         let Some((parent, _)) = branch.fork else { return Err(TimelineError::First) };

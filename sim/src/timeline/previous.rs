@@ -7,8 +7,8 @@ use crate::world::World;
 const EVENTS_MAX: u64 = 4_096;
 
 impl Timeline {
-    /// The world as it was before the last event that it handled. It is made again from the nearest copy;
-    /// the cursor stays where it is. Returns none at the beginning, and if no copy is near enough.
+    /// The world before its last event, replayed from the nearest copy. The cursor does not move.
+    /// Returns none at the beginning, and if no copy is near enough.
     pub fn previous_world(&self) -> Option<World> {
         let events = self.world.events_handled().checked_sub(1)?;
         let target = Moment { events, at_us: self.world.now_us() };

@@ -101,7 +101,7 @@ pub enum HappeningKind {
     Meddled {
         /// The message before the change.
         flight: Arc<MessageInFlight>,
-        /// The fault.
+        /// The change that was made to the message.
         fault: FlightFault,
     },
     /// A peer refused a message.
@@ -110,19 +110,19 @@ pub enum HappeningKind {
         peer: u64,
         /// The text of the error. Empty if happenings are not remembered.
         reason: String,
-        /// The error.
+        /// The reason for the refusal, as a typed value.
         error: Arc<raft_kv::Error>,
     },
     /// An event inside a peer. Only reported after [`World::listen`](crate::World::listen).
     Inside {
-        /// The peer.
+        /// The id of the peer's store.
         peer: u64,
         /// The decision of the peer, with its facts.
         event: Arc<raft_core::Event>,
     },
     /// A peer changed its role or its term.
     Role {
-        /// The peer.
+        /// The id of the peer's store.
         peer: u64,
         /// The new term.
         term: u64,
@@ -133,7 +133,7 @@ pub enum HappeningKind {
     },
     /// The commit index of a peer increased.
     Committed {
-        /// The peer.
+        /// The id of the peer's store.
         peer: u64,
         /// The old commit index.
         from: u64,
@@ -145,54 +145,54 @@ pub enum HappeningKind {
     },
     /// A peer stopped.
     Crashed {
-        /// The peer.
+        /// The id of the peer's store.
         peer: u64,
         /// True if a write was in progress and is lost.
         lost_write: bool,
     },
     /// A peer will stop at this point of its next write.
     Armed {
-        /// The peer.
+        /// The id of the peer's store.
         peer: u64,
-        /// The point.
+        /// The point of the write at which the peer will crash.
         point: CrashPoint,
     },
     /// A peer stops because it reached that point.
     Reached {
-        /// The peer.
+        /// The id of the peer's store.
         peer: u64,
-        /// The point.
+        /// The point of the write at which the peer crashes.
         point: CrashPoint,
     },
     /// A peer is paused.
     Paused {
-        /// The peer.
+        /// The id of the peer's store.
         peer: u64,
     },
     /// A paused peer continues.
     Resumed {
-        /// The peer.
+        /// The id of the peer's store.
         peer: u64,
         /// The number of messages and requests that waited for it.
         waiting: usize,
     },
     /// A fault changed the clock of a machine.
     ClockSet {
-        /// The peer.
+        /// The id of the store on that machine.
         peer: u64,
-        /// The fault.
+        /// The change that was made to the clock.
         fault: ClockFault,
     },
     /// A fault changed the disk of a machine.
     DiskSet {
-        /// The peer.
+        /// The id of the store on that machine.
         peer: u64,
-        /// The fault.
+        /// The change that was made to the disk.
         fault: DiskFault,
     },
     /// A machine stopped with writes that were not synced.
     Unsynced {
-        /// The peer.
+        /// The id of the store on that machine.
         peer: u64,
         /// The number of writes that are durable nevertheless. They are the oldest ones.
         kept: usize,
@@ -202,26 +202,26 @@ pub enum HappeningKind {
     /// A machine stopped during a write, and only half of the write is on the disk. Either the disk
     /// tore it, or a buggy driver writes the two engines separately.
     Torn {
-        /// The peer.
+        /// The id of the store on that machine.
         peer: u64,
     },
     /// A peer started from its disk.
     Started {
-        /// The peer.
+        /// The id of the peer's store.
         peer: u64,
     },
     /// A peer stopped by itself.
     Failed {
-        /// The peer.
+        /// The id of the peer's store.
         peer: u64,
         /// The reason in English.
         reason: String,
-        /// The reason.
+        /// The reason as a typed value.
         failure: Arc<Failure>,
     },
     /// The network was cut into groups.
     Partitioned {
-        /// The groups.
+        /// The ids of the stores in each group.
         groups: Vec<Vec<u64>>,
     },
     /// All links were cut except these.
@@ -235,9 +235,9 @@ pub enum HappeningKind {
     HealedAll,
     /// The faults of some links changed.
     LinkSet {
-        /// The links.
+        /// The links that changed.
         on: Links,
-        /// The fault.
+        /// The change that was made to the links.
         fault: LinkFault,
     },
     /// The loss rate changed.
@@ -261,38 +261,38 @@ pub enum HappeningKind {
     },
     /// A client sent a request.
     Invoked {
-        /// The request.
+        /// The number of the request.
         request: u64,
         /// The operation.
         op: Arc<Op>,
     },
     /// The faults between clients and peers changed.
     ClientsSet {
-        /// The fault.
+        /// The change that was made between clients and peers.
         fault: ClientFault,
     },
     /// An attempt of a client was lost.
     AttemptLost {
-        /// The request.
+        /// The number of the request.
         request: u64,
         /// The peer that should have received it.
         target: u64,
     },
     /// The network copied an attempt of a client.
     AttemptCopied {
-        /// The request.
+        /// The number of the request.
         request: u64,
         /// The peer that gets the copy.
         target: u64,
     },
     /// The answer of a peer to a client was lost.
     AnswerLost {
-        /// The request.
+        /// The number of the request.
         request: u64,
     },
     /// A client learned that a peer does not execute its request.
     Declined {
-        /// The request.
+        /// The number of the request.
         request: u64,
         /// The peer that refused it.
         target: u64,
@@ -304,7 +304,7 @@ pub enum HappeningKind {
     },
     /// An attempt of a client timed out.
     Unanswered {
-        /// The request.
+        /// The number of the request.
         request: u64,
         /// The peer that did not answer.
         target: u64,
@@ -313,14 +313,14 @@ pub enum HappeningKind {
     },
     /// A client repeated a request.
     Retried {
-        /// The request.
+        /// The number of the request.
         request: u64,
         /// The peer that gets the new attempt.
         target: u64,
     },
     /// A request ended.
     Ended {
-        /// The request.
+        /// The number of the request.
         request: u64,
         /// The result.
         outcome: Arc<Outcome>,

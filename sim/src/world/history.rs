@@ -104,9 +104,9 @@ impl World {
     }
 
     /// The [`history`](Self::history) of a settled world: no request and no copy of one is under
-    /// way. Then it is known what became of a write that was never answered: it took effect when
-    /// the first peer executed it, or it never will. That leaves less to search, and shows a store
-    /// that gives other clients a wrong answer about it.
+    /// way. The fate of an unanswered write is then known. The write took effect when the first
+    /// peer executed it, or it never will. That leaves less to search, and exposes a store that
+    /// gives other clients a wrong answer about the write.
     pub fn settled_history(&self) -> History {
         self.make_history(|session, operation| {
             let unknown = operation.outcome == linearizability::Outcome::Unknown;
@@ -187,9 +187,9 @@ impl World {
         past.ended.extend(request.and_then(|request| KeptOperation::of(request, places)));
     }
 
-    /// Checks the history of a settled world for linearizability. The log gives an order that
-    /// mostly explains all answers. Then it is enough to replay it. Otherwise another order is
-    /// searched for.
+    /// Checks the history of a settled world for linearizability. The order of the log usually
+    /// explains all answers, and a replay of that order is then enough. Otherwise the check
+    /// searches for another order.
     pub fn judge_history(&self) -> Verdict {
         self.judge(&self.settled_history())
     }

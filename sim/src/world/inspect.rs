@@ -39,7 +39,8 @@ impl World {
         self.note(HappeningKind::Lost(flight));
     }
 
-    /// Notes a happening that was caused by another one than the rest of this event.
+    /// Notes a happening with a cause of its own. Without `cause`, the happening has the same cause
+    /// as the rest of this event.
     pub(super) fn note_because(&mut self, cause: Option<u64>, what: HappeningKind) {
         let root = self.because;
         self.because = cause.unwrap_or(root);
@@ -99,12 +100,12 @@ impl World {
         self.happenings = None;
     }
 
-    /// Totals of what happened.
+    /// The totals of this world's happenings.
     pub(crate) fn counters(&self) -> &Counters {
         &self.counters
     }
 
-    /// The totals, for what the judge counts.
+    /// The totals, so that the judge can count undecided histories.
     pub(crate) fn counters_mut(&mut self) -> &mut Counters {
         &mut self.counters
     }

@@ -133,7 +133,7 @@ pub struct World {
     playing: Option<Playing>,
 }
 
-/// What an earlier run left after a power cut.
+/// The state that an earlier run left after a power cut.
 #[derive(Clone, Debug, Default)]
 pub struct Resume {
     /// Virtual time at the cut.
@@ -343,9 +343,9 @@ impl World {
         Ok(())
     }
 
-    /// Schedules a command, as if it had been in the scenario from the start. It comes after all
-    /// other events of its microsecond and after the commands that are there already. With it, a
-    /// clone of an earlier world can repeat the steps of another one.
+    /// Schedules a command, as if it had been in the scenario from the start. The command comes
+    /// after all other events of its microsecond and after the commands that are there already.
+    /// This lets a clone of an earlier world repeat the steps of another world.
     ///
     /// # Errors
     /// A command that does not fit this cluster, or that is of the past; nothing is done.
@@ -370,7 +370,7 @@ impl World {
         // incomplete run. More commands are not kept, so that memory is bounded.
         if self.scenario.commands.len() <= COMMANDS_MAX && self.long_bytes <= LONG_BYTES_MAX {
             self.long_bytes += timed.command.long_bytes();
-            // Commands that are still to come stay behind this one.
+            // Insert by time, so that later commands stay behind the new command.
             let position = self.scenario.commands.partition_point(|c| c.at_us <= timed.at_us);
             self.scenario.commands.insert(position, timed.clone());
         }

@@ -1,4 +1,4 @@
-//! The present moment of a world, and moving a world to another one.
+//! The present moment of a world, and moving a world to another moment.
 
 use super::World;
 use crate::scenario::moment::Moment;

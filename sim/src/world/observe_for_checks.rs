@@ -70,7 +70,7 @@ impl World {
     pub(super) fn observe_start(&mut self, store: u64) {
         let Some(node) = self.nodes.get(store) else { return };
         let Some(peer) = node.peer() else {
-            // If the store held a peer that had promised nothing yet, that one is forgotten.
+            // If the store held a peer that had promised nothing yet, that peer is forgotten.
             return self.watch.holds(store, 0);
         };
         let (raft, now_us) = (peer.raft(), self.now_us);
@@ -167,8 +167,8 @@ impl World {
         }
     }
 
-    /// The first chunk of a snapshot says which entries it covers. Its content is compared when it
-    /// is installed, because hashing the chunks would cost more than all other checks.
+    /// The first chunk of a snapshot says which entries the snapshot covers. The content is
+    /// compared at installation, because hashing the chunks would cost more than all other checks.
     pub(super) fn observe_snapshots_made(&mut self, store: u64, work: &DriverWork) {
         let id = self.watch.peer_on(store);
         let chunks = work.messages.iter().filter_map(|message| message.snapshot_chunk.as_ref());
@@ -212,8 +212,8 @@ impl World {
             let base = EntryId::new(base.term, base.index);
             (base, Fact::StoredApplied { peer: id, applied: state.applied_index, base })
         });
-        // Entries that follow a snapshot are observed after it, and entries that it compacts at
-        // once, before it.
+        // Entries that follow a snapshot are observed after the snapshot. Entries that the snapshot
+        // compacts at once are observed before the snapshot.
         let before = applied.filter(|(base, _)| first.is_none_or(|first| base.index < first));
         if let Some((_, fact)) = before {
             self.checker.check(now_us, &fact);

@@ -298,8 +298,8 @@ impl World {
         }
     }
 
-    /// Returns true if a buggy driver takes an earlier snapshot for this one, and so believes that
-    /// it is durable.
+    /// Returns true if a buggy driver mistakes an earlier snapshot for the snapshot in `work`, and
+    /// so believes that the new snapshot is durable.
     fn is_taken_for_durable(&self, id: u64, work: &DriverWork) -> bool {
         let installed = self.nodes.get(id).is_some_and(|node| node.installed);
         self.driver_bugs.stale_receipts && installed && work.installed.is_some()

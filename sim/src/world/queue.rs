@@ -145,7 +145,7 @@ impl Queue {
         self.push_caused(at_us, self.cause, event);
     }
 
-    /// Schedules an event that was caused by another one than the one that is being handled.
+    /// Schedules an event whose cause is the event `cause`, not the event that is being handled.
     pub(super) fn push_caused(&mut self, at_us: u64, cause: u64, event: ScheduledEvent) {
         self.planned += 1;
         self.events.push(QueuedEvent { at_us, order: self.planned, cause, event });

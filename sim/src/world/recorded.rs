@@ -173,7 +173,7 @@ impl World {
     }
 }
 
-/// Converts a recorded message for drawing. Of the entries it has only the last one, with its
+/// Converts a recorded message for drawing. The result has only the last entry, with that entry's
 /// command as data. [`Recording::message`] has the message as it was recorded.
 fn in_core(
     message: &Message,
@@ -191,7 +191,7 @@ fn in_core(
         _ => message.kind.in_core(),
     };
     let last = message.last_index().filter(|_| message.entries > Some(0)).map(|index| {
-        // In a later term the sender's log may be another one.
+        // In a later term the sender's log may have changed.
         let entry = sender.log.entry(index).filter(|_| message.term == sender.state.term);
         let command = entry.and_then(|entry| entry.command.as_deref()).unwrap_or("?");
         let (term, data) = (entry.map_or(0, |entry| entry.term), Bytes::from(command.to_owned()));

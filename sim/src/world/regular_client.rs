@@ -1,6 +1,6 @@
 //! A client that writes one key after the other, so that there is always something to watch.
 //!
-//! Its writes are no commands: a scenario stays as short as it is, however long it runs.
+//! The client's writes are not commands, so a scenario does not grow during a long run.
 
 use super::{ScheduledEvent, World};
 use crate::rng::mix;
@@ -73,7 +73,7 @@ impl World {
         self.invoke(REGULAR_CLIENT, op, None);
     }
 
-    /// A request has ended. If the client waited for it, its next pause begins.
+    /// A request has ended. If the client waited for this request, the client's next pause begins.
     pub(super) fn regular_write_ended(&mut self, request: u64) {
         if self.regular_client.pending.take_if(|pending| *pending == request).is_some() {
             self.wait_for_next_write();

@@ -153,7 +153,7 @@ fn entries_that_change_on_their_way_to_the_disk_are_noticed() {
     assert_eq!(caught(garbles).invariant, Invariant::LogMatching);
 }
 
-/// What a peer promises leaves at once, although its disk is still busy.
+/// A peer sends its promises at once, although its disk is still busy.
 #[test]
 fn answers_that_leave_before_the_disk_is_done_are_noticed() {
     let hasty: Tamper = |world, id| {
@@ -177,7 +177,7 @@ fn a_second_answer_to_the_same_request_is_noticed() {
     assert_eq!(caught(twice).invariant, Invariant::ExactlyOnce);
 }
 
-/// A peer that takes a write for done when it is asked has nothing in its log to show for it.
+/// A peer acknowledges a write, but its log has no entry for the write.
 #[test]
 fn a_write_that_is_acknowledged_without_an_entry_is_noticed() {
     let mut world = World::new(&Scenario::new(1)).unwrap();
@@ -247,8 +247,8 @@ fn a_missing_answer_is_noticed_once_the_cluster_is_idle() {
     assert_eq!(violation.invariant, Invariant::ExactlyOnce, "{violation}");
 }
 
-/// The disk says that it is done before it is, and a leader counts what a crash would lose. Alone it
-/// is the whole quorum, so that it commits at once.
+/// The disk reports a write as done too early, so the leader counts entries that a crash would
+/// lose. A lone leader is the whole quorum, so it commits at once.
 #[test]
 fn a_leader_that_counts_what_it_has_not_written_is_noticed() {
     let mut world = World::new(&Scenario { peers: 1, ..Scenario::new(1) }).unwrap();

@@ -178,7 +178,7 @@ fn very_old_messages_come_again_and_do_no_harm() {
     set(&mut world, Links::All, LinkFault::Replay { permille: 100, delay });
     put(&mut world, "k", "v");
     let first = leader(&world).unwrap();
-    // Another leader is elected meanwhile, and gets old messages of this one.
+    // Another leader is elected meanwhile, and gets old messages of the first leader.
     apply(&mut world, Command::Crash { peer: first });
     run_for(&mut world, 3 * SECOND);
     apply(&mut world, Command::Restart { peer: first });

@@ -1,4 +1,4 @@
-//! What a store executes, answers and keeps.
+//! Scenarios for bugs in a store's execution of commands, its answers and its data.
 
 use super::builder::ScenarioBuilder;
 use super::{MinimalScenario, minimal};

@@ -195,7 +195,7 @@ fn longer_log_of_an_older_term() -> ScenarioBuilder {
         .campaign(2)
         .at(500)
         .restart(1)
-        // In the term of n2 it is too late: that one has all the votes.
+        // The first campaign fails: it has the term of n2, and n2 already has that term's votes.
         .campaign(1)
         .campaign(1)
 }

@@ -292,7 +292,7 @@ fn half_a_joint_configuration() -> ScenarioBuilder {
 fn crash_between_two_engines() -> ScenarioBuilder {
     // The seed decides which half of the write survives.
     a_new_peer(ScenarioBuilder::of(3).seed(3))
-        // A read needs a round of heartbeats, and the first one that n4 gets brings it to life.
+        // A read needs a round of heartbeats. The first heartbeat to n4 creates its peer.
         .at(400)
         .get(1, "x")
         // The snapshot has arrived, and the write of it takes 2 ms.

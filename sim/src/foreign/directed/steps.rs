@@ -74,7 +74,7 @@ impl Cluster<'_> {
         Ok(peers)
     }
 
-    /// Loses the votes for all other peers. Their requests pass, so that this one learns their terms.
+    /// Loses the votes for all other peers. Their requests pass, so that `peer` learns their terms.
     pub(super) fn favour(&mut self, peer: u64) {
         self.note(&format!("Only votes for n{peer} get through."));
         self.lose(move |flight| flight.is(&VoteResponse) && flight.to != peer);

@@ -16,14 +16,14 @@ pub enum JsonProblem {
     MissingField(String),
     /// No field has this name.
     UnknownField {
-        /// The name.
+        /// The name as it is written in the text.
         name: String,
         /// The fields that there are.
         known: &'static [&'static str],
     },
     /// No variant has this name.
     UnknownVariant {
-        /// The name.
+        /// The name as it is written in the text.
         name: String,
         /// The variants that there are.
         known: &'static [&'static str],
@@ -37,7 +37,7 @@ pub enum JsonProblem {
     },
     /// A colon is missing between the name of a field and this character.
     NoColon {
-        /// The name.
+        /// The name of the field before the missing colon.
         name: String,
         /// The character that is there instead; none at the end of the text.
         found: Option<char>,

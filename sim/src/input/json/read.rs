@@ -121,7 +121,7 @@ impl<'de> Node<'de> {
     }
 }
 
-/// What a visitor reads, in English.
+/// The English description of the value that a visitor expects.
 fn expected<'a, 'de>(visitor: &'a impl Visitor<'de>) -> &'a dyn Expected {
     visitor
 }

@@ -19,8 +19,9 @@ impl<M> InFlight<M> {
         self.0.len() as u64
     }
 
-    /// The newest matching message that has not arrived, with its id. If all have arrived, this one
-    /// is a copy of the newest. Taking the oldest would delay every heartbeat after a lost one.
+    /// The newest matching message that has not arrived, with its id. If all have arrived, the
+    /// arrival is a copy of the newest. Taking the oldest would delay every heartbeat after a lost
+    /// one.
     pub(super) fn receive(&mut self, matches: impl Fn(&M) -> bool) -> Option<(u64, &M)> {
         let mut matching =
             (0..self.0.len()).rev().take(WINDOW).filter(|&at| matches(&self.0[at].0));

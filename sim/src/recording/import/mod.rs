@@ -1,4 +1,4 @@
-//! Makes recordings of what other programs write (`docs/other-rafts.md`).
+//! Makes recordings from the traces and logs of other programs (`docs/other-rafts.md`).
 //!
 //! | file | what it does |
 //! | --- | --- |

@@ -8,7 +8,7 @@ use thiserror::Error;
 pub struct PatternError {
     /// The line of the pattern, counted from 1.
     pub line: usize,
-    /// The mistake.
+    /// Why the pattern cannot be used.
     pub problem: PatternProblem,
 }
 

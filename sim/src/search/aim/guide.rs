@@ -13,7 +13,7 @@ const GUIDED_PERMILLE: u32 = 400;
 const ROUND_MIN: u64 = 32;
 /// Most runs of a round.
 const ROUND_MAX: u64 = 4_096;
-/// The weight of a thing that one run has met. That of n runs is the n²-th part of it.
+/// The weight of an item that one run has met. An item that n runs have met weighs `ONCE` / n².
 const ONCE: u64 = 1 << 40;
 
 /// Counts what the runs of a search have met.

@@ -45,7 +45,7 @@ pub(super) enum Move {
     Read,
     /// Holds all messages to the leader. Its own still arrive, so their answers pile up.
     Deafen,
-    /// Delivers the held messages to a peer that another one has replaced as the leader.
+    /// Delivers the held messages to a deposed leader.
     Wake,
     /// Sends a read to a leader that lacks what a later one has committed.
     ReadDeposed,
@@ -57,14 +57,14 @@ pub(super) enum Move {
     WriteStranded,
 }
 
-/// What the moves of a style are about.
+/// The topic of a style's moves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Focus {
     /// Elections and logs.
     Leaders,
     /// Reads from a leader that does not know yet that it is deposed.
     Reads,
-    /// The same, while it trusts its lease.
+    /// Reads from a deposed leader that still trusts its lease.
     Leases,
 }
 
@@ -159,7 +159,8 @@ impl Move {
         }
     }
 
-    /// Returns true if every run has it: the focus needs it, or it ends what another move began.
+    /// Returns true if every run has this move: the focus needs the move, or the move ends a fault
+    /// that another move began.
     fn is_essential(self, focus: Focus) -> bool {
         use Move::*;
         let is_own = match focus {

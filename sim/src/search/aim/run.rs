@@ -40,7 +40,7 @@ pub struct AimedRun {
 }
 
 impl From<Verdict> for AimedRun {
-    /// A plain run: it is its own style, and nobody has looked at its situations.
+    /// A plain run. Its seed is also its style, and it has no recorded situations.
     fn from(verdict: Verdict) -> Self {
         Self { style: verdict.scenario.seed, verdict, situations: Situations::default() }
     }

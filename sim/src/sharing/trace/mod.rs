@@ -112,7 +112,7 @@ pub struct Totals {
     pub violation: Option<Broken>,
 }
 
-/// A violation.
+/// A violation in the form in which a trace writes it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Broken {
     /// The id of the invariant.

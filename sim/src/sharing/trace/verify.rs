@@ -31,7 +31,7 @@ pub enum TraceError {
     /// A line is too long.
     #[error("line {0} has more bytes than any that this program writes")]
     Long(u64),
-    /// Another version of the program wrote it, and this one gives another run.
+    /// Another version of the program wrote the trace, and this version gives a different run.
     #[error(
         "version {program} wrote this trace, and version {PROGRAM_VERSION} runs it another way\n\
          the first difference is event {event}, line {line}\n  there: {was}\n  here:  {is}"
@@ -85,7 +85,7 @@ pub enum TraceError {
 pub struct Verifier {
     trace: Trace,
     line: u64,
-    /// The other version that wrote the lines; none if it was this one.
+    /// The other version that wrote the lines; none if this version wrote them.
     elsewhere: Option<String>,
     /// Number of the last happening that is the same in both.
     last: Seen,

@@ -42,8 +42,8 @@ impl Request {
     }
 }
 
-/// An administrative operation as the store knows it, for the region's present members; none if it
-/// is another one.
+/// Converts `op` to the store's administrative request, for the region's present members. Returns
+/// none if `op` is not administrative.
 ///
 /// A new peer's id is made from its store's number and the version of the members, which each change
 /// raises: so it was never used before, and a retry means the same peer.

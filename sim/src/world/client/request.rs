@@ -11,9 +11,9 @@ use crate::scenario::outcome::{NO_LEADER, Outcome, Refusal};
 /// A message between a client and a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ClientMessage {
-    /// The request.
+    /// The number of the request that the message carries or answers.
     pub request: u64,
-    /// The client.
+    /// The number of the client that made the request.
     pub client: u64,
     /// The peer that is asked, or answers.
     pub peer: u64,
@@ -45,7 +45,7 @@ pub(crate) struct Trip {
 pub struct Request {
     /// Its number. Requests are numbered in the order in which they were made.
     pub id: u64,
-    /// The client.
+    /// The number of the client that made the request.
     pub client: u64,
     /// The operation.
     pub op: Op,

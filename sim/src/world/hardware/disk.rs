@@ -53,7 +53,7 @@ pub enum DiskError {
          it was written"
     )]
     Damaged {
-        /// The record.
+        /// The name of the damaged record, for the error text.
         record: String,
         /// Its checksum now.
         found: u64,

@@ -44,7 +44,8 @@ pub(crate) enum Expected {
 /// The size of the commands and answers after which the reference forgets those before them. A peer
 /// that lags further is not compared until it has caught up.
 const KEPT_BYTES: usize = 16 << 20;
-/// The size of what is kept for a command, without its values. It is the same on every platform.
+/// The bytes that one stored command takes, without its values. The number is the same on every
+/// platform.
 const COMMAND_BYTES: usize = 400;
 
 /// A store that executes each committed entry once.
@@ -82,8 +83,9 @@ impl Reference {
         self.applied
     }
 
-    /// Executes the next entry. `asked` is the request as the client sent it, if known. With it, an
-    /// entry with other data in a peer's log leads to a different answer.
+    /// Executes the next entry. `asked` is the request as the client sent it, if known. `asked`
+    /// replaces the entry's requests, so that wrong data in a peer's log leads to a different
+    /// answer.
     pub(crate) fn execute(&mut self, entry: &Entry, asked: Option<Vec<Request>>) {
         self.applied = entry.index;
         if entry.entry_type() != EntryType::EntryNormal || entry.data.is_empty() {
