@@ -17,7 +17,7 @@ use crate::world::{self, Outcome, Trace};
 pub struct Batch {
     /// The first seed.
     pub start: u64,
-    /// How many seeds.
+    /// The number of seeds to run.
     pub seeds: u64,
     /// The number of threads.
     pub jobs: usize,
@@ -28,7 +28,7 @@ pub struct Batch {
 /// A seed whose run failed a check or panicked.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Failure {
-    /// The seed.
+    /// The seed that reproduces the failure.
     pub seed: u64,
     /// The reason of the failure.
     pub what: String,

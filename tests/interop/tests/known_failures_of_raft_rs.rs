@@ -135,8 +135,8 @@ fn a_learner_that_is_told_to_campaign_becomes_a_candidate() {
 }
 
 /// The log of the leader is compacted. Its follower has everything and was reported unreachable
-/// once. The other implementation probes it forever, because it never sends a probe without
-/// entries.
+/// once. The other implementation probes the follower forever, because its leader never sends a
+/// probe without entries.
 #[test]
 fn a_follower_that_has_everything_stays_in_probe_while_the_cluster_is_idle() {
     fn scene<N: Node>(leader: &mut N, report: impl FnOnce(&mut N)) -> State {
