@@ -20,7 +20,6 @@ pub(crate) struct Network {
 pub(crate) struct Packet {
     /// The receiver.
     pub(crate) to: u64,
-    /// The content.
     pub(crate) cargo: Cargo,
 }
 

@@ -22,7 +22,6 @@ pub(crate) struct Script {
 pub(crate) enum Part {
     /// A comment or a blank line, unchanged.
     Prose(String),
-    /// A step.
     Step(Step),
 }
 
