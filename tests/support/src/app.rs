@@ -12,7 +12,7 @@ pub struct App {
     pub index: u64,
     /// The term of the last applied entry.
     pub term: u64,
-    /// The members.
+    /// The members after the last applied entry.
     pub members: ConfState,
     /// The data in its snapshots.
     pub data: Bytes,
