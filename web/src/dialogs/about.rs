@@ -1,5 +1,5 @@
-//! What this page is, and which build runs: with seeds that were run before it was published, to be
-//! run again here.
+//! The About dialog: describes the page and its build. The user can replay seeds that were run
+//! before the build was published.
 
 use std::rc::Rc;
 
@@ -14,7 +14,7 @@ use crate::platform::worker::WorkerHandle;
 use crate::session::SessionAction;
 use crate::ui::{Dialog, PanelProps, UiAction};
 
-/// What became of the seed that was replayed last: none while it runs.
+/// The result of the last replayed seed. None while the replay runs.
 type Outcome = Option<Result<ReplayedSeed, String>>;
 
 #[component]

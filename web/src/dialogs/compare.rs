@@ -1,4 +1,4 @@
-//! What the other run has changed. A choice starts it.
+//! The dialog that chooses the changed setting of a second run. A choice starts the comparison.
 
 use std::rc::Rc;
 

@@ -1,4 +1,4 @@
-//! What lies over the page until it is closed.
+//! The dialogs, which cover the page until they are closed.
 
 mod about;
 mod clusters;
@@ -22,7 +22,7 @@ use crate::model::simulation::Simulation;
 use crate::ui::{Dialog, PanelProps, UiAction, ViewSettings};
 use crate::widgets::icon::{Icon, icon};
 
-/// What becomes of the run that is shown if another one is opened.
+/// The place where the shown run is kept. It decides whether opening another run loses it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum PresentRun {
     /// It is a saved cluster.
@@ -139,8 +139,8 @@ fn focused() -> Option<Element> {
     web_sys::window()?.document()?.active_element()
 }
 
-/// Gives the keyboard back to what had it. What stands in a menu that is closed now gives it to the
-/// button of that menu.
+/// Returns the focus to the element that had it. If that element is in a closed menu, the menu's
+/// button gets the focus.
 fn return_focus(before: Option<Element>) {
     let Some(before) = before.filter(|before| before.is_connected()) else { return };
     let menu = before.closest("details:not([open])").ok().flatten();

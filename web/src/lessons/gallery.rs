@@ -64,7 +64,7 @@ static LESSONS: [Lesson; 25] = lessons! {
     }
 };
 
-/// Lessons of version 0.1.0 that are told by another one now.
+/// The ids of lessons of version 0.1.0, each with the id of the lesson that replaces it.
 const MOVED: [(&str, &str); 6] = [
     ("disruptive-server", "returning-peer"),
     ("pre-vote", "returning-peer"),
@@ -94,8 +94,8 @@ impl Lesson {
         Self { id, group, file: file.0, json: file.1, run: OnceLock::new() }
     }
 
-    /// The text of the file. Tests read it as it is now, so that whoever writes a lesson need not
-    /// compile it each time.
+    /// The text of the file. Tests read the file from disk, so that an author need not compile
+    /// after each edit.
     fn json(&self) -> Cow<'static, str> {
         let now =
             cfg!(test).then(|| fs::read_to_string(Path::new("src/lessons").join(self.file)).ok());
@@ -170,7 +170,7 @@ impl PartialEq for Lesson {
 }
 
 /// The lesson that a link names, from its beginning, if the link has the run of an older version of
-/// the lesson. The place of the reader means nothing in this one.
+/// the lesson. The reader's place in the old version means nothing in the present version.
 pub(crate) fn renewed(shared: &SharedRun) -> Option<SharedRun> {
     let lesson = Lesson::of_link(shared)?;
     let place = shared.view.get(LESSON_STEP).map(|place| ReadersPlace::parse(place).step);

@@ -19,7 +19,7 @@ pub(crate) enum SessionAction {
     BackTick,
     /// Play until there is something new to tell.
     NextSentence,
-    /// Go back to what was told before.
+    /// Go back to the event that the previous sentence described.
     LastSentence,
     /// Go back to before the last command.
     Undo,

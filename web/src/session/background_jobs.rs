@@ -77,7 +77,7 @@ impl BackgroundJobs {
         *self.judge.borrow_mut() = None;
     }
 
-    /// Drops the verdict if the run is another one by now: a branch, or one with more commands.
+    /// Drops the verdict if the branch or its commands have changed since the run was judged.
     pub(super) fn forget_old_verdict(&self, timeline: &Timeline) {
         if self.verdict.borrow().is_some() && self.judged.get() != branch_and_commands(timeline) {
             *self.verdict.borrow_mut() = None;

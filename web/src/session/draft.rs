@@ -9,7 +9,7 @@ use super::Session;
 use crate::lessons::LessonPlayer;
 use crate::lessons::draft::{LessonDraft, Recorded};
 
-/// What the author of a lesson does with the picture.
+/// An action of a lesson's author on the picture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DraftAction {
     /// Show where the reader of a step begins to act.
@@ -36,7 +36,7 @@ impl Session {
         self.mark_changed();
     }
 
-    /// Begins an own lesson from another one, and opens the editor.
+    /// Starts the user's own lesson as a copy of `lesson`, and opens the editor.
     pub(crate) fn write_from(&self, lesson: SharedRun) {
         *self.draft.borrow_mut() = Some(Rc::new(LessonDraft::of(lesson)));
         self.writes_lesson.set(true);

@@ -1,6 +1,6 @@
 //! Opens, observes, exports and releases the saved cluster of this tab.
 //!
-//! [`Session::save`] saves it: once a frame it gives the new writes to a [`Writer`], which writes
+//! Once a frame, [`Session::save`] gives the cluster's new writes to a [`Writer`], which writes
 //! them to IndexedDB.
 
 use std::cell::{Cell, RefCell};
@@ -36,7 +36,8 @@ pub(crate) struct OpenOptions {
     pub(crate) erase: bool,
     /// If nothing is stored, save the present run instead of a new one.
     pub(crate) keep_run: bool,
-    /// The user has not asked for it. So it must not replace a run that the user works on.
+    /// True if the page opens the cluster by itself. The cluster must then not replace a run that
+    /// the user works on.
     pub(crate) unasked: bool,
 }
 
@@ -163,8 +164,8 @@ impl Session {
         self.open_cluster(if there { last } else { 0 }, opening).await;
     }
 
-    /// Returns true if a saved cluster should run after it was opened. It continues like the
-    /// present run, unless that one is paused only because it is observed or in memory.
+    /// Returns true if a saved cluster should run after it was opened. It runs if the present run
+    /// is playing, is only observed, or is only in memory.
     fn should_run(&self) -> bool {
         self.is_observing()
             || self.is_detached()

@@ -164,7 +164,7 @@ impl From<BrowserError> for DiskLost {
     }
 }
 
-/// What the user should know about a database that was opened.
+/// A warning for the user about a database that was opened.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Warning {
     /// The database has lost writes that were durable.
@@ -191,7 +191,7 @@ pub enum Warning {
     },
 }
 
-/// What is wrong with the records of a peer.
+/// The kind of damage in the records of a peer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DamageKind {
     /// The checksum of this record is wrong.

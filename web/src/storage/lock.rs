@@ -1,8 +1,8 @@
 //! The Web Lock that lets only one tab write a cluster.
 //!
 //! No tab queues for the lock. Browsers grant a queued lock even to a frozen tab, and then no other
-//! tab could open the cluster. A tab asks for the lock when it can use it at once. If it does not
-//! get it, it asks the browser who holds it.
+//! tab could open the cluster. A tab asks for the lock only when it can use the lock at once. If
+//! the request fails, the tab asks the browser for the lock's holder.
 
 use std::rc::Rc;
 
@@ -66,7 +66,7 @@ enum Holder {
 enum LockRequest {
     /// Only if it is free.
     IfAvailable,
-    /// Take it from its holder.
+    /// Take the lock from its holder.
     Steal,
 }
 

@@ -15,8 +15,8 @@
 //! Two guards keep a second tab from writing:
 //!
 //! - A Web Lock, held for the life of the [`Disk`].
-//! - The epoch in `meta`. Each opening raises it. Each write transaction reads it, and aborts if it
-//!   has changed. This stops a frozen tab that wakes up after another tab has stolen its lock.
+//! - The epoch in `meta`. Each opening raises it. A write transaction aborts if the epoch has
+//!   changed. This stops a frozen tab that wakes up after another tab has stolen its lock.
 //!
 //! Browsers may roll a damaged database back without an error. So localStorage holds the last
 //! [`CommitPosition`], too, and the two are compared.
@@ -105,8 +105,8 @@ impl Default for DiskOptions {
     }
 }
 
-/// The database of a cluster, with the right to write it. Dropping it closes the database after the
-/// running transaction, and releases the lock.
+/// The database of a cluster, with the right to write it. Dropping the `Disk` closes the database
+/// after the running transaction, and releases the lock.
 pub struct Disk {
     /// None after the browser has closed the database or aborted a write. The next write opens it
     /// again.

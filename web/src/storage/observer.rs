@@ -13,7 +13,7 @@ use super::stored_data::{self, Layout, StoredData};
 use super::{lock, schema};
 use crate::platform::wait::Retries;
 
-/// What has changed. Call [`Observer::load`] to read the present data.
+/// A change in the observed cluster. Call [`Observer::load`] to read the present data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ObserverEvent {
     /// The owner has saved the cluster.

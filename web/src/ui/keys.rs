@@ -4,7 +4,7 @@ use web_sys::Element;
 
 use crate::i18n::Lang;
 
-/// What a key does.
+/// The action of a keyboard shortcut.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ShortcutAction {
     PlayPause,
@@ -39,7 +39,7 @@ pub(crate) enum ShortcutAction {
     Close,
 }
 
-/// What keys are for: the columns of the help.
+/// The topic of a shortcut. Each group is a column of the help.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum KeyGroup {
     Time,
@@ -62,9 +62,9 @@ impl KeyGroup {
 /// One line of the table.
 #[derive(Clone, Copy)]
 pub(crate) struct Shortcut {
-    /// What the browser calls it, without modifiers; letters in lower case.
+    /// The browser's name for the key, without modifiers; letters in lower case.
     pub(crate) code: &'static str,
-    /// What is written on it.
+    /// The label on the key.
     pub(crate) cap: &'static str,
     pub(crate) shift: bool,
     pub(crate) ctrl: bool,
@@ -133,7 +133,7 @@ pub(crate) const SHORTCUTS: [Shortcut; 33] = [
     key("Escape", "Esc", ShortcutAction::Close, (KeyGroup::Rest, Lang::key_close)),
 ];
 
-/// What a pressed key asks for, and the peer if it names one.
+/// The action for a pressed key, and the peer if the key names one.
 pub(crate) fn pressed(
     code: &str,
     shift: bool,
@@ -152,10 +152,10 @@ pub(crate) fn pressed(
     exact.or_else(any).map(|key| (key.action, None))
 }
 
-/// What has the keyboard, by the keys that it wants for itself.
+/// The focused control, classified by the keys that it handles itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Control {
-    /// Text is typed into it, or letters choose from it.
+    /// The control takes typed text, or letters choose one of its options.
     Text,
     /// Space or Enter presses it.
     Button,
@@ -193,7 +193,8 @@ impl Control {
     }
 }
 
-/// Whether a key belongs to the element that has the keyboard: it works it, or scrolls what it is in.
+/// Returns true if the focused `element` handles `key` itself, or if `key` scrolls the element's
+/// container.
 pub(crate) fn keeps(element: &Element, key: &str) -> bool {
     let control = Control::of(&element.tag_name(), element.get_attribute("type").as_deref());
     let scrolls = || {
@@ -203,7 +204,7 @@ pub(crate) fn keeps(element: &Element, key: &str) -> bool {
     control.keeps(key) || matches!(key, "ArrowLeft" | "ArrowRight") && scrolls()
 }
 
-/// What is written on the key for an action, for the hints on buttons.
+/// The label of an action's key, for the hints on buttons.
 pub(crate) fn key_label(action: ShortcutAction) -> &'static str {
     SHORTCUTS.iter().find(|key| key.action == action).map_or("", |key| key.cap)
 }

@@ -20,10 +20,10 @@ use crate::platform::theme::Theme;
 use crate::session::{RecordingAction, Session, SessionAction};
 use crate::view::PtrEq;
 
-/// What the sheet of a small screen shows.
+/// The tab that the sheet of a small screen shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum SheetTab {
-    /// What is selected, or the open tool.
+    /// The selection, or the open tool.
     #[default]
     Context,
     Logs,
@@ -93,7 +93,7 @@ pub(crate) enum UiAction {
     Deselect,
     /// Open a tool.
     Show(Tool),
-    /// Back to the tool that this one belongs to, or to the context.
+    /// Back to the parent of the open tool, or to the context.
     CloseTool,
     /// Back to the logs and the context, whichever tool is open.
     LeaveTools,
@@ -136,7 +136,7 @@ pub(crate) struct PanelProps {
     pub(crate) session: Rc<Session>,
     pub(crate) revision: u64,
     pub(crate) selected: Option<Selection>,
-    /// What the space-time diagram shows.
+    /// The time range that the space-time diagram shows.
     pub(crate) time_window: TimeWindow,
     pub(crate) lang: Lang,
     pub(crate) on: Callback<UiAction>,
@@ -174,7 +174,8 @@ impl PanelProps {
     }
 }
 
-/// Computes a view. Returns the last one if it is equal, so that components do not draw it again.
+/// Computes a view. Returns the previous view if the two are equal, so that components do not draw
+/// again.
 #[hook]
 pub(crate) fn use_view<V: PartialEq + 'static>(make: impl FnOnce() -> V) -> PtrEq<V> {
     let last = use_mut_ref(|| None::<PtrEq<V>>);

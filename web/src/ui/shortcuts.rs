@@ -34,7 +34,7 @@ impl InWords for Problem {
     }
 }
 
-/// What a shortcut does at the moment. None if there is nothing to do it to.
+/// The UI action for a shortcut in the present state. None if the shortcut has no target.
 pub(crate) fn resolve(
     action: ShortcutAction,
     peer: Option<u64>,
@@ -90,7 +90,7 @@ pub(crate) fn missing_selection(action: ShortcutAction) -> Option<Problem> {
     }
 }
 
-/// What is done to the cluster.
+/// The UI action for a shortcut that acts on the cluster.
 fn to_cluster(
     action: ShortcutAction,
     world: &World,
@@ -164,7 +164,7 @@ fn shifted_timers(world: &World, wanted: impl Fn(u32, u32) -> u32) -> Vec<Comman
     commands.collect()
 }
 
-/// What is done to the selected message.
+/// The UI action for a shortcut that acts on the selected message.
 fn message_fault(
     action: ShortcutAction,
     session: &Session,

@@ -11,7 +11,7 @@ pub(crate) enum Tool {
     Lesson,
     /// Requests to the store, and its keys.
     Store,
-    /// What clients saw, and the one order that explains it.
+    /// The answers that clients got, and the one order that explains them.
     Answers,
     /// Faults of links and messages, and all that is broken now.
     Faults,
@@ -21,7 +21,7 @@ pub(crate) enum Tool {
     Bugs,
     /// The search for a run that breaks a rule.
     Search,
-    /// What happened, and why.
+    /// The events of the run, with their causes.
     Events,
     Charts,
     /// The steps to record the user's own Raft.
@@ -36,7 +36,7 @@ pub(crate) enum Tool {
     Patterns,
     /// All fields of the selection.
     Fields,
-    /// What the shapes mean.
+    /// The legend of the shapes.
     Shapes,
     /// The space-time diagram on small screens. Elsewhere it has a place of its own.
     Diagram,

@@ -73,7 +73,7 @@ impl ActionList {
     }
 }
 
-/// The actions for what is selected. There are none for entries, keys, requests and events.
+/// The actions for the selection. There are none for entries, keys, requests and events.
 pub(crate) fn of_selection(
     world: &World,
     selected: &Selection,

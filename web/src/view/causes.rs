@@ -1,4 +1,4 @@
-//! What led to an event, told forwards: "you crashed peer 4", "peer 5 heard no leader".
+//! The causes of an event, oldest first: "you crashed peer 4", "peer 5 heard no leader".
 
 use raft_core::Event;
 use raft_core::eraftpb::MessageType;
@@ -21,7 +21,7 @@ pub(crate) struct Cause {
     pub text: String,
 }
 
-/// The causes of a happening, the first one first.
+/// The causes of a happening, oldest first.
 pub(super) fn causes(timeline: &Timeline, happening: &Happening, lang: Lang) -> Vec<Cause> {
     let world = timeline.world();
     let mut chain: Vec<Cause> = Vec::new();
@@ -47,7 +47,7 @@ pub(super) fn causes(timeline: &Timeline, happening: &Happening, lang: Lang) -> 
     chain
 }
 
-/// What kept the leader's messages from a peer whose election timer ran out.
+/// The happening that kept the leader's messages from a peer whose election timer ran out.
 fn silenced_leader<'a>(world: &'a World, happening: &Happening) -> Option<&'a Happening> {
     let HappeningKind::Inside { peer, event } = &happening.what else { return None };
     if !matches!(**event, Event::ElectionTimedOut { .. }) {

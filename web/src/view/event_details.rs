@@ -14,7 +14,7 @@ pub(crate) struct Effect {
     /// The text in the words of etcd's log.
     pub etcd: Option<String>,
     pub why: Explanation,
-    /// What led to it, the first cause first.
+    /// The causes of this effect, oldest first.
     pub causes: Vec<Cause>,
 }
 

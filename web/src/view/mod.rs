@@ -1,4 +1,4 @@
-//! What several panels show, computed from the simulation as plain data.
+//! Views that several panels share, computed from the simulation as plain data.
 
 pub(crate) mod available_actions;
 mod causes;

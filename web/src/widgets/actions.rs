@@ -1,4 +1,4 @@
-//! What can be done to something, as buttons. The context panel and the menus have the same ones.
+//! The buttons for the available actions. The context panel and the menus share them.
 
 use raft_sim::{ClientFault, Command, FlightFault, LinkFault, Op};
 use yew::prelude::*;
@@ -118,7 +118,7 @@ fn sign(action: &AvailableAction) -> Icon {
     }
 }
 
-/// What a button in a drawing listens with: a click, and the keys that press buttons.
+/// The listeners for a button in a drawing: one for clicks, one for Enter and Space.
 pub(crate) fn press_or_click(
     on: &Callback<UiAction>,
     what: UiAction,

@@ -26,8 +26,8 @@ pub(crate) struct MenuProps {
     pub(crate) on_close: Callback<()>,
 }
 
-/// The menu. What makes no sense when it opens is not in it. What makes none any more stays in its
-/// place, so that nothing moves under the pointer.
+/// The menu lists the actions that are enabled when it opens. An action that becomes impossible
+/// later is disabled but keeps its place, so that nothing moves under the pointer.
 #[component]
 pub(crate) fn Menu(props: &MenuProps) -> Html {
     let MenuProps { panel, open, on_close } = props;
@@ -98,8 +98,8 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     }
 }
 
-/// Puts the menu where it was asked for, as far as the window allows, and gives it the keyboard.
-/// Whoever had the keyboard gets it back.
+/// Puts the menu at the requested position, as far as the window allows, and focuses its first
+/// item. The returned function restores the previous focus.
 fn take_place(list: &NodeRef, (x, y): (i32, i32)) -> impl FnOnce() + use<> {
     let document = web_sys::window().and_then(|window| window.document());
     // Elements of the drawing can have the keyboard, too.

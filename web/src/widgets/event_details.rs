@@ -27,13 +27,13 @@ pub(crate) fn go_there(story: &EventDetails, panel: &PanelProps) -> Html {
     }
 }
 
-/// What etcd's log says of it.
+/// The effect in the words of etcd's log.
 pub(crate) fn in_etcds_words(told: &Effect, lang: Lang) -> Html {
     let Some(text) = &told.etcd else { return Html::default() };
     html! { <p class="source" title={lang.etcd_hint()}>{ "etcd " }<code>{ text }</code></p> }
 }
 
-/// The way to the event that planned this one.
+/// A button that selects the event that scheduled the shown event.
 pub(crate) fn planned_by(story: &EventDetails, panel: &PanelProps) -> Html {
     let Some(event) = story.cause else { return Html::default() };
     let select = UiAction::SelectInTool(Selection::Event(event));
@@ -145,7 +145,7 @@ pub(crate) fn log_end(end: &LogEnd) -> Html {
     html! { { for entries.iter().enumerate().map(cell) } }
 }
 
-/// What led to it, forwards in time. Each link selects its event.
+/// The causes of an effect, oldest first. Each link selects its event.
 fn causes(told: &Effect, panel: &PanelProps) -> Html {
     if told.causes.is_empty() {
         return Html::default();
@@ -164,7 +164,7 @@ fn causes(told: &Effect, panel: &PanelProps) -> Html {
     html! { <ol class="because" aria-label={panel.lang.causes_label()}>{ for links }</ol> }
 }
 
-/// Where it is written: paper, rule, TinyKV.
+/// The sources of an explanation: the paper, the rule and TinyKV.
 fn source(why: &Explanation, lang: Lang) -> Html {
     let Explanation { section, rule, function, source, .. } = why;
     let name = rule.unwrap_or_else(|| lang.source());

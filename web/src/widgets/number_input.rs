@@ -30,7 +30,7 @@ pub(crate) fn number_field(
     }
 }
 
-/// What a browser takes for a number, if it is one to count with.
+/// Converts the browser's number to an integer. None if it is negative, fractional or NaN.
 fn whole(number: f64) -> Option<u64> {
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "checked")]
     (number >= 0.0 && number.fract() == 0.0).then_some(number as u64)

@@ -18,7 +18,7 @@ pub(crate) fn phrase(text: &str, part: impl Fn(&str) -> Html) -> Html {
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct PhrasePartProps {
-    /// What is chosen here, for those who hear only the list.
+    /// The name of the list for screen readers.
     pub(crate) label: AttrValue,
     pub(crate) choices: Vec<AttrValue>,
     pub(crate) chosen: usize,

@@ -4,7 +4,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-/// What a list of rows listens with: arrows, Home and End lead from row to row, in the order of the
+/// The key handler of a list of rows. Arrows, Home and End move the focus in the order of the
 /// document. Each row is a button of its own, and only one has `tabindex="0"`: see [`reached`].
 pub(crate) fn move_along(event: &KeyboardEvent) {
     let key = event.key();

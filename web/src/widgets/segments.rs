@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct SegmentsProps {
-    /// What is chosen here, for those who do not see it.
+    /// The name of the group for screen readers.
     pub(crate) label: AttrValue,
     pub(crate) names: Vec<AttrValue>,
     pub(crate) chosen: Option<usize>,

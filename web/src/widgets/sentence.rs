@@ -25,7 +25,7 @@ const QUIET_MS: f64 = 6_000.0;
 /// The most characters of a headline that has a text of the user.
 const WHAT_MAX: usize = 70;
 
-/// What the sentence says.
+/// The content of the sentence.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct SentenceView {
     pub(crate) what: String,

@@ -15,7 +15,8 @@ pub(crate) struct ToolFrameProps {
     pub(crate) children: Html,
 }
 
-/// The arrow is at the same place in all tools. The body scrolls if it must, the lens below it stays.
+/// The back arrow is at the same place in all tools. A long body scrolls, and the lens below the
+/// body stays in place.
 #[component]
 pub(crate) fn ToolFrame(props: &ToolFrameProps) -> Html {
     let ToolFrameProps { panel, title, aside, children } = props;

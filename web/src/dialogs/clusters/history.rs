@@ -1,4 +1,5 @@
-//! The terms of a saved cluster, as its longest log tells of them: one knows the cluster again by them.
+//! The terms in the most up-to-date log of a saved cluster. They help the user to recognize the
+//! cluster.
 
 use raft_sim::World;
 
@@ -16,7 +17,8 @@ pub(super) struct TermBand {
     pub(super) width: u64,
 }
 
-/// The terms of the log that has most, each as wide as it has entries.
+/// The terms of the most up-to-date log. The width of a band grows with the term's number of
+/// entries.
 pub(super) fn terms(world: &World) -> Vec<TermBand> {
     let logs = world.nodes().filter_map(|(_, node)| Some(node.peer()?.raft().log()));
     let newest =

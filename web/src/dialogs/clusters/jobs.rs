@@ -1,4 +1,4 @@
-//! What a person does with the saved clusters, and what there is to say then.
+//! The user's actions on saved clusters, and the messages that report their results.
 
 use std::rc::Rc;
 
@@ -13,7 +13,7 @@ use crate::storage::{
     ClusterList, ClusterListError, ExportFile, FILE_BYTES_MAX, OpenError, Persistence,
 };
 
-/// What a person does with the clusters.
+/// An action of the user on the saved clusters.
 #[derive(Clone, Debug)]
 pub(super) enum Job {
     /// Only look.
@@ -34,7 +34,7 @@ pub(super) enum Job {
     Persist,
 }
 
-/// Does it, and returns what there is to say; or why it could not be done.
+/// Runs the job. Returns a message for the user: the result, or the reason for the failure.
 pub(super) async fn work(session: &Rc<Session>, job: Job, lang: Lang) -> Result<String, String> {
     let clusters = ClusterList::default();
     let said = |error: ClusterListError| match error {

@@ -25,10 +25,10 @@ use crate::ui::UiAction;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::term_strip::term_strip;
 
-/// How long the browser may take before the dialog says what may be in its way, in milliseconds.
+/// The time after which the dialog reports that the storage is busy, in milliseconds.
 const PATIENCE_MS: i32 = 4_000;
 
-/// What the browser has.
+/// The saved clusters, and the state of the browser's storage.
 #[derive(Clone, Debug, PartialEq)]
 struct Stored {
     clusters: Result<Vec<ClusterEntry>, ClusterListError>,
@@ -36,7 +36,7 @@ struct Stored {
     room: Option<StorageEstimate>,
 }
 
-/// What stands in place of a cluster's strip, or above the list.
+/// The open prompt. It replaces a cluster's strip, or appears above the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Asked {
     /// All that can be done with it.
@@ -59,7 +59,7 @@ struct Desk {
     stored: UseStateHandle<Option<Stored>>,
     said: UseStateHandle<Option<String>>,
     asked: UseStateHandle<Option<Asked>>,
-    /// What is asked now. `asked` has what was asked when the desk was copied.
+    /// The prompt that is open now. `asked` has the prompt from the time when the desk was cloned.
     asked_now: Rc<Cell<Option<Asked>>>,
     /// The name that is being typed.
     typed: UseStateHandle<String>,
@@ -303,7 +303,7 @@ fn name_of(saved: &ClusterEntry, lang: Lang) -> String {
     if saved.name.is_empty() { lang.cluster_unnamed(saved.id + 1) } else { saved.name.clone() }
 }
 
-/// How many peers, how large, and when it was open last.
+/// The cluster's number of peers, its size, and the day of its last use.
 fn details(saved: &ClusterEntry, lang: Lang) -> String {
     if saved.used_ms == 0 {
         return lang.not_used_yet().into();

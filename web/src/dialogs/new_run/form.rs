@@ -1,4 +1,4 @@
-//! What is typed into the form, the scenario that it means, and what cannot be so.
+//! The form's input, the scenario that it describes, and its validation.
 
 use std::collections::BTreeMap;
 

@@ -28,7 +28,7 @@ use crate::widgets::segments::Segments;
 /// Numbers of peers that are offered at once. Under "More settings" there are the others.
 const PEERS: [&str; 4] = ["3", "5", "7", "9"];
 
-/// What is being filled in, and how to change it.
+/// The draft that the user fills in, with callbacks that change it.
 #[derive(Clone, PartialEq)]
 struct Editor {
     draft: UseStateHandle<Draft>,
@@ -172,7 +172,7 @@ fn name(place: Place, lang: Lang) -> &'static str {
     }
 }
 
-/// How long a message takes there, and what goes wrong.
+/// Describes the latency and the faults of a place.
 fn details(place: Place, lang: Lang) -> String {
     let settings = place.settings();
     let Span { min_us, max_us } = settings.latency;

@@ -50,7 +50,7 @@ pub(super) fn place_picture(place: Place, peers: u64) -> Html {
     }
 }
 
-/// Where the axis begins and ends in a drawing of 560.
+/// The x coordinates of the axis's ends, in a drawing that is 560 wide.
 const BEGIN: f64 = 16.0;
 const END: f64 = 544.0;
 
@@ -108,7 +108,7 @@ fn axis(axis: Axis, y: u32) -> Html {
     }
 }
 
-/// A stretch of time with its words: within it, or beside it where it is too short.
+/// A stretch of time with its label. The label is inside the stretch, or beside a short stretch.
 fn stretch(axis: Axis, (from_us, to_us): (u64, u64), y: u32, words: &'static str) -> Html {
     /// Room that the words need.
     const WORDS: f64 = 165.0;

@@ -59,7 +59,7 @@ impl Place {
         }
     }
 
-    /// What goes wrong from the beginning.
+    /// The commands that inject the faults of this place at the start of a run.
     pub(super) fn commands(self, peers: u64) -> Vec<TimedCommand> {
         let fault = DiskFault::Slow { sync: span(400_000, 800_000) };
         let command = Command::Disk { peer: SICK_PEER.min(peers), fault };

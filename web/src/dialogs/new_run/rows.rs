@@ -184,7 +184,7 @@ pub(super) fn twice(form: &Form, number: Number) -> String {
     value.map_or_else(|_| "…".into(), |value| number.unit().text(value))
 }
 
-/// The first setting that cannot be as it is, with its group.
+/// The first invalid setting, with its group and its problem.
 pub(super) fn first_problem(form: &Form) -> Option<(Group, Row, Problem)> {
     let of = |group: Group| {
         group.rows().iter().find_map(move |row| Some((group, *row, row.problem(form)?)))

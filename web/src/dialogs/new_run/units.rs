@@ -22,7 +22,7 @@ pub(crate) enum NoNumber {
 }
 
 impl Unit {
-    /// How many of the scenario's units are one of this.
+    /// The factor that converts this unit to the scenario's unit.
     fn scale(self) -> u64 {
         match self {
             Self::Ms => 1_000,

@@ -1,4 +1,4 @@
-//! What files hold: a run, a link, or a trace, which is compared line by line.
+//! Reads a file that holds a run, a link or a trace. A trace is verified line by line.
 
 use std::cell::Cell;
 
@@ -91,8 +91,9 @@ impl InWords for Unopened {
 /// A run, and what is to be said about it.
 pub(super) type Opened = (SharedRun, Option<String>);
 
-/// What a file holds. A trace is never trusted: it is executed anew and compared line by line. That may
-/// take long: `breathe` is awaited after each line, and says whether anybody still wants to know.
+/// Reads the run in a file. A trace is never trusted: it is executed again and compared line by
+/// line. That may take long, so `breathe` is awaited after each line. If `breathe` returns false,
+/// the reading stops and the result is `Ok(None)`.
 pub(super) async fn opened(
     bytes: &[u8],
     lang: Lang,
@@ -136,9 +137,10 @@ pub(super) async fn opened(
     Ok(Some((shared, Some(lang.trace_verified(count)))))
 }
 
-/// What there is to say of a trace that another version wrote and that this one runs another way.
+/// The message for a trace that another version wrote and that this version runs differently. None
+/// for any other error.
 fn other_run(error: &TraceError, lang: Lang) -> Option<String> {
-    /// What a line says in words.
+    /// The English text of a trace line.
     #[derive(Deserialize)]
     struct Told {
         text: String,

@@ -22,13 +22,12 @@ use crate::ui::{PanelProps, UiAction, ViewSettings};
 use crate::widgets::copy::copy;
 use crate::widgets::icon::{Icon, icon};
 
-/// How much earlier a link may begin, in seconds of whoever opens it.
+/// How much earlier a link may begin, in seconds of playback.
 const EARLIER_S: f64 = 5.0;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct ShareProps {
     pub(super) dialog: DialogProps,
-    /// How the run is looked at.
     pub(super) view_settings: ViewSettings,
 }
 
@@ -57,7 +56,7 @@ pub(super) fn Share(props: &ShareProps) -> Html {
         let said = said.clone();
         Callback::from(move |_: MouseEvent| copy(text.clone(), lang, said.clone()))
     };
-    // A report tells of the world as it is now, so it takes the run as it is now, too.
+    // A report describes the present world, so it also needs the present run.
     let made = |make: fn(&Session, &SharedRun) -> String| {
         let (session, said) = (Rc::clone(&panel.session), said.clone());
         let view = props.view_settings.to_map();
@@ -138,7 +137,7 @@ pub(super) fn Share(props: &ShareProps) -> Html {
     }
 }
 
-/// The same run, but its link opens it some seconds earlier and plays it from there.
+/// The same run, with a link that opens some seconds earlier and plays from there.
 fn earlier(now: &Simulation, shared: &SharedRun) -> SharedRun {
     let (timeline, playback) = (now.timeline(), now.playback());
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "some seconds")]

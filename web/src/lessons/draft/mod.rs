@@ -1,6 +1,6 @@
 //! A lesson that the user writes, as plain data, with every change that the editor offers.
 //!
-//! What is not changed stays as it is, so that a lesson can be opened and saved again without a loss.
+//! Unedited parts are kept, so that a lesson can be opened and saved again without a loss.
 //!
 //! | file | what it does |
 //! | --- | --- |
@@ -33,7 +33,8 @@ pub(crate) struct LessonDraft {
     /// The step that the editor shows.
     shown: usize,
     recording: Option<Recording>,
-    /// What the picture showed when the user last took something from it, or when it showed a step.
+    /// The run and the moment in the picture when the user last took something from the picture, or
+    /// when a step was last shown.
     seen: Option<(Scenario, Moment)>,
 }
 
@@ -91,7 +92,7 @@ impl LessonDraft {
         runs.next_back().unwrap_or(&self.run.scenario)
     }
 
-    /// The moment at which a step begins. None if it goes on from the step before it.
+    /// The moment at which a step begins. None if the step continues from the previous step.
     pub(crate) fn moment_of(&self, at: usize) -> Option<Moment> {
         let step = self.step(at)?;
         let start = Moment::default();
@@ -188,7 +189,8 @@ impl LessonDraft {
         steps.all(|step| step.commands.is_empty() && step.check.is_none())
     }
 
-    /// The latest moment that a step up to this one names in its run.
+    /// The moment at which step `at` begins, or else the moment of the nearest earlier step that
+    /// has one.
     fn moment_of_run(&self, at: usize) -> Option<Moment> {
         (0..=at).rev().find_map(|at| self.moment_of(at))
     }

@@ -6,12 +6,12 @@ use raft_sim::{Moment, SharedRun, TimedCommand};
 use super::LessonDraft;
 use crate::model::simulation::Simulation;
 
-/// What a recording is for.
+/// The part of a step that a recording fills.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Recorded {
-    /// What happens when the step begins, and how long time runs then.
+    /// The commands at the start of the step, and the time that passes after them.
     Beginning,
-    /// How its task is done.
+    /// The commands that solve the step's task.
     Solution,
 }
 

@@ -72,7 +72,8 @@ pub(crate) struct LessonPlayer {
     tries: bool,
     /// The next command of the solution and its time, while the page does the task.
     shows: Option<(usize, u64)>,
-    /// The number of the present run: how many steps up to this one begin another run.
+    /// The number of the present run. It counts the steps that begin another run, up to and
+    /// including the present step.
     run: usize,
     /// The runs that other steps have left.
     other_runs: BTreeMap<usize, Simulation>,
@@ -191,7 +192,7 @@ impl LessonPlayer {
         }
     }
 
-    /// Starts the first step. If it has no moment, it starts at `stands`. Returns the moment that
+    /// Starts the first step. A step without a moment starts at `stands`. Returns the moment that
     /// the simulation has to reach first.
     ///
     /// # Errors
@@ -409,7 +410,7 @@ impl LessonPlayer {
         done
     }
 
-    /// The steps after this one have to begin again, because they go on from another moment now.
+    /// Resets the progress of all later steps, because they now continue from another moment.
     fn forget_later_steps(&mut self) {
         let later = self.progress.iter_mut().skip(self.at + 1);
         later.for_each(|progress| *progress = StepProgress::default());

@@ -1,4 +1,4 @@
-//! What a panel shows of a lesson that is played.
+//! The texts and highlights that a panel shows for the running lesson.
 
 use raft_sim::lesson::{Check, Highlight};
 

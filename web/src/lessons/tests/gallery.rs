@@ -10,7 +10,7 @@ use serde::Deserialize;
 use super::reader::Reader;
 use crate::lessons::{Lesson, LessonAction};
 
-/// What the tests know of a lesson: `gallery/<id>.test.json`.
+/// The expectations for a lesson, from `gallery/<id>.test.json`.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Expected {
@@ -20,7 +20,7 @@ struct Expected {
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct ExpectedStep {
-    /// What the text claims. It holds when time stands still, before the task.
+    /// The claims of the step's text. They hold when time stands still, before the task.
     expects: Vec<Check>,
     /// Other commands with which a reader may do the task.
     other_way: Vec<SolutionCommand>,

@@ -10,11 +10,11 @@ use crate::lessons::Lesson;
 use crate::ui::Tool;
 use crate::view::available_actions;
 
-/// What a reader takes in while looking at the picture.
+/// The longest text that a reader can take in while looking at the picture.
 const TEXT_MAX: usize = 220;
 const TASK_MAX: usize = 120;
 
-/// Chinese words for which the page has another one.
+/// Chinese words to avoid, each with the word that the page uses instead.
 const OTHER_WORDS: [(&str, &str); 7] = [
     ("候选者", "候选人"),
     ("下台", "退位"),

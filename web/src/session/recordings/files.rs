@@ -76,7 +76,7 @@ impl Session {
                     self.show_tool("patterns");
                 }
                 Ok(text) if let Ok(shared) = SharedRun::from_file(text.as_bytes()) => {
-                    // A file from Share is no log. Reading it has checked its scenario.
+                    // A file from Share is not a log. `from_file` has already checked the scenario.
                     let _ = self.open_shared(&shared);
                 }
                 Ok(text) => logs.push((file.name(), text)),
