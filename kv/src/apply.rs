@@ -10,6 +10,7 @@ use raft_core::proto::raft_cmdpb::{
 use crate::command;
 use crate::engine::MemEngine;
 use crate::error::{Error, Result};
+use crate::error_detail::ErrorDetail;
 use crate::key::Key;
 use crate::key_layout;
 use crate::region::check_key_in_region;
@@ -49,9 +50,9 @@ impl<'a> Op<'a> {
                 request.compare_and_swap.as_deref().map(Op::CompareAndSwap)
             }
             Ok(CmdType::OpenSession) => Some(Op::OpenSession),
-            Ok(CmdType::Invalid) | Err(_) => return Err(Error::Invalid("unknown command type")),
+            Ok(CmdType::Invalid) | Err(_) => return Err(ErrorDetail::UnknownCommandType.into()),
         };
-        op.ok_or(Error::Invalid("the request's body is missing"))
+        op.ok_or(ErrorDetail::NoBody.into())
     }
 
     pub(crate) fn is_read(&self) -> bool {
@@ -80,14 +81,14 @@ pub(crate) fn check_request(request: &Request, region: &Region) -> Result<()> {
 pub(crate) fn check_requests(command: &RaftCmdRequest, region: &Region) -> Result<()> {
     let requests = &command.requests;
     if requests.is_empty() {
-        return Err(Error::Invalid("no requests"));
+        return Err(ErrorDetail::NoRequests.into());
     }
     if command.session.is_some_and(|session| session.client_id == 0 || session.sequence == 0) {
-        return Err(Error::Invalid("sessions and their commands count from 1"));
+        return Err(ErrorDetail::ZeroSequence.into());
     }
     let opens = |request| matches!(Op::of(request), Ok(Op::OpenSession));
     if requests.iter().any(opens) && (requests.len() > 1 || command.session.is_some()) {
-        return Err(Error::Invalid("opening a session is a command of its own"));
+        return Err(ErrorDetail::OpenSessionNotAlone.into());
     }
     requests.iter().try_for_each(|request| check_request(request, region))
 }
@@ -133,7 +134,7 @@ pub(crate) fn execute(
         Op::DeleteRange(range) => delete_range(range, region, writer)?,
         Op::CompareAndSwap(swap) => compare_and_swap(swap, writer)?,
         Op::Get(_) | Op::Scan(_) | Op::Snap | Op::OpenSession => {
-            return Err(Error::Invalid("opening a session is a command of its own"));
+            return Err(ErrorDetail::OpenSessionNotAlone.into());
         }
     })
 }

@@ -10,6 +10,7 @@ use raft_core::proto::raft_serverpb::{RaftMessage, RegionLocalState};
 
 use crate::engine::Engines;
 use crate::error::{Error, Result};
+use crate::error_detail::ErrorDetail;
 use crate::key_layout;
 use crate::peer::{Outbox, PeerConfig};
 use crate::region::is_epoch_stale;
@@ -39,9 +40,9 @@ impl EmptyStore {
         message: &RaftMessage,
     ) -> Result<Member> {
         let region_id = config.region_id;
-        let to = message.to_peer.ok_or(Error::Invalid("the message has no receiver"))?;
+        let to = message.to_peer.ok_or(ErrorDetail::NoReceiver)?;
         if message.region_id != region_id {
-            return Err(Error::Invalid("the message is for another region"));
+            return Err(ErrorDetail::OtherRegion.into());
         }
         if to.store_id != config.peer.store_id {
             let (request, actual) = (to.store_id, config.peer.store_id);

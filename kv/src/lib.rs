@@ -44,6 +44,7 @@ mod compat;
 mod empty_store;
 mod engine;
 mod error;
+mod error_detail;
 mod key;
 pub mod key_layout;
 mod peer;
@@ -62,6 +63,7 @@ pub use checksum::Crc32;
 pub use compat::*;
 pub use engine::{Batches, Engines, MemEngine, Record, ViewId, WriteBatch};
 pub use error::{Error, Result};
+pub use error_detail::ErrorDetail;
 pub use key::Key;
 pub use peer::{
     Accepted, Answer, ApplyCache, DriverWork, Executed, LogGc, Outbox, Peer, PeerConfig, ReadPolicy,

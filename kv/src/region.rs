@@ -5,6 +5,7 @@ use raft_core::proto::metapb::{Peer, PeerRole, Region, RegionEpoch};
 use raft_core::proto::raft_cmdpb::AdminCmdType;
 
 use crate::error::{Error, Result};
+use crate::error_detail::ErrorDetail;
 
 /// The epoch of a new region.
 const INIT_EPOCH: RegionEpoch = RegionEpoch { conf_ver: 1, version: 1 };
@@ -47,7 +48,7 @@ pub fn check_epoch(
         Some(AdminCmdType::TransferLeader) => (true, true),
         Some(AdminCmdType::CompactLog | AdminCmdType::InvalidAdmin) => return Ok(()),
     };
-    let requested = requested.ok_or(Error::Invalid("no region epoch"))?;
+    let requested = requested.ok_or(ErrorDetail::NoEpoch)?;
     let current = region.region_epoch.unwrap_or_default();
     let fits = (!version || requested.version == current.version)
         && (!members || requested.conf_ver == current.conf_ver);

@@ -61,7 +61,7 @@ mod world;
 pub use bugs::driver_bugs::{DriverBugs, SendOrder, StoreBug};
 pub use bugs::variant::ClusterVariant;
 pub use compat::*;
-pub use input::json::{JsonError, JsonProblem, from_json};
+pub use input::json::{JsonError, JsonKind, JsonProblem, from_json};
 pub use input::text;
 pub use invariants::{Evidence, Invariant, Violation, evidence};
 pub use nemesis::{FaultClass, Nemesis, NemesisSettings};
@@ -77,7 +77,7 @@ pub use scenario::outcome::{Outcome, Refusal, Reply};
 pub use scenario::values::abridged;
 pub use scenario::wording::TextStyle;
 pub use scenario::{
-    COMMANDS_MAX, MemberChange, Op, Reads, Role, Scenario, ScenarioError, Settings, Span,
+    COMMANDS_MAX, MemberChange, Op, Quantity, Reads, Role, Scenario, ScenarioError, Settings, Span,
     TimedCommand, VERSION,
 };
 pub use sharing::link::{

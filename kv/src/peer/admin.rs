@@ -10,6 +10,7 @@ use raft_core::{EntryId, Proposal, Tracer, conf_change_of};
 
 use super::{Accepted, Answer, DriverWork, Peer};
 use crate::error::{Error, Result};
+use crate::error_detail::ErrorDetail;
 use crate::region::check_epoch;
 use crate::token::Token;
 
@@ -46,10 +47,10 @@ impl<T: Tracer> Peer<T> {
     /// Starts a leadership transfer. This needs no log entry, so the answer is immediate.
     fn transfer(&mut self, admin: &AdminRequest, token: Token) -> Result<Accepted> {
         let to = admin.transfer_leader.and_then(|transfer| transfer.peer);
-        let to = to.ok_or(Error::Invalid("no peer to transfer to"))?;
-        let member = self.member(to.id).ok_or(Error::Invalid("the peer is no member"))?;
+        let to = to.ok_or(ErrorDetail::NoTransferTarget)?;
+        let member = self.member(to.id).ok_or(ErrorDetail::NoMember)?;
         if member.role() == PeerRole::Learner {
-            return Err(Error::Invalid("a learner cannot lead"));
+            return Err(ErrorDetail::LearnerCannotLead.into());
         }
         self.node.transfer_leader(to.id)?;
         let response = self.admin_response(AdminResponse {
@@ -76,7 +77,7 @@ impl<T: Tracer> Peer<T> {
         // Check this only before the proposal. Replicas with data of an older version may not know
         // all former peers, but all replicas must apply the same changes.
         if changes.iter().any(|change| self.reuses_an_id(change)) {
-            return Err(Error::Invalid("the id was that of a peer that was removed"));
+            return Err(ErrorDetail::RemovedId.into());
         }
         let removes_own_vote = |change: &ChangePeerRequest| {
             change.change_type() != ConfChangeType::AddNode
@@ -88,7 +89,7 @@ impl<T: Tracer> Peer<T> {
         let (log, term) = (self.raft().log(), self.raft().term());
         let committed_term = log.term(log.committed()).ok();
         if !(self.config.store_rules.may_change_members)(committed_term, term) {
-            return Err(Error::Busy("nothing of this leader's term is committed yet"));
+            return Err(ErrorDetail::NothingCommittedInTerm.into());
         }
         let single = |change: &ChangePeerRequest| ConfChangeSingle {
             change_type: change.change_type,
@@ -115,22 +116,22 @@ impl<T: Tracer> Peer<T> {
         // If several voters have equally long logs, choose the first one, so that each run is the
         // same.
         let successor = voters.max_by_key(|&id| (matched(id), std::cmp::Reverse(id)));
-        let successor = successor.ok_or(Error::Invalid("nobody is left to lead"))?;
+        let successor = successor.ok_or(ErrorDetail::NoSuccessor)?;
         self.node.transfer_leader(successor)?;
         Ok(Error::NotLeader { region_id: self.region().id, leader: self.member(successor) })
     }
 
     fn check_changes(&self, changes: &[ChangePeerRequest]) -> Result<()> {
         if changes.is_empty() {
-            return Err(Error::Invalid("no change"));
+            return Err(ErrorDetail::NoChange.into());
         }
         for (position, change) in changes.iter().enumerate() {
-            let peer = change.peer.ok_or(Error::Invalid("a change without a peer"))?;
+            let peer = change.peer.ok_or(ErrorDetail::ChangeWithoutPeer)?;
             let twice = |other: &ChangePeerRequest| {
                 other.peer.is_some_and(|p| p.id == peer.id || p.store_id == peer.store_id)
             };
             if changes[..position].iter().any(twice) {
-                return Err(Error::Invalid("two changes of one peer or store"));
+                return Err(ErrorDetail::TwoChanges.into());
             }
             self.check_change(change, &peer)?;
         }
@@ -146,25 +147,25 @@ impl<T: Tracer> Peer<T> {
 
     fn check_change(&self, change: &ChangePeerRequest, peer: &Member) -> Result<()> {
         if peer.id == 0 || peer.store_id == 0 {
-            return Err(Error::Invalid("peers and stores count from 1"));
+            return Err(ErrorDetail::ZeroId.into());
         }
         let member = self.member(peer.id);
         if member.is_some_and(|member| member.store_id != peer.store_id) {
-            return Err(Error::Invalid("the peer is on another store"));
+            return Err(ErrorDetail::OtherStore.into());
         }
         let occupied = |other: &Member| other.store_id == peer.store_id && other.id != peer.id;
         if change.change_type() != ConfChangeType::RemoveNode
             && self.region().peers.iter().any(occupied)
         {
-            return Err(Error::Invalid("the store has another peer of the region"));
+            return Err(ErrorDetail::StoreHasPeer.into());
         }
         match (change.change_type(), member.map(|member| member.role())) {
-            (ConfChangeType::RemoveNode, None) => Err(Error::Invalid("the peer is no member")),
+            (ConfChangeType::RemoveNode, None) => Err(ErrorDetail::NoMember.into()),
             (ConfChangeType::AddNode, Some(PeerRole::Voter)) => {
-                Err(Error::Invalid("the peer votes already"))
+                Err(ErrorDetail::AlreadyVoter.into())
             }
             (ConfChangeType::AddLearnerNode, Some(PeerRole::Learner)) => {
-                Err(Error::Invalid("the peer is a learner already"))
+                Err(ErrorDetail::AlreadyLearner.into())
             }
             _ => Ok(()),
         }
@@ -238,5 +239,5 @@ fn changes_of(admin: &AdminRequest) -> Result<Vec<ChangePeerRequest>> {
         AdminCmdType::ChangePeerV2 => admin.change_peer_v2.clone().map(|changes| changes.changes),
         _ => None,
     };
-    changes.ok_or(Error::Invalid("the request's body is missing"))
+    changes.ok_or(ErrorDetail::NoBody.into())
 }

@@ -38,6 +38,7 @@ pub use self::ready::{DriverWork, Executed};
 use self::removed_peer::MembershipStatus;
 use crate::engine::Engines;
 use crate::error::{Error, Result};
+use crate::error_detail::ErrorDetail;
 use crate::proposals::Proposals;
 use crate::reads::Reads;
 use crate::snapshot::{Receiver, Sender};
@@ -279,9 +280,9 @@ impl<T: Tracer> Peer<T> {
     /// it. The message then has no effect.
     pub fn step(&mut self, message: RaftMessage) -> Result<()> {
         if message.region_id != self.region().id {
-            return Err(Error::Invalid("the message is for another region"));
+            return Err(ErrorDetail::OtherRegion.into());
         }
-        let to = message.to_peer.ok_or(Error::Invalid("the message has no receiver"))?;
+        let to = message.to_peer.ok_or(ErrorDetail::NoReceiver)?;
         if to.store_id != self.me.store_id {
             let (request, actual) = (to.store_id, self.me.store_id);
             return Err(Error::StoreNotMatch { request, actual });
@@ -290,7 +291,7 @@ impl<T: Tracer> Peer<T> {
             self.handle_misaddressed(&message);
             return Err(Error::PeerNotMatch { request: to.id, actual: self.me.id });
         }
-        let from = message.from_peer.ok_or(Error::Invalid("the message has no sender"))?;
+        let from = message.from_peer.ok_or(ErrorDetail::NoSender)?;
         if message.is_tombstone {
             self.handle_removal_notice(message.region_epoch.as_ref());
             return Ok(());
@@ -314,11 +315,11 @@ impl<T: Tracer> Peer<T> {
         }
         match message.message {
             Some(inner) if inner.snapshot.is_some() => {
-                Err(Error::Invalid("a snapshot without its records"))
+                Err(ErrorDetail::SnapshotWithoutItsRecords.into())
             }
             Some(inner) => Ok(self.node.step(*inner).map(drop)?),
             None if message.snapshot_ack.is_some() => Ok(()),
-            None => Err(Error::Invalid("the message is empty")),
+            None => Err(ErrorDetail::EmptyMessage.into()),
         }
     }
 

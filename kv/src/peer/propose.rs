@@ -7,6 +7,7 @@ use raft_core::{EntryId, NONE, Proposal, Tracer};
 use super::{Peer, ReadPolicy};
 use crate::apply::{Op, check_requests};
 use crate::error::{Error, Result};
+use crate::error_detail::ErrorDetail;
 use crate::region::check_epoch;
 use crate::token::Token;
 
@@ -79,12 +80,12 @@ impl<T: Tracer> Peer<T> {
 
     /// Checks a command. Returns true if it only reads.
     fn check_command(&self, request: &RaftCmdRequest) -> Result<bool> {
-        let header = request.header.as_ref().ok_or(Error::Invalid("no header"))?;
+        let header = request.header.as_ref().ok_or(ErrorDetail::NoHeader)?;
         // In TinyKV the router checks the region before the peer checks the request.
         if header.region_id != self.region().id {
             return Err(Error::RegionNotFound(header.region_id));
         }
-        let peer = header.peer.ok_or(Error::Invalid("no peer"))?;
+        let peer = header.peer.ok_or(ErrorDetail::NoPeer)?;
         if peer.store_id != self.me.store_id {
             let (request, actual) = (peer.store_id, self.me.store_id);
             return Err(Error::StoreNotMatch { request, actual });
@@ -106,10 +107,10 @@ impl<T: Tracer> Peer<T> {
         match admin {
             None => check_requests(request, self.region())?,
             Some(_) if !request.requests.is_empty() || request.session.is_some() => {
-                return Err(Error::Invalid("an administrative request stands alone"));
+                return Err(ErrorDetail::AdminNotAlone.into());
             }
             Some(AdminCmdType::InvalidAdmin) => {
-                return Err(Error::Invalid("unknown administrative request"));
+                return Err(ErrorDetail::UnknownAdmin.into());
             }
             Some(_) => {}
         }

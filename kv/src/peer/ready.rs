@@ -10,6 +10,7 @@ use super::{Answer, ApplyCache, Peer};
 use crate::apply::{self, Op};
 use crate::engine::Batches;
 use crate::error::{Error, Result};
+use crate::error_detail::ErrorDetail;
 use crate::reads::Read;
 use crate::storage::Installation;
 
@@ -200,7 +201,7 @@ impl<T: Tracer> Peer<T> {
         let (region, kv) = (self.region(), self.kv());
         let serve = |request| {
             apply::check_request(request, region)?;
-            apply::read(&Op::of(request)?, region, kv)?.ok_or(Error::Invalid("not a read"))
+            apply::read(&Op::of(request)?, region, kv)?.ok_or(ErrorDetail::NotRead.into())
         };
         let responses = read.requests.iter().map(serve).collect::<Result<Vec<_>>>()?;
         Ok(self.response(responses))

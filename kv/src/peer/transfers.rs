@@ -6,7 +6,8 @@ use raft_core::proto::raft_serverpb::{RaftMessage, RaftSnapshotData, SnapshotAck
 use raft_core::{EntryId, SnapshotStatus, Tracer};
 
 use super::Peer;
-use crate::error::{Error, Result};
+use crate::error::Result;
+use crate::error_detail::ErrorDetail;
 use crate::snapshot::{CHUNK_BYTES, Sender, Transfer};
 
 type Chunks = Vec<(SnapshotChunk, Option<Message>)>;
@@ -132,7 +133,7 @@ impl<T: Tracer> Peer<T> {
             }
         }
         match received.refused {
-            Some(_) => Err(Error::Snapshot(received.refused.unwrap_or_default())),
+            Some(detail) => Err(detail.into()),
             None => Ok(()),
         }
     }
@@ -141,18 +142,18 @@ impl<T: Tracer> Peer<T> {
     /// `checkSnapshot`).
     fn check_snapshot(&self, chunk: &SnapshotChunk, message: Option<&Message>) -> Result<()> {
         let snapshot = message.and_then(|message| message.snapshot.as_deref());
-        let snapshot = snapshot.ok_or(Error::Snapshot("its message is missing"))?;
+        let snapshot = snapshot.ok_or(ErrorDetail::SnapshotWithoutMessage)?;
         if EntryId::of_snapshot(snapshot) != EntryId::new(chunk.term, chunk.index) {
-            return Err(Error::Snapshot("its message is another snapshot's"));
+            return Err(ErrorDetail::MessageOfOtherSnapshot.into());
         }
         let data: Result<RaftSnapshotData, _> = prost::Message::decode(snapshot.data.clone());
         let region = data.ok().and_then(|data| data.region);
-        let region = region.ok_or(Error::Snapshot("it has no region"))?;
+        let region = region.ok_or(ErrorDetail::SnapshotWithoutRegion)?;
         if region.id != self.region().id {
-            return Err(Error::Snapshot("it is of another region"));
+            return Err(ErrorDetail::SnapshotOfOtherRegion.into());
         }
         if region.peers.iter().all(|peer| peer.id != self.me.id) {
-            return Err(Error::Snapshot("this peer is no member in it"));
+            return Err(ErrorDetail::NoMemberOfSnapshot.into());
         }
         Ok(())
     }

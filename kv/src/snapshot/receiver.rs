@@ -9,6 +9,7 @@ use super::PATIENCE_TIMEOUTS;
 use super::stream::Decoder;
 use crate::checksum::Crc32;
 use crate::engine::Record;
+use crate::error_detail::ErrorDetail;
 
 /// The received chunks of a snapshot. They are only in memory, so the sender starts again after a
 /// crash.
@@ -41,7 +42,7 @@ pub(crate) struct Received {
     /// True if the snapshot is complete and its message can be handled.
     pub(crate) complete: bool,
     /// The reason if the chunk was refused.
-    pub(crate) refused: Option<&'static str>,
+    pub(crate) refused: Option<ErrorDetail>,
 }
 
 impl Receiver {
@@ -66,15 +67,15 @@ impl Receiver {
             if incoming.is_some() {
                 self.incoming = None;
             }
-            return answer(id, 0, SnapshotProgress::Refused, Some("what came before is lost"));
+            return answer(id, 0, SnapshotProgress::Refused, Some(ErrorDetail::EarlierChunksLost));
         }
         let Some(incoming) = incoming else {
-            return answer(id, 0, SnapshotProgress::Wanted, Some("its beginning is missing"));
+            return answer(id, 0, SnapshotProgress::Wanted, Some(ErrorDetail::NoFirstChunk));
         };
         match chunk.number.cmp(&incoming.next) {
             Ordering::Equal if !incoming.complete => incoming.take(chunk),
             Ordering::Greater => {
-                answer(id, incoming.next, SnapshotProgress::Wanted, Some("a piece is missing"))
+                answer(id, incoming.next, SnapshotProgress::Wanted, Some(ErrorDetail::MissingChunk))
             }
             Ordering::Less | Ordering::Equal => {
                 // A copy of the last chunk is useful if the message in it was lost before.
@@ -138,17 +139,17 @@ impl IncomingSnapshot {
     fn take(&mut self, chunk: &SnapshotChunk) -> Received {
         let wanted = |refused| answer(self.id, self.next, SnapshotProgress::Wanted, refused);
         if Crc32::of(&chunk.data) != chunk.checksum {
-            return wanted(Some("its checksum is wrong"));
+            return wanted(Some(ErrorDetail::ChunkChecksum));
         }
         self.total.update(&chunk.data);
         if chunk.last && self.total.value() != chunk.total_checksum {
-            return self.refuse("the checksum of the whole is wrong");
+            return self.refuse(ErrorDetail::SnapshotChecksum);
         }
         if let Err(reason) = self.stream.take(&chunk.data) {
             return self.refuse(reason);
         }
         if chunk.last && !self.stream.is_complete() {
-            return self.refuse("its end is missing");
+            return self.refuse(ErrorDetail::SnapshotCutOff);
         }
         self.next += 1;
         self.complete = chunk.last;
@@ -159,7 +160,7 @@ impl IncomingSnapshot {
     }
 
     /// Discards this snapshot, because it is not valid.
-    fn refuse(&mut self, reason: &'static str) -> Received {
+    fn refuse(&mut self, reason: ErrorDetail) -> Received {
         *self = Self::new(self.id, self.from);
         answer(self.id, 0, SnapshotProgress::Refused, Some(reason))
     }
@@ -169,7 +170,7 @@ fn answer(
     id: EntryId,
     next: u64,
     progress: SnapshotProgress,
-    refused: Option<&'static str>,
+    refused: Option<ErrorDetail>,
 ) -> Received {
     let ack = SnapshotAck { index: id.index, term: id.term, next, progress: progress.into() };
     Received { ack, complete: false, refused }

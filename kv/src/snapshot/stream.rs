@@ -9,6 +9,7 @@ use prost::Message;
 use raft_core::proto::raft_serverpb::{KeyValue, RaftSnapshotData};
 
 use crate::engine::Record;
+use crate::error_detail::ErrorDetail;
 use crate::key::Key;
 use crate::key_layout;
 
@@ -70,7 +71,7 @@ impl Decoder {
     ///
     /// # Errors
     /// Returns the reason if they cannot belong to a snapshot.
-    pub(super) fn take(&mut self, data: &[u8]) -> Result<(), &'static str> {
+    pub(super) fn take(&mut self, data: &[u8]) -> Result<(), ErrorDetail> {
         self.rest.extend_from_slice(data);
         let whole = whole_records(&self.rest)?;
         if whole == 0 {
@@ -78,10 +79,11 @@ impl Decoder {
         }
         let rest = self.rest.split_off(whole);
         let data = std::mem::replace(&mut self.rest, rest);
-        let data = RaftSnapshotData::decode(Bytes::from(data)).map_err(|_| "it does not decode")?;
+        let data = RaftSnapshotData::decode(Bytes::from(data))
+            .map_err(|_| ErrorDetail::UndecodableChunk)?;
         // A snapshot must not change other records of the store, above all not its votes.
         if !data.data.iter().all(|pair| key_layout::is_state(&pair.key)) {
-            return Err("it has keys that are not state");
+            return Err(ErrorDetail::ForeignKeys);
         }
         // Copy the data, because each slice would keep the whole decoded chunk in memory.
         let copy = |pair: &KeyValue| (Key::from(&pair.key), Bytes::copy_from_slice(&pair.value));
@@ -100,16 +102,16 @@ impl Decoder {
 }
 
 /// The size of the complete records at the start of `stream`.
-fn whole_records(stream: &[u8]) -> Result<usize, &'static str> {
+fn whole_records(stream: &[u8]) -> Result<usize, ErrorDetail> {
     let mut whole = 0;
     loop {
         let Some((&tag, after)) = stream[whole..].split_first() else { return Ok(whole) };
         if tag != RECORD_TAG {
-            return Err("it does not decode");
+            return Err(ErrorDetail::UndecodableChunk);
         }
         let Ok(length) = prost::decode_length_delimiter(after) else {
             let cut = after.len() < LENGTH_BYTES_MAX;
-            return if cut { Ok(whole) } else { Err("it does not decode") };
+            return if cut { Ok(whole) } else { Err(ErrorDetail::UndecodableChunk) };
         };
         let header = 1 + prost::length_delimiter_len(length);
         match length.checked_add(header) {

@@ -9,6 +9,7 @@ use raft_core::proto::raft_serverpb::{
 
 use super::*;
 use crate::engine::{MemEngine, Record};
+use crate::error_detail::ErrorDetail;
 use crate::key_layout;
 
 const ID: EntryId = EntryId { term: 7, index: 40 };
@@ -171,7 +172,7 @@ fn damage_is_noticed_in_a_chunk_and_in_the_whole_snapshot() {
     let mut damaged = chunks[0].clone();
     damaged.checksum ^= 1;
     let received = receiver.receive(&damaged, SENDER, true);
-    assert_eq!((received.ack, received.refused), (wanted(0), Some("its checksum is wrong")));
+    assert_eq!((received.ack, received.refused), (wanted(0), Some(ErrorDetail::ChunkChecksum)));
     receiver.receive(&chunks[0], SENDER, true);
     receiver.receive(&chunks[1], SENDER, true);
     // The chunk itself is intact, but it belongs to another snapshot.
@@ -303,10 +304,7 @@ fn a_snapshot_with_keys_that_are_not_state_is_refused_whole() {
     let mut receiver = Receiver::default();
     let received = receiver.receive(&source.fill()[0], SENDER, true);
     assert_eq!(received.ack.progress(), SnapshotProgress::Refused);
-    assert_eq!(
-        (received.complete, received.refused),
-        (false, Some("it has keys that are not state"))
-    );
+    assert_eq!((received.complete, received.refused), (false, Some(ErrorDetail::ForeignKeys)));
     receiver.accept(ID);
     assert_eq!(receiver.take(ID), None);
 }

@@ -8,7 +8,8 @@ use raft_core::proto::raft_serverpb::{
 };
 
 use crate::engine::{Batches, Engines};
-use crate::error::{Error, Result};
+use crate::error::Result;
+use crate::error_detail::ErrorDetail;
 use crate::key_layout;
 
 /// The index before the first entry of a new region. It is not 0, so that a peer of a new region
@@ -20,10 +21,10 @@ pub const INIT_LOG_TERM: u64 = 5;
 /// Writes the identity of a new store (TinyKV `BootstrapStore`).
 ///
 /// # Errors
-/// Returns [`Error::Invalid`] if the engines are not empty.
+/// Returns [`Error::Invalid`](crate::Error::Invalid) if the engines are not empty.
 pub fn bootstrap_store(engines: &Engines, cluster_id: u64, store_id: u64) -> Result<Batches> {
     if !engines.raft.is_empty() || !engines.kv.is_empty() {
-        return Err(Error::Invalid("the store is not empty"));
+        return Err(ErrorDetail::StoreNotEmpty.into());
     }
     let mut batches = Batches::default();
     let ident = StoreIdent { cluster_id, store_id };
@@ -34,7 +35,7 @@ pub fn bootstrap_store(engines: &Engines, cluster_id: u64, store_id: u64) -> Res
 /// The identity of the store, or `None` if it was never written.
 ///
 /// # Errors
-/// Returns [`Error::Corrupt`] if the record cannot be decoded.
+/// Returns [`Error::Corrupt`](crate::Error::Corrupt) if the record cannot be decoded.
 pub fn store_ident(engines: &Engines) -> Result<Option<StoreIdent>> {
     engines.kv.get_message(&key_layout::STORE_IDENT)
 }
@@ -42,7 +43,7 @@ pub fn store_ident(engines: &Engines) -> Result<Option<StoreIdent>> {
 /// Writes the records of a new region. Its log is empty and starts after index 5 of term 5.
 ///
 /// # Errors
-/// Returns [`Error::Invalid`] if the engines already contain the region.
+/// Returns [`Error::Invalid`](crate::Error::Invalid) if the engines already contain the region.
 pub fn bootstrap(engines: &Engines, region: &Region) -> Result<Batches> {
     bootstrap_after(engines, region, EntryId::new(INIT_LOG_TERM, INIT_LOG_INDEX))
 }
@@ -54,7 +55,7 @@ pub fn bootstrap(engines: &Engines, region: &Region) -> Result<Batches> {
 /// See [`bootstrap`].
 pub fn bootstrap_after(engines: &Engines, region: &Region, last: EntryId) -> Result<Batches> {
     if engines.kv.get(&key_layout::region_state(region.id)).is_some() {
-        return Err(Error::Invalid("the store is bootstrapped already"));
+        return Err(ErrorDetail::AlreadyBootstrapped.into());
     }
     let hard_state = HardState { term: last.term, vote: 0, commit: last.index };
     let raft_state = RaftLocalState {

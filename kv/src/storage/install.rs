@@ -10,7 +10,8 @@ use raft_core::proto::raft_serverpb::{PeerState, RegionLocalState};
 
 use super::PeerStorage;
 use crate::engine::{Batches, Record};
-use crate::error::{Error, Result};
+use crate::error::Result;
+use crate::error_detail::ErrorDetail;
 use crate::key::Key;
 use crate::key_layout;
 use crate::sessions::Sessions;
@@ -40,7 +41,7 @@ impl PeerStorage {
         let id = EntryId::of_snapshot(snapshot);
         let metadata = snapshot.metadata.as_ref();
         let conf_state = metadata.and_then(|metadata| metadata.conf_state.clone());
-        let conf_state = conf_state.ok_or(Error::Invalid("a snapshot without members"))?;
+        let conf_state = conf_state.ok_or(ErrorDetail::SnapshotWithoutMembers)?;
         self.clear_meta(batches);
         self.clear_data(batches);
         self.region = Arc::new(installation.region);

@@ -32,8 +32,8 @@ pub fn sentence(command: &Command) -> String {
         Command::Link { on, fault } => format!("{on}: {fault}"),
         Command::Flight { id, fault } => format!("message {id} is {fault}"),
         Command::Rule { rule } => rule.to_string(),
-        Command::ClearRules { id: None } => "every rule for messages ends".into(),
-        Command::ClearRules { id: Some(id) } => format!("rule {id} for messages ends"),
+        Command::ClearRules { id: None } => "every filter for messages ends".into(),
+        Command::ClearRules { id: Some(id) } => format!("filter {id} for messages ends"),
         Command::Clients { fault } => fault.to_string(),
         Command::Request { client, op, to: None } => format!("client {client} asks: {op}"),
         Command::Request { client, op, to: Some(to) } => {

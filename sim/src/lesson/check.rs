@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::{KEY_BYTES_MAX, store};
 use crate::input::bounded;
 use crate::invariants::Invariant;
-use crate::scenario::{Role, ScenarioError, in_range};
+use crate::scenario::{Quantity, Role, ScenarioError, in_range};
 
 const DEPTH_MAX: u32 = 4;
 const PARTS_MAX: usize = 8;
@@ -286,10 +286,10 @@ impl Check {
     }
 
     fn validate_within(&self, stores: u64, depth: u32) -> Result<(), ScenarioError> {
-        let key = |key: &str| in_range("key length", key.len() as u64, 1, KEY_BYTES_MAX);
+        let key = |key: &str| in_range(Quantity::KeyLength, key.len() as u64, 1, KEY_BYTES_MAX);
         let value = |value: &Option<String>| {
             let length = value.as_ref().map_or(0, |value| value.len() as u64);
-            in_range("value length", length, 0, VALUE_BYTES_MAX)
+            in_range(Quantity::ValueLength, length, 0, VALUE_BYTES_MAX)
         };
         match self {
             Self::Leads { peer }
@@ -322,7 +322,7 @@ impl Check {
                 if known { Ok(()) } else { Err(ScenarioError::NoRule(rule.clone())) }
             }
             Self::All { of } | Self::Any { of } => {
-                in_range("number of parts of a check", of.len() as u64, 1, PARTS_MAX as u64)?;
+                in_range(Quantity::NumberOfPartsOfCheck, of.len() as u64, 1, PARTS_MAX as u64)?;
                 of.iter().try_for_each(|part| part.deeper(stores, depth))
             }
             Self::Not { check } => check.deeper(stores, depth),

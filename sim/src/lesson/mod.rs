@@ -26,7 +26,7 @@ pub use self::texts::{LessonTexts, QuestionTexts, StepTexts};
 use crate::input::bounded;
 use crate::scenario::command::Command;
 use crate::scenario::moment::Moment;
-use crate::scenario::{HOUR_US, Scenario, ScenarioError, in_range};
+use crate::scenario::{HOUR_US, Quantity, Scenario, ScenarioError, in_range};
 
 const STEPS_MAX: usize = 50;
 const TITLE_BYTES_MAX: u64 = 300;
@@ -183,18 +183,18 @@ impl Lesson {
     /// Returns an error if a text is too long or not plain, or if a step does not fit its run. The
     /// first run has this number of stores.
     pub(crate) fn validate(&self, mut stores: u64) -> Result<(), ScenarioError> {
-        text("title", &self.title, 1, TITLE_BYTES_MAX)?;
-        text("summary", &self.summary, 0, TITLE_BYTES_MAX)?;
+        text(Quantity::Title, &self.title, 1, TITLE_BYTES_MAX)?;
+        text(Quantity::Summary, &self.summary, 0, TITLE_BYTES_MAX)?;
         validate_languages(&self.translations)?;
         self.translations.values().try_for_each(LessonTexts::validate)?;
         for (course, part) in &self.labs {
-            text("name of a course", course, 1, LAB_BYTES_MAX)?;
-            text("part of a course", part, 1, LAB_BYTES_MAX)?;
+            text(Quantity::NameOfCourse, course, 1, LAB_BYTES_MAX)?;
+            text(Quantity::PartOfCourse, part, 1, LAB_BYTES_MAX)?;
         }
         if let Some(Speed::Permille(permille)) = self.speed {
-            in_range("speed", permille.into(), 1, PERMILLE_MAX)?;
+            in_range(Quantity::Speed, permille.into(), 1, PERMILLE_MAX)?;
         }
-        in_range("number of steps", self.steps.len() as u64, 1, STEPS_MAX as u64)?;
+        in_range(Quantity::NumberOfSteps, self.steps.len() as u64, 1, STEPS_MAX as u64)?;
         for step in &self.steps {
             if let Some(scenario) = &step.scenario {
                 scenario.validate()?;
@@ -208,22 +208,22 @@ impl Lesson {
 
 impl Step {
     fn validate(&self, stores: u64) -> Result<(), ScenarioError> {
-        text("text of a step", &self.text, 1, TEXT_BYTES_MAX)?;
-        text("task of a step", &self.task, 0, TEXT_BYTES_MAX)?;
+        text(Quantity::TextOfStep, &self.text, 1, TEXT_BYTES_MAX)?;
+        text(Quantity::TaskOfStep, &self.task, 0, TEXT_BYTES_MAX)?;
         validate_languages(&self.translations)?;
         self.translations.values().try_for_each(StepTexts::validate)?;
         if let Some(highlight) = &self.highlight {
             highlight.validate(stores)?;
         }
         let commands = self.commands.len() as u64;
-        in_range("number of commands of a step", commands, 0, COMMANDS_MAX as u64)?;
+        in_range(Quantity::StepCommands, commands, 0, COMMANDS_MAX as u64)?;
         self.commands.iter().try_for_each(|command| command.validate(stores))?;
-        in_range("time of a step", self.play_us.unwrap_or(0), 0, HOUR_US)?;
+        in_range(Quantity::TimeOfStep, self.play_us.unwrap_or(0), 0, HOUR_US)?;
         let solution = self.solution.len() as u64;
-        in_range("number of commands of a solution", solution, 0, COMMANDS_MAX as u64)?;
+        in_range(Quantity::SolutionCommands, solution, 0, COMMANDS_MAX as u64)?;
         for SolutionCommand { command, wait_us } in &self.solution {
             command.validate(stores)?;
-            in_range("waiting time of a solution", *wait_us, 0, HOUR_US)?;
+            in_range(Quantity::WaitingTimeOfSolution, *wait_us, 0, HOUR_US)?;
         }
         self.question.as_ref().map_or(Ok(()), Question::validate)?;
         self.check.as_ref().map_or(Ok(()), |check| check.validate(stores))
@@ -235,7 +235,7 @@ impl Highlight {
         match self {
             Self::Peer { peer } | Self::Entry { peer, .. } => store(*peer, stores),
             Self::Link { from, to } => store(*from, stores).and_then(|()| store(*to, stores)),
-            Self::Key { key } => in_range("key length", key.len() as u64, 1, KEY_BYTES_MAX),
+            Self::Key { key } => in_range(Quantity::KeyLength, key.len() as u64, 1, KEY_BYTES_MAX),
         }
     }
 }
@@ -250,10 +250,10 @@ fn store(id: u64, stores: u64) -> Result<(), ScenarioError> {
 }
 
 /// Checks that a text is plain and not too long.
-fn text(what: &'static str, text: &str, min: u64, max: u64) -> Result<(), ScenarioError> {
+fn text(what: Quantity, text: &str, min: u64, max: u64) -> Result<(), ScenarioError> {
     in_range(what, text.len() as u64, min, max)?;
     // Characters that change the direction of writing can disguise a text.
     let turns = |c: char| matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     let odd = |c: char| (c.is_control() && c != '\n') || turns(c);
-    if text.chars().any(odd) { Err(ScenarioError::NoPlainText(what)) } else { Ok(()) }
+    if text.chars().any(odd) { Err(ScenarioError::NoPlainText(what.name())) } else { Ok(()) }
 }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::texts::{LANGUAGES_MAX, validate_languages};
 use super::{QuestionTexts, TEXT_BYTES_MAX, text};
 use crate::input::bounded;
-use crate::scenario::{ScenarioError, in_range};
+use crate::scenario::{Quantity, ScenarioError, in_range};
 
 const ANSWERS_MIN: u64 = 2;
 pub(super) const ANSWERS_MAX: usize = 4;
@@ -51,12 +51,12 @@ impl Question {
 
     pub(super) fn validate(&self) -> Result<(), ScenarioError> {
         let answers = self.answers.len() as u64;
-        in_range("number of answers", answers, ANSWERS_MIN, ANSWERS_MAX as u64)?;
-        in_range("right answer", self.right, 0, answers - 1)?;
-        text("explanation", &self.why, 0, TEXT_BYTES_MAX)?;
+        in_range(Quantity::NumberOfAnswers, answers, ANSWERS_MIN, ANSWERS_MAX as u64)?;
+        in_range(Quantity::RightAnswer, self.right, 0, answers - 1)?;
+        text(Quantity::Explanation, &self.why, 0, TEXT_BYTES_MAX)?;
         validate_texts(&self.text, &self.answers, &self.reasons, 1)?;
         if !self.reasons.is_empty() {
-            in_range("number of reasons", self.reasons.len() as u64, answers, answers)?;
+            in_range(Quantity::NumberOfReasons, self.reasons.len() as u64, answers, answers)?;
         }
         validate_languages(&self.translations)?;
         for texts in self.translations.values() {
@@ -73,7 +73,7 @@ fn validate_texts(
     reasons: &[String],
     min: u64,
 ) -> Result<(), ScenarioError> {
-    text("question", question, min, TEXT_BYTES_MAX)?;
-    answers.iter().try_for_each(|answer| text("answer", answer, min, ANSWER_BYTES_MAX))?;
-    reasons.iter().try_for_each(|reason| text("reason", reason, 0, TEXT_BYTES_MAX))
+    text(Quantity::Question, question, min, TEXT_BYTES_MAX)?;
+    answers.iter().try_for_each(|answer| text(Quantity::Answer, answer, min, ANSWER_BYTES_MAX))?;
+    reasons.iter().try_for_each(|reason| text(Quantity::Reason, reason, 0, TEXT_BYTES_MAX))
 }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::question::ANSWERS_MAX;
 use super::{Lesson, Question, Step, TEXT_BYTES_MAX, TITLE_BYTES_MAX, text};
 use crate::input::bounded;
-use crate::scenario::{ScenarioError, in_range};
+use crate::scenario::{Quantity, ScenarioError, in_range};
 
 pub(super) const LANGUAGES_MAX: usize = 8;
 const LANGUAGE_BYTES_MAX: u64 = 16;
@@ -115,21 +115,23 @@ fn translated<'a>(text: Option<&'a String>, own: &'a str) -> &'a str {
 
 impl LessonTexts {
     pub(super) fn validate(&self) -> Result<(), ScenarioError> {
-        text("title", &self.title, 0, TITLE_BYTES_MAX)?;
-        text("summary", &self.summary, 0, TITLE_BYTES_MAX)
+        text(Quantity::Title, &self.title, 0, TITLE_BYTES_MAX)?;
+        text(Quantity::Summary, &self.summary, 0, TITLE_BYTES_MAX)
     }
 }
 
 impl StepTexts {
     pub(super) fn validate(&self) -> Result<(), ScenarioError> {
-        text("text of a step", &self.text, 0, TEXT_BYTES_MAX)?;
-        text("task of a step", &self.task, 0, TEXT_BYTES_MAX)
+        text(Quantity::TextOfStep, &self.text, 0, TEXT_BYTES_MAX)?;
+        text(Quantity::TaskOfStep, &self.task, 0, TEXT_BYTES_MAX)
     }
 }
 
 pub(super) fn validate_languages<T>(
     translations: &BTreeMap<String, T>,
 ) -> Result<(), ScenarioError> {
-    in_range("number of languages", translations.len() as u64, 0, LANGUAGES_MAX as u64)?;
-    translations.keys().try_for_each(|code| text("language code", code, 1, LANGUAGE_BYTES_MAX))
+    in_range(Quantity::NumberOfLanguages, translations.len() as u64, 0, LANGUAGES_MAX as u64)?;
+    translations
+        .keys()
+        .try_for_each(|code| text(Quantity::LanguageCode, code, 1, LANGUAGE_BYTES_MAX))
 }

@@ -51,8 +51,14 @@ pub(super) enum Then {
 #[derive(Clone, Debug)]
 pub(super) enum Step {
     /// A compare-and-swap without a known answer.
-    Swap { expected: Value, new: Value },
-    Append { text: Value, makes: Makes },
+    Swap {
+        expected: Value,
+        new: Value,
+    },
+    Append {
+        text: Value,
+        makes: Makes,
+    },
 }
 
 /// For each relevant text the resulting one. All others become [`UNSEEN`]. Sorted.

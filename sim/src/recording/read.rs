@@ -8,7 +8,7 @@ use super::{
     Action, EVENTS_MAX, Entry, Event, Header, Message, MessageType, Problem, Recording,
     RecordingError, State, VERSION, Vote,
 };
-use crate::input::json::{JsonError, JsonProblem, Node, Parser, Value};
+use crate::input::json::{JsonError, JsonKind, JsonProblem, Node, Parser, Value};
 use crate::scenario::moment::Moment;
 
 type Result<T, E = JsonError> = std::result::Result<T, E>;
@@ -256,7 +256,7 @@ pub(super) fn number(node: &Node<'_>) -> Result<u64> {
         return Ok(number);
     }
     let whole = node.number().and_then(|number| u64::try_from(number.whole()?).ok());
-    whole.ok_or_else(|| unexpected(node, "a whole number"))
+    whole.ok_or_else(|| unexpected(node, JsonKind::WholeNumber))
 }
 
 /// Drops fractions of a microsecond.
@@ -270,7 +270,7 @@ fn numbers(node: &Node<'_>) -> Result<Vec<u64>> {
 }
 
 pub(super) fn text(node: &Node<'_>) -> Result<String> {
-    node.text().map(String::from).ok_or_else(|| unexpected(node, "a text"))
+    node.text().map(String::from).ok_or_else(|| unexpected(node, JsonKind::Text))
 }
 
 fn shared_text(node: &Node<'_>) -> Result<Arc<str>> {
@@ -282,11 +282,11 @@ fn word(node: &Node<'_>) -> Result<String> {
 }
 
 pub(super) fn flag(node: &Node<'_>) -> Result<bool> {
-    word(node)?.parse().map_err(|_| unexpected(node, "true or false"))
+    word(node)?.parse().map_err(|_| unexpected(node, JsonKind::Flag))
 }
 
 fn list<T>(node: &Node<'_>, read: fn(&Node<'_>) -> Result<T>) -> Result<Vec<T>> {
-    let Value::List(items) = &node.value else { return Err(unexpected(node, "a list")) };
+    let Value::List(items) = &node.value else { return Err(unexpected(node, JsonKind::List)) };
     items.iter().map(read).collect()
 }
 
@@ -310,9 +310,8 @@ fn missing(node: &Node<'_>, name: &str) -> JsonError {
     JsonError::new(node.line, JsonProblem::MissingField(name.into()))
 }
 
-pub(super) fn unexpected(node: &Node<'_>, expected: &str) -> JsonError {
-    let (found, expected) = (node.to_string(), expected.into());
-    JsonError::new(node.line, JsonProblem::Unexpected { found, expected })
+pub(super) fn unexpected(node: &Node<'_>, expected: JsonKind) -> JsonError {
+    JsonError::new(node.line, JsonProblem::Unexpected { found: node.to_string(), expected })
 }
 
 fn unknown(node: &Node<'_>, name: &str, known: &'static [&'static str]) -> JsonError {

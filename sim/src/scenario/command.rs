@@ -7,7 +7,7 @@ use crate::scenario::faults::{
     ClientFault, ClockFault, CrashPoint, DiskFault, FlightFault, LinkFault, Links, ProcessFault,
 };
 use crate::scenario::message_filter::MessageFilter;
-use crate::scenario::{HOUR_US, Op, STORES_MAX, ScenarioError, in_range};
+use crate::scenario::{HOUR_US, Op, Quantity, STORES_MAX, ScenarioError, in_range};
 use crate::sorting;
 
 const WAYS_MAX: usize = STORES_MAX * STORES_MAX;
@@ -216,22 +216,22 @@ impl Command {
                 Ok(())
             }
             Self::OnlyLinks { ways } => {
-                in_range("number of ways", ways.len() as u64, 0, peers * peers)?;
+                in_range(Quantity::NumberOfWays, ways.len() as u64, 0, peers * peers)?;
                 ways.iter().try_for_each(|&(from, to)| known(from).and_then(|()| known(to)))
             }
             Self::Heal | Self::HealAll | Self::ClearRules { .. } => Ok(()),
-            Self::SetLoss { permille } => in_range("loss", (*permille).into(), 0, 1_000),
+            Self::SetLoss { permille } => in_range(Quantity::Loss, (*permille).into(), 0, 1_000),
             Self::Link { on, fault } => on.validate(known).and_then(|()| fault.validate()),
             Self::Flight { fault, .. } => fault.validate(),
             Self::Rule { rule } => rule.validate(known),
             Self::Clients { fault } => fault.validate(),
             Self::Request { client, op, to } => {
-                in_range("client", *client, 0, CLIENTS_MAX - 1)?;
+                in_range(Quantity::Client, *client, 0, CLIENTS_MAX - 1)?;
                 to.map_or(Ok(()), known)?;
                 op.validate(peers)
             }
             Self::WriteEvery { every_us } => {
-                in_range("pause between writes", *every_us, 0, HOUR_US)
+                in_range(Quantity::PauseBetweenWrites, *every_us, 0, HOUR_US)
             }
         }
     }

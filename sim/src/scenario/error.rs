@@ -2,7 +2,7 @@
 
 use thiserror::Error;
 
-use super::{BATCH_MAX, VERSION};
+use super::{BATCH_MAX, Quantity, VERSION};
 
 /// Why a scenario or a command is refused. Nothing has been run.
 #[derive(Clone, Debug, Error, PartialEq)]
@@ -73,8 +73,17 @@ pub enum ScenarioError {
     },
 }
 
+impl ScenarioError {
+    /// The value that is out of its range, or is no plain text. Use it to word the error in another
+    /// language. None for all other errors.
+    pub fn quantity(&self) -> Option<Quantity> {
+        let (Self::Range { what, .. } | Self::NoPlainText(what)) = self else { return None };
+        Quantity::ALL.iter().copied().find(|quantity| quantity.name() == *what)
+    }
+}
+
 pub(crate) fn in_range(
-    what: &'static str,
+    what: Quantity,
     value: u64,
     min: u64,
     max: u64,
@@ -82,6 +91,6 @@ pub(crate) fn in_range(
     if (min..=max).contains(&value) {
         Ok(())
     } else {
-        Err(ScenarioError::Range { what, value, min, max })
+        Err(ScenarioError::Range { what: what.name(), value, min, max })
     }
 }

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::scenario::condition::{LinkState, MachineState};
 use crate::scenario::wording::{describe, display_sentences};
-use crate::scenario::{HOUR_US, ScenarioError, Span, in_range};
+use crate::scenario::{HOUR_US, Quantity, ScenarioError, Span, in_range};
 
 /// Some of the directed links between peers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -462,16 +462,18 @@ impl Links {
 impl LinkFault {
     pub(crate) fn validate(self) -> Result<(), ScenarioError> {
         match self {
-            Self::Loss { permille } => in_range("loss", permille.into(), 0, 1_000),
-            Self::Duplicate { permille } => in_range("duplication", permille.into(), 0, 1_000),
-            Self::Delay { span } => span.validate("delay"),
+            Self::Loss { permille } => in_range(Quantity::Loss, permille.into(), 0, 1_000),
+            Self::Duplicate { permille } => {
+                in_range(Quantity::Duplication, permille.into(), 0, 1_000)
+            }
+            Self::Delay { span } => span.validate(Quantity::Delay),
             Self::Tail { permille, max_us } => {
-                in_range("delay tail", permille.into(), 0, 1_000)?;
-                in_range("longest extra delay", max_us, 1, HOUR_US)
+                in_range(Quantity::DelayTail, permille.into(), 0, 1_000)?;
+                in_range(Quantity::LongestExtraDelay, max_us, 1, HOUR_US)
             }
             Self::Replay { permille, delay } => {
-                in_range("replay", permille.into(), 0, 1_000)?;
-                delay.validate("replay delay")
+                in_range(Quantity::Replay, permille.into(), 0, 1_000)?;
+                delay.validate(Quantity::ReplayDelay)
             }
             Self::Cut | Self::Clog | Self::Burst | Self::Mend => Ok(()),
         }
@@ -481,7 +483,7 @@ impl LinkFault {
 impl FlightFault {
     pub(crate) fn validate(self) -> Result<(), ScenarioError> {
         match self {
-            Self::Duplicate { delay_us } => in_range("delay of the copy", delay_us, 0, HOUR_US),
+            Self::Duplicate { delay_us } => in_range(Quantity::DelayOfCopy, delay_us, 0, HOUR_US),
             Self::Move { .. } | Self::Drop | Self::Hold | Self::Release => Ok(()),
         }
     }
@@ -490,8 +492,8 @@ impl FlightFault {
 impl ClockFault {
     pub(crate) fn validate(self) -> Result<(), ScenarioError> {
         match self {
-            Self::Rate { permille } => in_range("clock rate", permille.into(), 100, 10_000),
-            Self::Jump { ticks } => in_range("clock jump", ticks.into(), 1, 1_000),
+            Self::Rate { permille } => in_range(Quantity::ClockRate, permille.into(), 100, 10_000),
+            Self::Jump { ticks } => in_range(Quantity::ClockJump, ticks.into(), 1, 1_000),
             Self::Freeze => Ok(()),
         }
     }
@@ -500,7 +502,7 @@ impl ClockFault {
 impl DiskFault {
     pub(crate) fn validate(self) -> Result<(), ScenarioError> {
         match self {
-            Self::Slow { sync } => sync.validate("disk sync time"),
+            Self::Slow { sync } => sync.validate(Quantity::DiskSyncTime),
             _ => Ok(()),
         }
     }
@@ -509,13 +511,15 @@ impl DiskFault {
 impl ClientFault {
     pub(crate) fn validate(self) -> Result<(), ScenarioError> {
         match self {
-            Self::Loss { permille } => in_range("client loss", permille.into(), 0, 1_000),
-            Self::Duplicate { permille } => in_range("duplication", permille.into(), 0, 1_000),
-            Self::Replay { permille, delay } => {
-                in_range("replay", permille.into(), 0, 1_000)?;
-                delay.validate("replay delay")
+            Self::Loss { permille } => in_range(Quantity::ClientLoss, permille.into(), 0, 1_000),
+            Self::Duplicate { permille } => {
+                in_range(Quantity::Duplication, permille.into(), 0, 1_000)
             }
-            Self::Storm { copies } => in_range("copies", copies.into(), 1, 100),
+            Self::Replay { permille, delay } => {
+                in_range(Quantity::Replay, permille.into(), 0, 1_000)?;
+                delay.validate(Quantity::ReplayDelay)
+            }
+            Self::Storm { copies } => in_range(Quantity::Copies, copies.into(), 1, 100),
         }
     }
 }

@@ -10,7 +10,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::input::base64;
 use crate::input::bounded;
-use crate::scenario::{HOUR_US, STORES_MAX, ScenarioError, in_range};
+use crate::scenario::{HOUR_US, Quantity, STORES_MAX, ScenarioError, in_range};
 
 /// Most records of one engine.
 const RECORDS_MAX: usize = 100_000;
@@ -67,25 +67,25 @@ impl InitialDisks {
     /// cannot start from its disk stops by itself.
     pub(crate) fn validate(&self, stores: u64) -> Result<(), ScenarioError> {
         self.validate_numbers()?;
-        in_range("number of disks", self.disks.len() as u64, stores, stores)?;
+        in_range(Quantity::NumberOfDisks, self.disks.len() as u64, stores, stores)?;
         let engines = || self.disks.iter().flat_map(|disk| [&disk.raft.0, &disk.kv.0]);
         let records = || engines().flat_map(|records| records.iter());
         for (key, value) in records() {
-            in_range("length of a record's key", key.len() as u64, 1, KEY_BYTES_MAX as u64)?;
-            in_range("length of a record", value.len() as u64, 0, VALUE_BYTES_MAX as u64)?;
+            in_range(Quantity::LengthOfRecordKey, key.len() as u64, 1, KEY_BYTES_MAX as u64)?;
+            in_range(Quantity::LengthOfRecord, value.len() as u64, 0, VALUE_BYTES_MAX as u64)?;
         }
         for engine in engines() {
-            in_range("number of records", engine.len() as u64, 0, RECORDS_MAX as u64)?;
+            in_range(Quantity::NumberOfRecords, engine.len() as u64, 0, RECORDS_MAX as u64)?;
         }
         let bytes: usize = records().map(|(key, value)| key.len() + value.len()).sum();
-        in_range("bytes of the disks", bytes as u64, 0, BYTES_MAX as u64)
+        in_range(Quantity::BytesOfDisks, bytes as u64, 0, BYTES_MAX as u64)
     }
 
     /// Refuses numbers that are so high that they could overflow when the run counts on from them.
     pub(crate) fn validate_numbers(&self) -> Result<(), ScenarioError> {
-        in_range("time of the start", self.now_us, 0, NOW_US_MAX)?;
-        in_range("number of power cuts", self.epoch, 0, EPOCH_MAX)?;
-        in_range("number of the last request", self.last_request, 0, REQUEST_MAX)
+        in_range(Quantity::TimeOfStart, self.now_us, 0, NOW_US_MAX)?;
+        in_range(Quantity::NumberOfPowerCuts, self.epoch, 0, EPOCH_MAX)?;
+        in_range(Quantity::NumberOfLastRequest, self.last_request, 0, REQUEST_MAX)
     }
 }
 

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::input::bounded;
 use crate::scenario::faults::{Links, Millis};
 use crate::scenario::wording::{TextStyle, describe, display_sentences};
-use crate::scenario::{HOUR_US, ScenarioError, in_range};
+use crate::scenario::{HOUR_US, Quantity, ScenarioError, in_range};
 
 /// Most active filters. One more ends the oldest.
 const RULES_MAX: usize = 64;
@@ -150,16 +150,16 @@ impl MessageFilter {
         known: impl Fn(u64) -> Result<(), ScenarioError>,
     ) -> Result<(), ScenarioError> {
         self.on.validate(known)?;
-        in_range("number of kinds", self.kinds.len() as u64, 0, KINDS_MAX as u64)?;
+        in_range(Quantity::NumberOfKinds, self.kinds.len() as u64, 0, KINDS_MAX as u64)?;
         match self.what {
             FilterAction::Drop | FilterAction::Hold => {}
-            FilterAction::Delay { delay_us } => in_range("delay", delay_us, 1, HOUR_US)?,
+            FilterAction::Delay { delay_us } => in_range(Quantity::Delay, delay_us, 1, HOUR_US)?,
             FilterAction::Duplicate { delay_us } => {
-                in_range("delay of the copy", delay_us, 0, HOUR_US)?;
+                in_range(Quantity::DelayOfCopy, delay_us, 0, HOUR_US)?;
             }
         }
-        in_range("time of a rule", self.for_us.unwrap_or(1), 1, HOUR_US)?;
-        in_range("number of messages", self.count.unwrap_or(1).into(), 1, u32::MAX.into())
+        in_range(Quantity::TimeOfFilter, self.for_us.unwrap_or(1), 1, HOUR_US)?;
+        in_range(Quantity::NumberOfMessages, self.count.unwrap_or(1).into(), 1, u32::MAX.into())
     }
 
     /// Returns true if a message of this kind from `from` to `to` matches.

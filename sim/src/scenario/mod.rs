@@ -9,6 +9,7 @@ pub(crate) mod initial_disks;
 pub(crate) mod message_filter;
 pub(crate) mod moment;
 pub(crate) mod outcome;
+mod quantity;
 pub(crate) mod values;
 pub(crate) mod wording;
 
@@ -20,6 +21,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::error::ScenarioError;
 pub(crate) use self::error::in_range;
+pub use self::quantity::Quantity;
 
 use self::command::Command;
 use self::initial_disks::InitialDisks;
@@ -404,12 +406,12 @@ impl Scenario {
         if self.version != VERSION {
             return Err(ScenarioError::Version(self.version));
         }
-        in_range("number of peers", self.peers, 1, PEERS_MAX)?;
-        in_range("number of stores", self.stores(), 1, PEERS_MAX)?;
+        in_range(Quantity::NumberOfPeers, self.peers, 1, PEERS_MAX)?;
+        in_range(Quantity::NumberOfStores, self.stores(), 1, PEERS_MAX)?;
         self.settings.validate()?;
         let start_us = self.start.as_ref().map_or(0, |start| start.now_us);
         self.start.as_ref().map_or(Ok(()), |start| start.validate(self.stores()))?;
-        in_range("number of commands", self.commands.len() as u64, 0, COMMANDS_MAX as u64)?;
+        in_range(Quantity::NumberOfCommands, self.commands.len() as u64, 0, COMMANDS_MAX as u64)?;
         validate_long_bytes(long_bytes(&self.commands))?;
         for (position, pair) in self.commands.windows(2).enumerate() {
             if pair[1].at_us < pair[0].at_us {
@@ -418,7 +420,7 @@ impl Scenario {
         }
         if let Some(last) = self.commands.last() {
             let last_us = start_us.saturating_add(RUN_US_MAX);
-            in_range("time of a command", last.at_us, 0, last_us)?;
+            in_range(Quantity::TimeOfCommand, last.at_us, 0, last_us)?;
         }
         self.commands.iter().try_for_each(|timed| timed.command.validate(self.stores()))
     }
@@ -440,23 +442,33 @@ impl Settings {
     }
 
     fn validate(&self) -> Result<(), ScenarioError> {
-        in_range("tick", self.tick_us, 100, HOUR_US)?;
-        in_range("heartbeat ticks", self.heartbeat_tick.into(), 1, 1_000)?;
+        in_range(Quantity::Tick, self.tick_us, 100, HOUR_US)?;
+        in_range(Quantity::HeartbeatTicks, self.heartbeat_tick.into(), 1, 1_000)?;
         let heartbeat = u64::from(self.heartbeat_tick);
-        in_range("election ticks", self.election_tick.into(), heartbeat + 1, 10_000)?;
-        self.latency.validate("latency")?;
-        self.sync.validate("disk sync time")?;
-        in_range("write-back time", self.write_back_us, 0, HOUR_US)?;
-        in_range("loss", self.loss_permille.into(), 0, 1_000)?;
-        in_range("client time-out", self.client_timeout_us, 1_000, HOUR_US)?;
-        in_range("client deadline", self.client_deadline_us, self.client_timeout_us, HOUR_US)?;
-        in_range("appends in flight", self.appends_in_flight_max.into(), 1, 1_000_000)?;
+        in_range(Quantity::ElectionTicks, self.election_tick.into(), heartbeat + 1, 10_000)?;
+        self.latency.validate(Quantity::Latency)?;
+        self.sync.validate(Quantity::DiskSyncTime)?;
+        in_range(Quantity::WriteBackTime, self.write_back_us, 0, HOUR_US)?;
+        in_range(Quantity::Loss, self.loss_permille.into(), 0, 1_000)?;
+        in_range(Quantity::ClientTimeout, self.client_timeout_us, 1_000, HOUR_US)?;
+        in_range(
+            Quantity::ClientDeadline,
+            self.client_deadline_us,
+            self.client_timeout_us,
+            HOUR_US,
+        )?;
+        in_range(Quantity::AppendsInFlight, self.appends_in_flight_max.into(), 1, 1_000_000)?;
         if self.first_index != 1 {
-            in_range("first index", self.first_index, TINYKV_FIRST_INDEX, TINYKV_FIRST_INDEX)?;
+            in_range(
+                Quantity::FirstIndex,
+                self.first_index,
+                TINYKV_FIRST_INDEX,
+                TINYKV_FIRST_INDEX,
+            )?;
         }
-        in_range("pause between writes", self.write_every_us, 0, HOUR_US)?;
-        in_range("number of far stores", self.far_stores, 0, PEERS_MAX)?;
-        self.far_latency.validate("latency of far stores")?;
+        in_range(Quantity::PauseBetweenWrites, self.write_every_us, 0, HOUR_US)?;
+        in_range(Quantity::NumberOfFarStores, self.far_stores, 0, PEERS_MAX)?;
+        self.far_latency.validate(Quantity::LatencyOfFarStores)?;
         if self.reads == Reads::Lease && !self.check_quorum {
             return Err(ScenarioError::LeaseWithoutQuorum);
         }
@@ -465,7 +477,7 @@ impl Settings {
 }
 
 impl Span {
-    pub(crate) fn validate(&self, what: &'static str) -> Result<(), ScenarioError> {
+    pub(crate) fn validate(&self, what: Quantity) -> Result<(), ScenarioError> {
         // A duration must not be 0, because virtual time would stand still.
         in_range(what, self.min_us, 1, HOUR_US)?;
         in_range(what, self.max_us, self.min_us, HOUR_US)
@@ -497,10 +509,13 @@ impl Op {
         let known = |store: u64| {
             if (1..=stores).contains(&store) { Ok(()) } else { Err(ScenarioError::NoPeer(store)) }
         };
-        let key = |key: &str| in_range("key length", key.len() as u64, 1, KEY_BYTES_MAX as u64);
-        let value =
-            |value: &str| in_range("value length", value.len() as u64, 0, VALUE_BYTES_MAX as u64);
-        let bound = |key: &str| in_range("key length", key.len() as u64, 0, KEY_BYTES_MAX as u64);
+        let key =
+            |key: &str| in_range(Quantity::KeyLength, key.len() as u64, 1, KEY_BYTES_MAX as u64);
+        let value = |value: &str| {
+            in_range(Quantity::ValueLength, value.len() as u64, 0, VALUE_BYTES_MAX as u64)
+        };
+        let bound =
+            |key: &str| in_range(Quantity::KeyLength, key.len() as u64, 0, KEY_BYTES_MAX as u64);
         match self {
             Self::Put { key: name, value: new } => key(name).and_then(|()| value(new)),
             Self::Cas { key: name, expected, new } => {
@@ -521,7 +536,7 @@ impl Op {
                 ops.iter().try_for_each(|op| op.validate(stores))
             }
             Self::Members { changes } => {
-                in_range("number of changes", changes.len() as u64, 1, PEERS_MAX)?;
+                in_range(Quantity::NumberOfChanges, changes.len() as u64, 1, PEERS_MAX)?;
                 changes.iter().try_for_each(|change| known(change.store))
             }
             Self::TransferLeader { to } => known(*to),

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use super::command::Command;
 use super::outcome::{Outcome, Reply};
-use super::{Op, ScenarioError, TimedCommand, in_range};
+use super::{Op, Quantity, ScenarioError, TimedCommand, in_range};
 
 /// The longest value.
 pub(crate) const VALUE_BYTES_MAX: usize = 64 << 10;
@@ -40,7 +40,12 @@ pub(crate) fn long_bytes(commands: &[TimedCommand]) -> usize {
 
 /// Refuses a run whose long values have this size together.
 pub(crate) fn validate_long_bytes(bytes: usize) -> Result<(), ScenarioError> {
-    in_range("KiB in long values", bytes.div_ceil(1_024) as u64, 0, (LONG_BYTES_MAX / 1_024) as u64)
+    in_range(
+        Quantity::LongValuesKib,
+        bytes.div_ceil(1_024) as u64,
+        0,
+        (LONG_BYTES_MAX / 1_024) as u64,
+    )
 }
 
 impl Command {

@@ -21,7 +21,7 @@ use crate::input::json::{self, JsonError, Value};
 use crate::input::text::{self, TextError};
 use crate::lesson::Lesson;
 use crate::scenario::moment::{EVENTS_MAX, Moment};
-use crate::scenario::{RUN_US_MAX, Scenario, ScenarioError, in_range};
+use crate::scenario::{Quantity, RUN_US_MAX, Scenario, ScenarioError, in_range};
 use crate::world::World;
 
 /// The first character of a link.
@@ -92,7 +92,7 @@ pub enum LinkError {
     /// It is too long.
     #[error("{what} has {bytes} bytes, more than {max}")]
     TooLong {
-        /// The link or the file.
+        /// [`LinkError::LINK`] or [`LinkError::FILE`].
         what: &'static str,
         /// Its length.
         bytes: usize,
@@ -126,6 +126,13 @@ pub enum LinkError {
     Scenario(#[from] ScenarioError),
 }
 
+impl LinkError {
+    /// The `what` of a link that is too long.
+    pub const LINK: &str = "the link";
+    /// The `what` of a file that is too long.
+    pub const FILE: &str = "the file";
+}
+
 impl From<Scenario> for SharedRun {
     fn from(scenario: Scenario) -> Self {
         Self { scenario, moment: None, view: BTreeMap::new(), scene: None }
@@ -145,10 +152,10 @@ impl SharedRun {
     pub fn validate(&self) -> Result<(), ScenarioError> {
         self.scenario.validate()?;
         self.moment.map_or(Ok(()), |moment| validate_moment(moment, &self.scenario))?;
-        in_range("number of views", self.view.len() as u64, 0, VIEW_MAX as u64)?;
+        in_range(Quantity::NumberOfViews, self.view.len() as u64, 0, VIEW_MAX as u64)?;
         for (name, text) in &self.view {
-            in_range("length of a view's name", name.len() as u64, 1, VIEW_NAME_BYTES_MAX as u64)?;
-            in_range("length of a view", text.len() as u64, 0, VIEW_TEXT_BYTES_MAX as u64)?;
+            in_range(Quantity::LengthOfViewName, name.len() as u64, 1, VIEW_NAME_BYTES_MAX as u64)?;
+            in_range(Quantity::LengthOfView, text.len() as u64, 0, VIEW_TEXT_BYTES_MAX as u64)?;
         }
         let Some(scene) = &self.scene else { return Ok(()) };
         scene.validate(self.scenario.stores())?;
@@ -196,7 +203,7 @@ impl SharedRun {
     pub fn to_file(&self) -> Result<String, LinkError> {
         self.validate()?;
         let json = self.to_json();
-        at_most("the file", json.len(), FILE_BYTES_MAX)?;
+        at_most(LinkError::FILE, json.len(), FILE_BYTES_MAX)?;
         Ok(json)
     }
 
@@ -231,9 +238,9 @@ impl SharedRun {
     /// See [`from_text`](Self::from_text). Bytes that are not text are an error, too.
     pub fn from_file(bytes: &[u8]) -> Result<Self, LinkError> {
         // In UTF-16 a letter has two bytes.
-        at_most("the file", bytes.len(), 2 * FILE_BYTES_MAX + 2)?;
+        at_most(LinkError::FILE, bytes.len(), 2 * FILE_BYTES_MAX + 2)?;
         let text = text::decode(bytes).map_err(|error| LinkError::Content(error.into()))?;
-        at_most("the file", text.len(), FILE_BYTES_MAX)?;
+        at_most(LinkError::FILE, text.len(), FILE_BYTES_MAX)?;
         Self::from_text(&text)
     }
 
@@ -255,13 +262,13 @@ impl SharedRun {
         self.validate()?;
         let json = self.to_json();
         // The page calls this with every frame, so a run that is too long must be refused quickly.
-        at_most("the link", json.len(), LINK_JSON_BYTES_MAX)?;
+        at_most(LinkError::LINK, json.len(), LINK_JSON_BYTES_MAX)?;
         let deflated = compress_to_vec(json.as_bytes(), LEVEL);
         let mut bytes = Crc32::of(&deflated).to_be_bytes().to_vec();
         bytes.extend(deflated);
         let mut link = base64::encode(&bytes);
         link.insert(0, LINK_VERSION);
-        at_most("the link", link.len(), LINK_BYTES_MAX)?;
+        at_most(LinkError::LINK, link.len(), LINK_BYTES_MAX)?;
         Ok(link)
     }
 
@@ -273,7 +280,7 @@ impl SharedRun {
     pub fn from_link(link: &str) -> Result<Self, LinkError> {
         let text = link.trim();
         let text = text.split_once('#').map_or(text, |(_, text)| text);
-        at_most("the link", text.len(), LINK_BYTES_MAX)?;
+        at_most(LinkError::LINK, text.len(), LINK_BYTES_MAX)?;
         let mut rest = text.chars();
         match rest.next().ok_or(LinkError::Empty)? {
             LINK_VERSION => {}
@@ -297,8 +304,8 @@ impl SharedRun {
 
 fn validate_moment(moment: Moment, scenario: &Scenario) -> Result<(), ScenarioError> {
     let last_us = last_us(scenario).saturating_add(RUN_US_MAX);
-    in_range("time of a moment", moment.at_us, 0, last_us)?;
-    in_range("number of events", moment.events, 0, EVENTS_MAX)
+    in_range(Quantity::TimeOfMoment, moment.at_us, 0, last_us)?;
+    in_range(Quantity::NumberOfEvents, moment.events, 0, EVENTS_MAX)
 }
 
 /// Time of the last command.

@@ -78,7 +78,7 @@ use crate::scenario::faults::{LinkFault, Links};
 use crate::scenario::initial_disks::InitialDisks;
 use crate::scenario::message_filter::ActiveFilters;
 use crate::scenario::values::{LONG_BYTES_MAX, long_bytes};
-use crate::scenario::{COMMANDS_MAX, Scenario, ScenarioError, TimedCommand, in_range};
+use crate::scenario::{COMMANDS_MAX, Quantity, Scenario, ScenarioError, TimedCommand, in_range};
 use crate::sorting;
 use crate::world::client::Clients;
 use crate::world::counters::Counters;
@@ -351,7 +351,7 @@ impl World {
     /// A command that does not fit this cluster, or that is of the past; nothing is done.
     pub fn plan(&mut self, timed: TimedCommand) -> Result<(), ScenarioError> {
         self.validate(&timed.command)?;
-        in_range("time of a command", timed.at_us, self.now_us, u64::MAX)?;
+        in_range(Quantity::TimeOfCommand, timed.at_us, self.now_us, u64::MAX)?;
         self.add_command(timed);
         Ok(())
     }

@@ -89,7 +89,7 @@ mod tests {
         for frame in 1..=600_u32 {
             schedule.next(frame.into(), f64::from(frame) * 1_000.0 / 60.0, true);
             for (draws, part) in draws.iter_mut().zip(PARTS) {
-                *draws += u32::from(schedule.revision(part) == frame.into());
+                *draws += u32::from(schedule.revision(part) == u64::from(frame));
             }
         }
         let [logs, words, player, context] = draws;

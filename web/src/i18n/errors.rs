@@ -4,12 +4,12 @@ use raft_sim::sharing::trace::TraceError;
 use raft_sim::text::TextError;
 use raft_sim::timeline::{BRANCHES_MAX, TimelineError};
 use raft_sim::{
-    ContentError, INFLATED_BYTES_MAX, JsonError, JsonProblem, LINK_VERSION, LinkError,
+    ContentError, INFLATED_BYTES_MAX, JsonError, JsonKind, JsonProblem, LINK_VERSION, LinkError,
     ScenarioError, VERSION,
 };
 
 use super::Lang;
-use super::format::{Ms, say};
+use super::format::say;
 use crate::model::simulation::LoadError;
 use crate::platform::files::ReadError;
 
@@ -66,7 +66,10 @@ impl InWords for TimelineError {
 impl InWords for ScenarioError {
     fn in_words(&self, lang: Lang) -> String {
         match self {
-            Self::Range { what, value, min, max } => lang.range(what, *value, *min, *max),
+            Self::Range { value, min, max, .. } => match self.quantity() {
+                Some(quantity) => lang.out_of_range(quantity, *value, *min, *max),
+                None => self.to_string(),
+            },
             Self::Start { peer, reason } => {
                 let reason = reason.in_words(lang);
                 say!(lang, "peer {peer} cannot start: {reason}", "节点 {peer} 无法启动：{reason}")
@@ -80,7 +83,7 @@ impl InWords for ScenarioError {
             Self::NoBug(id) => format!("没有缺陷 {id}"),
             Self::UnmadeBug { bug, .. } => format!("缺陷 {bug} 无法制造"),
             Self::NoPlainText(what) => {
-                format!("{} 不是纯文本", measure(what).map_or(*what, |m| m.2))
+                format!("{} 不是纯文本", self.quantity().map_or(*what, |it| lang.quantity(it)))
             }
             Self::NoEndRule(name) => format!("规则 {name:?} 不能结束运行：I1 到 I19 可以"),
             Self::NoRule(name) => format!("没有规则 {name:?}：规则是 I1 到 I20 和 L1 到 L4"),
@@ -102,7 +105,7 @@ impl InWords for LinkError {
             Self::Content(error) => format!("这不是本程序的运行：{}", error.in_words(lang)),
             Self::Empty => "链接为空".into(),
             Self::TooLong { what, bytes, max } => {
-                let what = if *what == "the file" { "文件" } else { "链接" };
+                let what = if *what == Self::FILE { "文件" } else { "链接" };
                 format!("{what}有 {bytes} 字节，超过 {max}")
             }
             Self::Version(first) => {
@@ -165,13 +168,14 @@ fn json_in_chinese(problem: &JsonProblem) -> String {
     };
     match problem {
         JsonProblem::Unexpected { found, expected } => {
-            let expected = match expected.as_str() {
-                "a whole number" => "整数",
-                "a string" => "文本",
-                "a list" => "列表",
-                "an object" => "对象",
-                "one name" => "一个名称",
-                other => other,
+            let expected = match expected {
+                JsonKind::WholeNumber => "整数",
+                JsonKind::Text => "文本",
+                JsonKind::Flag => " true 或 false",
+                JsonKind::List => "列表",
+                JsonKind::Object => "对象",
+                JsonKind::Name => "一个名称",
+                JsonKind::Other(other) => other,
             };
             format!("是 {found}，应为{expected}")
         }
@@ -220,104 +224,6 @@ impl InWords for TraceError {
     }
 }
 
-impl Lang {
-    /// The sentence about a value that is out of its range.
-    fn range(self, what: &str, value: u64, min: u64, max: u64) -> String {
-        let Some((_, en, zh, unit)) = measure(what) else {
-            return say!(
-                self,
-                "{what} is {value}, outside {min} to {max}",
-                "{what} 是 {value}，超出 {min} 到 {max}"
-            );
-        };
-        match unit {
-            Unit::Letters if min == 0 => {
-                say!(self, "the {en} may have {max} characters at most", "{zh}最多 {max} 个字节")
-            }
-            Unit::Letters => say!(
-                self,
-                "the {en} must have {min} to {max} characters",
-                "{zh}须有 {min} 到 {max} 个字节（一个汉字占 3 个）"
-            ),
-            Unit::Time => {
-                let (value, min, max) = (Ms(value), Ms(min), Ms(max));
-                say!(
-                    self,
-                    "the {en} must be {min} to {max}, not {value}",
-                    "{zh}须为 {min} 到 {max}，而不是 {value}"
-                )
-            }
-            Unit::Number => say!(
-                self,
-                "the {en} must be {min} to {max}, not {value}",
-                "{zh}须为 {min} 到 {max}，而不是 {value}"
-            ),
-        }
-    }
-}
-
-/// The unit of a value.
-enum Unit {
-    Letters,
-    /// The value is in microseconds.
-    Time,
-    Number,
-}
-
-type Measure = (&'static str, &'static str, &'static str, Unit);
-
-/// Finds the names of the value that an error [`ScenarioError::Range`] is about.
-fn measure(name: &str) -> Option<&'static Measure> {
-    MEASURED.iter().find(|(known, ..)| *known == name)
-}
-
-/// Values with a range: the name in the simulator's errors, the names on the page, and the unit.
-const MEASURED: &[Measure] = &[
-    ("key length", "key", "键", Unit::Letters),
-    ("value length", "value", "值", Unit::Letters),
-    ("title", "title", "标题", Unit::Letters),
-    ("text of a step", "text of each step", "每一步的文字", Unit::Letters),
-    ("question", "question", "问题", Unit::Letters),
-    ("answer", "answer", "答案", Unit::Letters),
-    ("explanation", "explanation", "解释", Unit::Letters),
-    ("latency", "latency", "延迟", Unit::Time),
-    ("disk sync time", "disk sync time", "落盘时间", Unit::Time),
-    ("tick", "tick", "时钟 tick", Unit::Time),
-    ("write-back time", "write-back time", "写回时间", Unit::Time),
-    ("client time-out", "client time-out", "客户端超时", Unit::Time),
-    ("client deadline", "client deadline", "客户端期限", Unit::Time),
-    ("delay", "delay", "延迟", Unit::Time),
-    ("delay of the copy", "delay of the copy", "副本的延迟", Unit::Time),
-    ("longest extra delay", "longest extra delay", "最长额外延迟", Unit::Time),
-    ("time of a rule", "duration of the rule", "规则的持续时间", Unit::Time),
-    ("time of a command", "time of a command", "命令的时间", Unit::Time),
-    ("time of a moment", "time of the moment", "时刻", Unit::Time),
-    ("number of peers", "number of peers", "节点数", Unit::Number),
-    ("number of stores", "number of machines", "机器数", Unit::Number),
-    ("number of steps", "number of steps", "步骤数", Unit::Number),
-    ("number of answers", "number of answers", "答案数", Unit::Number),
-    ("number of commands", "number of commands", "命令数", Unit::Number),
-    (
-        "KiB in long values",
-        "total size in KiB of values over 1 KiB",
-        "超过 1 KiB 的值的总大小（KiB）",
-        Unit::Number,
-    ),
-    ("number of changes", "number of changes", "变更数", Unit::Number),
-    ("number of messages", "number of messages", "消息数", Unit::Number),
-    ("heartbeat ticks", "number of ticks of a heartbeat", "心跳 tick 数", Unit::Number),
-    ("election ticks", "number of ticks of an election time-out", "选举超时 tick 数", Unit::Number),
-    ("appends in flight", "number of appends in flight", "在途追加数", Unit::Number),
-    ("loss", "loss in permille", "丢失率（千分之）", Unit::Number),
-    ("client loss", "loss in permille", "丢失率（千分之）", Unit::Number),
-    ("duplication", "duplication in permille", "重复率（千分之）", Unit::Number),
-    ("replay", "replay in permille", "重放率（千分之）", Unit::Number),
-    ("delay tail", "share of late messages in permille", "迟到消息比例（千分之）", Unit::Number),
-    ("clock rate", "clock's speed in permille", "时钟速度（千分之）", Unit::Number),
-    ("clock jump", "clock's jump in ticks", "时钟跳跃（tick）", Unit::Number),
-    ("copies", "number of copies", "副本数", Unit::Number),
-];
-
 impl InWords for LoadError {
     fn in_words(&self, lang: Lang) -> String {
         match self {
@@ -360,6 +266,14 @@ mod tests {
         slow.settings.tick_us = 7;
         let error = slow.validate().unwrap_err();
         assert_eq!(Lang::En.reason(&error), "the tick must be 0.1 ms to 3600000 ms, not 0.007 ms");
+    }
+
+    #[test]
+    fn the_settings_of_the_first_run_are_named_in_chinese_and_with_their_unit() {
+        let mut scenario = Scenario::new(1);
+        scenario.settings.write_every_us = 7_200_000_000;
+        let error = scenario.validate().unwrap_err();
+        assert_eq!(Lang::Zh.reason(&error), "写入间隔须为 0 ms 到 3600000 ms，而不是 7200000 ms");
     }
 
     #[test]

@@ -5,7 +5,7 @@ use raft_core::{Event, StateRole};
 use raft_sim::timeline::Fate;
 use raft_sim::{HappeningKind, MessageInFlight};
 
-use super::format::{capital, say};
+use super::format::say;
 use super::{Lang, texts};
 
 impl Lang {
@@ -84,13 +84,6 @@ texts! {
 }
 
 impl Lang {
-    /// Where something is written: "Paper §5.2", "Thesis 3.10".
-    pub(crate) fn source_place(self, section: &str) -> String {
-        let is_paper = section.starts_with(['§', 'f']);
-        let section = capital(self.section(section));
-        if is_paper { say!(self, "Paper {section}", "论文 {section}") } else { section }
-    }
-
     /// A happening as a link in a chain of causes. None for steps that go without saying.
     pub(crate) fn cause(self, what: &HappeningKind, by_user: bool) -> Option<String> {
         Some(match what {

@@ -3,6 +3,7 @@
 
 use raft_sim::{Invariant, Violation};
 
+use super::Citation::{self, Figure, File, Paper, Thesis};
 use super::Lang;
 use super::format::{Ms, say};
 
@@ -12,8 +13,8 @@ pub struct InvariantWords {
     /// The rule in a few words.
     pub name: &'static str,
     pub says: &'static str,
-    /// The section of the paper, such as `§5.4.3`.
-    pub section: &'static str,
+    /// Where the invariant is described.
+    pub section: &'static [Citation],
     /// What its loss means.
     pub broken: &'static str,
 }
@@ -30,7 +31,7 @@ pub struct ViolationWords {
 
 /// Each text in English and in Chinese.
 struct Words {
-    section: &'static str,
+    section: &'static [Citation],
     name: [&'static str; 2],
     says: [&'static str; 2],
     broken: [&'static str; 2],
@@ -90,7 +91,7 @@ fn words(invariant: Invariant) -> Words {
 fn of_elections(invariant: Invariant) -> Words {
     match invariant {
         Invariant::ElectionSafety => Words {
-            section: "§5.2",
+            section: &[Paper("5.2")],
             name: ["one leader in a term", "一个任期一个领导者"],
             says: [
                 "A term has at most one leader, however long the run is.",
@@ -102,7 +103,7 @@ fn of_elections(invariant: Invariant) -> Words {
             ],
         },
         Invariant::VoteOnce => Words {
-            section: "§5.2",
+            section: &[Paper("5.2")],
             name: ["one vote in a term", "一个任期投一票"],
             says: [
                 "A vote is saved before it is sent, and does not change within its term.",
@@ -114,7 +115,7 @@ fn of_elections(invariant: Invariant) -> Words {
             ],
         },
         Invariant::LeaderCompleteness => Words {
-            section: "§5.4",
+            section: &[Paper("5.4")],
             name: ["a new leader has all that is committed", "新领导者拥有所有已提交的条目"],
             says: [
                 "A leader has every entry that was committed in an earlier term.",
@@ -126,7 +127,7 @@ fn of_elections(invariant: Invariant) -> Words {
             ],
         },
         _ => Words {
-            section: "§5.3",
+            section: &[Paper("5.3")],
             name: ["a leader only adds to its log", "领导者只追加日志"],
             says: [
                 "A leader never changes or deletes an entry of its own log.",
@@ -144,7 +145,7 @@ fn of_elections(invariant: Invariant) -> Words {
 fn of_logs(invariant: Invariant) -> Words {
     match invariant {
         Invariant::LogMatching => Words {
-            section: "§5.3",
+            section: &[Paper("5.3")],
             name: ["same index and term, same log so far", "索引和任期相同，则之前的日志相同"],
             says: [
                 "Entries with the same index and term are equal, and so are all entries before them.",
@@ -156,7 +157,7 @@ fn of_logs(invariant: Invariant) -> Words {
             ],
         },
         Invariant::CommitDurability => Words {
-            section: "§5.3, figure 2",
+            section: &[Paper("5.3"), Figure(2)],
             name: ["a majority has saved what is committed", "已提交的条目已在多数派落盘"],
             says: [
                 "A committed entry is on the disks of a majority. While members change, of both majorities.",
@@ -165,7 +166,7 @@ fn of_logs(invariant: Invariant) -> Words {
             broken: ["It can be lost although few peers crash.", "少数节点崩溃就可能丢失它。"],
         },
         Invariant::CommitRule => Words {
-            section: "§5.4.2, figure 8",
+            section: &[Paper("5.4.2"), Figure(8)],
             name: ["a leader counts only copies of its own term", "领导者只统计当前任期条目的副本"],
             says: [
                 "A leader commits by counting the copies of an entry of its own term. Older entries come along.",
@@ -177,7 +178,7 @@ fn of_logs(invariant: Invariant) -> Words {
             ],
         },
         Invariant::Truncation => Words {
-            section: "§5.3, §5.4",
+            section: &[Paper("5.3"), Paper("5.4")],
             name: ["committed entries are never deleted", "已提交的条目从不被删除"],
             says: [
                 "A committed entry is never cut off a log. Only a snapshot takes its place.",
@@ -186,7 +187,7 @@ fn of_logs(invariant: Invariant) -> Words {
             broken: ["What was safe is gone from a log.", "本已安全的内容从某份日志中消失。"],
         },
         _ => Words {
-            section: "figure 2",
+            section: &[Figure(2)],
             name: ["a log is in order", "日志次序正确"],
             says: [
                 "End of the snapshot ≤ applied ≤ committed ≤ end of the log. Terms never fall along a log.",
@@ -204,7 +205,7 @@ fn of_logs(invariant: Invariant) -> Words {
 fn of_members(invariant: Invariant) -> Words {
     match invariant {
         Invariant::Membership => Words {
-            section: "§6, thesis 4.1",
+            section: &[Paper("6"), Thesis("4.1")],
             name: ["old and new majorities share a peer", "新旧多数派有共同的节点"],
             says: [
                 "Members change one step at a time, by committed entries. With several at once, both majorities must agree.",
@@ -213,7 +214,7 @@ fn of_members(invariant: Invariant) -> Words {
             broken: ["Two groups can elect a leader each.", "两组节点可能各自选出一个领导者。"],
         },
         Invariant::Monotonicity => Words {
-            section: "§5.1, figure 2",
+            section: &[Paper("5.1"), Figure(2)],
             name: ["a peer never goes back", "节点从不后退"],
             says: [
                 "Its term and what a leader knows of others never fall. Here its commit index and applied index never fall either: TinyKV saves them, the paper does not.",
@@ -225,7 +226,7 @@ fn of_members(invariant: Invariant) -> Words {
             ],
         },
         Invariant::Outbox => Words {
-            section: "figure 2, thesis 3.8",
+            section: &[Figure(2), Thesis("3.8")],
             name: ["a peer says only what it has saved", "先落盘，后发送"],
             says: [
                 "The term and the entries that a message speaks of are on disk before it leaves.",
@@ -234,7 +235,7 @@ fn of_members(invariant: Invariant) -> Words {
             broken: ["After a crash it does not keep its word.", "崩溃之后，它无法遵守说过的话。"],
         },
         Invariant::DiskMirror => Words {
-            section: "figure 2",
+            section: &[Figure(2)],
             name: ["a peer starts as it stopped", "节点从停止处继续"],
             says: [
                 "A peer starts with exactly the term, vote and log that it has saved.",
@@ -246,7 +247,7 @@ fn of_members(invariant: Invariant) -> Words {
             ],
         },
         _ => Words {
-            section: "docs/architecture.md",
+            section: &[File("docs/architecture.md")],
             name: ["the same run can be played again", "同一运行可以重放"],
             says: [
                 "The same start and the same commands give the same run in every browser.",
@@ -261,7 +262,7 @@ fn of_members(invariant: Invariant) -> Words {
 fn of_store(invariant: Invariant) -> Words {
     match invariant {
         Invariant::StateMachineSafety => Words {
-            section: "§5.4.3",
+            section: &[Paper("5.4.3")],
             name: ["all stores execute the same commands", "所有存储执行相同的命令"],
             says: [
                 "All peers apply the same committed entries, in order and once.",
@@ -273,7 +274,7 @@ fn of_store(invariant: Invariant) -> Words {
             ],
         },
         Invariant::SnapshotFidelity => Words {
-            section: "§7",
+            section: &[Paper("7")],
             name: ["a snapshot is true", "快照如实"],
             says: [
                 "A snapshot is the store after its last entry, and never takes a peer back.",
@@ -285,7 +286,7 @@ fn of_store(invariant: Invariant) -> Words {
             ],
         },
         Invariant::ReadFreshness => Words {
-            section: "§8, thesis 6.4",
+            section: &[Paper("8"), Thesis("6.4")],
             name: ["no read is too old", "不会读到旧值"],
             says: [
                 "A read sees all that was confirmed or read before it was asked.",
@@ -297,7 +298,7 @@ fn of_store(invariant: Invariant) -> Words {
             ],
         },
         Invariant::ExactlyOnce => Words {
-            section: "§8, thesis 6.3",
+            section: &[Paper("8"), Thesis("6.3")],
             name: ["each command is executed once", "每个命令只执行一次"],
             says: [
                 "A command takes effect once. If it is asked again, it gets the same answer.",
@@ -309,7 +310,7 @@ fn of_store(invariant: Invariant) -> Words {
             ],
         },
         _ => Words {
-            section: "§5.4, §8",
+            section: &[Paper("5.4"), Paper("8")],
             name: ["a confirmed write stays", "已确认的写入不会丢失"],
             says: [
                 "A write that was confirmed to its client is committed, and is never lost.",
@@ -327,7 +328,7 @@ fn of_store(invariant: Invariant) -> Words {
 fn of_the_end(invariant: Invariant) -> Words {
     match invariant {
         Invariant::Linearizability => Words {
-            section: "§8",
+            section: &[Paper("8")],
             name: ["answers as if from one machine", "回答如同来自一台机器"],
             says: [
                 "Each request takes effect at one moment between question and answer: the answers are linearizable.",
@@ -339,7 +340,7 @@ fn of_the_end(invariant: Invariant) -> Words {
             ],
         },
         Invariant::Convergence => Words {
-            section: "§5.6",
+            section: &[Paper("5.6")],
             name: ["once healed, all peers agree", "恢复之后，所有节点一致"],
             says: [
                 "Soon after the last fault is gone all peers agree, and writes and reads succeed.",
@@ -351,7 +352,7 @@ fn of_the_end(invariant: Invariant) -> Words {
             ],
         },
         Invariant::MajorityProgress => Words {
-            section: "§5.6",
+            section: &[Paper("5.6")],
             name: ["a majority is enough to go on", "多数派能继续工作"],
             says: [
                 "The cluster goes on while a majority is there, even if the others never return.",
@@ -363,7 +364,7 @@ fn of_the_end(invariant: Invariant) -> Words {
             ],
         },
         Invariant::Quiet => Words {
-            section: "§5.2",
+            section: &[Paper("5.2")],
             name: ["a healthy cluster is quiet", "正常的集群是安静的"],
             says: [
                 "While all agree, nobody asks for votes, and little more than heartbeats is sent.",
@@ -375,7 +376,7 @@ fn of_the_end(invariant: Invariant) -> Words {
             ],
         },
         _ => Words {
-            section: "thesis 9.6",
+            section: &[Thesis("9.6")],
             name: ["a returning peer disturbs nobody", "返回的节点不干扰集群"],
             says: [
                 "With pre-vote, a peer that was cut off returns without a new term.",

@@ -8,6 +8,7 @@ mod actions;
 mod bugs;
 mod charts;
 mod checks;
+mod citation;
 mod cluster_view;
 mod commands;
 mod comparison;
@@ -17,6 +18,7 @@ mod errors;
 mod events;
 mod evidence;
 mod explanations;
+mod facts;
 mod faults;
 mod format;
 mod ignored_messages;
@@ -29,10 +31,12 @@ mod message_filters;
 mod message_title;
 mod messages;
 mod peer_events;
+mod quantities;
 mod recording;
 mod settings;
 mod sharing;
 mod storage;
+mod store_details;
 mod store_errors;
 #[cfg(test)]
 #[path = "tests.rs"]
@@ -46,6 +50,7 @@ mod your_raft;
 
 use raft_sim::TextStyle;
 
+pub use citation::Citation;
 pub use errors::InWords;
 pub(crate) use format::{Ms, capital, format_ms, grouped};
 pub use invariants::{InvariantWords, ViolationWords};

@@ -2,7 +2,6 @@
 //! here.
 
 use raft_core::proto::errorpb;
-use raft_core::proto::metapb::Region;
 use raft_core::{
     ConfChangeError, DropReason, Error as CoreError, Malformed, SnapshotRequestError, StorageError,
 };
@@ -12,6 +11,7 @@ use raft_sim::{DiskError, Failure, Refusal};
 use super::Lang;
 use super::errors::InWords;
 use super::format::say;
+use super::store_details;
 
 /// Implements [`InWords`] for errors that have an English text and a function for the Chinese one.
 macro_rules! in_chinese {
@@ -71,41 +71,15 @@ impl InWords for Refusal {
     }
 }
 
-/// An error in the answer to a client. An error without a field of its own is shown as its text.
+/// An error in the answer to a client. If it is nothing but a text, that text is shown.
 impl InWords for errorpb::Error {
     fn in_words(&self, lang: Lang) -> String {
-        typed(self).map_or_else(|| self.message.clone(), |error| error.in_words(lang))
+        Error::from_pb(self).map_or_else(|| self.message.clone(), |error| error.in_words(lang))
     }
 }
 
-/// Restores the typed error from the fields of an answer.
-fn typed(error: &errorpb::Error) -> Option<Error> {
-    Some(if let Some(other) = &error.not_leader {
-        Error::NotLeader { region_id: other.region_id, leader: other.leader }
-    } else if error.stale_command.is_some() {
-        Error::StaleCommand
-    } else if let Some(outside) = &error.key_not_in_region {
-        let region = Region { id: outside.region_id, ..Region::default() };
-        Error::KeyNotInRegion { key: outside.key.to_vec(), region: Box::new(region) }
-    } else if error.epoch_not_match.is_some() {
-        Error::EpochNotMatch(Vec::new())
-    } else if let Some(store) = &error.store_not_match {
-        Error::StoreNotMatch { request: store.request_store_id, actual: store.actual_store_id }
-    } else if let Some(region) = &error.region_not_found {
-        Error::RegionNotFound(region.region_id)
-    } else if let Some(session) = &error.session_expired {
-        Error::SessionExpired(session.client_id)
-    } else {
-        let stale = error.stale_sequence.as_ref()?;
-        let (client, last) = (stale.client_id, stale.last);
-        // Both errors fill this field.
-        let forgotten = Error::AnswerForgotten { client, sequence: last };
-        let is_forgotten = forgotten.to_string() == error.message;
-        if is_forgotten { forgotten } else { Error::StaleSequence { client, last } }
-    })
-}
-
 fn store(error: &Error) -> String {
+    let detail = |text| error.detail().map_or(text, store_details::in_chinese);
     match error {
         Error::NotLeader { region_id, .. } => {
             format!("区域（region）{region_id} 的领导者是别的节点")
@@ -130,61 +104,16 @@ fn store(error: &Error) -> String {
             format!("会话 {client} 的第 {sequence} 个命令已执行过，其结果已不再保留")
         }
         Error::TooLarge { bytes, max } => format!("命令有 {bytes} 字节，最多允许 {max} 字节"),
-        Error::Invalid(why) => format!("无效请求：{}", detail(why)),
+        Error::Invalid(why) => format!("无效请求：{}", detail(*why)),
         Error::UnknownCf(name) => format!("没有列族 {name:?}"),
-        Error::Snapshot(why) => format!("快照被拒绝：{}", detail(why)),
-        Error::Busy(why) => format!("忙：{}", detail(why)),
+        Error::Snapshot(why) => format!("快照被拒绝：{}", detail(*why)),
+        Error::Busy(why) => format!("忙：{}", detail(*why)),
         Error::Raft(error) => core(error),
         Error::NotBootstrapped(id) => format!("存储上没有区域 {id}，需先初始化"),
         Error::Corrupt { key, reason } => format!("记录 {key} 无法解码：{reason}"),
         Error::Inconsistent(why) => format!("记录互相矛盾：{why}"),
         // Errors that later versions add stay in English.
         other => other.to_string(),
-    }
-}
-
-/// The fixed texts that some errors of the store hold.
-fn detail(text: &str) -> &str {
-    match text {
-        "nothing of this leader's term is committed yet" => "当前任期还没有已提交的条目",
-        "no region epoch" => "缺少区域版本（epoch）",
-        "no header" => "缺少请求头",
-        "no peer" => "缺少节点",
-        "no peer to transfer to" => "没有可移交的节点",
-        "the peer is no member" => "该节点不是成员",
-        "a learner cannot lead" => "学习者不能当领导者",
-        "nobody is left to lead" => "没有剩下的节点可当领导者",
-        "no change" => "没有变更",
-        "the id was that of a peer that was removed" => "该编号属于一个已移除的节点",
-        "a change without a peer" => "变更缺少节点",
-        "two changes of one peer or store" => "同一节点或存储有两个变更",
-        "peers and stores count from 1" => "节点和存储从 1 开始编号",
-        "the peer is on another store" => "该节点在别的存储上",
-        "the store has another peer of the region" => "该存储上已有本区域的另一个节点",
-        "the peer votes already" => "该节点已是投票者",
-        "the peer is a learner already" => "该节点已是学习者",
-        "the request's body is missing" => "缺少请求内容",
-        "an administrative request stands alone" => "管理请求必须单独发送",
-        "unknown administrative request" => "未知的管理请求",
-        "not a read" => "不是读请求",
-        "the message is for another region" => "消息属于另一个区域",
-        "the message has no receiver" => "消息没有接收者",
-        "the message has no sender" => "消息没有发送者",
-        "the message is empty" => "消息为空",
-        "a snapshot without its records" => "快照缺少记录",
-        "a snapshot without members" => "快照缺少成员",
-        "the store is not empty" => "存储不为空",
-        "the store is bootstrapped already" => "存储已初始化",
-        "unknown command type" => "未知的命令类型",
-        "no requests" => "没有请求",
-        "sessions and their commands count from 1" => "会话及其命令从 1 开始编号",
-        "opening a session is a command of its own" => "打开会话必须是单独的命令",
-        "its message is missing" => "缺少快照消息",
-        "its message is another snapshot's" => "消息属于另一个快照",
-        "it has no region" => "缺少区域",
-        "it is of another region" => "属于另一个区域",
-        "this peer is no member in it" => "本节点不是其中的成员",
-        other => other,
     }
 }
 

@@ -256,7 +256,7 @@ fn every_fault_is_told_with_what_follows_from_it() {
 fn every_invariant_has_texts_in_both_languages() {
     for invariant in Invariant::ALL {
         let (en, zh) = (Lang::En.invariant(invariant), Lang::Zh.invariant(invariant));
-        for text in [en.name, en.says, en.broken, en.section, zh.section] {
+        for text in [en.name, en.says, en.broken] {
             is_fine(text);
         }
         for text in [zh.name, zh.says, zh.broken] {

@@ -175,7 +175,7 @@ fn source(why: &Explanation, lang: Lang) -> Html {
     let function = function.map(|name| {
         html! { <span title={lang.tinykv_hint()}>{ "TinyKV " }<code>{ name }</code></span> }
     });
-    let parts = [section.map(|section| html! { lang.source_place(section) }), link, function];
+    let parts = [section.map(|section| html! { lang.citations(section) }), link, function];
     html! {
         <ul class="sources">
             { for parts.into_iter().flatten().map(|part| html! { <li>{ part }</li> }) }

@@ -17,7 +17,7 @@ use serde::de::DeserializeOwned;
 
 pub(crate) use number::Decimal;
 pub(crate) use parse::Parser;
-pub use problem::JsonProblem;
+pub use problem::{JsonKind, JsonProblem};
 
 /// A value with its position in the text.
 #[derive(Clone, Debug)]

@@ -9,8 +9,8 @@ pub enum JsonProblem {
     Unexpected {
         /// The value, or its kind.
         found: String,
-        /// The expected kind, in English.
-        expected: String,
+        /// The expected kind.
+        expected: JsonKind,
     },
     /// A field is missing.
     MissingField(String),
@@ -54,6 +54,39 @@ pub enum JsonProblem {
     Trailing,
     /// Anything else, in English.
     Other(String),
+}
+
+/// A kind of value.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum JsonKind {
+    /// A number without a fraction.
+    WholeNumber,
+    /// A string.
+    Text,
+    /// `true` or `false`.
+    Flag,
+    /// Values in square brackets.
+    List,
+    /// Named values in braces.
+    Object,
+    /// The name of a field or of a variant.
+    Name,
+    /// Any other kind, in the words of the reader that expects it.
+    Other(String),
+}
+
+impl fmt::Display for JsonKind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::WholeNumber => "a whole number",
+            Self::Text => "a string",
+            Self::Flag => "true or false",
+            Self::List => "a list",
+            Self::Object => "an object",
+            Self::Name => "one name",
+            Self::Other(kind) => kind,
+        })
+    }
 }
 
 impl From<String> for JsonProblem {

@@ -11,7 +11,7 @@ use serde::de::{
     VariantAccess, Visitor,
 };
 
-use super::{JsonError, JsonProblem, Node, Value};
+use super::{JsonError, JsonKind, JsonProblem, Node, Value};
 
 impl Error for JsonError {
     fn custom<T: fmt::Display>(why: T) -> Self {
@@ -25,7 +25,7 @@ impl Error for JsonError {
             Unexpected::Seq => "a list".into(),
             other => other.to_string(),
         };
-        Self::unexpected(0, &found, &expected)
+        Self::unexpected(0, &found, JsonKind::Other(expected.to_string()))
     }
 
     fn missing_field(field: &'static str) -> Self {
@@ -42,9 +42,8 @@ impl Error for JsonError {
 }
 
 impl JsonError {
-    fn unexpected(line: usize, found: &dyn ToString, expected: &dyn ToString) -> Self {
-        let (found, expected) = (found.to_string(), expected.to_string());
-        Self::new(line, JsonProblem::Unexpected { found, expected })
+    fn unexpected(line: usize, found: &dyn ToString, expected: JsonKind) -> Self {
+        Self::new(line, JsonProblem::Unexpected { found: found.to_string(), expected })
     }
 
     /// Sets the line of the error, unless a more exact one is known.
@@ -71,13 +70,13 @@ impl<'de> Node<'de> {
     }
 
     /// Why this value cannot stand where `expected` is.
-    fn refused(&self, expected: &dyn ToString) -> JsonError {
+    fn refused(&self, expected: JsonKind) -> JsonError {
         JsonError::unexpected(self.line, self, expected)
     }
 
     #[inline(never)]
     fn read_integer<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, JsonError> {
-        let number = self.integer().ok_or_else(|| self.refused(&"a whole number"))?;
+        let number = self.integer().ok_or_else(|| self.refused(JsonKind::WholeNumber))?;
         let read = match (u64::try_from(number), i64::try_from(number)) {
             (Ok(number), _) => visitor.visit_u64(number),
             (_, Ok(number)) => visitor.visit_i64(number),
@@ -88,7 +87,7 @@ impl<'de> Node<'de> {
 
     #[inline(never)]
     fn read_list<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, JsonError> {
-        let Value::List(items) = self.value else { return Err(self.refused(&expected(&visitor))) };
+        let Value::List(items) = self.value else { return Err(self.refused(JsonKind::List)) };
         let read = visitor.visit_seq(Items { at: 0, rest: items.into_iter() });
         read.map_err(|error: JsonError| error.on(self.line))
     }
@@ -96,7 +95,7 @@ impl<'de> Node<'de> {
     #[inline(never)]
     fn read_object<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, JsonError> {
         let Value::Object(members) = self.value else {
-            return Err(self.refused(&expected(&visitor)));
+            return Err(self.refused(JsonKind::Object));
         };
         let read = visitor.visit_map(Members { rest: members.into_iter(), next: None });
         read.map_err(|error: JsonError| error.on(self.line))
@@ -105,7 +104,7 @@ impl<'de> Node<'de> {
     /// Reads the name of a field or of a variant.
     #[inline(never)]
     fn read_name<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, JsonError> {
-        let Value::Text(name) = self.value else { return Err(self.refused(&"a name")) };
+        let Value::Text(name) = self.value else { return Err(self.refused(JsonKind::Name)) };
         visitor.visit_str(&name).map_err(|error: JsonError| error.on(self.line))
     }
 
@@ -115,15 +114,10 @@ impl<'de> Node<'de> {
             Value::Text(Cow::Borrowed(text)) => visitor.visit_borrowed_str(text),
             Value::Text(Cow::Owned(text)) => visitor.visit_string(text),
             Value::Number(word) => visitor.visit_str(&super::number_text(word)),
-            _ => return Err(self.refused(&expected(&visitor))),
+            _ => return Err(self.refused(JsonKind::Text)),
         };
         read.map_err(|error: JsonError| error.on(self.line))
     }
-}
-
-/// The English description of the value that a visitor expects.
-fn expected<'a, 'de>(visitor: &'a impl Visitor<'de>) -> &'a dyn Expected {
-    visitor
 }
 
 /// Passes each method of serde's on to the one that reads such a value.
@@ -195,7 +189,7 @@ impl<'de> Deserializer<'de> for Node<'de> {
             Value::Bool(is) => visitor.visit_bool(*is),
             Value::Text(text) if text == "true" => visitor.visit_bool(true),
             Value::Text(text) if text == "false" => visitor.visit_bool(false),
-            _ => Err(self.refused(&expected(&visitor))),
+            _ => Err(self.refused(JsonKind::Flag)),
         }
     }
 
@@ -301,7 +295,7 @@ impl<'de> Node<'de> {
                 let (name, content) = members.remove(0);
                 Ok(Variant { name, content: Some(content) })
             }
-            _ => Err(self.refused(&"one name")),
+            _ => Err(self.refused(JsonKind::Name)),
         }
     }
 }

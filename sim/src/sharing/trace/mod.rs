@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::verify::{TraceError, Verifier, verify};
 
-use crate::scenario::{RUN_US_MAX, Scenario, ScenarioError, in_range};
+use crate::scenario::{Quantity, RUN_US_MAX, Scenario, ScenarioError, in_range};
 use crate::sharing::link::SharedRun;
 use crate::sharing::origin::{self, PROGRAM_VERSION};
 use crate::world::World;
@@ -159,12 +159,12 @@ impl Header {
 
     fn validate(&self) -> Result<(), ScenarioError> {
         if self.program.as_deref().is_some_and(|program| !origin::is_version(program)) {
-            return Err(ScenarioError::NoPlainText("version of the program"));
+            return Err(ScenarioError::NoPlainText(Quantity::VersionOfProgram.name()));
         }
         self.scenario.validate()?;
         let latest_us = SharedRun::from(self.scenario.clone()).end_us().saturating_add(RUN_US_MAX);
-        in_range("end of a trace", self.until_us, 0, latest_us)?;
-        in_range("number of events between two digests", self.digest_every, 1, DIGEST_EVERY_MAX)
+        in_range(Quantity::EndOfTrace, self.until_us, 0, latest_us)?;
+        in_range(Quantity::EventsBetweenDigests, self.digest_every, 1, DIGEST_EVERY_MAX)
     }
 }
 
@@ -181,7 +181,7 @@ impl Trace {
         }
         let first = line(&header);
         let (bytes, bytes_max) = (first.len() as u64, HEADER_BYTES_MAX as u64);
-        in_range("number of bytes of the first line", bytes, 0, bytes_max)?;
+        in_range(Quantity::FirstLineBytes, bytes, 0, bytes_max)?;
         let mut trace =
             Self { header, world, written: 0, lines: VecDeque::from([first]), totals: None };
         trace.write_happenings();

@@ -19,7 +19,7 @@ use super::tool::tool_panel;
 use crate::i18n::{Lang, language};
 use crate::lessons::LessonPlayer;
 use crate::model::time_window::TimeWindow;
-use crate::panels::cluster::Cluster;
+use crate::panels::cluster::{Cluster, OtherCluster};
 use crate::panels::comparison::{ComparedSentence, OtherRun, Parting, this_run};
 use crate::panels::context::Context as ContextPanel;
 use crate::panels::diagram::Diagram;
@@ -355,10 +355,12 @@ impl App {
             return Html::default();
         }
         html! {
-            <OtherRun
-                panel={props.clone()} shown_messages={self.shown_messages} show_fate={self.show_fate}
-                still={self.still} told={self.schedule.revision(Part::Words)}
-            />
+            <OtherRun panel={props.clone()}>
+                <OtherCluster
+                    panel={props.clone()} shown_messages={self.shown_messages} still={self.still}
+                    show_fate={self.show_fate} told={self.schedule.revision(Part::Words)}
+                />
+            </OtherRun>
         }
     }
 

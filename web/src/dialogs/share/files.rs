@@ -46,7 +46,7 @@ pub(super) async fn trace(
         text += &line;
         text.push('\n');
         if text.len() > TRACE_BYTES_MAX {
-            let (what, bytes) = ("the file", text.len());
+            let (what, bytes) = (LinkError::FILE, text.len());
             return Err(LinkError::TooLong { what, bytes, max: TRACE_BYTES_MAX });
         }
         if !breathe().await {

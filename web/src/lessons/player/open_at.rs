@@ -17,7 +17,8 @@ impl LessonPlayer {
         at: usize,
     ) -> Result<(Self, Simulation), TimelineError> {
         let mut simulation = Simulation::new(&shared.scenario, false)?;
-        let mut player = Self::of(shared).ok_or(ScenarioError::NoPlainText("title"))?;
+        let mut player =
+            Self::of(shared).ok_or(ScenarioError::NoPlainText(raft_sim::Quantity::Title.name()))?;
         let moment = player.start(&mut simulation, shared.moment)?;
         player.go_to(moment, &mut simulation)?;
         for _ in 0..at {

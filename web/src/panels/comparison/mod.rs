@@ -7,16 +7,22 @@ use yew::prelude::*;
 
 use crate::i18n::{Lang, capital};
 use crate::model::simulation::Simulation;
-use crate::panels::cluster::{ClusterProps, OtherCluster};
 use crate::session::{SessionAction, background_jobs};
 use crate::ui::{PanelProps, UiAction, use_view};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::phrase::{PhrasePart, phrase};
 use crate::widgets::sentence::{SentenceView, Shown, sentence};
 
+#[derive(Properties, PartialEq)]
+pub(crate) struct OtherRunProps {
+    pub(crate) panel: PanelProps,
+    /// The picture of its cluster.
+    pub(crate) children: Html,
+}
+
 /// The other run. What is changed is a part of its title, and can be changed there.
 #[component]
-pub(crate) fn OtherRun(props: &ClusterProps) -> Html {
+pub(crate) fn OtherRun(props: &OtherRunProps) -> Html {
     let (panel, lang) = (&props.panel, props.panel.lang);
     let choices = use_memo(panel.session.open_count(), |_| {
         let scenario = panel.session.read(|simulation| simulation.world().scenario().clone());
@@ -58,7 +64,7 @@ pub(crate) fn OtherRun(props: &ClusterProps) -> Html {
                     { icon(Icon::Close) }<span>{ lang.compare_stop() }</span>
                 </button>
             </header>
-            <OtherCluster ..props.clone() />
+            { props.children.clone() }
             <ComparedSentence panel={panel.clone()} other=true />
         </section>
     }

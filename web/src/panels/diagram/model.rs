@@ -1,5 +1,7 @@
 //! What the space-time diagram shows, as plain data.
 
+use raft_core::eraftpb::MessageType;
+use raft_sim::MessageKind;
 use raft_sim::timeline::{Fate, FlightRow, Mark, MarkKind, Tape, Timeline};
 
 use super::way::{Way, op_text};
@@ -147,8 +149,7 @@ impl DiagramView {
 }
 
 fn arrow(flight: &FlightRow, (from, to): (usize, usize), ended_us: u64, strong: bool) -> Arrow {
-    use raft_core::eraftpb::MessageType::{MsgHeartbeat, MsgHeartbeatResponse};
-    let kind = i32::from(flight.kind);
+    let kind = MessageType::try_from(i32::from(flight.kind)).map(MessageKind::of_type);
     Arrow {
         id: flight.id,
         from,
@@ -159,7 +160,7 @@ fn arrow(flight: &FlightRow, (from, to): (usize, usize), ended_us: u64, strong: 
         lost: flight.fate.is_lost(),
         at_peer: flight.fate == Fate::LostAtThePeer,
         term: flight.term,
-        beat: kind == i32::from(MsgHeartbeat) || kind == i32::from(MsgHeartbeatResponse),
+        beat: kind == Ok(MessageKind::Heartbeats),
         strong,
     }
 }

@@ -6,7 +6,7 @@ use raft_core::eraftpb::MessageType;
 use raft_core::{Ballot, CommitBasis, Event, Rejected, StateRole};
 use raft_sim::recording::{Action, Observation};
 use raft_sim::timeline::{Mark, MarkKind, Timeline};
-use raft_sim::{Happening, HappeningKind, MessageInFlight, World, sorting};
+use raft_sim::{Happening, HappeningKind, MessageInFlight, MessageKind, World, sorting};
 
 use crate::i18n::Lang;
 use crate::model::observations;
@@ -350,16 +350,11 @@ fn of_message(flight: &MessageInFlight, sign: Icon) -> (Importance, Topic, Icon)
     use MessageType::*;
     let message = flight.message.message.as_ref();
     let kind = message.and_then(|message| MessageType::try_from(message.msg_type).ok());
-    match kind {
-        Some(MsgHeartbeat | MsgHeartbeatResponse) => (Importance::Detail, Topic::Entries, sign),
-        Some(
-            MsgRequestVote
-            | MsgRequestVoteResponse
-            | MsgRequestPreVote
-            | MsgRequestPreVoteResponse
-            | MsgTimeoutNow
-            | MsgTransferLeader,
-        ) => (Importance::Plain, Topic::Elections, sign),
+    match kind.map(|kind| (MessageKind::of_type(kind), kind)) {
+        Some((MessageKind::Heartbeats, _)) => (Importance::Detail, Topic::Entries, sign),
+        Some((MessageKind::Votes, _) | (_, MsgTimeoutNow | MsgTransferLeader)) => {
+            (Importance::Plain, Topic::Elections, sign)
+        }
         _ => (Importance::Plain, Topic::Entries, sign),
     }
 }

@@ -184,7 +184,7 @@ fn about_rule(line: &RuleLine, lang: Lang) -> Html {
         <div class="lens">
             <h3>{ words.says }</h3>
             <p class="source">
-                { format!("{} · {} · {checked}", words.id, lang.source_place(words.section)) }
+                { format!("{} · {} · {checked}", words.id, lang.citations(words.section)) }
             </p>
         </div>
     }

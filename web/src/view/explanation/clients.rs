@@ -4,20 +4,24 @@ use raft_core::proto::errorpb;
 use raft_sim::{HappeningKind, World, abridged};
 
 use super::{Explanation, Fact, Place, Relation, Shown, fact, source_file};
+use crate::i18n::Citation::{Figure, Paper, Thesis};
 use crate::i18n::{Lang, Ms};
 
 const CHECK: Place =
-    source_file("kv/src/peer/propose.rs", "§8", "peerMsgHandler.preProposeRaftCommand");
+    source_file("kv/src/peer/propose.rs", &[Paper("8")], "peerMsgHandler.preProposeRaftCommand");
 const PROPOSE: Place =
-    source_file("kv/src/peer/propose.rs", "§8", "peerMsgHandler.proposeRaftCommand");
-const STALE: Place = source_file("kv/src/proposals.rs", "", "NotifyStaleReq");
-const SESSION: Place = source_file("kv/src/sessions.rs", "§8, thesis 6.3", "");
-const CLIENT: Place = source_file("sim/src/world/requests.rs", "§8", "");
-const STEP: Place = source_file("core/src/raft/step.rs", "", "RawNode.Step");
-const START: Place = source_file("kv/src/storage/mod.rs", "", "NewPeerStorage, newRaft");
-const DISK: Place =
-    source_file("sim/src/world/disks.rs", "figure 2, thesis 3.8", "PeerStorage.SaveReadyState");
-const OUTSIDE: Place = source_file("docs/faults.md", "", "");
+    source_file("kv/src/peer/propose.rs", &[Paper("8")], "peerMsgHandler.proposeRaftCommand");
+const STALE: Place = source_file("kv/src/proposals.rs", &[], "NotifyStaleReq");
+const SESSION: Place = source_file("kv/src/sessions.rs", &[Paper("8"), Thesis("6.3")], "");
+const CLIENT: Place = source_file("sim/src/world/requests.rs", &[Paper("8")], "");
+const STEP: Place = source_file("core/src/raft/step.rs", &[], "RawNode.Step");
+const START: Place = source_file("kv/src/storage/mod.rs", &[], "NewPeerStorage, newRaft");
+const DISK: Place = source_file(
+    "sim/src/world/disks.rs",
+    &[Figure(2), Thesis("3.8")],
+    "PeerStorage.SaveReadyState",
+);
+const OUTSIDE: Place = source_file("docs/faults.md", &[], "");
 
 pub(super) fn of(lang: Lang, what: &HappeningKind, world: &World) -> Explanation {
     let sentence = lang.happening(what);
@@ -26,10 +30,9 @@ pub(super) fn of(lang: Lang, what: &HappeningKind, world: &World) -> Explanation
         HappeningKind::Unanswered { waited_us, .. } => {
             let limit_us = world.scenario().settings.client_timeout_us;
             let facts = vec![fact(
-                lang,
-                (("waited", "已等待"), Ms(*waited_us).to_string()),
+                (lang.fact_waited(), Ms(*waited_us).to_string()),
                 Relation::reaches(waited_us, &limit_us),
-                (("time-out of the client", "客户端超时"), Ms(limit_us).to_string()),
+                (lang.fact_time_out_of_client(), Ms(limit_us).to_string()),
             )];
             Explanation::new(CLIENT, sentence, facts)
         }
@@ -52,13 +55,12 @@ fn declined(lang: Lang, target: u64, error: &errorpb::Error, sentence: String) -
     if let Some(not_leader) = &error.not_leader {
         let leader = match &not_leader.leader {
             Some(leader) => Shown::Peer(leader.store_id),
-            None => Shown::Text(lang.pick("unknown", "未知").into()),
+            None => Shown::Text(lang.fact_unknown().into()),
         };
         let facts = vec![fact(
-            lang,
-            (("asked", "被问的节点"), Shown::Peer(target)),
+            (lang.fact_asked(), Shown::Peer(target)),
             Relation::Differs,
-            (("the leader", "领导者"), leader),
+            (lang.fact_leader(), leader),
         )];
         return Explanation::new(CHECK, sentence, facts);
     }
@@ -66,12 +68,11 @@ fn declined(lang: Lang, target: u64, error: &errorpb::Error, sentence: String) -
         return Explanation::new(CHECK, sentence, vec![bounds(lang, outside)]);
     }
     if let Some(stale) = &error.stale_sequence {
-        let older = lang.pick("older", "更旧").to_owned();
+        let older = lang.fact_older().to_owned();
         let facts = vec![fact(
-            lang,
-            (("last command of the session", "会话的最后命令"), stale.last),
+            (lang.fact_last_command_of_session(), stale.last),
             Relation::Greater,
-            (("this command", "这个命令"), older),
+            (lang.fact_this_command(), older),
         )];
         return Explanation::new(SESSION, sentence, facts);
     }
@@ -87,11 +88,11 @@ fn declined(lang: Lang, target: u64, error: &errorpb::Error, sentence: String) -
 
 fn bounds(lang: Lang, outside: &errorpb::KeyNotInRegion) -> Fact {
     let text = |bytes: &[u8]| abridged(bytes).into_owned();
-    let key = (("key", "键"), text(&outside.key));
+    let key = (lang.fact_key(), text(&outside.key));
     if outside.key < outside.start_key {
-        let first = ("first key of the region", "区域的第一个键");
-        return fact(lang, key, Relation::Less, (first, text(&outside.start_key)));
+        let first = lang.fact_first_key_of_region();
+        return fact(key, Relation::Less, (first, text(&outside.start_key)));
     }
-    let end = ("end of the region", "区域的末尾");
-    fact(lang, key, Relation::AtLeast, (end, text(&outside.end_key)))
+    let end = lang.fact_end_of_region();
+    fact(key, Relation::AtLeast, (end, text(&outside.end_key)))
 }

@@ -7,27 +7,30 @@ use raft_sim::{Happening, HappeningKind};
 use super::{
     Explanation, Fact, Place, Relation, Shown, Side, Voter, fact, inside, rule, source_file,
 };
+use crate::i18n::Citation::{Figure, Paper, Thesis};
 use crate::i18n::{Lang, capital};
 
-const TIMEOUT: Place = rule("election_timeout", "§5.2", "Raft.tick");
-const CAMPAIGN: Place = rule("may_campaign", "§5.2", "Raft.Step (MsgHup), Raft.becomeCandidate");
-const VOTE: Place = rule("grant_vote", "§5.2, §5.4.1", "Raft.Step (MsgRequestVote)");
-const ONE_VOTE: Place = rule("grant_vote", "§5.2", "Raft.Step (MsgRequestVote)");
-const NEWER_LOG: Place = rule("grant_vote", "§5.4.1", "Raft.Step (MsgRequestVote)");
-const PRIORITY: Place = rule("grant_vote", "", "");
-const ASK: Place = source_file("core/src/raft/election.rs", "§5.2", "Raft.Step (MsgHup)");
-const ANSWER: Place = rule("answer_counts", "§5.2", "Raft.Step (MsgRequestVoteResponse)");
-const TALLY: Place = rule("tally", "§5.2", "Raft.Step (MsgRequestVoteResponse)");
-const TERM: Place = rule("compare_terms", "§5.1", "Raft.Step");
-const FOLLOW: Place = rule("compare_terms", "§5.1", "Raft.Step, Raft.becomeFollower");
-const LEASE: Place = rule("lease_in_force", "thesis 4.2.3, 6.4.1", "");
-const QUORUM: Place = rule("quorum", "thesis 6.2", "");
-const ROLE: Place = source_file("core/src/raft/roles.rs", "§5.2", "Raft.becomeFollower");
-const START: Place = source_file("core/src/raft/mod.rs", "figure 2", "newRaft");
+const TIMEOUT: Place = rule("election_timeout", &[Paper("5.2")], "Raft.tick");
+const CAMPAIGN: Place =
+    rule("may_campaign", &[Paper("5.2")], "Raft.Step (MsgHup), Raft.becomeCandidate");
+const VOTE: Place =
+    rule("grant_vote", &[Paper("5.2"), Paper("5.4.1")], "Raft.Step (MsgRequestVote)");
+const ONE_VOTE: Place = rule("grant_vote", &[Paper("5.2")], "Raft.Step (MsgRequestVote)");
+const NEWER_LOG: Place = rule("grant_vote", &[Paper("5.4.1")], "Raft.Step (MsgRequestVote)");
+const PRIORITY: Place = rule("grant_vote", &[], "");
+const ASK: Place = source_file("core/src/raft/election.rs", &[Paper("5.2")], "Raft.Step (MsgHup)");
+const ANSWER: Place = rule("answer_counts", &[Paper("5.2")], "Raft.Step (MsgRequestVoteResponse)");
+const TALLY: Place = rule("tally", &[Paper("5.2")], "Raft.Step (MsgRequestVoteResponse)");
+const TERM: Place = rule("compare_terms", &[Paper("5.1")], "Raft.Step");
+const FOLLOW: Place = rule("compare_terms", &[Paper("5.1")], "Raft.Step, Raft.becomeFollower");
+const LEASE: Place = rule("lease_in_force", &[Thesis("4.2.3"), Thesis("6.4.1")], "");
+const QUORUM: Place = rule("quorum", &[Thesis("6.2")], "");
+const ROLE: Place = source_file("core/src/raft/roles.rs", &[Paper("5.2")], "Raft.becomeFollower");
+const START: Place = source_file("core/src/raft/mod.rs", &[Figure(2)], "newRaft");
 const TRANSFER: Place =
-    source_file("core/src/raft/transfer.rs", "thesis 3.10", "Raft.Step (MsgTransferLeader)");
+    source_file("core/src/raft/transfer.rs", &[Thesis("3.10")], "Raft.Step (MsgTransferLeader)");
 const TIMEOUT_NOW: Place =
-    source_file("core/src/raft/transfer.rs", "thesis 3.10", "Raft.Step (MsgTimeoutNow)");
+    source_file("core/src/raft/transfer.rs", &[Thesis("3.10")], "Raft.Step (MsgTimeoutNow)");
 
 /// Explains a change of role by the decision before it.
 pub(super) fn role(
@@ -43,10 +46,7 @@ pub(super) fn role(
         }
         _ => {
             let (peer, role) = (lang.peer(peer), lang.role(to));
-            let now = match lang {
-                Lang::En => format!("{peer} becomes {role} in term {term}"),
-                Lang::Zh => format!("{peer} 在任期 {term} 成为{role}"),
-            };
+            let now = lang.fact_becomes(&peer, role, term);
             Explanation::new(ROLE, capital(now), Vec::new())
         }
     };
@@ -65,10 +65,9 @@ pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
         Event::Became { .. } => Explanation::new(ROLE, sentence(), Vec::new()),
         Event::ElectionTimedOut { elapsed, timeout } => {
             let facts = vec![fact(
-                lang,
-                (("ticks without a leader", "没有领导者的 tick 数"), *elapsed),
+                (lang.fact_ticks_without_leader(), *elapsed),
                 Relation::reaches(elapsed, timeout),
-                (("its election time-out", "它的选举超时"), *timeout),
+                (lang.fact_its_election_time_out(), *timeout),
             )];
             Explanation::new(TIMEOUT, sentence(), facts)
         }
@@ -90,10 +89,9 @@ pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
         }
         Event::QuorumLost { active, quorum, .. } => {
             let facts = vec![fact(
-                lang,
-                (("peers heard from", "有消息的节点"), *active),
+                (lang.fact_peers_heard_from(), *active),
                 Relation::reaches(active, quorum),
-                (("a majority", "多数派"), *quorum),
+                (lang.fact_majority(), *quorum),
             )];
             Explanation::new(QUORUM, sentence(), facts)
         }
@@ -121,24 +119,24 @@ fn refused(
     (candidate, verdict): (u64, VoteVerdict),
     sentence: String,
 ) -> Explanation {
-    let the_candidate = (("the candidate", "候选人"), Shown::Peer(candidate));
+    let the_candidate = (lang.fact_candidate(), Shown::Peer(candidate));
     let (place, facts) = match verdict {
         VoteVerdict::Grant => (VOTE, Vec::new()),
         VoteVerdict::AlreadyVoted(other) => {
-            let vote = (("its vote in this term", "它在本任期的选票"), Shown::Peer(other));
-            (ONE_VOTE, vec![fact(lang, vote, Relation::Differs, the_candidate)])
+            let vote = (lang.fact_its_vote_in_this_term(), Shown::Peer(other));
+            (ONE_VOTE, vec![fact(vote, Relation::Differs, the_candidate)])
         }
         VoteVerdict::HasLeader(leader) => {
-            let leader = (("leader of this term", "本任期的领导者"), Shown::Peer(leader));
-            (ONE_VOTE, vec![fact(lang, leader, Relation::Differs, the_candidate)])
+            let leader = (lang.fact_leader_of_this_term(), Shown::Peer(leader));
+            (ONE_VOTE, vec![fact(leader, Relation::Differs, the_candidate)])
         }
         VoteVerdict::LogBehind { theirs, own } => {
             (NEWER_LOG, vec![last_entries((candidate, theirs), (peer, own), lang)])
         }
         VoteVerdict::LowPriority { theirs, own } => {
-            let priority = (("priority of the candidate", "候选人的优先级"), theirs);
-            let own_priority = (("its own", "自己的优先级"), own);
-            (PRIORITY, vec![fact(lang, priority, Relation::of(&theirs, &own), own_priority)])
+            let priority = (lang.fact_priority_of_candidate(), theirs);
+            let own_priority = (lang.fact_its_own(), own);
+            (PRIORITY, vec![fact(priority, Relation::of(&theirs, &own), own_priority)])
         }
     };
     Explanation::new(place, sentence, facts)
@@ -157,10 +155,9 @@ fn ignored(lang: Lang, reason: &Ignored, sentence: String) -> Option<Explanation
         }
         Ignored::UnappliedConfChange { applied, committed } => {
             let facts = vec![fact(
-                lang,
-                (("applied up to", "已应用到"), *applied),
+                (lang.fact_applied_up_to(), *applied),
                 Relation::of(applied, committed),
-                (("committed up to", "已提交到"), *committed),
+                (lang.fact_committed_up_to(), *committed),
             )];
             Explanation::new(CAMPAIGN, sentence, facts)
         }
@@ -175,13 +172,13 @@ fn ignored(lang: Lang, reason: &Ignored, sentence: String) -> Option<Explanation
 }
 
 fn terms(lang: Lang, theirs: u64, own: u64) -> Fact {
-    let message = (("the message", "消息"), Shown::Term(theirs));
-    fact(lang, message, Relation::of(&theirs, &own), (("the peer", "节点"), Shown::Term(own)))
+    let message = (lang.fact_message(), Shown::Term(theirs));
+    fact(message, Relation::of(&theirs, &own), (lang.fact_peer(), Shown::Term(own)))
 }
 
 fn remaining_lease(lang: Lang, remaining: u32) -> Fact {
-    let left = (("ticks until it may vote again", "距可以再次投票的 tick 数"), remaining);
-    fact(lang, left, Relation::of(&remaining, &0), (("none left", "已到期"), 0_u32))
+    let left = (lang.fact_ticks_until_it_may_vote_again(), remaining);
+    fact(left, Relation::of(&remaining, &0), (lang.fact_none_left(), 0_u32))
 }
 
 /// Compares the logs of candidate and voter by their last entries.
@@ -197,9 +194,9 @@ fn votes(lang: Lang, voter: u64, facts: &VoteFacts) -> Vec<Fact> {
     let VoteFacts { candidate, candidate_last, own_last, vote, .. } = *facts;
     let mut all = vec![last_entries((candidate, candidate_last), (voter, own_last), lang)];
     if vote != 0 {
-        let cast = (("its vote in this term", "它在本任期的选票"), Shown::Peer(vote));
+        let cast = (lang.fact_its_vote_in_this_term(), Shown::Peer(vote));
         let relation = Relation::same(&vote, &candidate);
-        all.push(fact(lang, cast, relation, (("the candidate", "候选人"), Shown::Peer(candidate))));
+        all.push(fact(cast, relation, (lang.fact_candidate(), Shown::Peer(candidate))));
     }
     all
 }
@@ -212,10 +209,5 @@ fn counts(lang: Lang, half: &VoteCount) -> Fact {
     let all = given.chain(std::iter::repeat(None)).take(voters);
     let votes = all.map(|says| Voter { id: None, says }).collect();
     let relation = Relation::reaches(&granted, &quorum);
-    fact(
-        lang,
-        (("votes", "选票"), Shown::Voters(votes)),
-        relation,
-        (("a majority", "多数派"), quorum),
-    )
+    fact((lang.fact_votes(), Shown::Voters(votes)), relation, (lang.fact_majority(), quorum))
 }

@@ -102,24 +102,23 @@ impl Fact {
     /// The words between the two.
     pub(crate) fn relation_in_words(&self, lang: Lang) -> &'static str {
         use Relation::*;
-        let (en, zh) = match (&self.left.what, self.relation) {
-            (Shown::Log(_), Less) => ("is older than", "旧于"),
-            (Shown::Log(_), Equal) => ("is as new as", "不旧于"),
-            (Shown::Log(_), Greater) => ("is newer than", "新于"),
-            (Shown::Term(_), Less) => ("has a lower term than", "的任期低于"),
-            (Shown::Term(_), Equal) => ("is of the same term as", "的任期等于"),
-            (Shown::Term(_), Differs) => ("is not of the same term as", "的任期不同于"),
-            (Shown::Term(_), Greater) => ("has a higher term than", "的任期高于"),
-            (Shown::Voters(_), AtLeast) => ("are enough for", "达到"),
-            (Shown::Voters(_), Less) => ("are too few for", "不足"),
-            (_, Less) => ("is less than", "小于"),
-            (_, AtMost) => ("is not more than", "不大于"),
-            (_, Equal) => ("is the same as", "等于"),
-            (_, Differs) => ("is not", "不是"),
-            (_, AtLeast) => ("reaches", "达到"),
-            (_, Greater) => ("is more than", "大于"),
-        };
-        lang.pick(en, zh)
+        match (&self.left.what, self.relation) {
+            (Shown::Log(_), Less) => lang.fact_is_older_than(),
+            (Shown::Log(_), Equal) => lang.fact_is_as_new_as(),
+            (Shown::Log(_), Greater) => lang.fact_is_newer_than(),
+            (Shown::Term(_), Less) => lang.fact_has_lower_term_than(),
+            (Shown::Term(_), Equal) => lang.fact_is_of_same_term_as(),
+            (Shown::Term(_), Differs) => lang.fact_is_not_of_same_term_as(),
+            (Shown::Term(_), Greater) => lang.fact_has_higher_term_than(),
+            (Shown::Voters(_), AtLeast) => lang.fact_are_enough_for(),
+            (Shown::Voters(_), Less) => lang.fact_are_too_few_for(),
+            (_, Less) => lang.fact_is_less_than(),
+            (_, AtMost) => lang.fact_is_not_more_than(),
+            (_, Equal) => lang.fact_is_same_as(),
+            (_, Differs) => lang.fact_is_not(),
+            (_, AtLeast) => lang.fact_reaches(),
+            (_, Greater) => lang.fact_is_more_than(),
+        }
     }
 }
 
@@ -204,22 +203,21 @@ impl LogEnd {
     }
 }
 
-/// A comparison of two values, each with its name in both languages.
+/// A comparison of two values, each with its name.
 pub(super) fn fact(
-    lang: Lang,
-    (left_name, left): ((&str, &str), impl Into<Shown>),
+    (left_name, left): (&str, impl Into<Shown>),
     relation: Relation,
-    (right_name, right): ((&str, &str), impl Into<Shown>),
+    (right_name, right): (&str, impl Into<Shown>),
 ) -> Fact {
-    let side = |name: (&str, &str), what| Side { name: lang.pick(name.0, name.1).into(), what };
+    let side = |name: &str, what| Side { name: name.into(), what };
     Fact { left: side(left_name, left.into()), relation, right: side(right_name, right.into()) }
 }
 
 /// Compares the voters that have reached `index` with a majority.
-pub(super) fn reached(lang: Lang, name: (&str, &str), half: &QuorumProgress, index: u64) -> Fact {
+pub(super) fn reached(lang: Lang, name: &str, half: &QuorumProgress, index: u64) -> Fact {
     let voter = |&(id, at): &(u64, u64)| Voter { id: Some(id), says: Some(at >= index) };
     let voters: Vec<Voter> = half.reached.iter().map(voter).collect();
     let count = voters.iter().filter(|voter| voter.says == Some(true)).count();
-    let needed = (("a majority", "多数派"), half.quorum);
-    fact(lang, (name, Shown::Voters(voters)), Relation::reaches(&count, &half.quorum), needed)
+    let needed = (lang.fact_majority(), half.quorum);
+    fact((name, Shown::Voters(voters)), Relation::reaches(&count, &half.quorum), needed)
 }

@@ -4,13 +4,14 @@ use raft_core::eraftpb::MessageType;
 use raft_sim::MessageInFlight;
 
 use super::{Explanation, Place, rule, source_file};
+use crate::i18n::Citation::{Paper, Thesis};
 use crate::i18n::Lang;
 
 pub(super) fn delivered(lang: Lang, flight: &MessageInFlight) -> Explanation {
     let message = flight.message.message.as_deref();
     let kind = message.and_then(|message| MessageType::try_from(message.msg_type).ok());
     let Some(kind) = kind else {
-        let place = source_file("kv/src/peer/transfers.rs", "§7", "snapRunner");
+        let place = source_file("kv/src/peer/transfers.rs", &[Paper("7")], "snapRunner");
         return Explanation::new(place, lang.flight(flight), Vec::new());
     };
     let (purpose, name) = (lang.message_purpose(flight), lang.paper_name(kind));
@@ -19,13 +20,11 @@ pub(super) fn delivered(lang: Lang, flight: &MessageInFlight) -> Explanation {
 
 pub(super) fn lost(lang: Lang, flight: &MessageInFlight) -> Explanation {
     let reason = match flight.dies_us {
-        Some(_) => lang.pick("The network lost it on its way", "网络在路上丢失了它"),
-        None => {
-            lang.pick("Its link is cut, or its receiver is down", "链路已被切断，或接收者没有运行")
-        }
+        Some(_) => lang.fact_lost_on_the_way(),
+        None => lang.fact_lost_at_the_end(),
     };
     Explanation::new(
-        source_file("sim/src/world/hardware/network.rs", "", ""),
+        source_file("sim/src/world/hardware/network.rs", &[], ""),
         reason.to_owned(),
         Vec::new(),
     )
@@ -35,28 +34,40 @@ pub(super) fn lost(lang: Lang, flight: &MessageInFlight) -> Explanation {
 fn place(kind: MessageType) -> Place {
     use MessageType::*;
     match kind {
-        MsgRequestPreVote => rule("grant_vote", "thesis 9.6", ""),
-        MsgRequestPreVoteResponse => rule("tally", "thesis 9.6", ""),
-        MsgRequestVote => rule("grant_vote", "§5.2, §5.4.1", "Raft.Step (MsgRequestVote)"),
-        MsgRequestVoteResponse => rule("tally", "§5.2", "Raft.Step (MsgRequestVoteResponse)"),
-        MsgAppend => rule("log_matches", "§5.3", "Raft.handleAppendEntries"),
-        MsgAppendResponse => rule("leader_commit", "§5.3, §5.4.2", "Raft.Step (MsgAppendResponse)"),
-        MsgHeartbeat => rule("heartbeat_commit", "§5.2", "Raft.handleHeartbeat"),
+        MsgRequestPreVote => rule("grant_vote", &[Thesis("9.6")], ""),
+        MsgRequestPreVoteResponse => rule("tally", &[Thesis("9.6")], ""),
+        MsgRequestVote => {
+            rule("grant_vote", &[Paper("5.2"), Paper("5.4.1")], "Raft.Step (MsgRequestVote)")
+        }
+        MsgRequestVoteResponse => {
+            rule("tally", &[Paper("5.2")], "Raft.Step (MsgRequestVoteResponse)")
+        }
+        MsgAppend => rule("log_matches", &[Paper("5.3")], "Raft.handleAppendEntries"),
+        MsgAppendResponse => {
+            rule("leader_commit", &[Paper("5.3"), Paper("5.4.2")], "Raft.Step (MsgAppendResponse)")
+        }
+        MsgHeartbeat => rule("heartbeat_commit", &[Paper("5.2")], "Raft.handleHeartbeat"),
         MsgHeartbeatResponse => {
-            rule("reads_confirmed", "§5.2, §8", "Raft.Step (MsgHeartbeatResponse)")
+            rule("reads_confirmed", &[Paper("5.2"), Paper("8")], "Raft.Step (MsgHeartbeatResponse)")
         }
-        MsgSnapshot => rule("accept_snapshot", "§7", "Raft.handleSnapshot"),
-        MsgReadIndex | MsgReadIndexResp => rule("may_read", "§8, thesis 6.4", ""),
-        MsgTransferLeader => {
-            source_file("core/src/raft/transfer.rs", "thesis 3.10", "Raft.Step (MsgTransferLeader)")
-        }
+        MsgSnapshot => rule("accept_snapshot", &[Paper("7")], "Raft.handleSnapshot"),
+        MsgReadIndex | MsgReadIndexResp => rule("may_read", &[Paper("8"), Thesis("6.4")], ""),
+        MsgTransferLeader => source_file(
+            "core/src/raft/transfer.rs",
+            &[Thesis("3.10")],
+            "Raft.Step (MsgTransferLeader)",
+        ),
         MsgTimeoutNow => {
-            source_file("core/src/raft/transfer.rs", "thesis 3.10", "Raft.Step (MsgTimeoutNow)")
+            source_file("core/src/raft/transfer.rs", &[Thesis("3.10")], "Raft.Step (MsgTimeoutNow)")
         }
-        MsgPropose => source_file("core/src/raft/replication.rs", "§5.3", "Raft.Step (MsgPropose)"),
-        MsgHup => rule("may_campaign", "§5.2", "Raft.Step (MsgHup)"),
-        MsgBeat => source_file("core/src/raft/replication.rs", "§5.2", "Raft.Step (MsgBeat)"),
-        MsgCheckQuorum => rule("quorum", "thesis 6.2", ""),
-        MsgUnreachable | MsgSnapStatus => source_file("core/src/raft/snapshot.rs", "", ""),
+        MsgPropose => {
+            source_file("core/src/raft/replication.rs", &[Paper("5.3")], "Raft.Step (MsgPropose)")
+        }
+        MsgHup => rule("may_campaign", &[Paper("5.2")], "Raft.Step (MsgHup)"),
+        MsgBeat => {
+            source_file("core/src/raft/replication.rs", &[Paper("5.2")], "Raft.Step (MsgBeat)")
+        }
+        MsgCheckQuorum => rule("quorum", &[Thesis("6.2")], ""),
+        MsgUnreachable | MsgSnapStatus => source_file("core/src/raft/snapshot.rs", &[], ""),
     }
 }

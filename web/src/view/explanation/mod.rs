@@ -17,7 +17,7 @@ use raft_sim::{Happening, HappeningKind, World};
 
 pub(crate) use self::fact::{Fact, LogEnd, Shown, Side};
 use self::fact::{Relation, Voter, fact, reached};
-use crate::i18n::Lang;
+use crate::i18n::{Citation, Lang};
 use crate::model::entry_text::shortened;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,7 +29,7 @@ pub(crate) struct Explanation {
     /// The name of a rule in `core/src/rules.rs`.
     pub rule: Option<&'static str>,
     /// The section of the paper or the thesis.
-    pub section: Option<&'static str>,
+    pub section: Option<&'static [Citation]>,
     /// The function of TinyKV.
     pub function: Option<&'static str>,
     /// A file in this repository, for a link.
@@ -44,18 +44,22 @@ pub(crate) struct Explanation {
 #[derive(Clone, Copy)]
 struct Place {
     rule: Option<&'static str>,
-    section: &'static str,
+    section: &'static [Citation],
     function: &'static str,
     file: &'static str,
 }
 
-/// A rule of the core. Empty strings mean none.
-const fn rule(rule: &'static str, section: &'static str, function: &'static str) -> Place {
+/// A rule of the core. An empty argument means none.
+const fn rule(rule: &'static str, section: &'static [Citation], function: &'static str) -> Place {
     Place { rule: Some(rule), section, function, file: "" }
 }
 
 /// A file of the repository, for decisions without a rule.
-const fn source_file(file: &'static str, section: &'static str, function: &'static str) -> Place {
+const fn source_file(
+    file: &'static str,
+    section: &'static [Citation],
+    function: &'static str,
+) -> Place {
     Place { rule: None, section, function, file }
 }
 
@@ -70,7 +74,7 @@ impl Explanation {
             decision: Some(decision).filter(|decision| !decision.is_empty()),
             facts,
             rule: place.rule,
-            section: some(place.section),
+            section: Some(place.section).filter(|section| !section.is_empty()),
             function: some(place.function),
             source,
             cause: None,

@@ -3,12 +3,13 @@
 use raft_core::{Event, Ignored, ReadBasis};
 
 use super::{Explanation, Fact, Place, Relation, Shown, fact, reached, rule, source_file};
+use crate::i18n::Citation::{Paper, Thesis};
 use crate::i18n::Lang;
 
-const MAY_READ: Place = rule("may_read", "§8, thesis 6.4", "");
-const CONFIRMED: Place = rule("reads_confirmed", "§8, thesis 6.4", "");
-const LEASE: Place = source_file("core/src/raft/read.rs", "thesis 6.4.1", "");
-const ALONE: Place = source_file("core/src/raft/read.rs", "§8", "");
+const MAY_READ: Place = rule("may_read", &[Paper("8"), Thesis("6.4")], "");
+const CONFIRMED: Place = rule("reads_confirmed", &[Paper("8"), Thesis("6.4")], "");
+const LEASE: Place = source_file("core/src/raft/read.rs", &[Thesis("6.4.1")], "");
+const ALONE: Place = source_file("core/src/raft/read.rs", &[Paper("8")], "");
 
 pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
     let sentence = || lang.inside(peer, event);
@@ -16,24 +17,22 @@ pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
         Event::ReadPostponed { committed_term, term } => {
             let last = committed_term.map_or_else(|| Shown::Text("?".into()), Shown::Term);
             let facts = vec![fact(
-                lang,
-                (("the last committed entry", "最后提交的条目"), last),
+                (lang.fact_last_committed_entry(), last),
                 Relation::same(committed_term, &Some(*term)),
-                (("the leader", "领导者"), Shown::Term(*term)),
+                (lang.fact_leader(), Shown::Term(*term)),
             )];
             Explanation::new(MAY_READ, sentence(), facts)
         }
         Event::ReadsCounted { position, sent, confirmed, halves } => {
             let asked = confirmed + 1;
             let question = (*position).clamp(asked, asked.max(*sent));
-            let name = ("peers that say it still leads", "确认它仍是领导者的节点");
+            let name = lang.fact_peers_that_say_it_still_leads();
             let mut facts: Vec<Fact> =
                 halves.iter().map(|half| reached(lang, name, half, question)).collect();
             facts.push(fact(
-                lang,
-                (("answered question", "已回应的询问"), *position),
+                (lang.fact_answered_question(), *position),
                 Relation::exceeds(position, confirmed),
-                (("the one before", "先前已确认的"), *confirmed),
+                (lang.fact_one_before(), *confirmed),
             ));
             Explanation::new(CONFIRMED, sentence(), facts)
         }
@@ -41,10 +40,9 @@ pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
             ReadBasis::Quorum => Explanation::new(CONFIRMED, sentence(), Vec::new()),
             ReadBasis::Lease { age, length } => {
                 let facts = vec![fact(
-                    lang,
-                    (("age of the lease in ticks", "租约已过的 tick 数"), *age),
+                    (lang.fact_age_of_lease_in_ticks(), *age),
                     Relation::of(age, length),
-                    (("its length", "租约长度"), *length),
+                    (lang.fact_its_length(), *length),
                 )];
                 Explanation::new(LEASE, sentence(), facts)
             }
@@ -54,10 +52,9 @@ pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
         Event::Ignored { reason, .. } => match reason {
             Ignored::UnknownRead { position, sent } => {
                 let facts = vec![fact(
-                    lang,
-                    (("answered question", "回应的询问"), *position),
+                    (lang.fact_answered_question(), *position),
                     Relation::of(position, sent),
-                    (("questions asked", "发出的询问"), *sent),
+                    (lang.fact_questions_asked(), *sent),
                 )];
                 Explanation::new(CONFIRMED, sentence(), facts)
             }

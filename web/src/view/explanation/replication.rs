@@ -6,34 +6,40 @@ use raft_sim::{Happening, HappeningKind};
 use super::{
     Explanation, Fact, Place, Relation, Shown, Side, fact, inside, reached, rule, source_file,
 };
+use crate::i18n::Citation::{Figure, Paper, Thesis};
 use crate::i18n::{Lang, capital};
 
-const MATCHES: Place = rule("log_matches", "§5.3", "Raft.handleAppendEntries");
-const CONFLICTS: Place = rule("conflicts", "§5.3", "Raft.handleAppendEntries");
+const MATCHES: Place = rule("log_matches", &[Paper("5.3")], "Raft.handleAppendEntries");
+const CONFLICTS: Place = rule("conflicts", &[Paper("5.3")], "Raft.handleAppendEntries");
 const OLD_APPEND: Place =
-    source_file("core/src/raft/replication.rs", "§5.3", "Raft.handleAppendEntries");
-const ACKNOWLEDGED: Place = rule("is_acknowledgement", "§5.3", "Raft.Step (MsgAppendResponse)");
-const BACK: Place = rule("next_after_rejection", "§5.3", "Raft.Step (MsgAppendResponse)");
-const COPIES: Place = rule("common_index", "§5.3", "Raft.Step (MsgAppendResponse)");
-const COMMIT: Place = rule("leader_commit", "§5.3, §5.4.2", "Raft.Step (MsgAppendResponse)");
-const OWN_TERM: Place = rule("leader_commit", "§5.4.2, figure 8", "Raft.Step (MsgAppendResponse)");
+    source_file("core/src/raft/replication.rs", &[Paper("5.3")], "Raft.handleAppendEntries");
+const ACKNOWLEDGED: Place =
+    rule("is_acknowledgement", &[Paper("5.3")], "Raft.Step (MsgAppendResponse)");
+const BACK: Place = rule("next_after_rejection", &[Paper("5.3")], "Raft.Step (MsgAppendResponse)");
+const COPIES: Place = rule("common_index", &[Paper("5.3")], "Raft.Step (MsgAppendResponse)");
+const COMMIT: Place =
+    rule("leader_commit", &[Paper("5.3"), Paper("5.4.2")], "Raft.Step (MsgAppendResponse)");
+const OWN_TERM: Place =
+    rule("leader_commit", &[Paper("5.4.2"), Figure(8)], "Raft.Step (MsgAppendResponse)");
 const FOLLOWER_COMMIT: Place =
-    rule("follower_commit", "figure 2, AppendEntries 5", "Raft.handleAppendEntries");
-const HEARTBEAT: Place = rule("heartbeat_commit", "§5.2", "Raft.handleHeartbeat");
-const HEARD: Place = source_file("core/src/raft/election.rs", "", "");
-const SNAPSHOT: Place = rule("accept_snapshot", "§7", "Raft.handleSnapshot");
-const IN_LOG: Place = rule("snapshot_in_log", "§7", "Raft.handleSnapshot");
-const SEND_SNAPSHOT: Place = source_file("core/src/raft/snapshot.rs", "§7", "Raft.sendAppend");
+    rule("follower_commit", &[Figure(2), Thesis("AppendEntries 5")], "Raft.handleAppendEntries");
+const HEARTBEAT: Place = rule("heartbeat_commit", &[Paper("5.2")], "Raft.handleHeartbeat");
+const HEARD: Place = source_file("core/src/raft/election.rs", &[], "");
+const SNAPSHOT: Place = rule("accept_snapshot", &[Paper("7")], "Raft.handleSnapshot");
+const IN_LOG: Place = rule("snapshot_in_log", &[Paper("7")], "Raft.handleSnapshot");
+const SEND_SNAPSHOT: Place =
+    source_file("core/src/raft/snapshot.rs", &[Paper("7")], "Raft.sendAppend");
 const PROPOSE: Place =
-    source_file("core/src/raft/replication.rs", "§5.3", "Raft.Step (MsgPropose)");
-const CHANGE: Place = rule("may_change_membership", "§6, thesis 4.1", "RawNode.ProposeConfChange");
+    source_file("core/src/raft/replication.rs", &[Paper("5.3")], "Raft.Step (MsgPropose)");
+const CHANGE: Place =
+    rule("may_change_membership", &[Paper("6"), Thesis("4.1")], "RawNode.ProposeConfChange");
 const MEMBERS: Place = source_file(
     "core/src/raft/membership.rs",
-    "§6, thesis 4.1",
+    &[Paper("6"), Thesis("4.1")],
     "RawNode.ApplyConfChange, Raft.addNode, Raft.removeNode",
 );
 const PERSIST: Place =
-    source_file("core/src/raft/persist.rs", "figure 2, thesis 3.8", "RawNode.Advance");
+    source_file("core/src/raft/persist.rs", &[Figure(2), Thesis("3.8")], "RawNode.Advance");
 
 /// Explains a change of the commit index.
 pub(super) fn committed(
@@ -58,13 +64,8 @@ pub(super) fn committed(
     };
     let reason = capital(lang.commit_basis(by));
     let told = |index: u64| {
-        let own = (("its own before", "自己原先的"), from);
-        fact(
-            lang,
-            (("told to be committed", "被告知已提交"), index),
-            Relation::of(&index, &from),
-            own,
-        )
+        let own = (lang.fact_its_own_before(), from);
+        fact((lang.fact_told_to_be_committed(), index), Relation::of(&index, &from), own)
     };
     match by {
         CommitBasis::Counted => match cause.map(|cause| &cause.what) {
@@ -75,10 +76,9 @@ pub(super) fn committed(
         },
         CommitBasis::Append { leader, confirmed } => {
             let agree = fact(
-                lang,
-                (("the leader has committed", "领导者已提交"), leader),
+                (lang.fact_leader_has_committed(), leader),
                 Relation::of(&leader, &confirmed),
-                (("both logs agree up to", "双方日志一致到"), confirmed),
+                (lang.fact_both_logs_agree_up_to(), confirmed),
             );
             Explanation::new(FOLLOWER_COMMIT, reason, vec![told(leader), agree])
         }
@@ -87,10 +87,9 @@ pub(super) fn committed(
         }
         CommitBasis::Follower { theirs, matched, .. } => {
             let agree = fact(
-                lang,
-                (("the other has committed", "对方已提交"), theirs),
+                (lang.fact_other_has_committed(), theirs),
                 Relation::of(&theirs, &matched),
-                (("both logs agree up to", "双方日志一致到"), matched),
+                (lang.fact_both_logs_agree_up_to(), matched),
             );
             Explanation::new(HEARTBEAT, reason, vec![told(theirs), agree])
         }
@@ -124,10 +123,9 @@ pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
         | Event::LogEndLost { .. } => Explanation::new(BACK, sentence(), Vec::new()),
         Event::SnapshotSent { first, before, .. } => {
             let facts = vec![fact(
-                lang,
-                (("the follower needs entry", "跟随者需要条目"), before.next),
+                (lang.fact_follower_needs_entry(), before.next),
                 Relation::of(&before.next, first),
-                (("the log begins at", "日志的第一个条目"), *first),
+                (lang.fact_log_begins_at(), *first),
             )];
             Explanation::new(SEND_SNAPSHOT, sentence(), facts)
         }
@@ -163,19 +161,17 @@ fn persisted(lang: Lang, event: &Event, sentence: String) -> Option<Explanation>
     Some(match event {
         Event::StalePersist { theirs, own } => {
             let facts = vec![fact(
-                lang,
-                (("what was saved", "落盘的内容"), Shown::Term(*theirs)),
+                (lang.fact_what_was_saved(), Shown::Term(*theirs)),
                 Relation::of(theirs, own),
-                (("the peer", "节点"), Shown::Term(*own)),
+                (lang.fact_peer(), Shown::Term(*own)),
             )];
             Explanation::new(PERSIST, sentence, facts)
         }
         Event::PersistMismatch { theirs, own } => {
             let facts = vec![fact(
-                lang,
-                (("entry saved", "落盘的条目"), lang.at(*theirs)),
+                (lang.fact_entry_saved(), lang.at(*theirs)),
                 Relation::same(theirs, own),
-                (("entry there now", "现在的条目"), lang.at(*own)),
+                (lang.fact_entry_there_now(), lang.at(*own)),
             )];
             Explanation::new(PERSIST, sentence, facts)
         }
@@ -190,55 +186,41 @@ fn ignored(lang: Lang, reason: &Ignored, sentence: String) -> Option<Explanation
     Some(match *reason {
         Ignored::StaleAppend { previous, committed } => {
             let facts = vec![fact(
-                lang,
-                (("entries come after", "条目之前是"), previous.index),
+                (lang.fact_entries_come_after(), previous.index),
                 Relation::of(&previous.index, &committed),
-                (("committed up to", "已提交到"), committed),
+                (lang.fact_committed_up_to(), committed),
             )];
             Explanation::new(OLD_APPEND, sentence, facts)
         }
         Ignored::StaleAcknowledgement { index, matched } => {
             let facts = vec![fact(
-                lang,
-                (("said to be stored", "告知已保存到"), index),
+                (lang.fact_said_to_be_stored(), index),
                 Relation::exceeds(&index, &matched),
-                (("known to be stored", "已知保存到"), matched),
+                (lang.fact_known_to_be_stored(), matched),
             )];
             Explanation::new(ACKNOWLEDGED, sentence, facts)
         }
         Ignored::StaleRejection { rejected, matched, next } => {
-            let refused = |en, zh, other: u64, relation| {
-                fact(
-                    lang,
-                    (("refused entry", "被拒绝的条目"), rejected),
-                    relation,
-                    ((en, zh), other),
-                )
+            let refused = |name, other: u64, relation| {
+                fact((lang.fact_refused_entry(), rejected), relation, (name, other))
             };
             let before = next.saturating_sub(1);
             let facts = vec![
                 refused(
-                    "logs agree up to",
-                    "已知一致到",
+                    lang.fact_logs_agree_up_to(),
                     matched,
                     Relation::exceeds(&rejected, &matched),
                 ),
-                refused(
-                    "the one in doubt",
-                    "存疑的条目",
-                    before,
-                    Relation::same(&rejected, &before),
-                ),
+                refused(lang.fact_one_in_doubt(), before, Relation::same(&rejected, &before)),
             ];
             Explanation::new(BACK, sentence, facts)
         }
         Ignored::DeniedEntry { .. } => Explanation::new(BACK, sentence, Vec::new()),
         Ignored::CommitBeyondLog { commit, last } => {
             let facts = vec![fact(
-                lang,
-                (("told to be committed", "被告知已提交"), commit),
+                (lang.fact_told_to_be_committed(), commit),
                 Relation::of(&commit, &last),
-                (("its own log ends at", "自己日志的末尾"), last),
+                (lang.fact_its_own_log_ends_at(), last),
             )];
             Explanation::new(HEARTBEAT, sentence, facts)
         }
@@ -261,9 +243,9 @@ fn before_append(lang: Lang, previous: EntryId, own_term: Option<u64>) -> Fact {
     match own_term {
         Some(own) => at_index(lang, previous.index, previous.term, own),
         None => {
-            let nothing = lang.pick("no entry", "没有条目").to_owned();
-            let needed = (("the entry before", "之前的条目"), lang.at(previous));
-            fact(lang, needed, Relation::Differs, (("the follower's log", "跟随者的日志"), nothing))
+            let nothing = lang.fact_no_entry().to_owned();
+            let needed = (lang.fact_entry_before(), lang.at(previous));
+            fact(needed, Relation::Differs, (lang.fact_follower_log(), nothing))
         }
     }
 }
@@ -279,16 +261,16 @@ fn at_index(lang: Lang, index: u64, leader: u64, follower: u64) -> Fact {
 }
 
 fn of_snapshot(lang: Lang, index: u64, committed: u64) -> Fact {
-    let end = (("the snapshot ends at", "快照末尾"), index);
+    let end = (lang.fact_snapshot_ends_at(), index);
     let relation = Relation::exceeds(&index, &committed);
-    fact(lang, end, relation, (("committed up to", "已提交到"), committed))
+    fact(end, relation, (lang.fact_committed_up_to(), committed))
 }
 
 fn pending(lang: Lang, reason: ConfChangeError) -> Vec<Fact> {
     let ConfChangeError::Pending { index, applied } = reason else { return Vec::new() };
-    let earlier = (("an earlier change, up to entry", "更早的变更，最多到条目"), index);
+    let earlier = (lang.fact_earlier_change_up_to_entry(), index);
     let relation = Relation::exceeds(&index, &applied);
-    vec![fact(lang, earlier, relation, (("applied up to", "已应用到"), applied))]
+    vec![fact(earlier, relation, (lang.fact_applied_up_to(), applied))]
 }
 
 fn dropped(lang: Lang, reason: DropReason, sentence: String) -> Explanation {
@@ -296,10 +278,9 @@ fn dropped(lang: Lang, reason: DropReason, sentence: String) -> Explanation {
         DropReason::UncommittedSize { proposed, uncommitted, max } => {
             let sum = uncommitted.saturating_add(proposed);
             let facts = vec![fact(
-                lang,
-                (("bytes not committed, with this one", "连同它的未提交字节数"), sum),
+                (lang.fact_uncommitted_bytes(), sum),
                 Relation::exceeds(&sum, &max),
-                (("the limit", "上限"), max),
+                (lang.fact_limit(), max),
             )];
             Explanation::new(PROPOSE, sentence, facts)
         }
@@ -316,12 +297,12 @@ fn counted(lang: Lang, event: &Event, sentence: String) -> Explanation {
     };
     // The entry that a majority has, or the next one, which too few have.
     let index = (*quorum_index).max(committed + 1);
-    let (en, zh) = (format!("entry {index} is on"), format!("保存条目 {index} 的节点"));
-    let copies = halves.iter().map(|half| reached(lang, (&en, &zh), half, index));
+    let name = lang.fact_entry_is_on(index);
+    let copies = halves.iter().map(|half| reached(lang, &name, half, index));
     let terms = quorum_term.map(|of| {
-        let entry = (("the entry", "条目"), Shown::Term(of));
-        let leader = (("the leader", "领导者"), Shown::Term(*term));
-        fact(lang, entry, Relation::of(&of, term), leader)
+        let entry = (lang.fact_entry(), Shown::Term(of));
+        let leader = (lang.fact_leader(), Shown::Term(*term));
+        fact(entry, Relation::of(&of, term), leader)
     });
     match quorum_term {
         // The term decides.

@@ -10,6 +10,7 @@ use raft_core::{
 use raft_sim::{Command, Happening, HappeningKind, Nemesis, NemesisSettings, Op, Scenario, World};
 
 use super::*;
+use crate::i18n::Citation::{Figure, Paper, Thesis};
 
 /// Why peer 3 did something.
 fn of(event: &Event) -> Explanation {
@@ -36,7 +37,7 @@ fn a_denied_vote_names_the_two_last_entries() {
     assert_eq!(why.decision.as_deref(), Some(decision));
     let fact = "Log of peer 2 (5 (term 2)) is older than Log of peer 3 (4 (term 3))";
     assert_eq!(facts(&why), [fact]);
-    assert_eq!((why.rule, why.section), (Some("grant_vote"), Some("§5.4.1")));
+    assert_eq!((why.rule, why.section), (Some("grant_vote"), Some(&[Paper("5.4.1")][..])));
     assert_eq!(why.function, Some("Raft.Step (MsgRequestVote)"));
     assert_eq!(why.source.as_deref(), Some("docs/rules.md#grant_vote"));
 }
@@ -88,12 +89,15 @@ fn a_commit_names_who_holds_the_entry_and_whose_term_it_is() {
     assert_eq!(facts(&why)[0], "Entry 7 is on (3 of 5) are enough for a majority (3)");
     let terms = "The entry (term 4) is of the same term as the leader (term 4)";
     assert_eq!(facts(&why)[1], terms);
-    assert_eq!(why.section, Some("§5.3, §5.4.2"));
+    assert_eq!(why.section, Some(&[Paper("5.3"), Paper("5.4.2")][..]));
     // Figure 8.
     let old = counted(7, Some(2), 6);
     let terms = "The entry (term 2) has a lower term than the leader (term 4)";
     assert_eq!(facts(&old)[0], terms, "what decided comes first");
-    assert_eq!((old.rule, old.section), (Some("leader_commit"), Some("§5.4.2, figure 8")));
+    assert_eq!(
+        (old.rule, old.section),
+        (Some("leader_commit"), Some(&[Paper("5.4.2"), Figure(8)][..]))
+    );
     // Too few.
     let few = counted(6, None, 6);
     assert_eq!(few.rule, Some("common_index"));
@@ -106,7 +110,7 @@ fn ignored_messages_are_explained_by_a_comparison() {
     let kind = raft_core::eraftpb::MessageType::MsgAppend;
     let lower = ignored(Ignored::LowerTerm { kind, from: 2, theirs: 3, own: 4 });
     assert_eq!(facts(&lower), ["The message (term 3) has a lower term than the peer (term 4)"]);
-    assert_eq!((lower.rule, lower.section), (Some("compare_terms"), Some("§5.1")));
+    assert_eq!((lower.rule, lower.section), (Some("compare_terms"), Some(&[Paper("5.1")][..])));
     let lease = ignored(Ignored::LeaseInForce {
         ballot: Ballot::Vote,
         candidate: 2,
@@ -237,7 +241,10 @@ fn a_second_change_of_members_is_refused_with_its_reason() {
     };
     let why = of(&event);
     assert_eq!(facts(&why), ["An earlier change, up to entry (8) is more than applied up to (6)"]);
-    assert_eq!((why.rule, why.section), (Some("may_change_membership"), Some("§6, thesis 4.1")));
+    assert_eq!(
+        (why.rule, why.section),
+        (Some("may_change_membership"), Some(&[Paper("6"), Thesis("4.1")][..]))
+    );
 }
 
 /// All happenings are explained in both languages, and every rule, file and anchor in the

@@ -1,6 +1,6 @@
 //! One line of a state trace.
 
-use crate::input::json::{JsonError, Node, Value};
+use crate::input::json::{JsonError, JsonKind, Node, Value};
 use crate::recording::import::time;
 use crate::recording::read::{flag, number, optional, required, role, text, unexpected};
 use crate::recording::{Message, MessageType, State, Vote};
@@ -51,7 +51,10 @@ impl Line {
                 "BecomeCandidate" | "BecomeLeader" | "Commit" | "Replicate" | "ApplyConfChange",
                 _,
             ) => Kind::Other,
-            _ => return Err(unexpected(event.get("name").unwrap_or(event), "InitState, Ready, …")),
+            _ => {
+                let expected = JsonKind::Other("InitState, Ready, …".into());
+                return Err(unexpected(event.get("name").unwrap_or(event), expected));
+            }
         };
         let hard_state = |name| required(event.get("state").unwrap_or(event), name, number);
         let vote = match &kind {

@@ -1,0 +1,57 @@
+//! Where something is written: in the Raft paper, in Ongaro's thesis, or in this repository.
+
+use super::Lang;
+use super::format::{capital, say};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Citation {
+    /// A section of the paper.
+    Paper(&'static str),
+    /// A figure of the paper.
+    Figure(u8),
+    /// A section of the thesis.
+    Thesis(&'static str),
+    /// A file of the repository.
+    File(&'static str),
+}
+
+impl Lang {
+    /// For example "Paper §5.3, figure 2, thesis 4.2.3, 6.4.1".
+    pub(crate) fn citations(self, citations: &[Citation]) -> String {
+        let mut before = None;
+        let parts = citations.iter().map(|&citation| match (citation, before.replace(citation)) {
+            (Citation::Paper(section), _) => format!("§{section}"),
+            (Citation::Figure(number), _) => say!(self, "figure {number}", "图 {number}"),
+            (Citation::Thesis(section), Some(Citation::Thesis(_))) => {
+                say!(self, "{section}", "{section} 节")
+            }
+            (Citation::Thesis(section), _) => {
+                say!(self, "thesis {section}", "博士论文 {section} 节")
+            }
+            (Citation::File(path), _) => path.into(),
+        });
+        let list = parts.collect::<Vec<_>>().join(self.pick(", ", "，"));
+        match citations.first() {
+            Some(Citation::Paper(_) | Citation::Figure(_)) => {
+                say!(self, "Paper {list}", "论文 {list}")
+            }
+            Some(Citation::Thesis(_)) => capital(list),
+            Some(Citation::File(_)) | None => list,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Citation::*;
+    use super::*;
+
+    #[test]
+    fn each_source_is_named_once() {
+        let all = [Paper("5.3"), Figure(2), Thesis("4.2.3"), Thesis("6.4.1")];
+        assert_eq!(Lang::En.citations(&all), "Paper §5.3, figure 2, thesis 4.2.3, 6.4.1");
+        assert_eq!(Lang::Zh.citations(&all), "论文 §5.3，图 2，博士论文 4.2.3 节，6.4.1 节");
+        assert_eq!(Lang::En.citations(&all[2..]), "Thesis 4.2.3, 6.4.1");
+        assert_eq!(Lang::En.citations(&[File("docs/rules.md")]), "docs/rules.md");
+    }
+}
