@@ -41,13 +41,13 @@ const PAUSE: u64 = 100 * MILLISECOND;
 /// Adds peers to stores without one, and removes peers from the others.
 pub(crate) struct Changer {
     next_us: u64,
-    wish: Option<Wish>,
+    change: Option<OpenChange>,
     /// The number of completed changes.
     pub(crate) done: u64,
 }
 
 /// A membership change that the client repeats until `store` is a member (`there`) or is gone.
-struct Wish {
+struct OpenChange {
     op: Op,
     store: u64,
     there: bool,
@@ -56,34 +56,34 @@ struct Wish {
 
 impl Changer {
     pub(crate) fn new(next_us: u64) -> Self {
-        Self { next_us, wish: None, done: 0 }
+        Self { next_us, change: None, done: 0 }
     }
 
     pub(crate) fn is_waiting(&self) -> bool {
-        self.wish.is_some()
+        self.change.is_some()
     }
 
     /// Repeats the request for a change that is not complete. Another change, a leader that must
     /// first hand over, or a partition may have prevented it.
     pub(crate) fn listen(&mut self, cluster: &mut Cluster) {
-        let Some(wish) = &mut self.wish else { return };
-        if cluster.outcome(wish.request).is_none() {
+        let Some(change) = &mut self.change else { return };
+        if cluster.outcome(change.request).is_none() {
             return;
         }
         let members = cluster.members();
-        if !members.is_empty() && members.contains(&wish.store) == wish.there {
-            self.wish = None;
+        if !members.is_empty() && members.contains(&change.store) == change.there {
+            self.change = None;
             self.done += 1;
             self.next_us = cluster.world.now_us() + PAUSE;
         } else {
-            wish.request = cluster.send(CHANGER, wish.op.clone());
+            change.request = cluster.send(CHANGER, change.op.clone());
         }
     }
 
     /// Requests another change when it is time.
     pub(crate) fn go_on(&mut self, cluster: &mut Cluster) {
         let members = cluster.members();
-        if self.wish.is_some() || cluster.world.now_us() < self.next_us || members.is_empty() {
+        if self.change.is_some() || cluster.world.now_us() < self.next_us || members.is_empty() {
             return;
         }
         let stores: Vec<_> = cluster.stores().collect();
@@ -93,7 +93,7 @@ impl Changer {
         if there || members.len() > 1 {
             let op = member(store, if there { Role::Voter } else { Role::Gone });
             let request = cluster.send(CHANGER, op.clone());
-            self.wish = Some(Wish { op, store, there, request });
+            self.change = Some(OpenChange { op, store, there, request });
         }
     }
 }

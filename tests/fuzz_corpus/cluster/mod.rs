@@ -50,14 +50,14 @@ pub(crate) fn run(data: &[u8], rules: Rules) {
 
 /// Facts about all peers since the start of the run.
 #[derive(Default)]
-struct Witness {
+struct Observed {
     leaders: BTreeMap<u64, u64>,
     apps: BTreeMap<u64, App>,
     /// For each read the highest known commit index at the time of its request.
     reads: Vec<u64>,
 }
 
-impl Witness {
+impl Observed {
     fn applied(&self) -> u64 {
         self.apps.last_key_value().map_or(0, |(&index, _)| index)
     }
@@ -100,7 +100,7 @@ struct Cluster<'a> {
     in_step: bool,
     /// True if the members never change.
     fixed: bool,
-    witness: Witness,
+    observed: Observed,
 }
 
 impl<'a> Cluster<'a> {
@@ -123,7 +123,7 @@ impl<'a> Cluster<'a> {
             said: VecDeque::new(),
             in_step,
             fixed,
-            witness: Witness::default(),
+            observed: Observed::default(),
         }
     }
 
@@ -167,10 +167,10 @@ impl<'a> Cluster<'a> {
         match kind {
             90..=124 => drop(node.propose(vec![one; usize::from(one % 40)])),
             125..=139 => {
-                let number = self.witness.reads.len() as u64;
+                let number = self.observed.reads.len() as u64;
                 if node.read_index(number.to_le_bytes().to_vec()).is_ok() {
                     let committed = self.peers.iter().map(Peer::committed).max().unwrap();
-                    self.witness.reads.push(committed.max(self.witness.applied()));
+                    self.observed.reads.push(committed.max(self.observed.applied()));
                 }
             }
             160..=164 => drop(node.transfer_leader(other)),
@@ -259,7 +259,7 @@ impl<'a> Cluster<'a> {
     }
 
     fn show(&mut self, out: Output) {
-        self.witness.note(&out);
+        self.observed.note(&out);
         for message in out.messages {
             self.network.send(message);
             if let Some(lost) = self.network.overflow(0) {
@@ -330,7 +330,7 @@ impl<'a> Cluster<'a> {
 
     /// Without faults a command must be committed, and all members must apply it.
     fn make_progress(&mut self) {
-        let goal = self.witness.applied() + 3;
+        let goal = self.observed.applied() + 3;
         for round in 0..PROGRESS {
             self.in_step = true;
             self.tick();

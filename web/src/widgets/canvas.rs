@@ -30,7 +30,7 @@ pub(crate) struct Hue {
 
 /// The colours and fonts of the page's theme.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Colours {
+pub(crate) struct Palette {
     hues: Vec<Hue>,
     pub(crate) ink: String,
     pub(crate) soft: String,
@@ -48,7 +48,7 @@ pub(crate) struct Colours {
     pub(crate) mono: String,
 }
 
-impl Colours {
+impl Palette {
     /// As the style sheets have them at the moment.
     fn current() -> Self {
         let style = root().and_then(|root| window()?.get_computed_style(&root).ok().flatten());
@@ -101,14 +101,14 @@ fn root() -> Option<Element> {
 /// The colours of the theme in use. Asking for them makes the browser compute the styles of all that
 /// changed on the page, so it is done once a theme and not in every frame.
 #[hook]
-pub(crate) fn use_colours() -> Rc<Colours> {
+pub(crate) fn use_colours() -> Rc<Palette> {
     let asked = |name| root().and_then(|root| root.get_attribute(name));
     let theme = (asked("data-theme"), asked("data-contrast"));
-    use_memo(theme, |_| Colours::current())
+    use_memo(theme, |_| Palette::current())
 }
 
 /// A canvas to draw on, in the units of the page.
-pub(crate) struct Paper {
+pub(crate) struct Surface {
     pub(crate) context: CanvasRenderingContext2d,
     pub(crate) width: f64,
     pub(crate) height: f64,
@@ -177,7 +177,7 @@ pub(crate) fn use_size(node: &NodeRef) -> (i32, i32) {
 }
 
 /// Makes a canvas as large as it is on the screen, in real pixels, and clears it.
-pub(crate) fn paper(node: &NodeRef, (width, height): (i32, i32)) -> Option<Paper> {
+pub(crate) fn surface(node: &NodeRef, (width, height): (i32, i32)) -> Option<Surface> {
     let canvas = node.cast::<HtmlCanvasElement>()?;
     if width <= 0 || height <= 0 {
         return None;
@@ -199,7 +199,7 @@ pub(crate) fn paper(node: &NodeRef, (width, height): (i32, i32)) -> Option<Paper
     context.set_transform(ratio, 0.0, 0.0, ratio, 0.0, 0.0).ok()?;
     let (width, height) = (f64::from(width), f64::from(height));
     context.clear_rect(0.0, 0.0, width, height);
-    Some(Paper { context, width, height, ratio })
+    Some(Surface { context, width, height, ratio })
 }
 
 #[cfg(test)]

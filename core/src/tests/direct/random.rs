@@ -49,12 +49,12 @@ fn any_event() -> impl Strategy<Value = Event> {
 
 /// The states of all peers so far, for comparison with later ones.
 #[derive(Default)]
-struct Witness {
+struct Observed {
     leader_of: BTreeMap<u64, u64>,
     committed: BTreeMap<u64, Entry>,
 }
 
-impl Witness {
+impl Observed {
     /// Election Safety, State Machine Safety and Leader Completeness (figure 3).
     fn check(&mut self, net: &Network) {
         for raft in net.live() {
@@ -112,7 +112,7 @@ proptest! {
         events in prop::collection::vec(any_event(), 0..80)
     ) {
         let mut net = Network::of(PEERS);
-        let mut witness = Witness::default();
+        let mut observed = Observed::default();
         for event in events {
             match event {
                 Event::Campaign(id) => net.send([hup(id)]),
@@ -130,7 +130,7 @@ proptest! {
                 Event::Compact(id) => compact(&mut net[id]),
                 Event::Transfer(to, at) => net.send([transfer(to, at)]),
             }
-            witness.check(&net);
+            observed.check(&net);
         }
         // With working links the cluster must elect one leader and agree on one log.
         net.recover();
@@ -139,7 +139,7 @@ proptest! {
             next_ents(&mut net[id]);
             net.send([hup(id)]);
             elected |= net[id].role == Leader;
-            witness.check(&net);
+            observed.check(&net);
         }
         prop_assert!(elected);
         let leader = net.live().find(|raft| raft.role == Leader).map(|raft| raft.id);

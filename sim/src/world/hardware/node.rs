@@ -264,8 +264,8 @@ impl Node {
             store_rules,
             ..PeerConfig::new(metapb::Peer { id, store_id: id, role: 0 }, REGION)
         };
-        let ear = EventRecorder { listens, heard: Vec::new() };
-        let store = Store::open(&StoreConfig { peer }, self.disk.durable(), ear)?;
+        let recorder = EventRecorder { listens, heard: Vec::new() };
+        let store = Store::open(&StoreConfig { peer }, self.disk.durable(), recorder)?;
         self.state = NodeState::Up { store, writing: None };
         Ok(())
     }

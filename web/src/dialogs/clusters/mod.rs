@@ -38,7 +38,7 @@ struct Stored {
 
 /// The open prompt. It replaces a cluster's strip, or appears above the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Asked {
+enum Prompt {
     /// All that can be done with it.
     Manage(u64),
     Name(u64),
@@ -54,13 +54,13 @@ type Histories = RefCell<BTreeMap<u64, Vec<TermBand>>>;
 
 /// The dialog's state, and how to change it.
 #[derive(Clone)]
-struct Desk {
+struct DialogState {
     dialog: DialogProps,
     stored: UseStateHandle<Option<Stored>>,
     said: UseStateHandle<Option<String>>,
-    asked: UseStateHandle<Option<Asked>>,
-    /// The prompt that is open now. `asked` has the prompt from the time when the desk was cloned.
-    asked_now: Rc<Cell<Option<Asked>>>,
+    asked: UseStateHandle<Option<Prompt>>,
+    /// The prompt that is open now. `asked` has the prompt from the time when the state was cloned.
+    asked_now: Rc<Cell<Option<Prompt>>>,
     /// The name that is being typed.
     typed: UseStateHandle<String>,
     /// Another cluster is being opened: a second click does not open a second one.
@@ -71,7 +71,7 @@ struct Desk {
 
 #[component]
 pub(super) fn Clusters(props: &DialogProps) -> Html {
-    let desk = Desk {
+    let state = DialogState {
         dialog: props.clone(),
         stored: use_state(|| None),
         said: use_state(|| None),
@@ -82,17 +82,17 @@ pub(super) fn Clusters(props: &DialogProps) -> Html {
         histories: use_memo((), |()| Histories::default()),
         drawn: use_force_update(),
     };
-    desk.asked_now.set(*desk.asked);
-    let first = desk.clone();
+    state.asked_now.set(*state.asked);
+    let first = state.clone();
     use_effect_with((), move |()| first.start(Job::Look));
     let lang = props.panel.lang;
     let import = {
-        let desk = desk.clone();
+        let state = state.clone();
         Callback::from(move |event: Event| {
             let input = event.target_dyn_into::<HtmlInputElement>();
             let file = input.as_ref().and_then(|input| input.files()?.get(0));
             if let (Some(input), Some(file)) = (input, file) {
-                desk.start(Job::Import(file));
+                state.start(Job::Import(file));
                 // The same file may be chosen again.
                 input.set_value("");
             }
@@ -102,18 +102,18 @@ pub(super) fn Clusters(props: &DialogProps) -> Html {
         <>
             <div class="window-body" tabindex="0">
                 <p class="lead">{ lang.clusters_hint() }</p>
-                { present_run(&desk) }
-                { list(&desk) }
-                <p class="outcome" role="status">{ (*desk.said).clone().unwrap_or_default() }</p>
-                { persistence(&desk) }
+                { present_run(&state) }
+                { list(&state) }
+                <p class="outcome" role="status">{ (*state.said).clone().unwrap_or_default() }</p>
+                { persistence(&state) }
             </div>
             <footer class="window-foot">
-                <p class="note">{ room(&desk) }</p>
+                <p class="note">{ room(&state) }</p>
                 <label class="soft file">
                     { icon(Icon::Share) }<span>{ lang.import_cluster() }</span>
                     <input type="file" onchange={import} />
                 </label>
-                <button class="main" onclick={desk.asks(Some(Asked::New { keep_run: false }), String::new())}>
+                <button class="main" onclick={state.asks(Some(Prompt::New { keep_run: false }), String::new())}>
                     { lang.new_cluster() }
                 </button>
             </footer>
@@ -122,25 +122,25 @@ pub(super) fn Clusters(props: &DialogProps) -> Html {
 }
 
 /// A run that only this tab has. Above it, the name of a new cluster is asked for.
-fn present_run(desk: &Desk) -> Html {
-    let lang = desk.dialog.panel.lang;
-    if let Some(Asked::New { keep_run }) = *desk.asked {
-        let name = (*desk.typed).clone();
+fn present_run(state: &DialogState) -> Html {
+    let lang = state.dialog.panel.lang;
+    if let Some(Prompt::New { keep_run }) = *state.asked {
+        let name = (*state.typed).clone();
         let label = if keep_run { lang.save_run_as_cluster() } else { lang.create_cluster() };
         return html! {
-            <div class="saved-clusters new">{ name_form(Job::New { name, keep_run }, label, desk) }</div>
+            <div class="saved-clusters new">{ name_form(Job::New { name, keep_run }, label, state) }</div>
         };
     }
-    if desk.dialog.run != PresentRun::InMemory {
+    if state.dialog.run != PresentRun::InMemory {
         return Html::default();
     }
-    let terms = desk.dialog.panel.session.read(|simulation| history::terms(simulation.world()));
+    let terms = state.dialog.panel.session.read(|simulation| history::terms(simulation.world()));
     html! {
         <div class="saved-clusters">
             <div class="line here">
                 <div><b>{ lang.this_run() }</b><small>{ lang.only_in_memory() }</small></div>
                 { strip(&terms) }
-                <button class="soft" onclick={desk.asks(Some(Asked::New { keep_run: true }), String::new())}>
+                <button class="soft" onclick={state.asks(Some(Prompt::New { keep_run: true }), String::new())}>
                     { lang.keep_run() }
                 </button>
                 <span />
@@ -153,9 +153,9 @@ fn strip(terms: &[TermBand]) -> Html {
     term_strip(terms.iter().map(|band| (band.term, band.from, band.width)))
 }
 
-fn list(desk: &Desk) -> Html {
-    let lang = desk.dialog.panel.lang;
-    match (*desk.stored).as_ref().map(|stored| &stored.clusters) {
+fn list(state: &DialogState) -> Html {
+    let lang = state.dialog.panel.lang;
+    match (*state.stored).as_ref().map(|stored| &stored.clusters) {
         None => html! { <p class="hint">{ lang.looking() }</p> },
         Some(Err(error)) => html! { <p class="problem" role="alert">{ error.text(lang) }</p> },
         Some(Ok(clusters)) if clusters.is_empty() => {
@@ -163,27 +163,27 @@ fn list(desk: &Desk) -> Html {
         }
         Some(Ok(clusters)) => html! {
             <ul class="saved-clusters" aria-label={lang.saved_clusters()}>
-                { for clusters.iter().map(|saved| line(saved, desk)) }
+                { for clusters.iter().map(|saved| line(saved, state)) }
             </ul>
         },
     }
 }
 
-fn line(saved: &ClusterEntry, desk: &Desk) -> Html {
-    let (lang, id) = (desk.dialog.panel.lang, saved.id);
+fn line(saved: &ClusterEntry, state: &DialogState) -> Html {
+    let (lang, id) = (state.dialog.panel.lang, saved.id);
     let name = name_of(saved, lang);
-    let is_here = desk.dialog.panel.session.saves(id);
-    let asked = desk.asked.filter(|asked| {
-        matches!(asked, Asked::Manage(of) | Asked::Name(of) | Asked::Delete(of) if *of == id)
+    let is_here = state.dialog.panel.session.saves(id);
+    let asked = state.asked.filter(|asked| {
+        matches!(asked, Prompt::Manage(of) | Prompt::Name(of) | Prompt::Delete(of) if *of == id)
     });
-    let histories = desk.histories.borrow();
+    let histories = state.histories.borrow();
     let terms = histories.get(&id).map_or(&[][..], Vec::as_slice);
     let middle = match asked {
-        Some(Asked::Name(_)) => {
-            name_form(Job::Rename(id, (*desk.typed).clone()), lang.rename(), desk)
+        Some(Prompt::Name(_)) => {
+            name_form(Job::Rename(id, (*state.typed).clone()), lang.rename(), state)
         }
-        Some(Asked::Delete(_)) => delete(id, &name, desk),
-        Some(_) => manage(saved, &name, is_here, desk),
+        Some(Prompt::Delete(_)) => delete(id, &name, state),
+        Some(_) => manage(saved, &name, is_here, state),
         None => html! {
             <>
                 { strip(terms) }
@@ -191,7 +191,7 @@ fn line(saved: &ClusterEntry, desk: &Desk) -> Html {
                     <span class="open-here">{ lang.open_here() }</span>
                 } else {
                     <button
-                        class="soft" onclick={desk.does(Job::Open(id))}
+                        class="soft" onclick={state.does(Job::Open(id))}
                         aria-label={format!("{}: {name}", lang.open_cluster())}
                     >
                         { lang.open_cluster() }
@@ -200,14 +200,14 @@ fn line(saved: &ClusterEntry, desk: &Desk) -> Html {
             </>
         },
     };
-    let next = if asked.is_some() { None } else { Some(Asked::Manage(id)) };
+    let next = if asked.is_some() { None } else { Some(Prompt::Manage(id)) };
     let sign = if asked.is_some() { Icon::Close } else { Icon::More };
     html! {
         <li key={id} class={classes!("line", is_here.then_some("here"))}>
             <div><b>{ &name }</b><small>{ details(saved, lang) }</small></div>
             { middle }
             <button
-                class="quiet only-icon" onclick={desk.asks(next, saved.name.clone())}
+                class="quiet only-icon" onclick={state.asks(next, saved.name.clone())}
                 aria-expanded={asked.is_some().to_string()} aria-label={lang.manage_cluster(&name)}
             >
                 { icon(sign) }
@@ -217,47 +217,47 @@ fn line(saved: &ClusterEntry, desk: &Desk) -> Html {
 }
 
 /// All that can be done with a cluster.
-fn manage(saved: &ClusterEntry, name: &str, is_here: bool, desk: &Desk) -> Html {
-    let (lang, id) = (desk.dialog.panel.lang, saved.id);
+fn manage(saved: &ClusterEntry, name: &str, is_here: bool, state: &DialogState) -> Html {
+    let (lang, id) = (state.dialog.panel.lang, saved.id);
     let button = |label: &'static str, onclick: Callback<MouseEvent>| {
         html! {
             <button class="soft" {onclick} aria-label={format!("{label}: {name}")}>{ label }</button>
         }
     };
-    let ask = |asked| desk.asks(Some(asked), saved.name.clone());
+    let ask = |asked| state.asks(Some(asked), saved.name.clone());
     html! {
         <div class="acts">
-            { button(lang.rename(), ask(Asked::Name(id))) }
-            { button(lang.copy_cluster(), desk.does(Job::Copy(id, lang.copy_of(name)))) }
-            { button(lang.export_cluster(), desk.does(Job::Export(id))) }
-            if !is_here { { button(lang.delete_cluster(), ask(Asked::Delete(id))) } }
+            { button(lang.rename(), ask(Prompt::Name(id))) }
+            { button(lang.copy_cluster(), state.does(Job::Copy(id, lang.copy_of(name)))) }
+            { button(lang.export_cluster(), state.does(Job::Export(id))) }
+            if !is_here { { button(lang.delete_cluster(), ask(Prompt::Delete(id))) } }
         </div>
     }
 }
 
-fn delete(id: u64, name: &str, desk: &Desk) -> Html {
-    let lang = desk.dialog.panel.lang;
+fn delete(id: u64, name: &str, state: &DialogState) -> Html {
+    let lang = state.dialog.panel.lang;
     let question = lang.delete_ask(name);
     html! {
         <div class="acts asks" role="group" aria-label={question.clone()}>
             <strong>{ question }</strong>
-            <button class="danger" onclick={desk.does(Job::Delete(id))}>{ lang.delete_yes() }</button>
-            <button class="soft" onclick={desk.asks(None, String::new())}>{ lang.reset_no() }</button>
+            <button class="danger" onclick={state.does(Job::Delete(id))}>{ lang.delete_yes() }</button>
+            <button class="soft" onclick={state.asks(None, String::new())}>{ lang.reset_no() }</button>
         </div>
     }
 }
 
 /// Asks for a name, and does a job with it.
-fn name_form(job: Job, label: &'static str, desk: &Desk) -> Html {
-    let lang = desk.dialog.panel.lang;
+fn name_form(job: Job, label: &'static str, state: &DialogState) -> Html {
+    let lang = state.dialog.panel.lang;
     let submit = {
-        let desk = desk.clone();
+        let state = state.clone();
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            desk.start(job.clone());
+            state.start(job.clone());
         })
     };
-    let typed = desk.typed.clone();
+    let typed = state.typed.clone();
     let oninput = Callback::from(move |event: InputEvent| {
         let input = event.target_dyn_into::<HtmlInputElement>();
         typed.set(input.map(|input| input.value()).unwrap_or_default());
@@ -265,11 +265,11 @@ fn name_form(job: Job, label: &'static str, desk: &Desk) -> Html {
     html! {
         <form class="acts" onsubmit={submit}>
             <input
-                class="field" maxlength="60" value={(*desk.typed).clone()} {oninput}
+                class="field" maxlength="60" value={(*state.typed).clone()} {oninput}
                 aria-label={lang.cluster_name()} placeholder={lang.cluster_name()}
             />
             <button class="main" type="submit">{ label }</button>
-            <button class="soft" type="button" onclick={desk.asks(None, String::new())}>
+            <button class="soft" type="button" onclick={state.asks(None, String::new())}>
                 { lang.cancel() }
             </button>
         </form>
@@ -277,24 +277,24 @@ fn name_form(job: Job, label: &'static str, desk: &Desk) -> Html {
 }
 
 /// Says how long the browser keeps the saved clusters.
-fn persistence(desk: &Desk) -> Html {
-    let lang = desk.dialog.panel.lang;
-    let Some(stored) = &*desk.stored else { return Html::default() };
+fn persistence(state: &DialogState) -> Html {
+    let lang = state.dialog.panel.lang;
+    let Some(stored) = &*state.stored else { return Html::default() };
     html! {
         <p class="hint">
             { stored.persistence.text(lang) }
             if stored.persistence == Persistence::BestEffort {
                 { " " }
-                <button class="link" onclick={desk.does(Job::Persist)}>{ lang.ask_to_keep() }</button>
+                <button class="link" onclick={state.does(Job::Persist)}>{ lang.ask_to_keep() }</button>
             }
         </p>
     }
 }
 
-fn room(desk: &Desk) -> String {
-    let room = (*desk.stored).as_ref().and_then(|stored| stored.room);
+fn room(state: &DialogState) -> String {
+    let room = (*state.stored).as_ref().and_then(|stored| stored.room);
     let text = |StorageEstimate { used, quota }: StorageEstimate| {
-        desk.dialog.panel.lang.room(&size(used), &size(quota))
+        state.dialog.panel.lang.room(&size(used), &size(quota))
     };
     room.map(text).unwrap_or_default()
 }
@@ -351,19 +351,19 @@ fn size(bytes: u64) -> String {
     }
 }
 
-impl Desk {
+impl DialogState {
     fn does(&self, job: Job) -> Callback<MouseEvent> {
-        let desk = self.clone();
-        Callback::from(move |_| desk.start(job.clone()))
+        let state = self.clone();
+        Callback::from(move |_| state.start(job.clone()))
     }
 
     /// Asks something, beginning with this name, or nothing any more.
-    fn asks(&self, next: Option<Asked>, name: String) -> Callback<MouseEvent> {
+    fn asks(&self, next: Option<Prompt>, name: String) -> Callback<MouseEvent> {
         let (asked, typed) = (self.asked.clone(), self.typed.clone());
         Callback::from(move |_| {
             typed.set(name.clone());
             asked.set(next);
-            if matches!(next, Some(Asked::New { .. } | Asked::Name(_))) {
+            if matches!(next, Some(Prompt::New { .. } | Prompt::Name(_))) {
                 window::focus_after_render(".saved-clusters form input");
             }
         })
@@ -371,7 +371,7 @@ impl Desk {
 
     /// Does a job, says how it went, and shows what there is then.
     fn start(&self, job: Job) {
-        let desk = self.clone();
+        let state = self.clone();
         let opens = matches!(job, Job::Open(_) | Job::New { .. });
         if opens && self.opens.replace(true) {
             return;
@@ -380,10 +380,10 @@ impl Desk {
             // These jobs also wait for the user, who chooses a file or answers the browser. So a
             // long wait does not mean that the storage is busy.
             let waits = matches!(job, Job::Import(_) | Job::Persist);
-            let work = desk.clone().work(job, opens);
+            let work = state.clone().work(job, opens);
             if !wait::with_timeout(PATIENCE_MS, work).await && !waits {
-                desk.opens.set(false);
-                desk.said.set(Some(desk.dialog.panel.lang.storage_busy().into()));
+                state.opens.set(false);
+                state.said.set(Some(state.dialog.panel.lang.storage_busy().into()));
             }
         });
     }

@@ -13,7 +13,7 @@ use super::crowd;
 use super::geometry::Point;
 use super::message_icon::Look;
 use super::sprites::{Sprite, Sprites};
-use crate::widgets::canvas::{Colours, Paper};
+use crate::widgets::canvas::{Palette, Surface};
 
 /// What moves, as it is at a moment.
 #[derive(Default)]
@@ -46,13 +46,13 @@ pub(super) struct Timer {
 
 /// Paints all that moves. `unit` is the number of pixels of a unit.
 pub(super) fn paint(
-    paper: &Paper,
+    surface: &Surface,
     moving: &Moving,
     unit: f64,
-    colours: &Rc<Colours>,
+    colours: &Rc<Palette>,
     sprites: &mut Sprites,
 ) -> Option<()> {
-    let (context, scale) = (&paper.context, paper.ratio * unit);
+    let (context, scale) = (&surface.context, surface.ratio * unit);
     context.set_transform(scale, 0.0, 0.0, scale, 0.0, 0.0).ok()?;
     moving.timers.iter().try_for_each(|each| timer(context, each, colours))?;
     let (signs, others): (Vec<_>, Vec<_>) =
@@ -75,7 +75,7 @@ pub(super) fn paint(
 }
 
 /// Short lines that show where messages come from, also in a picture that stands still.
-fn tails(context: &CanvasRenderingContext2d, moving: &Moving, colours: &Colours) {
+fn tails(context: &CanvasRenderingContext2d, moving: &Moving, colours: &Palette) {
     context.set_line_width(3.0);
     context.set_line_cap("round");
     context.set_global_alpha(0.3);
@@ -96,7 +96,7 @@ fn tails(context: &CanvasRenderingContext2d, moving: &Moving, colours: &Colours)
 }
 
 /// An arc that shrinks back to the top. Then the peer asks for votes.
-fn timer(context: &CanvasRenderingContext2d, timer: &Timer, colours: &Colours) -> Option<()> {
+fn timer(context: &CanvasRenderingContext2d, timer: &Timer, colours: &Palette) -> Option<()> {
     let Point { x, y } = timer.at;
     context.set_line_width(3.0);
     context.set_line_cap("round");

@@ -10,13 +10,13 @@ use web_sys::CanvasRenderingContext2d;
 use super::animation::MovingMessage;
 use super::geometry::Point;
 use super::message_icon::{BLANK_CARD, Shape};
-use crate::widgets::canvas::Colours;
+use crate::widgets::canvas::Palette;
 
 /// Paints messages that are [signs](super::message_icon::Look::is_sign).
 pub(super) fn paint(
     context: &CanvasRenderingContext2d,
     signs: &[&MovingMessage],
-    colours: &Colours,
+    colours: &Palette,
 ) -> Option<()> {
     context.set_line_width(2.0);
     context.set_line_cap("round");

@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use super::message_icon::{Look, Shape};
 use crate::i18n::Lang;
-use crate::widgets::canvas::{paper, use_colours};
+use crate::widgets::canvas::{surface, use_colours};
 use crate::widgets::icon::Icon;
 use crate::widgets::picture::{SmallPeer, crown, small_peer};
 
@@ -111,11 +111,11 @@ fn Sample(props: &SampleProps) -> Html {
     {
         let canvas = canvas.clone();
         use_effect_with((props.look.clone(), colours), move |(look, colours)| {
-            if let Some(paper) = paper(&canvas, SIZE) {
+            if let Some(surface) = surface(&canvas, SIZE) {
                 let middle =
-                    paper.context.translate(f64::from(SIZE.0) / 2.0, f64::from(SIZE.1) / 2.0);
+                    surface.context.translate(f64::from(SIZE.0) / 2.0, f64::from(SIZE.1) / 2.0);
                 // A browser that cannot draw leaves the words.
-                let _ = middle.ok().and_then(|()| look.paint(&paper.context, colours));
+                let _ = middle.ok().and_then(|()| look.paint(&surface.context, colours));
             }
         });
     }

@@ -7,7 +7,7 @@ use web_sys::{CanvasRenderingContext2d, Path2d};
 
 use super::geometry::text_width;
 use super::model::{ClientMessageView, FlightView};
-use crate::widgets::canvas::{Colours, hue_of};
+use crate::widgets::canvas::{Palette, hue_of};
 use crate::widgets::picture::HEART;
 
 /// How far a message reaches from its middle, with all that is around it.
@@ -153,79 +153,83 @@ impl Look {
         }
     }
 
-    /// Paints it around the place where the paper begins.
-    pub(super) fn paint(&self, paper: &CanvasRenderingContext2d, colours: &Colours) -> Option<()> {
+    /// Paints it around the place where the surface begins.
+    pub(super) fn paint(
+        &self,
+        surface: &CanvasRenderingContext2d,
+        colours: &Palette,
+    ) -> Option<()> {
         let hue = colours.hue(self.hue as u64);
         let (wide, high) = self.size();
-        paper.set_global_alpha(if self.pale { 0.4 } else { 1.0 });
-        paper.set_line_width(2.0);
+        surface.set_global_alpha(if self.pale { 0.4 } else { 1.0 });
+        surface.set_line_width(2.0);
         let gone = self.lost;
         if self.selected {
-            rounded(paper, (0.0, 0.0), (wide + 6.0, high + 6.0), 10.0)?;
-            paper.set_line_width(2.5);
-            paper.set_stroke_style_str(&colours.ink);
-            paper.stroke();
-            paper.set_line_width(2.0);
+            rounded(surface, (0.0, 0.0), (wide + 6.0, high + 6.0), 10.0)?;
+            surface.set_line_width(2.5);
+            surface.set_stroke_style_str(&colours.ink);
+            surface.stroke();
+            surface.set_line_width(2.0);
         }
         let rim = if gone { &colours.down_line } else { &hue.line };
         match self.shape {
             Shape::Heartbeat => {
-                paper.set_fill_style_str(rim);
-                paper.fill_with_path_2d(&Path2d::new_with_path_string(HEART).ok()?);
+                surface.set_fill_style_str(rim);
+                surface.fill_with_path_2d(&Path2d::new_with_path_string(HEART).ok()?);
             }
-            Shape::Beat => disc(paper, 3.0, rim)?,
+            Shape::Beat => disc(surface, 3.0, rim)?,
             Shape::Stored => {
-                disc(paper, if self.small { 9.0 } else { 10.0 }, rim)?;
-                stroke(paper, "M-4.5 .5l3 3 6-6.5", &colours.panel, 2.4)?;
+                disc(surface, if self.small { 9.0 } else { 10.0 }, rim)?;
+                stroke(surface, "M-4.5 .5l3 3 6-6.5", &colours.panel, 2.4)?;
             }
             Shape::Refused => {
-                disc(paper, if self.small { 9.0 } else { 10.0 }, rim)?;
-                stroke(paper, "M-3.5 -3.5l7 7M3.5 -3.5l-7 7", &colours.panel, 2.4)?;
+                disc(surface, if self.small { 9.0 } else { 10.0 }, rim)?;
+                stroke(surface, "M-3.5 -3.5l7 7M3.5 -3.5l-7 7", &colours.panel, 2.4)?;
             }
             Shape::Answer => {
-                pill(paper, (wide, high), high, &colours.panel, &colours.ink)?;
-                stroke(paper, "M-4.5 .5l3 3 6-6.5", &colours.ink, 2.4)?;
+                pill(surface, (wide, high), high, &colours.panel, &colours.ink)?;
+                stroke(surface, "M-4.5 .5l3 3 6-6.5", &colours.ink, 2.4)?;
             }
             Shape::Declined => {
-                pill(paper, (wide, high), high, &colours.panel, &colours.ink)?;
-                stroke(paper, "M-3.5 -3.5l7 7M3.5 -3.5l-7 7", &colours.ink, 2.4)?;
+                pill(surface, (wide, high), high, &colours.panel, &colours.ink)?;
+                stroke(surface, "M-3.5 -3.5l7 7M3.5 -3.5l-7 7", &colours.ink, 2.4)?;
             }
             Shape::Other => {
-                disc(paper, 9.0, &colours.panel)?;
-                paper.set_stroke_style_str(rim);
-                paper.stroke();
-                stroke(paper, "M-3 -3l3 3 3 -3M0 4v0.1", rim, 2.0)?;
+                disc(surface, 9.0, &colours.panel)?;
+                surface.set_stroke_style_str(rim);
+                surface.stroke();
+                stroke(surface, "M-3 -3l3 3 3 -3M0 4v0.1", rim, 2.0)?;
             }
             Shape::Snapshot => {
                 for behind in [8.0, 4.0] {
-                    rounded(paper, (behind, -behind * 0.8), (wide, high), 5.0)?;
-                    self.fill_and_rim(paper, colours)?;
+                    rounded(surface, (behind, -behind * 0.8), (wide, high), 5.0)?;
+                    self.fill_and_rim(surface, colours)?;
                 }
-                rounded(paper, (0.0, 0.0), (wide, high), 5.0)?;
-                self.fill_and_rim(paper, colours)?;
-                self.write(paper, colours)?;
+                rounded(surface, (0.0, 0.0), (wide, high), 5.0)?;
+                self.fill_and_rim(surface, colours)?;
+                self.write(surface, colours)?;
             }
             Shape::Entry if self.blank => {
-                rounded(paper, (0.0, 0.0), (wide, high), 3.0)?;
-                self.fill_and_rim(paper, colours)?;
+                rounded(surface, (0.0, 0.0), (wide, high), 3.0)?;
+                self.fill_and_rim(surface, colours)?;
             }
             _ => {
                 let round = if self.shape == Shape::Entry { 5.0 } else { high };
-                rounded(paper, (0.0, 0.0), (wide, high), round)?;
-                self.fill_and_rim(paper, colours)?;
-                self.write(paper, colours)?;
+                rounded(surface, (0.0, 0.0), (wide, high), round)?;
+                self.fill_and_rim(surface, colours)?;
+                self.write(surface, colours)?;
             }
         }
         if gone || self.held {
             let sign = if gone { "M-3 -3l6 6M3 -3l-6 6" } else { "M-2 -3v6M2 -3v6" };
-            paper.translate(wide, -high).ok()?;
-            disc(paper, 8.0, &colours.ink)?;
-            stroke(paper, sign, &colours.panel, 2.0)?;
+            surface.translate(wide, -high).ok()?;
+            disc(surface, 8.0, &colours.ink)?;
+            stroke(surface, sign, &colours.panel, 2.0)?;
         }
         Some(())
     }
 
-    fn fill_and_rim(&self, paper: &CanvasRenderingContext2d, colours: &Colours) -> Option<()> {
+    fn fill_and_rim(&self, surface: &CanvasRenderingContext2d, colours: &Palette) -> Option<()> {
         let hue = colours.hue(self.hue as u64);
         let (fill, rim) = match self.shape {
             _ if self.lost => (&colours.panel, &colours.down_line),
@@ -234,40 +238,40 @@ impl Look {
             Shape::Yes => (&hue.fill, &hue.line),
             _ => (&colours.panel, &hue.line),
         };
-        paper.set_fill_style_str(fill);
-        paper.fill();
+        surface.set_fill_style_str(fill);
+        surface.fill();
         let dashed = self.lost || self.shape == Shape::Vote { only_asks: true };
         let dashes = match dashed {
             true => js_sys::Array::of2(&4.into(), &3.into()),
             false => js_sys::Array::new(),
         };
-        paper.set_line_dash(&dashes).ok()?;
-        paper.set_stroke_style_str(rim);
-        paper.stroke();
-        paper.set_line_dash(&js_sys::Array::new()).ok()
+        surface.set_line_dash(&dashes).ok()?;
+        surface.set_stroke_style_str(rim);
+        surface.stroke();
+        surface.set_line_dash(&js_sys::Array::new()).ok()
     }
 
-    fn write(&self, paper: &CanvasRenderingContext2d, colours: &Colours) -> Option<()> {
+    fn write(&self, surface: &CanvasRenderingContext2d, colours: &Palette) -> Option<()> {
         if self.shape == Shape::Entry && self.text.is_empty() {
-            paper.save();
-            paper.scale(0.55, 0.55).ok()?;
-            paper.translate(0.0, 1.0).ok()?;
-            paper.set_fill_style_str(&colours.ink);
-            paper.fill_with_path_2d(&Path2d::new_with_path_string(CROWN).ok()?);
-            paper.restore();
+            surface.save();
+            surface.scale(0.55, 0.55).ok()?;
+            surface.translate(0.0, 1.0).ok()?;
+            surface.set_fill_style_str(&colours.ink);
+            surface.fill_with_path_2d(&Path2d::new_with_path_string(CROWN).ok()?);
+            surface.restore();
             return Some(());
         }
         let (weight, family) =
             if self.is_code() { ("500", &colours.mono) } else { ("650", &colours.sans) };
-        paper.set_font(&format!("{weight} 12.5px {family}"));
-        paper.set_text_align("center");
+        surface.set_font(&format!("{weight} 12.5px {family}"));
+        surface.set_text_align("center");
         let ink = match self.shape {
             _ if self.lost => &colours.soft,
             Shape::Yes => &colours.hue(self.hue as u64).on,
             _ => &colours.ink,
         };
-        paper.set_fill_style_str(ink);
-        paper.fill_text(&self.text, 0.0, 4.3).ok()
+        surface.set_fill_style_str(ink);
+        surface.fill_text(&self.text, 0.0, 4.3).ok()
     }
 }
 
@@ -287,41 +291,41 @@ fn shape(view: &FlightView) -> Shape {
     }
 }
 
-fn disc(paper: &CanvasRenderingContext2d, radius: f64, colour: &str) -> Option<()> {
-    paper.begin_path();
-    paper.arc(0.0, 0.0, radius, 0.0, TAU).ok()?;
-    paper.set_fill_style_str(colour);
-    paper.fill();
+fn disc(surface: &CanvasRenderingContext2d, radius: f64, colour: &str) -> Option<()> {
+    surface.begin_path();
+    surface.arc(0.0, 0.0, radius, 0.0, TAU).ok()?;
+    surface.set_fill_style_str(colour);
+    surface.fill();
     Some(())
 }
 
-fn stroke(paper: &CanvasRenderingContext2d, path: &str, colour: &str, width: f64) -> Option<()> {
-    paper.set_stroke_style_str(colour);
-    paper.set_line_width(width);
-    paper.set_line_cap("round");
-    paper.set_line_join("round");
-    paper.stroke_with_path(&Path2d::new_with_path_string(path).ok()?);
+fn stroke(surface: &CanvasRenderingContext2d, path: &str, colour: &str, width: f64) -> Option<()> {
+    surface.set_stroke_style_str(colour);
+    surface.set_line_width(width);
+    surface.set_line_cap("round");
+    surface.set_line_join("round");
+    surface.stroke_with_path(&Path2d::new_with_path_string(path).ok()?);
     Some(())
 }
 
 fn pill(
-    paper: &CanvasRenderingContext2d,
+    surface: &CanvasRenderingContext2d,
     size: (f64, f64),
     round: f64,
     fill: &str,
     rim: &str,
 ) -> Option<()> {
-    rounded(paper, (0.0, 0.0), size, round)?;
-    paper.set_fill_style_str(fill);
-    paper.fill();
-    paper.set_stroke_style_str(rim);
-    paper.stroke();
+    rounded(surface, (0.0, 0.0), size, round)?;
+    surface.set_fill_style_str(fill);
+    surface.fill();
+    surface.set_stroke_style_str(rim);
+    surface.stroke();
     Some(())
 }
 
 /// Begins the path of a rectangle with round corners around a place; `size` is half of it.
 fn rounded(
-    paper: &CanvasRenderingContext2d,
+    surface: &CanvasRenderingContext2d,
     (x, y): (f64, f64),
     (wide, high): (f64, f64),
     round: f64,
@@ -329,12 +333,12 @@ fn rounded(
     let round = round.min(high).min(wide);
     let corners =
         [(x + wide, y - high), (x + wide, y + high), (x - wide, y + high), (x - wide, y - high)];
-    paper.begin_path();
-    paper.move_to(x, y - high);
+    surface.begin_path();
+    surface.move_to(x, y - high);
     for (at, corner) in corners.iter().enumerate() {
         let next = corners[(at + 1) % 4];
-        paper.arc_to(corner.0, corner.1, next.0, next.1, round).ok()?;
+        surface.arc_to(corner.0, corner.1, next.0, next.1, round).ok()?;
     }
-    paper.close_path();
+    surface.close_path();
     Some(())
 }

@@ -7,7 +7,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, window};
 
 use super::message_icon::{DOT_REACH, Look, REACH};
-use crate::widgets::canvas::Colours;
+use crate::widgets::canvas::Palette;
 
 /// So many cards are kept at least.
 const KEPT: usize = 64;
@@ -23,7 +23,7 @@ pub(super) struct Sprite {
 /// The sprites of one theme and size.
 #[derive(Default)]
 pub(super) struct Sprites {
-    colours: Rc<Colours>,
+    colours: Rc<Palette>,
     /// Real pixels a unit of the picture.
     scale: f64,
     /// There are few kinds of dots, so all are kept. Their canvases are small, because a copy takes time
@@ -39,7 +39,7 @@ pub(super) struct Sprites {
 
 impl Sprites {
     /// Begins a frame with this number of messages that are no dots.
-    pub(super) fn prepare(&mut self, colours: &Rc<Colours>, scale: f64, cards: usize) {
+    pub(super) fn prepare(&mut self, colours: &Rc<Palette>, scale: f64, cards: usize) {
         if self.colours != *colours || self.scale.to_bits() != scale.to_bits() {
             *self = Self { colours: Rc::clone(colours), scale, ..Self::default() };
         }
@@ -91,7 +91,7 @@ impl Sprite {
     }
 
     /// Replaces what the canvas shows.
-    fn paint(&self, look: &Look, scale: f64, colours: &Colours) -> Option<()> {
+    fn paint(&self, look: &Look, scale: f64, colours: &Palette) -> Option<()> {
         let Self { context, middle, .. } = self;
         context.clear_rect(0.0, 0.0, middle.0 * 2.0, middle.1 * 2.0);
         context.save();

@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::animation::{Moving, paint};
 use super::geometry::{Point, tenths};
 use super::sprites::Sprites;
-use crate::widgets::canvas::{Room, paper, use_colours};
+use crate::widgets::canvas::{Room, surface, use_colours};
 
 /// A pointer this near to the middle of a message points to it, in units of the picture.
 pub(super) const NEAR: f64 = 16.0;
@@ -55,8 +55,8 @@ pub(super) fn use_animation_layer(
     {
         let (canvas, renew) = (canvas.clone(), Rc::clone(&renew));
         use_effect(move || {
-            if let Some(paper) = paper(&canvas, room.size) {
-                paint(&paper, &moving, room.unit, &colours, &mut sprites.borrow_mut());
+            if let Some(surface) = surface(&canvas, room.size) {
+                paint(&surface, &moving, room.unit, &colours, &mut sprites.borrow_mut());
             }
             let of_peers = moving.messages.iter().filter(|message| message.id > 0);
             *places.0.borrow_mut() = of_peers.map(|message| (message.id, message.at)).collect();

@@ -4,30 +4,36 @@ use yew::prelude::*;
 
 use super::model::{Arrow, CROWD, DiagramView};
 use super::place::{Place, TOP, arrow_points, axis};
-use crate::widgets::canvas::{Colours, Paper, Room, paper};
+use crate::widgets::canvas::{Palette, Room, Surface, surface};
 
 /// How pale they are beside the chosen way, and without one.
 const PALE: (f64, f64) = (0.42, 0.8);
 
-pub(super) fn draw(canvas: &NodeRef, room: Room, view: &DiagramView, colours: &Colours) {
-    let Some(paper) = paper(canvas, room.size) else { return };
-    let context = &paper.context;
+pub(super) fn draw(canvas: &NodeRef, room: Room, view: &DiagramView, colours: &Palette) {
+    let Some(surface) = surface(canvas, room.size) else { return };
+    let context = &surface.context;
     let place = Place::new(view, room.units());
     context.save();
     // The names of the lanes have a place of their own.
     context.begin_path();
-    context.rect(place.left * room.unit, 0.0, paper.width, paper.height);
+    context.rect(place.left * room.unit, 0.0, surface.width, surface.height);
     context.clip();
     // The page may be drawn larger. Then so is the diagram.
     let _ = context.scale(room.unit, room.unit);
-    draw_ground(&paper, colours, &place, view, room.units().1);
-    draw_arrows(&paper, colours, &place, view);
+    draw_ground(&surface, colours, &place, view, room.units().1);
+    draw_arrows(&surface, colours, &place, view);
     context.restore();
 }
 
 /// The lines of the axis, and the times when links were cut.
-fn draw_ground(paper: &Paper, colours: &Colours, place: &Place, view: &DiagramView, height: f64) {
-    let context = &paper.context;
+fn draw_ground(
+    surface: &Surface,
+    colours: &Palette,
+    place: &Place,
+    view: &DiagramView,
+    height: f64,
+) {
+    let context = &surface.context;
     context.set_fill_style_str(&colours.down);
     for &(from_us, to_us) in &view.cuts {
         let x = place.x(from_us);
@@ -40,8 +46,8 @@ fn draw_ground(paper: &Paper, colours: &Colours, place: &Place, view: &DiagramVi
 }
 
 /// Arrows of one colour are drawn in one go: to change the colour is the slow part.
-fn draw_arrows(paper: &Paper, colours: &Colours, place: &Place, view: &DiagramView) {
-    let context = &paper.context;
+fn draw_arrows(surface: &Surface, colours: &Palette, place: &Place, view: &DiagramView) {
+    let context = &surface.context;
     // In a crowd nobody sees the heads, and to paint them takes longer than the rest.
     let heads = view.arrows.len() <= CROWD;
     let pale = if view.way.is_some() { PALE.0 } else { PALE.1 };

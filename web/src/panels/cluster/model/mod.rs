@@ -80,7 +80,7 @@ pub(crate) struct PeerView {
     /// The disk is writing. A crash would lose the write.
     pub(crate) writing: bool,
     /// The disk has a fault.
-    pub(crate) disk_ails: bool,
+    pub(crate) has_disk_fault: bool,
     /// The disk has lost durable data, which Raft does not allow.
     pub(crate) outside: bool,
     /// What its store holds, if that is short, else the last write. Empty where it is not drawn.
@@ -99,7 +99,7 @@ impl PeerView {
     pub(crate) fn trouble(&self) -> Option<Trouble> {
         if self.paused {
             Some(Trouble::Paused)
-        } else if self.disk_ails || self.outside {
+        } else if self.has_disk_fault || self.outside {
             Some(Trouble::Disk)
         } else {
             (self.clock_permille != 1_000).then_some(Trouble::Clock)
@@ -198,7 +198,7 @@ impl PeerView {
         if self.writing {
             text += lang.and_writing();
         }
-        if self.disk_ails {
+        if self.has_disk_fault {
             text += lang.and_ailing();
         }
         if self.outside {
@@ -324,7 +324,7 @@ fn peer(world: &World, id: u64, node: &Node, has_label: bool) -> PeerView {
         paused: node.is_paused(),
         clock_permille,
         writing: node.is_writing(),
-        disk_ails: disk.full || disk.failing || disk.damaged > 0 || disk.torn,
+        has_disk_fault: disk.full || disk.failing || disk.damaged > 0 || disk.torn,
         outside: node.is_outside_the_model(),
         store: if has_label { StoredKeys::of(node) } else { StoredKeys::default() },
     };
