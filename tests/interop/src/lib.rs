@@ -14,6 +14,8 @@
 //! | `coverage.rs` | the events that a batch must contain |
 //! | `batch.rs` | many runs on all cores of the machine |
 
+#![allow(missing_docs, reason = "nobody publishes this crate")]
+
 mod batch;
 mod coverage;
 mod peer;

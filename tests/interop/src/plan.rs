@@ -10,6 +10,10 @@ use raft_test_support::Rng;
 
 use crate::peer::Kind;
 
+/// The index and term of the first snapshot of a cluster. It is not 0, so a node that joins later
+/// needs a snapshot before it can accept entries.
+pub(crate) const FIRST: u64 = 5;
+
 /// A mix of implementations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Split {

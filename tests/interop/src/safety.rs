@@ -8,7 +8,7 @@ use raft_core::eraftpb::{ConfState, Entry};
 use raft_test_support::{App, Disk, hash};
 
 use crate::peer::{Fatal, Peer, Role, View, Work};
-use crate::world::FIRST;
+use crate::plan::FIRST;
 
 /// An entry that a node has applied.
 #[derive(Clone, Debug)]

@@ -18,6 +18,8 @@
 //! # Ok::<(), raft_scenes::Unplayable>(())
 //! ```
 
+#![allow(missing_docs, reason = "nobody publishes this crate")]
+
 mod confchange;
 mod diff;
 mod env;

@@ -2,6 +2,7 @@
 //!
 //! A test connects them to peers of `raft-core`, decides what happens next, and checks the results.
 
+#![allow(missing_docs, reason = "nobody publishes this crate")]
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod app;

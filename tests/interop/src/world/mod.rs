@@ -17,13 +17,9 @@ use raft_test_support::{App, Disk, Network, Rng, Snapshots, mix};
 use self::node::Node;
 use crate::coverage::{Coverage, Fact};
 use crate::peer::{Fatal, Kind};
-use crate::plan::Plan;
+use crate::plan::{FIRST, Plan};
 use crate::raft_core_peer;
 use crate::safety::SafetyChecker;
-
-/// The index and term of the first snapshot of a cluster. It is not 0, so a node that joins later
-/// needs a snapshot before it can accept entries.
-pub(crate) const FIRST: u64 = 5;
 
 /// An encoded message with its most important fields.
 #[derive(Clone, Debug)]
