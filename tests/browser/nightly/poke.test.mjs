@@ -44,7 +44,7 @@ test("everything can be done to a peer, and only what makes sense is offered", a
   const item = (name) => menu.getByRole("menuitem", { name, exact: true });
   const role = (role) => ({ request: { client: 0, op: { members: { changes: [{ store: id, role }] } }, to: null } });
   for (const [names, command] of [
-    [["Hand leadership to it"], { request: { client: 0, op: { transfer_leader: { to: id } }, to: null } }],
+    [["Role", "Hand leadership to it"], { request: { client: 0, op: { transfer_leader: { to: id } }, to: null } }],
     [["Role", "Make it a learner"], role("learner")],
     [[`Pause peer ${id}`], { pause: { peer: id } }],
     [["Go on"], { resume: { peer: id } }],
@@ -288,6 +288,32 @@ test("beside the logs stands what can be done to the selected peer", async (t) =
     for (const name of names) await press(name);
     assert.deepEqual(await last(page), command, names.at(-1).toString());
   }
+  await assertSound(page, browser);
+});
+
+test("a click on the cut selects it, and its first verb heals it", async (t) => {
+  const { browser, page } = await poke(t);
+  await page.evaluate(() => window.raft.partition([[1, 2]]));
+  await page.getByLabel("Stage").getByText("cut", { exact: true }).click();
+  await context(page).getByRole("group", { name: "Actions" }).getByRole("button").first().click();
+  assert.equal(await last(page), "heal");
+  await assertSound(page, browser);
+});
+
+test("at 1280 × 720 every verb is in sight without scrolling", async (t) => {
+  const { browser, page, leads } = await poke(t, { viewport: { width: 1280, height: 720 } });
+  const hidden = async () => {
+    const edge = await context(page).boundingBox();
+    const verbs = await context(page).getByRole("group", { name: "Actions" }).getByRole("button").all();
+    const boxes = await Promise.all(verbs.map((verb) => verb.boundingBox()));
+    assert.ok(boxes.length > 3);
+    return boxes.filter((box) => box.y + box.height > edge.y + edge.height).length;
+  };
+  await selectPeer(page, (leads % 5) + 1);
+  assert.equal(await hidden(), 0, "of a follower");
+  await context(page).getByRole("button", { name: "Disk", exact: true }).click();
+  await context(page).getByRole("button", { name: "Keep a copy" }).waitFor();
+  assert.equal(await hidden(), 0, "of its disk");
   await assertSound(page, browser);
 });
 

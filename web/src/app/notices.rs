@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use crate::i18n::Lang;
-use crate::session::{Notice, NoticeAction};
+use crate::session::{Notice, NoticeAction, NoticeKind};
 
 #[derive(Properties, PartialEq)]
 pub(super) struct NoticesProps {
@@ -51,8 +51,10 @@ pub(super) fn Notices(props: &NoticesProps) -> Html {
             let notice = notice.clone();
             props.on_dismiss.reform(move |_: MouseEvent| notice.clone())
         };
+        // It comes with every run that one tries, and must leave a phone room for the ring.
+        let is_brief = matches!(notice.kind, NoticeKind::RunInMemory);
         html! {
-            <div class="notice" role="alert">
+            <div class={classes!("notice", is_brief.then_some("brief"))} role="alert">
                 <p>{ notice.kind.text(lang) }</p>
                 { for notice.kind.actions().iter().map(button) }
                 <button onclick={dismiss}>{ lang.dismiss() }</button>

@@ -10,6 +10,9 @@ texts! {
     go_on_writing_keys { "Write all the time" "持续写入" }
     stop_writing { "Stop writing" "停止持续写入" }
     drop_all_like_this { "Drop all like this" "丢弃所有同类消息" }
+    heal_network { "Heal the network" "恢复网络" }
+    write_as_another { "Let another client write" "让另一个客户端写入" }
+    group_noise { "Twice or late" "重复或迟到" }
     group_role { "Role" "角色" }
     group_clock { "Clock" "时钟" }
     group_disk { "Disk" "磁盘" }

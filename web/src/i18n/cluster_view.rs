@@ -48,9 +48,14 @@ texts! {
     link_holds { "holds back" "扣住消息" }
     link_loses(percent: u32) { "loses {percent} %" "丢失 {percent} %" }
     link_repeats { "repeats" "重复消息" }
-    word_paused { "paused" "已暂停" }
-    word_disk { "disk" "磁盘" }
-    word_clock { "clock" "时钟" }
+    word_paused { "Paused" "已暂停" }
+    word_disk_slow { "Disk slow" "磁盘缓慢" }
+    word_disk_full { "Disk full" "磁盘已满" }
+    word_disk_faulty { "Disk faulty" "磁盘故障" }
+    word_disk_lost_data { "Data lost" "数据丢失" }
+    word_clock_stopped { "Clock stands" "时钟停走" }
+    word_clock_slow { "Clock slow" "时钟偏慢" }
+    word_clock_fast { "Clock fast" "时钟偏快" }
     voted_for(id: u64) { "voted for {id}" "投给了 {id}" }
     last_write(text: &str) { "last: {text}" "最新：{text}" }
     client { "Client" "客户端" }
@@ -90,53 +95,55 @@ texts! {
 
 impl Lang {
     /// The names and meanings of the shapes, in the order of the legend.
-    pub(crate) fn shapes(self) -> [(&'static str, &'static str); 21] {
+    pub(crate) fn shapes(self) -> [(&'static str, &'static str); 22] {
         match self {
             Self::En => [
                 ("Leader", "takes every write"),
-                ("Request", "from the client"),
-                ("Stored", "may still be lost"),
                 ("Follower", "copies the leader"),
-                ("Entry", "a copy on its way"),
-                ("Committed", "never lost again"),
                 ("Candidate", "a dot for each vote"),
-                ("Answer", "this peer has it"),
-                ("In conflict", "will be replaced"),
                 ("Learner", "has no vote yet"),
-                ("Heartbeat", "the leader is alive"),
-                ("In memory", "not on disk yet"),
                 ("Down", "its disk stays"),
-                ("Vote", "dashed: only asks"),
-                ("Crown", "a new leader’s first entry"),
                 ("In trouble", "paused, disk, clock"),
-                ("Snapshot", "all so far, at once"),
-                ("Cut", "nothing gets through"),
                 ("Grey ring", "when it is empty: votes"),
+                ("Request", "from the client"),
+                ("Entry", "a copy on its way"),
+                ("Answer", "this peer has it"),
+                ("Heartbeat", "the leader is alive"),
+                ("Vote", "dashed: only asks"),
+                ("Snapshot", "all so far, at once"),
                 ("Lost", "it never arrives"),
+                ("Stored", "may still be lost"),
+                ("Committed", "never lost again"),
+                ("In conflict", "will be replaced"),
+                ("In memory", "not on disk yet"),
+                ("Crown", "a new leader’s first entry"),
+                ("Cut", "nothing gets through"),
                 ("One way", "the other is cut"),
+                ("Dotted", "loses or repeats some"),
             ],
             Self::Zh => [
                 ("领导者", "接受所有写入"),
-                ("请求", "来自客户端"),
-                ("已保存", "仍可能丢失"),
                 ("跟随者", "复制领导者的日志"),
-                ("条目", "途中的副本"),
-                ("已提交", "不会再丢失"),
                 ("候选人", "每张选票一个点"),
-                ("响应", "该节点已保存"),
-                ("有冲突", "将被替换"),
                 ("学习者", "还没有投票权"),
-                ("心跳", "领导者还在"),
-                ("在内存中", "尚未落盘"),
                 ("停机", "磁盘内容保留"),
-                ("投票", "虚线：只是询问"),
-                ("皇冠", "新领导者的第一个条目"),
                 ("有故障", "暂停、磁盘、时钟"),
-                ("快照", "一次发送全部状态"),
-                ("切断", "什么也无法通过"),
                 ("灰色圆环", "耗尽后请求投票"),
+                ("请求", "来自客户端"),
+                ("条目", "途中的副本"),
+                ("响应", "该节点已保存"),
+                ("心跳", "领导者还在"),
+                ("投票", "虚线：只是询问"),
+                ("快照", "一次发送全部状态"),
                 ("丢失", "永远不会到达"),
+                ("已保存", "仍可能丢失"),
+                ("已提交", "不会再丢失"),
+                ("有冲突", "将被替换"),
+                ("在内存中", "尚未落盘"),
+                ("皇冠", "新领导者的第一个条目"),
+                ("切断", "什么也无法通过"),
                 ("单向", "另一个方向被切断"),
+                ("虚线", "丢失或重复部分消息"),
             ],
         }
     }

@@ -260,7 +260,12 @@ impl Lang {
     }
 
     /// Why a peer asks for votes, and whether it can win.
-    fn of_campaign(self, term: u64, again: bool, (reach, peers): (usize, usize)) -> String {
+    fn of_campaign(
+        self,
+        term: u64,
+        (again, timed_out): (bool, bool),
+        (reach, peers): (usize, usize),
+    ) -> String {
         if reach * 2 <= peers {
             return say!(
                 self,
@@ -274,6 +279,11 @@ impl Lang {
                 self,
                 "Nobody got a majority in term {before}. So it starts term {term} and asks again.",
                 "任期 {before} 中没有人得到多数票。于是它开始任期 {term}，再次请求投票。"
+            ),
+            false if timed_out => say!(
+                self,
+                "It heard no leader in time. So it starts term {term}, votes for itself, and needs a majority.",
+                "它没有及时收到领导者的消息。于是它开始任期 {term}，投票给自己，并需要多数票。"
             ),
             false => say!(
                 self,
@@ -295,9 +305,9 @@ impl Lang {
                 "Only with a majority behind it does it start a new term.",
                 "只有得到多数支持，它才会开始新的任期。",
             ),
-            StoryEvent::Campaigns { peer, term, again, reach, peers, .. } => (
+            StoryEvent::Campaigns { peer, term, again, timed_out, reach, peers, .. } => (
                 say!(self, "Peer {peer} asks for votes.", "节点 {peer} 请求投票。"),
-                self.of_campaign(*term, *again, (*reach, *peers)),
+                self.of_campaign(*term, (*again, *timed_out), (*reach, *peers)),
             ),
             StoryEvent::SteppedDown { peer, lost_majority: true, .. } => pair(
                 say!(self, "Peer {peer} no longer leads.", "节点 {peer} 不再是领导者。"),

@@ -21,7 +21,7 @@ texts! {
     all_rules_hold { "All rules hold" "所有规则成立" }
     disk_lost_data { "A disk lost data" "有磁盘丢失了数据" }
     one_rule_broken { "1 rule broken" "1 条规则被破坏" }
-    rule_is_broken_in_words(name: &str) { "A rule of Raft is broken: {name}." "Raft 的一条规则被破坏：{name}。" }
+    rule_is_broken_in_words(name: &str) { "The rule “{name}” is broken." "规则“{name}”被破坏。" }
     saved { "saved" "已保存" }
     saved_hint { "Every peer's disk is kept by this browser. Closing the tab is a power cut" "浏览器保存每个节点的磁盘。关闭标签页等于断电" }
     memory_only { "memory only" "仅在内存" }

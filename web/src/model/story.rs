@@ -159,6 +159,19 @@ mod tests {
     }
 
     #[test]
+    fn a_campaign_is_blamed_on_silence_only_if_the_timer_ran_out() {
+        let mut timeline = timeline();
+        run(&mut timeline, 3_000_000);
+        let peer = timeline.world().leader().unwrap() % 5 + 1;
+        timeline.apply(Command::Campaign { peer }).unwrap();
+        let timed_out = told(&timeline).into_iter().filter_map(|line| match line {
+            StoryEvent::Campaigns { timed_out, .. } => Some(timed_out),
+            _ => None,
+        });
+        assert_eq!(timed_out.collect::<Vec<_>>(), [false, true], "the newest line is the first");
+    }
+
+    #[test]
     fn a_write_that_only_the_crashed_leader_knew_to_be_safe_is_told_again() {
         let mut world = World::new(&crate::model::first_run::first_run()).unwrap();
         world.listen();

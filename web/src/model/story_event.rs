@@ -65,6 +65,8 @@ pub enum StoryEvent {
         term: u64,
         only_asks: bool,
         again: bool,
+        /// Its election timer has just run out.
+        timed_out: bool,
         reach: usize,
         peers: usize,
     },
@@ -241,6 +243,7 @@ impl StoryEvent {
                 term,
                 only_asks: to == StateRole::PreCandidate,
                 again: false,
+                timed_out: has_timed_out(world, happening, peer),
                 reach: hearing(world, peer).len(),
                 peers,
             },
@@ -434,6 +437,15 @@ fn noted_before<'a>(
     earlier.take(SEARCHED).filter_map(move |other| match &other.what {
         HappeningKind::Inside { peer: inside, event } if *inside == peer => Some(&**event),
         _ => None,
+    })
+}
+
+/// Returns true if the election timer of a peer has run out in the event of this happening.
+fn has_timed_out(world: &World, happening: &Happening, peer: u64) -> bool {
+    let recent = world.happenings().rev().take_while(|other| other.event >= happening.event);
+    recent.filter(|other| other.event == happening.event).any(|other| {
+        matches!(&other.what, HappeningKind::Inside { peer: inside, event }
+            if *inside == peer && matches!(**event, Event::ElectionTimedOut { .. }))
     })
 }
 

@@ -60,13 +60,12 @@ impl Suggestion {
         } else {
             Self::KeepWriting
         };
+        if world.nodes().count() <= 2 {
+            // Nobody could take over, and neither side of a cut would be a majority.
+            return [Self::Lesson("leader-crash"), Self::Lesson("partition"), write];
+        }
         let crash = leader.map_or(Self::Lesson("first-election"), Self::CrashLeader);
-        // Of two peers, neither side would be a majority.
-        let cut = match world.nodes().count() {
-            ..=2 => Self::Lesson("partition"),
-            _ => Self::Cut { apart: [first, other] },
-        };
-        [crash, cut, write]
+        [crash, Self::Cut { apart: [first, other] }, write]
     }
 
     /// What it does to the cluster. Nothing for a lesson.

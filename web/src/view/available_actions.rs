@@ -4,7 +4,7 @@
 use raft_core::StateRole;
 use raft_sim::{
     ClientFault, ClockFault, Command, CrashPoint, DiskFault, FilterAction, FlightFault, LinkFault,
-    Links, MachineState, MemberChange, MessageFilter, MessageInFlight, MessageKind, Op,
+    LinkState, Links, MachineState, MemberChange, MessageFilter, MessageInFlight, MessageKind, Op,
     ProcessFault, Role, World, sorting,
 };
 
@@ -28,6 +28,8 @@ pub(crate) enum ActionGroup {
     Clock,
     Disk,
     Links,
+    /// Some messages of a link come twice or late.
+    Noise,
     Message,
     Client,
 }
@@ -93,6 +95,9 @@ pub(crate) fn of_selection(
 pub(crate) fn of_client(world: &World, lang: Lang) -> Vec<AvailableAction> {
     let mut actions = ActionList::new(ActionGroup::Client);
     actions.add(true, lang.write_a_key(), vec![next_write(world)]);
+    if let Command::Request { op, to, .. } = next_write(world) {
+        actions.add(true, lang.write_as_another(), vec![Command::Request { client: 1, op, to }]);
+    }
     let writes = world.writes_every_us() > 0;
     let every_us = if writes { 0 } else { WRITE_EVERY_US };
     let label = if writes { lang.stop_writing() } else { lang.go_on_writing_keys() };
@@ -129,8 +134,8 @@ pub(crate) fn role_of(world: &World, id: u64) -> Role {
 pub(crate) fn of_peer(world: &World, id: u64, lang: Lang) -> Vec<AvailableAction> {
     let Some(machine) = world.machine_state(id) else { return Vec::new() };
     let mut actions = ActionList::new(ActionGroup::Process);
-    process(&mut actions, world, id, &machine, lang);
-    members(&mut actions, world, id, lang);
+    process(&mut actions, id, &machine, lang);
+    members(&mut actions, world, id, &machine, lang);
     actions.group = ActionGroup::Links;
     let cut_off = world.nodes().all(|(other, _)| {
         other == id || !world.is_connected(id, other) && !world.is_connected(other, id)
@@ -155,14 +160,11 @@ pub(crate) fn of_peer(world: &World, id: u64, lang: Lang) -> Vec<AvailableAction
     actions.all
 }
 
-fn process(actions: &mut ActionList, world: &World, id: u64, machine: &MachineState, lang: Lang) {
+fn process(actions: &mut ActionList, id: u64, machine: &MachineState, lang: Lang) {
     for &fault in ProcessFault::ALL {
         let label = fault.verb(lang.into(), id);
         actions.add(fault.applies(machine), label, vec![fault.command(id)]);
     }
-    let transfer = vec![Command::request(Op::TransferLeader { to: id })];
-    let can = machine.may_campaign && world.leader().is_some();
-    actions.add(can, lang.transfer_to(id), transfer);
     actions.group = ActionGroup::CrashPoint;
     for &point in CrashPoint::ALL {
         let command = Command::CrashAt { peer: id, point };
@@ -170,13 +172,15 @@ fn process(actions: &mut ActionList, world: &World, id: u64, machine: &MachineSt
     }
 }
 
-fn members(actions: &mut ActionList, world: &World, id: u64, lang: Lang) {
+fn members(actions: &mut ActionList, world: &World, id: u64, machine: &MachineState, lang: Lang) {
     actions.group = ActionGroup::Member;
     let change = |role| {
         let changes = vec![MemberChange { store: id, role }];
         vec![Command::request(Op::Members { changes })]
     };
     let known = world.leader().is_some();
+    let transfer = vec![Command::request(Op::TransferLeader { to: id })];
+    actions.add(known && machine.may_campaign, lang.transfer_to(id), transfer);
     let role = role_of(world, id);
     let voters = world.nodes().filter(|(id, _)| role_of(world, *id) == Role::Voter).count();
     let last = role == Role::Voter && voters == 1;
@@ -216,7 +220,12 @@ pub(crate) fn of_message_at(
     let mut actions = ActionList::new(ActionGroup::Message);
     let fault = |fault| vec![Command::Flight { id: flight.id, fault }];
     let to = |at_us| fault(FlightFault::Move { at_us });
-    actions.add(true, lang.deliver_now(), fault(FlightFault::Release));
+    let copy = FlightFault::Duplicate { delay_us: COPY_DELAY_US };
+    for what in [FlightFault::Drop, FlightFault::Hold, FlightFault::Release, copy] {
+        if what.applies(flight.held) {
+            actions.add(true, what.verb(lang.into()), fault(what));
+        }
+    }
     let ahead = at.checked_sub(1).and_then(|at| inbox.get(at)).filter(|_| !flight.held);
     let earlier_us = ahead.map_or(now_us, |other| other.arrives_us.saturating_sub(1));
     actions.add(ahead.is_some() && earlier_us >= now_us, lang.earlier(), to(earlier_us));
@@ -226,12 +235,7 @@ pub(crate) fn of_message_at(
         None => flight.arrives_us.max(now_us) + LAST_MESSAGE_DELAY_US,
     };
     actions.add(!flight.held, lang.later(), to(later_us));
-    for &what in FlightFault::ALL {
-        // "Earlier" and "Later" move a message.
-        if what.applies(flight.held) && !matches!(what, FlightFault::Move { .. }) {
-            actions.add(true, what.verb(lang.into()), fault(what));
-        }
-    }
+    actions.add(true, lang.deliver_now(), fault(FlightFault::Release));
     let message = flight.message.message.as_deref();
     let rule = MessageFilter {
         on: Links::One { from: flight.from, to: flight.to },
@@ -283,12 +287,17 @@ pub(crate) fn mend_directions(world: &World, ways: &[(u64, u64)]) -> Vec<Command
 
 /// The actions for the link between two peers.
 pub(crate) fn of_link(world: &World, a: u64, b: u64, lang: Lang) -> Vec<AvailableAction> {
-    let Some(link) = world.link(a, b) else { return Vec::new() };
+    let (Some(link), Some(reverse)) = (world.link(a, b), world.link(b, a)) else {
+        return Vec::new();
+    };
     let mut actions = ActionList::new(ActionGroup::Links);
     let (there, back) = (world.is_connected(a, b), world.is_connected(b, a));
     let set = |on, fault| vec![Command::Link { on, fault }];
     let [cut, mend] = [LinkFault::Cut, LinkFault::Mend].map(|fault| fault.verb(lang.into()));
     let both = Links::Between { a, b };
+    actions.add(link.apart || reverse.apart, lang.heal_network(), vec![Command::Heal]);
+    let mend_both = mend_directions(world, &[(a, b), (b, a)]);
+    actions.add(has_fault(&link) || has_fault(&reverse), format!("{mend} {a} ⇄ {b}"), mend_both);
     actions.add(there || back, format!("{cut} {a} ⇄ {b}"), set(both, LinkFault::Cut));
     for (from, to, open) in [(a, b, there), (b, a, back)] {
         let on = Links::One { from, to };
@@ -300,12 +309,26 @@ pub(crate) fn of_link(world: &World, a: u64, b: u64, lang: Lang) -> Vec<Availabl
         }
     }
     for &fault in LinkFault::ALL {
-        if !matches!(fault, LinkFault::Cut | LinkFault::Mend) {
-            actions.add(fault.applies(&link), fault.verb(lang.into()), set(both, fault));
-        }
+        actions.group = match fault {
+            LinkFault::Cut | LinkFault::Mend => continue,
+            LinkFault::Duplicate { .. } | LinkFault::Tail { .. } | LinkFault::Replay { .. } => {
+                ActionGroup::Noise
+            }
+            _ => ActionGroup::Links,
+        };
+        actions.add(
+            (there || back) && fault.applies(&link),
+            fault.verb(lang.into()),
+            set(both, fault),
+        );
     }
-    actions.add(true, format!("{mend} {a} ⇄ {b}"), mend_directions(world, &[(a, b), (b, a)]));
     actions.all
+}
+
+fn has_fault(link: &LinkState) -> bool {
+    let permille =
+        link.loss_permille + link.duplicate_permille + link.replay_permille + link.tail_permille;
+    link.cut || link.apart || link.clogged || permille > 0 || link.delay != link.usual_delay
 }
 
 #[cfg(test)]
@@ -435,7 +458,10 @@ mod tests {
         let (mut world, _) = cluster_with_leader();
         world.apply(Command::isolate(1)).unwrap();
         let actions = of_link(&world, 1, 2, Lang::En);
-        assert!(!enabled(&actions).contains(&"Cut 1 ⇄ 2"));
+        assert_eq!(
+            enabled(&actions),
+            ["Heal the network", "Mend 1 ⇄ 2", "Mend 1 → 2", "Mend 2 → 1"]
+        );
         apply(&mut world, &actions, "Mend 2 → 1");
         assert!(world.is_connected(2, 1) && !world.is_connected(1, 2));
         assert!(!world.is_connected(1, 3) && world.is_connected(4, 3));

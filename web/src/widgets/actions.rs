@@ -10,11 +10,12 @@ use crate::view::available_actions::{ActionGroup, AvailableAction};
 use crate::widgets::icon::{Icon, icon};
 
 /// Groups that open on a click of their own, with their signs.
-pub(crate) const FOLDED: [(ActionGroup, Icon); 4] = [
+pub(crate) const FOLDED: [(ActionGroup, Icon); 5] = [
     (ActionGroup::CrashPoint, Icon::Later),
     (ActionGroup::Clock, Icon::Clock),
     (ActionGroup::Disk, Icon::Disk),
     (ActionGroup::Member, Icon::People),
+    (ActionGroup::Noise, Icon::Twice),
 ];
 
 pub(crate) fn is_folded(group: ActionGroup) -> bool {
@@ -26,6 +27,7 @@ pub(crate) fn group_name(group: ActionGroup, lang: Lang) -> &'static str {
         ActionGroup::CrashPoint => lang.group_crash_point(),
         ActionGroup::Clock => lang.group_clock(),
         ActionGroup::Disk => lang.group_disk(),
+        ActionGroup::Noise => lang.group_noise(),
         _ => lang.group_role(),
     }
 }

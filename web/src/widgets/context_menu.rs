@@ -32,20 +32,20 @@ pub(crate) struct MenuProps {
 pub(crate) fn Menu(props: &MenuProps) -> Html {
     let MenuProps { panel, open, on_close } = props;
     let (lang, target) = (panel.lang, &open.target);
-    let list = use_node_ref();
-    // The group whose actions are shown in place of the others.
-    let group = use_state_eq(|| None::<ActionGroup>);
+    let (list, group_list) = (use_node_ref(), use_node_ref());
+    // The group whose actions are shown beside the others, and where in the window.
+    let group = use_state_eq(|| None::<(ActionGroup, (i32, i32))>);
     let now = panel
         .session
         .read(|simulation| available_actions::of_selection(simulation.world(), target, lang));
     let offered = use_memo(open.clone(), |_| {
         now.iter().filter(|action| action.enabled).cloned().collect::<Vec<_>>()
     });
+    let title = use_memo((open.clone(), lang), |_| title(panel, target));
     let actions = use_view(|| available_actions::refresh(&offered, &now));
-    {
-        let list = list.clone();
-        use_effect_with((open.clone(), *group), move |(open, _)| take_place(&list, open.at));
-    }
+    // When both lists close, the group gives the focus back first, and the menu last.
+    use_place(&group_list, group.map(|(_, at)| at));
+    use_place(&list, Some(open.at));
     {
         // A message has arrived meanwhile: there is nothing left to do to it.
         let on_close = on_close.clone();
@@ -55,47 +55,84 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
             }
         });
     }
-    let close = on_close.reform(|_: PointerEvent| ());
-    let show = |next: Option<ActionGroup>| {
-        let group = group.clone();
-        Callback::from(move |_: MouseEvent| group.set(next))
-    };
-    let in_group = |action: &&AvailableAction| match *group {
-        Some(group) => action.group == group,
-        None => !is_folded(action.group),
-    };
     let item = |action: &AvailableAction| action_button(action, panel, on_close, Some("menuitem"));
-    let has = |group: ActionGroup| actions.iter().any(|action| action.group == group);
-    let warns = actions.iter().filter(in_group).any(|action| action.outside_model);
+    let of = |group: ActionGroup| actions.iter().filter(move |action| action.group == group);
+    let opener = |&(folded, sign): &(ActionGroup, Icon)| {
+        let is_open = group.is_some_and(|(open, _)| open == folded);
+        let group = group.clone();
+        html! {
+            <button
+                class="verb" role="menuitem" aria-haspopup="menu" tabindex="-1"
+                aria-expanded={is_open.to_string()}
+                onclick={move |event: MouseEvent| group.set(Some((folded, beside(&event))))}
+            >
+                { icon(sign) }<span>{ group_name(folded, lang) }</span>{ icon(Icon::Right) }
+            </button>
+        }
+    };
+    let openers: Vec<Html> =
+        FOLDED.iter().filter(|(folded, _)| of(*folded).next().is_some()).map(opener).collect();
+    let back = group.clone();
     html! {
-        <div class="menu-ground" onpointerdown={close} oncontextmenu={|e: MouseEvent| e.prevent_default()}>
+        <div
+            class="menu-ground" onpointerdown={on_close.reform(|_: PointerEvent| ())}
+            oncontextmenu={|e: MouseEvent| e.prevent_default()}
+        >
             <div
                 class="menu" role="menu" aria-label={lang.actions_of(&target.name(lang))}
                 ref={list.clone()} tabindex="-1" onkeydown={keys(&list, on_close)}
                 onpointerdown={|e: PointerEvent| e.stop_propagation()}
             >
-                if let Some(group) = *group {
-                    <button class="verb back" role="menuitem" tabindex="-1" onclick={show(None)}>
-                        { icon(Icon::Left) }<span>{ group_name(group, lang) }</span>
-                    </button>
-                } else {
-                    <p class="popup-title" role="presentation">{ target.name(lang) }</p>
-                }
-                { for actions.iter().filter(in_group).map(item) }
-                if group.is_none() {
-                    { for FOLDED.iter().filter(|(group, _)| has(*group)).map(|&(group, sign)| html! {
-                        <button
-                            class="verb" role="menuitem" aria-haspopup="menu" tabindex="-1"
-                            onclick={show(Some(group))}
-                        >
-                            { icon(sign) }<span>{ group_name(group, lang) }</span>{ icon(Icon::Right) }
+                <p class="popup-title" role="presentation">{ &*title }</p>
+                { for actions.iter().filter(|action| !is_folded(action.group)).map(item) }
+                if !openers.is_empty() { <hr /> }
+                { for openers }
+                if let Some((open, _)) = *group {
+                    <div
+                        class="menu" role="menu" aria-label={group_name(open, lang)}
+                        ref={group_list.clone()} tabindex="-1" onkeydown={keys(&group_list, on_close)}
+                    >
+                        <button class="verb back" role="menuitem" tabindex="-1" onclick={move |_| back.set(None)}>
+                            { icon(Icon::Left) }<span>{ group_name(open, lang) }</span>
                         </button>
-                    }) }
+                        { for of(open).map(item) }
+                        if of(open).any(|action| action.outside_model) {
+                            <p class="warning" role="presentation">{ lang.outside_model() }</p>
+                        }
+                    </div>
                 }
-                if warns { <p class="warning" role="presentation">{ lang.outside_model() }</p> }
             </div>
         </div>
     }
+}
+
+/// A message is called by what it says, all else by its name.
+fn title(panel: &PanelProps, target: &Selection) -> String {
+    let said = panel.session.read(|simulation| match target {
+        Selection::Flight(id) => Some(panel.lang.message_in_words(simulation.world().flight(*id)?)),
+        _ => None,
+    });
+    said.unwrap_or_else(|| target.name(panel.lang))
+}
+
+/// The place for the list of a group: beside the item that was clicked.
+fn beside(event: &MouseEvent) -> (i32, i32) {
+    let item = event.target_dyn_into::<Element>().and_then(|inner| inner.closest("button").ok()?);
+    #[expect(clippy::cast_possible_truncation, reason = "a place in a window")]
+    item.map_or((0, 0), |item| {
+        let place = item.get_bounding_client_rect();
+        (place.right() as i32 + MARGIN, place.top() as i32 - MARGIN)
+    })
+}
+
+/// Keeps a list at this place while it is open.
+#[hook]
+fn use_place(list: &NodeRef, at: Option<(i32, i32)>) {
+    let list = list.clone();
+    use_effect_with(at, move |at| {
+        let restore = at.map(|at| take_place(&list, at));
+        move || restore.into_iter().for_each(|restore| restore())
+    });
 }
 
 /// Puts the menu at the requested position, as far as the window allows, and focuses its first
@@ -141,7 +178,7 @@ fn keys(list: &NodeRef, on_close: &Callback<()>) -> Callback<KeyboardEvent> {
         }
         event.prevent_default();
         let Some(menu) = list.cast::<Element>() else { return };
-        let Ok(items) = menu.query_selector_all("[role=menuitem]") else { return };
+        let Ok(items) = menu.query_selector_all(":scope > [role=menuitem]") else { return };
         let items: Vec<Element> = (0..items.length())
             .filter_map(|at| items.item(at)?.dyn_into::<Element>().ok())
             .collect();

@@ -9,6 +9,7 @@ use crate::i18n::Lang;
 use crate::lessons::Lesson;
 use crate::ui::Tool;
 use crate::view::available_actions;
+use crate::widgets::actions::{group_name, is_folded};
 
 /// The longest text that a reader can take in while looking at the picture.
 const TEXT_MAX: usize = 220;
@@ -117,6 +118,9 @@ fn labels(lang: Lang) -> BTreeSet<String> {
     for action in actions {
         let short = action.commands.first().and_then(|command| lang.short_action(command));
         labels.extend(short.map(str::to_owned));
+        if is_folded(action.group) {
+            labels.insert(group_name(action.group, lang).to_owned());
+        }
         labels.insert(action.label);
     }
     let tools = ["lessons", "console", "faults", "checks", "events", "charts", "inspector", "time"];

@@ -137,13 +137,41 @@ impl Layout {
         }
     }
 
+    /// The place at `share`, of 1, of the link from one peer to another, and `aside` of it. A link
+    /// between opposite peers bends around the client.
+    pub(super) fn on_link(&self, (from, to): (u64, u64), share: f64, aside: f64) -> Point {
+        let (start, end) = (self.place(from), self.place(to));
+        let is_opposite =
+            from != CLIENT && to != CLIENT && from.abs_diff(to) * 2 == self.count as u64;
+        let side = if from < to { 1.0 } else { -1.0 };
+        let bend = if is_opposite { side * (self.client() + 26.0) } else { 0.0 };
+        let aside = (aside + 4.0 * share * (1.0 - share) * bend) / start.distance(end).max(1.0);
+        let at = start.towards(end, share);
+        Point { x: at.x - (end.y - start.y) * aside, y: at.y + (end.x - start.x) * aside }
+    }
+
+    /// The angles at which a cleft meets the ring. It goes through the gaps after these peers.
+    pub(super) fn cleft_angles(&self, ends: [u64; 2]) -> [f64; 2] {
+        ends.map(|before| self.angle(before).midpoint(self.angle(before + 1)))
+    }
+
+    /// The share of a link, of 1, at which it is cut: where the cleft crosses it, else in its middle.
+    pub(super) fn cut_at(&self, (from, to): (u64, u64), cleft: Option<[u64; 2]>) -> f64 {
+        let Some(ends) = cleft else { return 0.5 };
+        let [a, b] = self.cleft_angles(ends).map(|angle| self.on_ring(angle, 0.0));
+        let [before, after] = [from, to].map(|id| area(a, b, self.place(id)).abs());
+        before / (before + after).max(1.0)
+    }
+
     /// The place of a message that has come `progress`, of 1, on its way. It reaches `(width, height)`
-    /// from its middle, and stops before the rim of its receiver. Also returns how far it has come.
+    /// from its middle, and stops before the rim of its receiver, or before the share of its link at
+    /// which that is `cut`. Also returns how far it has come.
     pub(super) fn on_the_way(
         &self,
         (from, to): (u64, u64),
         progress: f64,
         (width, height): (f64, f64),
+        cut: Option<f64>,
     ) -> (Point, f64) {
         let (start, end) = (self.place(from), self.place(to));
         let length = start.distance(end).max(1.0);
@@ -152,9 +180,9 @@ impl Layout {
         let rim = |id| half + if id == CLIENT { self.client() } else { self.radius + 9.0 };
         // It starts gently.
         let eased = progress * progress * (3.0 - 2.0 * progress) * 0.35 + progress * 0.65;
-        let come = (length - rim(from) - rim(to)).max(0.0) * eased;
-        let travelled = rim(from) + come;
-        (Point { x: start.x + ux * travelled, y: start.y + uy * travelled }, come)
+        let end = (length - rim(to)).min(cut.map_or(length, |share| share * length - half));
+        let come = ((length - rim(from) - rim(to)) * eased).min(end - rim(from)).max(0.0);
+        (self.on_link((from, to), (rim(from) + come) / length, 0.0), come)
     }
 
     /// The peer that stands here.
@@ -173,7 +201,12 @@ impl Layout {
         }
         let count = self.count as u64;
         let all = (1..=count).flat_map(|a| (a + 1..=count).map(move |b| (a, b)));
-        all.filter(|&(a, b)| cross(from, to, self.place(a), self.place(b))).collect()
+        let crosses = |&(a, b): &(u64, u64)| {
+            // Two straight halves are near enough to a bent link.
+            let middle = self.on_link((a, b), 0.5, 0.0);
+            [a, b].iter().any(|&id| cross(from, to, self.place(id), middle))
+        };
+        all.filter(crosses).collect()
     }
 }
 
@@ -183,10 +216,14 @@ fn angle(place: usize, count: usize) -> f64 {
     (turn - 0.25) * TAU
 }
 
+/// Twice the area of a triangle. Its sign tells on which side of the line from `p` to `q` `r` lies.
+fn area(p: Point, q: Point, r: Point) -> f64 {
+    (q.x - p.x) * (r.y - p.y) - (q.y - p.y) * (r.x - p.x)
+}
+
 /// Returns true if two lines cross.
 fn cross(a: Point, b: Point, c: Point, d: Point) -> bool {
-    let side =
-        |p: Point, q: Point, r: Point| (q.x - p.x) * (r.y - p.y) - (q.y - p.y) * (r.x - p.x) > 0.0;
+    let side = |p, q, r| area(p, q, r) > 0.0;
     side(a, b, c) != side(a, b, d) && side(c, d, a) != side(c, d, b)
 }
 
@@ -260,11 +297,40 @@ mod tests {
     }
 
     #[test]
+    fn no_message_between_peers_passes_under_the_client() {
+        for count in [2, 4, 6, 8] {
+            let layout = Layout::new(ROOMS[0], count);
+            let half = count as u64 / 2;
+            for from in 1..=half {
+                let [there, back] = [(from, from + half), (from + half, from)]
+                    .map(|way| layout.on_the_way(way, 0.5, (20.0, 12.0), None).0);
+                assert!(
+                    there.distance(layout.centre) > layout.client() + 20.0,
+                    "{from} of {count}"
+                );
+                assert!(there.distance(back) < 1e-6, "both directions share the link");
+            }
+        }
+    }
+
+    #[test]
+    fn a_message_stays_on_its_side_of_a_cleft() {
+        let layout = Layout::new(ROOMS[0], 5);
+        // Peers 3 and 4 are apart from the others.
+        let [a, b] = layout.cleft_angles([2, 4]).map(|angle| layout.on_ring(angle, 0.0));
+        for way in [(3, 1), (3, 2), (3, 5), (1, 4), (2, 4)] {
+            let cut = Some(layout.cut_at(way, Some([2, 4])));
+            let (end, _) = layout.on_the_way(way, 1.0, (9.0, 9.0), cut);
+            assert!(!cross(a, b, layout.place(way.0), end), "{way:?}");
+        }
+    }
+
+    #[test]
     fn a_message_travels_from_rim_to_rim() {
         let layout = Layout::new(ROOMS[0], 5);
         let size = (20.0, 12.0);
-        let (start, none) = layout.on_the_way((1, 3), 0.0, size);
-        let (end, all) = layout.on_the_way((1, 3), 1.0, size);
+        let (start, none) = layout.on_the_way((1, 3), 0.0, size, None);
+        let (end, all) = layout.on_the_way((1, 3), 1.0, size, None);
         assert!(start.distance(layout.place(1)) > layout.radius + 12.0);
         assert!(end.distance(layout.place(3)) > layout.radius + 12.0);
         assert!(none.abs() < 1e-9 && (start.distance(end) - all).abs() < 1e-9);

@@ -4,7 +4,7 @@
 use yew::prelude::*;
 
 use super::geometry::{Layout, Point, tenths, text_width};
-use super::model::{LABELLED, PeerStatus, PeerView, Trouble};
+use super::model::{DiskTrouble, LABELLED, PeerStatus, PeerView, Trouble};
 use super::peer::has_votes_below;
 use crate::i18n::{Lang, capital};
 
@@ -79,11 +79,8 @@ fn text_at(at: Point, start: bool, text: &str, class: &'static str) -> Html {
 /// What a peer is or does, and whether that is remarkable.
 fn word(peer: &PeerView, lang: Lang) -> (String, bool) {
     let trouble = peer.trouble().filter(|_| peer.power == PeerStatus::Up);
-    match trouble {
-        Some(Trouble::Paused) => return (lang.word_paused().into(), true),
-        Some(Trouble::Disk) => return (lang.word_disk().into(), true),
-        Some(Trouble::Clock) => return (lang.word_clock().into(), true),
-        None => {}
+    if let Some(trouble) = trouble {
+        return (trouble_word(trouble, lang).into(), true);
     }
     let strong = peer.power != PeerStatus::Up || peer.leads() || peer.campaigns();
     if let Some(vote) = peer.vote.filter(|vote| !strong && peer.leader == 0 && *vote != peer.number)
@@ -91,6 +88,19 @@ fn word(peer: &PeerView, lang: Lang) -> (String, bool) {
         return (capital(lang.voted_for(vote)), false);
     }
     (peer.role_label(lang), strong)
+}
+
+fn trouble_word(trouble: Trouble, lang: Lang) -> &'static str {
+    match trouble {
+        Trouble::Paused => lang.word_paused(),
+        Trouble::Disk(DiskTrouble::Slow) => lang.word_disk_slow(),
+        Trouble::Disk(DiskTrouble::Full) => lang.word_disk_full(),
+        Trouble::Disk(DiskTrouble::Faulty) => lang.word_disk_faulty(),
+        Trouble::Disk(DiskTrouble::LostData) => lang.word_disk_lost_data(),
+        Trouble::Clock(0) => lang.word_clock_stopped(),
+        Trouble::Clock(..1_000) => lang.word_clock_slow(),
+        Trouble::Clock(_) => lang.word_clock_fast(),
+    }
 }
 
 fn store(peer: &PeerView, lang: Lang) -> String {

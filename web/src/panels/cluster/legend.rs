@@ -29,29 +29,36 @@ pub(crate) fn Legend(props: &LegendProps) -> Html {
     html! {
         <div class="shapes">
             <p class="hint">{ lang.shapes_colour() }</p>
-            <ul>
-                { item(peer(SmallPeer::Leader)) }
-                { item(message(Shape::Request, entry, false)) }
-                { item(cell("stored", html! { entry })) }
-                { item(peer(SmallPeer::Follower)) }
-                { item(message(Shape::Entry, entry, false)) }
-                { item(cell("committed end", html! { entry })) }
-                { item(peer(SmallPeer::Candidate)) }
-                { item(message(Shape::Stored, "", false)) }
-                { item(cell("stored doomed", html! { "y=2" })) }
-                { item(peer(SmallPeer::Learner)) }
-                { item(message(Shape::Heartbeat, "", false)) }
-                { item(cell("stored unstable", html! { "y=2" })) }
-                { item(peer(SmallPeer::Down)) }
-                { item(message(Shape::Vote { only_asks: false }, vote, false)) }
-                { item(cell("committed end", crown())) }
-                { item(trouble()) }
-                { item(message(Shape::Snapshot, "1–8", false)) }
-                { item(link("M4 15h18M38 15h18", "M22 8v14M38 8v14")) }
-                { item(timer()) }
-                { item(message(Shape::Entry, entry, true)) }
-                { item(link("M4 10h44m-6-5 6 5-6 5M20 22h34", "M20 16v12")) }
-            </ul>
+            <div class="kinds">
+                <ul>
+                    { item(peer(SmallPeer::Leader)) }
+                    { item(peer(SmallPeer::Follower)) }
+                    { item(peer(SmallPeer::Candidate)) }
+                    { item(peer(SmallPeer::Learner)) }
+                    { item(peer(SmallPeer::Down)) }
+                    { item(trouble()) }
+                    { item(timer()) }
+                </ul>
+                <ul>
+                    { item(message(Shape::Request, entry, false)) }
+                    { item(message(Shape::Entry, entry, false)) }
+                    { item(message(Shape::Stored, "", false)) }
+                    { item(message(Shape::Heartbeat, "", false)) }
+                    { item(message(Shape::Vote { only_asks: false }, vote, false)) }
+                    { item(message(Shape::Snapshot, "1–8", false)) }
+                    { item(message(Shape::Entry, entry, true)) }
+                </ul>
+                <ul>
+                    { item(cell("stored", html! { entry })) }
+                    { item(cell("committed end", html! { entry })) }
+                    { item(cell("stored doomed", html! { "y=2" })) }
+                    { item(cell("stored unstable", html! { "y=2" })) }
+                    { item(cell("committed end", crown())) }
+                    { item(link("off", "M4 15h18M38 15h18", "M22 8v14M38 8v14")) }
+                    { item(link("off", "M4 10h44m-6-5 6 5-6 5M20 22h34", "M20 16v12")) }
+                    { item(link("lossy", "M4 15h52", "")) }
+                </ul>
+            </div>
         </div>
     }
 }
@@ -81,10 +88,10 @@ fn timer() -> Html {
     })
 }
 
-fn link(lines: &'static str, bars: &'static str) -> Html {
+fn link(class: &'static str, lines: &'static str, bars: &'static str) -> Html {
     html! {
         <svg viewBox="0 -9 60 48" aria-hidden="true">
-            <path class="path off" d={lines} /><path class="stop" d={bars} />
+            <path class={classes!("path", class)} d={lines} /><path class="stop" d={bars} />
         </svg>
     }
 }
@@ -105,7 +112,7 @@ struct SampleProps {
 /// A message as the picture of the cluster has it.
 #[component]
 fn Sample(props: &SampleProps) -> Html {
-    const SIZE: (i32, i32) = (84, 48);
+    const SIZE: (i32, i32) = (60, 48);
     let canvas = use_node_ref();
     let colours = use_colours();
     {
@@ -119,5 +126,5 @@ fn Sample(props: &SampleProps) -> Html {
             }
         });
     }
-    html! { <canvas ref={canvas} width="84" height="48" aria-hidden="true" /> }
+    html! { <canvas ref={canvas} width="60" height="48" aria-hidden="true" /> }
 }

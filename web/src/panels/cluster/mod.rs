@@ -7,6 +7,7 @@ mod labels;
 mod legend;
 mod message_icon;
 mod model;
+mod moving;
 mod network;
 mod peer;
 mod pointer;
@@ -16,18 +17,17 @@ mod tooltip;
 use std::cell::Cell;
 use std::rc::Rc;
 
+use raft_sim::World;
 use raft_sim::lesson::Highlight;
-use raft_sim::{MessageKind, World};
 use yew::prelude::*;
 
 pub(crate) use self::legend::Legend;
 
-use self::animation::{Moving, MovingMessage, Timer};
-use self::geometry::{CLIENT, Layout, Point};
-use self::message_icon::{Look, Marks, Words};
-use self::model::{
-    ClientMessageView, FlightView, Member, PeerStatus, PeerView, StageView, Trouble,
-};
+use self::geometry::Layout;
+use self::model::{FlightView, PeerView, StageView};
+#[cfg(all(test, target_arch = "wasm32"))]
+pub(crate) use self::moving::place_of_message;
+use self::moving::{is_drawn, moving};
 use self::network::Network;
 use self::peer::{Client, Peers};
 use self::pointer::{PointerHandlers, use_pointer};
@@ -37,9 +37,6 @@ use crate::lessons::LessonPlayer;
 use crate::ui::{PanelProps, Selection, ShownMessages, UiAction, use_view};
 use crate::view::{PtrEq, violation_peers};
 use crate::widgets::canvas::use_room;
-
-/// A message shows at most this much of its way behind it.
-const TAIL: f64 = 34.0;
 
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct ClusterProps {
@@ -172,6 +169,8 @@ fn Picture(props: &PictureProps) -> Html {
         let told = (props.told.unwrap_or(panel.revision), view.peers.len(), lang, still);
         use_memo(told, move |_| names(&view.peers, lang, still))
     };
+    // The peer whose menu is open has the ring of a selected peer.
+    let selected = pointer.menu_of.as_ref().or(panel.selected.as_ref()).and_then(Selection::peer);
     let over = joined(&animation.over, &pointer.moved, props.is_own);
     let PointerHandlers { down, up, cancel, lifted, click, context, key, stroke, menu, .. } =
         if props.is_own { pointer } else { PointerHandlers::default() };
@@ -209,7 +208,7 @@ fn Picture(props: &PictureProps) -> Html {
                         />
                     }
                     <Peers
-                        {steady} names={PtrEq::from(&names)} {layout} selected={selected_peer(panel)}
+                        {steady} names={PtrEq::from(&names)} {layout} {selected}
                         marked={props.marked.clone()} pointed={props.pointed} {still} {lang}
                         on={panel.on.clone()}
                     />
@@ -255,13 +254,6 @@ fn names(peers: &[PeerView], lang: Lang, still: bool) -> Vec<String> {
     peers.iter().map(|peer| peer.without_pulse(still).sentence(lang)).collect()
 }
 
-fn selected_peer(panel: &PanelProps) -> Option<u64> {
-    match panel.selected {
-        Some(Selection::Peer(id)) => Some(id),
-        _ => None,
-    }
-}
-
 fn link_of(selected: Option<&Selection>) -> Option<(u64, u64)> {
     match selected {
         Some(Selection::Link(a, b)) => Some((*a, *b)),
@@ -289,101 +281,4 @@ fn messages_as_buttons(props: &PictureProps) -> Html {
             { for shown.map(button) }
         </ul>
     }
-}
-
-/// Everything that moves, as far as the viewer wants to see it.
-fn moving(props: &PictureProps, layout: &Layout) -> Moving {
-    let PictureProps { view, panel, still, .. } = props;
-    let (small, blank) = (layout.small, view.is_crowded || layout.is_cramped());
-    let words = words(panel.lang);
-    let shown = |flight: &&FlightView| is_drawn(flight, props);
-    let flights = view.flights.iter().filter(shown).map(|flight| {
-        let selected = panel.is_selected(&Selection::Flight(flight.id));
-        let pale = props.show_fate && flight.will_be_lost;
-        let marks = Marks { small, blank, lost: false, pale, selected };
-        let look = Look::of_flight(flight, words, marks);
-        let way = (flight.from, flight.to);
-        place(layout, look, way, flight.progress, flight.id, Some(flight.term))
-    });
-    let losses = view.losses.iter().filter(shown).map(|flight| {
-        let marks = Marks { small, blank, lost: true, ..Marks::default() };
-        let look = Look::of_flight(flight, words, marks);
-        let lost = place(layout, look, (flight.from, flight.to), flight.progress, 0, None);
-        MovingMessage { tail: None, ..lost }
-    });
-    let client = view.client_messages.iter().map(|message| {
-        let ClientMessageView { peer, is_answer, progress, .. } = *message;
-        let way = if is_answer { (peer, CLIENT) } else { (CLIENT, peer) };
-        place(layout, Look::of_client(message, small), way, progress, 0, None)
-    });
-    let runs = |peer: &&PeerView| {
-        peer.power == PeerStatus::Up
-            && peer.member == Member::Voter
-            && !(peer.leads() || peer.paused || *still || view.is_recorded)
-    };
-    let timers = view.peers.iter().filter(runs).map(|peer| Timer {
-        at: layout.place(peer.id),
-        radius: layout.radius + if small && layout.count > 5 { 5.0 } else { 7.0 },
-        left: peer.timer,
-        odd: peer.trouble() == Some(Trouble::Clock),
-    });
-    // Heartbeats come first, so that they hide nothing.
-    let (mut messages, others): (Vec<_>, Vec<_>) =
-        losses.chain(flights).chain(client).partition(|message| message.look.is_beat());
-    messages.extend(others);
-    Moving { messages, timers: timers.collect(), is_crowded: view.is_crowded }
-}
-
-fn words(lang: Lang) -> Words {
-    let [vote, pre_vote] = [lang.card_vote(), lang.card_pre_vote()];
-    Words { vote, pre_vote, yes: lang.card_yes(), no: lang.card_no() }
-}
-
-fn place(
-    layout: &Layout,
-    look: Look,
-    way: (u64, u64),
-    progress: f64,
-    id: u64,
-    term: Option<u64>,
-) -> MovingMessage {
-    let (at, come) = layout.on_the_way(way, progress, look.size());
-    let from = layout.place(way.0);
-    let length = from.distance(at).max(1.0);
-    let tail: Point = at.towards(from, come.min(TAIL) / length);
-    MovingMessage { id, look, at, tail: Some(tail), term }
-}
-
-/// Returns true if a message is among those that the viewer wants to see.
-fn is_drawn(flight: &FlightView, props: &PictureProps) -> bool {
-    let is_beat = flight.kind == MessageKind::Heartbeats;
-    let of_selected = match props.panel.selected {
-        Some(Selection::Peer(id)) => flight.from == id || flight.to == id,
-        Some(Selection::Flight(id)) => flight.id == id,
-        Some(Selection::Link(a, b)) => {
-            (flight.from.min(flight.to), flight.from.max(flight.to)) == (a, b)
-        }
-        Some(Selection::Entry { index, .. }) => {
-            flight.last_index >= index && index + flight.count > flight.last_index
-        }
-        _ => !is_beat,
-    };
-    match props.shown_messages {
-        ShownMessages::Usual => !is_beat || flight.answer.is_none(),
-        ShownMessages::All => true,
-        ShownMessages::Context => !is_beat || of_selected,
-        ShownMessages::Focus => of_selected,
-    }
-}
-
-/// Where a message is painted in a picture of this size, for tests.
-#[cfg(all(test, target_arch = "wasm32"))]
-pub(crate) fn place_of_message(world: &World, size: (f64, f64), id: u64) -> Option<(f64, f64)> {
-    let view = StageView::of(world);
-    let layout = Layout::new(size, view.peers.len());
-    let flight = view.flights.iter().find(|flight| flight.id == id)?;
-    let marks = Marks { small: layout.small, ..Marks::default() };
-    let look = Look::of_flight(flight, words(Lang::En), marks);
-    let message = place(&layout, look, (flight.from, flight.to), flight.progress, id, None);
-    Some((message.at.x, message.at.y))
 }

@@ -42,7 +42,9 @@ pub(super) fn Network(props: &NetworkProps) -> Html {
                 class="table" cx={tenths(client.x)} cy={tenths(client.y)} rx={tenths(across)}
                 ry={tenths(high)}
             />
-            if let Cut::Cleft(ends) = cut { { cleft(layout, ends, *lang) } }
+            if let Cut::Cleft(ends) = cut {
+                <g class="whole-cut" data-target={subject.clone()}>{ cleft(layout, ends, *lang) }</g>
+            }
             { for links.iter().filter(is_drawn).map(|link| {
                 let is_selected = *selected == Some((link.a, link.b));
                 draw(link, &cut, layout, is_selected, *lang)
@@ -52,7 +54,7 @@ pub(super) fn Network(props: &NetworkProps) -> Html {
             }
             { labels(peers, layout, *lang) }
             if let Cut::Scattered(count) = cut {
-                <g class="cut-count" data-target={subject}>
+                <g class="whole-cut cut-count" data-target={subject}>
                     { tag(Point { x: 74.0, y: 26.0 }, &if count == 1 { lang.link_cut().into() } else { lang.links_cut(count) }) }
                 </g>
             }
@@ -76,11 +78,18 @@ fn line(from: Point, to: Point) -> String {
     format!("M{} {}L{} {}", tenths(from.x), tenths(from.y), tenths(to.x), tenths(to.y))
 }
 
+/// The path along a part of a link, which may be bent. `on` gives the places of the link.
+fn along(on: &dyn Fn(f64, f64) -> Point, (from, to): (f64, f64), aside: f64) -> String {
+    let [start, middle, end] = [from, from.midpoint(to), to].map(|share| on(share, aside));
+    let control = start.towards(end, 0.5).towards(middle, 2.0);
+    let [start, control, end] =
+        [start, control, end].map(|at| format!("{} {}", tenths(at.x), tenths(at.y)));
+    format!("M{start}Q{control} {end}")
+}
+
 /// The gap through the table, with the word that says what it is.
 fn cleft(layout: &Layout, ends: [u64; 2], lang: Lang) -> Html {
-    #[expect(clippy::cast_precision_loss, reason = "at most nine peers")]
-    let half = std::f64::consts::PI / layout.count as f64;
-    let [from, to] = ends.map(|before| layout.angle(before) + half);
+    let [from, to] = layout.cleft_angles(ends);
     let [a, b] = [from, to].map(|angle| layout.on_ring(angle, 3.0));
     // At the lower end, where the words of the topmost peer are not.
     let low = if from.sin() > to.sin() { from } else { to };
@@ -112,19 +121,15 @@ fn wide(text: &str) -> f64 {
 fn draw(link: &Link, cut: &Cut, layout: &Layout, selected: bool, lang: Lang) -> Html {
     let (a, b) = (layout.place(link.a), layout.place(link.b));
     let length = a.distance(b).max(1.0);
-    // Across the link, as long as one unit.
-    let (nx, ny) = (-(b.y - a.y) / length, (b.x - a.x) / length);
-    let on = |share: f64, aside: f64| {
-        let at = a.towards(b, share);
-        Point { x: at.x + nx * aside, y: at.y + ny * aside }
-    };
+    let on = |share: f64, aside: f64| layout.on_link((link.a, link.b), share, aside);
+    let whole = along(&on, (0.0, 1.0), 0.0);
     let bar = |share: f64, aside: f64| line(on(share, aside - 7.0), on(share, aside + 7.0));
     let drawn = match (link.there.open, link.back.open) {
         (false, false) => match cut {
             Cut::Links => {
                 let gap = 12.0 / length;
                 let (left, right) = (0.5 - gap, 0.5 + gap);
-                let halves = line(a, on(left, 0.0)) + &line(on(right, 0.0), b);
+                let halves = along(&on, (0.0, left), 0.0) + &along(&on, (right, 1.0), 0.0);
                 html! {
                     <>
                         <path class="path off" d={halves} />
@@ -142,7 +147,7 @@ fn draw(link: &Link, cut: &Cut, layout: &Layout, selected: bool, lang: Lang) -> 
                 (link.loss_permille() > 0 || link.disturbed()).then_some("lossy"),
                 (link.delay_ms().is_some() || link.clogged()).then_some("slow"),
             );
-            html! { <path {class} d={line(a, b)} /> }
+            html! { <path {class} d={whole.clone()} /> }
         }
         (there, _) => one_way(layout, length, there, &on, &bar),
     };
@@ -150,11 +155,11 @@ fn draw(link: &Link, cut: &Cut, layout: &Layout, selected: bool, lang: Lang) -> 
     let subject = format!("link {} {}", link.a, link.b);
     html! {
         <>
-            if selected { <path class="path picked" d={line(a, b)} /> }
+            if selected { <path class="path picked" d={whole.clone()} /> }
             { drawn }
             if let Some((icon, word)) = word { { pill(on(0.5, 0.0), icon, &word) } }
             // Wide enough for a finger; nobody sees it.
-            <path class="link-hit" data-target={subject} d={line(a, b)} />
+            <path class="link-hit" data-target={subject} d={whole} />
         </>
     }
 }
@@ -173,9 +178,9 @@ fn one_way(
     let head = line(on(end + back, 2.0), on(end, 7.0)) + &line(on(end, 7.0), on(end + back, 12.0));
     html! {
         <>
-            <path class="under" d={line(on(rim, 0.0), on(1.0 - rim, 0.0))} />
-            <path class="path open" d={line(on(start, 7.0), on(end, 7.0)) + &head} />
-            <path class="path open" d={line(on(end, -7.0), on(0.5, -7.0))} />
+            <path class="under" d={along(on, (rim, 1.0 - rim), 0.0)} />
+            <path class="path open" d={along(on, (start, end), 7.0) + &head} />
+            <path class="path open" d={along(on, (end, 0.5), -7.0)} />
             <path class="stop" d={bar(0.5, -7.0)} />
         </>
     }

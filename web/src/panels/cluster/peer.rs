@@ -211,8 +211,8 @@ fn votes(view: &PeerView, layout: &Layout) -> Html {
 fn badge(trouble: Trouble, radius: f64, small: bool) -> Html {
     let icon = match trouble {
         Trouble::Paused => Icon::Hold,
-        Trouble::Disk => Icon::Disk,
-        Trouble::Clock => Icon::Clock,
+        Trouble::Disk(_) => Icon::Disk,
+        Trouble::Clock(_) => Icon::Clock,
     };
     let at = Point { x: radius * 0.78, y: radius * 0.78 };
     let (round, shift, scale) = if small { ("10", "-6.5", ".54") } else { ("12", "-7.8", ".65") };

@@ -37,6 +37,8 @@ pub(super) struct PointerHandlers {
     pub(super) stroke: Html,
     /// The menu, if one is open.
     pub(super) menu: Html,
+    /// What the open menu is about.
+    pub(super) menu_of: Option<Selection>,
 }
 
 /// A pointer that is down.
@@ -98,6 +100,7 @@ pub(super) fn use_pointer(
         key: pointer.key(),
         stroke: stroke.unwrap_or_default(),
         menu: menu.unwrap_or_default(),
+        menu_of: open.as_ref().map(|open| open.target.clone()),
     }
 }
 
@@ -255,7 +258,11 @@ impl PointerState {
         Callback::from(move |event: MouseEvent| {
             if let Some(target) = pointer.target_of(&event) {
                 event.prevent_default();
-                let at = (event.client_x(), event.client_y());
+                let mut at = (event.client_x(), event.client_y());
+                if target.peer().is_some() {
+                    // The peer stays in sight beside its menu.
+                    at.0 = corners(&event).map_or(at.0, |(_, right)| right.0 + 8);
+                }
                 pointer.show.emit(OpenMenu { target, at });
             }
         })
@@ -269,7 +276,8 @@ impl PointerState {
             if let Some(target) = target {
                 event.prevent_default();
                 event.stop_propagation();
-                pointer.show.emit(OpenMenu { target, at: below(&event) });
+                let at = corners(&event).map_or((0, 0), |(left, _)| left);
+                pointer.show.emit(OpenMenu { target, at });
             }
         })
     }
@@ -279,13 +287,12 @@ fn element(event: &web_sys::Event) -> Option<Element> {
     event.target()?.dyn_into().ok()
 }
 
-/// Below what the event happened to.
-fn below(event: &web_sys::Event) -> (i32, i32) {
+/// The lower left and the lower right corner of the element that the event happened to.
+fn corners(event: &web_sys::Event) -> Option<((i32, i32), (i32, i32))> {
+    let place = element(event)?.get_bounding_client_rect();
     #[expect(clippy::cast_possible_truncation, reason = "a place in a window")]
-    element(event).map_or((0, 0), |element| {
-        let place = element.get_bounding_client_rect();
-        (place.left() as i32, place.bottom() as i32)
-    })
+    let [left, right, bottom] = [place.left(), place.right(), place.bottom()].map(|at| at as i32);
+    Some(((left, bottom), (right, bottom)))
 }
 
 /// What something in the drawing stands for.

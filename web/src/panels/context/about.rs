@@ -1,5 +1,6 @@
 //! The selected thing: its facts at the left, what can be done to it at the right.
 
+use raft_core::StateRole;
 use yew::prelude::*;
 
 use super::about_model::{AboutView, Stop};
@@ -36,6 +37,8 @@ pub(super) fn About(props: &AboutProps) -> Html {
     }
     let nothing = AboutView { title: selected.name(lang), ..AboutView::default() };
     let view = (*view).as_ref().unwrap_or(&nothing);
+    let is_long = has_long_verbs(selected) || group.is_some();
+    let class = classes!("two", is_long.then_some("long-verbs"), group.map(|_| "in-group"));
     html! {
         <>
             <header class="selected-head">
@@ -51,7 +54,7 @@ pub(super) fn About(props: &AboutProps) -> Html {
                     { icon(Icon::Close) }
                 </button>
             </header>
-            <div class={classes!("two", has_long_verbs(selected).then_some("long-verbs"))}>
+            <div {class}>
                 <div>
                     if view.stops.is_empty() {
                         <dl class="facts">
@@ -87,7 +90,8 @@ fn picture(view: &AboutView, selected: &Selection, panel: &PanelProps) -> Html {
         |id: &u64| Some(panel.session.read(|simulation| simulation.world().peer_number(*id)));
     match selected {
         Selection::Peer(id) => {
-            let leads = panel.session.read(|simulation| simulation.world().leader()) == Some(*id);
+            // A leader that is cut off does not know that it was replaced.
+            let leads = panel.session.read(|now| now.world().role(*id)) == Some(StateRole::Leader);
             let is_down = panel.session.read(|simulation| {
                 simulation.world().recorded_peer(*id).is_some_and(|peer| peer.is_down)
             });

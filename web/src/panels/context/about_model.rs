@@ -1,7 +1,7 @@
 //! What is told of the selected thing: a sentence, what comes next, and a few facts.
 
 use raft_core::eraftpb::{Entry, MessageType};
-use raft_core::{Event, StateRole};
+use raft_core::{EntryId, Event, StateRole};
 use raft_sim::timeline::Timeline;
 use raft_sim::{HappeningKind, MessageInFlight, Node, Outcome, World};
 
@@ -127,20 +127,46 @@ fn message(world: &World, id: u64, lang: Lang) -> AboutView {
     let message = flight.message.message.as_ref();
     let term = message.map_or(0, |message| message.term);
     let last = message.and_then(|message| message.entries.last());
+    let mut facts = message_facts(flight, lang);
+    facts.push((lang.fact_arrives(), arrives));
     AboutView {
         card: last.map(entry_text).unwrap_or_default(),
         title: lang.message_in_words(flight),
         line: refused_vote(world, flight, lang)
             .unwrap_or_else(|| lang.message_purpose(flight).into()),
-        facts: vec![
-            (lang.fact_from(), lang.peer(flight.from)),
-            (lang.fact_to(), lang.peer(flight.to)),
-            (lang.fact_term(), term.to_string()),
-            (lang.fact_arrives(), arrives),
-        ],
+        facts,
         term,
         ..AboutView::default()
     }
+}
+
+/// At most four facts. The title of an append names its receiver.
+fn message_facts(flight: &MessageInFlight, lang: Lang) -> Vec<(&'static str, String)> {
+    let from = lang.peer(flight.from);
+    let mut facts = vec![(lang.fact_from(), from.clone()), (lang.fact_to(), lang.peer(flight.to))];
+    let Some(message) = flight.message.message.as_deref() else { return facts };
+    let named = lang.at(EntryId { index: message.index, term: message.log_term });
+    facts.push((lang.fact_term(), message.term.to_string()));
+    match message.msg_type() {
+        MessageType::MsgAppend => {
+            let carries = match &message.entries[..] {
+                [] => lang.nothing().into(),
+                [one] => lang.entry_at(one.index),
+                [first, .., last] => lang.entries_from_to(first.index, last.index),
+            };
+            facts = vec![
+                (lang.fact_from(), lang.in_term(&from, message.term)),
+                (lang.fact_comes_after(), named),
+                (lang.fact_carries(), carries),
+                (lang.fact_committed(), lang.entry_at(message.commit)),
+            ];
+        }
+        MessageType::MsgRequestVote | MessageType::MsgRequestPreVote => {
+            facts.push((lang.fact_log_ends(), named));
+        }
+        _ => {}
+    }
+    facts
 }
 
 /// Why the sender of this message refuses its vote. None for any other message.
@@ -180,10 +206,9 @@ fn link(world: &World, a: u64, b: u64, lang: Lang) -> Option<AboutView> {
     let delay = link.delay;
     let (from, to) = (delay.min_us / 1_000, delay.max_us / 1_000);
     let delay = if from == to { format!("{from} ms") } else { format!("{from}–{to} ms") };
-    let facts = vec![
-        (lang.fact_delay(), delay),
-        (lang.fact_loss(), format!("{} %", link.loss_permille / 10)),
-    ];
+    let is_open = world.is_connected(a, b) || world.is_connected(b, a);
+    let loss = if is_open { link.loss_permille / 10 } else { 100 };
+    let facts = vec![(lang.fact_delay(), delay), (lang.fact_loss(), format!("{loss} %"))];
     let peer = world.node(a).and_then(Node::peer);
     let term = peer.map_or(0, |peer| peer.raft().term());
     Some(AboutView { title: lang.link_title(a, b), line, facts, term, ..AboutView::default() })

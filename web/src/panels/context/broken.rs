@@ -50,9 +50,9 @@ pub(super) fn Broken(panel: &PanelProps) -> Html {
     let before = SessionAction::GoToEvent(event.saturating_sub(1));
     html! {
         <>
-            <header>
+            <header class="disagree">
                 <h2>{ lang.facts_disagree() }</h2>
-                <p class="hint">{ format!("{} {}", rule.id, rule.says) }</p>
+                <p class="hint">{ format!("{}: {}", rule.id, rule.says) }</p>
             </header>
             <div class="facts-two">{ for facts.iter().map(figure) }</div>
             <p class="acts">
@@ -105,9 +105,11 @@ fn figure(fact: &Fact) -> Html {
         let wrong = id == fact.culprit || fact.culprit == 0;
         small_peer((130 + (2 * at - count + 1) * 38, 46), 18, look, (Some(id), fact.term, wrong))
     };
+    // No wider than its peers, so that a phone draws them large.
+    let half = 38 * count.max(1);
     html! {
         <figure>
-            <svg viewBox="0 0 260 84" aria-hidden="true">
+            <svg viewBox={format!("{} 8 {} 68", 130 - half, 2 * half)} aria-hidden="true">
                 if fact.is_vote && count == 2 {
                     <path class="arrow" d="M121 46h18m-6-6 6 6-6 6" />
                 }

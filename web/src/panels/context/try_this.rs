@@ -17,17 +17,18 @@ pub(super) fn TryThis(panel: &PanelProps) -> Html {
     let view = use_view(|| {
         panel.session.read(|simulation| {
             let world = simulation.world();
-            (Suggestion::of(world), simulation.is_in_the_past(), term(world), next_text(world))
+            let suggestions = Suggestion::of(world).map(|each| (term(world, &each), each));
+            (suggestions, simulation.is_in_the_past(), next_text(world))
         })
     });
-    let (suggestions, is_past, term, write) = &*view;
+    let (suggestions, is_past, write) = &*view;
     html! {
         <>
             <header class="plain">
                 <h2>{ lang.try_this() }</h2>
                 if *is_past { <p>{ lang.begins_branch() }</p> }
             </header>
-            <div class="tries">{ for suggestions.iter().enumerate().map(|each| card(each, (*term, write), panel)) }</div>
+            <div class="tries">{ for suggestions.iter().enumerate().map(|(at, (term, each))| card((at, each), (*term, write), panel)) }</div>
             <StorySoFar ..panel.clone() />
         </>
     }
@@ -41,9 +42,13 @@ fn next_text(world: &World) -> String {
     }
 }
 
-fn term(world: &World) -> u64 {
-    let leader = world.leader().and_then(|id| world.node(id)?.peer());
-    leader.map_or(1, |peer| peer.raft().term())
+/// The term that colours the picture of a suggestion.
+fn term(world: &World, suggestion: &Suggestion) -> u64 {
+    let peer = match suggestion {
+        Suggestion::AskOldLeader(old) => Some(*old),
+        _ => world.leader(),
+    };
+    peer.and_then(|id| world.term(id)).unwrap_or(1)
 }
 
 fn card(

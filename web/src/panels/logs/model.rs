@@ -12,7 +12,7 @@ use raft_sim::{Node, World};
 
 use super::recorded;
 use crate::model::entry_text::entry_text;
-use crate::view::finding_here;
+use crate::view::{finding_here, violation_peers};
 
 /// The cluster has only one region.
 const REGION: u64 = 1;
@@ -38,7 +38,7 @@ pub(crate) struct LogRow {
     pub(crate) peer: u64,
     /// The number that is shown.
     pub(crate) number: u64,
-    /// The peer takes part in the rule that a recording has just broken.
+    /// The peer takes part in the rule that has just been broken.
     pub(crate) marked: bool,
     /// If the peer is down, the row shows its disk.
     pub(crate) up: bool,
@@ -80,7 +80,7 @@ pub(crate) struct LogView {
     pub(crate) lanes: Vec<LogRow>,
     /// None if all have it.
     pub(crate) copies: Option<Copies>,
-    /// The log index of the finding at the current event.
+    /// The log index that the broken rule is about.
     pub(crate) disputed: Option<u64>,
     pub(crate) is_recorded: bool,
 }
@@ -92,7 +92,7 @@ impl LogView {
         let marks =
             |(id, node)| world.recorded_peer(id).map_or_else(|| marks(node), recorded::marks);
         let marks: Vec<LogProgress> = world.nodes().map(marks).collect();
-        let finding = finding_here(world);
+        let culprits = violation_peers(world);
         let newest = marks.iter().map(|marks| marks.last).max().unwrap_or(0);
         let oldest = marks.iter().map(|marks| marks.truncated).min().unwrap_or(0);
         let oldest = oldest.max(before_first) + 1;
@@ -100,12 +100,12 @@ impl LogView {
         let first = from.unwrap_or(latest).clamp(oldest.min(latest), latest);
         let last = first + columns - 1;
         let leader = world.leader().and_then(|id| world.node(id));
-        let theirs = leader.map_or_else(Vec::new, |node| entries(node, first, last.min(newest)));
+        let theirs = leader.map_or_else(Vec::new, |node| entries(node, first, last));
         let theirs: Vec<(Entry, Rc<str>)> = theirs.into_iter().map(with_text).collect();
         let lanes = world.nodes().zip(marks).map(|((id, node), marks)| LogRow {
             peer: id,
             number: world.peer_number(id),
-            marked: finding.is_some_and(|finding| finding.violation.peers().contains(&id)),
+            marked: culprits.contains(&id),
             up: world.recorded_peer(id).map_or(node.peer().is_some(), |peer| !peer.is_down),
             term: world.term(id),
             leader: world.role(id) == Some(StateRole::Leader),
@@ -117,17 +117,21 @@ impl LogView {
         });
         let lanes: Vec<LogRow> = lanes.collect();
         let copies = leader.and_then(|leader| copies(world, leader));
-        let (disputed, is_recorded) =
-            (finding.and_then(|finding| finding.index), world.recording().is_some());
+        let disputed = match finding_here(world) {
+            Some(finding) => finding.index,
+            None => world.violation().and_then(|violation| Some(violation.entry?.index)),
+        };
+        let is_recorded = world.recording().is_some();
         Self { first, last, oldest, newest, lanes, copies, disputed, is_recorded }
     }
 
-    /// The class of a place without an entry: in a recording, the entry may exist nevertheless.
+    /// The class of a place without an entry. The entry may be in the snapshot, or be missing
+    /// only in the recording.
     pub(crate) fn gap(&self, lane: &LogRow, index: u64) -> &'static str {
         match index {
-            _ if !self.is_recorded || index > lane.marks.last => "",
             _ if index <= lane.marks.truncated => "compacted",
-            _ => "unknown",
+            _ if self.is_recorded && index <= lane.marks.last => "unknown",
+            _ => "",
         }
     }
 
@@ -137,9 +141,7 @@ impl LogView {
             let command = RaftCmdRequest::decode(entry.data.clone());
             command.is_ok_and(|command| command.requests.iter().any(|r| writes(r, key.as_bytes())))
         };
-        let nodes = world
-            .nodes()
-            .flat_map(|(_, node)| entries(node, self.first, self.last.min(marks(node).last)));
+        let nodes = world.nodes().flat_map(|(_, node)| entries(node, self.first, self.last));
         let mut columns: Vec<u64> = nodes.filter(writes).map(|entry| entry.index).collect();
         columns.sort_unstable();
         columns.dedup();
@@ -188,15 +190,15 @@ fn decoded<M: prost::Message + Default>(engine: &MemEngine, key: &raft_kv::Key) 
     engine.get(key).and_then(|record| M::decode(record.clone()).ok()).unwrap_or_default()
 }
 
-/// From the peer if it runs, otherwise from its disk.
+/// The entries that the log has in this range: from the peer if it runs, otherwise from its disk.
 fn entries(node: &Node, low: u64, high: u64) -> Vec<Entry> {
+    let marks = marks(node);
+    let (low, high) = (low.max(marks.truncated + 1), high.min(marks.last));
     if low > high {
         return Vec::new();
     }
     if let Some(peer) = node.peer() {
-        let log = peer.raft().log();
-        let low = low.max(log.first_index().unwrap_or(low));
-        return log.slice(low, high + 1, u64::MAX).unwrap_or_default();
+        return peer.raft().log().slice(low, high + 1, u64::MAX).unwrap_or_default();
     }
     let range = key_layout::raft_log(REGION, low)..key_layout::raft_log(REGION, high + 1);
     let records = node.disk().raft.range(&range.start, &range.end);
@@ -248,7 +250,7 @@ fn cells(
 ) -> Vec<Option<Cell>> {
     let mut cells: Vec<Option<Cell>> = (first..=last).map(|_| None).collect();
     let column = |index: u64| usize::try_from(index.checked_sub(first)?).ok();
-    for entry in entries(node, first, last.min(marks.last)) {
+    for entry in entries(node, first, last) {
         let Some(place) = column(entry.index).and_then(|column| cells.get_mut(column)) else {
             continue;
         };
@@ -310,6 +312,49 @@ mod tests {
             cells.iter().flatten().map(|cell| (cell.index, cell.term)).collect()
         };
         assert_eq!(terms(&lane.cells), terms(&before));
+    }
+
+    #[test]
+    fn entries_of_an_old_leader_are_in_conflict_also_if_its_log_is_the_longest() {
+        let mut world = busy_world();
+        let old = world.leader().unwrap();
+        world.apply(Command::isolate(old)).unwrap();
+        for client in 1..=4 {
+            let op = Op::Put { key: "lost".into(), value: client.to_string() };
+            world.apply(Command::Request { client, op, to: Some(old) }).unwrap();
+        }
+        world.run_until(world.now_us() + 3_000_000);
+        let view = LogView::of(&world, None, COLUMNS);
+        let lane = view.lanes.iter().find(|lane| lane.peer == old).unwrap();
+        assert_eq!(lane.marks.last, view.newest);
+        assert!(lane.cells.iter().flatten().any(|cell| cell.conflict.is_some()));
+    }
+
+    #[test]
+    fn entries_in_the_snapshot_do_not_look_lost() {
+        let mut scenario = Scenario::new(1);
+        scenario.settings.log_gc_entries = 3;
+        let mut world = World::new(&scenario).unwrap();
+        world.apply(Command::WriteEvery { every_us: 300_000 }).unwrap();
+        world.run_until(5_000_000);
+        let view = LogView::of(&world, None, COLUMNS);
+        let lane = &view.lanes[0];
+        assert_eq!((&lane.cells[0], view.gap(lane, view.first)), (&None, "compacted"));
+        assert_eq!(view.gap(lane, lane.marks.last + 1), "");
+    }
+
+    #[test]
+    fn a_broken_rule_marks_its_peers_and_its_entry() {
+        let broken = raft_sim::bugs::BUGS.iter().find_map(|bug| {
+            let scenario = raft_sim::bugs::MinimalScenario::of(bug.id)?.scenario();
+            let mut world = World::new(&scenario).ok()?;
+            world.run_until(10_000_000);
+            Some((world.violation()?.entry?.index, world))
+        });
+        let (index, world) = broken.unwrap();
+        let view = LogView::of(&world, None, COLUMNS);
+        assert_eq!(view.disputed, Some(index));
+        assert!(view.lanes.iter().any(|lane| lane.marked));
     }
 
     #[test]

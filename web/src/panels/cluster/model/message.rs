@@ -30,6 +30,8 @@ pub(crate) struct FlightView {
     /// The message waits until the user releases it.
     pub(crate) held: bool,
     pub(crate) will_be_lost: bool,
+    /// Its link is cut now, so it cannot arrive.
+    pub(crate) is_blocked: bool,
 }
 
 /// A message between a client and a peer.
@@ -89,7 +91,7 @@ pub(super) fn flight_view(
         text += &format!("+{}", entries - 1);
     }
     let (kind, answer, term, count) = if let Some(piece) = &parcel.snapshot_chunk {
-        text = format!("–{}", piece.index);
+        text = format!("1–{}", piece.index);
         (MessageKind::Snapshots, None, piece.term, piece.number + 1)
     } else if let Some(answer) = &parcel.snapshot_ack {
         let refused = answer.progress == i32::from(SnapshotProgress::Refused);
@@ -111,6 +113,7 @@ pub(super) fn flight_view(
         text,
         held: flight.held,
         will_be_lost: flight.dies_us.is_some(),
+        is_blocked: world.recording().is_none() && !world.is_connected(flight.from, flight.to),
     };
     if let Some(recording) = world.recording() {
         recorded::flight(recording, flight, &mut view);
@@ -167,7 +170,7 @@ mod tests {
         let world = World::new(&raft_sim::Scenario::new(1)).unwrap();
         let view = flight_view(&world, &flight(piece), 5, true);
         assert_eq!((view.kind, view.answer), (MessageKind::Snapshots, None));
-        assert_eq!((view.term, view.count, view.text.as_str()), (7, 4, "–9"));
+        assert_eq!((view.term, view.count, view.text.as_str()), (7, 4, "1–9"));
         let answer =
             SnapshotAck { progress: SnapshotProgress::Refused.into(), ..SnapshotAck::default() };
         let answer = RaftMessage { snapshot_ack: Some(answer), ..RaftMessage::default() };

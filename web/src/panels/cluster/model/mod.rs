@@ -6,7 +6,7 @@ mod message;
 mod recorded;
 
 use raft_core::StateRole;
-use raft_sim::{HappeningKind, Node, World};
+use raft_sim::{DiskState, HappeningKind, Node, World};
 
 use crate::i18n::{Lang, capital};
 use crate::model::stored_keys::StoredKeys;
@@ -79,8 +79,7 @@ pub(crate) struct PeerView {
     pub(crate) clock_permille: u64,
     /// The disk is writing. A crash would lose the write.
     pub(crate) writing: bool,
-    /// The disk has a fault.
-    pub(crate) has_disk_fault: bool,
+    pub(crate) disk_fault: Option<DiskTrouble>,
     /// The disk has lost durable data, which Raft does not allow.
     pub(crate) outside: bool,
     /// What its store holds, if that is short, else the last write. Empty where it is not drawn.
@@ -91,18 +90,42 @@ pub(crate) struct PeerView {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Trouble {
     Paused,
-    Disk,
-    Clock,
+    Disk(DiskTrouble),
+    /// Its speed in permille.
+    Clock(u64),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum DiskTrouble {
+    Slow,
+    Full,
+    /// Any other fault that Raft survives.
+    Faulty,
+    LostData,
+}
+
+impl DiskTrouble {
+    fn of(disk: &DiskState) -> Option<Self> {
+        if disk.full {
+            Some(Self::Full)
+        } else if disk.failing || disk.torn || disk.damaged > 0 {
+            Some(Self::Faulty)
+        } else {
+            disk.sync.map(|_| Self::Slow)
+        }
+    }
 }
 
 impl PeerView {
     pub(crate) fn trouble(&self) -> Option<Trouble> {
         if self.paused {
             Some(Trouble::Paused)
-        } else if self.has_disk_fault || self.outside {
-            Some(Trouble::Disk)
+        } else if let Some(fault) =
+            self.disk_fault.or(self.outside.then_some(DiskTrouble::LostData))
+        {
+            Some(Trouble::Disk(fault))
         } else {
-            (self.clock_permille != 1_000).then_some(Trouble::Clock)
+            (self.clock_permille != 1_000).then_some(Trouble::Clock(self.clock_permille))
         }
     }
 
@@ -198,7 +221,7 @@ impl PeerView {
         if self.writing {
             text += lang.and_writing();
         }
-        if self.has_disk_fault {
+        if self.disk_fault.is_some() {
             text += lang.and_ailing();
         }
         if self.outside {
@@ -300,7 +323,6 @@ fn peer(world: &World, id: u64, node: &Node, has_label: bool) -> PeerView {
         (None, None) if node.is_up() => PeerStatus::Empty,
         (None, None) => PeerStatus::Down,
     };
-    let disk = node.disk_state();
     let clock_permille = match node.tick_us() {
         _ if node.is_frozen() => 0,
         period_us => world.scenario().settings.tick_us * 1_000 / period_us.max(1),
@@ -324,7 +346,7 @@ fn peer(world: &World, id: u64, node: &Node, has_label: bool) -> PeerView {
         paused: node.is_paused(),
         clock_permille,
         writing: node.is_writing(),
-        has_disk_fault: disk.full || disk.failing || disk.damaged > 0 || disk.torn,
+        disk_fault: DiskTrouble::of(&node.disk_state()),
         outside: node.is_outside_the_model(),
         store: if has_label { StoredKeys::of(node) } else { StoredKeys::default() },
     };
@@ -462,6 +484,18 @@ mod tests {
         assert_eq!(stage.peer(3).unwrap().votes[2], (3, Some(true)));
         assert_eq!(stage.flights.len(), 4);
         assert!(stage.flights.iter().all(|f| f.kind == MessageKind::Votes && f.answer.is_none()));
+    }
+
+    #[test]
+    fn every_fault_of_a_disk_that_lasts_is_seen() {
+        for &fault in raft_sim::DiskFault::ALL {
+            let mut world = world();
+            world.run_until(3_000_000);
+            world.apply(Command::Disk { peer: 2, fault }).unwrap();
+            let is_faulty = world.node(2).unwrap().disk_state().is_faulty();
+            let is_seen = StageView::of(&world).peer(2).unwrap().trouble().is_some();
+            assert!(is_seen || !is_faulty, "{fault:?}");
+        }
     }
 
     #[test]

@@ -43,7 +43,7 @@ pub(super) fn flight(recording: &Recording, flight: &MessageInFlight, view: &mut
     view.count = message.entries.unwrap_or(0);
     let last = flight.message.message.as_ref().and_then(|drawn| drawn.entries.last());
     view.text = match (&message.kind, message.index) {
-        (MessageType::Snapshot, Some(index)) => format!("–{index}"),
+        (MessageType::Snapshot, Some(index)) => format!("1–{index}"),
         _ => command_text(last.and_then(|entry| str::from_utf8(&entry.data).ok())),
     };
     if view.count > 1 {

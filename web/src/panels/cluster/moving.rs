@@ -1,0 +1,126 @@
+//! Chooses the messages and timers that are painted, and finds their places.
+
+use raft_sim::MessageKind;
+
+use super::PictureProps;
+use super::animation::{Moving, MovingMessage, Timer};
+use super::geometry::{CLIENT, Layout};
+use super::message_icon::{Look, Marks, Words};
+use super::model::{ClientMessageView, Cut, FlightView, Member, PeerStatus, PeerView, Trouble};
+use crate::i18n::Lang;
+use crate::ui::{Selection, ShownMessages};
+
+/// A message shows at most this much of its way behind it.
+const TAIL: f64 = 34.0;
+
+/// Everything that moves, as far as the viewer wants to see it.
+pub(super) fn moving(props: &PictureProps, layout: &Layout) -> Moving {
+    let PictureProps { view, panel, still, .. } = props;
+    let (small, blank) = (layout.small, view.is_crowded || layout.is_cramped());
+    let words = words(panel.lang);
+    let cleft = match Cut::of(&view.links, view.peers.len()) {
+        Cut::Cleft(ends) => Some(ends),
+        Cut::Links | Cut::Scattered(_) => None,
+    };
+    let shown = |flight: &&FlightView| is_drawn(flight, props);
+    let flights = view.flights.iter().filter(shown).map(|flight| {
+        let selected = panel.is_selected(&Selection::Flight(flight.id));
+        let pale = props.show_fate && flight.will_be_lost;
+        let marks = Marks { small, blank, lost: false, pale, selected };
+        place_flight(layout, Look::of_flight(flight, words, marks), flight, cleft)
+    });
+    let losses = view.losses.iter().filter(shown).map(|flight| {
+        let marks = Marks { small, blank, lost: true, ..Marks::default() };
+        let lost = place_flight(layout, Look::of_flight(flight, words, marks), flight, cleft);
+        MovingMessage { id: 0, tail: None, term: None, ..lost }
+    });
+    let client = view.client_messages.iter().map(|message| {
+        let ClientMessageView { peer, is_answer, progress, .. } = *message;
+        let way = if is_answer { (peer, CLIENT) } else { (CLIENT, peer) };
+        place(layout, Look::of_client(message, small), way, progress, None)
+    });
+    let runs = |peer: &&PeerView| {
+        peer.power == PeerStatus::Up
+            && peer.member == Member::Voter
+            && !(peer.leads() || peer.paused || *still || view.is_recorded)
+    };
+    let timers = view.peers.iter().filter(runs).map(|peer| Timer {
+        at: layout.place(peer.id),
+        radius: layout.radius + if small && layout.count > 5 { 5.0 } else { 7.0 },
+        left: peer.timer,
+        odd: matches!(peer.trouble(), Some(Trouble::Clock(_))),
+    });
+    // Heartbeats come first, so that they hide nothing.
+    let (mut messages, others): (Vec<_>, Vec<_>) =
+        losses.chain(flights).chain(client).partition(|message| message.look.is_beat());
+    messages.extend(others);
+    Moving { messages, timers: timers.collect(), is_crowded: view.is_crowded }
+}
+
+fn words(lang: Lang) -> Words {
+    let [vote, pre_vote] = [lang.card_vote(), lang.card_pre_vote()];
+    Words { vote, pre_vote, yes: lang.card_yes(), no: lang.card_no() }
+}
+
+fn place_flight(
+    layout: &Layout,
+    look: Look,
+    flight: &FlightView,
+    cleft: Option<[u64; 2]>,
+) -> MovingMessage {
+    let way = (flight.from, flight.to);
+    let cut = flight.is_blocked.then(|| layout.cut_at(way, cleft));
+    let placed = place(layout, look, way, flight.progress, cut);
+    MovingMessage { id: flight.id, term: Some(flight.term), ..placed }
+}
+
+fn place(
+    layout: &Layout,
+    look: Look,
+    way: (u64, u64),
+    progress: f64,
+    cut: Option<f64>,
+) -> MovingMessage {
+    let (at, come) = layout.on_the_way(way, progress, look.size(), cut);
+    let from = layout.place(way.0);
+    let tail = at.towards(from, come.min(TAIL) / from.distance(at).max(1.0));
+    MovingMessage { id: 0, look, at, tail: Some(tail), term: None }
+}
+
+/// Returns true if a message is among those that the viewer wants to see.
+pub(super) fn is_drawn(flight: &FlightView, props: &PictureProps) -> bool {
+    let is_beat = flight.kind == MessageKind::Heartbeats;
+    let of_selected = match props.panel.selected {
+        Some(Selection::Peer(id)) => flight.from == id || flight.to == id,
+        Some(Selection::Flight(id)) => flight.id == id,
+        Some(Selection::Link(a, b)) => {
+            (flight.from.min(flight.to), flight.from.max(flight.to)) == (a, b)
+        }
+        Some(Selection::Entry { index, .. }) => {
+            flight.last_index >= index && index + flight.count > flight.last_index
+        }
+        _ => !is_beat,
+    };
+    match props.shown_messages {
+        ShownMessages::Usual => !is_beat || flight.answer.is_none(),
+        ShownMessages::All => true,
+        ShownMessages::Context => !is_beat || of_selected,
+        ShownMessages::Focus => of_selected,
+    }
+}
+
+/// Where a message is painted in a picture of this size, for tests.
+#[cfg(all(test, target_arch = "wasm32"))]
+pub(crate) fn place_of_message(
+    world: &raft_sim::World,
+    size: (f64, f64),
+    id: u64,
+) -> Option<(f64, f64)> {
+    let view = super::model::StageView::of(world);
+    let layout = Layout::new(size, view.peers.len());
+    let flight = view.flights.iter().find(|flight| flight.id == id)?;
+    let marks = Marks { small: layout.small, ..Marks::default() };
+    let look = Look::of_flight(flight, words(Lang::En), marks);
+    let message = place_flight(&layout, look, flight, None);
+    Some((message.at.x, message.at.y))
+}
