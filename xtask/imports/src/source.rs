@@ -88,7 +88,12 @@ impl Reader<'_> {
     fn tokens(&mut self, tokens: TokenStream, place: &Place) -> Result<(), String> {
         let tokens: Vec<_> = tokens.into_iter().collect();
         let mut rest = tokens.as_slice();
+        // The file that an attribute names for the next module.
+        let mut path = None;
         while let Some(first) = rest.first() {
+            if is_punct(first, '#') {
+                path = rest.get(1).and_then(path_attribute).or(path);
+            }
             if let [hash, attribute, item @ ..] = rest
                 && is_punct(hash, '#')
                 && is_for_tests(attribute)
@@ -100,7 +105,7 @@ impl Reader<'_> {
                 && is_word(word, "mod")
                 && let TokenTree::Ident(name) = name
             {
-                self.module(&name.to_string(), body, place)?;
+                self.module(&name.to_string(), body, path.take(), place)?;
                 rest = after;
                 continue;
             }
@@ -124,7 +129,13 @@ impl Reader<'_> {
 
     /// Reads the declaration of a module. `body` is its code, or a semicolon if the code is in a
     /// file.
-    fn module(&mut self, name: &str, body: &TokenTree, place: &Place) -> Result<(), String> {
+    fn module(
+        &mut self,
+        name: &str,
+        body: &TokenTree,
+        path: Option<String>,
+        place: &Place,
+    ) -> Result<(), String> {
         if place.module.is_empty() {
             self.modules.insert(name.to_owned());
         }
@@ -134,7 +145,10 @@ impl Reader<'_> {
         }
         let files = [inside.folder.with_extension("rs"), inside.folder.join("mod.rs")];
         let file = files.iter().find(|file| (self.load)(file).is_some());
-        let file = file.unwrap_or(&files[0]).clone();
+        let file = match path {
+            Some(path) => place.file.with_file_name(path),
+            None => file.unwrap_or(&files[0]).clone(),
+        };
         self.file(&Place { file, ..inside })
     }
 
@@ -242,6 +256,14 @@ fn is_punct(token: &TokenTree, punct: char) -> bool {
     matches!(token, TokenTree::Punct(found) if found.as_char() == punct)
 }
 
+/// The file in `[path = "file"]`.
+fn path_attribute(attribute: &TokenTree) -> Option<String> {
+    let TokenTree::Group(group) = attribute else { return None };
+    let tokens: Vec<_> = group.stream().into_iter().collect();
+    let [name, _, file] = &tokens[..] else { return None };
+    is_word(name, "path").then(|| file.to_string().trim_matches('"').to_owned())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -285,6 +307,13 @@ mod tests {
                  #[cfg(test)]\nmod more;\nuse crate::c;";
         let files = [("src/lib.rs", "mod a; mod b {} mod c {}"), ("src/a.rs", a)];
         assert_eq!(imports(&files), ["a -> c at src/a.rs:10"]);
+    }
+
+    #[test]
+    fn a_module_may_name_its_file() {
+        let root = "#[path = \"../other.rs\"]\npub mod a;\nmod b;";
+        let files = [("src/lib.rs", root), ("src/../other.rs", "use crate::b;"), ("src/b.rs", "")];
+        assert_eq!(imports(&files), ["a -> b at src/../other.rs:1"]);
     }
 
     #[test]
