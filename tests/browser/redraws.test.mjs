@@ -104,3 +104,26 @@ test("each entry stands below its index, wherever the window is", async (t) => {
   await complete();
   await assertSound(page, browser);
 });
+
+test("logs that grow too quickly to be read keep their elements, and a pause shows their text", async (t) => {
+  const browser = await launch(t);
+  const page = await open(browser, await serve(t), "?seed=7&speed=16&memory=1");
+  await leader(page);
+  await page.evaluate(() => window.raft.apply({ write_every: { every_us: 50_000 } }));
+  await until(page, ({ peers }) => peers.every((peer) => peer.applied > 30));
+  const blank = page.locator(".logs .blank");
+  const kept = await blank.evaluate(async (grid) => {
+    const [entry, index] = [grid.querySelector("[data-place]"), () => grid.querySelector(".indices").textContent];
+    const before = index();
+    while (index() === before) await new Promise((resolve) => requestAnimationFrame(resolve));
+    // On a machine that stalls, the logs are not busy for a moment.
+    return entry.isConnected || !grid.classList.contains("blank");
+  });
+  assert.ok(kept);
+  await page.evaluate(() => window.raft.pause());
+  await blank.waitFor({ state: "detached" });
+  const [indices, [row]] = [await columns(page), await rows(page)];
+  assert.equal(row[0], indices[0]);
+  assert.match(await page.locator(".logs [data-place]").first().textContent(), /=|⋯/);
+  await assertSound(page, browser);
+});

@@ -1,11 +1,11 @@
 //! Tells whether the logs grow faster than anybody can read them.
 //!
-//! The page is *busy* then. It draws its texts less often, and committed entries get their colour
-//! at once: they would leave the window while they are still pale.
+//! The page is *busy* then. It draws its texts less often, and the logs show only how far each peer
+//! has stored and committed.
 
 use raft_sim::World;
 
-/// Twice the time of the fading in `logs.css`.
+/// The logs are calm again this long after they grew.
 const CALM_MS: f64 = 400.0;
 /// The logs are busy if they grow this often within [`CALM_MS`]. An election and the writes that
 /// waited for it must not be enough.

@@ -4,7 +4,7 @@
 //! stage and only one other part. After an action of the user, all parts are drawn at once.
 //!
 //! While the page is [busy](super::pace), all text changes at each turn. The browser takes longer
-//! than a frame to lay out and paint new logs, so the parts with text rest between their turns.
+//! than a frame to lay it out and paint it, so the parts rest between their turns.
 
 /// A part of the page that is not drawn in every frame. The stage is drawn in every frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,8 +23,12 @@ pub(super) enum Part {
 const ROUND: [Part; 6] =
     [Part::Logs, Part::Player, Part::Words, Part::Logs, Part::Player, Part::Context];
 
-/// How long a part with text stays as it is while the page is busy.
-const REST_MS: f64 = 330.0;
+impl Part {
+    /// How long it stays as it is while the page is busy.
+    fn rest_ms(self) -> f64 {
+        if self == Self::Player { 90.0 } else { 390.0 }
+    }
+}
 
 /// The revision of the data that each part shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -47,7 +51,7 @@ impl RenderSchedule {
         self.frame = (self.frame + 1) % ROUND.len();
         let part = ROUND[self.frame];
         let drawn_ms = &mut self.drawn_ms[part as usize];
-        if is_busy && part != Part::Player && now_ms - *drawn_ms < REST_MS {
+        if is_busy && now_ms - *drawn_ms < part.rest_ms() {
             return false;
         }
         *drawn_ms = now_ms;
@@ -94,7 +98,7 @@ mod tests {
         }
         let [logs, words, player, context] = draws;
         assert!([logs, words, context].iter().all(|draws| (20..=30).contains(draws)), "{draws:?}");
-        assert_eq!(player, 200);
+        assert!((95..=100).contains(&player), "{draws:?}");
         for _ in &ROUND {
             schedule.next(601, 10_000.0, false);
         }

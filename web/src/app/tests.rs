@@ -50,8 +50,15 @@ impl<C: BaseComponent<Properties = PanelProps>> Shown<C> {
         };
         let revision = session.revision();
         let time_window = TimeWindow::default();
-        let props =
-            PanelProps { session, revision, selected: None, time_window, lang: Lang::En, on };
+        let props = PanelProps {
+            session,
+            revision,
+            selected: None,
+            time_window,
+            is_busy: false,
+            lang: Lang::En,
+            on,
+        };
         let document = web_sys::window().unwrap().document().unwrap();
         let root = document.create_element("div").unwrap();
         document.body().unwrap().append_child(&root).unwrap();

@@ -81,6 +81,7 @@ texts! {
         "Entry {index} of term {term}: {progress}, {disk}"
         "任期 {term} 的条目 {index}：{progress}，{disk}"
     }
+    passing_entry { "An entry; pause to read it" "一个条目；暂停后可阅读" }
     on_disk { "on disk" "已落盘" }
     not_on_disk { "not on disk yet" "尚未落盘" }
     conflict_sentence(term: u64) {

@@ -138,6 +138,8 @@ pub(crate) struct PanelProps {
     pub(crate) selected: Option<Selection>,
     /// The time range that the space-time diagram shows.
     pub(crate) time_window: TimeWindow,
+    /// The logs grow faster than anybody can read them.
+    pub(crate) is_busy: bool,
     pub(crate) lang: Lang,
     pub(crate) on: Callback<UiAction>,
 }
@@ -148,6 +150,7 @@ impl PartialEq for PanelProps {
         self.revision == other.revision
             && self.selected == other.selected
             && self.time_window == other.time_window
+            && self.is_busy == other.is_busy
             && self.lang == other.lang
     }
 }

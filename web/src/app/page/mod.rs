@@ -230,7 +230,6 @@ impl Component for App {
             self.narrow.then_some("narrow"),
             diagram.then_some("with-diagram"),
             compares.then_some("comparing"),
-            self.is_busy.then_some("busy"),
             match self.sheet {
                 DrawerState::Closed => "sheet-closed",
                 DrawerState::Half => "sheet-half",
@@ -326,7 +325,7 @@ impl App {
     fn large_view(&self, props: &PanelProps, part: &impl Fn(Part) -> PanelProps) -> Html {
         let leave = props.does::<MouseEvent>(UiAction::SetLarge(false));
         html! {
-            <div class={classes!("app", "large", self.is_busy.then_some("busy"))}>
+            <div class="app large">
                 <main class="sheet">
                     { self.stage(props, part(Part::Words)) }
                     <div class="side">
@@ -370,6 +369,7 @@ impl App {
             revision: self.revision,
             selected: self.selected.clone(),
             time_window: self.time_window,
+            is_busy: self.is_busy,
             lang: self.lang,
             on: self.on.clone(),
         }

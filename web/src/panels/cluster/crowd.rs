@@ -5,12 +5,16 @@
 
 use std::f64::consts::TAU;
 
+use rustc_hash::{FxBuildHasher, FxHashSet};
 use web_sys::CanvasRenderingContext2d;
 
 use super::animation::MovingMessage;
 use super::geometry::Point;
 use super::message_icon::{BLANK_CARD, Shape};
 use crate::widgets::canvas::Palette;
+
+/// Two signs within a square of this side look like one.
+const HIDING: f64 = 8.0;
 
 /// Paints messages that are [signs](super::message_icon::Look::is_sign).
 pub(super) fn paint(
@@ -21,6 +25,7 @@ pub(super) fn paint(
     context.set_line_width(2.0);
     context.set_line_cap("round");
     context.set_line_join("round");
+    let signs = visible(signs);
     // The browser has to read each colour as a text, so one colour serves many signs.
     for same_term in signs.chunk_by(|a, b| a.term == b.term) {
         let hue = colours.hue(same_term[0].term.unwrap_or_default());
@@ -35,6 +40,17 @@ pub(super) fn paint(
         }
     }
     Some(())
+}
+
+/// Leaves out the signs that another one of the same shape would hide. A busy link has many.
+fn visible<'a>(signs: &[&'a MovingMessage]) -> Vec<&'a MovingMessage> {
+    let mut seen = FxHashSet::with_capacity_and_hasher(signs.len(), FxBuildHasher);
+    #[expect(clippy::cast_possible_truncation, reason = "screens are small")]
+    let square = |at: f64| (at / HIDING) as i16;
+    let is_first = |sign: &&MovingMessage| {
+        seen.insert((sign.look.shape, square(sign.at.x), square(sign.at.y)))
+    };
+    signs.iter().copied().filter(is_first).collect()
 }
 
 /// Paints every sign but a card.

@@ -3,8 +3,12 @@
 //! Up to two hundred are in sight, and some change twenty times a second. To build and compare all of them
 //! as parts of the page takes longer than all else in a frame. Here an entry that stays the same costs one
 //! comparison.
+//!
+//! *Blank* entries have no text, and are known by their column in place of their index. So they stay the
+//! same when the window moves, unless another one is stored or committed there.
 
 use std::collections::VecDeque;
+use std::rc::Rc;
 
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Document, Element, HtmlElement};
@@ -29,6 +33,7 @@ struct EntryLook {
     marked: bool,
     /// Tab leads to it. Arrows lead to the others.
     is_entrance: bool,
+    is_blank: bool,
     lang: Lang,
 }
 
@@ -91,25 +96,32 @@ impl Entries {
         elements: impl Iterator<Item = Element>,
         view: &LogView,
         selected: Option<&Selection>,
+        is_blank: bool,
         lang: Lang,
     ) -> Result<usize, JsValue> {
         let blanks = self.blanks.take().map_or_else(Blanks::new, Ok)?;
         let blanks = &*self.blanks.insert(blanks);
         let entrance = entrance(view);
+        let first = if is_blank { 0 } else { view.first };
+        let no_text: Rc<str> = " ".into();
         let mut drawn = 0;
         let mut count = 0;
         for (row, (element, lane)) in elements.zip(&view.lanes).enumerate() {
             // Another cluster may have other rows.
             if self.rows.get(row).is_none_or(|known| known.element != element) {
                 self.rows.truncate(row);
-                self.rows.push(Row { element, first: view.first, places: VecDeque::new() });
+                self.rows.push(Row { element, first, places: VecDeque::new() });
             }
             let places = &mut self.rows[row];
-            places.move_to(view.first, lane.cells.len(), blanks)?;
+            places.move_to(first, lane.cells.len(), blanks)?;
             for (column, (place, cell)) in places.places.iter_mut().zip(&lane.cells).enumerate() {
                 let before = column.checked_sub(1).and_then(|at| lane.cells[at].as_ref());
                 let look = cell.as_ref().map(|cell| EntryLook {
-                    cell: cell.clone(),
+                    cell: match is_blank {
+                        true => Cell { index: column as u64, text: Rc::clone(&no_text), ..*cell },
+                        false => cell.clone(),
+                    },
+                    is_blank,
                     row,
                     starts: before.is_none_or(|before| before.term != cell.term),
                     ends: cell.index == lane.marks.committed,
@@ -227,7 +239,11 @@ impl EntryLook {
                 &marks.fold(format!("cell {}", term_class(cell.term)), |a, b| a + b),
             );
         }
-        if differs(&|last| (&last.cell, last.lang) == (cell, *lang)) {
+        if self.is_blank {
+            if differs(&|last| last.is_blank && last.lang == *lang) {
+                button.set_attribute("aria-label", lang.passing_entry())?;
+            }
+        } else if differs(&|last| (&last.cell, last.lang) == (cell, *lang)) {
             button.set_attribute("aria-label", &describe(cell, *lang))?;
         }
         if last.is_some_and(|last| last.selected) != *selected {

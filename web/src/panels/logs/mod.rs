@@ -67,7 +67,10 @@ pub(crate) fn Logs(props: &PanelProps) -> Html {
                 { window_tools(&view, &from, (columns, lang)) }
                 { legend(&view, lang) }
             </header>
-            <Grid {view} {writers} selected={props.selected.clone()} {lang} on={props.on.clone()} />
+            <Grid
+                {view} {writers} selected={props.selected.clone()} {lang} on={props.on.clone()}
+                is_blank={props.is_busy && from.is_none()}
+            />
         </section>
     }
 }
@@ -150,6 +153,8 @@ struct GridProps {
     view: PtrEq<LogView>,
     /// Columns that write the selected key.
     writers: Vec<u64>,
+    /// The entries pass too quickly to be read, so they have no text.
+    is_blank: bool,
     selected: Option<Selection>,
     lang: Lang,
     on: Callback<UiAction>,
@@ -158,7 +163,8 @@ struct GridProps {
 /// The entries. They are drawn anew only when they, or what is selected, change.
 #[component]
 fn Grid(props: &GridProps) -> Html {
-    let GridProps { view, writers, selected, lang, on } = props;
+    let GridProps { view, writers, selected, lang, on, .. } = props;
+    let is_blank = props.is_blank;
     let grid = use_node_ref();
     let entries = use_mut_ref(Entries::default);
     {
@@ -169,13 +175,15 @@ fn Grid(props: &GridProps) -> Html {
             // The first row has the indices.
             let rows = (1..rows.length()).filter_map(|row| rows.item(row));
             // This fails only while the page is being closed.
-            let _ = entries.borrow_mut().show(rows, &view, selected.as_ref(), lang);
+            let _ = entries.borrow_mut().show(rows, &view, selected.as_ref(), is_blank, lang);
         });
     }
     let select = {
         let (view, on) = (view.clone(), on.clone());
         Callback::from(move |event: MouseEvent| {
             let Some((row, index)) = place(&event) else { return };
+            // Blank entries have the numbers of their columns.
+            let index = if is_blank { view.first + index } else { index };
             let mut cells = view.lanes.get(row).into_iter().flat_map(|lane| &lane.cells).flatten();
             if let Some(&Cell { index, term, .. }) = cells.find(|cell| cell.index == index) {
                 on.emit(UiAction::Select(Selection::Entry { index, term }));
@@ -189,7 +197,7 @@ fn Grid(props: &GridProps) -> Html {
     };
     html! {
         <div
-            class={classes!("grid", class)} role="grid" aria-label={lang.log_label()} ref={grid}
+            class={classes!("grid", class, is_blank.then_some("blank"))} role="grid" aria-label={lang.log_label()} ref={grid}
             onclick={select} onkeydown={Callback::from(|event| move_focus(&event))}
         >
             <div class="row indices" role="row">
