@@ -74,7 +74,7 @@ struct Peer {
     unwritten: VecDeque<Ready>,
 }
 
-/// The setup of the peers.
+/// All peers of one search share these rules, options and disk faults.
 #[derive(Clone)]
 pub(crate) struct Setup {
     pub(crate) rules: Rules,

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use crate::values::Message;
 
-/// The number of the latest messages that may still arrive.
+/// The recorder remembers about this many sent messages, to match each arrival with its sending.
 const WINDOW: usize = 10_000;
 
 struct Sent {

@@ -67,7 +67,7 @@ type BlamedKeys = GrowingSet;
 enum Choice {
     /// Let an operation on several keys take effect.
     Place(u32),
-    /// Take the answer.
+    /// The search places no further operation first, and handles the answer.
     Proceed,
 }
 

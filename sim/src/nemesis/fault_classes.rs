@@ -76,7 +76,7 @@ pub enum FaultClass {
 }
 
 impl FaultClass {
-    /// All classes.
+    /// Every class, including those that a cluster is not expected to survive.
     pub const ALL: [Self; 31] = [
         Self::Loss,
         Self::Duplicates,

@@ -14,8 +14,8 @@ use crate::scenario::{BATCH_MAX, Op, Settings, TimedCommand};
 
 /// Makes its random numbers differ from all others of the seed.
 const SALT: u64 = 0x554E_434F_4D4D_4F4E;
-/// Number of chunks of a snapshot that a leader reads at once. Only a later chunk can contain a
-/// write that came after the snapshot.
+/// The large state fills this many snapshot chunks, one more than a leader reads at once. Only a
+/// chunk that the leader reads later can contain a write that came after the snapshot.
 const PIECES: usize = 5;
 /// Number of sessions beyond those that a store remembers.
 const SESSIONS_MORE: usize = 40;

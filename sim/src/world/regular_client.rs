@@ -48,7 +48,7 @@ impl World {
         self.start_regular_client(every_us);
     }
 
-    /// The pause of the client that writes one key after the other. 0 if it does not.
+    /// Returns the pause between two writes of the regular client, or 0 if the client is off.
     pub fn writes_every_us(&self) -> u64 {
         self.regular_client.every_us
     }

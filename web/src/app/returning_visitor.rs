@@ -2,7 +2,7 @@
 
 use web_sys::{Storage, window};
 
-/// The key in localStorage: there is nothing to tell, or it was read.
+/// The page sets this localStorage key when the visitor has read the note or does not need it.
 const TOLD: &str = "raft-playground-told";
 /// What version 0.1.0 left in localStorage.
 const LEFT: [&str; 5] = [

@@ -22,7 +22,8 @@ impl TimeWindow {
         Self { from_us: Some(from_us), width_us }
     }
 
-    /// Where it begins and ends while the run is at `now_us`. Some room is left for what comes next.
+    /// Returns the start and the end of the window. A window that follows the run keeps an eighth
+    /// of its width after `now_us`, to leave room for the next events.
     pub fn range(self, now_us: u64) -> (u64, u64) {
         let followed_us = now_us.saturating_sub(self.width_us * 7 / 8);
         let from_us = self.from_us.unwrap_or(followed_us);

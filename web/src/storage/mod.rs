@@ -51,7 +51,7 @@ mod recordings;
 mod rollback_detector;
 mod schema;
 mod stored_data;
-mod writer;
+mod write_queue;
 
 use std::rc::Rc;
 
@@ -69,7 +69,7 @@ pub(crate) use recordings::StoredRecording;
 pub use rollback_detector::CommitPosition;
 pub use schema::VERSION;
 pub use stored_data::{Damage, Records, StoredData};
-pub use writer::Writer;
+pub use write_queue::Writer;
 
 use crate::platform::wait::Retries;
 use change_channel::ChangeChannel;

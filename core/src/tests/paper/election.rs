@@ -255,7 +255,8 @@ fn p23_vote_request_names_the_last_entry_of_the_candidate() {
 /// P24 TestVoter2AB
 #[test]
 fn p24_voter_refuses_a_candidate_with_an_older_log() {
-    // The log of the voter, and the last term and index of the candidate.
+    // Each row holds the terms in the voter's log, the candidate's last term and last index, and
+    // whether the voter grants the vote.
     let rows: &[(&[u64], u64, u64, bool)] = &[
         (&[1], 1, 1, true),
         (&[1], 1, 2, true),

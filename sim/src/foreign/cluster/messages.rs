@@ -8,7 +8,8 @@ use crate::foreign::protocol::Question;
 use crate::recording::{Action, Message, MessageType};
 use crate::scenario::message_filter::FilterAction;
 
-/// A lost call fails after up to one of these times. The labs' network has both kinds, too.
+/// A lost call fails after a random delay below one of these limits. Most limits are short and one
+/// is long, because the labs' network has both quick and slow failures.
 const CALL_FAILS_US: [u64; 4] = [100_000, 100_000, 100_000, 2_000_000];
 
 /// A message that has not arrived yet, or of which a copy has not.

@@ -114,7 +114,8 @@ impl Findings<'_> {
     }
 }
 
-/// Plays one peer's lines again. Findings are rare, so no earlier states are kept for them.
+/// Rebuilds the state of peer `id` at `event` by replaying its lines. The checks keep no earlier
+/// states, because only a finding needs one and findings are rare.
 fn sighting(recording: &Recording, Place { event, id }: Place) -> Sighting {
     let end = if event == 0 { 0 } else { recording.lines_of(event).end };
     let (mut peer, mut seen) = (RecordedPeer::default(), Vec::new());

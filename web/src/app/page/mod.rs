@@ -425,7 +425,8 @@ impl App {
         }
     }
 
-    /// The tool that is to be seen.
+    /// Returns the open tool if it is in front or nothing is selected. Otherwise returns the tool
+    /// that shows the selection, unless the diagram already shows it.
     fn front_tool(&self) -> Option<Tool> {
         let open = self.tool.filter(|_| self.tool_in_front || self.selected.is_none());
         let selected = self.selected.as_ref();

@@ -39,7 +39,7 @@ struct Stored {
 /// The open prompt. It replaces a cluster's strip, or appears above the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Prompt {
-    /// All that can be done with it.
+    /// Shows the buttons that rename, copy, export and delete the cluster with this id.
     Manage(u64),
     Name(u64),
     Delete(u64),

@@ -159,7 +159,7 @@ pub(super) fn Frame(props: &FrameProps) -> Html {
     }
 }
 
-/// The time under the pointer, and how much of it a pixel is.
+/// Returns the time under the pointer, and the microseconds that one pixel of the strip covers.
 fn time_at(target: &Element, event: &PointerEvent, strip: (u64, u64)) -> Option<(u64, f64)> {
     let place = target.closest(".strip").ok()??.get_bounding_client_rect();
     let us_per_px = to_f64(strip.1 - strip.0) / place.width().max(1.0);
