@@ -90,6 +90,7 @@ test("each entry stands below its index, wherever the window is", async (t) => {
   await until(page, ({ peers }) => peers.every((peer) => peer.last_index > 45));
   await until(page, ({ peers }) => peers.every((peer) => peer.applied === peers[0].last_index));
   await changes(page, ".logs", 12);
+  await page.locator(".logs .blank").waitFor({ state: "detached" });
   const complete = async () => {
     const [indices, entries] = [await columns(page), await rows(page)];
     assert.equal(entries.length, 5);

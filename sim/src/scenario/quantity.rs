@@ -92,7 +92,8 @@ quantities! {
     TextOfStep "text of a step"
     Tick "tick"
     TimeOfCommand "time of a command"
-    TimeOfFilter "time of a filter"
+    // Version 0.1.0 has released this name.
+    TimeOfFilter "time of a rule"
     TimeOfMoment "time of a moment"
     TimeOfStep "time of a step"
     TimeOfStart "time of the start"

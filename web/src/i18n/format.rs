@@ -124,9 +124,6 @@ mod tests {
     }
 
     #[test]
-    fn places_in_the_paper_are_named_in_chinese_too() {}
-
-    #[test]
     fn times_have_no_fraction_that_is_nothing() {
         assert_eq!(Ms(12_000).to_string(), "12 ms");
         assert_eq!(Ms(12_500).to_string(), "12.5 ms");

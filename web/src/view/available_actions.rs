@@ -295,7 +295,13 @@ pub(crate) fn of_link(world: &World, a: u64, b: u64, lang: Lang) -> Vec<Availabl
     let set = |on, fault| vec![Command::Link { on, fault }];
     let [cut, mend] = [LinkFault::Cut, LinkFault::Mend].map(|fault| fault.verb(lang.into()));
     let both = Links::Between { a, b };
-    actions.add(link.apart || reverse.apart, lang.heal_network(), vec![Command::Heal]);
+    let is_this = |from, to| (from, to) == (a, b) || (from, to) == (b, a);
+    let is_other_cut = world.nodes().any(|(from, _)| {
+        world
+            .nodes()
+            .any(|(to, _)| from != to && !is_this(from, to) && !world.is_connected(from, to))
+    });
+    actions.add(!(there && back) && is_other_cut, lang.heal_network(), vec![Command::Heal]);
     let mend_both = mend_directions(world, &[(a, b), (b, a)]);
     actions.add(has_fault(&link) || has_fault(&reverse), format!("{mend} {a} ⇄ {b}"), mend_both);
     actions.add(there || back, format!("{cut} {a} ⇄ {b}"), set(both, LinkFault::Cut));

@@ -43,9 +43,21 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     });
     let title = use_memo((open.clone(), lang), |_| title(panel, target));
     let actions = use_view(|| available_actions::refresh(&offered, &now));
-    // When both lists close, the group gives the focus back first, and the menu last.
-    use_place(&group_list, group.map(|(_, at)| at));
-    use_place(&list, Some(open.at));
+    {
+        let list = list.clone();
+        use_effect_with(open.at, move |&at| {
+            // Elements of the drawing can have the keyboard, too.
+            let before = web_sys::window().and_then(|window| window.document()?.active_element());
+            take_place(&list, at);
+            move || focus(before)
+        });
+    }
+    {
+        let list = group_list.clone();
+        use_effect_with(*group, move |group| {
+            group.iter().for_each(|&(_, at)| take_place(&list, at))
+        });
+    }
     {
         // A message has arrived meanwhile: there is nothing left to do to it.
         let on_close = on_close.clone();
@@ -72,7 +84,15 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     };
     let openers: Vec<Html> =
         FOLDED.iter().filter(|(folded, _)| of(*folded).next().is_some()).map(opener).collect();
-    let back = group.clone();
+    let back = {
+        let (group, list) = (group.clone(), list.clone());
+        move |_: MouseEvent| {
+            let opener =
+                list.cast::<Element>().map(|menu| menu.query_selector("[aria-expanded=true]"));
+            focus(opener.and_then(|found| found.ok()?));
+            group.set(None);
+        }
+    };
     html! {
         <div
             class="menu-ground" onpointerdown={on_close.reform(|_: PointerEvent| ())}
@@ -92,7 +112,7 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
                         class="menu" role="menu" aria-label={group_name(open, lang)}
                         ref={group_list.clone()} tabindex="-1" onkeydown={keys(&group_list, on_close)}
                     >
-                        <button class="verb back" role="menuitem" tabindex="-1" onclick={move |_| back.set(None)}>
+                        <button class="verb back" role="menuitem" tabindex="-1" onclick={back}>
                             { icon(Icon::Left) }<span>{ group_name(open, lang) }</span>
                         </button>
                         { for of(open).map(item) }
@@ -125,22 +145,10 @@ fn beside(event: &MouseEvent) -> (i32, i32) {
     })
 }
 
-/// Keeps a list at this place while it is open.
-#[hook]
-fn use_place(list: &NodeRef, at: Option<(i32, i32)>) {
-    let list = list.clone();
-    use_effect_with(at, move |at| {
-        let restore = at.map(|at| take_place(&list, at));
-        move || restore.into_iter().for_each(|restore| restore())
-    });
-}
-
 /// Puts the menu at the requested position, as far as the window allows, and focuses its first
-/// item. The returned function restores the previous focus.
-fn take_place(list: &NodeRef, (x, y): (i32, i32)) -> impl FnOnce() + use<> {
+/// item.
+fn take_place(list: &NodeRef, (x, y): (i32, i32)) {
     let document = web_sys::window().and_then(|window| window.document());
-    // Elements of the drawing can have the keyboard, too.
-    let before = document.as_ref().and_then(web_sys::Document::active_element);
     if let Some(menu) = list.cast::<HtmlElement>() {
         let root = document.and_then(|document| document.document_element());
         let (width, height) =
@@ -152,7 +160,6 @@ fn take_place(list: &NodeRef, (x, y): (i32, i32)) -> impl FnOnce() + use<> {
         let _ = menu.style().set_property("top", &format!("{top}px"));
         focus(menu.query_selector("[role=menuitem]").ok().flatten());
     }
-    move || focus(before)
 }
 
 fn focus(element: Option<Element>) {

@@ -159,8 +159,14 @@ impl Layout {
     pub(super) fn cut_at(&self, (from, to): (u64, u64), cleft: Option<[u64; 2]>) -> f64 {
         let Some(ends) = cleft else { return 0.5 };
         let [a, b] = self.cleft_angles(ends).map(|angle| self.on_ring(angle, 0.0));
-        let [before, after] = [from, to].map(|id| area(a, b, self.place(id)).abs());
-        before / (before + after).max(1.0)
+        let side = |share: f64| area(a, b, self.on_link((from, to), share, 0.0)) > 0.0;
+        // The link may be bent, so halve the range until it is a pixel or two long.
+        let (mut before, mut after) = (0.0_f64, 1.0);
+        for _ in 0..8 {
+            let middle = before.midpoint(after);
+            *(if side(middle) == side(0.0) { &mut before } else { &mut after }) = middle;
+        }
+        before
     }
 
     /// The place of a message that has come `progress`, of 1, on its way. It reaches `(width, height)`
@@ -315,13 +321,17 @@ mod tests {
 
     #[test]
     fn a_message_stays_on_its_side_of_a_cleft() {
-        let layout = Layout::new(ROOMS[0], 5);
-        // Peers 3 and 4 are apart from the others.
-        let [a, b] = layout.cleft_angles([2, 4]).map(|angle| layout.on_ring(angle, 0.0));
-        for way in [(3, 1), (3, 2), (3, 5), (1, 4), (2, 4)] {
-            let cut = Some(layout.cut_at(way, Some([2, 4])));
-            let (end, _) = layout.on_the_way(way, 1.0, (9.0, 9.0), cut);
-            assert!(!cross(a, b, layout.place(way.0), end), "{way:?}");
+        // The peers after the first end, up to the second end, are apart from the others.
+        for (count, ends) in [(4, [2, 4]), (5, [2, 4]), (6, [3, 6]), (9, [1, 5])] {
+            let layout = Layout::new(ROOMS[0], usize::try_from(count).unwrap());
+            let [a, b] = layout.cleft_angles(ends).map(|angle| layout.on_ring(angle, 0.0));
+            let is_apart = |id: &u64| ends[0] < *id && *id <= ends[1];
+            let ways = (1..=count).flat_map(|from| (1..=count).map(move |to| (from, to)));
+            for way in ways.filter(|(from, to)| is_apart(from) != is_apart(to)) {
+                let cut = Some(layout.cut_at(way, Some(ends)));
+                let (end, _) = layout.on_the_way(way, 1.0, (9.0, 9.0), cut);
+                assert!(!cross(a, b, layout.place(way.0), end), "{way:?} of {count}");
+            }
         }
     }
 

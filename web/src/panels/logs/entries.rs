@@ -57,11 +57,12 @@ struct Row {
 #[derive(Default)]
 pub(super) struct Entries {
     rows: Vec<Row>,
-    blanks: Option<Blanks>,
+    templates: Option<Templates>,
+    was_blank: bool,
 }
 
 /// Empty elements to copy. A copy takes one call to the browser; a new element takes several.
-struct Blanks {
+struct Templates {
     place: Element,
     /// Neither selected nor reached by Tab.
     button: Element,
@@ -69,21 +70,21 @@ struct Blanks {
     term: Element,
 }
 
-impl Blanks {
+impl Templates {
     fn new() -> Result<Self, JsValue> {
         let document = document()?;
         let [place, button, text, term] =
             ["span", "button", "span", "b"].map(|tag| document.create_element(tag));
-        let blanks = Self { place: place?, button: button?, text: text?, term: term? };
-        blanks.place.set_attribute("role", "gridcell")?;
-        blanks.button.set_attribute("aria-pressed", "false")?;
-        blanks.button.set_attribute("tabindex", "-1")?;
-        Ok(blanks)
+        let templates = Self { place: place?, button: button?, text: text?, term: term? };
+        templates.place.set_attribute("role", "gridcell")?;
+        templates.button.set_attribute("aria-pressed", "false")?;
+        templates.button.set_attribute("tabindex", "-1")?;
+        Ok(templates)
     }
 }
 
-fn copy(blank: &Element) -> Result<Element, JsValue> {
-    blank.clone_node().map(JsCast::unchecked_into)
+fn copy(template: &Element) -> Result<Element, JsValue> {
+    template.clone_node().map(JsCast::unchecked_into)
 }
 
 impl Entries {
@@ -99,10 +100,14 @@ impl Entries {
         is_blank: bool,
         lang: Lang,
     ) -> Result<usize, JsValue> {
-        let blanks = self.blanks.take().map_or_else(Blanks::new, Ok)?;
-        let blanks = &*self.blanks.insert(blanks);
+        let templates = self.templates.take().map_or_else(Templates::new, Ok)?;
+        let templates = &*self.templates.insert(templates);
         let entrance = entrance(view);
         let first = if is_blank { 0 } else { view.first };
+        if std::mem::replace(&mut self.was_blank, is_blank) != is_blank {
+            // The elements stay in their columns, so that none loses the focus.
+            self.rows.iter_mut().for_each(|row| row.first = first);
+        }
         let no_text: Rc<str> = " ".into();
         let mut drawn = 0;
         let mut count = 0;
@@ -113,7 +118,7 @@ impl Entries {
                 self.rows.push(Row { element, first, places: VecDeque::new() });
             }
             let places = &mut self.rows[row];
-            places.move_to(first, lane.cells.len(), blanks)?;
+            places.move_to(first, lane.cells.len(), templates)?;
             for (column, (place, cell)) in places.places.iter_mut().zip(&lane.cells).enumerate() {
                 let before = column.checked_sub(1).and_then(|at| lane.cells[at].as_ref());
                 let look = cell.as_ref().map(|cell| EntryLook {
@@ -135,7 +140,7 @@ impl Entries {
                 });
                 let index = view.first + column as u64;
                 place.show_gap(if look.is_none() { view.gap(lane, index) } else { "" }, lang)?;
-                drawn += usize::from(place.show(look, blanks)?);
+                drawn += usize::from(place.show(look, templates)?);
             }
             count = row + 1;
         }
@@ -152,7 +157,7 @@ fn entrance(view: &LogView) -> Option<(usize, usize)> {
 
 impl Row {
     /// Moves the window. Places that stay in sight keep their elements.
-    fn move_to(&mut self, first: u64, count: usize, blanks: &Blanks) -> Result<(), JsValue> {
+    fn move_to(&mut self, first: u64, count: usize, templates: &Templates) -> Result<(), JsValue> {
         let end = first + count as u64;
         while self.first < first && self.drop_place(VecDeque::pop_front) {
             self.first += 1;
@@ -162,14 +167,14 @@ impl Row {
             self.first = first;
         }
         while self.first > first {
-            let place = Place::new(blanks)?;
+            let place = Place::new(templates)?;
             let next = self.places.front().map(|place| &*place.element);
             self.element.insert_before(&place.element, next)?;
             self.places.push_front(place);
             self.first -= 1;
         }
         while self.places.len() < count {
-            let place = Place::new(blanks)?;
+            let place = Place::new(templates)?;
             self.element.append_child(&place.element)?;
             self.places.push_back(place);
         }
@@ -183,8 +188,8 @@ impl Row {
 }
 
 impl Place {
-    fn new(blanks: &Blanks) -> Result<Self, JsValue> {
-        Ok(Self { element: copy(&blanks.place)?, entry: None, gap: "" })
+    fn new(templates: &Templates) -> Result<Self, JsValue> {
+        Ok(Self { element: copy(&templates.place)?, entry: None, gap: "" })
     }
 
     fn show_gap(&mut self, gap: &'static str, lang: Lang) -> Result<(), JsValue> {
@@ -200,7 +205,7 @@ impl Place {
     }
 
     /// Returns true if it looked otherwise before.
-    fn show(&mut self, look: Option<EntryLook>, blanks: &Blanks) -> Result<bool, JsValue> {
+    fn show(&mut self, look: Option<EntryLook>, templates: &Templates) -> Result<bool, JsValue> {
         let shown = self.entry.as_ref().map(|(_, look)| look);
         if shown == look.as_ref() {
             return Ok(false);
@@ -212,9 +217,9 @@ impl Place {
         };
         let (button, last) = match last {
             Some((button, last)) => (button, Some(last)),
-            None => (copy(&blanks.button)?.unchecked_into(), None),
+            None => (copy(&templates.button)?.unchecked_into(), None),
         };
-        look.draw(&button, last.as_ref(), blanks)?;
+        look.draw(&button, last.as_ref(), templates)?;
         if last.is_none() {
             self.element.append_child(&button)?;
         }
@@ -229,7 +234,7 @@ impl EntryLook {
         &self,
         button: &HtmlElement,
         last: Option<&Self>,
-        blanks: &Blanks,
+        templates: &Templates,
     ) -> Result<(), JsValue> {
         let Self { cell, row, selected, is_entrance, lang, .. } = self;
         let differs = |same: &dyn Fn(&Self) -> bool| !last.is_some_and(same);
@@ -260,9 +265,9 @@ impl EntryLook {
         if differs(&|last| (&last.cell.text, last.term_shown()) == (&cell.text, self.term_shown()))
         {
             if differs(&keeps_text) {
-                self.write_text(button, blanks)?;
+                self.write_text(button, templates)?;
             }
-            self.write_term(button, blanks)?;
+            self.write_term(button, templates)?;
         }
         Ok(())
     }
@@ -287,8 +292,8 @@ impl EntryLook {
     }
 
     /// Replaces the content of the button by what the entry does.
-    fn write_text(&self, button: &Element, blanks: &Blanks) -> Result<(), JsValue> {
-        let text = copy(&blanks.text)?;
+    fn write_text(&self, button: &Element, templates: &Templates) -> Result<(), JsValue> {
+        let text = copy(&templates.text)?;
         if self.cell.text.is_empty() {
             text.append_child(&crown(&document()?)?.into())?;
         } else {
@@ -299,9 +304,9 @@ impl EntryLook {
     }
 
     /// Puts the number of the term before the text, if the term starts here.
-    fn write_term(&self, button: &Element, blanks: &Blanks) -> Result<(), JsValue> {
+    fn write_term(&self, button: &Element, templates: &Templates) -> Result<(), JsValue> {
         let Some(term) = self.term_shown() else { return Ok(()) };
-        let number = copy(&blanks.term)?;
+        let number = copy(&templates.term)?;
         number.set_text_content(Some(&term.to_string()));
         button.prepend_with_node_1(&number)
     }

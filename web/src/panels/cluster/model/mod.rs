@@ -121,7 +121,7 @@ impl PeerView {
         if self.paused {
             Some(Trouble::Paused)
         } else if let Some(fault) =
-            self.disk_fault.or(self.outside.then_some(DiskTrouble::LostData))
+            self.outside.then_some(DiskTrouble::LostData).or(self.disk_fault)
         {
             Some(Trouble::Disk(fault))
         } else {
