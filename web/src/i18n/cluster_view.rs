@@ -69,7 +69,7 @@ texts! {
     log_newest { "Follow the newest" "跟随最新" }
     log_older { "Older entries" "更早的条目" }
     log_newer { "Newer entries" "更新的条目" }
-    known_copies(count: usize, peers: usize) { "{count} of {peers}" "{count} / {peers}" }
+    known_copies(count: usize, peers: usize) { "on {count} of {peers} disks" "{count} / {peers} 已落盘" }
     known_copies_hint { "How many peers have it on disk" "已有多少节点落盘" }
     legend_term { "term" "任期" }
     legend_stored { "stored" "已保存" }

@@ -76,14 +76,15 @@ impl Lang {
                     ),
                     say!(
                         self,
-                        "{voters} voted for it: {count} of {peers}, which is a majority.",
-                        "{voters}投票给它：{peers} 个中的 {count} 个，是多数。"
+                        "{voters} voted for it: {count} of {peers} are a majority. A crown marks its first entry in the logs.",
+                        "{voters}投票给它：{peers} 个中的 {count} 个，是多数。日志里的皇冠是它的第一个条目。"
                     ),
                 )
             }
             StoryEvent::Asked { .. }
             | StoryEvent::Stuck { .. }
             | StoryEvent::Replaced { .. }
+            | StoryEvent::Unanswered { .. }
             | StoryEvent::GaveUp { .. } => self.told_of_open_write(event),
             _ => self.told_of_faults(event),
         }
@@ -128,7 +129,9 @@ impl Lang {
                     ),
                 )
             }
-            StoryEvent::GaveUp { .. } => self.told_of_failed_write(event),
+            StoryEvent::Unanswered { .. } | StoryEvent::GaveUp { .. } => {
+                self.told_of_failed_write(event)
+            }
             _ => Default::default(),
         }
     }
@@ -138,8 +141,8 @@ impl Lang {
         match reception {
             Reception::Taken => say!(
                 self,
-                "Peer {peer} adds an entry to its log and sends a copy to every other peer.",
-                "节点 {peer} 在自己的日志里追加一个条目，并把副本发给其他每个节点。"
+                "The request goes to peer {peer}, which adds an entry to its log and copies it to the others.",
+                "请求发往节点 {peer}，它会在日志里追加一个条目，并把副本发给其他节点。"
             ),
             Reception::Refused => say!(
                 self,
@@ -162,6 +165,14 @@ impl Lang {
     /// A write whose client gets no answer any more.
     fn told_of_failed_write(self, event: &StoryEvent) -> (String, String) {
         match event {
+            StoryEvent::Unanswered { key, value, peer } => (
+                say!(self, "The client asks again for {key} = {value}.", "客户端再次请求 {key} = {value}。"),
+                say!(
+                    self,
+                    "Peer {peer} is down and gave no answer. So the client tries the other peers.",
+                    "节点 {peer} 已停机，没有回答。于是客户端去问其他节点。"
+                ),
+            ),
             StoryEvent::GaveUp { key, value, refused_by: Some(peer), .. } => (
                 say!(
                     self,
@@ -253,8 +264,8 @@ impl Lang {
         };
         let headline = say!(
             self,
-            "{what} is safe: {count} of {peers} stored it.",
-            "{what} 已安全：{peers} 个节点中有 {count} 个保存了它。"
+            "{what} is safe: {count} of {peers} confirmed it.",
+            "{what} 已安全：{peers} 个节点中有 {count} 个已确认。"
         );
         (headline, why)
     }
@@ -419,7 +430,7 @@ mod tests {
             safe: true,
         };
         let (headline, why) = Lang::En.told(&event);
-        assert_eq!(headline, "x = 7 is safe: 3 of 5 stored it.");
+        assert_eq!(headline, "x = 7 is safe: 3 of 5 confirmed it.");
         assert!(why.starts_with("Peers 1 and 3 told the leader"), "{why}");
         assert_eq!(Lang::En.story_line(&event).unwrap(), "Entry 9 is committed: x is 7.");
     }

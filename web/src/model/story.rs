@@ -172,6 +172,22 @@ mod tests {
     }
 
     #[test]
+    fn a_write_whose_leader_crashes_before_it_arrives_is_said_to_be_asked_again() {
+        let mut timeline = timeline();
+        run(&mut timeline, 3_000_000);
+        let leader = timeline.world().leader().unwrap();
+        for value in ["1", "2"] {
+            run(&mut timeline, 500_000);
+            let op = Op::Put { key: "x".into(), value: value.into() };
+            timeline.apply(Command::request(op)).unwrap();
+        }
+        timeline.apply(Command::Crash { peer: leader }).unwrap();
+        run(&mut timeline, 3_000_000);
+        let again = StoryEvent::Unanswered { key: "x".into(), value: "2".into(), peer: leader };
+        assert!(told(&timeline).contains(&again), "{:?}", told(&timeline));
+    }
+
+    #[test]
     fn a_write_that_only_the_crashed_leader_knew_to_be_safe_is_told_again() {
         let mut world = World::new(&crate::model::first_run::first_run()).unwrap();
         world.listen();

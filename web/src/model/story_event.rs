@@ -91,6 +91,12 @@ pub enum StoryEvent {
         from: EntryId,
         written: Option<(String, String)>,
     },
+    /// The client of a write has waited in vain for a peer that is down, and asks again.
+    Unanswered {
+        key: String,
+        value: String,
+        peer: u64,
+    },
     /// The client of a write gets no answer any more. If a peer took it, it may have taken effect.
     /// `refused_by` is the only peer that it asked, if that one does not lead.
     GaveUp {
@@ -145,6 +151,7 @@ impl StoryEvent {
             // The time of a rule is over by itself.
             Self::Committed { .. }
             | Self::Inherited { .. }
+            | Self::Unanswered { .. }
             | Self::GaveUp { .. }
             | Self::Changed(HappeningKind::RuleEnded { .. }) => 2,
             Self::Campaigns { .. } | Self::SteppedDown { .. } => 3,
@@ -165,6 +172,7 @@ impl StoryEvent {
             HappeningKind::Invoked { .. }
             | HappeningKind::Committed { .. }
             | HappeningKind::Inside { .. }
+            | HappeningKind::Unanswered { .. }
             | HappeningKind::Ended { .. } => Self::of_write(world, happening),
             _ => Self::of_fault(timeline, happening),
         }
@@ -205,6 +213,13 @@ impl StoryEvent {
                 }
                 _ => return None,
             },
+            HappeningKind::Unanswered { request, target, .. } => {
+                let request = world.request(*request).filter(|request| request.only.is_none())?;
+                let Op::Put { key, value } = &request.op else { return None };
+                let (key, value) = (key.clone(), abridged(value).into());
+                let is_down = !world.node(*target)?.is_up();
+                is_down.then_some(Self::Unanswered { key, value, peer: *target })?
+            }
             HappeningKind::Ended { request, outcome, .. } => {
                 let request = world.request(*request)?;
                 let Op::Put { key, value } = &request.op else { return None };
