@@ -55,7 +55,7 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     {
         let list = group_list.clone();
         use_effect_with(*group, move |group| {
-            group.iter().for_each(|&(_, at)| take_place(&list, at))
+            group.iter().for_each(|&(_, at)| take_place(&list, at));
         });
     }
     {
