@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { launch } from "./lib/browser.mjs";
-import { QUIET, panel, selectPeer, tool } from "./lib/page.mjs";
-import { serve } from "./lib/server.mjs";
+import { launch } from "../lib/browser.mjs";
+import { QUIET, panel, selectPeer, tool } from "../lib/page.mjs";
+import { serve } from "../lib/server.mjs";
 
 const TOOLS = ["Lessons", "Store", "Faults", "Rules", "Events", "Charts", "Your Raft"];
 
