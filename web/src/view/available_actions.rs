@@ -418,6 +418,28 @@ mod tests {
     }
 
     #[test]
+    fn two_clients_write_at_the_same_time() {
+        let (mut world, _) = cluster_with_leader();
+        for label in ["Write a key", "Let another client write"] {
+            let actions = of_client(&world, Lang::En);
+            apply(&mut world, &actions, label);
+        }
+        assert_eq!(world.requests().map(|request| request.client).collect::<Vec<_>>(), [0, 1]);
+    }
+
+    #[test]
+    fn links_that_were_cut_one_by_one_are_healed_at_once() {
+        let (mut world, _) = cluster_with_leader();
+        let cut = |b| Command::Link { on: Links::Between { a: 1, b }, fault: LinkFault::Cut };
+        world.apply(cut(2)).unwrap();
+        assert_eq!(enabled(&of_link(&world, 1, 2, Lang::En))[0], "Mend 1 ⇄ 2");
+        world.apply(cut(3)).unwrap();
+        let actions = of_link(&world, 1, 2, Lang::En);
+        apply(&mut world, &actions, "Heal the network");
+        assert!(world.is_connected(1, 2) && world.is_connected(3, 1));
+    }
+
+    #[test]
     fn leadership_is_handed_over() {
         let (mut world, before) = cluster_with_leader();
         let id = before % 5 + 1;
