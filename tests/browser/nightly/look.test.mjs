@@ -198,6 +198,8 @@ test("while the page is hidden, or the machine sleeps, virtual time stands still
     };
     const measure = async (gap) => {
       await frame();
+      // After a slow frame, yew leaves work to a timer. That work belongs to the time before the gap.
+      await new Promise((resolve) => setTimeout(resolve));
       const before = window.raft.state().now_us;
       gap();
       await frame();
