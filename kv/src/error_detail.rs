@@ -86,7 +86,7 @@ impl Error {
     }
 
     /// The error that [`to_pb`](Self::to_pb) was made from. A region in it has only its id and its
-    /// keys. None if the answer holds nothing but a text with values in it.
+    /// keys. None for errors such as `TooLarge`, whose values stand only in the text.
     pub fn from_pb(error: &errorpb::Error) -> Option<Self> {
         let has_text = |known: &Self| known.to_string() == error.message;
         Some(if let Some(other) = &error.not_leader {

@@ -51,7 +51,7 @@ pub(super) fn Notices(props: &NoticesProps) -> Html {
             let notice = notice.clone();
             props.on_dismiss.reform(move |_: MouseEvent| notice.clone())
         };
-        // It comes with every run that one tries, and must leave a phone room for the ring.
+        // This notice is frequent. On a phone it takes one row, to leave room for the ring.
         let is_brief = matches!(notice.kind, NoticeKind::RunInMemory);
         html! {
             <div class={classes!("notice", is_brief.then_some("brief"))} role="alert">

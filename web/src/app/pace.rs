@@ -5,7 +5,7 @@
 
 use raft_sim::World;
 
-/// The logs are calm again this long after they grew.
+/// The time in which the growths of the logs are counted.
 const CALM_MS: f64 = 400.0;
 /// The logs are busy if they grow this often within [`CALM_MS`]. An election and the writes that
 /// waited for it must not be enough.

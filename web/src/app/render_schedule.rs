@@ -24,7 +24,7 @@ const ROUND: [Part; 6] =
     [Part::Logs, Part::Player, Part::Words, Part::Logs, Part::Player, Part::Context];
 
 impl Part {
-    /// How long it stays as it is while the page is busy.
+    /// The shortest time between two turns of this part while the page is busy.
     fn rest_ms(self) -> f64 {
         if self == Self::Player { 90.0 } else { 390.0 }
     }

@@ -220,9 +220,11 @@ pub(crate) fn of_message_at(
     let mut actions = ActionList::new(ActionGroup::Message);
     let fault = |fault| vec![Command::Flight { id: flight.id, fault }];
     let to = |at_us| fault(FlightFault::Move { at_us });
-    let copy = FlightFault::Duplicate { delay_us: COPY_DELAY_US };
-    for what in [FlightFault::Drop, FlightFault::Hold, FlightFault::Release, copy] {
-        if what.applies(flight.held) {
+    actions.add(true, FlightFault::Drop.verb(lang.into()), fault(FlightFault::Drop));
+    for &what in FlightFault::ALL {
+        // "Drop" comes first. "Earlier" and "Later" move a message.
+        let has_own_place = matches!(what, FlightFault::Drop | FlightFault::Move { .. });
+        if what.applies(flight.held) && !has_own_place {
             actions.add(true, what.verb(lang.into()), fault(what));
         }
     }

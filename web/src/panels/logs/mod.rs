@@ -139,7 +139,7 @@ fn legend(view: &LogView, lang: Lang) -> Html {
     let replaced = replaced.clone().any(|cell| cell.conflict.is_some());
     html! {
         <p class="legend">
-            // There is room for three.
+            // The header has room for three items, so the conflict takes the place of the term.
             if !replaced { <i class="term" aria-hidden="true">{ 1 }</i>{ lang.legend_term() } }
             <i class="cell stored" />{ lang.legend_stored() }
             <i class="cell committed end" />{ lang.legend_committed() }
@@ -197,7 +197,8 @@ fn Grid(props: &GridProps) -> Html {
     };
     html! {
         <div
-            class={classes!("grid", class, is_blank.then_some("blank"))} role="grid" aria-label={lang.log_label()} ref={grid}
+            class={classes!("grid", class, is_blank.then_some("blank"))}
+            role="grid" aria-label={lang.log_label()} ref={grid}
             onclick={select} onkeydown={Callback::from(|event| move_focus(&event))}
         >
             <div class="row indices" role="row">
