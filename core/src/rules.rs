@@ -141,6 +141,18 @@ impl Default for Rules {
 #[derive(Clone, Debug, Default)]
 pub struct RuleBook(Option<Arc<Rules>>);
 
+impl RuleBook {
+    /// Calls `decide` with the rules. The compiler makes a second copy of it for the paper's rules,
+    /// and inlines them there. For decisions that every message needs.
+    #[inline(always)]
+    pub(crate) fn with<R>(&self, decide: impl FnOnce(&Rules) -> R) -> R {
+        match &self.0 {
+            None => decide(&PAPER),
+            Some(rules) => decide(rules),
+        }
+    }
+}
+
 impl Deref for RuleBook {
     type Target = Rules;
 

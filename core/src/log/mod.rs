@@ -15,6 +15,9 @@ mod unstable;
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
+use core::mem;
+
+use bytes::Bytes;
 
 pub use self::unstable::Persisted;
 pub(crate) use self::unstable::Rewrite;
@@ -161,6 +164,7 @@ impl<S: Storage> RaftLog<S> {
     /// # Errors
     /// - [`StorageError::Compacted`] for earlier entries
     /// - [`StorageError::Unavailable`] after the last entry
+    #[inline(always)]
     pub fn term(&self, index: u64) -> Result<u64, StorageError> {
         if index >= self.unstable.offset() {
             return self.unstable.term(index).ok_or(StorageError::Unavailable);
@@ -183,12 +187,16 @@ impl<S: Storage> RaftLog<S> {
     /// # Errors
     /// - [`StorageError::Compacted`] before the first index
     /// - [`StorageError::Unavailable`] after the last index
+    #[inline(always)]
     pub fn slice(&self, low: u64, high: u64, max_size: u64) -> Result<Vec<Entry>, StorageError> {
         if low >= self.unstable.offset() && high <= self.last_index() + 1 {
             // This is the usual case: a follower that keeps up needs only entries that are still in
             // memory.
             let found = self.unstable.slice(low, high);
-            return Ok(found[..count_within(found, max_size)].to_vec());
+            let found = &found[..count_within(found, max_size)];
+            let mut entries = Vec::with_capacity(found.len());
+            copy_entries(found, &mut entries);
+            return Ok(entries);
         }
         let mut entries = Vec::new();
         self.append_slice(low, high, max_size, &mut entries)?;
@@ -283,7 +291,19 @@ impl<S: Storage> RaftLog<S> {
         &mut self,
         previous: EntryId,
         leader_commit: u64,
-        entries: Vec<Entry>,
+        mut entries: Vec<Entry>,
+        rules: &Rules,
+    ) -> Result<Option<Appended>> {
+        self.maybe_append_from(previous, leader_commit, &mut entries, rules)
+    }
+
+    /// Like [`maybe_append`](Self::maybe_append). It takes the entries only if it needs them.
+    #[inline(always)]
+    pub(crate) fn maybe_append_from(
+        &mut self,
+        previous: EntryId,
+        leader_commit: u64,
+        entries: &mut Vec<Entry>,
         rules: &Rules,
     ) -> Result<Option<Appended>> {
         if !(rules.log_matches)(previous, self.known_term(previous.index)?) {
@@ -291,10 +311,12 @@ impl<S: Storage> RaftLog<S> {
         }
         let last = previous.index + entries.len() as u64;
         let mut appended = Appended { last, ..Appended::default() };
-        if entries.first().is_none_or(|first| first.index > self.last_index()) {
-            self.unstable.append(entries);
-        } else {
-            (appended.conflict, appended.rewrite) = self.merge(entries, rules)?;
+        match entries.first() {
+            None => {}
+            Some(first) if first.index > self.last_index() => self.unstable.append(entries),
+            Some(_) => {
+                (appended.conflict, appended.rewrite) = self.merge(mem::take(entries), rules)?
+            }
         }
         self.commit_to((rules.follower_commit)(self.committed, leader_commit, last));
         Ok(Some(appended))
@@ -319,6 +341,7 @@ impl<S: Storage> RaftLog<S> {
     ///
     /// # Errors
     /// Returns an error if the storage cannot be read.
+    #[inline(always)]
     pub(crate) fn known_term(&self, index: u64) -> Result<Option<u64>, StorageError> {
         match self.term(index) {
             Ok(term) => Ok(Some(term)),
@@ -376,7 +399,9 @@ impl<S: Storage> RaftLog<S> {
     /// Increases the commit index. A lower index is ignored, and an index beyond the log is reduced
     /// to the last index.
     pub(crate) fn commit_to(&mut self, index: u64) {
-        self.committed = self.committed.max(index.min(self.last_index()));
+        if index > self.committed {
+            self.committed = self.committed.max(index.min(self.last_index()));
+        }
     }
 
     /// Commits all entries up to `id` if the log contains it. Returns true if the commit index
@@ -438,14 +463,16 @@ impl<S: Storage> RaftLog<S> {
         self.unstable.has_unoffered()
     }
 
-    /// Hands out the data that must be written. The same data is handed out only once.
-    pub(crate) fn offer(&mut self, entries: &mut Vec<Entry>) -> Option<Box<Snapshot>> {
-        // A peer keeps this vector, so it must not grow beyond its needs.
-        entries.reserve_exact(self.unstable.unoffered().len());
-        entries.extend_from_slice(self.unstable.unoffered());
-        let snapshot = self.unstable.unoffered_snapshot().cloned().map(Box::new);
-        self.unstable.offer_all();
-        snapshot
+    /// Hands out the entries that must be written. Each is handed out only once.
+    #[inline]
+    pub(crate) fn offer_entries(&mut self, entries: &mut Vec<Entry>) {
+        copy_entries(self.unstable.offer_entries(), entries);
+    }
+
+    /// Hands out a snapshot that must be written. It is handed out only once.
+    #[inline]
+    pub(crate) fn offer_snapshot(&mut self) -> Option<Box<Snapshot>> {
+        self.unstable.offer_snapshot()
     }
 
     /// Makes the log hand out all data again that is not known to be on disk.
@@ -468,7 +495,8 @@ impl<S: Storage> RaftLog<S> {
     /// Returns true if the next `Ready` would contain entries to apply. A received snapshot is
     /// applied first, without other entries.
     pub(crate) fn has_next_committed(&self, unstable: bool) -> bool {
-        self.applicable(unstable) > self.applying
+        self.committed > self.applying
+            && (unstable || self.stabled() > self.applying)
             && !self.applying_paused
             && self.unstable.snapshot().is_none()
     }
@@ -487,23 +515,30 @@ impl<S: Storage> RaftLog<S> {
         Ok(entries)
     }
 
-    /// Takes committed entries that were not handed out yet. The caller must then call
-    /// [`applying`](Self::applying).
+    /// Hands out the next committed entries into the empty vector `entries`. Returns their size.
     ///
     /// # Errors
     /// Returns an error if the storage cannot be read. No entries are lost.
+    #[inline(always)]
     pub(crate) fn take_next_committed(
         &mut self,
         unstable: bool,
         entries: &mut Vec<Entry>,
-    ) -> Result<(), StorageError> {
+    ) -> Result<u64, StorageError> {
         debug_assert!(self.has_next_committed(unstable));
-        let max_size = self.max_applying_size.saturating_sub(self.applying_size);
+        let room = self.max_applying_size.saturating_sub(self.applying_size);
         let (low, high) = (self.applying + 1, self.applicable(unstable) + 1);
-        if self.unstable.take_all_settled(low, high, max_size, entries) {
-            return Ok(());
+        match self.unstable.take_all_settled(low, high, room, entries) {
+            // The usual case needs no look at the entries. See `applying_bytes`.
+            Some(most) if unstable && most < room => {
+                self.applying = high - 1;
+                self.applying_size += most;
+                return Ok(most);
+            }
+            Some(_) => {}
+            None => self.take_slice(low, high, room, entries)?,
         }
-        self.take_slice(low, high, max_size, entries)
+        Ok(self.applying(entries, unstable))
     }
 
     /// Like [`append_slice`](Self::append_slice), but settled entries are moved and not read.
@@ -538,6 +573,7 @@ impl<S: Storage> RaftLog<S> {
     }
 
     /// Handles entries that were handed out to be applied. Returns their size.
+    #[inline(never)]
     pub(crate) fn applying(&mut self, entries: &[Entry], unstable: bool) -> u64 {
         let Some(last) = entries.last() else {
             return 0;
@@ -553,6 +589,22 @@ impl<S: Storage> RaftLog<S> {
         self.applying_paused =
             self.applying_size >= self.max_applying_size || last.index < self.applicable(unstable);
         size
+    }
+}
+
+/// Appends copies of `from` to `to`. Most entries have no context, and a clone of empty `Bytes`
+/// would still cost an indirect call.
+#[inline(always)]
+fn copy_entries(from: &[Entry], to: &mut Vec<Entry>) {
+    // A peer may keep this vector, so it must not grow beyond its needs.
+    to.reserve_exact(from.len());
+    for entry in from {
+        let data = entry.data.clone();
+        if entry.context.is_empty() {
+            to.push(Entry { data, context: Bytes::new(), ..*entry });
+        } else {
+            to.push(Entry { data, context: entry.context.clone(), ..*entry });
+        }
     }
 }
 

@@ -118,25 +118,24 @@ impl Unstable {
         self.entries.get(from..to).unwrap_or(&[])
     }
 
-    /// Entries that the next `Ready` must write.
-    pub(crate) fn unoffered(&self) -> &[Entry] {
-        self.entries.get(self.offered..).unwrap_or(&[])
-    }
-
     /// Returns true if the next `Ready` must write something.
     pub(crate) fn has_unoffered(&self) -> bool {
-        self.offered < self.entries.len() || self.unoffered_snapshot().is_some()
+        self.offered < self.entries.len() || self.snapshot.is_some() && !self.snapshot_offered
     }
 
-    /// The snapshot that the next `Ready` must write.
-    pub(crate) fn unoffered_snapshot(&self) -> Option<&Snapshot> {
-        self.snapshot.as_deref().filter(|_| !self.snapshot_offered)
+    /// Returns the entries that were not handed out, and marks them as handed out.
+    #[inline]
+    pub(crate) fn offer_entries(&mut self) -> &[Entry] {
+        let offered = core::mem::replace(&mut self.offered, self.entries.len());
+        self.entries.get(offered..).unwrap_or(&[])
     }
 
-    /// Marks everything as handed out.
-    pub(crate) fn offer_all(&mut self) {
-        self.offered = self.entries.len();
-        self.snapshot_offered = self.snapshot.is_some();
+    /// Returns the snapshot if it was not handed out, and marks it as handed out.
+    #[inline]
+    pub(crate) fn offer_snapshot(&mut self) -> Option<Box<Snapshot>> {
+        let snapshot = self.snapshot.as_ref().filter(|_| !self.snapshot_offered)?;
+        self.snapshot_offered = true;
+        Some(snapshot.clone())
     }
 
     /// Marks everything as not handed out.
@@ -147,7 +146,7 @@ impl Unstable {
 
     /// Handles the confirmation that the entries up to `id` are on disk. It is ignored if `id` was
     /// replaced during the write. The new entry will then overwrite the one on disk.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn stable_to(&mut self, id: EntryId, applying: u64) -> Persisted {
         let Some(position) = self.position(id.index) else {
             let of_snapshot = self.snapshot_id().is_some_and(|own| own.index == id.index);
@@ -168,7 +167,7 @@ impl Unstable {
 
     /// Moves those of the first `count` entries to `settled` that were not handed out to be
     /// applied.
-    #[inline]
+    #[inline(always)]
     fn settle(&mut self, count: usize, applying: u64) {
         if self.settled.is_empty() && count == self.entries.len() && applying < self.offset {
             core::mem::swap(&mut self.settled, &mut self.entries);
@@ -199,7 +198,8 @@ impl Unstable {
     }
 
     /// Moves all settled entries to the empty vector `entries`, if they are the entries `low..high`
-    /// and certainly fit into `max_size` bytes. Returns true if they were moved.
+    /// and certainly fit into `max_size` bytes. Returns the [`bound`] of their size if they were
+    /// moved.
     #[inline]
     pub(crate) fn take_all_settled(
         &mut self,
@@ -207,16 +207,16 @@ impl Unstable {
         high: u64,
         max_size: u64,
         entries: &mut Vec<Entry>,
-    ) -> bool {
-        let fits = self.settled.first().is_some_and(|first| first.index == low)
+    ) -> Option<u64> {
+        let fits = self.settled.first()?.index == low
             && self.settled.len() as u64 == high - low
             && self.settled_bytes <= max_size;
-        if fits {
-            core::mem::swap(entries, &mut self.settled);
-            self.settled_bytes = 0;
-            self.settled.shrink_to(64);
+        if !fits {
+            return None;
         }
-        fits
+        core::mem::swap(entries, &mut self.settled);
+        self.settled.shrink_to(64);
+        Some(core::mem::take(&mut self.settled_bytes))
     }
 
     /// Moves settled entries from `low..high` to `entries`, limited to `max_size` bytes. At least
@@ -275,20 +275,20 @@ impl Unstable {
         self.entries.push(entry);
     }
 
-    /// Appends entries that follow the last one.
-    #[inline]
-    pub(crate) fn append(&mut self, mut entries: Vec<Entry>) {
+    /// Appends entries that follow the last one, and leaves `entries` empty.
+    #[inline(always)]
+    pub(crate) fn append(&mut self, entries: &mut Vec<Entry>) {
         let Some(first) = entries.first() else { return };
         debug_assert_eq!(first.index, self.last_index() + 1);
         if self.entries.is_empty() {
-            self.entries = entries;
+            core::mem::swap(&mut self.entries, entries);
         } else {
-            self.entries.append(&mut entries);
+            self.entries.append(entries);
         }
     }
 
     /// Appends entries and replaces all entries from their first index on.
-    pub(crate) fn truncate_and_append(&mut self, entries: Vec<Entry>) -> Rewrite {
+    pub(crate) fn truncate_and_append(&mut self, mut entries: Vec<Entry>) -> Rewrite {
         let Some(first) = entries.first().map(|entry| entry.index) else {
             return Rewrite::None;
         };
@@ -305,7 +305,7 @@ impl Unstable {
             Rewrite::Truncated(first)
         };
         self.offered = self.offered.min(self.entries.len());
-        self.append(entries);
+        self.append(&mut entries);
         rewrite
     }
 }
@@ -331,18 +331,17 @@ mod tests {
     #[test]
     fn entries_are_offered_once_until_they_are_replaced() {
         let mut log = unstable(&[1, 1, 1], 5);
-        assert_eq!(log.unoffered().len(), 3);
-        log.offer_all();
-        assert_eq!(log.unoffered(), []);
+        assert_eq!(log.offer_entries().len(), 3);
+        assert_eq!(log.offer_entries(), []);
         log.truncate_and_append([entry(2, 6)].to_vec());
-        assert_eq!(log.unoffered(), [entry(2, 6)]);
+        assert_eq!(log.offer_entries(), [entry(2, 6)]);
         assert_eq!(log.entries(), [entry(1, 5), entry(2, 6)]);
     }
 
     #[test]
     fn persistence_of_a_replaced_entry_counts_for_nothing() {
         let mut log = unstable(&[1, 1], 5);
-        log.offer_all();
+        log.offer_entries();
         log.truncate_and_append([entry(2, 6)].to_vec());
         log.stable_to(EntryId::new(1, 6), 0);
         assert_eq!(log.offset(), 5);
@@ -361,14 +360,13 @@ mod tests {
     #[test]
     fn a_snapshot_replaces_everything_and_knows_its_own_term() {
         let mut log = unstable(&[1, 1], 5);
-        log.offer_all();
+        log.offer_entries();
         log.restore(snapshot(3, 9));
         assert_eq!((log.offset(), log.last_index()), (10, 9));
         assert_eq!(log.snapshot_id(), Some(EntryId::new(3, 9)));
         assert_eq!(log.term(8), None);
-        assert!(log.unoffered_snapshot().is_some());
-        log.offer_all();
-        assert!(log.unoffered_snapshot().is_none());
+        assert!(log.offer_snapshot().is_some());
+        assert!(log.offer_snapshot().is_none());
         log.stable_snapshot_to(8);
         assert!(log.snapshot().is_some());
         log.stable_snapshot_to(9);
@@ -404,9 +402,9 @@ mod tests {
         log.stable_to(EntryId::new(1, 6), 4);
         let mut out = Vec::new();
         for (low, high, max_size) in [(5, 6, 999), (5, 8, 999), (4, 6, 999), (5, 7, 1)] {
-            assert!(!log.take_all_settled(low, high, max_size, &mut out));
+            assert_eq!(log.take_all_settled(low, high, max_size, &mut out), None);
         }
-        assert!(log.take_all_settled(5, 7, 999, &mut out));
+        assert_eq!(log.take_all_settled(5, 7, 999, &mut out), Some(bound(&out)));
         assert_eq!(out, [entry(1, 5), entry(1, 6)]);
     }
 

@@ -42,10 +42,9 @@ impl Majority {
     }
 
     /// Returns true if `id` is in the set.
+    #[inline]
     pub fn contains(&self, id: u64) -> bool {
-        // For so few ids a plain loop is faster than a binary search, and than `slice::contains`.
-        const FEW: usize = 16;
-        if self.len() <= FEW { self.iter().any(|own| own == id) } else { self.search(id).is_ok() }
+        position_of(id, &self.0, |&id| id).is_some()
     }
 
     /// The position of `id`, or the position where it would be inserted.
@@ -80,31 +79,8 @@ impl Majority {
     /// The highest index that more than half of the voters have. `held` returns the index of each
     /// voter. The result is 0 if there is no such index, and [`u64::MAX`] if the set is empty.
     pub fn committed_index(&self, held: impl Fn(u64) -> Option<u64>, rules: &Rules) -> u64 {
-        self.highest_common(|id| held(id).unwrap_or(0), &mut core::iter::empty(), rules)
-    }
-
-    /// The highest number that a quorum has reached. `reached` returns the number of each voter and
-    /// is called in the order of the ids. `others` contains the members that are not in this set.
-    pub(crate) fn highest_common(
-        &self,
-        reached: impl FnMut(u64) -> u64,
-        others: &mut dyn Iterator<Item = NonVoterProgress>,
-        rules: &Rules,
-    ) -> u64 {
-        // Enough for all usual clusters. A larger one needs a vector on the heap.
-        const SMALL: usize = 11;
-        let voters = self.len();
-        if voters == 0 {
-            return u64::MAX;
-        }
-        let quorum = (rules.quorum)(voters);
-        if voters > SMALL {
-            let mut numbers: Vec<u64> = self.iter().map(reached).collect();
-            return (rules.common_index)(quorum, &mut numbers, others);
-        }
-        let mut numbers = [0; SMALL];
-        numbers.iter_mut().zip(self.iter().map(reached)).for_each(|(slot, number)| *slot = number);
-        (rules.common_index)(quorum, &mut numbers[..voters], others)
+        let numbers = self.iter().map(|id| held(id).unwrap_or(0));
+        highest_common(numbers, &mut core::iter::empty(), rules)
     }
 
     /// The result of an election. `vote` returns the answer of each voter.
@@ -126,6 +102,43 @@ impl Majority {
         answers.for_each(|yes| *if yes { &mut granted } else { &mut refused } += 1);
         (rules.tally)(granted, refused, (rules.quorum)(self.len()), self.len())
     }
+}
+
+/// The highest number that a quorum has reached. `reached` contains the number of each voter, and
+/// `others` the members that do not vote.
+#[inline(always)]
+pub(crate) fn highest_common(
+    reached: impl ExactSizeIterator<Item = u64>,
+    others: &mut dyn Iterator<Item = NonVoterProgress>,
+    rules: &Rules,
+) -> u64 {
+    // Enough for all usual clusters. A larger one needs a vector on the heap.
+    const SMALL: usize = 11;
+    let voters = reached.len();
+    if voters == 0 {
+        return u64::MAX;
+    }
+    let quorum = (rules.quorum)(voters);
+    if voters > SMALL {
+        return (rules.common_index)(quorum, &mut reached.collect::<Vec<_>>(), others);
+    }
+    let mut numbers = [0; SMALL];
+    numbers.iter_mut().zip(reached).for_each(|(slot, number)| *slot = number);
+    (rules.common_index)(quorum, &mut numbers[..voters], others)
+}
+
+/// The position of `id` among items that are sorted by id. The ids of a cluster are usually
+/// consecutive, and then the first guess is right.
+#[inline(always)]
+pub(crate) fn position_of<M>(id: u64, sorted: &[M], id_of: impl Fn(&M) -> u64) -> Option<usize> {
+    let guess = usize::try_from(id.wrapping_sub(id_of(sorted.first()?))).ok();
+    let is_right = |&guess: &usize| sorted.get(guess).is_some_and(|item| id_of(item) == id);
+    guess.filter(is_right).or_else(|| search_by_id(id, sorted, id_of))
+}
+
+#[cold]
+fn search_by_id<M>(id: u64, sorted: &[M], id_of: impl Fn(&M) -> u64) -> Option<usize> {
+    sorted.binary_search_by_key(&id, id_of).ok()
 }
 
 impl IntoIterator for Majority {
@@ -174,6 +187,7 @@ impl JointConfig {
     }
 
     /// Returns true if `id` is a voter in one of the halves.
+    #[inline]
     pub fn contains(&self, id: u64) -> bool {
         self.incoming.contains(id) || self.outgoing.contains(id)
     }

@@ -1,6 +1,7 @@
 //! Heartbeats and their answers (5.2).
 
 use super::Raft;
+use super::persist::push_sparingly;
 use crate::EntryId;
 use crate::error::Result;
 use crate::outcome::{Ignored, Outcome};
@@ -34,16 +35,19 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
                 continue;
             }
             let commit = (self.rules.heartbeat_commit)(committed, progress.matched);
-            self.msgs.push(Message {
-                msg_type: MessageType::MsgHeartbeat.into(),
-                to,
-                from: self.id,
-                term: self.term,
-                commit,
-                context: context.clone(),
-                reject: self.lacks_quorum,
-                ..Message::default()
-            });
+            push_sparingly(
+                &mut self.msgs,
+                Message {
+                    msg_type: MessageType::MsgHeartbeat.into(),
+                    to,
+                    from: self.id,
+                    term: self.term,
+                    commit,
+                    context: context.clone(),
+                    reject: self.lacks_quorum,
+                    ..Message::default()
+                },
+            );
             // In etcd a heartbeat may lower the commit index that an append has already sent.
             progress.sent_commit = if eager { commit } else { progress.sent_commit.max(commit) };
         }

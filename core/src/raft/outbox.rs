@@ -9,6 +9,7 @@
 use alloc::vec::Vec;
 
 use super::Raft;
+use super::persist::push_sparingly;
 use crate::error::{Result, StorageError};
 use crate::proto::eraftpb::{Message, MessageType};
 use crate::storage::Storage;
@@ -104,7 +105,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
                 && to != self.id
                 && progress.wants_append(last, committed)
             {
-                if !self.send_append(to, true)? {
+                if !self.send_append_at(position, true)? {
                     break;
                 }
             }
@@ -112,18 +113,19 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(())
     }
 
-    /// Sends non-empty appends until the window of `to` is full, if appends are eager.
-    pub(super) fn fill_window(&mut self, to: u64) -> Result<()> {
-        while self.settings.eager && self.send_append(to, false)? {}
-        Ok(())
-    }
-
     /// Sends one append to `to`, or a snapshot if the entries are no longer in the log. An empty
     /// append is sent only with `even_if_empty`. Returns false if nothing was sent, or if the append
     /// reached the end of the log.
     pub(super) fn send_append(&mut self, to: u64, even_if_empty: bool) -> Result<bool> {
-        let Some(progress) = self.tracker.get_mut(to).filter(|progress| !progress.is_paused())
-        else {
+        let position = self.tracker.position(to);
+        position.map_or(Ok(false), |position| self.send_append_at(position, even_if_empty))
+    }
+
+    /// Like [`send_append`](Self::send_append), for the member at `position`.
+    #[inline(always)]
+    fn send_append_at(&mut self, position: usize, even_if_empty: bool) -> Result<bool> {
+        let member = self.tracker.at_mut(position);
+        let Some((to, progress)) = member.filter(|(_, progress)| !progress.is_paused()) else {
             return Ok(false);
         };
         if progress.requested_snapshot > 0 {
@@ -153,17 +155,20 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         let bytes = entries.iter().map(|entry| entry.data.len() as u64).sum();
         let commit = self.log.committed();
         progress.sent_append(last_sent, bytes, commit);
-        self.msgs.push(Message {
-            msg_type: MessageType::MsgAppend.into(),
-            to,
-            from: self.id,
-            term: self.term,
-            log_term,
-            index: previous,
-            entries,
-            commit,
-            ..Message::default()
-        });
+        push_sparingly(
+            &mut self.msgs,
+            Message {
+                msg_type: MessageType::MsgAppend.into(),
+                to,
+                from: self.id,
+                term: self.term,
+                log_term,
+                index: previous,
+                entries,
+                commit,
+                ..Message::default()
+            },
+        );
         if progress.is_in_doubt() {
             self.add_check(to);
         }

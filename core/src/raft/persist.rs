@@ -115,12 +115,14 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Sends an answer with this peer's term after all current data is on disk.
+    #[inline]
     pub(super) fn send_after_persist(&mut self, mut message: Message) {
         message.term = self.term;
         self.send_after_persist_with_own_term(message);
     }
 
     /// Sends an answer after all current data is on disk, and keeps its term.
+    #[inline(always)]
     pub(super) fn send_after_persist_with_own_term(&mut self, mut message: Message) {
         message.from = self.id;
         if self.settings.async_persist {
@@ -191,6 +193,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     /// Handles all confirmations that wait for `Ready` `number`, without `async_persist`. An error
     /// does not stop the remaining ones. Returns the first error.
+    #[inline(always)]
     pub(crate) fn confirm_ready(&mut self, number: u64) -> Result<()> {
         if let Err(error) = self.confirm_until_error(number) {
             self.confirm_rest(number);
@@ -200,24 +203,42 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Each confirmation is removed before it is handled, so another call continues after an error.
+    #[inline(always)]
     fn confirm_until_error(&mut self, number: u64) -> Result<()> {
+        if !self.confirmations.is_empty() {
+            self.confirm_queued(number)?;
+        }
+        if number < self.last_ready {
+            return Ok(());
+        }
+        if self.latest_write.is_some()
+            && let Some(write) = self.latest_write.take()
+        {
+            self.written(write)?;
+        }
+        if let Some(batch) = self.latest_batch {
+            self.latest_batch = None;
+            self.batch_applied(batch)?;
+        }
+        Ok(())
+    }
+
+    #[inline(never)]
+    fn confirm_queued(&mut self, number: u64) -> Result<()> {
         while let Some((at, confirmation)) =
             self.confirmations.pop_front_if(|(at, _)| *at <= number)
         {
             match confirmation {
+                PersistConfirmation::Append { term, index } => {
+                    self.own_append_persisted(term, index)?;
+                }
                 PersistConfirmation::Applied { size, .. } if at < number => {
                     self.return_unapplied(size);
                 }
                 confirmation => _ = self.receive(confirmation)?,
             }
         }
-        if number < self.last_ready {
-            return Ok(());
-        }
-        if let Some(write) = self.latest_write.take() {
-            self.written(write)?;
-        }
-        self.latest_batch.take().map_or(Ok(()), |batch| self.batch_applied(batch))
+        Ok(())
     }
 
     #[cold]
@@ -244,17 +265,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     pub(crate) fn receive(&mut self, confirmation: PersistConfirmation) -> Result<Outcome> {
         self.quiet = false;
         match confirmation {
-            PersistConfirmation::Append { term, index } => {
-                if term < self.term {
-                    return Ok(self.ignore_late_confirmation(MessageType::MsgAppendResponse, term));
-                }
-                if self.role != StateRole::Leader {
-                    let kind = MessageType::MsgAppendResponse;
-                    let reason = Ignored::NotForRole { kind, role: self.role };
-                    return Ok(self.ignore(self.id, reason));
-                }
-                self.acknowledged(self.id, index)
-            }
+            PersistConfirmation::Append { term, index } => self.own_append_persisted(term, index),
             PersistConfirmation::Vote { ballot, term } => self.own_vote_persisted(ballot, term),
             PersistConfirmation::Stored { term, last, snapshot } => {
                 self.written(Write { term, last, snapshot }).map(|()| Outcome::Handled)
@@ -263,6 +274,20 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
                 self.batch_applied(Batch { index, size, payload }).map(|()| Outcome::Handled)
             }
         }
+    }
+
+    /// Handles the confirmation that the entries which this peer appended as the leader of `term`
+    /// are on disk up to `index`.
+    #[inline(always)]
+    fn own_append_persisted(&mut self, term: u64, index: u64) -> Result<Outcome> {
+        let kind = MessageType::MsgAppendResponse;
+        if term < self.term {
+            return Ok(self.ignore_late_confirmation(kind, term));
+        }
+        if self.role != StateRole::Leader {
+            return Ok(self.not_for_role(kind, self.id));
+        }
+        self.acknowledged(self.id, index)
     }
 
     /// Handles the confirmation that `write` is on disk.
@@ -305,7 +330,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// already be replacing these entries in a write that is not complete. A read from the disk
     /// could then return the older entries, so the newer ones must stay in memory (etcd issue
     /// 12881).
-    #[inline(never)]
+    #[inline(always)]
     fn stored(&mut self, term: u64, last: EntryId) {
         if term < self.term {
             let own = self.term;
@@ -385,7 +410,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         let before = self.log.applied();
         self.log.applied_batch(index, size);
         self.check_members(before, index);
-        if index >= self.first_own {
+        if payload > 0 && index >= self.first_own {
             self.uncommitted_size = self.uncommitted_size.saturating_sub(payload);
         }
         self.maybe_auto_leave()
@@ -404,17 +429,17 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 }
 
-/// Pushes `message`, and gives a new outbox room for only this one. A follower rarely has more in
-/// one `Ready`. The usual room for four would be a quarter of the memory of a group.
-#[inline]
-fn push_sparingly(outbox: &mut Vec<Message>, message: Message) {
-    if outbox.capacity() == 0 {
-        room_for_one(outbox);
+/// Pushes `message`, and gives a new outbox room for only two. A peer of three rarely has more in
+/// one `Ready`, and the usual room for four would be a fifth of the memory of a group.
+#[inline(always)]
+pub(super) fn push_sparingly(outbox: &mut Vec<Message>, message: Message) {
+    if outbox.len() == outbox.capacity() {
+        make_room(outbox);
     }
     outbox.push(message);
 }
 
 #[cold]
-fn room_for_one(outbox: &mut Vec<Message>) {
-    outbox.reserve_exact(1);
+fn make_room(outbox: &mut Vec<Message>) {
+    outbox.reserve_exact(outbox.len().max(2));
 }

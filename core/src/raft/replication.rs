@@ -59,6 +59,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.proposal_appended()
     }
 
+    #[inline]
     fn proposal_obstacle(&self, empty: bool) -> Option<DropReason> {
         match self.role {
             _ if empty => Some(DropReason::Empty),
@@ -199,10 +200,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// index from the next append.
     pub(super) fn maybe_commit(&mut self) -> bool {
         let from = self.log.committed();
-        let quorum_index = self.tracker.quorum_of(
-            self.id,
-            |_, progress| progress.matched_for_commit(),
-            &self.rules,
+        let quorum_index = self.rules.with(
+            #[inline(always)]
+            |rules| self.tracker.quorum_of(self.id, |_, peer| peer.matched_for_commit(), rules),
         );
         let mut check =
             CommitCheck { committed: from, quorum_index, quorum_term: None, term: self.term };
@@ -232,6 +232,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if to == from {
             return false;
         }
+        self.quiet = false;
         self.trace(|_| Event::Committed { from, to, by });
         self.release_postponed_reads();
         if self.settings.broadcast_commit {
@@ -249,6 +250,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Handles an append on a follower (AppendEntries).
+    #[inline(always)]
     pub(crate) fn handle_append(&mut self, message: &mut Message) -> Result<Outcome> {
         if self.requested_snapshot > 0 {
             let requested = self.requested_snapshot;
@@ -266,14 +268,22 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         {
             return self.request_members(from, previous);
         }
-        let entries = core::mem::take(&mut message.entries);
-        let appended = self.log.maybe_append(previous, message.commit, entries, &self.rules)?;
-        let Some(appended) = appended else {
+        let (commit, entries) = (message.commit, &mut message.entries);
+        let accepted = self.rules.with(
+            #[inline(always)]
+            |rules| {
+                let appended = self.log.maybe_append_from(previous, commit, entries, rules)?;
+                let last = self.log.last_index();
+                Ok::<_, Error>(
+                    appended.map(|new| (new, (rules.append_acknowledged)(new.last, last))),
+                )
+            },
+        )?;
+        let Some((appended, index)) = accepted else {
             let check_number = core::mem::take(&mut message.context);
             return self.reject_append(from, previous, check_number);
         };
-        self.trace_append(committed, message.commit, &appended);
-        let index = (self.rules.append_acknowledged)(appended.last, self.log.last_index());
+        self.trace_append(committed, commit, &appended);
         self.acknowledge_append(from, index);
         Ok(Outcome::Handled)
     }
@@ -287,7 +297,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.ignore(from, Ignored::StaleAppend { previous, committed })
     }
 
-    #[inline]
+    #[inline(always)]
     fn acknowledge_append(&mut self, to: u64, index: u64) {
         let commit = if self.settings.share_commit { self.log.committed() } else { 0 };
         let msg_type = MessageType::MsgAppendResponse.into();
@@ -339,18 +349,24 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(self.reject(Rejected::Append { previous, own_term }))
     }
 
+    #[inline(always)]
     pub(super) fn handle_append_response(&mut self, message: &Message) -> Result<Outcome> {
         let (from, last) = (message.from, self.log.last_index());
-        if !(self.rules.is_acknowledgement)(message.reject) {
+        if !self.rules.with(|rules| (rules.is_acknowledgement)(message.reject)) {
             return self.handle_rejection(message);
         }
         if message.index > last {
             return Err(Malformed::AckBeyondLog { index: message.index, last }.into());
         }
-        if message.commit <= self.log.committed() {
-            return self.acknowledged(from, message.index);
+        if message.commit > self.log.committed() {
+            return self.acknowledged_with_newer_commit(message);
         }
-        let outcome = self.acknowledged(from, message.index)?;
+        self.acknowledged(from, message.index)
+    }
+
+    #[cold]
+    fn acknowledged_with_newer_commit(&mut self, message: &Message) -> Result<Outcome> {
+        let outcome = self.acknowledged(message.from, message.index)?;
         self.learn_commit_of_follower(message)?;
         Ok(outcome)
     }
@@ -380,6 +396,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     #[cold]
     fn handle_rejection(&mut self, message: &Message) -> Result<Outcome> {
+        self.quiet = false;
         let (from, rejected) = (message.from, message.index);
         let Some(progress) = self.tracker.get_mut(from) else {
             return Ok(self.ignore(from, Ignored::NotMember(from)));
@@ -435,6 +452,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     /// Handles an acknowledgement of the log up to `index`. `from` may be the leader itself, after
     /// its own write.
+    #[inline(always)]
     pub(super) fn acknowledged(&mut self, from: u64, index: u64) -> Result<Outcome> {
         let Some(progress) = self.tracker.get_mut(from) else {
             return Ok(self.ignore(from, Ignored::NotMember(from)));
@@ -452,6 +470,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             let matched = progress.matched;
             return Ok(self.ignore(from, Ignored::StaleAcknowledgement { index, matched }));
         }
+        // The leader's own copy makes work only if it completes a quorum.
+        self.quiet &= from == self.id;
         if progress.state == ProgressState::Snapshot {
             self.resume_after_snapshot(from);
         } else {
@@ -459,16 +479,33 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
         self.trace(|_| Event::Acknowledged { from, index });
         // An index that is already committed cannot change the commit index.
-        if index > self.log.committed() && self.maybe_commit() {
-            self.send_if_eager()?;
-        } else if from != self.id {
-            self.send_commit(from)?;
+        let commits = index > self.log.committed() && self.maybe_commit();
+        if self.settings.eager {
+            self.send_after_acknowledgement(from, commits)?;
         }
-        if from != self.id {
-            self.fill_window(from)?;
+        if self.transferee.is_some() && from != self.id {
             self.continue_transfer(from);
         }
         Ok(Outcome::Handled)
+    }
+
+    /// Sends the eager appends that follow an acknowledgement of `from`: a new commit index to all,
+    /// or the known one to `from`, and then entries until its window is full.
+    #[inline(never)]
+    fn send_after_acknowledgement(&mut self, from: u64, commits: bool) -> Result<()> {
+        if commits {
+            self.send_if_eager()?;
+        }
+        if from == self.id {
+            return Ok(());
+        }
+        let committed = self.log.committed();
+        let lacks_commit = self.tracker.get(from).is_some_and(|to| to.can_bump_commit(committed));
+        if !commits && self.settings.broadcast_commit && lacks_commit {
+            self.send_append(from, true)?;
+        }
+        while self.send_append(from, false)? {}
+        Ok(())
     }
 
     /// Resumes replication if the follower has caught up with the beginning of the log, no matter
@@ -487,18 +524,6 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
                 progress.become_replicate();
             }
         }
-    }
-
-    /// Sends the commit index now, without waiting for the next heartbeat.
-    fn send_commit(&mut self, to: u64) -> Result<()> {
-        if !self.settings.eager || !self.settings.broadcast_commit {
-            return Ok(());
-        }
-        let committed = self.log.committed();
-        if self.tracker.get(to).is_some_and(|progress| progress.can_bump_commit(committed)) {
-            self.send_append(to, true)?;
-        }
-        Ok(())
     }
 
     /// Sends an event with the progress of a follower to the tracer.

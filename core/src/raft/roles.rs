@@ -144,6 +144,31 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
+    /// The number of ticks that can pass before a timer of this peer may fire.
+    pub fn idle_ticks(&self) -> u32 {
+        let election = |timeout: u32| timeout.saturating_sub(self.election_elapsed);
+        let until_due = if self.role == StateRole::Leader {
+            let heartbeat = self.settings.heartbeat_timeout.saturating_sub(self.heartbeat_elapsed);
+            heartbeat.min(election(self.settings.election_timeout))
+        } else if self.requested_snapshot > 0 {
+            0
+        } else {
+            election(self.randomized_election_timeout)
+        };
+        until_due.saturating_sub(1)
+    }
+
+    /// Lets at most `ticks` [idle ticks](Self::idle_ticks) pass at once. Returns their number.
+    pub(crate) fn skip_idle_ticks(&mut self, ticks: u32) -> u32 {
+        let idle = ticks.min(self.idle_ticks());
+        self.ticks = self.ticks.wrapping_add(idle.into());
+        self.election_elapsed += idle;
+        if self.role == StateRole::Leader {
+            self.heartbeat_elapsed += idle;
+        }
+        idle
+    }
+
     /// Advances the timers. Returns true if one of them may have fired.
     #[inline]
     fn count_tick(&mut self) -> bool {

@@ -36,11 +36,14 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Like [`step`](Self::step), for a message with a known type. The message is passed by
     /// reference, because moving it costs more than handling most messages. Its content may be
     /// taken.
+    #[inline(always)]
     pub(crate) fn step_kind(
         &mut self,
         kind: MessageType,
         message: &mut Message,
     ) -> Result<Outcome> {
+        // Half of all answers to appends are outdated and make no work, so their handlers decide.
+        self.quiet &= kind == MessageType::MsgAppendResponse;
         let refused_in_none = || kind == MessageType::MsgRequestPreVoteResponse;
         if (message.term != NONE || refused_in_none()) && !is_termless(kind) {
             if message.term > EntryId::LIMIT {
@@ -52,7 +55,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
                 check_entries(message)?;
             }
             let (own, theirs, reject) = (self.term, message.term, message.reject);
-            let verdict = (self.rules.compare_terms)(&TermCheck { own, theirs, kind, reject });
+            let verdict = self
+                .rules
+                .with(|rules| (rules.compare_terms)(&TermCheck { own, theirs, kind, reject }));
             if (verdict != TermVerdict::Current || ballot_of_request(kind).is_some())
                 && let Some(outcome) = self.settle_term(verdict, kind, message)?
             {
@@ -82,6 +87,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         kind: MessageType,
         message: &Message,
     ) -> Result<Option<Outcome>> {
+        self.quiet = false;
         let (own, theirs) = (self.term, message.term);
         match verdict {
             TermVerdict::Current => {
@@ -206,6 +212,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Handles an append, a heartbeat or a snapshot on a peer that is not the leader.
+    #[inline(always)]
     fn step_from_leader(&mut self, kind: MessageType, message: &mut Message) -> Result<Outcome> {
         if self.role != StateRole::Follower {
             if self.continues_pre_vote(kind, message) {

@@ -163,6 +163,24 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         self.raft.tick()
     }
 
+    /// Like `ticks` calls of [`tick`](Self::tick), but [idle ticks](Raft::idle_ticks) take no time.
+    ///
+    /// A process with many peers need not touch those without news. It lets a peer sleep for its
+    /// idle ticks, and gives it the ticks that have passed before it calls anything else.
+    ///
+    /// # Errors
+    /// See [`tick`](Self::tick). The remaining ticks do not pass then.
+    pub fn tick_many(&mut self, mut ticks: u32) -> Result<()> {
+        loop {
+            ticks -= self.raft.skip_idle_ticks(ticks);
+            if ticks == 0 {
+                return Ok(());
+            }
+            self.tick()?;
+            ticks -= 1;
+        }
+    }
+
     /// Starts a campaign without waiting for the election timer. If reads use leases, the peer
     /// first waits until its promise to the current leader has expired.
     ///
@@ -259,11 +277,36 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// # Errors
     /// Returns an error if the message is for another peer, or if no correct peer could have sent
     /// it. Such a message changes nothing. For other errors see [`Raft::step`].
-    // If this function were inlined, the message would be copied once more. For most messages the
-    // copy is a tenth of the total work.
-    #[inline(never)]
     pub fn step(&mut self, mut message: Message) -> Result<Outcome> {
-        let kind = message_type(&message)?;
+        self.step_from(&mut message)
+    }
+
+    /// Like [`step`](Self::step), without moving the message. The peer may take its entries, its
+    /// context and its snapshot.
+    ///
+    /// # Errors
+    /// See [`step`](Self::step).
+    #[inline(never)]
+    pub fn step_from(&mut self, message: &mut Message) -> Result<Outcome> {
+        use MessageType::{MsgAppend, MsgAppendResponse};
+        // These two types get copies of `step_as` without the tests that concern other types.
+        if message.msg_type == MsgAppend as i32 {
+            self.step_as(MsgAppend, message)
+        } else if message.msg_type == MsgAppendResponse as i32 {
+            self.step_as(MsgAppendResponse, message)
+        } else {
+            self.step_any(message)
+        }
+    }
+
+    #[inline(never)]
+    fn step_any(&mut self, message: &mut Message) -> Result<Outcome> {
+        self.step_as(message_type(message)?, message)
+    }
+
+    /// Checks the addresses and the term of a message of the type `kind`, and handles it.
+    #[inline(always)]
+    fn step_as(&mut self, kind: MessageType, message: &mut Message) -> Result<Outcome> {
         if is_local(kind) {
             return Err(Error::StepLocalMsg(kind));
         }
@@ -286,9 +329,9 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
             return Err(Error::StepPeerNotFound(from));
         }
         if kind == MessageType::MsgSnapshot {
-            check_snapshot(&message)?;
+            check_snapshot(message)?;
         }
-        self.raft_mut().step_kind(kind, &mut message)
+        self.raft.step_kind(kind, message)
     }
 
     /// Transfers the leadership to `transferee`, now or after it has caught up. Works on every peer

@@ -46,6 +46,36 @@ pub struct Ready {
     pub must_sync: bool,
 }
 
+impl Ready {
+    /// Removes all work and keeps the memory.
+    #[inline(always)]
+    fn clear(&mut self) {
+        (self.soft_state, self.hard_state, self.must_sync) = (None, None, false);
+        if self.snapshot.is_some() || self.read_states.len() + self.dropped_reads.len() > 0 {
+            self.snapshot = None;
+            self.read_states.clear();
+            self.dropped_reads.clear();
+        }
+        if !self.entries.is_empty() {
+            self.entries.clear();
+        }
+        self.committed_entries.clear();
+        self.messages.clear();
+    }
+}
+
+/// A peer keeps no vector with room for more items than this.
+const MAX_KEPT: usize = 256;
+
+/// Moves all items to the end of `to`. If `to` is empty, the vectors change places.
+#[inline]
+fn move_all<M>(from: &mut Vec<M>, to: &mut Vec<M>) {
+    if from.is_empty() {
+        return;
+    }
+    if to.is_empty() && to.capacity() <= MAX_KEPT { mem::swap(from, to) } else { to.append(from) }
+}
+
 /// The empty vectors of an earlier [`Ready`].
 #[derive(Clone, Debug, Default)]
 pub(super) struct Spare {
@@ -57,7 +87,6 @@ pub(super) struct Spare {
 /// Keeps the memory of `used` as the spare vector, unless it is unusually large.
 #[inline]
 fn keep<M>(spare: &mut Vec<M>, used: &mut Vec<M>) {
-    const MAX_KEPT: usize = 256;
     if used.capacity() > spare.capacity() && used.capacity() <= MAX_KEPT {
         used.clear();
         mem::swap(spare, used);
@@ -83,10 +112,10 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         let raft = &self.raft;
         !raft.msgs.is_empty()
             || !raft.late_msgs.is_empty()
-            || raft.confirmations.back().is_some_and(|(number, _)| *number > raft.last_ready)
-            || !raft.after_persist.is_empty()
             || raft.log.has_unoffered()
             || self.has_committed()
+            || raft.confirmations.back().is_some_and(|(number, _)| *number > raft.last_ready)
+            || !raft.after_persist.is_empty()
             || !raft.read_states.is_empty()
             || !raft.dropped_reads.is_empty()
             || raft.timer_fired && self.pipeline.is_none() && self.advanced < raft.last_ready
@@ -119,76 +148,87 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// # Errors
     /// Returns an error if the storage cannot be read. Nothing is lost, and the call can be
     /// repeated.
+    #[inline]
     pub fn ready(&mut self) -> Result<Ready> {
+        let Spare { entries, committed_entries, messages } = mem::take(&mut self.spare);
+        let mut ready = Ready { entries, committed_entries, messages, ..Ready::default() };
+        self.ready_into(&mut ready)?;
+        Ok(ready)
+    }
+
+    /// Like [`ready`](Self::ready), but replaces the content of `ready` and uses its memory again.
+    /// One `Ready` can serve all peers of a thread. Report it with
+    /// [`advance_ref`](Self::advance_ref).
+    ///
+    /// # Errors
+    /// See [`ready`](Self::ready). After an error `ready` contains no work.
+    #[inline(always)]
+    pub fn ready_into(&mut self, ready: &mut Ready) -> Result<()> {
+        ready.clear();
         self.raft.timer_fired = false;
-        if self.pipeline.is_none() && self.advanced < self.raft.last_ready {
+        if self.advanced < self.raft.last_ready && self.pipeline.is_none() {
             self.offer_again();
         }
         self.raft.make_appends()?;
-        let last = self.raft.unstable_last();
-        let committed_entries =
-            if self.has_committed() { self.take_committed()? } else { Vec::new() };
-        let (mut entries, mut snapshot) = (Vec::new(), None);
-        if self.raft.log.has_unoffered() {
-            entries = mem::take(&mut self.spare.entries);
-            snapshot = self.raft.log.offer(&mut entries);
+        let mut committed_left = false;
+        if self.has_committed() {
+            self.take_committed(&mut ready.committed_entries)?;
+            committed_left = self.has_committed();
         }
-        if last.is_some() || snapshot.is_some() || self.raft.must_persist_term() {
-            let (term, snapshot) = (self.raft.term, snapshot.clone());
-            self.raft.latest_write = Some(Write { term, last, snapshot });
-        }
+        self.take_write(ready);
         let now = self.raft.hard_state();
-        let before = mem::replace(&mut self.offered_hard_state, now);
+        let before = self.offered_hard_state;
+        let promises = (now.term, now.vote) != (before.term, before.vote);
+        ready.must_sync = promises || !ready.entries.is_empty();
+        if promises || now.commit != before.commit {
+            (self.offered_hard_state, ready.hard_state) = (now, Some(now));
+        }
+        if self.raft.soft_state() != self.offered_soft_state {
+            self.offered_soft_state = self.raft.soft_state();
+            ready.soft_state = Some(self.offered_soft_state);
+        }
+        move_all(&mut self.raft.read_states, &mut ready.read_states);
+        move_all(&mut self.raft.dropped_reads, &mut ready.dropped_reads);
+        // The messages that depend on the disk come last.
+        move_all(&mut self.raft.msgs, &mut ready.messages);
+        move_all(&mut self.raft.late_msgs, &mut ready.messages);
         self.raft.last_ready += 1;
-        let ready = Ready {
-            number: self.raft.last_ready,
-            soft_state: self.changed_soft_state(),
-            hard_state: (now != before).then_some(now),
-            read_states: mem::take(&mut self.raft.read_states),
-            dropped_reads: mem::take(&mut self.raft.dropped_reads),
-            must_sync: !entries.is_empty() || (now.term, now.vote) != (before.term, before.vote),
-            entries,
-            snapshot,
-            committed_entries,
-            messages: self.take_messages(),
-        };
+        ready.number = self.raft.last_ready;
         if self.pipeline.is_some() {
             self.fill_pipeline();
         }
         // A `Ready` takes all work, except for committed entries beyond its size limit.
-        self.raft.quiet = !self.has_committed();
-        Ok(ready)
+        self.raft.quiet = !committed_left;
+        Ok(())
     }
 
     /// Takes the next batch of entries to apply.
-    fn take_committed(&mut self) -> Result<Vec<Entry>> {
+    #[inline(always)]
+    fn take_committed(&mut self, entries: &mut Vec<Entry>) -> Result<()> {
         let (raft, synchronous) = (&mut self.raft, self.pipeline.is_none());
-        raft.log.take_next_committed(synchronous, &mut self.spare.committed_entries)?;
-        let entries = mem::take(&mut self.spare.committed_entries);
+        let size = raft.log.take_next_committed(synchronous, entries)?;
         if let Some(last) = entries.last() {
-            raft.changes.hand_out(&entries);
-            let size = raft.log.applying(&entries, synchronous);
-            let payload = raft.own_payload(&entries);
+            raft.changes.hand_out(entries);
+            let payload = raft.own_payload(entries);
             raft.latest_batch = Some(Batch { index: last.index, size, payload });
         }
-        Ok(entries)
+        Ok(())
     }
 
-    /// Takes all messages. Those that depend on the disk come last.
-    fn take_messages(&mut self) -> Vec<Message> {
-        let (early, late) = (&mut self.raft.msgs, &mut self.raft.late_msgs);
-        if !early.is_empty() && !late.is_empty() {
-            early.append(late);
+    /// Takes the entries and the snapshot to write, and remembers what their write will confirm.
+    #[inline(always)]
+    fn take_write(&mut self, ready: &mut Ready) {
+        let raft = &mut self.raft;
+        let (term, last) = (raft.term, raft.unstable_last());
+        if last.is_some() {
+            raft.log.offer_entries(&mut ready.entries);
         }
-        let all = if late.is_empty() { early } else { late };
-        mem::replace(all, mem::take(&mut self.spare.messages))
-    }
-
-    fn changed_soft_state(&mut self) -> Option<SoftState> {
-        let now = self.raft.soft_state();
-        let changed = now != self.offered_soft_state;
-        self.offered_soft_state = now;
-        changed.then_some(now)
+        if let Some(snapshot) = raft.log.offer_snapshot() {
+            ready.snapshot = Some(snapshot.clone());
+            raft.latest_write = Some(Write { term, last, snapshot: Some(snapshot) });
+        } else if last.is_some() || raft.must_persist_term() {
+            raft.latest_write = Some(Write { term, last, snapshot: None });
+        }
     }
 
     /// Schedules the messages and confirmations that wait until the latest `Ready` is written, and
@@ -221,20 +261,34 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// - [`Error::UnknownReady`] for a `Ready` of another peer
     ///
     /// After one of the first two errors the rest of the report is still processed.
+    #[inline]
     pub fn advance(&mut self, mut ready: Ready) -> Result<()> {
+        keep(&mut self.spare.entries, &mut ready.entries);
+        keep(&mut self.spare.committed_entries, &mut ready.committed_entries);
+        keep(&mut self.spare.messages, &mut ready.messages);
+        self.advance_ref(&ready)
+    }
+
+    /// Like [`advance`](Self::advance), but the application keeps `ready` for the next call of
+    /// [`ready_into`](Self::ready_into).
+    ///
+    /// # Errors
+    /// See [`advance`](Self::advance).
+    #[inline(always)]
+    pub fn advance_ref(&mut self, ready: &Ready) -> Result<()> {
         if self.pipeline.is_some() {
             return Err(Error::WrongMode("advance"));
         }
         let number = self.handed_out(ready.number)?;
-        keep(&mut self.spare.entries, &mut ready.entries);
-        keep(&mut self.spare.committed_entries, &mut ready.committed_entries);
-        keep(&mut self.spare.messages, &mut ready.messages);
         self.advanced = self.advanced.max(number);
-        let result = self.raft.confirm_ready(number);
+        if let Err(error) = self.raft.confirm_ready(number) {
+            self.settle();
+            return Err(error);
+        }
         if !self.raft.quiet || self.has_committed() {
             self.settle();
         }
-        result
+        Ok(())
     }
 
     /// Makes the next `Ready` repeat all data that is not known to be on disk.

@@ -227,6 +227,7 @@ impl MemStorage {
     ///
     /// # Errors
     /// See [`append`](Self::append). After an error `entries` is unchanged.
+    #[inline(always)]
     pub fn append_from(&mut self, entries: &mut Vec<Entry>) -> Result<(), StorageError> {
         if entries.is_empty() {
             return Ok(());
@@ -241,10 +242,14 @@ impl MemStorage {
 
     /// Removes the entries that `entries` replace. Returns how many of the new entries are already
     /// compacted.
+    #[inline(always)]
     fn make_room(&mut self, entries: &[Entry]) -> Result<usize, StorageError> {
-        if entries.first().is_none_or(|entry| entry.index == self.last() + 1) {
-            return Ok(0);
-        }
+        let continues = entries.first().is_none_or(|entry| entry.index == self.last() + 1);
+        if continues { Ok(0) } else { self.remove_overlap(entries) }
+    }
+
+    #[cold]
+    fn remove_overlap(&mut self, entries: &[Entry]) -> Result<usize, StorageError> {
         let skip = entries.partition_point(|entry| entry.index < self.first());
         let Some(first_new) = entries.get(skip).map(|entry| entry.index) else {
             return Ok(entries.len());

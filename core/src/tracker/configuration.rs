@@ -55,6 +55,7 @@ impl Configuration {
     }
 
     /// Returns true if `id` is a member in any role.
+    #[inline]
     pub fn contains(&self, id: u64) -> bool {
         self.voters.contains(id) || self.learners.contains(id)
     }

@@ -32,6 +32,7 @@ impl Inflights {
     }
 
     /// Returns true if the next append must wait.
+    #[inline]
     pub fn is_full(&self) -> bool {
         self.appends.len() as u64 >= u64::from(self.max_appends)
             || (self.max_bytes > 0 && self.bytes >= self.max_bytes)
@@ -47,6 +48,7 @@ impl Inflights {
     }
 
     /// Removes all appends up to `index`, because they were acknowledged.
+    #[inline(always)]
     pub(crate) fn free_to(&mut self, index: u64) {
         while let Some(&(last, bytes)) = self.appends.front() {
             if last > index {

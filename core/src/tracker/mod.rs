@@ -11,12 +11,9 @@ pub use self::inflights::Inflights;
 pub(crate) use self::progress::RejectionKind;
 pub use self::progress::{Progress, ProgressState};
 use crate::proto::eraftpb::ConfState;
-use crate::quorum::{JointConfig, Majority};
+use crate::quorum::{JointConfig, Majority, highest_common, position_of};
 use crate::rules::{NonVoterProgress, Rules, Tally};
 use crate::types::NONE;
-
-/// Up to this number of members a linear search is faster than a binary search.
-const FEW: usize = 16;
 
 /// The members, their progress as the leader sees it, and the votes for a candidate.
 ///
@@ -124,6 +121,7 @@ impl ProgressTracker {
     }
 
     /// Returns true if `id` is a voter or a learner.
+    #[inline]
     pub fn contains(&self, id: u64) -> bool {
         self.configuration.contains(id)
     }
@@ -145,19 +143,26 @@ impl ProgressTracker {
         self.members.get(position).map(|member| (member.id, &member.progress))
     }
 
-    /// The progress of member `id`. Only a leader has it.
-    pub fn get(&self, id: u64) -> Option<&Progress> {
-        if self.members.len() > FEW {
-            return self.search(id).ok().map(|position| &self.members[position].progress);
-        }
-        self.members.iter().find(|member| member.id == id).map(|member| &member.progress)
+    #[inline]
+    pub(crate) fn at_mut(&mut self, position: usize) -> Option<(u64, &mut Progress)> {
+        self.members.get_mut(position).map(|member| (member.id, &mut member.progress))
     }
 
+    /// The progress of member `id`. Only a leader has it.
+    #[inline]
+    pub fn get(&self, id: u64) -> Option<&Progress> {
+        self.position(id).map(|position| &self.members[position].progress)
+    }
+
+    #[inline(always)]
     pub(crate) fn get_mut(&mut self, id: u64) -> Option<&mut Progress> {
-        if self.members.len() > FEW {
-            return self.search(id).ok().map(|position| &mut self.members[position].progress);
-        }
-        self.members.iter_mut().find(|member| member.id == id).map(|member| &mut member.progress)
+        self.position(id).map(|position| &mut self.members[position].progress)
+    }
+
+    /// The position of member `id`.
+    #[inline(always)]
+    pub(crate) fn position(&self, id: u64) -> Option<usize> {
+        position_of(id, &self.members, |member| member.id)
     }
 
     /// All members with their progress, sorted by id. Empty if this peer is not the leader.
@@ -284,7 +289,25 @@ impl ProgressTracker {
 
     /// The highest number that a quorum has reached. `reached` returns the number of each member,
     /// and `own` is the leader.
+    #[inline(always)]
     pub(crate) fn quorum_of(
+        &self,
+        own: u64,
+        reached: impl Fn(u64, &Progress) -> u64,
+        rules: &Rules,
+    ) -> u64 {
+        let voters = &self.configuration.voters;
+        if voters.is_joint() || self.members.len() != voters.incoming.len() {
+            return self.quorum_of_mixed(own, reached, rules);
+        }
+        // All members are voters.
+        let numbers = self.members.iter().map(|member| reached(member.id, &member.progress));
+        highest_common(numbers, &mut core::iter::empty(), rules)
+    }
+
+    /// Like [`quorum_of`](Self::quorum_of), with learners or in a joint configuration.
+    #[inline(never)]
+    fn quorum_of_mixed(
         &self,
         own: u64,
         reached: impl Fn(u64, &Progress) -> u64,
@@ -298,14 +321,11 @@ impl ProgressTracker {
                 own: id == own,
                 reached: reached(id, progress),
             });
-            voters.highest_common(
-                |id| {
-                    let member = members.find(|member| member.id == id);
-                    member.map_or(0, |member| reached(id, &member.progress))
-                },
-                &mut others,
-                rules,
-            )
+            let number = |id| {
+                let member = members.find(|member| member.id == id);
+                member.map_or(0, |member| reached(id, &member.progress))
+            };
+            highest_common(voters.iter().map(number), &mut others, rules)
         };
         let voters = &self.configuration.voters;
         let incoming = numbers(&voters.incoming);
@@ -366,14 +386,14 @@ mod tests {
     }
 
     #[test]
-    fn members_are_found_among_few_and_among_many() {
-        for count in [FEW as u64, FEW as u64 + 1] {
-            let mut t = tracker(&(1..=count).map(|n| 2 * n).collect::<Vec<_>>());
-            for id in 1..=2 * count + 1 {
+    fn members_are_found_whether_their_ids_are_consecutive_or_not() {
+        for ids in [&[3, 4, 5][..], &[2, 4, 6, 8], &[1, 2, 7, 8], &[9, u64::MAX]] {
+            let mut t = tracker(ids);
+            for id in (1..=10).chain([u64::MAX]) {
                 if let Some(progress) = t.get_mut(id) {
-                    progress.acknowledge(id);
+                    progress.matched = id;
                 }
-                let expected = (id % 2 == 0).then_some(id);
+                let expected = ids.contains(&id).then_some(id);
                 assert_eq!(t.get(id).map(|progress| progress.matched), expected);
                 assert_eq!(t.contains(id), expected.is_some());
             }

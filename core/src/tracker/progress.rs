@@ -109,6 +109,7 @@ impl Progress {
 
     /// Handles any message from the follower. If it was silent before, the earlier snapshots were
     /// probably lost and not just slow.
+    #[inline]
     pub(crate) fn mark_heard(&mut self) {
         self.recent_active = true;
         self.heard = true;
@@ -158,6 +159,7 @@ impl Progress {
 
     /// Handles an acknowledgement of all entries up to `index`. Returns true if it contains new
     /// information.
+    #[inline]
     pub(crate) fn acknowledge(&mut self, index: u64) -> bool {
         if index >= self.matched {
             self.denials = 0;
@@ -315,6 +317,7 @@ impl Progress {
     }
 
     /// Handles an acknowledged append up to `index`.
+    #[inline(always)]
     pub(crate) fn on_acknowledged(&mut self, index: u64) {
         match self.state {
             // Every positive answer to a probe shows that the logs are equal, even if it repeats a

@@ -24,6 +24,7 @@ mod random;
 mod reads;
 mod ready;
 mod request_snapshot;
+mod shortcuts;
 mod slow_disk;
 mod slow_snapshot;
 mod snapshot;
