@@ -20,12 +20,13 @@ mod instructions {
 
     use anyhow::{Context as _, Result, bail};
     use bytes::Bytes;
-    use raft_bench::ours::Ours;
+    use raft_bench::ours::{Ours, OursByValue};
     use raft_bench::rows::Row;
     use raft_bench::theirs::Theirs;
     use raft_bench::{Cluster, work};
 
     const NAME: &str = "instructions a commit, 3 nodes, one at a time";
+    const NAME_BY_VALUE: &str = "the same with `ready`, `step` and `advance`";
     /// A multiple of the distance between two compactions, so that each commit has its share.
     const COMMITS: u64 = 4 * work::COMPACT_EVERY;
 
@@ -33,8 +34,9 @@ mod instructions {
         let args: Vec<String> = env::args().skip(1).collect();
         match args.iter().map(String::as_str).collect::<Vec<_>>()[..] {
             ["--ours", count] => commit::<Ours>(count.parse()?),
+            ["--by-value", count] => commit::<OursByValue>(count.parse()?),
             ["--theirs", count] => commit::<Theirs>(count.parse()?),
-            ref options => print_row(options.contains(&"--json"))?,
+            ref options => print_rows(options.contains(&"--json"))?,
         }
         Ok(())
     }
@@ -43,15 +45,18 @@ mod instructions {
         work::commit(&mut C::new(3), &Bytes::from(vec![7; 16]), 1, count);
     }
 
-    fn print_row(json: bool) -> Result<()> {
+    fn print_rows(json: bool) -> Result<()> {
         let version = Command::new("valgrind").arg("--version").output();
         if version.is_err_and(|error| error.kind() == ErrorKind::NotFound) {
             eprintln!("{NAME}: not counted, because valgrind is not installed");
             return Ok(());
         }
-        let (ours, peer) = (of_one_commit("--ours")?, of_one_commit("--theirs")?);
-        let row = Row { name: NAME.into(), unit: "instructions", ours, peer };
-        println!("{}", if json { row.json().to_string() } else { row.to_string() });
+        let peer = of_one_commit("--theirs")?;
+        for (name, option) in [(NAME, "--ours"), (NAME_BY_VALUE, "--by-value")] {
+            let ours = of_one_commit(option)?;
+            let row = Row { name: name.into(), unit: "instructions", ours, peer };
+            println!("{}", if json { row.json().to_string() } else { row.to_string() });
+        }
         Ok(())
     }
 

@@ -45,8 +45,13 @@ pub trait Cluster: Sized {
     /// Advances the leader's clock by one tick.
     fn tick_leader(&mut self);
 
-    /// Advances the clocks of all peers by one tick. Returns false if no peer has work.
-    fn tick(&mut self) -> bool;
+    /// The number of ticks in which no timer fires, or 0 if the implementation does not tell.
+    fn idle_ticks(&self) -> u32 {
+        0
+    }
+
+    /// Advances the clocks of all peers. Returns false if no peer has work.
+    fn tick(&mut self, ticks: u32) -> bool;
 
     /// Lets peer 2 campaign.
     fn campaign_second(&mut self);

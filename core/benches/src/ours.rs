@@ -2,23 +2,36 @@
 
 use bytes::Bytes;
 
-use raft_core::eraftpb::{ConfState, Entry, HardState, Message, MessageType};
-use raft_core::{Config, MemStorage, RawNode, Rules};
+use raft_core::eraftpb::{ConfState, Entry, Message, MessageType};
+use raft_core::{Config, MemStorage, RawNode, Ready, Rules};
 
 use crate::{Cluster, Counters};
 
 /// One peer.
 pub type Peer = RawNode<MemStorage>;
 
+/// Peers whose driver uses one `Ready` again and again, and passes messages by reference.
+pub type Ours = Peers<false>;
+/// Peers whose driver uses `ready`, `step` and `advance`, which move their arguments.
+pub type OursByValue = Peers<true>;
+
 /// Peers of `raft-core`.
 #[derive(Debug)]
-pub struct Ours {
+pub struct Peers<const BY_VALUE: bool> {
     peers: Vec<Peer>,
+    /// One `Ready` serves all peers.
+    ready: Ready,
+    network: Network,
+    reads: u64,
+}
+
+/// The links between the peers, and the counters of their work.
+#[derive(Debug)]
+struct Network {
     connected: Vec<bool>,
     counters: Counters,
-    counting_bytes: bool,
-    bytes: u64,
-    reads: u64,
+    /// The encoded size of all messages, if it is counted.
+    bytes: Option<u64>,
 }
 
 /// The settings for both implementations.
@@ -60,29 +73,30 @@ pub fn follower_and_appends(count: u64, entries: u64, size: usize) -> (Peer, Vec
 pub fn step(peer: &mut Peer, message: Message) -> usize {
     peer.step(message).expect("a message of a correct peer");
     let mut ready = peer.ready().expect("memory can be read");
-    persist(peer, &mut ready.entries, ready.hard_state);
+    persist(peer, &mut ready);
     let sent = ready.messages.len();
     peer.advance(ready).expect("memory can be read");
     sent
 }
 
-fn persist(peer: &mut Peer, entries: &mut Vec<Entry>, state: Option<HardState>) {
+#[inline(always)]
+fn persist(peer: &mut Peer, ready: &mut Ready) {
     let storage = peer.store_mut();
-    storage.append_from(entries).expect("entries continue the log");
-    if let Some(state) = state {
+    storage.append_from(&mut ready.entries).expect("entries continue the log");
+    if let Some(state) = ready.hard_state {
         storage.set_hard_state(state);
     }
 }
 
-impl Ours {
+impl<const BY_VALUE: bool> Peers<BY_VALUE> {
     /// The encoded size of all delivered messages.
     pub fn bytes(&self) -> u64 {
-        self.bytes
+        self.network.bytes.unwrap_or(0)
     }
 
     /// Starts to count the size of messages, which takes time.
     pub fn count_bytes(&mut self) {
-        self.counting_bytes = true;
+        self.network.bytes = Some(0);
     }
 
     /// Does all work of peer `position` and delivers its messages. Returns false if there was none.
@@ -90,41 +104,68 @@ impl Ours {
         let mut worked = false;
         while self.peers[position].has_ready() {
             worked = true;
-            let peer = &mut self.peers[position];
-            let mut ready = peer.ready().expect("memory can be read");
-            persist(peer, &mut ready.entries, ready.hard_state);
-            self.counters.readies += 1;
-            self.counters.applied += ready.committed_entries.len() as u64;
-            self.counters.reads += ready.read_states.len() as u64;
-            if self.counting_bytes {
-                let sizes = ready.messages.iter().map(prost::Message::encoded_len);
-                self.bytes += sizes.sum::<usize>() as u64;
-            }
-            for message in ready.messages.drain(..) {
-                self.deliver(message);
-            }
-            self.peers[position].advance(ready).expect("memory can be read");
+            if BY_VALUE { self.work_by_value(position) } else { self.work_by_reference(position) }
         }
         worked
     }
 
-    fn deliver(&mut self, message: Message) {
-        self.counters.messages += 1;
-        let (from, to) = (message.from as usize - 1, message.to as usize - 1);
-        if self.connected[from] && self.connected[to] {
-            self.peers[to].step(message).expect("a message of a correct peer");
+    fn work_by_reference(&mut self, position: usize) {
+        let Self { peers, ready, network, .. } = self;
+        peers[position].ready_into(ready).expect("memory can be read");
+        persist(&mut peers[position], ready);
+        network.count(ready);
+        for message in &mut ready.messages {
+            if let Some(to) = network.receiver(message) {
+                peers[to].step_from(message).expect("a message of a correct peer");
+            }
         }
+        peers[position].advance_ref(ready).expect("memory can be read");
+    }
+
+    fn work_by_value(&mut self, position: usize) {
+        let Self { peers, network, .. } = self;
+        let mut ready = peers[position].ready().expect("memory can be read");
+        persist(&mut peers[position], &mut ready);
+        network.count(&ready);
+        for message in ready.messages.drain(..) {
+            if let Some(to) = network.receiver(&message) {
+                peers[to].step(message).expect("a message of a correct peer");
+            }
+        }
+        peers[position].advance(ready).expect("memory can be read");
     }
 }
 
-impl Cluster for Ours {
+impl Network {
+    #[inline(always)]
+    fn count(&mut self, ready: &Ready) {
+        self.counters.readies += 1;
+        self.counters.applied += ready.committed_entries.len() as u64;
+        self.counters.reads += ready.read_states.len() as u64;
+        self.counters.messages += ready.messages.len() as u64;
+        if let Some(bytes) = &mut self.bytes {
+            *bytes += ready.messages.iter().map(prost::Message::encoded_len).sum::<usize>() as u64;
+        }
+    }
+
+    /// The position of the receiver, if both ends are connected.
+    #[inline]
+    fn receiver(&self, message: &Message) -> Option<usize> {
+        let (from, to) = (message.from as usize - 1, message.to as usize - 1);
+        (self.connected[from] && self.connected[to]).then_some(to)
+    }
+}
+
+impl<const BY_VALUE: bool> Cluster for Peers<BY_VALUE> {
     fn with_heartbeat(peers: u64, ticks: u32) -> Self {
         let mut cluster = Self {
             peers: (1..=peers).map(|id| peer(id, peers, ticks)).collect(),
-            connected: vec![true; peers as usize],
-            counters: Counters::default(),
-            counting_bytes: false,
-            bytes: 0,
+            ready: Ready::default(),
+            network: Network {
+                connected: vec![true; peers as usize],
+                counters: Counters::default(),
+                bytes: None,
+            },
             reads: 0,
         };
         cluster.peers[0].campaign().expect("memory can be read");
@@ -155,16 +196,20 @@ impl Cluster for Ours {
     }
 
     fn set_connected(&mut self, id: u64, connected: bool) {
-        self.connected[id as usize - 1] = connected;
+        self.network.connected[id as usize - 1] = connected;
     }
 
     fn tick_leader(&mut self) {
         self.peers[0].tick().expect("memory can be read");
     }
 
-    fn tick(&mut self) -> bool {
+    fn idle_ticks(&self) -> u32 {
+        self.peers.iter().map(|peer| peer.raft().idle_ticks()).min().unwrap_or(0)
+    }
+
+    fn tick(&mut self, ticks: u32) -> bool {
         self.peers.iter_mut().fold(false, |has_work, peer| {
-            peer.tick().expect("memory can be read");
+            peer.tick_many(ticks).expect("memory can be read");
             has_work | peer.has_ready()
         })
     }
@@ -178,7 +223,7 @@ impl Cluster for Ours {
     }
 
     fn counters(&self) -> Counters {
-        self.counters
+        self.network.counters
     }
 }
 

@@ -172,9 +172,10 @@ impl Cluster for Theirs {
         self.peers[0].tick();
     }
 
-    fn tick(&mut self) -> bool {
+    fn tick(&mut self, ticks: u32) -> bool {
         // The result of `tick` is cheaper than `has_ready` in this crate.
-        self.peers.iter_mut().fold(false, |has_work, peer| has_work | peer.tick())
+        let tick = |peer: &mut Peer| (0..ticks).fold(false, |has_work, _| has_work | peer.tick());
+        self.peers.iter_mut().fold(false, |has_work, peer| has_work | tick(peer))
     }
 
     fn campaign_second(&mut self) {

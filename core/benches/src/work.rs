@@ -63,11 +63,15 @@ pub const TICKS_A_SECOND: u32 = 10;
 /// A distance between heartbeats that no measurement reaches, in ticks.
 pub const NO_HEARTBEATS: u32 = 1_000_000;
 
-/// Many groups of three peers in one process.
+/// Many groups of three peers in one process. A group sleeps while none of its timers can fire.
 pub struct Groups<C> {
     /// One cluster for each group.
     pub all: Vec<C>,
-    seconds: usize,
+    /// The tick up to which each group's clock has advanced, and the last tick of its sleep.
+    clocks: Vec<(u32, u32)>,
+    now: u32,
+    /// The number of times that a group got ticks.
+    pub wakings: u64,
 }
 
 impl<C: Cluster> Groups<C> {
@@ -82,24 +86,37 @@ impl<C: Cluster> Groups<C> {
             commit(&mut group, payload, 1, 1);
             group
         };
-        Self { all: (0..count).map(group).collect(), seconds: 0 }
+        let all: Vec<C> = (0..count).map(group).collect();
+        let clocks = all.iter().map(|group| (0, group.idle_ticks())).collect();
+        Self { all, clocks, now: 0, wakings: 0 }
     }
 
     /// Does the work of one second: a write in one group of a hundred, and the ticks of all peers.
     /// The next second writes to other groups, so their memory is not in the caches.
     pub fn busy_second(&mut self, payload: &Bytes) {
-        let first = self.seconds % Self::WRITE_EVERY;
-        self.seconds += 1;
-        for group in self.all.iter_mut().skip(first).step_by(Self::WRITE_EVERY) {
-            commit(group, payload, 1, 1);
+        let first = (self.now / TICKS_A_SECOND) as usize % Self::WRITE_EVERY;
+        for position in (first..self.all.len()).step_by(Self::WRITE_EVERY) {
+            self.wake(position, |group| commit(group, payload, 1, 1));
         }
         for _ in 0..TICKS_A_SECOND {
-            for group in &mut self.all {
-                if group.tick() {
-                    group.pump();
+            self.now += 1;
+            for position in 0..self.all.len() {
+                if self.clocks[position].1 < self.now {
+                    self.wake(position, |_| {});
                 }
             }
         }
+    }
+
+    /// Gives a group the ticks that it has missed, does `work`, and lets it sleep again.
+    fn wake(&mut self, position: usize, work: impl FnOnce(&mut C)) {
+        let (group, (ticked, _)) = (&mut self.all[position], self.clocks[position]);
+        if group.tick(self.now - ticked) {
+            group.pump();
+        }
+        work(group);
+        self.clocks[position] = (self.now, self.now + group.idle_ticks());
+        self.wakings += 1;
     }
 }
 

@@ -3,7 +3,7 @@
 
 use allocation_counter::AllocationInfo;
 use bytes::Bytes;
-use raft_bench::ours::{self, Ours};
+use raft_bench::ours::{self, Ours, OursByValue};
 use raft_bench::work::{GROUPS, Groups, NO_HEARTBEATS, TICKS_A_SECOND};
 use raft_bench::{Cluster, work};
 
@@ -25,6 +25,14 @@ fn of_commits(payload: &Bytes) -> AllocationInfo {
 fn a_commit_of_three_nodes_takes_one_allocation_for_each_append() {
     let info = of_commits(&Bytes::from_static(&[7; 16]));
     assert!(info.count_total <= 8 * COMMITS, "the bound of all: {info:?}");
+    assert_eq!(info.count_total, 2 * COMMITS, "{info:?}");
+}
+
+#[test]
+fn a_driver_that_moves_its_readies_allocates_no_more() {
+    let (mut cluster, payload) = (OursByValue::new(3), Bytes::from_static(&[7; 16]));
+    work::commit(&mut cluster, &payload, 1, 3_000);
+    let info = allocation_counter::measure(|| work::commit(&mut cluster, &payload, 1, COMMITS));
     assert_eq!(info.count_total, 2 * COMMITS, "{info:?}");
 }
 
@@ -118,6 +126,16 @@ fn a_group_without_news_has_no_ready_and_allocates_nothing() {
     }
     let (_, of_one_write) = of_busy_second(2, NO_HEARTBEATS);
     assert_eq!(allocations, 100 * of_one_write);
+}
+
+#[test]
+fn a_group_wakes_only_for_a_write_or_a_heartbeat() {
+    let payload = Bytes::from_static(&[7; 16]);
+    for (heartbeat_tick, heartbeats) in [(NO_HEARTBEATS, 0), (TICKS_A_SECOND, 1_000)] {
+        let mut groups = Groups::<Ours>::new(1_000, heartbeat_tick, &payload);
+        groups.busy_second(&payload);
+        assert_eq!(groups.wakings, 10 + heartbeats);
+    }
 }
 
 #[test]
