@@ -177,6 +177,7 @@ fn direct_new_leader_hears_from_followers_what_is_committed() {
 }
 
 /// The heartbeat compared no entries. The end of the log may come from an older leader.
+/// See etcd issues 10166, 16220 and 17081.
 #[test]
 fn direct_heartbeat_commit_beyond_the_log_commits_nothing_and_is_answered() {
     let mut raft = follower();
@@ -315,6 +316,7 @@ fn direct_append_that_no_leader_sends_is_refused_by_name() {
 fn direct_append_with_decreasing_or_future_terms_is_refused() {
     // The entry before the append has term 2, and the message has term 3.
     for (entries, index, term, min) in [
+        (vec![entry(0, 5)], 5, 0, 2),
         (vec![entry(1, 5)], 5, 1, 2),
         (vec![entry(4, 5)], 5, 4, 2),
         (vec![entry(3, 5), entry(2, 6)], 6, 2, 3),

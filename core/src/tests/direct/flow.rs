@@ -69,7 +69,7 @@ fn direct_acknowledgements_move_the_window_forward() {
 }
 
 /// etcd TestMsgAppFlowControlRecvHeartbeat: each message from the follower allows one empty append,
-/// which shows whether the appends in flight are lost.
+/// which shows whether the appends in flight are lost (etcd issue 14633).
 #[test]
 fn direct_full_window_is_probed_once_for_every_sign_of_life() {
     let mut raft = windowed();

@@ -1,17 +1,20 @@
 //! Errors of other Raft implementations, some of them not fixed yet. Each test shows the correct
-//! behaviour of this core. The first ten are single messages that cause a panic in raft-rs 0.7 or
-//! damage the peer.
+//! behaviour of this core. The `hostile` tests send single messages that cause a panic in raft-rs
+//! 0.7 or damage the peer.
+//!
+//! `tests/interop/tests/known_failures_of_raft_rs.rs` has more cases, and gives both
+//! implementations the same input.
 
 use alloc::vec;
 use alloc::vec::Vec;
 
 use crate::eraftpb::{
-    ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2, ConfState, Entry,
-    HardState, Message, Snapshot, SnapshotMetadata,
+    ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2, ConfState, HardState,
+    Message, Snapshot, SnapshotMetadata,
 };
 use crate::error::{DropReason, Error, Malformed};
 use crate::tests::harness::*;
-use crate::{Config, Ignored, MemStorage, Outcome, ProgressState, RawNode, SelfAck};
+use crate::{Config, MemStorage, ProgressState, RawNode, SelfAck};
 
 /// A follower of peer 2 in term 1. It has two entries, and one of them is committed.
 fn follower() -> TestNode {
@@ -49,32 +52,9 @@ fn refused(message: &Message, reason: Malformed) {
     }
 }
 
-/// raft-rs panics in `commit_to`; etcd issues 10166, 16220, 17081.
-#[test]
-fn hostile_01_heartbeat_commits_beyond_the_log() {
-    let mut node = follower();
-    let committed = node.raft().log().committed();
-    let outcome = node.step(Message { term: 1, commit: 1_000, ..msg(MsgHeartbeat, 2, 1) });
-    let reason = Ignored::CommitBeyondLog { commit: 1_000, last: 2 };
-    assert_eq!(outcome, Ok(Outcome::Ignored(reason)));
-    assert_eq!(node.raft().log().committed(), committed);
-    assert_eq!(kinds(&settle(&mut node)), [MsgHeartbeatResponse]);
-}
-
-/// raft-rs panics in `append`, because the entries would leave a gap.
-#[test]
-fn hostile_02_append_whose_entries_leave_a_gap() {
-    let entries = vec![entry(1, 4)];
-    let message = Message { term: 1, log_term: 1, index: 2, entries, ..msg(MsgAppend, 2, 1) };
-    let mut node = follower();
-    let order = Malformed::EntryOrder { found: 4, expected: 3 };
-    assert_eq!(node.step(message), Err(Error::Malformed(order)));
-    assert_eq!(node.raft().log().last_index(), 2);
-}
-
 /// raft-rs panics: "stepped empty MsgProp".
 #[test]
-fn hostile_03_proposal_without_entries() {
+fn hostile_proposal_without_entries() {
     for mut node in [follower(), leading()] {
         let dropped = Err(Error::ProposalDropped(DropReason::Empty));
         assert_eq!(node.step(msg(MsgPropose, 2, 1)), dropped);
@@ -84,13 +64,13 @@ fn hostile_03_proposal_without_entries() {
 
 /// raft-rs panics on the first entry's data.
 #[test]
-fn hostile_04_read_without_its_entry() {
+fn hostile_read_without_its_entry() {
     refused(&msg(MsgReadIndex, 2, 1), Malformed::ReadEntries(0));
 }
 
 /// raft-rs panics when it forwards the request: "term should not be set".
 #[test]
-fn hostile_05_transfer_that_carries_a_term_and_is_handed_on() {
+fn hostile_transfer_that_carries_a_term_and_is_handed_on() {
     let mut node = follower();
     node.step(Message { term: 1, ..msg(MsgTransferLeader, 3, 1) }).unwrap();
     let handed_on = settle(&mut node);
@@ -99,7 +79,7 @@ fn hostile_05_transfer_that_carries_a_term_and_is_handed_on() {
 
 /// If the type were decoded as 0, the message would start a campaign.
 #[test]
-fn hostile_06_message_of_an_unknown_type() {
+fn hostile_message_of_an_unknown_type() {
     for number in [-1, 19, 77] {
         let message = Message { msg_type: number, term: 1, ..msg(MsgHup, 2, 1) };
         refused(&message, Malformed::UnknownType(number));
@@ -108,7 +88,7 @@ fn hostile_06_message_of_an_unknown_type() {
 
 /// The answer of an unknown peer must not count, and must not depose a leader.
 #[test]
-fn hostile_07_answer_of_an_unknown_sender() {
+fn hostile_answer_of_an_unknown_sender() {
     let answers = [
         MsgAppendResponse,
         MsgHeartbeatResponse,
@@ -125,49 +105,10 @@ fn hostile_07_answer_of_an_unknown_sender() {
 
 /// A message must have two different peers, and 0 is not a peer.
 #[test]
-fn hostile_08_message_to_oneself_or_from_nobody() {
+fn hostile_message_to_oneself_or_from_nobody() {
     for (from, to) in [(1, 1), (0, 1), (2, 0), (0, 0)] {
         let message = Message { term: 1, ..msg(MsgAppend, from, to) };
         refused(&message, Malformed::Addresses { from, to });
-    }
-}
-
-/// The snapshot does not contain its index and members.
-#[test]
-fn hostile_09_snapshot_without_metadata() {
-    for snapshot in [None, Some(Snapshot::default())] {
-        let mut node = follower();
-        let snapshot = snapshot.map(alloc::boxed::Box::new);
-        let message = Message { term: 1, snapshot, ..msg(MsgSnapshot, 2, 1) };
-        assert_eq!(node.step(message), Err(Error::Malformed(Malformed::NoSnapshotMetadata)));
-        assert_eq!((node.raft().log().last_index(), node.has_ready()), (2, false));
-    }
-}
-
-/// An append with indices in the wrong order, or with decreasing or too high terms.
-#[test]
-fn hostile_10_append_whose_entries_are_out_of_order() {
-    let append = |entries: &[Entry]| Message {
-        term: 5,
-        log_term: 1,
-        index: 2,
-        entries: entries.to_vec(),
-        ..msg(MsgAppend, 2, 1)
-    };
-    let rows = [
-        (append(&[entry(1, 4), entry(1, 3)]), Malformed::EntryOrder { found: 4, expected: 3 }),
-        (append(&[entry(1, 3), entry(1, 3)]), Malformed::EntryOrder { found: 3, expected: 4 }),
-        (
-            append(&[entry(4, 3), entry(3, 4)]),
-            Malformed::EntryTerm { index: 4, term: 3, min: 4, max: 5 },
-        ),
-        (append(&[entry(6, 3)]), Malformed::EntryTerm { index: 3, term: 6, min: 1, max: 5 }),
-        (append(&[entry(0, 3)]), Malformed::EntryTerm { index: 3, term: 0, min: 1, max: 5 }),
-    ];
-    for (message, reason) in rows {
-        let mut node = follower();
-        assert_eq!(node.step(message), Err(Error::Malformed(reason)));
-        assert_eq!(node.raft().log().last_index(), 2);
     }
 }
 
@@ -199,30 +140,6 @@ fn stale_read_after_a_retry_and_late_acknowledgements() {
     }
     let contexts: Vec<_> = served.iter().map(|state| state.context.as_ref()).collect();
     assert_eq!(contexts, [b"retried".as_slice()], "the one that began before them, once");
-}
-
-/// raft-rs: `campaign()` makes a learner a candidate.
-#[test]
-fn learner_that_campaigns() {
-    let storage = members_of(&[1, 2], &[3]);
-    let mut node = RawNode::new(&config(3, &[]), storage).unwrap();
-    assert_eq!(node.campaign(), Ok(Outcome::Ignored(Ignored::NotPromotable)));
-    node.step(Message { term: 1, ..msg(MsgTimeoutNow, 1, 3) }).unwrap();
-    assert_eq!((node.raft().role(), node.raft().term()), (Follower, 1));
-}
-
-/// raft-rs: without new entries, a follower that has the whole log stays in the probe state
-/// forever. The next entries then start with one append and a wait.
-#[test]
-fn caught_up_follower_stuck_in_probe() {
-    let mut node = leading();
-    node.report_unreachable(2);
-    assert_eq!(node.raft().progress(2).map(|p| p.state), Some(ProgressState::Probe));
-    node.step(Message { term: 1, ..msg(MsgHeartbeatResponse, 2, 1) }).unwrap();
-    let probe = settle(&mut node);
-    assert!(probe.iter().any(|m| kind(m) == MsgAppend && m.to == 2 && m.entries.is_empty()));
-    node.step(ack(2, 1)).unwrap();
-    assert_eq!(node.raft().progress(2).map(|p| p.state), Some(ProgressState::Replicate));
 }
 
 /// etcd/raft 149, raft-rs 557: an old rejection sets the next index to `matched` or below.
@@ -272,28 +189,6 @@ fn snapshot_refused_though_it_reconnects() {
     let progress = raft.tracker.get(2).unwrap();
     assert_eq!((progress.state, progress.next), (ProgressState::Replicate, 13));
     assert_eq!(sent(&mut raft).first().map(|m| (m.index, m.entries.len())), Some((12, 9)));
-}
-
-/// etcd, raft-rs: a peer stays in the snapshot state until the application reports the result.
-#[test]
-fn peer_stuck_in_snapshot_when_nobody_reports() {
-    let mut storage = MemStorage::with_voters([1, 2]);
-    storage.append(&entries_of(&[1; 5])).unwrap();
-    storage.create_snapshot(5, None, "state").unwrap();
-    storage.compact(5).unwrap();
-    let mut raft = on_storage(1, &[], storage);
-    lead(&mut raft);
-    sent(&mut raft);
-    raft.step(Message { reject: true, ..ack(2, 5) }).unwrap();
-    assert_eq!(kinds(&sent(&mut raft)), [MsgSnapshot], "and it is lost");
-    let alive = Message { term: 1, ..msg(MsgHeartbeatResponse, 2, 1) };
-    let mut again = 0;
-    for _ in 0..3 * ELECTION_TICK {
-        tick(&mut raft, 1);
-        raft.step(alive.clone()).unwrap();
-        again += kinds(&sent(&mut raft)).iter().filter(|&&kind| kind == MsgSnapshot).count();
-    }
-    assert_eq!(again, 1, "once, not at every heartbeat");
 }
 
 fn joint_change() -> ConfChangeV2 {
@@ -395,24 +290,6 @@ fn rings_of_appends_in_flight_allocated_ahead() {
     assert_eq!(sent(&mut raft).len(), 6);
 }
 
-/// etcd 7331: a single voter does not know the commit index immediately after its election.
-#[test]
-fn read_before_the_own_commit_of_a_lone_voter() {
-    let mut storage = members_of(&[1], &[]);
-    storage.append(&entries_of(&[1, 1, 1])).unwrap();
-    storage.set_hard_state(HardState { term: 1, vote: 1, commit: 1 });
-    let config = Config { self_ack: SelfAck::OnPersist, ..config(1, &[]) };
-    let mut node = RawNode::new(&config, storage).unwrap();
-    node.campaign().unwrap();
-    turn(&mut node);
-    node.read_index("ctx").unwrap();
-    let mut reads = Vec::new();
-    while node.has_ready() {
-        reads.extend(turn(&mut node).read_states);
-    }
-    assert_eq!(reads.iter().map(|read| read.index).collect::<Vec<_>>(), [4]);
-}
-
 /// etcd 13527: the clock of a peer stopped while its disk was blocked.
 #[test]
 fn ticks_while_a_ready_is_unhandled() {
@@ -475,24 +352,6 @@ fn transfer_to_a_peer_that_is_demoted_meanwhile() {
     raft.step(ack(2, 2)).unwrap();
     assert!(!kinds(&sent(&mut raft)).contains(&MsgTimeoutNow));
     raft.step(propose(1, "more")).unwrap();
-}
-
-/// etcd 14633: the window of a follower is full and its answers are lost. Only an empty append can
-/// continue the replication.
-#[test]
-fn replication_paused_for_ever_by_lost_answers() {
-    let mut raft = peer_with(1, &[1, 2], |config| config.max_inflight_msgs = 1);
-    lead(&mut raft);
-    commit_noop_entry(&mut raft);
-    for _ in 0..3 {
-        raft.step(propose(1, "data")).unwrap();
-        sent(&mut raft);
-    }
-    raft.step(Message { term: 1, ..msg(MsgHeartbeatResponse, 2, 1) }).unwrap();
-    let probe = sent(&mut raft);
-    assert_eq!((kinds(&probe), probe[0].index, probe[0].entries.len()), (vec![MsgAppend], 2, 0));
-    raft.step(ack(2, 2)).unwrap();
-    assert_eq!(sent(&mut raft).iter().map(|m| m.entries.len()).sum::<usize>(), 2);
 }
 
 /// etcd 10217, tikv 7353 and 10078: a restart with records that contradict each other.
