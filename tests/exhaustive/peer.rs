@@ -3,6 +3,9 @@
 //! Many states of the cluster contain the same state of a peer. Each different state of a peer is
 //! therefore stored only once and has a number. The effect of each input on it is calculated only
 //! once.
+//!
+//! The storage is a plain `MemStorage`, because the write history in a `raft_test_support::Disk`
+//! would make equal states look different.
 
 use std::collections::{HashMap, VecDeque};
 use std::fmt::Write as _;
@@ -10,6 +13,7 @@ use std::rc::Rc;
 
 use raft_core::eraftpb::{ConfChangeV2, Entry, Message};
 use raft_core::{Config, Error, MemStorage, RawNode, Ready, Rules, StateRole, conf_change_of};
+use raft_test_support::persist;
 
 /// The number of a peer state.
 pub(crate) type PeerId = u32;
@@ -280,7 +284,7 @@ impl Peer {
             if slow_disk {
                 self.unwritten.push_back(ready);
             } else {
-                self.write(&ready);
+                persist(self.node.store_mut(), &ready);
                 self.node.advance(ready).unwrap();
             }
         }
@@ -294,18 +298,11 @@ impl Peer {
         }
     }
 
-    fn write(&mut self, ready: &Ready) {
-        self.node.store_mut().append(&ready.entries).unwrap();
-        if let Some(state) = ready.hard_state {
-            self.node.store_mut().set_hard_state(state);
-        }
-    }
-
     fn persist(&mut self) -> Vec<Message> {
         let Some(ready) = self.unwritten.pop_front() else {
             return Vec::new();
         };
-        self.write(&ready);
+        persist(self.node.store_mut(), &ready);
         self.node.on_persisted(ready.number).unwrap()
     }
 }

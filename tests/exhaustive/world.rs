@@ -3,6 +3,9 @@
 //! A message stays in the network forever. A second delivery is therefore a duplicate, and a
 //! message that is never delivered is lost. Messages can be delivered in any order. Losses,
 //! duplicates and reordering need no extra steps.
+//!
+//! The network is a sorted set of message numbers and not a `raft_test_support::Network`, because
+//! the search needs one hashable form for each state.
 
 use std::collections::HashMap;
 use std::collections::VecDeque;

@@ -4,6 +4,9 @@
 //! These properties must always hold: the peer does not panic. Its term, vote and commit index
 //! never go back. It hands out each entry once and in order to be applied. All windows and queues
 //! stay within their limits. When the disk works again, the peer does, too.
+//!
+//! The driver does not use `raft_test_support::persist`, because it must accept that the storage
+//! refuses a snapshot.
 
 use prost::Message as _;
 use raft_core::eraftpb::{

@@ -14,6 +14,9 @@
 //! The network decides about a request when it is sent, and about a reply when it is created. For a
 //! reply the link must still exist, and the server that sent the request must not have restarted.
 //! The number of bytes includes encoded requests and replies.
+//!
+//! This is not a `raft_test_support::Network`, because it holds no messages: it only computes
+//! delays, and each arrival waits in the same time queue as the ticks and the sleeping tasks.
 
 use prost::Message as _;
 use raft_core::eraftpb::{Message, MessageType};

@@ -56,6 +56,11 @@ impl Write {
     }
 }
 
+/// Writes a `Ready` to a plain log, for tests that do not need a [`Disk`].
+pub fn persist(log: &mut MemStorage, ready: &Ready) {
+    complete(log, Write::all_of(ready));
+}
+
 /// The snapshots that a peer can send.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Snapshots {
@@ -163,7 +168,7 @@ impl Disk {
     }
 }
 
-/// Repeats writes that have already succeeded.
+/// Does writes that must succeed.
 fn complete(log: &mut MemStorage, writes: Vec<Write>) {
     writes.into_iter().for_each(|write| write.apply_to(log).unwrap());
 }

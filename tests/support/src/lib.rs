@@ -11,6 +11,6 @@ mod network;
 mod rng;
 
 pub use app::{App, hash};
-pub use disk::{Disk, Snapshots, Write};
+pub use disk::{Disk, Snapshots, Write, persist};
 pub use network::Network;
 pub use rng::{Rng, mix};

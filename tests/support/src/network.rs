@@ -11,11 +11,13 @@ pub struct Network<M> {
     in_flight: VecDeque<M>,
     /// The cut links, from sender to receiver.
     cut: BTreeSet<(u64, u64)>,
+    /// The peers without any link.
+    disconnected: BTreeSet<u64>,
 }
 
 impl<M> Default for Network<M> {
     fn default() -> Self {
-        Self { in_flight: VecDeque::new(), cut: BTreeSet::new() }
+        Self { in_flight: VecDeque::new(), cut: BTreeSet::new(), disconnected: BTreeSet::new() }
     }
 }
 
@@ -28,6 +30,23 @@ impl<M> Network<M> {
     /// Queues a message behind those in flight. The test decides when it arrives.
     pub fn send(&mut self, message: M) {
         self.in_flight.push_back(message);
+    }
+
+    /// Queues several messages in order.
+    pub fn send_all(&mut self, messages: impl IntoIterator<Item = M>) {
+        self.in_flight.extend(messages);
+    }
+
+    /// The messages in flight, oldest first.
+    pub fn in_flight(&self) -> impl Iterator<Item = &M> {
+        self.in_flight.iter()
+    }
+
+    /// Removes the messages that `select` accepts. It sees each message once, oldest first.
+    pub fn take_all(&mut self, select: impl FnMut(&M) -> bool) -> Vec<M> {
+        let (taken, left): (Vec<_>, Vec<_>) = self.in_flight.drain(..).partition(select);
+        self.in_flight.extend(left);
+        taken
     }
 
     /// Removes the oldest message.
@@ -46,9 +65,10 @@ impl<M> Network<M> {
         if self.in_flight.len() > CAPACITY { self.take(pick) } else { None }
     }
 
-    /// Returns true if the link is not cut.
+    /// Returns true if the link is not cut and both peers are connected.
     pub fn carries(&self, from: u64, to: u64) -> bool {
-        !self.cut.contains(&(from, to))
+        let connected = |id| !self.disconnected.contains(&id);
+        connected(from) && connected(to) && !self.cut.contains(&(from, to))
     }
 
     /// Cuts the links from the peers in `group` to all other peers, and the links back unless
@@ -66,8 +86,21 @@ impl<M> Network<M> {
         self.cut.insert((from, to));
     }
 
+    /// Cuts all links between two groups in both directions.
+    pub fn separate(&mut self, some: &[u64], others: &[u64]) {
+        for &one in some {
+            self.cut.extend(others.iter().flat_map(|&other| [(one, other), (other, one)]));
+        }
+    }
+
+    /// Cuts all links of these peers, including the links between them.
+    pub fn disconnect(&mut self, peers: &[u64]) {
+        self.disconnected.extend(peers);
+    }
+
     /// Repairs all links.
     pub fn heal(&mut self) {
         self.cut.clear();
+        self.disconnected.clear();
     }
 }

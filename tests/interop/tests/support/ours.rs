@@ -2,6 +2,7 @@
 
 use raft_core::eraftpb::{ConfChangeV2, ConfState, HardState, Message, Snapshot, SnapshotMetadata};
 use raft_core::{Config, MemStorage, ProgressState, RawNode, StateRole};
+use raft_test_support::persist;
 
 use super::{Answer, FIRST, Follower, Node, Output, Role, Setup, State};
 
@@ -68,14 +69,7 @@ impl Node for Ours {
         let mut output = Output::default();
         while self.0.has_ready() {
             let mut ready = self.0.ready().unwrap();
-            let store = self.0.store_mut();
-            if let Some(snapshot) = ready.snapshot.take() {
-                store.apply_snapshot(*snapshot).unwrap();
-            }
-            store.append(&ready.entries).unwrap();
-            if let Some(state) = ready.hard_state {
-                store.set_hard_state(state);
-            }
+            persist(self.0.store_mut(), &ready);
             output.messages.append(&mut ready.messages);
             output.applied.append(&mut ready.committed_entries);
             let reads = ready.read_states.drain(..);

@@ -30,8 +30,9 @@ impl Env {
             "send-msg" => self.send_msg(call),
             "deliver-msgs" => self.deliver_msgs(call),
             "release-msgs" => {
-                for packet in self.network.release() {
+                for packet in std::mem::take(&mut self.held) {
                     self.out.line(&format!("released: {}", packet.describe()));
+                    self.network.send(packet);
                 }
                 Ok(())
             }
@@ -202,7 +203,7 @@ impl Env {
 
     /// Delivers or drops all matching messages. Returns their number.
     fn deliver(&mut self, to: u64, filter: &Filter, lose: bool) -> Result<usize> {
-        let packets = self.network.take(to, filter, lose);
+        let packets = self.network.take_all(filter.select(to, lose));
         let count = packets.len();
         for packet in packets {
             let text = packet.describe();
@@ -241,16 +242,17 @@ impl Env {
         let hold = call.name == "hold-msgs";
         let mut count = 0;
         for to in call.words("a peer")? {
+            let mut select = filter.select(to, true);
             let packets = match hold {
-                true => self.network.take(to, &filter, true),
-                false => self.network.copy(to, &filter),
+                true => self.network.take_all(select),
+                false => self.network.in_flight().filter(|p| select(p)).cloned().collect(),
             };
             count += packets.len();
             for packet in packets {
                 let what = if hold { "held" } else { "duplicated" };
                 self.out.line(&format!("{what}: {}", packet.describe()));
                 match hold {
-                    true => self.network.hold(packet),
+                    true => self.held.push(packet),
                     false => self.network.send(packet),
                 }
             }
@@ -285,7 +287,7 @@ impl Env {
                 }
             }
             for &id in ids {
-                if self.network.has_for(id) {
+                if self.network.in_flight().any(|packet| packet.to == id) {
                     let receive: Work =
                         |env, id| env.deliver(id, &Filter::default(), false).map(drop);
                     self.titled(id, "receiving messages", receive)?;

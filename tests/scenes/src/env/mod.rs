@@ -12,9 +12,9 @@ mod setup;
 use std::collections::BTreeSet;
 
 use raft_core::{Error, RawNode};
-use raft_test_support::Disk;
+use raft_test_support::{Disk, Network};
 
-use self::network::Network;
+use self::network::Packet;
 use self::node::{Log, Node};
 use self::output::Output;
 use crate::safety::SafetyChecker;
@@ -26,7 +26,10 @@ use crate::{Result, Trouble, nonsense};
 pub(crate) struct Env {
     /// The peers with the ids `1..`.
     nodes: Vec<Node>,
-    network: Network,
+    /// Messages between peers, and confirmations from the threads of a peer.
+    network: Network<Packet>,
+    /// The packets that wait for `release-msgs`.
+    held: Vec<Packet>,
     out: Output,
     safety: SafetyChecker,
     /// True if a peer breaks a rule on purpose. A violation of safety is then expected.

@@ -1,4 +1,4 @@
-//! Messages in flight. They wait until the scene delivers, drops or holds them.
+//! The packets in the network. They wait until the scene delivers, drops or holds them.
 
 use raft_core::describe::{self, message_type};
 use raft_core::eraftpb::{Entry, Message, MessageType};
@@ -6,14 +6,6 @@ use raft_core::{Ballot, PersistConfirmation, Response};
 
 use crate::script::Call;
 use crate::{Result, nonsense};
-
-/// Messages between peers, and confirmations from the threads of a peer, in the order in which they
-/// were sent.
-#[derive(Debug, Default)]
-pub(crate) struct Network {
-    under_way: Vec<Packet>,
-    held: Vec<Packet>,
-}
 
 /// A message or confirmation for a peer.
 #[derive(Clone, Debug)]
@@ -60,10 +52,19 @@ impl Filter {
         Ok(Self { kind, from: call.find("from")?, limit: call.find("n")? })
     }
 
-    fn matches(&self, to: u64, packet: &Packet) -> bool {
-        packet.to == to
-            && self.kind.is_none_or(|kind| kind == packet.kind())
-            && self.from.is_none_or(|from| packet.from() == Some(from))
+    /// Returns a predicate that accepts the matching packets for peer `to`, up to the limit. With
+    /// `skip_local`, local packets do not match.
+    pub(crate) fn select(&self, to: u64, skip_local: bool) -> impl FnMut(&Packet) -> bool {
+        let mut left = self.limit.unwrap_or(usize::MAX);
+        move |packet| {
+            let matches = left > 0
+                && packet.to == to
+                && self.kind.is_none_or(|kind| kind == packet.kind())
+                && self.from.is_none_or(|from| packet.from() == Some(from))
+                && !(skip_local && packet.is_local());
+            left -= usize::from(matches);
+            matches
+        }
     }
 }
 
@@ -122,7 +123,7 @@ impl Packet {
     }
 
     /// Returns true if the packet never leaves its peer and therefore cannot be lost.
-    fn is_local(&self) -> bool {
+    pub(crate) fn is_local(&self) -> bool {
         self.from().is_none_or(|from| from == self.to)
     }
 
@@ -131,57 +132,5 @@ impl Packet {
             Cargo::Response(response) => describe::response(self.to, response),
             Cargo::Applied(entries) => describe::storage_applied(self.to, entries),
         }
-    }
-}
-
-impl Network {
-    pub(crate) fn send(&mut self, packet: Packet) {
-        self.under_way.push(packet);
-    }
-
-    /// Returns true if there is a packet for peer `to`.
-    pub(crate) fn has_for(&self, to: u64) -> bool {
-        self.under_way.iter().any(|packet| packet.to == to)
-    }
-
-    /// Removes and returns the matching packets, oldest first. With `lose`, local packets do not
-    /// match.
-    pub(crate) fn take(&mut self, to: u64, filter: &Filter, lose: bool) -> Vec<Packet> {
-        let mut left = filter.limit.unwrap_or(usize::MAX);
-        let mut taken = Vec::new();
-        self.under_way.retain(|packet| {
-            let wanted = left > 0 && filter.matches(to, packet) && !(lose && packet.is_local());
-            if wanted {
-                left -= 1;
-                taken.push(packet.clone());
-            }
-            !wanted
-        });
-        taken
-    }
-
-    /// Copies the matching packets. Local packets do not match, because they cannot be duplicated.
-    pub(crate) fn copy(&mut self, to: u64, filter: &Filter) -> Vec<Packet> {
-        let matching = |packet: &&Packet| filter.matches(to, packet) && !packet.is_local();
-        let copies =
-            self.under_way.iter().filter(matching).take(filter.limit.unwrap_or(usize::MAX));
-        copies.cloned().collect()
-    }
-
-    /// Holds `packet` until [`release`](Self::release).
-    pub(crate) fn hold(&mut self, packet: Packet) {
-        self.held.push(packet);
-    }
-
-    /// Returns all held packets to the end of the network.
-    pub(crate) fn release(&mut self) -> Vec<Packet> {
-        let held = std::mem::take(&mut self.held);
-        self.under_way.extend(held.iter().cloned());
-        held
-    }
-
-    /// Removes the local packets of peer `id`, because it has crashed.
-    pub(crate) fn forget_local(&mut self, id: u64) {
-        self.under_way.retain(|packet| packet.to != id || !packet.is_local());
     }
 }

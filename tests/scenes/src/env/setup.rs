@@ -58,7 +58,7 @@ impl Env {
         let left = node.view_of_disk().map_err(|error| refused(&error))?;
         let applied = node.raw.store().app.index;
         *node = node.restart().map_err(|error| refused(&error))?;
-        self.network.forget_local(id);
+        self.network.take_all(|packet| packet.to == id && packet.is_local());
         self.safety.lost_power(left);
         self.born(id, applied)
     }
