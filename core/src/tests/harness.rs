@@ -6,9 +6,12 @@
 //!
 //! The appends of a leader are created when its outbox is read. To clear an outbox, a test reads
 //! it. To send an append immediately, a test marks it as due.
+//!
+//! The unit tests cannot use the disk of `raft_test_support`, because that crate links a second
+//! build of `raft-core`, whose types differ from the types here.
 
 use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec;
@@ -318,7 +321,7 @@ impl From<TestRaft> for Seat {
 pub(crate) struct Network {
     /// `None` is a black hole.
     peers: BTreeMap<u64, Option<TestRaft>>,
-    cut: BTreeSet<(u64, u64)>,
+    wire: raft_test_support::Network<Message>,
     ignored: BTreeSet<MessageType>,
     /// All delivered messages between peers, in order.
     pub(crate) delivered: Vec<Message>,
@@ -355,7 +358,7 @@ impl Network {
         };
         Self {
             peers: seats.into_iter().zip(&all).map(peer).collect(),
-            cut: BTreeSet::new(),
+            wire: raft_test_support::Network::default(),
             ignored: BTreeSet::new(),
             delivered: Vec::new(),
         }
@@ -366,9 +369,9 @@ impl Network {
         /// More messages than any test needs. Without this limit a broken rule could fill the
         /// memory.
         const ENDLESS: usize = 10_000;
-        let mut queue: VecDeque<_> = messages.into_iter().collect();
+        self.wire.send_all(messages);
         let before = self.delivered.len();
-        while let Some(message) = queue.pop_front() {
+        while let Some(message) = self.wire.take_oldest() {
             assert!(self.delivered.len() - before < ENDLESS, "answers and answers to answers");
             let seat = self.peers.get_mut(&message.to);
             let Some(raft) = seat.unwrap_or_else(|| panic!("nobody sits at {}", message.to)) else {
@@ -379,28 +382,24 @@ impl Network {
             let outbox = sent(raft);
             let passed: Vec<_> = outbox.into_iter().filter(|m| self.passes(m)).collect();
             self.delivered.extend_from_slice(&passed);
-            queue.extend(passed);
+            self.wire.send_all(passed);
         }
     }
 
     fn passes(&self, message: &Message) -> bool {
         let kind = kind(message);
         assert_ne!(kind, MsgHup, "a campaign is nobody else's business");
-        !self.ignored.contains(&kind) && !self.cut.contains(&(message.from, message.to))
+        !self.ignored.contains(&kind) && self.wire.carries(message.from, message.to)
     }
 
     /// Cuts the link between two peers in both directions.
     pub(crate) fn cut(&mut self, one: u64, other: u64) {
-        self.cut.extend([(one, other), (other, one)]);
+        self.wire.separate(&[one], &[other]);
     }
 
     /// Cuts all links of `id`.
     pub(crate) fn isolate(&mut self, id: u64) {
-        for other in self.peers.keys().copied().collect::<Vec<_>>() {
-            if other != id {
-                self.cut(id, other);
-            }
-        }
+        self.wire.isolate(&ids(self.peers.len() as u64), |peer| peer == id, false);
     }
 
     /// Drops all messages of this type.
@@ -410,7 +409,7 @@ impl Network {
 
     /// Restores all links and message types.
     pub(crate) fn recover(&mut self) {
-        self.cut.clear();
+        self.wire.heal();
         self.ignored.clear();
     }
 
@@ -453,7 +452,11 @@ pub(crate) fn node(id: u64, peers: &[u64]) -> TestNode {
 
 /// Writes the data of a `Ready` to the storage.
 pub(crate) fn persist(node: &mut TestNode, ready: &Ready) {
-    let storage = node.store_mut();
+    persist_to(node.store_mut(), ready);
+}
+
+/// Like [`persist`], for a node with another storage type or a tracer.
+pub(crate) fn persist_to(storage: &mut MemStorage, ready: &Ready) {
     if let Some(snapshot) = ready.snapshot.clone() {
         storage.apply_snapshot(*snapshot).unwrap();
     }

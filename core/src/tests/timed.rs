@@ -5,8 +5,10 @@ use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use raft_test_support::Network;
+
 use crate::eraftpb::Message;
-use crate::tests::harness::{Leader, MessageType, TestNode, kind};
+use crate::tests::harness::{Leader, MessageType, TestNode, kind, persist};
 use crate::types::StateRole;
 use crate::{Config, EntryId, MemStorage, Progress, RawNode, conf_change_of};
 
@@ -18,9 +20,7 @@ pub(crate) struct Timed {
     configs: BTreeMap<u64, Config>,
     /// The commands in each state machine.
     states: BTreeMap<u64, Vec<String>>,
-    wire: VecDeque<Message>,
-    /// Each link has one direction.
-    cut: BTreeSet<(u64, u64)>,
+    pub(crate) network: Network<Message>,
     lost: BTreeSet<MessageType>,
     /// All messages that were sent, including lost ones.
     pub(crate) sent: Vec<Message>,
@@ -39,8 +39,7 @@ impl Timed {
             nodes: BTreeMap::new(),
             configs: voters.iter().map(config).collect(),
             states: BTreeMap::new(),
-            wire: VecDeque::new(),
-            cut: BTreeSet::new(),
+            network: Network::default(),
             lost: BTreeSet::new(),
             sent: Vec::new(),
         };
@@ -70,25 +69,13 @@ impl Timed {
         self.nodes[&id].store().clone()
     }
 
-    /// Loses all further messages from `from` to `to`.
-    pub(crate) fn cut_one_way(&mut self, from: u64, to: u64) {
-        self.cut.insert((from, to));
-    }
-
-    /// Cuts all links between two groups in both directions.
-    pub(crate) fn separate(&mut self, some: &[u64], others: &[u64]) {
-        for &one in some {
-            self.cut.extend(others.iter().flat_map(|&other| [(one, other), (other, one)]));
-        }
-    }
-
     pub(crate) fn lose(&mut self, kind: MessageType) {
         self.lost.insert(kind);
     }
 
     /// Restores all links.
     pub(crate) fn mend(&mut self) {
-        self.cut.clear();
+        self.network.heal();
         self.lost.clear();
     }
 
@@ -96,16 +83,12 @@ impl Timed {
         let Some(node) = self.nodes.get_mut(&id) else { return };
         while node.has_ready() {
             let mut ready = node.ready().unwrap();
-            if let Some(snapshot) = ready.snapshot.take() {
+            persist(node, &ready);
+            if let Some(snapshot) = &ready.snapshot {
                 self.states.insert(id, commands(&snapshot.data));
-                node.store_mut().apply_snapshot(*snapshot).unwrap();
-            }
-            node.store_mut().append(&ready.entries).unwrap();
-            if let Some(state) = ready.hard_state {
-                node.store_mut().set_hard_state(state);
             }
             self.sent.extend(ready.messages.iter().cloned());
-            self.wire.extend(ready.messages.drain(..));
+            self.network.send_all(ready.messages.drain(..));
             for entry in ready.committed_entries.drain(..) {
                 if let Some(change) = conf_change_of(&entry).unwrap() {
                     let members = node.apply_conf_change(&change).unwrap();
@@ -125,9 +108,9 @@ impl Timed {
             for id in self.nodes.keys().copied().collect::<Vec<_>>() {
                 self.work(id);
             }
-            let Some(message) = self.wire.pop_front() else { return delivered };
+            let Some(message) = self.network.take_oldest() else { return delivered };
             let lost = self.lost.contains(&kind(&message));
-            if lost || self.cut.contains(&(message.from, message.to)) {
+            if lost || !self.network.carries(message.from, message.to) {
                 continue;
             }
             if let Some(node) = self.nodes.get_mut(&message.to) {
@@ -157,7 +140,7 @@ impl Timed {
                 self.at(id).tick().unwrap();
                 self.work(id);
             }
-            travelling.push_back(core::mem::take(&mut self.wire));
+            travelling.push_back(self.network.take_all(|_| true));
             let arrived = if travelling.len() > delay { travelling.pop_front() } else { None };
             for message in arrived.into_iter().flatten() {
                 let _ = self.at(message.to).step(message);

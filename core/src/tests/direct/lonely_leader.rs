@@ -32,8 +32,8 @@ fn works(all: &mut Timed, ticks: u32, mut change: impl FnMut(&mut Timed, u32)) -
 #[test]
 fn direct_follower_that_still_hears_a_lonely_leader_is_elected() {
     let mut all = of(3);
-    all.separate(&[1], &[3]);
-    all.cut_one_way(2, 1);
+    all.network.separate(&[1], &[3]);
+    all.network.cut(2, 1);
     all.propose(1, "only 2 has this");
     assert!(works(&mut all, 160, |_, _| {}));
     assert_eq!(all.leaders(), [1, 2], "1 knows of nothing");
@@ -54,10 +54,10 @@ fn direct_connected_majority_finds_a_leader_whomever_the_old_one_reaches() {
                 let reached = 2 + u64::from(tick / period) % 3;
                 all.mend();
                 for id in (2..=4).filter(|&id| id != reached) {
-                    all.separate(&[1], &[id]);
+                    all.network.separate(&[1], &[id]);
                 }
                 if !both_ways {
-                    all.cut_one_way(reached, 1);
+                    all.network.cut(reached, 1);
                 }
             });
             assert!(works, "both ways {both_ways}, period {period}: {:?} lead", all.leaders());
@@ -90,7 +90,7 @@ fn direct_peer_that_is_cut_off_and_returns_disturbs_no_leader_with_a_quorum() {
     let term = all.term(1);
     for round in 0..10 {
         let away = 2 + round % 4;
-        all.separate(&[away], &[1, 2, 3, 4, 5]);
+        all.network.separate(&[away], &[1, 2, 3, 4, 5]);
         all.propose(1, "while it is away");
         all.tick(35);
         all.mend();

@@ -93,7 +93,7 @@ fn direct_lost_entries_that_are_compacted_come_back_as_a_snapshot() {
 fn direct_entries_of_a_restored_backup_are_replaced() {
     let mut all = Timed::of(3, |_| {});
     all.elect(3);
-    all.separate(&[3], &[1, 2]);
+    all.network.separate(&[3], &[1, 2]);
     for command in ["x", "y", "z"] {
         all.propose(3, command);
     }
@@ -116,7 +116,7 @@ fn direct_peer_with_a_committed_history_of_its_own_is_not_shouted_at() {
         let mut disk = MemStorage::with_voters([1, 2, 3]);
         disk.append(&[entry(1, 1), data_entry(1, 2, "other"), entry(2, 3)]).unwrap();
         disk.set_hard_state(HardState { term: 2, vote: 0, commit });
-        all.separate(&[3], &[1, 2]);
+        all.network.separate(&[3], &[1, 2]);
         all.restart(3, disk);
         all.elect(2);
         all.elect(1);
@@ -190,7 +190,7 @@ fn direct_loss_is_reported_by_name_to_the_leader_and_to_the_follower() {
 fn direct_old_rejections_take_nothing_back() {
     let mut all = Timed::of(3, |_| {});
     all.elect(1);
-    all.separate(&[3], &[1, 2]);
+    all.network.separate(&[3], &[1, 2]);
     KEPT.iter().for_each(|command| all.propose(1, command));
     all.mend();
     all.tick(3);

@@ -8,7 +8,7 @@ use crate::{ProgressState, SnapshotStatus};
 fn waiting() -> Timed {
     let mut all = Timed::of(3, |_| {});
     all.elect(1);
-    all.separate(&[3], &[1, 2]);
+    all.network.separate(&[3], &[1, 2]);
     all.propose(1, "large");
     all.compact(1, 0);
     all.mend();
@@ -47,7 +47,7 @@ fn direct_progress_makes_the_next_wait_short_again() {
     all.mend();
     copies_in(&mut all, 70);
     assert_eq!(all.state(3), all.state(1));
-    all.separate(&[3], &[1, 2]);
+    all.network.separate(&[3], &[1, 2]);
     all.propose(1, "larger");
     all.compact(1, 0);
     all.mend();

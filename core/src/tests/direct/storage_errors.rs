@@ -75,14 +75,7 @@ fn ack(from: u64, index: u64) -> Message {
 
 fn turn_broken(node: &mut BrokenNode) -> Result<Vec<Message>, Error> {
     let mut ready = node.ready()?;
-    let storage = &mut node.store_mut().inner;
-    if let Some(snapshot) = ready.snapshot.clone() {
-        storage.apply_snapshot(*snapshot).unwrap();
-    }
-    storage.append(&ready.entries).unwrap();
-    if let Some(state) = ready.hard_state {
-        storage.set_hard_state(state);
-    }
+    persist_to(&mut node.store_mut().inner, &ready);
     let messages = core::mem::take(&mut ready.messages);
     node.advance(ready)?;
     Ok(messages)

@@ -32,10 +32,7 @@ fn names(events: &[Event]) -> Vec<alloc::string::String> {
 
 fn turn(node: &mut Traced) -> Vec<Message> {
     let mut ready = node.ready().unwrap();
-    node.store_mut().append(&ready.entries).unwrap();
-    if let Some(state) = ready.hard_state {
-        node.store_mut().set_hard_state(state);
-    }
+    persist_to(node.store_mut(), &ready);
     let messages = core::mem::take(&mut ready.messages);
     node.advance(ready).unwrap();
     messages

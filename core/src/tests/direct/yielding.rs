@@ -82,7 +82,7 @@ fn direct_no_combination_of_priorities_keeps_connected_voters_without_a_leader()
             });
             all.crash(4);
             all.crash(5);
-            all.separate(&[1], &[3]);
+            all.network.separate(&[1], &[3]);
             // Campaigns of peers that cannot win delay the one that can, so this may take some
             // time.
             let found = (0..200).any(|_| {
