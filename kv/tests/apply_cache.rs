@@ -74,11 +74,11 @@ fn a_peer_with_another_state_gets_its_own_result() {
 fn a_peer_that_lags_behind_the_cache_executes_the_older_commands_itself() {
     let (group, [without, with]) = play_both(|group| {
         let client = open_session(group);
-        group.cut_off = vec![3];
+        group.network.disconnect(&[3]);
         for sequence in 1..=300 {
             send(group, (client, sequence), command::put("", "k", sequence.to_string()));
         }
-        group.cut_off.clear();
+        group.network.heal();
         group.ticks(4);
     });
     assert_eq!(group.on_disk(3, "k").as_deref(), Some("300"));

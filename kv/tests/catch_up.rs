@@ -49,12 +49,12 @@ impl SlowGroup {
 
     /// Writes 320 KB. The peers in `away` then need a snapshot of five chunks.
     fn leave_behind(&mut self, away: &[u64]) {
-        self.group.cut_off = away.to_vec();
+        self.group.network.disconnect(away);
         for n in 0..40 {
             self.group.put(1, &format!("k{n:03}"), &"x".repeat(8_000));
         }
         self.group.ticks(4);
-        self.group.cut_off.clear();
+        self.group.network.heal();
         self.group.sent.clear();
     }
 
@@ -111,9 +111,9 @@ fn one_snapshot_is_enough_while_clients_write() {
 fn one_snapshot_is_enough_for_each_of_several_followers() {
     let mut slow = SlowGroup::new(5, |_| {});
     slow.leave_behind(&[4, 5]);
-    slow.group.cut_off = vec![5];
+    slow.group.network.disconnect(&[5]);
     slow.write_for(1, 35);
-    slow.group.cut_off.clear();
+    slow.group.network.heal();
     slow.write_for(1, 250);
     assert_eq!((slow.snapshots(4), slow.snapshots(5)), (1, 1));
     assert!(slow.has_all(4) && slow.has_all(5));
@@ -140,7 +140,7 @@ fn a_follower_that_never_comes_back_holds_no_log() {
         slow.leave_behind(&[3]);
         // The follower goes offline during the snapshot or after it.
         slow.write_for(1, goes_after);
-        slow.group.cut_off = vec![3];
+        slow.group.network.disconnect(&[3]);
         slow.write_for(1, 130);
         assert!(slow.log_length(1) <= 2 * LIMIT, "{}", slow.log_length(1));
     }
@@ -220,13 +220,13 @@ fn the_log_that_is_kept_for_a_snapshot_is_no_larger_than_the_data() {
 fn with_half_a_snapshot() -> Group {
     let mut group = Group::new(3);
     group.campaign(1);
-    group.cut_off = vec![3];
+    group.network.disconnect(&[3]);
     for n in 0..20 {
         group.put(1, &format!("k{n:03}"), &"x".repeat(20_000));
     }
     group.restart_with_short_log(1);
     group.campaign(1);
-    group.cut_off.clear();
+    group.network.heal();
     group.only(|message| message.snapshot_chunk.as_ref().is_none_or(|chunk| chunk.number < 2));
     group.ticks(5);
     assert_eq!(group.peer(3).incoming_transfer(), Some((1, 2)));
@@ -236,7 +236,7 @@ fn with_half_a_snapshot() -> Group {
 #[test]
 fn half_a_snapshot_is_dropped_once_the_log_has_caught_up() {
     let mut group = with_half_a_snapshot();
-    group.cut_off = vec![1];
+    group.network.disconnect(&[1]);
     group.campaign(2);
     group.ticks(5);
     assert_eq!(group.peer(3).storage().truncated().index, 5, "it needed no snapshot");
@@ -246,7 +246,7 @@ fn half_a_snapshot_is_dropped_once_the_log_has_caught_up() {
 #[test]
 fn half_a_snapshot_is_dropped_after_its_sender_has_stopped() {
     let mut group = with_half_a_snapshot();
-    group.cut_off = vec![3];
+    group.network.disconnect(&[3]);
     group.ticks(100);
     assert_eq!(group.peer(3).incoming_transfer(), Some((1, 2)), "it may go on");
     group.ticks(20);

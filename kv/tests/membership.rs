@@ -51,10 +51,10 @@ fn a_learner_replicates_without_a_vote_and_can_be_promoted() {
     group.ticks(12);
     group.put(1, "k", "v");
     assert_eq!(group.on_disk(4, "k").as_deref(), Some("v"));
-    group.cut_off = vec![2, 3];
+    group.network.disconnect(&[2, 3]);
     let write = group.command(1, put("lost"));
     assert_eq!(group.ask(1, &write), Ok(None), "a learner does not make a majority");
-    group.cut_off.clear();
+    group.network.heal();
     group.ticks(4);
     group.start(4).unwrap();
     assert_eq!(roles(&group, 4)[3], (4, PeerRole::Learner), "after a restart, too");
@@ -85,9 +85,9 @@ fn a_removed_peer_is_informed_and_leaves_a_tombstone() {
 fn a_peer_that_missed_its_removal_learns_of_it_when_it_campaigns() {
     let mut group = Group::new(3);
     group.campaign(1);
-    group.cut_off = vec![3];
+    group.network.disconnect(&[3]);
     group.change(1, RemoveNode, id(3)).unwrap().unwrap();
-    group.cut_off.clear();
+    group.network.heal();
     group.ticks(60);
     assert!(group.stores[&3].peer().is_none());
     assert_eq!(group.leader(), Some(1), "and it deposed nobody");
@@ -97,7 +97,7 @@ fn a_peer_that_missed_its_removal_learns_of_it_when_it_campaigns() {
 fn a_peer_learns_of_its_removal_from_unknown_peers() {
     let mut group = Group::with_spares(3, 2);
     group.campaign(1);
-    group.cut_off = vec![3];
+    group.network.disconnect(&[3]);
     let again = |store_id, id| metapb::Peer { id, store_id, role: 0 };
     // While store 3 is offline, its peer is removed, and all members that it knew are replaced.
     group.change(1, AddNode, id(4)).unwrap().unwrap();
@@ -115,7 +115,7 @@ fn a_peer_learns_of_its_removal_from_unknown_peers() {
     group.ticks(40);
     assert_eq!(voters(&group, 4), [4, 5, 22]);
     assert!(group.stores[&3].peer().is_some());
-    group.cut_off.clear();
+    group.network.heal();
     group.ticks(60);
     assert!(group.stores[&3].peer().is_none());
 }
@@ -138,11 +138,11 @@ fn a_store_takes_a_new_peer_after_its_old_one_was_removed() {
 fn an_old_peer_is_replaced_by_the_new_one_on_its_store() {
     let mut group = Group::new(3);
     group.campaign(1);
-    group.cut_off = vec![3];
+    group.network.disconnect(&[3]);
     group.change(1, RemoveNode, id(3)).unwrap().unwrap();
     let again = metapb::Peer { id: 13, store_id: 3, role: 0 };
     group.change(1, AddNode, again).unwrap().unwrap();
-    group.cut_off.clear();
+    group.network.heal();
     group.ticks(30);
     assert_eq!(group.peer(3).me().id, 13);
 }
@@ -187,7 +187,7 @@ fn a_joint_configuration_survives_a_restart_of_all() {
     let mut group = Group::with_spares(3, 2);
     group.campaign(1);
     // The new half does not answer, so the joint configuration cannot end.
-    group.cut_off = vec![4, 5];
+    group.network.disconnect(&[4, 5]);
     let changes = [(AddNode, id(4)), (AddNode, id(5)), (RemoveNode, id(2)), (RemoveNode, id(3))];
     group.admin(1, command::change_peers(changes)).unwrap().unwrap();
     let joint = [
@@ -202,7 +202,7 @@ fn a_joint_configuration_survives_a_restart_of_all() {
         group.start(id).unwrap();
     }
     assert_eq!(roles(&group, 1), joint);
-    group.cut_off.clear();
+    group.network.heal();
     group.ticks(120);
     let leader = group.leader().unwrap();
     assert_eq!(voters(&group, leader), [1, 4, 5]);
@@ -260,14 +260,14 @@ fn members_travel_with_the_snapshot() {
         config.log_gc = LogGc { tick_interval: 1, count_limit: 5 };
     });
     group.campaign(1);
-    group.cut_off = vec![3];
+    group.network.disconnect(&[3]);
     group.change(1, AddNode, id(4)).unwrap().unwrap();
     group.ticks(8);
     for n in 0..20 {
         group.put(1, &format!("k{n}"), "v");
         group.ticks(1);
     }
-    group.cut_off.clear();
+    group.network.heal();
     group.ticks(60);
     assert_eq!(voters(&group, 3), [1, 2, 3, 4]);
     assert_eq!(group.peer(3).raft().log().committed(), group.peer(1).raft().log().committed());
@@ -298,7 +298,7 @@ fn a_new_peer_does_not_believe_a_member_that_has_not_heard_of_it() {
     let mut group = Group::with_spares(3, 1);
     group.campaign(1);
     // Store 2 applies nothing more. Store 4 receives only the first messages.
-    group.cut_off = vec![2];
+    group.network.disconnect(&[2]);
     group.change(1, AddNode, id(4)).unwrap().unwrap();
     group.only(|message| message.to_peer.unwrap().id != 4 || message.snapshot_chunk.is_none());
     group.ticks(4);
@@ -314,7 +314,7 @@ fn a_new_peer_does_not_believe_a_member_that_has_not_heard_of_it() {
     group.store(4).step(word.clone()).unwrap();
     group.settle();
     assert!(group.stores[&4].peer().is_some(), "the word is older than the peer");
-    group.cut_off.clear();
+    group.network.heal();
     group.only(|_| true);
     group.ticks(40);
     assert!(group.peer(4).storage().is_initialized());
@@ -381,11 +381,11 @@ fn a_write_that_took_effect_is_not_answered_like_a_refusal_when_its_peer_is_remo
     let read = group.command(1, vec![command::get("", "k")]);
     group.peer_mut(1).propose(&read, Token(2)).unwrap();
     group.settle();
-    group.cut_off = vec![1];
+    group.network.disconnect(&[1]);
     group.only(|_| true);
     group.campaign(2);
     group.change(2, RemoveNode, id(1)).unwrap().unwrap();
-    group.cut_off.clear();
+    group.network.heal();
     group.ticks(30);
     assert!(group.stores[&1].peer().is_none());
     assert_eq!(group.on_disk(2, "k").as_deref(), Some("v"));
@@ -399,7 +399,7 @@ fn a_write_that_took_effect_is_not_answered_like_a_refusal_when_its_peer_is_remo
 fn replace_all(group: &mut Group, removals: [u64; 3]) {
     group.campaign(1);
     group.put(1, "k", "v");
-    group.cut_off = vec![3];
+    group.network.disconnect(&[3]);
     for new in 4..=6 {
         group.change(1, AddNode, id(new)).unwrap().unwrap();
         group.ticks(40);
@@ -412,7 +412,7 @@ fn replace_all(group: &mut Group, removals: [u64; 3]) {
     }
     assert_eq!(voters(group, 4), [4, 5, 6]);
     assert!(group.stores[&1].peer().is_none() && group.stores[&2].peer().is_none());
-    group.cut_off.clear();
+    group.network.heal();
 }
 
 #[test]
@@ -453,11 +453,13 @@ fn a_store_takes_a_new_peer_whose_id_is_smaller_than_that_of_its_old_one() {
         group.ticks(30);
         assert_eq!(group.peer(3).me().id, 13);
         // The store learns either about the removal first or about the new peer.
-        group.cut_off = if is_away { vec![3] } else { Vec::new() };
+        if is_away {
+            group.network.disconnect(&[3]);
+        }
         group.change(1, RemoveNode, on(13)).unwrap().unwrap();
         group.ticks(30);
         group.change(1, AddNode, on(7)).unwrap().unwrap();
-        group.cut_off.clear();
+        group.network.heal();
         group.ticks(30);
         assert_eq!(group.peer(3).me().id, 7);
         group.put(1, "k", "v");

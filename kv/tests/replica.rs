@@ -73,7 +73,7 @@ fn checks_run_in_tinykvs_order() {
 fn a_minority_leader_never_answers_and_its_proposal_turns_out_stale() {
     let mut group = Group::new(3);
     group.campaign(1);
-    group.cut_off = vec![1];
+    group.network.disconnect(&[1]);
     group.propose(1, 1, put("lost")).unwrap();
     group.propose(1, 2, vec![command::get("", "k")]).unwrap();
     group.settle();
@@ -82,7 +82,7 @@ fn a_minority_leader_never_answers_and_its_proposal_turns_out_stale() {
     group.settle();
     assert!(group.answer(1).is_none() && group.answer(2).is_none());
 
-    group.cut_off.clear();
+    group.network.heal();
     for _ in 0..2 {
         group.store(2).tick().unwrap();
     }

@@ -56,7 +56,7 @@ fn a_lease_serves_reads_at_once_and_only_while_it_lasts() {
     group.campaign(1);
     group.put(1, "k", "v");
     group.ticks(4);
-    group.cut_off = vec![1];
+    group.network.disconnect(&[1]);
     let read = group.command(1, vec![command::get("", "k")]);
     let answer = group.ask(1, &read).unwrap();
     assert!(answer.is_some(), "a fresh lease needs nobody");
@@ -73,13 +73,13 @@ fn a_leader_that_lost_its_quorum_answers_no_read() {
     let mut group = Group::new(3);
     group.campaign(1);
     group.put(1, "k", "old");
-    group.cut_off = vec![1];
+    group.network.disconnect(&[1]);
     group.propose(1, 1, vec![command::get("", "k")]).unwrap();
     group.settle();
     group.campaign(2);
     group.put(2, "k", "new");
     assert!(group.answer(1).is_none());
-    group.cut_off.clear();
+    group.network.heal();
     group.ticks(2);
     let header = group.answer(1).unwrap().header.clone().unwrap();
     assert!(header.error.unwrap().stale_command.is_some(), "it was deposed");
@@ -89,7 +89,7 @@ fn a_leader_that_lost_its_quorum_answers_no_read() {
 fn an_unconfirmed_read_times_out() {
     let mut group = Group::new(3);
     group.campaign(1);
-    group.cut_off = vec![1];
+    group.network.disconnect(&[1]);
     group.propose(1, 1, vec![command::get("", "k")]).unwrap();
     group.ticks(39);
     assert!(group.answer(1).is_none());
@@ -316,7 +316,7 @@ fn a_large_answer_removes_no_session() {
 fn a_leader_without_a_quorum_takes_writes_up_to_a_limit() {
     let mut group = Group::with_config(3, 0, |config| config.max_uncommitted_size = 100_000);
     group.campaign(1);
-    group.cut_off = vec![1];
+    group.network.disconnect(&[1]);
     let write = |group: &mut Group, token| {
         let large = vec![command::put("", "k", vec![b'x'; 9_000])];
         group.propose(1, token, large)
@@ -326,7 +326,7 @@ fn a_leader_without_a_quorum_takes_writes_up_to_a_limit() {
     assert_eq!(token, 12);
     assert!(refused.to_pb().server_is_busy.is_some(), "{refused:?}");
     assert_eq!(group.propose(1, 200, vec![command::get("", "k")]), Ok(Accepted::Read));
-    group.cut_off.clear();
+    group.network.heal();
     group.ticks(5);
     write(&mut group, 201).unwrap();
     group.settle();

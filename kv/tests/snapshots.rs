@@ -22,13 +22,13 @@ fn with_gc(limit: u64) -> Group {
 fn leave_behind(group: &mut Group, values: u64, bytes: usize) {
     group.campaign(1);
     group.put(1, "early", "bird");
-    group.cut_off = vec![3];
+    group.network.disconnect(&[3]);
     let value = "x".repeat(bytes);
     for n in 0..values {
         group.put(1, &format!("k{n:03}"), &value);
     }
     group.ticks(4);
-    group.cut_off.clear();
+    group.network.heal();
     assert!(group.peer(1).storage().truncated().index > group.peer(3).raft().log().last_index());
 }
 
@@ -362,7 +362,7 @@ fn writes_during_the_transfer_are_not_part_of_the_snapshot_but_follow_it() {
 fn sessions_travel_with_the_snapshot() {
     let mut group = with_gc(5);
     group.campaign(1);
-    group.cut_off = vec![3];
+    group.network.disconnect(&[3]);
     let answer = group.run(1, vec![command::open_session()]);
     let client = answer.responses[0].open_session.unwrap().client_id;
     let swap = |group: &Group, to| {
@@ -375,7 +375,7 @@ fn sessions_travel_with_the_snapshot() {
         group.put(1, &format!("k{n}"), "v");
     }
     group.ticks(4);
-    group.cut_off.clear();
+    group.network.heal();
     group.ticks(12);
     assert!(group.peer(3).storage().truncated().index > 10);
     group.campaign(3);

@@ -22,8 +22,8 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 
 use raft_kv_native::{FileBackend, NativeStore, Result, StorageBackend};
+use raft_test_support::Rng;
 use redb::BackendError;
-use support::Rng;
 use support::writer::{Group, check};
 
 /// Without `KILL_SEEDS`.
@@ -91,7 +91,7 @@ impl StorageBackend for Doomed {
 
     fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
         if self.is_last() {
-            let done = Rng::new(self.seed).index(data.len() + 1);
+            let done = Rng::new(self.seed).position(data.len() + 1);
             self.file.write(offset, &data[..done])?;
             die("write");
         }
@@ -211,7 +211,7 @@ fn lives(seed: u64, counts: &Mutex<BTreeMap<String, u64>>) -> Result<u64, String
         let limit = (400 >> rng.below(5)) * peers;
         let changes = if life_number == 0 { 1 + seed / 2 } else { 1 + rng.below(limit) };
         let stops = u64::from(life_number == 0 || rng.below(4) > 0);
-        let plan = format!("{peers} {} {changes} {stops} {}", rng.next(), dir.display());
+        let plan = format!("{peers} {} {changes} {stops} {}", rng.number(), dir.display());
         let ended = life(&plan, &mut said)
             .and_then(|doing| check_copies(&dir, peers, &said).map(|()| doing));
         let doing = ended.map_err(|error| format!("life {life_number}, plan {plan:?}: {error}"))?;

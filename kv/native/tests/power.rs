@@ -14,7 +14,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 use raft_kv_native::{NativeStore, Result, StorageBackend};
-use support::Rng;
+use raft_test_support::Rng;
 use support::writer::{Group, check, is_disk_error};
 
 /// A disk either loses or keeps a whole sector.
@@ -94,7 +94,7 @@ impl Disk {
         let content = self.content.lock().unwrap();
         let mut left = content.synced.clone();
         let lens = content.unsynced.iter().filter(|op| matches!(op, Unsynced::Len(_))).count();
-        let mut lens_left = rng.index(lens + 1);
+        let mut lens_left = rng.position(lens + 1);
         // Keeps all, none or some of the sectors.
         let kept_of_4 = rng.below(5);
         for op in &content.unsynced {
@@ -184,7 +184,7 @@ struct Tally {
 
 /// Writes until the power fails.
 fn write(disks: &[Disk], rng: &mut Rng, tally: &mut Tally) -> Result<()> {
-    let mut group = Group::start(open(disks)?, rng.next())?;
+    let mut group = Group::start(open(disks)?, rng.number())?;
     let mut next = group.last()? + 1;
     loop {
         if rng.below(5) == 0 {

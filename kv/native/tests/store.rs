@@ -14,8 +14,8 @@ use raft_kv::{
     single_region, store_ident,
 };
 use raft_kv_native::{Error, NativeStore, Replica, check_ident};
+use raft_test_support::Rng;
 use redb::TableDefinition;
-use support::Rng;
 use support::disk::Disk;
 
 /// A directory for one test. It is deleted if the test passes.
@@ -164,7 +164,7 @@ fn a_write_costs_less_than_a_page_of_the_file_wherever_its_key_lies() {
     let mut write = |store: &mut NativeStore, keys: u64| {
         let mut batches = Batches::default();
         for _ in 0..keys {
-            let key = format!("{:020}", rng.next());
+            let key = format!("{:020}", rng.number());
             if rng.below(10) == 0 {
                 batches.kv.delete((&key).into());
             } else {
@@ -208,11 +208,11 @@ fn damage_is_an_error_or_harmless_but_never_other_data() {
     for round in 0..120 {
         let mut content = if round % 2 == 0 { crashed.clone() } else { closed.clone() };
         if round % 10 < 2 {
-            content.truncate(rng.index(content.len()) + 1);
+            content.truncate(rng.position(content.len()) + 1);
         } else {
             // Skip the byte without a checksum.
             let used: Vec<usize> = (10..content.len()).filter(|&at| content[at] != 0).collect();
-            content[used[rng.index(used.len())]] ^= 1 << rng.below(8);
+            content[used[rng.position(used.len())]] ^= 1 << rng.below(8);
         }
         fs::write(dir.file(), content).unwrap();
         match NativeStore::open(dir.file()) {

@@ -1,9 +1,12 @@
 //! Several stores with their disks, and a network that can lose messages.
+//!
+//! The disks are `Engines` and not `raft_test_support::Disk`s, because a store writes batches of
+//! keys and not `Ready`s.
 
 #![allow(dead_code, reason = "each suite uses a part")]
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test may panic")]
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 
 use prost::Message as _;
 use raft_core::eraftpb::ConfChangeType;
@@ -16,6 +19,7 @@ use raft_kv::{
     Accepted, Answer, ApplyCache, Engines, Error, Peer, PeerConfig, PeerStorage, Store,
     StoreConfig, Token, bootstrap, bootstrap_store, command, key_layout, single_region,
 };
+use raft_test_support::Network;
 
 /// The first peer on a store has the same id as the store.
 pub(crate) fn id(store: u64) -> metapb::Peer {
@@ -28,7 +32,7 @@ type Filter = Box<dyn FnMut(&RaftMessage) -> bool>;
 pub(crate) struct Group {
     pub(crate) stores: BTreeMap<u64, Store>,
     pub(crate) disks: BTreeMap<u64, Engines>,
-    pub(crate) cut_off: Vec<u64>,
+    pub(crate) network: Network<RaftMessage>,
     pub(crate) answers: Vec<Answer>,
     /// All delivered messages.
     pub(crate) sent: Vec<RaftMessage>,
@@ -70,7 +74,7 @@ impl Group {
         let mut group = Self {
             stores: BTreeMap::new(),
             disks,
-            cut_off: Vec::new(),
+            network: Network::default(),
             answers: Vec::new(),
             sent: Vec::new(),
             cache: None,
@@ -128,15 +132,15 @@ impl Group {
 
     /// Writes, sends, answers and delivers until there is nothing left to do.
     pub(crate) fn settle(&mut self) {
-        let mut queue = VecDeque::new();
         for _ in 0..100_000 {
             for id in self.stores.keys().copied().collect::<Vec<_>>() {
                 while let Some(messages) = self.work(id) {
-                    queue.extend(messages);
+                    self.network.send_all(messages);
                 }
-                queue.extend(self.outbox(id));
+                let messages = self.outbox(id);
+                self.network.send_all(messages);
             }
-            let Some(message) = queue.pop_front() else { return };
+            let Some(message) = self.network.take_oldest() else { return };
             self.deliver(message);
         }
         panic!("messages without end");
@@ -144,8 +148,7 @@ impl Group {
 
     fn deliver(&mut self, message: RaftMessage) {
         let (from, to) = (message.from_peer.unwrap().store_id, message.to_peer.unwrap().store_id);
-        let cut = self.cut_off.contains(&from) || self.cut_off.contains(&to);
-        if cut || !(self.filter)(&message) {
+        if !self.network.carries(from, to) || !(self.filter)(&message) {
             return;
         }
         self.sent.push(message.clone());

@@ -1,4 +1,6 @@
 //! A disk in memory with limited space, which counts the written bytes.
+//!
+//! This is not a `raft_test_support::Disk`, because it holds the bytes of a file and not a log.
 
 use std::io;
 use std::sync::atomic::{AtomicU64, Ordering};

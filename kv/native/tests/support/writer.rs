@@ -1,7 +1,7 @@
 //! A group of stores in one thread, each with its own file. The network loses messages only for
 //! disconnected stores. The commands are numbered, so that any state of a disk can be checked.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use prost::Message as _;
@@ -15,6 +15,7 @@ use raft_kv::{
     bootstrap_store, command, key_layout, single_region, store_ident,
 };
 use raft_kv_native::{Error, NativeStore, Replica, Result, check_ident};
+use raft_test_support::Network;
 
 const REGION: u64 = 1;
 /// The key with the number of the last applied command.
@@ -60,7 +61,7 @@ fn data_after(last: u64) -> BTreeMap<Key, Bytes> {
 #[derive(Debug)]
 pub(crate) struct Group {
     replicas: Vec<Replica>,
-    queue: VecDeque<RaftMessage>,
+    network: Network<RaftMessage>,
     answers: BTreeMap<Token, RaftCmdResponse>,
     token: Token,
     leader: usize,
@@ -93,7 +94,7 @@ impl Group {
         }
         let mut group = Self {
             replicas,
-            queue: VecDeque::new(),
+            network: Network::default(),
             answers: BTreeMap::new(),
             token: Token(0),
             leader: 0,
@@ -129,20 +130,19 @@ impl Group {
         loop {
             for replica in &mut self.replicas {
                 let output = replica.drive()?;
-                self.queue.extend(output.messages);
+                self.network.send_all(output.messages);
                 for answer in output.answers {
                     let twice = self.answers.insert(answer.token, answer.response);
                     assert_eq!(twice, None, "answered twice");
                 }
             }
-            let Some(message) = self.queue.pop_front() else {
+            let Some(message) = self.network.take_oldest() else {
                 return Ok(());
             };
-            let position =
-                |peer: Option<metapb::Peer>| usize::try_from(peer.unwrap().store_id - 1).unwrap();
-            let (from, to) = (position(message.from_peer), position(message.to_peer));
-            if self.cut_off.is_none_or(|cut_off| cut_off != from && cut_off != to) {
-                self.replicas[to].store_mut().step(message)?;
+            let (from, to) = (message.from_peer.unwrap(), message.to_peer.unwrap());
+            if self.network.carries(from.store_id, to.store_id) {
+                let position = usize::try_from(to.store_id - 1).unwrap();
+                self.replicas[position].store_mut().step(message)?;
             }
         }
     }
@@ -165,12 +165,15 @@ impl Group {
     /// Disconnects a follower, or connects the disconnected one again.
     pub(crate) fn cut_off_or_let_back(&mut self) {
         if let Some(back) = self.cut_off.take() {
+            self.network.heal();
             let last = self.peer(back).raft().log().last_index();
             let leader = self.leader;
             let first = self.peer(leader).raft().log().first_index().unwrap();
             self.left_behind = (last + 1 < first).then_some((back, first));
         } else if self.replicas.len() > 1 {
-            self.cut_off = Some((self.leader + 1) % self.replicas.len());
+            let follower = (self.leader + 1) % self.replicas.len();
+            self.network.disconnect(&[follower as u64 + 1]);
+            self.cut_off = Some(follower);
         }
     }
 
