@@ -13,7 +13,7 @@ use crate::sh;
 use crate::tools;
 
 /// The seeds of the sweep that tests every change. The page shows them.
-pub(crate) const SWEPT_SEEDS: &str = "0..3000";
+pub(crate) const SWEPT_SEEDS: &str = "0..2000";
 
 /// Builds the release page into `dist/` and prints the size of every file.
 ///

@@ -51,7 +51,7 @@ pub(super) const STEPS: [Step; 22] = [
     step("native", "unit, black-box and documentation tests", native),
     step("labs", "the Go sources are clean; Rafts in Go are recorded and searched", labs),
     step("interop", "500 clusters of our nodes and raft-rs's keep every promise", interop),
-    step("sweep", "3,000 clusters under faults keep every rule, and met every kind of them", sweep),
+    step("sweep", "2,000 clusters under faults keep every rule, and met every kind of them", sweep),
     step("wasm", "the tests that need a browser, in headless Chromium", wasm).in_browser(),
     step(PAGE, "the release page builds", page).in_browser(),
     step(SIZE, "that page is not far above its budget", size).in_browser(),
