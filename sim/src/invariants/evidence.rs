@@ -257,7 +257,9 @@ evidence! {
     AllAgree {} "all agree"
     WriteEnds { outcome: Option<Outcome> } "a write ends: {outcome}"
     QuestionAsked {} "the question is asked"
-    CommandRefused { error: String } "a command is refused: {error}"
+    NoSuchPeer { peer: PeerNumber } "a command is refused: there is no peer {peer}"
+    OnlyRecorded {} "a command is refused: what was recorded cannot be changed"
+    CommandRefused {} "a command is refused"
     WasInTerm { peer: Peer, term: u64, leader: PeerNumber }
         "{peer} was in term {term} with leader {leader}"
     NeedMessages { heartbeats: u64, followers: u64, messages: u64 }

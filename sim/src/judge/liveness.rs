@@ -17,7 +17,7 @@ use crate::invariants::{Invariant, Violation};
 use crate::scenario::command::Command;
 use crate::scenario::faults::{LinkFault, Links};
 use crate::scenario::outcome::{NO_LEADER, Outcome, Reply};
-use crate::scenario::{Op, Reads};
+use crate::scenario::{Op, Reads, ScenarioError};
 use crate::world::World;
 use crate::world::hardware::node::{EventRecorder, Node, REGION};
 
@@ -494,7 +494,12 @@ fn ask(
 
 fn apply(world: &mut World, rule: Invariant, command: Command) -> Result<(), Violation> {
     if let Err(error) = world.apply(command) {
-        let now = Evidence::CommandRefused { error: error.to_string() };
+        let now = match error {
+            ScenarioError::NoPeer(id) => Evidence::NoSuchPeer { peer: PeerNumber(id) },
+            ScenarioError::Recorded => Evidence::OnlyRecorded {},
+            // The judge's own commands are otherwise always valid.
+            _ => Evidence::CommandRefused {},
+        };
         return Err(violation(world, rule, 0, Evidence::QuestionAsked {}, now));
     }
     check_safety(world)
@@ -536,6 +541,14 @@ fn violation(
 mod tests {
     use super::*;
     use crate::scenario::Scenario;
+
+    #[test]
+    fn a_refused_command_is_evidence_with_values_and_keeps_its_text() {
+        let mut world = World::new(&Scenario::new(1)).unwrap();
+        let violation = majority_suffices(&mut world, &[9]).unwrap_err();
+        assert_eq!(violation.evidence[1], Evidence::NoSuchPeer { peer: PeerNumber(9) });
+        assert_eq!(violation.now, "a command is refused: there is no peer 9");
+    }
 
     #[test]
     fn l1_accepts_only_a_redirect_in_place_of_a_followers_answer() {

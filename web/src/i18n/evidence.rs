@@ -1,8 +1,8 @@
 //! The two facts that disagree when an invariant is broken, as sentences.
 //!
 //! This file has the Chinese sentences, and the English ones that newcomers read most.
-//! `sim/src/invariants/evidence.rs` has all English ones, next to the values. `invariants.rs` in this folder has the headline of a broken invariant and its
-//! meaning.
+//! `sim/src/invariants/evidence.rs` has all English ones, next to the values. `invariants.rs` in
+//! this folder has the headline of a broken invariant and its meaning.
 
 use raft_core::EntryId;
 use raft_sim::evidence::{Value, Wording};
@@ -311,7 +311,9 @@ chinese! {
     AllAgree {} "所有节点一致"
     WriteEnds { outcome } "一个写的结果：{outcome}"
     QuestionAsked {} "提出了问题"
-    CommandRefused { error } "一个命令被拒绝：{error}"
+    NoSuchPeer { peer } "一个命令被拒绝：没有节点 {peer}"
+    OnlyRecorded {} "一个命令被拒绝：已录制的内容无法更改"
+    CommandRefused {} "一个命令被拒绝"
     WasInTerm { peer, term, leader } "{peer} 在任期 {term}，领导者是 {leader}"
     NeedMessages { heartbeats, followers, messages }
         "{heartbeats} 次心跳、{followers} 个跟随者需要 {messages} 条消息"
