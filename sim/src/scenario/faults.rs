@@ -195,23 +195,23 @@ describe! {
     ProcessFault of peer, machine: &MachineState;
 
     Crash
-        "Crash {peer}" "使{peer} 崩溃"
+        "Crash {peer}" "使{peer} 崩溃" ["Crash" "崩溃"]
         "{peer} crashes" "{peer} 崩溃"
         if machine.is_up;
     Restart
-        "Restart {peer}" "重启{peer}"
+        "Restart {peer}" "重启{peer}" ["Restart" "重启"]
         "{peer} starts from its disk" "{peer} 从磁盘启动"
         if !machine.is_up;
     Pause
-        "Pause {peer}" "暂停{peer}"
+        "Pause {peer}" "暂停{peer}" ["Pause" "暂停"]
         "{peer} is paused" "{peer} 暂停"
         if machine.is_up && !machine.is_paused;
     Resume
-        "Let {peer} go on" "恢复{peer}"
+        "Let {peer} go on" "恢复{peer}" ["Go on" "继续运行"]
         "{peer} goes on" "{peer} 恢复运行"
         if machine.is_paused;
     Campaign
-        "Campaign now" "立即竞选"
+        "Let {peer} ask for votes" "让{peer} 请求投票" ["Ask for votes now" "立即请求投票"]
         "the election timer of {peer} fires" "{peer} 的选举计时器到期"
         if machine.may_campaign;
 }

@@ -24,6 +24,10 @@ impl TextStyle {
         }
     }
 
+    pub(crate) fn pick(self, english: &'static str, chinese: &'static str) -> &'static str {
+        if self == Self::Chinese { chinese } else { english }
+    }
+
     pub(crate) fn number<N>(self, number: N) -> N {
         number
     }
@@ -71,21 +75,21 @@ macro_rules! say {
 ///
 /// ```text
 /// Variant { field: unit = usual value }
-///     "Verb on its button" "……"
+///     "Verb on its button" "……" ["Verb below the name of its object" "……"]
 ///     "sentence once it is done" "……"
 ///     if condition under which it applies, survivable: false;
 /// ```
 ///
 /// - Units are functions of [`TextStyle`]. `field @ value` describes that value alone.
 /// - Without a condition the fault always applies. Raft survives it unless the row says `false`.
-/// - `of peer` lets all texts use the peer's name.
+/// - `of peer` lets all texts use the peer's name. A verb that uses it needs the one in brackets.
 macro_rules! describe {
     (
         $fault:ident $(of $subject:ident)? $(, $state:ident: $State:ty)?;
         $(
             $variant:ident
             $({ $($field:ident $(@ $exact:literal)?: $unit:ident = $usual:expr),+ })?
-            $verb:literal $verb_zh:literal
+            $verb:literal $verb_zh:literal $([$short:literal $short_zh:literal])?
             $sentence:literal $sentence_zh:literal
             $(if $applies:expr)? $(, survivable: $survivable:literal)?;
         )+
@@ -102,6 +106,15 @@ macro_rules! describe {
                     Self::$variant $({ $($field $(: $field @ $exact)?),+ })? => {
                         $($(let $field = style.$unit($field);)+)?
                         $crate::scenario::wording::say!(style, $verb, $verb_zh)
+                    }
+                )+}
+            }
+
+            /// The verb without the name of its object. None if [`verb`](Self::verb) has no name.
+            pub fn short_verb(self, style: $crate::TextStyle) -> Option<&'static str> {
+                match self {$(
+                    Self::$variant $({ $($field $(: $field @ $exact)?),+ })? => {
+                        None $(.or(Some(style.pick($short, $short_zh))))?
                     }
                 )+}
             }

@@ -1,6 +1,6 @@
 //! What can be done to what is selected, in a few words: its name stands above them.
 
-use raft_sim::{Command, Op};
+use raft_sim::{Command, Op, ProcessFault};
 
 use super::format::say;
 use super::{Lang, texts};
@@ -37,17 +37,20 @@ impl Lang {
 
     /// An action on a peer without the name of the peer. None if its label has no name.
     pub(crate) fn short_action(self, command: &Command) -> Option<&'static str> {
-        Some(match command {
-            Command::Crash { .. } => self.pick("Crash", "崩溃"),
-            Command::Restart { .. } => self.pick("Restart", "重启"),
-            Command::Pause { .. } => self.pick("Pause", "暂停"),
-            Command::Resume { .. } => self.pick("Go on", "继续运行"),
-            Command::Campaign { .. } => self.pick("Ask for votes now", "立即请求投票"),
-            Command::Partition { .. } => self.pick("Cut off from the others", "与其他节点隔离"),
-            Command::Request { op: Op::TransferLeader { .. }, .. } => {
-                self.pick("Hand leadership to it", "把领导权交给它")
+        let of_process = |fault: ProcessFault| fault.short_verb(self.into());
+        match command {
+            Command::Crash { .. } => of_process(ProcessFault::Crash),
+            Command::Restart { .. } => of_process(ProcessFault::Restart),
+            Command::Pause { .. } => of_process(ProcessFault::Pause),
+            Command::Resume { .. } => of_process(ProcessFault::Resume),
+            Command::Campaign { .. } => of_process(ProcessFault::Campaign),
+            Command::Partition { .. } => {
+                Some(self.pick("Cut off from the others", "与其他节点隔离"))
             }
-            _ => return None,
-        })
+            Command::Request { op: Op::TransferLeader { .. }, .. } => {
+                Some(self.pick("Hand leadership to it", "把领导权交给它"))
+            }
+            _ => None,
+        }
     }
 }

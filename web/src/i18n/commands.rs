@@ -30,9 +30,7 @@ impl Lang {
             Command::OnlyLinks { ways } => self.only_links(ways),
             Command::Heal => self.pick("Mend all links", "修复所有链路").into(),
             Command::HealAll => self.pick("Take every fault away", "消除所有故障").into(),
-            Command::Campaign { peer } => {
-                say!(self, "Let peer {peer} ask for votes", "让节点 {peer} 请求投票")
-            }
+            Command::Campaign { peer } => ProcessFault::Campaign.verb(style, *peer),
             Command::SetLoss { permille } => {
                 say!(self, "Lose {permille}‰ of the messages", "丢失 {permille}‰ 的消息")
             }

@@ -124,18 +124,15 @@ impl Lang {
                 "切断网络",
                 self.pick("Which side can write?", "哪一侧还能写入？"),
             ),
-            Suggestion::Heal => pair(
-                "Heal the network",
-                "恢复网络",
-                self.pick("Which side gives way?", "哪一侧会让步？"),
-            ),
+            Suggestion::Heal => {
+                (self.heal_network().into(), self.pick("Which side gives way?", "哪一侧会让步？"))
+            }
             Suggestion::AskOldLeader(id) => (
                 say!(self, "Write to peer {id}", "向节点 {id} 写入"),
                 self.pick("Does an answer come?", "会有回答吗？"),
             ),
-            Suggestion::Write => pair(
-                "Write a key",
-                "写入一个键",
+            Suggestion::Write => (
+                self.write_a_key().into(),
                 self.pick("Follow it into every log.", "跟着它进入每份日志。"),
             ),
             Suggestion::KeepWriting => pair(
