@@ -7,7 +7,7 @@ use std::fmt;
 
 use raft_core::eraftpb::ConfState;
 
-/// How to treat a command in a session (thesis 6.3).
+/// The treatment of a command in a session (thesis 6.3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SessionVerdict {
     /// The command is new. Execute it.

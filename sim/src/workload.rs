@@ -233,7 +233,7 @@ impl Workloads {
         self.0.retain(|workload| workload.id() != id);
     }
 
-    /// When the next request is due.
+    /// Returns the time at which the next request is due.
     pub fn next_us(&self) -> Option<u64> {
         self.0.iter().map(Workload::next_us).min()
     }

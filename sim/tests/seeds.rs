@@ -11,7 +11,7 @@ use raft_sim::judge::{liveness, watch};
 use raft_sim::linearizability::Verdict;
 use raft_sim::{ClusterVariant, Happening, HappeningKind, Nemesis, NemesisSettings, World};
 
-/// How many seeds to run: 20, or what the variable `SEEDS` says.
+/// Returns the number of seeds to run: the variable `SEEDS`, or 20.
 fn seeds() -> u64 {
     std::env::var("SEEDS").ok().and_then(|seeds| seeds.parse().ok()).unwrap_or(20)
 }

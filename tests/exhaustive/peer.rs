@@ -25,9 +25,9 @@ pub(crate) type MessageId = u32;
 pub(crate) enum Input {
     /// A message arrives, for the first time or again.
     Deliver(MessageId),
-    /// Its election timer fires.
+    /// The peer's election timer fires.
     Campaign,
-    /// Its heartbeat timer fires.
+    /// The peer's heartbeat timer fires.
     Beat,
     /// A client proposes the command with this number.
     Propose(u8),

@@ -7,7 +7,7 @@ use anyhow::{Result, bail};
 use lexopt::Parser;
 use lexopt::prelude::*;
 
-/// What `cargo xtask help` prints, above the list of the test steps.
+/// The text that `cargo xtask help` prints above the list of the test steps.
 pub(crate) const HELP: &str = "\
 Usage: cargo xtask <command> [options]
 

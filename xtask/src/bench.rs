@@ -36,7 +36,7 @@ const KEEP_FREED_MEMORY: &str =
 /// and `--page` the built page.
 ///
 /// # Errors
-/// What is missing cannot be installed, or the benchmark fails.
+/// A missing tool cannot be installed, or the benchmark fails.
 pub(crate) fn bench(project: &Project, args: &[String]) -> Result<()> {
     let mut args = args.to_vec();
     if let Some(position) = args.iter().position(|arg| arg == "--world") {

@@ -50,7 +50,7 @@ pub(crate) fn ensure() -> Result<Browser> {
 /// Makes cargo run tests for wasm in Chromium.
 ///
 /// # Errors
-/// What is missing cannot be installed.
+/// A missing tool cannot be installed.
 pub(crate) fn drive(project: &Project, cargo: &mut Command) -> Result<()> {
     let browser = ensure()?;
     rust::ensure_target(project, rust::WASM)?;

@@ -29,7 +29,7 @@ struct Figures {
 /// Measures both alternately and prints their ratio.
 ///
 /// # Errors
-/// What is missing cannot be installed, a run breaks a rule, or the two do not run alike.
+/// A missing tool cannot be installed, a run breaks a rule, or the two do not run alike.
 pub(crate) fn bench(project: &Project, args: &[String]) -> Result<()> {
     let (mut json, mut seeds) = (false, SEEDS);
     for arg in args {

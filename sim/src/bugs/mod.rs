@@ -24,13 +24,13 @@ pub use self::table::{ALL, BUGS};
 /// A mistake that an implementation of Raft may have.
 #[derive(Clone, Copy, Debug)]
 pub struct Bug {
-    /// Its number in the zoo.
+    /// The bug's number in the zoo.
     pub id: u32,
     /// The mistake in a few words.
     pub name: &'static str,
     /// The invariants that may catch it, the most likely one first.
     pub expected: &'static [Invariant],
-    /// Its implementation.
+    /// The implementation that contains the bug.
     pub make: Implementation,
 }
 

@@ -83,7 +83,7 @@ pub(crate) fn sweep(args: &SweepArgs, out: &Output) -> Result<u8, String> {
     })
 }
 
-/// How often a sweep of so many seeds must meet everything.
+/// Returns the minimum number of hits for each coverage item in a sweep of `seeds` seeds.
 fn hits(seeds: u64, args: &SweepArgs) -> u64 {
     let honest = args.drawn.bug.is_none();
     let usual = if seeds >= SEEDS_OF_A_SWEEP && honest { Least::default().hits } else { 0 };

@@ -39,7 +39,7 @@ fn with_clients(
     let healing = scenario.commands.last().filter(|last| last.command == Command::HealAll);
     let end_us = healing.map_or(u64::MAX, |last| last.at_us);
     let room = COMMANDS_MAX.saturating_sub(scenario.commands.len()) as u64;
-    // Time stands still once a rule is broken.
+    // Time stops once a rule is broken.
     while let Some(next_us) = workloads.next_us().filter(|next_us| *next_us < end_us)
         && workloads.iter().all(|workload| workload.sent + settings.clients <= room)
         && timeline.world().violation().is_none()

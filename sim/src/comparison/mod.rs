@@ -21,9 +21,9 @@ const SENT_MAX: u64 = 40;
 /// The first event that differs, as one of the two runs has it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EventSummary {
-    /// Its virtual time.
+    /// The virtual time of the event.
     pub at_us: u64,
-    /// Its kind.
+    /// The kind of the event.
     pub kind: EventKind,
     /// 0 if the event belongs to no peer.
     pub peer: u64,
@@ -42,7 +42,7 @@ pub struct Divergence {
     pub there: Option<EventSummary>,
 }
 
-/// How far the two histories were compared.
+/// The position up to which the two histories were compared.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct CompareProgress {
     /// The last event that is the same in both.

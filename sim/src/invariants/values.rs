@@ -33,7 +33,7 @@ pub trait Wording {
         reply.to_string()
     }
 
-    /// How a request ended. None means that no answer came.
+    /// Describes the outcome of a request. None means that no answer came.
     fn outcome(&self, outcome: Option<&Outcome>) -> String {
         outcome.map_or_else(|| "no answer".into(), Outcome::to_string)
     }

@@ -12,16 +12,16 @@ pub use crate::world::counters::Effect;
 /// Counts the faults, messages and decisions of one or more runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Coverage {
-    /// How often each class of faults was used.
+    /// The number of uses of each fault class.
     pub faults: BTreeMap<FaultClass, u64>,
     /// The counters of the simulated clusters.
     pub(super) counters: Counters,
-    /// How often each rule gave each answer. Empty if the answers were not counted.
+    /// The count of each answer of each rule. Empty if the answers were not counted.
     pub(super) branches: OutcomeCounts,
 }
 
 impl Coverage {
-    /// How often a fault or a request had this effect.
+    /// Returns the number of times that a fault or a request had this effect.
     pub fn effect(&self, effect: Effect) -> u64 {
         self.counters.effect(effect)
     }
@@ -31,7 +31,7 @@ impl Coverage {
         self.counters.messages(kind)
     }
 
-    /// How often a rule gave this answer.
+    /// Returns the number of times that a rule gave this answer.
     pub fn branch(&self, branch: RuleOutcome) -> u64 {
         self.branches.of(branch)
     }

@@ -252,7 +252,7 @@ pub enum PeerRole {
     Leader,
 }
 
-/// How a leader sends entries to a peer.
+/// The mode in which a leader sends entries to a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Sending {

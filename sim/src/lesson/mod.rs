@@ -61,7 +61,7 @@ pub struct Lesson {
         deserialize_with = "bounded::map::<_, _, LABS_MAX>"
     )]
     pub labs: BTreeMap<String, String>,
-    /// How fast time passes. None means as fast as before.
+    /// The playback speed. None keeps the previous speed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub speed: Option<Speed>,
     /// The steps, from 1 to 50.
@@ -69,7 +69,7 @@ pub struct Lesson {
     pub steps: Vec<Step>,
 }
 
-/// How fast time passes for the reader.
+/// The playback speed of a lesson.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Speed {
@@ -118,9 +118,8 @@ pub struct Step {
         deserialize_with = "bounded::list::<_, _, COMMANDS_MAX>"
     )]
     pub commands: Vec<Command>,
-    /// The virtual time that passes after these commands, at most an hour. Then time stands still.
-    /// If the step has a task, time runs again from the reader's first action until the task is
-    /// done.
+    /// The virtual time that passes after these commands, at most an hour. Then time stops. If the
+    /// step has a task, time runs again from the reader's first action until the task is done.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub play_us: Option<u64>,
     /// A question for the reader, if the step has one.
@@ -144,7 +143,7 @@ pub struct Step {
 pub struct SolutionCommand {
     /// The command that the page gives in place of the reader.
     pub command: Command,
-    /// How long to wait before the next command, of up to an hour.
+    /// The delay before the next command, at most an hour.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub wait_us: u64,
 }

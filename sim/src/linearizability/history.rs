@@ -12,7 +12,7 @@ pub struct Operation {
     /// The client. It is only used in descriptions, because the order of a client's operations
     /// follows from their times.
     pub client: u64,
-    /// When the client sent it, in any unit.
+    /// The time at which the client sent the call, in any unit.
     pub invoked: u64,
     /// The kind of the operation, with its arguments.
     pub call: Call,

@@ -28,7 +28,7 @@ pub(super) struct Event {
     pub(super) job: u32,
 }
 
-/// How a job changes the keys of its part.
+/// The effect of a job on the keys of its part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Role {
     /// It was answered and only reads.

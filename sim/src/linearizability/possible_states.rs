@@ -60,7 +60,7 @@ impl Budget {
 /// The chains of jobs of all keys, and the budget.
 #[derive(Debug)]
 pub(super) struct Log {
-    /// The first one stands for the beginning, not for a job.
+    /// The first one represents the beginning, not for a job.
     pub(super) links: Vec<Link>,
     pub(super) step: u32,
     pub(super) event: u32,

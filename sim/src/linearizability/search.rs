@@ -71,7 +71,7 @@ enum Choice {
     Proceed,
 }
 
-/// How to undo one change.
+/// The data needed to undo one change.
 #[derive(Debug)]
 enum Undo<const W: usize> {
     States(u32, Rc<Vec<State<W>>>),
@@ -410,7 +410,7 @@ impl<'a, const W: usize> Search<'a, W> {
     /// The next choice of the last node that makes a difference for these keys.
     fn next_choice(&self, event: Event, blame: &BlamedKeys) -> Option<Choice> {
         let node = self.nodes.last()?;
-        // What follows without any placement must be known in any case.
+        // Always try to proceed without a placement first, unless the job must be placed.
         if self.must_place(event) {
             if !node.tried.contains(&event.job) {
                 return Some(Choice::Place(event.job));

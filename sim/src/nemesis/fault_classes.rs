@@ -51,7 +51,7 @@ pub enum FaultClass {
     Drift,
     /// A clock jumps forward.
     Jumps,
-    /// A clock stands still.
+    /// A clock stops.
     Freezes,
     /// A disk is slow.
     SlowDisks,

@@ -31,7 +31,7 @@ const REQUESTS_MAX: usize = 6_000;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct NemesisSettings {
-    /// How long there are faults, at most an hour; none for 2,000 ticks.
+    /// The duration of the fault phase, at most an hour; none for 2,000 ticks.
     pub faults_us: Option<u64>,
     /// Time after the final heal without any command, in election time-outs. The cluster must
     /// recover in it.

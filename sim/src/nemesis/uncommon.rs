@@ -122,7 +122,7 @@ mod tests {
     use super::*;
     use crate::scenario::Scenario;
 
-    /// How many of the first seeds have a request like this.
+    /// Counts the first seeds that have a matching request.
     fn seeds_with(wanted: fn(&Op) -> bool) -> usize {
         let has = |scenario: &Scenario| {
             scenario.commands.iter().any(|timed| match &timed.command {

@@ -155,7 +155,7 @@ impl Recording {
         self.is_staged
     }
 
-    /// Whether the test has passed, and what it printed; none if no line says so.
+    /// Returns the test's result (true if it passed) and its output; none if no line reports them.
     pub fn test_result(&self) -> Option<(bool, &str)> {
         // Only lines of left-over threads follow the end. The page asks for this in every frame.
         self.events.iter().rev().take(1_000).find_map(|event| match &event.action {

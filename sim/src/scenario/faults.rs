@@ -266,10 +266,10 @@ pub enum ClockFault {
     },
     /// The clock jumps forward: this number of ticks happens at once.
     Jump {
-        /// How far it jumps.
+        /// The size of the jump.
         ticks: u32,
     },
-    /// The clock stands still until it gets a rate.
+    /// The clock stops until it gets a rate.
     Freeze,
 }
 

@@ -86,25 +86,25 @@ pub struct Settings {
     pub election_tick: u32,
     /// Ticks between a leader's heartbeats.
     pub heartbeat_tick: u32,
-    /// How long a message travels.
+    /// The travel time of a message.
     pub latency: Span,
-    /// How long a disk needs to make a write durable.
+    /// The time that a disk needs to make a write durable.
     pub sync: Span,
-    /// How long a write that need not be durable at once may wait for a sync; 0 if no write waits.
-    /// A crash loses writes that wait, and may lose the one under way.
+    /// The longest wait for a sync of a write that need not be durable at once; 0 if no write
+    /// waits. A crash loses writes that wait, and may lose the one under way.
     pub write_back_us: u64,
     /// Lost messages between peers, of 1,000.
     pub loss_permille: u32,
     /// True if messages on one link keep their order.
     pub fifo: bool,
-    /// How long a client waits for an answer before it asks another peer.
+    /// The time that a client waits for an answer before it asks another peer.
     pub client_timeout_us: u64,
-    /// How long a client tries in all.
+    /// The total time for which a client tries.
     pub client_deadline_us: u64,
     /// True if clients open a session. Then a write that is sent again takes effect once, and a
     /// client sends a request only after its last one has ended.
     pub sessions: bool,
-    /// How reads are served.
+    /// The method used to serve reads.
     pub reads: Reads,
     /// True if a read that is sent to one peer is answered by that peer, even if it does not lead.
     pub follower_reads: bool,
@@ -136,12 +136,12 @@ pub struct Settings {
     /// Number of stores that are far away from all others: the last ones.
     #[serde(skip_serializing_if = "is_zero")]
     pub far_stores: u64,
-    /// How long a message from or to one of these travels.
+    /// The travel time of a message from or to a far store.
     #[serde(skip_serializing_if = "is_usual_far_latency")]
     pub far_latency: Span,
 }
 
-/// How a read makes sure that it sees every write that was acknowledged before it.
+/// The method by which a read ensures that it sees every write that was acknowledged before it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reads {
@@ -253,7 +253,7 @@ pub enum Op {
         #[serde(default)]
         end: String,
     },
-    /// Write a key if it holds the expected value. `None` stands for an absent key.
+    /// Write a key if it holds the expected value. `None` means an absent key.
     Cas {
         /// The key whose value is compared and replaced.
         key: String,
@@ -435,7 +435,8 @@ impl Settings {
         }
     }
 
-    /// How long a message travels between two of `stores` stores, if no fault changes that.
+    /// Returns the travel time of a message between two of `stores` stores, if no fault changes
+    /// that.
     pub fn latency_between(&self, a: u64, b: u64, stores: u64) -> Span {
         let is_far = |id: u64| id.saturating_add(self.far_stores) > stores;
         if is_far(a) || is_far(b) { self.far_latency } else { self.latency }

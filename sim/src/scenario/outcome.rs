@@ -39,7 +39,7 @@ pub enum Reply {
     Value(Option<String>),
     /// The pairs in key order.
     Pairs(Vec<(String, String)>),
-    /// How many keys were removed.
+    /// The number of removed keys.
     Deleted(u64),
     /// The members after the change, by store.
     Members(Vec<u64>),

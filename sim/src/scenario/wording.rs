@@ -14,7 +14,7 @@ pub enum TextStyle {
     Chinese,
 }
 
-/// How values are written. The tables of faults name these functions as units of their fields.
+/// Formatting of values. The tables of faults name these functions as units of their fields.
 impl TextStyle {
     pub(crate) fn peer(self, id: u64) -> String {
         match self {

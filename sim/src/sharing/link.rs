@@ -94,7 +94,7 @@ pub enum LinkError {
     TooLong {
         /// [`LinkError::LINK`] or [`LinkError::FILE`].
         what: &'static str,
-        /// Its length.
+        /// The actual length.
         bytes: usize,
         /// The longest legal length.
         max: usize,
@@ -105,7 +105,7 @@ pub enum LinkError {
     /// A letter is missing, or does not belong into a link.
     #[error("the link is damaged: it is no base64")]
     Letters,
-    /// Its checksum is wrong.
+    /// The link's checksum is wrong.
     #[error("the link is damaged: a letter is wrong or missing")]
     Checksum,
     /// Its content cannot be inflated.

@@ -147,7 +147,7 @@ mod tests {
         let compare =
             |was| Origin::default().compare(Moment { events: was, at_us }, &world, events);
         assert_eq!(compare(u64::MAX), Rerun::Same);
-        // What a file without a number of events is read as.
+        // A file without a number of events is read as `EVENTS_MAX`.
         assert_eq!(compare(EVENTS_MAX), Rerun::Same);
         let difference = Difference::Events { at_us, was: events + 1, is: events };
         assert_eq!(compare(events + 1), Rerun::Other(difference));

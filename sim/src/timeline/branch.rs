@@ -46,7 +46,7 @@ impl Branch {
         self.fork.map(|(_, moment)| moment)
     }
 
-    /// Its end.
+    /// Returns the last moment of the branch.
     pub fn head(&self) -> Moment {
         self.head
     }
@@ -56,7 +56,7 @@ impl Branch {
         self.done.iter().map(|done| (done.event, &*done.timed))
     }
 
-    /// Its recorded history.
+    /// Returns the recorded history of the branch.
     pub fn tape(&self) -> &Tape {
         &self.tape
     }

@@ -11,7 +11,7 @@ const DENSE: u64 = 64;
 const SPACING: (u64, u64) = (2_048, 16_384);
 /// Number of bytes whose copy takes about as long as one event.
 const BYTES_PER_EVENT: u64 = 10_000;
-/// How slowly the distance between copies grows with their age.
+/// The distance between copies grows by one event for this many events of age.
 const AGE_PER_EVENT: u64 = 32;
 
 /// A part of a branch's history: the id of the branch that it belongs to, and its end.

@@ -135,7 +135,7 @@ impl Counters {
         }
     }
 
-    /// How often this effect occurred.
+    /// Returns the number of times that this effect occurred.
     pub(crate) fn effect(&self, effect: Effect) -> u64 {
         self.effects[effect as usize]
     }

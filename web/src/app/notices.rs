@@ -1,4 +1,4 @@
-//! What a person should know, and the way on.
+//! Notices for the user, each with a way to continue.
 
 use yew::prelude::*;
 

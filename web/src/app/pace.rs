@@ -11,7 +11,7 @@ const CALM_MS: f64 = 400.0;
 /// waited for it must not be enough.
 const GROWTHS: usize = 4;
 
-/// When the logs grew.
+/// The times at which the logs last grew.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Pace {
     newest: u64,

@@ -1,4 +1,4 @@
-//! On small screens, what stands beside the picture of the cluster: a sheet with three tabs.
+//! On small screens, a sheet with three tabs holds the panels that accompany the cluster picture.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};

@@ -35,7 +35,7 @@ impl Part {
 pub(super) struct RenderSchedule {
     frame: usize,
     seen: [u64; 4],
-    /// When each part had its last turn.
+    /// The time at which each part was last drawn.
     drawn_ms: [f64; 4],
 }
 

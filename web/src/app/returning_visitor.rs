@@ -4,7 +4,7 @@ use web_sys::{Storage, window};
 
 /// The page sets this localStorage key when the visitor has read the note or does not need it.
 const TOLD: &str = "raft-playground-told";
-/// What version 0.1.0 left in localStorage.
+/// The localStorage keys that version 0.1.0 left behind.
 const LEFT: [&str; 5] = [
     "raft-playground-cluster",
     "raft-playground.witness",

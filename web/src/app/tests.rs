@@ -146,7 +146,7 @@ fn Stage(props: &PanelProps) -> Html {
     }
 }
 
-/// Where in the window a message is painted, by its number.
+/// Returns the window position of the message `id`.
 fn place_of(stage: &Shown<Stage>, id: u64) -> (i32, i32) {
     let frame = stage.find("canvas").get_bounding_client_rect();
     let size = (frame.width(), frame.height());
@@ -157,7 +157,7 @@ fn place_of(stage: &Shown<Stage>, id: u64) -> (i32, i32) {
     place
 }
 
-/// Whether the canvas has any colour here.
+/// Returns true if the canvas has any colour at this point.
 fn is_painted(stage: &Shown<Stage>, (x, y): (i32, i32)) -> bool {
     let canvas: HtmlCanvasElement = stage.find("canvas").unchecked_into();
     let frame = canvas.get_bounding_client_rect();
@@ -226,7 +226,7 @@ async fn a_message_is_painted_where_it_is_and_selected_there() {
 
 #[component]
 fn Number(props: &PanelProps) -> Html {
-    // It is drawn anew whenever time has passed.
+    // It is redrawn whenever time has passed.
     let label = if props.revision.is_multiple_of(2) { "even" } else { "odd" };
     let typed = Callback::from(|_| {});
     html! { <form title={label}>{ number_field("5".into(), 1, Some(9), None, typed) }</form> }

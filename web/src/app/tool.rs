@@ -16,7 +16,7 @@ use crate::ui::{PanelProps, Tool};
 use crate::widgets::tool_frame::ToolFrame;
 
 pub(super) fn tool_panel(tool: Tool, panel: &PanelProps) -> Html {
-    // With another key, a panel starts anew: what was chosen in it may not exist in another run.
+    // A new key resets the panel, because its selection may not exist in another run.
     let run = panel.session.open_count();
     let is_recorded = panel.session.shows_recording();
     let unavailable = |why: &'static str| {

@@ -84,7 +84,7 @@ fn Replays(props: &DialogProps) -> Html {
                     background.post(&task);
                     *worker.borrow_mut() = Some(background);
                 }
-                // Without threads the page stands still for a moment.
+                // Without threads the page freezes for a moment.
                 Err(_) => last.set(Some((seed, Some(replay_seed(seed))))),
             }
         })

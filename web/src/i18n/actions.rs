@@ -1,4 +1,4 @@
-//! What can be done to what is selected, in a few words: its name stands above them.
+//! Short labels of the actions on the selected object. The object's name is shown above them.
 
 use raft_sim::{Command, Op, ProcessFault};
 
@@ -24,7 +24,7 @@ texts! {
 }
 
 impl Lang {
-    /// What a client writes by itself from now on.
+    /// Describes the writes that a client sends automatically from now on.
     pub(super) fn regular_writes(self, every_us: u64) -> String {
         match every_us {
             0 => self.pick("a client stops writing all the time", "客户端停止持续写入").into(),

@@ -11,7 +11,7 @@ impl Lang {
         Some(self.pick(en, zh))
     }
 
-    /// What goes wrong because of it.
+    /// Describes the failure that the bug causes.
     pub fn bug_story(self, id: u32) -> Option<&'static str> {
         let [_, _, en, zh] = words(id)?;
         Some(self.pick(en, zh))

@@ -1,4 +1,4 @@
-//! Where something is written: in the Raft paper, in Ongaro's thesis, or in this repository.
+//! Citations of the Raft paper, Ongaro's thesis and this repository.
 
 use super::Lang;
 use super::format::{capital, say};

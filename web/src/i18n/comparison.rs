@@ -36,7 +36,7 @@ texts! {
 }
 
 impl Lang {
-    /// What is changed, to go on after "The same, but".
+    /// Describes the change, as a continuation of "The same, but".
     pub fn change_in_words(self, change: SettingChange) -> String {
         let words = |en: &str, zh: &str| self.pick(en, zh).to_owned();
         match change {

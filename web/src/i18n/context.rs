@@ -1,4 +1,4 @@
-//! What is selected: its name, what comes next, its facts; and what is worth trying.
+//! Texts for the selected object (name, next step, facts) and for suggestions.
 
 use super::format::say;
 use super::{Lang, texts};
@@ -102,7 +102,7 @@ texts! {
 }
 
 impl Lang {
-    /// What is suggested, and what to watch for.
+    /// Returns the text of a suggestion and the effect to watch for.
     pub fn suggestion(self, suggestion: &Suggestion) -> (String, &'static str) {
         let pair = |en: &str, zh: &str, watch: &'static str| (self.pick(en, zh).to_owned(), watch);
         match suggestion {

@@ -127,7 +127,7 @@ impl Lang {
         }
     }
 
-    /// What some links do to messages. How late late messages come is not always known.
+    /// Describes a fault of some links. The delay of late messages is not always known.
     pub(crate) fn link_fault(self, on: Links, fault: LinkFault) -> String {
         let links = self.the_links(on);
         match fault {

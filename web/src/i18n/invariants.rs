@@ -13,9 +13,9 @@ pub struct InvariantWords {
     /// The rule in a few words.
     pub name: &'static str,
     pub says: &'static str,
-    /// Where the invariant is described.
+    /// The sections that describe the invariant.
     pub section: &'static [Citation],
-    /// What its loss means.
+    /// The consequence of a violation.
     pub broken: &'static str,
 }
 
@@ -201,7 +201,7 @@ fn of_logs(invariant: Invariant) -> Words {
     }
 }
 
-/// What each peer keeps to.
+/// Returns the texts of the invariants about each peer and about membership.
 fn of_members(invariant: Invariant) -> Words {
     match invariant {
         Invariant::Membership => Words {
@@ -324,7 +324,7 @@ fn of_store(invariant: Invariant) -> Words {
     }
 }
 
-/// What only the end of a run shows.
+/// Returns the texts of the invariants that are checked at the end of a run.
 fn of_the_end(invariant: Invariant) -> Words {
     match invariant {
         Invariant::Linearizability => Words {

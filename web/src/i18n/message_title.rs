@@ -77,7 +77,7 @@ impl Lang {
         }
     }
 
-    /// What a message is for.
+    /// Describes the purpose of a message.
     pub(crate) fn message_purpose(self, flight: &MessageInFlight) -> &'static str {
         use MessageType::*;
         let message = flight.message.message.as_deref();

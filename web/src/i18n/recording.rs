@@ -99,7 +99,7 @@ impl Lang {
         })
     }
 
-    /// What a recording leaves out, and that it cannot be changed.
+    /// Lists the data that a recording lacks, and says that a recording cannot be changed.
     pub(crate) fn limits_of(self, recording: &Recording) -> String {
         use Content::{Applies, Commits, Logs, Messages, Roles, Terms, Votes};
         let all = [Terms, Roles, Votes, Logs, Commits, Applies, Messages].into_iter();

@@ -28,7 +28,7 @@ texts! {
 }
 
 impl Lang {
-    /// What just happened, and why.
+    /// Returns the description of an event and its reason.
     pub fn told(self, event: &StoryEvent) -> (String, String) {
         match event {
             StoryEvent::Recorded(seen) => {
@@ -136,7 +136,8 @@ impl Lang {
         }
     }
 
-    /// The sentence stands for seconds, so it must stay true when the client has found the leader.
+    /// The sentence is shown for several seconds, so it must stay true when the client has found
+    /// the leader.
     fn reception(self, peer: u64, reception: Reception) -> String {
         match reception {
             Reception::Taken => say!(
@@ -207,7 +208,7 @@ impl Lang {
         }
     }
 
-    /// What an entry writes, or its number.
+    /// Describes an entry by its write, or else by its index.
     fn written(self, index: u64, written: Option<&(String, String)>) -> String {
         match written {
             Some((key, value)) => format!("{key} = {value}"),
@@ -377,7 +378,7 @@ impl Lang {
         }
     }
 
-    /// A line of the story so far. None for what is told only while it happens.
+    /// A line of the story so far. None for an event that is shown only while it happens.
     pub fn story_line(self, event: &StoryEvent) -> Option<String> {
         Some(match event {
             StoryEvent::Asked { .. } => return None,

@@ -151,7 +151,7 @@ impl Lesson {
         self.content().map_or("", |content| content.title_in(lang.code()))
     }
 
-    /// What the lesson shows, in one sentence.
+    /// Returns the lesson's one-sentence summary.
     pub(crate) fn summary(&self, lang: Lang) -> &str {
         self.content().map_or("", |content| content.summary_in(lang.code()))
     }

@@ -23,14 +23,14 @@
 //!    other way, with "Show me", and by skipping everything. Where something fails, they print all
 //!    peers and logs. `raft-sim replay gallery/<id>.json` shows the run before the first step.
 //!
-//! What makes a lesson good, as far as tests can tell:
+//! The rules for a good lesson, as far as tests can check them:
 //!
 //! - A step says in one or two short sentences what one sees: 220 characters at most. Tasks name the
 //!   buttons of the page as they are, in “quotes”.
-//! - Time stands still while one reads. `play_us` says how long it runs when a step begins; stop
+//! - Time is paused while one reads. `play_us` says how long it runs when a step begins; stop
 //!   where the text is true. The same commands at the same moment give the same run, so a text may
 //!   say which peer is first. After a task that can be done in several ways it had better not.
-//! - A task is one thing to do. Time stands still until the reader does it, and again once the
+//! - A task is one thing to do. Time is paused until the reader does it, and again once the
 //!   `check` holds: the next step tells what comes of it. If a task needs several commands, time
 //!   runs between them, so nobody may campaign by itself then: give the run an `election_tick` of
 //!   10000.

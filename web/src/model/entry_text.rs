@@ -1,4 +1,4 @@
-//! What an entry does, short enough for a card.
+//! Describes an entry, briefly enough for a card.
 
 use prost::Message as _;
 use raft_core::eraftpb::{Entry, EntryType};

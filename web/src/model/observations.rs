@@ -1,4 +1,4 @@
-//! How much each observation of a recording matters to somebody who watches.
+//! The importance of each observation of a recording for the viewer.
 
 use raft_core::StateRole;
 use raft_sim::recording::{Action, Observation};

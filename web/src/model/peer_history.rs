@@ -1,4 +1,4 @@
-//! What each peer was over time: leader, follower, candidate, down or paused.
+//! The state of each peer over time: leader, follower, candidate, down or paused.
 
 use raft_sim::timeline::{MarkKind, Tape};
 

@@ -1,4 +1,4 @@
-//! How fast virtual time follows real time.
+//! The speed of virtual time relative to real time.
 //!
 //! Each frame adds the real time that has passed. The clock returns how far the world may run. A long
 //! gap, as after a hidden tab or a sleeping laptop, counts as one short frame, so that the user does not

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-/// What the user has selected.
+/// The object that the user has selected.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Selection {
     Peer(u64),

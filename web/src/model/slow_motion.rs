@@ -6,9 +6,9 @@ use raft_sim::{MessageInFlight, MessageKind, Request, World};
 use super::playback::PlaybackClock;
 use super::stores::{hearing, voters};
 
-/// How long a message between two peers flies for the viewer.
+/// The real time that a message between two peers takes on screen.
 const FLIGHT_US: u64 = 750_000;
-/// How long an average election time-out takes.
+/// The real time that an average election time-out takes on screen.
 const TIMEOUT_US: u64 = 2_400_000;
 
 /// Sets the speed for what happens now, if the clock is in slow motion.
@@ -51,7 +51,7 @@ fn adapt_to_recording(playback: &mut PlaybackClock, world: &World, recording: &R
 
 /// Returns true while a candidate asks for votes, or a client waits for an answer that can come soon.
 fn is_eventful(world: &World) -> bool {
-    /// Whoever waits longer waits for something else.
+    /// A client that has waited longer than this is not about to get an answer.
     const SOON_US: u64 = 250_000;
     let reaches = |leader: u64| hearing(world, leader).len() * 2 > voters(world, leader).len();
     let votes = |flight: &MessageInFlight| {

@@ -1,4 +1,4 @@
-//! What the store of a peer holds, as far as there is room for it.
+//! The contents of a peer's store, shortened to fit.
 
 use raft_kv::key_layout;
 use raft_sim::{Node, abridged};

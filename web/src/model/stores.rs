@@ -1,4 +1,4 @@
-//! Where peers live, and which of them vote.
+//! Finds the store of a peer, and the peers that vote.
 
 use raft_sim::{Node, World};
 

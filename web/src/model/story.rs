@@ -1,4 +1,4 @@
-//! What happened, as a story: the few things that matter, each with its reason.
+//! The story of a run: the few important events, each with its reason.
 
 use raft_sim::Happening;
 use raft_sim::timeline::Timeline;

@@ -18,7 +18,7 @@ use super::stores::{hearing, store_of, voters};
 /// Happenings that are searched for votes.
 const SEARCHED: usize = 4_000;
 
-/// What becomes of a write at the peer that its client asks.
+/// The handling of a write by the peer that the client asks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reception {
     /// The peer leads.
@@ -142,7 +142,7 @@ pub enum StoryEvent {
 }
 
 impl StoryEvent {
-    /// Of two things that just happened, the one with the higher weight is told.
+    /// Of two things that just happened, the one with the higher weight is shown.
     pub fn weight(&self) -> u8 {
         match self {
             Self::Begins { .. } => 0,
@@ -405,7 +405,7 @@ impl StoryEvent {
 fn reception(world: &World, request: &Request) -> Reception {
     let is_up = world.node(request.target).is_some_and(Node::is_up);
     match world.role(request.target) {
-        // After a step back the story is made anew, and the peer may have changed since.
+        // After a step back the story is rebuilt, and the peer may have changed since.
         _ if matches!(request.outcome, Some(Outcome::Done(_))) => Reception::Taken,
         Some(StateRole::Leader) => Reception::Taken,
         _ if !is_up => Reception::Unheard,
@@ -436,13 +436,13 @@ fn term_of_committed(world: &World, index: u64) -> Option<u64> {
     logs.filter(|log| log.committed() >= index).find_map(|log| log.term(index).ok())
 }
 
-/// Who took itself for the leader at a time, the latest term last.
+/// Returns the peers that considered themselves leader at `at_us`, the latest term last.
 fn leaders_at(timeline: &Timeline, at_us: u64) -> impl Iterator<Item = u64> {
     let led = timeline.tape().leaderships_between(at_us, at_us);
     led.map(|leadership| u64::from(leadership.peer))
 }
 
-/// What the peer noted before something happened, the latest first.
+/// Returns the peer's notes from before an event, the latest first.
 fn noted_before<'a>(
     world: &'a World,
     happening: &'a Happening,

@@ -1,4 +1,4 @@
-//! What is worth trying at the moment.
+//! Suggests actions that suit the current state of the cluster.
 
 use raft_sim::{Command, Op, World, sorting};
 
@@ -68,7 +68,7 @@ impl Suggestion {
         [crash, Self::Cut { apart: [first, other] }, write]
     }
 
-    /// What it does to the cluster. Nothing for a lesson.
+    /// Returns the commands that carry out the suggestion. A lesson has none.
     pub fn commands(&self, world: &World) -> Vec<Command> {
         let one = |command| vec![command];
         match *self {

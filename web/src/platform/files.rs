@@ -5,7 +5,7 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, File, FileList, HtmlAnchorElement, Response, Url, window};
 
-/// How long the data stays available for the browser, in milliseconds.
+/// The time for which the data stays available for the browser, in milliseconds.
 const SAVE_MS: i32 = 60_000;
 
 pub(crate) fn save(name: &str, kind: &str, text: &str) -> Option<()> {
@@ -39,7 +39,7 @@ pub(crate) fn save_part(name: &str, kind: &str, part: &JsValue) -> Option<()> {
 pub(crate) enum ReadError {
     /// It is too long.
     TooLong {
-        /// Its size.
+        /// The file's size.
         bytes: f64,
         /// The largest size.
         max: usize,

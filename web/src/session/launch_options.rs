@@ -61,7 +61,7 @@ impl LaunchOptions {
             None => {}
         }
         if large {
-            // It is one of the page's view settings, and stands with the others from now on.
+            // It is one of the page's view settings, and is kept with the others from now on.
             let view = match &mut launch.shared {
                 Some(Ok(shared)) => &mut shared.view,
                 _ => &mut launch.view,

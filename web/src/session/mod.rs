@@ -84,7 +84,7 @@ impl Session {
         let lesson = shared.and_then(renewed);
         let scenario = match lesson.as_ref().or(shared) {
             Some(shared) => shared.scenario.clone(),
-            // What a first visit shows; a saved cluster takes its place.
+            // The run for a first visit; a saved cluster replaces it.
             _ if !launch.in_memory() && !launch.quiet => first_run(),
             _ => Scenario::new(launch.seed.unwrap_or_else(random_seed)),
         };
@@ -185,7 +185,7 @@ impl Session {
         read(&self.simulation.borrow())
     }
 
-    /// How long the scripts of the last frames took.
+    /// Returns the script times of the last frames.
     pub(crate) fn times(&self) -> &RefCell<FrameTimes> {
         &self.times
     }

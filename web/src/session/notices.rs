@@ -14,7 +14,7 @@ pub(crate) enum NoticeKind {
     /// The run that was opened comes from another version of the program.
     OtherVersion(OtherVersionRun),
     LinkRefused(LinkError),
-    /// The lesson of the link is a newer one now, so it begins anew.
+    /// The lesson of the link is a newer one now, so it restarts.
     LessonRenewed,
     /// The address names a lesson that does not exist.
     NoLesson(String),

@@ -25,7 +25,7 @@ const LAST: &str = "raft-playground-cluster";
 /// Interval at which an observed cluster is read, in milliseconds.
 const WATCH_MS: f64 = 400.0;
 
-/// How long the page waits for the saved cluster before it shows another run, in milliseconds.
+/// The time that the page waits for the saved cluster before it shows another run, in milliseconds.
 const PATIENCE_MS: i32 = 3_000;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

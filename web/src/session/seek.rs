@@ -45,7 +45,7 @@ impl Session {
         self.seek_target.get().is_some()
     }
 
-    /// How much of the way to that moment is done, in percent. None if there is not far to go.
+    /// Returns the progress of the seek, in percent. None if there is not far to go.
     pub(crate) fn seek_percent(&self) -> Option<u64> {
         let target_us = self.seek_target.get()?.at_us;
         self.read(|simulation| {

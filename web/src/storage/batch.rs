@@ -105,8 +105,8 @@ impl Batch {
         self.cluster = later.cluster.or_else(|| self.cluster.take());
     }
 
-    /// How many batches were merged into this one, itself included. Each has its own sequence
-    /// number.
+    /// Returns the number of batches merged into this one, itself included. Each has its own
+    /// sequence number.
     pub(super) fn batch_count(&self) -> u64 {
         self.merged + 1
     }

@@ -206,7 +206,7 @@ impl RecordIndex {
     }
 }
 
-/// The key of the one entry that stands for all records of a damaged peer.
+/// The key of the one entry that replaces all records of a damaged peer.
 const DAMAGED: u64 = 0;
 
 /// FNV-1a hash of engine and key, so that the index does not have to hold the keys.

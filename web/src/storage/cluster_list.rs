@@ -78,7 +78,7 @@ impl ClusterList {
     /// All clusters, the last used first.
     ///
     /// # Errors
-    /// The list cannot be read. Clusters may exist all the same.
+    /// The list cannot be read. Clusters may still exist.
     pub async fn list(&self) -> Result<Vec<ClusterEntry>, ClusterListError> {
         let found = self.find_unlisted().await?;
         let list = self.update(|list| list.add_missing(&found)).await?;
@@ -138,8 +138,8 @@ impl ClusterList {
 
     /// Deletes a cluster. Only after the user's click.
     ///
-    /// Returns false if a frozen tab has the database open. The records are deleted all the same.
-    /// The browser deletes the empty database when that tab is gone.
+    /// Returns false if a frozen tab has the database open. The records are still deleted. The
+    /// browser deletes the empty database when that tab is gone.
     ///
     /// # Errors
     /// [`OpenError::Held`] if a tab runs the cluster, this tab included. Nothing is deleted then.

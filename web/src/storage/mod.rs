@@ -86,7 +86,7 @@ pub const NAME: &str = "raft-playground";
 /// Limit of the keys and values of one cluster.
 pub const BYTES_MAX: u64 = 20 << 20;
 
-/// How to open a cluster's database.
+/// The options for opening a cluster's database.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DiskOptions {
     /// Name of the database and of its lock.
@@ -126,8 +126,7 @@ impl Disk {
     ///
     /// `on_loss` is called once, when writing ends for any reason. All later commits fail with the
     /// same [`DiskLost`]. If there is no space for a single write, `on_loss` gets
-    /// [`DiskLost::Full`] before this function returns, and the stored data is returned all the
-    /// same.
+    /// [`DiskLost::Full`] before this function returns, and the stored data is still returned.
     ///
     /// # Errors
     /// The stored data is unchanged, and the cluster can run in memory.

@@ -1,4 +1,4 @@
-//! How long and how much the browser stores, as information for the user.
+//! The persistence and size of the browser's storage, as information for the user.
 
 use js_sys::{Function, Promise, Reflect};
 use wasm_bindgen::prelude::*;
@@ -6,7 +6,7 @@ use wasm_bindgen_futures::JsFuture;
 
 use super::idb;
 
-/// How long the browser keeps saved clusters.
+/// The browser's retention policy for saved clusters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Persistence {
     /// Until the user deletes them.

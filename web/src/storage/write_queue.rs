@@ -175,7 +175,7 @@ impl Writer {
         self.queue.borrow().durable
     }
 
-    /// How many batches are not durable yet.
+    /// Returns the number of batches that are not durable yet.
     pub fn pending(&self) -> u64 {
         let queue = self.queue.borrow();
         queue.taken - queue.durable

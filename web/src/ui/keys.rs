@@ -179,7 +179,7 @@ impl Control {
         }
     }
 
-    /// Whether the key works it.
+    /// Returns true if this control handles `key` itself.
     fn keeps(self, key: &str) -> bool {
         let presses = matches!(key, " " | "Enter");
         let moves = matches!(key, "ArrowLeft" | "ArrowRight" | "Home" | "End");

@@ -2,7 +2,7 @@
 
 use crate::i18n::Lang;
 
-/// A tool. It stands beside the picture of the cluster.
+/// A tool. It is shown beside the picture of the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Tool {
     /// The list of the lessons.
@@ -134,7 +134,7 @@ impl Tool {
         }
     }
 
-    /// Returns true if the tool stands below the logs. The others take their place.
+    /// Returns true if the tool is shown below the logs. The others take their place.
     pub(crate) fn is_below_logs(self) -> bool {
         matches!(
             self,

@@ -10,7 +10,7 @@ use crate::widgets::icon::{Icon, icon};
 use crate::widgets::picture::crown;
 use crate::widgets::term_class;
 
-/// Where the repository's files can be read.
+/// The URL of the repository's files.
 const SOURCES: &str = env!("CARGO_PKG_REPOSITORY");
 
 /// The button that leads to the moment of an event.
@@ -47,7 +47,7 @@ pub(crate) fn planned_by(story: &EventDetails, panel: &PanelProps) -> Html {
 /// The reasons of one effect.
 pub(crate) fn why(told: &Effect, panel: &PanelProps) -> Html {
     let (lang, why) = (panel.lang, &told.why);
-    // What is drawn needs no second sentence.
+    // A fact that is drawn needs no second sentence.
     let is_drawn = |fact: &Fact| matches!(fact.left.what, Shown::Log(_) | Shown::Voters(_));
     let decision = why.decision.as_ref().filter(|decision| **decision != told.text);
     let decision = decision.filter(|_| !why.facts.first().is_some_and(is_drawn));

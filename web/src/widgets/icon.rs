@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-/// A sign. It stands beside a word, or its button has a name.
+/// A sign. It appears beside a word, or its button has a name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Icon {
     Alert,

@@ -19,7 +19,7 @@ pub(crate) fn crown() -> Html {
     }
 }
 
-/// How a small peer looks.
+/// The appearance of a small peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum SmallPeer {
     Follower,

@@ -17,7 +17,7 @@ use crate::platform::animation_frame::now_ms;
 use crate::view::{finding_here, violation_of};
 use crate::widgets::icon::{Icon, icon};
 
-/// A sentence stands at least so long, in milliseconds: one has to be able to read it.
+/// The minimum display time of a sentence, in milliseconds, so that the user can read it.
 const STANDS_MS: f64 = 2_500.0;
 /// After so long without news the sentence says what goes on all the time.
 const QUIET_MS: f64 = 6_000.0;
@@ -104,8 +104,8 @@ pub(crate) struct Shown {
 }
 
 impl Shown {
-    /// Follows a run, which `opened` tells from others. If it `runs`, each sentence stands long enough to be
-    /// read.
+    /// Follows a run, which `opened` tells from others. If it `runs`, each sentence is shown long
+    /// enough to be read.
     pub(crate) fn follow(
         &mut self,
         timeline: &Timeline,
@@ -150,14 +150,14 @@ impl Shown {
         let newest = self.story.lines.first().map(|line| line.number);
         let has_news = std::mem::replace(&mut self.newest, newest) != newest;
         if !reads_along && stands && !has_news {
-            // Who stops the run to read wants to read what stands there.
+            // Keep the current sentence: the user may have paused to read it.
             return self.line.clone().filter(|_| !self.is_quiet);
         }
         let news = self.story.lines.iter().take_while(|line| !stands || line.number > seen);
         if !stands {
             self.line = None;
         }
-        // While time stands still, one looks at the latest thing and not at the most important.
+        // While time is paused, one looks at the latest thing and not at the most important.
         let next = match reads_along && stands {
             true => news.min_by_key(|line| Reverse(line.what.weight())),
             false => self.story.lines.first(),

@@ -1,4 +1,4 @@
-//! A strip of terms that stands still: each has its colour and its number.
+//! A static strip of terms: each has its colour and its number.
 
 use yew::prelude::*;
 

@@ -1,4 +1,4 @@
-//! The frame of a tool: the arrow back, the title, and what stands at the right of it.
+//! The frame of a tool: the arrow back, the title, and the content to the right of the title.
 
 use yew::prelude::*;
 

@@ -17,8 +17,8 @@ pub(crate) type Files = BTreeMap<String, Bytes>;
 /// The name of the page itself among its [`Files`].
 pub(crate) const INDEX: &str = "index.html";
 
-/// What the page may do. `start.js` has its only policy for Trusted Types. A page cannot set a policy for
-/// its workers, but browsers start them only from the page's own origin.
+/// The page's Content Security Policy. `start.js` has its only policy for Trusted Types. A page
+/// cannot set a policy for its workers, but browsers start them only from the page's own origin.
 const POLICY: [&str; 12] = [
     "default-src 'none'",
     "script-src 'self' 'wasm-unsafe-eval'",
@@ -34,7 +34,7 @@ const POLICY: [&str; 12] = [
     "trusted-types raft",
 ];
 
-/// What the policy forbids in the HTML. The build refuses it, so that no browser has to.
+/// HTML fragments that the policy forbids. The build refuses them, so that no browser has to.
 const FORBIDDEN: [&str; 7] =
     ["<script>", "<style", " style=\"", " onclick=\"", " onload=\"", " onerror=\"", "javascript:"];
 

@@ -15,7 +15,6 @@ use crate::checksum::Checksum;
 
 const TARGET: &str = "wasm32-unknown-unknown";
 
-/// How the program is compiled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Profile {
     /// Quick to build.

@@ -25,13 +25,13 @@ use crate::page::{self, Files, INDEX};
 use crate::program::{self, Profile, Program};
 use crate::sources;
 
-/// How often the sources are looked at.
+/// The interval between checks of the sources.
 const LOOK_EVERY: Duration = Duration::from_millis(300);
 
 /// The script that waits for the next build; see there.
 const RELOAD: &str = include_str!("reload.js");
 
-/// What a browser gets before there is a first build.
+/// The page that is served before the first build.
 const NOT_BUILT: &str = "<!doctype html><html lang=\"en\"><head><title>Raft playground</title></head>\
     <body><p>The page is not built yet. The terminal says why; this page then loads by itself.</p>\
     </body></html>";

@@ -12,9 +12,9 @@ const SOURCES: [&str; 8] = ["Cargo.toml", "build.rs", "core", "kv", "proto", "si
 /// The state of all sources: another one means that a file has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct State {
-    /// When a file or folder was last written to.
+    /// The latest modification time of any file or folder.
     latest: SystemTime,
-    /// How many files and folders there are.
+    /// The number of files and folders.
     count: usize,
 }
 

@@ -311,7 +311,7 @@ impl<'de> EnumAccess<'de> for Variant<'de> {
 }
 
 impl<'de> Variant<'de> {
-    /// Returns the name, and what stands behind it.
+    /// Returns the name and its content.
     fn content(self) -> Result<(Cow<'de, str>, Node<'de>), JsonError> {
         let Self { name, content } = self;
         match content {

@@ -20,7 +20,7 @@ pub use self::plain_log::{LineMeaning, Patterns};
 use super::{Recording, RecordingError};
 use crate::input::json;
 
-/// The number of lines from which the kind of a file is told.
+/// The number of lines used to detect the kind of a file.
 const LINES_SNIFFED: usize = 1_000;
 
 /// Reads a recording, or a state trace of etcd raft.

@@ -3,7 +3,7 @@
 use super::pattern_error::PatternProblem;
 use super::time;
 
-/// The kind of text that a placeholder stands for.
+/// The kind of text that a placeholder matches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Shape {
     Number,

@@ -25,7 +25,7 @@ pub enum TraceError {
     /// It has another version.
     #[error("the trace has version {0}, this program reads version {TRACE_VERSION}")]
     Version(u32),
-    /// Its scenario is not valid.
+    /// The trace's scenario is not valid.
     #[error("the scenario of the trace cannot be run: {0}")]
     Scenario(#[from] ScenarioError),
     /// A line is too long.

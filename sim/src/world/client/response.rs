@@ -1,4 +1,4 @@
-//! How a client handles an answer.
+//! The client's handling of answers.
 
 use raft_core::proto::errorpb;
 use raft_core::proto::raft_cmdpb::{AdminResponse, RaftCmdResponse, Response};

@@ -55,7 +55,7 @@ pub enum DiskError {
     Damaged {
         /// The name of the damaged record, for the error text.
         record: String,
-        /// Its checksum now.
+        /// The record's current checksum.
         found: u64,
         /// Its checksum when it was written.
         written: u64,

@@ -56,7 +56,7 @@ impl MessageInFlight {
     }
 }
 
-/// When a message arrives, or whether it is lost; see [`MessageInFlight`].
+/// The arrival time or the loss of a message; see [`MessageInFlight`].
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Transit {
     pub(crate) id: u64,

@@ -44,7 +44,7 @@ pub struct Node {
     pub(crate) incarnation: u64,
     /// Time of the next tick, or [`FROZEN`].
     pub(crate) next_tick_us: u64,
-    /// Virtual time between two ticks; [`FROZEN`] if the clock stands still.
+    /// Virtual time between two ticks; [`FROZEN`] if the clock is stopped.
     pub(crate) period_us: u64,
     /// Input that waits, if the peer is paused.
     pub(crate) paused_input: Option<PausedInput>,
@@ -60,7 +60,7 @@ pub struct Node {
     pub(crate) last_refusal: Option<RefusalAnswer>,
 }
 
-/// The period of a clock that stands still.
+/// The period of a stopped clock.
 pub(crate) const FROZEN: u64 = u64::MAX;
 
 /// Work whose write is under way.
@@ -179,7 +179,7 @@ impl Node {
         self.paused_input.is_some()
     }
 
-    /// Returns true if the clock of the machine stands still.
+    /// Returns true if the clock of the machine is stopped.
     pub fn is_frozen(&self) -> bool {
         self.period_us == FROZEN
     }
@@ -212,7 +212,8 @@ impl Node {
         }
     }
 
-    /// Virtual time between two ticks of the machine's clock; the end of time if it stands still.
+    /// Virtual time between two ticks of the machine's clock; the end of time if the clock is
+    /// stopped.
     pub fn tick_us(&self) -> u64 {
         self.period_us
     }
@@ -228,7 +229,7 @@ impl Node {
         self.incarnation
     }
 
-    /// Virtual time of the peer's next tick; the end of time if its clock stands still.
+    /// Virtual time of the peer's next tick; the end of time if its clock is stopped.
     pub fn next_tick_us(&self) -> u64 {
         self.next_tick_us
     }

@@ -1,4 +1,4 @@
-//! What a person does to the page, by the pointer, the keyboard or the address.
+//! Handles user actions from the pointer, the keyboard and the URL.
 
 use std::rc::Rc;
 
@@ -21,7 +21,7 @@ use crate::ui::shortcuts::{self, Problem};
 use crate::ui::{Dialog, DrawerState, Selection, SheetTab, Tool, UiAction, ViewSettings};
 
 impl App {
-    /// Looks at what was opened as whoever shared it did.
+    /// Applies the view settings of the opened link.
     pub(super) fn look_as_told(&mut self, session: &Session) {
         if let Some(view) = session.take_view() {
             self.look_as(ViewSettings::from_map(&view));

@@ -56,7 +56,7 @@ impl PartialEq for AppProps {
     }
 }
 
-/// What changes the page.
+/// A message that updates the page.
 pub(crate) enum Msg {
     /// A frame begins.
     Frame(f64),
@@ -80,7 +80,7 @@ pub(crate) enum Msg {
     Still(bool),
     /// The system has another theme.
     SystemTheme,
-    /// Pixels or colours have changed: what was painted is painted anew.
+    /// Pixels or colours have changed: the canvases must be repainted.
     Repaint,
 }
 
@@ -91,12 +91,12 @@ pub(crate) struct App {
     pace: Pace,
     /// The logs grow faster than anybody can read them.
     is_busy: bool,
-    /// What is open: [`Session::opening`].
+    /// Identifies the open run: [`Session::opening`].
     opening: u64,
     notices: Vec<Notice>,
     selected: Option<Selection>,
     tool: Option<Tool>,
-    /// The tool stands in front of what is selected.
+    /// True if the tool covers the details of the selection.
     tool_in_front: bool,
     /// The task of the lesson is done, as far as the page has seen.
     task_done: bool,
@@ -479,7 +479,7 @@ impl App {
         }
     }
 
-    /// What the user looks at, for the URL and for links.
+    /// Returns the current view settings, for the URL and for links.
     fn view_settings(&self) -> ViewSettings {
         ViewSettings {
             tab: self.front_tool(),

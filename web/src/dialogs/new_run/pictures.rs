@@ -129,7 +129,7 @@ fn stretch(axis: Axis, (from_us, to_us): (u64, u64), y: u32, words: &'static str
     }
 }
 
-/// When a heartbeat comes, and when somebody asks for votes if none does.
+/// Draws the times of a heartbeat and of the election that starts if none arrives.
 pub(super) fn elections(form: &Form, lang: Lang) -> Html {
     let times = (form.value(Number::Heartbeat), form.value(Number::ElectionTimeout));
     let (Ok(heartbeat_us), Ok(timeout_us)) = times else { return nothing("0 0 560 62") };
@@ -149,7 +149,7 @@ pub(super) fn elections(form: &Form, lang: Lang) -> Html {
     }
 }
 
-/// When a message arrives that is sent at 0.
+/// Draws the arrival time of a message that is sent at 0.
 pub(super) fn network(form: &Form, lang: Lang) -> Html {
     let span = |min, max| Some((form.value(min).ok()?, form.value(max).ok()?));
     let Some(near) = span(Number::LatencyMin, Number::LatencyMax) else {

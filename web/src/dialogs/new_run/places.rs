@@ -81,7 +81,7 @@ impl Place {
         Self::ALL.into_iter().rev().find(is)
     }
 
-    /// How far the peers stand from the middle of the picture. The distance grows with the
+    /// The distance of the peers from the middle of the picture. The distance grows with the
     /// logarithm of the delay: otherwise a rack would be too small to see beside a continent.
     pub(super) fn radius(self) -> f64 {
         let Span { min_us, max_us } = self.settings().latency;

@@ -6,7 +6,7 @@ use super::form::{Draft, Form, Number, Problem};
 use super::units::Unit;
 use crate::i18n::Lang;
 
-/// How a setting is chosen.
+/// The input control of a setting.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Control {
     Number(Number),
@@ -150,7 +150,7 @@ impl Row {
         }
     }
 
-    /// Its usual value in words.
+    /// Returns the setting's usual value in words.
     pub(super) fn usual(self, draft: &Draft, lang: Lang) -> String {
         let usual = &draft.usual;
         let span = |min: &str, max: &str| format!("{min} {} {max}", lang.span_to());

@@ -57,8 +57,8 @@ impl Unit {
         text
     }
 
-    /// Reads what a person has typed. A comma is refused: in some countries it stands for the point, in
-    /// others between thousands.
+    /// Reads what a person has typed. A comma is refused: in some countries it is the decimal
+    /// separator, in others the thousands separator.
     pub(crate) fn read(self, text: &str) -> Result<u64, NoNumber> {
         let text = text.trim();
         let (whole, part) = text.split_once('.').unwrap_or((text, ""));
@@ -68,7 +68,7 @@ impl Unit {
         }
         let whole = if whole.is_empty() { Ok(0) } else { whole.parse::<u64>() };
         let whole = whole.ok().and_then(|whole| whole.checked_mul(self.scale()));
-        // What is too large for a number is too large for every setting, too.
+        // A value that overflows is also too large for every setting.
         let Some(whole) = whole else { return Ok(u64::MAX) };
         decimals(part, self.scale()).map(|part| whole.saturating_add(part)).ok_or(NoNumber::TooFine)
     }

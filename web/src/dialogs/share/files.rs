@@ -115,7 +115,7 @@ pub(super) async fn opened(
         return match SharedRun::from_file(bytes) {
             Ok(shared) => Ok(Some((shared, None))),
             Err(LinkError::Version(_)) if is_cluster() => Err(Unopened::Cluster),
-            // What does not even begin like a link was never meant to be one.
+            // Text without the prefix of a link is not reported as a broken link.
             Err(LinkError::Version(_)) => Err(Unopened::Nothing),
             Err(error) => Err(Unopened::Link(error)),
         };

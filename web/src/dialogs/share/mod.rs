@@ -22,7 +22,7 @@ use crate::ui::{PanelProps, UiAction, ViewSettings};
 use crate::widgets::copy::copy;
 use crate::widgets::icon::{Icon, icon};
 
-/// How much earlier a link may begin, in seconds of playback.
+/// The time by which a link may begin earlier, in seconds of playback.
 const EARLIER_S: f64 = 5.0;
 
 #[derive(Properties, PartialEq)]
@@ -37,7 +37,7 @@ pub(super) fn Share(props: &ShareProps) -> Html {
     let lang = panel.lang;
     let said = use_state(Html::default);
     let begins_earlier = use_state(|| false);
-    // What was there when the dialog was opened: the run may go on, and a link that changes cannot be
+    // Capture the run when the dialog opens: the run may go on, and a link that changes cannot be
     // selected.
     let snapshot = use_memo(panel.session.open_count(), |_| {
         let shared = panel.session.shared(props.view_settings.to_map());

@@ -222,7 +222,7 @@ impl LessonDraft {
     }
 }
 
-/// Time stands still in a new step, so that its text stays true.
+/// Time is paused in a new step, so that its text stays true.
 fn new_step(highlight: Option<Highlight>) -> Step {
     Step { highlight, play_us: Some(0), ..Step::default() }
 }

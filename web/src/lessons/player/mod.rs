@@ -46,11 +46,11 @@ pub(crate) enum LessonAction {
 
 #[derive(Clone, Copy, Debug, Default)]
 struct StepProgress {
-    /// Where the step began, after its commands.
+    /// The place at which the step began, after its commands.
     began: Option<Place>,
-    /// Where time stood still after that, before the reader did anything.
+    /// The place at which time paused after that, before the reader's first action.
     played: Option<Place>,
-    /// Where its task was done.
+    /// The place at which the step's task was done.
     done: Option<Place>,
     given: Option<usize>,
 }
@@ -227,7 +227,7 @@ impl LessonPlayer {
             LessonAction::Restart => {
                 self.note(|progress| (progress.done, progress.given) = (None, None));
                 let moment = self.come_back(self.at, simulation)?;
-                // What the reader has done before would happen again.
+                // Drop the future, or the reader's earlier commands would be replayed.
                 if self.step().is_some_and(|step| step.check.is_some()) {
                     simulation.leave_future();
                 }
@@ -281,7 +281,7 @@ impl LessonPlayer {
         Ok(())
     }
 
-    /// Goes to where time stands still before the reader does anything.
+    /// Advances to the moment at which time pauses before the reader's first action.
     fn finish_play(&mut self, simulation: &mut Simulation) -> Result<(), TimelineError> {
         let StepProgress { began, played, .. } = self.now();
         if let Some(played) = played {
@@ -326,7 +326,7 @@ impl LessonPlayer {
         Ok(None)
     }
 
-    /// Begins the lesson anew.
+    /// Restarts the lesson.
     fn start_over(&mut self, simulation: &mut Simulation) -> Result<Option<Moment>, TimelineError> {
         self.progress.fill(StepProgress::default());
         self.at = 0;

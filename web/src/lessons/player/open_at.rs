@@ -1,4 +1,4 @@
-//! Opens a lesson at one of its steps, for whoever writes it.
+//! Opens a lesson at one of its steps, for the lesson's author.
 
 use raft_sim::timeline::TimelineError;
 use raft_sim::{Moment, ScenarioError, SharedRun};

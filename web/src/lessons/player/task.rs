@@ -7,7 +7,7 @@ use super::LessonPlayer;
 use super::place::Place;
 use crate::model::simulation::Simulation;
 
-/// How long a solution may take after its last command. Tests solve every task of the page.
+/// The time limit of a solution after its last command. Tests solve every task of the page.
 const SOLUTION_US_MAX: u64 = 60_000_000;
 
 impl LessonPlayer {

@@ -30,7 +30,7 @@ fn write_check(wanted: &Check, simulation: &Simulation) -> Check {
     }
     let stores = simulation.world().scenario().stores();
     let mut known = wanted.clone();
-    // What a field holds can change which fields follow.
+    // The value of a field can change which fields follow.
     for at in 0.. {
         let wanted = check_form::fields(&mut known, Lang::En, stores).into_iter().nth(at);
         let Some(wanted) = wanted else { return check };

@@ -20,7 +20,7 @@ struct Expected {
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct ExpectedStep {
-    /// The claims of the step's text. They hold when time stands still, before the task.
+    /// The claims of the step's text. They hold when time is paused, before the task.
     expects: Vec<Check>,
     /// Other commands with which a reader may do the task.
     other_way: Vec<SolutionCommand>,

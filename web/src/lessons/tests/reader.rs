@@ -9,9 +9,9 @@ use crate::model::simulation::Simulation;
 const FRAME_MS: f64 = 50.0;
 /// A step that plays longer than this for its viewer is too long.
 const PLAY_MS_MAX: f64 = 60_000.0;
-/// How long a slow reader thinks, in virtual time.
+/// The thinking time of a slow reader, in virtual time.
 const THINKS_US: u64 = 600_000_000;
-/// How often the page looks whether the task is done meanwhile.
+/// The interval at which the page checks the task during that time.
 const THINK_STEP_US: u64 = 50_000;
 
 pub(super) struct Reader {
@@ -71,7 +71,7 @@ impl Reader {
         }
     }
 
-    /// Looks on until time stands still.
+    /// Looks on until time pauses.
     pub(super) fn look_on(&mut self) {
         let began_ms = self.frame_ms;
         while self.simulation.is_running() {
@@ -81,7 +81,7 @@ impl Reader {
         }
     }
 
-    /// Executes commands, and looks on until time stands still. One who `thinks` takes a long time
+    /// Executes commands, and looks on until time pauses. One who `thinks` takes a long time
     /// between two commands.
     pub(super) fn try_out(&mut self, commands: &[SolutionCommand], thinks: bool) {
         for (at, SolutionCommand { command, wait_us }) in commands.iter().enumerate() {

@@ -1,4 +1,4 @@
-//! How the cluster starts from what the browser has saved, and what the browser has to save.
+//! Starts the cluster from the browser's saved data, and collects the data to save.
 
 use bytes::Bytes;
 use raft_kv::{Batches, Engines, MemEngine};

@@ -22,7 +22,8 @@ use crate::widgets::tool_frame::ToolFrame;
 /// Parts of a column after which the charts are drawn again.
 const STEPS: u64 = 4;
 
-/// What the charts were made of: the run, its branch, the steps of the cursor and the head, and the window.
+/// The inputs of the charts: the run, its branch, the steps of the cursor and the head, and the
+/// window.
 type Made = (u64, u64, u64, u64, bool);
 
 #[component]

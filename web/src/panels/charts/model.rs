@@ -1,4 +1,4 @@
-//! What the charts show of a window of time: requests, leaders, and messages.
+//! The chart data for a window of time: requests, leaders, and messages.
 
 use raft_core::eraftpb::MessageType;
 use raft_sim::MessageKind;
@@ -58,7 +58,7 @@ pub(super) struct ChartsView {
     pub median_us: Option<u64>,
     /// The same in each column.
     pub medians: Vec<Option<u64>>,
-    /// When nobody led.
+    /// The intervals without a leader.
     pub leaderless: Vec<(u64, u64)>,
     pub lanes: Vec<u64>,
     pub spans: Vec<TimeSpan>,
@@ -204,7 +204,7 @@ impl<'a> Window<'a> {
         answered
     }
 
-    /// How long the requests of each column took, in order.
+    /// Returns the sorted latencies of the requests of each column.
     pub(super) fn by_column(&self, answered: &[Answered]) -> Vec<Vec<u64>> {
         let mut took: Vec<Vec<u64>> = vec![Vec::new(); COLUMNS];
         for request in answered {

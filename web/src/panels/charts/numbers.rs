@@ -48,7 +48,7 @@ pub(super) fn message_kind_name(kind: MessageKind, lang: Lang) -> &'static str {
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct NumbersView {
     columns: Vec<(Metric, Vec<Option<f64>>)>,
-    /// Where each row begins.
+    /// The start time of each row.
     times_us: Vec<u64>,
 }
 
@@ -92,7 +92,7 @@ pub(super) fn table(view: &NumbersView, now: usize, lang: Lang) -> Html {
             </tr>
         }
     };
-    // What has not been yet has no row.
+    // Times in the future have no row.
     let begun = |at: &usize| view.columns.iter().any(|(_, values)| values[*at].is_some());
     html! {
         <div class="scroll" tabindex="0" role="group" aria-label={lang.charts_table()}>

@@ -75,7 +75,7 @@ impl Scale {
     }
 }
 
-/// How long requests took: a dot for each, in the colour of its term.
+/// Plots request latencies: a dot for each, in the colour of its term.
 #[component]
 pub(super) fn Latencies(props: &PlotProps) -> Html {
     let view = &props.view;

@@ -1,8 +1,8 @@
-//! What moves in the picture: messages and timers.
+//! The animated parts of the picture: messages and timers.
 //!
-//! It changes in every frame, and there may be hundreds of messages. So it is painted on a canvas between
-//! the links and the peers. A browser lays out and paints a whole drawing anew as soon as one thing in it
-//! changes, and that takes longer than everything else on the page.
+//! This layer changes in every frame, and there may be hundreds of messages. So it is painted on a
+//! canvas between the links and the peers. A browser lays out and paints a whole drawing again as
+//! soon as one thing in it changes, and that takes longer than everything else on the page.
 
 use std::f64::consts::TAU;
 use std::rc::Rc;
@@ -15,7 +15,7 @@ use super::message_icon::Look;
 use super::sprites::{Sprite, Sprites};
 use crate::widgets::canvas::{Palette, Surface};
 
-/// What moves, as it is at a moment.
+/// The animated objects at one moment.
 #[derive(Default)]
 pub(super) struct Moving {
     pub(super) messages: Vec<MovingMessage>,
@@ -29,18 +29,18 @@ pub(super) struct MovingMessage {
     pub(super) id: u64,
     pub(super) look: Look,
     pub(super) at: Point,
-    /// Where its tail begins. None if it does not move.
+    /// The start of the message's tail. None if the message does not move.
     pub(super) tail: Option<Point>,
     pub(super) term: Option<u64>,
 }
 
-/// What is left of a peer's election timer.
+/// The remaining time of a peer's election timer.
 pub(super) struct Timer {
     pub(super) at: Point,
     pub(super) radius: f64,
     /// Of 1.
     pub(super) left: f64,
-    /// Its clock is wrong.
+    /// True if the peer's clock is faulty.
     pub(super) odd: bool,
 }
 
@@ -74,7 +74,7 @@ pub(super) fn paint(
     Some(())
 }
 
-/// Short lines that show where messages come from, also in a picture that stands still.
+/// Short lines that show where messages come from, also in a still picture.
 fn tails(context: &CanvasRenderingContext2d, moving: &Moving, colours: &Palette) {
     context.set_line_width(3.0);
     context.set_line_cap("round");

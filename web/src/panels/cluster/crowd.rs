@@ -1,4 +1,4 @@
-//! How a crowd of messages is painted: as small signs without words.
+//! Paints a crowd of messages as small signs without words.
 //!
 //! Hundreds of cards would hide each other. A sign is also painted in a quarter of the time that
 //! the copy of a [sprite](super::sprites) takes.

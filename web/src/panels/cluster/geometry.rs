@@ -1,4 +1,4 @@
-//! Where things stand in the picture of the cluster. All of it follows from the room and the number of
+//! The layout of the cluster picture. It depends only on the available space and the number of
 //! peers.
 
 use std::f64::consts::TAU;
@@ -39,7 +39,7 @@ pub(super) fn tenths(value: f64) -> String {
     format!("{sign}{}.{}", tenths.abs() / 10, tenths.abs() % 10)
 }
 
-/// The number that stands for the client where peers have theirs.
+/// The id that represents the client among the ids of peers.
 pub(crate) const CLIENT: u64 = 0;
 /// The client and nine peers.
 const PLACES: usize = 10;
@@ -103,7 +103,7 @@ impl Layout {
         layout
     }
 
-    /// The angle of a peer as seen from the middle. The first one stands at the top.
+    /// The angle of a peer as seen from the middle. The first peer is at the top.
     pub(super) fn angle(&self, id: u64) -> f64 {
         angle(usize::try_from(id.saturating_sub(1)).unwrap_or_default(), self.count)
     }
@@ -191,7 +191,7 @@ impl Layout {
         (self.on_link((from, to), (rim(from) + come) / length, 0.0), come)
     }
 
-    /// The peer that stands here.
+    /// Returns the peer at this point.
     fn peer_at(&self, at: Point) -> Option<u64> {
         (1..=self.count as u64).find(|&id| self.place(id).distance(at) <= self.radius + 12.0)
     }

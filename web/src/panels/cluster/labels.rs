@@ -76,7 +76,7 @@ fn text_at(at: Point, start: bool, text: &str, class: &'static str) -> Html {
     }
 }
 
-/// What a peer is or does, and whether that is remarkable.
+/// Returns a word for the peer's state, and true if that state is remarkable.
 fn word(peer: &PeerView, lang: Lang) -> (String, bool) {
     let trouble = peer.trouble().filter(|_| peer.power == PeerStatus::Up);
     if let Some(trouble) = trouble {

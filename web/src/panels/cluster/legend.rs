@@ -1,4 +1,4 @@
-//! What the shapes in the picture and in the logs mean.
+//! The legend of the shapes in the picture and in the logs.
 
 use yew::prelude::*;
 

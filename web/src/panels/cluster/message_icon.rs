@@ -1,4 +1,4 @@
-//! How messages look: the shape tells what is said, the colour the term.
+//! Message icons: the shape shows the kind of message, the colour shows the term.
 
 use std::f64::consts::TAU;
 
@@ -10,7 +10,7 @@ use super::model::{ClientMessageView, FlightView};
 use crate::widgets::canvas::{Palette, hue_of};
 use crate::widgets::picture::HEART;
 
-/// How far a message reaches from its middle, with all that is around it.
+/// The extent of a message from its centre, including its decorations.
 pub(super) const REACH: (f64, f64) = (60.0, 27.0);
 /// The same for a [dot](Look::is_dot).
 pub(super) const DOT_REACH: (f64, f64) = (11.0, 11.0);
@@ -24,7 +24,7 @@ pub(super) enum Shape {
     Request,
     /// A client is answered.
     Answer,
-    /// A client is told to ask elsewhere, or later.
+    /// The answer directs the client to another peer, or to try later.
     Declined,
     /// A copy of one or more entries.
     Entry,
@@ -46,7 +46,7 @@ pub(super) enum Shape {
     Other,
 }
 
-/// How a message looks, apart from its place.
+/// The appearance of a message, without its position.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Look {
     pub(super) shape: Shape,
@@ -71,7 +71,7 @@ pub(super) struct Words {
     pub(super) no: &'static str,
 }
 
-/// What a message looks like besides what it says.
+/// The visual attributes of a message that do not depend on its content.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Marks {
     pub(super) small: bool,

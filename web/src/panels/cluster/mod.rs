@@ -116,7 +116,7 @@ pub(crate) fn OtherCluster(props: &ClusterProps) -> Html {
     }
 }
 
-/// What a message says, by its number.
+/// Looks up the text of a message by its number.
 #[derive(Clone)]
 struct MessageText(Rc<dyn Fn(u64) -> Option<String>>);
 
@@ -261,8 +261,8 @@ fn link_of(selected: Option<&Selection>) -> Option<(u64, u64)> {
     }
 }
 
-/// The messages as buttons that nobody sees, for keyboards and screen readers. They are there while time
-/// stands still: otherwise each would be gone before anybody could press it.
+/// The messages as buttons that nobody sees, for keyboards and screen readers. They are there while
+/// time is paused: otherwise each would be gone before anybody could press it.
 fn messages_as_buttons(props: &PictureProps) -> Html {
     let PictureProps { view, panel, .. } = props;
     let stands = !panel.session.read(crate::model::simulation::Simulation::is_running);

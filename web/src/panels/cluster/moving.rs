@@ -109,7 +109,7 @@ pub(super) fn is_drawn(flight: &FlightView, props: &PictureProps) -> bool {
     }
 }
 
-/// Where a message is painted in a picture of this size, for tests.
+/// Returns the position of a message in a picture of this size, for tests.
 #[cfg(all(test, target_arch = "wasm32"))]
 pub(crate) fn place_of_message(
     world: &raft_sim::World,

@@ -1,4 +1,4 @@
-//! What lies under the peers: the table, the links with what is the matter with them, and the labels.
+//! The layer under the peers: the table, the links with their faults, and the labels.
 
 use yew::prelude::*;
 
@@ -186,7 +186,7 @@ fn one_way(
     }
 }
 
-/// What is the matter with a link that is open.
+/// Returns the icon and text for the fault of a link that is not cut.
 fn words(link: &Link, lang: Lang) -> Option<(Icon, String)> {
     if link.cut() {
         None

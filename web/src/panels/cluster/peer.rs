@@ -65,7 +65,6 @@ pub(super) struct PeerProps {
     pub(super) lang: Lang,
 }
 
-/// What is drawn of a peer.
 #[component]
 pub(super) fn Peer(props: &PeerProps) -> Html {
     let PeerProps { view, layout, selected, marked, pointed, still, lang } = props;

@@ -22,7 +22,7 @@ const FINGER: f64 = 22.0;
 /// A finger that rests so long asks for the menu, in milliseconds.
 const LONG_MS: i32 = 500;
 
-/// What the picture listens with, and what it shows over itself.
+/// The picture's pointer handlers and its overlays.
 #[derive(Default)]
 pub(super) struct PointerHandlers {
     pub(super) down: Callback<PointerEvent>,
@@ -37,7 +37,7 @@ pub(super) struct PointerHandlers {
     pub(super) stroke: Html,
     /// The menu, if one is open.
     pub(super) menu: Html,
-    /// What the open menu is about.
+    /// The target of the open menu.
     pub(super) menu_of: Option<Selection>,
 }
 
@@ -104,7 +104,7 @@ pub(super) fn use_pointer(
     }
 }
 
-/// What the handlers share.
+/// The state that the handlers share.
 #[derive(Clone)]
 struct PointerState {
     frame: NodeRef,
@@ -122,7 +122,8 @@ struct PointerState {
 }
 
 impl PointerState {
-    /// What a pointer points to. Messages come before links, but a link can be reached between them.
+    /// Returns the object under the pointer. Messages come before links, but a link can be reached
+    /// between them.
     fn target_of(&self, event: &MouseEvent) -> Option<Selection> {
         let drawn = element(event).as_ref().and_then(target_of);
         let at = self.place((event.client_x(), event.client_y()))?;
@@ -295,7 +296,7 @@ fn corners(event: &web_sys::Event) -> Option<((i32, i32), (i32, i32))> {
     Some(((left, bottom), (right, bottom)))
 }
 
-/// What something in the drawing stands for.
+/// Returns the object that an element of the drawing represents.
 fn target_of(element: &Element) -> Option<Selection> {
     let drawn = element.closest("[data-target]").ok()??;
     let text = drawn.get_attribute("data-target")?;

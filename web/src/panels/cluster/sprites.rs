@@ -33,7 +33,8 @@ pub(super) struct Sprites {
     cards: HashMap<Rc<Look>, Sprite>,
     /// The oldest card first. A browser takes long to make a canvas, so a new card takes the oldest one.
     order: VecDeque<Rc<Look>>,
-    /// How many cards are kept: more than are on their way, or each would be painted anew in each frame.
+    /// The capacity of the card cache. It exceeds the number of cards in flight, or each would be
+    /// repainted in every frame.
     room: usize,
 }
 

@@ -1,4 +1,4 @@
-//! Where the painted messages are, and what the one under the pointer says.
+//! The positions of painted messages, and the tooltip of the one under the pointer.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -14,7 +14,7 @@ use crate::widgets::canvas::{Room, surface, use_colours};
 /// A pointer this near to the middle of a message points to it, in units of the picture.
 pub(super) const NEAR: f64 = 16.0;
 
-/// Where the messages are that were painted last.
+/// The positions of the messages that were painted last.
 #[derive(Clone, Default)]
 pub(super) struct MessagePlaces(Rc<RefCell<Vec<(u64, Point)>>>);
 
@@ -89,10 +89,10 @@ pub(super) fn use_animation_layer(
     }
 }
 
-/// What the message under the pointer says, beside the pointer.
+/// Shows the text of the message under the pointer, beside the pointer.
 #[derive(Default)]
 struct Tooltip {
-    /// Where the pointer is in the picture, in pixels, if it is there and does not drag.
+    /// The pointer's position in the picture, in pixels. None if it is outside or dragging.
     pointer: Cell<Option<(f64, f64)>>,
     /// The message whose text is shown.
     shown: Cell<Option<u64>>,

@@ -82,7 +82,8 @@ pub(crate) struct ComparedSentenceProps {
     pub(crate) other: bool,
 }
 
-/// What just happened in one of the runs. Where the two part, it says what differs.
+/// Describes the latest event of one run. At the point where the runs diverge, describes the
+/// difference.
 #[component]
 pub(crate) fn ComparedSentence(props: &ComparedSentenceProps) -> Html {
     let ComparedSentenceProps { panel, other } = props;
@@ -126,7 +127,8 @@ fn difference(parts: &Divergence, other: bool, lang: Lang) -> String {
     }
 }
 
-/// Where the two part, and the way there. It has its place from the beginning, so that nothing jumps.
+/// Shows the point where the runs diverge, and a way to go there. Its space is reserved, so that
+/// the layout does not jump.
 #[component]
 pub(crate) fn Parting(panel: &PanelProps) -> Html {
     let lang = panel.lang;

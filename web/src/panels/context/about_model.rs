@@ -1,4 +1,4 @@
-//! What is told of the selected thing: a sentence, what comes next, and a few facts.
+//! The description of the selected object: a sentence, the next step, and a few facts.
 
 use raft_core::eraftpb::{Entry, MessageType};
 use raft_core::{EntryId, Event, StateRole};
@@ -15,14 +15,14 @@ use crate::ui::Selection;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct AboutView {
     pub(super) title: String,
-    /// What comes next, or what it is for.
+    /// The object's next step or its purpose.
     pub(super) line: String,
     pub(super) facts: Vec<(&'static str, String)>,
     /// The life of an entry.
     pub(super) stops: Vec<Stop>,
     /// The term that gives it its colour.
     pub(super) term: u64,
-    /// What a card shows.
+    /// The text on the card.
     pub(super) card: String,
     /// It is an entry that some peer knows to be committed.
     pub(super) is_committed: bool,
@@ -32,7 +32,7 @@ pub(super) struct AboutView {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Stop {
     pub(super) name: String,
-    /// When it was reached, or how far it is.
+    /// The time at which the stop was reached, or the progress towards it.
     pub(super) note: String,
     pub(super) reached: bool,
 }
@@ -271,7 +271,7 @@ fn entry(timeline: &Timeline, index: u64, term: u64, lang: Lang) -> AboutView {
         .leaderships_between(0, now_us)
         .find(|leadership| leadership.term == term)
         .map(|leadership| u64::from(leadership.peer));
-    // What happened before this page was opened has no time here.
+    // Events from before this page was opened have no known time.
     let commit = commit.filter(|_| leader.is_some());
     let mut stops = Vec::new();
     let mut stop =

@@ -1,4 +1,4 @@
-//! What a recording says of the selected thing.
+//! Describes the selected object from the data of a recording.
 
 use raft_core::StateRole;
 use raft_sim::World;

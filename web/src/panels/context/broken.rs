@@ -12,7 +12,7 @@ use crate::view::violation_of;
 use crate::widgets::picture::{SmallPeer, small_peer};
 use crate::widgets::term_class;
 
-/// What is drawn of a fact.
+/// The display data of a fact.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Fact {
     sentence: String,

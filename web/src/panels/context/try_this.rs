@@ -34,7 +34,7 @@ pub(super) fn TryThis(panel: &PanelProps) -> Html {
     }
 }
 
-/// What "Write a key" would write.
+/// Returns the text of the write that "Write a key" would send.
 fn next_text(world: &World) -> String {
     match next_write(world) {
         Command::Request { op: Op::Put { key, value }, .. } => format!("{key}={value}"),

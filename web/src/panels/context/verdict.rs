@@ -152,7 +152,7 @@ fn figure(
     }
 }
 
-/// How the test ended, and the lessons on what went wrong first.
+/// Shows the test's result, and the lessons about the first failure.
 fn test_result(recording: &Recording, panel: &PanelProps) -> Html {
     let (lang, result) = (panel.lang, recording.test_result());
     let output = result.map_or("", |(_, output)| output.trim());

@@ -18,7 +18,7 @@ pub(super) struct BranchLine {
     pub is_needed: bool,
 }
 
-/// The branches. Each stands below its parent.
+/// The branches. Each is listed below its parent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct BranchesView {
     pub from_us: u64,

@@ -6,7 +6,7 @@ use super::model::{Arrow, CROWD, DiagramView};
 use super::place::{Place, TOP, arrow_points, axis};
 use crate::widgets::canvas::{Palette, Room, Surface, surface};
 
-/// How pale they are beside the chosen way, and without one.
+/// The opacity of other messages: with a chosen way, and without one.
 const PALE: (f64, f64) = (0.42, 0.8);
 
 pub(super) fn draw(canvas: &NodeRef, room: Room, view: &DiagramView, colours: &Palette) {

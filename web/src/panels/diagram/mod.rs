@@ -106,8 +106,8 @@ pub(crate) fn Diagram(panel: &PanelProps) -> Html {
     }
 }
 
-/// What the diagram tells of. Without a selection that is the last answered request; while time runs it
-/// stays for a moment.
+/// Returns the way that the diagram highlights. Without a selection that is the last answered
+/// request; while time runs it stays for a moment.
 fn chosen_way(
     simulation: &Simulation,
     selected: Option<&Selection>,
@@ -153,7 +153,7 @@ fn use_steady_window(panel: &PanelProps, view: &PtrEq<DiagramView>) {
     {
         let (on, selected) = (panel.on.clone(), panel.selected.clone());
         use_effect_with(selected, move |selected| {
-            // Also move to the last request if the diagram is opened while time stands still.
+            // Also move to the last request if the diagram is opened while time is paused.
             let wanted = selected.as_ref().is_some_and(has_way) || is_first.replace(false) && !runs;
             let Some((begins_us, ends_us)) = way.filter(|_| wanted) else { return };
             if begins_us < from_us || ends_us > to_us {
@@ -175,7 +175,7 @@ fn use_steady_window(panel: &PanelProps, view: &PtrEq<DiagramView>) {
     });
 }
 
-/// What is told of, and how many messages it took.
+/// Returns the title of the way, and a text with its number of messages.
 fn headline(way: Option<&Way>, lang: Lang) -> (String, String) {
     let Some(way) = way else {
         return (lang.diagram().into(), lang.diagram_hint().into());
@@ -213,7 +213,7 @@ struct Pointer {
 /// Dragging moves the window, the wheel zooms, a click selects.
 #[hook]
 fn use_pointer(panel: &PanelProps, room: Room, view: &PtrEq<DiagramView>) -> Pointer {
-    // Where a drag began, and what was shown then.
+    // The start position of a drag, and the time window at that moment.
     let drag = use_mut_ref(|| None::<(i32, TimeWindow, bool)>);
     let shown = TimeWindow::between(view.from_us, view.to_us);
     let place = Place::new(view, room.units());

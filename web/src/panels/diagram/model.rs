@@ -1,4 +1,4 @@
-//! What the space-time diagram shows, as plain data.
+//! The data of the space-time diagram.
 
 use raft_core::eraftpb::MessageType;
 use raft_sim::MessageKind;
@@ -34,7 +34,7 @@ pub(super) struct Arrow {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Interval {
     pub id: u64,
-    /// What was asked for. Empty if that is not remembered, or if there are too many to read.
+    /// The text of the request. Empty if that is not remembered, or if there are too many to read.
     pub text: String,
     /// Requests at the same time have different rows.
     pub row: usize,
@@ -68,7 +68,7 @@ pub(super) struct DiagramView {
     pub requests: Vec<Interval>,
     /// Number of messages that are not drawn.
     pub left_out: usize,
-    /// What is told of.
+    /// The highlighted way.
     pub way: Option<Way>,
 }
 

@@ -63,7 +63,7 @@ pub(super) fn picture(view: &DiagramView, (width, height): (f64, f64), lang: Lan
                     pill(request, is_chosen(request), view.now_us, &place)
                 }) }
                 { commit(view, &place) }
-                // What came later is pale.
+                // Events after the current moment are pale.
                 <rect class="later" x={f(now)} y={f(TOP - 4.0)} width={f(width)} height={f(height)} />
                 <rect class="now" x={f(now - 1.5)} y={f(TOP - 6.0)} width="3" height={f(height)} rx="1.5" />
             </g>
@@ -118,7 +118,7 @@ fn lane(span: &TimeSpan, place: &Place) -> Html {
     }
 }
 
-/// What stands on a lane or beside it, if there is room.
+/// Returns the label on or beside a lane, if there is room.
 fn words(span: &TimeSpan, place: &Place, lang: Lang) -> Option<Html> {
     let (x, to) = (place.x(span.from_us), place.x(span.to_us));
     let y = f(place.y(span.lane) + 4.5);
@@ -128,7 +128,7 @@ fn words(span: &TimeSpan, place: &Place, lang: Lang) -> Option<Html> {
             let text = if to - x > wide(&long) + 16.0 { long } else { lang.leads().into() };
             (classes!("on", term_class(term)), text, x + 8.0)
         }
-        // A sign stands at the beginning.
+        // Leave room for the sign at the start of the span.
         TimeSpanKind::Down => (classes!("beside"), lang.crashed().into(), x + 18.0),
         TimeSpanKind::Paused => (classes!("beside"), lang.paused_word().into(), x + 8.0),
         _ => return None,
@@ -201,7 +201,7 @@ fn pill(request: &Interval, chosen: bool, now_us: u64, place: &Place) -> Html {
     }
 }
 
-/// Where the chosen request was committed.
+/// Marks the point at which the chosen request was committed.
 fn commit(view: &DiagramView, place: &Place) -> Html {
     let found = view.way.as_ref().and_then(|way| way.commit);
     let Some((peer, at_us)) = found else { return Html::default() };

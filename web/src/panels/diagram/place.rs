@@ -1,4 +1,4 @@
-//! Where times and lanes are in the diagram.
+//! Maps times and lanes to positions in the diagram.
 
 use super::model::{Arrow, DiagramView, REQUEST_ROWS};
 
@@ -76,8 +76,8 @@ impl Place {
         (y - TOP) / self.lane_height.max(1.0) - 0.5
     }
 
-    /// Where an arrow ends: one that still flies half-way; what was lost on the way before the next lane,
-    /// so that nobody takes the peer there for the one that lost it.
+    /// Returns the end of an arrow. A message in flight ends half-way. A message lost on the way
+    /// ends before the next lane, so that the peer there does not seem to have lost it.
     pub(super) fn end(&self, arrow: &Arrow) -> (f64, f64) {
         let (y1, y2) = (self.y(arrow.from), self.y(arrow.to));
         let y = match (arrow.lost && !arrow.at_peer, arrow.flying) {

@@ -11,7 +11,7 @@ use crate::model::entry_text::written_pair;
 use crate::model::request_keys::request_of;
 use crate::ui::Selection;
 
-/// What happened longer ago is no news.
+/// The greatest age of an event that still counts as recent.
 const RECENT_US: u64 = 10_000_000;
 
 #[derive(Clone, Debug, PartialEq, Eq)]

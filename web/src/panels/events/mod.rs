@@ -1,4 +1,4 @@
-//! What happened, the newest first, and why.
+//! The list of events with their reasons, the newest first.
 
 mod model;
 
@@ -53,7 +53,7 @@ pub(crate) fn Events(panel: &PanelProps) -> Html {
         .map(|line| line.number);
     let rows = use_node_ref();
     {
-        // What was chosen elsewhere may be far down.
+        // A row that was selected elsewhere may be out of sight.
         let rows = rows.clone();
         use_effect_with(focused, move |_| keep_in_sight(&rows));
     }
@@ -109,7 +109,7 @@ pub(crate) fn Events(panel: &PanelProps) -> Html {
     }
 }
 
-/// What happened in an event does not change, so it is looked up once.
+/// The details of an event do not change, so they are looked up once.
 #[hook]
 fn use_details(panel: &PanelProps, chosen: Option<u64>) -> Rc<Option<EventDetails>> {
     let lang = panel.lang;
@@ -153,7 +153,7 @@ fn lens(
         return html! { <div class="lens why-lens"><p>{ lang.choose_an_event() }</p></div> };
     };
     let with = |number: Option<u64>| details.told.iter().find(|told| Some(told.number) == number);
-    // What an event decides comes last.
+    // The decision of an event is its last effect.
     let told = with(focus).or_else(|| with(in_list)).or_else(|| details.told.last());
     let others =
         details.told.iter().filter(|other| told.is_some_and(|told| told.number != other.number));
@@ -168,7 +168,7 @@ fn lens(
         }
     };
     let count = details.told.len().saturating_sub(1);
-    // The sentence stands in the list, if it is there.
+    // Do not repeat a sentence that the list already shows.
     let title = match told {
         Some(told) if in_list == Some(told.number) => lang.why_title().to_owned(),
         Some(told) => told.text.clone(),

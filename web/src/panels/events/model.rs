@@ -226,7 +226,7 @@ fn in_story(timeline: &Timeline, happening: &Happening, lang: Lang) -> Option<St
     lang.story_line(&told).filter(|_| knows_more).as_deref().map(without_stop)
 }
 
-/// How much it matters, what it is about, and its sign.
+/// Returns the importance, topic and icon of a happening.
 fn kind(what: &HappeningKind, event: u64) -> (Importance, Topic, Icon) {
     use Importance::{Detail, Important, Plain};
     use Topic::{Elections, Entries, Faults};

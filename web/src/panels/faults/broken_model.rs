@@ -34,7 +34,7 @@ pub(super) struct Broken {
     pub heal: Vec<Command>,
 }
 
-/// What concerns the network comes first, then peers, links, messages and clients.
+/// Lists the active faults: those of the network first, then of peers, links, messages and clients.
 pub(super) fn broken_now(world: &World, lang: Lang) -> Vec<Broken> {
     let mut all = cuts(world, lang);
     for (id, _) in world.nodes() {
@@ -99,7 +99,7 @@ fn cut_since_us(world: &World, way: (u64, u64)) -> Option<u64> {
     changes.take_while(|(_, cuts)| *cuts).last().map(|(at_us, _)| at_us)
 }
 
-/// Whether a command cuts this way or opens it. None if it does neither.
+/// Returns true if a command cuts this direction, false if it opens it. None if it does neither.
 fn cuts_way(command: &Command, (from, to): (u64, u64)) -> Option<bool> {
     match command {
         Command::Partition { groups } => {
@@ -175,7 +175,7 @@ fn faults_of_link(link: &LinkState, usual_loss: u32) -> Vec<LinkFaultPair> {
     add(link.delay != link.usual_delay, delay(link.delay), delay(link.usual_delay));
     let twice = |permille| LinkFault::Duplicate { permille };
     add(duplicate_permille > 0, twice(duplicate_permille), twice(0));
-    // How late these messages come is not known here.
+    // The delay of these messages is not known here.
     let tail = |permille| LinkFault::Tail { permille, max_us: 1 };
     add(tail_permille > 0, tail(tail_permille), tail(0));
     let delay = Span { min_us: 1, max_us: 1 };

@@ -43,7 +43,7 @@ pub(super) enum Part {
     Way,
     From,
     To,
-    /// How late, or how often.
+    /// The delay or the frequency.
     Amount,
     Time,
 }
@@ -63,7 +63,7 @@ const SHARES: [Share; 11] = [
     Share::OneIn(10),
     Share::OneIn(100),
 ];
-/// How long a filter holds.
+/// The choices for the duration of a filter.
 const TIMES_US: [u64; 8] =
     [100_000, 300_000, 1_000_000, 2_000_000, 5_000_000, 10_000_000, 60_000_000, 600_000_000];
 const DELAYS_US: [u64; 7] = [5_000, 20_000, 100_000, 300_000, 1_000_000, 3_000_000, 10_000_000];
@@ -82,7 +82,7 @@ pub(super) struct Sentence {
     pub share: Share,
     pub kind: Kind,
     pub both_ways: bool,
-    /// 0 stands for any peer.
+    /// 0 means any peer.
     pub from: u64,
     pub to: u64,
     /// Times in microseconds, or a number of copies.

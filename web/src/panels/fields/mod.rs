@@ -112,8 +112,8 @@ fn sections(
     }
 }
 
-/// What the last event changed in a peer. Only while time stands still: otherwise it would be another event
-/// before anybody could look.
+/// Returns the changes that the last event made in a peer. Only while time is paused: otherwise the
+/// next event would replace them too soon.
 #[hook]
 fn use_changes(panel: &PanelProps, filter: Filter, now: &[Section]) -> Changes {
     let known = use_mut_ref(|| None::<((u64, u64, u64), Changes)>);
@@ -258,7 +258,7 @@ fn fresh(is_fresh: bool, lang: Lang) -> Html {
     html! { <i class="fresh" role="img" aria-label={lang.changed_by_last_event()} /> }
 }
 
-/// How much of the leader's log each of the others has.
+/// Shows each other peer's progress through the leader's log.
 fn progress(table: &Table, is_fresh: &impl Fn(&str) -> bool) -> Html {
     let number = |cells: &[String], at: usize| cells[at].parse::<u64>().unwrap_or_default();
     let next = table.rows.iter().map(|(cells, _)| number(cells, 2));

@@ -26,11 +26,11 @@ pub(super) struct Section {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Title {
-    /// What is on the disk.
+    /// The state on disk.
     Survives,
-    /// What a crash loses.
+    /// The state that a crash loses.
     Lost,
-    /// What the leader knows about the other peers.
+    /// The leader's knowledge of the other peers.
     Progress,
     Ready,
     RaftEngine,
@@ -41,7 +41,7 @@ pub(super) enum Title {
     Key,
     Request,
     Event,
-    /// What an event did, as etcd logs it.
+    /// The effects of an event, as etcd logs them.
     Effects,
     /// The content of a message.
     Message,
@@ -63,9 +63,9 @@ pub(super) struct Table {
 pub(super) enum Filter {
     State,
     Ready,
-    /// What the raft engine has on the disk.
+    /// The raft engine's data on disk.
     Log,
-    /// What the store has on the disk.
+    /// The store's data on disk.
     Store,
 }
 
@@ -127,7 +127,7 @@ fn state(world: &World, node: &Node, peer: &Peer<EventRecorder>) -> Vec<Section>
     sections
 }
 
-/// What differs from before: names of fields, and the first cells of rows.
+/// The changed items: names of fields, and the first cells of rows.
 pub(super) type Changes = BTreeSet<(Title, String)>;
 
 pub(super) fn changes(now: &[Section], before: &[Section]) -> Changes {

@@ -89,7 +89,7 @@ pub(crate) fn LessonList(panel: &PanelProps) -> Html {
     }
 }
 
-/// What the chosen lesson is about, and the way into it.
+/// Shows the chosen lesson's summary and the controls that start it.
 fn lens(
     lesson: &'static Lesson,
     is_under_way: bool,

@@ -21,7 +21,6 @@ use crate::view::violation_of;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::tool_frame::ToolFrame;
 
-/// What the panel shows of a lesson.
 #[derive(Clone, Debug, PartialEq)]
 struct LessonView {
     title: String,

@@ -7,7 +7,7 @@ use crate::lessons::LessonPlayer;
 use crate::ui::{PanelProps, Tool, UiAction, use_view};
 use crate::widgets::icon::{Icon, icon};
 
-/// What the line says, and whether the task is done.
+/// The text of the task line and the state of the task.
 #[derive(Clone, Debug, PartialEq)]
 struct LineView {
     text: String,

@@ -82,7 +82,7 @@ fn rem(length: f64) -> String {
     format!("{}.{:03}", thousandths / 1_000, thousandths % 1_000)
 }
 
-/// How many columns fit, and how wide each is.
+/// Returns the number of columns that fit, and their width.
 fn columns(room: Room) -> (u64, f64) {
     let width = room.units().0;
     let (least, inner) = if width < 480.0 { (42.0, width - 32.0) } else { (50.0, width - 48.0) };
@@ -160,7 +160,7 @@ struct GridProps {
     on: Callback<UiAction>,
 }
 
-/// The entries. They are drawn anew only when they, or what is selected, change.
+/// The entries. They are redrawn only when they or the selection change.
 #[component]
 fn Grid(props: &GridProps) -> Html {
     let GridProps { view, writers, selected, lang, on, .. } = props;

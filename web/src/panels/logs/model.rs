@@ -22,7 +22,7 @@ const REGION: u64 = 1;
 pub(crate) struct Cell {
     pub(crate) index: u64,
     pub(crate) term: u64,
-    /// What the entry does. Empty for the first entry of a new leader.
+    /// The description of the entry. Empty for the first entry of a new leader.
     pub(crate) text: Rc<str>,
     /// The peer knows that the entry is committed.
     pub(crate) committed: bool,
@@ -229,7 +229,8 @@ fn cell(entry: Entry, of_leader: Option<&(Entry, Rc<str>)>, marks: LogProgress) 
     }
 }
 
-/// How many peers have the leader's newest entry on disk. The leader hears of it a little later.
+/// Counts the peers that have the leader's newest entry on disk. The leader hears of it a little
+/// later.
 fn copies(world: &World, leader: &Node) -> Option<Copies> {
     let raft = leader.peer()?.raft();
     let newest = raft.log().last_id().ok()?;

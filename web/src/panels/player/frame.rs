@@ -17,9 +17,9 @@ const HAND: f64 = 7.0;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct FrameProps {
-    /// What the diagram shows, in microseconds.
+    /// The time range of the diagram, in microseconds.
     pub(super) range: (u64, u64),
-    /// Where the strip begins and ends.
+    /// The time range of the strip.
     pub(super) strip: (u64, u64),
     pub(super) now_us: u64,
     pub(super) lang: Lang,

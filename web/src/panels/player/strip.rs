@@ -23,7 +23,7 @@ pub(super) struct StripProps {
     pub(super) framed: bool,
 }
 
-/// What was read last, and of what.
+/// The cached view and its key.
 type Seen = Option<((u64, StripKey), PtrEq<StripView>)>;
 
 /// Long runs have many marks: they are read again only when one sees a difference.
@@ -128,7 +128,7 @@ fn Picture(props: &PictureProps) -> Html {
     let PictureProps { view, lang, place } = props;
     let (top, height) = place.map_or((18, 20), |(top, _)| (top, 16));
     let name = place.map(|(_, name)| name);
-    // The name stands in the first band that has room.
+    // The name goes in the first band that has room.
     let named = view.bands.iter().position(|band| band.to.saturating_sub(band.from) >= WRITTEN);
     let words = |at: usize, band: &Band| match name {
         Some(name) => (Some(at) == named).then(|| name.to_owned()),

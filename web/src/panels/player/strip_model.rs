@@ -39,7 +39,7 @@ pub(super) struct StripView {
     /// The strip is longer than the history, so that it need not shrink all the time.
     pub(super) to_us: u64,
     pub(super) bands: Vec<Band>,
-    /// What changed the terms, or was done to the cluster.
+    /// Signs for changes of term and for commands to the cluster.
     pub(super) signs: Vec<(u64, Sign)>,
     pub(super) writes: Vec<u64>,
     pub(super) branches: Vec<OtherBranch>,
@@ -74,7 +74,7 @@ impl StripKey {
     }
 }
 
-/// Where the strip begins and ends.
+/// Returns the start and end times of the strip.
 fn ends(timeline: &Timeline) -> (u64, u64) {
     if let Some(recording) = timeline.world().recording() {
         return (0, recording.end_us() + recording.end_us() / 40 + 1);
@@ -130,7 +130,7 @@ impl StripView {
     }
 }
 
-/// Who led is a band of its term. Between two bands nobody led.
+/// Returns a band for each leadership, with its term. Between two bands nobody led.
 fn bands(led: impl Iterator<Item = (u64, u64, u64)>, end: u64) -> Vec<Band> {
     let mut bands: Vec<Band> = vec![Band { from: 0, to: end, term: 0 }];
     for (from, until, term) in led {
@@ -172,7 +172,7 @@ mod tests {
     fn a_link_that_is_cut_and_mended_by_hand_has_its_signs() {
         let mut timeline = Timeline::new(World::new(&Scenario::new(7)).unwrap());
         timeline.run_until(2_000_000, || true);
-        // Followers do not miss their link, so nobody is elected anew.
+        // Followers do not miss their link, so there is no new election.
         let leader = timeline.world().leader().unwrap();
         let on = Links::Between { a: leader % 5 + 1, b: (leader + 1) % 5 + 1 };
         for (at_us, fault) in [

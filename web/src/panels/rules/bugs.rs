@@ -104,7 +104,7 @@ fn BugRows(props: &BugRowsProps) -> Html {
     }
 }
 
-/// What goes wrong, and the two ways to see it.
+/// Shows the failure that a bug causes, and the two ways to see it.
 fn lens(row: &BugRow, running: Option<u32>, problem: &super::Problem, panel: &PanelProps) -> Html {
     let (id, lang) = (row.id, panel.lang);
     let see = {

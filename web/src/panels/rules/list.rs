@@ -96,7 +96,7 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
     }
 }
 
-/// How many rules hold.
+/// Shows the number of rules that hold.
 fn summary(view: &ChecksView, lang: Lang) -> Html {
     let events = grouped(view.events);
     if !view.broken.is_empty() {
@@ -257,7 +257,7 @@ fn words_of(world: &World, violation: &Violation, lang: Lang) -> ViolationWords 
     words
 }
 
-/// What the judge says, or the way to ask one.
+/// Shows the judge's verdict, or the control that requests one.
 fn judge(verdict: Option<&VerdictState>, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let ask = {

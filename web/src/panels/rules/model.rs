@@ -36,9 +36,9 @@ pub(super) enum RuleGroup {
     Elections,
     Logs,
     Store,
-    /// What each member keeps to, and how members change.
+    /// The invariants about each member and about membership changes.
     Members,
-    /// What only the check at the end of a run can tell.
+    /// The invariants that are checked only at the end of a run.
     AtTheEnd,
 }
 

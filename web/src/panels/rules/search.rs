@@ -103,7 +103,8 @@ fn SearchSentence(props: &SearchSentenceProps) -> Html {
             });
             let field =
                 number_field(settings.from.to_string(), 0, None, Some(lang.find_from()), typed);
-            // What is no number gives way to the last one, with which the search would begin.
+            // On blur, replace invalid input with the last valid number, which the search would
+            // use.
             let from = settings.from.to_string();
             let left = Callback::from(move |event: FocusEvent| {
                 let input = event.target_dyn_into::<HtmlInputElement>();
@@ -207,7 +208,7 @@ fn totals(progress: &SearchProgress, lang: Lang) -> String {
     )
 }
 
-/// What the search does or has found, and what can be done with it.
+/// Shows the progress or result of the search, and its actions.
 fn lens(
     progress: Option<&SearchProgress>,
     settings: &BugSearchSettings,
@@ -364,7 +365,7 @@ fn open(
     html! { <button key={name} type="button" {class} onclick={open}>{ name }</button> }
 }
 
-/// How the run became shorter, as bars.
+/// Draws the sizes of the run during shrinking, as bars.
 fn shortened(sizes: &[usize], lang: Lang) -> Html {
     let bars = bars(sizes);
     let most = bars.first().copied().unwrap_or_default().max(1);

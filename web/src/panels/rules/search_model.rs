@@ -6,11 +6,11 @@ use raft_sim::search::BugSearchSettings;
 use crate::i18n::Lang;
 use crate::model::search_progress::{SearchProgress, SearchStage};
 
-/// How many runs a search may have.
+/// The choices for the number of runs in a search.
 pub(super) const RUNS: [u64; 7] = [20, 100, 200, 1_000, 10_000, 100_000, 1_000_000];
 /// For how many seconds there may be faults.
 pub(super) const SECONDS: [u64; 7] = [2, 5, 10, 20, 60, 300, 3_600];
-/// How many peers there may be. None lets each seed draw the number.
+/// The choices for the number of peers. None lets each seed draw the number.
 pub(super) const PEERS: [Option<u64>; 9] =
     [None, Some(2), Some(3), Some(4), Some(5), Some(6), Some(7), Some(8), Some(9)];
 

@@ -1,4 +1,5 @@
-//! What clients saw: each request from question to answer, and the one order that explains all answers.
+//! The client history: each request from question to answer, and the one order that explains all
+//! answers.
 
 use std::rc::Rc;
 
@@ -34,7 +35,7 @@ pub(crate) fn Answers(panel: &PanelProps) -> Html {
     let (width, _) = use_room(&frame).units();
     let verdict = use_verdict(panel);
     let keys = use_view(|| panel.session.read(recent_keys));
-    // None until a key is chosen. The inner none stands for all keys.
+    // None until a key is chosen. The inner none means all keys.
     let chosen = use_state_eq(|| None::<Option<Rc<str>>>);
     let until = use_state_eq(Until::default);
     // The selected request, once its explanation was closed.

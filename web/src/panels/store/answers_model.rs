@@ -1,5 +1,5 @@
-//! What clients saw: requests from question to answer, and where each took effect in the one order that
-//! explains all answers.
+//! The client history: requests from question to answer, and the point at which each took effect in
+//! the one order that explains all answers.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,7 +32,8 @@ pub(super) struct Pill {
     pub row: usize,
     pub from: u32,
     pub to: u32,
-    /// Where it took effect. None if nobody can tell, or if it had none.
+    /// The position at which the request took effect. None if that is unknown, or if it had no
+    /// effect.
     pub effect: Option<u32>,
     pub text: String,
     pub state: RequestState,
@@ -44,7 +45,7 @@ pub(super) struct Pill {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Place {
     pub id: u64,
-    /// Where its request took effect, and the row of the request.
+    /// The position at which the request took effect, and the row of the request.
     pub effect: u32,
     pub row: usize,
     pub text: String,
@@ -224,7 +225,7 @@ struct Axis {
 
 impl Axis {
     fn of(requests: &[&Request], now_us: u64, width: u32) -> Self {
-        // What is under way reaches the right edge.
+        // A pending request extends to the right edge.
         let ended_us = |request: &Request| request.ended_us.unwrap_or(now_us);
         let ends = requests.iter().map(|request| ended_us(request));
         let mut moments: Vec<u64> =
@@ -282,8 +283,9 @@ fn rows(requests: &[&Request]) -> (Vec<Option<u64>>, Vec<usize>) {
     (names.collect(), places)
 }
 
-/// When each request took effect, in the order that explains all answers. Any moment would do that lies
-/// between question and answer and after the requests before it. These are in the middle.
+/// Returns the time at which each request took effect, in the order that explains all answers. Any
+/// moment would do that lies between question and answer and after the requests before it. These
+/// are in the middle.
 fn effects(requests: &[&Request], order: &Linearizability, now_us: u64) -> Vec<(u64, u64)> {
     let Linearizability::Holds { witness } = order else { return Vec::new() };
     let known = witness.iter().filter_map(|id| requests.iter().find(|request| request.id == *id));
@@ -308,7 +310,7 @@ fn effects(requests: &[&Request], order: &Linearizability, now_us: u64) -> Vec<(
     effects
 }
 
-/// How often a request was sent again, and what was lost on its way.
+/// The number of retries of a request, and the losses on its way.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Attempts {
     pub again: usize,

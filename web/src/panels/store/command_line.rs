@@ -1,4 +1,4 @@
-//! What is typed into the console: `put x 8`, `get x @2`, `batch put x 1; delete y`.
+//! Parses console commands: `put x 8`, `get x @2`, `batch put x 1; delete y`.
 
 use raft_sim::{Op, abridged};
 
@@ -200,7 +200,7 @@ pub(super) struct SentLines {
     lines: Vec<String>,
     /// Number of steps back from the line that is being typed.
     back: usize,
-    /// What was typed before the first step back.
+    /// The input from before the first step back in the history.
     draft: String,
 }
 

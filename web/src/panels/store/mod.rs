@@ -27,7 +27,7 @@ use crate::ui::{PanelProps, Selection, Tool, UiAction, use_view};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::tool_frame::ToolFrame;
 
-/// What stands beside the console.
+/// The view beside the console.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Beside {
     Keys,

@@ -1,4 +1,4 @@
-//! What changes how the store is asked: clients that keep asking, and the way reads are served.
+//! Options for requests to the store: clients that keep asking, and the way reads are served.
 
 use raft_sim::Reads;
 use raft_sim::workload::{CLIENTS_MAX, WORKLOADS_MAX, Workload, WorkloadKind, WorkloadSettings};
@@ -12,7 +12,7 @@ use crate::widgets::phrase::{PhrasePart, phrase};
 
 /// Milliseconds between two requests of a client.
 const PAUSES_MS: [u64; 8] = [20, 50, 100, 200, 400, 1_000, 5_000, 60_000];
-/// How long the clients ask, in virtual seconds.
+/// The choices for the duration of a workload, in virtual seconds.
 const SECONDS: [u64; 7] = [1, 5, 10, 30, 60, 300, 600];
 
 #[derive(Properties, PartialEq)]

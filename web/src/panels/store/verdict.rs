@@ -1,4 +1,4 @@
-//! Whether the answers so far are linearizable, checked now and then while the run goes on.
+//! Checks periodically during the run that the answers so far are linearizable.
 
 use yew::prelude::*;
 
@@ -14,7 +14,7 @@ const PAUSE_FACTOR: f64 = 100.0;
 
 /// The last check.
 struct Checked {
-    /// What was opened, its seed, and its branch.
+    /// Identifies the opened run, its seed, and its branch.
     run: (u64, u64, u64),
     /// The number of requests, how many of them have ended, and whether a rule is broken.
     state: (u64, usize, bool),

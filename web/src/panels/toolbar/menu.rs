@@ -39,14 +39,14 @@ impl PartialEq for MenuProps {
     }
 }
 
-/// What the menu shows.
+/// The page that the menu shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Page {
     #[default]
     All,
     /// Which messages are drawn, and how.
     Stage,
-    /// Whether everything is to be thrown away.
+    /// The confirmation before everything is deleted.
     Reset,
 }
 

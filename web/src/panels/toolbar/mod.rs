@@ -26,13 +26,13 @@ const NAME_MAX: usize = 16;
 pub(crate) struct ToolbarProps {
     pub(crate) panel: PanelProps,
     pub(crate) theme: Theme,
-    /// What runs here stands in the menu.
+    /// True if the bar is narrow. The description of the run is then in the menu.
     pub(crate) narrow: bool,
     pub(crate) shown_messages: ShownMessages,
     pub(crate) show_fate: bool,
 }
 
-/// What the bar tells of the run.
+/// The toolbar's data about the run.
 #[derive(Clone, Debug, PartialEq)]
 struct ToolbarView {
     saved: bool,
@@ -132,7 +132,7 @@ fn logo() -> Html {
     }
 }
 
-/// What runs here, and whether it is kept.
+/// Shows the current run and its saving state.
 fn run(view: &ToolbarView, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     if let Some(shown) = panel.session.shown_recording() {

@@ -34,7 +34,7 @@ pub(crate) struct YourRaftProps {
 /// The user's choices in the tool.
 #[derive(Clone, Default)]
 struct Choices {
-    /// The index of the course; one more stands for any other Raft.
+    /// The index of the course; one more means any other Raft.
     course: usize,
     /// The steps use the recorder of one file in place of `raft-sim`.
     one_file: bool,

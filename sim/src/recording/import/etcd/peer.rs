@@ -37,7 +37,7 @@ impl Peer {
         Self { number, ..Self::default() }
     }
 
-    /// The events that a line of this node stands for.
+    /// Converts a line of this node into events.
     pub(super) fn follow(&mut self, line: &Line, in_flight: &mut InFlight<Sent>) -> Vec<Action> {
         let peer = self.number;
         match line.kind {

@@ -1,4 +1,4 @@
-//! How the network is cut, so that it can be seen at a glance.
+//! Classifies the cuts of the network, so that they can be seen at a glance.
 
 use super::Link;
 

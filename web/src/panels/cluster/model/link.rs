@@ -10,7 +10,7 @@ pub(crate) struct LinkDirection {
     pub(crate) clogged: bool,
     /// Messages are duplicated or repeated.
     pub(crate) disturbed: bool,
-    /// How long messages travel at most, if a fault changes it.
+    /// The longest travel time of messages, if a fault changes it.
     pub(crate) delay_ms: Option<u64>,
 }
 

@@ -42,7 +42,7 @@ pub(crate) struct ClientMessageView {
     pub(crate) is_answer: bool,
     /// The part of the way, from 0 to 1.
     pub(crate) progress: f64,
-    /// What is asked.
+    /// The text of the request.
     pub(crate) text: String,
     pub(crate) lost: bool,
     /// The peer does not execute it.

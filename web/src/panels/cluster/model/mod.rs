@@ -1,4 +1,4 @@
-//! What the picture of the cluster shows: peers, links, messages and the client.
+//! The data of the cluster picture: peers, links, messages and the client.
 
 mod cut;
 mod link;
@@ -19,7 +19,7 @@ pub(crate) use self::message::{ClientMessageView, FlightView};
 use self::link::link_direction;
 use self::message::{client_message, flight_view, lost_message};
 
-/// How long a lost message stays visible, in virtual microseconds.
+/// The time for which a lost message stays visible, in virtual microseconds.
 const CROSS_US: u64 = 60_000;
 /// The stage is crowded from the first number of moving messages on, until they are fewer than the
 /// second. With a single limit, the picture would flicker around it.
@@ -75,23 +75,24 @@ pub(crate) struct PeerView {
     pub(crate) votes: Vec<(u64, Option<bool>)>,
     /// The peer is paused, and messages wait.
     pub(crate) paused: bool,
-    /// The speed of its clock in permille. 0 if the clock stands still.
+    /// The speed of its clock in permille. 0 if the clock is stopped.
     pub(crate) clock_permille: u64,
     /// The disk is writing. A crash would lose the write.
     pub(crate) writing: bool,
     pub(crate) disk_fault: Option<DiskTrouble>,
     /// The disk has lost durable data, which Raft does not allow.
     pub(crate) outside: bool,
-    /// What its store holds, if that is short, else the last write. Empty where it is not drawn.
+    /// The contents of the peer's store if they are short, else the last write. Empty where it is
+    /// not drawn.
     pub(crate) store: StoredKeys,
 }
 
-/// What is the matter with a peer that runs.
+/// A fault of a running peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Trouble {
     Paused,
     Disk(DiskTrouble),
-    /// Its speed in permille.
+    /// The speed of the peer's clock in permille.
     Clock(u64),
 }
 
@@ -181,7 +182,7 @@ impl PeerView {
         Self { committed: 0, last: 0, ..self.without_pulse(still) }
     }
 
-    /// The same without what stands beside the peer.
+    /// Returns this view without the label beside the peer.
     pub(crate) fn without_label(self) -> Self {
         Self { store: StoredKeys::default(), ..self }
     }

@@ -1,4 +1,4 @@
-//! What belongs to the whole lesson: a summary, the labs that it helps with, and its speed.
+//! The fields of the whole lesson: a summary, the labs that it helps with, and its speed.
 
 use raft_sim::lesson::Speed;
 use yew::prelude::*;

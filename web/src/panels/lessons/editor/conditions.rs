@@ -1,4 +1,4 @@
-//! When a task is done: one condition, or several put together.
+//! Edits the completion check of a task: one condition, or a combination of several.
 
 use std::rc::Rc;
 
@@ -12,7 +12,7 @@ use crate::lessons::draft::LessonDraft;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::number_input::number_field;
 
-/// What the rows of all conditions need.
+/// The context that all condition rows share.
 struct Conditions<'a> {
     step: usize,
     form: &'a Form,

@@ -10,7 +10,7 @@ use crate::lessons::draft::{LessonDraft, LessonText};
 use crate::session::{DraftAction, SessionAction};
 use crate::ui::{PanelProps, UiAction};
 
-/// What all parts of the editor need.
+/// The context that all parts of the editor share.
 pub(super) struct Form {
     pub(super) panel: PanelProps,
     pub(super) draft: Rc<LessonDraft>,
@@ -51,7 +51,7 @@ impl Form {
         self.text_with_hint(which, label, String::new())
     }
 
-    /// The hint stands in the empty field. A translation has the author's text there.
+    /// The hint is shown in the empty field. A translation has the author's text there.
     pub(super) fn text_with_hint(
         &self,
         which: LessonText,
@@ -90,7 +90,7 @@ impl Form {
     }
 }
 
-/// What is typed into a field.
+/// Returns the text of the field that fired `event`.
 pub(super) fn typed(event: &InputEvent) -> String {
     let area = event.target_dyn_into::<HtmlTextAreaElement>().map(|area| area.value());
     let input = || event.target_dyn_into::<HtmlInputElement>().map(|input| input.value());

@@ -14,7 +14,7 @@ use crate::session::DraftAction;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::number_input::number_field;
 
-/// How long time runs in a step, until the author changes it.
+/// The default play time of a step.
 const USUAL_PLAY_US: u64 = 500_000;
 const PLAY_MS_MAX: u64 = 3_600_000;
 
