@@ -119,10 +119,10 @@
 //! `Ready` is on disk. This call returns more messages to send. The application calls
 //! [`on_applied`](RawNode::on_applied) when the state machine has applied the entries.
 //!
-//! Two things save time in a process with much work. [`ready_into`](RawNode::ready_into),
+//! Some calls save time in a busy process. [`ready_into`](RawNode::ready_into),
 //! [`step_from`](RawNode::step_from) and [`advance_ref`](RawNode::advance_ref) do the same without
 //! moving their arguments. With [`idle_ticks`](Raft::idle_ticks) and
-//! [`tick_many`](RawNode::tick_many) a peer without news needs no ticks until a timer is due.
+//! [`tick_many`](RawNode::tick_many) an idle peer needs no ticks until a timer is due.
 //!
 //! No message from another peer can cause a panic. [`step`](RawNode::step) returns an [`Outcome`]
 //! or an [`Error`], which names the rule that decided. A [`Tracer`] receives each decision with its

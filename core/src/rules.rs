@@ -143,7 +143,7 @@ pub struct RuleBook(Option<Arc<Rules>>);
 
 impl RuleBook {
     /// Calls `decide` with the rules. The compiler makes a second copy of it for the paper's rules,
-    /// and inlines them there. For decisions that every message needs.
+    /// and inlines them there. Use it for decisions that every message needs.
     #[inline(always)]
     pub(crate) fn with<R>(&self, decide: impl FnOnce(&Rules) -> R) -> R {
         match &self.0 {

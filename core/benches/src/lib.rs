@@ -45,7 +45,7 @@ pub trait Cluster: Sized {
     /// Advances the leader's clock by one tick.
     fn tick_leader(&mut self);
 
-    /// The number of ticks in which no timer fires, or 0 if the implementation does not tell.
+    /// The number of ticks in which no timer fires, or 0 if the implementation does not report it.
     fn idle_ticks(&self) -> u32 {
         0
     }

@@ -315,7 +315,7 @@ impl<S: Storage> RaftLog<S> {
             None => {}
             Some(first) if first.index > self.last_index() => self.unstable.append(entries),
             Some(_) => {
-                (appended.conflict, appended.rewrite) = self.merge(mem::take(entries), rules)?
+                (appended.conflict, appended.rewrite) = self.merge(mem::take(entries), rules)?;
             }
         }
         self.commit_to((rules.follower_commit)(self.committed, leader_commit, last));
@@ -515,7 +515,8 @@ impl<S: Storage> RaftLog<S> {
         Ok(entries)
     }
 
-    /// Hands out the next committed entries into the empty vector `entries`. Returns their size.
+    /// Hands out the next committed entries into the empty vector `entries`. Returns the size that
+    /// counts towards the limit until they are applied.
     ///
     /// # Errors
     /// Returns an error if the storage cannot be read. No entries are lost.
@@ -529,7 +530,7 @@ impl<S: Storage> RaftLog<S> {
         let room = self.max_applying_size.saturating_sub(self.applying_size);
         let (low, high) = (self.applying + 1, self.applicable(unstable) + 1);
         match self.unstable.take_all_settled(low, high, room, entries) {
-            // The usual case needs no look at the entries. See `applying_bytes`.
+            // Usually the bound is below the limit, so the exact size is not needed.
             Some(most) if unstable && most < room => {
                 self.applying = high - 1;
                 self.applying_size += most;
@@ -563,9 +564,8 @@ impl<S: Storage> RaftLog<S> {
         }
     }
 
-    /// The size of entries that are handed out to be applied. It is an upper bound if two such
-    /// batches would still be far below the limit and the next batch must wait for this one.
-    /// Otherwise it is exact.
+    /// The size of entries that are handed out to be applied. It is an upper bound if that is
+    /// below the limit and the next batch must wait for this one. Otherwise it is exact.
     fn applying_bytes(&self, entries: &[Entry], unstable: bool) -> u64 {
         let most = bound(entries);
         let room = self.max_applying_size.saturating_sub(self.applying_size);

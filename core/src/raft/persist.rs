@@ -291,7 +291,6 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Handles the confirmation that `write` is on disk.
-    // The body is two tests and two calls, which cost less than a call of this function.
     #[inline(always)]
     fn written(&mut self, write: Write) -> Result<()> {
         self.term_on_disk |= write.term > 0;
@@ -429,8 +428,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 }
 
-/// Pushes `message`, and gives a new outbox room for only two. A peer of three rarely has more in
-/// one `Ready`, and the usual room for four would be a fifth of the memory of a group.
+/// Pushes `message`, and gives a new outbox room for only two. A peer in a group of three rarely has
+/// more in one `Ready`, and the usual room for four would be a fifth of the memory of the group.
 #[inline(always)]
 pub(super) fn push_sparingly(outbox: &mut Vec<Message>, message: Message) {
     if outbox.len() == outbox.capacity() {

@@ -489,8 +489,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(Outcome::Handled)
     }
 
-    /// Sends the eager appends that follow an acknowledgement of `from`: a new commit index to all,
-    /// or the known one to `from`, and then entries until its window is full.
+    /// Sends the eager appends that follow an acknowledgement of `from`. A new commit index goes to
+    /// all followers, a known one only to `from`. Then `from` gets entries until its window is full.
     #[inline(never)]
     fn send_after_acknowledgement(&mut self, from: u64, commits: bool) -> Result<()> {
         if commits {

@@ -144,7 +144,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
-    /// The number of ticks that can pass before a timer of this peer may fire.
+    /// The number of ticks that can pass before a timer of this peer may fire. A peer that may not
+    /// campaign has none while its election timer has run out.
     pub fn idle_ticks(&self) -> u32 {
         let election = |timeout: u32| timeout.saturating_sub(self.election_elapsed);
         let until_due = if self.role == StateRole::Leader {

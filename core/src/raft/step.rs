@@ -42,7 +42,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         kind: MessageType,
         message: &mut Message,
     ) -> Result<Outcome> {
-        // Half of all answers to appends are outdated and make no work, so their handlers decide.
+        // Half of all answers to appends are outdated. Their handlers clear `quiet` if they make work.
         self.quiet &= kind == MessageType::MsgAppendResponse;
         let refused_in_none = || kind == MessageType::MsgRequestPreVoteResponse;
         if (message.term != NONE || refused_in_none()) && !is_termless(kind) {

@@ -165,8 +165,9 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
 
     /// Like `ticks` calls of [`tick`](Self::tick), but [idle ticks](Raft::idle_ticks) take no time.
     ///
-    /// A process with many peers need not touch those without news. It lets a peer sleep for its
-    /// idle ticks, and gives it the ticks that have passed before it calls anything else.
+    /// A process with many peers can let each one sleep for its idle ticks. Before any other call
+    /// it gives the peer the ticks that have passed. After that call it asks for the idle ticks
+    /// again, because a message may start an earlier timer.
     ///
     /// # Errors
     /// See [`tick`](Self::tick). The remaining ticks do not pass then.
@@ -281,8 +282,8 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         self.step_from(&mut message)
     }
 
-    /// Like [`step`](Self::step), without moving the message. The peer may take its entries, its
-    /// context and its snapshot.
+    /// Like [`step`](Self::step), without moving the message. The peer may take any part of it, so
+    /// its content is unspecified afterwards.
     ///
     /// # Errors
     /// See [`step`](Self::step).

@@ -50,7 +50,7 @@ impl Ready {
     /// Removes all work and keeps the memory.
     #[inline(always)]
     fn clear(&mut self) {
-        (self.soft_state, self.hard_state, self.must_sync) = (None, None, false);
+        (self.number, self.soft_state, self.hard_state, self.must_sync) = (0, None, None, false);
         if self.snapshot.is_some() || self.read_states.len() + self.dropped_reads.len() > 0 {
             self.snapshot = None;
             self.read_states.clear();
@@ -73,7 +73,13 @@ fn move_all<M>(from: &mut Vec<M>, to: &mut Vec<M>) {
     if from.is_empty() {
         return;
     }
-    if to.is_empty() && to.capacity() <= MAX_KEPT { mem::swap(from, to) } else { to.append(from) }
+    if to.is_empty() && to.capacity() <= MAX_KEPT { mem::swap(from, to) } else { append(from, to) }
+}
+
+#[cold]
+fn append<M>(from: &mut Vec<M>, to: &mut Vec<M>) {
+    to.append(from);
+    from.shrink_to(MAX_KEPT);
 }
 
 /// The empty vectors of an earlier [`Ready`].
@@ -161,7 +167,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// [`advance_ref`](Self::advance_ref).
     ///
     /// # Errors
-    /// See [`ready`](Self::ready). After an error `ready` contains no work.
+    /// See [`ready`](Self::ready). After an error `ready` is empty and has the number 0.
     #[inline(always)]
     pub fn ready_into(&mut self, ready: &mut Ready) -> Result<()> {
         ready.clear();

@@ -136,6 +136,20 @@ proptest! {
 }
 
 #[test]
+fn a_peer_does_not_keep_the_outbox_of_a_burst() {
+    let mut cluster = Cluster::new(true, 1);
+    cluster.handle(&Event::Ticks(0, 20));
+    cluster.handle(&Event::Settle);
+    // The first burst makes the shared `Ready` large.
+    for follower in [1, 2] {
+        (0..1_000).for_each(|_| cluster.handle(&Event::Propose(follower)));
+        cluster.work(follower, true);
+        assert_eq!(cluster.ready.messages.len(), 1_000);
+        assert!(cluster.peers[follower].raft.msgs.capacity() <= 256);
+    }
+}
+
+#[test]
 fn a_timer_fires_with_the_first_tick_after_the_idle_ones() {
     let mut cluster = Cluster::new(true, 1);
     cluster.handle(&Event::Ticks(0, 20));
