@@ -10,6 +10,7 @@ mod coverage;
 mod covered_item;
 mod listener;
 pub mod liveness;
+mod recent_history;
 mod rule_coverage;
 
 pub use self::batch::{Batch, Failure, Least, name_of};
@@ -17,6 +18,7 @@ pub use self::benchmark::{BUSY_CLIENTS, BUSY_PEERS, BUSY_REQUESTS, BUSY_US, Load
 pub use self::bugs::judge_with_named_bug;
 pub use self::coverage::{Coverage, Effect};
 pub use self::covered_item::CoveredItem;
+pub use self::recent_history::{Contradiction, Linearizability, RecentHistory};
 pub use self::rule_coverage::{RuleOutcome, counting};
 
 use crate::bugs::variant::ClusterVariant;

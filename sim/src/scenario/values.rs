@@ -57,6 +57,21 @@ impl Command {
 }
 
 impl Op {
+    /// Returns true if the operation reads or writes `key`, by name or as part of a range.
+    pub fn touches_key(&self, key: &str) -> bool {
+        match self {
+            Self::Put { key: own, .. }
+            | Self::Get { key: own }
+            | Self::Delete { key: own }
+            | Self::Cas { key: own, .. } => own == key,
+            Self::Scan { start, end, .. } | Self::DeleteRange { start, end } => {
+                key >= start.as_str() && (end.is_empty() || key < end.as_str())
+            }
+            Self::Batch { ops } => ops.iter().any(|op| op.touches_key(key)),
+            _ => false,
+        }
+    }
+
     /// The size of its values.
     pub(crate) fn value_bytes(&self) -> usize {
         self.bytes_in_values_above(0)

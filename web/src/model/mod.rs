@@ -2,7 +2,6 @@
 
 pub mod entry_text;
 pub mod first_run;
-pub mod linearizability;
 pub mod observations;
 pub mod peer_history;
 pub mod playback;

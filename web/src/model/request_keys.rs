@@ -12,17 +12,6 @@ pub fn keys_of(op: &Op) -> Box<dyn Iterator<Item = &str> + '_> {
     }
 }
 
-/// Returns true if an operation reads or writes `key`, by name or as part of a range.
-pub fn touches_key(op: &Op, key: &str) -> bool {
-    match op {
-        Op::Scan { start, end, .. } | Op::DeleteRange { start, end } => {
-            key >= start.as_str() && (end.is_empty() || key < end.as_str())
-        }
-        Op::Batch { ops } => ops.iter().any(|op| touches_key(op, key)),
-        op => keys_of(op).any(|name| name == key),
-    }
-}
-
 /// The latest request for this write that was made before the commit.
 pub fn request_of<'a>(
     world: &'a World,

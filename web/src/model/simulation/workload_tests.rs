@@ -1,11 +1,11 @@
 //! Workloads, as the frames of the page drive them.
 
+use raft_sim::judge::RecentHistory;
 use raft_sim::lesson::{Check, On};
 use raft_sim::workload::{WorkloadKind, WorkloadSettings};
 use raft_sim::{Command, Outcome, Reply, Scenario, World};
 
 use super::Simulation;
-use crate::model::linearizability::LinearizabilityView;
 
 fn simulation(sessions: bool) -> Simulation {
     let mut scenario = Scenario::new(3);
@@ -42,7 +42,7 @@ fn a_load_asks_for_as_long_as_it_is_to_and_has_an_order() {
         let world = simulation.world();
         let sent = world.scenario().commands.len();
         assert!((100..=400).contains(&sent), "{kind:?}: {sent}");
-        let view = LinearizabilityView::of(world, false);
+        let view = RecentHistory::check(world, false);
         assert!(view.clients == 4 && view.order.holds(), "{kind:?}: {view:?}");
     }
 }

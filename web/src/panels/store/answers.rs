@@ -4,14 +4,14 @@
 use std::rc::Rc;
 
 use raft_sim::Request;
+use raft_sim::judge::{Contradiction, Linearizability, RecentHistory};
 use yew::prelude::*;
 
 use super::answers_model::{AnswersView, Attempts, LEFT, Pill, Place, Until, Wanted, recent_keys};
 use super::requests_model::{client_name, request_text, result};
 use super::use_verdict;
 use crate::i18n::{capital, format_ms};
-use crate::model::linearizability::{Contradiction, Linearizability, LinearizabilityView};
-use crate::model::request_keys::{keys_of, touches_key};
+use crate::model::request_keys::keys_of;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, Selection, UiAction, use_view};
 use crate::widgets::actions::press_or_click;
@@ -117,7 +117,7 @@ fn first_key(panel: &PanelProps, order: &Linearizability, keys: &[String]) -> Op
     panel.session.read(|simulation| {
         let request = simulation.world().request(id)?;
         let named = keys_of(&request.op).next();
-        let touched = || keys.iter().map(String::as_str).find(|key| touches_key(&request.op, key));
+        let touched = || keys.iter().map(String::as_str).find(|key| request.op.touches_key(key));
         named.or_else(touched).map(Into::into)
     })
 }
@@ -259,7 +259,7 @@ fn pill(
 /// The selected request, or whether one order explains the answers.
 fn lens(
     panel: &PanelProps,
-    verdict: &LinearizabilityView,
+    verdict: &RecentHistory,
     selected: Option<u64>,
     closed: &UseStateHandle<Option<u64>>,
 ) -> Html {

@@ -3,13 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use raft_sim::judge::Linearizability;
 use raft_sim::timeline::{MarkKind, Timeline};
 use raft_sim::{Op, Outcome, Reply, Request, abridged};
 
 use super::requests_model::RequestState;
 use crate::model::entry_text::shortened;
-use crate::model::linearizability::Linearizability;
-use crate::model::request_keys::{keys_of, touches_key};
+use crate::model::request_keys::keys_of;
 use crate::model::simulation::Simulation;
 
 /// Room for one request, in units of the drawing.
@@ -101,7 +101,7 @@ impl AnswersView {
     pub(super) fn of(simulation: &Simulation, order: &Linearizability, wanted: Wanted<'_>) -> Self {
         let world = simulation.world();
         let asks = |request: &&Request| match wanted.key {
-            Some(key) => touches_key(&request.op, key),
+            Some(key) => request.op.touches_key(key),
             None => is_on_keys(&request.op),
         };
         let all: Vec<&Request> = world.requests().filter(asks).collect();
@@ -338,7 +338,7 @@ impl Attempts {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::linearizability::LinearizabilityView;
+    use raft_sim::judge::RecentHistory;
     use raft_sim::{ClientFault, Command, Scenario};
 
     const WIDTH: u32 = 580;
@@ -364,7 +364,7 @@ mod tests {
     }
 
     fn seen(simulation: &Simulation, until: Until) -> AnswersView {
-        let order = LinearizabilityView::of(simulation.world(), false).order;
+        let order = RecentHistory::check(simulation.world(), false).order;
         AnswersView::of(simulation, &order, Wanted { key: Some("x"), until, width: WIDTH })
     }
 

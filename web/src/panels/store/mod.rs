@@ -11,6 +11,7 @@ mod requests;
 mod requests_model;
 mod verdict;
 
+use raft_sim::judge::{Linearizability, RecentHistory};
 use yew::prelude::*;
 
 pub(crate) use self::answers::Answers;
@@ -22,7 +23,6 @@ use self::requests::Requests;
 use self::requests_model::lines;
 use self::verdict::use_verdict;
 use crate::i18n::Lang;
-use crate::model::linearizability::{Linearizability, LinearizabilityView};
 use crate::ui::{PanelProps, Selection, Tool, UiAction, use_view};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::tool_frame::ToolFrame;
@@ -98,7 +98,7 @@ pub(crate) fn Store(panel: &PanelProps) -> Html {
     }
 }
 
-fn verdict_in_short(verdict: &LinearizabilityView, lang: Lang) -> &'static str {
+fn verdict_in_short(verdict: &RecentHistory, lang: Lang) -> &'static str {
     match verdict.order {
         _ if verdict.operations == 0 => lang.tool_answers(),
         Linearizability::Holds { .. } => lang.answers_are_linearizable(),

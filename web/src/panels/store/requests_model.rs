@@ -4,7 +4,6 @@ use raft_sim::{Command, Outcome, Refusal, Reply, Request};
 
 use super::command_line::line_of;
 use crate::i18n::Lang;
-use crate::model::request_keys::touches_key;
 use crate::model::simulation::Simulation;
 
 /// Limit of the requests that are shown.
@@ -78,7 +77,7 @@ pub(super) fn lines(simulation: &Simulation, key: Option<&str>, lang: Lang) -> V
         result: result(simulation, request, lang),
         notes: notes(request, lang),
         latency_ms: request.ended_us.map(|end| (end - request.invoked_us) / 1_000),
-        is_marked: key.is_some_and(|key| touches_key(&request.op, key)),
+        is_marked: key.is_some_and(|key| request.op.touches_key(key)),
         for_leader: for_leader(simulation, request),
     };
     let mut lines: Vec<_> = latest.map(line).collect();

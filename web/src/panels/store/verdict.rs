@@ -1,8 +1,8 @@
 //! Checks periodically during the run that the answers so far are linearizable.
 
+use raft_sim::judge::{Linearizability, RecentHistory};
 use yew::prelude::*;
 
-use crate::model::linearizability::{Linearizability, LinearizabilityView};
 use crate::platform::animation_frame::now_ms;
 use crate::ui::PanelProps;
 use crate::view::PtrEq;
@@ -27,8 +27,8 @@ struct Checked {
 
 /// Checks again when a request has ended. Answers that contradict each other once do so forever.
 #[hook]
-pub(super) fn use_verdict(props: &PanelProps) -> PtrEq<LinearizabilityView> {
-    let last = use_mut_ref(|| None::<(Checked, PtrEq<LinearizabilityView>)>);
+pub(super) fn use_verdict(props: &PanelProps) -> PtrEq<RecentHistory> {
+    let last = use_mut_ref(|| None::<(Checked, PtrEq<RecentHistory>)>);
     let mut last = last.borrow_mut();
     props.session.read(|simulation| {
         let (world, timeline) = (simulation.world(), simulation.timeline());
@@ -48,7 +48,7 @@ pub(super) fn use_verdict(props: &PanelProps) -> PtrEq<LinearizabilityView> {
             }
         }
         let began_ms = now_ms();
-        let mut view = PtrEq::new(LinearizabilityView::of(world, running));
+        let mut view = PtrEq::new(RecentHistory::check(world, running));
         let pause_ms = (PAUSE_FACTOR * (now_ms() - began_ms)).max(CHECK_EVERY_MS);
         let (now_us, next_ms) = (world.now_us(), now_ms() + pause_ms);
         let checked = Checked { run, state, now_us, next_ms, was_quick: running };

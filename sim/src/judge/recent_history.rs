@@ -2,12 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use raft_sim::World;
-use raft_sim::linearizability::{
+use crate::linearizability::{
     Answer, Call, Explanation, History, Operation, Outcome, Reason, Verdict, check_within,
 };
-
-use super::request_keys::touches_key;
+use crate::world::World;
 
 /// Limit of the states that a check visits. It takes a few milliseconds.
 const STATES_MAX: u64 = 30_000;
@@ -16,6 +14,7 @@ const QUICK_STATES_MAX: u64 = 1_500;
 /// Limit of the writes that are added for values of unknown origin.
 const FORGOTTEN_MAX: usize = 200;
 
+/// The verdict on the operations that a world still has in memory.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Linearizability {
     /// One order of the operations explains every result.
@@ -23,6 +22,7 @@ pub enum Linearizability {
         /// The ids of the operations in this order. Those that nobody saw may be missing.
         witness: Vec<u64>,
     },
+    /// No order explains these results.
     Violated(Box<Contradiction>),
     /// The check reached its limit, or too many operations are no longer in memory.
     Undecided,
@@ -33,9 +33,9 @@ pub enum Linearizability {
 pub struct Contradiction {
     /// The operations. The last one contradicts the others.
     pub requests: Vec<u64>,
-    /// When the earlier of the last two was sent.
+    /// The time at which the earlier of the last two was sent.
     pub from_us: u64,
-    /// When the later of the last two was answered.
+    /// The time at which the later of the last two was answered.
     pub to_us: u64,
     /// Two facts that contradict each other.
     pub reasons: Box<[Reason; 2]>,
@@ -45,23 +45,26 @@ pub struct Contradiction {
 }
 
 impl Linearizability {
+    /// Returns true if one order explains every result.
     pub fn holds(&self) -> bool {
         matches!(self, Self::Holds { .. })
     }
 }
 
+/// The latest operations of the clients, and the verdict on them.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LinearizabilityView {
+pub struct RecentHistory {
     /// Number of operations on keys.
     pub operations: usize,
     /// Number of clients.
     pub clients: usize,
+    /// The verdict.
     pub order: Linearizability,
 }
 
-impl LinearizabilityView {
+impl RecentHistory {
     /// Checks the operations that are in memory. With `quick`, the limit is lower.
-    pub fn of(world: &World, quick: bool) -> Self {
+    pub fn check(world: &World, quick: bool) -> Self {
         let states_max = if quick { QUICK_STATES_MAX } else { STATES_MAX };
         let check = |history: &History| check(history, world, states_max);
         let mut history = world.recent_history();
@@ -100,7 +103,7 @@ fn explain(why: Explanation, history: &History, world: &World) -> Contradiction 
     let blamed = || history.operations().iter().filter(|o| last.contains(&o.id));
     let concerned = |id: u64| {
         let request = world.request(id);
-        request.filter(|r| keys.iter().any(|key| touches_key(&r.op, key)))
+        request.filter(|r| keys.iter().any(|key| r.op.touches_key(key)))
     };
     let sent_again = history.operations().iter().filter_map(|o| concerned(o.id));
     let may_apply_twice = sent_again.into_iter().any(|request| {
@@ -175,7 +178,7 @@ fn was_written(history: &History, read: &Read<'_>) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use raft_sim::{ClientFault, Command, Invariant, Op, Resume, Scenario, Settings, Span};
+    use crate::{ClientFault, Command, Invariant, Op, Resume, Scenario, Settings, Span};
 
     fn put(key: &str, value: &str) -> Op {
         Op::Put { key: key.into(), value: value.into() }
@@ -197,7 +200,7 @@ mod tests {
         world.run_until(2_000_000);
         ask(&mut world, put("k", "1"), None, 500);
         ask(&mut world, get("k"), None, 500);
-        let view = LinearizabilityView::of(&world, false);
+        let view = RecentHistory::check(&world, false);
         assert_eq!((view.operations, view.clients), (2, 1));
         assert_eq!(view.order, Linearizability::Holds { witness: vec![1, 2] });
     }
@@ -217,11 +220,11 @@ mod tests {
         world.apply(Command::Campaign { peer: 3 }).unwrap();
         world.run_until(world.now_us() + 500_000);
         let new = ask(&mut world, put("x", "new"), Some(3), 500);
-        assert!(LinearizabilityView::of(&world, false).order.holds());
+        assert!(RecentHistory::check(&world, false).order.holds());
         let asked_us = world.now_us();
         let read = ask(&mut world, get("x"), Some(1), 500);
         assert_eq!(world.violation().unwrap().invariant, Invariant::ReadFreshness);
-        let Linearizability::Violated(why) = LinearizabilityView::of(&world, false).order else {
+        let Linearizability::Violated(why) = RecentHistory::check(&world, false).order else {
             panic!("it is stale")
         };
         assert_eq!(why.requests, [old, new, read]);
@@ -242,7 +245,7 @@ mod tests {
                 ask(&mut world, put("x", &format!("{round}")), None, 180);
                 ask(&mut world, get("x"), None, 180);
             }
-            match LinearizabilityView::of(&world, false).order {
+            match RecentHistory::check(&world, false).order {
                 Linearizability::Violated(why) => Some(why),
                 _ => None,
             }
@@ -262,6 +265,6 @@ mod tests {
         ask(&mut world, get("k"), None, 500);
         ask(&mut world, put("k", "new"), None, 500);
         ask(&mut world, get("k"), None, 500);
-        assert!(LinearizabilityView::of(&world, false).order.holds());
+        assert!(RecentHistory::check(&world, false).order.holds());
     }
 }
