@@ -7,7 +7,7 @@ use crate::bugs::Bug;
 use crate::invariants::Violation;
 use crate::judge::RunConfig;
 use crate::nemesis::{FaultClass, NemesisSettings};
-use crate::scenario::Scenario;
+use crate::scenario::{Scenario, ScenarioError};
 
 /// The maximum number of runs for shrinking one scenario.
 const SHRINK_TRIES: usize = 2_000;
@@ -97,13 +97,14 @@ impl BugSearch {
     ///
     /// # Errors
     /// A bug that does not exist or cannot be made.
-    pub fn new(settings: &BugSearchSettings) -> Result<Self, String> {
+    pub fn new(settings: &BugSearchSettings) -> Result<Self, ScenarioError> {
         let bug = match settings.bug {
-            Some(id) => Some(Bug::by_id(id).ok_or_else(|| format!("there is no bug {id}"))?),
+            Some(id) => Some(Bug::by_id(id).ok_or(ScenarioError::NoBug(id))?),
             None => None,
         };
+        let unmade = |bug| ScenarioError::UnmadeBug { bug, reason: "a search cannot show it" };
         let mut config = match bug {
-            Some(bug) => bug.trial().ok_or_else(|| format!("bug {} cannot be made", bug.id))?,
+            Some(bug) => bug.trial().ok_or(unmade(bug.id))?,
             None => RunConfig::honest(NemesisSettings::default()),
         };
         if let Some(ms) = settings.faults_ms {
@@ -270,7 +271,7 @@ mod tests {
 
     #[test]
     fn invalid_search_settings_are_refused() {
-        assert!(BugSearch::new(&settings(Some(99))).is_err());
+        assert_eq!(BugSearch::new(&settings(Some(99))).err(), Some(ScenarioError::NoBug(99)));
         let missing = BUGS.iter().find(|bug| bug.trial().is_none()).unwrap();
         assert!(BugSearch::new(&settings(Some(missing.id))).is_err());
     }

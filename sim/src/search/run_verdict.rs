@@ -7,7 +7,7 @@ use crate::invariants::Violation;
 use crate::judge::judge_with_named_bug;
 use crate::scenario::command::Command;
 use crate::scenario::faults::DiskFault;
-use crate::scenario::{Scenario, TimedCommand};
+use crate::scenario::{Scenario, ScenarioError, TimedCommand};
 
 /// The verdict on one run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,9 +30,9 @@ pub struct RunVerdict {
 ///
 /// # Errors
 /// A scenario that cannot be run.
-pub fn judge_run(scenario: &Scenario) -> Result<RunVerdict, String> {
+pub fn judge_run(scenario: &Scenario) -> Result<RunVerdict, ScenarioError> {
     let bug = scenario.bug.and_then(Bug::by_id);
-    let verdict = judge_with_named_bug(scenario).map_err(|error| error.to_string())?;
+    let verdict = judge_with_named_bug(scenario)?;
     Ok(RunVerdict {
         finding: verdict.violation,
         virtual_ms: verdict.virtual_us / 1_000,

@@ -11,6 +11,7 @@ use raft_sim::{
 use super::Lang;
 use super::format::say;
 use crate::model::simulation::LoadError;
+use crate::model::worker_tasks::JobFailure;
 use crate::platform::files::ReadError;
 
 /// An error that the page can write in its languages.
@@ -42,6 +43,15 @@ impl InWords for str {
 impl InWords for String {
     fn in_words(&self, _: Lang) -> String {
         self.clone()
+    }
+}
+
+impl InWords for JobFailure {
+    fn in_words(&self, lang: Lang) -> String {
+        match self {
+            Self::Refused(error) => error.in_words(lang),
+            Self::Worker(text) => text.clone(),
+        }
     }
 }
 

@@ -1,7 +1,8 @@
 //! The progress of a bug search.
 
-use crate::model::worker_tasks::WorkerEvent;
 use raft_sim::search::{BugSearchSettings, FailingRun, SearchTotals, ShrunkRun};
+
+use crate::model::worker_tasks::{JobFailure, WorkerEvent};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SearchStage {
@@ -21,7 +22,7 @@ pub enum SearchStage {
     /// No seed broke a rule.
     Nothing,
     Cancelled,
-    Failed(String),
+    Failed(JobFailure),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,7 +32,7 @@ pub struct SearchProgress {
     pub searched: SearchTotals,
     /// In milliseconds of real time.
     pub took_ms: u64,
-    /// Why there is no worker. The page then searches while it is idle.
+    /// The reason why there is no worker. The page then searches while it is idle.
     pub idle: Option<String>,
 }
 
@@ -76,7 +77,7 @@ impl SearchProgress {
                 };
                 self.stage = SearchStage::Found { found, shrunken: Some(shrunken) };
             }
-            WorkerEvent::Refused(why) => self.stage = SearchStage::Failed(why),
+            WorkerEvent::Refused(why) => self.fail(JobFailure::Worker(why)),
             WorkerEvent::Digest(_) | WorkerEvent::Judged(_) | WorkerEvent::Replayed(_) => {}
         }
     }
@@ -93,7 +94,7 @@ impl SearchProgress {
     }
 
     /// Ends the search with an error.
-    pub fn fail(&mut self, why: String) {
+    pub fn fail(&mut self, why: JobFailure) {
         if self.is_running() {
             self.stage = SearchStage::Failed(why);
         }
@@ -159,7 +160,7 @@ mod tests {
         assert!(matches!(view.stage, SearchStage::Found { shrunken: None, .. }));
         let before = view.clone();
         view.update(last, 2);
-        view.fail("too late".into());
+        view.fail(JobFailure::Worker("too late".into()));
         assert_eq!(view, before);
     }
 }

@@ -6,7 +6,7 @@ use raft_sim::search::{
     BugSearch, BugSearchSettings, FailingRun, ReplayedSeed, RunVerdict, SearchStep, SearchTotals,
     ShrunkRun, judge_run, replay_seed,
 };
-use raft_sim::{Scenario, World};
+use raft_sim::{Scenario, ScenarioError, World};
 use serde::de::{Error, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 
@@ -61,11 +61,11 @@ pub enum WorkerEvent {
     Digest(String),
     Judged(RunVerdict),
     Replayed(Box<ReplayedSeed>),
-    /// How much was searched without a result.
+    /// The totals of a search that has no result yet.
     Searched(SearchTotals),
     /// A seed broke a rule. Its run will be shrunk.
     Found(Box<FailingRun>),
-    /// How many runs were tried.
+    /// The number of runs that were tried.
     Shrinking(usize),
     /// The shrunk run. The search has ended.
     Shrunk(Box<ShrunkRun>),
@@ -74,6 +74,17 @@ pub enum WorkerEvent {
     /// The task is not valid, or has failed.
     Refused(String),
 }
+
+/// The reason why a search or a verdict has no result.
+#[derive(Clone, Debug, PartialEq)]
+pub enum JobFailure {
+    /// The simulator has refused the task on the page itself.
+    Refused(ScenarioError),
+    /// The text of the browser, or of a worker. `window.raft` gets the same text from it.
+    Worker(String),
+}
+
+impl Eq for JobFailure {}
 
 /// Does a [`WorkerTask`]. `answer` gets each [`WorkerEvent`]. Both are JSON.
 pub fn work(task: &str, answer: &dyn Fn(String)) {
@@ -84,18 +95,18 @@ pub fn work(task: &str, answer: &dyn Fn(String)) {
 }
 
 fn run(task: WorkerTask, tell: &dyn Fn(&WorkerEvent)) -> Result<WorkerEvent, String> {
+    let text = |error: ScenarioError| error.to_string();
     match task {
         WorkerTask::Digest { seed, ms } => {
-            let world = World::new(&Scenario::new(seed)).map_err(|error| error.to_string());
-            let mut world = world?;
+            let mut world = World::new(&Scenario::new(seed)).map_err(text)?;
             world.run_until(ms.saturating_mul(1_000));
             Ok(WorkerEvent::Digest(format!("{:016x}", world.digest())))
         }
-        WorkerTask::Judge(scenario) => judge_run(&scenario).map(WorkerEvent::Judged),
+        WorkerTask::Judge(scenario) => judge_run(&scenario).map(WorkerEvent::Judged).map_err(text),
         WorkerTask::Replay(seed) => {
             replay_seed(seed).map(|replayed| WorkerEvent::Replayed(Box::new(replayed)))
         }
-        WorkerTask::Search(settings) => Ok(search(BugSearch::new(&settings)?, tell)),
+        WorkerTask::Search(settings) => Ok(search(BugSearch::new(&settings).map_err(text)?, tell)),
     }
 }
 

@@ -14,7 +14,7 @@ use raft_sim::{Moment, Scenario, SharedRun, World};
 use wasm_bindgen::prelude::*;
 
 use crate::model::search_progress::{SearchProgress, SearchStage};
-use crate::model::worker_tasks::{WorkerEvent, WorkerTask};
+use crate::model::worker_tasks::{JobFailure, WorkerEvent, WorkerTask};
 use crate::platform::animation_frame::now_ms;
 use crate::platform::worker::{self, WorkerHandle};
 use crate::session::{Session, SessionAction};
@@ -27,14 +27,14 @@ const LEAD_US: u64 = 1_000_000;
 const SLOW: f64 = 0.25;
 /// Limit of events for finding a violation on the page's own thread.
 const PREVIEW_EVENTS_MAX: u64 = 200_000;
-/// How long a run goes on after its last command, in election time-outs.
+/// The time for which a run goes on after its last command, in election time-outs.
 const SETTLE_TIMEOUTS: u64 = 10;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum VerdictState {
     Waiting,
     Judged(RunVerdict),
-    Failed(String),
+    Failed(JobFailure),
 }
 
 #[derive(Default)]
@@ -169,7 +169,7 @@ fn shared_at(scenario: Scenario, moment: Moment) -> SharedRun {
     SharedRun { moment: Some(moment), ..SharedRun::from(scenario) }
 }
 
-/// When a run has settled after its last command.
+/// Returns the time by which a run has settled after its last command.
 fn end_us(scenario: &Scenario) -> u64 {
     let settings = &scenario.settings;
     let election_us = settings.tick_us * u64::from(settings.election_tick);
@@ -177,7 +177,8 @@ fn end_us(scenario: &Scenario) -> u64 {
     last_us.saturating_add(SETTLE_TIMEOUTS * election_us)
 }
 
-/// When the run breaks a rule. None if it does not, or only after [`PREVIEW_EVENTS_MAX`].
+/// Returns the time at which the run breaks a rule. None if it does not, or only after
+/// [`PREVIEW_EVENTS_MAX`].
 fn find_violation_us(scenario: &Scenario) -> Option<u64> {
     let mut world = World::new(scenario).ok()?;
     let end_us = end_us(scenario);
@@ -203,19 +204,21 @@ pub(crate) fn start_verdict(session: &Rc<Session>, scenario: &Scenario) {
     let on_news = move |text: String| {
         heard(match raft_sim::from_json(&text) {
             Ok(WorkerEvent::Judged(judged)) => VerdictState::Judged(judged),
-            Ok(WorkerEvent::Refused(why)) => VerdictState::Failed(why),
-            _ => VerdictState::Failed(text),
+            Ok(WorkerEvent::Refused(why)) => VerdictState::Failed(JobFailure::Worker(why)),
+            _ => VerdictState::Failed(JobFailure::Worker(text)),
         });
     };
-    let background = WorkerHandle::start(on_news, move |why| failed(VerdictState::Failed(why)));
+    let on_failure = move |why| failed(VerdictState::Failed(JobFailure::Worker(why)));
+    // An invalid scenario is refused at once, and here its error keeps its type.
+    let background = scenario.validate().ok().map(|()| WorkerHandle::start(on_news, on_failure));
     match (background, task) {
-        (Ok(background), Ok(task)) => {
+        (Some(Ok(background)), Ok(task)) => {
             background.post(&task);
             *jobs.judge.borrow_mut() = Some(background);
         }
         _ => {
-            let verdict =
-                judge_run(scenario).map_or_else(VerdictState::Failed, VerdictState::Judged);
+            let judged = judge_run(scenario).map_err(JobFailure::Refused);
+            let verdict = judged.map_or_else(VerdictState::Failed, VerdictState::Judged);
             *jobs.verdict.borrow_mut() = Some(verdict);
         }
     }
@@ -238,7 +241,7 @@ pub(crate) fn start_search(session: &Rc<Session>, settings: &BugSearchSettings) 
         if let Some(view) = jobs.search.borrow_mut().as_mut().map(Rc::make_mut) {
             match news {
                 Ok(news) => view.update(news, since(began_ms)),
-                Err(why) => view.fail(why),
+                Err(why) => view.fail(JobFailure::Worker(why)),
             }
             if !view.is_running() {
                 worker::end_later(&jobs.searcher);
@@ -300,7 +303,7 @@ fn search_when_idle(session: &Rc<Session>, search: u64, settings: &BugSearchSett
     if let Some(view) = jobs.search.borrow_mut().as_mut().map(Rc::make_mut) {
         view.idle = Some(why);
         if let Err(why) = &bug_search {
-            view.fail(why.clone());
+            view.fail(JobFailure::Refused(why.clone()));
         }
     }
     if let Ok(bug_search) = bug_search {
