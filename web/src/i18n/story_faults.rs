@@ -1,4 +1,4 @@
-//! What a fault does, and what follows from it, for the sentence under the picture.
+//! The effects of faults and their consequences, for the sentence under the picture.
 
 use raft_sim::{ClientFault, ClockFault, DiskFault, FlightFault, HappeningKind, LinkFault, Links};
 
@@ -43,7 +43,7 @@ impl Lang {
         (self.links_now(on, fault), why.into())
     }
 
-    /// What the links do from now on.
+    /// The behaviour of the links from now on.
     fn links_now(self, on: Links, fault: LinkFault) -> String {
         let way = self.way(on);
         match fault {
@@ -301,7 +301,11 @@ impl Lang {
             DiskFault::Corrupt { .. } => self
                 .pick("It notices at its next start, and stops.", "它会在下次启动时发现，并停止。"),
             DiskFault::Mend => self.pick("What it has kept is sound.", "磁盘保存的内容是完好的。"),
-            _ => self.pick("You can go back to this copy later.", "之后可以回退到这份副本。"),
+            DiskFault::KeepImage => {
+                self.pick("You can go back to this copy later.", "之后可以回退到这份副本。")
+            }
+            // A new fault needs only its row in the simulator's table.
+            _ => self.pick("Watch its next write.", "看它的下一次写入。"),
         }
     }
 

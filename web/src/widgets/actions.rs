@@ -103,20 +103,24 @@ fn sign(action: &AvailableAction) -> Icon {
             FlightFault::Duplicate { .. } => Icon::Twice,
             FlightFault::Move { .. } => Icon::Later,
         },
-        Some(Command::Link { fault, .. }) => match fault {
-            LinkFault::Cut => Icon::Wall,
-            LinkFault::Mend | LinkFault::Burst => Icon::Heal,
-            LinkFault::Loss { .. } => Icon::Drop,
-            LinkFault::Clog => Icon::Hold,
-            LinkFault::Duplicate { .. } | LinkFault::Replay { .. } => Icon::Twice,
-            LinkFault::Delay { .. } | LinkFault::Tail { .. } => Icon::Clock,
-        },
+        Some(Command::Link { fault, .. }) => link_icon(*fault),
         Some(Command::Rule { .. }) => Icon::Drop,
         Some(Command::Clients { fault }) => match fault {
             ClientFault::Loss { .. } => Icon::Drop,
             _ => Icon::Twice,
         },
         _ => Icon::Heal,
+    }
+}
+
+pub(crate) fn link_icon(fault: LinkFault) -> Icon {
+    match fault {
+        LinkFault::Cut => Icon::Wall,
+        LinkFault::Clog => Icon::Hold,
+        LinkFault::Mend | LinkFault::Burst | LinkFault::Loss { permille: 0 } => Icon::Heal,
+        LinkFault::Loss { .. } => Icon::Drop,
+        LinkFault::Duplicate { .. } | LinkFault::Replay { .. } => Icon::Twice,
+        LinkFault::Delay { .. } | LinkFault::Tail { .. } => Icon::Clock,
     }
 }
 

@@ -6,6 +6,7 @@ use raft_sim::{
     TimedCommand, sorting,
 };
 
+use crate::widgets::actions::link_icon;
 use crate::widgets::icon::Icon;
 
 /// Two signs need this distance on the strip.
@@ -57,8 +58,8 @@ pub(super) fn of_commands(commands: &[TimedCommand]) -> impl Iterator<Item = (u6
 fn of_command(command: &Command) -> Option<Sign> {
     let icon = match command {
         Command::Partition { .. } | Command::OnlyLinks { .. } => Icon::Wall,
-        Command::Link { fault, .. } => of_link(*fault),
-        Command::SetLoss { permille } => of_link(LinkFault::Loss { permille: *permille }),
+        Command::Link { fault, .. } => link_icon(*fault),
+        Command::SetLoss { permille } => link_icon(LinkFault::Loss { permille: *permille }),
         Command::Heal
         | Command::HealAll
         | Command::ClearRules { .. }
@@ -88,17 +89,6 @@ fn of_command(command: &Command) -> Option<Sign> {
         | Command::WriteEvery { .. } => return None,
     };
     Some(Sign::of(icon, if icon == Icon::Wall { 2 } else { 1 }))
-}
-
-fn of_link(fault: LinkFault) -> Icon {
-    match fault {
-        LinkFault::Cut => Icon::Wall,
-        LinkFault::Clog => Icon::Hold,
-        LinkFault::Mend | LinkFault::Burst | LinkFault::Loss { permille: 0 } => Icon::Heal,
-        LinkFault::Loss { .. } => Icon::Drop,
-        LinkFault::Duplicate { .. } | LinkFault::Replay { .. } => Icon::Twice,
-        LinkFault::Delay { .. } | LinkFault::Tail { .. } => Icon::Clock,
-    }
 }
 
 /// The signs that there is room for, from left to right.
