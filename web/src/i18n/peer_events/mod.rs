@@ -1,7 +1,6 @@
 //! Events inside a peer as sentences: its decisions, and the facts behind them.
 //!
-//! `raft_sim` has English sentences for its command line. These are for the page, in both
-//! languages.
+//! These are for the page, in both languages. `sim/src/describe/` says why the terminal has others.
 
 mod election;
 mod log;
@@ -96,5 +95,34 @@ impl Lang {
             "Peer {peer} ignores a message of peer {from}: {why}",
             "节点 {peer} 忽略节点 {from} 的一条消息：{why}"
         )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    const SENTENCES: [&str; 5] = [
+        include_str!("election.rs"),
+        include_str!("log.rs"),
+        include_str!("members.rs"),
+        include_str!("mod.rs"),
+        include_str!("progress.rs"),
+    ];
+
+    /// [`raft_core::Event`] may grow without a break, so the compiler cannot find a missing arm.
+    #[test]
+    fn every_event_of_the_core_has_a_sentence() {
+        let source = include_str!("../../../../core/src/trace.rs");
+        let lines = source.lines().skip_while(|line| *line != "pub enum Event {");
+        let variants = lines.take_while(|line| *line != "}").filter_map(|line| {
+            let name = line.strip_prefix("    ")?.split([' ', '(', ',']).next()?;
+            name.starts_with(char::is_uppercase).then_some(name)
+        });
+        let variants: Vec<&str> = variants.collect();
+        assert!(variants.len() > 30, "{variants:?}");
+        for name in variants {
+            let arms = [' ', '('].map(|next| format!("Event::{name}{next}"));
+            let has_arm = |file: &&str| arms.iter().any(|arm| file.contains(arm));
+            assert!(SENTENCES.iter().any(has_arm), "{name} has no sentence");
+        }
     }
 }
