@@ -1,10 +1,10 @@
-//! Why a scenario or a command is refused.
+//! The reasons for refusing a scenario or a command.
 
 use thiserror::Error;
 
 use super::{BATCH_MAX, Quantity, VERSION};
 
-/// Why a scenario or a command is refused. Nothing has been run.
+/// The reason why a scenario or a command is refused. Nothing has been run.
 #[derive(Clone, Debug, Error, PartialEq)]
 pub enum ScenarioError {
     /// It was written by another version.
@@ -15,7 +15,7 @@ pub enum ScenarioError {
     Range {
         /// The setting.
         what: &'static str,
-        /// Its value.
+        /// The value that it has.
         value: u64,
         /// The smallest legal value.
         min: u64,
@@ -40,9 +40,9 @@ pub enum ScenarioError {
     /// The zoo names a bug that cannot be made.
     #[error("bug {bug} of the zoo cannot be made: {reason}")]
     UnmadeBug {
-        /// Its number.
+        /// The number of the bug.
         bug: u32,
-        /// Why.
+        /// The obstacle.
         reason: &'static str,
     },
     /// A text has invisible characters, or changes the direction of writing.
@@ -68,7 +68,7 @@ pub enum ScenarioError {
     Start {
         /// The id of the peer that cannot start.
         peer: u64,
-        /// Why.
+        /// The error of its store.
         reason: raft_kv::Error,
     },
 }
@@ -78,6 +78,7 @@ impl ScenarioError {
     /// language. None for all other errors.
     pub fn quantity(&self) -> Option<Quantity> {
         let (Self::Range { what, .. } | Self::NoPlainText(what)) = self else { return None };
+        // The released variants can hold only the name.
         Quantity::ALL.iter().copied().find(|quantity| quantity.name() == *what)
     }
 }

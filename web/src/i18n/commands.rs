@@ -42,7 +42,7 @@ impl Lang {
                 let fault = fault.sentence(style);
                 say!(self, "Message {id} is {fault}", "消息 {id} {fault}")
             }
-            Command::Rule { rule } => self.rule(rule),
+            Command::Rule { rule } => self.filter_in_words(rule),
             Command::ClearRules { id: None } => {
                 self.pick("End all filters", "结束所有过滤器").into()
             }

@@ -199,7 +199,7 @@ impl Lang {
             HappeningKind::Partitioned { groups } => self.partition(groups),
             HappeningKind::OnlyLinks { ways } => self.only_links(ways),
             HappeningKind::RuleSet { id, rule } => {
-                let rule = self.rule(rule);
+                let rule = self.filter_in_words(rule);
                 say!(self, "Filter {id}: {rule}", "过滤器 {id}：{rule}")
             }
             HappeningKind::RuleEnded { id, released: 0 } => {

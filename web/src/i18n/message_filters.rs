@@ -116,7 +116,7 @@ impl Lang {
     }
 
     /// A filter as a sentence: `Appends from peer 2 to peer 4 are dropped, for 300 ms`.
-    pub fn rule(self, rule: &MessageFilter) -> String {
+    pub fn filter_in_words(self, rule: &MessageFilter) -> String {
         let mut text = self.filter_effect(rule);
         if let Some(for_us) = rule.for_us {
             let time = Ms(for_us);

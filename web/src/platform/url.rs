@@ -44,7 +44,8 @@ fn escaped(text: &str) -> String {
     text.bytes().map(letter).collect()
 }
 
-/// Leaves damaged escapes as they are.
+/// Leaves damaged escapes as they are, where the browser's `decodeURIComponent` would throw and lose
+/// the whole setting.
 fn unescaped(text: &str) -> String {
     let mut bytes = Vec::new();
     let mut rest = text.as_bytes();
