@@ -24,9 +24,9 @@ pub enum ReadOnly {
     /// The leader asks a quorum whether it is still the leader. This is safe with any clocks.
     #[default]
     Safe,
-    /// The leader assumes that no other leader can be elected within an election time-out after its
-    /// last heartbeats. This is safe only if no clock runs faster than another by this time.
-    /// Requires [`Config::check_quorum`].
+    /// The leader assumes that no other leader can be elected for one election time-out after it
+    /// sent a heartbeat that a quorum answered. This is safe only if all clocks run at the same
+    /// speed. Requires [`Config::check_quorum`].
     LeaseBased,
 }
 

@@ -75,7 +75,8 @@ impl StateMachine {
         }
     }
 
-    /// Repeats the writes of an equal state machine, whose totals were `after` then.
+    /// Applies the `writes` of another state machine that started from the same state. `after`
+    /// holds that machine's totals after the writes.
     pub(crate) fn repeat(&mut self, writes: &[Write], after: Totals) {
         self.engine.write_all(writes);
         self.totals = after;

@@ -187,8 +187,8 @@ impl Progress {
         self.denials > 0 || self.lacks_members
     }
 
-    /// The number of the next request for the entry at `matched`, if the follower has rejected this
-    /// entry.
+    /// Returns a new number for an append that checks the follower's log. Returns `None` unless the
+    /// follower is being probed and has rejected the entry at `matched`.
     pub(crate) fn next_check_number(&mut self) -> Option<u16> {
         if self.denials == 0 || self.state != ProgressState::Probe {
             return None;

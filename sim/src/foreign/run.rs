@@ -135,7 +135,7 @@ impl Run {
         scenario.commands.truncate(needed + 1);
         let (mut best, mut commands) = (self, scenario.commands.len());
         shrink(&scenario, tries, |candidate| {
-            // The labs never have fewer peers, so a correct solution need not work with them.
+            // The labs use at least three peers, so a correct solution may fail with fewer.
             if candidate.peers < 3 || program.is_interrupted() {
                 return false;
             }

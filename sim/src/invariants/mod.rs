@@ -212,8 +212,8 @@ impl OrCheck for Option<BrokenInvariant> {
     }
 }
 
-/// The first rule that the fact breaks, and that was never broken before. The order matters: a rule
-/// comes before those whose violations it explains.
+/// Returns the first rule that `fact` breaks, and skips rules that are already broken. The order
+/// matters: if breaking one rule can break another, the first is checked earlier.
 #[cfg_attr(not(any(debug_assertions, target_arch = "wasm32")), inline(always))]
 fn find_violation(seen: &CheckerState, fact: &Fact<'_>) -> Option<BrokenInvariant> {
     let broken = match *fact {

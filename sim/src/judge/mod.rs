@@ -409,10 +409,10 @@ impl RunConfig {
         (broken, world.events_handled())
     }
 
-    /// Searches in at most `tries` runs for the smallest scenario that breaks the same invariant,
-    /// and no later. If replaying the scenario reproduces the violation, replaying the result does,
-    /// too. The number of events is bounded as well, because a run without progress can have
-    /// millions. Calls `tried` for each run.
+    /// Searches for the smallest scenario that breaks the same invariant no later than `violation`.
+    /// If replaying `scenario` reproduces the violation, replaying the result does, too. The search
+    /// makes at most `tries` runs and calls `tried` for each. It also limits the total number of
+    /// events, because a run without progress can have millions.
     pub fn shrink(
         &self,
         scenario: &Scenario,

@@ -67,7 +67,7 @@ type BlamedKeys = GrowingSet;
 enum Choice {
     /// Let an operation on several keys take effect.
     Place(u32),
-    /// The search places no further operation first, and handles the answer.
+    /// Handle the answer now, without placing another operation before it.
     Proceed,
 }
 

@@ -1,4 +1,5 @@
-//! The dialog that chooses the changed setting of a second run. A choice starts the comparison.
+//! The dialog that compares the run with a second run. The user chooses one setting to change in
+//! the second run, and this choice starts the comparison.
 
 use std::rc::Rc;
 

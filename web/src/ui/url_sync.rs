@@ -1,7 +1,8 @@
 //! Keeps the URL in step with the page, so that a reload or a copied URL shows the same.
 //!
 //! For a run in memory, the fragment holds the whole run. For the saved cluster it holds only the
-//! view settings, because the cluster is in the database. For a recording they name its id and moment.
+//! view settings, because the cluster is in the database. For a recording it holds the view
+//! settings, the recording's id and the shown moment.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;

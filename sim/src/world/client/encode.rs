@@ -45,8 +45,9 @@ impl Request {
 /// Converts `op` to the store's administrative request, for the region's present members. Returns
 /// none if `op` is not administrative.
 ///
-/// A new peer's id is made from its store's number and the version of the members, which each change
-/// raises: so it was never used before, and a retry means the same peer.
+/// The id of a new peer is computed from its store's number and `conf_ver`. Each membership change
+/// raises `conf_ver`, so no earlier peer had this id. A retry with the same `conf_ver` computes the
+/// same id.
 fn admin_of(op: &Op, region: &Region) -> Option<AdminRequest> {
     let version = region.region_epoch.unwrap_or_default().conf_ver;
     let on = |store: u64| region.peers.iter().find(|peer| peer.store_id == store).copied();

@@ -76,7 +76,7 @@ pub(crate) enum Msg {
     Address,
     /// The window is narrow now, or wide.
     Narrow(bool),
-    /// The person wants little to move from now on, or does not mind.
+    /// The user's preference for reduced motion has changed. True means reduced motion.
     Still(bool),
     /// The system has another theme.
     SystemTheme,

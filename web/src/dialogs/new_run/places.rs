@@ -71,7 +71,7 @@ impl Place {
 
     /// The place of a run, if it has the settings of one.
     pub(super) fn of(scenario: &Scenario) -> Option<Self> {
-        // A saved cluster that somebody has worked with has no client that writes by itself.
+        // Ignore `write_every_us`: it is saved as 0 after the user has changed the cluster.
         let settings = |settings: Settings| Settings { write_every_us: 0, ..settings };
         let is = |place: &Self| {
             settings(place.settings()) == settings(scenario.settings)

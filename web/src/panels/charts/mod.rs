@@ -79,7 +79,8 @@ struct Slider {
     key: Callback<KeyboardEvent>,
 }
 
-/// A pointer or the arrows choose a moment, a click or Enter goes there.
+/// Creates the event handlers of the charts. The pointer or the arrow keys select a time. A click
+/// or Enter moves the run to that time.
 fn slider(
     panel: &PanelProps,
     view: &PtrEq<ChartsView>,

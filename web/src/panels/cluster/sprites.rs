@@ -39,7 +39,7 @@ pub(super) struct Sprites {
 }
 
 impl Sprites {
-    /// Begins a frame with this number of messages that are no dots.
+    /// Prepares the cache for a frame. `cards` is the number of messages drawn as cards, not dots.
     pub(super) fn prepare(&mut self, colours: &Rc<Palette>, scale: f64, cards: usize) {
         if self.colours != *colours || self.scale.to_bits() != scale.to_bits() {
             *self = Self { colours: Rc::clone(colours), scale, ..Self::default() };

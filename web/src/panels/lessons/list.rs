@@ -1,4 +1,4 @@
-//! All lessons: stops on a line for each subject, and below them the chosen one.
+//! The list of all lessons, grouped by subject. The chosen lesson's summary is below the list.
 
 use std::rc::Rc;
 

@@ -24,7 +24,7 @@ use crate::widgets::term_class;
 struct EntryLook {
     cell: Cell,
     row: usize,
-    /// The term begins with it, or it is the first one in sight.
+    /// True if this entry is the first of its term, or the first visible entry.
     starts: bool,
     /// It is the last committed one.
     ends: bool,

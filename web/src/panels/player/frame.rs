@@ -31,7 +31,7 @@ enum Part {
     Begin,
     Whole,
     End,
-    /// Not the frame, but the present moment.
+    /// The marker of the current time. Dragging it changes that time instead of moving the frame.
     Hand,
 }
 

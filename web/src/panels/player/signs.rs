@@ -42,7 +42,8 @@ pub(super) fn of_mark(kind: MarkKind, is_recorded: bool) -> Option<Sign> {
 pub(super) fn of_commands(commands: &[TimedCommand]) -> impl Iterator<Item = (u64, Sign)> {
     commands.iter().enumerate().filter_map(|(at, timed)| {
         let before = at.checked_sub(1).map(|before| &commands[before]);
-        // To mend a link while the network is in parts takes two commands.
+        // Mending a link during a partition sends `Mend` and then `OnlyLinks`. The second command
+        // gets no sign, because it is not a new partition.
         let has_mended = before.is_some_and(|before| {
             let mends = matches!(before.command, Command::Link { fault: LinkFault::Mend, .. });
             mends && before.at_us == timed.at_us

@@ -25,7 +25,8 @@ struct Checked {
     was_quick: bool,
 }
 
-/// Checks again when a request has ended. Answers that contradict each other once do so forever.
+/// Returns the linearizability verdict for the recent requests. The check is repeated when a
+/// request starts or ends. A violation is not checked again, because later answers cannot undo it.
 #[hook]
 pub(super) fn use_verdict(props: &PanelProps) -> PtrEq<RecentHistory> {
     let last = use_mut_ref(|| None::<(Checked, PtrEq<RecentHistory>)>);
