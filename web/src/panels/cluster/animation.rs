@@ -1,8 +1,8 @@
 //! The animated parts of the picture: messages and timers.
 //!
 //! This layer changes in every frame, and there may be hundreds of messages. So it is painted on a
-//! canvas between the links and the peers. A browser lays out and paints a whole drawing again as
-//! soon as one thing in it changes, and that takes longer than everything else on the page.
+//! canvas between the links and the peers. With SVG, the browser would lay out and paint the whole
+//! drawing after each change. That takes longer than everything else on the page.
 
 use std::f64::consts::TAU;
 use std::rc::Rc;
@@ -20,12 +20,12 @@ use crate::widgets::canvas::{Palette, Surface};
 pub(super) struct Moving {
     pub(super) messages: Vec<MovingMessage>,
     pub(super) timers: Vec<Timer>,
-    /// The messages are too many for words and tails.
+    /// There are too many messages to draw their texts and tails.
     pub(super) is_crowded: bool,
 }
 
 pub(super) struct MovingMessage {
-    /// The number of a message between peers. 0 for one of a client.
+    /// The id of a message in flight between peers. 0 for a client's message or a lost message.
     pub(super) id: u64,
     pub(super) look: Look,
     pub(super) at: Point,
@@ -38,13 +38,13 @@ pub(super) struct MovingMessage {
 pub(super) struct Timer {
     pub(super) at: Point,
     pub(super) radius: f64,
-    /// Of 1.
+    /// The remaining fraction, from 0 to 1.
     pub(super) left: f64,
     /// True if the peer's clock is faulty.
     pub(super) odd: bool,
 }
 
-/// Paints all that moves. `unit` is the number of pixels of a unit.
+/// Paints the timers and the messages. `unit` is the number of pixels per unit of the picture.
 pub(super) fn paint(
     surface: &Surface,
     moving: &Moving,
@@ -62,7 +62,7 @@ pub(super) fn paint(
     } else {
         tails(context, moving, colours);
     }
-    // Whole pixels: what was painted is copied and not blurred.
+    // Copy the sprites to whole device pixels, so that they are not blurred.
     context.set_transform(1.0, 0.0, 0.0, 1.0, 0.0, 0.0).ok()?;
     let cards = others.iter().filter(|message| !message.look.is_dot()).count();
     sprites.prepare(colours, scale, cards);
@@ -74,12 +74,13 @@ pub(super) fn paint(
     Some(())
 }
 
-/// Short lines that show where messages come from, also in a still picture.
+/// Paints a short line behind each message. It shows the direction even while time is paused.
 fn tails(context: &CanvasRenderingContext2d, moving: &Moving, colours: &Palette) {
     context.set_line_width(3.0);
     context.set_line_cap("round");
     context.set_global_alpha(0.3);
-    // Most are of one term, and each colour is a text that the browser has to read.
+    // Set the colour only when it changes, because the browser must parse the colour string. Most
+    // messages have the same term.
     let mut last = None;
     for message in &moving.messages {
         let Some(from) = message.tail else { continue };
@@ -95,7 +96,8 @@ fn tails(context: &CanvasRenderingContext2d, moving: &Moving, colours: &Palette)
     context.set_global_alpha(1.0);
 }
 
-/// An arc that shrinks back to the top. Then the peer asks for votes.
+/// Paints an election timer as an arc that shrinks towards the top. When the arc is gone, the peer
+/// asks for votes.
 fn timer(context: &CanvasRenderingContext2d, timer: &Timer, colours: &Palette) -> Option<()> {
     let Point { x, y } = timer.at;
     context.set_line_width(3.0);

@@ -1,7 +1,7 @@
 //! Paints a crowd of messages as small signs without words.
 //!
-//! Hundreds of cards would hide each other. A sign is also painted in a quarter of the time that
-//! the copy of a [sprite](super::sprites) takes.
+//! Hundreds of cards would hide each other. Painting a sign is also four times as fast as copying a
+//! [sprite](super::sprites).
 
 use std::f64::consts::TAU;
 
@@ -13,7 +13,7 @@ use super::geometry::Point;
 use super::message_icon::{BLANK_CARD, Shape};
 use crate::widgets::canvas::Palette;
 
-/// Two signs within a square of this side look like one.
+/// The cell size of a grid. Two signs in the same cell look like a single sign.
 const HIDING: f64 = 8.0;
 
 /// Paints messages that are [signs](super::message_icon::Look::is_sign).
@@ -26,7 +26,7 @@ pub(super) fn paint(
     context.set_line_cap("round");
     context.set_line_join("round");
     let signs = visible(signs);
-    // The browser has to read each colour as a text, so one colour serves many signs.
+    // Set each colour once for many signs, because the browser must parse the colour string.
     for same_term in signs.chunk_by(|a, b| a.term == b.term) {
         let hue = colours.hue(same_term[0].term.unwrap_or_default());
         context.set_stroke_style_str(&hue.line);
@@ -42,7 +42,7 @@ pub(super) fn paint(
     Some(())
 }
 
-/// Leaves out the signs that another one of the same shape would hide. A busy link has many.
+/// Drops each sign that another sign of the same shape would hide. A busy link has many of them.
 fn visible<'a>(signs: &[&'a MovingMessage]) -> Vec<&'a MovingMessage> {
     let mut seen = FxHashSet::with_capacity_and_hasher(signs.len(), FxBuildHasher);
     #[expect(clippy::cast_possible_truncation, reason = "screens are small")]
@@ -53,7 +53,7 @@ fn visible<'a>(signs: &[&'a MovingMessage]) -> Vec<&'a MovingMessage> {
     signs.iter().copied().filter(is_first).collect()
 }
 
-/// Paints every sign but a card.
+/// Paints a sign of any shape except a card.
 fn small_sign(
     context: &CanvasRenderingContext2d,
     shape: Shape,

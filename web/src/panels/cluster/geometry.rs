@@ -13,7 +13,7 @@ pub(crate) struct Point {
 }
 
 impl Point {
-    /// The transform that moves something here.
+    /// Returns the SVG transform that moves an element to this point.
     pub(super) fn translate(self) -> String {
         format!("translate({} {})", tenths(self.x), tenths(self.y))
     }
@@ -24,14 +24,13 @@ impl Point {
         (across * across + down * down).sqrt()
     }
 
-    /// The place at this share of the way to another one.
+    /// Returns the point at the fraction `share` of the line from `self` to `other`.
     pub(super) fn towards(self, other: Self, share: f64) -> Self {
         Self { x: self.x + (other.x - self.x) * share, y: self.y + (other.y - self.y) * share }
     }
 }
 
-/// A number with one decimal. The standard way to write floating-point numbers would bring 20 KB of
-/// code along.
+/// Formats a number with one decimal. The standard float formatting would add 20 KB of code.
 pub(super) fn tenths(value: f64) -> String {
     #[expect(clippy::cast_possible_truncation, reason = "screens are small")]
     let tenths = (value * 10.0).round() as i32;
@@ -44,7 +43,7 @@ pub(crate) const CLIENT: u64 = 0;
 /// The client and nine peers.
 const PLACES: usize = 10;
 
-/// The places of the peers on their ring, which is an ellipse where there is room beside it.
+/// The positions of the peers on their ring. The ring widens to an ellipse if there is room.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Layout {
     pub(super) count: usize,
@@ -55,7 +54,8 @@ pub(crate) struct Layout {
     /// Half of the ring's width and of its height.
     pub(super) ring: (f64, f64),
     pub(super) centre: Point,
-    /// Of the client and of each peer. Hundreds of messages ask for them in each frame.
+    /// The positions of the client and of each peer. They are cached, because hundreds of messages
+    /// need them in each frame.
     places: [Point; PLACES],
 }
 
@@ -108,7 +108,7 @@ impl Layout {
         angle(usize::try_from(id.saturating_sub(1)).unwrap_or_default(), self.count)
     }
 
-    /// The place on the ring at this angle, so far outside of it.
+    /// Returns the point at `angle` on the ring, moved outwards by the distance `outside`.
     pub(super) fn on_ring(&self, angle: f64, outside: f64) -> Point {
         let (across, high) = self.ring;
         Point {
@@ -137,8 +137,8 @@ impl Layout {
         }
     }
 
-    /// The place at `share`, of 1, of the link from one peer to another, and `aside` of it. A link
-    /// between opposite peers bends around the client.
+    /// Returns the point at the fraction `share` of the link between two peers, moved sideways by
+    /// `aside`. A link between opposite peers bends around the client.
     pub(super) fn on_link(&self, (from, to): (u64, u64), share: f64, aside: f64) -> Point {
         let (start, end) = (self.place(from), self.place(to));
         let is_opposite =
@@ -150,12 +150,14 @@ impl Layout {
         Point { x: at.x - (end.y - start.y) * aside, y: at.y + (end.x - start.x) * aside }
     }
 
-    /// The angles at which a cleft meets the ring. It goes through the gaps after these peers.
+    /// Returns the angles at which the dividing line of a partition meets the ring. The line passes
+    /// through the gap after each peer in `ends`.
     pub(super) fn cleft_angles(&self, ends: [u64; 2]) -> [f64; 2] {
         ends.map(|before| self.angle(before).midpoint(self.angle(before + 1)))
     }
 
-    /// The share of a link, of 1, at which it is cut: where the cleft crosses it, else in its middle.
+    /// Returns the fraction of a link at which the link is cut. That is where the dividing line
+    /// `cleft` crosses the link, or 0.5 without such a line.
     pub(super) fn cut_at(&self, (from, to): (u64, u64), cleft: Option<[u64; 2]>) -> f64 {
         let Some(ends) = cleft else { return 0.5 };
         let [a, b] = self.cleft_angles(ends).map(|angle| self.on_ring(angle, 0.0));
@@ -169,9 +171,9 @@ impl Layout {
         before
     }
 
-    /// The place of a message that has come `progress`, of 1, on its way. It reaches `(width, height)`
-    /// from its middle, and stops before the rim of its receiver, or before the share of its link at
-    /// which that is `cut`. Also returns how far it has come.
+    /// Returns the position of a message at `progress` (0 to 1), and the distance it has travelled.
+    /// `(width, height)` is half of the message's size. The message stops before the rim of its
+    /// receiver. If `cut` is set, the message stops before that fraction of the link.
     pub(super) fn on_the_way(
         &self,
         (from, to): (u64, u64),
@@ -184,7 +186,7 @@ impl Layout {
         let (ux, uy) = ((end.x - start.x) / length, (end.y - start.y) / length);
         let half = ux.abs() * width + uy.abs() * height;
         let rim = |id| half + if id == CLIENT { self.client() } else { self.radius + 9.0 };
-        // It starts gently.
+        // Ease in and out.
         let eased = progress * progress * (3.0 - 2.0 * progress) * 0.35 + progress * 0.65;
         let end = (length - rim(to)).min(cut.map_or(length, |share| share * length - half));
         let come = ((length - rim(from) - rim(to)) * eased).min(end - rim(from)).max(0.0);
@@ -196,9 +198,9 @@ impl Layout {
         (1..=self.count as u64).find(|&id| self.place(id).distance(at) <= self.radius + 12.0)
     }
 
-    /// The links that a drag cuts: the one between two peers if it leads from one to the other, else
-    /// all that it crosses, each from the lower number to the higher. A drag that begins at a peer and
-    /// leads nowhere cuts nothing.
+    /// Returns the links that a drag cuts. A drag from one peer to another cuts the link between
+    /// them. Any other drag that starts on a peer cuts nothing. A drag that starts elsewhere cuts
+    /// every link it crosses; these links have the lower id first.
     pub(super) fn cut_by(&self, from: Point, to: Point) -> Vec<(u64, u64)> {
         match (self.peer_at(from), self.peer_at(to)) {
             (Some(a), Some(b)) if a != b => return vec![(a, b)],
@@ -208,7 +210,7 @@ impl Layout {
         let count = self.count as u64;
         let all = (1..=count).flat_map(|a| (a + 1..=count).map(move |b| (a, b)));
         let crosses = |&(a, b): &(u64, u64)| {
-            // Two straight halves are near enough to a bent link.
+            // Approximate a bent link by two straight segments.
             let middle = self.on_link((a, b), 0.5, 0.0);
             [a, b].iter().any(|&id| cross(from, to, self.place(id), middle))
         };
@@ -222,7 +224,8 @@ fn angle(place: usize, count: usize) -> f64 {
     (turn - 0.25) * TAU
 }
 
-/// Twice the area of a triangle. Its sign tells on which side of the line from `p` to `q` `r` lies.
+/// Returns twice the signed area of a triangle. The sign shows on which side of the line `pq` the
+/// point `r` lies.
 fn area(p: Point, q: Point, r: Point) -> f64 {
     (q.x - p.x) * (r.y - p.y) - (q.y - p.y) * (r.x - p.x)
 }
@@ -233,7 +236,8 @@ fn cross(a: Point, b: Point, c: Point, d: Point) -> bool {
     side(a, b, c) != side(a, b, d) && side(c, d, a) != side(c, d, b)
 }
 
-/// About the width of a text in the small font of the picture. To measure it would lay out the page.
+/// Estimates the width of a text in the picture's small font. Measuring the text would force the
+/// browser to lay out the page.
 pub(super) fn text_width(text: &str) -> f64 {
     text.chars().map(|sign| if sign.is_ascii() { 7.4 } else { 12.5 }).sum()
 }
@@ -242,7 +246,7 @@ pub(super) fn text_width(text: &str) -> f64 {
 mod tests {
     use super::*;
 
-    /// The rooms at 1280 × 720, with a diagram open, on a large screen and on phones.
+    /// Sizes of the picture: at 1280 × 720, with a diagram open, on a large screen and on phones.
     const ROOMS: [(f64, f64); 5] =
         [(556.0, 487.0), (556.0, 300.0), (850.0, 800.0), (375.0, 283.0), (420.0, 230.0)];
 
@@ -279,7 +283,7 @@ mod tests {
         assert_eq!(layout.cut_by(at(4), at(2)), [(4, 2)]);
         assert_eq!(layout.cut_by(at(4), at(4)), []);
         assert_eq!(layout.cut_by(at(4), Point { x: 5.0, y: 5.0 }), []);
-        // A short stroke over the edge between 1 and 2, and one that cuts 1 off from all others.
+        // A short drag crosses the link between 1 and 2. A long drag cuts 1 off from all others.
         let middle = at(1).towards(at(2), 0.5);
         let near = |by: f64| Point { x: middle.x + by, y: middle.y - by };
         assert_eq!(layout.cut_by(near(10.0), near(-10.0)), [(1, 2)]);
@@ -321,7 +325,7 @@ mod tests {
 
     #[test]
     fn a_message_stays_on_its_side_of_a_cleft() {
-        // The peers after the first end, up to the second end, are apart from the others.
+        // The peers in `ends[0] + 1..=ends[1]` are cut off from the others.
         for (count, ends) in [(4, [2, 4]), (5, [2, 4]), (6, [3, 6]), (9, [1, 5])] {
             let layout = Layout::new(ROOMS[0], usize::try_from(count).unwrap());
             let [a, b] = layout.cleft_angles(ends).map(|angle| layout.on_ring(angle, 0.0));

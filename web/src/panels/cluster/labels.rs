@@ -1,5 +1,5 @@
-//! The words beside the peers: their role, and what their store holds. They stand on the outer side, where
-//! no message passes.
+//! The labels beside the peers: each peer's role and the contents of its store. The labels are
+//! outside the ring, where no message passes.
 
 use yew::prelude::*;
 
@@ -18,7 +18,7 @@ fn label(peer: &PeerView, layout: &Layout, lang: Lang) -> Html {
     let Layout { small, radius, count, .. } = *layout;
     let (word, strong) = word(peer, lang);
     let store = store(peer, lang);
-    // The topmost peer has its words to the right, the others below.
+    // The topmost peer has its labels on the right. The other peers have them below.
     let top = down < -0.85 && (small || count < 8);
     let at = layout.place(peer.id);
     let votes_below = peer.campaigns() && has_votes_below(layout, peer.id);
@@ -59,7 +59,7 @@ fn label(peer: &PeerView, layout: &Layout, lang: Lang) -> Html {
     }
 }
 
-/// Moves the middle of a text away from the edge of the picture, as far as its width needs it.
+/// Clamps the centre `x` of a text, so that the whole text stays inside the picture.
 fn inside(x: f64, text: &str, layout: &Layout) -> f64 {
     let half = text_width(text) / 2.0 + 6.0;
     x.min(2.0 * layout.centre.x - half).max(half)
@@ -76,7 +76,7 @@ fn text_at(at: Point, start: bool, text: &str, class: &'static str) -> Html {
     }
 }
 
-/// Returns a word for the peer's state, and true if that state is remarkable.
+/// Returns a word for the peer's state, and true if the word should be emphasized.
 fn word(peer: &PeerView, lang: Lang) -> (String, bool) {
     let trouble = peer.trouble().filter(|_| peer.power == PeerStatus::Up);
     if let Some(trouble) = trouble {

@@ -109,7 +109,7 @@ struct SampleProps {
     look: Look,
 }
 
-/// A message as the picture of the cluster has it.
+/// Draws an example message as it looks in the cluster picture.
 #[component]
 fn Sample(props: &SampleProps) -> Html {
     const SIZE: (i32, i32) = (60, 48);
@@ -121,7 +121,7 @@ fn Sample(props: &SampleProps) -> Html {
             if let Some(surface) = surface(&canvas, SIZE) {
                 let middle =
                     surface.context.translate(f64::from(SIZE.0) / 2.0, f64::from(SIZE.1) / 2.0);
-                // A browser that cannot draw leaves the words.
+                // If painting fails, the legend still shows its text.
                 let _ = middle.ok().and_then(|()| look.paint(&surface.context, colours));
             }
         });

@@ -12,7 +12,7 @@ use crate::widgets::picture::HEART;
 
 /// The extent of a message from its centre, including its decorations.
 pub(super) const REACH: (f64, f64) = (60.0, 27.0);
-/// The same for a [dot](Look::is_dot).
+/// The extent of a [dot](Look::is_dot) from its centre.
 pub(super) const DOT_REACH: (f64, f64) = (11.0, 11.0);
 /// Half of the width and height of an entry without its text.
 pub(super) const BLANK_CARD: (f64, f64) = (9.0, 6.0);
@@ -20,29 +20,29 @@ pub(super) const CROWN: &str = "M-13 8-15-6l8 5.5L0-10l7 9.5L15-6 13 8Z";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Shape {
-    /// A client asks.
+    /// A client's request.
     Request,
-    /// A client is answered.
+    /// The answer to a client.
     Answer,
-    /// The answer directs the client to another peer, or to try later.
+    /// An answer that tells the client to ask another peer, or to try later.
     Declined,
     /// A copy of one or more entries.
     Entry,
     Snapshot,
-    /// It is stored.
+    /// The follower has stored the entries.
     Stored,
-    /// It is not.
+    /// The follower has rejected the entries.
     Refused,
     Heartbeat,
     /// An answer to a heartbeat.
     Beat,
-    /// A candidate asks for a vote, or whether it would get one.
+    /// A request for a vote. `only_asks` is true for a pre-vote.
     Vote {
         only_asks: bool,
     },
     Yes,
     No,
-    /// A question about reads, or an order to campaign.
+    /// Any other message, such as a read-index request or an order to campaign.
     Other,
 }
 
@@ -53,11 +53,11 @@ pub(super) struct Look {
     text: String,
     hue: usize,
     pub(super) small: bool,
-    /// An entry has no room for its text.
+    /// The message is an entry that is drawn without its text, because there is no room.
     blank: bool,
     lost: bool,
     held: bool,
-    /// It will be lost, and the viewer wants to know.
+    /// The message will be lost, and the user has chosen to see this in advance.
     pale: bool,
     selected: bool,
 }
@@ -100,7 +100,7 @@ impl Look {
         Self { shape, text, hue, small, blank, lost, held, pale, selected }
     }
 
-    /// For the legend.
+    /// Returns an example message for the legend.
     pub(super) fn sample(shape: Shape, text: &str, lost: bool) -> Self {
         let [small, blank, held, pale, selected] = [false; 5];
         Self { shape, text: text.into(), hue: 1, small, blank, lost, held, pale, selected }
@@ -120,13 +120,15 @@ impl Look {
         matches!(self.shape, Shape::Heartbeat | Shape::Beat)
     }
 
-    /// Returns true for a small sign without words and marks. Most messages are one of a few such signs.
+    /// Returns true for a small icon without text or marks. Most messages use one of a few such
+    /// icons.
     pub(super) fn is_dot(&self) -> bool {
         let is_small = self.is_beat() || matches!(self.shape, Shape::Stored | Shape::Refused);
         is_small && !(self.lost || self.held || self.selected)
     }
 
-    /// Returns true if a [crowd](super::crowd) has a sign that says all about this message.
+    /// Returns true if a [crowd](super::crowd) can paint this message as a simple sign without
+    /// losing information.
     pub(super) fn is_sign(&self) -> bool {
         let is_plain_card = self.blank && !(self.lost || self.held || self.selected);
         (self.is_dot() || is_plain_card) && !self.pale
@@ -136,7 +138,7 @@ impl Look {
         matches!(self.shape, Shape::Request | Shape::Entry | Shape::Snapshot)
     }
 
-    /// Half of its width and height.
+    /// Returns half of the icon's width and height.
     pub(super) fn size(&self) -> (f64, f64) {
         let high = if self.small { 10.5 } else { 12.0 };
         match self.shape {
@@ -153,7 +155,7 @@ impl Look {
         }
     }
 
-    /// Paints it around the place where the surface begins.
+    /// Paints the icon centred on the origin of `surface`.
     pub(super) fn paint(
         &self,
         surface: &CanvasRenderingContext2d,
@@ -323,7 +325,8 @@ fn pill(
     Some(())
 }
 
-/// Begins the path of a rectangle with round corners around a place; `size` is half of it.
+/// Begins the path of a rounded rectangle centred on `(x, y)`. `wide` and `high` are half of its
+/// width and height.
 fn rounded(
     surface: &CanvasRenderingContext2d,
     (x, y): (f64, f64),

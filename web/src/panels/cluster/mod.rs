@@ -1,4 +1,4 @@
-//! The picture of the cluster: peers on a ring, the messages between them, and the client in the middle.
+//! The cluster picture: peers on a ring, the messages between them, and the client in the middle.
 
 mod animation;
 mod crowd;
@@ -43,15 +43,16 @@ pub(crate) struct ClusterProps {
     pub(crate) panel: PanelProps,
     pub(crate) shown_messages: ShownMessages,
     pub(crate) show_fate: bool,
-    /// Little is to move: messages step, timers are numbers.
+    /// Reduced motion: messages move in steps, and timers are shown as numbers.
     pub(crate) still: bool,
-    /// The revision that the names of the peers tell of: those change with each entry, but nobody could
-    /// hear sixty a second. By default that of the picture.
+    /// The revision that the peers' screen reader labels describe. The labels change with each
+    /// entry, but a screen reader cannot speak sixty updates a second. Defaults to the revision of
+    /// the picture.
     #[prop_or_default]
     pub(crate) told: Option<u64>,
 }
 
-/// The cluster of this page.
+/// Draws the cluster of the page's main run.
 #[component]
 pub(crate) fn Cluster(props: &ClusterProps) -> Html {
     let panel = &props.panel;
@@ -80,7 +81,7 @@ fn message_text(world: &World, id: u64, lang: Lang) -> Option<String> {
     }
 }
 
-/// `crowded` keeps from frame to frame whether the stage is crowded.
+/// Builds the view of a frame. `crowded` carries `is_crowded` from one frame to the next.
 fn view_of(world: &World, still: bool, crowded: &Cell<bool>) -> StageView {
     let view = StageView::after(world, crowded.get());
     crowded.set(view.is_crowded);
@@ -95,7 +96,7 @@ fn pointed_peer(highlight: Option<Highlight>) -> Option<u64> {
     }
 }
 
-/// The cluster of the run beside the one of this page. It can only be looked at.
+/// Draws the cluster of the comparison run. This picture is read-only.
 #[component]
 pub(crate) fn OtherCluster(props: &ClusterProps) -> Html {
     let panel = &props.panel;
@@ -122,7 +123,7 @@ struct MessageText(Rc<dyn Fn(u64) -> Option<String>>);
 
 impl PartialEq for MessageText {
     fn eq(&self, _: &Self) -> bool {
-        // It reads the run whenever it is asked.
+        // The closure reads the current run on each call, so an old closure is never stale.
         true
     }
 }
@@ -133,7 +134,7 @@ struct PictureProps {
     /// Peers that take part in a broken rule.
     #[prop_or_default]
     marked: Vec<u64>,
-    /// The peer that a lesson speaks of.
+    /// The peer that a lesson highlights.
     #[prop_or_default]
     pointed: Option<u64>,
     panel: PanelProps,
@@ -142,7 +143,7 @@ struct PictureProps {
     still: bool,
     told: Option<u64>,
     text: MessageText,
-    /// It is the run of this page, in which one can act.
+    /// True for the main run, which the user can change. False for the comparison run.
     is_own: bool,
 }
 
@@ -223,13 +224,15 @@ fn Picture(props: &PictureProps) -> Html {
 }
 
 impl PointerHandlers {
-    /// In a recording one can select, but neither cut nor open a menu.
+    /// Keeps only the click handler if `view` shows a recording. There the user can select, but
+    /// cannot cut links or open a menu.
     fn allowed_in(self, view: &StageView) -> Self {
         if view.is_recorded { Self { click: self.click, ..Self::default() } } else { self }
     }
 }
 
-/// Calls the one that shows what is under the pointer, and the one that drags.
+/// Combines the tooltip's handler `over` with the drag handler `moved`. Only the main run
+/// (`is_own`) can be dragged.
 fn joined(
     over: &Callback<PointerEvent>,
     moved: &Callback<PointerEvent>,
@@ -244,12 +247,12 @@ fn joined(
     })
 }
 
-/// The peers without what changes all the time.
+/// Returns the peers without the fields that change in every frame or with each entry.
 fn steady(peers: &[PeerView], still: bool) -> Vec<PeerView> {
     peers.iter().map(|peer| peer.drawn(still)).collect()
 }
 
-/// Each peer in a sentence.
+/// Returns a description of each peer, for screen readers.
 fn names(peers: &[PeerView], lang: Lang, still: bool) -> Vec<String> {
     peers.iter().map(|peer| peer.without_pulse(still).sentence(lang)).collect()
 }
@@ -261,8 +264,8 @@ fn link_of(selected: Option<&Selection>) -> Option<(u64, u64)> {
     }
 }
 
-/// The messages as buttons that nobody sees, for keyboards and screen readers. They are there while
-/// time is paused: otherwise each would be gone before anybody could press it.
+/// Renders the messages as invisible buttons, for keyboards and screen readers. The buttons exist
+/// only while time is paused. Otherwise a button would disappear before the user could press it.
 fn messages_as_buttons(props: &PictureProps) -> Html {
     let PictureProps { view, panel, .. } = props;
     let stands = !panel.session.read(crate::model::simulation::Simulation::is_running);

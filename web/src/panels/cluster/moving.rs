@@ -10,10 +10,10 @@ use super::model::{ClientMessageView, Cut, FlightView, Member, PeerStatus, PeerV
 use crate::i18n::Lang;
 use crate::ui::{Selection, ShownMessages};
 
-/// A message shows at most this much of its way behind it.
+/// The maximum length of the tail behind a message.
 const TAIL: f64 = 34.0;
 
-/// Everything that moves, as far as the viewer wants to see it.
+/// Returns the timers, and the messages that the user has chosen to see.
 pub(super) fn moving(props: &PictureProps, layout: &Layout) -> Moving {
     let PictureProps { view, panel, still, .. } = props;
     let (small, blank) = (layout.small, view.is_crowded || layout.is_cramped());
@@ -50,7 +50,7 @@ pub(super) fn moving(props: &PictureProps, layout: &Layout) -> Moving {
         left: peer.timer,
         odd: matches!(peer.trouble(), Some(Trouble::Clock(_))),
     });
-    // Heartbeats come first, so that they hide nothing.
+    // Paint heartbeats first, so that they do not cover other messages.
     let (mut messages, others): (Vec<_>, Vec<_>) =
         losses.chain(flights).chain(client).partition(|message| message.look.is_beat());
     messages.extend(others);
@@ -87,7 +87,7 @@ fn place(
     MovingMessage { id: 0, look, at, tail: Some(tail), term: None }
 }
 
-/// Returns true if a message is among those that the viewer wants to see.
+/// Returns true if the message passes the user's message filter.
 pub(super) fn is_drawn(flight: &FlightView, props: &PictureProps) -> bool {
     let is_beat = flight.kind == MessageKind::Heartbeats;
     let of_selected = match props.panel.selected {

@@ -13,7 +13,7 @@ use crate::widgets::icon::Icon;
 pub(super) struct NetworkProps {
     pub(super) layout: Layout,
     pub(super) links: Vec<Link>,
-    /// Without what changes all the time.
+    /// The peers, without the fields that change in every frame or with each entry.
     pub(super) peers: PtrEq<Vec<PeerView>>,
     /// The link that is selected.
     pub(super) selected: Option<(u64, u64)>,
@@ -22,7 +22,7 @@ pub(super) struct NetworkProps {
     pub(super) lang: Lang,
 }
 
-/// All lines and words. They seldom change.
+/// Draws the links and the labels, which seldom change.
 #[component]
 pub(super) fn Network(props: &NetworkProps) -> Html {
     let NetworkProps { layout, links, peers, selected, asked, lang } = props;
@@ -30,7 +30,7 @@ pub(super) fn Network(props: &NetworkProps) -> Html {
     let is_busy = |id| peers.iter().any(|peer| peer.id == id && (peer.leads() || peer.campaigns()));
     let first_cut = links.iter().find(|link| link.is_off());
     let subject = first_cut.map(|link| format!("link {} {}", link.a, link.b));
-    // Among many peers only the links of those who speak are drawn.
+    // With more than five peers, draw only faulty links and the links of leaders and candidates.
     let is_drawn = |link: &&Link| {
         layout.count <= 5 || is_busy(link.a) || is_busy(link.b) || link != &&healthy(link)
     };
@@ -62,7 +62,7 @@ pub(super) fn Network(props: &NetworkProps) -> Html {
     }
 }
 
-/// The same link without any fault.
+/// Returns a copy of `link` without any fault.
 fn healthy(link: &Link) -> Link {
     let whole = super::model::LinkDirection {
         open: true,
@@ -78,7 +78,8 @@ fn line(from: Point, to: Point) -> String {
     format!("M{} {}L{} {}", tenths(from.x), tenths(from.y), tenths(to.x), tenths(to.y))
 }
 
-/// The path along a part of a link, which may be bent. `on` gives the places of the link.
+/// Returns the SVG path along a part of a link, which may be bent. `on` maps a fraction of the link
+/// and a sideways offset to a point.
 fn along(on: &dyn Fn(f64, f64) -> Point, (from, to): (f64, f64), aside: f64) -> String {
     let [start, middle, end] = [from, from.midpoint(to), to].map(|share| on(share, aside));
     let control = start.towards(end, 0.5).towards(middle, 2.0);
@@ -87,11 +88,11 @@ fn along(on: &dyn Fn(f64, f64) -> Point, (from, to): (f64, f64), aside: f64) -> 
     format!("M{start}Q{control} {end}")
 }
 
-/// The gap through the table, with the word that says what it is.
+/// Draws a partition as a labelled gap through the table.
 fn cleft(layout: &Layout, ends: [u64; 2], lang: Lang) -> Html {
     let [from, to] = layout.cleft_angles(ends);
     let [a, b] = [from, to].map(|angle| layout.on_ring(angle, 3.0));
-    // At the lower end, where the words of the topmost peer are not.
+    // Put the label at the lower end, away from the labels of the topmost peer.
     let low = if from.sin() > to.sin() { from } else { to };
     let word = layout.on_ring(low, 28.0);
     html! {
@@ -137,7 +138,7 @@ fn draw(link: &Link, cut: &Cut, layout: &Layout, selected: bool, lang: Lang) -> 
                     </>
                 }
             }
-            // It is not drawn, but can be clicked.
+            // The link is not drawn, but can still be clicked.
             Cut::Cleft(_) | Cut::Scattered(_) => Html::default(),
         },
         (true, true) => {
@@ -158,13 +159,14 @@ fn draw(link: &Link, cut: &Cut, layout: &Layout, selected: bool, lang: Lang) -> 
             if selected { <path class="path picked" d={whole.clone()} /> }
             { drawn }
             if let Some((icon, word)) = word { { pill(on(0.5, 0.0), icon, &word) } }
-            // Wide enough for a finger; nobody sees it.
+            // An invisible hit area, wide enough for a finger.
             <path class="link-hit" data-target={subject} d={whole} />
         </>
     }
 }
 
-/// Two lanes: one with an arrow, and one that ends at a bar.
+/// Draws a link that is cut in one direction: an arrow for the open direction, and a line that ends
+/// at a bar for the cut direction.
 fn one_way(
     layout: &Layout,
     length: f64,

@@ -14,23 +14,23 @@ use crate::widgets::term_class;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct PeersProps {
-    /// Without what changes all the time.
+    /// The peers, without the fields that change in every frame or with each entry.
     pub(super) steady: PtrEq<Vec<PeerView>>,
-    /// Each peer in a sentence, for those who do not see it.
+    /// A description of each peer, for screen readers.
     pub(super) names: PtrEq<Vec<String>>,
     pub(super) layout: Layout,
     pub(super) selected: Option<u64>,
     /// Peers that take part in a broken rule.
     pub(super) marked: Vec<u64>,
-    /// The peer that a lesson speaks of.
+    /// The peer that a lesson highlights.
     pub(super) pointed: Option<u64>,
-    /// Timers are numbers, because little is to move.
+    /// Reduced motion: timers are shown as numbers.
     pub(super) still: bool,
     pub(super) lang: Lang,
     pub(super) on: Callback<UiAction>,
 }
 
-/// All peers. In most frames none of them is drawn again.
+/// Draws all peers. In most frames no peer needs to be redrawn.
 #[component]
 pub(super) fn Peers(props: &PeersProps) -> Html {
     let PeersProps { steady, names, layout, selected, marked, pointed, still, lang, on } = props;
@@ -52,15 +52,15 @@ pub(super) fn Peers(props: &PeersProps) -> Html {
 
 #[derive(Properties, PartialEq)]
 pub(super) struct PeerProps {
-    /// Without what changes all the time and with each entry.
+    /// The peer, without the fields that change in every frame or with each entry.
     pub(super) view: PeerView,
     pub(super) layout: Layout,
     pub(super) selected: bool,
-    /// It takes part in a broken rule.
+    /// The peer takes part in a broken rule.
     pub(super) marked: bool,
-    /// A lesson speaks of it.
+    /// A lesson highlights the peer.
     pub(super) pointed: bool,
-    /// Its timer is a number, because little is to move.
+    /// Reduced motion: the timer is shown as a number.
     pub(super) still: bool,
     pub(super) lang: Lang,
 }
@@ -75,7 +75,7 @@ pub(super) fn Peer(props: &PeerProps) -> Html {
         html! { <circle {class} r={tenths(radius + more)} /> }
     };
     html! {
-        // The label of the button says more than the drawing.
+        // Hide the drawing from screen readers, because the label of `PeerButton` says more.
         <g {class} aria-hidden="true">
             if *pointed { { circle("pointed", 17.0) } }
             if *marked {
@@ -100,12 +100,12 @@ pub(super) struct PeerButtonProps {
     pub(super) id: u64,
     pub(super) radius: f64,
     pub(super) selected: bool,
-    /// The peer in a sentence. It changes with each entry; the drawing does not.
+    /// The description of the peer. Unlike the drawing, it changes with each entry.
     pub(super) label: String,
     pub(super) on: Callback<UiAction>,
 }
 
-/// Takes the clicks and keys of a peer.
+/// Handles clicks and key presses on a peer.
 #[component]
 pub(super) fn PeerButton(props: &PeerButtonProps) -> Html {
     let PeerButtonProps { id, radius, selected, label, on } = props;
@@ -118,7 +118,7 @@ pub(super) fn PeerButton(props: &PeerButtonProps) -> Html {
     }
 }
 
-/// A disc, or a square for a learner, who has no vote.
+/// Draws a disc, or a square for a running peer that is not a voter.
 fn body(view: &PeerView, radius: f64) -> Html {
     if view.power == PeerStatus::Up && view.member != Member::Voter {
         let (half, round) = (radius * 0.92, radius * 0.32);
@@ -133,7 +133,7 @@ fn body(view: &PeerView, radius: f64) -> Html {
     }
 }
 
-/// The number of the peer, and of its term.
+/// Draws the peer's number and its term.
 fn numbers(view: &PeerView, radius: f64, still: bool, lang: Lang) -> Html {
     let tight = radius < 25.0;
     let (size, up, down) = match (tight, radius < 36.0) {
@@ -170,13 +170,14 @@ fn crown(layout: &Layout) -> Html {
     }
 }
 
-/// The messages of a lower peer leave it upwards and would hide its votes, so these stand under it.
+/// Returns true if the peer's votes are drawn below it. A peer in the lower half of the ring sends
+/// its messages upwards, and they would hide votes drawn above it.
 pub(super) fn has_votes_below(layout: &Layout, id: u64) -> bool {
     layout.angle(id).sin() > 0.2
 }
 
-/// A dot for each voter: filled is yes, crossed is no. What is still on its way is not known to the
-/// candidate and not shown.
+/// Draws a dot for each voter: filled means yes, crossed means no. An answer in flight is not
+/// shown, because the candidate does not know it yet.
 fn votes(view: &PeerView, layout: &Layout) -> Html {
     let small = layout.small;
     #[expect(clippy::cast_precision_loss, reason = "at most nine peers")]
@@ -184,7 +185,7 @@ fn votes(view: &PeerView, layout: &Layout) -> Html {
     let step = (130.0 / count).min(21.0).to_radians();
     let away = layout.radius + if small { 13.0 } else { 19.0 };
     let side = if has_votes_below(layout, view.id) { 1.0 } else { -1.0 };
-    // Outwards, for those that do not stand in the middle.
+    // For a peer on the left or right side, tilt the row of dots outwards.
     let aside = layout.angle(view.id).cos();
     let lean = if aside.abs() > 0.3 { 0.26 * aside.signum() } else { 0.0 };
     let dot = |(place, (_, answer)): (usize, &(u64, Option<bool>))| {
@@ -206,7 +207,7 @@ fn votes(view: &PeerView, layout: &Layout) -> Html {
     html! { <>{ for view.votes.iter().enumerate().map(dot) }</> }
 }
 
-/// The sign of what is the matter.
+/// Draws the icon of a peer's fault.
 fn badge(trouble: Trouble, radius: f64, small: bool) -> Html {
     let icon = match trouble {
         Trouble::Paused => Icon::Hold,
@@ -231,7 +232,7 @@ pub(super) struct ClientProps {
     pub(super) on: Callback<UiAction>,
 }
 
-/// The client: a square, because it is no peer.
+/// Draws the client as a square, to distinguish it from the peers.
 #[component]
 pub(super) fn Client(props: &ClientProps) -> Html {
     let ClientProps { layout, selected, lang, on } = props;

@@ -1,4 +1,5 @@
-//! Pointers on the picture of the cluster: drags that cut links, and what opens a menu.
+//! Pointer input on the cluster picture: dragging cuts links, and a right click or long press opens
+//! a menu.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -15,11 +16,11 @@ use crate::ui::{PanelProps, Selection, UiAction};
 use crate::widgets::canvas::Room;
 use crate::widgets::context_menu::{Menu, OpenMenu};
 
-/// A pointer that moved less has not been dragged, in pixels.
+/// A pointer must move further than this to start a drag, in pixels.
 const SLACK: i32 = 12;
-/// Half of what a finger covers, in pixels.
+/// The radius of a fingertip, in pixels.
 const FINGER: f64 = 22.0;
-/// A finger that rests so long asks for the menu, in milliseconds.
+/// The duration of a long press, which opens the menu, in milliseconds.
 const LONG_MS: i32 = 500;
 
 /// The picture's pointer handlers and its overlays.
@@ -48,10 +49,10 @@ struct Press {
     dragged: bool,
 }
 
-/// The line that is dragged, from where it began to where it is.
+/// The dragged line: its start, and the current position of the pointer.
 type CutLine = (Point, Point);
 
-/// Drags and menus.
+/// Returns the handlers for drags, clicks and context menus.
 #[hook]
 pub(super) fn use_pointer(
     panel: &PanelProps,
@@ -108,22 +109,22 @@ pub(super) fn use_pointer(
 #[derive(Clone)]
 struct PointerState {
     frame: NodeRef,
-    /// Pixels of a unit of the picture.
+    /// Pixels per unit of the picture.
     unit: f64,
     layout: Layout,
     places: MessagePlaces,
     line: UseStateHandle<Option<CutLine>>,
     press: Rc<RefCell<Option<Press>>>,
-    /// Counts what a finger does, so that a rest that was interrupted comes to nothing.
+    /// Counts pointer events. A pending long press is cancelled if this counter changes.
     rest: Rc<Cell<u32>>,
-    /// The finger has opened a menu and is still down.
+    /// A long press has opened a menu, and the finger is still down.
     long_press_fired: Rc<Cell<bool>>,
     show: Callback<OpenMenu>,
 }
 
 impl PointerState {
-    /// Returns the object under the pointer. Messages come before links, but a link can be reached
-    /// between them.
+    /// Returns the object under the pointer. A message has priority over a link. On a link,
+    /// messages have a smaller hit area, so that the link can still be clicked.
     fn target_of(&self, event: &MouseEvent) -> Option<Selection> {
         let drawn = element(event).as_ref().and_then(target_of);
         let at = self.place((event.client_x(), event.client_y()))?;
@@ -139,7 +140,7 @@ impl PointerState {
         }
     }
 
-    /// A place in the window as one in the picture.
+    /// Converts window coordinates to picture coordinates.
     fn place(&self, (x, y): (i32, i32)) -> Option<Point> {
         let frame = self.frame.cast::<Element>()?.get_bounding_client_rect();
         let unit = self.unit.max(0.1);
@@ -151,7 +152,6 @@ impl PointerState {
         Some((self.place(from)?, self.place(to)?))
     }
 
-    /// The finger does something: it does not rest any more.
     fn cancel_long_press(&self) {
         self.rest.set(self.rest.get().wrapping_add(1));
     }
@@ -186,7 +186,7 @@ impl PointerState {
             let at = (event.client_x(), event.client_y());
             let far = (at.0 - pressed.began.0).abs().max((at.1 - pressed.began.1).abs()) > SLACK;
             if event.buttons() == 0 {
-                // The button was let go elsewhere.
+                // The button was released outside the picture.
                 *press = None;
                 pointer.line.set(None);
             } else if far || pressed.dragged {
@@ -229,7 +229,8 @@ impl PointerState {
         })
     }
 
-    /// A menu that opened under the finger is not to be clicked when the finger is lifted.
+    /// Suppresses the click at the end of a long press. It would hit the menu that has opened under
+    /// the finger.
     fn lifted(&self) -> Callback<TouchEvent> {
         let fired = Rc::clone(&self.long_press_fired);
         Callback::from(move |event: TouchEvent| {
@@ -239,7 +240,7 @@ impl PointerState {
         })
     }
 
-    /// Links and messages are selected. Peers and the client have handlers of their own.
+    /// Selects the clicked link or message. Peers and the client have their own handlers.
     fn click(&self, panel: &PanelProps) -> Callback<MouseEvent> {
         let (pointer, on) = (self.clone(), panel.on.clone());
         Callback::from(move |event: MouseEvent| {
@@ -261,7 +262,7 @@ impl PointerState {
                 event.prevent_default();
                 let mut at = (event.client_x(), event.client_y());
                 if target.peer().is_some() {
-                    // The peer stays in sight beside its menu.
+                    // Open the menu beside the peer, so that the peer stays visible.
                     at.0 = corners(&event).map_or(at.0, |(_, right)| right.0 + 8);
                 }
                 pointer.show.emit(OpenMenu { target, at });
@@ -288,7 +289,7 @@ fn element(event: &web_sys::Event) -> Option<Element> {
     event.target()?.dyn_into().ok()
 }
 
-/// The lower left and the lower right corner of the element that the event happened to.
+/// Returns the lower left and the lower right corner of the event's target element.
 fn corners(event: &web_sys::Event) -> Option<((i32, i32), (i32, i32))> {
     let place = element(event)?.get_bounding_client_rect();
     #[expect(clippy::cast_possible_truncation, reason = "a place in a window")]
@@ -311,7 +312,7 @@ fn target_of(element: &Element) -> Option<Selection> {
     }
 }
 
-/// Opens a menu unless something happens before.
+/// Emits `open` after `LONG_MS`, unless the counter `rest` has changed by then.
 fn later(rest: &Rc<Cell<u32>>, open: Callback<()>) {
     let (now, rest) = (rest.get(), Rc::clone(rest));
     let done = Closure::once_into_js(move || {

@@ -1,4 +1,5 @@
-//! Messages that were painted once, to be copied in every frame: most look alike.
+//! A cache of painted messages. Most messages look alike, so each look is painted once and then
+//! copied in every frame.
 
 use std::collections::{HashMap, VecDeque};
 use std::rc::Rc;
@@ -9,13 +10,13 @@ use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, window};
 use super::message_icon::{DOT_REACH, Look, REACH};
 use crate::widgets::canvas::Palette;
 
-/// So many cards are kept at least.
+/// The minimum capacity of the card cache.
 const KEPT: usize = 64;
 
 /// A canvas with one message.
 pub(super) struct Sprite {
     pub(super) canvas: HtmlCanvasElement,
-    /// Half of its size, in whole real pixels.
+    /// Half of the canvas size, in whole device pixels.
     pub(super) middle: (f64, f64),
     context: CanvasRenderingContext2d,
 }
@@ -24,17 +25,18 @@ pub(super) struct Sprite {
 #[derive(Default)]
 pub(super) struct Sprites {
     colours: Rc<Palette>,
-    /// Real pixels a unit of the picture.
+    /// Device pixels per unit of the picture.
     scale: f64,
-    /// There are few kinds of dots, so all are kept. Their canvases are small, because a copy takes time
-    /// for empty pixels, too.
+    /// There are few kinds of dots, so all are kept. Their canvases are small, because copying
+    /// empty pixels takes time, too.
     dots: Vec<(Look, Sprite)>,
     /// All other messages.
     cards: HashMap<Rc<Look>, Sprite>,
-    /// The oldest card first. A browser takes long to make a canvas, so a new card takes the oldest one.
+    /// The keys of `cards`, oldest first. Creating a canvas is slow, so a full cache reuses the
+    /// canvas of its oldest card.
     order: VecDeque<Rc<Look>>,
-    /// The capacity of the card cache. It exceeds the number of cards in flight, or each would be
-    /// repainted in every frame.
+    /// The capacity of the card cache. It must exceed the number of cards in flight. Otherwise each
+    /// card would be repainted in every frame.
     room: usize,
 }
 

@@ -11,7 +11,8 @@ use super::geometry::{Point, tenths};
 use super::sprites::Sprites;
 use crate::widgets::canvas::{Room, surface, use_colours};
 
-/// A pointer this near to the middle of a message points to it, in units of the picture.
+/// The pointer is on a message if it is within this distance of the message's centre, in units of
+/// the picture.
 pub(super) const NEAR: f64 = 16.0;
 
 /// The positions of the messages that were painted last.
@@ -19,7 +20,7 @@ pub(super) const NEAR: f64 = 16.0;
 pub(super) struct MessagePlaces(Rc<RefCell<Vec<(u64, Point)>>>);
 
 impl MessagePlaces {
-    /// The message that is nearest to this place, if its middle is not further away than `reach`.
+    /// Returns the id of the message nearest to `at`, if the message's centre is within `reach`.
     pub(super) fn at(&self, at: Point, reach: f64) -> Option<u64> {
         let places = self.0.borrow();
         let distance = |(_, place): &(u64, Point)| place.distance(at);
@@ -28,7 +29,7 @@ impl MessagePlaces {
     }
 }
 
-/// The canvas with all that moves, and what listens where the pointer is.
+/// The canvas with the animated objects, the tooltip, and the tooltip's pointer handlers.
 pub(super) struct AnimationLayer {
     pub(super) canvas: Html,
     pub(super) tooltip: Html,
@@ -36,7 +37,7 @@ pub(super) struct AnimationLayer {
     pub(super) out: Callback<PointerEvent>,
 }
 
-/// Paints `moving`, and says what a message says while a pointer is on it.
+/// Paints `moving` and shows a tooltip for the message under the pointer.
 #[hook]
 pub(super) fn use_animation_layer(
     moving: Moving,
@@ -60,7 +61,7 @@ pub(super) fn use_animation_layer(
             }
             let of_peers = moving.messages.iter().filter(|message| message.id > 0);
             *places.0.borrow_mut() = of_peers.map(|message| (message.id, message.at)).collect();
-            // Messages come and go under a pointer that rests.
+            // Update the tooltip, because messages also move while the pointer does not.
             renew();
         });
     }
@@ -127,11 +128,11 @@ impl Tooltip {
     }
 }
 
-/// Puts something on that side of a place where there is more room.
+/// Positions `element` beside the coordinate `at`, on the side that has more room.
 fn beside(element: &HtmlElement, (near, far): (&str, &str), at: f64, length: f64) {
     let (side, other, distance) =
         if at * 2.0 < length { (near, far, at) } else { (far, near, length - at) };
-    // Set by the program, because the page's policy allows no style in HTML.
+    // Use the DOM API, because the Content Security Policy forbids `style` attributes.
     let style = element.style();
     let _ = style.set_property(side, &format!("{}px", tenths(distance + 12.0)));
     let _ = style.remove_property(other);

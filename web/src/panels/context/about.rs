@@ -1,4 +1,4 @@
-//! The selected thing: its facts at the left, what can be done to it at the right.
+//! The selected object: its facts on the left, its actions on the right.
 
 use raft_core::StateRole;
 use yew::prelude::*;
@@ -29,7 +29,7 @@ pub(super) fn About(props: &AboutProps) -> Html {
         let read = |world: &_| available_actions::of_selection(world, selected, lang);
         panel.session.read(|simulation| read(simulation.world()))
     });
-    // The group whose actions take the place of the others.
+    // The open action group. Its actions are shown instead of the top-level actions.
     let group = use_state_eq(|| None::<ActionGroup>);
     {
         let group = group.clone();
@@ -84,7 +84,7 @@ fn has_long_verbs(selected: &Selection) -> bool {
     matches!(selected, Selection::Link(..) | Selection::Client)
 }
 
-/// The same picture as on the stage.
+/// Draws the selected object as it looks on the stage.
 fn picture(view: &AboutView, selected: &Selection, panel: &PanelProps) -> Html {
     let number =
         |id: &u64| Some(panel.session.read(|simulation| simulation.world().peer_number(*id)));
@@ -139,7 +139,7 @@ fn stop(stop: &Stop) -> Html {
     }
 }
 
-/// The way to the core's own names.
+/// Renders the link to the tool that shows all fields under their names in the core.
 fn every_field(selected: &Selection, panel: &PanelProps) -> Html {
     if has_long_verbs(selected) || panel.session.read(Simulation::is_recording) {
         return Html::default();
@@ -151,7 +151,7 @@ fn every_field(selected: &Selection, panel: &PanelProps) -> Html {
     }
 }
 
-/// An entry cannot be changed, but its way can be seen.
+/// Renders the only action of an entry: a button that shows its messages in the diagram.
 fn of_entry(selected: &Selection, panel: &PanelProps) -> Html {
     let Selection::Entry { .. } = selected else { return Html::default() };
     html! {

@@ -20,15 +20,15 @@ pub(super) struct AboutView {
     pub(super) facts: Vec<(&'static str, String)>,
     /// The life of an entry.
     pub(super) stops: Vec<Stop>,
-    /// The term that gives it its colour.
+    /// The term that determines the object's colour.
     pub(super) term: u64,
     /// The text on the card.
     pub(super) card: String,
-    /// It is an entry that some peer knows to be committed.
+    /// True if the object is an entry and some peer knows that it is committed.
     pub(super) is_committed: bool,
 }
 
-/// A stop in the life of an entry.
+/// One stage in the life of an entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Stop {
     pub(super) name: String,
@@ -38,7 +38,8 @@ pub(super) struct Stop {
 }
 
 impl AboutView {
-    /// None for what has its fields only.
+    /// Returns None if the selection has no description. Keys, events and requests have only
+    /// fields.
     pub(super) fn of(timeline: &Timeline, selected: &Selection, lang: Lang) -> Option<Self> {
         let world = timeline.world();
         if let Some(recording) = world.recording() {
@@ -140,7 +141,8 @@ fn message(world: &World, id: u64, lang: Lang) -> AboutView {
     }
 }
 
-/// At most four facts. The title of an append names its receiver.
+/// Returns at most four facts. An append has no fact for its receiver, because the title names the
+/// receiver.
 fn message_facts(flight: &MessageInFlight, lang: Lang) -> Vec<(&'static str, String)> {
     let from = lang.peer(flight.from);
     let mut facts = vec![(lang.fact_from(), from.clone()), (lang.fact_to(), lang.peer(flight.to))];
@@ -169,7 +171,7 @@ fn message_facts(flight: &MessageInFlight, lang: Lang) -> Vec<(&'static str, Str
     facts
 }
 
-/// Why the sender of this message refuses its vote. None for any other message.
+/// Returns the reason why the sender of this message refused its vote. None for any other message.
 fn refused_vote(world: &World, flight: &MessageInFlight, lang: Lang) -> Option<String> {
     let message = flight.message.message.as_ref()?;
     let is_refusal = message.msg_type() == MessageType::MsgRequestVoteResponse && message.reject;
@@ -239,7 +241,7 @@ fn client(world: &World, lang: Lang) -> AboutView {
     AboutView { title: title.into(), line, facts, ..AboutView::default() }
 }
 
-/// Half of the answers came within this time.
+/// Returns the median latency of the completed requests.
 fn usual_wait_ms(world: &World) -> Option<u64> {
     let done = world.requests().filter(|r| matches!(r.outcome, Some(Outcome::Done(_))));
     let mut waits: Vec<u64> = done.filter_map(|r| Some(r.ended_us? - r.invoked_us)).collect();
@@ -311,7 +313,7 @@ fn entry(timeline: &Timeline, index: u64, term: u64, lang: Lang) -> AboutView {
     }
 }
 
-/// The entry in the log of a peer that runs.
+/// Returns the entry at `index` in the log of a running peer.
 fn entry_of(node: &Node, index: u64) -> Option<Entry> {
     let log = node.peer()?.raft().log();
     if index > log.last_index() {

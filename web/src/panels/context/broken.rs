@@ -16,9 +16,9 @@ use crate::widgets::term_class;
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Fact {
     sentence: String,
-    /// The peers that it names, and whether each leads.
+    /// The peers that the fact names, each with true if it is a leader.
     peers: Vec<(u64, bool)>,
-    /// The first one votes for the second one.
+    /// True if the first peer in `peers` votes for the second.
     is_vote: bool,
     /// The peer that broke the rule.
     culprit: u64,
@@ -105,7 +105,7 @@ fn figure(fact: &Fact) -> Html {
         let wrong = id == fact.culprit || fact.culprit == 0;
         small_peer((130 + (2 * at - count + 1) * 38, 46), 18, look, (Some(id), fact.term, wrong))
     };
-    // No wider than its peers, so that a phone draws them large.
+    // Make the picture only as wide as its peers, so that they are large on a phone.
     let half = 38 * count.max(1);
     html! {
         <figure>

@@ -1,4 +1,5 @@
-//! The context: what is selected with its facts and its actions; else what is worth trying.
+//! The context panel: the facts and actions of the selected object. Without a selection it shows a
+//! verdict, a broken rule or suggestions.
 
 mod about;
 mod about_model;

@@ -1,4 +1,4 @@
-//! The story so far: the latest things that mattered. A click leads to the moment of each.
+//! The story so far: the latest important events. A click on an event goes to its time.
 
 use yew::prelude::*;
 
@@ -6,7 +6,7 @@ use crate::model::story::{Story, StoryLine};
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction};
 
-/// Lines of the story that there is room for.
+/// The number of story lines that fit in the panel.
 const LINES: usize = 6;
 
 #[component]

@@ -64,7 +64,8 @@ fn card(
             let action = match &suggestion {
                 Suggestion::Lesson(id) => Lesson::by_id(id)
                     .map(|lesson| UiAction::Act(SessionAction::StartLesson(lesson))),
-                // With the numbers of this moment, not of the last drawing.
+                // Build the commands from the current world, which may have changed since the
+                // render.
                 other => {
                     let commands = session.read(|simulation| other.commands(simulation.world()));
                     Some(UiAction::commands(&commands))
@@ -84,7 +85,7 @@ fn card(
     }
 }
 
-/// A small cluster with what would be done to it.
+/// Draws a small picture of the suggested action.
 fn picture(suggestion: &Suggestion, term: u64, write: &str) -> Html {
     let drawing = match suggestion {
         Suggestion::CrashLeader(_) | Suggestion::CrashAnother(_) => html! {
@@ -127,7 +128,8 @@ fn picture(suggestion: &Suggestion, term: u64, write: &str) -> Html {
     html! { <svg viewBox="0 0 160 80" aria-hidden="true">{ drawing }</svg> }
 }
 
-/// Five peers on a ring. The second one has the special look, and is moved away with the first.
+/// Draws five peers on a ring. The second peer has the look `second`. The first two peers are moved
+/// away from the others by `apart`.
 fn cluster(term: u64, second: SmallPeer, apart: i32) -> Html {
     let places = five((80, 43), 27.0);
     let ring: Vec<String> = places.iter().map(|(x, y)| format!("{x} {y}")).collect();

@@ -1,4 +1,5 @@
-//! The verdict on a recording: a broken rule with its two facts and where to look, or else the story.
+//! The verdict on a recording. It shows a broken rule with its two facts and a debugging hint. If
+//! no rule is broken, it shows the story.
 
 use std::sync::Arc;
 
@@ -28,7 +29,7 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
         let world = simulation.world();
         (world.recording().cloned(), finding_here(world).map(Finding::moment))
     });
-    // A finding stays while the user steps through what led to it.
+    // Keep showing a finding while the user steps through the events that led to it.
     let shown = use_mut_ref(|| (0, 0));
     let Some(recording) = recording else { return Html::default() };
     let (opened, findings) = (panel.session.open_count(), recording.findings());
@@ -102,7 +103,7 @@ fn ways(all: &[Finding], finding: &Finding, is_here: bool, panel: &PanelProps) -
     }
 }
 
-/// One fact, with its peer as it was then. A click leads to its moment.
+/// Renders one fact, with the state of its peer at that time. A click goes to that time.
 fn figure(
     recording: &Recording,
     finding: &Finding,
@@ -176,7 +177,7 @@ fn test_result(recording: &Recording, panel: &PanelProps) -> Html {
     }
 }
 
-/// All findings as Markdown, for a question to a teacher or an issue.
+/// Formats all findings as Markdown, for an issue or a question to a teacher.
 fn report(recording: &Recording, lang: Lang) -> String {
     let (header, style) = (recording.header(), lang.into());
     let mut text = format!("{} {}\n", header.made_by, header.test);

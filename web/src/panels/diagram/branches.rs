@@ -10,14 +10,14 @@ use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction, use_view};
 use crate::widgets::icon::{Icon, icon};
 
-/// A button that says which branch is shown, and opens the tree of them. There is none while there is only
-/// one branch.
+/// A button that names the shown branch and opens the tree of all branches. The button is hidden
+/// while there is only one branch.
 #[component]
 pub(super) fn Branches(props: &PanelProps) -> Html {
     let view =
         use_view(|| props.session.read(|simulation| BranchesView::of(simulation.timeline())));
     let lang = props.lang;
-    // The tree is drawn when somebody looks at it.
+    // The tree is rendered only while the menu is open.
     let open = use_state_eq(|| false);
     if view.lines.len() < 2 {
         return Html::default();
@@ -92,8 +92,8 @@ struct NameProps {
     on: Callback<UiAction>,
 }
 
-/// The name of a branch, to change. It is drawn again only when the name is another one: each drawing
-/// would write the old name over what is typed.
+/// The input field for a branch's name. It is a separate component, so that it renders only when
+/// the name changes. Each render would overwrite the user's typing with the old name.
 #[component]
 fn NameField(props: &NameProps) -> Html {
     let NameProps { id, name, lang, on } = props;
@@ -115,7 +115,8 @@ fn NameField(props: &NameProps) -> Html {
     }
 }
 
-/// From the fork to the head, on one axis of time for all branches; a branch comes down from above.
+/// Returns the SVG path of a branch from its fork to its head. All branches share one time axis. A
+/// child branch starts with a vertical line from above.
 fn line_path(line: &BranchLine, view: &BranchesView) -> String {
     let length = (view.to_us - view.from_us).max(1);
     let x = |at_us: u64| at_us.saturating_sub(view.from_us) * 100 / length;

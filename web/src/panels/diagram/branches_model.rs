@@ -8,13 +8,13 @@ pub(super) struct BranchLine {
     /// None if the user gave no name.
     pub name: Option<String>,
     pub parent: Option<u64>,
-    /// Number of branches between this one and the first.
+    /// The number of ancestors of this branch. 0 for the first branch.
     pub depth: usize,
     pub from_us: u64,
     pub to_us: u64,
     /// This branch is shown.
     pub current: bool,
-    /// The shown branch is this one, or began on it. So it cannot be removed.
+    /// This branch is the shown branch or one of its ancestors, so it cannot be removed.
     pub is_needed: bool,
 }
 
@@ -41,7 +41,7 @@ impl BranchesView {
     }
 }
 
-/// Adds a branch and those that began on it. Returns true if the shown branch is among them.
+/// Adds a branch and its descendants to `lines`. Returns true if the shown branch is among them.
 fn add(timeline: &Timeline, branch: &Branch, depth: usize, lines: &mut Vec<BranchLine>) -> bool {
     let (place, current) = (lines.len(), timeline.branch().id() == branch.id());
     lines.push(BranchLine {

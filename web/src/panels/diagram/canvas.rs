@@ -1,4 +1,4 @@
-//! Messages that are not part of the chosen way, on a canvas: there may be thousands.
+//! Paints the messages that are not highlighted. They use a canvas, because there may be thousands.
 
 use yew::prelude::*;
 
@@ -6,7 +6,7 @@ use super::model::{Arrow, CROWD, DiagramView};
 use super::place::{Place, TOP, arrow_points, axis};
 use crate::widgets::canvas::{Palette, Room, Surface, surface};
 
-/// The opacity of other messages: with a chosen way, and without one.
+/// The opacity of these messages: first while other messages are highlighted, then while none are.
 const PALE: (f64, f64) = (0.42, 0.8);
 
 pub(super) fn draw(canvas: &NodeRef, room: Room, view: &DiagramView, colours: &Palette) {
@@ -14,11 +14,11 @@ pub(super) fn draw(canvas: &NodeRef, room: Room, view: &DiagramView, colours: &P
     let context = &surface.context;
     let place = Place::new(view, room.units());
     context.save();
-    // The names of the lanes have a place of their own.
+    // Clip the drawing, so that it does not cover the names of the lanes.
     context.begin_path();
     context.rect(place.left * room.unit, 0.0, surface.width, surface.height);
     context.clip();
-    // The page may be drawn larger. Then so is the diagram.
+    // Scale the diagram with the rest of the page.
     let _ = context.scale(room.unit, room.unit);
     draw_ground(&surface, colours, &place, view, room.units().1);
     draw_arrows(&surface, colours, &place, view);
@@ -45,10 +45,10 @@ fn draw_ground(
     }
 }
 
-/// Arrows of one colour are drawn in one go: to change the colour is the slow part.
+/// Draws all arrows of one colour as one path, because changing the colour is slow.
 fn draw_arrows(surface: &Surface, colours: &Palette, place: &Place, view: &DiagramView) {
     let context = &surface.context;
-    // In a crowd nobody sees the heads, and to paint them takes longer than the rest.
+    // Among many arrows the heads are not visible, and they are the slowest part to paint.
     let heads = view.arrows.len() <= CROWD;
     let pale = if view.way.is_some() { PALE.0 } else { PALE.1 };
     context.set_line_width(1.4);

@@ -28,13 +28,13 @@ use crate::widgets::canvas::{Room, use_colours, use_room};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::segments::Segments;
 
-/// The diagram tells of a request for at least so long: one has to be able to read it.
+/// The minimum time for which a request stays highlighted, so that the user can read its title.
 const STANDS_MS: f64 = 2_500.0;
 
 #[component]
 pub(crate) fn Diagram(panel: &PanelProps) -> Html {
     let lang = panel.lang;
-    // In a Raft with a mistake, any heartbeat may matter.
+    // A recorded Raft may have bugs, so any heartbeat may matter. Show all messages by default.
     let all = use_state_eq(|| panel.session.read(Simulation::is_recording));
     let (plot, canvas) = (use_node_ref(), use_node_ref());
     let (room, colours) = (use_room(&plot), use_colours());
@@ -106,8 +106,8 @@ pub(crate) fn Diagram(panel: &PanelProps) -> Html {
     }
 }
 
-/// Returns the way that the diagram highlights. Without a selection that is the last answered
-/// request; while time runs it stays for a moment.
+/// Returns the way that the diagram highlights. Without a selection, this is the way of the last
+/// answered request. While time runs, a request stays highlighted for at least `STANDS_MS`.
 fn chosen_way(
     simulation: &Simulation,
     selected: Option<&Selection>,
@@ -142,7 +142,8 @@ fn has_way(selected: &Selection) -> bool {
     matches!(selected, Entry { .. } | Event(_) | Flight(_) | Request(_))
 }
 
-/// Shows what was just selected, and follows the present again when it leaves the window.
+/// Moves the time window to a newly selected object. When the current time runs out of the window,
+/// the window follows the current time again.
 #[hook]
 fn use_steady_window(panel: &PanelProps, view: &PtrEq<DiagramView>) {
     let way = view.way.as_ref();
@@ -242,7 +243,7 @@ fn use_pointer(panel: &PanelProps, room: Room, view: &PtrEq<DiagramView>) -> Poi
         let (on, view) = (panel.on.clone(), view.clone());
         Callback::from(move |event: PointerEvent| {
             if let Some((_, _, false)) = drag.borrow_mut().take() {
-                // The window stays, though the present goes elsewhere.
+                // Pin the window, so that it does not move when the click changes the current time.
                 on.emit(UiAction::ShowTime(shown));
                 let at = [event.offset_x(), event.offset_y()].map(|at| f64::from(at) / room.unit);
                 click(at, &place, &view, &on);
@@ -263,7 +264,8 @@ fn use_pointer(panel: &PanelProps, room: Room, view: &PtrEq<DiagramView>) -> Poi
     Pointer { down, moved, up, wheel }
 }
 
-/// Selects the request or the message there. Beside all of them it goes to that time.
+/// Selects the request at this position. If there is none, selects the message there, if any, and
+/// goes to the time at this position.
 fn click([x, y]: [f64; 2], place: &Place, view: &DiagramView, on: &Callback<UiAction>) {
     let is_there = |request: &&model::Interval| {
         let (from, to) = (place.x(request.from_us), request.to_us.map(|to_us| place.x(to_us)));

@@ -17,7 +17,7 @@ pub(super) struct Arrow {
     /// The row of the receiver.
     pub to: usize,
     pub sent_us: u64,
-    /// The time of arrival or loss. The present for a message in flight.
+    /// The time of arrival or loss. For a message in flight, the end of the history.
     pub ended_us: u64,
     pub flying: bool,
     pub lost: bool,
@@ -26,7 +26,7 @@ pub(super) struct Arrow {
     pub term: u64,
     /// A heartbeat or its answer.
     pub beat: bool,
-    /// The message is part of the chosen way.
+    /// The message is part of the highlighted [`Way`].
     pub strong: bool,
 }
 
@@ -34,9 +34,10 @@ pub(super) struct Arrow {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Interval {
     pub id: u64,
-    /// The text of the request. Empty if that is not remembered, or if there are too many to read.
+    /// The text of the request. Empty if the world has dropped the request, or if there are too
+    /// many requests to read.
     pub text: String,
-    /// Requests at the same time have different rows.
+    /// Overlapping requests get different rows.
     pub row: usize,
     pub from_us: u64,
     /// None while the request is pending.
@@ -44,7 +45,7 @@ pub(super) struct Interval {
     pub end: MarkKind,
 }
 
-/// The content of a window of time.
+/// The content of the diagram for one time window.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct DiagramView {
     pub from_us: u64,
@@ -52,18 +53,18 @@ pub(super) struct DiagramView {
     pub now_us: u64,
     /// The peers, one per row.
     pub lanes: Vec<u64>,
-    /// The numbers that are shown for them.
+    /// The peer numbers that are shown, one per row.
     pub numbers: Vec<u64>,
     /// A recording has no clients.
     pub has_clients: bool,
-    /// Times count the steps of a recording without a clock.
+    /// True for a recording without a clock. Its times count steps.
     pub in_steps: bool,
     /// The times during which a link was cut.
     pub cuts: Vec<(u64, u64)>,
     /// In the order of drawing.
     pub spans: Vec<TimeSpan>,
     pub arrows: Vec<Arrow>,
-    /// Other events, with their row. Without one, the event belongs to the whole cluster.
+    /// Other events, each with its row. An event without a row belongs to the whole cluster.
     pub marks: Vec<(Option<usize>, Mark)>,
     pub requests: Vec<Interval>,
     /// Number of messages that are not drawn.
@@ -72,14 +73,14 @@ pub(super) struct DiagramView {
     pub way: Option<Way>,
 }
 
-/// Limit of the messages that are drawn. More would only hide each other.
+/// The maximum number of messages that are drawn. More would only hide each other.
 const ARROWS_MAX: usize = 4_000;
-/// Above this number of messages, arrows have no heads, because nobody could see them.
+/// Above this number of messages, arrows have no heads, because the heads would not be visible.
 pub(super) const CROWD: usize = 400;
 pub(super) const REQUEST_ROWS: usize = 3;
 /// Above this number of requests, their texts are left out.
 const WRITTEN_MAX: usize = 24;
-/// Limit of the flight time. Messages that were sent earlier are not searched.
+/// The search for messages starts this long before the window. Older messages are not drawn.
 const LONG_US: u64 = 2_000_000;
 
 impl DiagramView {
@@ -137,8 +138,9 @@ impl DiagramView {
         }
     }
 
-    /// The message next to a point. `lane` is the row with a fraction, and `us_per_lane` the time
-    /// that is as wide as a row is high. None if no message is closer than a fifth of a row.
+    /// Returns the id of the message nearest to a point, or None if no message is within a fifth of
+    /// a row. `lane` is a fractional row number. `us_per_lane` is the duration whose width equals
+    /// the height of a row.
     pub(super) fn nearest(&self, at_us: u64, lane: f64, us_per_lane: f64) -> Option<u64> {
         let distances = self.arrows.iter().map(|arrow| {
             (distance(arrow, to_f64(at_us) / us_per_lane, lane, us_per_lane), arrow.id)
@@ -203,7 +205,8 @@ fn cuts(tape: &Tape, from_us: u64, to_us: u64) -> Vec<(u64, u64)> {
     cuts
 }
 
-/// The requests that were pending during the window, with their words if these can be read.
+/// Returns the requests that were pending during the window. They get texts only if there are few
+/// enough to read.
 fn requests(timeline: &Timeline, from_us: u64, to_us: u64) -> Vec<Interval> {
     let patience_us = timeline.world().scenario().settings.client_deadline_us;
     let mut requests = intervals(timeline.tape(), (from_us, to_us), patience_us);
@@ -216,7 +219,8 @@ fn requests(timeline: &Timeline, from_us: u64, to_us: u64) -> Vec<Interval> {
     requests
 }
 
-/// The requests that were pending during the window. Each has ended after `patience_us`.
+/// Returns the requests that were pending during the window. No request lasts longer than
+/// `patience_us`.
 fn intervals(tape: &Tape, (from_us, to_us): (u64, u64), patience_us: u64) -> Vec<Interval> {
     let mut requests: Vec<Interval> = Vec::new();
     let mut busy_until = [0u64; REQUEST_ROWS];

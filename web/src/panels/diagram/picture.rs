@@ -1,4 +1,5 @@
-//! The lanes, the chosen way, and all words of the diagram. They are few, so they are drawn as SVG.
+//! The lanes, the highlighted way, and all labels of the diagram. These are few elements, so they
+//! are drawn as SVG.
 
 use raft_sim::recording::STEP_US;
 use raft_sim::timeline::{Mark, MarkKind};
@@ -13,9 +14,9 @@ use crate::widgets::icon::Icon;
 use crate::widgets::term_class;
 
 const CROWN: &str = "M-13 8-15-6l8 5.5L0-10l7 9.5L15-6 13 8Z";
-/// More marks than that would only hide each other.
+/// The maximum number of marks that are drawn. More would only hide each other.
 const MARKS_MAX: usize = 200;
-/// Room that a letter takes, at most.
+/// The maximum width of an ASCII letter.
 const LETTER: f64 = 7.4;
 
 /// A length with one decimal.
@@ -98,7 +99,8 @@ fn seconds(at_us: u64, decimals: usize) -> String {
     format!("{}{point}{}", at_us / 1_000_000, &rest[..decimals])
 }
 
-/// A leader's lane is thick, a candidate's dashed; who is away is hatched.
+/// Draws a span of a lane: thick for a leader, dashed for a candidate, hatched for a peer that is
+/// down.
 fn lane(span: &TimeSpan, place: &Place) -> Html {
     let (class, term, thick): (_, _, f64) = match span.kind {
         TimeSpanKind::Leads(term) => ("leads", term, 20.0),
@@ -137,12 +139,12 @@ fn words(span: &TimeSpan, place: &Place, lang: Lang) -> Option<Html> {
     fits.then(|| html! { <text {class} x={f(x)} {y}>{ text }</text> })
 }
 
-/// About the width of a text.
+/// Estimates the width of a text.
 fn wide(text: &str) -> f64 {
     text.chars().map(|sign| if sign.is_ascii() { LETTER } else { 13.0 }).sum()
 }
 
-/// A message of the chosen way.
+/// Draws a message of the highlighted way.
 fn way(arrow: &Arrow, place: &Place) -> Html {
     let from = (place.x(arrow.sent_us), place.y(arrow.from));
     let to = place.end(arrow);
@@ -170,14 +172,14 @@ fn of_client(message: ClientMessage, view: &DiagramView, place: &Place) -> Html 
     let Some(lane) = view.lanes.iter().position(|&peer| peer == message.peer) else {
         return Html::default();
     };
-    // At the edge of the pill.
+    // The arrow starts or ends at the top edge of the request's pill.
     let [client, peer] = [place.clients() - 12.0, place.y(lane)];
     let (from, to) = if message.is_answer { (peer, client) } else { (client, peer) };
     let d = line((place.x(message.from_us), from), (place.x(message.to_us), to), true);
     html! { <path class="way of-client" {d} /> }
 }
 
-/// A request, from question to answer.
+/// Draws a request as a pill from its start to its answer.
 fn pill(request: &Interval, chosen: bool, now_us: u64, place: &Place) -> Html {
     let (y, height) = place.request(request.row);
     let x = place.x(request.from_us);
@@ -188,7 +190,7 @@ fn pill(request: &Interval, chosen: bool, now_us: u64, place: &Place) -> Html {
         MarkKind::Done => "done",
         _ => "waits",
     };
-    // The words are in the middle of what is seen of it.
+    // Centre the text in the visible part of the pill.
     let (begin, end) = (x.max(place.left), (x + width).min(place.right));
     let written = height > 15.0 && end - begin > wide(&request.text) + 12.0;
     html! {
@@ -220,7 +222,7 @@ fn commit(view: &DiagramView, place: &Place) -> Html {
     }
 }
 
-/// The sign of a rare event. Those without a lane are about the whole cluster.
+/// Draws the sign of a rare event. An event without a lane concerns the whole cluster.
 fn sign(lane: Option<usize>, mark: &Mark, place: &Place, height: f64) -> Option<Html> {
     let x = place.x(mark.at_us);
     let y = lane.map(|lane| place.y(lane));

@@ -4,7 +4,7 @@ use super::model::{Arrow, DiagramView, REQUEST_ROWS};
 
 /// Room for the axis.
 pub(super) const TOP: f64 = 22.0;
-/// Height of the pill of a request, if there is one at a time.
+/// The height of a request's pill if no requests overlap.
 const PILL: f64 = 22.0;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -16,7 +16,7 @@ pub(super) struct Place {
     pub(super) right: f64,
     pub(super) lane_height: f64,
     lanes: usize,
-    /// Requests are in several rows.
+    /// True if requests overlap and so use several rows.
     rows: bool,
 }
 
@@ -40,7 +40,8 @@ impl Place {
         self.left + (to_f64(at_us) - to_f64(self.from_us)) / self.us_per_unit
     }
 
-    /// The middle of a lane. The one after the last peer belongs to the clients.
+    /// Returns the y coordinate of a lane's centre. The lane after the last peer is the clients'
+    /// lane.
     pub(super) fn y(&self, lane: usize) -> f64 {
         TOP + self.lane_height * (to_f64(lane as u64) + 0.5)
     }
@@ -66,18 +67,19 @@ impl Place {
         at
     }
 
-    /// So much time is as wide as this.
+    /// Converts a width in the diagram to a duration.
     pub(super) fn length_us(&self, width: f64) -> f64 {
         width * self.us_per_unit
     }
 
-    /// The lane at a height, with a fraction.
+    /// Converts a y coordinate to a fractional lane number.
     pub(super) fn lane_at(&self, y: f64) -> f64 {
         (y - TOP) / self.lane_height.max(1.0) - 0.5
     }
 
-    /// Returns the end of an arrow. A message in flight ends half-way. A message lost on the way
-    /// ends before the next lane, so that the peer there does not seem to have lost it.
+    /// Returns the end of an arrow. A message in flight ends half-way. A message lost in the
+    /// network ends before the next lane, so that the peer of that lane does not seem to have lost
+    /// it.
     pub(super) fn end(&self, arrow: &Arrow) -> (f64, f64) {
         let (y1, y2) = (self.y(arrow.from), self.y(arrow.to));
         let y = match (arrow.lost && !arrow.at_peer, arrow.flying) {
@@ -89,7 +91,7 @@ impl Place {
     }
 }
 
-/// The times that the axis names, and how many decimals they need.
+/// Returns the times of the axis labels, and the number of decimals that they need.
 pub(super) fn axis(view: &DiagramView, place: &Place) -> (impl Iterator<Item = u64>, usize) {
     let least_us = place.length_us(if place.left < 40.0 { 110.0 } else { 130.0 });
     let steps = (3..9).flat_map(|power| [1, 2, 5].map(|part| part * 10_u64.pow(power)));
@@ -106,7 +108,7 @@ pub(super) fn axis(view: &DiagramView, place: &Place) -> (impl Iterator<Item = u
     (times.take_while(move |&at_us| at_us <= to_us), decimals)
 }
 
-/// The time from `x1 y1` to `x2 y2` as a line with two short strokes at its end.
+/// Returns the points of an arrow: its start, its tip, and the ends of the two strokes of its head.
 pub(super) fn arrow_points((x1, y1): (f64, f64), (x2, y2): (f64, f64)) -> [(f64, f64); 4] {
     let (dx, dy) = (x2 - x1, y2 - y1);
     let length = dx.hypot(dy).max(1.0);

@@ -1,5 +1,5 @@
-//! The messages that decided something: the way of a request from question to answer, or what led to an
-//! event.
+//! Finds the messages to highlight in the diagram. Such a *way* leads from a request to its answer,
+//! or from the causes of an event to the event.
 
 use std::collections::BTreeSet;
 
@@ -16,9 +16,10 @@ const RECENT_US: u64 = 10_000_000;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Topic {
-    /// A request with its number and what it asks for, as far as that is remembered.
+    /// A request with its id and the text of its operation. The text is None if the world has
+    /// dropped the request.
     Request(u64, Option<String>),
-    /// An entry that no known request asked for.
+    /// An entry that belongs to no known request.
     Entry(u64),
     Event(u64),
     Message(u64),
@@ -37,7 +38,7 @@ pub(super) struct ClientMessage {
 pub(super) struct Way {
     pub topic: Topic,
     pub from_us: u64,
-    /// None while it is under way.
+    /// None while the request is pending or the entry is not committed.
     pub to_us: Option<u64>,
     /// Numbers of the messages between peers.
     pub flights: BTreeSet<u64>,
@@ -46,14 +47,15 @@ pub(super) struct Way {
     pub commit: Option<(u64, u64)>,
 }
 
-/// A request has ended after this time, so that its end need not be searched later.
+/// Returns the longest time that a request can last. The search for its end can stop there.
 fn patience_us(world: &World) -> u64 {
     world.scenario().settings.client_deadline_us
 }
 
 impl Way {
-    /// The way of what is selected, or else of the last request that was answered in the window. If there is
-    /// none, of the last one before.
+    /// Returns the way of the selected object. Without one, returns the way of the last request
+    /// that was answered in the window. If there is no such request, uses the last request answered
+    /// within `RECENT_US`.
     pub(super) fn of(
         timeline: &Timeline,
         selected: Option<&Selection>,
@@ -83,7 +85,7 @@ impl Way {
         }
     }
 
-    /// The events that led to this one.
+    /// Returns the way along the chain of events that caused `event`.
     fn to_event(tape: &Tape, topic: Topic, event: u64) -> Option<Self> {
         let chain = tape.chain(event);
         let rows = || chain.iter().filter_map(|number| tape.event(*number));
@@ -165,12 +167,12 @@ impl Way {
     }
 }
 
-/// The commit that first included an index, up to the present moment.
+/// Returns the first commit that included `index`. Commits after the current time are ignored.
 fn commit_of<'a>(tape: &'a Tape, world: &World, index: u64) -> Option<&'a Mark> {
     if world.recording().is_none() {
         return tape.commit_of(index).filter(|mark| mark.at_us <= world.now_us());
     }
-    // Indexes begin again with each case of a test.
+    // In a recording, the indices restart with each test case.
     let (mut found, mut highest) = (None, 0);
     for mark in tape.commits_between(0, world.now_us()) {
         found = found.filter(|_| mark.index > highest).or((mark.index >= index).then_some(mark));
@@ -179,7 +181,7 @@ fn commit_of<'a>(tape: &'a Tape, world: &World, index: u64) -> Option<&'a Mark> 
     found
 }
 
-/// `x = 4`, or the operation as it is written for the console.
+/// Formats a put as `x = 4`, and any other operation in the console's syntax.
 pub(super) fn op_text(op: &Op) -> String {
     match op {
         Op::Put { key, value } => format!("{key} = {}", abridged(value)),
@@ -187,7 +189,7 @@ pub(super) fn op_text(op: &Op) -> String {
     }
 }
 
-/// The question as it reached the peer that answered, and the answer.
+/// Returns two messages: the request to the peer that answered, and that peer's answer.
 fn client_messages(tape: &Tape, id: u64, from_us: u64, done: &Mark) -> Vec<ClientMessage> {
     let mut messages = Vec::new();
     let answered = tape.cause_of(done.event).and_then(|event| tape.event(event));
@@ -215,7 +217,8 @@ fn client_messages(tape: &Tape, id: u64, from_us: u64, done: &Mark) -> Vec<Clien
     messages
 }
 
-/// The copies of an entry that made the majority, and their acknowledgements.
+/// Returns the ids of the appends that brought an entry to a majority, and of their
+/// acknowledgements.
 fn deciding(tape: &Tape, world: &World, since_us: u64, commit: &Mark, index: u64) -> BTreeSet<u64> {
     let leader = world.node(commit.peer.into()).and_then(|node| node.peer());
     let voters = leader.map(|peer| peer.raft().tracker().conf_state().voters.len());
@@ -244,7 +247,7 @@ fn deciding(tape: &Tape, world: &World, since_us: u64, commit: &Mark, index: u64
                 && flight.concerns(index)
                 && flight.settled_in <= answer.sent_by
         };
-        // Without the entry the peer has refused: a later message had overtaken it.
+        // If no such append had arrived, the answer is a rejection: a later append overtook it.
         if let Some(copy) = flights.iter().find(copy) {
             from.push(answer.from);
             deciding.extend([copy.id, answer.id]);

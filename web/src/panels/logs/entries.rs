@@ -1,11 +1,12 @@
-//! The entries in the rows of the grid, as buttons that are kept and changed one by one.
+//! The entries in the rows of the grid. Each entry is a DOM button that is updated in place.
 //!
-//! Up to two hundred are in sight, and some change twenty times a second. To build and compare all of them
-//! as parts of the page takes longer than all else in a frame. Here an entry that stays the same costs one
-//! comparison.
+//! Up to two hundred entries are visible, and some change twenty times a second. Building and
+//! diffing them in the virtual DOM takes longer than the rest of a frame. Here an unchanged entry
+//! costs one comparison.
 //!
-//! *Blank* entries have no text, and are known by their column in place of their index. So they stay the
-//! same when the window moves, unless another one is stored or committed there.
+//! *Blank* entries have no text and are identified by their column instead of their index. So a
+//! blank entry needs no update when the window moves, unless its column then has another term or
+//! state.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -19,25 +20,25 @@ use crate::ui::Selection;
 use crate::widgets::picture::CROWN_SIGN;
 use crate::widgets::term_class;
 
-/// An entry as it is to be drawn.
+/// All data that determines how an entry is drawn.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct EntryLook {
     cell: Cell,
     row: usize,
     /// True if this entry is the first of its term, or the first visible entry.
     starts: bool,
-    /// It is the last committed one.
+    /// True if this is the peer's last committed entry.
     ends: bool,
     selected: bool,
-    /// A broken rule is about it.
+    /// A broken rule is about this entry.
     marked: bool,
-    /// Tab leads to it. Arrows lead to the others.
+    /// True for the grid's only tab stop. The arrow keys reach the other entries.
     is_entrance: bool,
     is_blank: bool,
     lang: Lang,
 }
 
-/// The place of an entry in one row. It is empty where the log has no entry.
+/// One cell of a row. The cell is empty if the log has no entry there.
 struct Place {
     element: Element,
     entry: Option<(HtmlElement, EntryLook)>,
@@ -61,10 +62,11 @@ pub(super) struct Entries {
     was_blank: bool,
 }
 
-/// Empty elements to copy. A copy takes one call to the browser; a new element takes several.
+/// Empty elements to clone. Cloning takes one call to the browser; building an element takes
+/// several.
 struct Templates {
     place: Element,
-    /// Neither selected nor reached by Tab.
+    /// A button that is not selected and is not a tab stop.
     button: Element,
     text: Element,
     term: Element,
@@ -88,10 +90,10 @@ fn copy(template: &Element) -> Result<Element, JsValue> {
 }
 
 impl Entries {
-    /// Shows the entries of `view` in the elements of the rows, and returns how many entries were drawn.
+    /// Shows the entries of `view` in the row `elements`. Returns the number of redrawn entries.
     ///
     /// # Errors
-    /// The browser refuses to make an element.
+    /// Fails if the browser cannot create an element.
     pub(super) fn show(
         &mut self,
         elements: impl Iterator<Item = Element>,
@@ -105,14 +107,14 @@ impl Entries {
         let entrance = entrance(view);
         let first = if is_blank { 0 } else { view.first };
         if std::mem::replace(&mut self.was_blank, is_blank) != is_blank {
-            // The elements stay in their columns, so that none loses the focus.
+            // Keep the elements in their columns, so that the focused element keeps the focus.
             self.rows.iter_mut().for_each(|row| row.first = first);
         }
         let no_text: Rc<str> = " ".into();
         let mut drawn = 0;
         let mut count = 0;
         for (row, (element, lane)) in elements.zip(&view.lanes).enumerate() {
-            // Another cluster may have other rows.
+            // The row elements may have changed, for example after another cluster was opened.
             if self.rows.get(row).is_none_or(|known| known.element != element) {
                 self.rows.truncate(row);
                 self.rows.push(Row { element, first, places: VecDeque::new() });
@@ -149,14 +151,14 @@ impl Entries {
     }
 }
 
-/// Row and column of the entry that Tab leads to.
+/// Returns the row and column of the entry that is the grid's tab stop.
 fn entrance(view: &LogView) -> Option<(usize, usize)> {
     let first = |cells: &[Option<Cell>]| cells.iter().position(Option::is_some);
     view.lanes.iter().enumerate().find_map(|(row, lane)| Some((row, first(&lane.cells)?)))
 }
 
 impl Row {
-    /// Moves the window. Places that stay in sight keep their elements.
+    /// Moves the window of visible columns. Cells that stay visible keep their elements.
     fn move_to(&mut self, first: u64, count: usize, templates: &Templates) -> Result<(), JsValue> {
         let end = first + count as u64;
         while self.first < first && self.drop_place(VecDeque::pop_front) {
@@ -181,7 +183,7 @@ impl Row {
         Ok(())
     }
 
-    /// Returns false if there is none left.
+    /// Removes the cell that `take` returns. Returns false if the row is empty.
     fn drop_place(&mut self, take: fn(&mut VecDeque<Place>) -> Option<Place>) -> bool {
         take(&mut self.places).map(|place| place.element.remove()).is_some()
     }
@@ -204,7 +206,7 @@ impl Place {
         }
     }
 
-    /// Returns true if it looked otherwise before.
+    /// Shows `look` in this cell. Returns true if the cell has changed.
     fn show(&mut self, look: Option<EntryLook>, templates: &Templates) -> Result<bool, JsValue> {
         let shown = self.entry.as_ref().map(|(_, look)| look);
         if shown == look.as_ref() {
@@ -229,7 +231,8 @@ impl Place {
 }
 
 impl EntryLook {
-    /// Changes only what differs from `last`, because the browser must decode every text that it gets.
+    /// Updates only the attributes that differ from `last`, because the browser must decode every
+    /// string that it receives.
     fn draw(
         &self,
         button: &HtmlElement,
@@ -260,7 +263,7 @@ impl EntryLook {
         if last.is_some_and(|last| last.is_entrance) != *is_entrance {
             button.set_tab_index(if *is_entrance { 0 } else { -1 });
         }
-        // The first entry in sight gets the number of its term whenever the window moves.
+        // When the window moves, the first visible entry gains a term number. Keep its text.
         let keeps_text = |last: &Self| last.cell.text == cell.text && last.term_shown().is_none();
         if differs(&|last| (&last.cell.text, last.term_shown()) == (&cell.text, self.term_shown()))
         {
@@ -272,7 +275,7 @@ impl EntryLook {
         Ok(())
     }
 
-    /// Its classes, each after a space.
+    /// Returns the entry's CSS classes, each with a leading space.
     fn marks(&self) -> [Option<&'static str>; 8] {
         let Self { cell, starts, ends, selected, marked, .. } = self;
         [
@@ -291,7 +294,8 @@ impl EntryLook {
         self.starts.then_some(self.cell.term)
     }
 
-    /// Replaces the content of the button by what the entry does.
+    /// Replaces the content of the button with the entry's text, or with a crown if the text is
+    /// empty.
     fn write_text(&self, button: &Element, templates: &Templates) -> Result<(), JsValue> {
         let text = copy(&templates.text)?;
         if self.cell.text.is_empty() {
@@ -312,7 +316,7 @@ impl EntryLook {
     }
 }
 
-/// The same as [`crate::widgets::picture::crown`].
+/// Builds the icon of [`crate::widgets::picture::crown`] as a DOM element.
 fn crown(document: &Document) -> Result<Element, JsValue> {
     const SVG: Option<&str> = Some("http://www.w3.org/2000/svg");
     let sign = document.create_element_ns(SVG, "svg")?;

@@ -1,4 +1,5 @@
-//! The logs of all peers, side by side. A window over their columns keeps long logs as cheap as short ones.
+//! The logs of all peers, side by side. Only a window of columns is drawn, so long logs cost no
+//! more than short logs.
 
 mod entries;
 mod model;
@@ -18,7 +19,7 @@ use crate::widgets::icon::{Icon, icon};
 use crate::widgets::picture::crown;
 use crate::widgets::term_class;
 
-/// Width of the column with the peers, and of a gap between two cells, in units.
+/// The width of the column of peer names, and of the gap between two cells, in units.
 const NAMES: f64 = 58.0;
 const GAP: f64 = 4.0;
 
@@ -27,7 +28,7 @@ pub(crate) fn Logs(props: &PanelProps) -> Html {
     let frame = use_node_ref();
     let room = use_room(&frame);
     let (columns, cell) = columns(room);
-    // The first column. None follows the newest.
+    // The index of the first visible column. With None, the window follows the newest entry.
     let from = use_state_eq(|| None::<u64>);
     let look = || props.session.read(|simulation| LogView::of(simulation.world(), *from, columns));
     let view = use_view(look);
@@ -36,7 +37,7 @@ pub(crate) fn Logs(props: &PanelProps) -> Html {
         // from it.
         let (from, first) = (from.clone(), view.first);
         let index = props.selected.as_ref().and_then(Selection::index).or(view.disputed);
-        // Until its size is known, nothing is in sight.
+        // Wait until the panel's size is known. Before that, no entry is visible.
         use_effect_with(index.filter(|_| room.size.0 > 0), move |index| {
             if let Some(column) = index.and_then(|index| column_to_see(index, first, columns)) {
                 from.set(Some(column));
@@ -44,7 +45,7 @@ pub(crate) fn Logs(props: &PanelProps) -> Html {
         });
     }
     {
-        // Set by the program, because the page's policy allows no style in HTML.
+        // Use the DOM API, because the Content Security Policy forbids `style` attributes.
         let frame = frame.clone();
         use_effect_with(cell.to_bits(), move |_| {
             if let Some(frame) = frame.cast::<HtmlElement>() {
@@ -75,7 +76,8 @@ pub(crate) fn Logs(props: &PanelProps) -> Html {
     }
 }
 
-/// A length in units as one in rem, without the long way to write numbers.
+/// Formats a length in units as a number of rem. Avoids the standard float formatting, whose code
+/// is large.
 fn rem(length: f64) -> String {
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a few units")]
     let thousandths = (length / 16.0 * 1_000.0).round() as u32;
@@ -93,13 +95,14 @@ fn columns(room: Room) -> (u64, f64) {
     (columns, (free / count - GAP).min(64.0))
 }
 
-/// The column to begin with so that the entry at `index` is seen. None if it is, from `first` on.
+/// Returns the first column of a window centred on `index`. Returns None if `index` is already
+/// visible in the window that starts at `first`.
 fn column_to_see(index: u64, first: u64, columns: u64) -> Option<u64> {
     let seen = (first..first + columns).contains(&index);
     (!seen).then(|| index.saturating_sub(columns / 2))
 }
 
-/// The way through logs that do not fit.
+/// Renders the buttons that scroll the logs, if the logs do not fit.
 fn window_tools(
     view: &LogView,
     from: &UseStateHandle<Option<u64>>,
@@ -139,7 +142,7 @@ fn legend(view: &LogView, lang: Lang) -> Html {
     let replaced = replaced.clone().any(|cell| cell.conflict.is_some());
     html! {
         <p class="legend">
-            // The header has room for three items, so the conflict takes the place of the term.
+            // The header has room for three items, so the conflict item replaces the term item.
             if !replaced { <i class="term" aria-hidden="true">{ 1 }</i>{ lang.legend_term() } }
             <i class="cell stored" />{ lang.legend_stored() }
             <i class="cell committed end" />{ lang.legend_committed() }
@@ -172,7 +175,7 @@ fn Grid(props: &GridProps) -> Html {
         use_effect(move || {
             let Some(grid) = grid.cast::<Element>() else { return };
             let rows = grid.children();
-            // The first row has the indices.
+            // Skip the first row, which holds the indices.
             let rows = (1..rows.length()).filter_map(|row| rows.item(row));
             // This fails only while the page is being closed.
             let _ = entries.borrow_mut().show(rows, &view, selected.as_ref(), is_blank, lang);
@@ -182,7 +185,7 @@ fn Grid(props: &GridProps) -> Html {
         let (view, on) = (view.clone(), on.clone());
         Callback::from(move |event: MouseEvent| {
             let Some((row, index)) = place(&event) else { return };
-            // Blank entries have the numbers of their columns.
+            // For a blank entry, `index` is the column, not the log index.
             let index = if is_blank { view.first + index } else { index };
             let mut cells = view.lanes.get(row).into_iter().flat_map(|lane| &lane.cells).flatten();
             if let Some(&Cell { index, term, .. }) = cells.find(|cell| cell.index == index) {
@@ -222,7 +225,7 @@ fn heading(index: u64, writes: bool, props: &GridProps) -> Html {
     }
 }
 
-/// A row with its peer. [`Entries`] adds the entries.
+/// Renders a row with only its header. [`Entries`] adds the entries.
 fn row_of(lane: &LogRow, props: &GridProps) -> Html {
     let LogRow { peer, number, up, marked, .. } = *lane;
     html! {
@@ -250,7 +253,8 @@ struct RowHeaderProps {
     on: Callback<UiAction>,
 }
 
-/// The peer of a row. It is a component, so that new entries do not draw it again.
+/// The header of a row, which names the peer. It is a separate component, so that new entries do
+/// not redraw it.
 #[component]
 fn RowHeader(props: &RowHeaderProps) -> Html {
     let RowHeaderProps { peer, number, up, marked, selected, leads, is_recorded, lang, .. } =
@@ -283,7 +287,7 @@ fn copies(view: &LogView, lang: Lang) -> Html {
     }
 }
 
-/// The row and the index of the entry that an event is for.
+/// Returns the row and the index of the entry that is the event's target.
 fn place(event: &web_sys::Event) -> Option<(usize, u64)> {
     let entry = event.target_dyn_into::<Element>()?.closest("[data-place]").ok()??;
     let place = entry.get_attribute("data-place")?;
@@ -291,7 +295,7 @@ fn place(event: &web_sys::Event) -> Option<(usize, u64)> {
     Some((row.parse().ok()?, index.parse().ok()?))
 }
 
-/// Arrows lead from entry to entry.
+/// Moves the focus to the adjacent entry when an arrow key is pressed.
 fn move_focus(event: &KeyboardEvent) {
     let (down, right) = match event.key().as_str() {
         "ArrowUp" => (-1, 0),

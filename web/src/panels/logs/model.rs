@@ -27,23 +27,25 @@ pub(crate) struct Cell {
     /// The peer knows that the entry is committed.
     pub(crate) committed: bool,
     pub(crate) applied: bool,
-    /// The entry is durable on this peer. A recording does not say.
+    /// True if the entry is durable on this peer. None in a recording, which does not have this
+    /// fact.
     pub(crate) stable: Option<bool>,
-    /// The leader has an entry of this other term at the index, so this one will be overwritten.
+    /// The term of the leader's entry at this index, if that term differs. This entry will then be
+    /// overwritten.
     pub(crate) conflict: Option<u64>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct LogRow {
     pub(crate) peer: u64,
-    /// The number that is shown.
+    /// The peer number that is shown.
     pub(crate) number: u64,
     /// The peer takes part in the rule that has just been broken.
     pub(crate) marked: bool,
     /// If the peer is down, the row shows its disk.
     pub(crate) up: bool,
     pub(crate) leader: bool,
-    /// The term of the peer. A recorded leader may have no entry of it.
+    /// The peer's term. In a recording, a leader may have no entry of its own term.
     pub(crate) term: Option<u64>,
     /// One cell per column. None where the log has no entry.
     pub(crate) cells: Vec<Option<Cell>>,
@@ -60,7 +62,7 @@ pub(crate) struct LogProgress {
     pub(crate) last: u64,
 }
 
-/// The number of peers that have an entry on disk, and of all.
+/// `count` of the `peers` members have the entry at `index` on disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Copies {
     pub(crate) index: u64,
@@ -78,7 +80,8 @@ pub(crate) struct LogView {
     /// The last index of the longest log.
     pub(crate) newest: u64,
     pub(crate) lanes: Vec<LogRow>,
-    /// None if all have it.
+    /// The copies of the leader's newest entry. None if all peers have that entry, or if there is
+    /// no leader.
     pub(crate) copies: Option<Copies>,
     /// The log index that the broken rule is about.
     pub(crate) disputed: Option<u64>,
@@ -125,8 +128,8 @@ impl LogView {
         Self { first, last, oldest, newest, lanes, copies, disputed, is_recorded }
     }
 
-    /// The class of a place without an entry. The entry may be in the snapshot, or be missing
-    /// only in the recording.
+    /// Returns the CSS class of a cell without an entry. The entry may be in the snapshot, or the
+    /// recording may have omitted it.
     pub(crate) fn gap(&self, lane: &LogRow, index: u64) -> &'static str {
         match index {
             _ if index <= lane.marks.truncated => "compacted",
@@ -180,7 +183,7 @@ fn marks(node: &Node) -> LogProgress {
     let cut_off = apply_state.truncated_state.map_or(0, |truncated| truncated.index);
     let last = indices.next_back().or(first).unwrap_or(cut_off);
     let truncated = first.map_or(last, |first| first.saturating_sub(1));
-    // The peer may have known a higher commit index than its disk.
+    // The commit index on disk may be lower than the one that the peer had in memory.
     let raft_state = decoded::<RaftLocalState>(&node.disk().raft, &key_layout::raft_state(REGION));
     let committed = raft_state.hard_state.map_or(0, |hard| hard.commit);
     LogProgress { truncated, committed, applied: apply_state.applied_index, stabled: last, last }
@@ -210,11 +213,11 @@ fn with_text(entry: Entry) -> (Entry, Rc<str>) {
     (entry, text)
 }
 
-/// An entry beside the one that the leader has at its index.
+/// Builds the cell of `entry`. `of_leader` is the leader's entry at the same index, with its text.
 fn cell(entry: Entry, of_leader: Option<&(Entry, Rc<str>)>, marks: LogProgress) -> Cell {
     let (index, term) = (entry.index, entry.term);
     let text = match of_leader {
-        // Nearly all are copies. What they do is read once.
+        // Nearly all entries equal the leader's, so reuse its text instead of decoding again.
         Some((theirs, text)) if *theirs == entry => Rc::clone(text),
         _ => with_text(entry).1,
     };
@@ -229,8 +232,8 @@ fn cell(entry: Entry, of_leader: Option<&(Entry, Rc<str>)>, marks: LogProgress) 
     }
 }
 
-/// Counts the peers that have the leader's newest entry on disk. The leader hears of it a little
-/// later.
+/// Counts the peers that have the leader's newest entry on disk. The leader learns this count a
+/// little later.
 fn copies(world: &World, leader: &Node) -> Option<Copies> {
     let raft = leader.peer()?.raft();
     let newest = raft.log().last_id().ok()?;

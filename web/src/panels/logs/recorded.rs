@@ -23,7 +23,7 @@ pub(super) fn cells(peer: &RecordedPeer, (first, last): (u64, u64)) -> Vec<Optio
             committed,
             applied: index <= marks.applied,
             stable: None,
-            // Nobody can tell which entry a Raft with a mistake will overwrite.
+            // A recorded Raft may have bugs, so we cannot predict which entry it will overwrite.
             conflict: None,
         })
     };

@@ -1,4 +1,5 @@
-//! The frame on the strip around the part that the diagram shows. It can be dragged, and so can its ends.
+//! The frame on the strip that marks the diagram's time range. The user can drag the whole frame or
+//! either end.
 
 use std::rc::Rc;
 
@@ -12,7 +13,7 @@ use crate::model::time_window::{TimeWindow, WIDTH_MIN_US};
 use crate::session::SessionAction;
 use crate::ui::UiAction;
 
-/// Closer than that to the hand, one means the hand.
+/// A press within this many pixels of the time cursor drags the cursor, not the frame.
 const HAND: f64 = 7.0;
 
 #[derive(Properties, PartialEq)]
@@ -35,7 +36,7 @@ enum Part {
     Hand,
 }
 
-/// A drag that is under way: where it began, and the frame at that time.
+/// A drag in progress, with the pointer position and the frame's range at its start.
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Drag {
     part: Part,
@@ -45,7 +46,7 @@ struct Drag {
 }
 
 impl Part {
-    /// The frame after this part of it was moved.
+    /// Returns the time window after this part of the frame has moved by `by_us`.
     fn moved(self, (from_us, to_us): (u64, u64), by_us: i64) -> TimeWindow {
         let least_us = WIDTH_MIN_US;
         match self {
@@ -70,7 +71,7 @@ pub(super) fn Frame(props: &FrameProps) -> Html {
     let place =
         |at_us: u64| at_us.clamp(strip.0, strip.1).saturating_sub(strip.0) * WIDTH / length_us;
     let (from, to) = (place(range.0), place(range.1));
-    // One sees and grasps it in long runs, too.
+    // The minimum width keeps the frame visible and draggable in long runs.
     let width = (to - from).max(WIDTH / 60);
     let from = from.min(WIDTH - width);
     let down = |part: Part| {
@@ -85,7 +86,7 @@ pub(super) fn Frame(props: &FrameProps) -> Html {
             let is_hand = part == Part::Whole && at.is_some_and(is_near);
             let part = if is_hand { Part::Hand } else { part };
             *drag.borrow_mut() = Some(Drag { part, x: event.client_x(), range, moves: false });
-            // The range itself must not move as well.
+            // Keep the strip's range input from moving as well.
             event.prevent_default();
         })
     };
@@ -116,7 +117,7 @@ pub(super) fn Frame(props: &FrameProps) -> Html {
         Callback::from(move |event: PointerEvent| {
             let clicked = drag.borrow_mut().take().is_some_and(|drag| !drag.moves);
             let target = event.target_dyn_into::<Element>().filter(|_| clicked);
-            // A click means what it means beside the frame.
+            // A click on the frame goes to that time, like a click elsewhere on the strip.
             if let Some((at_us, _)) = target.and_then(|target| time_at(&target, &event, strip)) {
                 on.emit(UiAction::Act(SessionAction::GoToTime(at_us)));
             }

@@ -1,4 +1,4 @@
-//! The hand at the bottom: play, steps, speed, and the strip of all that has happened.
+//! The player at the bottom of the page: play and step buttons, the speed, and the history strip.
 
 mod frame;
 mod signs;
@@ -22,7 +22,7 @@ pub(crate) struct PlayerProps {
     /// The space-time diagram is open.
     #[prop_or_default]
     pub(crate) diagram: bool,
-    /// There is a button for it.
+    /// The player shows the button that opens the diagram.
     #[prop_or_default]
     pub(crate) has_button: bool,
     /// In the large view, steps go from sentence to sentence.
@@ -33,7 +33,7 @@ pub(crate) struct PlayerProps {
 #[derive(Clone, Debug, PartialEq)]
 struct PlayerView {
     running: bool,
-    /// Virtual seconds per real second. None if it follows what happens.
+    /// Virtual seconds per real second. None in slow motion, where the speed adapts to the events.
     speed: Option<f64>,
     /// The computer is too slow for the speed.
     slowed: bool,
@@ -83,7 +83,7 @@ struct TransportProps {
     on: Callback<UiAction>,
 }
 
-/// Play, steps and the speed.
+/// The play button, the step buttons and the speed control.
 #[component]
 fn Transport(props: &TransportProps) -> Html {
     let TransportProps { view, large, lang, on } = props;

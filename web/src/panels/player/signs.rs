@@ -1,4 +1,4 @@
-//! The signs above the strip: what changed the terms, and what was done to the cluster.
+//! The signs above the strip: events that changed the term, and commands to the cluster.
 
 use raft_sim::timeline::MarkKind;
 use raft_sim::{
@@ -9,13 +9,13 @@ use raft_sim::{
 use crate::widgets::actions::link_icon;
 use crate::widgets::icon::Icon;
 
-/// Two signs need this distance on the strip.
+/// The minimum distance between two signs on the strip.
 const APART: u64 = 200;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Sign {
     pub(super) icon: Icon,
-    /// Where there is not room for two, the one with the higher weight is drawn.
+    /// If two signs are too close, only the sign with the higher weight is drawn.
     weight: u8,
 }
 
@@ -25,8 +25,9 @@ impl Sign {
     }
 }
 
-/// What happened by itself. The recorder also has marks for commands, but without their details.
-/// A recording has no commands, so its marks tell of the network, too.
+/// Returns the sign of an event that the cluster caused itself. Marks of commands lack details, so
+/// `of_commands` provides those signs. A recording has no commands, so there the signs for network
+/// changes come from the marks, too.
 pub(super) fn of_mark(kind: MarkKind, is_recorded: bool) -> Option<Sign> {
     Some(match kind {
         MarkKind::Violation => Sign::of(Icon::Alert, 5),
@@ -38,7 +39,7 @@ pub(super) fn of_mark(kind: MarkKind, is_recorded: bool) -> Option<Sign> {
     })
 }
 
-/// What somebody did to the cluster, each with its time.
+/// Returns the signs of the commands to the cluster, each with its time.
 pub(super) fn of_commands(commands: &[TimedCommand]) -> impl Iterator<Item = (u64, Sign)> {
     commands.iter().enumerate().filter_map(|(at, timed)| {
         let before = at.checked_sub(1).map(|before| &commands[before]);
@@ -55,7 +56,7 @@ pub(super) fn of_commands(commands: &[TimedCommand]) -> impl Iterator<Item = (u6
     })
 }
 
-/// None for what shows elsewhere: crashes, elections and writes.
+/// Returns None for crashes, elections and writes, because the strip shows them from their marks.
 fn of_command(command: &Command) -> Option<Sign> {
     let icon = match command {
         Command::Partition { .. } | Command::OnlyLinks { .. } => Icon::Wall,
@@ -92,7 +93,7 @@ fn of_command(command: &Command) -> Option<Sign> {
     Some(Sign::of(icon, if icon == Icon::Wall { 2 } else { 1 }))
 }
 
-/// The signs that there is room for, from left to right.
+/// Sorts the signs from left to right, and drops those that have no room.
 pub(super) fn with_room(mut signs: Vec<(u64, Sign)>) -> Vec<(u64, Sign)> {
     sorting::sort_by_key(&mut signs, |(at, _)| *at);
     let mut drawn: Vec<(u64, Sign)> = Vec::new();

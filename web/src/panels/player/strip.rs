@@ -1,4 +1,4 @@
-//! The strip, and the hand that moves along it.
+//! The history strip, and the cursor that marks the current time on it.
 
 use raft_sim::timeline::Timeline;
 use web_sys::HtmlInputElement;
@@ -19,14 +19,15 @@ use crate::widgets::term_class;
 #[derive(Properties, PartialEq)]
 pub(super) struct StripProps {
     pub(super) panel: PanelProps,
-    /// The open diagram shows a part of it.
+    /// True if the diagram is open. A frame on the strip then marks the diagram's time range.
     pub(super) framed: bool,
 }
 
 /// The cached view and its key.
 type Seen = Option<((u64, StripKey), PtrEq<StripView>)>;
 
-/// Long runs have many marks: they are read again only when one sees a difference.
+/// Returns the cached view, and calls `read` only if the strip would look different. Reading is
+/// slow, because long runs have many marks.
 fn read_again(
     seen: &mut Seen,
     opened: u64,
@@ -51,7 +52,7 @@ pub(super) fn Strip(props: &StripProps) -> Html {
         read_again(&mut seen.borrow_mut(), opened, timeline, || StripView::of(timeline))
     });
     let beside = panel.session.jobs().read(|run| {
-        // It has the length of the strip above it.
+        // The comparison strip has the length of the main strip, so that length is in the key.
         let key = opened * 1_000_000 + view.to_us / 1_000;
         let read = || StripView::beside(run.timeline(), &view);
         read_again(&mut seen_beside.borrow_mut(), key, run.timeline(), read)
@@ -108,7 +109,7 @@ pub(super) fn Strip(props: &StripProps) -> Html {
     }
 }
 
-/// A place on the strip, as SVG has it.
+/// Formats a position on the strip as an SVG percentage.
 pub(super) fn percent(place: u64) -> String {
     format!("{}.{:02}%", place / 100, place % 100)
 }
@@ -117,12 +118,12 @@ pub(super) fn percent(place: u64) -> String {
 struct PictureProps {
     view: PtrEq<StripView>,
     lang: Lang,
-    /// The top and the name of one of two runs.
+    /// The y coordinate and the name of this run, if two runs are compared.
     #[prop_or_default]
     place: Option<(u32, &'static str)>,
 }
 
-/// All that does not move with the time that is shown.
+/// Draws the parts of the strip that do not depend on the current time.
 #[component]
 fn Picture(props: &PictureProps) -> Html {
     let PictureProps { view, lang, place } = props;
@@ -147,7 +148,8 @@ fn Picture(props: &PictureProps) -> Html {
     }
 }
 
-/// A notch for each write. They are one element, because there may be 160 and all move as the run grows.
+/// Draws a notch for each write. All notches are one SVG path, because there may be 160 and all of
+/// them move as the run grows.
 fn writes(places: &[u64]) -> Html {
     let notches: String = places.iter().map(|at| format!("M{at} 1v3")).collect();
     html! {
@@ -157,7 +159,7 @@ fn writes(places: &[u64]) -> Html {
     }
 }
 
-/// A band has its words from this width on, or they would be cut off.
+/// The minimum width of a band that has a label. A narrower band would cut the label off.
 const WRITTEN: u64 = 1_200;
 
 fn band(band: &Band, (top, height): (u32, u32), words: Option<String>) -> Html {
@@ -165,7 +167,7 @@ fn band(band: &Band, (top, height): (u32, u32), words: Option<String>) -> Html {
     let words = words.filter(|_| width >= WRITTEN);
     let (x, y, width, height) =
         (percent(band.from), top.to_string(), percent(width), height.to_string());
-    // The middle of the text.
+    // This y coordinate centres the text in the band.
     let text_y = if top == 18 { "14" } else { "12" };
     if band.term == 0 {
         return html! {
@@ -198,7 +200,8 @@ fn sign((at, Sign { icon, .. }): (u64, Sign)) -> Html {
     }
 }
 
-/// Another branch: a click shows it. The list of all branches, in the diagram, names and removes them.
+/// Draws another branch. A click switches to it. The user renames and removes branches in the
+/// diagram's branch list.
 fn branch(other: &OtherBranch, panel: &PanelProps) -> Html {
     let show = UiAction::Act(SessionAction::SwitchBranch(other.id));
     let (onclick, onkeydown) = press_or_click(&panel.on, show);
@@ -209,7 +212,7 @@ fn branch(other: &OtherBranch, panel: &PanelProps) -> Html {
         None => lang.branch_number(other.id),
     };
     let label = lang.show_branch(&name);
-    // Its menu is the list in the diagram.
+    // A right click opens the diagram, whose branch list serves as the context menu.
     let oncontextmenu = {
         let on = panel.on.clone();
         Callback::from(move |event: MouseEvent| {
@@ -217,7 +220,7 @@ fn branch(other: &OtherBranch, panel: &PanelProps) -> Html {
             on.emit(UiAction::OpenDiagram);
         })
     };
-    // One without any time in it is seen, too.
+    // The minimum width keeps a branch of zero length visible.
     let width = other.to.saturating_sub(other.from).max(80);
     html! {
         <svg class={classes!("other-branch", term_class(other.term))} key={other.id}>

@@ -1,4 +1,4 @@
-//! The whole history on one strip: terms as bands, and marks for what changed them.
+//! The whole history on one strip: a band for each term, and signs for the events that changed it.
 
 use raft_sim::timeline::{Mark, MarkKind, Timeline};
 
@@ -6,9 +6,9 @@ use super::signs::{Sign, of_commands, of_mark, with_room};
 
 /// Places on the strip go from 0 to this number.
 pub(super) const WIDTH: u64 = 10_000;
-/// Two writes that are closer look like one.
+/// The minimum distance between the notches of two writes. Closer writes share one notch.
 const WRITES_APART: u64 = 60;
-/// Narrower bands are drawn as a part of the next one.
+/// The minimum width of a band. A narrower band is left out.
 const NARROWEST: u64 = 15;
 /// The shortest time that the strip shows.
 const SHORTEST_US: u64 = 1_500_000;
@@ -17,7 +17,7 @@ const SHORTEST_US: u64 = 1_500_000;
 pub(super) struct Band {
     pub(super) from: u64,
     pub(super) to: u64,
-    /// 0 while nobody leads.
+    /// 0 while there is no leader.
     pub(super) term: u64,
 }
 
@@ -36,7 +36,8 @@ pub(super) struct OtherBranch {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct StripView {
     pub(super) from_us: u64,
-    /// The strip is longer than the history, so that it need not shrink all the time.
+    /// The end of the strip. It lies after the end of the history, so that the scale need not
+    /// change all the time.
     pub(super) to_us: u64,
     pub(super) bands: Vec<Band>,
     /// Signs for changes of term and for commands to the cluster.
@@ -45,7 +46,7 @@ pub(super) struct StripView {
     pub(super) branches: Vec<OtherBranch>,
 }
 
-/// While this is equal, one sees no difference.
+/// The cache key of a `StripView`. The strip looks the same while this key is unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct StripKey {
     branch: u64,
@@ -90,7 +91,7 @@ impl StripView {
         Self::between(timeline, ends(timeline))
     }
 
-    /// The same of a run on the strip of another one.
+    /// Builds the view of a comparison run, with the time range of the strip `own`.
     pub(super) fn beside(timeline: &Timeline, own: &Self) -> Self {
         Self::between(timeline, (own.from_us, own.to_us))
     }
@@ -130,13 +131,14 @@ impl StripView {
     }
 }
 
-/// Returns a band for each leadership, with its term. Between two bands nobody led.
+/// Returns a band for each leadership, with its term. A time without a leader gets a band of term
+/// 0.
 fn bands(led: impl Iterator<Item = (u64, u64, u64)>, end: u64) -> Vec<Band> {
     let mut bands: Vec<Band> = vec![Band { from: 0, to: end, term: 0 }];
     for (from, until, term) in led {
         let Some(last) = bands.last_mut() else { continue };
         if last.from + NARROWEST > from {
-            // There is no room for the one before.
+            // The previous band is too narrow to draw.
             bands.pop();
         } else {
             last.to = from;
@@ -153,7 +155,7 @@ fn place(at_us: u64, from_us: u64, to_us: u64) -> u64 {
     at_us.saturating_sub(from_us).saturating_mul(WIDTH) / (to_us - from_us).max(1)
 }
 
-/// Grows in steps, with some room at the end.
+/// Returns the duration that the strip covers. It grows in steps and leaves room after the history.
 fn strip_length_us(history_us: u64) -> u64 {
     let mut length_us = SHORTEST_US;
     while length_us < history_us.saturating_add(history_us / 20) {
@@ -172,7 +174,7 @@ mod tests {
     fn a_link_that_is_cut_and_mended_by_hand_has_its_signs() {
         let mut timeline = Timeline::new(World::new(&Scenario::new(7)).unwrap());
         timeline.run_until(2_000_000, || true);
-        // Followers do not miss their link, so there is no new election.
+        // Followers send no messages to each other, so cutting their link causes no election.
         let leader = timeline.world().leader().unwrap();
         let on = Links::Between { a: leader % 5 + 1, b: (leader + 1) % 5 + 1 };
         for (at_us, fault) in [

@@ -4,12 +4,14 @@ use super::Link;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Cut {
-    /// Each cut link shows it for itself. There are two at most, or one way is open.
+    /// Each cut link is drawn with its own mark. Used if no link is cut in both directions, or if
+    /// at most two are and the cluster has more than three peers.
     Links,
-    /// Two runs of neighbours on the ring do not reach each other. The cut goes through the two gaps
-    /// after these peers.
+    /// Two groups of adjacent peers on the ring cannot reach each other. The dividing line passes
+    /// through the gap after each of these two peers.
     Cleft([u64; 2]),
-    /// Any other cut. What is left open is drawn, and this number of links is not.
+    /// Any other cut. Only the open links are drawn. The value is the number of links that are cut
+    /// in both directions.
     Scattered(usize),
 }
 
@@ -24,7 +26,8 @@ impl Cut {
     }
 }
 
-/// The ends of the cut, if it separates two runs of neighbours and nothing else.
+/// If the cut only splits the ring into two groups of adjacent peers, returns the last peer of each
+/// group.
 fn cleft(links: &[Link], count: u64) -> Option<[u64; 2]> {
     let joined = |a: u64, b: u64| {
         links.iter().any(|link| (link.a, link.b) == (a.min(b), a.max(b)) && !link.is_off())

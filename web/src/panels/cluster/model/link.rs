@@ -8,7 +8,7 @@ pub(crate) struct LinkDirection {
     pub(crate) loss_permille: u32,
     /// Messages wait at the sender.
     pub(crate) clogged: bool,
-    /// Messages are duplicated or repeated.
+    /// Some messages are duplicated, replayed later, or delayed much longer than the others.
     pub(crate) disturbed: bool,
     /// The longest travel time of messages, if a fault changes it.
     pub(crate) delay_ms: Option<u64>,
@@ -31,7 +31,7 @@ impl Link {
         !self.there.open || !self.back.open
     }
 
-    /// Returns true if nothing gets through.
+    /// Returns true if both directions are cut.
     pub(crate) fn is_off(&self) -> bool {
         !self.there.open && !self.back.open
     }

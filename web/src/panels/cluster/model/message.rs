@@ -1,4 +1,4 @@
-//! Messages on their way: between peers, and between clients and peers.
+//! Messages in flight: between peers, and between clients and peers.
 
 use raft_core::eraftpb::{Message, MessageType};
 use raft_core::proto::raft_serverpb::SnapshotProgress;
@@ -13,24 +13,24 @@ pub(crate) struct FlightView {
     pub(crate) id: u64,
     pub(crate) from: u64,
     pub(crate) to: u64,
-    /// The part of the way, from 0 to 1.
+    /// The fraction of its path that the message has travelled, from 0 to 1.
     pub(crate) progress: f64,
     pub(crate) kind: MessageKind,
-    /// It only asks what would be, and changes nothing: a pre-vote, or a question about reads.
+    /// True for a pre-vote or read-index message. Such a message only asks, and changes nothing.
     pub(crate) hollow: bool,
-    /// For an answer, whether it accepts.
+    /// For an answer, true if it accepts the request. None for other messages.
     pub(crate) answer: Option<bool>,
     pub(crate) term: u64,
-    /// Number of entries. For a chunk of a snapshot, its number, counted from 1.
+    /// The number of entries. For a snapshot chunk, the chunk's number, counted from 1.
     pub(crate) count: u64,
     /// Index of the last entry. 0 without entries.
     pub(crate) last_index: u64,
-    /// The last entry, or what a snapshot holds.
+    /// The text of the last entry, or the index range of a snapshot.
     pub(crate) text: String,
     /// The message waits until the user releases it.
     pub(crate) held: bool,
     pub(crate) will_be_lost: bool,
-    /// Its link is cut now, so it cannot arrive.
+    /// The message's link is cut now, so the message cannot arrive.
     pub(crate) is_blocked: bool,
 }
 
@@ -40,12 +40,12 @@ pub(crate) struct ClientMessageView {
     pub(crate) request: u64,
     pub(crate) peer: u64,
     pub(crate) is_answer: bool,
-    /// The part of the way, from 0 to 1.
+    /// The fraction of its path that the message has travelled, from 0 to 1.
     pub(crate) progress: f64,
     /// The text of the request.
     pub(crate) text: String,
     pub(crate) lost: bool,
-    /// The peer does not execute it.
+    /// The peer does not execute the request.
     pub(crate) refuses: bool,
 }
 
@@ -64,7 +64,7 @@ pub(super) fn client_message(world: &World, message: &ClientMessage) -> ClientMe
         _ => "…".into(),
     };
     let progress = part_of_way(sent_us, arrives_us, world.now_us());
-    // It ends in the middle of its way.
+    // A lost message stops half-way.
     let progress = if lost { progress.min(0.5) } else { progress };
     let text = shortened(&text, 9);
     ClientMessageView { request, peer, is_answer, progress, text, lost, refuses }
@@ -75,7 +75,8 @@ pub(super) fn lost_message(world: &World, flight: &MessageInFlight) -> FlightVie
     FlightView { will_be_lost: true, ..flight_view(world, flight, died_us, true) }
 }
 
-/// Without `has_text` the entries are not decoded, which takes most of the time.
+/// Builds the view of a message. If `has_text` is false, this skips the slowest step: decoding the
+/// entries.
 pub(super) fn flight_view(
     world: &World,
     flight: &MessageInFlight,

@@ -21,17 +21,18 @@ use self::message::{client_message, flight_view, lost_message};
 
 /// The time for which a lost message stays visible, in virtual microseconds.
 const CROSS_US: u64 = 60_000;
-/// The stage is crowded from the first number of moving messages on, until they are fewer than the
-/// second. With a single limit, the picture would flicker around it.
+/// The stage becomes crowded when the number of moving messages reaches the first value. It stays
+/// crowded until the number falls below the second value. With a single limit, the picture would
+/// flicker.
 const CROWD: (usize, usize) = (150, 100);
 
-/// Among more peers there is no room for what their stores hold.
+/// The largest cluster that has room to show the contents of each peer's store.
 pub(crate) const LABELLED: usize = 5;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum PeerStatus {
     Up,
-    /// The machine runs without a peer, because none was added or it was removed.
+    /// The machine runs without a peer: no peer was added yet, or the peer was removed.
     Empty,
     Down,
     /// The peer has stopped with this error.
@@ -43,16 +44,17 @@ pub(crate) enum PeerStatus {
 pub(crate) enum Member {
     Voter,
     Learner,
-    /// The peer is no member yet, or no longer.
+    /// The peer is not a member yet, or was removed.
     Outsider,
 }
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct PeerView {
     pub(crate) id: u64,
-    /// The number that is shown. In a recording it is the user's own.
+    /// The peer number that is shown. A recording uses the numbers of the user's program.
     pub(crate) number: u64,
-    /// None for a peer of ours, of which everything is known.
+    /// The facts that a recording has about the peer. None for a simulated peer, whose state is
+    /// fully known.
     pub(crate) recorded: Option<recorded::Known>,
     /// If this is not `Up`, the fields from `role` to `votes` are empty, and so is `store`. The
     /// other fields describe the machine, and are always set.
@@ -60,18 +62,19 @@ pub(crate) struct PeerView {
     pub(crate) role: StateRole,
     pub(crate) member: Member,
     pub(crate) term: u64,
-    /// The number of the peer that got its vote in this term.
+    /// The number of the candidate that this peer voted for in this term.
     pub(crate) vote: Option<u64>,
     /// 0 if unknown.
     pub(crate) leader: u64,
     pub(crate) committed: u64,
     pub(crate) applied: u64,
     pub(crate) last: u64,
-    /// The remaining part of the election timer, from 0 to 1. For a leader, of the heartbeat timer.
+    /// The remaining fraction of the election timer, from 0 to 1. A leader shows its heartbeat
+    /// timer instead.
     pub(crate) timer: f64,
     /// The remaining ticks of the timer.
     pub(crate) ticks_left: u32,
-    /// The votes that a candidate knows. None means no answer yet.
+    /// The answers that a candidate has received, by peer. None means no answer yet.
     pub(crate) votes: Vec<(u64, Option<bool>)>,
     /// The peer is paused, and messages wait.
     pub(crate) paused: bool,
@@ -82,8 +85,8 @@ pub(crate) struct PeerView {
     pub(crate) disk_fault: Option<DiskTrouble>,
     /// The disk has lost durable data, which Raft does not allow.
     pub(crate) outside: bool,
-    /// The contents of the peer's store if they are short, else the last write. Empty where it is
-    /// not drawn.
+    /// The contents of the peer's store if they are short, else the last write. Empty if the label
+    /// is not drawn.
     pub(crate) store: StoredKeys,
 }
 
@@ -160,13 +163,13 @@ impl PeerView {
         self.recorded.is_none_or(|known| known.term).then_some(self.term)
     }
 
-    /// The role as a label of its own.
+    /// The role with a capital letter, for use as a label.
     pub(crate) fn role_label(&self, lang: Lang) -> String {
         capital(self.role_word(lang).into())
     }
 
-    /// Leaves out what the animation layer draws, because it changes in every frame. With reduced
-    /// motion, the timer stays as a number.
+    /// Clears the fields that change in every frame, such as the timer. With reduced motion
+    /// (`still`), `ticks_left` is kept, because it is shown as a number.
     pub(crate) fn without_pulse(&self, still: bool) -> Self {
         Self {
             timer: 0.0,
@@ -177,7 +180,8 @@ impl PeerView {
         }
     }
 
-    /// The same without what changes with each entry and is only told, not drawn.
+    /// Like `without_pulse`, but also clears the log indices. They change with each entry and
+    /// appear only in the peer's sentence, not in the drawing.
     pub(crate) fn drawn(&self, still: bool) -> Self {
         Self { committed: 0, last: 0, ..self.without_pulse(still) }
     }
@@ -236,7 +240,7 @@ impl PeerView {
 pub(crate) struct StageView {
     pub(crate) peers: Vec<PeerView>,
     pub(crate) flights: Vec<FlightView>,
-    /// Messages that were just lost, where they ended.
+    /// Messages that were just lost, at the positions where they were lost.
     pub(crate) losses: Vec<FlightView>,
     pub(crate) client_messages: Vec<ClientMessageView>,
     pub(crate) links: Vec<Link>,
@@ -244,7 +248,7 @@ pub(crate) struct StageView {
     pub(crate) asked: Option<u64>,
     /// A recording has neither a client nor timers.
     pub(crate) is_recorded: bool,
-    /// The messages are too many to be read, so entries between peers have no text.
+    /// There are too many messages to read, so entries between peers have no text.
     pub(crate) is_crowded: bool,
 }
 
@@ -254,7 +258,7 @@ impl StageView {
         Self::after(world, false)
     }
 
-    /// The view that follows a frame which was crowded, or was not.
+    /// Builds the view of the next frame. `was_crowded` is `is_crowded` of the previous frame.
     pub(crate) fn after(world: &World, was_crowded: bool) -> Self {
         let moving = world.flights().filter(|flight| !flight.held).count();
         let is_crowded = moving >= if was_crowded { CROWD.1 } else { CROWD.0 };
@@ -385,8 +389,8 @@ fn peer(world: &World, id: u64, node: &Node, has_label: bool) -> PeerView {
     view
 }
 
-/// The remaining part of the present timer. It also counts the time since the last tick, so that it
-/// moves smoothly.
+/// Returns the remaining fraction of the peer's timer. The time since the last tick is included, so
+/// that the timer moves smoothly.
 fn timer(world: &World, node: &Node) -> f64 {
     let Some(peer) = node.peer() else { return 0.0 };
     let (raft, settings) = (peer.raft(), &world.scenario().settings);
@@ -453,7 +457,7 @@ mod tests {
     #[test]
     fn a_crowd_begins_with_more_messages_than_it_ends_with() {
         let mut scenario = Scenario::new(1);
-        // Each tick sends heartbeats, which stay on their way for a long time.
+        // Each tick sends heartbeats, which stay in flight for a long time.
         (scenario.settings.tick_us, scenario.settings.heartbeat_tick) = (10_000, 1);
         scenario.settings.election_tick = 300;
         (scenario.settings.latency.min_us, scenario.settings.latency.max_us) = (400_000, 400_000);

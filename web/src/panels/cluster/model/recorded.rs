@@ -7,14 +7,14 @@ use raft_sim::{MessageInFlight, MessageKind, World};
 use super::{FlightView, Member, PeerStatus, PeerView};
 use crate::model::entry_text::command_text;
 
-/// The facts of a peer that a recording has.
+/// Says which facts about a peer the recording contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Known {
     pub(crate) role: bool,
     pub(crate) term: bool,
 }
 
-/// Fills in the view of a machine on which no peer of ours runs.
+/// Fills in `view` from a recorded peer. In a recording, the machines run no simulated peers.
 pub(super) fn peer(world: &World, peer: &RecordedPeer, mut view: PeerView) -> PeerView {
     let state = peer.state;
     view.recorded = Some(Known { role: state.role.is_some(), term: state.term.is_some() });
@@ -37,7 +37,7 @@ pub(super) fn peer(world: &World, peer: &RecordedPeer, mut view: PeerView) -> Pe
     view
 }
 
-/// Corrects the view of a message with what the recording says of it.
+/// Corrects the view of a message with the data in the recording.
 pub(super) fn flight(recording: &Recording, flight: &MessageInFlight, view: &mut FlightView) {
     let Some((_, message)) = recording.message(flight.id) else { return };
     view.count = message.entries.unwrap_or(0);
@@ -49,7 +49,7 @@ pub(super) fn flight(recording: &Recording, flight: &MessageInFlight, view: &mut
     if view.count > 1 {
         view.text += &format!(" +{}", view.count - 1);
     }
-    // An answer that says neither yes nor no must not be drawn as one of them.
+    // If the recording has no `reject` flag, do not draw the answer as a yes or a no.
     if view.answer.is_some() && message.reject.is_none() && view.kind != MessageKind::Heartbeats {
         (view.kind, view.answer) = (MessageKind::Others, None);
     }
