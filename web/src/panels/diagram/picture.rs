@@ -99,7 +99,7 @@ fn seconds(at_us: u64, decimals: usize) -> String {
     format!("{}{point}{}", at_us / 1_000_000, &rest[..decimals])
 }
 
-/// Draws a span of a lane: thick for a leader, dashed for a candidate, hatched for a peer that is
+/// Draws a lane span: thick for a leader, dashed for a candidate, hatched if down or paused.
 /// down.
 fn lane(span: &TimeSpan, place: &Place) -> Html {
     let (class, term, thick): (_, _, f64) = match span.kind {
