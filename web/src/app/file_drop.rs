@@ -8,10 +8,10 @@ use crate::platform::files;
 /// The events that [`dropped_files`] needs.
 pub(super) const DRAG_EVENTS: [&str; 3] = ["dragover", "dragleave", "drop"];
 
-/// Marks the page while files are over it. Returns them when they are dropped.
+/// Highlights the page while files are dragged over it. Returns the files when they are dropped.
 pub(super) fn dropped_files(event: &DragEvent) -> Option<Vec<File>> {
     let data = event.data_transfer().filter(|data| data.types().includes(&"Files".into(), 0))?;
-    // A button that opens files takes them itself.
+    // A file input handles dropped files itself.
     let input = event.target_dyn_into::<HtmlInputElement>();
     let is_ours = input.is_none_or(|input| input.type_() != "file");
     let root = web_sys::window()?.document()?.document_element()?;

@@ -44,7 +44,8 @@ struct PeerState {
     failure: Option<String>,
     role: Option<&'static str>,
     term: u64,
-    /// In a recording, none if the vote is unknown or not given, because a peer may have the number 0.
+    /// Outside a recording, 0 means no vote. A recorded peer may have the number 0, so a recording
+    /// uses `None` for an unknown or missing vote.
     vote: Option<u64>,
     leader: Option<u64>,
     committed: u64,
@@ -305,7 +306,7 @@ fn refused(error: &TimelineError) -> JsValue {
     caller_error(&error.to_string())
 }
 
-/// Fails if a recording is shown, because no scenario repeats it.
+/// Fails if a recording is shown, because a recording has no scenario that reproduces it.
 fn refuse_recording(session: &Session, call: &str) -> Result<(), JsValue> {
     if session.shows_recording() {
         return Err(caller_error(&format!(

@@ -30,7 +30,7 @@ pub fn run() {
         let launch = LaunchOptions::parse(&query.unwrap_or_default(), url::fragment().as_deref());
         match Session::open(&launch).await {
             Ok(session) => show(session, knows_old_page),
-            // The scenario is our own, so this is a bug.
+            // `Session::open` only fails on a scenario that should be valid, so this is a bug.
             Err(error) => fail(&error.to_string()),
         }
     });

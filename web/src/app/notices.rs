@@ -9,20 +9,19 @@ use crate::session::{Notice, NoticeAction, NoticeKind};
 pub(super) struct NoticesProps {
     pub(super) notices: Vec<Notice>,
     pub(super) lang: Lang,
-    /// The person chose one of the notice's remedies.
+    /// Called when the user clicks an action button of a notice.
     pub(super) on_remedy: Callback<(Notice, NoticeAction)>,
-    /// The person has read it.
+    /// Called when the user dismisses a notice.
     pub(super) on_dismiss: Callback<Notice>,
-    /// Somebody who knows an earlier page has read where its buttons went. None if there is nothing to
-    /// tell.
+    /// Called when the user dismisses the note about the moved buttons. None hides the note.
     pub(super) on_told: Option<Callback<MouseEvent>>,
 }
 
-/// The banners.
+/// Shows each notice as a banner.
 #[component]
 pub(super) fn Notices(props: &NoticesProps) -> Html {
     let lang = props.lang;
-    // The notice for which the user must confirm that all records are deleted.
+    // The notice that is asking the user to confirm the deletion of all records.
     let asked = use_state(|| None::<Notice>);
     let ask = |about: Option<&Notice>| {
         let (asked, about) = (asked.clone(), about.cloned());

@@ -1,21 +1,21 @@
-//! Tells whether the logs grow faster than anybody can read them.
+//! Detects when the logs grow too fast to read.
 //!
 //! The page is *busy* then. It draws its texts less often, and the logs show only how far each peer
 //! has stored and committed.
 
 use raft_sim::World;
 
-/// The time in which the growths of the logs are counted.
+/// The time window in which log growth is counted.
 const CALM_MS: f64 = 400.0;
-/// The logs are busy if they grow this often within [`CALM_MS`]. An election and the writes that
-/// waited for it must not be enough.
+/// The logs are busy if they grow this many times within [`CALM_MS`]. The number is high enough
+/// that an election, followed by the waiting writes, does not count as busy.
 const GROWTHS: usize = 4;
 
 /// The times at which the logs last grew.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Pace {
     newest: u64,
-    /// The latest time is the last.
+    /// The times in ascending order.
     grew_ms: [Option<f64>; GROWTHS],
 }
 
@@ -43,7 +43,8 @@ pub(super) fn newest_index(world: &World) -> u64 {
 mod tests {
     use super::*;
 
-    /// For two seconds of frames, whether the page is busy when an entry comes each `every_ms`.
+    /// Runs two seconds of frames with a new entry each `every_ms`. Returns for each frame whether
+    /// the page is busy.
     fn busy_frames(pace: &mut Pace, every_ms: u32) -> Vec<bool> {
         let frames = (0..2_000).step_by(16);
         frames.map(|ms: u32| pace.is_busy((ms / every_ms).into(), ms.into())).collect()

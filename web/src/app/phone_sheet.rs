@@ -17,7 +17,7 @@ pub(super) struct PhoneSheetProps {
     pub(super) panel: PanelProps,
     pub(super) tab: SheetTab,
     pub(super) state: DrawerState,
-    /// The tool in front of what is selected.
+    /// The tool that covers the details of the selection.
     pub(super) tool: Option<Tool>,
 }
 
@@ -66,7 +66,7 @@ struct SheetTabsProps {
     panel: PanelProps,
 }
 
-/// The row of tabs: arrows move along it, as the pattern for tabs has it.
+/// The row of tabs. The arrow keys switch tabs, as in the ARIA tabs pattern.
 #[component]
 fn SheetTabs(props: &SheetTabsProps) -> Html {
     let row = use_node_ref();

@@ -3,8 +3,8 @@
 //! Nobody can read text that changes sixty times a second. So while time runs, each frame draws the
 //! stage and only one other part. After an action of the user, all parts are drawn at once.
 //!
-//! While the page is [busy](super::pace), all text changes at each turn. The browser takes longer
-//! than a frame to lay it out and paint it, so the parts rest between their turns.
+//! While the page is [busy](super::pace), all text changes each time a part is drawn. Layout and
+//! painting then take longer than a frame, so each part is drawn less often.
 
 /// A part of the page that is not drawn in every frame. The stage is drawn in every frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -13,7 +13,7 @@ pub(super) enum Part {
     Logs,
     /// The toolbar and the sentence.
     Words,
-    /// The player with the diagram. Things move there, so it is drawn twice a round.
+    /// The player with the diagram. It is animated, so it is drawn twice a round.
     Player,
     /// The selection, or the open tool.
     Context,
@@ -24,7 +24,7 @@ const ROUND: [Part; 6] =
     [Part::Logs, Part::Player, Part::Words, Part::Logs, Part::Player, Part::Context];
 
 impl Part {
-    /// The shortest time between two turns of this part while the page is busy.
+    /// The shortest time between two draws of this part while the page is busy.
     fn rest_ms(self) -> f64 {
         if self == Self::Player { 90.0 } else { 390.0 }
     }
@@ -40,7 +40,7 @@ pub(super) struct RenderSchedule {
 }
 
 impl RenderSchedule {
-    /// Draws all parts with this revision. Returns true if it is new to one of them.
+    /// Gives `revision` to all parts. Returns true if any part had another revision.
     pub(super) fn all(&mut self, revision: u64) -> bool {
         std::mem::replace(&mut self.seen, [revision; 4]) != [revision; 4]
     }

@@ -1,4 +1,4 @@
-//! Tells those who know an earlier page, once, where its buttons went.
+//! Shows users of an earlier version a one-time note about the moved buttons.
 
 use web_sys::{Storage, window};
 
@@ -17,8 +17,8 @@ fn storage() -> Option<Storage> {
     window()?.local_storage().ok()?
 }
 
-/// Returns true for a browser that has used an earlier version and has not read the note. Has to be
-/// asked before the page stores anything itself.
+/// Returns true if this browser has used an earlier version, and the user has not dismissed the
+/// note. Call this before the page stores anything.
 pub(super) fn has_to_be_told() -> bool {
     let Some(storage) = storage() else { return false };
     let has = |key: &str| storage.get_item(key).is_ok_and(|text| text.is_some());

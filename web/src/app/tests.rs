@@ -1,4 +1,4 @@
-//! Panels in a real document: what a click and a key do, and what the page draws of it.
+//! Tests of panels in a real document: the effects of clicks and keys, and the drawn result.
 
 #![allow(clippy::panic, clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -27,7 +27,7 @@ use crate::widgets::number_input::number_field;
 
 wasm_bindgen_test_configure!(run_in_browser);
 
-/// A panel in a place of its own, on a cluster that has a leader.
+/// A panel in its own root element, with a cluster that has a leader.
 struct Shown<C: BaseComponent<Properties = PanelProps>> {
     root: Element,
     handle: yew::AppHandle<C>,
@@ -83,7 +83,8 @@ impl<C: BaseComponent<Properties = PanelProps>> Shown<C> {
     }
 }
 
-/// yew draws before the next frame. What depends on the size of a panel is drawn after that.
+/// Waits three frames. Yew renders before the next frame, but content that depends on a panel's
+/// size is drawn later.
 async fn drawn() {
     for _ in 0..3 {
         let promise = js_sys::Promise::new(&mut |done, _| {
@@ -179,7 +180,7 @@ async fn a_message_is_painted_where_it_is_and_selected_there() {
     )));
     document.head().unwrap().append_child(&style).unwrap();
     let mut stage = Shown::<Stage>::new().await;
-    // The browser tells the size of a canvas after a frame, and then it is painted.
+    // The browser reports the size of a canvas after a frame. Only then is the canvas painted.
     drawn().await;
     drawn().await;
     let on_the_way = |stage: &Shown<Stage>| {
@@ -226,7 +227,7 @@ async fn a_message_is_painted_where_it_is_and_selected_there() {
 
 #[component]
 fn Number(props: &PanelProps) -> Html {
-    // It is redrawn whenever time has passed.
+    // The label changes with each revision, so the form is redrawn.
     let label = if props.revision.is_multiple_of(2) { "even" } else { "odd" };
     let typed = Callback::from(|_| {});
     html! { <form title={label}>{ number_field("5".into(), 1, Some(9), None, typed) }</form> }

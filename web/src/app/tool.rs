@@ -1,4 +1,4 @@
-//! Each tool with its panel.
+//! Maps each tool to its panel.
 
 use yew::prelude::*;
 
@@ -47,7 +47,7 @@ pub(super) fn tool_panel(tool: Tool, panel: &PanelProps) -> Html {
         Tool::Search => html! { <Search ..panel.clone() /> },
         Tool::Events => html! { <Events key={run} ..panel.clone() /> },
         Tool::Charts => html! { <Charts key={run} ..panel.clone() /> },
-        // The logs have a place of their own.
+        // The logs are always visible elsewhere, so `Logs` shows the fields.
         Tool::Fields | Tool::Logs => html! { <Fields key={run} ..panel.clone() /> },
         Tool::Shapes => html! {
             <ToolFrame panel={panel.clone()} title={tool.name(panel.lang)}>

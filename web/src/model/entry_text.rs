@@ -5,7 +5,7 @@ use raft_core::eraftpb::{Entry, EntryType};
 use raft_core::proto::raft_cmdpb::{RaftCmdRequest, Request};
 use raft_sim::abridged;
 
-/// Characters that a card has room for.
+/// The number of characters that fit on a card.
 const CARD: usize = 9;
 
 /// `x=7` for a write. Empty for the first entry of a new leader, which is drawn as a crown.
@@ -23,12 +23,12 @@ pub fn entry_text(entry: &Entry) -> String {
     shortened(&text, CARD)
 }
 
-/// The same for the command of a recorded entry, which may be unknown.
+/// Returns the card text for the command of a recorded entry, or `?` if the command is unknown.
 pub fn command_text(command: Option<&str>) -> String {
     shortened(command.unwrap_or("?"), CARD)
 }
 
-/// The start of a text that is too long.
+/// Cuts `text` to at most `length` characters. A text that was cut ends with `…`.
 pub fn shortened(text: &str, length: usize) -> String {
     match text.char_indices().nth(length) {
         Some(_) => text.chars().take(length - 1).chain(['…']).collect(),
@@ -43,8 +43,8 @@ pub fn written_pair(entry: &Entry) -> Option<(String, String)> {
     Some((text(&put.key), text(&put.value)))
 }
 
-/// The keys that an entry writes, with their new values. None removes a key. A swap may turn out to
-/// change nothing.
+/// Returns the keys that an entry writes, with their new values. `None` means a deletion. A
+/// compare-and-swap is included, although its comparison may fail.
 pub fn writes(entry: &Entry) -> Vec<(String, Option<String>)> {
     let command = RaftCmdRequest::decode(entry.data.clone()).unwrap_or_default();
     let write = |request: &Request| {

@@ -1,27 +1,29 @@
-//! The cluster of a first visit: one can follow a write with the eye, and see that a majority suffices.
+//! The cluster of a first visit. It is slow enough for the user to watch a write, and to see that a
+//! majority is enough.
 
 use raft_sim::{Scenario, Settings, Span};
 
-/// With this seed the elections that a visitor sees are quick: the first one, the one after "Crash the
-/// leader", and the one after "Cut the network". The tests say how quick.
+/// With this seed, three elections are quick: the first, the election after "Crash the leader", and
+/// the election after "Cut the network". The tests check their durations.
 const SEED: u64 = 1_480;
 
-/// Five peers in one country, two of them farther away, and a client that writes.
+/// Five peers in one country, and a client that writes. Two of the peers are farther away.
 pub fn first_run() -> Scenario {
     let settings = Settings {
         tick_us: 10_000,
         heartbeat_tick: 15,
-        // Ten times as long as a message travels: else two peers often campaign at once.
+        // Ten times the message delay. With a shorter time-out, two peers often campaign at once.
         election_tick: 30,
         latency: Span { min_us: 28_000, max_us: 32_000 },
         far_stores: 2,
         far_latency: Span { min_us: 60_000, max_us: 70_000 },
-        // A commit spreads with the next heartbeat, as in the paper: one message less to follow.
+        // Followers learn of a commit from the next heartbeat, as in the paper. The user then has
+        // fewer messages to watch.
         broadcast_commit: false,
-        // Else a message could overtake an entry that it builds on, and be refused.
+        // Without FIFO links, an append could overtake the previous append and be rejected.
         fifo: true,
         first_index: 1,
-        // The first write comes when somebody leads.
+        // The first write comes after the first election.
         write_every_us: 450_000,
         ..Settings::default()
     };
@@ -35,14 +37,14 @@ mod tests {
     use crate::model::suggestions::Suggestion;
     use raft_sim::World;
 
-    /// A page that draws 60 frames a second, and the time of its viewer.
+    /// Simulates a page that draws 60 frames a second, and measures real time.
     struct Viewer {
         simulation: Simulation,
         frames: u32,
     }
 
     impl Viewer {
-        /// Somebody who has watched this many writes begin.
+        /// Plays the first run until `writes` writes have begun.
         fn after(writes: u64) -> Self {
             let mut simulation = Simulation::new(&first_run(), true).unwrap();
             simulation.playback_mut().start_slow_motion();
@@ -51,7 +53,7 @@ mod tests {
             viewer
         }
 
-        /// Watches until something is seen. Returns how many seconds that took.
+        /// Plays until `seen` returns true. Returns the real time that this took, in seconds.
         fn watch(&mut self, seen: impl Fn(&World) -> bool) -> f64 {
             let before = self.frames;
             while !seen(self.simulation.world()) {
@@ -85,7 +87,7 @@ mod tests {
         viewer.watch(|world| world.last_request() >= 1);
         let written = viewer.watch(|world| world.last_request() >= 2);
         assert!((3.0..8.0).contains(&written), "a write takes {written} s");
-        // The first one has to find the leader.
+        // Skip the first request, because it has to find the leader.
         let later = viewer.simulation.world().requests().skip(1);
         assert!(later.into_iter().all(|request| request.attempts == 1));
     }

@@ -1,4 +1,4 @@
-//! The simulation and what runs beside it. Nothing here knows the DOM.
+//! The simulation and the data that is derived from it. This module does not use the DOM.
 
 pub mod entry_text;
 pub mod first_run;

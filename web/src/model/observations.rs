@@ -1,10 +1,10 @@
-//! The importance of each observation of a recording for the viewer.
+//! Rates how important each observation of a recording is for the user.
 
 use raft_core::StateRole;
 use raft_sim::recording::{Action, Observation};
 
-/// The weight on the scale of [`StoryEvent::weight`](super::story::StoryEvent::weight). None for
-/// routine, which the story leaves out.
+/// Returns the weight on the scale of [`StoryEvent::weight`](super::story::StoryEvent::weight).
+/// Returns `None` for a routine observation, which the story leaves out.
 pub fn weight(observation: &Observation) -> Option<u8> {
     match observation {
         Observation::Line(

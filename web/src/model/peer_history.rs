@@ -17,7 +17,7 @@ pub struct TimeSpan {
 pub enum TimeSpanKind {
     /// The peer leads this term.
     Leads(u64),
-    /// The peer asks for votes in this term, or whether it would get them.
+    /// The peer asks for votes or pre-votes in this term.
     Campaigns(u64),
     /// The peer is in this term.
     Term(u64),
@@ -25,8 +25,8 @@ pub enum TimeSpanKind {
     Paused,
 }
 
-/// The states of the peers between two times, in the order of drawing. Nobody campaigns for longer than
-/// `patience_us`: then a peer gives up or starts again.
+/// Returns the states of the peers between two times, in drawing order. A campaign lasts at most
+/// `patience_us`, because the peer then gives up or starts again.
 pub fn time_spans(
     tape: &Tape,
     lanes: &[u64],
@@ -61,7 +61,8 @@ pub fn time_spans(
     spans
 }
 
-/// The terms of all peers. There are none before a peer was added and after it was removed.
+/// Calls `each` for the terms of all peers. A peer has no term before it is added or after it is
+/// removed.
 fn terms(
     tape: &Tape,
     lanes: usize,
@@ -85,8 +86,8 @@ fn terms(
     }
 }
 
-/// The campaigns. Each ends when somebody leads, when the same peer changes its term or asks again, or when
-/// it has run out of patience.
+/// Calls `each` for every campaign. A campaign ends when any peer becomes leader, or when the
+/// candidate changes its term, campaigns again or crashes. It lasts at most `patience_us`.
 fn campaigns(
     tape: &Tape,
     lane_of: impl Fn(u8) -> Option<usize>,

@@ -6,19 +6,21 @@
 
 /// The longest gap between two frames that counts, in milliseconds.
 const GAP_MAX_MS: f64 = 100.0;
-/// The slowest that slow motion can be: in a rack, messages fly for some hundred microseconds.
+/// The lowest speed of slow motion. It suits a rack, where a message takes a few hundred
+/// microseconds.
 const SLOWEST: f64 = 1.0 / 4_096.0;
 
 /// Virtual seconds per real second.
 pub const SPEEDS: [f64; 12] =
     [1.0 / 64.0, 1.0 / 16.0, 0.125, 0.25, 0.5, 1.0, 2.0, 4.0, 16.0, 64.0, 256.0, 1024.0];
-/// Slow motion in links.
+/// The name of slow motion in links.
 const SLOW: &str = "slow";
-/// Messages are visible, and an election comes within seconds.
+/// An index into [`SPEEDS`]. At this speed messages are visible, and an election comes within
+/// seconds.
 const DEFAULT_SPEED: usize = 3;
 
-/// A speed as a whole number or a part of one. The standard way to write fractions would bring 10 KB of
-/// code along, before anybody sees the page.
+/// Formats a speed as `4` or `1/4`. The standard float formatting would add 10 KB of code to the
+/// first download.
 pub fn speed_text(speed: f64) -> String {
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "of SPEEDS")]
     let whole = |number: f64| (number.round() as u32).to_string();
@@ -29,12 +31,12 @@ pub fn speed_text(speed: f64) -> String {
 pub struct PlaybackClock {
     running: bool,
     speed: usize,
-    /// In slow motion, the speed of the moment. It follows what happens.
+    /// The current speed in slow motion, which adapts to the events. None at a fixed speed.
     slow_motion: Option<f64>,
     last_frame_ms: Option<f64>,
-    /// Virtual time below one microsecond, for the next frame.
+    /// The fraction of a virtual microsecond that is carried over to the next frame.
     owed_us: f64,
-    /// The last frame did not reach its time.
+    /// True if the last frame did not reach its target time.
     slowed: bool,
 }
 
@@ -59,7 +61,7 @@ impl PlaybackClock {
         self.skip_gap();
     }
 
-    /// Does not count the time since the last frame, as after a hidden page.
+    /// Ignores the real time since the last frame, for example after the page was hidden.
     pub fn skip_gap(&mut self) {
         self.last_frame_ms = None;
         self.owed_us = 0.0;
@@ -79,7 +81,8 @@ impl PlaybackClock {
         self.slow_motion = Some(self.speed());
     }
 
-    /// In slow motion, goes on so that `span_us` takes as long for the viewer.
+    /// In slow motion, sets the speed so that `span_us` of virtual time takes `viewed_us` of real
+    /// time.
     pub fn stretch(&mut self, span_us: u64, viewed_us: u64) {
         if let Some(speed) = &mut self.slow_motion {
             #[expect(clippy::cast_precision_loss, reason = "a few seconds")]
@@ -97,8 +100,8 @@ impl PlaybackClock {
         self.slow_motion = None;
     }
 
-    /// Sets a speed from its text: one of [`speed_text`], or `slow` for slow motion. Another text changes
-    /// nothing.
+    /// Sets the speed from a result of [`speed_text`], or from `slow` for slow motion. Ignores any
+    /// other text.
     pub fn set_speed_text(&mut self, text: &str) {
         match SPEEDS.into_iter().find(|speed| speed_text(*speed) == text) {
             Some(speed) => self.set_speed(speed),
@@ -126,8 +129,8 @@ impl PlaybackClock {
         self.slowed
     }
 
-    /// Tells whether the last frame reached its time. If not, the missing time is dropped, because
-    /// making up for it would take even longer.
+    /// Records whether the last frame missed its target time. The missing time is dropped, because
+    /// catching up would take even longer.
     pub fn set_slowed(&mut self, slowed: bool) {
         self.slowed = slowed;
     }

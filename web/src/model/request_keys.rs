@@ -12,7 +12,7 @@ pub fn keys_of(op: &Op) -> Box<dyn Iterator<Item = &str> + '_> {
     }
 }
 
-/// The latest request for this write that was made before the commit.
+/// Returns the latest request that writes this key and value, and was sent by `until_us`.
 pub fn request_of<'a>(
     world: &'a World,
     (key, value): &(String, String),

@@ -1,4 +1,4 @@
-//! The selected thing, which every panel shows.
+//! The user's selection, which all panels share.
 
 use std::rc::Rc;
 

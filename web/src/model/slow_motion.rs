@@ -1,4 +1,4 @@
-//! Slow motion: one sees each message fly, and does not wait long where none does.
+//! Slow motion: time runs slowly enough to show each message, and faster while little happens.
 
 use raft_sim::recording::{Recording, STEP_US};
 use raft_sim::{MessageInFlight, MessageKind, Request, World};
@@ -11,7 +11,7 @@ const FLIGHT_US: u64 = 750_000;
 /// The real time that an average election time-out takes on screen.
 const TIMEOUT_US: u64 = 2_400_000;
 
-/// Sets the speed for what happens now, if the clock is in slow motion.
+/// Adapts the speed to the current activity, if the clock is in slow motion.
 pub(super) fn adapt(playback: &mut PlaybackClock, world: &World) {
     if !playback.is_slow_motion() {
         return;
@@ -28,8 +28,8 @@ pub(super) fn adapt(playback: &mut PlaybackClock, world: &World) {
     }
 }
 
-/// Messages of a real program may take a thousandth of the time between them. So that no frame skips
-/// one, a frame goes no further than to the next event.
+/// In a real program, the delay of a message may be a thousandth of the gap between messages. So a
+/// frame advances only to about the next event, and does not skip a message.
 fn adapt_to_recording(playback: &mut PlaybackClock, world: &World, recording: &Recording) {
     const FRAME_US: u64 = 16_000;
     let (now_us, delay_us) = (world.now_us(), recording.usual_delay_us());

@@ -5,9 +5,9 @@ use raft_sim::{Node, abridged};
 
 use super::entry_text::{entry_text, shortened, writes};
 
-/// Characters that fit under a peer.
+/// The number of characters that fit under a peer.
 const LENGTH: usize = 14;
-/// Entries that are searched for the last write.
+/// The number of recent entries that are searched for the last write.
 const SEARCHED: u64 = 20;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -22,7 +22,7 @@ impl StoredKeys {
     pub fn of(node: &Node) -> Self {
         let Some(peer) = node.peer() else { return Self::default() };
         let text = |bytes: &[u8]| abridged(bytes).into_owned();
-        // Keys of users come after those of the store itself.
+        // User keys sort after the store's internal keys.
         let from = key_layout::data("default", b"");
         let pairs = peer.kv().range(&from, &[0xff]).filter_map(|(key, value)| {
             let (_, key) = key_layout::user_key(key)?;

@@ -2,15 +2,15 @@
 
 use raft_sim::{Node, World};
 
-/// The id of the store where a peer lives. The page shows this id, because a peer that comes back
-/// to its store gets a new one.
+/// Returns the id of the store that holds `peer`. The page shows store ids, because a peer that is
+/// removed and added again gets a new peer id.
 pub fn store_of(world: &World, peer: u64) -> u64 {
     let on = |node: &Node| node.peer().is_some_and(|there| there.raft().id() == peer);
     world.nodes().find_map(|(store, node)| on(node).then_some(store)).unwrap_or(peer)
 }
 
-/// The stores of the voters, as the peer on store `store` knows them. Without a peer there, as the others
-/// do.
+/// Returns the stores of the voters, as the peer on `store` knows them. If no peer runs on `store`,
+/// uses the first running peer.
 pub fn voters(world: &World, store: u64) -> Vec<u64> {
     let there = world.node(store).and_then(Node::peer);
     let peer = there.or_else(|| world.nodes().find_map(|(_, node)| node.peer()));
@@ -18,7 +18,7 @@ pub fn voters(world: &World, store: u64) -> Vec<u64> {
     members.into_iter().flat_map(|members| members.voters).map(|id| store_of(world, id)).collect()
 }
 
-/// The voters that run and hear this peer, itself among them.
+/// Returns the running voters that `store` can reach, including `store` itself.
 pub fn hearing(world: &World, store: u64) -> Vec<u64> {
     let is_up = |id: &u64| world.node(*id).is_some_and(|node| node.peer().is_some());
     let hears = |id: &u64| *id == store || world.is_connected(store, *id);

@@ -5,7 +5,7 @@ use raft_sim::timeline::Timeline;
 
 pub use super::story_event::{Reception, StoryEvent};
 
-/// Lines that are kept.
+/// The maximum number of lines in a story.
 const KEPT: usize = 40;
 
 /// A line of the story.
@@ -13,13 +13,13 @@ const KEPT: usize = 40;
 pub struct StoryLine {
     /// The number of the happening.
     pub number: u64,
-    /// The event in which it happened.
+    /// The number of the simulator event that caused the happening.
     pub event: u64,
     pub at_us: u64,
     pub what: StoryEvent,
 }
 
-/// The newest lines first.
+/// The important events of a run, the newest line first.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Story {
     pub lines: Vec<StoryLine>,
@@ -28,8 +28,9 @@ pub struct Story {
 }
 
 impl Story {
-    /// Adds what is new. `opened` changes with each cluster that is opened. In another run, and after a step
-    /// back, starts again from what is remembered.
+    /// Adds lines for the new happenings. `opened` must change whenever a cluster is opened. In
+    /// another run or after a step back, rebuilds the story from the happenings that the world
+    /// still has.
     pub fn follow(&mut self, timeline: &Timeline, opened: u64) {
         let world = timeline.world();
         let run = (opened, timeline.branch().id());
@@ -47,7 +48,7 @@ impl Story {
             let what = StoryEvent::of(timeline, happening).and_then(|what| self.completed(what));
             let Some(what) = what else { continue };
             let Happening { number, event, at_us, .. } = *happening;
-            // One click may take several commands.
+            // One click may send several commands. Join them into one line.
             let last = self.lines.first_mut().filter(|line| line.at_us == at_us);
             match last.and_then(|line| Some((line.what.joined(&what)?, line))) {
                 Some((what, line)) => *line = StoryLine { number, event, at_us, what },
@@ -65,7 +66,7 @@ impl Story {
         story
     }
 
-    /// Adds what is new, and returns whether there was anything.
+    /// Adds lines for the new happenings. Returns true if the newest line has changed.
     pub fn has_news(&mut self, timeline: &Timeline) -> bool {
         let newest = |story: &Self| story.lines.first().map(|line| line.number);
         let before = newest(self);
@@ -73,7 +74,8 @@ impl Story {
         newest(self) != before
     }
 
-    /// The event before the last one that has lines. None if that is the beginning.
+    /// Returns the second newest event that has a line. None if only the start of the run is
+    /// earlier.
     pub fn event_before_last(&self) -> Option<u64> {
         let last = self.lines.first()?.event;
         self.lines
@@ -83,7 +85,7 @@ impl Story {
             .filter(|event| *event > 0)
     }
 
-    /// Adds what follows from earlier lines. None if there is nothing new in it.
+    /// Completes `what` with facts from earlier lines. Returns `None` if `what` needs no line.
     fn completed(&self, mut what: StoryEvent) -> Option<StoryEvent> {
         match &mut what {
             StoryEvent::Campaigns { term, again, .. } => *again = self.was_lost(*term),
@@ -112,7 +114,7 @@ impl Story {
         Some(what)
     }
 
-    /// Somebody campaigned in the term before this one, and nobody won.
+    /// Returns true if a peer campaigned in the term before `term`, and no peer won.
     fn was_lost(&self, term: u64) -> bool {
         let latest = self.lines.iter().find_map(|line| match line.what {
             StoryEvent::Campaigns { term, only_asks: false, .. } => Some((term, false)),
@@ -292,7 +294,7 @@ mod tests {
         }
         let leader = timeline.world().leader().unwrap();
         timeline.apply(Command::isolate(leader)).unwrap();
-        // Read again while the network is cut.
+        // Rebuild the story while the network is cut.
         let lines = told(&timeline);
         assert!(!lines.iter().any(|what| matches!(what, StoryEvent::Stuck { .. })), "{lines:?}");
     }
@@ -340,7 +342,7 @@ mod tests {
         timeline.apply(Command::isolate(3)).unwrap();
         run(&mut timeline, 100_000);
         let before = told(&timeline).len();
-        // As "Mend 1 ⇄ 3" does it.
+        // The button "Mend 1 ⇄ 3" sends these commands.
         for (from, to) in [(1, 3), (3, 1)] {
             let on = Links::One { from, to };
             timeline.apply(Command::Link { on, fault: LinkFault::Mend }).unwrap();

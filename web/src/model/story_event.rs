@@ -15,15 +15,15 @@ use super::entry_text::written_pair;
 use super::observations;
 use super::stores::{hearing, store_of, voters};
 
-/// Happenings that are searched for votes.
+/// The maximum number of earlier happenings that are searched for votes and commit counts.
 const SEARCHED: usize = 4_000;
 
-/// The handling of a write by the peer that the client asks.
+/// How the addressed peer handles a client's write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reception {
     /// The peer leads.
     Taken,
-    /// The peer does not lead, and the client asks no other.
+    /// The peer is not the leader, and the client asks no other peer.
     Refused,
     /// The peer does not lead, and the client goes on to look for the leader.
     SentOn,
@@ -33,7 +33,7 @@ pub enum Reception {
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum StoryEvent {
-    /// The peers start, and none of them leads.
+    /// The peers start without a leader.
     Begins {
         peers: usize,
     },
@@ -51,15 +51,17 @@ pub enum StoryEvent {
         holders: Vec<u64>,
         peers: usize,
         leader: u64,
-        /// No rule is broken, so nothing can undo it.
+        /// True if no rule is broken, so the commit cannot be undone.
         safe: bool,
     },
-    /// The first entry of a leader is committed, and with it entries of earlier terms up to `older`.
+    /// A leader has committed its first entry. This also commits the entries of earlier terms, up
+    /// to index `older`.
     Inherited {
         leader: u64,
         older: u64,
     },
-    /// `reach` peers can hear it, itself among them. `again`: nobody won the term before.
+    /// A peer campaigns. It can reach `reach` voters, including itself. `again` is true if the
+    /// election of the previous term had no winner.
     Campaigns {
         peer: u64,
         term: u64,
@@ -76,7 +78,7 @@ pub enum StoryEvent {
         voters: Vec<u64>,
         peers: usize,
     },
-    /// An entry is on all peers that its leader reaches, and they are no majority.
+    /// All peers that the leader can reach have the entry, but they are not a majority.
     Stuck {
         peer: u64,
         entry: EntryId,
@@ -84,28 +86,28 @@ pub enum StoryEvent {
         holders: Vec<u64>,
         peers: usize,
     },
-    /// A stuck entry of `peer`, and what followed it, gave way to the log of a later term. Only the story
-    /// knows what was written: in a log it is no more.
+    /// Entries of a later term have overwritten the log of `peer`, starting at `from`. `written`
+    /// comes from an earlier `Stuck` line, because the log no longer has the entry.
     Replaced {
         peer: u64,
         from: EntryId,
         written: Option<(String, String)>,
     },
-    /// The client of a write has waited in vain for a peer that is down, and asks again.
+    /// A write got no answer because `peer` is down. The client retries.
     Unanswered {
         key: String,
         value: String,
         peer: u64,
     },
-    /// The client of a write gets no answer any more. If a peer took it, it may have taken effect.
-    /// `refused_by` is the only peer that it asked, if that one does not lead.
+    /// The client has given up on a write. If `taken` is true, the write may have taken effect.
+    /// `refused_by` is set if the client asked only this peer, and the peer refused.
     GaveUp {
         key: String,
         value: String,
         taken: bool,
         refused_by: Option<u64>,
     },
-    /// A leader follows again, because it heard of `term` or lost its majority.
+    /// A leader becomes a follower, because it saw the higher `term` or lost its majority.
     SteppedDown {
         peer: u64,
         term: u64,
@@ -124,31 +126,31 @@ pub enum StoryEvent {
     Resumed {
         peer: u64,
     },
-    /// The network is in parts.
+    /// The network is partitioned.
     Cut {
         groups: Vec<Vec<u64>>,
     },
     Healed,
-    /// Some links work otherwise from now on. `leader` led at that time.
+    /// A fault of some links was set or repaired. `leader` was the leader at that time.
     Links {
         on: Links,
         fault: LinkFault,
         leader: Option<u64>,
     },
-    /// Any other fault, or the end of one.
+    /// Any other fault starts or ends.
     Changed(HappeningKind),
-    /// Something that a recording tells, without its reason.
+    /// An observation from a recording. Its reason is not known.
     Recorded(Arc<Observation>),
 }
 
 impl StoryEvent {
-    /// Of two things that just happened, the one with the higher weight is shown.
+    /// The importance of the event. Of two recent events, the page shows the more important.
     pub fn weight(&self) -> u8 {
         match self {
             Self::Begins { .. } => 0,
             Self::Asked { .. } => 1,
             Self::Recorded(observation) => observations::weight(observation).unwrap_or(0),
-            // The time of a rule is over by itself.
+            // A message filter can expire without an action of the user.
             Self::Committed { .. }
             | Self::Inherited { .. }
             | Self::Unanswered { .. }
@@ -160,8 +162,8 @@ impl StoryEvent {
         }
     }
 
-    /// None for what only details tell. Whether somebody campaigns `again`, and whether a replaced entry was
-    /// stuck, is left open.
+    /// Converts a happening. Returns `None` if it is only a detail. The story later fills in
+    /// `again` of a campaign and `written` of a replaced entry.
     pub fn of(timeline: &Timeline, happening: &Happening) -> Option<Self> {
         let world = timeline.world();
         match &happening.what {
@@ -178,7 +180,7 @@ impl StoryEvent {
         }
     }
 
-    /// A write on its way from the question to the answer.
+    /// Converts a happening that belongs to a write, from the request to the answer.
     fn of_write(world: &World, happening: &Happening) -> Option<Self> {
         Some(match &happening.what {
             HappeningKind::Invoked { op, request } => {
@@ -235,8 +237,8 @@ impl StoryEvent {
         })
     }
 
-    /// The first entry of a new leader says nothing to a client, but it may commit writes that the earlier
-    /// leader left. `from` is the commit index before it.
+    /// The first entry of a new leader is empty, but it may commit writes of the previous leader.
+    /// `from` is the commit index before this commit.
     fn of_first_entry(world: &World, leader: u64, from: u64, index: u64) -> Option<Self> {
         let logs = world.nodes().filter_map(|(_, node)| Some(node.peer()?.raft().log()));
         let mut logs = logs.filter(|log| log.committed() >= index);
@@ -278,7 +280,7 @@ impl StoryEvent {
             HappeningKind::Paused { peer } => Self::Paused { peer: *peer },
             HappeningKind::Resumed { peer, .. } => Self::Resumed { peer: *peer },
             HappeningKind::Partitioned { groups } => {
-                // Peers that no group names are one more group.
+                // Peers that are in no group form an additional group.
                 let named = |id: &u64| groups.iter().any(|group| group.contains(id));
                 let others: Vec<u64> =
                     world.nodes().map(|(id, _)| id).filter(|id| !named(id)).collect();
@@ -329,7 +331,8 @@ impl StoryEvent {
         Some(Self::SteppedDown { peer, term, lost_majority })
     }
 
-    /// The last entry of a leader, if it is on all that hear the leader and they are too few.
+    /// Returns `Stuck` for the leader's last entry if only a minority has it. The leader must be
+    /// unable to reach more peers, or the entry must be lost already.
     fn of_stuck_entry(world: &World, peer: u64, counted: &Event) -> Option<Self> {
         let Event::CommitCounted { commit, term, halves, .. } = counted else { return None };
         let reached = &halves.first()?.reached;
@@ -351,8 +354,8 @@ impl StoryEvent {
         Some(Self::Stuck { peer, entry: id, written, holders, peers })
     }
 
-    /// Both as one, if they were done together: a link has two directions, and to mend one of a network that
-    /// is in parts takes a list of those that are open.
+    /// Joins two events that come from one user action. A fault in both directions of a link takes
+    /// two commands. Repairing a link in a partitioned network also sends the list of open links.
     pub(super) fn joined(&self, next: &Self) -> Option<Self> {
         // "Heal everything" also mends clocks and disks that were never broken.
         if *self == Self::Healed && next.is_healing() {
@@ -371,7 +374,7 @@ impl StoryEvent {
         Some(Self::Links { on: both, fault, leader })
     }
 
-    /// A part of what "Heal everything" does.
+    /// Returns true if "Heal everything" can cause this event.
     fn is_healing(&self) -> bool {
         match self {
             Self::Restarted { .. }
@@ -385,7 +388,7 @@ impl StoryEvent {
         }
     }
 
-    /// A commit of which only the index is known.
+    /// Creates a `Committed` event when only the index is known.
     pub fn of_commit(world: &World, index: u64) -> Self {
         let logs = world.nodes().filter_map(|(_, node)| Some(node.peer()?.raft().log()));
         let mut logs = logs.filter(|log| log.committed() >= index);
@@ -396,7 +399,8 @@ impl StoryEvent {
         Self::Committed { index, written, holders: Vec::new(), peers: 0, leader: 0, safe }
     }
 
-    /// A person did it, or may have: who acts wants to read of it at once.
+    /// Returns true if the user may have caused this event. The user expects to read about it at
+    /// once.
     pub fn is_fault(&self) -> bool {
         self.weight() == 5
     }
@@ -414,19 +418,19 @@ fn reception(world: &World, request: &Request) -> Reception {
     }
 }
 
-/// An entry from any log that has it: its leader may be down by now.
+/// Finds the entry in the log of any running peer, because its leader may be down by now.
 fn entry(world: &World, EntryId { index, term }: EntryId) -> Option<Entry> {
     let logs = world.nodes().filter_map(|(_, node)| Some(node.peer()?.raft().log()));
     let mut logs = logs.filter(|log| log.term(index).ok() == Some(term));
     logs.find_map(|log| log.slice(index, index + 1, u64::MAX).ok()?.into_iter().next())
 }
 
-/// Some peer knows that the entry is committed.
+/// Returns true if a running peer knows that the entry is committed.
 fn is_committed(world: &World, id: EntryId) -> bool {
     term_of_committed(world, id.index) == Some(id.term)
 }
 
-/// Another entry is committed in its place.
+/// Returns true if a different entry is committed at the same index.
 fn is_lost(world: &World, id: EntryId) -> bool {
     term_of_committed(world, id.index).is_some_and(|term| term != id.term)
 }
@@ -442,7 +446,7 @@ fn leaders_at(timeline: &Timeline, at_us: u64) -> impl Iterator<Item = u64> {
     led.map(|leadership| u64::from(leadership.peer))
 }
 
-/// Returns the peer's notes from before an event, the latest first.
+/// Returns the peer's trace events from before `happening`, the latest first.
 fn noted_before<'a>(
     world: &'a World,
     happening: &'a Happening,
@@ -464,7 +468,7 @@ fn has_timed_out(world: &World, happening: &Happening, peer: u64) -> bool {
     })
 }
 
-/// The peers that have an entry, as far as its leader knew when it committed it.
+/// Returns the peers that had the entry at `index`, as the leader knew them at the commit.
 fn holders(world: &World, happening: &Happening, leader: u64, index: u64) -> Vec<u64> {
     let counted = noted_before(world, happening, leader).find_map(|event| match event {
         Event::CommitCounted { halves, .. } => halves.first(),
@@ -474,7 +478,7 @@ fn holders(world: &World, happening: &Happening, leader: u64, index: u64) -> Vec
     reached.filter(|(_, at)| *at >= index).map(|(id, _)| store_of(world, *id)).collect()
 }
 
-/// The peers that elected a leader, itself among them.
+/// Returns the peers that voted for `leader`, including the leader itself.
 fn electors(world: &World, happening: &Happening, leader: u64, in_term: u64) -> Vec<u64> {
     let votes = noted_before(world, happening, leader)
         .take_while(|event| !matches!(event, Event::CampaignStarted { .. }));

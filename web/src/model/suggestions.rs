@@ -4,14 +4,14 @@ use raft_sim::{Command, Op, World, sorting};
 
 use super::stores::{hearing, voters};
 
-/// The pause of the client that writes all the time, as on the first visit.
+/// The interval between two automatic writes.
 pub const WRITE_EVERY_US: u64 = 250_000;
 const OWN_KEY: &str = "a";
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Suggestion {
     CrashLeader(u64),
-    /// Another peer, while one is down already.
+    /// Crash a second peer while another peer is already down.
     CrashAnother(u64),
     Restart(u64),
     /// Cut the leader and one follower off from the others.
@@ -19,7 +19,7 @@ pub enum Suggestion {
         apart: [u64; 2],
     },
     Heal,
-    /// Ask the peer that still takes itself for the leader.
+    /// Send a write to the peer that still considers itself the leader.
     AskOldLeader(u64),
     Write,
     /// Let a client write one key after the other.
@@ -36,14 +36,14 @@ impl Suggestion {
         let down = world.nodes().find(|(_, node)| !node.is_up()).map(|(id, _)| id);
         let leaders = leaders(world);
         if is_cut(world) {
-            // The one of the lower term does not know yet that it was replaced.
+            // The leader with the lower term does not know yet that it was replaced.
             let ask = leaders.first().copied().map_or(Self::Write, Self::AskOldLeader);
             return [Self::Heal, ask, Self::Lesson("partition")];
         }
         let leader = leaders.last().copied();
         if let Some(down) = down {
             let next = leader.or_else(|| up.first().copied());
-            // Without a majority there is nothing to see but that no answer comes.
+            // Without a majority, suggest a write: the user then sees that it gets no answer.
             let crash = match next {
                 Some(next) if hearing(world, next).len() * 2 > voters(world, next).len() => {
                     Self::CrashAnother(next)
@@ -61,7 +61,7 @@ impl Suggestion {
             Self::KeepWriting
         };
         if world.nodes().count() <= 2 {
-            // Nobody could take over, and neither side of a cut would be a majority.
+            // No peer could replace the leader, and neither side of a cut would be a majority.
             return [Self::Lesson("leader-crash"), Self::Lesson("partition"), write];
         }
         let crash = leader.map_or(Self::Lesson("first-election"), Self::CrashLeader);
@@ -92,8 +92,7 @@ impl Suggestion {
     }
 }
 
-/// The next write of a person who only wants to see one: `a=1`, `a=2` and so on. The client that writes all
-/// the time has other keys.
+/// Returns the next example write: `a=1`, `a=2` and so on. Automatic writes use other keys.
 pub fn next_write(world: &World) -> Command {
     let own = world.requests().rev().find_map(|request| match &request.op {
         Op::Put { key, value } if key == OWN_KEY => value.parse::<u64>().ok(),
@@ -103,8 +102,8 @@ pub fn next_write(world: &World) -> Command {
     Command::request(Op::Put { key: OWN_KEY.into(), value })
 }
 
-/// The farther one of the two peers beside this one on the ring: then the cut is one straight line, and
-/// those who are near each other can elect a leader soon.
+/// Returns the neighbour of `id` on the ring that has the longer delay. With a neighbour, the cut
+/// is drawn as one straight line. The remaining peers are near each other, and elect a leader soon.
 fn neighbour(world: &World, id: u64) -> u64 {
     let ids: Vec<u64> = world.nodes().map(|(id, _)| id).collect();
     let at = ids.iter().position(|&other| other == id).unwrap_or_default();
@@ -113,7 +112,7 @@ fn neighbour(world: &World, id: u64) -> u64 {
     beside.into_iter().max_by_key(delay).unwrap_or(id)
 }
 
-/// All who take themselves for the leader, the latest term last.
+/// Returns all peers that consider themselves leader, sorted by term.
 fn leaders(world: &World) -> Vec<u64> {
     let peers = world.nodes().filter_map(|(id, node)| Some((id, node.peer()?.raft())));
     let mut leaders: Vec<_> = peers

@@ -5,7 +5,7 @@ pub const WIDTH_MAX_US: u64 = 120_000_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimeWindow {
-    /// None if it follows the present moment.
+    /// The start of the window. None if the window follows the present moment.
     from_us: Option<u64>,
     width_us: u64,
 }
@@ -39,7 +39,8 @@ impl TimeWindow {
         Self { from_us: None, ..self }
     }
 
-    /// With `times` hundredths of its width. What is in the middle stays there, or the present moment.
+    /// Scales the width to `times` percent, around the middle. A window that follows the present
+    /// moment still follows it.
     #[must_use]
     pub fn zoomed(self, times: u64) -> Self {
         let width_us = (self.width_us * times / 100).clamp(WIDTH_MIN_US, WIDTH_MAX_US);
@@ -48,7 +49,7 @@ impl TimeWindow {
         Self { from_us, width_us }
     }
 
-    /// So much later or earlier.
+    /// Shifts the window by `by_us`. It then no longer follows the present moment.
     #[must_use]
     pub fn moved(self, now_us: u64, by_us: i64) -> Self {
         let from_us = self.range(now_us).0.saturating_add_signed(by_us);

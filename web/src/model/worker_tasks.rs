@@ -57,7 +57,7 @@ fn seed<'de, D: Deserializer<'de>>(from: D) -> Result<u64, D::Error> {
 #[derive(Debug, Deserialize, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum WorkerEvent {
-    /// In hexadecimal.
+    /// The digest in hexadecimal.
     Digest(String),
     Judged(RunVerdict),
     Replayed(Box<ReplayedSeed>),
@@ -80,7 +80,7 @@ pub enum WorkerEvent {
 pub enum JobFailure {
     /// The simulator has refused the task on the page itself.
     Refused(ScenarioError),
-    /// The text of the browser, or of a worker. `window.raft` gets the same text from it.
+    /// The error text from the browser or from a worker. `window.raft` reports the same text.
     Worker(String),
 }
 
@@ -137,7 +137,7 @@ mod tests {
         told.into_inner().join("\n")
     }
 
-    /// `tests/browser/worker.test.mjs` expects the same of a worker.
+    /// `tests/browser/worker.test.mjs` expects the same digest from a real worker.
     #[test]
     fn a_digest_is_that_of_the_same_world_anywhere() {
         let answer = answer(r#"{"digest":{"seed":"42","ms":250}}"#);

@@ -15,7 +15,7 @@ type FrameCallback = Closure<dyn FnMut(f64)>;
 /// The browser's monotonic clock.
 pub(crate) fn now_ms() -> f64 {
     thread_local! {
-        // Each frame asks many times, and to find the clock takes longer than to read it.
+        // Cached, because each frame reads the clock often, and the lookup is slower than the read.
         static CLOCK: Option<web_sys::Performance> =
             web_sys::window().and_then(|window| window.performance());
     }
@@ -89,7 +89,8 @@ impl FrameTimes {
         self.times_ms.len()
     }
 
-    /// The time that the given share of the frames (0 to 1) did not exceed. 0 without frames.
+    /// Returns the frame time at the percentile `share`, from 0 to 1. Returns 0 if there are no
+    /// frames.
     pub(crate) fn percentile(&self, share: f64) -> f64 {
         let mut sorted = self.times_ms.clone();
         sorting::sort_by(&mut sorted, f64::total_cmp);

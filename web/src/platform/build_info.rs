@@ -16,10 +16,10 @@ pub struct BuildInfo {
     pub date: String,
     /// The SHA-256 hash of the wasm file in hexadecimal, as `sha256sum` prints it.
     pub wasm_sha256: String,
-    /// The seeds that test every change, for example `0..50000`.
+    /// The seeds that CI runs for every change, for example `0..50000`.
     pub seeds: String,
-    /// The reason why the page does not open without a network. Empty if it does, and `None` as
-    /// long as this is not known.
+    /// The reason why the page does not work offline. Empty if it works offline, and `None` while
+    /// this is unknown.
     pub offline: Option<String>,
 }
 
@@ -39,8 +39,8 @@ impl BuildInfo {
     }
 }
 
-/// Calls `ready` when a newer version is available, or at once if there is one already. Calls it
-/// again after the next version, and after another tab has installed one.
+/// Calls `ready` when a newer version is available, or at once if it is available already. Calls
+/// `ready` again for each later version, and after another tab has installed an update.
 pub fn watch_updates(ready: impl Fn() + 'static) {
     if root().is_some_and(|root| root.has_attribute("data-update")) {
         ready();

@@ -7,7 +7,7 @@ use web_sys::Clipboard;
 /// Copies `text`. Resolves to false if the browser refuses, or has no clipboard because the page was
 /// loaded without encryption.
 pub(crate) fn write(text: &str) -> impl Future<Output = bool> + use<> {
-    // Outside the future: browsers allow it only while they handle the click.
+    // Start the write outside the future, because browsers allow it only during the click.
     let written = clipboard().map(|clipboard| clipboard.write_text(text));
     async move {
         match written {

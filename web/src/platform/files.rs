@@ -5,7 +5,7 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, File, FileList, HtmlAnchorElement, Response, Url, window};
 
-/// The time for which the data stays available for the browser, in milliseconds.
+/// How long the object URL of a download stays valid, in milliseconds.
 const SAVE_MS: i32 = 60_000;
 
 pub(crate) fn save(name: &str, kind: &str, text: &str) -> Option<()> {
@@ -34,17 +34,17 @@ pub(crate) fn save_part(name: &str, kind: &str, part: &JsValue) -> Option<()> {
     planned.ok().map(drop)
 }
 
-/// Why a file that a person chose was not read.
+/// The reason why a chosen file was not read.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum ReadError {
-    /// It is too long.
+    /// The file is too large.
     TooLong {
         /// The file's size.
         bytes: f64,
-        /// The largest size.
+        /// The size limit in bytes.
         max: usize,
     },
-    /// The browser refuses to read it.
+    /// The browser refuses to read the file.
     Unreadable,
 }
 
@@ -65,7 +65,7 @@ pub(crate) fn listed(list: Option<FileList>) -> Vec<File> {
     (0..list.length()).filter_map(|at| list.get(at)).collect()
 }
 
-/// Copies a text out of the program's memory.
+/// Copies `text` from wasm memory into a `Blob`.
 pub(crate) fn blob(text: &str) -> Option<Blob> {
     Blob::new_with_u8_array_sequence(&Array::of1(&js_sys::Uint8Array::from(text.as_bytes()))).ok()
 }

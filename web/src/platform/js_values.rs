@@ -1,7 +1,7 @@
 //! Converts values between JavaScript and Rust.
 //!
-//! JavaScript numbers are exact only up to 2⁵³ − 1, and ours have 64 bits. Larger numbers come in
-//! as a `BigInt` or a string, and go out as a string.
+//! JavaScript numbers are exact only up to 2⁵³ − 1, but the simulator uses 64 bits. Larger numbers
+//! come in as a `BigInt` or a string, and go out as a string.
 
 use js_sys::{Array, BigInt, JSON, Object, Reflect};
 use serde::Serialize;
@@ -11,13 +11,13 @@ use wasm_bindgen::prelude::*;
 
 /// 2⁵³ − 1, `Number.MAX_SAFE_INTEGER` in JavaScript.
 const SAFE_MAX: u64 = (1 << 53) - 1;
-/// Limit of nesting. It also stops at objects that contain themselves.
+/// The maximum nesting depth. It also stops the recursion into cyclic objects.
 const DEPTH_MAX: usize = 64;
 /// Fields that hold a seed, which may be a string.
 const SEEDS: [&str; 3] = ["seed", "replay", "from"];
 
-/// An error for the caller of `window.raft`. The mark tells `www/boot.js` that the page itself is
-/// fine if nobody catches the error.
+/// Creates an error for the caller of `window.raft`. If the error is not caught, its `ofCaller`
+/// property tells `www/boot.js` that the page itself has not failed.
 pub(crate) fn caller_error(message: &str) -> JsValue {
     let error = js_sys::Error::new(message).into();
     let _ = Reflect::set(&error, &"ofCaller".into(), &JsValue::TRUE);

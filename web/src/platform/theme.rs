@@ -2,21 +2,21 @@
 
 use web_sys::window;
 
-/// The key of the choice in localStorage. Without one the page follows the system.
+/// The localStorage key of the chosen theme. If the key is not set, the page follows the system.
 const KEY: &str = "raft-playground-theme";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Theme {
     Light,
     Dark,
-    /// As the system has it.
+    /// Follow the system's theme.
     Auto,
 }
 
 impl Theme {
     pub(crate) const ALL: [Self; 3] = [Self::Light, Self::Dark, Self::Auto];
 
-    /// The theme that the user chose last. Otherwise the one of the system.
+    /// Applies and returns the theme that the user chose last, or `Auto` if there is no choice.
     pub(crate) fn preferred() -> Self {
         let storage = window().and_then(|window| window.local_storage().ok().flatten());
         let chosen = storage.and_then(|storage| storage.get_item(KEY).ok().flatten());
@@ -41,7 +41,7 @@ impl Theme {
         }
     }
 
-    /// Shows the page in this theme, also after the system has changed its own.
+    /// Applies this theme to the page. Call this again when the system's theme changes.
     pub(crate) fn show(self) {
         let root = window().and_then(|window| window.document()?.document_element());
         if let Some(root) = root {

@@ -14,7 +14,7 @@ pub(crate) fn page() -> String {
     part(web_sys::Location::origin) + &part(web_sys::Location::pathname)
 }
 
-/// The text behind the `#`. None if it is empty.
+/// Returns the text after the `#`. None if it is empty.
 pub(crate) fn fragment() -> Option<String> {
     let hash = window()?.location().hash().ok()?;
     let text = hash.trim_start_matches('#').to_owned();
@@ -27,7 +27,7 @@ pub(crate) fn encode_pairs(pairs: &BTreeMap<String, String>) -> String {
     pairs.collect::<Vec<_>>().join("&")
 }
 
-/// Decodes the text of [`encode_pairs`]. None if the fragment is a link to a run, sound or damaged.
+/// Decodes the text of [`encode_pairs`]. None if the fragment is a link to a run, valid or not.
 pub(crate) fn decode_pairs(fragment: &str) -> Option<BTreeMap<String, String>> {
     if !fragment.starts_with(|c: char| c.is_ascii_lowercase()) || !fragment.contains('=') {
         return None;
@@ -44,8 +44,8 @@ fn escaped(text: &str) -> String {
     text.bytes().map(letter).collect()
 }
 
-/// Leaves damaged escapes as they are, where the browser's `decodeURIComponent` would throw and lose
-/// the whole setting.
+/// Decodes percent escapes, and leaves invalid escapes unchanged. The browser's
+/// `decodeURIComponent` would throw, and the whole setting would be lost.
 fn unescaped(text: &str) -> String {
     let mut bytes = Vec::new();
     let mut rest = text.as_bytes();

@@ -34,8 +34,8 @@ pub(crate) async fn sleep(ms: i32) {
     until_called(|resolve| call_after(ms, resolve)).await;
 }
 
-/// Resolves when the user has opened the page. Browsers may load a page before that (prerendering),
-/// but they grant it no locks, and another tab may still run the cluster.
+/// Resolves when the user has opened the page. A browser may load the page earlier (prerendering).
+/// Such a page gets no locks, and another tab may still run the cluster.
 pub(crate) async fn until_activated() {
     until("prerenderingchange", |document| {
         // Browsers without prerendering do not have this property.
@@ -93,7 +93,7 @@ pub(crate) fn call_after(ms: i32, call: &Function) {
     }
 }
 
-/// Resolves when the function that `start` gets is called.
+/// Passes a callback to `start`, and resolves when this callback is called.
 async fn until_called(start: impl FnOnce(&Function)) {
     let mut start = Some(start);
     let promise = Promise::new(&mut |resolve, _| {

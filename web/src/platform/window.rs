@@ -5,7 +5,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::{Element, HtmlElement, MediaQueryListEvent, MouseEvent, window};
 use yew::Callback;
 
-/// The layout for small screens.
+/// The media query for small screens.
 const NARROW: &str = "(max-width: 767px), (max-height: 499px)";
 
 const POPUPS: &str = "details.pops-up[open]";
@@ -14,7 +14,7 @@ const MORE_CONTRAST: &str = "(prefers-contrast: more)";
 
 const REDUCED_MOTION: &str = "(prefers-reduced-motion: reduce)";
 
-/// Tells the style sheets that the page is drawn for a lecture hall, or as usual again.
+/// Turns the style for lecture halls on or off.
 pub(crate) fn set_large(large: bool) {
     let root = window().and_then(|window| window.document()?.document_element());
     if let Some(root) = root {
@@ -30,7 +30,7 @@ pub(crate) fn scroll_to_top(selector: &str) {
     }
 }
 
-/// Calls `changed` when the system has another theme.
+/// Calls `changed` when the system's theme changes.
 pub(crate) fn watch_system_theme(changed: &Callback<()>) {
     watch_media("(prefers-color-scheme: dark)", changed.reform(|_| ()));
 }
@@ -62,10 +62,10 @@ pub(crate) fn watch_contrast(changed: Callback<()>) {
     ));
 }
 
-/// Closes all pop-ups except the one that was `clicked`. Closes that one, too, if one of its
-/// buttons was pressed.
+/// Closes all pop-ups except the pop-up that contains `clicked`. Closes that pop-up, too, if the
+/// click was on one of its menu buttons.
 pub(crate) fn close_popups(clicked: Option<&Element>) {
-    // The click has redrawn the element, so nobody can tell where it was.
+    // The click has removed the element from the document, so its pop-up cannot be found.
     if clicked.is_some_and(|clicked| !clicked.is_connected()) {
         return;
     }
@@ -81,8 +81,8 @@ pub(crate) fn close_popups(clicked: Option<&Element>) {
     }
 }
 
-/// Removes the focus from a button after a mouse click, so that the space key works for the page
-/// again. Buttons in dialogs and menus, and those that open one, keep the focus.
+/// Removes the focus from a button after a mouse click, so that Space works as a page shortcut
+/// again. A button keeps the focus if it is in a dialog or menu, or if it opens a pop-up.
 pub(crate) fn release_focus_of_clicked_buttons() {
     let listener = Closure::<dyn Fn(MouseEvent)>::new(|event: MouseEvent| {
         let clicked = event.target().and_then(|target| target.dyn_into::<Element>().ok());
@@ -99,7 +99,7 @@ pub(crate) fn release_focus_of_clicked_buttons() {
     });
     if let Some(window) = window() {
         let function = listener.as_ref().unchecked_ref();
-        // In the capture phase, because some buttons stop the event.
+        // Listen in the capture phase, because some buttons stop the event's propagation.
         let _ = window.add_event_listener_with_callback_and_bool("click", function, true);
     }
     listener.forget();

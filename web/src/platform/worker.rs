@@ -76,8 +76,8 @@ fn error_text(error: JsValue) -> String {
     String::from(Object::from(error).to_string())
 }
 
-/// Drops the worker after the present task of the browser. A worker must not be dropped in its own
-/// callback.
+/// Drops the worker after the current callback has returned. A worker must not be dropped in its
+/// own callback.
 pub(crate) fn end_later(slot: &RefCell<Option<WorkerHandle>>) {
     let worker = slot.take();
     wasm_bindgen_futures::spawn_local(async move { drop(worker) });

@@ -17,7 +17,7 @@ pub(crate) enum SessionAction {
     StepTick,
     BackEvent,
     BackTick,
-    /// Play until there is something new to tell.
+    /// Play until the story gets a new line.
     NextSentence,
     /// Go back to the event that the previous sentence described.
     LastSentence,
@@ -41,13 +41,13 @@ pub(crate) enum SessionAction {
     ChangeSpeed {
         faster: bool,
     },
-    /// Follow what happens slowly enough for the eye.
+    /// Adapt the speed, so that the user can watch each message.
     SlowMotion,
     Command(Command),
     StartWorkload(WorkloadSettings),
     /// Stop the workload with this id.
     StopWorkload(u64),
-    /// Run the scenario again with another way to serve reads. The flag lets followers serve them,
+    /// Run the scenario again with another read mode. If the flag is true, followers serve reads,
     /// too.
     ServeReads(Reads, bool),
     /// Replace the cluster by a new one, also in the database.
@@ -91,7 +91,7 @@ impl SessionAction {
         )
     }
 
-    /// Returns true if the action needs the moment that the simulation is seeking.
+    /// Returns true if a pending seek must finish before the action.
     fn waits_for_seek(&self) -> bool {
         match self {
             Self::Command(_) | Self::StartWorkload(_) | Self::ServeReads(..) => true,
@@ -164,7 +164,8 @@ impl Session {
         Ok(())
     }
 
-    /// Leases are safe only with check quorum.
+    /// Runs the scenario again with another read mode. Lease reads also turn on `check_quorum`,
+    /// because they are unsafe without it.
     fn serve_reads(&self, reads: Reads, followers: bool) -> Result<(), TimelineError> {
         let (mut scenario, now_us, running) = self.read(|simulation| {
             let (timeline, playback) = (simulation.timeline(), simulation.playback());

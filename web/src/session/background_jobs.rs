@@ -41,7 +41,7 @@ pub(crate) enum VerdictState {
 pub(crate) struct BackgroundJobs {
     search: RefCell<Option<Rc<SearchProgress>>>,
     searcher: RefCell<Option<WorkerHandle>>,
-    /// Number of the latest search. Events of earlier ones are ignored.
+    /// The number of the latest search. Events of earlier searches are ignored.
     searches: Cell<u64>,
     verdict: RefCell<Option<VerdictState>>,
     /// The branch that is judged, and how many commands it had.
@@ -70,7 +70,7 @@ impl BackgroundJobs {
         self.compare.borrow().as_ref().map(read)
     }
 
-    /// Drops what belongs to the last run.
+    /// Drops the verdict and the second run, which belong to the previous run.
     pub(crate) fn clear_run(&self) {
         *self.compare.borrow_mut() = None;
         *self.verdict.borrow_mut() = None;
@@ -85,8 +85,8 @@ impl BackgroundJobs {
         }
     }
 
-    /// Lets the second run follow the one of this tab, once a frame. Returns true if it advanced, or
-    /// if the first difference was found.
+    /// Advances the second run towards the moment of `here`. Call this once a frame. Returns true
+    /// if the second run advanced, or if the first difference was found.
     pub(crate) fn update_comparison(&self, here: &Timeline) -> bool {
         let mut compare = self.compare.borrow_mut();
         let Some(compare) = compare.as_mut() else { return false };
@@ -107,7 +107,7 @@ pub(crate) fn set_comparison(
     change: Option<SettingChange>,
 ) -> Result<(), TimelineError> {
     if change.is_some() && session.is_observing() {
-        // The next save of the owner would end it.
+        // The owner's next save would reload the run and end the comparison.
         return Err(TimelineError::ReadOnly);
     }
     let compare = match change {
@@ -121,8 +121,8 @@ pub(crate) fn set_comparison(
     Ok(())
 }
 
-/// Opens a run that shows a bug, shortly before the violation, at a low speed. If only the judge
-/// detects the violation, starts a verdict.
+/// Opens a run that shows a bug. It starts shortly before the violation, at a low speed. If a plain
+/// replay shows no violation, also starts the judge.
 pub(crate) fn open_bug_demo(
     session: &Rc<Session>,
     scenario: &Scenario,
@@ -149,8 +149,8 @@ pub(crate) fn restart_with_bug(
     session.act(SessionAction::NewRun(Box::new(scenario)))
 }
 
-/// Opens a run that breaks a rule, at the violation. If only the judge detects it, starts a
-/// verdict.
+/// Opens a failing run at its violation. If only the judge detects the violation, opens the run at
+/// its end and starts the judge.
 pub(crate) fn open_failing_run(
     session: &Rc<Session>,
     found: &FailingRun,
@@ -177,8 +177,8 @@ fn end_us(scenario: &Scenario) -> u64 {
     last_us.saturating_add(SETTLE_TIMEOUTS * election_us)
 }
 
-/// Returns the time at which the run breaks a rule. None if it does not, or only after
-/// [`PREVIEW_EVENTS_MAX`].
+/// Returns the time at which the run breaks a rule. None if no rule breaks within
+/// [`PREVIEW_EVENTS_MAX`] events.
 fn find_violation_us(scenario: &Scenario) -> Option<u64> {
     let mut world = World::new(scenario).ok()?;
     let end_us = end_us(scenario);
@@ -209,7 +209,8 @@ pub(crate) fn start_verdict(session: &Rc<Session>, scenario: &Scenario) {
         });
     };
     let on_failure = move |why| failed(VerdictState::Failed(JobFailure::Worker(why)));
-    // An invalid scenario is refused at once, and here its error keeps its type.
+    // Do not send an invalid scenario to a worker. On this thread it fails at once, with a typed
+    // error.
     let background = scenario.validate().ok().map(|()| WorkerHandle::start(on_news, on_failure));
     match (background, task) {
         (Some(Ok(background)), Ok(task)) => {
@@ -225,7 +226,7 @@ pub(crate) fn start_verdict(session: &Rc<Session>, scenario: &Scenario) {
     session.mark_changed();
 }
 
-/// Starts a bug search, and cancels the last one.
+/// Starts a bug search, and cancels the previous search.
 pub(crate) fn start_search(session: &Rc<Session>, settings: &BugSearchSettings) {
     let jobs = session.jobs();
     cancel_search(session);

@@ -9,24 +9,25 @@ use super::Session;
 use crate::lessons::LessonPlayer;
 use crate::lessons::draft::{LessonDraft, Recorded};
 
-/// An action of a lesson's author on the picture.
+/// An action of the lesson editor that affects the shown run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DraftAction {
-    /// Show where the reader of a step begins to act.
+    /// Show the moment at which the reader starts to act in this step.
     ShowStep(usize),
-    /// Go there, and record what the author does.
+    /// Go to this step, and record the author's actions.
     Record(usize, Recorded),
     KeepRecording,
     DropRecording,
 }
 
 impl Session {
-    /// Returns true if the editor for an own lesson is open.
+    /// Returns true if the lesson editor is open.
     pub(crate) fn writes_lesson(&self) -> bool {
         self.writes_lesson.get()
     }
 
-    /// Opens or closes the editor. Without a draft, one begins at the present moment.
+    /// Opens or closes the editor. If there is no draft, opening starts a draft at the present
+    /// moment.
     pub(crate) fn write_lesson(&self, write: bool) {
         self.writes_lesson.set(write);
         if write && self.draft().is_none() {
@@ -58,7 +59,7 @@ impl Session {
         self.write_lesson(false);
     }
 
-    /// Returns true if what the user does now is recorded for the draft.
+    /// Returns true if the user's actions are being recorded for the draft.
     pub(crate) fn records(&self) -> bool {
         self.draft.borrow().as_ref().is_some_and(|draft| draft.recording().is_some())
     }
@@ -92,7 +93,7 @@ impl Session {
         Ok(())
     }
 
-    /// Shows the draft where the reader of a step begins to act.
+    /// Shows the draft at the moment when the reader starts to act in `step`.
     fn play_draft(&self, shared: &SharedRun, step: usize) -> Result<(), TimelineError> {
         let (player, simulation) = LessonPlayer::open_at(shared, step)?;
         self.replace_in_memory(simulation);
@@ -101,7 +102,7 @@ impl Session {
         Ok(())
     }
 
-    /// A recording ends with its run.
+    /// Stops recording the author's actions, because their run was replaced.
     pub(super) fn forget_recording(&self) {
         if self.records()
             && let Some(draft) = &mut *self.draft.borrow_mut()

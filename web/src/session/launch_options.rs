@@ -25,7 +25,7 @@ pub(crate) struct LaunchOptions {
     pub(crate) paused: bool,
     /// Virtual seconds per real second.
     pub(crate) speed: Option<f64>,
-    /// Nobody writes on a first visit.
+    /// Start a first visit without automatic writes and without slow motion.
     pub(crate) quiet: bool,
     /// The page is in a frame of another page. Only the cluster and the time are shown.
     pub(crate) embed: bool,
@@ -61,14 +61,14 @@ impl LaunchOptions {
             None => {}
         }
         if large {
-            // It is one of the page's view settings, and is kept with the others from now on.
+            // `large` is a view setting, so store it with the other view settings.
             let view = match &mut launch.shared {
                 Some(Ok(shared)) => &mut shared.view,
                 _ => &mut launch.view,
             };
             view.insert("large".into(), "1".into());
         }
-        // Readers of a link or an embedded page want to look first.
+        // A link or an embedded page starts paused, so that the user can look at it first.
         launch.paused |= launch.embed || launch.shared.is_some();
         launch
     }

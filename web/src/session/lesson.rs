@@ -8,11 +8,11 @@ use super::notices::NoticeKind;
 use crate::lessons::{Lesson, LessonAction, LessonPlayer, renewed};
 
 impl Session {
-    /// Starts a lesson, or ends the present one. If its first step needs another moment, the next
-    /// frames go there.
+    /// Starts a lesson, or ends the current lesson if `player` is `None`. If the first step starts
+    /// at another moment, the next frames seek to that moment.
     pub(super) fn begin_lesson(&self, mut player: Option<LessonPlayer>) {
         if let Some(player) = &mut player {
-            // A step without a moment starts at the present one.
+            // A step without a moment starts at the present moment.
             let begun = player.start(&mut self.simulation.borrow_mut(), self.seek_target.get());
             if let Ok(Some(moment)) = begun {
                 self.seek_target.set(Some(moment));
@@ -23,7 +23,8 @@ impl Session {
 
     pub(super) fn start_lesson(&self, lesson: &'static Lesson) -> Result<(), TimelineError> {
         self.start_in_memory(&lesson.link(), false)?;
-        // It is near. Else the first picture would be of another moment.
+        // The lesson's start is near, so seek now. Otherwise the first frame would show another
+        // moment.
         self.finish_seek();
         Ok(())
     }

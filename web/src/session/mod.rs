@@ -40,10 +40,10 @@ use crate::storage::Batch;
 
 /// Time limit of the simulation in one frame, in milliseconds.
 const WORLD_MS: f64 = 8.0;
-/// The limit at high speeds. The page draws half as many frames then, and still reacts at once.
+/// The time limit at high speeds. The page then draws half as many frames, but stays responsive.
 const WORLD_FAST_MS: f64 = 28.0;
 const FAST: f64 = 64.0;
-/// View setting of a link that goes on at once: the speed.
+/// The view setting that makes a link play at once. Its value is the speed.
 pub(crate) const PLAY: &str = "play";
 
 /// The id of a request, and what to call when it has finished.
@@ -57,14 +57,14 @@ pub(crate) struct Session {
     on_change: RefCell<Option<Rc<dyn Fn()>>>,
     times: RefCell<FrameTimes>,
     revision: Cell<u64>,
-    /// The moment that the simulation is seeking. Each frame does a part of the way.
+    /// The target of the pending seek. Each frame runs a part of the way.
     seek_target: Cell<Option<Moment>>,
     /// The version that shared the present run.
     origin: RefCell<Option<Origin>>,
     lesson: RefCell<Option<LessonPlayer>>,
     /// The lesson that the user writes.
     draft: RefCell<Option<Rc<LessonDraft>>>,
-    /// The editor for it is open.
+    /// True if the lesson editor is open.
     writes_lesson: Cell<bool>,
     /// View settings of a link, until the page has applied them.
     view: RefCell<Option<BTreeMap<String, String>>>,
@@ -78,7 +78,7 @@ impl Session {
     /// Opens the saved cluster, or a run in memory if `launch` asks for one.
     ///
     /// # Errors
-    /// Not even a new cluster can start.
+    /// The initial scenario is invalid.
     pub(crate) async fn open(launch: &LaunchOptions) -> Result<Rc<Self>, ScenarioError> {
         let shared = launch.shared.as_ref().and_then(|shared| shared.as_deref().ok());
         let lesson = shared.and_then(renewed);
@@ -157,12 +157,12 @@ impl Session {
         self.mark_changed();
     }
 
-    /// Sets what is called after each change outside of a frame.
+    /// Sets the callback that runs after each change outside of a frame.
     pub(crate) fn on_change(&self, callback: Rc<dyn Fn()>) {
         *self.on_change.borrow_mut() = Some(callback);
     }
 
-    /// Changes whenever there is something new to draw.
+    /// A counter that increases whenever the page has something new to draw.
     pub(crate) fn revision(&self) -> u64 {
         self.revision.get()
     }
@@ -193,7 +193,7 @@ impl Session {
     /// Runs the simulation for one frame, and saves what became durable.
     pub(crate) fn frame(self: &Rc<Self>, frame_ms: f64) {
         self.reload_observed();
-        // Nobody can do anything with a run that is still on its way to its moment.
+        // The user cannot work with the run during a seek, so the seek gets the longer time limit.
         let fast =
             self.is_seeking() || self.read(|simulation| simulation.playback().speed() >= FAST);
         let deadline = now_ms() + if fast { WORLD_FAST_MS } else { WORLD_MS };
@@ -202,8 +202,8 @@ impl Session {
             Some(moment) => self.continue_seek(moment, in_time),
             None => self.simulation.borrow_mut().frame(frame_ms, in_time),
         };
-        // A check may hold for a moment while the simulation seeks another time. This does not
-        // count as done.
+        // Do not check the lesson's task during a seek. Its condition may be true for a moment on
+        // the way.
         if moved && !self.is_seeking() {
             self.check_lesson_task();
         }
@@ -248,7 +248,7 @@ impl Session {
         self.forget_run();
     }
 
-    /// Forgets what belongs to the run that was shown before.
+    /// Clears all state that belongs to the previous run.
     fn forget_run(&self) {
         self.seek_target.set(None);
         self.forget_origin();
@@ -278,7 +278,8 @@ impl Session {
         }
     }
 
-    /// The run that is shown, for a link or a file, with `view` and the place in the lesson.
+    /// Returns the shown run for a link or a file. It includes `view` and the progress in the
+    /// lesson.
     pub(crate) fn shared(&self, view: BTreeMap<String, String>) -> SharedRun {
         let simulation = self.simulation.borrow();
         let mut shared = simulation.shared(view);
@@ -302,7 +303,7 @@ impl Session {
         self.embedded
     }
 
-    /// Does not count the time since the last frame, because the page was hidden.
+    /// Ignores the real time since the last frame, because the page was hidden.
     pub(crate) fn skip_gap(&self) {
         self.simulation.borrow_mut().playback_mut().skip_gap();
     }
@@ -318,7 +319,7 @@ impl Session {
         done: impl FnOnce() + 'static,
     ) -> Result<u64, TimelineError> {
         self.act(SessionAction::Command(Command::Request { client: 0, op, to }))?;
-        // With sessions, another request may follow that opens the session.
+        // With client sessions, the last request may be an `OpenSession`. Skip it.
         let id = self.read(|simulation| {
             let mut requests = simulation.world().requests().rev();
             requests.find(|sent| sent.client == 0 && sent.op != Op::OpenSession).map(|sent| sent.id)
@@ -335,7 +336,7 @@ impl Session {
     /// Starts a new cluster, and saves it in place of the old one.
     fn reset(&self) -> Result<(), ScenarioError> {
         let running = self.read(|simulation| simulation.playback().is_running());
-        // Saved after a change, it has no client that writes.
+        // Ignore `write_every_us`: it is saved as 0 after the user has changed the cluster.
         let (first, now) = (first_run(), self.read(|now| now.world().scenario().settings));
         let now = Settings { write_every_us: first.settings.write_every_us, ..now };
         let scenario = if now == first.settings { first } else { Scenario::new(random_seed()) };
@@ -352,11 +353,11 @@ impl Session {
         Ok(())
     }
 
-    /// Saves what became durable in the simulation since the last frame. No cell may be borrowed
-    /// during `push`, because it may report a loss.
+    /// Saves the writes that became durable in the simulation since the last frame. No `RefCell`
+    /// may be borrowed during `push`, because `push` may call `on_disk_lost`.
     fn save(&self) {
         let batch = self.simulation.borrow_mut().take_writes();
-        // Without a database the batch is empty. A loss was reported by callback.
+        // Without a database the batch is empty. If the disk was lost, a callback has reported it.
         if let Some(pushed) = self.saved_cluster.writer().and_then(|writer| writer.push(batch)) {
             self.simulation.borrow_mut().set_pushed(pushed);
         }

@@ -14,7 +14,7 @@ pub(crate) enum NoticeKind {
     /// The run that was opened comes from another version of the program.
     OtherVersion(OtherVersionRun),
     LinkRefused(LinkError),
-    /// The lesson of the link is a newer one now, so it restarts.
+    /// The link holds an old version of a lesson, so the current version starts from its beginning.
     LessonRenewed,
     /// The address names a lesson that does not exist.
     NoLesson(String),
@@ -93,7 +93,7 @@ impl NoticeKind {
         matches!(self, Self::LinkOpened | Self::LessonRenewed | Self::RunInMemory | Self::Observing)
     }
 
-    /// Starts with the least harmful one.
+    /// Returns the buttons of the notice, the least harmful action first.
     pub(crate) fn actions(&self) -> &'static [NoticeAction] {
         match self {
             Self::LinkOpened

@@ -36,7 +36,7 @@ impl OtherVersionRun {
 }
 
 impl Session {
-    /// Remembers who shared a run, until the simulation has reached the shared moment.
+    /// Remembers which version shared the run, until the simulation reaches the shared moment.
     pub(super) fn remember_origin(&self, shared: &SharedRun) {
         let origin = shared.origin();
         if self.is_seeking() {
@@ -66,7 +66,8 @@ impl Session {
     fn add_origin_notice(&self, origin: &Origin, rerun: Rerun) {
         let difference = match rerun {
             Rerun::Other(difference) => Some(difference),
-            // Readers of an embedded page cannot do anything about a mere doubt.
+            // An embedded page does not warn of a possible difference, because its user cannot act
+            // on the warning.
             Rerun::Unknown if !self.is_embedded() => None,
             Rerun::Unknown | Rerun::Same => return,
         };

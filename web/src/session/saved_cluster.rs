@@ -30,7 +30,7 @@ const PATIENCE_MS: i32 = 3_000;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct OpenOptions {
-    /// Take the cluster from the tab that runs it. Only after the user's click.
+    /// Take the cluster from the tab that runs it. Set this only if the user has asked for it.
     pub(crate) take_over: bool,
     /// Delete the stored records. Set this only if the user has clicked to confirm it.
     pub(crate) erase: bool,
@@ -49,12 +49,12 @@ pub(super) struct SavedCluster {
     name: RefCell<String>,
     writer: RefCell<Option<Writer>>,
     page_lifecycle: RefCell<Option<PageLifecycle>>,
-    /// Counts the runs that were opened. Callbacks of earlier ones are ignored.
+    /// Counts the opened runs. Callbacks of earlier runs are ignored.
     openings: Cell<u64>,
     /// The position when the disk was opened, and the value of `openings` when it was lost.
     position: Cell<CommitPosition>,
     lost: Cell<Option<u64>>,
-    /// The browser does not wait for the medium, so a power cut may lose the last writes.
+    /// True if the browser does not flush writes to disk, so a power cut may lose the last writes.
     relaxed: Cell<bool>,
     observed: RefCell<Option<Rc<ObservedCluster>>>,
     /// The user has chosen a run in memory. False if the run is in memory only because the saved
@@ -78,7 +78,7 @@ impl SavedCluster {
         self.writer.borrow().clone()
     }
 
-    /// Releases the disk, and ends observing. Returns true if there was a disk.
+    /// Releases the disk, and stops observing. Returns true if a disk was open.
     fn release(&self) -> bool {
         self.openings.set(self.openings.get() + 1);
         *self.observed.borrow_mut() = None;
@@ -94,8 +94,8 @@ impl SavedCluster {
 }
 
 impl Session {
-    /// The number of the saved cluster. During a run in memory, the one that the user can go back
-    /// to.
+    /// The number of the saved cluster. During a run in memory, this is the cluster that the user
+    /// can go back to.
     pub(crate) fn cluster(&self) -> u64 {
         self.saved_cluster.cluster.get()
     }
@@ -135,23 +135,23 @@ impl Session {
         self.saved_cluster.observed.borrow().is_some()
     }
 
-    /// Opens the last cluster of this tab. If the browser takes long, this function returns, and
+    /// Opens the last cluster of this tab. If the browser is slow, this function returns early, and
     /// the cluster replaces the present run later.
     pub(super) async fn open_saved(self: &Rc<Self>) {
         wait::until_activated().await;
         let session = Rc::clone(self);
         let opened = wait::with_timeout(PATIENCE_MS, async move { session.open_last().await });
-        // The cluster may be there already, while the list is still being written.
+        // The cluster may be open already, and only the update of the cluster list is slow.
         if !opened.await && self.saved_cluster.writer().is_none() {
             self.add_notice(NoticeKind::Opening, self.cluster());
         }
     }
 
-    /// Opens the cluster that this tab had before, or the one that any tab opened last.
+    /// Opens the previous cluster of this tab, or else the last cluster that any tab opened.
     async fn open_last(self: &Rc<Self>) {
         let last = last_cluster();
         let there = match last {
-            // The first cluster may be new.
+            // Cluster 0 is created if it does not exist.
             0 => true,
             last => {
                 let list = ClusterList::default().list().await;
@@ -159,7 +159,7 @@ impl Session {
                 list.map_or(true, |list| list.iter().any(|saved| saved.id == last))
             }
         };
-        // On a first visit, what is shown already is saved.
+        // On a first visit, save the run that is already shown.
         let opening = OpenOptions { unasked: true, keep_run: true, ..OpenOptions::default() };
         self.open_cluster(if there { last } else { 0 }, opening).await;
     }
@@ -235,14 +235,14 @@ impl Session {
     }
 
     /// Waits until no other tab runs the cluster, and then opens it. If this tab is busy with
-    /// another run, a notice offers it.
+    /// another run, a notice offers to open the cluster instead.
     fn open_when_free(self: &Rc<Self>, cluster: u64) {
         let (session, opening) = (Rc::downgrade(self), self.open_count());
         let name = ClusterList::default().database(cluster);
         spawn_local(async move {
             let is_over =
                 || session.upgrade().is_none_or(|session| session.open_count() != opening);
-            // A background tab leaves the cluster to a visible one.
+            // A background tab waits, so that a visible tab can take the cluster first.
             while storage::until_free(&name, is_over).await {
                 if !wait::is_hidden() {
                     break;
@@ -395,7 +395,7 @@ impl Session {
             // The owner was reloaded, or another tab has opened the cluster.
             ObserverEvent::Saved if observed.free.get() => {
                 let session = Rc::clone(self);
-                // In a task of its own, because the observer must not be dropped in its own
+                // Use a separate task, because the observer must not be dropped in its own
                 // callback.
                 spawn_local(async move { session.observe(session.cluster()) });
             }
@@ -447,12 +447,12 @@ impl Session {
         self.mark_changed();
     }
 
-    /// Removes the notices of the last cluster.
+    /// Removes all notices except the notice about an update.
     fn clear_notices(&self) {
         self.notices.borrow_mut().retain(|notice| notice.kind == NoticeKind::Update);
     }
 
-    /// Removes all traces of a deleted cluster.
+    /// Removes the notices and the stored number of a deleted cluster.
     pub(crate) fn forget_cluster(&self, cluster: u64) {
         self.notices
             .borrow_mut()
@@ -482,7 +482,7 @@ impl Session {
         self.notices.borrow_mut().retain(|notice| notice.kind != *kind);
     }
 
-    /// Adds a notice, unless it is shown already. The caller tells the page.
+    /// Adds a notice, unless it is shown already. The caller must call `mark_changed`.
     pub(super) fn add_notice(&self, kind: NoticeKind, cluster: u64) {
         let notice = Notice { kind, cluster };
         let mut notices = self.notices.borrow_mut();

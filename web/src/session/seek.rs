@@ -8,7 +8,7 @@ use crate::platform::animation_frame::now_ms;
 
 /// Time limit for finishing a seek before an action, in milliseconds.
 const FINISH_SEEK_MS: f64 = 100.0;
-/// Virtual time that is run before anybody could read that it is.
+/// A seek over at most this much virtual time ends too quickly to show its progress.
 const NEAR_US: u64 = 1_000_000;
 
 impl Session {
@@ -24,7 +24,8 @@ impl Session {
                 self.arrive_in_recording(&mut simulation);
             }
             if let Some(player) = self.lesson.borrow_mut().as_mut() {
-                // If a command of the step fails, its text is still useful.
+                // Ignore a failed command of the lesson step, because the step's text is still
+                // useful.
                 let _ = player.arrive(&mut simulation);
             }
         }
@@ -45,7 +46,8 @@ impl Session {
         self.seek_target.get().is_some()
     }
 
-    /// Returns the progress of the seek, in percent. None if there is not far to go.
+    /// Returns the progress of the seek, in percent. None if there is no seek, or the target is
+    /// near.
     pub(crate) fn seek_percent(&self) -> Option<u64> {
         let target_us = self.seek_target.get()?.at_us;
         self.read(|simulation| {
@@ -64,7 +66,7 @@ impl Session {
             if self.shows_recording() {
                 return Err(TimelineError::OnTheWay);
             }
-            // The user goes elsewhere, so the old target does not matter.
+            // A new navigation cancels the pending seek.
             self.seek_target.set(None);
         }
         let mut simulation = self.simulation.borrow_mut();
@@ -81,7 +83,7 @@ impl Session {
         match action {
             SessionAction::StepEvent => drop(timeline.step()),
             SessionAction::StepTick if self.shows_recording() => {
-                // Unlike a tick, this stops at the end.
+                // Unlike `Timeline::tick`, `go_to_time` stops at the end of the recording.
                 let world = timeline.world();
                 timeline.go_to_time(world.now_us() + world.scenario().settings.tick_us);
             }

@@ -1,4 +1,4 @@
-//! The shortcuts: one table makes the keys, the help and the hints on buttons.
+//! The keyboard shortcuts. One table defines the keys, the help and the hints on buttons.
 
 use web_sys::Element;
 
@@ -70,7 +70,7 @@ pub(crate) struct Shortcut {
     pub(crate) ctrl: bool,
     pub(crate) action: ShortcutAction,
     pub(crate) group: KeyGroup,
-    /// Keys with the same words share a line of the help.
+    /// The description in the help. Keys with the same description share a line.
     pub(crate) label: fn(Lang) -> &'static str,
 }
 
@@ -91,7 +91,8 @@ const fn ctrl(key: Shortcut) -> Shortcut {
     Shortcut { ctrl: true, ..key }
 }
 
-/// All keys, in the order of the help. RaftScope's letters mean what they mean there.
+/// All shortcuts, in the order of the help. Letters that RaftScope also uses have the same meaning
+/// here.
 pub(crate) const SHORTCUTS: [Shortcut; 33] = [
     key(" ", "Space", ShortcutAction::PlayPause, (KeyGroup::Time, Lang::key_play)),
     key(".", ".", ShortcutAction::PlayPause, (KeyGroup::Time, Lang::key_play)),
@@ -146,7 +147,7 @@ pub(crate) fn pressed(
     let lower = code.to_ascii_lowercase();
     let code = if code.chars().count() == 1 { lower.as_str() } else { code };
     let is = |key: &&Shortcut| key.code == code && key.ctrl == ctrl;
-    // Capitals are the same as letters; shift counts where both lines exist.
+    // Prefer the shortcut with the same Shift state. Otherwise ignore Shift for character keys.
     let exact = SHORTCUTS.iter().filter(is).find(|key| key.shift == shift);
     let any = || SHORTCUTS.iter().filter(is).find(|key| !key.shift && key.code.len() == 1);
     exact.or_else(any).map(|key| (key.action, None))
@@ -157,18 +158,18 @@ pub(crate) fn pressed(
 enum Control {
     /// The control takes typed text, or letters choose one of its options.
     Text,
-    /// Space or Enter presses it.
+    /// Space or Enter presses the control.
     Button,
-    /// Arrows move it.
+    /// The arrow keys, Home and End move the slider.
     Slider,
-    /// Arrows and Space choose from it.
+    /// The arrow keys and Space choose an option.
     Radio,
     /// Anything else.
     Other,
 }
 
 impl Control {
-    /// By its tag and its type.
+    /// Classifies an element by its tag name and its `type` attribute.
     fn of(tag: &str, kind: Option<&str>) -> Self {
         match (tag, kind) {
             ("INPUT", Some("range")) => Self::Slider,

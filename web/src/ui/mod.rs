@@ -67,12 +67,14 @@ pub(crate) enum Dialog {
 /// Which messages are drawn.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum ShownMessages {
-    /// All but the answers to heartbeats.
+    /// All messages except the answers to heartbeats.
     #[default]
     Usual,
-    /// Messages of the selection, or of the last event.
+    /// Only the messages of the selected peer, link, entry or message. Without such a selection,
+    /// all messages except heartbeats and their answers.
     Focus,
-    /// All but heartbeats and their answers. If there are no others, these, too.
+    /// All messages except heartbeats and their answers. Those are drawn only if they belong to the
+    /// selection.
     Context,
     All,
 }
@@ -88,18 +90,18 @@ pub(crate) enum UiAction {
     All(Vec<SessionAction>),
     Recordings(RecordingAction),
     Select(Selection),
-    /// The same from within a tool, which stays open.
+    /// Select something from within a tool, and keep the tool open.
     SelectInTool(Selection),
     Deselect,
     /// Open a tool.
     Show(Tool),
-    /// Back to the parent of the open tool, or to the context.
+    /// Go back to the parent of the open tool, or to the context panel.
     CloseTool,
-    /// Back to the logs and the context, whichever tool is open.
+    /// Close any open tool, and go back to the logs and the context panel.
     LeaveTools,
     /// Hide the reason why the last action failed.
     DropProblem,
-    /// Open a dialog, or close the open one.
+    /// Open a dialog. `None` closes the open dialog.
     Open(Option<Dialog>),
     ShowMessages(ShownMessages),
     /// Mark messages that will be lost.
@@ -112,7 +114,7 @@ pub(crate) enum UiAction {
     ShowSheet(SheetTab),
     SetDrawer(DrawerState),
     SetTheme(Theme),
-    /// Show the page for a lecture hall, or as usual again.
+    /// Turn the view for lecture halls on or off.
     SetLarge(bool),
     SetLanguage(Lang),
 }
@@ -120,12 +122,12 @@ pub(crate) enum UiAction {
 /// The state of the drawer on small screens.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum DrawerState {
-    /// The picture and the sentence are seen above it.
+    /// The picture and the sentence are visible above the drawer.
     #[default]
     Closed,
-    /// It covers the sentence.
+    /// The drawer covers the sentence.
     Half,
-    /// It covers the screen.
+    /// The drawer covers the screen.
     Full,
 }
 
@@ -138,7 +140,7 @@ pub(crate) struct PanelProps {
     pub(crate) selected: Option<Selection>,
     /// The time range that the space-time diagram shows.
     pub(crate) time_window: TimeWindow,
-    /// The logs grow faster than anybody can read them.
+    /// True if the logs grow too fast to read.
     pub(crate) is_busy: bool,
     pub(crate) lang: Lang,
     pub(crate) on: Callback<UiAction>,

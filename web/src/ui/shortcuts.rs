@@ -13,14 +13,14 @@ use crate::model::simulation::Simulation;
 use crate::session::{Session, SessionAction};
 use crate::view::available_actions::COPY_DELAY_US;
 
-/// Why something that a person asked for was not done.
+/// The reason why an action of the user was not carried out.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Problem {
-    /// The cluster refuses it.
+    /// The cluster has refused the action.
     Refused(TimelineError),
     /// No peer is selected.
     NoPeer,
-    /// No message on its way is selected.
+    /// No message in flight is selected.
     NoMessage,
 }
 
@@ -76,7 +76,8 @@ pub(crate) fn resolve(
     }
 }
 
-/// Why nothing can be done: what has to be selected first.
+/// Returns the kind of selection that `action` needs, as a `Problem`. None if it needs no
+/// selection.
 pub(crate) fn missing_selection(action: ShortcutAction) -> Option<Problem> {
     match action {
         ShortcutAction::Power
@@ -128,7 +129,7 @@ fn to_cluster(
         }
         ShortcutAction::Align => all(shifted_timers(world, |_, _| 1)),
         ShortcutAction::Spread => {
-            // Evenly over what the longest timer has left.
+            // Spread the timers evenly over the longest remaining time.
             let peers = u32::try_from(world.scenario().peers.max(1)).unwrap_or(1);
             all(shifted_timers(world, |position, most| most * (position + 1) / peers))
         }
@@ -136,15 +137,16 @@ fn to_cluster(
     }
 }
 
-/// Crash or restart.
+/// Returns the command that crashes a running peer, or restarts a peer that is down.
 pub(crate) fn toggle_power(world: &World, peer: u64) -> Option<Command> {
     let node = world.node(peer)?;
     Some(if node.is_up() { Command::Crash { peer } } else { Command::Restart { peer } })
 }
 
-/// Moves the clocks of all that wait for an election forward, so that of each timer that many ticks
-/// are left: `wanted` gets the peer's place among them, and the most ticks that anyone has left.
-/// Time does not run back: a timer that has less left stays.
+/// Returns commands that advance the clocks of the peers that wait for an election time-out.
+/// `wanted` returns how many ticks a timer should have left. Its arguments are the peer's rank by
+/// remaining ticks, and the largest remaining ticks of any peer. A timer that already has fewer
+/// ticks left is unchanged, because clocks only jump forward.
 fn shifted_timers(world: &World, wanted: impl Fn(u32, u32) -> u32) -> Vec<Command> {
     let mut left: Vec<(u32, u64)> = world
         .nodes()

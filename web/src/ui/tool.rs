@@ -1,4 +1,4 @@
-//! The tools, and which of them belongs to which.
+//! The tools and their hierarchy.
 
 use crate::i18n::Lang;
 
@@ -7,13 +7,13 @@ use crate::i18n::Lang;
 pub(crate) enum Tool {
     /// The list of the lessons.
     Lessons,
-    /// The lesson that is under way, or the one that the user writes.
+    /// The running lesson, or the lesson that the user writes.
     Lesson,
     /// Requests to the store, and its keys.
     Store,
-    /// The answers that clients got, and the one order that explains them.
+    /// The answers that clients got, and a sequential order that explains them.
     Answers,
-    /// Faults of links and messages, and all that is broken now.
+    /// Faults of links and messages, and the list of active faults.
     Faults,
     /// The rules that must always hold.
     Rules,
@@ -28,9 +28,9 @@ pub(crate) enum Tool {
     YourRaft,
     /// The recordings that the browser keeps.
     Recordings,
-    /// Hints for the example of a recording.
+    /// Hints for the example recording.
     Example,
-    /// Lessons for the output of a lab's test.
+    /// Suggests lessons that match the output of a failed lab test.
     TestOutput,
     /// Patterns for a plain log.
     Patterns,
@@ -38,9 +38,10 @@ pub(crate) enum Tool {
     Fields,
     /// The legend of the shapes.
     Shapes,
-    /// The space-time diagram on small screens. Elsewhere it has a place of its own.
+    /// The space-time diagram on small screens. On wide screens the diagram is not a tool.
     Diagram,
-    /// Links of released versions name the logs, which are always in sight now.
+    /// Kept for links of released versions, in which the logs were a tool. They are always visible
+    /// now.
     Logs,
 }
 
@@ -67,7 +68,7 @@ impl Tool {
         Self::Logs,
     ];
 
-    /// The name in URLs. Those of released versions stay.
+    /// The tool's name in URLs. Names that a released version used must not change.
     pub(crate) fn code(self) -> &'static str {
         match self {
             Self::Lessons => "lessons",
@@ -93,7 +94,7 @@ impl Tool {
     }
 
     pub(crate) fn of_code(code: &str) -> Option<Self> {
-        // The table of the peers stood beside the logs.
+        // Old links name the table of peers, which was shown beside the logs.
         let code = if code == "peers" { "log" } else { code };
         Self::ALL.into_iter().find(|tool| tool.code() == code)
     }
@@ -134,7 +135,7 @@ impl Tool {
         }
     }
 
-    /// Returns true if the tool is shown below the logs. The others take their place.
+    /// Returns true if the tool is shown below the logs. Other tools replace the logs.
     pub(crate) fn is_below_logs(self) -> bool {
         matches!(
             self,

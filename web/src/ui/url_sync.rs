@@ -1,4 +1,4 @@
-//! Keeps the URL in step with the page, so that a reload or a copied URL shows the same.
+//! Keeps the URL in sync with the page, so that a reload or a copied URL shows the same view.
 //!
 //! For a run in memory, the fragment holds the whole run. For the saved cluster it holds only the
 //! view settings, because the cluster is in the database. For a recording it holds the view
@@ -157,8 +157,8 @@ impl UrlSync {
         };
         let text = match link {
             Some(link) => link,
-            // The run is too long for a URL. Keep an earlier moment of the same run, but not
-            // another run.
+            // The run is too long for a URL. Keep the old URL if it holds an earlier moment of the
+            // same run.
             None if session.is_detached() && self.opening == session.open_count() => return,
             None => url::encode_pairs(&view_settings.unusual().to_map()),
         };
@@ -170,15 +170,15 @@ impl UrlSync {
         }
     }
 
-    /// Leaves a link that could not be opened in the URL until something changes: the user may want to look
-    /// at it, or try it elsewhere.
+    /// Keeps a link that could not be opened in the URL until something changes. The user may want
+    /// to inspect the link, or try it elsewhere.
     pub(crate) fn keep(&mut self, session: &Session, view_settings: ViewSettings) {
         self.reset();
         self.held_opening = session.open_count();
         self.held = Some((session.revision(), view_settings));
     }
 
-    /// Starts again after the user has changed the URL.
+    /// Resets the state after the user has changed the URL.
     pub(crate) fn reset(&mut self) {
         *self = Self { text: url::fragment().unwrap_or_default(), ..Self::default() };
     }
@@ -198,7 +198,7 @@ fn show(fragment: &str) {
     let search = if kept.is_empty() { String::new() } else { format!("?{}", kept.join("&")) };
     let sign = if fragment.is_empty() { "" } else { "#" };
     let address = format!("{}{search}{sign}{fragment}", url::page());
-    // If the browser refuses because of its limit, a later frame tries again.
+    // The browser may refuse because of its rate limit. The next change then updates the URL.
     let _ = history.replace_state_with_url(&wasm_bindgen::JsValue::NULL, "", Some(&address));
 }
 

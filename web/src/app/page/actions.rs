@@ -47,7 +47,7 @@ impl App {
         self.selected = view_settings.selected.or_else(|| self.selected.take());
     }
 
-    /// Opens what a person has put into the address of the open page.
+    /// Opens the link that the user has entered in the address bar while the page is open.
     pub(super) fn open_address(&mut self, session: &Rc<Session>) {
         let launch = LaunchOptions::parse("", url::fragment().as_deref());
         match launch.shared {
@@ -174,7 +174,8 @@ impl App {
 
     fn open_dialog(&mut self, session: &Session, dialog: Option<Dialog>) {
         if dialog == Some(Dialog::Share) && session.shows_recording() {
-            // The file names the moment that is shown. Pausing a recording cannot fail.
+            // Pause, because the saved file names the shown moment. Pausing a recording cannot
+            // fail.
             let _ = session.act(SessionAction::SetRunning(false));
         }
         self.dialog = dialog;
@@ -200,7 +201,7 @@ impl App {
         self.sheet_tab = SheetTab::Context;
         let fits_half = tool.is_below_logs() && !matches!(tool, Tool::YourRaft | Tool::TestOutput);
         self.sheet = if fits_half { DrawerState::Half } else { DrawerState::Full };
-        // On a small screen all tools share one place that scrolls.
+        // On a small screen all tools share one scroll container.
         window::scroll_to_top("#sheet-body");
     }
 
@@ -218,7 +219,7 @@ impl App {
         self.tool_in_front |= learns && self.tool == Some(Tool::Lesson);
     }
 
-    /// Goes back to the tool that the open one belongs to, or to the context.
+    /// Goes back to the parent of the open tool, or to the context panel.
     fn close_tool(&mut self) {
         if let Some(parent) = self.front_tool().and_then(Tool::parent) {
             return self.show(parent);
@@ -240,14 +241,14 @@ impl App {
         }
     }
 
-    /// Shows what the story tells of.
+    /// Opens the lesson panel, and selects the object that the current step describes.
     pub(super) fn follow_lesson(&mut self, session: &Session) {
         let select = |player: &LessonPlayer| session.read(|simulation| player.selected(simulation));
         if let Some(selected) = session.read_lesson(select) {
             self.selected = selected;
             self.task_done = false;
             self.show(Tool::Lesson);
-            // A new text is read from its beginning.
+            // Show the new text from its beginning.
             window::scroll_to_top("#tool, #sheet-body, .embedded .side");
             self.dialog = None;
         }
@@ -273,7 +274,7 @@ impl App {
         if action == ShortcutAction::Close {
             window::close_popups(None);
         }
-        // A dialog that is open takes all keys but the one that closes it.
+        // While a dialog is open, only the shortcut that closes it works.
         if self.dialog.is_some() && action != ShortcutAction::Close {
             return false;
         }

@@ -1,4 +1,4 @@
-//! The page: it holds what a person has chosen to see, and puts the panels in their places.
+//! The root component. It holds the user's view settings, and lays out the panels.
 
 mod actions;
 
@@ -41,12 +41,10 @@ use crate::ui::{
 };
 use crate::widgets::icon::{Icon, icon};
 
-/// The page's only property.
 #[derive(Properties)]
 pub(crate) struct AppProps {
-    /// The cluster.
     pub(crate) session: Rc<Session>,
-    /// Somebody may look for buttons where an earlier version had them.
+    /// True if the user knows an earlier version, and may look for buttons in their old places.
     pub(crate) knows_old_page: bool,
 }
 
@@ -60,49 +58,49 @@ impl PartialEq for AppProps {
 pub(crate) enum Msg {
     /// A frame begins.
     Frame(f64),
-    /// The cluster changed otherwise.
+    /// The session has changed outside of a frame.
     Changed,
-    /// A person does something.
+    /// The user has triggered an action.
     UiAction(UiAction),
-    /// A person presses a key.
+    /// The user has pressed a key.
     Key(KeyboardEvent),
-    /// A person chooses a remedy.
+    /// The user has clicked a button of a notice.
     NoticeAction(Notice, NoticeAction),
-    /// A person has read a notice.
+    /// The user has dismissed a notice.
     Dismiss(Notice),
-    /// A person has read where the old buttons went.
+    /// The user has dismissed the note about the moved buttons.
     Told,
-    /// A person has changed the address.
+    /// The user has changed the URL's fragment.
     Address,
-    /// The window is narrow now, or wide.
+    /// The window has changed between the narrow and the wide layout. True means narrow.
     Narrow(bool),
     /// The user's preference for reduced motion has changed. True means reduced motion.
     Still(bool),
-    /// The system has another theme.
+    /// The system's theme has changed.
     SystemTheme,
-    /// Pixels or colours have changed: the canvases must be repainted.
+    /// The window size or the contrast has changed, so the canvases must be repainted.
     Repaint,
 }
 
-/// The page.
+/// The root component of the page.
 pub(crate) struct App {
     revision: u64,
     schedule: RenderSchedule,
     pace: Pace,
-    /// The logs grow faster than anybody can read them.
+    /// True if the logs grow too fast to read.
     is_busy: bool,
-    /// Identifies the open run: [`Session::opening`].
+    /// Identifies the open run: the last seen value of [`Session::open_count`].
     opening: u64,
     notices: Vec<Notice>,
     selected: Option<Selection>,
     tool: Option<Tool>,
     /// True if the tool covers the details of the selection.
     tool_in_front: bool,
-    /// The task of the lesson is done, as far as the page has seen.
+    /// True if the lesson's task was done at the last refresh.
     task_done: bool,
-    /// A rule is broken, as far as the page has seen.
+    /// True if a rule was broken at the last refresh.
     is_broken: bool,
-    /// The open tool needs the list of recordings, and the page has asked for it.
+    /// True if the open tool needs the list of recordings, and the page has requested the list.
     lists_recordings: bool,
     dialog: Option<Dialog>,
     shown_messages: ShownMessages,
@@ -115,7 +113,7 @@ pub(crate) struct App {
     still: bool,
     /// The view for lecture halls.
     large: bool,
-    /// The note for those who know an earlier page is shown.
+    /// True while the note about the moved buttons is shown.
     tells_of_changes: bool,
     problem: Option<Problem>,
     theme: Theme,
@@ -219,7 +217,7 @@ impl Component for App {
         let embedded = props.session.is_embedded();
         let compares = props.session.jobs().is_comparing();
         let has_diagram = !embedded && !self.narrow;
-        // On a small screen the diagram is a tool that takes the page.
+        // On a small screen the diagram is a tool that fills the page.
         let diagram = match has_diagram {
             true => self.diagram,
             false => self.front_tool() == Some(Tool::Diagram),
@@ -294,7 +292,7 @@ impl Component for App {
 }
 
 impl App {
-    /// Does what anything but a frame asks for. Returns whether there may be something new to see.
+    /// Handles any message except a frame. Returns true if the page may need to be drawn again.
     fn hear(&mut self, session: &Rc<Session>, msg: Msg) -> bool {
         match msg {
             Msg::Frame(_) | Msg::Changed => return self.refresh(session),
@@ -321,7 +319,7 @@ impl App {
         true
     }
 
-    /// The ring, the logs, the sentence and the strip, as large as a lecture hall needs them.
+    /// Draws the view for lecture halls: the ring, the logs, the sentence and the player.
     fn large_view(&self, props: &PanelProps, part: &impl Fn(Part) -> PanelProps) -> Html {
         let leave = props.does::<MouseEvent>(UiAction::SetLarge(false));
         html! {
@@ -348,7 +346,7 @@ impl App {
         }
     }
 
-    /// The run beside the present one, if there is one.
+    /// Draws the second run of a comparison, if there is a comparison.
     fn other_run(&self, props: &PanelProps) -> Html {
         if !props.session.jobs().is_comparing() {
             return Html::default();
@@ -400,12 +398,12 @@ impl App {
         }
     }
 
-    /// The logs, and below them what is selected. Some tools take the place of both.
+    /// Draws the logs, and below them the details of the selection. Some tools replace both.
     fn side(&self, props: &PanelProps, logs: PanelProps, context: PanelProps) -> Html {
         let tool = self.front_tool();
         let compares = props.session.jobs().is_comparing();
         let whole = tool.is_some_and(|tool| !tool.is_below_logs());
-        // The open diagram tells of entries and requests.
+        // The open diagram already describes a selected entry or request.
         let told = self.diagram && self.selected.as_ref().is_some_and(is_told_by_diagram);
         html! {
             <div class={classes!("side", whole.then_some("whole"))}>
@@ -501,7 +499,7 @@ impl App {
         let part_is_old = self.schedule.next(self.revision, began_ms, self.is_busy);
         let changed = part_is_old || news || self.is_busy != was_busy;
         if changed {
-            // The frame ends when it is drawn.
+            // `rendered` records the frame's duration after drawing.
             self.frame_began_ms = Some(began_ms);
         } else {
             session.times().borrow_mut().add(animation_frame::now_ms() - began_ms);
@@ -509,7 +507,7 @@ impl App {
         changed
     }
 
-    /// Takes over what changed. Returns whether anything did.
+    /// Copies the session's changes into the page. Returns true if anything changed.
     fn refresh(&mut self, session: &Session) -> bool {
         self.notice_opening(session);
         self.look_as_told(session);
@@ -520,7 +518,7 @@ impl App {
         }
         let is_broken = session.read(|now| now.world().violation().is_some());
         if !std::mem::replace(&mut self.is_broken, is_broken) && is_broken && self.narrow {
-            // The sheet has the two facts that disagree.
+            // Open the sheet, because it shows the two facts that contradict each other.
             self.sheet_tab = SheetTab::Context;
             self.raise_sheet();
         }
@@ -535,7 +533,7 @@ impl App {
         if std::mem::replace(&mut self.opening, session.open_count()) != self.opening {
             (self.problem, self.selected) = (None, None);
             if session.shows_recording() {
-                // The context tells what went wrong in the recording.
+                // Show the context panel, which explains the failure in the recording.
                 self.leave_tools();
                 self.sheet_tab = SheetTab::Context;
                 self.raise_sheet();
@@ -554,7 +552,8 @@ fn tool_that_shows(selected: &Selection) -> Option<Tool> {
     }
 }
 
-/// The headline of the open diagram says all that the context would say of it.
+/// Returns true if the diagram's headline describes this selection, so the context panel is not
+/// needed.
 fn is_told_by_diagram(selected: &Selection) -> bool {
     matches!(selected, Selection::Entry { .. } | Selection::Request(_))
 }
@@ -569,7 +568,7 @@ fn listen_for_files(on: &Callback<UiAction>) {
     }
 }
 
-/// Hears of an event of the window for as long as the page lives.
+/// Adds an event listener to the window. The listener is never removed.
 fn listen<E: wasm_bindgen::convert::FromWasmAbi + 'static>(event: &str, heard: Callback<E>) {
     let Some(window) = web_sys::window() else { return };
     let listener = Closure::<dyn Fn(E)>::new(move |event| heard.emit(event));

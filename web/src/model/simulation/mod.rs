@@ -39,10 +39,10 @@ pub struct Simulation {
     happened: u64,
     /// Generation of the branch whose disks were saved last.
     generation: u64,
-    /// Time stops here once, if it passes by itself.
+    /// Playback pauses once when it reaches this time.
     stop_us: Option<u64>,
     workloads: Workloads,
-    /// Time stops when something happens that this story does not have yet.
+    /// If set, playback pauses as soon as this story gets a new line.
     story: Option<Story>,
 }
 
@@ -82,7 +82,7 @@ impl Simulation {
         &mut self.timeline
     }
 
-    /// Returns true if virtual time passes. It stops after a violation.
+    /// Returns true if virtual time is running. Time stops after a violation.
     pub fn is_running(&self) -> bool {
         self.playback.is_running() && self.world().violation().is_none()
     }
@@ -95,8 +95,8 @@ impl Simulation {
         &mut self.playback
     }
 
-    /// Plays or pauses. From now on, only the user stops the run. A recording that has ended
-    /// plays again.
+    /// Plays or pauses, and cancels the pause at the next story line. A recording that has ended
+    /// plays again from its start.
     pub fn set_running(&mut self, running: bool) {
         self.story = None;
         if running && self.is_recording() && self.timeline.is_at_head() {
@@ -131,8 +131,8 @@ impl Simulation {
         !self.timeline.is_at_head()
     }
 
-    /// Goes on from the present moment on a new branch, if there is a future. With too many
-    /// branches, the known future goes on.
+    /// Starts a new branch if a past moment is shown. If there are too many branches, the current
+    /// branch continues.
     pub fn leave_future(&mut self) {
         if self.is_in_the_past() {
             let _ = self.timeline.fork();
@@ -160,7 +160,7 @@ impl Simulation {
         before != (self.timeline.moment(), self.playback.is_slowed())
     }
 
-    /// Plays until there is something new to tell.
+    /// Plays until the story gets a new line.
     pub fn play_to_news(&mut self) {
         self.story = Some(Story::of(&self.timeline));
         self.playback.set_running(true);
@@ -173,7 +173,7 @@ impl Simulation {
         }
     }
 
-    /// Goes back to the thing that was told before the last one, or to the beginning.
+    /// Goes back to the event of the previous story line, or to the start of the run.
     pub fn go_to_last_news(&mut self) {
         match Story::of(&self.timeline).event_before_last() {
             Some(event) => self.timeline.go_to_event(event),
@@ -181,8 +181,8 @@ impl Simulation {
         }
     }
 
-    /// Runs to a time, and sends the requests of the workloads on the way. Returns false if time
-    /// ran out.
+    /// Runs to `target_us`, and sends the requests of the workloads on the way. Returns false if
+    /// the run stopped early.
     fn run_until(&mut self, target_us: u64, in_time: impl Fn() -> bool) -> bool {
         // The user may have gone back in time since the last frame.
         self.send_due_requests();
@@ -204,7 +204,7 @@ impl Simulation {
         &self.workloads
     }
 
-    /// Starts clients that keep asking. In the past, this starts a new branch.
+    /// Starts clients that send requests repeatedly. In the past, this starts a new branch.
     pub fn start_workload(&mut self, settings: WorkloadSettings) -> Result<(), TimelineError> {
         if self.world().violation().is_some() {
             return Err(TimelineError::Broken);

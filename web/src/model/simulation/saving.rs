@@ -30,13 +30,14 @@ pub enum LoadError {
 }
 
 impl Simulation {
-    /// Starts a saved cluster. The peers see a power cut at the last write. None if nothing is
-    /// stored.
+    /// Starts a saved cluster. The peers restart as after a power cut at the last write. Returns
+    /// `None` if nothing is stored.
     pub fn load(contents: &StoredData, running: bool) -> Result<Option<Self>, LoadError> {
         let Some(record) = &contents.cluster else {
             return if contents.is_empty() { Ok(None) } else { Err(LoadError::NoRecord) };
         };
-        // The parser for text is in the program already. One for bytes would make it larger.
+        // The program already contains the JSON parser for `str`. A parser for bytes would add
+        // code.
         let record = std::str::from_utf8(record).map_err(|_| LoadError::NoText)?;
         let record: ClusterRecord = from_json(record)?;
         let resume = Resume {
@@ -61,7 +62,7 @@ impl Simulation {
         self.all_records()
     }
 
-    /// All records of the newest state, to replace what is stored.
+    /// Returns all records of the newest state. They replace the stored records.
     fn all_records(&mut self) -> Batch {
         self.generation = self.timeline.generation();
         let mut batch = Batch::default();
@@ -78,7 +79,7 @@ impl Simulation {
         batch
     }
 
-    /// The newest state in the form of a database. Leaves out peers with damaged records.
+    /// Returns the newest state as database contents. Leaves out peers with damaged records.
     pub fn stored_data(&self) -> StoredData {
         let pairs = |engine: &MemEngine| {
             engine.iter().map(|(key, value)| (key.to_bytes(), value.clone())).collect()
@@ -110,7 +111,7 @@ impl Simulation {
         let mut batch = Batch::default();
         let writes = self.timeline.take_durable();
         if self.saved && self.generation != self.timeline.generation() {
-            // A peer that has records again was wiped in the past.
+            // If a damaged peer has records again, the user wiped its disk at an earlier moment.
             let head = self.timeline.head_world();
             let is_bare =
                 |id: u64| head.node(id).is_none_or(|node| *node.disk() == Engines::default());
@@ -144,7 +145,7 @@ impl Simulation {
         // The commands are left out: the disks hold their effects.
         let Scenario { version, seed, peers, spares, bug, end_rule, settings, .. } =
             head.scenario();
-        // Nobody writes unasked into a cluster that was somebody's work.
+        // After the user has changed the cluster, automatic writes stay off on the next visit.
         let write_every_us = if self.was_changed_by_user() { 0 } else { settings.write_every_us };
         let settings = Settings { write_every_us, ..*settings };
         let scenario = Scenario {
@@ -164,8 +165,8 @@ impl Simulation {
         }
     }
 
-    /// The database has accepted all writes up to `pushed`. Requests that have finished by now
-    /// count when it is durable.
+    /// Notes that the database has accepted all writes up to `pushed`. Requests that have finished
+    /// by now are settled when write `pushed` is durable.
     pub fn set_pushed(&mut self, pushed: u64) {
         self.pushed = pushed;
         let head = self.timeline.head_world();
@@ -207,7 +208,7 @@ impl Simulation {
         has_ended && (!self.saved || is_safe())
     }
 
-    /// Returns true if the user went back to before the request and did something else there.
+    /// Returns true if the user went back to a time before the request, and started a branch there.
     pub fn is_undone(&self, id: u64) -> bool {
         id > self.timeline.head_world().last_request()
     }

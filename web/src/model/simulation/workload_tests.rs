@@ -1,4 +1,4 @@
-//! Workloads, as the frames of the page drive them.
+//! Tests of workloads that run frame by frame, as on the page.
 
 use raft_sim::judge::RecentHistory;
 use raft_sim::lesson::{Check, On};

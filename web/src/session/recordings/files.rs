@@ -15,12 +15,12 @@ use crate::platform::wait;
 use crate::session::unix_time_ms;
 use crate::storage::StoredRecording;
 
-/// Limit of a file: about two million events.
+/// The maximum file size. It is enough for about two million events.
 const BYTES_MAX: usize = 200 << 20;
 /// For a larger file, show a notice and wait `DRAW_MS` for the page to draw it.
 const LONG_BYTES: f64 = 2e6;
 const DRAW_MS: i32 = 50;
-/// The example, beside `index.html`.
+/// The file of the example recording, beside `index.html`.
 const EXAMPLE_FILE: &str = "example-recording.jsonl";
 /// The key of the patterns in localStorage.
 const PATTERNS: &str = "raft-playground-patterns";
@@ -30,7 +30,7 @@ const PATTERNS: &str = "raft-playground-patterns";
 pub(crate) struct PlainLog {
     pub(crate) name: String,
     pub(crate) text: Rc<str>,
-    /// None until the user has written or loaded some.
+    /// None until the user has written or loaded patterns.
     pub(crate) patterns: Option<String>,
 }
 
@@ -48,14 +48,16 @@ impl Session {
 
     pub(crate) fn set_patterns(&self, patterns: String) {
         if let Some(storage) = local_storage() {
-            // Without storage they stay until the tab closes, and can be saved as a file.
+            // If saving fails, the patterns stay until the tab closes. The user can still save them
+            // as a file.
             let _ = storage.set_item(PATTERNS, &patterns);
         }
         self.recordings.log.borrow_mut().patterns = Some(patterns);
         self.mark_changed();
     }
 
-    /// The user's earlier patterns stay as comments, because they may be saved nowhere else.
+    /// Replaces the patterns by `text`. Keeps the earlier patterns as comments, because the user
+    /// may have no other copy.
     fn load_patterns(&self, mut text: String) {
         for old in self.plain_log().patterns.unwrap_or_default().lines() {
             let old = old.trim_start_matches("# ");
@@ -101,7 +103,7 @@ impl Session {
         self.add_recordings(vec![(name, lines)]).await;
     }
 
-    /// Keeps all recordings, and shows the first one that failed, or else the first one.
+    /// Stores all recordings. Shows the first failed recording, or else the first recording.
     async fn add_recordings(&self, files: Vec<TextFile>) {
         let (added_ms, are_several) = (unix_time_ms(), files.len() > 1);
         let mut first: Option<(StoredRecording, Recording)> = None;
@@ -148,7 +150,8 @@ impl Session {
         }
     }
 
-    /// A link with `download` may bypass the service worker, and fail without a network.
+    /// Fetches the recorder and saves it. A link with `download` may bypass the service worker, and
+    /// would then fail offline.
     pub(super) async fn save_recorder(&self, path: &'static str) {
         match files::fetch(path).await {
             Some(blob) => drop(files::save_part("recorder.go", "application/octet-stream", &blob)),
@@ -162,7 +165,8 @@ impl Session {
             wait::sleep(DRAW_MS).await;
         }
         let bytes = files::read(blob, BYTES_MAX).await;
-        // The notice stays on the screen while the caller parses the text, because that blocks.
+        // The notice stays on the screen while the caller parses the text, because parsing blocks
+        // drawing.
         self.remove_recording_notices(|notice| *notice == RecordingNotice::Reading);
         let text = text::decode_damaged(&bytes.map_err(Refusal::Unread)?).map_err(Refusal::Text)?;
         if text.trim().is_empty() { Err(Refusal::Empty) } else { Ok(text) }
@@ -190,7 +194,7 @@ fn parse(name: &str, text: &str, added_ms: u64) -> Result<(StoredRecording, Reco
     Ok((stored, recording))
 }
 
-/// The texts one after the other, with the name of the first file.
+/// Concatenates the texts. The result has the name of the first file.
 fn joined(files: &[TextFile]) -> Option<TextFile> {
     let mut all = String::new();
     for (_, text) in files {

@@ -1,7 +1,7 @@
-//! The user's recordings: their list, and the one that is shown.
+//! The user's list of recordings, and the recording that is shown.
 //!
-//! A recording is a run in memory, so it never touches a saved cluster. The URL names it and its
-//! moment, and a reload reads it from the browser's database.
+//! A recording is a run in memory, so it never changes a saved cluster. The URL holds the
+//! recording's id and the shown moment. A reload reads the recording from the browser's database.
 
 mod files;
 mod notice;
@@ -37,9 +37,9 @@ pub(crate) enum RecordingAction {
     OpenFiles(Vec<File>),
     /// Open the recording with this id.
     Open(String, Option<Moment>),
-    /// Open the plain log by its patterns.
+    /// Convert the plain log with the user's patterns, and open the result.
     OpenLog,
-    /// Save the recorder that has this path in the page.
+    /// Download the recorder's source file from this path of the site.
     SaveRecorder(&'static str),
     Delete(String),
     /// Go back to the saved cluster.
@@ -51,7 +51,7 @@ impl RecordingAction {
         Self::Open(EXAMPLE.into(), None)
     }
 
-    /// Opens the recording that the view settings of a URL name.
+    /// Returns the action that opens the recording named in the view settings of a URL.
     pub(crate) fn of_view(view: &BTreeMap<String, String>) -> Option<Self> {
         let moment = view.get(MOMENT).and_then(|moment| {
             let (events, at_us) = moment.split_once('-')?;
@@ -63,7 +63,7 @@ impl RecordingAction {
 
 #[derive(Default)]
 pub(super) struct Recordings {
-    /// The newest comes first.
+    /// The recordings, the newest first.
     list: RefCell<Vec<StoredRecording>>,
     /// Ids of the listed recordings that the browser has not saved.
     unsaved: RefCell<Vec<String>>,
@@ -116,7 +116,7 @@ impl Session {
         view.insert(MOMENT.into(), format!("{events}-{at_us}"));
     }
 
-    /// Starts the action. A notice tells if it fails.
+    /// Starts the action. If it fails, a notice shows the reason.
     pub(crate) fn act_on_recordings(self: &Rc<Self>, action: RecordingAction) {
         let session = Rc::clone(self);
         spawn_local(async move { session.finish_recording_action(action).await });
@@ -139,9 +139,10 @@ impl Session {
     }
 
     async fn load_recordings(&self) {
-        // A browser without storage has no recordings. The user learns of it when one is not saved.
+        // A browser without storage has no recordings. The user gets a notice only when saving
+        // fails.
         let Ok(loaded) = StoredRecording::load_all().await else { return };
-        // Another tab may have deleted some.
+        // Another tab may have deleted recordings.
         let unsaved = self.recordings.unsaved.borrow();
         self.recordings.list.borrow_mut().retain(|stored| unsaved.contains(&stored.id));
         for stored in loaded {
@@ -149,7 +150,8 @@ impl Session {
         }
     }
 
-    /// Adds a recording to the list. If the browser cannot save it, it stays until the tab closes.
+    /// Saves a recording and adds it to the list. If saving fails, the recording stays in the list
+    /// until the tab closes.
     async fn keep_recording(&self, stored: &StoredRecording) {
         if let Err(error) = stored.save().await {
             self.recordings.unsaved.borrow_mut().push(stored.id.clone());

@@ -19,7 +19,7 @@ pub(crate) enum RecordingNotice {
     NotDeleted,
     /// The URL names a recording that this browser does not have.
     Missing,
-    /// This file of the page did not arrive.
+    /// This file of the site could not be downloaded.
     NotLoaded(&'static str),
 }
 
