@@ -100,7 +100,6 @@ fn seconds(at_us: u64, decimals: usize) -> String {
 }
 
 /// Draws a lane span: thick for a leader, dashed for a candidate, hatched if down or paused.
-/// down.
 fn lane(span: &TimeSpan, place: &Place) -> Html {
     let (class, term, thick): (_, _, f64) = match span.kind {
         TimeSpanKind::Leads(term) => ("leads", term, 20.0),
