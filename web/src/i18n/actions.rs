@@ -35,7 +35,8 @@ impl Lang {
         }
     }
 
-    /// An action on a peer without the name of the peer. None if its label has no name.
+    /// The label of an action on a peer, without the peer's name. Returns `None` if the full label
+    /// does not name a peer.
     pub(crate) fn short_action(self, command: &Command) -> Option<&'static str> {
         let of_process = |fault: ProcessFault| fault.short_verb(self.into());
         match command {

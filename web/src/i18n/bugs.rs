@@ -1,4 +1,4 @@
-//! The bugs of the zoo: what is wrong, and what comes of it.
+//! Texts for the bugs of the zoo: the mistake and its consequence.
 
 use raft_sim::bugs::Bug;
 

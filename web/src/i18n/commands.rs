@@ -6,7 +6,7 @@ use super::Lang;
 use super::format::say;
 
 impl Lang {
-    /// A command as an order: `Crash peer 3`.
+    /// A command in the imperative: `Crash peer 3`.
     pub fn command(self, command: &Command) -> String {
         let style = self.into();
         match command {
@@ -106,7 +106,8 @@ impl Lang {
         say!(self, "Cut the network: {groups} | the others", "切断网络：{groups} | 其余节点")
     }
 
-    /// A pair that is open both ways is named once.
+    /// Describes the open directions in `ways`. A link that is open in both directions is listed
+    /// once.
     pub(super) fn only_links(self, ways: &[(u64, u64)]) -> String {
         let way = |&(from, to): &(u64, u64)| match ways.contains(&(to, from)) {
             true if from < to => Some(format!("{from}⇄{to}")),

@@ -1,4 +1,4 @@
-//! The store: its console, its keys, and what clients saw. The event list has its words here, too.
+//! Texts for the store's console, its keys, the clients' results and the event list.
 
 use raft_sim::workload::WorkloadKind;
 use raft_sim::{Outcome, Refusal, Reply, abridged};
@@ -130,7 +130,7 @@ impl Lang {
         say!(self, "{count} client{many}", "{count} 个客户端")
     }
 
-    /// The button that leads to the clients that keep asking.
+    /// The label of the button that shows the clients that send requests continuously.
     pub(crate) fn clients_ask(self, count: u64) -> String {
         let clients = self.clients(count);
         let verb = if count == 1 { "asks" } else { "ask" };

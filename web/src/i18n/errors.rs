@@ -14,7 +14,7 @@ use crate::model::simulation::LoadError;
 use crate::model::worker_tasks::JobFailure;
 use crate::platform::files::ReadError;
 
-/// An error that the page can write in its languages.
+/// An error that has a text in each language of the page.
 pub trait InWords {
     /// The reason, as a clause in this language.
     fn in_words(&self, lang: Lang) -> String;

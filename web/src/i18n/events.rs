@@ -1,4 +1,4 @@
-//! Events of the world as sentences. Each begins with the peer, link or client that it is about.
+//! Events of the world as sentences. Each sentence begins with the affected peer, link or client.
 
 use raft_core::proto::errorpb;
 use raft_core::{CommitBasis, StateRole};

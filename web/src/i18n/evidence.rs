@@ -1,8 +1,8 @@
 //! The two facts that disagree when an invariant is broken, as sentences.
 //!
-//! This file has the Chinese sentences, and the English ones that newcomers read most.
-//! `sim/src/invariants/evidence.rs` has all English ones, next to the values. `invariants.rs` in
-//! this folder has the headline of a broken invariant and its meaning.
+//! This file has all Chinese sentences, and simpler English versions of the sentences that
+//! newcomers read most. `sim/src/invariants/evidence.rs` has all English sentences, next to the
+//! values. `invariants.rs` in this folder has the headline and the meaning of a broken invariant.
 
 use raft_core::EntryId;
 use raft_sim::evidence::{Value, Wording};
@@ -53,7 +53,7 @@ macro_rules! chinese {
     };
 }
 
-/// Makes English sentences for some kinds of evidence, in the same way.
+/// Makes English sentences for some kinds of evidence. The syntax is the same as in `chinese!`.
 macro_rules! plain_english {
     ($($name:ident { $($value:ident),* } $sentence:literal)+) => {
         fn in_plain_english(evidence: &Evidence) -> Option<String> {

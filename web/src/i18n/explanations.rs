@@ -1,4 +1,4 @@
-//! Why something happened: the comparison, the rule, and what led to it.
+//! Texts that explain an event: the comparison, the rule and the causes.
 
 use raft_core::eraftpb::MessageType;
 use raft_core::{Event, StateRole};
@@ -84,7 +84,7 @@ texts! {
 }
 
 impl Lang {
-    /// A happening as a link in a chain of causes. None for steps that go without saying.
+    /// Describes a happening as one step in a chain of causes. Returns `None` for obvious steps.
     pub(crate) fn cause(self, what: &HappeningKind, by_user: bool) -> Option<String> {
         Some(match what {
             HappeningKind::Crashed { peer, .. } if by_user => {
@@ -221,7 +221,7 @@ impl Lang {
     }
 }
 
-/// The name, and what it says in English and in Chinese.
+/// Each row has the name of a rule, then its description in English and in Chinese.
 const RULES: [[&str; 3]; 25] = [
     [
         "election_timeout",

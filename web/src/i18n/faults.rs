@@ -1,4 +1,4 @@
-//! Texts of the Faults panel. Those of the faults themselves are in `raft_sim`.
+//! Texts of the Faults panel. The names and descriptions of the faults are in `raft_sim`.
 
 use raft_sim::{Command, LinkFault, Links};
 
@@ -62,7 +62,7 @@ texts! {
 }
 
 impl Lang {
-    /// A length of time that somebody chose: `300 ms`, `2 s`, `10 min`.
+    /// Formats a configured duration: `300 ms`, `2 s`, `10 min`.
     pub(crate) fn time(self, us: u64) -> String {
         let (ms, seconds, minutes) = (us / 1_000, us / 1_000_000, us / 60_000_000);
         if us > 0 && us.is_multiple_of(60_000_000) {
@@ -127,7 +127,8 @@ impl Lang {
         }
     }
 
-    /// Describes a fault of some links. The delay of late messages is not always known.
+    /// Describes a fault of some links. The text for late or replayed messages omits the delay,
+    /// because the delay is not always known.
     pub(crate) fn link_fault(self, on: Links, fault: LinkFault) -> String {
         let links = self.the_links(on);
         match fault {

@@ -6,7 +6,7 @@ use raft_core::EntryId;
 
 use super::Lang;
 
-/// One sentence in both languages, with the values in scope named in braces.
+/// Formats a sentence in the language `$lang`. Braces capture variables, as in `format!`.
 macro_rules! say {
     ($lang:expr, $en:literal, $zh:literal) => {
         match $lang {
@@ -18,7 +18,7 @@ macro_rules! say {
 
 pub(super) use say;
 
-/// A log entry as `(term,index)`, for lists of messages and fields. Sentences say [`Lang::at`].
+/// A log entry as `(term,index)`, for lists of messages and fields. Sentences use [`Lang::at`].
 pub(crate) struct At(pub(crate) EntryId);
 
 impl fmt::Display for At {
@@ -27,7 +27,7 @@ impl fmt::Display for At {
     }
 }
 
-/// Microseconds as milliseconds, without a fraction that is 0.
+/// Displays microseconds as milliseconds. Omits the fraction if it is 0.
 pub(crate) struct Ms(pub(crate) u64);
 
 impl fmt::Display for Ms {
@@ -41,7 +41,7 @@ impl fmt::Display for Ms {
     }
 }
 
-/// The same with a capital letter, for the start of a sentence.
+/// Capitalizes the first letter of `text`, for the start of a sentence.
 pub(crate) fn capital(mut text: String) -> String {
     if let Some(first) = text.get_mut(..1) {
         first.make_ascii_uppercase();
@@ -49,7 +49,7 @@ pub(crate) fn capital(mut text: String) -> String {
     text
 }
 
-/// A part of 1,000 as people read it: `12.5 %`.
+/// Formats a value in permille as a percentage: `12.5 %`.
 pub(crate) fn percent(permille: u32) -> String {
     match permille % 10 {
         0 => format!("{} %", permille / 10),
@@ -58,7 +58,7 @@ pub(crate) fn percent(permille: u32) -> String {
 }
 
 impl Lang {
-    /// One of two texts.
+    /// Returns `en` or `zh`, depending on the language.
     pub(crate) fn pick<'a>(self, en: &'a str, zh: &'a str) -> &'a str {
         match self {
             Self::En => en,
@@ -95,7 +95,8 @@ impl Lang {
     }
 }
 
-/// Virtual time in seconds with milliseconds, which is what heartbeats and elections are made of.
+/// Formats virtual time as seconds with three decimals, because heartbeats and elections take
+/// milliseconds.
 pub(crate) fn format_ms(at_us: u64) -> String {
     format!("{}.{:03}", at_us / 1_000_000, at_us / 1_000 % 1_000)
 }

@@ -1,4 +1,4 @@
-//! Every field of what is selected.
+//! Texts of the inspector, which shows every field of the selected object.
 
 use super::{Lang, texts};
 use crate::model::selection::Selection;

@@ -1,5 +1,5 @@
-//! The invariants: name, section of the paper, and the words for a broken one. The page calls them
-//! rules. `evidence.rs` has the facts of a single violation.
+//! Texts for each invariant: its name, its section of the paper, and the consequence of a
+//! violation. The page calls invariants "rules". `evidence.rs` has the facts of a single violation.
 
 use raft_sim::{Invariant, Violation};
 
@@ -87,7 +87,7 @@ fn words(invariant: Invariant) -> Words {
     }
 }
 
-/// Elections.
+/// Returns the texts of the invariants about elections.
 fn of_elections(invariant: Invariant) -> Words {
     match invariant {
         Invariant::ElectionSafety => Words {
@@ -141,7 +141,7 @@ fn of_elections(invariant: Invariant) -> Words {
     }
 }
 
-/// The log.
+/// Returns the texts of the invariants about the log.
 fn of_logs(invariant: Invariant) -> Words {
     match invariant {
         Invariant::LogMatching => Words {
@@ -258,7 +258,7 @@ fn of_members(invariant: Invariant) -> Words {
     }
 }
 
-/// Stores and clients.
+/// Returns the texts of the invariants about stores and clients.
 fn of_store(invariant: Invariant) -> Words {
     match invariant {
         Invariant::StateMachineSafety => Words {

@@ -7,7 +7,8 @@ use super::Lang;
 /// The key of the chosen language in localStorage.
 const KEY: &str = "raft-playground-language";
 
-/// The language that the user chose last. Otherwise the first language of the browser that the page has.
+/// Returns the language that the user chose last. Without a choice, returns the first of the
+/// browser's languages that the page supports.
 pub(crate) fn preferred() -> Lang {
     let storage = window().and_then(|window| window.local_storage().ok().flatten());
     let chosen = storage.and_then(|storage| storage.get_item(KEY).ok().flatten());

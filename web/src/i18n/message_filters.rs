@@ -1,4 +1,4 @@
-//! Message filters as sentences, and the words of the sentence that makes them.
+//! Message filters as sentences, and the phrases of the form that creates a filter.
 
 use raft_sim::{Links, MessageFilter, MessageKind, TextStyle};
 
@@ -79,25 +79,25 @@ impl Lang {
         }
     }
 
-    /// How much later messages come.
+    /// The phrase for the delay that a filter adds: `by 300 ms`.
     pub(crate) fn by_time(self, us: u64) -> String {
         let time = self.time(us);
         say!(self, "by {time}", "{time}")
     }
 
-    /// How long messages travel.
+    /// The phrase for the latency that a filter sets.
     pub(crate) fn takes_time(self, from_us: u64, to_us: u64) -> String {
         let span = self.time_span(from_us, to_us);
         say!(self, "so that they take {span}", "，使其用时{span}")
     }
 
-    /// When a copy comes.
+    /// The phrase for the delay of a duplicate message.
     pub(crate) fn after_time(self, from_us: u64, to_us: u64) -> String {
         let span = self.time_span(from_us, to_us);
         say!(self, "after {span}", "（{span}后）")
     }
 
-    /// How long a filter holds.
+    /// The phrase for how long a filter is active: `for 300 ms`.
     pub(crate) fn for_time(self, us: u64) -> String {
         let time = self.time(us);
         say!(self, "for {time}", "在{time}内")
@@ -128,7 +128,7 @@ impl Lang {
         text
     }
 
-    /// The same without its limits.
+    /// A filter as a sentence, without limits such as its duration.
     pub(crate) fn filter_effect(self, rule: &MessageFilter) -> String {
         let style = TextStyle::from(self);
         let kinds: Vec<_> = rule.kinds.iter().map(|kind| kind.name(style).to_owned()).collect();

@@ -68,7 +68,7 @@ impl Lang {
         self.envelope_text(flight.from, flight.to, &flight.message)
     }
 
-    /// The same, with the content of the first entries.
+    /// Like [`flight`](Self::flight), followed by the content of the first entries.
     pub fn flight_with_entries(self, flight: &MessageInFlight) -> String {
         const ENTRIES: usize = 3;
         let mut text = self.flight(flight);
@@ -132,7 +132,7 @@ impl Lang {
         say!(self, "Empty message {from}→{to}", "空消息 {from}→{to}")
     }
 
-    /// The content in a few words. Empty if the type is enough.
+    /// Summarizes the content of a message. Empty if the message type says everything.
     fn summary(self, message: &Message) -> String {
         use MessageType::*;
         let id = At(EntryId::new(message.log_term, message.index));

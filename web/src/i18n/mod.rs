@@ -68,7 +68,7 @@ impl Lang {
     /// In the order of the menu.
     pub const ALL: [Self; 2] = [Self::En, Self::Zh];
 
-    /// The first language of `tags`, such as `zh-CN`, that the page has.
+    /// Returns the first language in `tags` that the page supports. A tag looks like `zh-CN`.
     pub fn preferred<'a>(tags: impl IntoIterator<Item = &'a str>) -> Self {
         tags.into_iter().find_map(Self::of_tag).unwrap_or_default()
     }

@@ -1,5 +1,5 @@
-//! The panels while they show a recording. `raft_sim::recording` has the sentences of its events and
-//! findings, because the terminal prints them, too.
+//! Texts that the panels show for a recording. The sentences for a recording's events and findings
+//! are in `raft_sim::recording`, because the terminal prints them, too.
 
 use raft_sim::recording::{Content, Finding, Recording};
 use raft_sim::{HappeningKind, World};
@@ -58,7 +58,8 @@ texts! {
 }
 
 impl Lang {
-    /// A happening of this world. In a recording, peers have the user's numbers.
+    /// Describes a happening of `world`. In a recording, peers keep the numbers from the user's
+    /// program.
     pub(crate) fn happening_in(self, world: &World, what: &HappeningKind) -> String {
         match world.recording() {
             Some(recording) => what.in_recording(recording, self.into()),
@@ -66,7 +67,7 @@ impl Lang {
         }
     }
 
-    /// A time of this world: in hundredths of a second, or as a recording counts it.
+    /// Formats a time as seconds with two decimals. A recording uses its own time format.
     pub(crate) fn time_in(self, world: &World, at_us: u64) -> String {
         match world.recording() {
             Some(recording) => recording.time(at_us, self.into()),
@@ -74,7 +75,7 @@ impl Lang {
         }
     }
 
-    /// The same in milliseconds.
+    /// Formats a time as seconds with three decimals. A recording uses its own time format.
     pub(crate) fn exact_time_in(self, world: &World, at_us: u64) -> String {
         match world.recording() {
             Some(recording) => recording.time(at_us, self.into()),
@@ -82,7 +83,7 @@ impl Lang {
         }
     }
 
-    /// The same text with a full stop.
+    /// Returns `text` with exactly one full stop at the end.
     pub(crate) fn with_stop(self, text: &str) -> String {
         text.trim_end_matches(['.', '。']).to_owned() + self.pick(".", "。")
     }

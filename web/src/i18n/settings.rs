@@ -5,11 +5,11 @@ use super::{Lang, texts};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SettingWords {
     pub label: &'static str,
-    /// One line on what it does.
+    /// One line that explains the setting.
     pub help: &'static str,
 }
 
-/// A label and its line, each in English and in Chinese.
+/// The label and the help text of a setting, each in English and in Chinese.
 type Row = [(&'static str, &'static str); 2];
 
 impl Lang {

@@ -269,7 +269,7 @@ impl Warning {
 }
 
 impl DamageKind {
-    /// A part of a sentence.
+    /// Describes the damage as a clause, for use inside a sentence.
     pub fn text(&self, lang: Lang) -> String {
         match self {
             Self::Record { engine, key } => lang.damaged_record(engine.name(), &Self::hex(key)),

@@ -1,4 +1,4 @@
-//! The details of the store's errors in Chinese. The store writes the English.
+//! The Chinese texts for the details of the store's errors. The store provides the English texts.
 
 use raft_kv::ErrorDetail;
 

@@ -1,5 +1,5 @@
-//! Errors of a peer, its store and its core. The errors write their own English; the Chinese is
-//! here.
+//! The Chinese texts for errors of a peer, its store and its core. The English texts come from the
+//! errors' `Display` implementations.
 
 use raft_core::proto::errorpb;
 use raft_core::{
@@ -27,7 +27,7 @@ macro_rules! in_chinese {
     };
 }
 
-/// A peer that does not lead says who does, if it knows.
+/// The text for `NotLeader` names the leader, if the leader is known.
 impl InWords for Error {
     fn in_words(&self, lang: Lang) -> String {
         match (self, lang) {
@@ -71,7 +71,7 @@ impl InWords for Refusal {
     }
 }
 
-/// An error in the answer to a client. If it is nothing but a text, that text is shown.
+/// An error in the answer to a client. If the error has no known kind, its `message` is shown.
 impl InWords for errorpb::Error {
     fn in_words(&self, lang: Lang) -> String {
         Error::from_pb(self).map_or_else(|| self.message.clone(), |error| error.in_words(lang))
@@ -130,7 +130,7 @@ fn core(error: &CoreError) -> String {
         CoreError::SnapshotRequestDropped(reason) => {
             format!("快照请求被丢弃：{}", snapshot_request(*reason))
         }
-        // Errors that only a wrong driver causes stay in English.
+        // The other errors occur only if the caller misuses the core, so they stay in English.
         other => other.to_string(),
     }
 }
@@ -202,7 +202,7 @@ fn storage(error: &StorageError) -> String {
     }
 }
 
-/// Messages that no correct peer sends.
+/// The Chinese text for a malformed message, which no correct peer sends.
 fn malformed(error: &Malformed) -> String {
     match error {
         Malformed::UnknownType(kind) => format!("未知的消息类型 {kind}"),

@@ -90,7 +90,7 @@ impl Lang {
         }
     }
 
-    /// A write that is not committed, or never will be.
+    /// Describes a write that is not committed yet, or will never be committed.
     fn told_of_open_write(self, event: &StoryEvent) -> (String, String) {
         match event {
             StoryEvent::Asked { key, value, peer, reception } => (
@@ -136,8 +136,8 @@ impl Lang {
         }
     }
 
-    /// The sentence is shown for several seconds, so it must stay true when the client has found
-    /// the leader.
+    /// Describes how `peer` receives a request. The sentence is shown for several seconds, so it
+    /// must still be true after the client has found the leader.
     fn reception(self, peer: u64, reception: Reception) -> String {
         match reception {
             Reception::Taken => say!(
@@ -163,7 +163,7 @@ impl Lang {
         }
     }
 
-    /// A write whose client gets no answer any more.
+    /// Describes a write that got no answer, or that the client has given up.
     fn told_of_failed_write(self, event: &StoryEvent) -> (String, String) {
         match event {
             StoryEvent::Unanswered { key, value, peer } => (
@@ -216,7 +216,7 @@ impl Lang {
         }
     }
 
-    /// A rule is broken, so what is committed may be lost.
+    /// Describes a commit in a run with a broken rule, where a committed entry may still be lost.
     fn told_of_doubtful_commit(
         self,
         index: u64,

@@ -6,7 +6,7 @@ use super::Lang;
 use super::format::{Ms, capital, percent, say};
 
 impl Lang {
-    /// Some links work otherwise from now on.
+    /// Describes a new fault or a repair of some links, and its consequence.
     pub(super) fn told_of_links(
         self,
         on: Links,
@@ -120,7 +120,7 @@ impl Lang {
         }
     }
 
-    /// `between peers 1 and 3`, after "messages".
+    /// The phrase that follows the word "messages", such as `between peers 1 and 3`.
     fn way(self, on: Links) -> String {
         match on {
             Links::All => self.pick("between all peers", "所有节点之间").into(),
@@ -136,7 +136,7 @@ impl Lang {
         }
     }
 
-    /// What a cut means depends on whether the leader is at one of its ends.
+    /// Describes the consequence of a cut. It depends on whether the cut links include the leader.
     fn after_cut(self, on: Links, leader: Option<u64>) -> String {
         let Some(leader) = leader else {
             return self
@@ -146,7 +146,7 @@ impl Lang {
                 )
                 .into();
         };
-        // Any other peer stands for those at the far ends.
+        // Pick a peer at the other end of the cut links. `u64::MAX` represents any other peer.
         let far = match on {
             Links::One { from, to } | Links::Between { a: from, b: to } => {
                 if from == leader {
@@ -192,7 +192,7 @@ impl Lang {
         }
     }
 
-    /// Any other fault, or the end of one.
+    /// Describes any other fault, or the end of a fault.
     pub(super) fn told_of_change(self, what: &HappeningKind) -> (String, String) {
         let why = match what {
             HappeningKind::OnlyLinks { ways } if ways.is_empty() => {
@@ -304,7 +304,7 @@ impl Lang {
             DiskFault::KeepImage => {
                 self.pick("You can go back to this copy later.", "之后可以回退到这份副本。")
             }
-            // A new fault needs only its row in the simulator's table.
+            // A general text, so that a fault that is added to the simulator needs no change here.
             _ => self.pick("Watch its next write.", "看它的下一次写入。"),
         }
     }

@@ -14,7 +14,7 @@ use raft_sim::{
 use super::Lang;
 use crate::model::story::Story;
 
-/// Signs of a text that was made for debugging, or that lacks a part.
+/// Substrings that reveal debug output or a missing part in a text.
 const ODD: [&str; 16] = [
     "Some(",
     "None",
@@ -45,7 +45,7 @@ fn is_fine(text: &str) {
     assert!(short_id(text).is_none(), "{:?} in {text:?}", short_id(text));
 }
 
-/// Finds short ids such as `n3` and `c7`, which only the crates below use.
+/// Finds short ids such as `n3` and `c7`. The other crates use them, but the page must not.
 fn short_id(text: &str) -> Option<&str> {
     let is_id = |word: &&str| {
         let digits = word.strip_prefix(['n', 'c']).unwrap_or_default();
@@ -136,7 +136,7 @@ fn all_commands_of_200_runs_have_texts() {
     }
 }
 
-/// One of each kind.
+/// Returns one command of each kind.
 fn every_command() -> Vec<Command> {
     let peer = 3;
     let links = [
@@ -193,7 +193,7 @@ fn every_fault_has_texts() {
     assert_eq!(Lang::Zh.command(&Command::isolate(3)), "切断网络：节点 3 | 其余节点");
 }
 
-/// The commands that a person sees in another way: a crash, an election, a request.
+/// Returns true if the story shows only the command's effect: an election or a request.
 fn is_told_by_its_effect(command: &Command) -> bool {
     matches!(command, Command::Campaign { .. } | Command::Request { .. })
 }
@@ -321,7 +321,7 @@ fn a_violation_names_peers_and_entries_as_the_page_does() {
 
 #[test]
 fn every_setting_has_a_label_and_a_line_of_help() {
-    // Some are written only if they are unusual.
+    // Use non-default values, because some settings are not serialized at their default.
     let far_latency = Span { min_us: 1, max_us: 1 };
     let unusual =
         Settings { first_index: 1, write_every_us: 1, far_stores: 1, ..Settings::default() };

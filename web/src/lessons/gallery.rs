@@ -29,10 +29,10 @@ pub(crate) struct Lesson {
     /// The name in URLs.
     pub(crate) id: &'static str,
     pub(crate) group: Group,
-    /// The file below this folder, and what it holds.
+    /// The path of the lesson's file, relative to this folder. `json` is the content of the file.
     file: &'static str,
     json: &'static str,
-    /// The content, once somebody has needed it.
+    /// The parsed file. It is parsed on first use.
     run: OnceLock<SharedRun>,
 }
 
@@ -107,7 +107,7 @@ impl Lesson {
         LESSONS.iter()
     }
 
-    /// The lesson with this id, which may be that of a released version.
+    /// The lesson with this id. Also accepts the old ids in `MOVED`.
     pub(crate) fn by_id(id: &str) -> Option<&'static Self> {
         let moved = MOVED.iter().find(|(old, _)| *old == id).map(|(_, new)| *new);
         let id = moved.unwrap_or(id);
@@ -117,13 +117,14 @@ impl Lesson {
     /// The run of the lesson, as a link would hold it.
     pub(crate) fn run(&self) -> &SharedRun {
         self.run.get_or_init(|| {
-            // Tests read every lesson, so none is refused.
+            // The fallback is never used: the tests check that every lesson parses.
             let run = SharedRun::from_json(&self.json());
             run.unwrap_or_else(|_| SharedRun::from(Scenario::new(1)))
         })
     }
 
-    /// The same without its texts. Its view settings name the lesson.
+    /// The run of the lesson without the lesson's texts. The view settings hold the lesson's id
+    /// instead.
     pub(crate) fn link(&self) -> SharedRun {
         let SharedRun { scenario, moment, .. } = self.run().clone();
         let view = [(LESSON_ID.into(), self.id.into())].into();
@@ -156,7 +157,7 @@ impl Lesson {
         self.content().map_or("", |content| content.summary_in(lang.code()))
     }
 
-    /// The parts of courses that the lesson helps with: course and part.
+    /// The labs that the lesson helps with, as pairs of course and lab.
     pub(crate) fn labs(&self) -> impl Iterator<Item = (&str, &str)> {
         let labs = self.content().into_iter().flat_map(|content| &content.labs);
         labs.map(|(course, part)| (&**course, &**part))
@@ -169,8 +170,8 @@ impl PartialEq for Lesson {
     }
 }
 
-/// The lesson that a link names, from its beginning, if the link has the run of an older version of
-/// the lesson. The reader's place in the old version means nothing in the present version.
+/// If `shared` links to an older version of a built-in lesson, returns a link to the start of the
+/// current version. The reader's position in the old version is not valid in the current version.
 pub(crate) fn renewed(shared: &SharedRun) -> Option<SharedRun> {
     let lesson = Lesson::of_link(shared)?;
     let place = shared.view.get(LESSON_STEP).map(|place| ReadersPlace::parse(place).step);

@@ -15,30 +15,44 @@
 //! `gallery/returning-peer.json` has an example of everything. `docs/link.md` describes the fields,
 //! `docs/scenario.md` the run and its settings, `docs/faults.md` the commands.
 //!
-//! 1. **Write `gallery/<id>.json`**, and add the id to the list in `gallery.rs`.
-//! 2. **Write `gallery/<id>.test.json`**: for each step what its text claims (`expects`), as
-//!    [checks](raft_sim::lesson::Check), and for each task other commands with which a reader may do
-//!    it (`other_way`). It is not part of the page.
-//! 3. **Play it**: `cargo test -p raft-web --lib lessons`. The tests read it quickly, slowly, in the
-//!    other way, with "Show me", and by skipping everything. Where something fails, they print all
-//!    peers and logs. `raft-sim replay gallery/<id>.json` shows the run before the first step.
+//! **Write `gallery/<id>.json`**, and add the id to the list in `gallery.rs`.
 //!
-//! The rules for a good lesson, as far as tests can check them:
+//! **Write `gallery/<id>.test.json`**. For each step, `expects` lists the claims of the step's text
+//! as [checks](raft_sim::lesson::Check). For each task, `other_way` lists other commands that solve
+//! the task. Only the tests use this file.
 //!
-//! - A step says in one or two short sentences what one sees: 220 characters at most. Tasks name the
-//!   buttons of the page as they are, in “quotes”.
-//! - Time is paused while one reads. `play_us` says how long it runs when a step begins; stop
-//!   where the text is true. The same commands at the same moment give the same run, so a text may
-//!   say which peer is first. After a task that can be done in several ways it had better not.
-//! - A task is one thing to do. Time is paused until the reader does it, and again once the
-//!   `check` holds: the next step tells what comes of it. If a task needs several commands, time
-//!   runs between them, so nobody may campaign by itself then: give the run an `election_tick` of
-//!   10000.
-//! - The check is strict: it also says what the next step needs, such as the peers that are still up.
-//! - The question comes last and asks for what was just seen. Each answer has its reason.
-//! - Terms begin at 0 and logs at 1 (`"first_index": 1`).
-//! - To compare, or to repeat a run without its bug, let a step begin another run (`scenario`). To
-//!   show what a bug leads to, name the rule that ends the run (`end_rule`).
+//! **Play the lesson** with `cargo test -p raft-web --lib lessons`. The tests play it quickly,
+//! slowly, with `other_way`, with "Show me", and by skipping every task. A failing test prints all
+//! peers and logs. `raft-sim replay gallery/<id>.json` shows the run before the first step.
+//!
+//! # Rules for a good lesson
+//!
+//! The tests check these rules as far as they can.
+//!
+//! **Text.** A step describes what the reader sees, in one or two short sentences of at most 220
+//! characters in total. A task names buttons by their exact labels, in “quotes”.
+//!
+//! **Time.** Time is paused while the reader reads. `play_us` sets how long time runs when a step
+//! begins. Choose it so that the text is true when time stops. The same commands at the same moment
+//! give the same run, so a text may name the peer that acts first. Avoid this after a task that has
+//! several solutions.
+//!
+//! **Task.** A task asks for one thing. Time is paused until the reader acts, and pauses again when
+//! the `check` holds. The next step describes the result. If a task needs several commands, time
+//! runs between the commands. Set `election_tick` to 10000 then, so that no peer starts an election
+//! by itself.
+//!
+//! **Check.** The check also requires the state that the next step needs, such as which peers are
+//! up.
+//!
+//! **Question.** The question comes last and asks about what the reader has just seen. Each answer
+//! has a reason.
+//!
+//! **Numbers.** Terms begin at 0 and logs at 1 (`"first_index": 1`).
+//!
+//! **Several runs.** To compare two runs, or to repeat a run without its bug, let a step begin
+//! another run (`scenario`). To show the consequence of a bug, name the rule that ends the run
+//! (`end_rule`).
 
 pub(crate) mod check_form;
 pub(crate) mod draft;
@@ -53,6 +67,6 @@ pub(crate) use self::gallery::{Group, Lesson, renewed};
 pub(crate) use self::player::{LessonAction, LessonPlayer, QuestionView};
 pub(crate) use self::test_output::{lessons_for_output, lessons_for_symptom};
 
-/// View settings of a link: the id of a lesson of the page, and the place of the reader.
+/// Keys in the view settings of a link: the id of a built-in lesson, and the reader's position.
 pub(crate) const LESSON_ID: &str = "story";
 pub(crate) const LESSON_STEP: &str = "step";

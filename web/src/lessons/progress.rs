@@ -1,11 +1,11 @@
-//! The lessons that the reader has finished, as the browser remembers them.
+//! The lessons that the reader has finished, stored in localStorage.
 
 use web_sys::{Storage, window};
 
 use super::Lesson;
 
-/// The key in localStorage. The value is a list of ids with commas, the last finished one at the
-/// end. It may have ids of released versions.
+/// The key in localStorage. The value is a comma-separated list of lesson ids, in the order in
+/// which the lessons were finished. It may contain old ids from released versions.
 const FINISHED: &str = "raft-playground-scenes";
 
 fn storage() -> Option<Storage> {
@@ -37,8 +37,8 @@ fn with(ids: &str, id: &str) -> String {
     others.chain([id]).collect::<Vec<_>>().join(",")
 }
 
-/// The next lesson of the page that is not finished, after the last finished one. None if no lesson
-/// or every lesson is finished.
+/// The first unfinished built-in lesson after the most recently finished lesson. Returns `None` if
+/// no lesson or every lesson is finished.
 pub(crate) fn next() -> Option<&'static Lesson> {
     after(&finished())
 }

@@ -1,11 +1,12 @@
-//! Finds the lessons on the mistakes that make a lab's test print a message.
+//! Finds the lessons that explain the usual causes of a failed lab test.
 
 use raft_sim::recording::Symptom;
 
 use super::Lesson;
 
-/// Words from the output of the tests of 6.5840 and TinyKV, in lower case, and the lessons on their
-/// usual causes. The name of a unit test says more than a general message, so it comes first.
+/// Phrases from the test output of 6.5840 and TinyKV, in lower case, each with the lessons on its
+/// usual causes. Names of unit tests come first, because they are more specific than general
+/// messages.
 const CAUSES: [(&str, &[&str]); 18] = [
     ("onlycommitslogfromcurrentterm", &["commit-rule-broken"]),
     ("followerappendentries", &["shrinking-log"]),
@@ -31,7 +32,8 @@ const CAUSES: [(&str, &[&str]); 18] = [
 const DISAGREEMENT: &[&str] =
     &["commit-rule-broken", "shrinking-log", "heartbeat-check", "match-index", "lost-vote"];
 
-/// The lessons on the mistakes that show in this way. They fit better than those for a test's output.
+/// The lessons on the mistakes that cause `symptom`. They are more specific than the lessons from
+/// [`lessons_for_output`].
 pub(crate) fn lessons_for_symptom(symptom: Symptom) -> Vec<&'static Lesson> {
     use Symptom::*;
     let ids: &[&str] = match symptom {

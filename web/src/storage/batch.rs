@@ -1,4 +1,4 @@
-//! A batch of writes, and the transaction that carries it out.
+//! A batch of writes, and the transaction that executes the batch.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -37,7 +37,7 @@ impl Engine {
     }
 }
 
-/// Writes to any peers that become durable together.
+/// A set of writes that become durable together. The writes may belong to different peers.
 ///
 /// A batch holds each key once, with its last value.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -58,7 +58,7 @@ impl Batch {
         self.writes.insert((engine, peer, key), Some(value));
     }
 
-    /// Removes `key`. It may be missing.
+    /// Removes `key`. A missing key is not an error.
     pub fn delete(&mut self, peer: u64, engine: Engine, key: Bytes) {
         self.writes.insert((engine, peer, key), None);
     }
@@ -157,7 +157,7 @@ impl Batch {
         index: &RecordIndex,
     ) -> Result<(), DiskLost> {
         if let Err(loss) = self.request(transaction, next, index) {
-            // Fails only if the transaction is over, and then there is nothing to undo.
+            // `abort` fails only if the transaction has ended, and then there is nothing to undo.
             let _ = transaction.abort();
             return Err(loss);
         }
@@ -206,7 +206,7 @@ impl Batch {
 
 /// The stored form of a value: the checksum, then the value.
 pub(super) fn with_checksum(place: Place<'_>, value: &[u8]) -> Uint8Array {
-    // 4 GiB are far above the limit of a cluster.
+    // The length fits in a `u32`, because a cluster's size limit is far below 4 GiB.
     let length = u32::try_from(value.len()).unwrap_or(u32::MAX).saturating_add(CHECKSUM_BYTES);
     let stored = Uint8Array::new_with_length(length);
     stored.subarray(0, CHECKSUM_BYTES).copy_from(&place.checksum(value).to_le_bytes());
@@ -239,9 +239,10 @@ pub(super) fn put(store: &IdbObjectStore, key: &JsValue, value: &JsValue) -> Res
     store.put_with_key(value, key).map(drop).map_err(|thrown| BrowserError::from(thrown).into())
 }
 
-/// Aborts the transaction if the stored epoch is not `epoch`, and sets the returned cell.
+/// If the stored epoch is not `epoch`, aborts the transaction and sets the returned cell to true.
 ///
-/// The answer comes before the transaction can commit, so that all later requests are undone, too.
+/// The epoch is read before the transaction can commit, so the abort also undoes all later
+/// requests.
 fn fence(transaction: &IdbTransaction, epoch: u64) -> Result<Rc<Cell<bool>>, BrowserError> {
     let fenced = Rc::new(Cell::new(false));
     let request = idb::store(transaction, META)?.get(&EPOCH.into())?;

@@ -8,7 +8,7 @@ use wasm_bindgen::prelude::*;
 
 #[wasm_bindgen]
 extern "C" {
-    /// `web-sys` has it, too, but with more features than we need.
+    /// Our own binding. The binding in `web-sys` includes more than we need.
     type BroadcastChannel;
 
     #[wasm_bindgen(catch, constructor)]

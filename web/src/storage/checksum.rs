@@ -18,7 +18,7 @@ use super::batch::{Batch, Engine};
 /// Size of the checksum in front of each stored value.
 pub(super) const CHECKSUM_BYTES: u32 = 4;
 
-/// The place of a value. It is part of the checksum.
+/// The location of a value in the database. The location is part of the value's checksum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Place<'a> {
     Record(Engine, u64, &'a [u8]),
@@ -34,7 +34,7 @@ impl Place<'_> {
             Self::Record(engine, peer, key) => {
                 hasher.update(&[engine as u8]);
                 hasher.update(&peer.to_le_bytes());
-                // With its length, a key cannot be mistaken for a part of the value.
+                // Hash the key's length, so that the boundary between key and value is unambiguous.
                 hasher.update(&(key.len() as u64).to_le_bytes());
                 hasher.update(key);
             }
@@ -99,11 +99,11 @@ pub(super) fn decode_peer_checksums(value: &[u8]) -> Option<BTreeMap<u64, PeerCh
 /// Size of peer id, count and sum.
 const PEER_CHECKSUM_BYTES: usize = 20;
 
-/// Size and checksum of every stored record, without the values. The checksums of the peers and the
-/// size of the cluster follow from it.
+/// The size and checksum of every stored record, without the values. The peers' checksums and the
+/// cluster's size are computed from this index.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RecordIndex {
-    /// By peer and [`fingerprint`].
+    /// The records, keyed by peer id and [`fingerprint`].
     records: BTreeMap<(u64, u64), Entry>,
     checksums: BTreeMap<u64, PeerChecksum>,
     /// Peers with damaged records. Neither these records nor the checksum of the peer are changed.
@@ -140,7 +140,8 @@ impl RecordIndex {
         self.cluster_bytes = bytes as u64;
     }
 
-    /// Adds a peer with damaged records of `bytes` bytes. It keeps its stored checksum.
+    /// Adds a peer whose damaged records have `bytes` bytes in total. The peer keeps its stored
+    /// checksum.
     pub(super) fn insert_damaged(&mut self, peer: u64, bytes: u64, stored: Option<PeerChecksum>) {
         self.wipe(peer);
         self.damaged.insert(peer);
@@ -198,7 +199,7 @@ impl RecordIndex {
         &self.checksums
     }
 
-    /// A peer whose damaged records the batch would mix with new ones.
+    /// Returns a damaged peer to which `batch` writes without first deleting the peer's records.
     pub(super) fn damaged_peer_written_by(&self, batch: &Batch) -> Option<u64> {
         let stays = |peer: &&u64| !batch.clears() && !batch.wiped().contains(peer);
         let mut damaged = self.damaged.iter().filter(stays);

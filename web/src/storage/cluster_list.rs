@@ -1,10 +1,10 @@
 //! The list of saved clusters.
 //!
-//! Each cluster has a database of its own: `raft-playground`, then `raft-playground.1`, `.2` and so
-//! on. Numbers are not reused. The list is a small database beside them, with names, times and
-//! sizes for people to choose by.
+//! Each cluster has its own database: `raft-playground`, then `raft-playground.1`, `.2` and so on.
+//! Numbers are not reused. The list is a separate small database. It holds the names, times and
+//! sizes that help the user to choose a cluster.
 //!
-//! The list may be lost. Clusters that it does not contain are added again, if the browser can name
+//! The list may be lost. Missing clusters are added to the list again if the browser can enumerate
 //! its databases.
 
 use std::cmp::Reverse;
@@ -41,11 +41,11 @@ pub struct ClusterEntry {
     pub name: String,
     /// In milliseconds since 1970, like `used_ms`.
     pub created_ms: u64,
-    /// The last opening.
+    /// The time of the last use.
     pub used_ms: u64,
-    /// Number of peers at the last opening.
+    /// The number of peers at the last use.
     pub peers: u64,
-    /// Size at the last opening.
+    /// The size at the last use.
     pub bytes: u64,
 }
 
@@ -75,7 +75,7 @@ impl ClusterList {
         }
     }
 
-    /// All clusters, the last used first.
+    /// All clusters, the most recently used first.
     ///
     /// # Errors
     /// The list cannot be read. Clusters may still exist.
@@ -111,8 +111,8 @@ impl ClusterList {
         self.change(id, |saved| saved.name.clone_from(&name)).await
     }
 
-    /// Records that a cluster was opened or saved, and its size. Adds it if the list does not
-    /// contain it. Returns its name.
+    /// Records the time and the size of a cluster that was opened or saved. Adds the cluster to the
+    /// list if it is missing. Returns the cluster's name.
     ///
     /// The caller may ignore an error.
     pub async fn record_use(
@@ -136,7 +136,7 @@ impl ClusterList {
         Ok(list.entries.remove(&id).map(|saved| saved.name).unwrap_or_default())
     }
 
-    /// Deletes a cluster. Only after the user's click.
+    /// Deletes a cluster. Call this only when the user asks for it.
     ///
     /// Returns false if a frozen tab has the database open. The records are still deleted. The
     /// browser deletes the empty database when that tab is gone.
@@ -146,7 +146,7 @@ impl ClusterList {
     pub async fn delete(&self, id: u64) -> Result<bool, ClusterListError> {
         let database = self.database(id);
         let (_disk, is_empty) = Disk::open_erased(&database).await?;
-        // The database is missing on purpose, so there is nothing to warn of.
+        // The deletion is intended, so it must not cause a rollback warning later.
         RollbackDetector::new(&database).forget();
         if is_empty {
             self.update(|list| list.remove(id)).await?;
@@ -158,7 +158,8 @@ impl ClusterList {
         Ok(is_gone)
     }
 
-    /// The saved data of a cluster, with its name. Another tab may run the cluster.
+    /// The saved data of a cluster, with its name. This works even while another tab runs the
+    /// cluster.
     ///
     /// # Errors
     /// The database cannot be read or does not exist.
@@ -183,8 +184,8 @@ impl ClusterList {
         self.import(&ExportFile { name: normalize_name(name), contents }, now_ms).await
     }
 
-    /// Adds the data of a file as a new cluster. The caller has to check first that its peers can
-    /// start.
+    /// Adds the data of a file as a new cluster. The caller must first check that the peers in the
+    /// file can start.
     ///
     /// # Errors
     /// The data cannot be written. Nothing is added.
@@ -224,7 +225,7 @@ impl ClusterList {
         };
         let databases: Vec<u64> = match idb::database_names().await {
             Some(names) => names.iter().filter_map(number).collect(),
-            // Without the names of the databases, only the name of the first cluster is known.
+            // The browser cannot list its databases, so check only the first cluster.
             None => vec![0],
         };
         let mut found = Vec::new();
@@ -377,7 +378,8 @@ fn encode(saved: &ClusterEntry) -> JsValue {
     fields.into()
 }
 
-/// Fields that make no sense get their defaults, because the data of the cluster is elsewhere.
+/// Decodes a list entry. Invalid fields get default values. This is safe, because the cluster's
+/// data is in another database.
 fn decode(id: u64, stored: &JsValue) -> ClusterEntry {
     let fields = stored.dyn_ref::<Array>().cloned().unwrap_or_default();
     let number = |at| idb::to_u64(&fields.get(at)).unwrap_or(0);

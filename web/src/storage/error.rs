@@ -73,7 +73,7 @@ pub enum OpenError {
     },
     /// The storage quota of the origin is used up.
     Full,
-    /// The first write failed. It raises the epoch.
+    /// The first write, which raises the epoch, failed.
     Write(DiskLost),
     Other(BrowserError),
 }
@@ -81,7 +81,7 @@ pub enum OpenError {
 /// Why a whole database is unreadable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Unreadable {
-    /// This key is no peer's. Text of the browser.
+    /// This key does not belong to a peer. The string is the key as the browser prints it.
     Key(String),
     /// The value at this key is not bytes. Schema version 1 only.
     Value(String),
@@ -116,8 +116,8 @@ impl From<DiskLost> for OpenError {
     }
 }
 
-/// Why writing has ended. Nothing of the last batch was written. Earlier batches are still stored,
-/// unless the variant says otherwise.
+/// The reason why the disk accepts no more writes. Nothing of the last batch was written. Earlier
+/// batches are still stored, unless the variant says otherwise.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DiskLost {
     /// The storage quota of the origin is used up.
@@ -132,7 +132,7 @@ pub enum DiskLost {
     Deleted,
     /// The browser closed the database, because site data was deleted or files are damaged.
     Closed,
-    /// The id of this peer exceeds 2⁵³ − 1, the limit of keys.
+    /// This peer id exceeds 2⁵³ − 1, the largest id that a key can hold.
     PeerId(u64),
     /// The batch would mix new records with the damaged ones of this peer.
     Damaged(u64),
@@ -174,14 +174,15 @@ pub enum Warning {
         /// The position in the database.
         found: CommitPosition,
     },
-    /// The database is empty, but there was one before.
+    /// The database is empty, but localStorage shows that it was written before.
     Emptied {
         /// The last durable position, from localStorage.
         remembered: CommitPosition,
     },
-    /// The browser has no Web Locks, or only on encrypted pages.
+    /// Web Locks are not available: the browser lacks them, or offers them only on HTTPS pages.
     NoLock,
-    /// The browser reports a write as complete before the medium has it. A power cut may lose it.
+    /// The browser reports a write as complete before the data is on the physical disk. A power cut
+    /// may lose the write.
     Relaxed,
     /// The records of a peer are damaged. They stay as they are, and the peer must not start.
     Damaged {
@@ -196,8 +197,8 @@ pub enum Warning {
 pub enum DamageKind {
     /// The checksum of this record is wrong.
     Record { engine: Engine, key: Bytes },
-    /// Each record has the right checksum, but not all of them together. Some are missing, old, or should
-    /// have been deleted.
+    /// Each record's own checksum is right, but the peer's checksum over all records is wrong. Some
+    /// records are missing, are stale, or should have been deleted.
     PeerChecksum {
         /// Number of records that were found.
         found: u64,
@@ -210,7 +211,7 @@ pub enum DamageKind {
 }
 
 impl DamageKind {
-    /// A key in hexadecimal, for people.
+    /// Formats a key in hexadecimal, for display.
     pub(crate) fn hex(key: &[u8]) -> String {
         const DIGITS: &[u8; 16] = b"0123456789abcdef";
         let digit = |half: u8| char::from(DIGITS[usize::from(half & 15)]);

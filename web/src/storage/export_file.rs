@@ -11,8 +11,8 @@
 //! CRC-32 of everything before: u32
 //! ```
 //!
-//! Numbers are little-endian. Bytes follow their length, a u32. A file with one invalid part is
-//! refused as a whole. Lengths are checked before memory is allocated.
+//! Numbers are little-endian. A `bytes` field is a u32 length followed by the data. If any part is
+//! invalid, the whole file is refused. Lengths are checked before memory is allocated.
 
 use std::collections::BTreeMap;
 
@@ -27,15 +27,16 @@ use super::rollback_detector::CommitPosition;
 use super::stored_data::{Records, StoredData};
 use super::{BYTES_MAX, cluster_list};
 
-/// Limit of a file: the largest cluster, and the lengths of many small records.
+/// The maximum size of a file. It allows for the largest cluster plus the length fields of many
+/// small records.
 pub const FILE_BYTES_MAX: usize = 32 << 20;
 const FILE_VERSION: u32 = 1;
 const MAGIC: &[u8] = b"raft-playground disk\n";
-/// More peers than a cluster can have, including removed ones.
+/// The maximum number of peers in a file. No cluster reaches it, even with its removed peers.
 const PEERS_MAX: u32 = 64;
-/// Limit of the records of all peers together. Writing each one is a request to the browser.
+/// The maximum number of records of all peers together. Each record needs one IndexedDB request.
 const RECORDS_MAX: u32 = 500_000;
-/// Limit of epoch and sequence. It leaves room for counting on.
+/// The maximum epoch and sequence in a file. Both counters can still grow after an import.
 const COUNT_MAX: u64 = 1 << 48;
 /// Size of the checksum at the end.
 const CHECKSUM_BYTES: usize = 4;
@@ -91,14 +92,14 @@ impl ExportFile {
         let version = version.ok_or(FileError::Damaged)?;
         let end = file.len().saturating_sub(CHECKSUM_BYTES);
         let checksum = Crc32::of(&file[..end]);
-        // The place of the checksum is known for our own version only.
+        // Check the version first, because a newer version may store the checksum elsewhere.
         match version {
             FILE_VERSION if file[end..] == checksum.to_le_bytes() => {}
             FILE_VERSION | 0 => return Err(FileError::Damaged),
             newer => return Err(FileError::Newer(newer)),
         }
         let start = MAGIC.len() + size_of::<u32>();
-        // A file may end within the version. It then has no content.
+        // In a very short file the checksum overlaps the version. The content is then empty.
         let mut reader =
             Reader(file.get(start..end).map_or(Bytes::new(), |_| file.slice(start..end)));
         let file = reader.file()?;
@@ -123,7 +124,8 @@ impl Writer {
         self.0.extend(number.to_le_bytes());
     }
 
-    /// A larger count exceeds the limit of the file, which `encode` checks in the end.
+    /// Writes `count` as a `u32`, saturating. A file with a larger count is too large, and `encode`
+    /// refuses it at the end.
     fn count(&mut self, count: usize) {
         self.u32(u32::try_from(count).unwrap_or(u32::MAX));
     }
@@ -270,7 +272,7 @@ mod tests {
             for value in [0, 1, 0x7f, 0xff] {
                 let mut changed = body.to_vec();
                 changed[at] = value;
-                // A file that is accepted must come back unchanged.
+                // If a file is accepted, encoding it again must give the same bytes.
                 if let Ok(file) = ExportFile::decode(&with_checksum(&changed)) {
                     assert_eq!(file.encode().unwrap(), with_checksum(&changed), "{value} at {at}");
                 }

@@ -1,7 +1,7 @@
 //! IndexedDB with futures: databases, transactions, keys and numbers.
 //!
-//! The handlers are functions of promises where possible. So there are no closures to keep alive,
-//! and a future can be dropped at any time.
+//! Where possible, the event handlers are the `resolve` and `reject` functions of promises. So no
+//! Rust closure has to be kept alive, and a future can be dropped at any time.
 
 use js_sys::{Array, Function, Object, Promise, Reflect, Uint8Array};
 use wasm_bindgen::prelude::*;
@@ -46,8 +46,9 @@ extern "C" {
 }
 
 impl Database {
-    /// A transaction over all stores that is complete when the medium has the bytes. By default it
-    /// would be complete when the operating system has them, and a power cut could lose it.
+    /// Starts a strict transaction over all stores. It completes when the data is on the physical
+    /// disk. A default transaction completes when the operating system has the data, so a power cut
+    /// could lose the data.
     pub(super) fn write(&self) -> Result<IdbTransaction, BrowserError> {
         let options = Object::new();
         Reflect::set(&options, &"durability".into(), &"strict".into())?;
@@ -59,7 +60,7 @@ impl Database {
         self.over("readonly", &Object::new(), store_names())
     }
 
-    /// A transaction over one store, with the right to write.
+    /// Starts a read-write transaction over one store.
     pub(super) fn write_one(&self, store: &'static str) -> Result<IdbTransaction, BrowserError> {
         self.over("readwrite", &Object::new(), [store])
     }
@@ -80,7 +81,7 @@ pub(super) fn store_names() -> impl Iterator<Item = &'static str> {
     Engine::ALL.into_iter().map(Engine::name).chain([META])
 }
 
-/// Upgrades a database. Gets the request, and the version of the database.
+/// A callback that upgrades a database. It gets the open request and the database's old version.
 pub(super) type Upgrade = Box<dyn FnOnce(&IdbOpenDbRequest, u64) -> Result<(), JsValue>>;
 
 /// Opens the database at `version`, or at its present version.
@@ -135,7 +136,8 @@ pub(super) async fn delete_database(name: &str) -> Result<bool, OpenError> {
     Ok(Reflect::get(&event, &"type".into()).is_ok_and(|kind| kind == "success"))
 }
 
-/// Returns true if the transaction waits for the medium. Firefox before 126 cannot do that.
+/// Returns true if the transaction waits until the data is on the physical disk. Firefox before
+/// version 126 does not support this.
 pub(super) fn is_strict(transaction: &IdbTransaction) -> bool {
     let durability = Reflect::get(transaction, &"durability".into());
     durability.is_ok_and(|durability| durability == "strict")
@@ -172,8 +174,8 @@ fn factory() -> Result<IdbFactory, OpenError> {
     }
 }
 
-/// Translates an error of a request to open or delete. A frame with a `sandbox` attribute has an
-/// origin of its own, which cannot store anything.
+/// Converts the error of an open or delete request. A frame with a `sandbox` attribute has an
+/// opaque origin, which cannot store anything.
 fn refused(thrown: JsValue) -> OpenError {
     let origin = Reflect::get(&js_sys::global(), &"origin".into());
     if origin.is_ok_and(|origin| origin == "null") {
@@ -203,7 +205,7 @@ pub(super) async fn until_answered(request: &IdbRequest) -> Result<(), BrowserEr
     JsFuture::from(answer).await.map(drop).map_err(|_| failure(request))
 }
 
-/// The error of a request. If an earlier request has aborted the transaction, its error.
+/// Returns the error that aborted the request's transaction, or else the request's own error.
 fn failure(request: &IdbRequest) -> BrowserError {
     let first = request.transaction().and_then(|transaction| transaction.error());
     let own = || request.error().ok().flatten();
@@ -215,7 +217,7 @@ fn failure(request: &IdbRequest) -> BrowserError {
 
 /// Resolves when the transaction is complete. An error means that nothing was written.
 ///
-/// A failed request aborts the transaction, so `error` needs no handler.
+/// A failed request aborts the transaction, so the `error` event needs no handler.
 pub(super) async fn until_complete(transaction: &IdbTransaction) -> Result<(), BrowserError> {
     let ended = Promise::new(&mut |resolve, reject| {
         transaction.set_oncomplete(Some(&resolve));
@@ -242,8 +244,8 @@ pub(super) fn key(peer: u64, bytes: &[u8]) -> Option<JsValue> {
     (peer <= NUMBER_MAX).then(|| Array::of2(&from_u64(peer), &bytes).into())
 }
 
-/// The range of all keys of a peer. An array is ordered before longer ones with the same start, and
-/// after all bytes.
+/// The range of all keys of a peer, from `[peer]` to `[peer, []]`. IndexedDB sorts `[peer]` before
+/// every `[peer, bytes]`, and sorts an array after all binary values.
 pub(super) fn peer_range(peer: u64) -> Result<JsValue, BrowserError> {
     let (first, last) = (Array::of1(&from_u64(peer)), Array::of2(&from_u64(peer), &Array::new()));
     Ok(IdbKeyRange::bound(&first, &last)?.into())

@@ -14,8 +14,8 @@ use super::error::{BrowserError, DiskLost, OpenError};
 use super::loss_monitor::LossMonitor;
 use crate::platform::wait;
 
-/// Requests before a held lock is reported. A tab that is being reloaded or closed keeps its lock
-/// for a moment.
+/// The number of attempts before the lock is reported as held. A tab that is being reloaded or
+/// closed keeps its lock for a moment.
 const TRIES: u32 = 10;
 const PAUSE_MS: i32 = 100;
 /// Interval at which a waiting tab asks who holds the lock, in milliseconds.
@@ -38,9 +38,10 @@ extern "C" {
     fn query(this: &LockManager) -> Result<Promise, JsValue>;
 }
 
-/// The lock. It is released when this is dropped.
+/// A guard for the held lock. Dropping the guard releases the lock.
 pub(super) struct TabLock {
-    /// Resolves the promise during which the browser keeps the lock.
+    /// Releases the lock when called. The browser keeps the lock until this function resolves its
+    /// promise.
     release: Option<Function>,
 }
 
@@ -55,8 +56,8 @@ impl Drop for TabLock {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Holder {
     Nobody,
-    /// Tabs that observe the cluster with version 0.1.0 of the page. They queue for a shared lock
-    /// to learn that the owner is gone, and a frozen one keeps it.
+    /// Tabs that observe the cluster with version 0.1.0 of the page. Such a tab queues for a shared
+    /// lock to learn when the owner is gone. If the tab is frozen, it never releases that lock.
     Watchers,
     /// A tab that runs the cluster.
     Owner,
@@ -64,14 +65,14 @@ enum Holder {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum LockRequest {
-    /// Only if it is free.
+    /// Take the lock only if it is free.
     IfAvailable,
     /// Take the lock from its holder.
     Steal,
 }
 
-/// Takes the lock. With `steal`, takes it from another tab. None if there are no Web Locks: in old
-/// browsers, on unencrypted pages, and where the page may store nothing.
+/// Takes the lock. With `steal`, takes the lock even if another tab holds it. Returns `None` if Web
+/// Locks are not available: in old browsers, on unencrypted pages, and where storage is forbidden.
 pub(super) async fn acquire(
     name: &str,
     steal: bool,
@@ -85,7 +86,7 @@ pub(super) async fn acquire(
             Ok(None) => {}
             // Another tab has stolen the lock immediately.
             Err(error) if error.name == "AbortError" => return Err(OpenError::Held),
-            // If the page may store nothing, IndexedDB reports it.
+            // Continue without a lock. If storage is forbidden, IndexedDB reports the error later.
             Err(_) => return Ok(None),
         }
         if refusals >= TRIES {
@@ -141,7 +142,8 @@ fn manager() -> Option<LockManager> {
     manager.is_truthy().then(|| manager.unchecked_into())
 }
 
-/// The callback of the browser. It gets the lock, or null if the lock is not available.
+/// Creates the callback for `LockManager::request`. The browser calls it with the lock, or with
+/// null if the lock is not available.
 fn granted(held: Promise, answer: Function) -> Function {
     let granted = Closure::once_into_js(move |lock: JsValue| {
         let _ = answer.call1(&JsValue::NULL, &lock);
@@ -150,7 +152,7 @@ fn granted(held: Promise, answer: Function) -> Function {
     granted.unchecked_into()
 }
 
-/// Asks the browser who holds the lock. None if it does not tell.
+/// Asks the browser which kind of tab holds the lock. Returns `None` if the query fails.
 async fn holder(manager: &LockManager, name: &str) -> Option<Holder> {
     let locks = JsFuture::from(manager.query().ok()?).await.ok()?;
     let held: Array = Reflect::get(&locks, &"held".into()).ok()?.dyn_into().ok()?;
@@ -164,7 +166,7 @@ async fn holder(manager: &LockManager, name: &str) -> Option<Holder> {
     })
 }
 
-/// Resolves to true when no tab runs the cluster. Resolves to false if the browser does not tell,
+/// Resolves to true when no tab runs the cluster. Resolves to false if the lock cannot be queried,
 /// or when `is_over` returns true.
 pub(super) async fn until_free(name: &str, is_over: impl Fn() -> bool) -> bool {
     let Some(manager) = manager() else { return false };

@@ -9,7 +9,7 @@ use web_sys::IdbVersionChangeEvent;
 use super::error::DiskLost;
 use super::idb::Database;
 
-/// Keeps the first loss. Later ones are its consequences.
+/// Keeps only the first `DiskLost` error, because later errors are consequences of the first.
 #[derive(Default)]
 pub(super) struct LossMonitor {
     loss: RefCell<Option<DiskLost>>,
@@ -20,8 +20,8 @@ pub(super) struct LossMonitor {
 type Report = dyn FnOnce(DiskLost);
 
 impl LossMonitor {
-    /// Closes the database when another tab upgrades or deletes it. Notices when the browser closes
-    /// it.
+    /// Closes the database when another tab upgrades or deletes it. Calls `on_close` when the
+    /// browser closes the database.
     pub(super) fn watch(self: &Rc<Self>, database: &Database) {
         let losses = Rc::clone(self);
         let ours = database.clone();
@@ -42,8 +42,8 @@ impl LossMonitor {
         database.set_onclose(Some(closed.unchecked_ref()));
     }
 
-    /// Sets what is called when the browser closes the database. The data may still be there, so
-    /// this is no loss yet.
+    /// Sets the callback that runs when the browser closes the database. The data may still exist,
+    /// so the closing is not recorded as a loss.
     pub(super) fn on_close(&self, on_close: impl Fn() + 'static) {
         *self.on_close.borrow_mut() = Some(Box::new(on_close));
     }

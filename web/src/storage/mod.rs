@@ -1,9 +1,9 @@
 //! Saved clusters: one IndexedDB database each, written by one tab.
 //!
 //! The database holds both engines of every peer, and the cluster record. Every write is **one
-//! strict transaction** over all of them. After a power cut the database is therefore in a state
-//! that the whole cluster was in. A write counts when its transaction is `complete`. The success of
-//! a single request means nothing, because the transaction may still abort.
+//! strict transaction** over all object stores. So after a power cut, the database holds a state
+//! that the whole cluster really had. A write is durable when its transaction is `complete`. The
+//! success of a single request is not enough, because the transaction may still abort.
 //!
 //! | store | key | value |
 //! | --- | --- | --- |
@@ -22,15 +22,15 @@
 //! [`CommitPosition`], too, and the two are compared.
 //!
 //! The browser may close the database or abort a write at any time, as iOS does to background tabs.
-//! The disk then opens the database again. It repeats the write if the database still ends with the
-//! last durable write.
+//! The [`Disk`] then opens the database again. It repeats the write if the stored
+//! [`CommitPosition`] is still the position of the last durable write.
 //!
 //! [`ClusterList`] lists the databases. A tab that does not hold a cluster can read it with an
 //! [`Observer`].
 //!
-//! Checksums reveal damaged records. Only the peer that they belong to is set aside
-//! ([`StoredData::damaged`]). It must not start, because a peer that forgets its vote may vote
-//! twice.
+//! Checksums reveal damaged records. Only the peer that owns these records is marked as damaged
+//! ([`StoredData::damaged`]). This peer must not start, because a peer that forgets its vote may
+//! vote twice.
 //!
 //! Nothing is deleted unless the caller asks for it: [`DiskOptions::erase`], [`Disk::reset`],
 //! [`Batch::clear`], [`Batch::wipe`], [`ClusterList::delete`].
@@ -91,9 +91,9 @@ pub const BYTES_MAX: u64 = 20 << 20;
 pub struct DiskOptions {
     /// Name of the database and of its lock.
     pub name: String,
-    /// Take the lock from the tab that holds it. Only after the user's click.
+    /// Take the lock from the tab that holds it. Set this only when the user asks for it.
     pub take_over: bool,
-    /// Delete all stored data, readable or not. Only after the user's click.
+    /// Delete all stored data, readable or not. Set this only when the user asks for it.
     pub erase: bool,
     /// Limit of all keys and values. A batch that exceeds it is not written.
     pub bytes_max: u64,
@@ -139,15 +139,16 @@ impl Disk {
         let mut contents = disk.load().await?;
         contents.warnings.extend(no_lock);
         if options.erase {
-            // After the epoch was raised: an earlier holder can no longer write.
+            // Erase only after `load` has raised the epoch, so that no earlier holder can write.
             disk.erase().await?;
         }
         disk.losses.report_to(on_loss)?;
         Ok((disk, contents))
     }
 
-    /// Takes the database in order to delete it. Returns false if its records cannot be deleted.
-    /// The database as a whole may still be deleted then.
+    /// Takes the lock and erases the records, to prepare the deletion of the database. The flag is
+    /// false if the records could not be erased. The caller can still delete the whole database
+    /// then.
     async fn open_erased(name: &str) -> Result<(Self, bool), OpenError> {
         let options = DiskOptions { name: name.into(), erase: true, ..DiskOptions::default() };
         let mut disk = Self::acquire(&options, Rc::default()).await?;
@@ -198,7 +199,7 @@ impl Disk {
         let erase = self.options.erase;
         let database = schema::open(&self.options.name, erase).await?;
         let transaction = self.attach(database).write().map_err(OpenError::Other)?;
-        // If this fails, the transaction ends without a change.
+        // If a read below fails, the transaction ends without a change.
         let mut contents = StoredData::default();
         if erase {
             contents.position = stored_data::read_counters(&transaction).await?;
@@ -234,7 +235,8 @@ impl Disk {
         }
     }
 
-    /// Opens a disk again that was suspended at `position`. Fails if another tab had it in between.
+    /// Reopens a disk that was suspended at `position`. Fails if another tab has opened the
+    /// database since then.
     async fn reopen(
         options: &DiskOptions,
         losses: Rc<LossMonitor>,
@@ -270,7 +272,8 @@ impl Disk {
         self.commit(&batch).await
     }
 
-    /// Writes the data of another disk to this empty one, and continues its numbers.
+    /// Writes the data of another disk to this empty disk. The epoch and the sequence continue from
+    /// the other disk's values.
     async fn fill(&mut self, contents: &StoredData) -> Result<(), DiskLost> {
         let next = CommitPosition {
             epoch: self.position.epoch.max(contents.position.epoch),
@@ -289,7 +292,7 @@ impl Disk {
         self.index.bytes()
     }
 
-    /// Releases the database and the lock. [`reopen`](Self::reopen) takes the returned values.
+    /// Releases the database and the lock. Returns the arguments for [`reopen`](Self::reopen).
     fn suspend(mut self) -> (DiskOptions, CommitPosition, RecordIndex) {
         (self.options.clone(), self.position, std::mem::take(&mut self.index))
     }
@@ -364,7 +367,7 @@ impl Disk {
         }
         let before = self.index.bytes();
         self.index.apply(batch);
-        // A cluster above the limit may still shrink.
+        // If the cluster already exceeds the limit, allow writes that do not make it larger.
         if self.index.bytes() > self.options.bytes_max.max(before) {
             return Err(DiskLost::TooLarge(self.options.bytes_max));
         }

@@ -22,7 +22,7 @@ pub enum ObserverEvent {
     Free,
 }
 
-/// Reads the database of a cluster without a lock, an epoch or an upgrade, and never writes.
+/// Reads the database of a cluster. It never takes the lock, raises the epoch, upgrades or writes.
 ///
 /// The database is open only during a read, so that an observer blocks no other tab.
 pub struct Observer {
@@ -64,7 +64,7 @@ impl Drop for Observer {
     }
 }
 
-/// Resolves to true when no tab runs the cluster. Resolves to false if the browser does not tell,
+/// Resolves to true when no tab runs the cluster. Resolves to false if the lock cannot be queried,
 /// or when `is_over` returns true.
 pub(crate) async fn until_free(name: &str, is_over: impl Fn() -> bool) -> bool {
     lock::until_free(name, is_over).await
@@ -75,8 +75,8 @@ pub(super) async fn load(name: &str) -> Result<Option<StoredData>, OpenError> {
     Ok(load_all(name).await?.filter(|contents| !contents.is_empty()))
 }
 
-/// Returns true if the database holds a cluster. An unreadable one counts, because only the user
-/// decides about it.
+/// Returns true if the database holds a cluster. An unreadable database counts as a cluster,
+/// because only the user may decide to delete it.
 pub(super) async fn is_cluster(name: &str) -> bool {
     let is_used = |contents: StoredData| !contents.is_empty() || contents.position.epoch > 0;
     load_all(name).await.map_or(true, |contents| contents.is_some_and(is_used))
@@ -107,7 +107,7 @@ async fn try_to_load(name: &str) -> Result<Option<StoredData>, OpenError> {
 async fn read(database: &Database, layout: Layout) -> Result<StoredData, OpenError> {
     let transaction = database.read().map_err(OpenError::Other)?;
     let (contents, _) = stored_data::read(&transaction, layout).await?;
-    // `close` would wait for the transaction.
+    // Wait here, because `close` takes effect only after the transaction has ended.
     idb::until_complete(&transaction).await?;
     Ok(contents)
 }

@@ -1,9 +1,9 @@
 //! Suspends the writer while the browser keeps the page without running it.
 //!
 //! Browsers keep a page for a while after the user has left it (back-forward cache), and they
-//! freeze background tabs. Such a page does not run its cluster, and another tab may want to. So
-//! the page releases the disk, and opens it again when it is shown or resumed. A background tab
-//! that is not frozen keeps its disk.
+//! freeze background tabs. Such a page does not run its cluster, and another tab may need the
+//! cluster. So the page releases the disk, and reopens the disk when the page is shown or resumed.
+//! A background tab that is not frozen keeps its disk.
 
 use js_sys::Reflect;
 use wasm_bindgen::prelude::*;
@@ -14,7 +14,8 @@ use super::Writer;
 
 type Listener = (EventTarget, &'static str, Closure<dyn FnMut(Event)>);
 
-/// Suspends and resumes a writer with the page, until this is dropped.
+/// Suspends and resumes a `Writer` when the page is suspended and resumed. Dropping this value
+/// removes the event listeners.
 pub struct PageLifecycle {
     listeners: Vec<Listener>,
 }
@@ -57,10 +58,10 @@ impl PageLifecycle {
     }
 }
 
-/// Opens the disk again if it was suspended. Otherwise checks that it is still ours.
+/// Reopens the disk if it was suspended. Otherwise checks that this tab still owns the disk.
 fn resume(writer: Writer) {
     spawn_local(async move {
-        // An error was reported to `on_loss`.
+        // An error can be ignored here, because `on_loss` has already received it.
         if writer.resume().await == Ok(false) {
             writer.verify();
         }

@@ -9,10 +9,10 @@ use super::idb;
 /// The browser's retention policy for saved clusters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Persistence {
-    /// Until the user deletes them.
+    /// The browser keeps the clusters until the user deletes them.
     Persistent,
-    /// The browser may delete them when space is short, after a long time without a visit, or with
-    /// a private window.
+    /// The browser may delete the clusters when space is short, after a long time without a visit,
+    /// or when a private window closes.
     BestEffort,
     Unknown,
 }
@@ -30,7 +30,7 @@ impl Persistence {
     }
 
     /// Asks the browser to keep the clusters until the user deletes them. Some browsers show a
-    /// question, so this should follow an action of the user.
+    /// permission prompt, so call this only after an action of the user.
     pub async fn request() -> Self {
         Self::from_answer(call("persist").await)
     }

@@ -17,7 +17,7 @@ const STORE: &str = "recordings";
 /// A recording as the browser keeps it.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct StoredRecording {
-    /// Made from the text, so that a file that is opened twice is kept once.
+    /// Computed from the text, so that a file that is opened twice is stored only once.
     pub(crate) id: String,
     /// The name of the test, or else of the file.
     pub(crate) name: String,

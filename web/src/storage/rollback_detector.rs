@@ -14,8 +14,8 @@ pub struct CommitPosition {
     pub sequence: u64,
 }
 
-/// Keeps the last durable position in localStorage, too. Browsers may roll a database back without
-/// an error, but hardly together with localStorage.
+/// Keeps a copy of the last durable position in localStorage. Browsers may roll a database back
+/// without an error, but localStorage is unlikely to roll back at the same time.
 ///
 /// The position is written after the transaction, so it never exceeds what was durable. Without
 /// localStorage nothing is detected.
@@ -43,7 +43,7 @@ impl RollbackDetector {
         }
     }
 
-    /// For a database that the user has deleted.
+    /// Removes the stored position. Call this when the user deletes the database.
     pub(super) fn forget(&self) {
         if let Some(storage) = &self.storage {
             let _ = storage.remove_item(&self.key);

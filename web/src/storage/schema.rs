@@ -58,12 +58,12 @@ async fn open_or_create(name: &str, erase: bool) -> Result<Database, OpenError> 
         Ok(())
     };
     let opened = idb::open(name, Some(VERSION), Box::new(upgrade)).await;
-    // The reason is more useful than the browser's AbortError.
+    // Prefer the upgrade's own error, which says more than the browser's `AbortError`.
     opened.map_err(|error| trouble.take().unwrap_or(error))
 }
 
-/// Opens a cluster's database at its present version, to read it. None if it does not exist or has
-/// no object stores. It is not created then.
+/// Opens a cluster's database without creating or upgrading it. Returns `None` if the database does
+/// not exist or has no object stores.
 pub(super) async fn open_as_it_is(name: &str) -> Result<Option<(Database, Layout)>, OpenError> {
     // In WebKit, opening and aborting would leave an empty database behind.
     if idb::database_names().await.is_some_and(|names| !names.iter().any(|known| known == name)) {
@@ -118,7 +118,7 @@ async fn checksums(transaction: &IdbTransaction, erase: bool) -> Result<(), Open
             for (key, value) in pairs {
                 let place = Place::Record(engine, peer, key);
                 index.insert((engine, peer, key), value, place.checksum(value));
-                // The key was read from there, so it is valid.
+                // The key was just read from this database, so it is valid.
                 let Some(key) = idb::key(peer, key) else { continue };
                 batch::put(store, &key, &with_checksum(place, value))?;
             }

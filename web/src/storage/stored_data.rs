@@ -15,7 +15,7 @@ use super::rollback_detector::CommitPosition;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct StoredData {
-    /// The peers whose records are sound.
+    /// The peers whose records are intact.
     pub peers: BTreeMap<u64, Records>,
     /// The peers with damaged records. They must not start.
     pub damaged: BTreeMap<u64, Damage>,
@@ -102,7 +102,7 @@ impl StoredData {
         batch
     }
 
-    /// Moves the records of a peer to the damaged ones, and adds a warning.
+    /// Moves a peer from `peers` to `damaged`, and adds a warning.
     pub(super) fn mark_damaged(&mut self, peer: u64, kind: DamageKind) {
         let readable = self.peers.remove(&peer).unwrap_or_default();
         self.warnings.push(Warning::Damaged { peer, kind: kind.clone() });
@@ -140,7 +140,8 @@ pub(super) async fn read(
     Ok((found.contents, found.index))
 }
 
-/// Reads the counters only, which an erasure keeps. An invalid one counts as 0.
+/// Reads only the epoch and the sequence. Erasing a database keeps both counters. An invalid
+/// counter is read as 0.
 pub(super) async fn read_counters(
     transaction: &IdbTransaction,
 ) -> Result<CommitPosition, OpenError> {
@@ -192,8 +193,8 @@ impl Found {
         self.contents.is_empty() && self.damage.is_empty()
     }
 
-    /// None if the cluster record is damaged. The peers cannot start then, but they can be
-    /// exported.
+    /// Decodes the cluster record. Returns `None` if the record is damaged. The peers cannot start
+    /// then, but they can be exported.
     fn cluster(&mut self, stored: &JsValue) -> Option<Bytes> {
         let stored = bytes(stored)?;
         let record = match self.layout {
@@ -235,7 +236,8 @@ impl Found {
         Ok(())
     }
 
-    /// Compares each peer with its checksum, and sets the damaged ones aside.
+    /// Compares each peer's records with the peer's stored checksum, and marks the peers that are
+    /// damaged.
     fn compare(&mut self, written: &BTreeMap<u64, PeerChecksum>) {
         let found = self.index.checksums().clone();
         let peers: BTreeSet<u64> =

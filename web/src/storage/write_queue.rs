@@ -13,10 +13,11 @@ use super::rollback_detector::CommitPosition;
 use super::{Disk, DiskOptions};
 
 /// Writes batches in order, one transaction at a time. Batches that arrive during a transaction are
-/// merged, and written by the next one. So the queue never holds more than one batch.
+/// merged, and the next transaction writes them. So the queue never holds more than one batch.
 ///
 /// [`suspend`](Self::suspend) releases the disk while the page does not run, and
-/// [`resume`](Self::resume) takes it again. The epoch tells whether another tab had it in between.
+/// [`resume`](Self::resume) reopens the disk. The epoch shows whether another tab has opened the
+/// database in between.
 ///
 /// After the first loss nothing more is written, because a later batch would leave a gap. The disk
 /// is released, and `on_loss` of [`Disk::open`] is called. The cluster can go on in memory.
@@ -154,8 +155,8 @@ impl Writer {
         }
     }
 
-    /// Checks that the database still exists and is ours. If not, `on_loss` of [`Disk::open`] is
-    /// called.
+    /// Checks that the database still exists and that this tab still owns it. If not, `on_loss` of
+    /// [`Disk::open`] is called.
     pub fn verify(&self) {
         let mut queue = self.queue.borrow_mut();
         // Every transaction checks the epoch, so an empty batch is enough.
@@ -186,8 +187,8 @@ impl Writer {
         self.losses.first()
     }
 
-    /// Writes until nothing waits. The queue is not borrowed across an await or a callback, so that
-    /// callbacks may push.
+    /// Writes batches until the queue is empty. The queue is not borrowed across an await or a
+    /// callback, so that callbacks may call `push`.
     async fn drain(self) {
         loop {
             let next = self.queue.borrow_mut().next();
@@ -214,8 +215,8 @@ impl Queue {
         }
     }
 
-    /// Takes the disk and the waiting batch for the next transaction. Returns none if nothing
-    /// waits, which ends `drain`.
+    /// Takes the disk and the waiting batch for the next transaction. Returns `None` if no batch is
+    /// waiting, which ends `drain`.
     fn next(&mut self) -> Option<(Disk, Batch)> {
         let next = self.disk.take_if(|_| self.waiting.is_some()).zip(self.waiting.take());
         self.draining = next.is_some();

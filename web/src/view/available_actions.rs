@@ -28,7 +28,7 @@ pub(crate) enum ActionGroup {
     Clock,
     Disk,
     Links,
-    /// Some messages of a link come twice or late.
+    /// The link duplicates or delays some messages.
     Noise,
     Message,
     Client,
@@ -110,14 +110,14 @@ pub(crate) fn of_client(world: &World, lang: Lang) -> Vec<AvailableAction> {
     actions.all
 }
 
-/// The role of the peer on store `id`, as the leader knows it. Without a leader, as the peer with the
-/// highest term knows it.
+/// The role of the peer on store `id` in the leader's configuration. If there is no leader, uses
+/// the configuration of the peer with the highest term.
 pub(crate) fn role_of(world: &World, id: u64) -> Role {
     let peers = world.nodes().filter_map(|(_, node)| node.peer());
     let knows =
         peers.max_by_key(|peer| (peer.raft().role() == StateRole::Leader, peer.raft().term()));
     let Some(knows) = knows else { return Role::Gone };
-    // A peer that comes back to its store has a new id there.
+    // Search by store id, because a peer that is removed and added again gets a new peer id.
     let peers = &knows.region().peers;
     let Some(peer) = peers.iter().find(|peer| peer.store_id == id) else { return Role::Gone };
     let members = knows.raft().tracker().conf_state();
@@ -222,7 +222,7 @@ pub(crate) fn of_message_at(
     let to = |at_us| fault(FlightFault::Move { at_us });
     actions.add(true, FlightFault::Drop.verb(lang.into()), fault(FlightFault::Drop));
     for &what in FlightFault::ALL {
-        // "Drop" comes first. "Earlier" and "Later" move a message.
+        // "Drop" was added above. `Move` is added below, as "Earlier" and "Later".
         let has_own_place = matches!(what, FlightFault::Drop | FlightFault::Move { .. });
         if what.applies(flight.held) && !has_own_place {
             actions.add(true, what.verb(lang.into()), fault(what));
@@ -263,12 +263,13 @@ pub(crate) fn refresh(
     offered.iter().map(renew).collect()
 }
 
-/// Mends one direction of a link. The others stay as they are.
+/// Returns the commands that repair one direction of a link and change no other direction.
 pub(crate) fn mend_direction(world: &World, from: u64, to: u64) -> Vec<Command> {
     mend_directions(world, &[(from, to)])
 }
 
-/// Mends these directions, as sender and receiver, in one step. Two steps could undo each other.
+/// Returns the commands that repair the directions in `ways`, each given as `(sender, receiver)`.
+/// All are repaired together, because separate repairs could undo each other.
 pub(crate) fn mend_directions(world: &World, ways: &[(u64, u64)]) -> Vec<Command> {
     let mend = |&(from, to): &(u64, u64)| {
         let on = Links::One { from, to };
@@ -277,8 +278,8 @@ pub(crate) fn mend_directions(world: &World, ways: &[(u64, u64)]) -> Vec<Command
     let mut commands: Vec<_> = ways.iter().map(mend).collect();
     let apart = |&(from, to): &(u64, u64)| world.link(from, to).is_some_and(|link| link.apart);
     if ways.iter().any(apart) {
-        // A partition separates the two peers. Replace it by the list of the links that it leaves
-        // open, with the mended ones added.
+        // A partition blocks at least one of `ways`. Replace the partition with a list of open
+        // links: the links that are open now, plus `ways`.
         let ids: Vec<u64> = world.nodes().map(|(id, _)| id).collect();
         let all = ids.iter().flat_map(|&from| ids.iter().map(move |&to| (from, to)));
         let open = all.filter(|way| way.0 != way.1 && (ways.contains(way) || !apart(way)));

@@ -8,15 +8,15 @@ use raft_sim::{Happening, HappeningKind, MessageInFlight, World};
 use super::explanation::recent_event;
 use crate::i18n::Lang;
 
-/// Links that are shown at most. The nearest causes matter most.
+/// The maximum number of causes that are shown. The most recent causes are kept.
 const SHOWN: usize = 4;
-/// A chain is followed over at most this many happenings.
+/// The search for causes goes back by at most this many happenings.
 const FOLLOWED: usize = 60;
 
-/// A link of the chain.
+/// One step in a chain of causes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Cause {
-    /// The event in which it happened.
+    /// The number of the event in which the cause happened.
     pub event: u64,
     pub text: String,
 }
@@ -47,14 +47,15 @@ pub(super) fn causes(timeline: &Timeline, happening: &Happening, lang: Lang) -> 
     chain
 }
 
-/// The happening that kept the leader's messages from a peer whose election timer ran out.
+/// If `happening` is an election time-out, returns the crash, failure, pause or partition that
+/// stopped the leader's messages to this peer.
 fn silenced_leader<'a>(world: &'a World, happening: &Happening) -> Option<&'a Happening> {
     let HappeningKind::Inside { peer, event } = &happening.what else { return None };
     if !matches!(**event, Event::ElectionTimedOut { .. }) {
         return None;
     }
     let before = || world.happenings().rev().skip_while(|other| other.number >= happening.number);
-    // The last messages of the leader may still have been on their way.
+    // Use the send time, because the leader's last message may have arrived after the fault.
     let (leader, sent_us) = before().find_map(|other| match &other.what {
         HappeningKind::Delivered(flight) if flight.to == *peer && is_of_leader(flight) => {
             Some((flight.from, flight.sent_us))
@@ -66,7 +67,7 @@ fn silenced_leader<'a>(world: &'a World, happening: &Happening) -> Option<&'a Ha
         | HappeningKind::Failed { peer: lost, .. }
         | HappeningKind::Paused { peer: lost } => *lost == leader,
         HappeningKind::Partitioned { groups } => {
-            // Peers that no group names are one more group.
+            // All peers that are not listed in `groups` form one more group.
             let group = |id: u64| groups.iter().position(|group| group.contains(&id));
             group(leader) != group(*peer)
         }
@@ -75,7 +76,8 @@ fn silenced_leader<'a>(world: &'a World, happening: &Happening) -> Option<&'a Ha
     before().take_while(|other| other.at_us >= sent_us).find(silences)
 }
 
-/// Only a leader sends such a message. Other candidates may have asked since the last one.
+/// Returns true if only a leader sends this type of message. The last message that a peer received
+/// may instead be a vote request of another candidate.
 fn is_of_leader(flight: &MessageInFlight) -> bool {
     use MessageType::{MsgAppend, MsgHeartbeat, MsgSnapshot};
     let message = flight.message.message.as_ref();
@@ -88,7 +90,8 @@ mod tests {
     use raft_core::StateRole;
     use raft_sim::{Command, Scenario};
 
-    /// The causes of the first election after a leader was crashed, and the two peers.
+    /// Crashes the leader. Returns the causes of the next leader's election, the old leader's id
+    /// and the new leader's id.
     fn of_election_after_crash(seed: u64) -> (Vec<Cause>, u64, u64) {
         let mut world = World::new(&Scenario::new(seed)).unwrap();
         world.listen();
@@ -108,7 +111,7 @@ mod tests {
 
     #[test]
     fn an_election_goes_back_to_the_crash_of_the_leader() {
-        // In some of these runs, another candidate has asked in vain before.
+        // In some of these runs, another candidate loses an election first.
         for seed in 1..=40 {
             let (chain, old, peer) = of_election_after_crash(seed);
             let texts: Vec<_> = chain.iter().map(|cause| cause.text.as_str()).collect();

@@ -11,7 +11,7 @@ pub(crate) struct Effect {
     /// Number of the happening.
     pub number: u64,
     pub text: String,
-    /// The text in the words of etcd's log.
+    /// The same effect as etcd would log it.
     pub etcd: Option<String>,
     pub why: Explanation,
     /// The causes of this effect, oldest first.
@@ -25,8 +25,8 @@ pub(crate) struct EventDetails {
     /// The event that scheduled this one. None for a command of the user.
     pub cause: Option<u64>,
     pub told: Vec<Effect>,
-    /// The event is on another branch, in the future, or too old. The user can go there to see
-    /// more.
+    /// True if the event is on another branch, in the future, or too old. The user can move the run
+    /// to the event to see its details.
     pub elsewhere: bool,
 }
 

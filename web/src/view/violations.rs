@@ -1,4 +1,4 @@
-//! The broken rule of a run, with the peers that take part in it.
+//! The broken rule of a run, and the peers that are involved.
 
 use raft_sim::recording::Finding;
 use raft_sim::search::loses_durable_data;
@@ -23,7 +23,7 @@ pub(crate) fn violation_peers(world: &World) -> Vec<u64> {
     violation_of(world).map_or_else(Vec::new, |violation| peers_of(&violation, world))
 }
 
-/// Names the peers of a violation by their stores, as everywhere on the page.
+/// Replaces the peer ids in `violation` with store ids, because the page names peers by store id.
 pub(crate) fn in_stores(violation: &Violation, world: &World) -> Violation {
     let store_of = |id: u64| {
         let is_its = |node: &Node| node.peer().is_some_and(|peer| peer.raft().id() == id);
@@ -32,14 +32,14 @@ pub(crate) fn in_stores(violation: &Violation, world: &World) -> Violation {
     violation.clone().with_peers(&store_of)
 }
 
-/// The peers that a violation names and the page shows.
+/// The peers in `violation` that the page shows, which are those with a store in `world`.
 pub(crate) fn peers_of(violation: &Violation, world: &World) -> Vec<u64> {
     let peers = violation.peers().into_iter();
     peers.filter(|id| world.nodes().any(|(store, _)| store == *id)).collect()
 }
 
-/// Returns true if a disk has lost what it had promised to keep. Raft does not survive that, so the
-/// rules are not checked any more.
+/// Returns true if a disk has lost durable data. Raft does not tolerate this fault, so the rules
+/// are no longer checked.
 pub(crate) fn has_lost_data(timeline: &Timeline) -> bool {
     let (now_us, planned) = (timeline.head().at_us, &timeline.world().scenario().commands);
     let planned = planned.iter().take_while(|timed| timed.at_us <= now_us);

@@ -102,7 +102,7 @@ impl Lang {
         })
     }
 
-    /// How far a candidate is from a majority.
+    /// Describes how many votes a candidate has, compared with a majority.
     fn votes_of(self, ballot: Ballot, half: &VoteCount) -> String {
         let VoteCount { granted, refused, quorum, voters } = *half;
         let have = match ballot {

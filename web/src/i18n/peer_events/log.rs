@@ -99,8 +99,8 @@ impl Lang {
         })
     }
 
-    /// Why a follower does not take entries. `own_term` is that of its own entry at the place before
-    /// them, if it has one.
+    /// Explains why a follower rejects an append. `own_term` is the term of the follower's entry at
+    /// `previous.index`, if the follower has such an entry.
     pub(super) fn append_refused(self, previous: EntryId, own_term: Option<u64>) -> String {
         let EntryId { index, term } = previous;
         match own_term {

@@ -1,6 +1,7 @@
 //! Events inside a peer as sentences: its decisions, and the facts behind them.
 //!
-//! These are for the page, in both languages. `sim/src/describe/` says why the terminal has others.
+//! The page uses these sentences, in both languages. The terminal has its own sentences, and
+//! `sim/src/describe/` explains why.
 
 mod election;
 mod log;
@@ -34,7 +35,7 @@ impl Lang {
         }
     }
 
-    /// `Peer 3 does this`.
+    /// Puts the peer's name before `words`: `Peer 3 <words>`.
     fn of_peer(self, peer: u64, words: &str) -> String {
         say!(self, "Peer {peer} {words}", "节点 {peer} {words}")
     }
@@ -108,7 +109,8 @@ mod tests {
         include_str!("progress.rs"),
     ];
 
-    /// [`raft_core::Event`] may grow without a break, so the compiler cannot find a missing arm.
+    /// [`raft_core::Event`] is `#[non_exhaustive]`, so the compiler cannot find a missing match
+    /// arm.
     #[test]
     fn every_event_of_the_core_has_a_sentence() {
         let source = include_str!("../../../../core/src/trace.rs");

@@ -1,4 +1,4 @@
-//! The fields of a condition. Each shows its value as text, and takes what the user types or chooses.
+//! The form fields of a condition. Each field shows its value as text and accepts the user's input.
 
 use std::cell::Cell;
 
@@ -11,7 +11,7 @@ use crate::i18n::Lang;
 pub(crate) struct CheckField<'a> {
     pub(crate) label: &'static str,
     pub(crate) kind: FieldKind,
-    /// The value: a text, a number, or the place of the chosen name.
+    /// The value: a text, a number, or the index of the chosen name.
     pub(crate) value: String,
     write: Box<dyn FnOnce(&str) + 'a>,
 }
@@ -20,20 +20,20 @@ pub(crate) struct CheckField<'a> {
 pub(crate) enum FieldKind {
     Text,
     Number,
-    /// A number, or nothing.
+    /// A number. An empty field means no limit.
     Limit,
     /// One of these names.
     Choice(Vec<String>),
 }
 
 impl CheckField<'_> {
-    /// Changes the condition. Ignores what the field cannot hold.
+    /// Writes `text` to the condition. Ignores input that is invalid for this field.
     pub(crate) fn write(self, text: &str) {
         (self.write)(text);
     }
 }
 
-/// The fields of a condition on a cluster with this number of stores. Groups have none.
+/// The fields of a condition, for a cluster with `stores` stores. A group has no fields.
 pub(crate) fn fields(check: &mut Check, lang: Lang, stores: u64) -> Vec<CheckField<'_>> {
     let form = Form { lang, stores };
     match check {
@@ -135,7 +135,8 @@ impl Form {
         [self.at_least(low), at_most]
     }
 
-    /// A key can also be missing.
+    /// The fields for the value of a key: a choice between "has a value" and "is missing", and a
+    /// text field if the key has a value.
     fn value<'a>(&self, value: &'a mut Option<String>) -> Vec<CheckField<'a>> {
         let known = value.clone();
         let value = Cell::from_mut(value);
@@ -202,7 +203,7 @@ impl Form {
     }
 }
 
-/// All rules by their ids, after none.
+/// The choices for a rule, as id and label. The first choice has no id and means "any rule".
 pub(crate) fn rules(lang: Lang) -> Vec<(Option<String>, String)> {
     let named = Invariant::ALL.iter().map(|rule| {
         let id = rule.id();
@@ -217,7 +218,7 @@ fn text<'a>(label: &'static str, place: &'a mut String) -> CheckField<'a> {
     CheckField { label, kind: FieldKind::Text, value, write }
 }
 
-/// A number, of which the field shows this part.
+/// A number field. It shows `place` divided by `unit`.
 fn number<'a>(label: &'static str, place: &'a mut u64, unit: u64) -> CheckField<'a> {
     let value = (*place / unit).to_string();
     let write = Box::new(move |text: &str| {

@@ -1,7 +1,8 @@
-//! The conditions of a task as a form: one menu of all kinds, and the fields of each.
+//! The form for the conditions of a task: a menu of all kinds of condition, and the fields of each
+//! kind.
 //!
-//! Conditions can be put together: all of them, one of them, or none. A path leads to a condition
-//! within others, as the list of its places.
+//! Conditions can be nested in groups: all, any or not. A path identifies a nested condition by its
+//! index at each level.
 
 mod fields;
 
@@ -70,7 +71,7 @@ pub(crate) fn is_same_kind(a: &Check, b: &Check) -> bool {
     discriminant(a) == discriminant(b)
 }
 
-/// The conditions within a condition.
+/// The direct children of a group. Empty for a single condition.
 pub(crate) fn parts(check: &Check) -> &[Check] {
     match check {
         Check::All { of } | Check::Any { of } => of,
@@ -89,8 +90,8 @@ pub(crate) fn find<'a>(check: &'a mut Check, path: &[usize]) -> Option<&'a mut C
     }
 }
 
-/// Changes the kind of a condition. What is put together keeps its parts, and becomes a part of a new
-/// group.
+/// Changes the kind of a condition. If the new kind is a group, it takes the children of the old
+/// group, or the old single condition, as its children.
 pub(crate) fn change_kind(check: &mut Check, kind: Check) {
     let old = std::mem::replace(check, Check::Leader);
     let parts = match old {
@@ -120,8 +121,8 @@ pub(crate) fn add(check: &mut Check, new: Check) {
     }
 }
 
-/// Removes the condition at a path. A group of one condition becomes that condition, and an empty one
-/// is removed as well.
+/// Removes the condition at `path`. If its group has one child left, this child replaces the group.
+/// If the group is empty, the group is removed, too.
 pub(crate) fn remove(check: &mut Option<Check>, path: &[usize]) {
     let Some((last, group)) = path.split_last() else { return *check = None };
     let Some(place) = check.as_mut().and_then(|check| find(check, group)) else { return };

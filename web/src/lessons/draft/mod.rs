@@ -1,6 +1,7 @@
 //! A lesson that the user writes, as plain data, with every change that the editor offers.
 //!
-//! Unedited parts are kept, so that a lesson can be opened and saved again without a loss.
+//! The draft keeps the parts that the user does not edit, so opening and saving a lesson loses
+//! nothing.
 //!
 //! | file | what it does |
 //! | --- | --- |
@@ -21,20 +22,22 @@ pub(crate) use self::texts::{LessonText, labs_of_text, text_of_labs};
 use super::{LESSON_ID, LESSON_STEP};
 use crate::model::simulation::Simulation;
 
-/// The number of events in a moment that is given by its time only.
+/// The event count of a `Moment` that is defined only by its time. It is large enough to include
+/// all events up to that time.
 const ALL_EVENTS: u64 = 1_000_000_000;
 
-/// A lesson with the run that it is about.
+/// A lesson that is being edited, with its run.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct LessonDraft {
-    /// The first run and the moment at which the lesson begins. Its lesson is in `content`.
+    /// The first run and the moment at which the lesson begins. `run.scene` is unused: the lesson
+    /// is in `content`.
     run: SharedRun,
     content: LessonContent,
     /// The step that the editor shows.
     shown: usize,
     recording: Option<Recording>,
-    /// The run and the moment in the picture when the user last took something from the picture, or
-    /// when a step was last shown.
+    /// The run and the moment that the picture showed when the editor last used the picture or
+    /// showed a step. `add_step` compares with it to detect changes by the user.
     seen: Option<(Scenario, Moment)>,
 }
 
@@ -47,15 +50,15 @@ impl LessonDraft {
         Self { run, content, shown: 0, recording: None, seen }
     }
 
-    /// A lesson that exists already.
+    /// Creates a draft from an existing lesson.
     pub(crate) fn of(mut run: SharedRun) -> Self {
         let content = run.scene.take().unwrap_or_default();
-        // A new lesson has no place of a reader, and is no lesson of the page.
+        // The draft is a new lesson, so drop the built-in lesson's id and the reader's position.
         run.view.retain(|name, _| name != LESSON_ID && name != LESSON_STEP);
         Self { run, content, shown: 0, recording: None, seen: None }
     }
 
-    /// The lesson as others get it.
+    /// The lesson with its run, ready to be shared.
     pub(crate) fn shared(&self) -> SharedRun {
         SharedRun { scene: Some(self.content.clone()), ..self.run.clone() }
     }
@@ -64,7 +67,7 @@ impl LessonDraft {
         &self.content
     }
 
-    /// For what no other part of the lesson depends on.
+    /// Use this only to change fields on which no other part of the lesson depends.
     pub(crate) fn content_mut(&mut self) -> &mut LessonContent {
         &mut self.content
     }
@@ -102,8 +105,8 @@ impl LessonDraft {
         }
     }
 
-    /// Adds a step at the end. It goes on from the last one, unless the user has changed the picture
-    /// since then: then it begins with what the picture shows.
+    /// Adds a step at the end. Normally the step continues from the previous step. If the user has
+    /// changed the picture, the step begins at the run and moment that the picture shows.
     pub(crate) fn add_step(&mut self, simulation: &Simulation, highlight: Option<Highlight>) {
         self.content.steps.push(new_step(highlight));
         self.shown = self.content.steps.len() - 1;
@@ -113,12 +116,13 @@ impl LessonDraft {
         }
     }
 
-    /// The picture shows a step of the lesson. A new step need not begin with it.
+    /// Remembers the run and moment that the picture shows, so that `add_step` does not treat them
+    /// as a change by the user.
     pub(crate) fn note_picture(&mut self, simulation: &Simulation) {
         self.seen = place(&run_so_far(simulation));
     }
 
-    /// Lets a step begin with what the picture shows.
+    /// Makes step `at` begin at the run and moment that the picture shows.
     pub(crate) fn begin_here(&mut self, at: usize, simulation: &Simulation) {
         let here = run_so_far(simulation);
         self.seen = place(&here);
@@ -139,7 +143,8 @@ impl LessonDraft {
         });
     }
 
-    /// Lets a step go on from the one before it, but only at the time that the picture shows.
+    /// Makes step `at` continue the previous step's run, starting at the time that the picture
+    /// shows.
     pub(crate) fn go_on_at(&mut self, at: usize, simulation: &Simulation) {
         let moment = Moment { events: ALL_EVENTS, at_us: simulation.world().now_us() };
         self.change_runs(|_, steps| {
@@ -150,7 +155,7 @@ impl LessonDraft {
         });
     }
 
-    /// Lets a step go on from the one before it.
+    /// Makes step `at` continue from the end of the previous step.
     pub(crate) fn go_on_from_last(&mut self, at: usize) {
         self.change_runs(|_, steps| {
             if let Some((step, _)) = steps.get_mut(at).filter(|_| at > 0) {
@@ -166,7 +171,7 @@ impl LessonDraft {
         }
     }
 
-    /// Removes a step. The last one stays.
+    /// Removes a step, unless it is the only step.
     pub(crate) fn remove_step(&mut self, at: usize) {
         if at < self.content.steps.len() && self.content.steps.len() > 1 {
             self.change_runs(|_, steps| drop(steps.remove(at)));
@@ -174,14 +179,15 @@ impl LessonDraft {
         }
     }
 
-    /// Names the rule that ends the run of a step, or none if every rule does.
+    /// Sets the rule whose violation ends the run of step `at`. With `None`, any violation ends the
+    /// run.
     pub(crate) fn set_end_rule(&mut self, at: usize, rule: Option<String>) {
         let steps = self.content.steps.iter_mut().take(at + 1);
         let run = steps.filter_map(|step| step.scenario.as_deref_mut()).next_back();
         run.unwrap_or(&mut self.run.scenario).end_rule = rule;
     }
 
-    /// Returns true if nothing but time changes the run between its beginning and a step.
+    /// Returns true if no step between the start of the run and step `at` has commands or a task.
     fn only_time_passes_before(&self, at: usize) -> bool {
         let steps = self.content.steps[..at].iter().rev();
         let begins = steps.clone().position(|step| step.scenario.is_some());
@@ -195,8 +201,8 @@ impl LessonDraft {
         (0..=at).rev().find_map(|at| self.moment_of(at))
     }
 
-    /// Changes the steps or where they begin. A moment belongs to a run, so a step with a moment
-    /// keeps its run, whatever is before it now.
+    /// Applies `change` to the steps or their starting points. A moment is valid only in its own
+    /// run. So a step with a moment keeps its run, even if the steps before it now use another run.
     fn change_runs(&mut self, change: impl FnOnce(&mut SharedRun, &mut Vec<(Step, Scenario)>)) {
         let steps = std::mem::take(&mut self.content.steps);
         let mut run = self.run.scenario.clone();

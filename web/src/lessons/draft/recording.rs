@@ -1,4 +1,4 @@
-//! Commands that the user gives on the picture, for a step.
+//! Records the commands that the user gives in the picture, and stores them in a step.
 
 use raft_sim::lesson::SolutionCommand;
 use raft_sim::{Moment, SharedRun, TimedCommand};
@@ -15,7 +15,7 @@ pub(crate) enum Recorded {
     Solution,
 }
 
-/// A recording under way.
+/// A recording in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Recording {
     pub(crate) step: usize,
@@ -24,8 +24,8 @@ pub(crate) struct Recording {
 }
 
 impl LessonDraft {
-    /// The lesson as it is played for a recording: the step has nothing yet that would happen by
-    /// itself.
+    /// The lesson to play while the user records. For `Beginning`, the step has no commands and no
+    /// check, and time is paused. For `Solution`, the step gets a `play_us` of 0 if it has none.
     pub(crate) fn rehearsal(&self, step: usize, what: Recorded) -> SharedRun {
         let mut shared = self.shared();
         let steps = shared.scene.as_mut().map(|content| &mut content.steps);
@@ -52,7 +52,7 @@ impl LessonDraft {
         self.note_picture(simulation);
     }
 
-    /// The commands so far, each with the time until the next one.
+    /// The commands recorded so far, each with the delay until the next command.
     pub(crate) fn recorded(&self, simulation: &Simulation) -> Vec<SolutionCommand> {
         let Some(Recording { from, .. }) = self.recording else { return Vec::new() };
         let timeline = simulation.timeline();
@@ -62,7 +62,8 @@ impl LessonDraft {
         with_waits(&commands.map(|(_, command)| command).collect::<Vec<_>>())
     }
 
-    /// Puts what was recorded into its step. If nothing has happened, the step stays as it is.
+    /// Ends the recording and stores it in its step. If nothing has happened, the step is
+    /// unchanged.
     pub(crate) fn keep_recording(&mut self, simulation: &Simulation) {
         let recorded = self.recorded(simulation);
         let Some(Recording { step, what, from }) = self.recording.take() else { return };
@@ -76,7 +77,8 @@ impl LessonDraft {
             Recorded::Solution if recorded.is_empty() => {}
             Recorded::Solution => {
                 step.solution = recorded;
-                // Otherwise the page would show only what happens at once.
+                // Make the step timed, because the page plays a solution over time only in a timed
+                // step.
                 step.play_us.get_or_insert(0);
             }
         }
@@ -86,7 +88,7 @@ impl LessonDraft {
         self.recording = None;
     }
 
-    /// Removes a command from a step. The later ones of a solution keep their times.
+    /// Removes a command from a step. In a solution, the later commands keep their times.
     pub(crate) fn remove_command(&mut self, step: usize, what: Recorded, at: usize) {
         let Some(step) = self.step_mut(step) else { return };
         match what {

@@ -169,8 +169,8 @@ impl LessonDraft {
         }
     }
 
-    /// The languages into which the lesson can be translated: those of the page but the author's own,
-    /// and those that the lesson has already.
+    /// The languages into which the lesson can be translated: the page's languages except the
+    /// author's language, and all languages in which the lesson already has texts.
     pub(crate) fn languages(&self, lang: Lang) -> Vec<String> {
         let own = self.own_language().unwrap_or(lang).code();
         let others = Lang::ALL.into_iter().map(Lang::code).filter(|code| *code != own);
@@ -188,7 +188,8 @@ impl LessonDraft {
         languages
     }
 
-    /// The author's language, if anything is written. The format does not name it.
+    /// Guesses the author's language from the first text, because the format does not store it.
+    /// Returns `None` if no text is written yet.
     fn own_language(&self) -> Option<Lang> {
         let texts = self.content.steps.iter().map(|step| &step.text);
         let written = texts.chain([&self.content.title]).find(|text| !text.trim().is_empty())?;
@@ -197,7 +198,7 @@ impl LessonDraft {
     }
 }
 
-/// Changes the texts of one language. If all are empty, the language is not kept.
+/// Changes the texts of one language. Removes the language if all its texts are then empty.
 fn change<T: Default + PartialEq>(
     translations: &mut BTreeMap<String, T>,
     language: &str,
@@ -210,7 +211,7 @@ fn change<T: Default + PartialEq>(
     }
 }
 
-/// Writes one of `count` texts. If all are empty, none is kept.
+/// Sets text `at` in a list of `count` texts. Clears the list if all texts are then empty.
 fn write_at(texts: &mut Vec<String>, at: usize, count: usize, text: String) {
     texts.resize(count.max(texts.len()), String::new());
     if let Some(place) = texts.get_mut(at) {
@@ -221,7 +222,8 @@ fn write_at(texts: &mut Vec<String>, at: usize, count: usize, text: String) {
     }
 }
 
-/// A question has a reason for each answer, or only one for the right answer.
+/// Sets the reason for an answer. A question has either one reason for each answer (`reasons`), or
+/// a single reason for the right answer (`why`).
 fn write_reason(asked: &mut Question, answer: usize, text: String) {
     if asked.reasons.is_empty() {
         if asked.is_right(answer) && !asked.why.is_empty() {
@@ -238,13 +240,13 @@ fn write_reason(asked: &mut Question, answer: usize, text: String) {
     write_at(&mut asked.reasons, answer, asked.answers.len(), text);
 }
 
-/// The parts of courses as one line: `6.5840: 3B, 3C; TinyKV: 2AA`.
+/// Formats the labs of each course as one line: `6.5840: 3B, 3C; TinyKV: 2AA`.
 pub(crate) fn text_of_labs(labs: &BTreeMap<String, String>) -> String {
     let parts: Vec<_> = labs.iter().map(|(course, part)| format!("{course}: {part}")).collect();
     parts.join("; ")
 }
 
-/// Reads what [`text_of_labs`] writes. Ignores what has no colon.
+/// Parses the output of [`text_of_labs`]. Ignores items without a colon.
 pub(crate) fn labs_of_text(text: &str) -> BTreeMap<String, String> {
     let pair = |pair: &str| {
         let (course, part) = pair.split_once([':', '：'])?;

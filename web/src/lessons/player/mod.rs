@@ -1,8 +1,9 @@
-//! Plays a lesson step by step, and back again. Lessons of the page and shared ones are the same to
-//! it.
+//! Plays a lesson step by step, forwards and backwards. Built-in lessons and users' lessons are
+//! played in the same way.
 //!
-//! A step with `play_us` is timed: time runs only as long as the step needs it, and the next step
-//! goes on from there, whatever the reader has tried meanwhile. `docs/link.md` has the rules.
+//! A step with `play_us` is timed: time runs only as long as the step needs. The next step
+//! continues from the end of the timed step, and ignores what the reader has tried since.
+//! `docs/link.md` has the rules.
 //!
 //! | file | what it does |
 //! | --- | --- |
@@ -33,7 +34,7 @@ use crate::model::simulation::Simulation;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum LessonAction {
     Next,
-    /// Go back to the last step, and to the moment when it began.
+    /// Go back to the beginning of the previous step.
     Back,
     /// Go back to the moment when this step began.
     Restart,
@@ -57,34 +58,36 @@ struct StepProgress {
 
 /// A lesson, with the progress of the reader.
 pub(crate) struct LessonPlayer {
-    /// The lesson of the page that is played. None for a lesson of a user.
+    /// The built-in lesson that is played. `None` for a user's lesson.
     gallery: Option<&'static Lesson>,
     content: Rc<LessonContent>,
     /// The run and the moment at which the lesson begins.
     first_run: (Scenario, Option<Moment>),
     at: usize,
     progress: Vec<StepProgress>,
-    /// The step starts when the simulation has reached its moment.
+    /// True while the step waits for the simulation to reach the step's starting moment.
     arriving: bool,
-    /// The step plays, and time will stand still by itself.
+    /// True while a timed step plays. Time pauses automatically at the end of `play_us`.
     plays: bool,
-    /// The reader has begun with the task.
+    /// True once the reader has started to work on the task.
     tries: bool,
-    /// The next command of the solution and its time, while the page does the task.
+    /// While the page shows the solution: the index of the next command, and the time when it is
+    /// due.
     shows: Option<(usize, u64)>,
     /// The number of the present run. It counts the steps that begin another run, up to and
     /// including the present step.
     run: usize,
-    /// The runs that other steps have left.
+    /// The simulations of the runs that are not shown now, by run number.
     other_runs: BTreeMap<usize, Simulation>,
     /// Changes when another run is shown.
     run_changes: u64,
-    /// A link has led to the place of a reader, and its run holds what the reader has done.
+    /// True if the lesson was opened from a link with a reader's position. The link's run then
+    /// includes that reader's commands.
     is_resumed: bool,
 }
 
 impl LessonPlayer {
-    /// The lesson that an opened run belongs to. Returns none if it has no lesson.
+    /// Creates a player for the lesson of an opened run. Returns `None` if the run has no lesson.
     pub(crate) fn of(shared: &SharedRun) -> Option<Self> {
         let gallery = Lesson::of_link(shared);
         let content = match gallery {
@@ -109,7 +112,7 @@ impl LessonPlayer {
         })
     }
 
-    /// Continues at the place of the reader in a link.
+    /// Continues the lesson at `place`, the reader's position from a link.
     pub(crate) fn resume(&mut self, place: &str, simulation: &mut Simulation) {
         self.set_speed(simulation);
         self.is_resumed = true;
@@ -121,8 +124,8 @@ impl LessonPlayer {
         for (progress, began) in self.progress.iter_mut().zip(place.began) {
             progress.began = began.map(at);
         }
-        // A link does not say when the earlier tasks were done. Each was done when the next step
-        // began.
+        // A link does not store when the earlier tasks were solved. Use the start of the next step
+        // instead.
         for step in 0..self.at {
             self.progress[step].done = self.progress[step + 1].began;
         }
@@ -130,7 +133,7 @@ impl LessonPlayer {
         self.arriving = false;
     }
 
-    /// The place of the reader, for a link.
+    /// Encodes the reader's position for a link.
     pub(crate) fn place(&self, simulation: &Simulation) -> String {
         // The steps so far are all in the past of the present branch.
         let now = simulation.timeline().moment();
@@ -145,7 +148,8 @@ impl LessonPlayer {
         place.to_text()
     }
 
-    /// The lesson of a user, for a link to the present run. Its first run goes with it.
+    /// The content of a user's lesson, for a link to the present run. If the present run is not the
+    /// first run, the first step gets the first run's scenario. `None` for a built-in lesson.
     pub(crate) fn shared_content(&self) -> Option<LessonContent> {
         if self.gallery.is_some() {
             return None;
@@ -192,8 +196,8 @@ impl LessonPlayer {
         }
     }
 
-    /// Starts the first step. A step without a moment starts at `stands`. Returns the moment that
-    /// the simulation has to reach first.
+    /// Starts the first step. If the step has no moment or run of its own, it starts at the moment
+    /// `stands`. Returns the moment that the simulation has to reach first.
     ///
     /// # Errors
     /// A command of the step has failed.
@@ -227,7 +231,7 @@ impl LessonPlayer {
             LessonAction::Restart => {
                 self.note(|progress| (progress.done, progress.given) = (None, None));
                 let moment = self.come_back(self.at, simulation)?;
-                // Drop the future, or the reader's earlier commands would be replayed.
+                // Start a new branch. Otherwise the reader's earlier commands would be replayed.
                 if self.step().is_some_and(|step| step.check.is_some()) {
                     simulation.leave_future();
                 }
@@ -245,7 +249,8 @@ impl LessonPlayer {
         }
     }
 
-    /// Goes to the next step. One that has begun before is the same again.
+    /// Goes to the next step. If that step was played before and is still valid, returns to the
+    /// moment at which it began.
     fn next(&mut self, simulation: &mut Simulation) -> Result<Option<Moment>, TimelineError> {
         if self.is_last() {
             return Ok(None);
@@ -264,7 +269,8 @@ impl LessonPlayer {
         self.enter(next, simulation)
     }
 
-    /// Goes to the end of a timed step. The next text relies on the solved task.
+    /// Goes to the end of a timed step. Solves an unsolved task, because the next step's text
+    /// assumes that the task is solved.
     fn finish_step(&mut self, simulation: &mut Simulation) -> Result<(), TimelineError> {
         let open = self.step().is_some_and(|step| step.check.is_some()) && !self.is_done();
         if open && !self.can_show() {
@@ -314,7 +320,8 @@ impl LessonPlayer {
         let is_there = run == self.run || self.other_runs.contains_key(&run);
         let Some(began) = self.progress.get(at).and_then(|step| step.began).filter(|_| is_there)
         else {
-            // A link does not hold the earlier runs.
+            // The step cannot be restored, for example because a link does not hold the earlier
+            // runs.
             return self.start_over(simulation);
         };
         if run != self.run {
@@ -358,7 +365,8 @@ impl LessonPlayer {
         self.content.steps.iter().take(at + 1).filter(|step| step.scenario.is_some()).count()
     }
 
-    /// Shows a run from its beginning, or one that another step has left.
+    /// Switches to run number `run`. Starts it from `scenario` if one is given, and otherwise
+    /// restores it from `other_runs`.
     fn show_run(
         &mut self,
         run: usize,
@@ -416,7 +424,8 @@ impl LessonPlayer {
         later.for_each(|progress| *progress = StepProgress::default());
     }
 
-    /// Lets time run as long as the step needs it.
+    /// Starts or pauses time for the present step. `acts` is true if the step has just executed
+    /// commands.
     fn set_pace(&mut self, simulation: &mut Simulation, acts: bool) {
         (self.tries, self.shows) = (false, None);
         let Some(step) = self.step() else { return };
@@ -430,14 +439,14 @@ impl LessonPlayer {
         self.stand_still(simulation);
     }
 
-    /// Notes where the step has played to its end.
+    /// If a timed step has just finished playing, records the place at which time paused.
     fn stand_still(&mut self, simulation: &mut Simulation) {
         let is_over = simulation.stop_us().is_none() || simulation.world().violation().is_some();
         if !is_over || !std::mem::take(&mut self.plays) {
             return;
         }
         match self.now().played {
-            // The next step may have begun in the same microsecond.
+            // Go to the exact place, because the next step may have begun in the same microsecond.
             Some(played) if simulation.is_in_the_past() => drop(played.go(simulation)),
             None if !self.has_acted(simulation, u64::MAX) => {
                 self.note(|progress| progress.played = Some(Place::here(simulation)));

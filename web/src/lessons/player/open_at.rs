@@ -7,8 +7,8 @@ use super::LessonPlayer;
 use crate::model::simulation::Simulation;
 
 impl LessonPlayer {
-    /// Plays a lesson up to where the reader of a step begins to act, at once. Tasks before it are
-    /// done by their solutions.
+    /// Fast-forwards a lesson to the moment in step `at` at which the reader can first act. The
+    /// tasks of earlier steps are solved with their stored solutions.
     ///
     /// # Errors
     /// There is no lesson, its run cannot start, or a command of a step has failed.
@@ -44,8 +44,9 @@ impl LessonPlayer {
         self.arrive(simulation)
     }
 
-    /// The lesson of a user from its beginning, to write on from it. None for a lesson of the page,
-    /// and if the link led into the middle of a lesson: then the run is that of its reader.
+    /// A user's lesson from its beginning, for further editing. Returns `None` for a built-in
+    /// lesson. Also returns `None` if the link pointed into the middle of the lesson, because the
+    /// run then includes a reader's commands.
     pub(crate) fn source(&self) -> Option<SharedRun> {
         if self.gallery.is_some() || self.is_resumed {
             return None;

@@ -1,11 +1,11 @@
-//! Moments to which a lesson comes back, and the reader's place in a link.
+//! The moments to which a lesson can return, and the reader's position in a link.
 
 use raft_sim::Moment;
 use raft_sim::timeline::TimelineError;
 
 use crate::model::simulation::Simulation;
 
-/// Limit of the reader's place in a link.
+/// The maximum size of the list of step beginnings in a link.
 const BYTES_MAX: usize = 240;
 const NOWHERE: &str = "-";
 const DONE: char = '=';
@@ -34,8 +34,8 @@ impl Place {
     }
 }
 
-/// The place of the reader in a link: the step, where the steps so far began, and where the task of
-/// the present step was done.
+/// The reader's position in a link: the present step, the moment at which each step so far began,
+/// and the moment at which the present task was solved.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ReadersPlace {
     pub(crate) step: usize,
@@ -66,7 +66,7 @@ impl ReadersPlace {
         let done = self.done.as_ref().map(|done| format!(" {DONE}{}", word(done)));
         let began = self.began.iter().map(|began| began.as_ref().map_or(NOWHERE.into(), word));
         let began: String = began.map(|word| format!(" {word}")).collect();
-        // In a very long lesson the reader cannot go back after opening the link.
+        // Omit a list that is too long. The reader then cannot go back after opening the link.
         if began.len() <= BYTES_MAX {
             text += &began;
         }

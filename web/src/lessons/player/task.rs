@@ -1,4 +1,4 @@
-//! The task of a step: whether it is done, and how it is done.
+//! The task of a step: detects that the reader has solved it, and plays its solution.
 
 use raft_sim::lesson::{SolutionCommand, Step};
 use raft_sim::timeline::TimelineError;
@@ -7,7 +7,8 @@ use super::LessonPlayer;
 use super::place::Place;
 use crate::model::simulation::Simulation;
 
-/// The time limit of a solution after its last command. Tests solve every task of the page.
+/// How long `solve` waits for the check after the last command. The tests confirm that this is
+/// enough for every built-in task.
 const SOLUTION_US_MAX: u64 = 60_000_000;
 
 impl LessonPlayer {
@@ -21,7 +22,8 @@ impl LessonPlayer {
         self.step().is_some_and(|step| !step.solution.is_empty())
     }
 
-    /// Follows the task after something has happened. Returns true if it has just been solved.
+    /// Checks the task after the simulation has changed. Returns true if the task has just been
+    /// solved.
     pub(crate) fn watch(&mut self, simulation: &mut Simulation) -> bool {
         if self.arriving {
             return false;
@@ -39,8 +41,8 @@ impl LessonPlayer {
                 simulation.stop_at(None);
                 simulation.playback_mut().set_running(true);
             }
-            // The check may hold without any action of the reader: after a step back, or while the
-            // step plays. This does not count.
+            // The check may hold before the reader has acted: after a step back, or while the step
+            // plays. The task does not count as solved then.
             if !has_acted && (self.can_show() || simulation.stop_us().is_some()) {
                 return false;
             }
@@ -60,7 +62,7 @@ impl LessonPlayer {
         true
     }
 
-    /// Returns true if there was a command since the beginning of the step, up to this event.
+    /// Returns true if a command was given after the step began, up to and including event `until`.
     pub(super) fn has_acted(&self, simulation: &Simulation, until: u64) -> bool {
         let began = self.now().began.map_or(0, |began| began.moment.events);
         let mut commands = simulation.timeline().branch().commands();
@@ -82,7 +84,7 @@ impl LessonPlayer {
         Ok(())
     }
 
-    /// Executes the commands of the solution whose time has come.
+    /// Executes the solution's commands that are due.
     fn show_on(&mut self, simulation: &mut Simulation) {
         while let Some((next, due_us)) = self.shows {
             if due_us > simulation.world().now_us() {
@@ -91,11 +93,11 @@ impl LessonPlayer {
             let solution = self.step().map_or(&[][..], |step| &step.solution);
             let is_last = next + 1 >= solution.len();
             let Some(SolutionCommand { command, wait_us }) = solution.get(next).cloned() else {
-                // The rest takes only time.
+                // All commands are executed. Now time only has to run until the check holds.
                 self.shows = None;
                 return;
             };
-            // A command that fails does not keep the others from being seen.
+            // Ignore a failed command, so that the reader still sees the remaining commands.
             let _ = simulation.apply(command);
             let due_us = simulation.world().now_us() + wait_us;
             self.shows = Some((next + 1, due_us));

@@ -20,7 +20,7 @@ pub(crate) struct QuestionView {
 }
 
 impl LessonPlayer {
-    /// The lesson of the page, with its group and its labs. None for a lesson of a user.
+    /// The built-in lesson, with its group and its labs. `None` for a user's lesson.
     pub(crate) fn lesson(&self) -> Option<&'static Lesson> {
         self.gallery
     }
@@ -43,8 +43,8 @@ impl LessonPlayer {
         self.step().map_or("", |step| step.text_in(lang.code()))
     }
 
-    /// The task in words. Empty if there is none, or if the lesson has only a
-    /// [`check`](Self::check) for it.
+    /// The text of the task. Empty if the step has no task, or if the task has a
+    /// [`check`](Self::check) but no text.
     pub(crate) fn task(&self, lang: Lang) -> &str {
         self.step().map_or("", |step| step.task_in(lang.code()))
     }

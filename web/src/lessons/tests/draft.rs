@@ -10,7 +10,7 @@ use crate::lessons::draft::{LessonDraft, LessonText, Recorded, labs_of_text, tex
 use crate::lessons::{Lesson, LessonAction, LessonPlayer};
 use crate::model::simulation::Simulation;
 
-/// A cluster in which nobody campaigns by itself.
+/// A cluster in which no peer starts an election by itself.
 fn quiet_run() -> Scenario {
     let mut scenario = Scenario::new(1);
     scenario.settings.election_tick = 10_000;
@@ -41,7 +41,7 @@ fn write_check(wanted: &Check, simulation: &Simulation) -> Check {
     unreachable!()
 }
 
-/// Writes a step of `wanted` with the model's operations.
+/// Copies the step `wanted` into step `at` of the draft, using the editor's operations.
 fn write_step(draft: &mut LessonDraft, at: usize, wanted: &Step) {
     let simulation = Simulation::new(draft.run_of(at), false).unwrap();
     let step = draft.step_mut(at).unwrap();
@@ -83,7 +83,7 @@ fn a_lesson_that_is_opened_and_saved_again_is_the_same() {
     for lesson in Lesson::all() {
         let mut draft = LessonDraft::of(lesson.run().clone());
         assert!(draft.shared() == *lesson.run(), "{}", lesson.id);
-        // Also if each text is written again as it is.
+        // The lesson also stays unchanged if every text is rewritten with the same value.
         let from = draft.clone();
         for language in [None, Some("zh"), Some("fr")] {
             write_texts(&mut draft, &from, language);
@@ -125,7 +125,8 @@ fn every_lesson_of_the_page_can_be_written_from_nothing() {
     }
 }
 
-/// The files of the page name moments by their time only, or not at all, and are not signed.
+/// Removes event counts and view settings, so that a draft can be compared with a built-in lesson.
+/// The built-in files give a moment only by its time, or omit it, and they are not signed.
 fn in_common_form(mut shared: SharedRun) -> SharedRun {
     let steps = shared.scene.iter_mut().flat_map(|content| &mut content.steps);
     let moments = steps.filter_map(|step| step.moment.as_mut());

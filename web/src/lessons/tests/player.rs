@@ -7,7 +7,8 @@ use super::reader::Reader;
 use crate::i18n::Lang;
 use crate::lessons::{LESSON_STEP, Lesson, LessonAction, renewed};
 
-/// Two runs of three peers, in which nobody campaigns by itself for a long time.
+/// A lesson with two runs of three peers. The election time-out is so long that no peer starts an
+/// election by itself.
 const LESSON: &str = r#"{
   "scenario": {
     "version": 1, "seed": 1, "peers": 3, "settings": { "election_tick": 10000, "first_index": 1 }
@@ -41,7 +42,7 @@ fn open() -> Reader {
     Reader::open(&SharedRun::from_json(LESSON).unwrap())
 }
 
-/// A reader who has got to a step and has seen it.
+/// Returns a reader who has reached `step` and watched it until time paused.
 fn open_at(step: usize) -> Reader {
     let mut reader = open();
     while reader.player.at() < step {
@@ -246,7 +247,7 @@ fn every_released_lesson_leads_to_one_that_is_shown() {
     assert!(Lesson::by_id("no-such").is_none());
 }
 
-/// A link that version 0.1.0 has made in a lesson, three steps in.
+/// A link that version 0.1.0 created at step index 3 of the lesson `id`.
 fn released_link(id: &str) -> SharedRun {
     let json =
         r#"{ "scenario": { "version": 1, "seed": 7, "peers": 5 }, "moment": { "at_us": 900000 } }"#;

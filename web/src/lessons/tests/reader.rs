@@ -1,4 +1,4 @@
-//! A reader who plays a lesson on the page, without the page.
+//! A simulated reader who plays a lesson as on the page, but without a browser.
 
 use raft_sim::lesson::{Check, SolutionCommand};
 use raft_sim::{Command, Moment, SharedRun};
@@ -7,11 +7,11 @@ use crate::lessons::{LESSON_STEP, LessonAction, LessonPlayer};
 use crate::model::simulation::Simulation;
 
 const FRAME_MS: f64 = 50.0;
-/// A step that plays longer than this for its viewer is too long.
+/// The maximum real time for which a step may play.
 const PLAY_MS_MAX: f64 = 60_000.0;
 /// The thinking time of a slow reader, in virtual time.
 const THINKS_US: u64 = 600_000_000;
-/// The interval at which the page checks the task during that time.
+/// The interval at which the task is checked while the reader waits.
 const THINK_STEP_US: u64 = 50_000;
 
 pub(super) struct Reader {
@@ -31,7 +31,7 @@ impl Reader {
         reader
     }
 
-    /// Opens a link with the place of its reader, as a session does.
+    /// Opens a link that holds a reader's position, as a session does.
     pub(super) fn resume(shared: &SharedRun) -> Self {
         let mut simulation = Simulation::new(&shared.scenario, false).unwrap();
         let mut player = LessonPlayer::of(shared).unwrap();
@@ -71,7 +71,7 @@ impl Reader {
         }
     }
 
-    /// Looks on until time pauses.
+    /// Runs frames until time pauses.
     pub(super) fn look_on(&mut self) {
         let began_ms = self.frame_ms;
         while self.simulation.is_running() {
@@ -81,8 +81,8 @@ impl Reader {
         }
     }
 
-    /// Executes commands, and looks on until time pauses. One who `thinks` takes a long time
-    /// between two commands.
+    /// Executes commands, then runs frames until time pauses. If `thinks` is true, the reader waits
+    /// a long time between two commands.
     pub(super) fn try_out(&mut self, commands: &[SolutionCommand], thinks: bool) {
         for (at, SolutionCommand { command, wait_us }) in commands.iter().enumerate() {
             if thinks && at > 0 {

@@ -1,4 +1,5 @@
-//! The texts of the lessons: complete in both languages, short, and true to the buttons of the page.
+//! Checks that the lessons' texts are complete in both languages, are short, and use the real
+//! button labels.
 
 use std::collections::BTreeSet;
 
@@ -34,7 +35,7 @@ fn is_chinese(text: &str) -> bool {
     text.chars().any(|c| ('\u{4e00}'..='\u{9fff}').contains(&c))
 }
 
-/// All texts of a lesson in a language, with those that are not translated.
+/// All texts of a lesson in `lang`, including texts that have no translation.
 fn texts(lesson: &LessonContent, lang: Lang) -> Vec<&str> {
     let code = lang.code();
     let mut texts = vec![lesson.title_in(code), lesson.summary_in(code)];
@@ -57,7 +58,7 @@ fn every_text_is_in_both_languages() {
         assert_eq!(en.len(), zh.len(), "{}", lesson.id);
         for (en, zh) in en.iter().zip(zh) {
             assert!(!is_chinese(en), "{}: {en}", lesson.id);
-            // A number or a value is the same in both.
+            // A quoted number or value is the same in both languages.
             assert!(is_chinese(zh) || zh.starts_with('“'), "{}: {en}: {zh}", lesson.id);
         }
     }

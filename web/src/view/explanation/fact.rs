@@ -1,4 +1,4 @@
-//! A comparison that decided something, with values that can be drawn.
+//! The comparison behind a decision, with values that the page can draw.
 
 use raft_core::{EntryId, QuorumProgress};
 use raft_sim::World;
@@ -7,7 +7,7 @@ use crate::i18n::{Lang, capital};
 use crate::model::entry_text::entry_text;
 use crate::model::stores::store_of;
 
-/// Entries that are drawn of the end of a log.
+/// The number of entries that are drawn at the end of a log.
 const SHOWN_ENTRIES: u64 = 3;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,9 +46,9 @@ pub(crate) struct LogEnd {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Voter {
-    /// None where only the number of votes is known.
+    /// The voter's id. `None` if only the number of votes is known.
     pub id: Option<u64>,
-    /// None without an answer.
+    /// True for yes, false for no. `None` if the voter has not answered.
     pub says: Option<bool>,
 }
 
@@ -84,7 +84,7 @@ impl Relation {
         if left > right { Self::Greater } else { Self::AtMost }
     }
 
-    /// For values without an order.
+    /// Compares values that have no order: the result is `Equal` or `Differs`.
     pub(super) fn same<T: PartialEq>(left: &T, right: &T) -> Self {
         if left == right { Self::Equal } else { Self::Differs }
     }
@@ -99,7 +99,7 @@ impl Fact {
         capital(format!("{}{space}{words}{space}{}", side(&self.left), side(&self.right)))
     }
 
-    /// The words between the two.
+    /// The words between the left and the right side, such as "is older than".
     pub(crate) fn relation_in_words(&self, lang: Lang) -> &'static str {
         use Relation::*;
         match (&self.left.what, self.relation) {
@@ -153,12 +153,12 @@ impl From<String> for Shown {
 }
 
 impl Shown {
-    /// The end of a log, of which [`Fact::with_logs`] looks up the entries.
+    /// The end of a log, without entries. [`Fact::with_logs`] fills in the entries later.
     pub(super) fn log(peer: u64, last: EntryId) -> Self {
         Self::Log(LogEnd { peer, last, entries: Vec::new(), committed: 0 })
     }
 
-    /// The value for those who do not see it drawn.
+    /// The value as text, for use where the value is not drawn.
     pub(crate) fn words(&self, lang: Lang) -> String {
         match self {
             Self::Text(text) => text.clone(),
@@ -190,7 +190,7 @@ impl LogEnd {
         let there = world.node(store_of(world, self.peer)).and_then(|node| node.peer());
         let Some(log) = there.map(|peer| peer.raft().log()) else { return };
         let EntryId { index, term } = self.last;
-        // While the last entry is there, so are those before it.
+        // If the log still has the entry `last`, the earlier entries are unchanged, too.
         if log.term(index).ok() != Some(term) {
             return;
         }

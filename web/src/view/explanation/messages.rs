@@ -30,7 +30,7 @@ pub(super) fn lost(lang: Lang, flight: &MessageInFlight) -> Explanation {
     )
 }
 
-/// The same places as in `docs/messages.md`.
+/// Returns the rule or file that handles this message type. It matches `docs/messages.md`.
 fn place(kind: MessageType) -> Place {
     use MessageType::*;
     match kind {

@@ -1,7 +1,7 @@
 //! Explains an event: what was compared, the rule that decided, and the event that caused it.
 //!
-//! The facts come from the core's tracer ([`World::listen`]). What the tracer has not reported is
-//! left out.
+//! The facts come from the core's tracer ([`World::listen`]). An explanation has only the facts
+//! that the tracer has reported.
 
 mod clients;
 mod election;
@@ -24,23 +24,23 @@ use crate::model::entry_text::shortened;
 pub(crate) struct Explanation {
     /// The decision with its reason.
     pub decision: Option<String>,
-    /// The first one decided.
+    /// The comparisons that were made. The deciding comparison comes first.
     pub facts: Vec<Fact>,
     /// The name of a rule in `core/src/rules.rs`.
     pub rule: Option<&'static str>,
     /// The section of the paper or the thesis.
     pub section: Option<&'static [Citation]>,
-    /// The function of TinyKV.
+    /// The name of the corresponding function in TinyKV.
     pub function: Option<&'static str>,
     /// A file in this repository, for a link.
     pub source: Option<String>,
     /// The event that caused this one.
     pub cause: Option<u64>,
-    /// The lines of a recording that the event has played.
+    /// If the run is a recording: the first few recorded lines that belong to the event.
     pub lines: Vec<String>,
 }
 
-/// The place where a decision is made.
+/// The rule or file that makes a decision, with references to the paper and to TinyKV.
 #[derive(Clone, Copy)]
 struct Place {
     rule: Option<&'static str>,
@@ -111,9 +111,9 @@ impl Explanation {
     }
 }
 
-/// None if the event is no longer in memory.
+/// Returns the happening with this number, or `None` if it is no longer in memory.
 pub(crate) fn recent_event(world: &World, number: u64) -> Option<&Happening> {
-    // The numbers rise, and the event is mostly recent.
+    // Search backwards: the happenings are sorted by number, and the wanted one is usually recent.
     world.happenings().rev().find(|h| h.number <= number).filter(|h| h.number == number)
 }
 

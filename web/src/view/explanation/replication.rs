@@ -238,7 +238,7 @@ fn ignored(lang: Lang, reason: &Ignored, sentence: String) -> Option<Explanation
     })
 }
 
-/// Compares the entry before an append in both logs.
+/// Compares the entry that precedes the appended entries in the leader's and the follower's log.
 fn before_append(lang: Lang, previous: EntryId, own_term: Option<u64>) -> Fact {
     match own_term {
         Some(own) => at_index(lang, previous.index, previous.term, own),
@@ -250,7 +250,7 @@ fn before_append(lang: Lang, previous: EntryId, own_term: Option<u64>) -> Fact {
     }
 }
 
-/// Compares the terms of two entries at the same place.
+/// Compares the terms of the leader's and the follower's entry at `index`.
 fn at_index(lang: Lang, index: u64, leader: u64, follower: u64) -> Fact {
     let side = |name: String, term| Side { name, what: Shown::Term(term) };
     Fact {
@@ -289,13 +289,15 @@ fn dropped(lang: Lang, reason: DropReason, sentence: String) -> Explanation {
     }
 }
 
-/// Compares the copies of an entry with a majority, and its term with the leader's.
+/// Compares the number of copies of an entry with a majority, and the entry's term with the
+/// leader's term.
 fn counted(lang: Lang, event: &Event, sentence: String) -> Explanation {
     let Event::CommitCounted { committed, quorum_index, quorum_term, term, halves, .. } = event
     else {
         return Explanation::default();
     };
-    // The entry that a majority has, or the next one, which too few have.
+    // Show the last entry that a majority has. If it was committed before, show the first
+    // uncommitted entry, which has too few copies.
     let index = (*quorum_index).max(committed + 1);
     let name = lang.fact_entry_is_on(index);
     let copies = halves.iter().map(|half| reached(lang, &name, half, index));
@@ -305,7 +307,7 @@ fn counted(lang: Lang, event: &Event, sentence: String) -> Explanation {
         fact(entry, Relation::of(&of, term), leader)
     });
     match quorum_term {
-        // The term decides.
+        // The entry's term prevents the commit, so the comparison of terms comes first.
         Some(of) if of != term => {
             Explanation::new(OWN_TERM, sentence, terms.into_iter().chain(copies).collect())
         }

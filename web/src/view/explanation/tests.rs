@@ -12,12 +12,12 @@ use raft_sim::{Command, Happening, HappeningKind, Nemesis, NemesisSettings, Op, 
 use super::*;
 use crate::i18n::Citation::{Figure, Paper, Thesis};
 
-/// Why peer 3 did something.
+/// Explains `event` as an event of peer 3.
 fn of(event: &Event) -> Explanation {
     super::inside(Lang::En, 3, event)
 }
 
-/// The comparisons, as one reads them.
+/// The comparisons as English sentences.
 fn facts(why: &Explanation) -> Vec<String> {
     why.facts.iter().map(|fact| fact.sentence(Lang::En)).collect()
 }
@@ -98,7 +98,7 @@ fn a_commit_names_who_holds_the_entry_and_whose_term_it_is() {
         (old.rule, old.section),
         (Some("leader_commit"), Some(&[Paper("5.4.2"), Figure(8)][..]))
     );
-    // Too few.
+    // Too few peers have the entry.
     let few = counted(6, None, 6);
     assert_eq!(few.rule, Some("common_index"));
     assert!(facts(&few)[0].ends_with(" a majority (3)"), "{few:?}");
@@ -173,7 +173,7 @@ fn an_election_is_explained_from_the_time_out_to_the_leader() {
     let why = Explanation::of(leader, &world, Lang::En);
     assert_eq!((why.rule, why.function), (Some("tally"), Some("Raft.becomeLeader")));
     assert_eq!(facts(&why), ["Votes (3 of 5) are enough for a majority (3)"]);
-    // The last vote, the request for it, and what made the candidate ask.
+    // Follow the causes back: the last vote, the vote request, and the election time-out.
     let mut trail = vec![leader];
     while let Some(cause) = trail.last().and_then(|h| h.follows) {
         trail.push(recent_event(&world, cause).unwrap());
