@@ -56,7 +56,7 @@ pub(super) fn About(props: &DialogProps) -> Html {
     }
 }
 
-/// The seeds, with the digests that their runs have to end with.
+/// Lists the pinned seeds. Each has the digest that its run must end with, and a replay button.
 #[component]
 fn Replays(props: &DialogProps) -> Html {
     let panel = &props.panel;
@@ -123,7 +123,7 @@ fn result(outcome: &Outcome, digest: &str, panel: &PanelProps) -> Html {
     };
     let shared = Box::new(SharedRun::from(replayed.scenario.clone()));
     let on = panel.on.clone();
-    // Not a link: most of these runs are too long for one.
+    // Open the run directly, because most of these runs are too long for a link.
     let open = Callback::from(move |_: MouseEvent| {
         on.emit(UiAction::Open(None));
         on.emit(UiAction::Act(SessionAction::Open(shared.clone())));

@@ -28,7 +28,7 @@ pub(super) fn CompareForm(props: &DialogProps) -> Html {
             match background_jobs::set_comparison(&session, Some(change)) {
                 Ok(()) => {
                     on.emit(UiAction::Open(None));
-                    // The two runs need the room.
+                    // Close the other panels, because the two runs need the space.
                     on.emit(UiAction::Deselect);
                     on.emit(UiAction::LeaveTools);
                     on.emit(UiAction::SetDrawer(DrawerState::Closed));

@@ -1,4 +1,4 @@
-//! The keys, from the table that makes them work. On phones, what fingers can do.
+//! The help dialog. It lists the keyboard shortcuts from `SHORTCUTS`, or touch gestures on phones.
 
 use yew::prelude::*;
 
@@ -6,7 +6,8 @@ use super::DialogProps;
 use crate::ui::keys::{KeyGroup, SHORTCUTS};
 use crate::ui::{Dialog, PanelProps, Tool, UiAction};
 
-/// Keys with the same words share a line: those for forward and back, for example.
+/// Returns the help lines of `group`. Shortcuts with the same label share a line, for example those
+/// for forward and back.
 fn lines(group: KeyGroup, panel: &PanelProps) -> Vec<(&'static str, Vec<&'static str>)> {
     let mut lines: Vec<(&'static str, Vec<&'static str>)> = Vec::new();
     for key in SHORTCUTS.iter().filter(|key| key.group == group) {
@@ -15,7 +16,7 @@ fn lines(group: KeyGroup, panel: &PanelProps) -> Vec<(&'static str, Vec<&'static
             lines.push((label, Vec::new()));
             lines.len() - 1
         });
-        // "Shift ←" and "Shift →" are three keys.
+        // List each key once: "Shift ←" and "Shift →" become "Shift", "←" and "→".
         for cap in key.cap.split(' ') {
             if !lines[at].1.contains(&cap) {
                 lines[at].1.push(cap);

@@ -22,17 +22,18 @@ use crate::model::simulation::Simulation;
 use crate::ui::{Dialog, PanelProps, UiAction, ViewSettings};
 use crate::widgets::icon::{Icon, icon};
 
-/// The place where the shown run is kept. It decides whether opening another run loses it.
+/// The place where the current run is kept. This decides whether the run is lost when the user
+/// opens another run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum PresentRun {
-    /// It is a saved cluster.
+    /// The run is a saved cluster.
     Saved,
-    /// Another tab runs it.
+    /// The run belongs to another tab.
     OfAnotherTab,
     InMemory,
 }
 
-/// The properties of a dialog. Unlike a panel, it is not drawn again with each frame.
+/// The properties of a dialog. Unlike a panel, a dialog is not redrawn in every frame.
 #[derive(Clone, Properties)]
 struct DialogProps {
     panel: PanelProps,
@@ -61,7 +62,7 @@ impl DialogProps {
     }
 }
 
-/// The dialog that is open, if one is.
+/// Draws the dialog `open` in a modal window.
 pub(crate) fn dialog(open: Dialog, panel: &PanelProps, view_settings: ViewSettings) -> Html {
     let (lang, props) = (panel.lang, DialogProps::of(panel));
     let (title, content) = match open {
@@ -86,8 +87,8 @@ struct WindowProps {
     children: Html,
 }
 
-/// A modal window. The browser keeps the focus inside, and closes it on Escape. Its content has a
-/// `window-body`, which scrolls, and may have a `window-foot`, which stays.
+/// A modal window. The browser keeps the focus inside the window, and closes it on Escape. The
+/// content has a scrolling `window-body` and may have a fixed `window-foot`.
 #[component]
 fn Window(props: &WindowProps) -> Html {
     let node = use_node_ref();
@@ -96,11 +97,12 @@ fn Window(props: &WindowProps) -> Html {
         use_effect_with((), move |()| {
             let (before, dialog) = (focused(), node.cast::<HtmlDialogElement>());
             if let Some(dialog) = &dialog {
-                // It is not open yet, so this cannot fail.
+                // The dialog is not open yet, so this call cannot fail.
                 let _ = dialog.show_modal();
             }
             move || {
-                // While it is open, nothing else can have the keyboard.
+                // Close the dialog first: no element outside an open modal dialog can take the
+                // focus.
                 if let Some(dialog) = dialog {
                     dialog.close();
                 }
@@ -109,7 +111,8 @@ fn Window(props: &WindowProps) -> Html {
         });
     }
     {
-        // One dialog may lead to another, whose button is gone then.
+        // When one dialog replaces another, the focused button disappears. Move the focus to the
+        // close button.
         let node = node.clone();
         use_effect_with(props.title, move |_| {
             let dialog = node.cast::<Element>();

@@ -1,4 +1,4 @@
-//! The tools, at the left.
+//! The navigation rail at the left, with a button for each tool.
 
 use yew::prelude::*;
 
@@ -10,7 +10,7 @@ pub(crate) struct RailProps {
     pub(crate) panel: PanelProps,
     /// The tool that is open.
     pub(crate) open: Option<Tool>,
-    /// On a small screen the player has no room for the button of the diagram.
+    /// True if the rail has the diagram's button. On a small screen, the player has no room for it.
     #[prop_or_default]
     pub(crate) has_diagram: bool,
 }
@@ -32,7 +32,7 @@ pub(crate) fn Rail(props: &RailProps) -> Html {
     let diagram = has_diagram.then_some((Tool::Diagram, Icon::Diagram));
     let tool = |(tool, sign): (Tool, Icon)| {
         let is_open = open.is_some_and(|open| open == tool || open.parent() == Some(tool));
-        // A lesson that is under way goes on.
+        // If a lesson is in progress, return to that lesson instead of the list.
         let shown = if tool == Tool::Lessons && learns && !is_open { Tool::Lesson } else { tool };
         html! {
             <button

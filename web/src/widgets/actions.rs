@@ -9,7 +9,7 @@ use crate::ui::{PanelProps, UiAction};
 use crate::view::available_actions::{ActionGroup, AvailableAction};
 use crate::widgets::icon::{Icon, icon};
 
-/// Groups that open on a click of their own, with their signs.
+/// The groups of actions that are collapsed until the user clicks them, with their icons.
 pub(crate) const FOLDED: [(ActionGroup, Icon); 5] = [
     (ActionGroup::CrashPoint, Icon::Later),
     (ActionGroup::Clock, Icon::Clock),
@@ -32,7 +32,8 @@ pub(crate) fn group_name(group: ActionGroup, lang: Lang) -> &'static str {
     }
 }
 
-/// A button for an action. `done` is called first, and `role` is its role in a menu.
+/// A button for an action. A click calls `done` before the action. `role` is the button's ARIA role
+/// in a menu.
 pub(crate) fn action_button(
     action: &AvailableAction,
     panel: &PanelProps,
@@ -56,7 +57,7 @@ pub(crate) fn action_button(
     let name = short.is_some_and(|short| action.label.contains(short));
     let key = first.and_then(key_of).map(key_label);
     let class = classes!("verb", action.outside_model.then_some("danger"));
-    // One that is `disabled` would not hear Escape.
+    // Use `aria-disabled`, because a `disabled` button would not receive the Escape key.
     html! {
         <button
             key={action.label.clone()} {class} {role} {onclick}

@@ -1,4 +1,4 @@
-//! Drawing on a canvas: its size in real pixels, and the colours of the page.
+//! Helpers for drawing on a canvas: its size in device pixels, and the colours of the page.
 
 use std::rc::Rc;
 
@@ -6,7 +6,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, ResizeObserver, window};
 use yew::prelude::*;
 
-/// Terms share six hues. Neighbours differ in lightness, too.
+/// The number of hues for terms. Consecutive terms also differ in lightness.
 const HUES: u64 = 6;
 
 /// The number of a term's hue, from 1. 0 is the grey of term 0, which has no leader.
@@ -18,13 +18,13 @@ pub(crate) fn hue_of(term: u64) -> usize {
 /// The colours of a term, as `tokens.css` names them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Hue {
-    /// Of a leader.
+    /// The fill colour of a leader.
     pub(crate) fill: String,
-    /// Of text on `fill`.
+    /// The colour of text on `fill`.
     pub(crate) on: String,
-    /// Of rims and lines.
+    /// The colour of borders and lines.
     pub(crate) line: String,
-    /// Of light bodies.
+    /// The colour of light fills.
     pub(crate) tint: String,
 }
 
@@ -43,13 +43,13 @@ pub(crate) struct Palette {
     pub(crate) bad: String,
     pub(crate) warn: String,
     pub(crate) ok: String,
-    /// Families for text and for code.
+    /// The font families for text and for code.
     pub(crate) sans: String,
     pub(crate) mono: String,
 }
 
 impl Palette {
-    /// As the style sheets have them at the moment.
+    /// Reads the current values from the style sheets.
     fn current() -> Self {
         let style = root().and_then(|root| window()?.get_computed_style(&root).ok().flatten());
         let value = |name: &str| {
@@ -88,7 +88,7 @@ impl Palette {
         self.hues.get(hue_of(term)).unwrap_or(NONE)
     }
 
-    /// The colour of a term on the page's ground.
+    /// The colour of a term on the page's background.
     pub(crate) fn term(&self, term: u64) -> &str {
         &self.hue(term).line
     }
@@ -98,8 +98,8 @@ fn root() -> Option<Element> {
     window()?.document()?.document_element()
 }
 
-/// The colours of the theme in use. Asking for them makes the browser compute the styles of all that
-/// changed on the page, so it is done once a theme and not in every frame.
+/// Returns the colours of the current theme. Reading them forces the browser to recompute styles,
+/// so they are read once per theme and not in every frame.
 #[hook]
 pub(crate) fn use_colours() -> Rc<Palette> {
     let asked = |name| root().and_then(|root| root.get_attribute(name));
@@ -107,21 +107,21 @@ pub(crate) fn use_colours() -> Rc<Palette> {
     use_memo(theme, |_| Palette::current())
 }
 
-/// A canvas to draw on, in the units of the page.
+/// A canvas to draw on. Coordinates are in CSS pixels.
 pub(crate) struct Surface {
     pub(crate) context: CanvasRenderingContext2d,
     pub(crate) width: f64,
     pub(crate) height: f64,
-    /// Real pixels a unit.
+    /// Device pixels per CSS pixel.
     pub(crate) ratio: f64,
 }
 
-/// The room that an element has on the screen.
+/// The size of an element on the screen.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(crate) struct Room {
-    /// In pixels.
+    /// The width and height in CSS pixels.
     pub(crate) size: (i32, i32),
-    /// Pixels of a unit: more than 1 where the page is drawn larger.
+    /// CSS pixels per unit. It is above 1 if the root font size is above 16 pixels.
     pub(crate) unit: f64,
 }
 
@@ -142,8 +142,8 @@ impl Room {
     }
 }
 
-/// The room of an element. The browser tells when it changes. Asking in every frame, after the page was
-/// changed, would make the browser lay out the page once more.
+/// Returns the size of an element, as a `ResizeObserver` reports it. Measuring in every frame,
+/// after the DOM has changed, would force an extra layout.
 #[hook]
 pub(crate) fn use_room(node: &NodeRef) -> Room {
     let room = use_state_eq(Room::default);
@@ -176,7 +176,7 @@ pub(crate) fn use_size(node: &NodeRef) -> (i32, i32) {
     use_room(node).size
 }
 
-/// Makes a canvas as large as it is on the screen, in real pixels, and clears it.
+/// Resizes a canvas to its size on the screen in device pixels, and clears it.
 pub(crate) fn surface(node: &NodeRef, (width, height): (i32, i32)) -> Option<Surface> {
     let canvas = node.cast::<HtmlCanvasElement>()?;
     if width <= 0 || height <= 0 {
@@ -191,7 +191,7 @@ pub(crate) fn surface(node: &NodeRef, (width, height): (i32, i32)) -> Option<Sur
         reason = "screens are small"
     )]
     let real = |length: i32| (f64::from(length) * ratio).round() as u32;
-    // Setting the size clears the canvas, and is slow if nothing changes.
+    // Setting the size is slow even if the size stays the same, so set it only on a change.
     if (canvas.width(), canvas.height()) != (real(width), real(height)) {
         canvas.set_width(real(width));
         canvas.set_height(real(height));

@@ -1,4 +1,4 @@
-//! The menu of a peer, a message, a link or the client: what can be done to it now.
+//! The context menu of a peer, a message, a link or the client. It lists the available actions.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
@@ -9,10 +9,10 @@ use crate::view::available_actions::{self, ActionGroup, AvailableAction};
 use crate::widgets::actions::{FOLDED, action_button, group_name, is_folded};
 use crate::widgets::icon::{Icon, icon};
 
-/// Menus stay this far from the edges of the window.
+/// The minimum distance between a menu and the edges of the window, in pixels.
 const MARGIN: i32 = 8;
 
-/// A menu that is open, and where in the window.
+/// The target of an open menu, and the menu's position in the window.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct OpenMenu {
     pub(crate) target: Selection,
@@ -33,7 +33,7 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     let MenuProps { panel, open, on_close } = props;
     let (lang, target) = (panel.lang, &open.target);
     let (list, group_list) = (use_node_ref(), use_node_ref());
-    // The group whose actions are shown beside the others, and where in the window.
+    // The group whose submenu is open, and the submenu's position in the window.
     let group = use_state_eq(|| None::<(ActionGroup, (i32, i32))>);
     let now = panel
         .session
@@ -46,7 +46,7 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     {
         let list = list.clone();
         use_effect_with(open.at, move |&at| {
-            // Elements of the drawing can have the keyboard, too.
+            // Remember the focused element as an `Element`, because it may be an SVG element.
             let before = web_sys::window().and_then(|window| window.document()?.active_element());
             take_place(&list, at);
             move || focus(before)
@@ -59,7 +59,7 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
         });
     }
     {
-        // A message has arrived meanwhile: there is nothing left to do to it.
+        // Close the menu when no actions are left, for example because the message has arrived.
         let on_close = on_close.clone();
         use_effect_with(now.is_empty(), move |gone| {
             if *gone {
@@ -126,7 +126,7 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     }
 }
 
-/// A message is called by what it says, all else by its name.
+/// The title of the menu: the content of a message, or the name of any other target.
 fn title(panel: &PanelProps, target: &Selection) -> String {
     let said = panel.session.read(|simulation| match target {
         Selection::Flight(id) => Some(panel.lang.message_in_words(simulation.world().flight(*id)?)),
@@ -135,7 +135,7 @@ fn title(panel: &PanelProps, target: &Selection) -> String {
     said.unwrap_or_else(|| target.name(panel.lang))
 }
 
-/// The place for the list of a group: beside the item that was clicked.
+/// Returns the position of a submenu: beside the item that was clicked.
 fn beside(event: &MouseEvent) -> (i32, i32) {
     let item = event.target_dyn_into::<Element>().and_then(|inner| inner.closest("button").ok()?);
     #[expect(clippy::cast_possible_truncation, reason = "a place in a window")]
@@ -155,7 +155,7 @@ fn take_place(list: &NodeRef, (x, y): (i32, i32)) {
             root.map_or((0, 0), |root| (root.client_width(), root.client_height()));
         let left = x.min(width - menu.offset_width() - MARGIN).max(MARGIN);
         let top = y.min(height - menu.offset_height() - MARGIN).max(MARGIN);
-        // Set by the program, because the page's policy allows no style in HTML.
+        // Use the style API, because the Content Security Policy forbids `style` attributes.
         let _ = menu.style().set_property("left", &format!("{left}px"));
         let _ = menu.style().set_property("top", &format!("{top}px"));
         focus(menu.query_selector("[role=menuitem]").ok().flatten());
@@ -163,13 +163,13 @@ fn take_place(list: &NodeRef, (x, y): (i32, i32)) {
 }
 
 fn focus(element: Option<Element>) {
-    // An element of the drawing has the same method without being one of HTML.
+    // The unchecked cast is safe for an SVG element, which also has a `focus` method.
     if let Some(element) = element.filter(|element| element.is_connected()) {
         let _ = element.unchecked_into::<HtmlElement>().focus();
     }
 }
 
-/// Arrows move along the menu, Escape and Tab leave it.
+/// The menu's key handler. Arrows, Home and End move the focus. Escape and Tab close the menu.
 fn keys(list: &NodeRef, on_close: &Callback<()>) -> Callback<KeyboardEvent> {
     let (list, on_close) = (list.clone(), on_close.clone());
     Callback::from(move |event: KeyboardEvent| {

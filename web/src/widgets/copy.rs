@@ -1,4 +1,4 @@
-//! Putting text on the clipboard, and saying how that went.
+//! Copies text to the clipboard and reports the result.
 
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;

@@ -1,4 +1,4 @@
-//! Why something happened: the two things that were compared, the rule, and what led to it.
+//! Explains an event: the two values that were compared, the rule, and the causes.
 
 use yew::prelude::*;
 
@@ -47,7 +47,7 @@ pub(crate) fn planned_by(story: &EventDetails, panel: &PanelProps) -> Html {
 /// The reasons of one effect.
 pub(crate) fn why(told: &Effect, panel: &PanelProps) -> Html {
     let (lang, why) = (panel.lang, &told.why);
-    // A fact that is drawn needs no second sentence.
+    // Omit the sentence about the decision if the first fact is drawn as a picture.
     let is_drawn = |fact: &Fact| matches!(fact.left.what, Shown::Log(_) | Shown::Voters(_));
     let decision = why.decision.as_ref().filter(|decision| **decision != told.text);
     let decision = decision.filter(|_| !why.facts.first().is_some_and(is_drawn));
@@ -69,7 +69,7 @@ pub(crate) fn why(told: &Effect, panel: &PanelProps) -> Html {
     }
 }
 
-/// Two things side by side, with the words between them.
+/// Draws the two compared values side by side, with their relation between them.
 fn versus(fact: &Fact, lang: Lang) -> Html {
     // Logs that end in the same term are compared by their length.
     let by_length = match (&fact.left.what, &fact.right.what) {
@@ -123,7 +123,8 @@ fn shown(what: &Shown, lang: Lang) -> Html {
     }
 }
 
-/// The last entries of a log, as in the logs. Of a log that has changed since only the last one.
+/// Draws the last entries of a log, in the style of the logs panel. If the log has changed since
+/// the event, only the last entry is drawn.
 pub(crate) fn log_end(end: &LogEnd) -> Html {
     let last = [(end.last, end.last.index.to_string())];
     let entries = if end.entries.is_empty() { &last[..] } else { &end.entries[..] };

@@ -1,8 +1,8 @@
-//! The signs of the page, on one grid of 24 with one stroke.
+//! The icons of the page. All use a 24 by 24 grid and a single path.
 
 use yew::prelude::*;
 
-/// A sign. It appears beside a word, or its button has a name.
+/// An icon. Screen readers skip it, so it needs a text beside it or a label on its button.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Icon {
     Alert,
@@ -134,7 +134,7 @@ impl Icon {
     }
 }
 
-/// Draws a sign.
+/// Draws an icon.
 pub(crate) fn icon(icon: Icon) -> Html {
     let heavy = matches!(icon, Icon::More | Icon::Events).then_some("heavy");
     html! {

@@ -17,7 +17,7 @@ pub(crate) mod speed;
 pub(crate) mod term_strip;
 pub(crate) mod tool_frame;
 
-/// By the hue of the term.
+/// The CSS classes of terms, indexed by the term's hue.
 pub(crate) const TERM_CLASSES: [&str; 7] = ["t0", "t1", "t2", "t3", "t4", "t5", "t6"];
 
 /// The class that gives something the colour of its term. The number is always written beside it.

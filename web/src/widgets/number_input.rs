@@ -3,8 +3,9 @@
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-/// A field that shows `value`, a number, and tells which one is typed. What is no number, or not yet,
-/// stays in the field and is not told; the browser sends no form with it.
+/// A number field that shows `value` and emits each whole number that the user types. Invalid or
+/// incomplete input stays in the field and is not emitted. The browser does not submit a form with
+/// such input.
 pub(crate) fn number_field(
     value: String,
     min: u64,
@@ -18,9 +19,9 @@ pub(crate) fn number_field(
             typed.emit(number);
         }
     });
-    // yew writes a `value` back with each drawing, however little of it was typed; a property only
-    // when it changes. This one exists for numbers only: so the type comes first, and the key keeps
-    // the element from becoming another kind of field.
+    // Yew rewrites `value` in every render, which would overwrite incomplete input. It writes a
+    // property such as `valueAsNumber` only on a change. Only number inputs have this property, so
+    // `type` comes first, and `key` stops Yew from reusing the element for another kind of field.
     html! {
         <input
             key="number" type="number" required=true min={min.to_string()}
@@ -43,7 +44,7 @@ mod tests {
     #[test]
     fn what_is_no_whole_number_is_none_yet() {
         assert_eq!([0.0, 7.0, 1e3].map(whole), [Some(0), Some(7), Some(1_000)]);
-        // An empty field is no number to a browser.
+        // The browser reports an empty field as NaN.
         assert_eq!([f64::NAN, -5.0, 1.5].map(whole), [None; 3]);
     }
 }

@@ -1,9 +1,10 @@
-//! A sentence in place of a form: each of its bold parts opens a short list.
+//! An editable sentence that replaces a form. Each bold part opens a drop-down list.
 
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-/// Puts parts into the places of a text: `"Drop {which} {kind}"`. Each language has its own order.
+/// Replaces each placeholder in a text such as `"Drop {which} {kind}"` with `part(name)`. Each
+/// language can order the placeholders differently.
 pub(crate) fn phrase(text: &str, part: impl Fn(&str) -> Html) -> Html {
     let mut pieces = Vec::new();
     let mut rest = text;
@@ -25,14 +26,15 @@ pub(crate) struct PhrasePartProps {
     pub(crate) on_choose: Callback<usize>,
 }
 
-/// A part of the sentence. The browser's own list lies invisibly above the text, so that the text has
-/// the width of the chosen words.
+/// An editable part of the sentence. An invisible `<select>` covers the text, so that the part is
+/// only as wide as the chosen words.
 #[component]
 pub(crate) fn PhrasePart(props: &PhrasePartProps) -> Html {
     let PhrasePartProps { label, choices, chosen, on_choose } = props;
     let select = use_node_ref();
     {
-        // Once a person has chosen, the browser ignores which option is marked as selected.
+        // Set the index directly: after the user's first choice, the browser ignores the `selected`
+        // attribute.
         let select = select.clone();
         use_effect_with((*chosen, choices.clone()), move |(chosen, _)| {
             if let Some(select) = select.cast::<HtmlSelectElement>() {

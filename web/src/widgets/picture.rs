@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use crate::widgets::term_class;
 
-/// The path of a heartbeat, around its middle.
+/// The SVG path of the heart that marks a heartbeat, centred on the origin.
 pub(crate) const HEART: &str = "M0 6C-4 3-7 .5-7-2.5-7-5-5-6-3.5-6-2-6-.7-5.2 0-4 .7-5.2 2-6 3.5-6 5-6 7-5 7-2.5 7 .5 4 3 0 6Z";
 
 /// The path of [`crown`].
@@ -40,7 +40,7 @@ impl SmallPeer {
     }
 }
 
-/// A peer of `radius` with its number, at a place.
+/// Draws a small peer at `(x, y)`, with its number if `id` is given.
 pub(crate) fn small_peer(
     (x, y): (i32, i32),
     radius: i32,
@@ -71,7 +71,7 @@ pub(crate) fn small_peer(
     }
 }
 
-/// The places of five peers on a ring of this radius around a place.
+/// Returns the positions of five peers on a circle around `(x, y)`.
 pub(crate) fn five((x, y): (i32, i32), radius: f64) -> [(i32, i32); 5] {
     std::array::from_fn(|at| {
         #[expect(clippy::cast_precision_loss, reason = "five peers")]

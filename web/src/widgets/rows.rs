@@ -1,4 +1,4 @@
-//! Lists of buttons that are one stop for the Tab key.
+//! Keyboard navigation for lists of buttons. Each list is one tab stop.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
@@ -29,12 +29,12 @@ pub(crate) fn move_along(event: &KeyboardEvent) {
     event.prevent_default();
     event.stop_propagation();
     if let Some(row) = rows.get(next) {
-        // An element of a drawing has the same method without being one of HTML.
+        // The unchecked cast is safe for an SVG element, which also has a `focus` method.
         let _ = row.unchecked_ref::<HtmlElement>().focus();
     }
 }
 
-/// Scrolls a list so far that its chosen row is seen. Does nothing if it is.
+/// Scrolls a list until its selected row is visible. Does nothing if the row is already visible.
 pub(crate) fn keep_in_sight(list: &NodeRef) {
     let Some(list) = list.cast::<Element>() else { return };
     let Ok(Some(row)) = list.query_selector("[aria-pressed=true]") else { return };
@@ -44,7 +44,7 @@ pub(crate) fn keep_in_sight(list: &NodeRef) {
     list.set_scroll_top(list.scroll_top() + hidden.round() as i32);
 }
 
-/// The `tabindex` of a row. Tab leads to the chosen one, or else to the first.
+/// Returns the `tabindex` of a row. Tab focuses the selected row, or else the first row.
 pub(crate) fn reached(is_chosen: bool, is_first: bool, any_chosen: bool) -> &'static str {
     if is_chosen || (is_first && !any_chosen) { "0" } else { "-1" }
 }

@@ -1,4 +1,4 @@
-//! A choice between a few things that are all in sight.
+//! A segmented control: a choice between a few options that are all visible.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
@@ -13,7 +13,7 @@ pub(crate) struct SegmentsProps {
     pub(crate) on_choose: Callback<usize>,
 }
 
-/// Tab leads to the chosen one, arrows choose another.
+/// Tab focuses the selected option, and the arrow keys select another option.
 #[component]
 pub(crate) fn Segments(props: &SegmentsProps) -> Html {
     let SegmentsProps { label, names, chosen, on_choose } = props;

@@ -19,10 +19,10 @@ use crate::widgets::icon::{Icon, icon};
 
 /// The minimum display time of a sentence, in milliseconds, so that the user can read it.
 const STANDS_MS: f64 = 2_500.0;
-/// After so long without news the sentence says what goes on all the time.
+/// After this time without a new line, the sentence describes the steady state of the cluster.
 const QUIET_MS: f64 = 6_000.0;
 
-/// The most characters of a headline that has a text of the user.
+/// The maximum number of characters of a headline that contains text from the user.
 const WHAT_MAX: usize = 70;
 
 /// The content of the sentence.
@@ -32,12 +32,12 @@ pub(crate) struct SentenceView {
     pub(crate) why: String,
     /// A rule is broken.
     pub(crate) broken: bool,
-    /// Something takes long, and so much of it is done, in percent.
+    /// The progress of a long operation, in percent.
     pub(crate) done: Option<u64>,
 }
 
 impl SentenceView {
-    /// The run has yet to reach the moment that somebody shared.
+    /// The sentence that is shown while the run advances to the moment of a shared link.
     pub(crate) fn of_opening(done: u64, lang: Lang) -> Self {
         let (what, why) = (lang.on_the_way().into(), lang.on_the_way_hint().into());
         Self { what, why, broken: false, done: Some(done) }
@@ -59,7 +59,7 @@ impl SentenceView {
         Some(Self { what: recording.headline(finding, lang.into()), why, broken: true, done: None })
     }
 
-    /// The last event of a recording: its weightiest effect, and then the others.
+    /// Describes the last event of a recording: first its most important effect, then the others.
     fn of_recorded_event(world: &World, lang: Lang) -> Self {
         let event = world.events_handled();
         let all = || world.happenings().filter(|happening| happening.event == event);
@@ -91,7 +91,7 @@ impl SentenceView {
     }
 }
 
-/// The line that is shown, and since when.
+/// The story line that is shown, and the time since which it is shown.
 #[derive(Default)]
 pub(crate) struct Shown {
     line: Option<StoryLine>,
@@ -104,8 +104,8 @@ pub(crate) struct Shown {
 }
 
 impl Shown {
-    /// Follows a run, which `opened` tells from others. If it `runs`, each sentence is shown long
-    /// enough to be read.
+    /// Returns the sentence for the current moment. `opened` identifies the run. If `runs` is true,
+    /// each sentence is shown long enough to be read.
     pub(crate) fn follow(
         &mut self,
         timeline: &Timeline,
@@ -142,7 +142,7 @@ impl Shown {
         SentenceView { what, why, broken: false, done: None }
     }
 
-    /// Chooses the line for this moment. None says that nothing happens.
+    /// Chooses the line to show now. Returns `None` if nothing has happened recently.
     fn choose(&mut self, now_ms: f64, reads_along: bool) -> Option<StoryLine> {
         let seen = self.line.as_ref().map_or(0, |line| line.number);
         // After a step back, the shown line may not have happened yet.
@@ -157,7 +157,7 @@ impl Shown {
         if !stands {
             self.line = None;
         }
-        // While time is paused, one looks at the latest thing and not at the most important.
+        // While paused, show the latest line. While playing, show the most important new line.
         let next = match reads_along && stands {
             true => news.min_by_key(|line| Reverse(line.what.weight())),
             false => self.story.lines.first(),
@@ -193,7 +193,7 @@ fn last_arrival(world: &World, peer: u64) -> Option<&HappeningKind> {
     own.find(|what| matches!(what, HappeningKind::Delivered(_)))
 }
 
-/// Another peer that takes itself for the leader, but reaches no majority.
+/// Returns another peer that still acts as a leader but cannot reach a majority.
 fn deserted_leader(world: &World, leader: u64) -> Option<u64> {
     let leads = |node: &Node| node.peer().is_some_and(|p| p.raft().role() == StateRole::Leader);
     let others = world.nodes().filter(|(id, node)| *id != leader && leads(node));

@@ -10,7 +10,8 @@ use crate::ui::UiAction;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct SpeedProps {
-    /// Virtual seconds per real second. None if it follows what happens.
+    /// Virtual seconds per real second. `None` in slow motion, where the speed adapts to the
+    /// events.
     pub(crate) speed: Option<f64>,
     pub(crate) lang: Lang,
     pub(crate) on: Callback<UiAction>,

@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use crate::widgets::term_class;
 
-/// Draws terms with the places where they begin and how wide they are, in hundredths of a percent.
+/// Draws a band for each `(term, start, width)`. Start and width are in hundredths of a percent.
 pub(crate) fn term_strip(terms: impl IntoIterator<Item = (u64, u64, u64)>) -> Html {
     let percent = |place: u64| format!("{}.{:02}%", place / 100, place % 100);
     html! {

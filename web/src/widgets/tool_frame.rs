@@ -9,7 +9,7 @@ use crate::widgets::icon::{Icon, icon};
 pub(crate) struct ToolFrameProps {
     pub(crate) panel: PanelProps,
     pub(crate) title: AttrValue,
-    /// At the right of the title: a state, a choice, or the one main button.
+    /// The content to the right of the title: a status, a choice, or the main button.
     #[prop_or_default]
     pub(crate) aside: Html,
     pub(crate) children: Html,

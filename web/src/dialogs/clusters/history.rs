@@ -3,11 +3,11 @@
 
 use raft_sim::World;
 
-/// Terms that there is room for. The latest ones stay.
+/// The most terms that the strip shows. Older terms are left out.
 const TERMS_MAX: usize = 10;
-/// The strip goes from 0 to this number.
+/// The width of the whole strip.
 const WIDTH: u64 = 10_000;
-/// Room for the number of a term.
+/// The minimum width of a band. The term's number must fit into it.
 const NARROWEST: u64 = 800;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ pub(super) fn terms(world: &World) -> Vec<TermBand> {
     let mut terms = Vec::new();
     while index <= last {
         let Ok(term) = log.term(index) else { break };
-        // Terms only grow along a log.
+        // Terms never decrease along a log, so a binary search finds the end of this term.
         let (mut inside, mut outside) = (index, last + 1);
         while outside - inside > 1 {
             let middle = u64::midpoint(inside, outside);

@@ -16,11 +16,11 @@ use crate::storage::{
 /// An action of the user on the saved clusters.
 #[derive(Clone, Debug)]
 pub(super) enum Job {
-    /// Only look.
+    /// Only reloads the list.
     Look,
-    /// Open one here, or look on where another tab runs it.
+    /// Opens a cluster in this tab. If another tab runs the cluster, this tab only observes it.
     Open(u64),
-    /// Add one, and open it: a new one, or the run that is shown.
+    /// Creates a cluster and opens it. With `keep_run`, the cluster continues the current run.
     New {
         name: String,
         keep_run: bool,
@@ -30,7 +30,7 @@ pub(super) enum Job {
     Delete(u64),
     Export(u64),
     Import(File),
-    /// Ask the browser to keep everything until it is deleted.
+    /// Asks the browser for persistent storage.
     Persist,
 }
 
@@ -79,7 +79,7 @@ pub(super) async fn work(session: &Rc<Session>, job: Job, lang: Lang) -> Result<
     done.map(Into::into).map_err(said)
 }
 
-/// Reads a file, and finds out whether what it holds can be started.
+/// Reads an exported cluster from `file`, and checks that the cluster can start.
 async fn import(file: &File, lang: Lang) -> Result<ExportFile, String> {
     let bytes = files::read(file, FILE_BYTES_MAX).await;
     let bytes = bytes.map_err(|error| lang.file_refused(lang.reason(&error)))?;

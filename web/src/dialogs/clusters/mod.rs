@@ -1,4 +1,4 @@
-//! The saved clusters: which there are, and everything that can be done with one.
+//! The dialog that lists the saved clusters and offers the actions on them.
 
 mod history;
 mod jobs;
@@ -43,16 +43,16 @@ enum Prompt {
     Manage(u64),
     Name(u64),
     Delete(u64),
-    /// The name of a new one.
+    /// Asks for the name of a new cluster.
     New {
         keep_run: bool,
     },
 }
 
-/// The terms of clusters that have been read.
+/// The term strips that are already loaded, by cluster id.
 type Histories = RefCell<BTreeMap<u64, Vec<TermBand>>>;
 
-/// The dialog's state, and how to change it.
+/// The state handles of the dialog.
 #[derive(Clone)]
 struct DialogState {
     dialog: DialogProps,
@@ -63,7 +63,7 @@ struct DialogState {
     asked_now: Rc<Cell<Option<Prompt>>>,
     /// The name that is being typed.
     typed: UseStateHandle<String>,
-    /// Another cluster is being opened: a second click does not open a second one.
+    /// True while a cluster is being opened, so that a second click does not open another cluster.
     opens: Rc<Cell<bool>>,
     histories: Rc<Histories>,
     drawn: UseForceUpdateHandle,
@@ -93,7 +93,7 @@ pub(super) fn Clusters(props: &DialogProps) -> Html {
             let file = input.as_ref().and_then(|input| input.files()?.get(0));
             if let (Some(input), Some(file)) = (input, file) {
                 state.start(Job::Import(file));
-                // The same file may be chosen again.
+                // Clear the input, so that the user can choose the same file again.
                 input.set_value("");
             }
         })
@@ -121,7 +121,8 @@ pub(super) fn Clusters(props: &DialogProps) -> Html {
     }
 }
 
-/// A run that only this tab has. Above it, the name of a new cluster is asked for.
+/// Shows the name form for a new cluster if that prompt is open. Otherwise shows the current run if
+/// it exists only in memory.
 fn present_run(state: &DialogState) -> Html {
     let lang = state.dialog.panel.lang;
     if let Some(Prompt::New { keep_run }) = *state.asked {
@@ -216,7 +217,7 @@ fn line(saved: &ClusterEntry, state: &DialogState) -> Html {
     }
 }
 
-/// All that can be done with a cluster.
+/// The buttons that rename, copy, export and delete a cluster.
 fn manage(saved: &ClusterEntry, name: &str, is_here: bool, state: &DialogState) -> Html {
     let (lang, id) = (state.dialog.panel.lang, saved.id);
     let button = |label: &'static str, onclick: Callback<MouseEvent>| {
@@ -247,7 +248,7 @@ fn delete(id: u64, name: &str, state: &DialogState) -> Html {
     }
 }
 
-/// Asks for a name, and does a job with it.
+/// A form that asks for a name and starts `job` on submit.
 fn name_form(job: Job, label: &'static str, state: &DialogState) -> Html {
     let lang = state.dialog.panel.lang;
     let submit = {
@@ -311,7 +312,7 @@ fn details(saved: &ClusterEntry, lang: Lang) -> String {
     lang.cluster_details(saved.peers, &size(saved.bytes), &day(saved.used_ms, lang))
 }
 
-/// The day as people name it; today also the time.
+/// Formats a date as "today" with the time, as "yesterday", or as a full date.
 fn day(at_ms: u64, lang: Lang) -> String {
     const DAY_MS: f64 = 86_400_000.0;
     let date = |ms: f64| Date::new(&JsValue::from_f64(ms));
@@ -321,7 +322,7 @@ fn day(at_ms: u64, lang: Lang) -> String {
     let format = |fields: &[(&str, &str)]| {
         let options = Object::new();
         for (name, value) in fields {
-            // A new object takes every field.
+            // Setting a property of a new object cannot fail.
             let _ = Reflect::set(&options, &(*name).into(), &(*value).into());
         }
         options
@@ -339,7 +340,7 @@ fn day(at_ms: u64, lang: Lang) -> String {
     then.to_locale_date_string(lang.code(), &options).into()
 }
 
-/// Bytes as people read them.
+/// Formats a size in B, kB, MB or GB.
 fn size(bytes: u64) -> String {
     match bytes {
         0..1_000 => format!("{bytes} B"),
@@ -357,7 +358,8 @@ impl DialogState {
         Callback::from(move |_| state.start(job.clone()))
     }
 
-    /// Asks something, beginning with this name, or nothing any more.
+    /// Returns a click handler that opens the prompt `next`, with `name` in its text field. If
+    /// `next` is `None`, the handler closes the prompt.
     fn asks(&self, next: Option<Prompt>, name: String) -> Callback<MouseEvent> {
         let (asked, typed) = (self.asked.clone(), self.typed.clone());
         Callback::from(move |_| {
@@ -369,7 +371,7 @@ impl DialogState {
         })
     }
 
-    /// Does a job, says how it went, and shows what there is then.
+    /// Runs `job` in the background, then shows its result and reloads the list.
     fn start(&self, job: Job) {
         let state = self.clone();
         let opens = matches!(job, Job::Open(_) | Job::New { .. });
@@ -403,13 +405,13 @@ impl DialogState {
         let ids = clusters.iter().flatten().map(|saved| saved.id).collect();
         let (persistence, room) = (Persistence::current().await, StorageEstimate::current().await);
         self.said.set(Some(outcome.unwrap_or_else(|why| why)));
-        // The user may be typing the answer to another question.
+        // Close the prompt only if the user has not opened another prompt during the job.
         if self.asked_now.get() == *self.asked {
             self.asked.set(None);
         }
         self.stored.set(Some(Stored { clusters, persistence, room }));
         let (session, drawn) = (Rc::clone(&panel.session), self.drawn.clone());
-        // Nobody waits for the strips, and the task ends with the dialog.
+        // Load the term strips in the background. The task ends when the dialog closes.
         spawn_local(read_histories(session, ids, Rc::downgrade(&self.histories), drawn));
     }
 }

@@ -8,13 +8,13 @@ use super::places::Place;
 use super::units::{NoNumber, Unit};
 use crate::model::first_run::first_run;
 
-/// Stores that a cluster has at most.
+/// The maximum number of stores in a cluster.
 const STORES_MAX: u64 = 9;
 const HOUR_US: u64 = 3_600_000_000;
-/// For numbers that a scenario does not limit.
+/// The bounds of a number that a scenario does not limit.
 const ANY: (u64, u64) = (0, u64::MAX);
 
-/// A number that can be typed.
+/// A numeric field of the form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Number {
     Peers,
@@ -80,7 +80,7 @@ impl Number {
         }
     }
 
-    /// The smallest and the largest value that a scenario takes, whatever the others are.
+    /// The smallest and the largest value that a scenario accepts, regardless of the other fields.
     fn bounds(self) -> (u64, u64) {
         match self {
             Self::Peers => (1, STORES_MAX),
@@ -97,13 +97,14 @@ impl Number {
             | Self::FarLatencyMax
             | Self::SyncMin
             | Self::SyncMax => (1, HOUR_US),
-            // Their limits are numbers of ticks.
+            // `Form::ticks` checks the real limits, which are numbers of ticks.
             Self::Heartbeat | Self::ElectionTimeout => (1, u64::MAX),
             Self::AppendBytes | Self::ApplyBytes | Self::LogGcInterval | Self::LogGcEntries => ANY,
         }
     }
 
-    /// The value in a scenario. Peers count time in ticks, people in milliseconds.
+    /// Returns this field's value in `scenario`. Ticks are converted to microseconds, because the
+    /// form shows times.
     fn of(self, scenario: &Scenario) -> u64 {
         let settings = &scenario.settings;
         let ticks = |count: u64| count.saturating_mul(settings.tick_us);
@@ -134,7 +135,7 @@ impl Number {
     }
 }
 
-/// Why a value cannot be so.
+/// The reason why a value is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Problem {
     Unreadable,
@@ -144,26 +145,26 @@ pub(super) enum Problem {
         min: u64,
         max: u64,
     },
-    /// Peers count time in ticks. The next times below and above that they can count.
+    /// The time is not a whole number of ticks. Holds the nearest valid times below and above it.
     NoWholeTicks {
         tick_us: u64,
         below_us: u64,
         above_us: u64,
     },
-    /// The longest time is shorter than the shortest.
+    /// The maximum of a range is less than its minimum.
     Reversed,
-    /// Peers would campaign before a heartbeat can come.
+    /// The election time-out is not longer than the heartbeat interval.
     WithinHeartbeat,
-    /// The client would give up before its first time-out.
+    /// The client's deadline would pass before its first time-out.
     WithinTimeout,
     LeaseWithoutQuorum,
 }
 
-/// All that can be typed or chosen for a run, but for its place.
+/// All input for a new run, except the `Place`.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Form {
     texts: BTreeMap<Number, String>,
-    /// The switches and choices. Its numbers do not count.
+    /// The values of the switches and choices. The numeric fields of this `Settings` are ignored.
     pub(super) switches: Settings,
     pub(super) seed: String,
     pub(super) bug: Option<u32>,
@@ -188,7 +189,7 @@ impl Form {
         self.texts.insert(number, text);
     }
 
-    /// The value, if it can be one of a scenario by itself.
+    /// Parses a field and checks its bounds. Does not compare the field with other fields.
     pub(super) fn value(&self, number: Number) -> Result<u64, Problem> {
         let unit = number.unit();
         let value = unit.read(self.text(number)).map_err(|why| match why {
@@ -202,10 +203,10 @@ impl Form {
         }
     }
 
-    /// A time as a number of ticks between two limits.
+    /// Converts a time field to a number of ticks, which must be in `min..=max`.
     fn ticks(&self, number: Number, min: u64, max: u64) -> Result<u64, Problem> {
         let time_us = self.value(number)?;
-        // If the length of a tick is wrong, its own field says so.
+        // If the tick length is invalid, the tick field reports the problem.
         let Ok(tick_us) = self.value(Number::Tick) else { return Ok(min) };
         let ticks = time_us / tick_us;
         if !time_us.is_multiple_of(tick_us) {
@@ -264,7 +265,8 @@ impl Form {
         }
     }
 
-    /// The problem with a number, also if it only contradicts another number. None if it is valid.
+    /// Returns the problem of a field, including a conflict with another field. Returns `None` if
+    /// the field is valid.
     pub(super) fn problem(&self, number: Number) -> Option<Problem> {
         match number {
             Number::Heartbeat => self.heartbeat_ticks().err(),
@@ -280,7 +282,7 @@ impl Form {
     }
 
     fn settings(&self) -> Result<Settings, Problem> {
-        // They fit: all that has a limit has one below 2^32.
+        // The conversion cannot fail: each converted value has an upper bound below 2^32.
         let short = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
         Ok(Settings {
             tick_us: self.value(Number::Tick)?,
@@ -305,27 +307,29 @@ impl Form {
         })
     }
 
-    /// The seed, if there is one.
+    /// Parses the seed. Returns `None` if the text is not a valid seed.
     pub(super) fn seed(&self) -> Option<u64> {
         self.seed.trim().parse().ok()
     }
 }
 
-/// The form with what is usual for it.
+/// The form, together with its default values.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Draft {
     pub(super) form: Form,
-    /// The values of the place, or of the run that was shown.
+    /// The default values: those of the chosen place, or those of the current run.
     pub(super) usual: Form,
-    /// None while the settings are those of the run that was shown.
+    /// The chosen place. `None` if the settings come from the current run and match no place.
     pub(super) place: Option<Place>,
 }
 
-/// Peers that wait longer than this for a leader do so in a lesson, in which nobody campaigns by itself.
+/// An election time-out above this limit indicates a lesson. Lessons use such time-outs so that no
+/// peer starts an election by itself.
 const PATIENCE_US_MAX: u64 = 60_000_000;
 
 impl Draft {
-    /// The settings to begin with after this run: the same, or those of a first visit after a lesson.
+    /// Returns the first draft for the run after `scenario`. The draft has the same settings. After
+    /// a lesson, it has the settings of a first visit instead.
     pub(super) fn after(scenario: &Scenario) -> Self {
         let settings = &scenario.settings;
         let patience_us = settings.tick_us.saturating_mul(settings.election_tick.into());
@@ -335,7 +339,8 @@ impl Draft {
         Self::of(&Scenario { seed: scenario.seed, ..first_run() })
     }
 
-    /// The settings of a run again. Its log begins at index 1, as in the paper.
+    /// Returns a draft with the settings of `scenario`. The new log begins at index 1, as in the
+    /// paper.
     pub(super) fn of(scenario: &Scenario) -> Self {
         let place = Place::of(scenario);
         let mut settings = Settings { first_index: 1, ..scenario.settings };
@@ -353,7 +358,8 @@ impl Draft {
         Self { usual: form.clone(), form, place }
     }
 
-    /// Takes over the times of a place. What a person has chosen besides stays.
+    /// Switches to the settings of `place`. Keeps the user's peers, spares, seed, bug and protocol
+    /// options.
     pub(super) fn choose(&mut self, place: Place) {
         let old = &self.form;
         let peers = old.value(Number::Peers).unwrap_or(5);
@@ -377,7 +383,7 @@ impl Draft {
         (self.form, self.place) = (form, Some(place));
     }
 
-    /// The scenario, or None if something cannot be so.
+    /// Builds the scenario. Returns `None` if a field is invalid.
     pub(super) fn scenario(&self) -> Option<Scenario> {
         let (form, seed) = (&self.form, self.form.seed()?);
         let (peers, spares) = (form.value(Number::Peers).ok()?, form.spares().ok()?);
@@ -428,7 +434,7 @@ mod tests {
             let (min, max) = number.bounds();
             let accepts = |value: u64| {
                 let draft = drafted(|form| {
-                    // Others that would be in the way.
+                    // Set the related fields so that they do not conflict with the tested value.
                     form.write(Number::ClientDeadline, "3600000".into());
                     for (low, high) in [
                         (Number::LatencyMin, Number::LatencyMax),
@@ -462,7 +468,7 @@ mod tests {
                 continue;
             }
             assert!(accepts(min) && accepts(max), "{number:?}: {min} to {max}");
-            // Nothing that a scenario would take is refused.
+            // The form is not too strict: a scenario also rejects a value above the maximum.
             let mut scenario = Scenario::new(7);
             let outside = max.saturating_add(1);
             match number {

@@ -1,4 +1,5 @@
-//! A new run: a place first, then the peers and the seed. All other settings are one step away.
+//! The dialog for a new run. The user chooses a place, the number of peers and the seed. All other
+//! settings are under "More settings".
 
 mod form;
 mod pictures;
@@ -25,7 +26,7 @@ use crate::ui::{Dialog, UiAction};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::segments::Segments;
 
-/// Numbers of peers that are offered at once. Under "More settings" there are the others.
+/// The numbers of peers that have a button. Other numbers can be typed under "More settings".
 const PEERS: [&str; 4] = ["3", "5", "7", "9"];
 
 /// The draft that the user fills in, with callbacks that change it.

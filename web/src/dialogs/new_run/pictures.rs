@@ -1,4 +1,4 @@
-//! Places and times, drawn to scale.
+//! Pictures of the places, and timelines of the settings, drawn to scale.
 
 use yew::prelude::*;
 
@@ -8,7 +8,7 @@ use super::units::Unit;
 use crate::i18n::Lang;
 use crate::widgets::picture::HEART;
 
-/// Peers that stand as far apart as their messages take.
+/// Draws the peers of a place. The distance between the peers grows with the latency.
 pub(super) fn place_picture(place: Place, peers: u64) -> Html {
     // In bad Wi-Fi the delays vary, so the peers do not stand on a regular ring.
     const SHIFTS: [(f64, f64); 5] =
@@ -54,18 +54,19 @@ pub(super) fn place_picture(place: Place, peers: u64) -> Html {
 const BEGIN: f64 = 16.0;
 const END: f64 = 544.0;
 
-/// An axis of time that is a little longer than what is drawn on it.
+/// A time axis that is a little longer than the longest time on it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Axis {
     to_us: u64,
-    /// Between two numbers.
+    /// The time between two labels.
     step_us: u64,
 }
 
 impl Axis {
     fn of(longest_us: u64) -> Self {
         let to_us = longest_us.saturating_add(longest_us / 5).max(10);
-        // 1, 2 or 5 with as many zeros as it takes, so that there are at most six numbers.
+        // The step is 1, 2 or 5 times a power of ten. Choose the smallest step that fits at most
+        // six times into the axis.
         let steps = (0..19).flat_map(|zeros| [1, 2, 5].map(|first| first * 10_u64.pow(zeros)));
         let step_us = steps.into_iter().find(|step_us| to_us / step_us <= 6).unwrap_or(to_us);
         Self { to_us, step_us }
@@ -82,7 +83,7 @@ fn place_of(x: f64) -> String {
     format!("{x:.1}")
 }
 
-/// The axis with its numbers.
+/// Draws the axis with its labels.
 fn axis(axis: Axis, y: u32) -> Html {
     let numbers = (0..=axis.to_us / axis.step_us).map(|at| at * axis.step_us);
     html! {
@@ -90,7 +91,7 @@ fn axis(axis: Axis, y: u32) -> Html {
             <path class="axis" d={format!("M{BEGIN} {y}H{END}")} />
             { for numbers.map(|at_us| {
                 let x = place_of(axis.x(at_us));
-                // The first number has the unit, and begins where the drawing does.
+                // The first label includes the unit, and starts at the left edge of the drawing.
                 let (unit, at, anchor) = match at_us {
                     0 => (" ms", "2".to_owned(), Some("start")),
                     _ => ("", x.clone(), None),
@@ -108,9 +109,9 @@ fn axis(axis: Axis, y: u32) -> Html {
     }
 }
 
-/// A stretch of time with its label. The label is inside the stretch, or beside a short stretch.
+/// Draws a time interval. The label is inside the interval, or beside it if it is too short.
 fn stretch(axis: Axis, (from_us, to_us): (u64, u64), y: u32, words: &'static str) -> Html {
-    /// Room that the words need.
+    /// The width that the label needs.
     const WORDS: f64 = 165.0;
     let (from, to) = (axis.x(from_us), axis.x(to_us));
     let width = (to - from).max(3.0);
@@ -129,7 +130,7 @@ fn stretch(axis: Axis, (from_us, to_us): (u64, u64), y: u32, words: &'static str
     }
 }
 
-/// Draws the times of a heartbeat and of the election that starts if none arrives.
+/// Draws the heartbeat interval, and the time when an election starts if no heartbeat arrives.
 pub(super) fn elections(form: &Form, lang: Lang) -> Html {
     let times = (form.value(Number::Heartbeat), form.value(Number::ElectionTimeout));
     let (Ok(heartbeat_us), Ok(timeout_us)) = times else { return nothing("0 0 560 62") };
@@ -172,7 +173,7 @@ pub(super) fn network(form: &Form, lang: Lang) -> Html {
     }
 }
 
-/// Keeps the place of a drawing while a number is being typed.
+/// An empty drawing. It keeps the layout stable while a field is incomplete or invalid.
 fn nothing(view_box: &'static str) -> Html {
     html! { <svg class="time-scale" viewBox={view_box} aria-hidden="true" /> }
 }

@@ -1,8 +1,8 @@
-//! The places of a new run: how far apart the peers are, and what is wrong there.
+//! The places (presets) for a new run. Each place defines the latency and the faults.
 
 use raft_sim::{Command, DiskFault, Scenario, Settings, Span, TimedCommand};
 
-/// The peer whose disk stalls, in the place that has one.
+/// The peer whose disk stalls in `Place::FailingDisk`.
 pub(super) const SICK_PEER: u64 = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,17 +22,18 @@ impl Place {
     pub(super) const ALL: [Self; 5] =
         [Self::Rack, Self::City, Self::Continents, Self::Wifi, Self::FailingDisk];
 
-    /// An election time-out is much longer than a message travels, or two peers often campaign at once.
-    /// A client writes all the time, so that there is something to see.
+    /// Returns the settings of this place. The election time-out is much longer than the latency,
+    /// because otherwise two peers would often campaign at once. A client writes regularly, so that
+    /// the user has something to watch.
     pub(super) fn settings(self) -> Settings {
         let near = Settings {
             tick_us: 5_000,
-            // 50 ms, and 150 to 300 ms as in the paper.
+            // A heartbeat every 50 ms. The election time-out is 150 to 300 ms, as in the paper.
             heartbeat_tick: 10,
             election_tick: 30,
             latency: span(1_800, 2_200),
             sync: span(100, 300),
-            // One message less to follow for each write.
+            // This saves one message per write, so the run is easier to follow.
             broadcast_commit: false,
             fifo: true,
             first_index: 1,
@@ -69,7 +70,7 @@ impl Place {
         }
     }
 
-    /// The place of a run, if it has the settings of one.
+    /// Returns the place whose settings and faults match `scenario`, if there is such a place.
     pub(super) fn of(scenario: &Scenario) -> Option<Self> {
         // Ignore `write_every_us`: it is saved as 0 after the user has changed the cluster.
         let settings = |settings: Settings| Settings { write_every_us: 0, ..settings };
@@ -86,7 +87,8 @@ impl Place {
     pub(super) fn radius(self) -> f64 {
         let Span { min_us, max_us } = self.settings().latency;
         let log = |us: u64| f64::from(u32::try_from(us).unwrap_or(u32::MAX)).log10();
-        // Half the way between both, on the same scale; a rack has 300 µs.
+        // Use the midpoint of the two latencies on the logarithmic scale. 300 µs, the latency of a
+        // rack, gives the radius 13.
         13.0 + 10.0 * (f64::midpoint(log(min_us), log(max_us)) - log(300))
     }
 }

@@ -1,4 +1,4 @@
-//! The settings in groups, by what they are for.
+//! The rows of the settings form, grouped by topic.
 
 use raft_sim::Settings;
 
@@ -10,7 +10,7 @@ use crate::i18n::Lang;
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Control {
     Number(Number),
-    /// The election time-out: each peer draws one between this and twice as much.
+    /// The election time-out. Each peer picks a random time-out between this value and its double.
     Timeout(Number),
     Span(Number, Number),
     Switch(fn(&mut Settings) -> &mut bool),
@@ -19,7 +19,7 @@ pub(super) enum Control {
     Bug,
 }
 
-/// A setting, by its name in a scenario.
+/// One row of the form. `name` is the name of the setting in a scenario.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Row {
     pub(super) name: &'static str,
@@ -112,7 +112,7 @@ impl Row {
         lang.setting(self.name).map_or(self.name, |words| words.label)
     }
 
-    /// Returns true if it is not as usual. The number of peers has no usual value.
+    /// Returns true if the setting differs from its default. The number of peers has no default.
     pub(super) fn is_changed(self, draft: &Draft) -> bool {
         let Draft { form, usual, .. } = draft;
         let differs = |number| form.value(number) != usual.value(number);
@@ -131,7 +131,7 @@ impl Row {
         *field(&mut form.switches.clone())
     }
 
-    /// Makes it as usual again.
+    /// Resets the setting to its default.
     pub(super) fn reset(self, draft: &mut Draft) {
         let Draft { form, usual, .. } = draft;
         let mut back = |number: Number| form.write(number, usual.text(number).to_owned());
@@ -150,7 +150,7 @@ impl Row {
         }
     }
 
-    /// Returns the setting's usual value in words.
+    /// Returns the setting's default value as text.
     pub(super) fn usual(self, draft: &Draft, lang: Lang) -> String {
         let usual = &draft.usual;
         let span = |min: &str, max: &str| format!("{min} {} {max}", lang.span_to());
@@ -178,7 +178,7 @@ impl Row {
     }
 }
 
-/// The longest election time-out.
+/// Formats the double of a field's value. This is the longest election time-out.
 pub(super) fn twice(form: &Form, number: Number) -> String {
     let value = form.value(number).map(|value| value.saturating_mul(2));
     value.map_or_else(|_| "…".into(), |value| number.unit().text(value))
@@ -198,7 +198,7 @@ pub(super) fn changed_count(draft: &Draft) -> usize {
 }
 
 impl Problem {
-    /// Why a value cannot be so, and what can be.
+    /// The error message. It says why the value is invalid, and which values are valid.
     pub(super) fn text(self, lang: Lang) -> String {
         match self {
             Self::Unreadable => lang.type_a_number().into(),
@@ -234,7 +234,7 @@ mod tests {
 
     #[test]
     fn every_setting_of_a_scenario_is_in_a_group_and_has_words() {
-        // Those that are left out where they are as usual are not.
+        // Serialization omits these fields if they have their default values, so change them.
         let settings = Settings {
             first_index: 1,
             write_every_us: 1,

@@ -65,7 +65,7 @@ fn setting(row: Row, editor: &Editor) -> Html {
     let (is_changed, problem) = (row.is_changed(draft), row.problem(&draft.form));
     let back = editor.edit(move |draft, _: MouseEvent| row.reset(draft));
     let usual = row.usual(draft, lang);
-    // A switch has only one other value.
+    // A switch needs no reset button, because it has only one other value.
     let has_usual = is_changed && !matches!(row.control, Control::Switch(_));
     html! {
         <div key={row.name} class={classes!("setting", is_changed.then_some("changed"))}>

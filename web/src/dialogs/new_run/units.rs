@@ -1,23 +1,23 @@
-//! Numbers in the units that people use: a scenario has µs, ‰ and bytes.
+//! Converts between the units of the form (ms, %, KiB) and those of a scenario (µs, ‰, bytes).
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Unit {
-    /// Milliseconds for µs.
+    /// Milliseconds. The scenario stores microseconds.
     Ms,
-    /// Percent for ‰.
+    /// Percent. The scenario stores ‰.
     Percent,
-    /// KiB for bytes.
+    /// KiB. The scenario stores bytes.
     KiB,
-    /// A number of things.
+    /// A count without a unit.
     Count,
 }
 
-/// Why a text is no number of a unit.
+/// The reason why a text cannot be parsed as a number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum NoNumber {
-    /// It is empty, or has other signs than digits and one point.
+    /// The text has no digits, or has characters other than digits and one decimal point.
     Unreadable,
-    /// It has more decimals than a scenario can hold.
+    /// The number has more decimals than a scenario can store.
     TooFine,
 }
 
@@ -41,7 +41,7 @@ impl Unit {
         }
     }
 
-    /// Writes a value of a scenario with as many decimals as it takes.
+    /// Formats a value of a scenario in this unit, without rounding.
     pub(crate) fn text(self, value: u64) -> String {
         let scale = self.scale();
         let mut text = (value / scale).to_string();
@@ -57,8 +57,8 @@ impl Unit {
         text
     }
 
-    /// Reads what a person has typed. A comma is refused: in some countries it is the decimal
-    /// separator, in others the thousands separator.
+    /// Parses the user's input. A comma is refused: in some countries it is the decimal separator,
+    /// in others the thousands separator.
     pub(crate) fn read(self, text: &str) -> Result<u64, NoNumber> {
         let text = text.trim();
         let (whole, part) = text.split_once('.').unwrap_or((text, ""));
@@ -74,10 +74,11 @@ impl Unit {
     }
 }
 
-/// The value of `0.part` in units of which `scale` make a whole. None if it is no whole number of them.
+/// Returns the decimal fraction `0.part` multiplied by `scale`. Returns `None` if the product is
+/// not an integer.
 fn decimals(part: &str, scale: u64) -> Option<u64> {
     let part = part.trim_end_matches('0');
-    // 1/1024 has ten decimals, which is the most.
+    // No valid value has more decimals than 1/1024, which has ten.
     let power = u32::try_from(part.len()).ok().filter(|length| *length <= 10)?;
     let value = if part.is_empty() { 0 } else { part.parse::<u64>().ok()? * scale };
     let tens = 10_u64.pow(power);

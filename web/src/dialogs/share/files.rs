@@ -15,14 +15,15 @@ use crate::platform::animation_frame;
 use crate::platform::files::ReadError;
 use crate::storage::{ExportFile, FileError};
 
-/// Script time that a trace may use of one frame, in milliseconds.
+/// The time per frame that may be spent on a trace, in milliseconds.
 const TRACE_MS: f64 = 8.0;
-/// Bytes of a trace that is saved or opened at most: some minutes of a busy cluster. The command line has
-/// no such limit.
+/// The maximum size of a trace that the page saves or opens. It is enough for some minutes of a
+/// busy cluster. The command line has no such limit.
 pub(super) const TRACE_BYTES_MAX: usize = 32 << 20;
 
-/// Returns a function for long work to call after each step. It lets the page draw when it is time,
-/// and returns false when `element` is gone, because the user has closed the dialog.
+/// Returns a function that a long task calls after each step. The function waits for the next frame
+/// after `TRACE_MS` of work. It returns false if `element` was removed, which means that the user
+/// has closed the dialog.
 pub(super) fn breather(element: Element) -> impl AsyncFn() -> bool {
     let since_ms = Cell::new(animation_frame::now_ms());
     async move || {
@@ -34,7 +35,8 @@ pub(super) fn breather(element: Element) -> impl AsyncFn() -> bool {
     }
 }
 
-/// The run up to the moment that is shown, line by line; none if nobody wants it any more.
+/// Writes the trace of the run up to the shared moment. Returns `Ok(None)` if `breathe` returns
+/// false, which cancels the work.
 pub(super) async fn trace(
     shared: &SharedRun,
     breathe: impl AsyncFn() -> bool,
@@ -56,22 +58,22 @@ pub(super) async fn trace(
     Ok(Some(text))
 }
 
-/// Why a file is not opened.
+/// The reason why a file was not opened as a run.
 #[derive(Debug)]
 pub(super) enum Unopened {
-    /// It was not read.
+    /// The file could not be read.
     Unread(ReadError),
-    /// It is an exported cluster.
+    /// The file is an exported cluster.
     Cluster,
-    /// It is a recording, which the session opens.
+    /// The file is a recording. The session opens recordings.
     Recording,
-    /// It is something else altogether.
+    /// The file has an unknown format.
     Nothing,
-    /// It is no text.
+    /// The file is not text.
     Text(TextError),
-    /// It is no run, or a damaged link.
+    /// The file is an invalid run or a damaged link.
     Link(LinkError),
-    /// It is a trace that is not true.
+    /// The file is a trace that failed verification.
     Trace(TraceError),
 }
 
@@ -88,7 +90,7 @@ impl InWords for Unopened {
     }
 }
 
-/// A run, and what is to be said about it.
+/// An opened run, and an optional message for the user.
 pub(super) type Opened = (SharedRun, Option<String>);
 
 /// Reads the run in a file. A trace is never trusted: it is executed again and compared line by
@@ -162,7 +164,7 @@ mod tests {
     use super::*;
     use raft_sim::{Scenario, World};
 
-    /// Without a pause.
+    /// Polls a future once and returns its result. Panics if the future is not ready.
     fn at_once<T>(long: impl Future<Output = T>) -> T {
         match pin!(long).poll(&mut Context::from_waker(Waker::noop())) {
             Poll::Ready(done) => done,
@@ -174,7 +176,7 @@ mod tests {
         at_once(opened(bytes, Lang::En, async || true)).map(Option::unwrap)
     }
 
-    /// Why the file is not opened, in English and in Chinese.
+    /// Returns the reason why the file is refused, in English and in Chinese.
     fn refusal(bytes: &[u8]) -> [String; 2] {
         let why = read(bytes).unwrap_err();
         [Lang::En, Lang::Zh].map(|lang| lang.reason(&why))
@@ -198,7 +200,7 @@ mod tests {
         assert!(told.unwrap().contains("are the same"));
     }
 
-    /// In UTF-16 and with the line ends of Windows, as `PowerShell` writes it.
+    /// Encodes `text` as `PowerShell` does: in UTF-16, with Windows line endings.
     fn from_windows(text: &str) -> Vec<u8> {
         let text = format!("\u{feff}{}", text.replace('\n', "\r\n"));
         text.encode_utf16().flat_map(u16::to_le_bytes).collect()

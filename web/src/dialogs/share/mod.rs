@@ -1,4 +1,5 @@
-//! Handing on what is shown: as a link, a file, a report or a test; and taking what others hand on.
+//! The Share dialog. It exports the current run as a link, a file, a report or a test, and opens
+//! files from other users.
 
 mod files;
 mod recording;
@@ -22,7 +23,7 @@ use crate::ui::{PanelProps, UiAction, ViewSettings};
 use crate::widgets::copy::copy;
 use crate::widgets::icon::{Icon, icon};
 
-/// The time by which a link may begin earlier, in seconds of playback.
+/// A link can start this much before the current moment, in seconds of playback.
 const EARLIER_S: f64 = 5.0;
 
 #[derive(Properties, PartialEq)]
@@ -41,7 +42,7 @@ pub(super) fn Share(props: &ShareProps) -> Html {
     // selected.
     let snapshot = use_memo(panel.session.open_count(), |_| {
         let shared = panel.session.shared(props.view_settings.to_map());
-        // A lesson begins with its step.
+        // A link to a lesson starts at the lesson's step, so it cannot start earlier.
         let in_lesson = panel.session.read_lesson(|_| ()).is_some();
         let earlier = (!in_lesson).then(|| panel.session.read(|now| earlier(now, &shared)));
         (Rc::new(shared), earlier)
@@ -56,7 +57,7 @@ pub(super) fn Share(props: &ShareProps) -> Html {
         let said = said.clone();
         Callback::from(move |_: MouseEvent| copy(text.clone(), lang, said.clone()))
     };
-    // A report describes the present world, so it also needs the present run.
+    // A report describes the current world, so capture the run again at the time of the click.
     let made = |make: fn(&Session, &SharedRun) -> String| {
         let (session, said) = (Rc::clone(&panel.session), said.clone());
         let view = props.view_settings.to_map();
@@ -150,7 +151,7 @@ fn earlier(now: &Simulation, shared: &SharedRun) -> SharedRun {
     earlier
 }
 
-/// The page within another page.
+/// Returns the HTML code that embeds `link` in another page.
 fn embed(link: &str) -> String {
     let link = link.replacen('#', "?embed=1#", 1);
     format!(
@@ -174,7 +175,7 @@ fn save_as(shared: &SharedRun, kind: &str, text: &str) {
     save(&name, &format!("application/{kind}"), text);
 }
 
-/// Writes a trace while the page goes on.
+/// Returns a click handler that saves the trace as a file, without blocking the page.
 fn save_trace(
     shared: &Rc<SharedRun>,
     said: &UseStateHandle<Html>,
@@ -198,13 +199,13 @@ fn save_trace(
     })
 }
 
-/// Opens a file that a person chose.
+/// Returns a handler that opens the file that the user has chosen.
 fn open(panel: &PanelProps, said: &UseStateHandle<Html>) -> Callback<Event> {
     let (on, said, lang) = (panel.on.clone(), said.clone(), panel.lang);
     Callback::from(move |event: Event| {
         let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
         let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
-        // The same file may be chosen again, once it is corrected.
+        // Clear the input, so that the user can choose the same file again after correcting it.
         input.set_value("");
         let (on, said) = (on.clone(), said.clone());
         said.set(lang.looking().into());

@@ -33,7 +33,7 @@ fn save(session: &Session) -> Option<()> {
         let header =
             Header { open_at: Some(now.timeline().moment()), ..recording.header().clone() };
         let mut text = recording.to_string();
-        // The new file is intact, so notes tell what the original lacked.
+        // The new file is well-formed, so record the problems of the original file as notes.
         for problem in recording.problems() {
             let action = Action::Note { text: problem.to_string() };
             text += &format!("{}\n", Event { at_us: recording.end_us(), action });

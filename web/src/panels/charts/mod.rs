@@ -1,4 +1,4 @@
-//! Charts over one axis of time, with one moment in all of them.
+//! The charts. They share one time axis and one cursor.
 
 mod model;
 mod numbers;
@@ -19,18 +19,18 @@ use crate::view::PtrEq;
 use crate::widgets::segments::Segments;
 use crate::widgets::tool_frame::ToolFrame;
 
-/// Parts of a column after which the charts are drawn again.
+/// The charts are redrawn this many times while the run advances by one column.
 const STEPS: u64 = 4;
 
-/// The inputs of the charts: the run, its branch, the steps of the cursor and the head, and the
-/// window.
+/// The cache key of the charts: the run, its branch, the current time and the head's time (both in
+/// redraw steps), and whether the whole run is shown.
 type Made = (u64, u64, u64, u64, bool);
 
 #[component]
 pub(crate) fn Charts(panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let whole = use_state_eq(|| false);
-    // The time that somebody looks at; without one it is the present.
+    // The time that the user points at. If it is `None`, the charts use the current time.
     let looked_us = use_state_eq(|| None::<u64>);
     let last = use_mut_ref(|| None::<(Made, PtrEq<ChartsView>)>);
     let view = panel.session.read(|simulation| {
@@ -63,7 +63,7 @@ pub(crate) fn Charts(panel: &PanelProps) -> Html {
     html! {
         <ToolFrame panel={panel.clone()} title={lang.tool_charts()} {aside}>
             { charts(panel, &view, now_us, &looked_us) }
-            // The table has requests and bytes, which no recording has.
+            // The table shows requests and byte counts, and a recording has neither.
             if !panel.session.read(Simulation::is_recording) {
                 <Numbers panel={panel.clone()} whole={*whole} now={view.column(now_us)} />
             }
@@ -132,7 +132,7 @@ fn slider(
     Slider { moved, left, blurred, click, key }
 }
 
-/// All charts, as one slider along time.
+/// Draws all charts. Together they act as one slider for the time.
 fn charts(
     panel: &PanelProps,
     view: &PtrEq<ChartsView>,
@@ -194,7 +194,7 @@ fn charts(
     }
 }
 
-/// The present and the moment that is looked at. What comes after the present is pale.
+/// Marks the current time and the time that the user points at. The future is drawn pale.
 fn moment(view: &ChartsView, now_us: u64, looked_us: Option<u64>) -> Html {
     let percent = |at_us| format!("{:.2}%", view.share(at_us) * 100.0);
     html! {
@@ -208,7 +208,7 @@ fn moment(view: &ChartsView, now_us: u64, looked_us: Option<u64>) -> Html {
     }
 }
 
-/// The time under the pointer, if it is in a chart.
+/// Returns the time under the pointer, or `None` if the pointer is not over a chart.
 fn time_at(event: &MouseEvent, view: &ChartsView) -> Option<u64> {
     let target = event.target_dyn_into::<Element>()?;
     let chart = target.closest(".chart, .small-charts figure").ok()??;
@@ -220,7 +220,7 @@ fn time_at(event: &MouseEvent, view: &ChartsView) -> Option<u64> {
     Some(view.from_us + after_us)
 }
 
-/// The median of all requests, or of those at the moment that is looked at.
+/// Shows the median latency of all requests, or of the column that the user points at.
 fn how_long(view: &ChartsView, column: usize, is_looked: bool, lang: Lang) -> Html {
     let of_us = if is_looked { view.medians[column] } else { view.median_us };
     let ms = |us: u64| format!("{} ms", us.div_ceil(1_000));
@@ -242,7 +242,7 @@ fn leader(view: &ChartsView, at_us: u64, lang: Lang) -> String {
     }
 }
 
-/// The same for those who do not see the charts.
+/// Describes the charts' values at `at_us` for screen readers.
 fn told(view: &ChartsView, at_us: u64, lang: Lang) -> Vec<String> {
     let column = view.column(at_us);
     let latency = view.medians[column].map(|us| format!("{} ms", us.div_ceil(1_000)));
@@ -259,7 +259,7 @@ struct NumbersProps {
     now: usize,
 }
 
-/// The table of all numbers. It is made when somebody opens it.
+/// The table of all numbers. It is computed only while it is open.
 #[component]
 fn Numbers(props: &NumbersProps) -> Html {
     let NumbersProps { panel, whole, now } = props;

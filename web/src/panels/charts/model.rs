@@ -8,9 +8,10 @@ use crate::model::peer_history::{TimeSpan, TimeSpanKind, time_spans};
 use crate::model::stores::peer_numbers;
 
 pub(super) const COLUMNS: usize = 40;
-/// The shorter one of the two windows.
+/// The length of the short time window. The other window shows the whole run.
 pub(super) const SHORT_US: u64 = 10_000_000;
-/// Two things that are closer than this part of the window look like one.
+/// The resolution of the charts. Times that are closer than `1 / APART` of the window look the
+/// same.
 const APART: u64 = 300;
 
 /// A request that was answered.
@@ -39,11 +40,11 @@ impl Series {
     ];
 }
 
-/// Messages a second, in columns of time.
+/// The messages per second of one series, for each column.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Rates {
     pub series: Series,
-    /// None where nothing is known yet.
+    /// `None` for a column that has no data yet.
     pub values: Vec<Option<f64>>,
     pub highest: f64,
 }
@@ -52,18 +53,18 @@ pub(super) struct Rates {
 pub(super) struct ChartsView {
     pub from_us: u64,
     pub to_us: u64,
-    /// Those that would hide each other are left out.
+    /// The answered requests. Requests whose dots would overlap are left out.
     pub answered: Vec<Answered>,
-    /// Half of the requests were answered faster.
+    /// The median latency in the window.
     pub median_us: Option<u64>,
-    /// The same in each column.
+    /// The median latency in each column.
     pub medians: Vec<Option<u64>>,
     /// The intervals without a leader.
     pub leaderless: Vec<(u64, u64)>,
     pub lanes: Vec<u64>,
     pub spans: Vec<TimeSpan>,
     pub rates: Vec<Rates>,
-    /// The term that was led in each column. 0 if none was.
+    /// The leader's term in each column, or 0 if there was no leader.
     pub terms: Vec<u64>,
 }
 
@@ -76,7 +77,8 @@ impl ChartsView {
         let patience_us = u64::from(settings.election_tick) * settings.tick_us;
         let until_us = window.head_us.min(to_us);
         let mut spans = time_spans(window.tape, &lanes, (from_us, until_us), patience_us);
-        // Thin spans are left out only if they are many. A short recording has no others.
+        // Drop the spans that are too thin to see. Keep them in a recording with few spans, because
+        // a short recording has only thin spans.
         let are_few = timeline.world().recording().is_some() && spans.len() < COLUMNS;
         spans.retain(|span| {
             let is_seen = (span.to_us - span.from_us) * APART >= to_us - from_us;
@@ -108,12 +110,12 @@ impl ChartsView {
     }
 }
 
-/// The value that so many of a hundred do not exceed.
+/// Returns the percentile `of_100` of `sorted`, or `None` if `sorted` is empty.
 pub(super) fn part_of(sorted: &[u64], of_100: usize) -> Option<u64> {
     sorted.get((sorted.len() * of_100).div_ceil(100).checked_sub(1)?).copied()
 }
 
-/// Of dots that would lie upon each other one is enough.
+/// Keeps only one of the requests whose dots would overlap.
 fn thin_out(answered: &mut Vec<Answered>, apart_us: u64) {
     let place = |request: &Answered| {
         let height = request.took_us.max(1).ilog2() * 16;
@@ -132,12 +134,14 @@ pub(super) struct Window<'a> {
     first: u64,
     column_us: u64,
     pub(super) head_us: u64,
-    /// A request has ended after this time, so that older ones need not be searched.
+    /// The client's deadline. No request takes longer, so this limits the search for request
+    /// starts.
     patience_us: u64,
 }
 
 impl<'a> Window<'a> {
-    /// The window that contains the present moment. If possible, it ends with the newest one.
+    /// Returns the window that contains the current moment. If possible, the window ends at the
+    /// head of the timeline.
     pub(super) fn of(timeline: &'a Timeline, whole: bool) -> Self {
         let (now_us, head_us) = (timeline.world().now_us(), timeline.head().at_us);
         let tape = timeline.tape();
@@ -167,17 +171,17 @@ impl<'a> Window<'a> {
         (self.first + column as u64) * self.column_us
     }
 
-    /// The end belongs to the next window.
+    /// Returns the start (inclusive) and the end (exclusive) of the window.
     pub(super) fn bounds(&self) -> (u64, u64) {
         (self.begin_us(0), self.begin_us(COLUMNS))
     }
 
-    /// The duration of a column in seconds. The last column has not ended yet.
+    /// Returns the elapsed part of a column in seconds. Returns `None` if too little has elapsed.
     pub(super) fn seconds(&self, column: usize) -> Option<f64> {
         let begin_us = self.begin_us(column);
         let end_us = (begin_us + self.column_us).min(self.head_us);
         let is_over = begin_us + self.column_us <= self.head_us;
-        // The rate of a very short time would jump.
+        // A rate over a very short time would fluctuate too much.
         let long_enough = is_over || (end_us.saturating_sub(begin_us)) * 4 > self.column_us;
         long_enough.then(|| to_f64(end_us - begin_us) / 1e6)
     }
@@ -251,8 +255,8 @@ impl<'a> Window<'a> {
         terms
     }
 
-    /// Messages that were sent in each column: all of a kind, and those of all kinds that were lost. `size`
-    /// says how much each counts.
+    /// Sums the sent messages for each column. Returns the sums by kind, and the sums of the lost
+    /// messages of all kinds. `size` maps the bytes of a message to the amount that is added.
     pub(super) fn sent(&self, size: impl Fn(u32) -> u64) -> ([[u64; COLUMNS]; 7], [u64; COLUMNS]) {
         let (from_us, to_us) = self.bounds();
         let (mut sent, mut lost) = ([[0; COLUMNS]; MessageKind::ALL.len()], [0; COLUMNS]);
@@ -287,7 +291,7 @@ impl<'a> Window<'a> {
     }
 }
 
-/// `number` is the message type in the history.
+/// Converts a message type, as the tape stores it, to a `MessageKind`.
 fn kind_of(number: i8) -> MessageKind {
     // Only chunks of snapshots have no message type of the core.
     MessageType::try_from(i32::from(number)).map_or(MessageKind::Snapshots, MessageKind::of_type)

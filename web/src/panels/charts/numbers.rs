@@ -1,4 +1,4 @@
-//! The table behind the charts: every number, also those that have no chart.
+//! The table of the charts' data. It also has metrics that have no chart.
 
 use raft_sim::MessageKind;
 use raft_sim::timeline::Timeline;
@@ -11,7 +11,7 @@ use crate::i18n::{Lang, format_ms};
 enum Metric {
     /// Committed entries per second.
     Commits,
-    /// In milliseconds. So many of a hundred requests were answered faster.
+    /// This percentile of the request latency, in milliseconds.
     Latency(usize),
     Term,
     /// Sent messages or bytes per second.
@@ -44,7 +44,7 @@ pub(super) fn message_kind_name(kind: MessageKind, lang: Lang) -> &'static str {
     }
 }
 
-/// A column of the table for each metric, a row for each piece of time.
+/// The table has a column for each metric and a row for each time interval.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct NumbersView {
     columns: Vec<(Metric, Vec<Option<f64>>)>,
@@ -111,7 +111,7 @@ pub(super) fn table(view: &NumbersView, now: usize, lang: Lang) -> Html {
     }
 }
 
-/// A number as exact as it can be read.
+/// Formats a value. Only a fractional value below 10 gets a decimal place.
 pub(super) fn written(value: Option<f64>) -> String {
     match value {
         None => "–".into(),

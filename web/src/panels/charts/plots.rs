@@ -1,5 +1,5 @@
-//! The drawings. They have their own units and are stretched to the room that there is; strokes and text are
-//! not stretched.
+//! The SVG plots. They have their own coordinates and are stretched to the available space. Strokes
+//! and text are not stretched.
 
 use std::fmt::Write;
 
@@ -17,7 +17,7 @@ use crate::widgets::{TERM_CLASSES, term_class};
 /// Width and height of a drawing.
 const WIDE: f64 = 1_000.0;
 const HIGH: f64 = 100.0;
-/// A leader has its words from this part of the width on.
+/// A leader's span gets its full label if it is wider than this fraction of the chart.
 const WRITTEN: f64 = 0.15;
 
 #[derive(Properties, PartialEq)]
@@ -27,7 +27,7 @@ pub(super) struct PlotProps {
 }
 
 impl ChartsView {
-    /// A time as a part of the window.
+    /// Returns the position of `at_us` in the window, from 0 to 1.
     pub(super) fn share(&self, at_us: u64) -> f64 {
         let length_us = (self.to_us - self.from_us).max(1);
         to_f64(at_us.clamp(self.from_us, self.to_us) - self.from_us) / to_f64(length_us)
@@ -38,8 +38,8 @@ impl ChartsView {
     }
 }
 
-/// The range of the logarithmic scale, in powers of ten. It changes in steps, so that dots stay where they
-/// are while others come.
+/// The range of the logarithmic scale, in powers of ten. The range changes in steps, so that most
+/// new dots do not move the existing dots.
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Scale {
     low: f64,
@@ -49,18 +49,18 @@ struct Scale {
 impl Scale {
     fn of(view: &ChartsView) -> Self {
         let took = || view.answered.iter().map(|request| to_f64(request.took_us.max(1)).log10());
-        // 60 ms to 1.4 s, if nothing is outside.
+        // The scale covers at least 32 ms to 1.4 s, and grows for latencies outside that range.
         let low = took().fold(4.8, f64::min);
         let high = took().fold(6.0, f64::max);
         Self { low: ((low - 0.1) * 2.0).floor() / 2.0, high: (high * 2.0).ceil() / 2.0 + 0.15 }
     }
 
-    /// From 0 at the top to 1.
+    /// Returns the vertical position of a latency, from 0 at the top to 1 at the bottom.
     fn y(self, us: f64) -> f64 {
         (self.high - us.log10()) / (self.high - self.low)
     }
 
-    /// The powers of ten inside, with their names.
+    /// The grid lines: the powers of ten within the scale, with their labels.
     fn lines(self) -> impl Iterator<Item = (f64, &'static str)> {
         const NAMES: [(f64, &str); 6] = [
             (1e2, "0.1 ms"),
@@ -109,13 +109,13 @@ pub(super) fn Latencies(props: &PlotProps) -> Html {
     }
 }
 
-/// Paths with the classes of their terms.
+/// Draws one path for each term colour.
 fn terms(paths: [String; 7], class: &'static str) -> impl Iterator<Item = Html> {
     let drawn = paths.into_iter().zip(TERM_CLASSES).filter(|(d, _)| !d.is_empty());
     drawn.map(move |(d, term)| html! { <path key={term} class={classes!(class, term)} {d} /> })
 }
 
-/// A lane for each peer: thick while it leads.
+/// Draws a lane for each peer. The lane is thick while the peer is the leader.
 #[component]
 pub(super) fn Leaders(props: &PlotProps) -> Html {
     let PlotProps { view, lang } = props;
@@ -175,7 +175,7 @@ pub(super) struct BarsProps {
     pub(super) at: usize,
 }
 
-/// A bar for each column, in the colour of the term that was led then.
+/// Draws a bar for each column, in the colour of the leader's term at that time.
 #[component]
 pub(super) fn Bars(props: &BarsProps) -> Html {
     let BarsProps { view, at } = props;
@@ -199,7 +199,7 @@ pub(super) fn Bars(props: &BarsProps) -> Html {
 
 pub(super) fn name_of(rates: &Rates, lang: Lang) -> &'static str {
     match rates.series {
-        // Short names for the usual ones: the table has the exact ones.
+        // The common kinds get short names here. The table uses the exact names.
         Series::Kind(MessageKind::Appends) => lang.chart_entries(),
         Series::Kind(MessageKind::Answers) => lang.chart_answers(),
         Series::Kind(MessageKind::Heartbeats) => lang.chart_beats(),

@@ -16,11 +16,11 @@ use crate::widgets::sentence::{SentenceView, Shown, sentence};
 #[derive(Properties, PartialEq)]
 pub(crate) struct OtherRunProps {
     pub(crate) panel: PanelProps,
-    /// The picture of its cluster.
+    /// The picture of the other run's cluster.
     pub(crate) children: Html,
 }
 
-/// The other run. What is changed is a part of its title, and can be changed there.
+/// Shows the other run. Its title names the changed setting, and lets the user choose another.
 #[component]
 pub(crate) fn OtherRun(props: &OtherRunProps) -> Html {
     let (panel, lang) = (&props.panel, props.panel.lang);
@@ -28,7 +28,7 @@ pub(crate) fn OtherRun(props: &OtherRunProps) -> Html {
         let scenario = panel.session.read(|simulation| simulation.world().scenario().clone());
         SettingChange::choices(&scenario)
     });
-    // There are many: they are worded once and not in every frame.
+    // There are many choices, so build their names once and not in every frame.
     let names = use_memo((choices.clone(), lang), |(choices, lang)| {
         let name = |change: &SettingChange| AttrValue::from(lang.change_in_words(*change));
         choices.iter().map(name).collect::<Vec<_>>()
@@ -47,7 +47,7 @@ pub(crate) fn OtherRun(props: &OtherRunProps) -> Html {
     };
     let stop = {
         let session = Rc::clone(&panel.session);
-        // To end it cannot be refused.
+        // Ending a comparison cannot fail.
         Callback::from(move |_: MouseEvent| drop(background_jobs::set_comparison(&session, None)))
     };
     let part = html! {
@@ -70,7 +70,7 @@ pub(crate) fn OtherRun(props: &OtherRunProps) -> Html {
     }
 }
 
-/// The title of the run of this page, while there are two.
+/// The title of the main run during a comparison.
 pub(crate) fn this_run(lang: Lang) -> Html {
     html! { <header class="half-title"><h2>{ lang.this_run() }</h2></header> }
 }
@@ -78,7 +78,7 @@ pub(crate) fn this_run(lang: Lang) -> Html {
 #[derive(Properties, PartialEq)]
 pub(crate) struct ComparedSentenceProps {
     pub(crate) panel: PanelProps,
-    /// It is about the run beside the one of this page.
+    /// True if the sentence describes the other run, false for the main run.
     pub(crate) other: bool,
 }
 

@@ -25,9 +25,9 @@ use crate::widgets::tool_frame::ToolFrame;
 pub(crate) fn Events(panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let filter = use_state_eq(Filter::default);
-    // Only what happened to this peer; none shows everything.
+    // The peer whose events are shown. `None` shows the events of all peers.
     let only = use_state_eq(|| None::<u64>);
-    // The line that was chosen. An event may have several.
+    // The number of the line that the user chose. One event may have several lines.
     let focus = use_state_eq(|| None::<u64>);
     let list = use_mut_ref(EventList::default);
     let (lines, peers) = panel.session.read(|simulation| {
@@ -53,7 +53,7 @@ pub(crate) fn Events(panel: &PanelProps) -> Html {
         .map(|line| line.number);
     let rows = use_node_ref();
     {
-        // A row that was selected elsewhere may be out of sight.
+        // Scroll to the selected row, because it may have been selected in another panel.
         let rows = rows.clone();
         use_effect_with(focused, move |_| keep_in_sight(&rows));
     }
@@ -141,7 +141,7 @@ fn peer_choice(only: &UseStateHandle<Option<u64>>, peers: &[u64], lang: Lang) ->
     }
 }
 
-/// Why the chosen thing happened, and the way there.
+/// Explains why the selected event happened, with a button that goes to the event.
 fn lens(
     details: &Option<EventDetails>,
     (in_list, focus): (Option<u64>, Option<u64>),
@@ -153,7 +153,7 @@ fn lens(
         return html! { <div class="lens why-lens"><p>{ lang.choose_an_event() }</p></div> };
     };
     let with = |number: Option<u64>| details.told.iter().find(|told| Some(told.number) == number);
-    // The decision of an event is its last effect.
+    // By default, explain the last effect, which is the event's decision.
     let told = with(focus).or_else(|| with(in_list)).or_else(|| details.told.last());
     let others =
         details.told.iter().filter(|other| told.is_some_and(|told| told.number != other.number));
@@ -201,13 +201,13 @@ struct EventRowProps {
     line: PtrEq<EventLine>,
     chosen: bool,
     tabindex: &'static str,
-    /// It happened to the selected peer.
+    /// True if the line is about the selected peer.
     is_mine: bool,
     on_choose: Callback<(u64, u64)>,
     on: Callback<UiAction>,
 }
 
-/// A click explains it, Enter goes to its moment.
+/// One row of the list. A click explains the event, and Enter moves the run to the event.
 #[component]
 fn EventRow(props: &EventRowProps) -> Html {
     let EventRowProps { line, chosen, tabindex, is_mine, on_choose, on } = props;
@@ -240,7 +240,7 @@ fn EventRow(props: &EventRowProps) -> Html {
     }
 }
 
-/// The line and the event of the row that has the keyboard.
+/// Returns the line number and the event number of the focused row.
 fn focused_row() -> Option<(u64, u64)> {
     let active: Element = web_sys::window()?.document()?.active_element()?.dyn_into().ok()?;
     let row = active.get_attribute("data-row")?;

@@ -19,7 +19,7 @@ const KEPT: usize = 300;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct EventLine {
     pub number: u64,
-    /// The event in which it happened.
+    /// The number of the event that produced this line.
     pub event: u64,
     pub at_us: u64,
     /// The time without its unit.
@@ -50,7 +50,7 @@ pub(super) enum Topic {
     Faults,
 }
 
-/// Which lines are shown.
+/// Selects the lines that are shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Filter {
     #[default]
@@ -88,7 +88,7 @@ impl Filter {
     }
 }
 
-/// The newest events first.
+/// The lines of the event list, newest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Events {
     pub lines: Vec<Rc<EventLine>>,
@@ -126,7 +126,8 @@ impl Events {
     }
 }
 
-/// The few things that are on record of what happened before the world's memory begins.
+/// Builds lines for old events that the world no longer remembers. They come from the marks on the
+/// tape, which cover only a few kinds of events.
 fn forgotten(timeline: &Timeline, lang: Lang) -> Vec<Rc<EventLine>> {
     let world = timeline.world();
     let Some(first) = world.happenings().next().filter(|first| first.number > 1) else {
@@ -151,7 +152,8 @@ fn forgotten(timeline: &Timeline, lang: Lang) -> Vec<Rc<EventLine>> {
             sign,
         }))
     };
-    // Each is one of the happenings that are forgotten, so their numbers are free.
+    // Each mark belongs to a forgotten happening, so line numbers from 1 cannot collide with the
+    // numbers of the remembered happenings.
     let lines = (1..).zip(&marks).skip(marks.len().saturating_sub(4 * KEPT)).filter_map(line);
     let mut lines: Vec<_> = lines.collect();
     lines.reverse();
@@ -190,7 +192,7 @@ fn time(world: &World, at_us: u64, lang: Lang) -> String {
     lang.time_in(world, at_us).trim_end_matches(" s").into()
 }
 
-/// Lines of a list have no full stop.
+/// Removes the final full stop, because the lines of the list have none.
 fn without_stop(text: &str) -> String {
     text.trim_end_matches(['.', '。']).to_owned()
 }
@@ -213,7 +215,8 @@ fn line(timeline: &Timeline, happening: &Happening, lang: Lang) -> EventLine {
     }
 }
 
-/// The sentence of the story, which knows more: what an entry writes, and who voted for a leader.
+/// Returns the story's sentence for a happening, if that sentence has more detail. For example, it
+/// tells what an entry writes, or which peers voted for a leader.
 fn in_story(timeline: &Timeline, happening: &Happening, lang: Lang) -> Option<String> {
     let told = StoryEvent::of(timeline, happening)?;
     let knows_more = matches!(

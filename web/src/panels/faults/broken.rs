@@ -1,4 +1,4 @@
-//! All that is broken now, each with a button that heals it.
+//! The list of active faults, with buttons that heal them.
 
 use raft_sim::Command;
 use yew::prelude::*;
@@ -21,7 +21,7 @@ pub(super) fn BrokenList(panel: &PanelProps) -> Html {
     }
 }
 
-/// The same fault may be there twice, so the key is the place.
+/// Draws one fault. The key is the index `at`, because the same fault may be listed twice.
 fn line(at: usize, broken: &Broken, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let sign = match broken.thing {

@@ -1,4 +1,4 @@
-//! All that is broken now, with the commands that heal it.
+//! Finds the active faults, and the commands that heal them.
 
 use raft_sim::{
     ActiveFilter, ClientFault, ClockFault, Command, DiskFault, LinkFault, LinkState, Links,
@@ -9,10 +9,10 @@ use super::links_model::Reach;
 use crate::i18n::Lang;
 use crate::view::available_actions::mend_directions;
 
-/// Single cuts that are told one by one. More of them are counted.
+/// Up to this many cut links get a line each. More cut links share one line with their count.
 const CUTS_MAX: usize = 2;
 
-/// The kind of thing that is broken. It decides the sign.
+/// The kind of thing that is broken. It selects the icon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum BrokenThing {
     Network,
@@ -28,9 +28,9 @@ pub(super) enum BrokenThing {
 pub(super) struct Broken {
     pub thing: BrokenThing,
     pub text: String,
-    /// Since when, or for how long still.
+    /// A detail such as the age of the fault or its remaining time.
     pub note: String,
-    /// Executed in this order. Empty if only `HealAll` heals it.
+    /// The commands that heal the fault, in order. Empty if only `HealAll` heals it.
     pub heal: Vec<Command>,
 }
 
@@ -75,7 +75,7 @@ fn cuts(world: &World, lang: Lang) -> Vec<Broken> {
     if let Some(parts) = reach.parts() {
         return vec![broken(&cut, lang.parts_do_not_reach(&parts), vec![Command::Heal])];
     }
-    // Each pair once, the cut direction first.
+    // List each pair of peers once. If only one direction is cut, list that direction.
     let both = |&(from, to): &(u64, u64)| cut.contains(&(to, from));
     let pairs: Vec<_> = cut.iter().filter(|way| way.0 < way.1 || !both(way)).collect();
     if pairs.len() > CUTS_MAX {
@@ -92,7 +92,7 @@ fn cuts(world: &World, lang: Lang) -> Vec<Broken> {
     pairs.iter().map(single).collect()
 }
 
-/// Since when no message gets this way, as far as the run's commands say.
+/// Returns the time since which the direction `way` is cut, according to the run's commands.
 fn cut_since_us(world: &World, way: (u64, u64)) -> Option<u64> {
     let past = world.scenario().commands.iter().rev().filter(|timed| timed.at_us <= world.now_us());
     let changes = past.filter_map(|timed| Some((timed.at_us, cuts_way(&timed.command, way)?)));
@@ -120,7 +120,7 @@ fn machine(all: &mut Vec<Broken>, world: &World, id: u64, lang: Lang) {
     let restart = ProcessFault::Restart.command(id);
     let disk = state.disk.is_faulty();
     if let Some(reason) = node.failure() {
-        // With the same disk it would stop again.
+        // Mend a faulty disk before the restart, or the peer would stop again.
         let heal = if disk { vec![mend, restart] } else { vec![restart] };
         return add(all, BrokenThing::Process, lang.peer_stopped(id, &lang.reason(reason)), heal);
     }
@@ -132,7 +132,7 @@ fn machine(all: &mut Vec<Broken>, world: &World, id: u64, lang: Lang) {
         add(all, BrokenThing::Process, lang.peer_is_paused(id), heal);
     }
     if let Some(point) = world.crash_point(id) {
-        // Only `HealAll` cancels it.
+        // Only `HealAll` cancels a crash point.
         let text = lang.peer_will_crash(id, &point.sentence(lang.into()));
         add(all, BrokenThing::Process, text, Vec::new());
     }
@@ -157,7 +157,7 @@ fn machine(all: &mut Vec<Broken>, world: &World, id: u64, lang: Lang) {
     }
 }
 
-/// A fault of a link that differs from the settings of the run, and the fault that takes it away.
+/// An active fault of a link, and the `LinkFault` that restores the run's normal setting.
 type LinkFaultPair = (LinkFault, LinkFault);
 
 fn faults_of_link(link: &LinkState, usual_loss: u32) -> Vec<LinkFaultPair> {
@@ -184,7 +184,7 @@ fn faults_of_link(link: &LinkState, usual_loss: u32) -> Vec<LinkFaultPair> {
     faults
 }
 
-/// The same fault on several links is one line.
+/// Adds the faults of links. Links with the same fault share a line where possible.
 fn link_faults(all: &mut Vec<Broken>, world: &World, lang: Lang) {
     let usual_loss = world.scenario().settings.loss_permille;
     let ids: Vec<u64> = world.nodes().map(|(id, _)| id).collect();
@@ -206,7 +206,7 @@ fn link_faults(all: &mut Vec<Broken>, world: &World, lang: Lang) {
     }
 }
 
-/// Names a set of links with as few words as possible.
+/// Covers the directions `ways` with few `Links` values. Larger groups are tried first.
 fn as_links(ids: &[u64], mut ways: Vec<(u64, u64)>) -> Vec<Links> {
     let all = Reach::ways(ids);
     let of_peers = ids
@@ -243,7 +243,8 @@ fn message_filter(world: &World, filter: &ActiveFilter, lang: Lang) -> Broken {
     }
 }
 
-/// Messages that were held one by one. Those of clogged links and filters belong to these.
+/// Adds a line for the messages that were held individually. Messages that a clogged link or a
+/// filter holds belong to the line of that fault.
 fn held_messages(all: &mut Vec<Broken>, world: &World, lang: Lang) {
     let by_filter = |id: u64| world.message_filters().any(|filter| filter.held.contains(&id));
     let is_clogged = |from: u64, to: u64| world.link(from, to).is_some_and(|link| link.clogged);

@@ -1,4 +1,4 @@
-//! The links as a table, and whole networks as pictures.
+//! Draws the table of links, and the pictures of network shapes.
 
 use std::f64::consts::TAU;
 
@@ -72,7 +72,7 @@ fn cell(way: &LinkCell, ids: &[u64], panel: &PanelProps) -> Html {
     }
 }
 
-/// The cell of a peer itself moves the peer to the other part of the network.
+/// A cell on the diagonal. A click on it moves the peer to the other side of the partition.
 fn own_cell(id: u64, panel: &PanelProps) -> Html {
     let label = panel.lang.move_to_other_part(id);
     let onclick = {
@@ -87,7 +87,7 @@ fn own_cell(id: u64, panel: &PanelProps) -> Html {
     }
 }
 
-/// The table is one stop for the Tab key. Arrows move in it.
+/// Moves the focus between cells with the arrow keys. The whole table is one tab stop.
 fn move_in_table(event: &KeyboardEvent) {
     let (down, right) = match event.key().as_str() {
         "ArrowDown" => (1, 0),

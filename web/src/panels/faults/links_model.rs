@@ -1,15 +1,15 @@
-//! Which peer reaches which, as a table and as six well-known networks.
+//! The connectivity between peers, as a table and as six well-known network shapes.
 
 use raft_sim::{Command, LinkFault, Links, World, sorting};
 
 use crate::i18n::Lang;
 use crate::view::available_actions::{mend_direction, mend_directions};
 
-/// Which messages get through, random losses aside.
+/// The connectivity between peers. Random message loss is ignored.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Reach {
     pub ids: Vec<u64>,
-    /// The open ways, as sender and receiver.
+    /// The open directions, as (sender, receiver).
     open: Vec<(u64, u64)>,
 }
 
@@ -21,7 +21,7 @@ impl Reach {
         Self { ids, open }
     }
 
-    /// All ways between different peers.
+    /// Returns all (sender, receiver) pairs of different peers.
     pub(super) fn ways(ids: &[u64]) -> Vec<(u64, u64)> {
         let from = |&from: &u64| ids.iter().map(move |&to| (from, to));
         ids.iter().flat_map(from).filter(|(from, to)| from != to).collect()
@@ -33,14 +33,14 @@ impl Reach {
         ways
     }
 
-    /// A link that was cut by itself stays cut in a new partition. So all links are healed before one,
-    /// if any is cut.
+    /// Returns `Command::Heal` if any link is cut. The command must precede a new partition,
+    /// because a partition does not reopen links that were cut individually.
     fn heal_first(&self) -> Option<Command> {
         (!self.cut_ways().is_empty()).then_some(Command::Heal)
     }
 
-    /// The parts of the network, if all peers of a part reach each other and no others. None if some
-    /// reach more than others.
+    /// Splits the peers into groups whose members reach each other and no other peer. Returns
+    /// `None` if the network does not split like this.
     pub(super) fn parts(&self) -> Option<Vec<Vec<u64>>> {
         let reached = |id: u64| -> Vec<u64> {
             let is_reached = |other: &&u64| **other == id || self.open.contains(&(id, **other));
@@ -56,7 +56,7 @@ impl Reach {
                 parts.push(part);
             }
         }
-        // The smaller part has the shorter name.
+        // Put the smallest group first, because it has the shortest description.
         sorting::sort_by_key(&mut parts, Vec::len);
         Some(parts)
     }
@@ -68,7 +68,7 @@ pub(super) struct LinkCell {
     pub from: u64,
     pub to: u64,
     pub is_cut: bool,
-    /// Messages get through, but something else happens to them.
+    /// True if this direction has a fault other than a cut, or a message filter applies to it.
     pub is_faulty: bool,
     pub commands: Vec<Command>,
 }
@@ -77,19 +77,19 @@ pub(super) struct LinkCell {
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct LinksOfPeer {
     pub id: u64,
-    /// None of them is open.
+    /// True if all these directions are cut.
     pub is_cut: bool,
-    /// Cut them all, or mend them all.
+    /// The commands that cut all these directions, or mend them if all are cut.
     pub commands: Vec<Command>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct LinkTable {
     pub ids: Vec<u64>,
-    /// For the heads of the rows and of the columns.
+    /// The row headers. `into` has the column headers.
     pub from: Vec<LinksOfPeer>,
     pub into: Vec<LinksOfPeer>,
-    /// By sender and receiver. None on the diagonal.
+    /// The cells, indexed by sender and then by receiver. `None` on the diagonal.
     pub rows: Vec<Vec<Option<LinkCell>>>,
 }
 
@@ -140,11 +140,12 @@ fn cell(world: &World, from: u64, to: u64) -> LinkCell {
     LinkCell { from, to, is_cut, is_faulty: is_faulty || is_filtered, commands }
 }
 
-/// Moves a peer to the other one of two parts. In any other network it is cut off from all.
+/// Returns the commands that move a peer to the other side of a two-way partition. In any other
+/// network, the commands isolate the peer.
 pub(super) fn to_other_part(world: &World, id: u64) -> Vec<Command> {
     let reach = Reach::of(world);
     let parts = reach.parts().filter(|parts| parts.len() == 2);
-    // A partition does not open links that were cut by themselves.
+    // A partition does not reopen links that were cut individually.
     let is_cut_alone =
         |(from, to): (u64, u64)| world.link(from, to).is_some_and(|link| link.cut && !link.apart);
     let heals = parts.is_none() || reach.cut_ways().into_iter().any(is_cut_alone);
@@ -166,7 +167,7 @@ pub(super) fn to_other_part(world: &World, id: u64) -> Vec<Command> {
 pub(super) enum NetworkShape {
     Whole,
     TwoParts,
-    /// One peer reaches nobody.
+    /// This peer is isolated from all other peers.
     OneAlone(u64),
     /// Two parts that are connected only by one peer.
     Bridge(u64),
@@ -177,14 +178,15 @@ pub(super) enum NetworkShape {
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Network {
     pub shape: NetworkShape,
-    /// The open links as positions of their peers, each once.
+    /// The open links, as pairs of peer indexes. Each link is listed once.
     pub links: Vec<(usize, usize)>,
     pub commands: Vec<Command>,
     /// The network has this shape already.
     pub is_present: bool,
 }
 
-/// Few peers cannot form all shapes. Those that look the same are left out. `chosen` is the selected peer.
+/// Returns the network shapes to offer. With few peers some shapes are equal, and the duplicates
+/// are left out. `chosen` is the selected peer.
 pub(super) fn networks(world: &World, chosen: Option<u64>) -> Vec<Network> {
     let now = Reach::of(world);
     let ids = &now.ids;
@@ -235,7 +237,7 @@ fn is_open(shape: NetworkShape, ids: &[u64], a: usize, b: usize) -> bool {
         NetworkShape::OneAlone(peer) => ids[a] != peer && ids[b] != peer,
         NetworkShape::Bridge(peer) => {
             let middle = ids.iter().position(|id| *id == peer).unwrap_or_default();
-            // The others, counted on from the bridge.
+            // The position of a peer, counted from the bridge peer.
             let place = |at: usize| (at + ids.len() - middle) % ids.len();
             let is_left = |at: usize| place(at) <= (ids.len() - 1) / 2;
             a == middle || b == middle || is_left(a) == is_left(b)
@@ -299,7 +301,7 @@ mod tests {
             let count = networks(&world, None).len();
             assert_eq!(count, different, "{peers} peers");
             for at in (0..count).rev() {
-                // Cut links do not get into the way.
+                // A link that is already cut must not change the resulting shape.
                 let cut =
                     Command::Link { on: Links::One { from: 1, to: peers }, fault: LinkFault::Cut };
                 apply(&mut world, &[cut]);

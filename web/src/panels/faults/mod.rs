@@ -1,5 +1,5 @@
-//! Faults of links and messages, and all that is broken now. What concerns one peer, message or link is
-//! done where it is selected.
+//! The Faults tool: faults of links and messages, and the list of active faults. To act on a single
+//! peer, message or link, the user selects it in the picture instead.
 
 mod broken;
 mod broken_model;

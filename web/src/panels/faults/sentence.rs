@@ -1,4 +1,4 @@
-//! The sentence that says what happens to messages.
+//! The editable sentence that defines a fault of messages.
 
 use raft_sim::MessageKind;
 use yew::prelude::*;
@@ -15,7 +15,7 @@ pub(super) struct SentenceProps {
     pub(super) on: Callback<UiAction>,
 }
 
-/// It is not drawn again with each frame, so that an open list stays open.
+/// This component is not redrawn in every frame, so that an open drop-down list stays open.
 #[component]
 pub(super) fn MessageSentence(props: &SentenceProps) -> Html {
     let SentenceProps { peers, lang, on } = props;
@@ -56,7 +56,7 @@ pub(super) fn MessageSentence(props: &SentenceProps) -> Html {
     }
 }
 
-/// The parts by their names in the phrases.
+/// Returns the `Part` and its label for a placeholder name in a phrase.
 fn named(name: &str, lang: Lang) -> Option<(Part, &'static str)> {
     Some(match name {
         "effect" => (Part::Effect, lang.what_happens()),

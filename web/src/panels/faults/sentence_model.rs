@@ -10,7 +10,7 @@ pub(super) enum Effect {
     /// The messages wait until the filter ends.
     Hold,
     Delay,
-    /// All messages get another travel time.
+    /// Changes the latency of all messages.
     Slow,
     Duplicate,
     /// Each client sends its open request again, many times at once.
@@ -21,7 +21,7 @@ pub(super) enum Effect {
 pub(super) enum Share {
     Every,
     Next(u32),
-    /// One message of this number, at random.
+    /// Each message is affected with a probability of one in this number.
     OneIn(u32),
 }
 
@@ -39,11 +39,11 @@ pub(super) enum Part {
     Effect,
     Share,
     Kind,
-    /// One way or both.
+    /// One direction or both directions.
     Way,
     From,
     To,
-    /// The delay or the frequency.
+    /// The delay or the number of copies.
     Amount,
     Time,
 }
@@ -106,8 +106,8 @@ impl Default for Sentence {
 }
 
 impl Sentence {
-    /// The sentences that differ in this part. Where a choice does not fit the others, these change,
-    /// too.
+    /// Returns one sentence for each choice of `part`. If a choice conflicts with other parts,
+    /// those parts are adjusted.
     pub(super) fn choices(self, part: Part, peers: u64) -> Vec<Self> {
         let kinds = || {
             let single = MessageKind::ALL.map(Kind::One);
@@ -147,7 +147,8 @@ impl Sentence {
         }
     }
 
-    /// Changes the other parts as little as possible until the sentence can be done.
+    /// Returns a valid sentence. Keeps the part `fixed`, and changes the other parts as little as
+    /// possible.
     fn settled(self, fixed: Part) -> Self {
         let effects = std::iter::once(self.effect).chain(EFFECTS);
         let effects = effects.filter(|effect| fixed != Part::Effect || *effect == self.effect);
@@ -183,8 +184,8 @@ impl Sentence {
         }
     }
 
-    /// Returns true if it becomes a filter. Otherwise it is a fault of links or clients, which stays
-    /// until it is healed.
+    /// Returns true if the sentence becomes a message filter. Otherwise it becomes a fault of links
+    /// or clients, which stays until it is healed.
     fn is_filter(self) -> bool {
         self.kind != Kind::Client
             && self.effect != Effect::Slow

@@ -1,4 +1,4 @@
-//! Every field of what is selected, under the core's own names.
+//! The Fields tool. It shows every field of the selection, under the names that the core uses.
 
 mod model;
 mod records;
@@ -83,7 +83,7 @@ pub(crate) fn Fields(panel: &PanelProps) -> Html {
     }
 }
 
-/// The term of a peer: the logs have its colour.
+/// Returns the peer's term, which selects the term colour for the sections.
 fn term_of(sections: &[Section]) -> u64 {
     let mut fields = sections.iter().flat_map(|section| &section.fields);
     let term = fields.find(|(name, _)| *name == "term");
@@ -144,7 +144,7 @@ fn filter_name(filter: Filter, lang: Lang) -> &'static str {
     }
 }
 
-/// Why there is nothing to show.
+/// The text that explains why there is nothing to show.
 fn nothing(filter: Filter, lang: Lang) -> &'static str {
     match filter {
         Filter::Ready => lang.no_ready(),
@@ -152,7 +152,7 @@ fn nothing(filter: Filter, lang: Lang) -> &'static str {
     }
 }
 
-/// The ways to the events that a message or an entry comes from.
+/// Buttons that lead to the events related to the selected message, entry or event.
 fn ways(selected: &Selection, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let way = |label: String, what: UiAction| {
@@ -186,7 +186,7 @@ fn ways(selected: &Selection, panel: &PanelProps) -> Html {
     html! { <p class="acts">{ for ways.into_iter().flatten() }</p> }
 }
 
-/// Buttons for those who do not point at the picture.
+/// Buttons that select a peer, as an alternative to a click in the picture.
 fn peers(panel: &PanelProps) -> Html {
     let ids: Vec<u64> =
         panel.session.read(|simulation| simulation.world().nodes().map(|(id, _)| id).collect());
@@ -204,7 +204,7 @@ fn peers(panel: &PanelProps) -> Html {
     }
 }
 
-/// The title of a section, and the core's names for what is in it.
+/// Returns the title of a section, and the core's names for the section's content.
 fn title(title: Title, lang: Lang) -> (&'static str, &'static str) {
     match title {
         Title::Survives => (lang.survives_crash(), "HardState, RaftLog"),
@@ -250,7 +250,7 @@ fn section(section: &Section, changes: &Changes, lang: Lang) -> Html {
     }
 }
 
-/// The dot of what has changed.
+/// Draws a dot that marks a value that the last event changed.
 fn fresh(is_fresh: bool, lang: Lang) -> Html {
     if !is_fresh {
         return Html::default();
@@ -314,7 +314,7 @@ fn table(table: &Table, name: &'static str, lang: Lang) -> Html {
     }
 }
 
-/// The same as text, for reports.
+/// Formats the sections as plain text, for bug reports.
 fn as_text(sections: &[Section], lang: Lang) -> String {
     let mut text = String::new();
     for section in sections {

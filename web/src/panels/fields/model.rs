@@ -14,7 +14,7 @@ use crate::view::{Effect, EventDetails};
 
 /// Limit of the entries and messages that are listed for a `Ready`.
 const LISTED_MAX: usize = 12;
-/// The text of a message contains the data of all its entries.
+/// Limit of a message's text, which can be long because it contains the data of all entries.
 const MESSAGE_CHARS_MAX: usize = 2_000;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +45,7 @@ pub(super) enum Title {
     Effects,
     /// The content of a message.
     Message,
-    /// The way of a message through the network.
+    /// The message's transit through the network.
     Flight,
 }
 
@@ -58,7 +58,7 @@ pub(super) struct Table {
     pub left_out: usize,
 }
 
-/// A part of what is known of a peer.
+/// Selects which part of a peer's data is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Filter {
     State,
@@ -73,7 +73,7 @@ impl Filter {
     pub(super) const ALL: [Self; 4] = [Self::State, Self::Ready, Self::Log, Self::Store];
 }
 
-/// A peer that is down has only its disk.
+/// Returns the sections for a peer. For a peer that is down, only the data on its disk exists.
 pub(super) fn peer(world: &World, id: u64, filter: Filter, lang: Lang) -> Vec<Section> {
     let Some(node) = world.node(id) else { return Vec::new() };
     match filter {
@@ -174,7 +174,7 @@ fn members(peer: &Peer<EventRecorder>) -> Vec<(&'static str, String)> {
         ("learners", list(&state.learners)),
         ("region_epoch", format!("{}, {}", epoch.conf_ver, epoch.version)),
     ];
-    // While the members change, two majorities decide.
+    // During a membership change, both the old and the new voters must form a majority.
     if !state.voters_outgoing.is_empty() {
         fields.push(("voters_outgoing", list(&state.voters_outgoing)));
         fields.push(("learners_next", list(&state.learners_next)));
@@ -212,7 +212,7 @@ fn progress(peer: &Peer<EventRecorder>) -> Section {
     Section { title: Title::Progress, fields: Vec::new(), table }
 }
 
-/// A `Ready` that is being written. Messages and answers leave when it is durable.
+/// Describes a `Ready` that is being written. Its messages and answers are sent once it is durable.
 fn ready(work: &DriverWork, lang: Lang) -> Section {
     let mut rows: Vec<(Vec<String>, bool)> = Vec::new();
     let batches = [("raft", &work.batches.raft), ("kv", &work.batches.kv)];
@@ -295,7 +295,7 @@ pub(super) fn key(world: &World, key: &str) -> Vec<Section> {
     vec![Section { title: Title::Key, fields, table }]
 }
 
-/// A message in flight or an old one.
+/// The details of a message that is in flight, delivered or lost.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct MessageDetails {
     /// The event that sent the message. 0 if it is unknown.

@@ -17,7 +17,7 @@ use crate::widgets::tool_frame::ToolFrame;
 pub(crate) fn LessonList(panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let under_way = panel.session.read_lesson(LessonPlayer::lesson).flatten();
-    // The browser is asked once, not whenever time passes.
+    // Read the progress from the browser's storage once per run, and not in every frame.
     let finished = use_memo(panel.session.open_count(), |_| progress::finished());
     let chosen = use_state_eq(|| None::<&'static str>);
     let asks = use_state_eq(|| None::<&'static str>);
@@ -120,7 +120,8 @@ fn lens(
     }
 }
 
-/// Begins an own lesson from one of the page. If there is a draft already, it asks first.
+/// A button that starts a draft from a built-in lesson. If a draft exists, the button first asks
+/// for confirmation.
 fn write_from(
     lesson: &'static Lesson,
     asks: &UseStateHandle<Option<&'static str>>,
@@ -146,7 +147,7 @@ fn write_from(
     html! { <button class="link" {onclick}>{ label }</button> }
 }
 
-/// A lesson runs on a cluster of its own. This leads back to the saved one.
+/// A button that returns to the user's saved cluster. A lesson runs on a separate cluster.
 fn back_to_mine(panel: &PanelProps) -> Html {
     if !panel.session.can_go_back() {
         return Html::default();
@@ -161,7 +162,7 @@ fn back_to_mine(panel: &PanelProps) -> Html {
     html! { <button class="link" {onclick}>{ panel.lang.back_to_mine() }</button> }
 }
 
-/// Five peers, one of which is gone.
+/// Draws five peers, of which one has crashed.
 fn picture() -> Html {
     let places = five((48, 42), 27.0);
     let ring: Vec<String> = places.iter().map(|(x, y)| format!("{x} {y}")).collect();

@@ -1,4 +1,4 @@
-//! The lesson that is under way: what happened, what to do, and a question about it.
+//! The panel of the current lesson: the text, the task and the question of the current step.
 
 mod editor;
 mod list;
@@ -29,7 +29,8 @@ struct LessonView {
     text: String,
     task: Option<TaskView>,
     question: Option<QuestionView>,
-    /// The id of the lesson that ends with this step. None within it if nobody counts the lesson.
+    /// `Some` in the last step, with the id of the lesson. The id is `None` for a user's lesson,
+    /// whose completion is not recorded.
     ends: Option<Option<&'static str>>,
 }
 
@@ -39,7 +40,7 @@ struct TaskView {
     text: String,
     done: bool,
     can_show: bool,
-    /// The rule that was broken, if that was the task.
+    /// The headline of the violation, if the task was to break a rule.
     broken: Option<String>,
 }
 
@@ -74,7 +75,7 @@ impl LessonView {
     }
 }
 
-/// The lesson under way, or the one that the user writes. Without either, the list.
+/// Shows the lesson editor if it is open, or else the current lesson, or else the list of lessons.
 #[component]
 pub(crate) fn LessonPanel(panel: &PanelProps) -> Html {
     let lang = panel.lang;
@@ -143,7 +144,8 @@ fn lesson(view: &LessonView, panel: &PanelProps) -> Html {
     }
 }
 
-/// Leads to the draft, or makes one of the lesson of another user.
+/// For a lesson that a user wrote, a button that opens the editor. The button continues the
+/// existing draft, or else creates a draft from this lesson.
 fn write_on(panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let is_of_page = panel.session.read_lesson(|player| player.lesson().is_some());
@@ -188,7 +190,7 @@ fn task_card(task: &TaskView, panel: &PanelProps) -> Html {
     }
 }
 
-/// One may try again: each answer has its reason.
+/// Draws a question. The reader may answer again, and sees the explanation of each given answer.
 fn question(asked: &QuestionView, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let answer = |(number, text): (usize, &String)| {

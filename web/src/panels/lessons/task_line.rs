@@ -1,4 +1,4 @@
-//! The task of the lesson, while another tool is open or something is selected.
+//! Shows the lesson's task in one line while another tool is open or something is selected.
 
 use raft_sim::lesson::Check;
 use yew::prelude::*;
@@ -12,11 +12,11 @@ use crate::widgets::icon::{Icon, icon};
 struct LineView {
     text: String,
     is_done: bool,
-    /// The author of a lesson records something.
+    /// True while the author of a lesson records commands.
     records: bool,
 }
 
-/// One line with the way back to the lesson. Nothing without a lesson.
+/// One line with the task and a link back to the lesson. The line is hidden if there is no lesson.
 #[component]
 pub(crate) fn TaskLine(panel: &PanelProps) -> Html {
     let (lang, session) = (panel.lang, &panel.session);
@@ -30,7 +30,7 @@ pub(crate) fn TaskLine(panel: &PanelProps) -> Html {
             let check = player.check().map(|check: Check| lang.check(&check));
             let text = match (player.task(lang), check) {
                 ("", Some(check)) => check,
-                // Without a task, one came here from what the step tells.
+                // The step has no task, so show the title of the lesson.
                 ("", None) => player.title(lang).into(),
                 (task, _) => task.into(),
             };
@@ -39,8 +39,8 @@ pub(crate) fn TaskLine(panel: &PanelProps) -> Html {
         session.read_lesson(of_player).filter(|_| !session.writes_lesson())
     });
     let Some(view) = &*view else {
-        // Always an element: yew cannot insert anything before a component that draws nothing, once
-        // what follows it was replaced.
+        // Always render an element. Yew cannot insert a node before an empty component after the
+        // component's next sibling was replaced.
         return html! { <aside class="task-line" hidden=true /> };
     };
     let back = if view.records { lang.back_to_writing() } else { lang.back_to_lesson() };

@@ -1,4 +1,5 @@
-//! Known mistakes, each of which breaks a rule: a short run that shows it, or the present run with it.
+//! The list of known bugs, each of which breaks a rule. The user can open a short run that shows a
+//! bug, or restart the current run with the bug.
 
 use std::rc::Rc;
 
@@ -23,7 +24,7 @@ pub(crate) fn Bugs(panel: &PanelProps) -> Html {
         let scenario = simulation.world().scenario();
         (scenario.settings, scenario.bug)
     });
-    // Looked up when the settings change, not with each frame: every bug has to be asked.
+    // Building the rows checks every bug, so do this only when the settings change.
     let rows = use_memo(settings, |settings| bugs(*settings));
     let words = use_state_eq(String::new);
     let chosen = use_state_eq(|| running);
@@ -74,7 +75,7 @@ struct BugRowsProps {
     lang: Lang,
 }
 
-/// The list does not change with time.
+/// The list of bugs. It is a separate component, so that it is not redrawn in every frame.
 #[component]
 fn BugRows(props: &BugRowsProps) -> Html {
     let BugRowsProps { rows, chosen, on_choose, lang } = props;

@@ -1,4 +1,4 @@
-//! All rules in groups, and the one that is broken with the two facts that disagree.
+//! The list of all rules, in groups. A broken rule is shown with the two conflicting facts.
 
 use std::rc::Rc;
 
@@ -36,7 +36,7 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
     let chosen = use_state_eq(|| None::<Invariant>);
     let broken = view.broken.first().map(|broken| broken.violation.invariant);
     {
-        // A rule that breaks comes to the front.
+        // When a rule breaks, select the rule and its group.
         let (group, chosen) = (group.clone(), chosen.clone());
         use_effect_with(broken, move |broken| {
             chosen.set(*broken);
@@ -115,7 +115,7 @@ struct RuleRowsProps {
     lang: Lang,
 }
 
-/// The rules of a group. They are drawn again only if one of them changed, not with every event.
+/// The rules of a group. They are redrawn only if a rule has changed, and not after every event.
 #[component]
 fn RuleRows(props: &RuleRowsProps) -> Html {
     let RuleRowsProps { rules, chosen, on_choose, lang } = props;
@@ -168,7 +168,7 @@ fn state(state: RuleState, lang: Lang) -> &'static str {
     }
 }
 
-/// The whole rule, and where it comes from.
+/// Shows the full text of a rule, its source, and when it is checked.
 fn about_rule(line: &RuleLine, lang: Lang) -> Html {
     let words = lang.invariant(line.rule);
     let checked = match line.checked {
@@ -190,7 +190,7 @@ fn about_rule(line: &RuleLine, lang: Lang) -> Html {
     }
 }
 
-/// The broken rule: the two facts that disagree, and the ways there.
+/// Shows a violation: the two conflicting facts, and buttons that go to the violation.
 fn broken_rule(broken: &ViolationView, panel: &PanelProps) -> Html {
     let (lang, violation) = (panel.lang, &broken.violation);
     let (words, time) = panel.session.read(|simulation| {
@@ -294,7 +294,8 @@ fn judge(verdict: Option<&VerdictState>, panel: &PanelProps) -> Html {
     }
 }
 
-/// The ways to the known mistakes and to the search. Below a lens there is no room for pictures.
+/// The buttons that open the list of bugs and the search. They are slim if `is_narrow`, because
+/// there is no room for their pictures below a lens.
 fn doors(is_narrow: bool, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let door = |tool: Tool, picture: Html, line: String| {

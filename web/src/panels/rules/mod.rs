@@ -1,4 +1,5 @@
-//! The rules and whether they hold, the mistakes that break them, and the search for runs that do.
+//! The tools about rules: the state of each rule, the known bugs that break rules, and the search
+//! for runs that break a rule.
 
 mod bugs;
 mod list;
@@ -21,7 +22,7 @@ pub(crate) use search::Search;
 /// Why the last action was refused.
 type Problem = UseStateHandle<Option<String>>;
 
-/// A handler that does something beside the run, and says so if it is refused.
+/// Returns a click handler that calls `what`, and stores its error message in `problem`.
 fn does(
     panel: &PanelProps,
     problem: &Problem,

@@ -12,7 +12,8 @@ use crate::view::{has_lost_data, in_stores, peers_of};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CheckTiming {
     EveryEvent,
-    /// After every event, and again at the end of a run by a judge, who knows all answers of clients.
+    /// After every event, and again by the judge at the end of a run. The judge knows all answers
+    /// that the clients received.
     Both,
     /// At the end of a run by a judge.
     ByJudge,
@@ -79,7 +80,7 @@ pub(super) enum RuleState {
     NotPromised,
     /// The run stopped earlier, because another rule was broken.
     Stopped,
-    /// A recording lacks these facts.
+    /// The recording lacks this content, which is needed to check the rule.
     NotRecorded(Content),
 }
 
@@ -114,7 +115,8 @@ pub(super) struct ChecksView {
 }
 
 impl ChecksView {
-    /// The rules of the branch that is shown. `judged` is the verdict on it, if there is one.
+    /// Returns the states of the rules on the current branch. `judged` is the judge's verdict on
+    /// that branch, if there is one.
     pub(super) fn of(timeline: &Timeline, judged: Option<&RunVerdict>) -> Self {
         let (world, head) = (timeline.world(), timeline.head_world());
         if let Some(recording) = world.recording() {
@@ -175,7 +177,7 @@ impl ChecksView {
     }
 }
 
-/// The state of a rule that only a judge checks, and that is not the broken one.
+/// The state of a rule that only the judge checks, given that the rule is not reported as broken.
 fn judged_state(rule: Invariant, judged: Option<&RunVerdict>, stopped: bool) -> RuleState {
     let Some(judged) = judged else {
         return if stopped { RuleState::Stopped } else { RuleState::NotJudged };
@@ -212,8 +214,8 @@ pub(super) struct BugRow {
 }
 
 impl BugRow {
-    /// Returns true if a name or the story has `words`, in lower case. A number or the id of a rule
-    /// finds its bugs, too.
+    /// Returns true if the bug's name, its story or its rule's name contains `words`, which must be
+    /// in lower case. The bug's number and the ids of its expected rules also match.
     pub(super) fn has(&self, words: &str, lang: Lang) -> bool {
         let words = words.trim();
         let texts = [

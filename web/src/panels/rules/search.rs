@@ -20,7 +20,7 @@ use crate::widgets::number_input::number_field;
 use crate::widgets::phrase::{PhrasePart, phrase};
 use crate::widgets::tool_frame::ToolFrame;
 
-/// Distance of two dots.
+/// The distance between two dots.
 const GAP: u64 = 13;
 
 #[component]
@@ -32,7 +32,7 @@ pub(crate) fn Search(panel: &PanelProps) -> Html {
     });
     let problem = use_state(|| None::<String>);
     {
-        // "Go on searching" starts with other settings than those of the sentence.
+        // "Go on searching" starts a search with new settings. Copy them into the sentence.
         let settings = settings.clone();
         let started = progress.as_ref().map(|progress| progress.settings.clone());
         use_effect_with(started, move |started| {
@@ -62,7 +62,7 @@ struct SearchSentenceProps {
     lang: Lang,
 }
 
-/// The settings. They are drawn again only if one of them changed.
+/// The search settings as an editable sentence. It is redrawn only if a setting has changed.
 #[component]
 fn SearchSentence(props: &SearchSentenceProps) -> Html {
     let SearchSentenceProps { settings, lang, .. } = props;
@@ -154,11 +154,11 @@ fn bug_choice(props: &SearchSentenceProps) -> Html {
     })
 }
 
-/// Each run is a dot. The one that breaks a rule is red.
+/// Draws a dot for each run. The dot of a run that breaks a rule is red.
 fn runs(progress: Option<&SearchProgress>, settings: &BugSearchSettings, lang: Lang) -> Html {
     let dots = Dots::of(progress, settings);
     let place = |at: u64| (at % COLUMNS * GAP + 7, at / COLUMNS * GAP + 8);
-    // A line without length has two round ends, which are a dot.
+    // A line of length zero with round caps is drawn as a dot.
     let path = |range: std::ops::Range<u64>| {
         range.map(place).map(|(x, y)| format!("M{x} {y}h0")).collect::<String>()
     };
@@ -250,7 +250,7 @@ fn lens(
     }
 }
 
-/// Nothing runs: the search can begin.
+/// The content of the lens while no search runs: a title, a hint and the start button.
 fn waits(
     title: &'static str,
     line: String,
@@ -275,7 +275,8 @@ fn start(
     let (session, settings) = (Rc::clone(&panel.session), settings.clone());
     let start =
         Callback::from(move |_: MouseEvent| background_jobs::start_search(&session, &settings));
-    // With another key than the button to stop, so that a second click does not hit that one.
+    // The key differs from the stop button's key, so that a second click does not hit the stop
+    // button.
     html! { <button key={name} type="button" {class} onclick={start}>{ name }</button> }
 }
 

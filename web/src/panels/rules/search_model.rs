@@ -1,4 +1,4 @@
-//! The choices of a search, and what is drawn of its progress.
+//! The choices for the search settings, and the data for drawing the search's progress.
 
 use raft_sim::FaultClass;
 use raft_sim::search::BugSearchSettings;
@@ -8,22 +8,22 @@ use crate::model::search_progress::{SearchProgress, SearchStage};
 
 /// The choices for the number of runs in a search.
 pub(super) const RUNS: [u64; 7] = [20, 100, 200, 1_000, 10_000, 100_000, 1_000_000];
-/// For how many seconds there may be faults.
+/// The choices for the duration of the faults, in seconds.
 pub(super) const SECONDS: [u64; 7] = [2, 5, 10, 20, 60, 300, 3_600];
 /// The choices for the number of peers. None lets each seed draw the number.
 pub(super) const PEERS: [Option<u64>; 9] =
     [None, Some(2), Some(3), Some(4), Some(5), Some(6), Some(7), Some(8), Some(9)];
 
-/// Dots in a row, and rows that there is room for.
+/// The size of the grid of dots.
 pub(super) const COLUMNS: u64 = 36;
 const ROWS: u64 = 15;
-/// Bars that show how a run was shortened.
+/// The maximum number of bars that show how a run was shrunk.
 const BARS: usize = 4;
 
-/// Faults that belong together.
+/// A group of fault classes that the user can choose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FaultKind {
-    /// All that Raft survives, or all that show the bug.
+    /// All faults that Raft tolerates. If a bug is chosen, all faults that reveal the bug.
     Every,
     Messages,
     Cuts,
@@ -88,13 +88,13 @@ pub(super) fn usual_settings() -> BugSearchSettings {
     }
 }
 
-/// The runs of a search as dots. Of a long search the part under way.
+/// The runs of a search, as dots. If not all runs fit, only the current page of runs is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Dots {
     pub(super) count: u64,
-    /// So many hold every rule.
+    /// The number of shown runs that broke no rule.
     pub(super) held: u64,
-    /// The place of the one that does not.
+    /// The index of the dot whose run broke a rule.
     pub(super) failed: Option<u64>,
 }
 
@@ -112,7 +112,7 @@ impl Dots {
     }
 }
 
-/// Runs that hold every rule.
+/// Returns the number of runs that broke no rule.
 pub(super) fn held_runs(progress: &SearchProgress) -> u64 {
     match failing_run(progress) {
         Some(run) => run - 1,
@@ -129,14 +129,15 @@ pub(super) fn failing_run(progress: &SearchProgress) -> Option<u64> {
     Some(found.seed.wrapping_sub(progress.settings.from).saturating_add(1))
 }
 
-/// The same search after the run that was found.
+/// Returns the settings that continue the search after the failing run.
 pub(super) fn after(progress: &SearchProgress) -> Option<BugSearchSettings> {
     let run = failing_run(progress)?;
     let from = progress.settings.from.wrapping_add(run);
     Some(BugSearchSettings { from, ..progress.settings.clone() })
 }
 
-/// A few of the sizes on the way to the shortest run, with the first and the last.
+/// Picks up to `BARS` of the sizes that the run had during shrinking, including the first and the
+/// last.
 pub(super) fn bars(sizes: &[usize]) -> Vec<usize> {
     let last = sizes.len().saturating_sub(1);
     let steps = last.clamp(1, BARS - 1);

@@ -1,5 +1,5 @@
-//! The client history: each request from question to answer, and the one order that explains all
-//! answers.
+//! Draws the client history: each request from invocation to answer, and a linearization, which is
+//! an order that explains all answers.
 
 use std::rc::Rc;
 
@@ -21,11 +21,11 @@ use crate::widgets::rows::{move_along, reached};
 use crate::widgets::segments::Segments;
 use crate::widgets::tool_frame::ToolFrame;
 
-/// Height of a request, and of a place in the order.
+/// The height of a request, and of an item in the linearization.
 const PILL: usize = 26;
-/// Room above the first row, for fingers.
+/// The margin above the first row. It enlarges the touch targets.
 const ABOVE: usize = 9;
-/// Room for the threads from the last row to the order.
+/// The height for the lines that connect the last row with the linearization.
 const THREADS: usize = 44;
 
 #[component]
@@ -35,10 +35,10 @@ pub(crate) fn Answers(panel: &PanelProps) -> Html {
     let (width, _) = use_room(&frame).units();
     let verdict = use_verdict(panel);
     let keys = use_view(|| panel.session.read(recent_keys));
-    // None until a key is chosen. The inner none means all keys.
+    // `None` until the user chooses a key. `Some(None)` means all keys.
     let chosen = use_state_eq(|| None::<Option<Rc<str>>>);
     let until = use_state_eq(Until::default);
-    // The selected request, once its explanation was closed.
+    // The request whose explanation the user has closed.
     let closed = use_state_eq(|| None::<u64>);
     let selected = match panel.selected {
         Some(Selection::Request(id)) => Some(id),
@@ -78,7 +78,7 @@ pub(crate) fn Answers(panel: &PanelProps) -> Html {
         _ => String::new(),
     };
     let aside = html! { <span class="wide-only">{ summary }</span> };
-    // A click on a request explains it again, even if that was closed before.
+    // A click on a request reopens its explanation if the user has closed it.
     let on = {
         let (on, closed) = (panel.on.clone(), closed.clone());
         Callback::from(move |action: UiAction| {
@@ -104,8 +104,8 @@ pub(crate) fn Answers(panel: &PanelProps) -> Html {
     }
 }
 
-/// The key that the panel shows until the user chooses a key there. The selected key or request
-/// decides; else the last request of a violation; else the first of `keys`.
+/// Returns the key to show until the user chooses one. Prefers the selected key or the selected
+/// request's key, then the key of a violation's last request, then the first of `keys`.
 fn first_key(panel: &PanelProps, order: &Linearizability, keys: &[String]) -> Option<Rc<str>> {
     let asked = match (&panel.selected, order) {
         (Some(Selection::Key(key)), _) => return Some(key.clone()),
@@ -122,7 +122,7 @@ fn first_key(panel: &PanelProps, order: &Linearizability, keys: &[String]) -> Op
     })
 }
 
-/// The way through more requests than there is room for.
+/// The paging buttons. They appear if not all requests fit into the drawing.
 fn window(panel: &PanelProps, view: &AnswersView, until: &UseStateHandle<Until>) -> Html {
     let lang = panel.lang;
     if view.earlier + view.later == 0 {
@@ -132,7 +132,7 @@ fn window(panel: &PanelProps, view: &AnswersView, until: &UseStateHandle<Until>)
         let until = until.clone();
         Callback::from(move |_: MouseEvent| until.set(to))
     };
-    // Half of what is shown stays in sight.
+    // Go back by half a page, so that half of the shown requests stay visible.
     let middle = view.pills.get(view.pills.len() / 2);
     let middle = middle.map_or(Until::Latest, |pill| Until::Request(pill.id));
     html! {
@@ -216,7 +216,7 @@ fn pill(
     panel: &PanelProps,
 ) -> Html {
     let top = pill.row * row + ABOVE + 1;
-    // The shortest can still be read.
+    // A minimum width keeps short requests readable.
     let wide = (pill.to - pill.from).max(30);
     let from = pill.from.min(pill.to.saturating_sub(30).max(LEFT));
     let what = UiAction::SelectInTool(Selection::Request(pill.id));
@@ -256,7 +256,7 @@ fn pill(
     }
 }
 
-/// The selected request, or whether one order explains the answers.
+/// Explains the selected request. Without a selection, says whether the history is linearizable.
 fn lens(
     panel: &PanelProps,
     verdict: &RecentHistory,
@@ -315,7 +315,7 @@ fn request(panel: &PanelProps, id: u64, close: &Callback<MouseEvent>) -> Html {
     }
 }
 
-/// The answers that disagree.
+/// Explains the conflicting answers that make the history not linearizable.
 fn contradiction(panel: &PanelProps, why: &Contradiction) -> Html {
     let lang = panel.lang;
     let [before, now] = why.reasons.each_ref().map(|reason| lang.no_order_because(reason));

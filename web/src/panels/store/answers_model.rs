@@ -1,5 +1,5 @@
-//! The client history: requests from question to answer, and the point at which each took effect in
-//! the one order that explains all answers.
+//! The layout of the client history: each request from invocation to answer, and its linearization
+//! point (the time at which it took effect).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,21 +14,21 @@ use crate::model::simulation::Simulation;
 
 /// Room for one request, in units of the drawing.
 const REQUEST_WIDTH: u32 = 78;
-/// Width of a character of a request.
+/// The width of one character in a request's label.
 const SIGN_WIDTH: u32 = 8;
 /// Room for the numbers of the clients, at the left.
 pub(super) const LEFT: u32 = 30;
-/// Most keys that can be chosen. The latest ones come first.
+/// The maximum number of keys to choose from. The most recently used keys are offered.
 const KEYS_MAX: usize = 6;
-/// While no request is under way, time is drawn shorter.
+/// The relative widths of an interval on the time axis, with and without a pending request.
 const BUSY: u32 = 5;
 const IDLE: u32 = 2;
 
-/// A request, drawn from its question to its answer.
+/// A request, drawn from its invocation to its answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Pill {
     pub id: u64,
-    /// Requests of one client at the same time have rows of their own.
+    /// The row of the request. Concurrent requests of one client get separate rows.
     pub row: usize,
     pub from: u32,
     pub to: u32,
@@ -37,11 +37,11 @@ pub(super) struct Pill {
     pub effect: Option<u32>,
     pub text: String,
     pub state: RequestState,
-    /// It contradicts others.
+    /// True if the request is part of a linearizability violation.
     pub is_blamed: bool,
 }
 
-/// A place in the order that explains the answers.
+/// An item in the linearization.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Place {
     pub id: u64,
@@ -56,20 +56,20 @@ pub(super) struct Place {
 pub(super) struct AnswersView {
     /// The client of each row. None for a further row of the same client.
     pub rows: Vec<Option<u64>>,
-    /// In the order of their questions.
+    /// The requests, in the order of their invocation.
     pub pills: Vec<Pill>,
     pub order: Vec<Place>,
-    /// Number of requests that are not shown, before and after these.
+    /// The numbers of hidden requests before and after the shown requests.
     pub earlier: usize,
     pub later: usize,
-    /// Number of clients among those that are shown.
+    /// The number of clients that sent the shown requests.
     pub clients: usize,
 }
 
 /// The last request that is shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Until {
-    /// The last one of those that disagree. If none do, the latest.
+    /// The last request of the violation. Without a violation, the latest request.
     #[default]
     Disagreement,
     Latest,
@@ -77,7 +77,8 @@ pub(super) enum Until {
 }
 
 impl Until {
-    /// None for the latest request. `blamed` are those that disagree.
+    /// Returns the id of the last request to show, or `None` for the latest request. `blamed` are
+    /// the requests of the violation.
     fn request(self, blamed: &[u64]) -> Option<u64> {
         match self {
             Self::Disagreement => blamed.last().copied(),
@@ -87,7 +88,7 @@ impl Until {
     }
 }
 
-/// Which requests are shown.
+/// Selects the requests that are shown.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Wanted<'a> {
     /// None for all keys.
@@ -115,14 +116,14 @@ impl AnswersView {
         let fits = (wanted.width.saturating_sub(LEFT) / REQUEST_WIDTH).max(3) as usize;
         let mut start = end.saturating_sub(fits);
         let mut shown: Vec<&Request> = all[start..end].to_vec();
-        // Those that disagree may lie far apart.
+        // The requests of a violation may be far apart, so add those that are before the window.
         let missing = |request: &&&Request| blamed.contains(&request.id);
         if wanted.until == Until::Disagreement
             && all[..start].iter().any(|request| missing(&request))
         {
             let others = all[..start].iter().filter(missing).copied();
             let mut with_others: Vec<&Request> = others.collect();
-            // The last one contradicts the others, so it is always shown.
+            // The last request contradicts the others, so it is always shown.
             let room = fits.saturating_sub(with_others.len()).max(1);
             with_others.extend(&shown[shown.len().saturating_sub(room)..]);
             shown = with_others;
@@ -173,7 +174,7 @@ impl AnswersView {
     }
 }
 
-/// The keys that can be chosen, in their order: those of the latest requests.
+/// Returns the keys of the latest requests, sorted. The user can choose among these keys.
 pub(super) fn recent_keys(simulation: &Simulation) -> Vec<String> {
     let mut keys = BTreeSet::new();
     for key in simulation.world().requests().rev().flat_map(|request| keys_of(&request.op)) {
@@ -216,10 +217,10 @@ fn short_text(request: &Request) -> String {
     }
 }
 
-/// Moments and their places. Only the order of questions and answers matters, so they get the same
-/// distances, and a long pause takes little room.
+/// Maps times to x positions. Only the order of invocations and answers matters, so the distances
+/// do not depend on the elapsed time. A long pause therefore takes little space.
 struct Axis {
-    /// In the order of time.
+    /// Pairs of a time and its x position, sorted by time.
     places: Vec<(u64, u32)>,
 }
 
@@ -262,7 +263,7 @@ impl Axis {
 
 /// The client of each row, and the row of each request.
 fn rows(requests: &[&Request]) -> (Vec<Option<u64>>, Vec<usize>) {
-    // For each client, until when each of its rows is taken.
+    // For each client, the time until which each of its rows is occupied.
     let mut taken: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
     let mut places = Vec::new();
     for request in requests {
@@ -283,9 +284,9 @@ fn rows(requests: &[&Request]) -> (Vec<Option<u64>>, Vec<usize>) {
     (names.collect(), places)
 }
 
-/// Returns the time at which each request took effect, in the order that explains all answers. Any
-/// moment would do that lies between question and answer and after the requests before it. These
-/// are in the middle.
+/// Returns the linearization point of each request. Any time is valid that lies between the
+/// invocation and the answer, and after the points of the preceding requests. This function picks
+/// the middle of that range.
 fn effects(requests: &[&Request], order: &Linearizability, now_us: u64) -> Vec<(u64, u64)> {
     let Linearizability::Holds { witness } = order else { return Vec::new() };
     let known = witness.iter().filter_map(|id| requests.iter().find(|request| request.id == *id));
@@ -301,7 +302,8 @@ fn effects(requests: &[&Request], order: &Linearizability, now_us: u64) -> Vec<(
     let mut effects = Vec::new();
     for (request, until_us) in list.iter().zip(latest) {
         from_us = request.invoked_us.max(from_us);
-        // Without an answer the end is still open: a place that moves with time would say nothing.
+        // Without an answer the range has no end. Use its start, so that the point does not move as
+        // time passes.
         let middle_us =
             until_us.map_or(from_us, |until_us| from_us.midpoint(until_us.max(from_us)));
         last_us = middle_us.max(last_us).min(now_us);

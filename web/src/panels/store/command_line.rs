@@ -2,9 +2,9 @@
 
 use raft_sim::{Op, abridged};
 
-/// An absent key, as `cas` names it.
+/// The word for an absent key in `cas`.
 const ABSENT: &str = "-";
-/// Between the start and the end of a range.
+/// The separator between the start and the end of a range.
 const RANGE: &str = "..";
 
 /// The commands of the console, each with an example.
@@ -24,11 +24,11 @@ pub(super) struct TypedRequest {
     pub(super) to: Option<u64>,
 }
 
-/// Why a line is no request.
+/// The reason why a line is not a valid request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum LineError {
     UnknownCommand(String),
-    /// The command needs other words than these: see its example.
+    /// The command has wrong arguments. `example` shows the correct usage.
     Usage {
         command: &'static str,
         example: &'static str,
@@ -59,7 +59,7 @@ impl Word {
     }
 }
 
-/// None for a line without any words.
+/// Parses a line of the console. Returns `Ok(None)` if the line has no command.
 pub(super) fn parse(line: &str) -> Result<Option<TypedRequest>, LineError> {
     let mut words = words(line)?;
     let to = words.last().and_then(Word::peer);
@@ -115,7 +115,7 @@ fn operation(words: &[Word]) -> Result<Op, LineError> {
     let held = |word: &Word| (!word.is(ABSENT)).then(|| word.text.clone());
     Ok(match (*command, rest) {
         ("put", [key, value]) => Op::Put { key: text(key), value: text(value) },
-        // As entries are written in the logs.
+        // Also accept `put x=8`, because the logs show entries in this form.
         ("put", [both]) => match both.parts("=") {
             Some((key, value)) => Op::Put { key, value },
             None => return Err(usage(command)),
@@ -156,7 +156,7 @@ fn usage(name: &str) -> LineError {
     LineError::Usage { command, example }
 }
 
-/// The line that makes this request. None for those that the console does not offer.
+/// Formats `op` as a console command. Returns `None` if the console has no command for `op`.
 pub(super) fn line_of(op: &Op) -> Option<String> {
     let held = |value: &Option<String>| value.as_deref().map_or_else(|| ABSENT.into(), quoted);
     Some(match op {
@@ -180,7 +180,7 @@ pub(super) fn line_of(op: &Op) -> Option<String> {
     })
 }
 
-/// A word in quotes, if it would mean something else without them. A long value is abridged.
+/// Puts `text` in quotes if the parser would misread it otherwise. A long value is abridged.
 fn quoted(text: &str) -> String {
     let text = abridged(text);
     let is_plain = !text.is_empty()
@@ -194,7 +194,7 @@ fn quoted(text: &str) -> String {
     format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""))
 }
 
-/// The lines that were sent, for the keys up and down.
+/// The history of sent lines, for the Up and Down keys.
 #[derive(Debug, Default)]
 pub(super) struct SentLines {
     lines: Vec<String>,
@@ -212,7 +212,7 @@ impl SentLines {
         }
     }
 
-    /// The line before the one that is shown. None if there is none.
+    /// Steps back in the history and returns that line. Returns `None` at the oldest line.
     pub(super) fn earlier(&mut self, shown: String) -> Option<String> {
         let at = self.lines.len().checked_sub(self.back + 1)?;
         if self.back == 0 {

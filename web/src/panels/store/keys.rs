@@ -1,4 +1,4 @@
-//! The keys of the store: what they hold, and which peers have it.
+//! The table of the store's keys, with their values and the peers that have each value.
 
 use yew::prelude::*;
 
@@ -56,7 +56,7 @@ pub(super) fn keys(panel: &PanelProps, view: &StoreView) -> Html {
     }
 }
 
-/// A change that is not applied yet is grey.
+/// Draws the value of a key. A write that is not applied yet is grey.
 fn value(line: &KeyLine, lang: Lang) -> Html {
     let text = |value: &Option<String>| value.clone().unwrap_or_else(|| lang.absent().into());
     match (&line.value, &line.next) {
@@ -82,7 +82,8 @@ fn holders(line: &KeyLine, lang: Lang) -> Html {
     }
 }
 
-/// Whose values these are. For a selected key, what the other peers have instead.
+/// Names the peer whose values are shown. If other peers have a different value for the selected
+/// key, lists their values instead.
 fn whose(view: &StoreView, chosen: Option<&KeyLine>, lang: Lang) -> String {
     match chosen {
         Some(line) if !line.others.is_empty() => {

@@ -14,10 +14,9 @@ pub(super) struct KeyLine {
     pub key: String,
     /// The value on the most advanced peer. None if the key is absent there.
     pub value: Option<String>,
-    /// A later value that this peer has in its log, but has not applied. The inner none removes
-    /// the key.
+    /// A later value that the peer has in its log but has not applied. `Some(None)` is a deletion.
     pub next: Option<Option<String>>,
-    /// For each peer, whether it has the latest of these values.
+    /// For each peer, whether it has the write in `next`, or `value` if there is no such write.
     pub holders: Vec<bool>,
     /// The running peers whose store has another value.
     pub others: Vec<(u64, Option<String>)>,
@@ -89,7 +88,7 @@ fn node_rank(node: &Node) -> (bool, u64) {
 fn next_writes(node: &Node) -> Vec<NextWrite> {
     let Some(peer) = node.peer() else { return Vec::new() };
     let log = peer.raft().log();
-    // The store may be ahead of what the core knows of it.
+    // The store's applied index may be ahead of the core's applied index.
     let applied = log.applied().max(peer.storage().applied_index());
     let entries = log.slice(applied + 1, log.last_index() + 1, u64::MAX).unwrap_or_default();
     let next = entries.iter().flat_map(|entry| {
@@ -104,7 +103,7 @@ fn has_entry(node: &Node, write: &NextWrite) -> bool {
     log.is_some_and(|log| log.term(write.index).is_ok_and(|term| term == write.term))
 }
 
-/// Keys and values of users, in the order of the keys.
+/// The user keys and their values, sorted by key.
 type Pairs<'a> = Vec<(&'a [u8], &'a [u8])>;
 
 fn value_of<'a>(pairs: &Pairs<'a>, key: &[u8]) -> Option<&'a [u8]> {
@@ -112,7 +111,8 @@ fn value_of<'a>(pairs: &Pairs<'a>, key: &[u8]) -> Option<&'a [u8]> {
     Some(pairs[place].1)
 }
 
-/// Peers mostly share the memory of a value, so a long one need not be read.
+/// Compares two values. Peers usually share the memory of a value, so comparing the pointers first
+/// avoids reading a long value.
 fn is_same(a: Option<&[u8]>, b: Option<&[u8]>) -> bool {
     a.zip(b).is_some_and(|(a, b)| std::ptr::eq(a, b)) || a == b
 }

@@ -1,4 +1,4 @@
-//! The key-value store: a console with its keys, and what all clients saw.
+//! The Store tool: a console, the keys of the store, and the client history.
 
 mod answers;
 mod answers_model;

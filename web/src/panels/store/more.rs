@@ -27,7 +27,7 @@ fn back(title: &'static str, on_back: &Callback<MouseEvent>) -> Html {
     }
 }
 
-/// Clients that keep asking for some time.
+/// The form for workloads: clients that send requests repeatedly for some time.
 #[component]
 pub(super) fn MoreClients(props: &MoreProps) -> Html {
     let MoreProps { panel, on_back } = props;
@@ -116,7 +116,8 @@ pub(super) fn MoreClients(props: &MoreProps) -> Html {
     }
 }
 
-/// The way reads are served. All peers must agree on it, so it is a setting of the run.
+/// The choice of how reads are served. All peers must use the same mode, so this is a setting of
+/// the run.
 #[component]
 pub(super) fn ReadsChoice(props: &MoreProps) -> Html {
     let MoreProps { panel, on_back } = props;

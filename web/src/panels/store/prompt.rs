@@ -1,4 +1,4 @@
-//! The line of the console, with its commands as buttons and the choice of who asks whom.
+//! The console's input line, with a button for each command and the choice of client and peer.
 
 use raft_sim::workload::CLIENTS_MAX;
 use web_sys::HtmlInputElement;
@@ -19,7 +19,7 @@ pub(super) struct PromptProps {
     pub(super) on: Callback<UiAction>,
 }
 
-/// It is not drawn again with each frame, so that typing is not disturbed.
+/// This component is not redrawn in every frame, so that typing is not disturbed.
 #[component]
 pub(super) fn Prompt(props: &PromptProps) -> Html {
     let PromptProps { peers, lang, on } = props;
@@ -27,10 +27,10 @@ pub(super) fn Prompt(props: &PromptProps) -> Html {
     let input = use_node_ref();
     let sent = use_mut_ref(SentLines::default);
     let problem = use_state_eq(|| None::<String>);
-    // 0 is the leader, then come the peers.
+    // The peer that receives the request. 0 means the leader.
     let target = use_state_eq(|| 0_usize);
     {
-        // Another run may have fewer peers.
+        // Reset the target if a new run does not have this peer.
         let target = target.clone();
         use_effect_with(peers, move |peers| {
             if *target as u64 > *peers {
@@ -128,7 +128,7 @@ pub(super) fn Prompt(props: &PromptProps) -> Html {
     }
 }
 
-/// Writes an example and marks its last word, which most people want to change.
+/// Puts an example into the input and selects its last word, which most users want to change.
 fn write_example(input: &HtmlInputElement, example: &str) {
     input.set_value(example);
     let _ = input.focus();
@@ -137,7 +137,7 @@ fn write_example(input: &HtmlInputElement, example: &str) {
     let _ = input.set_selection_range(last.unwrap_or_default(), length);
 }
 
-/// The command for a line. None if there is nothing in it.
+/// Parses and validates a line. Returns `Ok(None)` if the line has no command.
 fn request(
     line: &str,
     client: u64,

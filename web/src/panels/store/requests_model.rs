@@ -8,7 +8,8 @@ use crate::model::simulation::Simulation;
 
 /// Limit of the requests that are shown.
 const SHOWN: usize = 40;
-/// The same for those of the client that writes all the time. More would push the user's own out of sight.
+/// Limit of the shown requests from the client that writes regularly. More of them would push the
+/// user's own requests out of view.
 const REGULAR_SHOWN: usize = 2;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,7 +35,7 @@ impl RequestState {
         }
     }
 
-    /// The class in the style sheets.
+    /// The CSS class of this state.
     pub(super) fn class(self) -> &'static str {
         match self {
             Self::Waiting => "waiting",
@@ -56,13 +57,14 @@ pub(super) struct RequestLine {
     pub notes: String,
     /// Virtual time until the answer.
     pub latency_ms: Option<u64>,
-    /// It reads or writes the selected key.
+    /// True if the request reads or writes the selected key.
     pub is_marked: bool,
-    /// The same request for the leader, if a follower has refused its client's latest one.
+    /// The command that resends the request to the leader. It exists only if this is the client's
+    /// latest request, and the chosen peer refused it as not being the leader.
     pub for_leader: Option<Command>,
 }
 
-/// The oldest of them first. `key` is the selected one.
+/// Returns the lines of the latest requests, oldest first. `key` is the selected key.
 pub(super) fn lines(simulation: &Simulation, key: Option<&str>, lang: Lang) -> Vec<RequestLine> {
     let mut regular = 0;
     let is_shown = |request: &&Request| {

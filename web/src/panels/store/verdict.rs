@@ -9,7 +9,7 @@ use crate::view::PtrEq;
 
 /// Shortest time between two checks while the run goes on, in milliseconds.
 const CHECK_EVERY_MS: f64 = 500.0;
-/// After a check there is a pause this many times as long.
+/// The pause after a check is at least this many times as long as the check took.
 const PAUSE_FACTOR: f64 = 100.0;
 
 /// The last check.
@@ -21,7 +21,7 @@ struct Checked {
     now_us: u64,
     /// The earliest time of the next check while the run goes on.
     next_ms: f64,
-    /// The check had the lower limit.
+    /// True if the check used the lower search limit, which applies while the run plays.
     was_quick: bool,
 }
 
@@ -37,7 +37,7 @@ pub(super) fn use_verdict(props: &PanelProps) -> PtrEq<RecentHistory> {
         let (broken, running) = (world.violation().is_some(), simulation.playback().is_running());
         let run = (props.session.open_count(), world.scenario().seed, timeline.branch().id());
         let state = (world.last_request(), ended, broken);
-        // Nothing is known of another run yet.
+        // Discard the result if it belongs to another run.
         last.take_if(|(checked, _)| checked.run != run);
         if let Some((checked, view)) = &*last {
             let stays = matches!(view.order, Linearizability::Violated(_))
@@ -53,7 +53,8 @@ pub(super) fn use_verdict(props: &PanelProps) -> PtrEq<RecentHistory> {
         let pause_ms = (PAUSE_FACTOR * (now_ms() - began_ms)).max(CHECK_EVERY_MS);
         let (now_us, next_ms) = (world.now_us(), now_ms() + pause_ms);
         let checked = Checked { run, state, now_us, next_ms, was_quick: running };
-        // A check that gave up is repeated with the higher limit once the run is paused.
+        // If a quick check is undecided, keep the previous result. The check is repeated with the
+        // higher limit once the run is paused.
         if let Some((_, before)) = last.take()
             && running
             && matches!(view.order, Linearizability::Undecided)

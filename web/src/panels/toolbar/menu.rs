@@ -1,4 +1,4 @@
-//! The menu ⋯: all that is used seldom.
+//! The "⋯" menu, which holds the rarely used actions.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
@@ -18,7 +18,7 @@ use crate::widgets::speed::SpeedChoice;
 pub(super) struct MenuProps {
     pub(super) panel: PanelProps,
     pub(super) theme: Theme,
-    /// On small screens, what the bar has no room for.
+    /// On small screens, the content that does not fit into the toolbar.
     pub(super) narrow: Option<Html>,
     pub(super) speed: Option<f64>,
     pub(super) shown_messages: ShownMessages,
@@ -28,7 +28,7 @@ pub(super) struct MenuProps {
 
 impl PartialEq for MenuProps {
     fn eq(&self, other: &Self) -> bool {
-        // It does not change with the run.
+        // Ignore the rest of `panel`, so that the menu is not redrawn as the run advances.
         self.panel.lang == other.panel.lang
             && self.theme == other.theme
             && self.narrow == other.narrow
@@ -44,7 +44,7 @@ impl PartialEq for MenuProps {
 enum Page {
     #[default]
     All,
-    /// Which messages are drawn, and how.
+    /// The options for drawing messages.
     Stage,
     /// The confirmation before everything is deleted.
     Reset,
@@ -57,7 +57,7 @@ pub(super) fn Menu(props: &MenuProps) -> Html {
     let show = |next: Page| {
         let page = page.clone();
         Callback::from(move |event: MouseEvent| {
-            // Other buttons close the menu.
+            // Keep the menu open. A click that propagates would close it.
             event.stop_propagation();
             page.set(next);
         })
@@ -82,7 +82,8 @@ pub(super) fn Menu(props: &MenuProps) -> Html {
     }
 }
 
-/// Escape closes the menu and nothing else. Its button has the keyboard again.
+/// Closes the menu on Escape and returns the focus to the menu's button. No other handler sees the
+/// key.
 fn leave(event: &KeyboardEvent) {
     let within = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let menu = within.and_then(|within| within.closest("details[open]").ok().flatten());
@@ -140,7 +141,7 @@ fn all(props: &MenuProps, show: &impl Fn(Page) -> Callback<MouseEvent>) -> Html 
     }
 }
 
-/// The menu stays open for those who try one after the other.
+/// A click handler that keeps the menu open, so that the user can try several options.
 fn stay() -> Callback<MouseEvent> {
     Callback::from(|event: MouseEvent| event.stop_propagation())
 }
@@ -178,7 +179,8 @@ fn theme(props: &MenuProps) -> Html {
     }
 }
 
-/// Which messages are drawn, and whether one sees their fate.
+/// The menu page that selects which messages are drawn, and whether messages that will be lost are
+/// paler.
 fn stage(props: &MenuProps, back: Callback<MouseEvent>) -> Html {
     let lang = props.panel.lang;
     let on = &props.panel.on;
@@ -218,7 +220,7 @@ fn stage(props: &MenuProps, back: Callback<MouseEvent>) -> Html {
     }
 }
 
-/// Asks once more before it throws everything away.
+/// The menu page that asks for confirmation before everything is deleted.
 fn reset(props: &MenuProps, back: Callback<MouseEvent>) -> Html {
     let lang = props.panel.lang;
     let reset = props.panel.does::<MouseEvent>(UiAction::Act(SessionAction::Reset));

@@ -1,4 +1,4 @@
-//! The bar at the top: what runs here, whether the rules hold, and the way to all that is used seldom.
+//! The toolbar at the top: a description of the run, the state of the rules, and the menu.
 
 mod menu;
 
@@ -19,7 +19,7 @@ use crate::ui::{Dialog, PanelProps, ShownMessages, Tool, UiAction, ViewSettings,
 use crate::view::has_lost_data;
 use crate::widgets::icon::{Icon, icon};
 
-/// Characters of a cluster's name that the bar has room for.
+/// The maximum number of characters of a cluster's name in the toolbar.
 const NAME_MAX: usize = 16;
 
 #[derive(Properties, PartialEq)]
@@ -44,9 +44,10 @@ struct ToolbarView {
     peers: usize,
     /// The usual delay of a message.
     latency_us: u64,
-    /// Messages are lost, and one takes many times as long as another.
+    /// True if the network loses messages and its latency varies by more than a factor of ten.
     unreliable: bool,
-    /// Virtual seconds per real second. None if it follows what happens.
+    /// Virtual seconds per real second. `None` in slow motion, where the speed adapts to the
+    /// events.
     speed: Option<f64>,
 }
 
@@ -70,7 +71,7 @@ impl ToolbarView {
     }
 }
 
-/// Several violations may break the same rule.
+/// Counts the distinct rules in `violations`. Several violations may break the same rule.
 fn count_rules(violations: &[Violation]) -> usize {
     let is_first = |&at: &usize| {
         violations[..at].iter().all(|earlier| earlier.invariant != violations[at].invariant)
@@ -186,16 +187,16 @@ fn rules(view: &ToolbarView, panel: &PanelProps) -> Html {
         ("rules-badge", html! { <>{ icon(Icon::Check) }{ sound }</> })
     };
     if panel.session.is_embedded() {
-        // The tool that it would open is on the whole page.
+        // An embedded page has no Rules tool to open, so the badge is not a button.
         return html! { <span {class}>{ told }</span> };
     }
     let show = panel.does::<MouseEvent>(UiAction::Show(Tool::Rules));
     let hint = if view.lost_data { lang.disk_lost() } else { sound_hint };
-    // The text of an alert does not count for the name of its button.
+    // Set `aria-label`, because the text of an alert is not part of the button's accessible name.
     html! { <button {class} onclick={show} title={hint} aria-label={broken}>{ told }</button> }
 }
 
-/// From a page in another page to the whole one, where the same is shown.
+/// A link from the embedded page to the full page, which opens with the same run and selection.
 fn whole_page(panel: &PanelProps) -> Html {
     let session = Rc::clone(&panel.session);
     let view_settings =

@@ -34,9 +34,9 @@ pub(crate) struct YourRaftProps {
 /// The user's choices in the tool.
 #[derive(Clone, Default)]
 struct Choices {
-    /// The index of the course; one more means any other Raft.
+    /// The index in `COURSES`. An index past the end means any other Raft.
     course: usize,
-    /// The steps use the recorder of one file in place of `raft-sim`.
+    /// True if the steps use the single-file recorder instead of `raft-sim`.
     one_file: bool,
     /// The id of the recording whose deletion the user must confirm.
     deleting: Option<String>,
@@ -44,11 +44,11 @@ struct Choices {
     hints: usize,
     /// The pasted output of a test.
     output: Option<String>,
-    /// The preview leaves out the lines that a pattern understands.
+    /// True if the preview hides the lines that match a pattern.
     hides_understood: bool,
 }
 
-/// The data that every part of the tool draws from.
+/// The context that all parts of the tool share.
 struct Form<'a> {
     panel: &'a PanelProps,
     choices: UseStateHandle<Choices>,
@@ -94,7 +94,8 @@ impl Form<'_> {
         let onchange = self.panel.on.reform(|event: Event| {
             let input: HtmlInputElement = event.target_unchecked_into();
             let chosen = files::listed(input.files());
-            // The same file may be chosen again after the next test run.
+            // Clear the input, so that the user can choose the same file again after the next test
+            // run.
             input.set_value("");
             UiAction::Recordings(RecordingAction::OpenFiles(chosen))
         });

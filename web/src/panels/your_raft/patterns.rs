@@ -1,4 +1,4 @@
-//! The editor of patterns. It shows at once which lines of a plain log they understand.
+//! The editor of patterns. A live preview shows which lines of a plain log match the patterns.
 
 use std::rc::Rc;
 
@@ -11,7 +11,8 @@ use crate::model::entry_text::shortened;
 use crate::platform::files;
 use crate::session::RecordingAction;
 
-/// The numbers of lines that are tried and shown after each key, and of characters in each.
+/// The limits of the preview, which is updated after each key press: lines that are matched, lines
+/// that are shown, and characters per line.
 const LINES_TRIED: usize = 3_000;
 const LINES_SHOWN: usize = 100;
 const CHARACTERS_SHOWN: usize = 300;
@@ -21,7 +22,7 @@ const SAMPLE_PATTERNS: &str = "\
 {time} S{peer} asks S{to} for a vote => send type=vote
 {time} S{peer} applies {index}: {command} => apply";
 
-/// The result of the patterns. It is kept, because the tool is drawn again in every frame.
+/// The result of matching the patterns. It is cached, because the tool is redrawn in every frame.
 #[derive(Default)]
 pub(super) struct Preview {
     log: Rc<str>,
@@ -66,7 +67,7 @@ fn row(line: &str, meaning: &LineMeaning, lang: Lang) -> Html {
 }
 
 impl Form<'_> {
-    /// The main button, and the editor.
+    /// Returns the button that opens the log, and the editor.
     pub(super) fn patterns(&self, preview: &mut Preview) -> (Html, Html) {
         let (lang, session) = (self.panel.lang, Rc::clone(&self.panel.session));
         let log = session.plain_log();

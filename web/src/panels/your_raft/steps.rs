@@ -1,4 +1,4 @@
-//! The three steps from a test to its picture.
+//! The three steps that record a test and open the recording.
 
 use yew::prelude::*;
 
@@ -13,9 +13,9 @@ struct Course {
     /// The folder of the student's Raft, and a part of the lab.
     folder: &'static str,
     part: &'static str,
-    /// The recorder of one file, beside `index.html`.
+    /// The path of the single-file recorder, relative to `index.html`.
     recorder: &'static str,
-    /// The words of `raft.go` that the user changes for it, before and after.
+    /// The code in `raft.go` that the user must change for that recorder: the old and the new text.
     change: [&'static str; 2],
 }
 

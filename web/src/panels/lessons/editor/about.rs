@@ -7,7 +7,7 @@ use super::form::{Form, select};
 use crate::lessons::draft::{LessonText, labs_of_text, text_of_labs};
 use crate::widgets::number_input::number_field;
 
-/// The speed of a lesson that always has the same, until the author changes it.
+/// The default for a lesson with a fixed speed.
 const USUAL_PERMILLE: u32 = 125;
 const PERMILLE_MAX: u64 = 1_024_000;
 
@@ -18,7 +18,7 @@ pub(super) fn about(form: &Form) -> Html {
         return summary;
     }
     let content = form.draft.content();
-    // The line is read once it is complete.
+    // Parse on `change` and not on each key press, because incomplete text would be reformatted.
     let labs = form.edit(|draft, event: Event| {
         let input = event.target_dyn_into::<web_sys::HtmlInputElement>();
         draft.content_mut().labs = labs_of_text(&input.map_or(String::new(), |it| it.value()));

@@ -45,7 +45,7 @@ pub(super) fn conditions(at: usize, step: &Step, form: &Form) -> Html {
 }
 
 impl Conditions<'_> {
-    /// A condition with its fields, and below it what it is put together from.
+    /// Draws a condition with its fields, and its sub-conditions below it.
     fn row(&self, check: &Check, path: &[usize]) -> Html {
         let lang = self.form.lang();
         let mut known = check.clone();
@@ -87,7 +87,7 @@ impl Conditions<'_> {
         }
     }
 
-    /// The menu of all kinds.
+    /// The drop-down list that chooses the kind of a condition.
     fn menu(&self, check: Option<&Check>, path: &[usize]) -> Html {
         let lang = self.form.lang();
         let names: Vec<_> =
@@ -114,7 +114,7 @@ impl Conditions<'_> {
         let (step, path) = (self.step, path.to_vec());
         self.form.edit(move |draft: &mut LessonDraft, event: E| {
             let Some(step) = draft.step_mut(step) else { return };
-            // Without a condition, any kind may take its place.
+            // If the step has no condition yet, insert a placeholder. Its kind does not matter.
             let check = step.check.get_or_insert(Check::Leader);
             if let Some(check) = check_form::find(check, &path) {
                 change(check, event);
@@ -126,7 +126,7 @@ impl Conditions<'_> {
     fn write(&self, path: &[usize], place: usize) -> Callback<String> {
         let stores = self.stores;
         self.change(path, move |check, text: String| {
-            // The language matters only for the names.
+            // Any language works here, because the language affects only the labels.
             let fields = check_form::fields(check, Lang::En, stores);
             if let Some(field) = fields.into_iter().nth(place) {
                 field.write(&text);

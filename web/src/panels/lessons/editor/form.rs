@@ -14,7 +14,7 @@ use crate::ui::{PanelProps, UiAction};
 pub(super) struct Form {
     pub(super) panel: PanelProps,
     pub(super) draft: Rc<LessonDraft>,
-    /// The language into which the user translates. None for the author's own.
+    /// The language into which the user translates. `None` while the user edits the original texts.
     pub(super) language: Option<String>,
 }
 
@@ -41,17 +41,18 @@ impl Form {
         html! { <button class="soft" {onclick}>{ label.into() }</button> }
     }
 
-    /// A handler for what needs the picture.
+    /// A click handler for a `DraftAction`, which also changes the run in the picture.
     pub(super) fn act(&self, what: DraftAction) -> Callback<MouseEvent> {
         self.panel.does(UiAction::Act(SessionAction::Draft(what)))
     }
 
-    /// A line of text with its label, in the chosen language.
+    /// A labelled single-line text field, for the chosen language.
     pub(super) fn text(&self, which: LessonText, label: impl Into<AttrValue>) -> Html {
         self.text_with_hint(which, label, String::new())
     }
 
-    /// The hint is shown in the empty field. A translation has the author's text there.
+    /// Like `text`, with `hint` as the placeholder. In a translation, the placeholder is the
+    /// original text.
     pub(super) fn text_with_hint(
         &self,
         which: LessonText,
@@ -67,7 +68,7 @@ impl Form {
         }
     }
 
-    /// Several lines of text.
+    /// A labelled multi-line text field.
     pub(super) fn long_text(&self, which: LessonText, label: impl Into<AttrValue>) -> Html {
         let (value, hint, oninput) = self.field(which, String::new());
         html! {
@@ -97,7 +98,7 @@ pub(super) fn typed(event: &InputEvent) -> String {
     area.or_else(input).unwrap_or_default()
 }
 
-/// A list of names with its label. `choose` gets the place of the chosen one.
+/// A labelled drop-down list. `choose` receives the index of the chosen name.
 pub(super) fn select(
     label: &'static str,
     names: &[String],

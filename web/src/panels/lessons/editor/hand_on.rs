@@ -1,4 +1,4 @@
-//! Trying the lesson out, and handing it on: only what others can open.
+//! The buttons that try out, share, close or discard the draft. Only a valid lesson can be shared.
 
 use std::rc::Rc;
 

@@ -1,10 +1,10 @@
-//! The editor for an own lesson. It shows one step at a time; what is rarely needed is folded away.
+//! The editor for a user's lesson. It shows one step at a time. Rarely used fields are collapsed.
 //!
 //! | file | what it shows |
 //! | --- | --- |
 //! | `mod.rs` | the title, the language of the texts, and the steps |
 //! | `form.rs` | fields and buttons that change the draft |
-//! | `about.rs` | what belongs to the whole lesson |
+//! | `about.rs` | the fields of the whole lesson |
 //! | `step.rs` | one step: its text, and how it begins |
 //! | `task.rs` | the task of a step, with its solution |
 //! | `conditions.rs` | when a task is done |
@@ -39,7 +39,7 @@ pub(super) fn Editor(panel: &PanelProps) -> Html {
     let language = use_state(|| None::<String>);
     let Some(draft) = panel.session.draft() else { return Html::default() };
     let languages = draft.languages(lang);
-    // A language can vanish with its last text.
+    // A language can disappear from the list when its last translated text is deleted.
     let chosen = (*language).clone().filter(|code| languages.contains(code));
     let form = Form { panel: panel.clone(), draft, language: chosen };
     let choose_language = {
@@ -73,7 +73,7 @@ pub(super) fn Editor(panel: &PanelProps) -> Html {
     }
 }
 
-/// All steps by their numbers, and the way to a new one.
+/// A numbered button for each step, and a button that adds a step.
 fn step_numbers(form: &Form) -> Html {
     let lang = form.lang();
     let (steps, shown) = (form.draft.content().steps.len(), form.draft.shown());

@@ -1,4 +1,4 @@
-//! The question of a step: its answers, which one is right, and why.
+//! The form for a step's question: the answers, the right answer, and the explanations.
 
 use raft_sim::lesson::{Question, Step};
 use yew::prelude::*;
@@ -7,7 +7,7 @@ use super::form::Form;
 use crate::lessons::draft::LessonText;
 use crate::widgets::icon::{Icon, icon};
 
-/// More are no question but a list.
+/// More answers would make the question hard to read.
 const ANSWERS_MAX: usize = 4;
 const ANSWERS_MIN: usize = 2;
 

@@ -1,4 +1,4 @@
-//! Commands that the author gives on the picture: the known ones in words, and the recording.
+//! Lists the commands of a step, and records new commands that the author gives in the picture.
 
 use raft_sim::lesson::SolutionCommand;
 use yew::prelude::*;
@@ -10,12 +10,12 @@ use crate::lessons::draft::Recorded;
 use crate::session::DraftAction;
 use crate::widgets::icon::{Icon, icon};
 
-/// Returns true if the author records this now.
+/// Returns true if the author is now recording `what` for step `at`.
 pub(super) fn is_for(at: usize, what: Recorded, form: &Form) -> bool {
     form.draft.recording().is_some_and(|now| (now.step, now.what) == (at, what))
 }
 
-/// The commands of a step, each of which can be removed, and the button that records others.
+/// Lists the commands of a step, each with a remove button, and a button that starts a recording.
 pub(super) fn commands(at: usize, what: Recorded, form: &Form) -> Html {
     if is_for(at, what, form) {
         return under_way(what, form);
@@ -59,7 +59,7 @@ pub(super) fn commands(at: usize, what: Recorded, form: &Form) -> Html {
     }
 }
 
-/// Each command, with the time since the one before it.
+/// Describes each command, with the time since the previous command.
 fn in_words(commands: &[SolutionCommand], lang: Lang) -> Vec<String> {
     let waits = [0].into_iter().chain(commands.iter().map(|command| command.wait_us));
     let words = commands.iter().zip(waits).map(|(recorded, wait_us)| {

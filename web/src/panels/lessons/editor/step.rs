@@ -1,4 +1,4 @@
-//! One step: its text, what it points to, and how it begins.
+//! The form for one step: its text, its highlight, and its starting state.
 
 use std::rc::Rc;
 
@@ -77,7 +77,7 @@ fn highlight_row(at: usize, step: &Step, form: &Form) -> Html {
     }
 }
 
-/// Folded, it says in one sentence how the step begins.
+/// The collapsible form for the start of a step. Its summary describes the start in one sentence.
 fn beginning(at: usize, step: &Step, form: &Form) -> Html {
     let lang = form.lang();
     let moment = form.draft.moment_of(at);
@@ -153,7 +153,8 @@ fn time_choice(at: usize, play_us: Option<u64>, form: &Form) -> Html {
     }
 }
 
-/// Only a cluster with a bug breaks rules.
+/// The choice of the broken rule that ends the run. It is hidden if the run has neither a bug nor
+/// an end rule, because a correct cluster breaks no rule.
 fn end_rule(at: usize, form: &Form) -> Html {
     let run = form.draft.run_of(at);
     if run.bug.is_none() && run.end_rule.is_none() {
@@ -167,7 +168,7 @@ fn end_rule(at: usize, form: &Form) -> Html {
     select(form.lang().end_rule(), &names, chosen, &choose)
 }
 
-/// Moves and removes the step, and shows it in the picture.
+/// The buttons that show the step in the picture, move it, and remove it.
 fn order(at: usize, form: &Form) -> Html {
     let (lang, number) = (form.lang(), at + 1);
     let steps = form.draft.content().steps.len();

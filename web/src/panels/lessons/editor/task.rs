@@ -1,4 +1,4 @@
-//! The task of a step: its words, when it is done, and what "Show me" does.
+//! The form for a step's task: its text, its completion check, and the solution for "Show me".
 
 use std::rc::Rc;
 
@@ -28,7 +28,7 @@ pub(super) fn task_form(at: usize, step: &Step, form: &Form) -> Html {
                     if let Some(step) = draft.step_mut(at) {
                         step.check = kinds.into_iter().next();
                     }
-                    // The new fields may be out of sight.
+                    // Focus the new fields, because they may be outside the visible area.
                     focus_after_render(".task-form textarea, .task-form input");
                 }) }
             </div>
