@@ -1,6 +1,6 @@
 //! I17 exactly once, for answers. A store must give exactly one answer to each attempt that it did
-//! not refuse, unless its process stops before. This module finds a second answer. A missing answer
-//! shows when the whole cluster is at rest.
+//! not refuse, unless its process stops first. This module detects a second answer. A missing
+//! answer is detected when the whole cluster is idle.
 //!
 //! An attempt may reach a peer several times, because the network can copy messages. Each copy
 //! counts.

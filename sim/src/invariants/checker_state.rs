@@ -1,5 +1,5 @@
-//! The state of the checkers: all facts so far. Only the simulator has it. No peer can read it.
-//! Specifications call it the ghost state.
+//! The state of the checkers: all facts so far. Only the simulator can read this state, not the
+//! peers. Specifications call it the ghost state.
 //!
 //! | in the specification | here | grows with |
 //! | --- | --- | --- |
@@ -41,8 +41,8 @@ pub(crate) struct PeerHistory {
     pub(crate) log: Terms,
     /// The lowest index that was cut off the log since `state` was seen.
     pub(crate) lost_from: Option<u64>,
-    /// The indices of the membership changes in the log, in ascending order. Committed ones may be
-    /// missing.
+    /// The indices of the membership changes in the log, in ascending order. Committed changes may
+    /// be missing.
     pub(crate) changes: Vec<u64>,
     /// The index of the last entry that the state machine has applied.
     pub(crate) applied: u64,
@@ -68,8 +68,8 @@ pub(crate) struct Disk {
 /// All facts so far.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct CheckerState {
-    /// The peers with ids below [`FIRST_IDS`]. The id is the index, because the checkers read them
-    /// for every fact.
+    /// The peers with ids below [`FIRST_IDS`], indexed by id. The checkers look up a peer for every
+    /// fact, so the lookup must be fast.
     peers: Vec<PeerHistory>,
     /// The peers with higher ids. Membership changes create them, each with a new id.
     later: BTreeMap<u64, PeerHistory>,
@@ -324,7 +324,8 @@ impl CheckerState {
         let seen = self.peer_mut(id);
         seen.members.clone_from(members);
         seen.members_at = index;
-        // To its leader, a peer that was removed and added again is a new one.
+        // Reset the progress: a leader treats a peer that was removed and added again as a new
+        // peer.
         seen.progress.clear();
         let hash = members.hash();
         if self.members_at(index) != Some(hash) {

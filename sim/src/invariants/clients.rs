@@ -1,8 +1,8 @@
 //! I15 read freshness, I17 exactly once, I18 acknowledged writes.
 //!
-//! A version of the state machine is the index of the last entry in it. Clients know only keys, so
-//! this check is stricter than what a client can see. But reads by index, by lease and by the log
-//! all promise it.
+//! A version of the state machine is the index of the last applied entry. Clients see only keys and
+//! values, so checking versions is stricter than any check by a client. But all three read methods
+//! (index, lease and log) give this stricter guarantee.
 //!
 //! The version also shows whether a quorum confirmed the read index in a new round, after the
 //! client asked. If so, the version includes every entry that any peer had committed by the time
@@ -27,12 +27,13 @@ use super::{BrokenInvariant, Invariant};
 /// The number of commands that are remembered for each client.
 const COMMANDS_MAX: usize = 1_024;
 
-/// The knowledge of the clients from their answers.
+/// The data that the clients have learned from their answers.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Clients {
     /// The latest version in any answer.
     heard: u64,
-    /// For each open request, when it was sent: the value of `heard`, and the last committed index.
+    /// For each open request, the value of `heard` and the last committed index at the time when
+    /// the request was sent.
     open: FxHashMap<u64, (u64, u64)>,
     /// Applied commands by client, in the order of their sequence numbers.
     executed: FxHashMap<u64, VecDeque<Executed>>,
@@ -84,7 +85,7 @@ fn search(known: &VecDeque<Executed>, sequence: u64) -> Result<usize, usize> {
 }
 
 /// I15: a read sees every write that was acknowledged, read or committed before the client asked.
-/// It also waits for its read index, and sees no uncommitted entry.
+/// The read also waits for its read index, and sees no uncommitted entry.
 pub(super) fn check_read(
     seen: &CheckerState,
     request: u64,
@@ -107,9 +108,9 @@ pub(super) fn check_read(
     BrokenInvariant::new(Invariant::ReadFreshness, before, Evidence::ServedFrom { version })
 }
 
-/// I18: an acknowledged write is a committed entry. Committed entries are never replaced, so it
-/// stays one. The judge checks at the end of a run that the effect of the write stays too: it
-/// compares the final value of every key as one more read.
+/// I18: an acknowledged write is a committed entry. Committed entries are never replaced, so the
+/// entry stays committed. At the end of a run, the judge checks that the effect of the write also
+/// remains: it treats the final value of every key as one more read.
 pub(super) fn check_answer(
     seen: &CheckerState,
     request: u64,

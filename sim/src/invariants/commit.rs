@@ -28,8 +28,8 @@ pub(super) fn check_state(seen: &CheckerState, id: u64, now: &State) -> Option<B
     contradiction(seen, id, now.commit).or_check(seen, || undurable(seen, id, entry))
 }
 
-/// I6: an entry that a peer takes for committed must not differ from the one that was committed
-/// first at that index.
+/// I6: an entry that a peer considers committed must equal the entry that was committed first at
+/// that index.
 fn contradiction(seen: &CheckerState, id: u64, commit: u64) -> Option<BrokenInvariant> {
     let index = commit.min(seen.committed.last());
     let (first, own) = (seen.committed.term(index)?, seen.peer(id).log.term(index)?);
@@ -42,10 +42,10 @@ fn contradiction(seen: &CheckerState, id: u64, commit: u64) -> Option<BrokenInva
     BrokenInvariant::of_entry(Invariant::StateMachineSafety, own, before, now)
 }
 
-/// I7: when an entry is committed first, it must be on the disks of a quorum, in both halves of a
-/// joint configuration. Peers that are down count, because their disks stay. A peer may know that
-/// an entry is committed before it has the entry on its own disk: even the leader may still be
-/// writing it.
+/// I7: when an entry is first committed, it must be on the disks of a quorum, in both halves of a
+/// joint configuration. Peers that are down count, because their disks keep the entry. A peer may
+/// know that an entry is committed before the entry is on its own disk. Even the leader may still
+/// be writing the entry.
 fn undurable(seen: &CheckerState, id: u64, entry: EntryId) -> Option<BrokenInvariant> {
     if entry.index <= seen.committed.last() {
         return None;

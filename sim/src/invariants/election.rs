@@ -77,9 +77,9 @@ pub(super) fn check_vote_after_restart(
     changed(id, now.term, sent, now.vote)
 }
 
-/// I2, when a vote is sent: the peer sent no other vote in this term, and this one is on its disk.
-/// If the disk is in a later term already, the vote need not be there, because the peer can never
-/// return to this term.
+/// I2, when a vote is sent: the peer sent no other vote in this term, and this vote is on its disk.
+/// If the disk already has a later term, the vote need not be on the disk, because the peer can
+/// never return to the term of the vote.
 pub(super) fn check_sent_vote(
     seen: &CheckerState,
     id: u64,

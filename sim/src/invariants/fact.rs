@@ -55,7 +55,7 @@ pub(crate) enum Fact<'a> {
     Refused { store: u64, request: u64, attempt: u32 },
     /// The store answers an attempt that it did not refuse.
     Replied { store: u64, request: u64, attempt: u32 },
-    /// The process on a store ends. It need not give its open answers any more.
+    /// The process on a store ends. Its pending answers are no longer expected.
     Stopped { store: u64 },
     /// A peer answers a read from its state machine, which has applied everything up to `version`.
     /// The read had to wait for `read_index`, if that is known.
@@ -120,7 +120,8 @@ pub(crate) struct Sent {
     pub(crate) term: u64,
     pub(crate) index: u64,
     pub(crate) reject: bool,
-    /// The last entry of a peer that asks for a snapshot. It counts as an acknowledgement.
+    /// The last entry of a peer that asks for a snapshot. Naming the entry counts as acknowledging
+    /// it.
     pub(crate) holds: Option<EntryId>,
 }
 

@@ -1,6 +1,6 @@
 //! A fast hash for the checkers. Its values never leave the process, so they need not be stable.
 
-/// Hashes eight bytes at a time with one multiplication. Values that are written down use a
+/// Hashes eight bytes at a time with one multiplication. Hashes that are saved to files use a
 /// [`Digest`](crate::world::digest::Digest) instead.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Hash(u64);
@@ -30,8 +30,8 @@ impl Hash {
     }
 }
 
-/// The bytes after the last whole word, as a little-endian number. It is faster than a copy into an
-/// array of zeros.
+/// Returns the bytes after the last whole word, as a little-endian number. This is faster than
+/// copying them into an array of zeros.
 pub(crate) fn last_word(bytes: &[u8]) -> u64 {
     match (bytes.last_chunk(), bytes.len() % 8) {
         (_, 0) => 0,

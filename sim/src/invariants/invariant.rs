@@ -18,11 +18,11 @@ pub enum Invariant {
     VoteOnce,
     /// I3: a leader never changes or removes its own entries.
     LeaderAppendOnly,
-    /// I4: entries of the same index and term are equal, and so are those before them.
+    /// I4: entries with the same index and term are equal, and so are all entries before them.
     LogMatching,
     /// I5: a leader has every entry that was committed in an earlier term.
     LeaderCompleteness,
-    /// I6: all peers apply the committed entries, the same ones, in order and once.
+    /// I6: all peers apply the same committed entries, in order, and each entry once.
     StateMachineSafety,
     /// I7: a committed entry is on the disks of a quorum, in both halves of a joint configuration.
     CommitDurability,
@@ -30,7 +30,7 @@ pub enum Invariant {
     CommitRule,
     /// I9: a committed entry is never cut off a log.
     Truncation,
-    /// I10: base, applied, commit and last index do not decrease, nor do terms along a log.
+    /// I10: base ≤ applied ≤ commit ≤ last index, and terms do not decrease along a log.
     LogOrder,
     /// I11: term, commit index and applied index never decrease, nor does a leader's knowledge of
     /// other logs.
@@ -45,18 +45,19 @@ pub enum Invariant {
     ReadFreshness,
     /// I16: each key behaves as if every operation happened at one moment.
     Linearizability,
-    /// I17: a command takes effect once, its repetitions get the same reply, each request one
-    /// answer.
+    /// I17: a command takes effect once, its repetitions get the same reply, and each request gets
+    /// one answer.
     ExactlyOnce,
     /// I18: an acknowledged write is committed and stays.
     AcknowledgedWrites,
-    /// I19: a peer has in memory what it made durable, and starts with exactly that.
+    /// I19: the memory of an idle peer matches its disk, and a peer starts with exactly its durable
+    /// state.
     DiskMirror,
     /// I20: the same scenario gives the same run on every platform.
     Determinism,
     /// L1: once healed, all peers soon agree, and writes and reads succeed.
     Convergence,
-    /// L2: a majority makes progress with the rest dead for good.
+    /// L2: a majority makes progress even if all other peers stay down.
     MajorityProgress,
     /// L3: a cluster that agrees raises no term and sends few messages.
     Quiet,
@@ -98,8 +99,8 @@ impl Invariant {
         self.words().0
     }
 
-    /// Returns true for liveness: something good must happen. Safety: something bad must never
-    /// happen.
+    /// Returns true for a liveness property (something good must happen). Returns false for a
+    /// safety property (something bad must never happen).
     pub fn is_liveness(self) -> bool {
         self >= Self::Convergence
     }
@@ -269,8 +270,8 @@ impl Violation {
         Self { invariant, at_us, peer, entry, before, now, evidence }
     }
 
-    /// The peers that the violation is about: the one that broke the invariant, and those that the
-    /// facts name.
+    /// The peers that the violation is about: the peer that broke the invariant, and the peers that
+    /// the facts name.
     pub fn peers(&self) -> Vec<u64> {
         let named = self.evidence.iter().flat_map(Evidence::peers);
         let mut all: Vec<u64> = named.chain([self.peer]).filter(|id| *id != 0).collect();
@@ -279,7 +280,7 @@ impl Violation {
         all
     }
 
-    /// The same violation with other ids of the peers.
+    /// Returns the violation with each peer id replaced by `name(id)`.
     #[must_use]
     pub fn with_peers(self, name: &dyn Fn(u64) -> u64) -> Self {
         let Self { invariant, at_us, peer, entry, mut evidence, .. } = self;

@@ -44,8 +44,8 @@ fn cut(id: u64, commit: u64, now: Evidence) -> Option<BrokenInvariant> {
     BrokenInvariant::new(Invariant::Truncation, before, now)
 }
 
-/// I10: a new entry leaves no gap, and its term is not lower than the one before it. I4 is checked
-/// too.
+/// I10: a new entry leaves no gap, and its term is not lower than the term of the previous entry.
+/// Also checks I4.
 pub(super) fn check_appended(
     seen: &CheckerState,
     id: u64,
@@ -55,7 +55,7 @@ pub(super) fn check_appended(
     follows(id, log, entry).or_check(seen, || matching(seen, id, log, entry))
 }
 
-/// I4 for entries that a peer loads when it starts. Its first start shows what its disk holds.
+/// Checks I10 and I4 for the entries that a peer loads from its disk when it starts.
 pub(super) fn check_loaded(seen: &CheckerState, id: u64, entry: Logged) -> Option<BrokenInvariant> {
     check_appended(seen, id, entry)
 }

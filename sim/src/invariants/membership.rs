@@ -43,7 +43,7 @@ pub(super) fn check_members(
     members: &Members,
 ) -> Option<BrokenInvariant> {
     if index == 0 && *members == Members::default() {
-        // A new peer knows none until it has a snapshot, also if the log begins at index 1.
+        // A new peer knows no members until it has a snapshot, even if the log begins at index 1.
         return None;
     }
     let exactly = || seen.configurations.get(&index).copied();

@@ -4,8 +4,9 @@
 //! fact with the [`CheckerState`], which has all earlier facts, and returns a violation or nothing.
 //! The function itself remembers nothing. Then the fact is added to the [`CheckerState`].
 //!
-//! The first violation ends the run, because later ones may follow from it. A scenario can name
-//! another rule that ends its run, to show the harm. Then the first violation of each rule is kept.
+//! The first violation ends the run, because later violations may follow from it. To show the harm,
+//! a scenario can name one rule that ends its run instead. The checker then keeps the first
+//! violation of each rule.
 //!
 //! | file | invariants |
 //! | --- | --- |
@@ -22,10 +23,10 @@
 //!
 //! `world/answers.rs` compares answers (I16 to I18) with a
 //! [`Reference`](crate::world::reference_store::Reference). The module
-//! [`linearizability`](crate::linearizability) compares them with each other.
+//! [`linearizability`](crate::linearizability) compares the answers with each other.
 //!
-//! The cost of a fact does not grow with the run. A log is stored as the terms of its entries,
-//! which are a few numbers for each election.
+//! The cost of checking a fact does not grow with the run. The checker stores only the terms of a
+//! log, which takes a few numbers for each election.
 
 mod answers;
 mod checker_state;
@@ -61,7 +62,7 @@ pub(crate) use self::hash::{Hash, last_word};
 pub use self::invariant::{Invariant, Violation};
 pub(crate) use self::terms::Terms;
 
-/// A rule that a fact breaks, with the earlier fact and the one that contradicts it.
+/// A broken invariant, with the two facts that contradict each other.
 #[derive(Clone, Debug)]
 pub(crate) struct BrokenInvariant {
     invariant: Invariant,
@@ -98,12 +99,14 @@ pub(crate) struct Checker {
 }
 
 impl Checker {
-    /// A checker whose run ends at a violation of this rule, or of any rule.
+    /// Creates a checker that ends the run when `end_rule` is broken. With `None`, any violation
+    /// ends the run.
     pub(crate) fn with_end_rule(end_rule: Option<Invariant>) -> Self {
         Self { end_rule, ..Self::default() }
     }
 
-    /// Ends the run at the first violation of any rule. If there is one already, it ends here.
+    /// Ends the run at the first violation of any rule. If a rule is already broken, the run ends
+    /// now.
     pub(crate) fn end_at_first_violation(&mut self) {
         self.end_rule = None;
         self.ended = !self.violations.is_empty();
@@ -169,14 +172,14 @@ impl Checker {
     }
 
     /// Checks a fact, then remembers it.
-    // Each caller has one kind of fact. Inlined, only the code for that kind remains. The page is
-    // optimised for size, and would keep the code for all kinds.
+    // Each caller passes one kind of fact, so inlining leaves only the code for that kind. The page
+    // is optimised for size and would keep the code for all kinds, so it does not force inlining.
     #[cfg_attr(not(any(debug_assertions, target_arch = "wasm32")), inline(always))]
     pub(crate) fn check(&mut self, at_us: u64, fact: &Fact<'_>) {
         if self.disabled || self.ended {
             return;
         }
-        // One fact may break several rules. Each is reported once, so this ends.
+        // One fact may break several rules. Each rule is reported once, so the loop ends.
         while let Some(broken) = find_violation(&self.seen, fact) {
             self.report(at_us, fact.peer(), broken);
             if self.ended {

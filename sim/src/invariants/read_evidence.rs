@@ -1,5 +1,5 @@
-//! Deserializes [`Evidence`] with one loop for all variants. A derived reader has a loop of its own for
-//! each of them, which the page would have to download.
+//! Deserializes [`Evidence`] with one loop for all variants. A derived implementation has a
+//! separate loop for each variant, which would make the page's download larger.
 
 use std::fmt;
 
@@ -49,7 +49,7 @@ impl<'de> DeserializeSeed<'de> for Variant {
 pub(super) trait Slot<'de, A: MapAccess<'de>> {
     fn read(&mut self, from: &mut A) -> Result<(), A::Error>;
 
-    /// Gives an optional field that was left out its value. Returns false if there is still none.
+    /// Sets a missing optional field to `None`. Returns false if a required field is missing.
     fn complete(&mut self) -> bool;
 }
 

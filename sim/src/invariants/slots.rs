@@ -1,4 +1,4 @@
-//! The entries that were seen at each log index, in a few bytes for each.
+//! A compact record of the entries that were seen at each log index.
 
 use std::collections::VecDeque;
 
@@ -12,8 +12,8 @@ pub(crate) struct IndexedRing<T> {
     items: VecDeque<T>,
 }
 
-/// An index this far beyond the last record cannot be the next one of a log. It is not stored,
-/// because the gap would need memory.
+/// An index this far beyond the last record cannot be the next index of a log. Such an index is not
+/// stored, because the gap would need memory.
 const GAP_MAX: u64 = 1 << 16;
 
 impl<T: Copy + Default> IndexedRing<T> {
@@ -42,7 +42,7 @@ impl<T: Copy + Default> IndexedRing<T> {
         self.items.get_mut(position)
     }
 
-    /// Drops all records up to `floor`. The next record is expected after it.
+    /// Drops all records up to and including index `floor`.
     pub(crate) fn forget(&mut self, floor: u64) {
         while self.first <= floor && self.items.pop_front().is_some() {
             self.first += 1;

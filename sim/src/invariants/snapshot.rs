@@ -36,8 +36,8 @@ pub(super) fn check_installed(
     faithful(seen, id, snapshot)
 }
 
-/// The snapshot ends with a committed entry, and holds the same state and members that other peers
-/// had after it.
+/// Checks that the snapshot ends with a committed entry. Its state and members must equal those
+/// that other peers had after that entry.
 fn faithful(seen: &CheckerState, id: u64, snapshot: Snapshot) -> Option<BrokenInvariant> {
     let (peer, entry, index) = (Peer(id), snapshot.id, snapshot.id.index);
     let committed = seen.committed.term(index).map(|term| EntryId::new(term, index));

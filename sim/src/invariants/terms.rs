@@ -89,7 +89,8 @@ impl Terms {
     pub(crate) fn compact(&mut self, index: u64) {
         let Some(term) = self.term(index).filter(|_| index > self.base.index) else { return };
         let gone = self.runs.partition_point(|run| run.first <= index);
-        // Keep the run that continues after the new base: it has the terms there.
+        // Keep the run that continues after the new base, because it holds the terms of those
+        // entries.
         let keep = gone.saturating_sub(usize::from(gone > 0 && self.runs_on(gone - 1, index)));
         self.runs.drain(..keep);
         if let Some(run) = self.runs.first_mut() {

@@ -80,7 +80,7 @@ pub struct Peers(pub Vec<u64>);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fingerprint(pub u64);
 
-/// The responses of a store to one request. None is a response without a result.
+/// The responses of a store to one request. `None` stands for a response without a result.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Replies(pub Vec<Option<Reply>>);
 

@@ -19,21 +19,21 @@ pub enum FaultClass {
     Tails,
     /// A link is slow.
     SlowLinks,
-    /// Messages come again when they are very old.
+    /// Messages arrive a second time, much later.
     Replays,
     /// A link is cut one way.
     OneWayCuts,
     /// A link is cut both ways, again and again.
     FlappingCuts,
-    /// The cluster falls in two.
+    /// The cluster is split into two groups.
     Partitions,
-    /// One peer is alone.
+    /// One peer is cut off from all others.
     Isolation,
     /// Two halves are connected through one peer only.
     Bridges,
     /// Each peer hears its neighbours only.
     Rings,
-    /// Many random pairs of peers are cut.
+    /// The links between many random pairs of peers are cut.
     Omissions,
     /// Links hold messages and release them at once.
     Clogs,
@@ -67,7 +67,7 @@ pub enum FaultClass {
     ClientCopies,
     /// Clients ask again all at once.
     Storms,
-    /// Members come, go, and change their role.
+    /// Members are added or removed, or change their role.
     Members,
     /// Leadership is handed over.
     Transfers,
@@ -111,17 +111,19 @@ impl FaultClass {
         Self::Amnesia,
     ];
 
-    /// Returns true if Raft promises to survive it.
+    /// Returns true if Raft promises to survive the faults of this class.
     pub fn is_survivable(self) -> bool {
         self != Self::Amnesia
     }
 
-    /// Returns true if it makes clocks run at different rates. Leases do not survive that.
+    /// Returns true if the faults of this class make clocks run at different rates. Leases are not
+    /// safe under such faults.
     pub fn bends_time(self) -> bool {
         matches!(self, Self::Drift | Self::Jumps | Self::Freezes | Self::Pauses)
     }
 
-    /// Plans the faults of this class until `until_us`: one about every `period_us`, at least one.
+    /// Plans the faults of this class until `until_us`, on average one every `period_us`, and at
+    /// least one. Returns the number of faults.
     pub(super) fn plan(self, plan: &mut Plan<'_>, period_us: u64, until_us: u64) -> u32 {
         plan.at_us = plan.rng.below((2 * period_us).min(until_us));
         let mut strikes = 0;
@@ -352,9 +354,9 @@ impl FaultClass {
     }
 }
 
-/// Most time by which a fault delays a message or a request.
+/// The maximum time by which a fault delays a message or a request.
 pub(crate) const LATE_MAX_US: u64 = 4_000_000;
-/// Most faults of one class in a run.
+/// Maximum number of faults of one class in a run.
 const STRIKES_MAX: u32 = 300;
 
 /// Collects the commands of faults.
@@ -379,7 +381,7 @@ impl Plan<'_> {
         self.at(ends_us, end);
     }
 
-    /// Draws a duration from 50 milliseconds to 6 seconds. Short ones are as frequent as long ones.
+    /// Draws a duration from 50 milliseconds to about 6 seconds, on a logarithmic scale.
     fn a_while(&mut self) -> u64 {
         let shortest_us = 50_000 << self.rng.below(7);
         shortest_us + self.rng.below(shortest_us)
@@ -389,7 +391,7 @@ impl Plan<'_> {
         1 + self.rng.below(self.peers)
     }
 
-    /// Draws two peers. In a cluster of one, both are the same.
+    /// Draws two different peers. In a cluster with one peer, returns that peer twice.
     fn pair(&mut self) -> (u64, u64) {
         let from = self.peer();
         let to = (from + self.rng.below(self.peers.max(2) - 1)) % self.peers + 1;

@@ -1,9 +1,9 @@
 //! Draws a scenario full of faults from a seed.
 //!
-//! This is swarm testing (Groce et al. 2012): many runs with few faults each find more than one run
-//! with all of them. So each class of faults is on in about half of the runs, at its own rate, and
-//! tuning constants are drawn, too. The result is a [`Scenario`] with timed commands, which can be
-//! read, shortened and shared.
+//! This is swarm testing (Groce et al. 2012): many runs with a few fault classes each find more
+//! bugs than runs with all classes. So each class is on in about half of the runs, at its own rate.
+//! The tuning constants are random, too. The result is a [`Scenario`] with timed commands, which
+//! can be read, shortened and shared.
 
 mod fault_classes;
 mod uncommon;
@@ -24,7 +24,7 @@ use crate::sorting;
 const SALT: u64 = 0x004E_454D_4553_4953;
 /// Default number of ticks with faults.
 pub(crate) const FAULTS_TICKS: u64 = 2_000;
-/// Most requests of a run. The other commands are faults.
+/// Maximum number of requests in a run. The other commands are faults.
 const REQUESTS_MAX: usize = 6_000;
 
 /// Settings of the fault generator.
@@ -33,20 +33,20 @@ const REQUESTS_MAX: usize = 6_000;
 pub struct NemesisSettings {
     /// The duration of the fault phase, at most an hour; none for 2,000 ticks.
     pub faults_us: Option<u64>,
-    /// Time after the final heal without any command, in election time-outs. The cluster must
-    /// recover in it.
+    /// The time without commands after the final heal, in election time-outs. The cluster must
+    /// recover within this time.
     pub calm_timeouts: u32,
-    /// Number of peers; drawn if there is none.
+    /// Number of peers. None means a random number.
     pub peers: Option<u64>,
-    /// Requests of all clients together in a second; drawn if there is none.
+    /// Requests per second of all clients together. None means a random rate.
     pub requests_per_second: Option<u32>,
-    /// Number of clients that share these requests; drawn if there is none.
+    /// Number of clients that share these requests. None means a random number.
     pub clients: Option<u64>,
-    /// Time between two ticks. None means a random one.
+    /// Time between two ticks. None means a random time.
     pub tick_us: Option<u64>,
-    /// Range of travel times of messages; drawn if there is none.
+    /// Range of the travel times of messages. None means a random range.
     pub latency: Option<Span>,
-    /// Range of sync times of disks; drawn if there is none.
+    /// Range of the sync times of disks. None means a random range.
     pub sync: Option<Span>,
     /// The classes of faults that may be on. Each is on in about half of the runs.
     pub classes: Vec<FaultClass>,
@@ -96,7 +96,7 @@ impl Nemesis {
         let faults_us = settings.faults_us.unwrap_or(FAULTS_TICKS * scenario.settings.tick_us);
         let faults_us = faults_us.min(HOUR_US);
 
-        // Only changes of members use them.
+        // Only membership changes use spare stores.
         let spares = rng.below(3);
         let moving = settings.classes.contains(&FaultClass::Members);
         scenario.spares = if moving { spares.min(PEERS_MAX - scenario.peers) } else { 0 };
@@ -181,8 +181,8 @@ fn tuning(rng: &mut WorldRng, asked: &NemesisSettings) -> Settings {
     let (latency, sync) = (up_to(6), up_to(6));
     settings.latency = asked.latency.unwrap_or(latency);
     settings.sync = asked.sync.unwrap_or(sync);
-    // A client with a shorter time-out than a healthy cluster needs would never get an answer. One
-    // with a short deadline could miss the leader.
+    // If the time-out were shorter than a healthy cluster needs, a client would never get an
+    // answer. If the deadline were too short, a client could give up before it finds the leader.
     let fast_us = 6 * (settings.latency.max_us + settings.sync.max_us);
     settings.client_timeout_us = settings.client_timeout_us.max(fast_us);
     settings.client_deadline_us = settings.client_deadline_us.max(8 * settings.client_timeout_us);

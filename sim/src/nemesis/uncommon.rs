@@ -1,8 +1,9 @@
-//! Rare kinds of load that cost time or make reads say less: a state that needs several chunks of a
-//! snapshot, empty values, reads in a session or from one peer, and more sessions than a store
-//! remembers.
+//! Rare kinds of load: a state that needs several snapshot chunks, empty values, reads in a session
+//! or from one peer, and more sessions than a store remembers. They are rare because they slow down
+//! a run, or make it harder to tell which write a read saw.
 //!
-//! It has its own random numbers, so that the other runs of a seed do not change.
+//! This module has its own random number generator, so that it does not change the other random
+//! choices of a seed.
 
 use raft_kv::{CHUNK_BYTES, SESSIONS_MAX};
 
@@ -12,7 +13,7 @@ use crate::scenario::command::Command;
 use crate::scenario::values::SHORT_VALUE_BYTES_MAX;
 use crate::scenario::{BATCH_MAX, Op, Settings, TimedCommand};
 
-/// Makes its random numbers differ from all others of the seed.
+/// Makes the random numbers of this module differ from all others of the same seed.
 const SALT: u64 = 0x554E_434F_4D4D_4F4E;
 /// The large state fills this many snapshot chunks, one more than a leader reads at once. Only a
 /// chunk that the leader reads later can contain a write that came after the snapshot.
@@ -64,7 +65,7 @@ fn add_all(requests: &mut Vec<TimedCommand>, more: Vec<TimedCommand>) {
     }
 }
 
-/// Makes some values empty, and some reads batches, which have a session.
+/// Makes some values empty. Also wraps some reads in a batch, so that they use a session.
 fn vary(op: &mut Op, rng: &mut WorldRng) {
     match op {
         Op::Put { value, .. } if rng.chance(150) => value.clear(),
@@ -77,14 +78,15 @@ fn vary(op: &mut Op, rng: &mut WorldRng) {
         }
         Op::Get { .. } if rng.chance(150) => *op = Op::Batch { ops: vec![op.clone()] },
         Op::Batch { ops } => {
-            // A batch cannot contain another one.
+            // Skip reads: `vary` could wrap them in a batch, and batches cannot be nested.
             ops.iter_mut().filter(|op| op.is_write()).for_each(|op| vary(op, rng));
         }
         _ => {}
     }
 }
 
-/// Writes long values before all others, to separate keys. They make the snapshot large.
+/// Writes long values early in the run, to keys that no other request writes. These values make the
+/// snapshot large.
 fn large_state(faults_us: u64) -> Vec<TimedCommand> {
     let values = PIECES * CHUNK_BYTES / SHORT_VALUE_BYTES_MAX;
     let batches = values.div_ceil(BATCH_MAX);
@@ -106,8 +108,8 @@ fn large_state(faults_us: u64) -> Vec<TimedCommand> {
     (0..batches).map(batch).collect()
 }
 
-/// Opens more sessions than a store remembers in the middle of the run. Then the earlier ones are
-/// forgotten.
+/// In the middle of the run, opens more sessions than a store remembers. The store then drops the
+/// earlier sessions.
 fn many_sessions(faults_us: u64) -> Vec<TimedCommand> {
     let open = |number: u64| TimedCommand {
         at_us: faults_us / 2 + 1_000 * number,
@@ -122,7 +124,7 @@ mod tests {
     use super::*;
     use crate::scenario::Scenario;
 
-    /// Counts the first seeds that have a matching request.
+    /// Counts the seeds below 500 whose scenario has a matching request.
     fn seeds_with(wanted: fn(&Op) -> bool) -> usize {
         let has = |scenario: &Scenario| {
             scenario.commands.iter().any(|timed| match &timed.command {

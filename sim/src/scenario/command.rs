@@ -30,8 +30,8 @@ pub enum Command {
         /// The point of the write.
         point: CrashPoint,
     },
-    /// Stalls a peer. It does nothing, while ticks, messages and requests wait, up to a limit.
-    /// Writes that its disk has begun still become durable.
+    /// Pauses a peer. Ticks, messages and requests wait for the peer, up to a limit. Writes that
+    /// its disk has begun still become durable.
     Pause {
         /// The id of the peer, from 1.
         peer: u64,
@@ -121,7 +121,8 @@ pub enum Command {
         /// The change to apply.
         fault: ClientFault,
     },
-    /// A client sends a request. It does not wait for the answers to earlier ones.
+    /// A client sends a request. Without sessions, the client does not wait for the answers to its
+    /// earlier requests.
     Request {
         /// The number of the client, from 0. Each client remembers its own leader.
         #[serde(default)]
@@ -132,14 +133,15 @@ pub enum Command {
         #[serde(default)]
         to: Option<u64>,
     },
-    /// A client writes one key after the other, with a pause after each, or stops to.
+    /// Starts or stops the regular client, which writes one key after the other and pauses after
+    /// each write.
     WriteEvery {
         /// The pause. 0 means that the client stops.
         every_us: u64,
     },
 }
 
-/// The number of possible clients. Their numbers are below this.
+/// The number of possible clients. Client numbers start at 0.
 pub(crate) const CLIENTS_MAX: u64 = 1_000;
 
 impl ProcessFault {

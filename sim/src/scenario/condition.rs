@@ -30,7 +30,7 @@ pub struct DiskState {
     pub sync: Option<Span>,
     /// The disk is full.
     pub full: bool,
-    /// A fault will affect the next write or sync.
+    /// A fault will affect the next write or sync, or the disk lies about its syncs.
     pub failing: bool,
     /// The number of damaged records.
     pub damaged: usize,
@@ -66,6 +66,6 @@ pub struct LinkState {
     pub tail_permille: u32,
     /// The time from sending to arrival.
     pub delay: Span,
-    /// The same without a fault.
+    /// The delay of the link without a fault.
     pub usual_delay: Span,
 }

@@ -7,7 +7,7 @@ use super::{BATCH_MAX, Quantity, VERSION};
 /// The reason why a scenario or a command is refused. Nothing has been run.
 #[derive(Clone, Debug, Error, PartialEq)]
 pub enum ScenarioError {
-    /// It was written by another version.
+    /// The scenario has another format version.
     #[error("the scenario has version {0}, this program reads version {VERSION}")]
     Version(u32),
     /// A setting is outside its range.
@@ -31,18 +31,18 @@ pub enum ScenarioError {
     /// Reads by lease need `check_quorum`.
     #[error("reads by lease need check_quorum")]
     LeaseWithoutQuorum,
-    /// A batch has no operations, too many, or one that is not on keys.
+    /// A batch is empty, is too long, or contains an operation that is not on keys.
     #[error("a batch holds 1 to {BATCH_MAX} operations on keys")]
     Batch,
     /// The zoo has no such bug.
     #[error("the zoo has no bug {0}")]
     NoBug(u32),
-    /// The zoo names a bug that cannot be made.
+    /// The zoo lists the bug, but the simulator cannot reproduce it.
     #[error("bug {bug} of the zoo cannot be made: {reason}")]
     UnmadeBug {
         /// The number of the bug.
         bug: u32,
-        /// The obstacle.
+        /// The reason why the bug cannot be reproduced.
         reason: &'static str,
     },
     /// A text has invisible characters, or changes the direction of writing.
@@ -74,11 +74,11 @@ pub enum ScenarioError {
 }
 
 impl ScenarioError {
-    /// The value that is out of its range, or is no plain text. Use it to word the error in another
-    /// language. None for all other errors.
+    /// Returns the quantity that is out of range or is not plain text. Use it to word the error in
+    /// another language. Returns none for all other errors.
     pub fn quantity(&self) -> Option<Quantity> {
         let (Self::Range { what, .. } | Self::NoPlainText(what)) = self else { return None };
-        // The released variants can hold only the name.
+        // The released variants hold only the name of the quantity, so search by name.
         Quantity::ALL.iter().copied().find(|quantity| quantity.name() == *what)
     }
 }

@@ -81,10 +81,10 @@ pub enum LinkFault {
     Replay {
         /// Probability in parts of 1,000.
         permille: u32,
-        /// The time between both arrivals.
+        /// The time from sending to the arrival of the copy.
         delay: Span,
     },
-    /// All messages are lost, and those on their way, too.
+    /// All messages are lost, including those in flight.
     Cut,
     /// The link holds all messages back, up to a limit, until it is freed.
     Clog,
@@ -216,7 +216,7 @@ describe! {
         if machine.may_campaign;
 }
 
-/// The step of a write at which a machine stops.
+/// The step of a write at which a machine crashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum CrashPoint {
@@ -226,7 +226,7 @@ pub enum CrashPoint {
     AfterWrite,
     /// The write is durable, and some of its messages have left.
     AfterSending {
-        /// The number of messages. If there are fewer, all have left.
+        /// The number of messages that have left. If the write has fewer messages, all have left.
         messages: u32,
     },
     /// The write is durable, and all messages and answers have left, but the peer has not yet noted
@@ -261,7 +261,7 @@ describe! {
 pub enum ClockFault {
     /// The clock runs faster or slower, from its next tick on. A frozen clock runs again.
     Rate {
-        /// The speed. 1,000 is the right one.
+        /// The speed in thousandths. 1,000 is the normal speed.
         permille: u32,
     },
     /// The clock jumps forward: this number of ticks happens at once.
@@ -269,7 +269,7 @@ pub enum ClockFault {
         /// The size of the jump.
         ticks: u32,
     },
-    /// The clock stops until it gets a rate.
+    /// The clock stops until a rate is set again.
     Freeze,
 }
 
@@ -310,8 +310,9 @@ pub enum DiskFault {
     /// A torn write: the power fails during the next write. Only the first or the last half of its
     /// records is on the disk. At its next start the peer notices this, and stops.
     Tear,
-    /// A damaged record: the disk returns other bytes than were written. At its next start the peer
-    /// names the record, and stops. If the record is overwritten before, nobody notices.
+    /// A damaged record: the disk returns other bytes than were written. At its next start, the
+    /// peer reports the record and stops. If the record is overwritten earlier, the damage has no
+    /// effect.
     Corrupt {
         /// The number of the record, counted over both engines. After the last record the count
         /// starts again.
@@ -328,9 +329,9 @@ pub enum DiskFault {
     /// The disk works as the settings say. Damaged records are restored from a good copy, and a
     /// torn write is undone.
     Mend,
-    /// The disk lies: it reports every sync as done, but keeps nothing until it is mended. A crash
-    /// brings it back to the moment when it began to lie. Raft does not claim to survive this,
-    /// because the peer forgets promises that others rely on.
+    /// The disk lies: it reports every sync as done, but makes nothing durable until it is mended.
+    /// A crash resets the disk to the moment when it began to lie. Raft does not claim to survive
+    /// this, because the peer forgets promises that others rely on.
     Lie,
 }
 
@@ -403,11 +404,10 @@ pub enum ClientFault {
     Replay {
         /// Probability in parts of 1,000.
         permille: u32,
-        /// The time between both arrivals.
+        /// The time from sending to the arrival of the copy.
         delay: Span,
     },
-    /// Sends every open request again, this number of times and at once, to the peer that it waits
-    /// for.
+    /// Sends `copies` copies of every open request at once, to the peer of its latest attempt.
     Storm {
         /// The number of copies.
         copies: u32,
@@ -433,7 +433,7 @@ describe! {
 }
 
 impl Links {
-    /// Returns true if the link from `from` to `to` is one of them.
+    /// Returns true if this set contains the link from `from` to `to`.
     pub fn contain(self, from: u64, to: u64) -> bool {
         match self {
             Self::All => true,

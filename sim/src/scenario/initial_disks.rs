@@ -12,13 +12,13 @@ use crate::input::base64;
 use crate::input::bounded;
 use crate::scenario::{HOUR_US, Quantity, STORES_MAX, ScenarioError, in_range};
 
-/// Most records of one engine.
+/// Maximum number of records in one engine.
 const RECORDS_MAX: usize = 100_000;
 const KEY_BYTES_MAX: usize = 1 << 10;
 const VALUE_BYTES_MAX: usize = 1 << 20;
-/// Most bytes of all disks together. A shared file is smaller.
+/// Maximum size of all disks together. A shared file is smaller than this limit.
 const BYTES_MAX: usize = 4 << 20;
-/// A century. It leaves room for sums of times.
+/// The latest start time: a century. The limit keeps sums of times from overflowing.
 const NOW_US_MAX: u64 = 100 * 366 * 24 * HOUR_US;
 /// The epoch is the upper half of a peer's incarnation.
 const EPOCH_MAX: u64 = 0xffff_ffff;
@@ -31,7 +31,7 @@ const REQUEST_MAX: u64 = 1 << 48;
 pub struct InitialDisks {
     /// Virtual time of the power cut. Earlier commands of the scenario are not repeated.
     pub now_us: u64,
-    /// Number of power cuts so far. Each one gives the world other random numbers.
+    /// Number of power cuts so far. The world's random numbers depend on this number.
     pub epoch: u64,
     /// Number of the last request.
     #[serde(default, skip_serializing_if = "is_zero")]
@@ -52,8 +52,8 @@ pub struct DiskContents {
 }
 
 /// The records of an engine in the order of their keys. In JSON they are a list in which keys and
-/// values alternate, each in base64. Copies share them, because a world is copied often and keeps
-/// its initial disks.
+/// values alternate, each in base64. Clones share the records, because a world is cloned often and
+/// keeps its initial disks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Records(Arc<Vec<(Bytes, Bytes)>>);
 
@@ -81,7 +81,7 @@ impl InitialDisks {
         in_range(Quantity::BytesOfDisks, bytes as u64, 0, BYTES_MAX as u64)
     }
 
-    /// Refuses numbers that are so high that they could overflow when the run counts on from them.
+    /// Refuses start values that are so high that they could overflow during the run.
     pub(crate) fn validate_numbers(&self) -> Result<(), ScenarioError> {
         in_range(Quantity::TimeOfStart, self.now_us, 0, NOW_US_MAX)?;
         in_range(Quantity::NumberOfPowerCuts, self.epoch, 0, EPOCH_MAX)?;

@@ -1,4 +1,4 @@
-//! Message filters: what happens to messages of some kinds that are sent on some links. Filters use
+//! Message filters drop, hold, delay or copy messages of chosen kinds on chosen links. Filters use
 //! no random numbers.
 
 use std::fmt;
@@ -11,9 +11,9 @@ use crate::scenario::faults::{Links, Millis};
 use crate::scenario::wording::{TextStyle, describe, display_sentences};
 use crate::scenario::{HOUR_US, Quantity, ScenarioError, in_range};
 
-/// Most active filters. One more ends the oldest.
+/// Maximum number of active filters. Adding another filter ends the oldest.
 const RULES_MAX: usize = 64;
-/// Most messages that a filter holds. Later ones are lost, as on a clogged link.
+/// Maximum number of messages that a filter holds. Further messages are lost, as on a clogged link.
 const HELD_MAX: usize = 1_000;
 const KINDS_MAX: usize = MessageKind::ALL.len();
 
@@ -31,7 +31,7 @@ pub enum MessageKind {
     Votes,
     /// Snapshots.
     Snapshots,
-    /// Questions for a read index, and their answers.
+    /// Requests for a read index, and their answers.
     Reads,
     /// All other messages, such as forwarded proposals.
     Others,
@@ -72,7 +72,7 @@ impl MessageKind {
         }
     }
 
-    /// Its name in the middle of a sentence.
+    /// The name of the kind, for use in the middle of a sentence.
     pub fn name(self, style: TextStyle) -> &'static str {
         let (english, chinese) = match self {
             Self::Appends => ("appends", "追加消息"),
@@ -97,12 +97,12 @@ pub enum FilterAction {
     Hold,
     /// The message arrives later.
     Delay {
-        /// By how much.
+        /// The additional delay.
         delay_us: u64,
     },
     /// The message is copied.
     Duplicate {
-        /// By how much the copy arrives later than the original.
+        /// The time between the arrival of the original and the arrival of the copy.
         delay_us: u64,
     },
 }
@@ -171,13 +171,13 @@ impl MessageFilter {
 /// An active filter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ActiveFilter {
-    /// Its number. It starts at 1 and counts all filters of the run.
+    /// The number of the filter. The filters of a run are numbered from 1.
     pub id: u64,
     /// The filter.
     pub rule: MessageFilter,
     /// Time at which it ends by itself.
     pub until_us: Option<u64>,
-    /// Number of further messages that it affects; none for all.
+    /// Number of messages that the filter can still affect. None means no limit.
     pub left: Option<u32>,
     /// Numbers of the messages that it holds.
     pub held: Vec<u64>,
@@ -191,7 +191,8 @@ pub(crate) struct ActiveFilters {
 }
 
 impl ActiveFilters {
-    /// Adds a filter. Returns its number, and the oldest filter if that had to end.
+    /// Adds a filter. Returns its number, and the oldest filter if that filter was removed to make
+    /// room.
     pub(crate) fn add(&mut self, rule: &MessageFilter, now_us: u64) -> (u64, Option<ActiveFilter>) {
         self.made += 1;
         let oldest = (self.active.len() == RULES_MAX).then(|| self.active.remove(0));
@@ -220,8 +221,8 @@ impl ActiveFilters {
         self.active.iter()
     }
 
-    /// Returns what happens to a message that is sent now. The first filter decides that matches
-    /// and has not reached its number of messages.
+    /// Returns the action for a message that is sent now. Uses the first filter that matches and
+    /// has not reached its message limit.
     pub(crate) fn act(
         &mut self,
         id: u64,

@@ -33,15 +33,16 @@ pub const VERSION: u32 = 1;
 pub(crate) const PEERS_MAX: u64 = 9;
 /// [`PEERS_MAX`] as a length.
 pub(crate) const STORES_MAX: usize = 9;
-/// The most commands of a scenario.
+/// The maximum number of commands in a scenario.
 pub const COMMANDS_MAX: usize = 10_000;
 const TINYKV_FIRST_INDEX: u64 = raft_kv::INIT_LOG_INDEX + 1;
 const FAR_LATENCY: Span = Span { min_us: 90_000, max_us: 110_000 };
 const KEY_BYTES_MAX: usize = 64;
 pub(crate) const BATCH_MAX: usize = 16;
 pub(crate) const HOUR_US: u64 = 3_600_000_000;
-/// Longest run, and longest time after its last command at which it can be opened. The page can
-/// play 64 days in one day at its highest speed. The bound keeps a file from running forever.
+/// The maximum duration of a run. This is also the maximum time after its last command at which a
+/// run can be opened. At its highest speed, the page plays 64 days in one day. The limit keeps a
+/// file from running forever.
 pub(crate) const RUN_US_MAX: u64 = 100 * 24 * HOUR_US;
 
 /// Everything that decides a run. The same scenario gives the same run on every platform.
@@ -54,17 +55,17 @@ pub struct Scenario {
     pub seed: u64,
     /// Number of peers. Their ids start at 1. Each has its own store with the same number.
     pub peers: u64,
-    /// Number of further stores without a peer. A change of members can put one there.
+    /// Number of further stores without a peer. A membership change can add a peer to such a store.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub spares: u64,
-    /// The number of the bug of the zoo that the cluster has; none for an honest cluster.
+    /// The number of the cluster's bug in the zoo. None for a correct cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bug: Option<u32>,
     /// The id of the rule that ends the run when it is broken, such as `I6`. Rules that are broken
     /// earlier are only reported. None means that every broken rule ends the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub end_rule: Option<String>,
-    /// The disks of an earlier run from which this one starts; none for new disks.
+    /// The disks that an earlier run left, from which this run starts. None for new disks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub start: Option<Box<InitialDisks>>,
     /// Speeds, loss rates and switches of the protocol.
@@ -90,10 +91,10 @@ pub struct Settings {
     pub latency: Span,
     /// The time that a disk needs to make a write durable.
     pub sync: Span,
-    /// The longest wait for a sync of a write that need not be durable at once; 0 if no write
-    /// waits. A crash loses writes that wait, and may lose the one under way.
+    /// The longest time that a write waits for a sync, if the write need not be durable at once. 0
+    /// means that no write waits. A crash may lose the waiting writes and the write in progress.
     pub write_back_us: u64,
-    /// Lost messages between peers, of 1,000.
+    /// The share of messages between peers that are lost, in thousandths.
     pub loss_permille: u32,
     /// True if messages on one link keep their order.
     pub fifo: bool,
@@ -110,17 +111,17 @@ pub struct Settings {
     pub follower_reads: bool,
     /// True if a peer asks for pre-votes before it campaigns (thesis 9.6).
     pub pre_vote: bool,
-    /// True if a leader without a quorum steps down, and voters stay with a live leader (thesis
-    /// 6.2).
+    /// True if a leader without a quorum steps down, and voters ignore candidates while they hear
+    /// from a leader (thesis 6.2).
     pub check_quorum: bool,
     /// True if a leader tells its followers about a new commit index at once.
     pub broadcast_commit: bool,
-    /// Most bytes of entries in one message. A message can always have one entry.
+    /// Maximum size of the entries in one message, in bytes. A message can always have one entry.
     pub append_bytes_max: u64,
-    /// Most appends to one follower that are in flight.
+    /// Maximum number of appends in flight to one follower.
     pub appends_in_flight_max: u32,
-    /// Most bytes of entries that a peer applies with one write. It always applies at least one
-    /// entry. A low limit lets a peer fall behind the commit index.
+    /// Maximum size of the entries that a peer applies with one write, in bytes. The peer always
+    /// applies at least one entry. A low limit lets a peer fall behind the commit index.
     pub apply_bytes_max: u64,
     /// Ticks between two checks of the length of the log.
     pub log_gc_ticks: u64,
@@ -129,11 +130,12 @@ pub struct Settings {
     /// Index of the first entry of the log: 6 as in TinyKV, or 1.
     #[serde(skip_serializing_if = "is_tinykvs_first_index")]
     pub first_index: u64,
-    /// Pause of a client that writes one key after the other; 0 without such a client. It begins
-    /// when its last write has ended.
+    /// The pause of the regular client, which writes one key after the other. The pause begins when
+    /// the previous write has ended. 0 turns the client off.
     #[serde(skip_serializing_if = "is_zero")]
     pub write_every_us: u64,
-    /// Number of stores that are far away from all others: the last ones.
+    /// Number of stores that are far away from all others. These are the stores with the highest
+    /// ids.
     #[serde(skip_serializing_if = "is_zero")]
     pub far_stores: u64,
     /// The travel time of a message from or to a far store.
@@ -155,7 +157,7 @@ pub enum Reads {
 }
 
 impl Reads {
-    /// All ways, the usual one first.
+    /// All read methods. The default comes first.
     pub const ALL: [Self; 3] = [Self::Index, Self::Lease, Self::Log];
 }
 
@@ -180,8 +182,8 @@ pub struct Span {
 }
 
 impl Default for Settings {
-    /// The test cluster of TinyKV, with ticks of 50 ms, heartbeats every 2 ticks and elections
-    /// after 10 to 19, on a network that is slow enough to watch.
+    /// The settings of TinyKV's test cluster: ticks of 50 ms, a heartbeat every 2 ticks, and an
+    /// election time-out of 10 to 19 ticks. The network is slow enough to watch.
     fn default() -> Self {
         Self {
             tick_us: 50_000,
@@ -249,7 +251,7 @@ pub enum Op {
     DeleteRange {
         /// The first key.
         start: String,
-        /// The end; empty is the end of the store.
+        /// The key after the range. An empty string means the end of the store.
         #[serde(default)]
         end: String,
     },
@@ -257,7 +259,7 @@ pub enum Op {
     Cas {
         /// The key whose value is compared and replaced.
         key: String,
-        /// The value that it must hold.
+        /// The value that the key must hold.
         expected: Option<String>,
         /// The new value.
         new: Option<String>,
@@ -279,16 +281,16 @@ pub enum Op {
         /// The store.
         to: u64,
     },
-    /// Open a session. Clients do that themselves.
+    /// Open a session. Clients send this operation automatically.
     OpenSession,
     /// Read keys from `start` up to but without `end`.
     Scan {
         /// The first key.
         start: String,
-        /// The end; empty is the end of the store.
+        /// The key after the range. An empty string means the end of the store.
         #[serde(default)]
         end: String,
-        /// Most pairs; 0 for no limit.
+        /// Maximum number of pairs; 0 for no limit.
         #[serde(default)]
         limit: u32,
     },
@@ -308,11 +310,11 @@ pub struct MemberChange {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Role {
-    /// It votes. A store without a peer gets a new one.
+    /// The peer votes. If the store has no peer, a new peer is created.
     Voter,
-    /// It replicates without a vote.
+    /// The peer replicates the log, but does not vote.
     Learner,
-    /// It is removed.
+    /// The peer is removed.
     Gone,
 }
 
@@ -354,8 +356,8 @@ impl fmt::Display for Op {
     }
 }
 
-/// Settings that version 0.1.0 does not know are written only if they are used. So it can read all
-/// other scenarios.
+/// Settings that version 0.1.0 does not know are written only if they are used. So that version can
+/// still read scenarios that do not use them.
 #[allow(clippy::trivially_copy_pass_by_ref, reason = "serde wants it so")]
 fn is_zero(number: &u64) -> bool {
     *number == 0
@@ -427,7 +429,7 @@ impl Scenario {
 }
 
 impl Settings {
-    /// The last entry before the first one of the log.
+    /// The id of the entry just before the first entry of the log.
     pub(crate) fn before_first_entry(&self) -> EntryId {
         match self.first_index {
             1 => EntryId::new(0, 0),
@@ -435,8 +437,8 @@ impl Settings {
         }
     }
 
-    /// Returns the travel time of a message between two of `stores` stores, if no fault changes
-    /// that.
+    /// Returns the travel time of a message between stores `a` and `b` without faults. `stores` is
+    /// the number of stores in the cluster.
     pub fn latency_between(&self, a: u64, b: u64, stores: u64) -> Span {
         let is_far = |id: u64| id.saturating_add(self.far_stores) > stores;
         if is_far(a) || is_far(b) { self.far_latency } else { self.latency }
@@ -486,12 +488,12 @@ impl Span {
 }
 
 impl Op {
-    /// Returns true if it changes members or leadership, and no keys.
+    /// Returns true if the operation changes the members or the leader.
     pub fn is_admin(&self) -> bool {
         matches!(self, Self::Members { .. } | Self::TransferLeader { .. })
     }
 
-    /// Returns true if it may change something.
+    /// Returns true if the operation is not a pure read.
     pub fn is_write(&self) -> bool {
         match self {
             Self::Get { .. } | Self::Scan { .. } => false,

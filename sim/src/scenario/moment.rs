@@ -2,11 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 
-/// Most events that a moment may name.
+/// The largest event number of a moment.
 pub(crate) const EVENTS_MAX: u64 = 1_000_000_000;
 
-/// A moment of a run. Several events may have the same time, and time passes between two events, so
-/// it needs both numbers.
+/// A moment of a run. A moment needs both numbers, because several events may have the same time,
+/// and time passes between two events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Moment {
@@ -23,7 +23,7 @@ fn all_events() -> u64 {
 }
 
 impl Moment {
-    /// Returns true if a run comes from here to `other` by going on.
+    /// Returns true if this moment is not after `other`, both in events and in time.
     pub(crate) fn is_before(self, other: Self) -> bool {
         self.events <= other.events && self.at_us <= other.at_us
     }

@@ -10,11 +10,11 @@ use super::values::abridged;
 /// The outcome of a request.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Outcome {
-    /// It took effect, with this result.
+    /// The request took effect, with this result.
     Done(Reply),
-    /// It was refused and has no effect.
+    /// The request was refused and has no effect.
     Refused(String),
-    /// No answer arrived. It may have taken effect, or may do so later.
+    /// No answer arrived. The request may have taken effect, or may take effect later.
     Unknown,
 }
 
@@ -26,7 +26,7 @@ pub(crate) const NO_LEADER: &str = "no leader was found in time";
 pub enum Refusal {
     /// The client found no leader in time.
     NoLeader,
-    /// A peer refused it.
+    /// A peer refused the request.
     Peer(Arc<raft_kv::Error>),
 }
 
@@ -67,7 +67,8 @@ impl fmt::Display for Outcome {
 }
 
 impl Reply {
-    /// A value in quotes if it is empty, so that one can see it in a sentence.
+    /// Returns `""` (two quotes) for an empty value, so that the value is visible in a sentence.
+    /// Returns other values unchanged.
     pub fn visible(value: &str) -> &str {
         if value.is_empty() { "\"\"" } else { value }
     }

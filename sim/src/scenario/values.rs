@@ -8,14 +8,16 @@ use super::{Op, Quantity, ScenarioError, TimedCommand, in_range};
 
 /// The longest value.
 pub(crate) const VALUE_BYTES_MAX: usize = 64 << 10;
-/// The longest value that texts show in full. Longer ones count for [`LONG_BYTES_MAX`].
+/// The longest value that texts show in full. Longer values count towards [`LONG_BYTES_MAX`].
 pub(crate) const SHORT_VALUE_BYTES_MAX: usize = 1_024;
-/// The size of all long values in the commands of a run. The number of commands bounds the others.
+/// Maximum total size of the long values in the commands of a run. The limit on the number of
+/// commands already bounds the size of the short values.
 pub(crate) const LONG_BYTES_MAX: usize = 32 << 20;
 /// The bytes that a text shows of each end of a long value.
 const END_BYTES: usize = 8;
 
-/// A value as texts show it. One of more than 1,024 bytes becomes its two ends and its length.
+/// Formats a value for display. For a value of more than 1,024 bytes, shows only its two ends and
+/// its length.
 pub fn abridged<V: AsRef<[u8]> + ?Sized>(value: &V) -> Cow<'_, str> {
     abridge(value.as_ref())
 }
@@ -27,7 +29,7 @@ fn abridge(value: &[u8]) -> Cow<'_, str> {
     }
     let start = String::from_utf8_lossy(&value[..END_BYTES]);
     let end = String::from_utf8_lossy(&value[length - END_BYTES..]);
-    // A cut inside of a letter leaves replacement characters.
+    // Cutting a multi-byte character leaves replacement characters. Remove them.
     let is_cut = char::REPLACEMENT_CHARACTER;
     format!("{}…{} ({length} B)", start.trim_end_matches(is_cut), end.trim_start_matches(is_cut))
         .into()
@@ -38,7 +40,7 @@ pub(crate) fn long_bytes(commands: &[TimedCommand]) -> usize {
     commands.iter().map(|timed| timed.command.long_bytes()).sum()
 }
 
-/// Refuses a run whose long values have this size together.
+/// Returns an error if `bytes`, the total size of a run's long values, exceeds the limit.
 pub(crate) fn validate_long_bytes(bytes: usize) -> Result<(), ScenarioError> {
     in_range(
         Quantity::LongValuesKib,

@@ -32,7 +32,7 @@ impl TextStyle {
         number
     }
 
-    /// A part of 1,000. People read it as a percentage.
+    /// Formats a share in thousandths. The page shows a percentage, which is easier to read.
     pub(crate) fn share(self, permille: u32) -> String {
         match (self, permille % 10) {
             (Self::Terminal, _) => format!("{permille}‰"),
@@ -99,7 +99,7 @@ macro_rules! describe {
             /// All faults of this kind, with usual values, in the order in which menus offer them.
             pub const ALL: &'static [Self] = &[$(Self::$variant $({ $($field: $usual),+ })?),+];
 
-            /// The verb on its button: `Fill the disk`.
+            /// The label of the fault's button, such as `Fill the disk`.
             pub fn verb(self, style: $crate::TextStyle $(, $subject: u64)?) -> String {
                 $(let $subject = style.peer($subject);)?
                 match self {$(
@@ -110,7 +110,7 @@ macro_rules! describe {
                 )+}
             }
 
-            /// The verb without the name of its object. None if [`verb`](Self::verb) has no name.
+            /// The label without the name of the peer. None if [`verb`](Self::verb) names no peer.
             pub fn short_verb(self, style: $crate::TextStyle) -> Option<&'static str> {
                 match self {$(
                     Self::$variant $({ $($field $(: $field @ $exact)?),+ })? => {
@@ -119,7 +119,7 @@ macro_rules! describe {
                 )+}
             }
 
-            /// The sentence about its object after the fault, such as `is full`.
+            /// The text that describes the affected object after the fault, such as `is full`.
             pub fn sentence(self, style: $crate::TextStyle $(, $subject: u64)?) -> String {
                 $(let $subject = style.peer($subject);)?
                 match self {$(

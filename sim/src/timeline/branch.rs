@@ -41,7 +41,7 @@ impl Branch {
         self.fork.map(|(parent, _)| parent)
     }
 
-    /// The moment at which it left its parent.
+    /// The moment at which the branch was forked from its parent.
     pub fn forked_at(&self) -> Option<Moment> {
         self.fork.map(|(_, moment)| moment)
     }
@@ -61,7 +61,7 @@ impl Branch {
         &self.tape
     }
 
-    /// Its id, and the range of its own part of the history.
+    /// Returns the id, and the numbers of the events at the fork and at the head.
     pub(super) fn span(&self) -> (u64, u64, u64) {
         let begin = self.fork.map_or(0, |(_, moment)| moment.events);
         (self.id, begin, self.head.events)

@@ -14,16 +14,16 @@ use crate::scenario::values::validate_long_bytes;
 use crate::scenario::{ScenarioError, TimedCommand};
 use crate::sorting;
 
-/// Most branches.
+/// Maximum number of branches.
 pub const BRANCHES_MAX: usize = 64;
-/// Most characters of a branch's name.
+/// Maximum number of characters in a branch's name.
 const NAME_MAX: usize = 60;
-/// Most commands of a branch.
+/// Maximum number of commands in a branch.
 const DONE_MAX: usize = 100_000;
-/// Most recorded events of all branches together.
+/// Maximum number of recorded events in all branches together.
 const ROWS_OF_ALL_MAX: u64 = 4 * ROWS_MAX;
 
-/// Why a timeline refuses something.
+/// The reason why a timeline refuses an operation.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum TimelineError {
     /// The command does not fit the cluster.
@@ -44,24 +44,24 @@ pub enum TimelineError {
     /// The first branch cannot be removed.
     #[error("the first branch stays")]
     First,
-    /// Other branches grow from this one.
+    /// The branch has child branches.
     #[error("other branches grow from branch {0}")]
     Grown(u64),
     /// The name is empty or too long.
     #[error("a name has 1 to {NAME_MAX} characters")]
     Name,
-    /// The timeline is only shown here, and cannot be changed.
+    /// The timeline is read-only.
     #[error("this run can only be looked at")]
     ReadOnly,
-    /// The timeline is on its way to a moment, and that takes a while.
+    /// The timeline is still replaying events to reach a moment.
     #[error("the run is still on its way to where it is to stand")]
     OnTheWay,
 }
 
 impl Timeline {
-    /// Executes a command at the cursor, after all other events of this microsecond. At the head it
-    /// continues the branch. In the past it starts a new branch, which becomes the current one.
-    /// Returns true if it did.
+    /// Executes a command at the cursor, after all other events of this microsecond. At the head,
+    /// the command continues the branch. In the past, the command starts a new branch, which
+    /// becomes the current branch. Returns true if a new branch was started.
     ///
     /// # Errors
     /// The command cannot be executed. Nothing changes then.
@@ -95,7 +95,7 @@ impl Timeline {
     /// Starts a new branch at the cursor and makes it the current one.
     ///
     /// # Errors
-    /// There are too many.
+    /// There are too many branches.
     pub fn fork(&mut self) -> Result<(), TimelineError> {
         if self.branches.len() >= BRANCHES_MAX {
             return Err(TimelineError::Branches);
@@ -112,7 +112,8 @@ impl Timeline {
         Ok(())
     }
 
-    /// The head belongs to another branch now, so earlier durable writes are not part of it.
+    /// Starts a new generation after the head has moved to another branch. Discards the collected
+    /// durable writes, because they belong to the old branch.
     fn begin_generation(&mut self) {
         self.generation += 1;
         self.arrive();
@@ -168,8 +169,8 @@ impl Timeline {
         Ok(())
     }
 
-    /// Removes a branch, with `all` also those that grow from it. If the current one is removed,
-    /// its parent becomes the current one.
+    /// Removes a branch. If `all` is true, also removes its descendants. If the current branch is
+    /// removed, the parent of branch `id` becomes the current branch.
     ///
     /// # Errors
     /// The branch does not exist, is the first branch, or has child branches while `all` is false.
@@ -197,7 +198,8 @@ impl Timeline {
         Ok(())
     }
 
-    /// Limits the recorded history of all branches. What several of them share counts once.
+    /// Limits the recorded history of all branches. A chunk that several branches share counts
+    /// once.
     pub(super) fn bound_tapes(&mut self) {
         if self.branches.len() == 1 || !self.tape().last_event().is_multiple_of(CHUNK_LENGTH as u64)
         {

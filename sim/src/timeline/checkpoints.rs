@@ -3,24 +3,25 @@
 use super::Moment;
 use crate::world::World;
 
-/// Most copies.
+/// Maximum number of checkpoints.
 const COUNT_MAX: usize = 512;
-/// Fewest events between two copies.
+/// Lower bound for the wanted number of events between two checkpoints.
 const DENSE: u64 = 64;
-/// Most events between two copies, far from the cursor.
+/// Lower and upper bound for the number of events between two checkpoints far from the cursor.
 const SPACING: (u64, u64) = (2_048, 16_384);
-/// Number of bytes whose copy takes about as long as one event.
+/// Copying this many bytes takes about as long as handling one event.
 const BYTES_PER_EVENT: u64 = 10_000;
 /// The distance between copies grows by one event for this many events of age.
 const AGE_PER_EVENT: u64 = 32;
 
-/// A part of a branch's history: the id of the branch that it belongs to, and its end.
+/// A part of a branch's history: the id of the branch that owns the part, and the last moment of
+/// the part.
 pub(super) type Part = (u64, Moment);
 
 /// A copy of the world.
 #[derive(Clone, Debug)]
 pub(super) struct Checkpoint {
-    /// The branch to whose own part of the history it belongs.
+    /// The branch that owns this moment of the history.
     pub(super) branch: u64,
     pub(super) moment: Moment,
     pub(super) bytes: u64,
@@ -31,7 +32,7 @@ pub(super) struct Checkpoint {
 pub(super) struct View<'a> {
     /// The history of the current branch, latest part first.
     pub(super) path: &'a [Part],
-    /// For each branch its id, and the range of its own part.
+    /// For each branch: its id, and the numbers of the events at its fork and at its head.
     pub(super) spans: &'a [(u64, u64, u64)],
     /// The event of the cursor.
     pub(super) cursor: u64,
@@ -60,7 +61,7 @@ impl Checkpoints {
         self.bytes
     }
 
-    /// The latest copy of this history that is not after a moment.
+    /// Returns the latest checkpoint on `path` that is not after `moment`.
     pub(super) fn before(&self, path: &[Part], moment: Moment) -> Option<&Checkpoint> {
         let usable = self.all.iter().filter(|copy| {
             let part = path.iter().find(|(branch, _)| *branch == copy.branch);
@@ -101,9 +102,9 @@ impl Checkpoints {
         self.bytes = self.all.iter().map(|copy| copy.bytes).sum();
     }
 
-    /// Drops copies. They should be close around the cursor, evenly spaced in the recent past, and
-    /// further apart in the old past. First go those that are too close, then those that are missed
-    /// least.
+    /// Drops checkpoints. They should be dense around the cursor, evenly spaced in the recent past,
+    /// and sparse in the distant past. Drops those that are too close together first. While a limit
+    /// is exceeded, also drops the least useful checkpoints.
     fn prune(&mut self, view: &View<'_>) {
         loop {
             let worth = |at| (at, self.worth(at, view));
@@ -117,8 +118,8 @@ impl Checkpoints {
         }
     }
 
-    /// The distance between the neighbours of a copy, divided by the distance that copies should
-    /// have there, in parts of [`SCALE`]. Returns none if the copy must be kept.
+    /// Returns the distance between the two neighbours of a checkpoint, divided by the wanted
+    /// distance and multiplied by [`SCALE`]. Returns none if the checkpoint must be kept.
     fn worth(&self, at: usize, view: &View<'_>) -> Option<u64> {
         let copy = &self.all[at];
         let part = view.path.iter().find(|(branch, _)| *branch == copy.branch);
@@ -144,7 +145,7 @@ impl Checkpoints {
     }
 }
 
-/// The value of a copy that has the right distance to its neighbours.
+/// The worth of a checkpoint whose neighbours have exactly the wanted distance.
 const SCALE: u64 = 1_024;
 
 /// Events between two copies of a world of this size, so that copying takes a twentieth of the time
@@ -153,8 +154,9 @@ pub(super) fn spacing(bytes: u64) -> u64 {
     (20 * bytes / BYTES_PER_EVENT).clamp(SPACING.0, SPACING.1)
 }
 
-/// Events between two copies at this distance from the cursor. There are more near the cursor, so
-/// that a step back is short, but never so many that copying takes longer than the replay.
+/// Returns the number of events between two checkpoints at this distance from the cursor.
+/// Checkpoints are denser near the cursor, so that a step back is fast. They are never so dense
+/// that copying takes longer than the replay.
 pub(super) fn gap(distance: u64, bytes: u64) -> u64 {
     let dense = (bytes / BYTES_PER_EVENT / 2).max(DENSE);
     (distance / 2).max(dense).min(spacing(bytes))

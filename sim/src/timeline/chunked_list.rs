@@ -1,4 +1,4 @@
-//! A long list that grows at its end. Its copies share it in chunks.
+//! A long list that grows at its end. Clones of the list share its chunks.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -27,7 +27,7 @@ impl<T: Copy> ChunkedList<T> {
         self.dropped + 1
     }
 
-    /// Number of the last element; one less than that of the first if the list is empty.
+    /// Number of the last element. For an empty list, this is `first() - 1`.
     pub(super) fn last(&self) -> u64 {
         self.dropped + self.len
     }
@@ -113,7 +113,8 @@ impl<T: Copy> ChunkedList<T> {
         (first..last + 1).filter_map(|number| Some((number, self.get(number)?)))
     }
 
-    /// Changes every element for which `wants` returns true. Chunks without one stay shared.
+    /// Changes every element for which `wants` returns true. Chunks without such an element stay
+    /// shared.
     pub(super) fn change(&mut self, wants: impl Fn(&T) -> bool, mut change: impl FnMut(&mut T)) {
         for chunk in &mut self.chunks {
             if chunk.iter().any(&wants) {

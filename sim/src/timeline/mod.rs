@@ -1,20 +1,20 @@
-//! Time travel: a world with a past that can be visited, and with several futures.
+//! Time travel: a world that can return to earlier moments and branch from them.
 //!
 //! A [`Timeline`] has the world at the cursor, copies of the world at earlier moments, and all
-//! commands. To go back, it takes a copy and replays the events since. A replay is the same run,
-//! event by event, so it records nothing.
+//! commands. To go back, the timeline takes an earlier copy and replays the events after it. A
+//! replay repeats the run exactly, so it records nothing.
 //!
 //! At the head of a branch the run is live. A command there continues the branch. A command in the
 //! past starts a new branch, which shares its past with the old one. No branch is ever cut off.
 //!
 //! | file | what it does |
 //! | --- | --- |
-//! | `mod.rs` | the cursor: forward, back, there |
+//! | `mod.rs` | moves the cursor forward, back, or to a moment |
 //! | `branching.rs` | commands and branches |
 //! | `branch.rs` | one line of history |
 //! | `checkpoints.rs` | copies of the world, within a budget |
 //! | `previous.rs` | the world before the last event |
-//! | `tape.rs`, `records.rs`, `recorder.rs`, `chunked_list.rs` | what is remembered of all events, to draw it |
+//! | `tape.rs`, `records.rs`, `recorder.rs`, `chunked_list.rs` | the event log for drawing |
 //!
 //! With [`Timeline::keep_journal`], durable writes of live progress can be copied to real storage.
 //! When [`Timeline::generation`] changes, the head belongs to another branch, and the stored disks
@@ -46,7 +46,7 @@ use crate::world::World;
 
 /// Default size of all copies of the world, in bytes.
 const BUDGET: u64 = 96 << 20;
-/// Number of events between two looks at the clock.
+/// Number of events between two checks of the wall clock.
 const EVENTS_PER_CLOCK_READ: u64 = 32;
 
 /// A world with its past and its branches.
@@ -65,7 +65,8 @@ pub struct Timeline {
     /// Index of the next command of a replay.
     next: usize,
     checkpoints: Checkpoints,
-    /// Size of the last copy, and the event of the last copy before the cursor.
+    /// `bytes` is the size of the last checkpoint. `copied` is the event number of the last
+    /// checkpoint before the cursor.
     bytes: u64,
     copied: u64,
     journals: bool,
@@ -81,8 +82,8 @@ impl Timeline {
         Self::with_budget(world, BUDGET)
     }
 
-    /// As [`new`](Self::new), with this many bytes for copies of the world. The first copy is
-    /// always kept, and that of the head while the cursor is elsewhere.
+    /// As [`new`](Self::new), with `budget` bytes for copies of the world. The first copy is always
+    /// kept. The copy of the head is kept while the cursor is elsewhere.
     pub fn with_budget(mut world: World, budget: u64) -> Self {
         let (start, tape) = (Moment::of(&world), Tape::new(&world));
         let (id, name, fork, done) = (1, None, None, Vec::new());
@@ -172,8 +173,8 @@ impl Timeline {
         let (handled, head) = (self.world.events_handled(), self.head().events);
         let done = self.branch().done.get(self.next).filter(|done| done.event == handled + 1);
         if let Some(timed) = done.map(|done| done.timed.clone()) {
-            // Enter the command just before its time, as in the live run. So it need not be removed
-            // if another command starts a new branch here.
+            // Schedule the command just before its time, as in the live run. Then it need not be
+            // removed from the queue if another command starts a new branch here.
             if timed.at_us > time_us || self.world.plan((*timed).clone()).is_err() {
                 return false;
             }
@@ -264,7 +265,8 @@ impl Timeline {
         }
     }
 
-    /// Moves to a moment of the current branch, or to the nearest one.
+    /// Moves to a moment of the current branch. A moment outside the branch is clamped to its start
+    /// or head.
     pub fn go_to(&mut self, moment: Moment) {
         let events = moment.events.clamp(self.start.events, self.head().events);
         let at_us = moment.at_us.clamp(self.start.at_us, self.head().at_us);
@@ -324,7 +326,7 @@ impl Timeline {
         last.is_some()
     }
 
-    /// Takes the nearest copy before a moment, unless the present world is nearer.
+    /// Loads the nearest checkpoint before `target`, unless the present world is nearer.
     fn load_copy_before(&mut self, target: Moment) {
         let path = self.path();
         let Some(copy) = self.checkpoints.before(&path, target) else { return };
@@ -343,7 +345,8 @@ impl Timeline {
         self.settle();
     }
 
-    /// Completes a copy that was taken: with its commands, and live if it is at the head.
+    /// Prepares a checkpoint that was just loaded: restores its commands, and makes the run live if
+    /// the checkpoint is at the head.
     fn settle(&mut self) {
         let events = self.world.events_handled();
         self.next = self.branch().commands_until(events);
@@ -353,7 +356,7 @@ impl Timeline {
         self.arrive();
     }
 
-    /// Keeps the world of the head, with its durable writes, when the cursor leaves it.
+    /// Saves the head's world and its durable writes when the cursor leaves the head.
     fn keep_head(&mut self, mut world: World, at_head: bool) {
         if self.branch().head.events == world.events_handled() {
             self.pending.append(&mut world.take_durable());
@@ -409,7 +412,7 @@ impl Timeline {
         path
     }
 
-    /// The commands of the scenario after the first `done` ones of the branch.
+    /// Returns the initial commands, merged by time with the first `done` commands of the branch.
     fn commands(&self, done: usize) -> Vec<TimedCommand> {
         let mut commands = self.known.clone();
         for done in &self.branch().done[..done] {
@@ -427,9 +430,9 @@ impl Timeline {
         self.arrive();
     }
 
-    /// The durable writes of live progress since the last call, in order. Replays write nothing.
-    /// After a change of the [`generation`](Self::generation), they follow the disks of
-    /// [`head_world`](Self::head_world) as they were at the first look.
+    /// Takes the durable writes of the live run since the last call, in order. Replays write
+    /// nothing. After the [`generation`](Self::generation) has changed, the writes apply to the
+    /// disks that [`head_world`](Self::head_world) had at the time of the change.
     pub fn take_durable(&mut self) -> Vec<(u64, Batches)> {
         let mut writes = std::mem::take(&mut self.pending);
         writes.append(&mut self.world.take_durable());

@@ -3,7 +3,7 @@
 use super::{Moment, Timeline};
 use crate::world::World;
 
-/// Longest replay. Beyond it the answer would come too late to be useful.
+/// Maximum number of events to replay. A longer replay would be too slow to be useful.
 const EVENTS_MAX: u64 = 4_096;
 
 impl Timeline {

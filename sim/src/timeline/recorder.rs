@@ -79,13 +79,14 @@ impl Tape {
             self.mark(world, MarkKind::Violation, violation.peer, 0, 0);
         }
         self.violations = world.violations().len();
-        // A recording has a limit of its own, and all of it must be drawn.
+        // Do not shorten the tape of a recording: the recording has its own size limit, and must be
+        // drawn completely.
         if world.recording().is_none() {
             self.bound(ROWS_MAX);
         }
     }
 
-    /// Records the messages in flight, because they can be seen only there.
+    /// Records the new messages in flight. The world has no other list of sent messages.
     fn record_flights(&mut self, world: &World) {
         for flight in world.flights_after(self.flights.last()) {
             // A message that was never seen gets an empty row.
@@ -201,7 +202,8 @@ impl Tape {
         let (at_us, event) = (world.now_us(), world.events_handled());
         self.end_flight(flight.id, at_us, event);
         let Some(row) = self.flights.get_mut(flight.id) else { return };
-        // A message that waited was lost with the process, whatever the link does.
+        // A message that waited at a paused peer was lost with the process, whatever the state of
+        // the link.
         let waited = fate.is_lost() && row.ended_in != event;
         row.fate = if waited { Fate::LostAtThePeer } else { fate };
         row.settled_in = event;
@@ -306,7 +308,8 @@ impl Tape {
         });
     }
 
-    /// A peer that is down keeps its term. A removed one has none.
+    /// Records the term of a peer if it has changed. A peer that is down keeps its term. A removed
+    /// peer has term 0.
     fn record_term(&mut self, world: &World, id: u64, term: Option<u64>) {
         let Ok(at) = usize::try_from(id) else { return };
         if self.term_of.len() <= at {
@@ -328,7 +331,7 @@ fn ways_cut(world: &World) -> u64 {
     ids().flat_map(|from| ids().map(move |to| (from, to))).filter(cut).count() as u64
 }
 
-/// Marks that need only the peer.
+/// Returns the kind and the peer of the mark, for happenings whose mark needs no other data.
 fn simple(what: &HappeningKind) -> Option<(MarkKind, u64)> {
     Some(match what {
         HappeningKind::Crashed { peer, .. } => (MarkKind::Crash, *peer),

@@ -9,8 +9,8 @@ pub struct EventRow {
     pub at_us: u64,
     /// The number of the message or the request; 0 if the event is about neither.
     pub subject: u64,
-    /// The distance to the earlier event that scheduled this one, in events; [`FROM_OUTSIDE`] if
-    /// there is none.
+    /// The number of this event minus the number of the event that scheduled it. [`FROM_OUTSIDE`]
+    /// if no event scheduled it.
     pub(super) back: u32,
     /// The kind of the event.
     pub kind: EventKind,
@@ -33,7 +33,7 @@ pub enum Fate {
     Waiting,
     /// The message was lost on the way.
     LostOnTheWay,
-    /// The link was cut when it arrived.
+    /// The link was cut at the time when the message should have arrived.
     LostAtACut,
     /// The receiver was down, or had no room for the message.
     LostAtThePeer,

@@ -1,9 +1,9 @@
 //! The record of a branch's history, for the scrubber and the space-time diagram.
 //!
-//! The timeline adds a record after each new event, but never during a replay. The length is
-//! limited: of more than [`ROWS_MAX`] events or messages, or a quarter as many marks, the oldest
-//! are dropped, one piece of the list at a time. [`Tape::first_event`] returns the first event that
-//! is left. The tapes of two branches share the memory of their common past.
+//! The timeline adds a record after each new event, but never during a replay. A tape keeps about
+//! [`ROWS_MAX`] events and messages, and a quarter as many marks. It drops older records one chunk
+//! at a time. [`Tape::first_event`] returns the first event that is left. The tapes of two branches
+//! share the memory of their common past.
 
 use std::sync::Arc;
 
@@ -25,8 +25,8 @@ pub struct Tape {
     pub(super) begins_us: u64,
     pub(super) events: ChunkedList<EventRow>,
     pub(super) flights: ChunkedList<FlightRow>,
-    /// For each piece of `flights`: the number of messages that are on their way, and the time at
-    /// which the last of the others ended.
+    /// For each chunk of `flights`: the number of messages in flight, and the latest time at which
+    /// a message of the chunk ended.
     pub(super) ends: Vec<(u32, u64)>,
     /// Rare events, such as elections and faults.
     pub(super) marks: ChunkedList<Mark>,
@@ -85,15 +85,15 @@ impl Tape {
         self.events.range(first, end)
     }
 
-    /// The number of the event that scheduled event `number`. Returns none if that event came from
-    /// outside or was dropped.
+    /// The number of the event that scheduled event `number`. Returns none if event `number` came
+    /// from outside or was dropped from the tape.
     pub fn cause_of(&self, number: u64) -> Option<u64> {
         let back = self.events.get(number)?.back;
         (back != FROM_OUTSIDE).then(|| number.saturating_sub(back.into()))
     }
 
-    /// Event `number`, its cause, the cause of that, and so on, as far as the record goes. A chain
-    /// ends at a clock tick, because the cause of a tick is only the tick before it.
+    /// Returns event `number` and its chain of causes, as far as the tape reaches back. A chain
+    /// ends at a clock tick, because the cause of a tick is only the previous tick.
     pub fn chain(&self, number: u64) -> Vec<u64> {
         let mut chain = Vec::new();
         let mut next = self.events.get(number).map(|_| number);
@@ -192,8 +192,8 @@ impl Tape {
         rows.find(|row| row.highest).map_or(0, |row| row.term)
     }
 
-    /// The record of a new branch that leaves this one at the present event of `world`. The
-    /// branches share the pieces of their common past in memory.
+    /// Creates the tape of a branch that forks at the present event of `world`. Both tapes share
+    /// the chunks of their common past.
     pub(super) fn fork(&self, world: &World) -> Self {
         let mut tape = self.clone();
         let last = world.events_handled();
@@ -246,7 +246,7 @@ impl Tape {
         }
     }
 
-    /// Drops the oldest piece of each list that is longer than `rows` allows.
+    /// Drops the oldest chunk of each list that is longer than `rows` allows.
     pub(super) fn bound(&mut self, rows: u64) {
         let most = rows + CHUNK_LENGTH as u64;
         if self.events.len() > most {
@@ -284,13 +284,13 @@ impl Tape {
         self.events.len()
     }
 
-    /// The memory addresses of the pieces of events. They show which pieces several tapes share, so
-    /// that each piece is counted once.
+    /// The memory addresses of the chunks of events. They show which chunks several tapes share, so
+    /// that each chunk is counted once.
     pub(super) fn addresses(&self) -> impl Iterator<Item = usize> {
         self.events.chunks().map(|chunk| Arc::as_ptr(chunk).addr())
     }
 
-    /// The approximate memory of all lists, in bytes, including the pieces that other tapes share.
+    /// The approximate memory of all lists, in bytes, including the chunks that other tapes share.
     pub fn bytes(&self) -> u64 {
         let marks = [&self.marks, &self.commits, &self.requests, &self.commands];
         self.events.len() * size_of::<EventRow>() as u64
@@ -301,8 +301,8 @@ impl Tape {
     }
 }
 
-/// The number of messages of a piece that are on their way, and the time at which the last of the
-/// others ended.
+/// Returns the number of messages of a chunk that are in flight, and the latest time at which a
+/// message of the chunk ended.
 pub(super) fn ends(chunk: &[FlightRow]) -> (u32, u64) {
     chunk.iter().fold((0, 0), |(flying, end), flight| match flight.ended_us {
         None => (flying + 1, end),

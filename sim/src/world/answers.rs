@@ -29,15 +29,15 @@ type Attempt = (u64, u64, u32);
 pub(super) struct AnswerCheck {
     /// None until a peer is up.
     reference: Option<Reference>,
-    /// The entries that each attempt became and that are not answered yet, in the order in which a
-    /// store answers them. Copies of an attempt may become several.
+    /// For each attempt, its log entries that are not answered yet, in the order in which a store
+    /// answers them. An attempt has several entries if the network copied it.
     owed: FxHashMap<Attempt, VecDeque<EntryId>>,
     /// The requests of clients, by the entry that contains them.
     asked: FxHashMap<EntryId, Vec<Request>>,
 }
 
 impl AnswerCheck {
-    /// The entry that the next answer to an attempt is for.
+    /// Removes and returns the entry that the next answer to this attempt belongs to.
     fn take_owed(&mut self, of: Attempt) -> Option<EntryId> {
         let Slot::Occupied(mut entries) = self.owed.entry(of) else { return None };
         let first = entries.get_mut().pop_front();
@@ -57,7 +57,7 @@ impl World {
         self.answers = Some(AnswerCheck { reference, ..AnswerCheck::default() });
     }
 
-    /// A store has taken an attempt into its log.
+    /// Records that a store has appended an attempt to its log as entry `id`.
     pub(super) fn expect_answer(&mut self, of: Attempt, id: EntryId, requests: Vec<Request>) {
         if let Some(check) = &mut self.answers {
             check.owed.entry(of).or_default().push_back(id);
@@ -65,14 +65,15 @@ impl World {
         }
     }
 
-    /// The process on a store has ended, and answers nothing any more.
+    /// Forgets the answers that are expected from a store, because its process has ended.
     pub(super) fn forget_expected_answers(&mut self, store: u64) {
         if let Some(check) = &mut self.answers {
             check.owed.retain(|(of, ..), _| *of != store);
         }
     }
 
-    /// A peer has applied entries. The first one to apply an entry shows what is committed there.
+    /// Executes the entries that a peer has applied on the reference store. The first peer that
+    /// applies an index decides which entry counts as committed there.
     pub(super) fn execute_reference(&mut self, store: u64, entries: &[Entry]) {
         let (Some(check), Some(first)) = (&mut self.answers, entries.first()) else { return };
         let follows = |reference: &&mut Reference| first.index <= reference.applied() + 1;
@@ -90,7 +91,7 @@ impl World {
         }
     }
 
-    /// A store answers an attempt that it did not refuse.
+    /// Checks a store's answer to an attempt that the store did not refuse.
     pub(super) fn compare_answer(&mut self, of: Attempt, response: &RaftCmdResponse) {
         let Some(check) = &mut self.answers else { return };
         let entry = check.take_owed(of);
@@ -106,7 +107,8 @@ impl World {
         }
     }
 
-    /// A read that was not logged is answered from the state that the peer has now.
+    /// Checks a read that bypassed the log. The answer must match the reference store at the peer's
+    /// applied index.
     fn compare_read(
         &self,
         reference: &Reference,
@@ -125,7 +127,7 @@ impl World {
         BrokenInvariant::new(Invariant::Linearizability, before, now)
     }
 
-    /// Compares what every peer holds, in memory and on its disk, with what the log says.
+    /// Compares the state of every peer, in memory and on disk, with the reference store.
     pub(crate) fn compare_states(&mut self) {
         if let Some((store, broken)) = self.wrong_state() {
             self.checker.report(self.now_us, store, broken);
@@ -141,7 +143,7 @@ impl World {
                 Some((version, reference.difference(peer.kv(), version)?))
             });
             let on_disk = || {
-                // A damaged disk is found out when a peer starts from it.
+                // Skip a damaged disk: the peer detects the damage at its next start.
                 let kv = node.disk.verify().ok().map(|()| &node.disk.durable().kv)?;
                 let state = kv.get_message::<RaftApplyState>(&key_layout::apply_state(REGION));
                 let version = state.ok()??.applied_index;
@@ -153,7 +155,7 @@ impl World {
     }
 }
 
-/// The answer to an attempt that became an entry.
+/// Checks the answer to an attempt that became a log entry.
 fn compare_logged(
     reference: &Reference,
     id: EntryId,
@@ -215,7 +217,7 @@ fn replies(responses: &[Response]) -> Replies {
     Replies(responses.iter().map(read_reply).collect())
 }
 
-/// A key that does not hold what the log says.
+/// Builds the violation for a key whose value differs from the reference store.
 fn lost(store: u64, version: u64, difference: &Difference) -> Option<BrokenInvariant> {
     let Difference { key, expected, found } = difference;
     let value =

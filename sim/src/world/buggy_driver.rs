@@ -1,5 +1,5 @@
-//! The mistakes of [`DriverBugs`]: writes that lose something on the way to the disk, while the
-//! peer's memory stays right, and messages in the wrong order.
+//! The mistakes of [`DriverBugs`]. The driver writes wrong data to the disk while the peer's memory
+//! stays correct, or it sends messages in the wrong order.
 
 use std::collections::HashMap;
 
@@ -15,7 +15,7 @@ use crate::sorting;
 use crate::world::hardware::node::REGION;
 
 impl World {
-    /// The batches that a driver with these mistakes writes in place of `batches`.
+    /// Changes `batches` as the enabled driver bugs require.
     pub(super) fn change_batches(&self, id: u64, batches: &mut Batches) {
         let DriverBugs { forgotten_votes, forgotten_terms, kept_tails, .. } = self.driver_bugs;
         if !(forgotten_votes || forgotten_terms || kept_tails) {
@@ -51,7 +51,8 @@ impl World {
     }
 }
 
-/// A hash of as many bits as a machine's word has. It acts a program that uses `usize`.
+/// Hashes `store` to `bits` bits. This imitates a program whose hash depends on the size of
+/// `usize`.
 fn hash(store: u64, bits: u32) -> u64 {
     store.wrapping_mul(0x517C_C1B7_2722_0A95) & (u64::MAX >> (64 - bits.clamp(1, 64)))
 }

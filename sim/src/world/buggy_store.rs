@@ -1,5 +1,5 @@
-//! The mistakes of a [`StoreBug`]: wrong commands and wrong answers. The peers are honest. The
-//! mistake happens before a command enters the log or after it leaves it.
+//! The mistakes of a [`StoreBug`]: wrong commands and wrong answers. The Raft peers work correctly.
+//! The mistake happens before a command enters the log or after the command is read from the log.
 
 use bytes::Bytes;
 use raft_core::proto::raft_cmdpb::{CmdType, RaftCmdRequest, RaftCmdResponse, Response};
@@ -18,7 +18,7 @@ impl World {
                 if let [_, .., last] = command.requests.as_mut_slice()
                     && let Some(put) = &mut last.put
                 {
-                    // Writes the key where no client looks.
+                    // Write the key to a column family that no client reads.
                     put.cf = key_layout::CFS[1].into();
                 }
             }

@@ -1,4 +1,4 @@
-//! Copies of a world, to come back to its past.
+//! Checkpoints: copies of a world, which let a timeline return to an earlier moment.
 
 use super::World;
 use super::history::KeptHistory;

@@ -1,4 +1,4 @@
-//! Clocks that run wrong.
+//! Clock faults: a changed rate, a freeze and a jump.
 
 use super::{ScheduledEvent, World};
 use crate::scenario::faults::ClockFault;

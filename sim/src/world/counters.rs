@@ -63,7 +63,7 @@ pub enum Effect {
 }
 
 impl Effect {
-    /// The effects of version 0.1.0, whose programs rely on their number.
+    /// The effects of version 0.1.0. Programs written for that version rely on the array's length.
     pub const ALL: [Self; 19] = match Self::EVERY.first_chunk() {
         Some(first) => *first,
         None => panic!("effects are only added"),
@@ -108,9 +108,9 @@ pub(crate) struct Counters {
     pub(crate) elections: u64,
     /// Reads that were answered.
     pub(crate) reads: u64,
-    /// Operations on keys that were answered, reads among them.
+    /// Operations on keys that were answered, including reads.
     pub(crate) answers: u64,
-    /// Histories of settled worlds that took too long to check.
+    /// Number of histories whose linearizability check gave up without a verdict.
     pub(crate) undecided: u64,
 }
 

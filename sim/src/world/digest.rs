@@ -6,8 +6,8 @@ use raft_core::proto::raft_serverpb::RaftMessage;
 
 use crate::invariants::last_word;
 
-/// A hash of 64 bits. Every number goes in as 64 bits and bytes in little-endian order, whatever
-/// the platform's own sizes are. It tells runs apart, but does not protect from forgery.
+/// A 64-bit hash. It reads every number as 64 bits and bytes in little-endian order, so it does not
+/// depend on the platform. It distinguishes runs, but does not protect against forgery.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Digest(u64);
 
@@ -34,8 +34,9 @@ impl Digest {
         }
     }
 
-    /// Adds a message. Encoding each message would take a third of a run. So the usual ones are
-    /// added field by field, and only the rare chunks of snapshots are encoded.
+    /// Adds a message. Encoding every message would take a third of the run time. So common
+    /// messages are added field by field, and only rare messages, such as snapshot chunks, are
+    /// encoded.
     pub(crate) fn message(&mut self, message: &RaftMessage) {
         let snapshot = message.message.as_ref().is_some_and(|inner| inner.snapshot.is_some());
         let piece = message.snapshot_chunk.is_some() || message.snapshot_ack.is_some();
@@ -46,7 +47,7 @@ impl Digest {
     }
 
     fn inner(&mut self, message: &Message) {
-        // An `i32` without its sign; every type is a small number.
+        // Message types are small positive numbers, so the cast loses nothing.
         self.number(u64::from(message.msg_type.cast_unsigned()));
         self.number(message.from);
         self.number(message.to);

@@ -28,8 +28,8 @@ impl World {
         }
     }
 
-    /// Ends a sync, even if the peer is paused and cannot hear of it. Earlier unsynced writes
-    /// become durable first.
+    /// Ends a sync, even if the peer is paused and cannot handle the result yet. Earlier unsynced
+    /// writes become durable first.
     pub(super) fn synced(&mut self, id: u64, incarnation: u64, number: u64) {
         let current = |node: &&mut Node| node.incarnation == incarnation;
         let Some(node) = self.nodes.get_mut(id).filter(current) else { return };
@@ -62,8 +62,8 @@ impl World {
         }
     }
 
-    /// Stops a peer whose write or sync has failed. If it went on, it would promise what it cannot
-    /// keep.
+    /// Stops a peer whose write or sync has failed. If the peer continued, it would acknowledge
+    /// data that is not durable.
     pub(super) fn write_failed(&mut self, id: u64, error: DiskError) {
         self.power_off(id, true);
         self.fail(id, error);
@@ -98,9 +98,9 @@ impl World {
         }
     }
 
-    /// Stops a machine. Its disk keeps what is durable, and a random part of the rest. If no write
-    /// may wait for a sync, a crash always loses the current write, unless its sync has `failed`:
-    /// then this is random, too. Returns true if the current write is lost.
+    /// Cuts the power of a machine. The disk keeps the durable writes and a random prefix of the
+    /// other writes. If `write_back_us` is 0, the write in progress is always lost, unless its sync
+    /// has `failed`. Returns true if the write in progress is lost.
     pub(super) fn power_off(&mut self, id: u64, failed: bool) -> bool {
         let torn = self.driver_bugs.torn_batches;
         let by_chance = failed || self.scenario.settings.write_back_us > 0;
@@ -150,8 +150,9 @@ impl World {
         }
     }
 
-    /// Stops a driver that writes the two engines one after the other, perhaps between both. Only
-    /// bugs of the zoo need this. [`tear_write`](Self::tear_off) is the fault of a disk.
+    /// Simulates a crash of a driver that writes the two engines separately: at most one engine
+    /// gets its batch. Only bugs of the zoo need this. [`tear_write`](Self::tear_write) simulates
+    /// the similar fault of a disk.
     fn write_one_engine(&mut self, id: u64, batches: Batches) {
         let half = match self.rng.below(3) {
             0 => Batches { raft: batches.raft, kv: WriteBatch::default() },

@@ -31,8 +31,8 @@ pub struct Happening {
     /// The number of the earlier event that scheduled `event`. 0 if `event` was scheduled at the
     /// start or came from outside, as a command does.
     pub cause: u64,
-    /// The number of the happening that caused this one. It may be several events earlier. None if
-    /// it is unknown, as for timers and commands.
+    /// The number of the happening that caused this happening, possibly several events earlier.
+    /// None if the cause is unknown, as for timers and commands.
     pub follows: Option<u64>,
     /// The kind of the happening, with its details.
     pub what: HappeningKind,
@@ -62,7 +62,7 @@ pub enum EventKind {
     Retry,
     /// A command from outside is executed.
     Command,
-    /// The time of a message filter is over.
+    /// A message filter expires.
     RuleEnd,
     /// The regular client writes its next key.
     RegularWrite,
@@ -157,7 +157,7 @@ pub enum HappeningKind {
         /// The point of the write at which the peer will crash.
         point: CrashPoint,
     },
-    /// A peer stops because it reached that point.
+    /// A peer stops because it reached its crash point.
     Reached {
         /// The id of the peer's store.
         peer: u64,
@@ -298,8 +298,8 @@ pub enum HappeningKind {
         target: u64,
         /// The error that the peer sent.
         error: Arc<errorpb::Error>,
-        /// The typed error of the peer. None if the command was refused when it was applied. The
-        /// fields of `error` are then complete.
+        /// The typed error of the peer. None if the command was refused when it was applied. In
+        /// that case, `error` contains all details.
         refusal: Option<Arc<raft_kv::Error>>,
     },
     /// An attempt of a client timed out.
@@ -506,7 +506,7 @@ fn inside(peer: u64, event: &raft_core::Event) -> String {
         .unwrap_or_else(|| peer_event::in_short(peer, event))
 }
 
-/// A pair of peers is named once if both directions work.
+/// Lists the links that work. A pair of peers is named once if both directions work.
 fn only_links(f: &mut fmt::Formatter<'_>, ways: &[(u64, u64)]) -> fmt::Result {
     f.write_str("all links cut but")?;
     for &(from, to) in ways {

@@ -1,4 +1,4 @@
-//! Faults of links and of messages in flight, and sending.
+//! Sends messages, and applies faults to links and to messages in flight.
 
 use std::sync::Arc;
 
@@ -39,7 +39,7 @@ impl World {
         self.put_in_flight(flight);
     }
 
-    /// Sends a message if its link makes copies or a filter is active.
+    /// Sends a message together with the copies that its link or a filter makes.
     fn put_in_flight_with_copies(
         &mut self,
         flight: &Arc<MessageInFlight>,
@@ -79,8 +79,8 @@ impl World {
         self.put_in_flight(copy);
     }
 
-    /// Takes a message whose flight ends now. It returns none if the message was held or delayed
-    /// since.
+    /// Removes and returns a message whose flight ends now. Returns none if the message was held or
+    /// delayed after its arrival was scheduled.
     pub(super) fn take_arrived(&mut self, id: u64) -> Option<Arc<MessageInFlight>> {
         let flight = self.flights.get(id)?;
         let lands = !flight.held && flight.ends_us() <= self.now_us;

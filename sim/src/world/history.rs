@@ -15,7 +15,8 @@ use crate::scenario::outcome::{Outcome, Reply};
 use crate::sorting;
 use crate::world::client::{Next, Request, read_result};
 
-/// A position in the log: an index, and 0 for its entry or 1 for the state after it.
+/// A position in the log: `(index, 0)` is the entry at `index`, and `(index, 1)` is the state after
+/// that entry.
 type Place = (u64, u8);
 
 /// The positions in the log at which a request may have taken effect.
@@ -27,11 +28,11 @@ pub(super) struct Places {
     pub(super) others: Vec<Place>,
 }
 
-/// An operation, with what only the simulator knows about it.
+/// An operation, with the data that only the simulator knows.
 #[derive(Clone, Debug)]
 struct KeptOperation {
     operation: Operation,
-    /// Its session and its number in it.
+    /// The session id and the sequence number.
     session: Option<(u64, u64)>,
     places: Places,
 }
@@ -45,7 +46,8 @@ struct Effect {
     reply: Bytes,
 }
 
-/// The size of the history that a judge keeps. Checking it takes about three times as much.
+/// Maximum size of the history that a judge keeps. The check needs about three times as much
+/// memory.
 const JUDGED_BYTES_MAX: usize = 128 << 20;
 /// The size of an operation or an effect without its values. It is the same on every platform.
 const ITEM_BYTES: usize = 160;
@@ -54,9 +56,9 @@ const ITEM_BYTES: usize = 160;
 #[derive(Clone, Debug)]
 pub(super) struct KeptHistory {
     ended: Vec<KeptOperation>,
-    /// By session and number in the session.
+    /// The first execution of each command, by session id and sequence number.
     effects: FxHashMap<(u64, u64), Effect>,
-    /// The bytes that may still be added. None after the history was given up for its size.
+    /// The bytes that may still be added. None after the history grew too large and was dropped.
     room: Option<usize>,
 }
 
@@ -65,8 +67,8 @@ impl KeptHistory {
         Self { ended: Vec::new(), effects: FxHashMap::default(), room }
     }
 
-    /// Takes room for an item with values of this size. Returns false and gives the history up if
-    /// there is none.
+    /// Reserves space for an item with values of this size. If the item does not fit, drops the
+    /// whole history and returns false.
     fn make_room(&mut self, value_bytes: usize) -> bool {
         self.room = self.room.and_then(|room| room.checked_sub(ITEM_BYTES + value_bytes));
         if self.room.is_none() {
@@ -93,20 +95,20 @@ impl World {
     }
 
     /// As [`keep_history`](Self::keep_history), for a run of any length. A history that grows too
-    /// large is given up, and its verdict is undecided.
+    /// large is dropped, and its verdict is undecided.
     pub(crate) fn keep_history_for_judge(&mut self) {
         self.past = Some(KeptHistory::with_room(Some(JUDGED_BYTES_MAX)));
     }
 
-    /// Returns true if the history was given up for its size.
+    /// Returns true if the history grew too large and was dropped.
     pub(crate) fn is_history_given_up(&self) -> bool {
         self.past.as_ref().is_some_and(|past| past.room.is_none())
     }
 
-    /// The [`history`](Self::history) of a settled world: no request and no copy of one is under
-    /// way. The fate of an unanswered write is then known. The write took effect when the first
-    /// peer executed it, or it never will. That leaves less to search, and exposes a store that
-    /// gives other clients a wrong answer about the write.
+    /// The [`history`](Self::history) of a settled world, in which no request or copy of a request
+    /// is in flight. The result of an unanswered write is then known: the write took effect when
+    /// the first peer executed it, or it never will. This shortens the search. It also exposes a
+    /// store that gives other clients a wrong answer about the write.
     pub fn settled_history(&self) -> History {
         self.make_history(|session, operation| {
             let unknown = operation.outcome == linearizability::Outcome::Unknown;
@@ -126,16 +128,16 @@ impl World {
         })
     }
 
-    /// The operations on keys since [`keep_history`](Self::keep_history). Those under way have an
-    /// unknown outcome. Without sessions, a write that was sent twice may take effect twice, which
-    /// a history cannot express.
+    /// The operations on keys since [`keep_history`](Self::keep_history). Unfinished operations
+    /// have an unknown outcome. Without sessions, a write that was sent twice may take effect
+    /// twice, which a history cannot express.
     pub fn history(&self) -> History {
         self.make_history(|_, _| {})
     }
 
-    /// The latest operations on keys, without [`keep_history`](Self::keep_history): those whose
-    /// requests are remembered anyway. If a broken invariant has stopped the world, answers that
-    /// were on their way count as received, because they may be what broke it.
+    /// The operations on keys of the requests that the clients still remember. This works without
+    /// [`keep_history`](Self::keep_history). If a violation has stopped the world, answers in
+    /// flight count as received, because they may have caused the violation.
     pub fn recent_history(&self) -> History {
         let mut history = History::new();
         let broken = self.violation().is_some();
@@ -155,7 +157,8 @@ impl World {
         history
     }
 
-    /// The operations that have ended, and then those under way. `settle` gets the session of each.
+    /// Builds the history: first the ended operations, then the unfinished ones. `settle` is called
+    /// with each operation and its session.
     fn make_history(&self, settle: impl Fn(Option<(u64, u64)>, &mut Operation)) -> History {
         let mut history = History::new();
         let ended = self.ended_operations().iter();
@@ -194,9 +197,9 @@ impl World {
         self.judge(&self.settled_history())
     }
 
-    /// As [`judge_history`](Self::judge_history), with a read of every key at the end. So each
-    /// acknowledged write is in the final state or was overwritten, and nothing else is there
-    /// (I18). The reads need no messages, because all peers hold the same.
+    /// As [`judge_history`](Self::judge_history), with a read of every key at the end. This checks
+    /// I18: each acknowledged write is in the final state or was overwritten, and the state
+    /// contains nothing else. The reads need no messages, because all peers have the same state.
     pub(crate) fn judge_end(&self) -> Verdict {
         let mut history = self.settled_history();
         let held = self.final_state(&history);
@@ -210,8 +213,8 @@ impl World {
         self.judge(&history)
     }
 
-    /// The final state: what the peer with the highest applied index holds. Keys that clients wrote
-    /// and that are not there have no value.
+    /// Returns the keys and values of the peer with the highest applied index. A key that a client
+    /// wrote but that the peer lacks maps to `None`.
     fn final_state(&self, history: &History) -> BTreeMap<String, Option<String>> {
         let mut written = BTreeSet::new();
         history
@@ -246,14 +249,15 @@ impl World {
                 }
                 continue;
             };
-            // A command of a session belongs where it took effect first, although its answer may be
-            // for a later copy.
+            // Order a command of a session by its first execution, even if the answer belongs to a
+            // later copy.
             let first = self.effect_of(*session).map(|effect| (effect.index, 0));
             if let Some(place) = first.or(places.answered).filter(|_| operation.answer().is_some())
             {
                 add(place);
             }
-            // A read that was copied belongs where its answer is right.
+            // A copied read has several possible positions. `first_fits` picks the position that
+            // matches the answer.
             if matches!(operation.call, Call::Get { .. } | Call::Scan { .. }) {
                 has_copies |= !places.others.is_empty();
                 places.others.iter().copied().for_each(add);

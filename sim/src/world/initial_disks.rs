@@ -19,7 +19,7 @@ impl InitialDisks {
         }
     }
 
-    /// The same from what [`World::resume`] gets, for a cluster with this number of stores.
+    /// Converts the argument of [`World::resume`], for a cluster with this number of stores.
     pub fn of_resume(resume: &Resume, stores: u64) -> Self {
         let empty = Engines::default();
         let disk = |id| DiskContents::of(resume.disks.get(&id).unwrap_or(&empty));
@@ -31,7 +31,7 @@ impl InitialDisks {
         }
     }
 
-    /// The same in the form that the world uses.
+    /// Converts the disks to a [`Resume`], from which a world can start.
     pub(crate) fn to_resume(&self) -> Resume {
         let disks: BTreeMap<u64, Engines> =
             sorting::inserted((1..).zip(self.disks.iter().map(DiskContents::engines)));

@@ -94,8 +94,8 @@ impl World {
         happenings.push(Happening { number, at_us, event, cause, follows, what });
     }
 
-    /// Counts happenings from now on, and no longer remembers them. That changes neither the run
-    /// nor its digest.
+    /// Stops storing happenings, and only counts them from now on. This changes neither the run nor
+    /// its digest.
     pub(crate) fn remember_nothing(&mut self) {
         self.happenings = None;
     }
@@ -120,8 +120,8 @@ impl World {
         self.nodes.get(id)
     }
 
-    /// The leader. If there are several, the one of the highest term: a deposed leader may not know
-    /// yet.
+    /// The leader. If several peers lead, returns the peer with the highest term, because a deposed
+    /// leader may not know yet that it was deposed.
     pub fn leader(&self) -> Option<u64> {
         let leaders = self.nodes().filter(|(id, _)| self.role(*id) == Some(StateRole::Leader));
         leaders.map(|(id, _)| (self.term(id), id)).max().map(|(_, id)| id)
@@ -159,7 +159,7 @@ impl World {
         })
     }
 
-    /// The step of its next write at which machine `id` is to crash; none if it is not.
+    /// The step of its next write at which machine `id` will crash. None if no crash is planned.
     pub fn crash_point(&self, id: u64) -> Option<CrashPoint> {
         self.node(id)?.armed
     }
@@ -196,8 +196,8 @@ impl World {
         self.clients.last_id()
     }
 
-    /// The number of earlier runs of this cluster. Each ended with a power cut of all peers, and the
-    /// next one started from their disks.
+    /// The number of earlier runs of this cluster. Each run ended with a power cut of all peers,
+    /// and the next run started from their disks.
     pub fn epoch(&self) -> u64 {
         self.epoch
     }

@@ -6,7 +6,7 @@ use std::ops::Deref;
 use crate::world::events::{Happening, HappeningKind};
 
 const COUNT_MAX: usize = 2_000;
-/// The size of the values in their requests and answers.
+/// Maximum size of the values in the requests and answers of the stored happenings.
 const BYTES_MAX: usize = 16 << 20;
 
 /// The latest happenings, oldest first.
@@ -17,8 +17,8 @@ pub(super) struct LatestHappenings {
 }
 
 impl LatestHappenings {
-    /// Adds a happening and forgets old ones. Its size alone does not remove a happening of the same
-    /// event, because tools read those after the event.
+    /// Adds a happening and drops old ones. The size limit never drops a happening of the current
+    /// event, because tools read these happenings after the event.
     pub(super) fn push(&mut self, happening: Happening) {
         let event = happening.event;
         self.value_bytes += value_bytes(&happening);
@@ -31,7 +31,7 @@ impl LatestHappenings {
         }
     }
 
-    /// The size of the values in their requests and answers.
+    /// The size of the values in the requests and answers of the stored happenings.
     pub(super) fn value_bytes(&self) -> usize {
         self.value_bytes
     }

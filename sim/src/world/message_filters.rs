@@ -32,8 +32,8 @@ impl World {
         }
     }
 
-    /// Delivers the messages that a filter holds, in the order of sending, except for those that
-    /// another fault has changed since.
+    /// Delivers the messages that a filter holds, in the order of sending. Skips messages that
+    /// another fault has already released or dropped.
     fn release_held(&mut self, ended: &ActiveFilter) {
         let now_us = self.now_us;
         let mut released = 0;
@@ -50,10 +50,11 @@ impl World {
         self.note(HappeningKind::RuleEnded { id: ended.id, released });
     }
 
-    /// Applies the filters to a message that is sent now. Returns what the first matching one did.
+    /// Applies the filters to a message that is sent now. Returns the action of the first matching
+    /// filter.
     pub(super) fn apply_filters(&mut self, flight: &mut MessageInFlight) -> Option<FilterAction> {
         if flight.dies_us.is_some() || flight.held {
-            // The message is lost already.
+            // The message is already lost or held.
             return None;
         }
         let message = flight.message.message.as_deref()?;

@@ -9,18 +9,18 @@
 //! | `peers.rs` | ticks, messages, writes and crashes of peers |
 //! | `pause_and_crash.rs` | paused peers, and peers that crash during a write |
 //! | `disks.rs` | syncs, errors, power cuts, damage |
-//! | `clocks.rs` | clocks that run wrong |
+//! | `clocks.rs` | clock faults |
 //! | `faults.rs` | faults of links and of single messages |
 //! | `message_filters.rs` | filters for messages that are sent |
 //! | `requests.rs` | attempts, answers and time-outs of requests |
 //! | `regular_client.rs` | a client that writes one key after the other |
 //! | `recorded.rs` | peers and messages that a recording sets |
-//! | `observe_for_checks.rs` | what the invariants are told |
-//! | `answers.rs`, `reference_store/` | whether peers answer and hold what the log says |
+//! | `observe_for_checks.rs` | reports facts to the invariants |
+//! | `answers.rs`, `reference_store/` | checks answers and stored data against the log |
 //! | `history.rs` | what clients saw, for the linearizability checker |
 //! | `buggy_driver.rs`, `buggy_store.rs` | mistakes of the bug zoo |
 //! | `events.rs`, `counters.rs` | what happened, as values and as totals |
-//! | `latest_happenings.rs` | how much of that is remembered |
+//! | `latest_happenings.rs` | the bounded list of recent happenings |
 //! | `inspect.rs`, `next_event.rs` | what tools can see, and the digest |
 //! | `checkpoint.rs`, `moment.rs`, `initial_disks.rs` | copies, positions and disks of a run |
 
@@ -114,11 +114,12 @@ pub struct World {
     /// The latest happenings; none if they are not remembered.
     happenings: Option<LatestHappenings>,
     happened: u64,
-    /// Number of the happening that causes what is done now; 0 if there is none.
+    /// Number of the happening that causes the current work; 0 if there is none.
     because: u64,
     counters: Counters,
     events_handled: u64,
-    /// Number of the event that scheduled the one that is, or was last, handled.
+    /// Number of the event that scheduled the current event. Between events, the value is that of
+    /// the last event.
     cause: u64,
     trace: Digest,
     /// Durable writes for a copy outside of the world; none if there is no such copy.
@@ -129,7 +130,7 @@ pub struct World {
     answers: Option<AnswerCheck>,
     /// True if happenings include the decisions inside of the peers.
     listens: bool,
-    /// The recording that sets the peers; none if they decide for themselves.
+    /// The recording that this world plays. None if the world runs real peers.
     playing: Option<Playing>,
 }
 
@@ -138,18 +139,19 @@ pub struct World {
 pub struct Resume {
     /// Virtual time at the cut.
     pub now_us: u64,
-    /// Number of power cuts so far. Each one gives the world other random numbers.
+    /// Number of power cuts so far. The world's random numbers depend on this number.
     pub epoch: u64,
     /// Number of the last request.
     pub last_request: u64,
-    /// The disk of each peer. A peer without one stays down until its disk is wiped, because it may
-    /// have made promises that are lost.
+    /// The disk of each peer. A peer without a disk stays down until its disk is wiped, because it
+    /// may have made promises that are now lost.
     pub disks: BTreeMap<u64, Engines>,
 }
 
 impl World {
-    /// The cluster at the beginning of a scenario, with all peers up. It starts at time 0 unless
-    /// the scenario has disks of an earlier run. It is honest unless the scenario names a bug.
+    /// The cluster at the beginning of a scenario, with all peers up. The run starts at time 0
+    /// unless the scenario has disks of an earlier run. The cluster has no bug unless the scenario
+    /// names one.
     ///
     /// # Errors
     /// A scenario that cannot be run.
@@ -178,7 +180,7 @@ impl World {
         Self::with_variant(scenario, variant)
     }
 
-    /// As [`new`](Self::new), but with this variant, whatever bug the scenario names.
+    /// As [`new`](Self::new), but uses `variant` and ignores the bug that the scenario names.
     ///
     /// # Errors
     /// A scenario that cannot be run.
@@ -233,7 +235,7 @@ impl World {
         let mut world = Self::with_machines_off(scenario, resume, variant);
         for id in scenario.store_ids() {
             if missing.contains(&id) {
-                // A replay has an empty disk for it, and must do the same.
+                // A replay starts this store from an empty disk, so the live run must do the same.
                 world.restart(id);
                 continue;
             }
@@ -304,8 +306,8 @@ impl World {
         self.now_us
     }
 
-    /// The scenario of this world, with every command that was applied so far. If these are more
-    /// or larger than a scenario may have, it has the first ones and one too many.
+    /// The scenario of this world, with every command that was applied so far. If the commands
+    /// exceed the limits of a scenario, the list ends with the first command that exceeds a limit.
     pub fn scenario(&self) -> &Scenario {
         &self.scenario
     }
@@ -366,8 +368,8 @@ impl World {
 
     /// Adds a command to the scenario and to the queue.
     fn add_command(&mut self, timed: TimedCommand) {
-        // Keep one command more than allowed. The scenario is then refused, instead of replaying an
-        // incomplete run. More commands are not kept, so that memory is bounded.
+        // Keep one command more than allowed, so that validation refuses the scenario instead of
+        // replaying an incomplete run. Drop further commands to bound the memory.
         if self.scenario.commands.len() <= COMMANDS_MAX && self.long_bytes <= LONG_BYTES_MAX {
             self.long_bytes += timed.command.long_bytes();
             // Insert by time, so that later commands stay behind the new command.
@@ -377,7 +379,8 @@ impl World {
         self.queue.push_command(timed.at_us, timed.command);
     }
 
-    /// Handles the next event. Returns false and does nothing if an invariant is broken.
+    /// Handles the next event. Returns false if there is no event, or if an invariant is broken.
+    /// After a violation has ended the run, this does nothing.
     pub fn step(&mut self) -> bool {
         self.step_until(u64::MAX)
     }

@@ -10,7 +10,7 @@ impl Moment {
     }
 
     /// Moves a world one event towards this moment. Returns false when there is nothing more to do.
-    /// A world that is beyond this moment stays where it is.
+    /// A world that is already past this moment does not change.
     pub fn approach(&self, world: &mut World) -> bool {
         let due = world.next_event_us().is_some_and(|next_us| next_us <= self.at_us);
         if due && world.events_handled() < self.events {

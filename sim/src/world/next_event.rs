@@ -19,7 +19,8 @@ impl World {
         Some(NextEvent { number, at_us, cause: next.cause, kind, peer, subject })
     }
 
-    /// The kind of an event, its peer, and its message or request; 0 for none.
+    /// Returns the kind of an event, its peer, and the number of its message, request or filter. 0
+    /// means none.
     fn describe(&self, event: &ScheduledEvent) -> (EventKind, u64, u64) {
         let asked = |request: u64| self.clients.get(request).map_or(0, |r: &Request| r.target);
         match *event {

@@ -1,11 +1,11 @@
 //! Reports to the invariants what peers, disks and clients do. Only this file knows both the world
 //! and the invariants.
 //!
-//! Each `observe_…` is called at one place of the world, where a fact has just become true. Facts
-//! that have not changed are not repeated, and no observation allocates memory.
+//! The world calls each `observe_…` method where a fact has just become true. Unchanged facts are
+//! not reported again. Most observations allocate no memory.
 //!
-//! Observations name peers by their ids, the world names stores. The peer of a store may be
-//! replaced by another one.
+//! Observations identify a peer by its peer id, while the world uses store ids. The two can differ,
+//! because a new peer may replace the peer of a store.
 
 use prost::Message as _;
 use raft_core::eraftpb::{Entry, EntryType, MessageType};
@@ -26,11 +26,11 @@ use crate::world::hardware::node::{EventRecorder, Node, REGION};
 /// The data from earlier observations that later ones need.
 #[derive(Clone, Debug)]
 pub(super) struct LastObserved {
-    /// For each store the peer that it holds, or held last.
+    /// For each store, the id of its current or last peer.
     peers: Vec<u64>,
     raft_state: Key,
     apply_state: Key,
-    /// For each request under way the results at the peers, by attempt.
+    /// For each open request, the results that peers produced, each with the number of its attempt.
     asked: FxHashMap<u64, Vec<(u32, Answer)>>,
 }
 
@@ -88,8 +88,8 @@ impl World {
         self.checker.check(now_us, &fact);
     }
 
-    /// A message has created a peer, which may have handled it already. The peer starts from what
-    /// its store has on disk.
+    /// Reports a peer that a message has created. The peer may have handled the message already, so
+    /// its initial state is read from its storage.
     fn observe_creation(&mut self, store: u64) {
         let Some(peer) = self.nodes.get(store).and_then(|node| node.peer()) else { return };
         let (raft, hard) = (peer.raft(), peer.storage().hard_state());
@@ -212,8 +212,8 @@ impl World {
             let base = EntryId::new(base.term, base.index);
             (base, Fact::StoredApplied { peer: id, applied: state.applied_index, base })
         });
-        // Entries that follow a snapshot are observed after the snapshot. Entries that the snapshot
-        // compacts at once are observed before the snapshot.
+        // Report the entries after the snapshot if they follow it. Report them before the snapshot
+        // if it compacts them at once.
         let before = applied.filter(|(base, _)| first.is_none_or(|first| base.index < first));
         if let Some((_, fact)) = before {
             self.checker.check(now_us, &fact);
@@ -345,8 +345,9 @@ impl World {
         }
     }
 
-    /// A client knows how its request ended. Copies of an attempt may have become several entries,
-    /// and the answer may be for any of them. Returns where in the log it may have taken effect.
+    /// Reports that a client has received the outcome of its request. Copies of an attempt may have
+    /// become several entries, and the answer may belong to any of these entries. Returns the log
+    /// positions at which the request may have taken effect.
     pub(super) fn observe_answered(
         &mut self,
         request: u64,
@@ -361,7 +362,7 @@ impl World {
             Answer::Read(_) | Answer::Unlogged => true,
         };
         let answer = of_attempt().rev().find(is_known).or_else(|| of_attempt().next());
-        // A read through the log belongs to its entry, even if later entries are applied.
+        // A read through the log takes effect at its entry, even if later entries are applied.
         let written =
             of_attempt().find(|answer| matches!(answer, Answer::Written(_)) && is_known(answer));
         let stands = |answer: Answer| match answer {
@@ -375,8 +376,8 @@ impl World {
         let op = self.clients.get(request).map(|request| &request.op);
         let fact = match (answer, outcome) {
             (Some(answer), Outcome::Done(_)) => Fact::Answered { request, answer },
-            // An answer from the session table has an entry of its own. A change of leaders has
-            // none.
+            // An answer from the session table still has its own entry. A leadership transfer has
+            // no entry.
             (None, Outcome::Done(_)) if op.is_some_and(|op| op.is_write() && !op.is_admin()) => {
                 Fact::Answered { request, answer: Answer::Unlogged }
             }
@@ -406,8 +407,8 @@ fn state_of(raft: &Raft<PeerStorage, EventRecorder>) -> State {
         role: raft.role(),
         leader: raft.leader(),
         commit: log.committed(),
-        // The core learns that entries are applied when that is durable, so the state machine is
-        // ahead of it.
+        // The core advances its applied index only after the write is durable, so the state machine
+        // can be ahead of the core.
         applied: log.applied().max(log.storage().applied_index()),
         base: log.first_index().unwrap_or(1).saturating_sub(1),
         last: log.last_id().unwrap_or_default(),
@@ -415,8 +416,8 @@ fn state_of(raft: &Raft<PeerStorage, EventRecorder>) -> State {
     }
 }
 
-/// The state with which a peer starts. A single peer has campaigned by then. That is observed as
-/// its next step.
+/// The state with which a peer starts. The only peer of a cluster has already campaigned at this
+/// point. The campaign is reported as the peer's next step.
 fn starting(raft: &Raft<PeerStorage, EventRecorder>) -> State {
     let hard = raft.log().storage().initial_state().unwrap_or_default().hard_state;
     let role = StateRole::Follower;
@@ -445,13 +446,14 @@ fn logged_as(id: EntryId, kind: u64, data: &[u8]) -> Logged {
     Logged { id, hash, change: kind != EntryType::EntryNormal as u64 }
 }
 
-/// An entry on disk. It is read without the decoder if it has the form that a store writes, because
-/// decoding would cost more than all checks.
+/// Reads an entry from the disk. An entry in the form that a store writes is parsed in place,
+/// because full decoding would cost more than all checks.
 fn stored_entry(value: &[u8]) -> Option<Logged> {
     entry_in_place(value).or_else(|| Entry::decode(value).ok().map(|entry| logged(&entry)))
 }
 
-/// The four fields of an `Entry` that its encoder writes, in any order.
+/// Parses an `Entry` without copying its data. Accepts the fields for type, term, index and data in
+/// any order. Returns none for any other field.
 fn entry_in_place(mut value: &[u8]) -> Option<Logged> {
     let (mut kind, mut id, mut data) = (0, EntryId::default(), &[][..]);
     while let Some(tag) = varint(&mut value) {
@@ -467,14 +469,14 @@ fn entry_in_place(mut value: &[u8]) -> Option<Logged> {
     value.is_empty().then(|| logged_as(id, kind, data))
 }
 
-/// The tags of the fields of `Entry`: the number of the field, and whether it has a length or a
-/// value.
+/// The protobuf tags of the fields of `Entry`. A tag combines the field number and the wire type.
 const KIND: u64 = 1 << 3;
 const TERM: u64 = 2 << 3;
 const INDEX: u64 = 3 << 3;
 const DATA: u64 = 4 << 3 | 2;
 
-/// Takes a number from the beginning. Returns none if it is incomplete.
+/// Reads a varint from the start of `bytes` and advances `bytes`. Returns none if the varint is
+/// incomplete.
 fn varint(bytes: &mut &[u8]) -> Option<u64> {
     let mut number = 0;
     for shift in (0..64).step_by(7) {

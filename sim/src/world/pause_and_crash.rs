@@ -19,7 +19,7 @@ impl World {
         self.note(HappeningKind::Paused { peer: id });
     }
 
-    /// Resumes a paused peer. It handles the input that has waited, one after the other.
+    /// Resumes a paused peer. The peer handles the waiting inputs in the order of arrival.
     pub(super) fn wake(&mut self, id: u64) {
         let Some(paused_input) = self.running(id).and_then(|node| node.paused_input.take()) else {
             return;

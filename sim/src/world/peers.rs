@@ -31,7 +31,8 @@ struct Causes {
 }
 
 impl Causes {
-    /// Notes that happening `number` tells of this event.
+    /// Records happening `number` as the cause of a new role or commit index, if `event` can cause
+    /// such a change.
     fn record(&mut self, event: &Inside, number: u64) {
         match event {
             Inside::ElectionTimedOut { .. }
@@ -98,13 +99,13 @@ impl World {
     /// A message arrives at a peer that is up.
     pub(super) fn deliver(&mut self, flight: Arc<MessageInFlight>) {
         self.note_delivered(&flight);
-        // The peer gets the message itself, unless a happening remembers it.
+        // Move the message to the peer. It is cloned only if a happening still refers to it.
         let MessageInFlight { to, message, .. } = Arc::unwrap_or_clone(flight);
         self.run_on_store(to, |store| store.step(message));
     }
 
-    /// Runs an action on a store, then notes, checks and handles what it changed. If the action
-    /// returns an error, the store has refused it and goes on.
+    /// Runs an action on a store, then notes, checks and handles the changes. An error means that
+    /// the store refused the action. The store keeps running.
     pub(super) fn run_on_store(
         &mut self,
         id: u64,
@@ -113,7 +114,8 @@ impl World {
         let Some(store) = self.nodes.get_mut(id).and_then(|node| node.store_mut()) else { return };
         let before = Before::of(store);
         let refusal = action(store).err();
-        // Most ticks change nothing. A leader's knowledge may change without a message.
+        // Most ticks change nothing. Always check a leader, because its follower progress can
+        // change although it sends no message.
         if refusal.is_none() && store.is_idle() && !self.listens && !before.leads() {
             return;
         }
@@ -177,8 +179,8 @@ impl World {
         changed
     }
 
-    /// Takes work from the peer as long as there is some and its disk is free. If nothing has
-    /// `changed` and there is no work, there is nothing to check either.
+    /// Takes work from the peer while it has work and its disk is free. Skips the checks if
+    /// `changed` is false and there is no work.
     fn take_work(&mut self, id: u64, mut changed: bool) {
         loop {
             let Some(node) = self.nodes.get_mut(id) else { return };
@@ -208,7 +210,7 @@ impl World {
         }
     }
 
-    /// Gives the batches to the disk. Without any, the work is done at once.
+    /// Starts writing the batches of `work`. If the batches are empty, finishes the work at once.
     fn start_write(&mut self, id: u64, mut work: DriverWork) {
         if work.batches.is_empty() {
             return self.finish(id, &mut work, None);
@@ -259,15 +261,15 @@ impl World {
         self.because = node.written_because;
         let happened = self.happened;
         self.finish(id, &mut written.work, point);
-        // The cause of the next work is what the peer learned from that, if anything.
+        // If finishing the write caused happenings, the last of them is the cause of the next work.
         if let Some(node) = self.nodes.get_mut(id).filter(|_| self.happened > happened) {
             node.because = self.happened;
         }
         self.take_work(id, true);
     }
 
-    /// The batches are durable: the messages and answers can leave, and the peer can count its own
-    /// log. If the machine is to crash at a `point` of this, it does.
+    /// Finishes work whose batches are written: sends the messages and answers, and reports the
+    /// write to the peer. If `point` is set, the machine crashes at that step.
     fn finish(&mut self, id: u64, work: &mut DriverWork, point: Option<CrashPoint>) {
         let sent = match point {
             Some(CrashPoint::AfterWrite) => 0,
@@ -305,8 +307,8 @@ impl World {
         self.driver_bugs.stale_receipts && installed && work.installed.is_some()
     }
 
-    /// Sends a leader's appends before they are durable, which is allowed, and reports their
-    /// entries as durable, which is a mistake of the driver.
+    /// Sends a leader's appends before they are durable, which is allowed. Also reports their
+    /// entries as durable, which is the bug of the driver.
     fn report_appends_early(&mut self, id: u64, work: &mut DriverWork) {
         let Some(store) = self.nodes.get_mut(id).and_then(|node| node.store_mut()) else { return };
         if store.peer().is_none_or(|peer| peer.raft().role() != StateRole::Leader) {
@@ -408,7 +410,7 @@ impl World {
     }
 
     /// Starts a peer from its disk. Its first tick comes at a random time of the first period,
-    /// because machines do not tick in step.
+    /// because the clocks of real machines are not synchronized.
     pub(super) fn start_peer(&mut self, id: u64) -> raft_kv::Result<()> {
         let Self { rules, store_rules, driver_bugs: flaws, listens, .. } = *self;
         let phase = 1 + self.rng.below(self.scenario.settings.tick_us);

@@ -39,11 +39,12 @@ pub(super) enum ScheduledEvent {
     RegularWrite { pause: u64 },
     /// The next change of a recording is played.
     Recorded { kind: EventKind, peer: u64, flight: u64 },
-    /// A command is executed. It is shared by all copies of a world, because many may be scheduled.
+    /// A command is executed. All copies of a world share the command, because a scenario may
+    /// schedule many commands.
     Command(Arc<Command>),
 }
 
-/// Marks a command, because commands come last in their microsecond.
+/// This bit is set in the `order` of a command, so that commands come last in their microsecond.
 const COMMAND_BIT: u64 = 1 << 63;
 
 /// An event and its place in the order: by time, then by the order of scheduling, with commands
@@ -58,7 +59,7 @@ struct QueuedEvent {
 }
 
 impl QueuedEvent {
-    /// The place as one number. Comparing two pairs takes twice as long.
+    /// The sort key as a single number. Comparing two pairs takes twice as long.
     fn place(&self) -> u128 {
         u128::from(self.at_us) << 64 | u128::from(self.order)
     }
@@ -85,8 +86,8 @@ impl Ord for QueuedEvent {
     }
 }
 
-/// Events that are scheduled in the order in which they will happen use a FIFO instead of the heap.
-/// They are many, most of them are cancelled, and without them the heap stays small and fast.
+/// Events that are scheduled in time order use a FIFO instead of the heap. There are many such
+/// events, and most are cancelled. Without them, the heap stays small and fast.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Fifo {
     /// Commands of the scenario.
@@ -113,7 +114,7 @@ pub(super) struct Queue {
     /// The FIFO whose first event is the earliest.
     earliest: usize,
     planned: u64,
-    /// Number of the event that is being handled. It causes those that are scheduled meanwhile.
+    /// Number of the event that is being handled. It becomes the cause of newly scheduled events.
     cause: u64,
 }
 
@@ -125,7 +126,7 @@ pub(super) struct Next<E> {
     pub(super) event: E,
 }
 
-/// The place of no event. It is after all others.
+/// The sort key of an empty heap or FIFO. It is greater than the key of any event.
 const NO_EVENT: u128 = u128::MAX;
 
 impl Default for Queue {

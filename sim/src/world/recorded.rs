@@ -1,5 +1,5 @@
-//! A world that plays a recording. Its machines run no peers of ours: each event is the next change
-//! of the recording, which sets a [`RecordedPeer`] and begins or ends flights.
+//! A world that plays a recording. Its machines run no real peers. Each event plays the next change
+//! of the recording, which updates a [`RecordedPeer`] and begins or ends flights.
 
 use std::sync::Arc;
 
@@ -53,7 +53,7 @@ impl World {
         self.playing.as_ref()?.peers.get(position(id))
     }
 
-    /// The number that people know machine `id` by. It differs from the id only in a recording.
+    /// The number that is shown for machine `id`. It differs from the id only in a recording.
     pub fn peer_number(&self, id: u64) -> u64 {
         self.recording().map_or(id, |recording| recording.number_of(id))
     }

@@ -9,13 +9,13 @@ use crate::scenario::command::CLIENTS_MAX;
 use crate::world::client::Request;
 use crate::world::events::HappeningKind;
 
-/// The number of this client. Those of commands have lower ones.
+/// The number of this client. Commands use only lower client numbers.
 const REGULAR_CLIENT: u64 = CLIENTS_MAX;
 const KEYS: [&str; 3] = ["x", "y", "z"];
 
 impl Request {
-    /// Returns true if it comes from the client that
-    /// [writes all the time](crate::Settings::write_every_us), and not from a command.
+    /// Returns true if the request comes from the
+    /// [regular client](crate::Settings::write_every_us), and not from a command.
     pub fn is_regular(&self) -> bool {
         self.client == REGULAR_CLIENT
     }
@@ -29,7 +29,7 @@ pub(super) struct RegularClient {
     /// The write that it waits for.
     pending: Option<u64>,
     written: u64,
-    /// Number of the latest pause. The end of an earlier one is ignored.
+    /// Number of the latest pause. The event that ends an earlier pause is ignored.
     pause: u64,
 }
 
@@ -42,7 +42,7 @@ impl World {
         }
     }
 
-    /// As [`start_regular_client`](Self::start_regular_client), by a command.
+    /// As [`start_regular_client`](Self::start_regular_client), and notes a happening.
     pub(super) fn set_regular_client(&mut self, every_us: u64) {
         self.note(HappeningKind::WritesSet { every_us });
         self.start_regular_client(every_us);
@@ -68,7 +68,7 @@ impl World {
         }
         self.regular_client.written += 1;
         let op = write(self.scenario.seed, self.regular_client.written);
-        // With sessions, the request that opens one follows it.
+        // Compute the id in advance: `invoke` may create a second request, which opens a session.
         self.regular_client.pending = Some(self.clients.last_id() + 1);
         self.invoke(REGULAR_CLIENT, op, None);
     }
@@ -81,8 +81,8 @@ impl World {
     }
 }
 
-/// Write number `count`. Keys have one letter and values one digit, so that an entry fits its cell. A
-/// value differs from the one before it.
+/// Creates write number `count`. Keys have one letter and values one digit, so that an entry fits
+/// its cell on the page. Two consecutive values always differ.
 fn write(seed: u64, count: u64) -> Op {
     let key = usize::try_from(mix(seed, count) % 3).unwrap_or_default();
     Op::Put { key: KEYS[key].into(), value: (count * 7 % 10).to_string() }

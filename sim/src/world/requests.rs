@@ -46,8 +46,8 @@ impl World {
         self.attempt(request, None);
     }
 
-    /// Sends the next request of a client that waits for no answer. With sessions, it opens one
-    /// before it writes.
+    /// Sends the next request of a client, unless the client waits for an answer. A client without
+    /// a session opens a session before it writes.
     fn send_next_request(&mut self, client: u64) {
         match self.clients.next_step(client) {
             None => {}

@@ -1,7 +1,7 @@
-//! Drivers that break what a peer relies on, and the rule by which that is noticed.
+//! Tests with broken drivers. Each test checks which invariant detects the bug.
 //!
-//! The core is the honest one. What is broken is what happens to its work between the moment that it
-//! is handed out and the moment that it is reported as durable.
+//! The core is correct. The tests change its work after the core has returned the work, and before
+//! the driver reports it as durable.
 
 use raft_core::proto::raft_serverpb::RaftLocalState;
 use raft_kv::{Engines, WriteBatch, key_layout};
@@ -13,7 +13,7 @@ use crate::scenario::Op;
 use crate::scenario::command::Command;
 use crate::world::hardware::node::{NodeState, REGION, Writing};
 
-/// Tampers with work that a disk is busy with. Returns whether it found something to break.
+/// Changes the work that a disk is writing. Returns true if there was work to change.
 type Tamper = fn(&mut World, u64) -> bool;
 
 /// Runs a cluster under writes, crashes and campaigns, tampering all the time, until a rule breaks.
@@ -55,7 +55,7 @@ fn stir(world: &mut World, round: u64) {
     }
 }
 
-/// The batch without what `keep` refuses, and with what it changes.
+/// Copies a batch. `keep` returns the new value of each put, or `None` to drop the put.
 fn filtered(
     batch: &WriteBatch,
     keep: impl Fn(&[u8], &bytes::Bytes) -> Option<bytes::Bytes>,
@@ -219,7 +219,7 @@ fn after_all_disks_lost(key: &str, value: Option<&'static str>) -> Option<Violat
     crate::judge::check_linearizability(&mut world, true).err()
 }
 
-/// No client reads what all have lost, so that only the final state tells.
+/// No client reads the changed key, so only the check of the final state detects the change.
 #[test]
 fn a_write_that_all_lose_and_a_value_that_nobody_wrote_are_noticed_at_the_end() {
     let rule = |lost: Option<Violation>| lost.map(|violation| violation.invariant);
@@ -230,7 +230,7 @@ fn a_write_that_all_lose_and_a_value_that_nobody_wrote_are_noticed_at_the_end() 
     }
 }
 
-/// Clients ask again elsewhere, so that nothing else shows it.
+/// A client retries at another peer, so no other check detects the missing answer.
 #[test]
 fn a_missing_answer_is_noticed_once_the_cluster_is_idle() {
     let mut world = World::new(&Scenario::new(1)).unwrap();
@@ -265,14 +265,14 @@ fn a_leader_that_counts_what_it_has_not_written_is_noticed() {
     assert_eq!(violation.invariant, Invariant::CommitDurability, "{violation}");
 }
 
-/// Two stores, two transactions, and a crash between them.
+/// The two engines are written in separate transactions, and the peer crashes between them.
 #[test]
 fn a_crash_between_two_transactions_is_noticed_at_the_next_start() {
     let mut world = World::new(&Scenario::new(3)).unwrap();
     liveness::converges(&mut world).unwrap();
     let put = Op::Put { key: "k".into(), value: "v".into() };
     world.apply(Command::Request { client: 0, op: put, to: None }).unwrap();
-    // The state machine's half of a write that applies something is on the disk, the other is not.
+    // Find a write that applies entries. Only its batch for the state machine reaches the disk.
     let torn = |world: &World| {
         world.nodes.iter().find_map(|(id, node)| match &node.state {
             NodeState::Up { writing: Some(Writing { work, durable: false }), .. }

@@ -1,5 +1,5 @@
-//! Traces written by hand. Each rule has some that break it, and some unusual but legal ones that a
-//! careless checker would refuse.
+//! Hand-written traces. For each rule, some traces break the rule. Other traces are unusual but
+//! legal, and a careless checker would refuse them.
 //!
 //! Peers start as TinyKV bootstraps them, with an empty log after entry 5 of term 5.
 
@@ -92,7 +92,7 @@ impl Trace {
         self.see(&Fact::State { peer, state })
     }
 
-    /// The peer follows in `term`.
+    /// Makes the peer a follower in `term`.
     pub(super) fn term(&mut self, peer: u64, term: u64) -> &mut Self {
         self.state(peer, |state| {
             let vote = if term == state.term { state.vote } else { 0 };
@@ -123,7 +123,7 @@ impl Trace {
         })
     }
 
-    /// The peer wins an election in `term` with the votes of these.
+    /// The peer wins an election in `term` with the votes of `voters`.
     pub(super) fn elect(&mut self, peer: u64, term: u64, voters: &[u64]) -> &mut Self {
         self.campaign(peer, term);
         for &voter in voters {

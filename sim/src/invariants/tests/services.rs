@@ -5,8 +5,8 @@ use raft_core::EntryId;
 use super::super::fact::Answer;
 use super::*;
 
-/// Peer 1 of three leads term 6. All have applied entry 6, and their state machines have the hash
-/// 66.
+/// Peer 1 of three leads term 6. All peers have entry 6. Peers 1 and 2 have applied it, and their
+/// state machines have the hash 66.
 fn one_applied() -> Trace {
     let mut trace = cluster(3);
     trace.elect(1, 6, &[2, 3]);
@@ -181,7 +181,7 @@ fn i15_refuses_a_read_before_its_index_is_applied_and_one_of_what_is_not_committ
     trace.see(&read(1, 7, None)).breaks(Invariant::ReadFreshness);
 }
 
-/// No client has seen entry 6 yet, but a leader that a quorum confirms would know of it.
+/// No client has seen entry 6 yet, but a leader that a quorum confirms would know that entry.
 #[test]
 fn i15_refuses_a_read_whose_index_was_confirmed_before_it_was_asked() {
     let mut trace = one_applied();
@@ -196,7 +196,7 @@ fn i15_accepts_an_old_version_for_a_read_that_began_before_the_new_one_was_known
     trace.elect(1, 6, &[2, 3]).take(1, &[entry(6, 6)]).take(2, &[entry(6, 6)]).commit(1, 6);
     trace.see(&answered(1, Answer::Written(EntryId::new(6, 6))));
     trace.see(&read(2, 5, Some(5))).is_legal();
-    // An answer that no client waits for does not bind later reads, either.
+    // A request that the client gave up does not restrict later reads, either.
     trace.see(&Fact::GaveUp { request: 2 }).is_legal();
 }
 

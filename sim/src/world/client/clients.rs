@@ -1,4 +1,4 @@
-//! All clients and their requests: whose turn it is, and which are remembered.
+//! All clients and their requests: the order of sending, and a bounded list of finished requests.
 
 use std::collections::VecDeque;
 
@@ -9,21 +9,22 @@ use crate::scenario::outcome::{Outcome, Reply};
 use super::Request;
 use crate::scenario::Op;
 
-/// Finished requests that are remembered.
+/// Maximum number of finished requests that are kept.
 pub(super) const HISTORY_MAX: usize = 1_000;
-/// The size of the values in these requests and their answers. The latest request stays in any case.
+/// Maximum size of the values in the finished requests and their answers. The latest request is
+/// kept even if it is larger.
 const HISTORY_BYTES_MAX: usize = 16 << 20;
 
 /// All requests of a run.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Clients {
-    /// From `first_id` on; those in between that are forgotten leave a gap.
+    /// The requests from `first_id` on. A request that was dropped leaves `None` in its position.
     requests: VecDeque<Option<Request>>,
     first_id: u64,
     next_id: u64,
     /// The ended requests that are still in memory.
     ended: VecDeque<u64>,
-    /// The size of their values.
+    /// The size of the values in the `ended` requests.
     ended_bytes: usize,
     states: FxHashMap<u64, ClientState>,
 }
@@ -33,12 +34,12 @@ pub(crate) struct Clients {
 struct ClientState {
     /// The leader, as far as the client knows.
     leader: Option<u64>,
-    /// The last peer that it asked.
+    /// The last peer that the client asked.
     target: u64,
     session: Option<u64>,
-    /// Number of its last write in the session.
+    /// The sequence number of the client's last write in its session.
     sequence: u64,
-    /// The request, or the opening of the session, that it waits for.
+    /// The request that the client waits for. This may be the request that opens its session.
     busy: Option<u64>,
     /// Requests that wait for their turn.
     waiting: VecDeque<u64>,
@@ -133,13 +134,13 @@ impl Clients {
         Some((request.attempts, request.target))
     }
 
-    /// The client of request `id` believes that this peer leads, or no longer knows who does.
+    /// Sets the leader that the client of request `id` knows. `None` means that it knows no leader.
     pub(crate) fn set_leader(&mut self, id: u64, leader: Option<u64>) {
         let Some(client) = self.get(id).map(|request| request.client) else { return };
         self.states.entry(client).or_default().leader = leader;
     }
 
-    /// A request waits for its client's turn.
+    /// Queues request `id` behind the earlier requests of its client.
     pub(crate) fn wait(&mut self, id: u64) {
         let Some(client) = self.get(id).map(|request| request.client) else { return };
         self.states.entry(client).or_default().waiting.push_back(id);
@@ -152,7 +153,7 @@ impl Clients {
             let place = usize::try_from(id.saturating_sub(self.first_id)).unwrap_or(usize::MAX);
             let request = self.requests.get_mut(place).and_then(Option::as_mut);
             let Some(request) = request.filter(|request| request.outcome.is_none()) else {
-                // Its time was over before its turn came.
+                // The request reached its deadline before it was sent.
                 state.waiting.pop_front();
                 continue;
             };
@@ -174,7 +175,7 @@ impl Clients {
         self.states.entry(client).or_default().busy = Some(id);
     }
 
-    /// A request has ended. Returns its client if that waited for it.
+    /// Records that a request has ended. Returns the client if it was waiting for this request.
     pub(crate) fn ended(&mut self, id: u64, expired: bool) -> Option<u64> {
         self.ended.push_back(id);
         let place = self.place(id)?;

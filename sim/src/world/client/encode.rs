@@ -9,7 +9,7 @@ use super::Request;
 use crate::scenario::{MemberChange, Op, Role};
 
 impl Request {
-    /// The request as `peer` of `region` gets it.
+    /// Builds the command that sends this request to `peer` of `region`.
     pub(crate) fn command(
         &mut self,
         region: &Region,
@@ -33,7 +33,7 @@ impl Request {
         }
     }
 
-    /// Its operations on keys as the store knows them.
+    /// Converts the operations of this request to requests of the store.
     pub(crate) fn store_requests(&self) -> Vec<StoreRequest> {
         match &self.op {
             Op::Batch { ops } => ops.iter().map(request_of).collect(),
@@ -77,7 +77,7 @@ fn admin_of(op: &Op, region: &Region) -> Option<AdminRequest> {
     }
 }
 
-/// One operation on keys as the store knows it.
+/// Converts one operation on keys to a request of the store.
 fn request_of(op: &Op) -> StoreRequest {
     match op {
         Op::Put { key, value } => command::put("", key.clone(), value.clone()),
@@ -90,7 +90,7 @@ fn request_of(op: &Op) -> StoreRequest {
             command::compare_and_swap("", key.clone(), bytes(expected), bytes(new))
         }
         Op::OpenSession => command::open_session(),
-        // Batches of batches are refused before they get here, and the others are no requests.
+        // Validation refuses nested batches. `admin_of` handles the other two operations.
         Op::Batch { .. } | Op::Members { .. } | Op::TransferLeader { .. } => {
             StoreRequest::default()
         }

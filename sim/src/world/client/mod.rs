@@ -1,17 +1,17 @@
 //! Clients: they look for the leader, wait, and ask another peer after a time-out.
 //!
-//! A request may need several attempts. It is done when one of them is answered with a result. If
-//! an attempt reached a peer and the deadline passes, its outcome is unknown.
+//! A request may need several attempts. The request is done when any attempt gets a result. The
+//! outcome is unknown if an attempt reached a peer and the deadline passes without a result.
 //!
 //! With sessions, a client first opens one and then sends one request at a time. The store executes
 //! each write at most once, however many attempts and copies arrive (thesis 6.3).
 //!
 //! | file | what it does |
 //! | --- | --- |
-//! | `clients.rs` | all clients and their requests: whose turn it is, and which are remembered |
-//! | `request.rs` | one request: whom its attempts go to, and how it ends |
-//! | `encode.rs` | what a store is asked |
-//! | `response.rs` | what a client makes of an answer |
+//! | `clients.rs` | all clients and their requests: the order of sending, and finished requests |
+//! | `request.rs` | one request: the targets of its attempts, and its outcome |
+//! | `encode.rs` | converts a request to a command of the store |
+//! | `response.rs` | decides what a client does after an answer |
 
 mod clients;
 mod encode;

@@ -29,10 +29,11 @@ pub struct ClientMessage {
     pub refuses: bool,
 }
 
-/// The journey of a [`ClientMessage`].
+/// The travel data of a [`ClientMessage`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Trip {
-    /// An answer may come from a peer that was asked before.
+    /// The peer that is asked or that answers. A late answer may come from the peer of an earlier
+    /// attempt.
     pub(crate) peer: u64,
     pub(crate) sent_us: u64,
     pub(crate) travel: u64,
@@ -43,13 +44,13 @@ pub(crate) struct Trip {
 /// One request of a client.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Request {
-    /// Its number. Requests are numbered in the order in which they were made.
+    /// The number of the request. Requests are numbered in the order in which they were made.
     pub id: u64,
     /// The number of the client that made the request.
     pub client: u64,
     /// The operation.
     pub op: Op,
-    /// The only peer to ask; none for the leader.
+    /// The only peer to ask. None means that the client looks for the leader.
     pub only: Option<u64>,
     /// Time at which it was made.
     pub invoked_us: u64,
@@ -59,7 +60,7 @@ pub struct Request {
     pub ended_us: Option<u64>,
     /// Its outcome; none while it is under way.
     pub outcome: Option<Outcome>,
-    /// The error of the peer that refused it, if a peer did.
+    /// The reason for the refusal, if the request was refused.
     pub refusal: Option<Refusal>,
     /// Number of attempts so far.
     pub attempts: u32,
@@ -71,28 +72,29 @@ pub struct Request {
     /// The latest attempt and the latest answer on their way.
     pub(crate) question: Option<Trip>,
     pub(crate) answer: Option<Trip>,
-    /// The latest error of a peer that did not take an attempt.
+    /// The error with which a peer last refused an attempt.
     pub(crate) refused_with: Option<Arc<raft_kv::Error>>,
-    /// The operations of an attempt that a peer did not take, for the next attempt.
+    /// The operations of a refused attempt. The next attempt reuses them.
     pub(crate) refused_requests: Vec<StoreRequest>,
     /// True if the network copied an attempt.
     copied: bool,
     /// True if an attempt was not refused. It may take effect, with or without an answer.
     pub(super) maybe_taken: bool,
-    /// The last attempt that was not refused, and whether there was an earlier one.
+    /// The last attempt that was not refused. `taken_twice` is true if an earlier attempt was not
+    /// refused either.
     last_taken: u32,
     taken_twice: bool,
-    /// Peers that did not answer in this round. Other peers may still name one of them as the
-    /// leader. Asking it again would only cost another time-out.
+    /// Peers that did not answer in this round. Other peers may still name such a peer as the
+    /// leader, but asking that peer again would only cost another time-out.
     silent: Vec<u64>,
-    /// Number of attempts since the last one without an answer.
+    /// Number of attempts since the last unanswered attempt.
     since_silence: u64,
-    /// Its session and its number in it; none without sessions, and for reads.
+    /// The session id and the sequence number. None without sessions, and for plain reads.
     pub session: Option<(u64, u64)>,
 }
 
 impl Request {
-    /// A new request for `target`, unless the client knows the leader.
+    /// Creates a request. `target` is the last peer that the client asked.
     pub(super) fn new(
         id: u64,
         client: u64,
@@ -161,8 +163,8 @@ impl Request {
         self.since_silence = 0;
     }
 
-    /// When all other peers were asked and none knew the leader, the silent ones may be asked
-    /// again. One of them may lead now.
+    /// Allows asking the silent peers again after all other peers were asked without success. A
+    /// silent peer may be the leader by now.
     pub(super) fn end_round(&mut self, peers: u64) {
         let others = peers.saturating_sub(self.silent.len() as u64);
         if others > 0 && self.since_silence >= others {
@@ -175,7 +177,7 @@ impl Request {
         !self.silent.contains(&peer)
     }
 
-    /// The next peer that was not silent. If all were, a new round begins.
+    /// Returns the next peer that was not silent. If all peers were silent, a new round begins.
     pub(super) fn following(&mut self, peers: u64) -> u64 {
         let in_turn = |step| (self.target + step - 1) % peers + 1;
         let next = (1..=peers).map(in_turn).find(|&peer| self.may_ask(peer));
@@ -197,8 +199,8 @@ impl Request {
         (self.copied, self.maybe_taken) = (true, true);
     }
 
-    /// Returns true if peers may have proposed it more than once. Without a session, a write may
-    /// then take effect each time.
+    /// Returns true if peers may have proposed the request more than once. Without a session, a
+    /// write may then take effect each time.
     pub fn may_come_twice(&self) -> bool {
         self.copied || self.taken_twice
     }
@@ -209,7 +211,7 @@ impl Request {
         self.maybe_taken && self.op.is_write()
     }
 
-    /// The peer's own error, if this answer tells of the latest one.
+    /// Returns the typed error of the latest refusal, if `answer` reports that error.
     pub(crate) fn refusal_in(&self, answer: &errorpb::Error) -> Option<Arc<raft_kv::Error>> {
         self.refused_with.clone().filter(|error| error.to_string() == answer.message)
     }
@@ -220,7 +222,7 @@ impl Request {
         self.refused_requests = Vec::new();
     }
 
-    /// The outcome of a request whose time is over.
+    /// Ends a request that has reached its deadline.
     pub(crate) fn give_up(&mut self, now_us: u64) {
         let outcome = if self.maybe_taken {
             Outcome::Unknown

@@ -50,7 +50,8 @@ impl Request {
             None if error.region_not_found.is_some() && self.only.is_none() => {
                 Next::Retry { hint: None }
             }
-            // It cannot take effect any more, but an earlier attempt may have.
+            // This attempt cannot take effect any more, but an earlier attempt may have taken
+            // effect.
             None if error.session_expired.is_some() || error.stale_sequence.is_some() => {
                 Next::End(if self.may_have_effect() {
                     Outcome::Unknown
@@ -67,7 +68,7 @@ impl Request {
     }
 }
 
-/// Reads the result from an answer without an error. `batch_size` is none if the request is no
+/// Reads the result from an answer without an error. `batch_size` is none if the request is not a
 /// batch.
 pub(crate) fn read_result(response: &RaftCmdResponse, batch_size: Option<usize>) -> Option<Reply> {
     let responses = &response.responses;

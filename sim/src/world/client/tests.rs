@@ -89,7 +89,7 @@ fn a_pinned_request_never_goes_elsewhere_and_a_refusal_ends_it() {
 fn a_request_may_come_twice_only_if_two_attempts_were_taken() {
     let mut clients = clients();
     let open = clients.open(1).unwrap();
-    // The first attempt was refused; the second is looked at twice, as a paused peer does.
+    // The first attempt was refused. The second is reported twice, as for a paused peer.
     open.taken(2);
     open.taken(2);
     assert!(!open.may_come_twice());
@@ -114,7 +114,7 @@ fn memory_is_bounded_and_open_requests_are_kept() {
         clients.open(id).unwrap().end(Outcome::Unknown, 1);
         clients.ended(id, false);
     }
-    // The open one, those that have ended, and the one that has just done so.
+    // The open request, `HISTORY_MAX` ended requests, and the request that has just ended.
     assert_eq!(clients.iter().count(), HISTORY_MAX + 2);
     assert!(clients.get(1).is_some() && clients.get(2).is_none());
 }

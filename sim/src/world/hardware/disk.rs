@@ -1,15 +1,16 @@
 //! The simulated disk of one machine: its durable records, its unsynced writes and its faults.
 //! [`DiskFault`] lists the faults. `world/disks.rs` connects the disk to the events of the world.
 //!
-//! Both batches of a write are one atomic unit. Most writes are synced before the peer hears that
-//! they are written. If the peer can lose a write ([`DriverWork::must_sync`](raft_kv::DriverWork)
-//! is false) and [`Settings::write_back_us`](crate::Settings::write_back_us) is not 0, the write
-//! waits for the next sync. A crash may lose any suffix of the writes that wait.
+//! Both batches of a write are one atomic unit. Most writes are synced before they are reported to
+//! the peer as written. A write waits for the next sync instead if
+//! [`DriverWork::must_sync`](raft_kv::DriverWork) is false and
+//! [`Settings::write_back_us`](crate::Settings::write_back_us) is not 0. A crash may lose any
+//! suffix of the writes that wait.
 //!
 //! Each record has a checksum from the time when it was written. The disk stores only the checksums
-//! of damaged records, because all others are right. A peer that starts compares the checksums, and
-//! stops at the first difference. So it never serves a damaged record. A write has a checksum, too,
-//! which reveals that a part of the write is missing.
+//! of damaged records, because all other checksums match. A peer that starts compares the
+//! checksums, and stops at the first difference. So the peer never serves a damaged record. A write
+//! has a checksum, too, which reveals a torn write.
 
 use bytes::Bytes;
 use raft_kv::{Batches, Engines, Key, MemEngine, WriteBatch, key_layout};
@@ -88,8 +89,8 @@ struct Torn {
     undo: Batches,
 }
 
-/// The real contents of a disk that lies about its syncs. They stay as they were when it began to
-/// lie.
+/// The real contents of a disk that lies about its syncs: the state from the moment when the disk
+/// began to lie.
 #[derive(Clone, Debug)]
 struct RealContent {
     durable: Engines,
@@ -124,7 +125,7 @@ pub(crate) struct Disk {
     pub(crate) set_back: bool,
 }
 
-/// The fate of the unsynced writes after a power cut.
+/// The result of a power cut for the unsynced writes.
 #[derive(Debug, Default)]
 pub(crate) struct Survivors {
     /// The writes that survive, oldest first.
@@ -205,8 +206,8 @@ impl Disk {
         self.tears_next_write
     }
 
-    /// Tears a write: writes only the first half of its records, or the `last` half, because the
-    /// power fails. Returns this half.
+    /// Simulates a power failure during a write. Writes only the first half of the records, or the
+    /// second half if `last` is true. Returns the half that was written.
     pub(crate) fn write_half(&mut self, batches: &Batches, last: bool) -> Batches {
         (self.tears_next_write, self.flush_planned) = (false, false);
         let raft = batches.raft.iter().map(|record| (Side::Raft, record));
@@ -238,7 +239,7 @@ impl Disk {
             kept.reported += 1;
         }
         if self.torn.is_some() {
-            // The peer continued after the torn write, so it can no longer be detected.
+            // The peer continued after the torn write, so the tear can no longer be detected.
             self.torn = None;
         }
         if !self.damages.is_empty() {
@@ -252,8 +253,8 @@ impl Disk {
         self.damages.retain(|d| d.side.of(durable).get(&d.key) == Some(&d.returned));
     }
 
-    /// Cuts the power. A random number of the unsynced writes survives, but never one without all
-    /// before it. The caller [writes](Self::write) them.
+    /// Cuts the power. A random prefix of the unsynced writes survives. The caller
+    /// [writes](Self::write) this prefix.
     pub(crate) fn power_off(
         &mut self,
         in_progress: Option<Batches>,
@@ -288,7 +289,7 @@ impl Disk {
         }
     }
 
-    /// Replaces the contents by those of another time.
+    /// Replaces the contents of the disk with an earlier state.
     pub(crate) fn replace(&mut self, durable: Engines) {
         self.durable = durable;
         self.damages.clear();

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::world::hardware::network::MessageInFlight;
 
 /// All messages in flight. Their numbers grow in the order of sending, and most flights end soon.
-/// So a window over the numbers finds each message at once.
+/// So a sliding window, indexed by number, stays small and finds a message in constant time.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct MessagesInFlight {
     /// Number of the first message in the window.
@@ -56,7 +56,7 @@ impl MessagesInFlight {
         self.window.iter().flatten().map(|flight| &**flight)
     }
 
-    /// The messages with higher numbers than this, in the order of sending.
+    /// The messages with numbers above `id`, in the order of sending.
     pub(crate) fn after(&self, id: u64) -> impl Iterator<Item = &MessageInFlight> {
         let from = match id < self.first {
             true => 0,

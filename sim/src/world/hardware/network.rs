@@ -9,10 +9,9 @@ use crate::scenario::faults::{ClientFault, LinkFault, Links};
 use crate::scenario::values::abridged;
 use crate::scenario::{Settings, Span};
 
-/// Most messages that a clogged link holds. Like any queue it is bounded, and what comes later is
-/// lost.
+/// Maximum number of messages that a clogged link holds. Further messages are lost.
 const HELD_MAX: u32 = 1_000;
-/// The largest entry that a text shows in full. It has room for any request with short values.
+/// The largest entry that a text shows in full. Any request with short values fits this limit.
 const SHOWN_ENTRY_BYTES_MAX: usize = 40 << 10;
 
 /// A message between two peers that is under way.
@@ -30,11 +29,11 @@ pub struct MessageInFlight {
     pub sent_by: u64,
     /// Time of arrival, if it arrives.
     pub arrives_us: u64,
-    /// Time at which it is lost; none if it is not.
+    /// The time at which the message is lost. None if it will arrive.
     pub dies_us: Option<u64>,
     /// True if it waits until a command releases it.
     pub held: bool,
-    /// Number of the happening that caused it; 0 if there was none.
+    /// Number of the happening that caused the message; 0 if there was none.
     pub follows: u64,
     /// The message itself.
     pub message: RaftMessage,
@@ -68,10 +67,11 @@ pub(crate) struct Transit {
 /// The link from one peer to another, with its faults.
 #[derive(Clone, Copy, Debug)]
 struct Link {
-    /// True if a partition or a topology separates the two.
+    /// True if a partition or a topology separates the two peers.
     apart: bool,
     cut: bool,
-    /// True if the link has a fault other than loss. Links without one need no further checks.
+    /// True if the link is clogged, or copies or delays some messages. If false, sending skips
+    /// these checks.
     faulty: bool,
     clogged: bool,
     held: u32,
@@ -281,7 +281,7 @@ impl Network {
         self.links.get(self.position(from, to)).is_some_and(|link| link.faulty)
     }
 
-    /// Draws when the copies of a message arrive that is sent now.
+    /// Draws the arrival times of the copies of a message that is sent now.
     pub(crate) fn copies(
         &self,
         from: u64,

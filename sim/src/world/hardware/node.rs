@@ -18,7 +18,7 @@ pub(crate) const CLUSTER: u64 = 1;
 /// The only region of the cluster.
 pub(crate) const REGION: u64 = 1;
 
-/// Records the events inside of a peer, if it is turned on.
+/// Records the events inside of a peer while `listens` is true.
 #[derive(Clone, Debug, Default)]
 pub struct EventRecorder {
     pub(crate) listens: bool,
@@ -54,7 +54,7 @@ pub struct Node {
     pub(crate) installed: bool,
     /// Number of the happening that causes the peer's next work; 0 if there is none.
     pub(crate) because: u64,
-    /// The same for the write under way.
+    /// Number of the happening that caused the write in progress; 0 if there is none.
     pub(crate) written_because: u64,
     /// The latest answer with which the store refused a request.
     pub(crate) last_refusal: Option<RefusalAnswer>,
@@ -63,7 +63,7 @@ pub struct Node {
 /// The period of a stopped clock.
 pub(crate) const FROZEN: u64 = u64::MAX;
 
-/// Work whose write is under way.
+/// Work whose write is in progress.
 #[derive(Clone, Debug)]
 pub(crate) struct Writing {
     pub(crate) work: DriverWork,
@@ -123,7 +123,7 @@ impl Node {
         Self {
             disk: Disk::new(durable),
             state: NodeState::Down,
-            // Each power cut must give the peer other time-outs.
+            // The peer's random time-outs must differ after each power cut.
             incarnation: epoch << 32,
             next_tick_us: FROZEN,
             period_us,
@@ -156,7 +156,7 @@ impl Node {
         }
     }
 
-    /// The error because of which the peer stopped.
+    /// The error that stopped the peer, if there is one.
     pub fn failure(&self) -> Option<&str> {
         match &self.state {
             NodeState::Failed(reason) => Some(reason),
@@ -203,8 +203,10 @@ impl Node {
         self.disk.unsynced().chain(writing.map(|writing| &writing.work.batches))
     }
 
-    /// The work whose write is under way. Its messages and answers wait for that.
-    // `cargo xtask test api` compares signatures by name, so this one keeps the old name of the type.
+    /// The work whose write is in progress. Its messages and answers wait until the write is
+    /// durable.
+    // `cargo xtask test api` compares signatures by name, so this signature keeps the old name of
+    // the type.
     pub fn work(&self) -> Option<&raft_kv::Work> {
         match &self.state {
             NodeState::Up { writing: Some(writing), .. } => Some(&writing.work),
@@ -212,8 +214,7 @@ impl Node {
         }
     }
 
-    /// Virtual time between two ticks of the machine's clock; the end of time if the clock is
-    /// stopped.
+    /// Virtual time between two ticks of the machine's clock; `u64::MAX` if the clock is stopped.
     pub fn tick_us(&self) -> u64 {
         self.period_us
     }
@@ -224,12 +225,13 @@ impl Node {
         self.disk.set_back
     }
 
-    /// Number of starts of the peer.
+    /// Identifies the current start of the peer. The upper 32 bits hold the epoch, and the lower
+    /// bits count the starts.
     pub fn incarnation(&self) -> u64 {
         self.incarnation
     }
 
-    /// Virtual time of the peer's next tick; the end of time if its clock is stopped.
+    /// Virtual time of the peer's next tick; `u64::MAX` if its clock is stopped.
     pub fn next_tick_us(&self) -> u64 {
         self.next_tick_us
     }
@@ -248,7 +250,7 @@ impl Node {
         let peer = PeerConfig {
             election_tick: settings.election_tick,
             heartbeat_tick: settings.heartbeat_tick,
-            // A restart must give the peer other time-outs.
+            // The peer's random time-outs must differ after each restart.
             seed: mix(scenario.seed, self.incarnation),
             pre_vote: settings.pre_vote,
             check_quorum: settings.check_quorum && !flaws.unchecked_quorum,

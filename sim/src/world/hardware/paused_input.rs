@@ -5,10 +5,10 @@ use std::sync::Arc;
 use crate::world::hardware::disk::DiskError;
 use crate::world::hardware::network::MessageInFlight;
 
-/// Most messages and requests that wait. Like a socket's buffer, it is bounded, and what comes
-/// later is lost.
+/// Maximum number of messages and requests that wait. Further ones are lost, as with a full socket
+/// buffer.
 const MESSAGES_MAX: usize = 1_000;
-/// Most ticks that wait.
+/// Maximum number of ticks that wait.
 const TICKS_MAX: u32 = 100;
 
 /// One input that waits.
@@ -22,7 +22,7 @@ pub(crate) enum DeferredInput {
     Asked { request: u64, attempt: u32 },
     /// The write under way is durable.
     Written,
-    /// The write under way failed, and why.
+    /// The write in progress failed with this error.
     WriteFailed(DiskError),
 }
 

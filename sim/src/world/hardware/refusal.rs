@@ -5,7 +5,7 @@ use std::sync::Arc;
 use raft_core::proto::raft_cmdpb::RaftCmdResponse;
 use raft_kv::Error;
 
-/// An error, and the answer that tells a client of it.
+/// An error, and the response that reports the error to a client.
 #[derive(Clone, Debug)]
 pub(crate) struct RefusalAnswer {
     pub(crate) error: Arc<Error>,
@@ -14,8 +14,8 @@ pub(crate) struct RefusalAnswer {
 }
 
 impl RefusalAnswer {
-    /// The answer for this error in this term. It replaces `last` unless that is the same. A follower
-    /// refuses request after request in the same words, and writing them costs more than refusing.
+    /// Returns the answer for this error and term, and caches it in `last`. A follower refuses many
+    /// requests with the same error, and formatting the answer costs more than the refusal.
     pub(crate) fn reuse(last: &mut Option<Self>, error: Error, term: u64) -> &Self {
         last.take_if(|last| last.term != term || *last.error != error);
         last.get_or_insert_with(|| {

@@ -37,12 +37,12 @@ pub(crate) enum Expected {
     SessionExpired,
     /// The session has executed a later command already.
     StaleSequence,
-    /// An earlier entry has executed the command, and its answer was dropped for its size.
+    /// An earlier entry has executed the command, and its answer was dropped to limit memory.
     AnswerForgotten,
 }
 
-/// The size of the commands and answers after which the reference forgets those before them. A peer
-/// that lags further is not compared until it has caught up.
+/// Each time the commands and answers have grown by this size, the reference drops the older ones.
+/// A peer that lags further behind is not compared until it has caught up.
 const KEPT_BYTES: usize = 16 << 20;
 /// The bytes that one stored command takes, without its values. The number is the same on every
 /// platform.
@@ -58,7 +58,7 @@ pub(crate) struct Reference {
     /// The index of the last entry in the oldest state that is known.
     first: u64,
     applied: u64,
-    /// The next value of `first`, and the size of the commands and answers after that entry.
+    /// The next value of `first`. `bytes` is the size of the commands and answers after that entry.
     next_first: u64,
     bytes: usize,
 }
@@ -131,8 +131,8 @@ impl Reference {
         self.values.forget_before(first);
     }
 
-    /// Executes the requests of one command. Returns none if one of them is not a request of a
-    /// client.
+    /// Executes the requests of one command. Returns none if a request has a type that clients do
+    /// not send.
     fn respond(&mut self, requests: &[Request]) -> Option<Vec<Response>> {
         let index = self.applied;
         if let [only] = requests

@@ -14,7 +14,7 @@ use crate::world::hardware::node::REGION;
 #[derive(Clone, Debug, Default)]
 struct Remembered {
     sequence: u64,
-    /// None if they were dropped for their size.
+    /// None if the responses were dropped to limit memory.
     responses: Option<Vec<Response>>,
     /// The encoded length of the responses, as the store counts it.
     bytes: usize,
@@ -22,8 +22,8 @@ struct Remembered {
     used: u64,
 }
 
-/// All sessions. Above [`SESSIONS_MAX`] sessions, the one that was unused for longest is dropped.
-/// Above [`SESSION_BYTES_MAX`] bytes, the largest answer is dropped and its session stays.
+/// All sessions. Above [`SESSIONS_MAX`] sessions, the least recently used session is dropped. Above
+/// [`SESSION_BYTES_MAX`] bytes, the largest answer is dropped and its session stays.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sessions {
     by_id: FxHashMap<u64, Remembered>,
@@ -56,7 +56,7 @@ impl Sessions {
         self.by_id.get(&id).map(|session| (session.sequence, session.responses.as_deref()))
     }
 
-    /// Opens a session for the entry at `index`, which is also the id of the session.
+    /// Opens a session for the entry at `index`. The index is also the id of the session.
     pub(super) fn open(&mut self, index: u64) {
         self.set(index, Remembered { used: index, ..Remembered::default() });
     }

@@ -13,10 +13,11 @@ use raft_kv::{MemEngine, key_layout};
 use super::Difference;
 use crate::sorting;
 
-/// The value of a key from the entry at an index on. None means that the key does not exist.
+/// A log index, and the value that a key has from that index on. None means that the key does not
+/// exist.
 type Version = (u64, Option<Bytes>);
 
-/// The user's keys in the first column family, the only one that clients of a world use.
+/// The user's keys in the first column family. The clients of a world use no other family.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Values {
     versions: BTreeMap<Bytes, Vec<Version>>,
@@ -62,7 +63,7 @@ impl Values {
         versions.push((index, value));
     }
 
-    /// Forgets the values that no key had after the entry at `index`, or later.
+    /// Drops the values that were overwritten at or before the entry at `index`.
     pub(super) fn forget_before(&mut self, index: u64) {
         for versions in self.versions.values_mut() {
             let later = versions.partition_point(|(since, _)| *since <= index);
