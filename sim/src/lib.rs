@@ -1,8 +1,9 @@
 //! A deterministic world for [`raft_kv`]: clock, network, disks, clients, faults and checkers.
 //!
-//! A [`World`] is a value. It is made from a [`Scenario`], moves from one event to the next, can be
-//! cloned and compared by its [`World::digest`]. It reads no clock and no randomness but its seed:
-//! the same scenario gives the same run on every platform, natively and in a browser.
+//! A [`World`] is a value. It is made from a [`Scenario`] and moves from one event to the next. It
+//! can be cloned, and compared by its [`World::digest`]. It reads no clock, and its seed is its
+//! only source of randomness. So the same scenario gives the same run on every platform, natively
+//! and in a browser.
 //!
 //! | folder | content |
 //! | --- | --- |

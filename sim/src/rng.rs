@@ -1,9 +1,9 @@
-//! The world's only source of chance.
+//! The world's only source of randomness.
 
 use rand_core::{Rng, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
-/// A seeded generator, equal on every platform.
+/// A seeded generator that gives the same numbers on every platform.
 #[derive(Clone, Debug)]
 pub(crate) struct WorldRng(Xoshiro256PlusPlus);
 
@@ -31,7 +31,7 @@ impl WorldRng {
 
     /// Draws a position in a list of this length. 0 if the list is empty.
     pub(crate) fn position(&mut self, length: usize) -> usize {
-        // It is below a length, so it fits.
+        // The number is less than `length`, so it fits into `usize`.
         usize::try_from(self.below(length as u64)).unwrap_or_default()
     }
 
@@ -56,8 +56,8 @@ impl WorldRng {
     }
 }
 
-/// Mixes two numbers into one seed, so that neighbours give unrelated streams (the finalizer of
-/// SplitMix64).
+/// Mixes two numbers into one seed, so that similar inputs give unrelated streams. This is the
+/// finalizer of SplitMix64.
 pub(crate) fn mix(seed: u64, salt: u64) -> u64 {
     let mut z = seed ^ salt.wrapping_mul(0x9E37_79B9_7F4A_7C15);
     z = (z ^ (z >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);

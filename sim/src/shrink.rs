@@ -2,9 +2,9 @@
 //! default settings, a short time.
 //!
 //! This is delta debugging (Zeller 1999) on a deterministic world: a smaller scenario is tried, and
-//! kept if it still fails. Leaving a command out changes all random numbers after it, so a smaller
-//! scenario may pass by chance. When nothing else helps, each is therefore also tried with a few
-//! other seeds.
+//! kept if it still fails. Leaving a command out changes all later random numbers, so a smaller
+//! scenario may pass by chance. Therefore, when no other reduction works, each smaller scenario is
+//! also tried with a few other seeds.
 
 use crate::scenario::command::Command;
 use crate::scenario::{Op, Scenario, Settings, TimedCommand};
@@ -31,7 +31,7 @@ pub struct Shrunk {
 /// `scenario` itself. The result depends on nothing else.
 pub fn shrink(scenario: &Scenario, tries: usize, fails: impl FnMut(&Scenario) -> bool) -> Shrunk {
     let mut search = Search { best: scenario.clone(), fails, left: tries, seeds: 0 };
-    // First what makes all further runs cheaper.
+    // Begin with the reductions that make all further runs cheaper.
     search.halve_times();
     search.cut_tail();
     search.fewer_kinds();
@@ -96,7 +96,7 @@ impl<F: FnMut(&Scenario) -> bool> Search<F> {
         self.attempt_with_luck(candidate)
     }
 
-    /// Finds the shortest beginning of the commands that fails, by bisection.
+    /// Finds the shortest prefix of the commands that still fails, by bisection.
     fn cut_tail(&mut self) {
         let mut too_short = 0;
         while too_short < self.best.commands.len() {
@@ -207,7 +207,7 @@ impl<F: FnMut(&Scenario) -> bool> Search<F> {
         }
     }
 
-    /// Moves this command and all after it forward.
+    /// Moves this command and all later commands to an earlier time.
     fn earlier_from(&mut self, at: usize, by_us: u64) -> bool {
         let mut candidate = self.best.clone();
         candidate.commands[at..].iter_mut().for_each(|timed| timed.at_us -= by_us);
@@ -324,7 +324,7 @@ mod tests {
     #[test]
     fn every_setting_can_be_reset() {
         let usual = Settings::default();
-        // Those that are written only if they are used.
+        // Set the settings that are serialized only if they are used.
         let far_latency = crate::scenario::Span { min_us: 1, max_us: 1 };
         let used =
             Settings { first_index: 1, write_every_us: 1, far_stores: 1, far_latency, ..usual };

@@ -1,8 +1,8 @@
 //! One sort for all types, to keep the page's program small.
 //!
-//! The standard library compiles its sort again for each type and each key, also inside of `collect`
-//! into an ordered map. Each copy adds a kilobyte to the download. Use `sort_unstable` for `u64`:
-//! the program already contains that sort.
+//! The standard library compiles its sort again for each type and each key, also inside of
+//! `collect` into an ordered map. Each copy adds a kilobyte to the download. For `u64`, use
+//! `sort_unstable`, because the program already contains that sort.
 
 use std::cmp::Ordering;
 

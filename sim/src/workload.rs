@@ -51,7 +51,7 @@ pub enum WorkloadKind {
 }
 
 impl WorkloadKind {
-    /// In the order of the menu.
+    /// All kinds, in the order of the menu.
     pub const ALL: [Self; 4] = [Self::Conflict, Self::Counter, Self::Readers, Self::Writers];
 }
 
@@ -100,7 +100,7 @@ struct Client {
 /// A workload that runs.
 #[derive(Clone, Debug)]
 pub struct Workload {
-    /// Its settings, within their limits.
+    /// The workload's settings, clamped to their limits.
     pub settings: WorkloadSettings,
     /// Number of requests so far.
     pub sent: u64,

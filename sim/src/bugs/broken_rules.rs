@@ -101,9 +101,10 @@ broken! {
     serves_one_entry_early: StoreRules { may_serve: |applied, index| applied + 1 >= index }
 }
 
-/// A leader that steps back exactly to the last common entry replaces a stale tail with its first
-/// append. One that steps back further is also correct, but sends earlier entries first. Only that
-/// shows a follower that takes its own tail for the leader's entries.
+/// A leader that steps back exactly to the last common entry replaces a follower's stale tail with
+/// its first append. A leader that steps back further is also correct, but sends earlier entries
+/// first. Only such a leader exposes a follower that mistakes its own tail for the leader's
+/// entries.
 fn with_further_steps_back() -> Rules {
     Rules { next_after_rejection: step_back_one_more, ..Rules::default() }
 }
@@ -167,7 +168,7 @@ fn accept_late_acknowledgements(check: &TermCheck) -> TermVerdict {
 
 fn take_pre_vote_for_newer_term(check: &TermCheck) -> TermVerdict {
     match compare_terms(check) {
-        // An answer that grants a pre-vote stays as it is. Otherwise no candidate could win.
+        // Do not change the verdict on a granted pre-vote. Otherwise no candidate could win.
         TermVerdict::Hypothetical if check.kind == MessageType::MsgRequestPreVote => {
             TermVerdict::StepDown
         }
@@ -179,7 +180,7 @@ fn ignore_newer_terms(check: &TermCheck) -> TermVerdict {
     if check.theirs < check.own { TermVerdict::Stale } else { TermVerdict::Current }
 }
 
-/// Takes the number at a position without sorting.
+/// Takes the index at the quorum's position without sorting the voters' indexes first.
 fn take_unsorted(
     quorum: usize,
     voters: &mut [u64],
@@ -224,7 +225,7 @@ fn accept_late_heartbeat_answers(check: &TermCheck) -> TermVerdict {
     if late_answer { accept_older_terms(check) } else { compare_terms(check) }
 }
 
-/// A voter waits only while it knows a leader. After a restart it knows none.
+/// A voter refuses to vote only while it knows a leader. After a restart it knows no leader.
 fn ignore_promise(check: &LeaseCheck) -> bool {
     lease_in_force(&LeaseCheck { promised: false, ..*check })
 }

@@ -1,35 +1,37 @@
 //! Mistakes of a driver, for the bug zoo.
 
-/// Mistakes in the program that writes, sends and starts for the peers. The default has none.
+/// Mistakes in the driver: the code that starts peers, writes their data and sends their messages.
+/// The default has no mistakes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DriverBugs {
-    /// It writes the two engines one after the other, so that a crash may leave only one of the
-    /// writes.
+    /// The driver writes the two engines one after the other, so a crash may keep only one write.
     pub torn_batches: bool,
-    /// It starts from its records without comparing their checksums.
+    /// The driver starts a peer from its records without verifying their checksums.
     pub unchecked_records: bool,
-    /// It sends messages and answers before the writes that they depend on are durable.
+    /// The driver sends messages and answers before the writes that they depend on are durable.
     pub early_messages: bool,
-    /// It ignores errors of the disk.
+    /// The driver ignores disk errors.
     pub ignored_errors: bool,
-    /// It never writes the vote.
+    /// The driver never writes the vote.
     pub forgotten_votes: bool,
-    /// It never writes the term, only entries. After a restart the term is that of the last entry.
+    /// The driver writes entries, but never the term. After a restart the peer has the term of its
+    /// last entry.
     pub forgotten_terms: bool,
-    /// It does not delete entries that were cut off the log. After a restart it reads them as the
-    /// rest of the log.
+    /// The driver does not delete entries that were truncated from the log. After a restart it
+    /// reads these entries as the rest of the log.
     pub kept_tails: bool,
-    /// It reports a leader's entries as durable while they are being written.
+    /// The driver reports a leader's entries as durable while they are still being written.
     pub early_receipts: bool,
-    /// It mistakes an earlier snapshot for a later one, and reports the later snapshot as durable.
+    /// The driver mistakes an earlier snapshot for a later one, and reports the later snapshot as
+    /// durable.
     pub stale_receipts: bool,
-    /// It sends no snapshots.
+    /// The driver sends no snapshots.
     pub unsent_snapshots: bool,
-    /// Its leaders do not check their quorum, and do not step down when they have lost it.
+    /// Leaders do not check their quorum, so they do not step down after they lose the quorum.
     pub unchecked_quorum: bool,
-    /// The order in which it sends messages.
+    /// The order in which the driver sends messages.
     pub order: SendOrder,
-    /// The mistake of its store.
+    /// The mistake of the store.
     pub store: StoreBug,
 }
 
@@ -39,32 +41,32 @@ pub enum StoreBug {
     /// No mistake.
     #[default]
     None,
-    /// It acknowledges a batch, but loses its last write.
+    /// The store acknowledges a batch, but loses the batch's last write.
     LosesEndOfBatch,
-    /// It also deletes the key at the end of a range.
+    /// The store also deletes the key at the exclusive end of a range.
     DeletesEndOfRange,
-    /// It counts one deleted key too many.
+    /// The store counts one deleted key too many.
     MiscountsRange,
-    /// It returns one pair more than a scan's limit.
+    /// The store returns one pair more than a scan's limit.
     ScansTooMuch,
-    /// It treats an empty value as a missing key.
+    /// The store treats an empty value as a missing key.
     MissesEmptyValues,
-    /// If a comparison fails, it does not return the present value.
+    /// If a comparison fails, the store does not return the present value.
     HidesWhatItFound,
-    /// It answers a repeated command with an empty answer.
+    /// The store answers a repeated command with an empty answer.
     ForgetsAnswers,
-    /// It acknowledges writes whose entry was replaced by another one.
+    /// The store acknowledges a write whose entry was replaced by another entry.
     AcknowledgesLostWrites,
-    /// It never answers writes whose entry was replaced by another one.
+    /// The store never answers a write whose entry was replaced by another entry.
     HidesLostWrites,
-    /// It does not delete keys of users on the disk.
+    /// The store does not delete users' keys from the disk.
     KeepsDeleted,
 }
 
 /// The order in which a driver sends the messages of one piece of work.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum SendOrder {
-    /// The order of the peer, which is right.
+    /// The order in which the peer produced the messages. This order is correct.
     #[default]
     Peer,
     /// The order of a hash map, which is different in each process.

@@ -28,7 +28,7 @@ pub struct Bug {
     pub id: u32,
     /// The mistake in a few words.
     pub name: &'static str,
-    /// The invariants that may catch it, the most likely one first.
+    /// The invariants that may catch the bug. The most likely invariant comes first.
     pub expected: &'static [Invariant],
     /// The implementation that contains the bug.
     pub make: Implementation,
@@ -55,9 +55,9 @@ pub enum Implementation {
 pub struct BrokenCluster {
     /// The difference to an honest cluster.
     pub variant: fn() -> ClusterVariant,
-    /// Changes settings without which the bug does not show.
+    /// Applies the settings that the bug needs in order to show.
     pub tweak: fn(&mut Settings),
-    /// The classes of faults that show it; empty for all that Raft survives.
+    /// The fault classes that expose the bug. Empty means all classes that Raft survives.
     pub classes: &'static [FaultClass],
     /// True if the bug needs few peers and many requests to show.
     pub crowded: bool,
@@ -69,13 +69,13 @@ impl Bug {
         BUGS.iter().find(|bug| bug.id == id)
     }
 
-    /// Returns true if the bug shows only when a scenario is run twice: the runs differ.
+    /// Returns true if the bug shows only as a difference between two runs of one scenario.
     pub fn shows_twice(&self) -> bool {
         self.expected.contains(&Invariant::Determinism)
     }
 
-    /// The same scenario for an honest cluster. The bug with leases and clock drift is a matter of
-    /// settings, so there the cure is another setting.
+    /// Returns the same scenario for an honest cluster. One bug, reads by lease under clock drift,
+    /// is caused by a setting. For that bug, this also changes the setting.
     pub fn cured(&self, scenario: &Scenario) -> Scenario {
         let mut scenario = Scenario { bug: None, ..scenario.clone() };
         if self.id == LEASE_AND_DRIFT {
@@ -89,7 +89,7 @@ impl Scenario {
     /// The variant of the cluster: honest, unless the scenario names a bug.
     ///
     /// # Errors
-    /// A bug that the zoo does not have, or cannot make.
+    /// The scenario names a bug that the zoo does not have, or has not implemented.
     pub fn variant(&self) -> Result<ClusterVariant, ScenarioError> {
         let Some(bug) = self.bug else { return Ok(ClusterVariant::default()) };
         match Bug::by_id(bug).ok_or(ScenarioError::NoBug(bug))?.make {
@@ -101,7 +101,7 @@ impl Scenario {
     /// Refuses a scenario that cannot be run, or would never end.
     ///
     /// # Errors
-    /// The first thing that is wrong.
+    /// Returns the first problem in the scenario.
     pub fn validate(&self) -> Result<(), ScenarioError> {
         self.validate_limits()?;
         if let Some(rule) = &self.end_rule
@@ -115,14 +115,15 @@ impl Scenario {
     /// The invariant of [`end_rule`](Self::end_rule).
     pub(crate) fn end_invariant(&self) -> Option<Invariant> {
         let id = self.end_rule.as_deref()?;
-        // Only a judge can see the other invariants broken, by healing a run or running it twice.
+        // Only the judge can detect violations of the other invariants, because it must heal the
+        // cluster or run the scenario twice.
         let mut checked =
             Invariant::ALL.into_iter().take_while(|rule| *rule != Invariant::Determinism);
         checked.find(|rule| rule.id() == id)
     }
 }
 
-/// Reads by lease while clocks run at different rates.
+/// The id of the bug that reads by lease while clocks run at different rates.
 const LEASE_AND_DRIFT: u32 = 13;
 
 #[cfg(test)]

@@ -38,7 +38,7 @@ const fn under_faults(
     Implementation::Broken(BrokenCluster { variant, tweak, classes, crowded: false })
 }
 
-/// Like [`faults`], but with few peers and many requests.
+/// Like [`under_faults`], but with few peers and many requests.
 const fn busy_cluster(
     classes: &'static [FaultClass],
     variant: fn() -> ClusterVariant,
@@ -80,7 +80,7 @@ fn one_entry_per_write(settings: &mut Settings) {
     settings.apply_bytes_max = 1;
 }
 
-/// Leaders without a quorum step down. Reads do not rely on it, because they use no lease.
+/// Leaders without a quorum step down. Reads use no lease, so they do not rely on this check.
 fn check_quorum(settings: &mut Settings) {
     (settings.check_quorum, settings.pre_vote) = (true, true);
     settings.reads = Reads::Index;
@@ -92,8 +92,8 @@ fn quick_retries_and_leases(settings: &mut Settings) {
     settings.check_quorum = true;
 }
 
-/// Clients do not wait for their earlier requests, and ask another peer after 300 ms. Leaders stay
-/// in office until they hear of a later term.
+/// Clients do not wait for their earlier requests, and ask another peer after 300 ms. A leader does
+/// not step down until it sees a later term.
 fn quick_retries(settings: &mut Settings) {
     settings.sessions = false;
     settings.client_timeout_us = 300_000;

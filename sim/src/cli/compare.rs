@@ -1,4 +1,4 @@
-//! The command `compare`: a run beside the same one with one setting changed.
+//! The command `compare`: compares a run with a second run in which one setting is changed.
 
 use raft_sim::comparison::{Comparison, Divergence, EventSummary, SettingChange};
 use raft_sim::judge::Verdict;
@@ -10,7 +10,8 @@ use crate::output::{Output, code, seconds};
 use crate::run::judged;
 use crate::{BROKEN, files};
 
-/// The runs advance in steps of this length, so that neither forgets an event before it is compared.
+/// The runs advance in steps of this length, so that no event is dropped from memory before it is
+/// compared.
 const STEP_US: u64 = 100_000;
 
 pub(crate) fn compare(args: &CompareArgs, out: &Output) -> Result<u8, String> {
@@ -25,7 +26,7 @@ pub(crate) fn compare(args: &CompareArgs, out: &Output) -> Result<u8, String> {
     out.say_verdict(&first, &args.which.words());
     let mut codes = vec![code(&first)];
     let mut others = Vec::new();
-    // Later the judge acts, which is no part of the scenario.
+    // Stop at the end of the scenario. Later events come from the judge.
     let end_us = SharedRun::from(scenario.clone()).end_us();
     for change in changes {
         let changed = change.apply_to(&scenario);

@@ -52,8 +52,8 @@ pub(crate) fn scenario(which: &RunSelection) -> Result<(Scenario, RunConfig), St
     Ok((scenario, trial(&drawn)?))
 }
 
-/// The bug for a scenario from a file: its own, or the one of the command line. If both are given
-/// they must be equal, because a failure belongs to its bug.
+/// Returns the bug for a scenario from a file. The file or the command line may name the bug. If
+/// both do, they must name the same bug, because a failure is specific to its bug.
 fn bug(scenario: &Scenario, which: &RunSelection) -> Result<Option<u32>, String> {
     match (scenario.bug, which.drawn.bug.map(|bug| bug.id)) {
         _ if which.honest => Ok(None),
@@ -65,7 +65,7 @@ fn bug(scenario: &Scenario, which: &RunSelection) -> Result<Option<u32>, String>
     }
 }
 
-/// The name of a file for messages.
+/// The name of a file, as messages to the user show it.
 pub(crate) fn name(path: &Path) -> String {
     if path == Path::new("-") { "standard input".into() } else { path.display().to_string() }
 }
@@ -103,7 +103,7 @@ fn refused(name: &str, error: &LinkError) -> String {
     match error {
         LinkError::Scenario(error) => format!("{name} cannot be run: {error}"),
         LinkError::Empty => format!("{name} is no scenario of this program: it is empty"),
-        // A text without the first character of a link is meant as the name of a file.
+        // If the text does not begin like a link, the user meant it as a file name.
         LinkError::Version(_) => {
             format!("{name} is no scenario of this program: it is neither JSON nor a link")
         }
@@ -112,7 +112,7 @@ fn refused(name: &str, error: &LinkError) -> String {
     }
 }
 
-/// Creates the folder for the output. An error must show now, and not after an hour.
+/// Creates the output folder in advance, so that an error shows before a long run starts.
 ///
 /// # Errors
 /// The folder cannot be created.

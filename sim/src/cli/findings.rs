@@ -8,7 +8,8 @@ use crate::output::{Colour, Output};
 
 const STYLE: TextStyle = TextStyle::English;
 
-/// Prints the first broken rule in full, later ones in a line each, and what the file lacks.
+/// Prints the first broken rule in full, and each later one in a single line. Also prints which
+/// facts the file lacks.
 pub(crate) fn say(recording: &Recording, out: &Output) {
     match recording.findings() {
         [] => out.say(&out.paint(Colour::Green, "no rule that can be judged is broken")),
@@ -89,7 +90,7 @@ fn facts(recording: &Recording, finding: &Finding) -> [String; 2] {
     finding.violation.evidence.each_ref().map(|fact| fact.in_english(recording))
 }
 
-/// A text from a file without the characters that would control the terminal.
+/// Replaces control characters by spaces, so that text from a file cannot control the terminal.
 pub(crate) fn printable(text: &str) -> String {
     text.replace(char::is_control, " ")
 }

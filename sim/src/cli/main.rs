@@ -57,8 +57,8 @@ mod workload;
 #[cfg(not(target_arch = "wasm32"))]
 mod zoo;
 
-/// A world allocates several times for each event, always from one thread. This allocator is much
-/// faster at that than those of most systems.
+/// A world allocates several times for each event, always from one thread. For this pattern,
+/// mimalloc is much faster than most system allocators.
 #[cfg(not(target_arch = "wasm32"))]
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

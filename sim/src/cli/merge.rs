@@ -41,7 +41,7 @@ fn plain() -> String {
     "plain".into()
 }
 
-/// The seeds that did least.
+/// The seeds with the fewest commits, elections and reads.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 struct LeastSeeds {
     commits: SeedCount,
@@ -65,7 +65,8 @@ struct Failure {
     violation: BrokenRule,
     scenario: Scenario,
     digest: String,
-    /// Repeats the run before it was shrunk. Parts of earlier versions have none.
+    /// The command line that repeats the run before shrinking. Earlier versions did not write this
+    /// field.
     #[serde(default)]
     command_line: Option<String>,
     link: Option<String>,
@@ -78,7 +79,7 @@ struct BrokenRule {
     name: String,
 }
 
-/// Failures that break the same rule by commands of the same kinds.
+/// Failures that break the same rule and have the same kinds of commands.
 #[derive(Debug, Serialize)]
 struct Cause {
     invariant: String,
@@ -89,7 +90,7 @@ struct Cause {
     smallest: Failure,
 }
 
-/// Adds the parts up. Parts that are missing or unfinished are named.
+/// Adds up the parts, and lists the parts that are missing or unfinished.
 pub(crate) fn merge(args: &MergeArgs, out: &Output) -> Result<u8, String> {
     let (mut parts, mut count) = (BTreeMap::<u64, Part>::new(), 0);
     let mut sweep: Option<(PathBuf, Part)> = None;
@@ -144,8 +145,8 @@ pub(crate) fn merge(args: &MergeArgs, out: &Output) -> Result<u8, String> {
     })
 }
 
-/// The results in a file. There is none if the machine stopped before it wrote one, and there are several
-/// if files were put together.
+/// Reads the results in a file. The file has no result if the machine stopped early. It has several
+/// results if files were concatenated.
 fn read(path: &Path) -> Result<Vec<Part>, String> {
     let name = files::name(path);
     let mut bytes = Vec::new();
@@ -156,7 +157,7 @@ fn read(path: &Path) -> Result<Vec<Part>, String> {
     for part in serde_json::Deserializer::from_str(&text).into_iter() {
         match part {
             Ok(part) => parts.push(part),
-            // The end is missing, so this part has to be run again.
+            // The file is truncated, so this part has to be run again.
             Err(error) if error.is_eof() => break,
             Err(error) => {
                 return Err(format!("{name} is no output of `raft-sim sweep --json`: {error}"));
@@ -249,7 +250,7 @@ impl LeastSeeds {
     }
 }
 
-/// Adds the numbers of `more` to those with the same names.
+/// Adds each number in `more` to the number with the same name in `sum`.
 fn add(sum: &mut Value, more: &Value) {
     match (sum, more) {
         (Value::Object(sum), Value::Object(more)) => {

@@ -167,8 +167,8 @@ pub(crate) fn code(verdict: &Verdict) -> u8 {
     }
 }
 
-/// Prints a line. Ends the program if nobody reads the output any more, as after `| head`, or if
-/// the disk is full.
+/// Prints a line. Ends the program if the pipe is closed, as after `| head`, or if the disk is
+/// full.
 pub(crate) fn print(line: &str) {
     let Err(error) = writeln!(io::stdout(), "{line}") else { return };
     if error.kind() != io::ErrorKind::BrokenPipe {

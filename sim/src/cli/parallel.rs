@@ -13,8 +13,9 @@ fn cores() -> NonZeroUsize {
     std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN)
 }
 
-/// Does `work` for every item, and calls `each` with the results in the order of the items, until
-/// `each` breaks. After `deadline` no item is started, so the results belong to the first items.
+/// Calls `work` for every item, and calls `each` with the results in the order of the items. Stops
+/// when `each` returns `Break`. No item is started after `deadline`, so the results always belong
+/// to the first items.
 pub(crate) fn in_order<I: Send, T: Send>(
     items: impl Iterator<Item = I> + Send,
     jobs: Option<NonZeroUsize>,

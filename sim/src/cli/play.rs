@@ -13,7 +13,7 @@ use crate::args::PlayArgs;
 use crate::output::{Output, counted};
 use crate::{BROKEN, CLEAN, files, findings};
 
-/// The most bytes of a file.
+/// The maximum size of a file in bytes.
 const FILE_BYTES_MAX: u64 = 512 << 20;
 
 pub(crate) fn play(args: &PlayArgs, out: &Output) -> Result<u8, String> {
@@ -43,7 +43,7 @@ pub(crate) fn play(args: &PlayArgs, out: &Output) -> Result<u8, String> {
     Ok(if recording.findings().is_empty() { CLEAN } else { BROKEN })
 }
 
-/// Turns a plain log into a recording, and says how much of it the patterns understand.
+/// Converts a plain log into a recording, and prints how many lines match the patterns.
 fn translate(log: &str, path: &Path, out: &Output) -> Result<String, String> {
     let (name, patterns) = (files::name(path), Patterns::read(&read(path)?));
     if let Some(error) = patterns.errors().first() {
@@ -74,7 +74,7 @@ fn read(path: &Path) -> Result<String, String> {
     if read.map_err(|error| format!("{name}: {error}"))? as u64 > FILE_BYTES_MAX {
         return Err(format!("{name} has more than {} MiB", FILE_BYTES_MAX >> 20));
     }
-    // A damaged byte must lose only its line.
+    // A damaged byte must affect only its own line, not the whole file.
     text::decode_damaged(&bytes).map_err(|error| format!("{name}: {error}"))
 }
 

@@ -15,14 +15,15 @@ use crate::args::RecordArgs;
 use crate::output::{Colour, Output, counted};
 use crate::{BROKEN, CLEAN, findings};
 
-/// An endless loop with a `DPrintf` prints gigabytes. Only this much of the end is kept.
+/// An endless loop with a `DPrintf` prints gigabytes. Only this many bytes at the end of the output
+/// are kept.
 const OUTPUT_BYTES_MAX: u64 = 32 << 20;
 
 /// A test that has run.
 struct Outcome {
     run: TestRun,
     recording: Option<Recording>,
-    /// The path of its files, without their endings.
+    /// The path of the test's files, without their extensions.
     stem: PathBuf,
 }
 
@@ -35,7 +36,7 @@ impl Outcome {
         self.run.failure.is_none() && !self.breaks_rule()
     }
 
-    /// The outcome with the highest rank is the one to open.
+    /// Ranks the outcome. The user should open the outcome with the highest rank.
     fn rank(&self) -> [bool; 3] {
         [self.run.failure.is_some(), self.breaks_rule(), self.recording.is_some()]
     }
@@ -121,7 +122,7 @@ fn judge(run: TestRun, test: &Test, folder: &Path) -> Outcome {
     let recording = run.recording.as_deref().and_then(|text| Recording::read(text).ok());
     let mut outcome = Outcome { run, recording, stem: folder.join(&test.name) };
     if !outcome.is_clean() {
-        // A failure may be rare, so no later run overwrites it.
+        // A failure may be rare, so its files get a name that no later run overwrites.
         let word = if outcome.run.failure.is_some() { "failed" } else { "broken" };
         let mut number = 1;
         outcome.stem = folder.join(format!("{}-{word}", test.name));

@@ -17,7 +17,7 @@ use crate::output::{Colour, Output, Progress, counted, seconds, too_hard, violat
 use crate::parallel::in_order;
 use crate::{BROKEN, CLEAN, TOO_LITTLE, files};
 
-/// A sweep with this number of seeds must meet every kind of fault and message.
+/// A sweep with at least this number of seeds must cover every kind of fault and message.
 const SEEDS_OF_A_SWEEP: u64 = 1_000;
 
 /// The style of each seed.
@@ -101,7 +101,7 @@ fn shortfall(batch: &Batch, trial: &RunConfig, planned: u64, args: &SweepArgs) -
 }
 
 /// Runs the `planned` seeds of this part round by round, and prints each failure when it is found.
-/// Also returns the styles of the aimed seeds that did least.
+/// Also returns the styles of the aimed seeds with the fewest commits, elections and reads.
 fn run_seeds(
     runner: &SeedRunner,
     planned: u64,
@@ -113,7 +113,7 @@ fn run_seeds(
     let mut progress = Progress::new(out, "seeds", planned);
     let (mut batch, mut guide, mut failures) = (Batch::default(), Guide::default(), Vec::new());
     let (mut refused, mut enough, mut end, mut styles) = (None, false, 0, Styles::new());
-    // A round with fewer runs than seeds has met the deadline.
+    // If a round has fewer runs than seeds, the deadline has passed.
     while !enough && batch.seeds == end && end < planned {
         let round = (!args.plain).then(|| guide.round());
         end = round.as_ref().map_or(planned, |round| planned.min(end.saturating_add(round.seeds)));
@@ -194,7 +194,8 @@ fn tell_command_of_panics() {
     }));
 }
 
-/// The files for a failing scenario: the one that is shown, and the one before it was shrunk.
+/// The paths for a failing scenario: first for the shown scenario, then for the scenario before
+/// shrinking.
 fn paths(folder: &Path, seed: u64) -> [PathBuf; 2] {
     [folder.join(format!("seed-{seed}.json")), folder.join(format!("seed-{seed}.drawn.json"))]
 }

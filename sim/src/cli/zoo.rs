@@ -13,7 +13,7 @@ use crate::output::{Colour, Output, Progress, counted};
 use crate::parallel::in_order;
 use crate::{BROKEN, CLEAN, files};
 
-/// The distance between two first seeds. It is larger than any number of seeds that is tried.
+/// The distance between the start seeds of two searches. No search tries this many seeds.
 const START: u64 = 1_000_000_000;
 
 pub(crate) fn zoo(args: &ZooArgs, out: &Output) -> Result<u8, String> {
@@ -74,12 +74,12 @@ pub(crate) fn zoo(args: &ZooArgs, out: &Output) -> Result<u8, String> {
 /// The result for a bug.
 struct BugResult<'a> {
     bug: &'a Bug,
-    /// The detection from each first seed. None if the bug was not caught.
+    /// The detection of the search from each start seed. None if that search did not catch the bug.
     detections: Vec<Option<Detection>>,
     /// True if an honest cluster breaks nothing in the scenario that caught the bug. None if the
     /// bug was not caught.
     honest: Option<bool>,
-    /// The maximum number of seeds from each first seed.
+    /// The maximum number of seeds that the search from each start seed tries.
     tried: u64,
     missing: Option<&'static str>,
     /// The minimal scenario of the bug, and the invariant that it breaks.
@@ -115,16 +115,15 @@ impl<'a> BugResult<'a> {
         self.minimal.is_some_and(|(minimal, rule)| rule == Some(minimal.invariant))
     }
 
-    /// The detection with the median number of seeds. A start without a detection counts as more
-    /// seeds than any other.
+    /// The detection with the median number of seeds. A search without a detection sorts last.
     fn median(&self) -> Option<&Detection> {
         let mut detections: Vec<_> = self.detections.iter().map(Option::as_ref).collect();
         detections.sort_by_key(|detection| detection.map_or(u64::MAX, |detection| detection.seeds));
         detections.get(detections.len() / 2).copied().flatten()
     }
 
-    /// Writes the minimal scenario to a file. Shrinks the scenario that caught the bug, and writes
-    /// that, too.
+    /// Writes the minimal scenario to a file. Also shrinks the scenario that caught the bug, and
+    /// writes the result.
     fn write(&mut self, folder: &Path, tries: usize) -> Result<(), String> {
         if let Some((minimal, _)) = self.minimal {
             files::write(

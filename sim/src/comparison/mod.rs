@@ -18,7 +18,7 @@ const BUDGET: u64 = 24 << 20;
 /// Limit of the messages that are listed for one event.
 const SENT_MAX: u64 = 40;
 
-/// The first event that differs, as one of the two runs has it.
+/// A summary of the first event that differs, in one of the two runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EventSummary {
     /// The virtual time of the event.
@@ -38,16 +38,16 @@ pub struct Divergence {
     pub event: u64,
     /// The event in the present run. None if it has no such event.
     pub here: Option<EventSummary>,
-    /// The same in the second run.
+    /// The event in the second run. None if that run has no such event.
     pub there: Option<EventSummary>,
 }
 
 /// The position up to which the two histories were compared.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct CompareProgress {
-    /// The last event that is the same in both.
+    /// The last event that is the same in both runs.
     event: u64,
-    /// The last message that is the same in both.
+    /// The last message that is the same in both runs.
     flight: u64,
 }
 
@@ -56,7 +56,8 @@ struct CompareProgress {
 pub struct Comparison {
     change: SettingChange,
     other: Timeline,
-    /// The branch of the present run, and how many of its commands the second run has.
+    /// The id of the present run's branch. `done` counts the branch's commands that the second run
+    /// has applied.
     branch: u64,
     done: usize,
     progress: CompareProgress,
@@ -74,7 +75,7 @@ impl Comparison {
     /// The changed scenario is not valid.
     pub fn new(here: &Timeline, change: SettingChange) -> Result<Self, ScenarioError> {
         let mut world = World::new(&change.apply_to(&here.scenario()))?;
-        // The sentence about it tells of decisions inside of the peers.
+        // The description of the difference needs the decisions inside the peers.
         world.listen();
         let other = Timeline::with_budget(world, BUDGET);
         let start = here.start();
@@ -143,7 +144,7 @@ impl Comparison {
         let new: Vec<_> = branch.commands().skip(self.done).map(|(_, timed)| timed).collect();
         let late = |timed: &&&TimedCommand| timed.at_us < self.other.head().at_us;
         if branch.id() != self.branch || new.first().is_some_and(|timed| late(&timed)) {
-            // The user has gone to another past. Start again.
+            // The user has switched branches or changed the past. Restart the comparison.
             if let Ok(anew) = Self::new(here, self.change) {
                 *self = anew;
             }
@@ -161,8 +162,8 @@ impl Comparison {
         true
     }
 
-    /// Goes to the present time, and before the difference to the same event. Returns false if time
-    /// ran out.
+    /// Moves the second run to the present time. Before the difference, it also moves to the same
+    /// event as the present run. Returns false if time ran out.
     fn seek_to(&mut self, here: &Timeline, in_time: &impl Fn() -> bool) -> bool {
         let Moment { events, at_us } = here.moment();
         let there = self.other.moment();
@@ -174,8 +175,8 @@ impl Comparison {
         } else if !self.other.run_until(at_us, in_time) {
             return false;
         }
-        // Several events may have the same time. Before the difference both runs stop after the
-        // same one.
+        // Several events may have the same time. Before the difference, both runs must stop after
+        // the same event.
         if !self.has_diverged_by(events) && self.other.moment().events > events {
             self.other.go_to(Moment { events, at_us });
         }

@@ -3,7 +3,7 @@
 use crate::bugs::BUGS;
 use crate::scenario::{Reads, Scenario, Span};
 
-/// Slow enough to disturb elections.
+/// A latency that is high enough to disturb elections.
 const SLOW: Span = Span { min_us: 80_000, max_us: 160_000 };
 /// A loss rate with a visible effect.
 const LOSS_PERMILLE: u32 = 100;

@@ -1,7 +1,7 @@
 //! Commands and events in the English of the terminal, of reports and of traces.
 //!
-//! A saved trace contains these sentences, and verifying it compares them, so they must not change.
-//! The page therefore has sentences of its own, in plainer words and in two languages.
+//! A saved trace contains these sentences, and verification compares them, so they must not change.
+//! The page therefore has its own sentences, in plainer words and in two languages.
 
 pub(crate) mod command;
 pub(crate) mod peer_event;

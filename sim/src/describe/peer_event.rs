@@ -76,8 +76,8 @@ pub(crate) fn sentence(peer: u64, event: &Event) -> Option<String> {
     Some(format!("n{peer} {words}"))
 }
 
-/// A few words for an event without a sentence and without a line in etcd's log. Printing its facts
-/// with `Debug` would make the page's program larger by a tenth.
+/// Describes an event that has no sentence and no line in etcd's log. Printing the event with
+/// `Debug` would make the page's program larger by a tenth.
 pub(crate) fn in_short(peer: u64, event: &Event) -> String {
     let words = match event {
         Event::Acknowledged { from, index } => format!("knows that n{from} holds entry {index}"),
@@ -179,7 +179,7 @@ fn rejected(peer: u64, reason: &Rejected) -> String {
     }
 }
 
-/// Messages that are usually ignored have no sentence.
+/// The sentence for an ignored message. Returns none if ignoring the message is routine.
 fn ignored(peer: u64, from: u64, reason: &Ignored) -> Option<String> {
     let why = match reason {
         Ignored::LowerTerm { kind, theirs, own, .. } => {
@@ -204,7 +204,7 @@ fn ignored(peer: u64, from: u64, reason: &Ignored) -> Option<String> {
         }
         Ignored::NoLeader(kind) => format!("{} has nowhere to go", message_type(*kind)),
         Ignored::NotForRole { kind, role: own } => {
-            // Answers that arrive after the decision.
+            // Responses often arrive after the decision, so they get no sentence.
             let late = message_type(*kind).ends_with("Resp");
             return (!late).then(|| {
                 format!(

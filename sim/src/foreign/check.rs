@@ -8,19 +8,21 @@ use super::process::Program;
 use super::run::{Defect, Run};
 use crate::recording::{Action, Event, Message, MessageType};
 
-/// Random runs bring the questions that a quiet one lacks: losses, copies and snapshots.
+/// The number of random runs. They add the questions that a run without faults lacks: losses,
+/// duplicates and snapshots.
 const RANDOM_RUNS: u64 = 4;
 
-/// One demand of the protocol.
+/// One requirement of the protocol.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
 pub struct Check {
-    /// The demand in a few words.
+    /// The requirement in a few words.
     pub name: &'static str,
-    /// The mistake and its remedy; none if the program meets the demand.
+    /// The mistake and how to fix it; none if the program meets the requirement.
     pub problem: Option<String>,
 }
 
-/// Checks a program's answers in a few runs. Broken rules of Raft are left to the search.
+/// Checks a program's answers in a few runs. This does not check the rules of Raft; the search
+/// does.
 ///
 /// # Errors
 /// The program cannot be started, or the check was interrupted.
@@ -97,7 +99,7 @@ fn missing_field(message: &Message) -> Option<&'static str> {
     }
 }
 
-/// The first line that is missing on the way of the first command.
+/// Describes the first event that the first command needs and that is missing in `events`.
 fn no_progress(events: &[Event]) -> Option<String> {
     type Test = fn(&Action) -> bool;
     fn sends(action: &Action, kind: &MessageType) -> bool {

@@ -17,9 +17,11 @@ use crate::scenario::{Op, Scenario, Settings, Span, TimedCommand};
 /// Makes the random numbers differ from those of the cluster with the same seed.
 const SALT: u64 = 0x0050_4545_5253;
 const FAULTS_US: u64 = 12_000_000;
-/// The time in which the last command shows its effect, before the faults end.
+/// The time between the last command and the end of the faults, so that the command can take
+/// effect.
 const LAST_COMMAND_US: u64 = 1_500_000;
-/// The faults that need no access to a peer's code. Those that change leaders are drawn twice.
+/// The fault classes that need no access to a peer's code. Classes that change the leader are
+/// listed twice, so they are drawn more often.
 const CLASSES: [FaultClass; 16] = {
     use FaultClass::*;
     [
@@ -147,7 +149,7 @@ impl Plan {
     }
 }
 
-/// A name that fits a title and a file.
+/// Writes a name that can be used as a title and as a file name.
 impl fmt::Display for Plan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.faults {
@@ -162,8 +164,8 @@ fn empty_scenario(seed: u64, peers: u64, latency: Span) -> Scenario {
     Scenario { peers, settings, ..Scenario::new(seed) }
 }
 
-/// Cuts off one minority after the other, each for about an election. Logs then diverge, and get
-/// no time to be repaired.
+/// Cuts off one minority after the other, each for about the time of an election. The logs then
+/// diverge, and the leaders have no time to repair them.
 fn shifting_partitions(rng: &mut WorldRng, peers: u64) -> Vec<TimedCommand> {
     let lasts = Span { min_us: 400_000, max_us: rng.pick(&[1_200_000, 2_400_000]) };
     let (mut commands, mut at_us, mut first) = (Vec::new(), rng.in_span(lasts), rng.below(peers));
@@ -177,7 +179,8 @@ fn shifting_partitions(rng: &mut WorldRng, peers: u64) -> Vec<TimedCommand> {
     commands
 }
 
-/// Slow votes make candidates meet in one term, and make answers outlive their election.
+/// Delays votes, so that several candidates campaign in one term and answers arrive after their
+/// election.
 fn slow_votes(rng: &mut WorldRng) -> Command {
     let what = FilterAction::Delay { delay_us: rng.pick(&[60_000, 150_000, 300_000, 500_000]) };
     let (kinds, for_us) = (vec![MessageKind::Votes], Some(FAULTS_US / rng.pick(&[1, 3])));

@@ -1,4 +1,5 @@
-//! The last output of a child beside its answers. It explains why the child died or hangs.
+//! The last output of a child, other than its answers. This output explains why the child died or
+//! hangs.
 
 use std::collections::VecDeque;
 use std::io::{self, Write};
@@ -21,7 +22,8 @@ impl Prints {
         kept.drain(..excess);
     }
 
-    /// The start of a panic, or else the last lines, as the end of an error message.
+    /// Returns an excerpt to append to an error message: the start of a panic, or else the last
+    /// lines.
     pub(super) fn excerpt(&self) -> String {
         let mut kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let text = String::from_utf8_lossy(kept.make_contiguous());
@@ -51,7 +53,7 @@ impl Write for Prints {
     }
 }
 
-/// The start of a line that may be too long for a message.
+/// Truncates a line that is too long for an error message.
 pub(super) fn shortened(line: &str) -> String {
     match line.char_indices().nth(SHOWN_CHARS) {
         Some((end, _)) => format!("{}…", &line[..end]),

@@ -1,7 +1,7 @@
 //! The child process. This is the only file of the library that uses real time and threads.
 //!
 //! The run's own thread writes and reads the pipes, because a run has thousands of questions. A
-//! watchdog ends a child that does not answer, which closes the pipes and wakes that thread.
+//! watchdog kills a child that does not answer. This closes the pipes and wakes the run's thread.
 
 use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
 use std::process::{self, ChildStdin, ChildStdout, Command, Stdio};
@@ -29,7 +29,8 @@ pub struct Program {
     in_temporary_folder: bool,
     /// The real time that one answer may take.
     pub timeout: Duration,
-    /// Setting this ends all running children, and their runs with [`ChildError::Interrupted`].
+    /// Setting this flag kills all running children. Their runs end with
+    /// [`ChildError::Interrupted`].
     pub interrupted: Arc<AtomicBool>,
 }
 
@@ -91,7 +92,7 @@ struct Watchdog {
     group: u32,
     timeout: Duration,
     interrupted: Arc<AtomicBool>,
-    /// Counts questions and answers, so it is odd while the child has to answer.
+    /// Counts questions and answers. The count is odd while a question is unanswered.
     turns: AtomicU64,
     expired: AtomicBool,
 }
@@ -110,7 +111,7 @@ impl Watchdog {
             last_turn = turn;
             if waited >= self.timeout {
                 self.expired.store(true, Relaxed);
-                // Python and Ruby then print the line at which they are.
+                // On an interrupt, Python and Ruby print the line that they are executing.
                 system::interrupt(self.group);
                 let _ = stopped.recv_timeout(LAST_OUTPUT);
                 break;
@@ -175,7 +176,7 @@ impl Child for Process {
                 self.prints.add(&bytes);
                 return Err(self.explain_closed_pipe(question));
             }
-            // A print without a line break may stand before the answer.
+            // Other output without a line break may precede the answer on the same line.
             let line = String::from_utf8_lossy(&bytes);
             let (print, answer) = line.split_at(line.find(ANSWER_START).unwrap_or(line.len()));
             self.prints.add(print.as_bytes());

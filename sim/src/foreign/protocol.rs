@@ -10,7 +10,7 @@ const VERSION: u64 = 1;
 
 /// The source of answers: a process, or the stored answers of an earlier run.
 pub(super) trait Child {
-    /// Returns the line that answers this line.
+    /// Sends a question line, and returns the answer line.
     fn ask(&mut self, question: &str) -> Result<String, ChildError>;
 }
 

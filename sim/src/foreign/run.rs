@@ -26,7 +26,7 @@ pub enum Defect {
 }
 
 impl Defect {
-    /// Returns true for hangs and floods. Each run with one takes seconds.
+    /// Returns true for hangs and floods. A run with such a defect takes seconds.
     pub fn is_slow(&self) -> bool {
         use ChildError::{Flood, Reported, Silent};
         matches!(self, Self::Child(Silent { .. } | Reported(_) | Flood(_)))
@@ -117,8 +117,9 @@ impl Run {
         Self { recording, defect, stored, is_complete, has_begun, unknown_receiver }
     }
 
-    /// Searches for a smaller run with the same defect, in at most `tries` runs. `progress` gets
-    /// the number of commands that are left after each. An interruption keeps the best run so far.
+    /// Searches for a smaller run with the same defect, in at most `tries` runs. After each run,
+    /// `progress` gets the number of remaining commands. If the search is interrupted, it returns
+    /// the best run so far.
     ///
     /// Directed scenarios and [slow](Defect::is_slow) defects stay as they are.
     pub fn shrink(self, program: &Program, tries: usize, mut progress: impl FnMut(usize)) -> Self {
@@ -164,7 +165,8 @@ fn first_violation(history: &History, plan: &Plan) -> Option<(Symptom, u64)> {
     recording.findings().first().map(|first| (first.symptom, first.violation.at_us))
 }
 
-/// Leaves out texts for the reader, so that better wording does not change a digest.
+/// Computes the digest of the events. It skips notes and the final text, so that new wording does
+/// not change the digest.
 fn digest(events: &[Event]) -> u64 {
     let is_text = |event: &Event| matches!(event.action, Action::Note { .. } | Action::End { .. });
     let lines = events.iter().filter(|event| !is_text(event)).map(Event::to_string);

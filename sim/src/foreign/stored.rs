@@ -18,7 +18,8 @@ pub(super) struct Exchange {
     pub(super) answer: String,
 }
 
-/// Everything that decides a run. As text, it is a header and then the lines of the conversation.
+/// All data that determines a run. Its text form is a header, followed by the questions and
+/// answers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredRun {
     /// The faults of the run.

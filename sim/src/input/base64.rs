@@ -7,8 +7,8 @@ pub(crate) fn encode(bytes: &[u8]) -> String {
     URL_SAFE_NO_PAD.encode(bytes)
 }
 
-/// The bytes that [`encode`] turns into this text. Returns none if there are no such bytes: a text whose
-/// last letter has unused bits set is refused, so that each link has one spelling.
+/// Reverses [`encode`]. Returns none for a text that `encode` cannot produce. This includes a text
+/// whose last letter has unused bits set, so each link has only one spelling.
 pub(crate) fn decode(text: &str) -> Option<Vec<u8>> {
     URL_SAFE_NO_PAD.decode(text).ok()
 }

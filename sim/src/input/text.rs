@@ -17,7 +17,7 @@ pub enum TextError {
         /// The value of the invalid byte.
         byte: u8,
     },
-    /// Half a character of UTF-16.
+    /// The UTF-16 text contains an incomplete character.
     Utf16,
     /// The file is in UTF-32.
     Utf32,
@@ -45,8 +45,8 @@ enum Encoding {
 }
 
 impl Encoding {
-    /// The encoding, and the length of the byte-order mark. Without a mark, zeros show UTF-16,
-    /// because all files that are read here begin with an ASCII character.
+    /// Detects the encoding, and returns it with the length of the byte-order mark. Without a mark,
+    /// a zero byte indicates UTF-16, because all supported files begin with an ASCII character.
     fn of(start: &[u8]) -> Result<(Self, usize), TextError> {
         Ok(match start {
             [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => return Err(TextError::Utf32),
@@ -70,7 +70,7 @@ struct Decoder {
 }
 
 impl Decoder {
-    /// Decodes as much as possible. At the end, that is everything.
+    /// Decodes as many bytes as possible. If `is_end` is true, all bytes must be decoded.
     fn decode(&mut self, is_end: bool) -> Result<(), TextError> {
         const MARK_BYTES_MAX: usize = 4;
         if self.encoding.is_none() && (is_end || self.raw.len() >= MARK_BYTES_MAX) {
@@ -133,7 +133,7 @@ pub fn decode(bytes: &[u8]) -> Result<String, TextError> {
     })
 }
 
-/// As [`decode`], but replaces damaged characters, so that they lose only their lines.
+/// As [`decode`], but replaces damaged characters, so that the other lines can still be read.
 ///
 /// # Errors
 /// Returns an error if the bytes do not even begin like text.

@@ -22,7 +22,7 @@ pub struct Failure {
 /// The minimum that a batch must have tested. A batch with few faults proves little.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Least {
-    /// Least number for each class of faults, each type of message, each answer of a rule and each
+    /// The minimum count for each fault class, each message type, each answer of a rule and each
     /// effect.
     pub hits: u64,
     /// Least number of entries that each seed commits.
@@ -40,8 +40,8 @@ impl Default for Least {
 }
 
 impl Least {
-    /// Lists what was met less often than [`hits`](Self::hits), by the `count` of each item.
-    /// `classes` are the classes of faults that were used.
+    /// Lists the items whose `count` is below [`hits`](Self::hits). `classes` are the fault classes
+    /// that were used.
     pub fn missing(
         &self,
         classes: &[FaultClass],
@@ -54,8 +54,8 @@ impl Least {
             .collect()
     }
 
-    /// Names those seeds that did too little. They are the seeds with the fewest commits, elections
-    /// and reads, each with its number.
+    /// Describes the seeds that are below the minimum. `seeds` has the seeds with the fewest
+    /// commits, elections and reads, each with its count.
     pub fn idle_seeds(&self, seeds: [(u64, u64); 3]) -> Vec<String> {
         let wanted =
             [("commits", self.commits), ("elections", self.elections), ("reads", self.reads)];
@@ -72,13 +72,13 @@ impl Least {
 pub struct Batch {
     /// Number of runs.
     pub seeds: u64,
-    /// The sum of their virtual times.
+    /// The total virtual time of the runs.
     pub virtual_us: u64,
-    /// The sum of their events.
+    /// The total number of events of the runs.
     pub events: u64,
     /// The runs that broke an invariant, in the order in which they were added.
     pub failures: Vec<Failure>,
-    /// The faults, messages and decisions that they met.
+    /// The faults, messages and decisions that occurred in the runs.
     pub coverage: Coverage,
     /// The seeds with the fewest commits, elections and reads, with these numbers. Runs that broke
     /// an invariant ended early and do not count.
@@ -109,8 +109,8 @@ impl Batch {
         }
     }
 
-    /// Lists what was not tested often enough. `classes` are the classes of faults that were used.
-    /// If some of the usual ones are missing, only the effects of the others are required.
+    /// Lists the items that were not tested often enough. `classes` are the fault classes that were
+    /// used. If some default classes were not used, only the used classes are required.
     pub fn shortfall(&self, classes: &[FaultClass], least: &Least) -> Vec<String> {
         let mut short = least.missing(classes, |item| item.count(&self.coverage));
         short.extend(self.least.into_iter().flat_map(|seeds| least.idle_seeds(seeds)));

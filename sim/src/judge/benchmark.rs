@@ -12,8 +12,8 @@ pub const BUSY_PEERS: u64 = 5;
 pub const BUSY_REQUESTS: u32 = 200;
 /// Number of clients. Each sends its next operation when its last one has ended.
 pub const BUSY_CLIENTS: u64 = 50;
-/// For how long there are requests and faults, in microseconds. The checks of the healed cluster
-/// after that are no load, so measurements count this time alone.
+/// The duration of the requests and faults, in microseconds. Measurements count only this time,
+/// because the later checks of the healed cluster cause little load.
 pub const BUSY_US: u64 = 30_000_000;
 
 /// Five peers with ticks of 50 ms and 200 operations a second from 50 clients. Two thirds of them
@@ -46,8 +46,8 @@ pub fn busy() -> RunConfig {
     trial
 }
 
-/// The totals of runs of a [`busy`] cluster. They contain no real time, because a browser has
-/// another clock.
+/// The totals of runs of a [`busy`] cluster. The totals contain no real time, because a browser
+/// needs a different clock.
 #[derive(Clone, Debug, Default)]
 pub struct Load {
     /// The totals that any batch of runs has.
@@ -72,7 +72,7 @@ impl Load {
         self.batch.add(verdict);
     }
 
-    /// Number of operations that were answered. A few are those of the judge after the load.
+    /// Number of answered operations. This includes a few that the judge sends after the load.
     pub fn answered(&self) -> u64 {
         self.batch.coverage.answers()
     }
@@ -82,7 +82,8 @@ impl Load {
 mod tests {
     use super::*;
 
-    /// Requests that were asked for, and by how many clients.
+    /// Returns the number of requests in the seed's scenario, and the number of clients that send
+    /// them.
     fn requests(trial: &RunConfig, seed: u64) -> (u64, u64) {
         let mut clients = std::collections::BTreeSet::new();
         let mut count = 0;
@@ -127,7 +128,7 @@ mod tests {
         assert_eq!(load.loaded_us, BUSY_US);
     }
 
-    /// The requests of clients are copied there, which once made its history too hard to check.
+    /// Seed 18 duplicates client requests. This once made its history too hard to check.
     #[test]
     fn with_faults_most_operations_are_answered_and_the_same_run_comes_out_twice() {
         let trial = busy();

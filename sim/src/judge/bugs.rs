@@ -10,7 +10,7 @@ use crate::nemesis::NemesisSettings;
 use crate::scenario::{Scenario, ScenarioError};
 
 impl Bug {
-    /// The configuration that shows this bug; none if the bug cannot be made yet.
+    /// The configuration that shows this bug; none if the bug is not implemented yet.
     pub fn trial(&self) -> Option<RunConfig> {
         let Implementation::Broken(broken) = self.make else { return None };
         let mut nemesis = NemesisSettings::default();
@@ -24,8 +24,8 @@ impl Bug {
         Some(RunConfig { nemesis, variant, tweak: broken.tweak, bug: Some(self.id) })
     }
 
-    /// Runs a scenario with this bug. It runs twice if the bug makes runs differ. If the bug cannot
-    /// be made yet, the cluster is honest.
+    /// Runs a scenario with this bug. If the bug makes runs differ, the scenario runs twice. If the
+    /// bug is not implemented yet, the cluster is honest.
     ///
     /// # Errors
     /// A scenario that cannot be run.

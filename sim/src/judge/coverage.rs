@@ -56,7 +56,7 @@ impl Coverage {
         self.counters.answers
     }
 
-    /// Number of runs whose history took too long to check. They broke no other invariant.
+    /// Number of runs whose history took too long to check. These runs broke no other invariant.
     pub fn undecided(&self) -> u64 {
         self.counters.undecided
     }

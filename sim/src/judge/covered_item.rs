@@ -1,4 +1,4 @@
-//! The things that a sweep counts and must meet, with their names in its output.
+//! The items that a sweep counts and must cover, with their names in the sweep's output.
 
 use std::fmt;
 
@@ -7,7 +7,7 @@ use raft_core::eraftpb::MessageType;
 use super::{Coverage, Effect, RuleOutcome, name_of};
 use crate::nemesis::{FaultClass, NemesisSettings};
 
-/// Something that runs may meet.
+/// A fault, effect, message or answer of a rule that may occur in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CoveredItem {
     /// A class of faults was used.
@@ -46,8 +46,8 @@ impl CoveredItem {
         faults.chain(effects).chain(messages.map(Self::Message)).chain(rules)
     }
 
-    /// The items that a sweep with these classes of faults must meet. Without all of the usual
-    /// classes, that is only the classes themselves.
+    /// The items that a sweep with these fault classes must cover. If a default class is missing,
+    /// only the given classes are required.
     pub fn required(classes: &[FaultClass]) -> Vec<Self> {
         let faults = classes.iter().copied().map(Self::Fault);
         let usual = NemesisSettings::default().classes;
@@ -60,7 +60,7 @@ impl CoveredItem {
         faults.chain(effects).chain(messages).chain(rules.map(Self::Rule)).collect()
     }
 
-    /// The number of times that the runs have met this item.
+    /// The number of times that this item occurred in the runs.
     pub fn count(self, coverage: &Coverage) -> u64 {
         match self {
             Self::Fault(class) => coverage.faults.get(&class).copied().unwrap_or(0),

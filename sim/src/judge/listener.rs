@@ -3,7 +3,7 @@
 use crate::world::World;
 use crate::world::events::Happening;
 
-/// Is called with each happening, in order.
+/// A callback that gets each happening, in order.
 pub(super) type Listener<'a> = &'a mut dyn FnMut(&Happening);
 
 /// Runs a world and reports its happenings to a listener, if there is one.

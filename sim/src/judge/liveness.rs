@@ -21,13 +21,13 @@ use crate::scenario::{Op, Reads, ScenarioError};
 use crate::world::World;
 use crate::world::hardware::node::{EventRecorder, Node, REGION};
 
-/// The number of election time-outs within which a cluster must agree. Each counts as the longest
-/// one that a peer may draw. A few split votes fit into this time.
+/// The number of election time-outs within which a cluster must agree. The time-out is the longest
+/// that a peer may draw. The limit leaves time for a few split votes.
 pub const TIMEOUTS: u64 = 20;
 /// The minimum number of entries that a lagging peer receives in a round trip.
 const ENTRIES_PER_ROUND: u64 = 8;
-/// The maximum number of messages for each follower in a heartbeat interval: the heartbeat and its
-/// answer, and two more for a commit index or after a loss.
+/// The maximum number of messages for each follower in a heartbeat interval. Two are the heartbeat
+/// and its answer. Two more may send a commit index or follow a loss.
 const MESSAGES_PER_HEARTBEAT: u64 = 4;
 /// The key that the checks write. Clients do not use it.
 const KEY: &str = "~alive";
@@ -45,9 +45,9 @@ pub struct Converged {
     pub limit_us: u64,
 }
 
-/// L1: checks that a cluster soon agrees if all peers are up and all links work. One peer leads and
-/// all know it, all have committed and applied the same entries, and nothing is pending. Then a
-/// write and a read must succeed, and the write must reach every peer.
+/// L1: checks that a cluster soon agrees if all peers are up and all links work. The cluster agrees
+/// if all peers know the same leader, have committed and applied the same entries, and have no
+/// pending work. Then a write and a read must succeed, and the write must reach every peer.
 ///
 /// # Errors
 /// Returns what is still missing at the time limit, or the safety invariant that was broken.
@@ -55,8 +55,8 @@ pub fn converges(world: &mut World) -> Result<Converged, Violation> {
     agrees_and_serves(world, &[], Invariant::Convergence)
 }
 
-/// L2: crashes the peers in `dead` for good, and checks that the others agree like in
-/// [`converges`]. The others must be a majority.
+/// L2: crashes the peers in `dead` permanently, and checks that the other peers agree as in
+/// [`converges`]. The other peers must be a majority.
 ///
 /// # Errors
 /// See [`converges`].
@@ -67,10 +67,10 @@ pub fn majority_suffices(world: &mut World, dead: &[u64]) -> Result<Converged, V
     agrees_and_serves(world, dead, Invariant::MajorityProgress)
 }
 
-/// L3: checks that a cluster that agrees and gets no requests keeps its terms and its leader for
-/// this number of heartbeats, and sends few other messages. Late copies of old requests may cause
-/// more messages, so the cluster gets several tries to be quiet. Its terms must not change in any
-/// of them.
+/// L3: checks that a converged cluster without requests stays quiet for this number of heartbeats.
+/// Its terms and its leader must not change, and it must send few messages besides heartbeats. Late
+/// copies of old requests may cause more messages, so the check makes several tries. The terms must
+/// not change in any try.
 ///
 /// # Errors
 /// Returns the term or the leader that changed, or the number of messages if it was too high.
@@ -85,7 +85,7 @@ pub fn stays_quiet(world: &mut World, heartbeats: u32) -> Result<(), Violation> 
     too_many.map_or(Ok(()), Err)
 }
 
-/// The number of tries that a cluster has to be quiet.
+/// The number of tries in which a cluster can show that it is quiet.
 const QUIET_TRIES: u32 = 10;
 
 /// Lets this number of heartbeats pass. Returns a violation if the peers sent more messages than
@@ -199,7 +199,7 @@ pub(super) fn campaigns_despite_stale_candidate(world: &mut World) -> Result<(),
     for _ in 0..4 * TIMEOUTS {
         apply(world, rule, Command::Campaign { peer: stale })?;
         let end_us = world.now_us() + timeout_us(world) / 4;
-        // The next request makes a candidate a follower again, so look after each event.
+        // The next vote request turns a candidate into a follower again, so check after each event.
         while world.now_us() < end_us && world.step() {
             if campaigns(world) {
                 return Ok(());
@@ -388,9 +388,9 @@ fn disagreement(world: &World, alive: &[u64]) -> Option<(u64, Evidence)> {
     Some((0, Evidence::RequestIsOpen { request: open.id }))
 }
 
-/// Checks that a write succeeds and reaches every peer, and that a read then finds it, whichever
-/// peer gets the read. A follower may refuse a read because another peer leads, unless the settings
-/// let followers serve reads.
+/// Checks that a write succeeds and reaches every peer, and that a read on any peer then returns
+/// the value. A follower may refuse a read because another peer leads, unless the settings let
+/// followers serve reads.
 fn check_requests_succeed(
     world: &mut World,
     alive: &[u64],
@@ -458,7 +458,8 @@ fn is_without_leader(outcome: Option<&Outcome>) -> bool {
 /// Checks that a write of [`KEY`] succeeds.
 fn check_write(world: &mut World, rule: Invariant, value: &str) -> Result<(), Violation> {
     let put = Op::Put { key: KEY.into(), value: value.into() };
-    // A client with a short deadline may spend all of it on a dead peer, so the write is repeated.
+    // A client with a short deadline may wait for a dead peer until the deadline, so the write is
+    // repeated.
     let give_up_us = world.now_us() + TIMEOUTS * timeout_us(world);
     loop {
         let written = ask(world, rule, put.clone(), None)?;
@@ -510,7 +511,8 @@ fn run_for(world: &mut World, span_us: u64) -> Result<(), Violation> {
     check_safety(world)
 }
 
-/// Fails if a safety invariant is broken. Its violation explains more than one of liveness.
+/// Fails if a safety invariant is broken. A safety violation explains more than a liveness
+/// violation.
 fn check_safety(world: &World) -> Result<(), Violation> {
     world.violation().cloned().map_or(Ok(()), Err)
 }

@@ -1,7 +1,7 @@
 //! Runs a scenario and checks everything that a cluster must do, also after its faults are healed.
 //!
 //! [`judge`] needs only a scenario, so that a file describes a failure completely. [`Batch`] adds
-//! verdicts up and says what was tested too little ([`Batch::shortfall`]).
+//! up verdicts and lists the items that were not tested often enough ([`Batch::shortfall`]).
 
 mod batch;
 mod benchmark;
@@ -38,12 +38,12 @@ use listener::ListenedRun;
 const QUIET_HEARTBEATS: u32 = 20;
 /// Number of election time-outs for which a follower is cut off.
 const ABSENCE_TIMEOUTS: u64 = 1;
-/// Most events of all runs while a scenario is shrunk: about half a minute.
+/// The maximum total number of events while a scenario is shrunk. They take about half a minute.
 const SHRINK_EVENTS_MAX: u64 = 60_000_000;
-/// Most states of the search for an order of a history that is not complete.
+/// The maximum number of states for the linearizability check of an incomplete history.
 const UNSETTLED_STATES_MAX: u64 = 100_000;
-/// Number of election time-outs for which a run goes on after its last command, if that does not
-/// heal the cluster.
+/// Number of election time-outs for which a run continues after its last command, unless that
+/// command heals the cluster.
 const SETTLE_TIMEOUTS: u64 = 10;
 
 /// The verdict on one run.
@@ -97,9 +97,9 @@ fn new_world(scenario: &Scenario, variant: ClusterVariant) -> Result<World, Scen
     Ok(world)
 }
 
-/// As [`judge`], and calls `listener` with each happening in order. While a healed cluster is
-/// checked, only the latest ones are reported after each step. With `inside`, the decisions inside
-/// of the peers are reported, too.
+/// As [`judge`], and calls `listener` with each happening in order. During the checks of a healed
+/// cluster, only the latest happenings are reported after each step. If `inside` is true, the
+/// decisions inside the peers are reported, too.
 ///
 /// # Errors
 /// A scenario that cannot be run.
@@ -146,7 +146,8 @@ fn run_and_check(
 }
 
 /// As [`judge`], but `steer` runs the world first and may apply commands. The verdict's scenario
-/// contains them, so [`judge`] repeats the run. `steer` must stop before the scenario's last command.
+/// contains these commands, so [`judge`] repeats the run. `steer` must stop before the scenario's
+/// last command.
 pub(crate) fn judge_steered(
     scenario: &Scenario,
     variant: ClusterVariant,
@@ -204,8 +205,8 @@ fn last_us(scenario: &Scenario) -> u64 {
     scenario.commands.last().map_or(0, |timed| timed.at_us)
 }
 
-/// The time until which only the scenario acts. After that the judge sends requests, cuts links and
-/// crashes peers.
+/// The time at which the judge takes over. After this time, the judge sends requests, cuts links
+/// and crashes peers.
 fn end_of_scenario_us(scenario: &Scenario) -> u64 {
     let calm = u64::from(NemesisSettings::default().calm_timeouts);
     let timeouts = if is_healed(scenario) { calm } else { SETTLE_TIMEOUTS };
@@ -260,8 +261,8 @@ fn check_recovery(
     copy.map_or(Ok(()), |mut copy| liveness::campaigns_despite_stale_candidate(&mut copy))
 }
 
-/// Checks that a new leader takes over when all links to the old one are cut. Only clusters with
-/// pre-vote and checked quorums must do that. It uses a copy of the world, in which the links stay
+/// Checks that a new leader takes over when all links to the old leader are cut. Only clusters with
+/// pre-vote and check-quorum must pass. The check uses a copy of the world, in which the links stay
 /// cut.
 fn check_leader_change_with_cut_links(world: &World) -> Result<(), Violation> {
     let Settings { pre_vote, check_quorum, .. } = world.scenario().settings;
@@ -272,12 +273,13 @@ fn check_leader_change_with_cut_links(world: &World) -> Result<(), Violation> {
     liveness::serves_while_cut(&mut world.clone())
 }
 
-/// Checks the answers of all clients for linearizability (I16). In a settled world it is known what
-/// became of writes that were never answered, and the final state is checked, too (I18). In any
-/// other world, a history that takes too long to check is accepted.
+/// Checks the answers of all clients for linearizability (I16). If `settled` is true, the outcome
+/// of each unanswered write is known, and the final state is checked, too (I18). Otherwise a
+/// history that takes too long to check is accepted.
 pub(crate) fn check_linearizability(world: &mut World, settled: bool) -> Result<(), Violation> {
-    // A history cannot express a write that was sent twice without a session and took effect twice,
-    // nor the writes of an earlier run. These answers were compared with the log instead.
+    // A history cannot express a write that took effect twice because its client has no session. It
+    // also lacks the writes of an earlier run. In these cases, the answers were compared with the
+    // log instead.
     let Settings { sessions, .. } = world.scenario().settings;
     if world.violation().is_some() || !sessions || world.epoch() > 0 {
         return Ok(());
@@ -295,7 +297,7 @@ pub(crate) fn check_linearizability(world: &mut World, settled: bool) -> Result<
         world.counters_mut().undecided += 1;
     }
     let linearizability::Verdict::NotLinearizable(why) = verdict else { return Ok(()) };
-    // If the answers alone have an order, it is the final state that contradicts them.
+    // If the answers alone are linearizable, the final state contradicts them.
     let seen =
         !settled || matches!(world.judge_history(), linearizability::Verdict::NotLinearizable(_));
     let invariant = if seen { Invariant::Linearizability } else { Invariant::AcknowledgedWrites };
@@ -304,7 +306,7 @@ pub(crate) fn check_linearizability(world: &mut World, settled: bool) -> Result<
     Err(Violation::new(invariant, at_us, 0, None, Box::new(evidence)))
 }
 
-/// After this time no message that a fault has delayed is under way, and every client has had the
+/// After this time, all messages that a fault has delayed have arrived, and every client has had
 /// time to ask all peers.
 fn settle_us(scenario: &Scenario) -> u64 {
     LATE_MAX_US + (scenario.stores() + 1) * scenario.settings.client_timeout_us
@@ -344,7 +346,7 @@ impl RunConfig {
     /// Runs a seed.
     ///
     /// # Errors
-    /// Settings with which nothing can be run.
+    /// The settings give a scenario that is not valid.
     pub fn run(&self, seed: u64) -> Result<Verdict, ScenarioError> {
         let nemesis = self.plan(seed);
         let mut verdict = judge_scenario(nemesis.scenario, self.variant)?;
@@ -451,11 +453,12 @@ impl RunConfig {
         Shrunk { finished: shrunk.finished && events <= SHRINK_EVENTS_MAX, ..shrunk }
     }
 
-    /// Returns true if a scenario breaks the same invariant by then, with the number of events of
-    /// the run.
+    /// Returns true if `scenario` breaks the same invariant no later than `violation`. Also returns
+    /// the number of events of the run.
     fn breaks_again(&self, scenario: &Scenario, violation: &Violation) -> (bool, u64) {
         let rule = violation.invariant;
-        // Only a healed cluster can break a liveness rule, so others need no run.
+        // Only a healed cluster can break a liveness rule, so a scenario without a heal need not be
+        // run.
         let world = new_world(scenario, self.variant);
         let Some(world) = world.ok().filter(|_| is_healed(scenario) || !rule.is_liveness()) else {
             return (false, 0);

@@ -9,7 +9,7 @@ use crate::world::World;
 
 /// Limit of the states that a check visits. It takes a few milliseconds.
 const STATES_MAX: u64 = 30_000;
-/// The same while the simulation runs, so that frames are not delayed.
+/// The state limit while the simulation runs. It is lower, so that frames are not delayed.
 const QUICK_STATES_MAX: u64 = 1_500;
 /// Limit of the writes that are added for values of unknown origin.
 const FORGOTTEN_MAX: usize = 200;
@@ -19,7 +19,8 @@ const FORGOTTEN_MAX: usize = 200;
 pub enum Linearizability {
     /// One order of the operations explains every result.
     Holds {
-        /// The ids of the operations in this order. Those that nobody saw may be missing.
+        /// The ids of the operations in this order. Operations whose effect no client saw may be
+        /// missing.
         witness: Vec<u64>,
     },
     /// No order explains these results.
@@ -33,9 +34,9 @@ pub enum Linearizability {
 pub struct Contradiction {
     /// The operations. The last one contradicts the others.
     pub requests: Vec<u64>,
-    /// The time at which the earlier of the last two was sent.
+    /// The earlier send time of the last two operations.
     pub from_us: u64,
-    /// The time at which the later of the last two was answered.
+    /// The later answer time of the last two operations.
     pub to_us: u64,
     /// Two facts that contradict each other.
     pub reasons: Box<[Reason; 2]>,

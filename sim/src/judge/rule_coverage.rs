@@ -110,7 +110,7 @@ branches! {
 }
 
 impl RuleOutcome {
-    /// The reason why no run, or hardly any, can get this answer. None if a sweep must meet the
+    /// The reason why runs never, or almost never, get this answer. None if a sweep must cover the
     /// answer.
     pub fn out_of_reach(self) -> Option<&'static str> {
         Some(match self {
@@ -175,8 +175,8 @@ pub(super) fn counts() -> OutcomeCounts {
     taken
 }
 
-/// An honest cluster whose rules count their answers. They decide as the usual ones, so runs are
-/// the same.
+/// An honest cluster whose rules count their answers. These rules decide like the default rules, so
+/// the runs do not change.
 pub fn counting() -> ClusterVariant {
     let rules = Rules {
         grant_vote,

@@ -13,19 +13,19 @@ const VALUE_BYTES_MAX: u64 = 1_024;
 
 /// A condition on the present state of a world. Checking it changes nothing.
 ///
-/// Peers that are down have no role and no commit index. Only their disks can meet a condition.
+/// Peers that are down have no role and no commit index. They can meet only conditions on their
+/// disks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Check {
-    /// There is a leader that a majority of its voters know. The leader itself counts.
+    /// A majority of the voters know the leader. The leader itself counts.
     Leader,
-    /// A peer is leader, as far as it knows.
+    /// A peer believes that it is the leader.
     Leads {
         /// The id of the peer, from 1.
         peer: u64,
     },
-    /// The number of peers that are leader, as far as they know, is in this range. Their terms may
-    /// differ.
+    /// The number of peers that believe that they lead is in this range. Their terms may differ.
     Leaders {
         /// The lowest value that meets the condition.
         #[serde(default)]

@@ -42,7 +42,7 @@ impl Check {
             }
             Self::Down { peer } => world.node(*peer).is_some_and(|node| !node.is_up()),
             Self::Started { peer, at_least } => {
-                // Only the lower half counts starts. The upper half counts power cuts.
+                // The lower 32 bits count starts. The upper 32 bits count power cuts.
                 let starts = world.node(*peer).map_or(0, |node| node.incarnation() & 0xffff_ffff);
                 starts >= *at_least
             }

@@ -73,7 +73,7 @@ pub struct Lesson {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Speed {
-    /// Each message can be followed with the eye, and waiting times are short.
+    /// The speed is low enough to follow each message, but waiting times are shortened.
     SlowMotion,
     /// Always the same speed.
     Permille(u32),
@@ -81,16 +81,16 @@ pub enum Speed {
 
 /// A step of a lesson.
 ///
-/// With [`play_us`](Self::play_us), time runs only as long as the step needs it, and nothing that
-/// the reader does changes what later steps tell. Without it, as in the lessons of version 0.1.0,
-/// time runs on in a step with commands or a check, and the next step begins at the moment that the
-/// reader has reached.
+/// With [`play_us`](Self::play_us), time runs only as long as the step needs, and the reader's
+/// actions do not affect later steps. Without `play_us`, time keeps running in a step that has
+/// commands or a check. The next step then begins at the moment that the reader has reached.
+/// Lessons of version 0.1.0 work this way.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Step {
     /// The text, of 1 to 4,000 bytes.
     pub text: String,
-    /// The task of the reader in words, of up to 4,000 bytes. Without it the page describes the
+    /// The reader's task in words, of up to 4,000 bytes. If it is empty, the page describes the
     /// check.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub task: String,
@@ -104,8 +104,8 @@ pub struct Step {
     /// The part of the page that the step highlights.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub highlight: Option<Highlight>,
-    /// Another run, which begins with this step: for example the same one without its bug. None
-    /// means that the run goes on.
+    /// A new run that begins with this step, such as the same scenario without its bug. None means
+    /// that the current run continues.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scenario: Option<Box<Scenario>>,
     /// The moment of the run at which the step begins. None means the present moment.

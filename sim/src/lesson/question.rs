@@ -24,10 +24,11 @@ pub struct Question {
     pub answers: Vec<String>,
     /// The number of the right answer, counted from 0.
     pub right: u64,
-    /// Why the right answer is right. [`reasons`](Self::reasons) say more.
+    /// Explains why the right answer is right. [`reasons`](Self::reasons) can explain each answer.
     #[serde(default)]
     pub why: String,
-    /// For each answer, why it is right or wrong, or an empty text. Empty if only `why` is known.
+    /// For each answer, a text that explains why it is right or wrong. A text may be empty. The
+    /// list is empty if the author gave only `why`.
     #[serde(
         default,
         skip_serializing_if = "Vec::is_empty",
@@ -66,7 +67,7 @@ impl Question {
     }
 }
 
-/// A translated text may be empty, so `min` is 0 there.
+/// Checks the texts of a question. `min` is 0 for a translation, because its texts may be empty.
 fn validate_texts(
     question: &str,
     answers: &[String],

@@ -1,7 +1,7 @@
 //! The texts of a lesson in several languages.
 //!
 //! Each part of a lesson has its texts in the language of its author, and may have translations by
-//! language code, such as `zh`. What is not translated is read in the author's language.
+//! language code, such as `zh`. A text without a translation is shown in the author's language.
 
 use std::collections::BTreeMap;
 

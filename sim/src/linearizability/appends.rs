@@ -1,9 +1,9 @@
-//! Appends: which texts can be the beginning of one that is read.
+//! Finds the texts that matter for appends: the prefixes of texts that are read.
 //!
-//! An append makes a new text out of every text, so a key could hold any number of them. But two
-//! texts are equivalent if neither is read and no append can make a text out of them that is read.
-//! A text only grows. So only the beginnings of texts that are read matter, and of those only the
-//! ones that a write or an append can produce.
+//! An append turns every text into a new text, so a key could hold any number of different texts.
+//! But two texts are equivalent if neither is read, and appends cannot turn either into a text that
+//! is read. An append only makes a text longer. So a text is *relevant* only if it is a prefix of a
+//! text that is read, and a write or an append can produce it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -16,7 +16,7 @@ use crate::sorting;
 /// Relevant texts of a key, by number.
 pub(super) type RelevantTexts = BTreeSet<(u32, Value)>;
 
-/// Finds the relevant texts, and tells every append its results.
+/// Finds the relevant texts, and stores in each append its possible results.
 pub(super) fn resolve(jobs: &mut [Job], texts: &Texts<'_>) -> RelevantTexts {
     let mut keys: BTreeMap<u32, KeyTexts<'_>> = BTreeMap::new();
     for (key, effect) in jobs.iter().flat_map(|job| &job.effects) {
@@ -123,14 +123,14 @@ impl<'t> KeyTexts<'t> {
     }
 }
 
-/// The index of the first of some sorted texts that begins with `text`.
+/// The index of the first text in `sorted` that begins with `text`.
 fn first(sorted: &[&str], text: &str) -> Option<usize> {
     let at = sorted.partition_point(|other| *other < text);
     sorted.get(at).filter(|other| other.starts_with(text)).map(|_| at)
 }
 
-/// The beginnings of some sorted texts that start with `text` and are longer by this number of
-/// bytes.
+/// Returns the prefixes of the texts in `sorted` that start with `text` and are `more` bytes longer
+/// than `text`.
 fn longer<'t>(sorted: &[&'t str], text: &str, more: usize) -> Vec<&'t str> {
     let mut found = Vec::new();
     let mut at = first(sorted, text).unwrap_or(sorted.len());

@@ -28,7 +28,7 @@ impl<const W: usize> BitSet<W> {
         &self.0
     }
 
-    /// Adds those of `other` that are not in `but`.
+    /// Adds the numbers that are in `other` and not in `but`.
     pub(super) fn add_all_but(&mut self, other: &Self, but: &Self) {
         for ((word, other), but) in self.0.iter_mut().zip(&other.0).zip(&but.0) {
             *word |= other & !but;

@@ -10,7 +10,7 @@ use super::replay::within;
 use super::texts::Texts;
 use crate::sorting;
 
-/// An operation. It must take effect if it was answered, and may otherwise.
+/// An operation. An answered operation must take effect. An unanswered operation may take effect.
 #[derive(Clone, Debug)]
 pub(super) struct Task {
     /// The position of the operation in the history.
@@ -33,7 +33,7 @@ pub(super) struct Impossible {
     pub(super) why: WrongAnswer,
 }
 
-/// Why no state of a store gives an answer.
+/// The reason why an answer is impossible in every state of the store.
 #[derive(Clone, Debug)]
 pub(super) enum WrongAnswer {
     /// The parts of the answer disagree about the key.
@@ -42,7 +42,7 @@ pub(super) enum WrongAnswer {
     Found(Option<String>),
     /// The key is outside the range of the scan.
     Outside,
-    /// The key is followed by one that belongs before it.
+    /// The next key in the answer should come before this key.
     OutOfOrder,
     /// The scan returned more pairs than its limit.
     TooMany,
@@ -50,7 +50,7 @@ pub(super) enum WrongAnswer {
 
 #[derive(Debug, Default)]
 pub(super) struct Compiled<'a> {
-    /// In the order of invocation.
+    /// The tasks, in the order of invocation.
     pub(super) tasks: Vec<Task>,
     pub(super) keys: Vec<&'a str>,
     pub(super) impossible: Option<Impossible>,
@@ -146,9 +146,9 @@ impl<'a> Compiled<'a> {
     }
 }
 
-/// The first and last moment of each operation. Moments number the beginnings and the ends of all
-/// operations in the order of time. At equal times the beginnings come first, because equal times
-/// prove no order.
+/// The first and last moment of each operation. A moment is a position in the list of all
+/// beginnings and ends, sorted by time. At equal times the beginnings come first, because equal
+/// times prove no order.
 fn moments(history: &History) -> Vec<(u32, u32)> {
     let operations = history.operations();
     let mut ends: Vec<(u64, bool, usize)> = Vec::with_capacity(2 * operations.len());
@@ -166,7 +166,8 @@ fn moments(history: &History) -> Vec<(u32, u32)> {
     moments
 }
 
-/// Calls `to` with every key that a call names, and with true if the call may create the key.
+/// Calls `to` with every key that a call names. The second argument is true if the call may create
+/// the key.
 fn each_key<'a>(call: &'a Call, to: &mut impl FnMut(&'a str, bool)) {
     match call {
         Call::Put { key, .. } | Call::Append { key, .. } => to(key, true),

@@ -16,7 +16,7 @@ pub(super) struct Entries {
     /// True if the values are items of a list.
     in_list: bool,
     depth: usize,
-    /// The quote that ends the present string, if the value is inside of one.
+    /// The quote character that ends the current string. None outside of strings.
     quote: Option<u8>,
     is_escaped: bool,
     in_comment: bool,

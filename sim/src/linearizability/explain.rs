@@ -1,9 +1,9 @@
 //! Explains why a history is not linearizable, by the smallest part of it that has no order.
 //!
-//! Before the answer at which the search failed, the history had an order. So this answer
-//! contradicts the earlier ones. Then as many of the other answers as possible are dropped: an
-//! operation without an answer restricts nothing. The answers that cannot be dropped are the ones
-//! that it contradicts.
+//! The history had a valid order before the answer at which the search failed. So this answer
+//! contradicts earlier answers. To find them, this module drops as many other answers as possible;
+//! an operation without an answer restricts nothing. The failing answer contradicts the answers
+//! that remain.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -26,8 +26,9 @@ pub struct Explanation {
     pub keys: Vec<String>,
     /// The operation that does not fit. Before its answer there was an order.
     pub operation: u64,
-    /// The smallest set of answers that has no order. If any of them is dropped, there is an order.
-    /// The set may be larger if the search would have taken too long. The last one is `operation`.
+    /// The operations whose answers form a minimal set without a valid order: if any answer is
+    /// dropped, an order exists. The set may not be minimal if the search would have taken too
+    /// long. The last id is `operation`.
     pub core: Vec<u64>,
     /// The earlier fact, in English.
     pub before: String,
@@ -54,10 +55,10 @@ impl fmt::Display for Explanation {
 
 /// The maximum number of states for an explanation.
 const STATES_MAX: u64 = 10_000_000;
-/// The maximum number of states for one attempt to make the explanation smaller. Each operation
-/// adds some.
+/// The maximum number of states for one attempt to make the explanation smaller. The limit grows
+/// with the number of operations.
 const ATTEMPT_MAX: u64 = 100_000;
-/// The maximum number of later answers that are tried as the one that does not fit.
+/// The maximum number of later answers that are tried as the contradicting answer.
 const FUTURES_MAX: usize = 64;
 
 /// The operation at a position in the history.

@@ -58,7 +58,7 @@ pub enum LineError {
         /// The name of the missing field.
         field: &'static str,
     },
-    /// A process began an operation although its last one has not ended.
+    /// A process began an operation before its previous operation ended.
     #[error("process {process} has not ended what it began on line {began}")]
     Busy {
         /// The id of the process with the open operation.

@@ -141,7 +141,7 @@ pub enum HistoryError {
     /// The answer came before the operation was sent.
     #[error("operation {id} was answered at {returned}, before it was sent at {invoked}")]
     Backwards {
-        /// The operation.
+        /// The id of the operation.
         id: u64,
         /// The time at which it was sent.
         invoked: u64,
@@ -227,7 +227,7 @@ fn filled(value: Option<String>) -> Option<String> {
 }
 
 /// Converts a call and its answer for [`without_empty_values`](History::without_empty_values).
-/// Returns none if nothing is left.
+/// Returns none if the call has no effect.
 fn without_empty(call: Call, answer: Option<Answer>) -> Option<(Call, Option<Answer>)> {
     Some(match (call, answer) {
         (Call::Put { key, value }, answer) if value.is_empty() => (Call::Delete { key }, answer),

@@ -1,9 +1,10 @@
 //! The effect of an operation on each key.
 //!
-//! Every operation, also a scan or a batch, has for each key a condition on its value, and a value
-//! afterwards. A scan that returned fewer pairs than its limit says what each key in its range held. One
-//! that reached its limit says so up to its last pair. An append has a condition, too, if its result was
-//! read. The effects of one operation happen at once, and are otherwise independent of each other.
+//! For each of its keys, an operation has a condition on the old value, and a new value. This is
+//! also true for scans and batches. A scan that returned fewer pairs than its limit shows the value
+//! of each key in its range. A scan that reached its limit shows the values up to its last pair. An
+//! append has a condition, too, if its result was read. The effects of one operation happen at the
+//! same moment, and are otherwise independent of each other.
 
 use std::borrow::Cow;
 use std::cmp::Ordering;
@@ -18,19 +19,19 @@ pub(super) type Key = u32;
 pub(super) type Value = u32;
 /// The key is absent.
 pub(super) const NOTHING: Value = 0;
-/// Any text that is never read, whatever is appended to it.
+/// Stands for every text that is never read, even after further appends.
 pub(super) const UNSEEN: Value = Value::MAX;
-/// The moment of something that never happens.
+/// The moment of an event that never happens.
 pub(super) const NEVER: u32 = u32::MAX;
 
 /// The effect of an operation on one key.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct KeyEffect {
-    /// The key must hold this.
+    /// The value that the key must hold before the operation.
     pub(super) needs: Option<Value>,
     /// The key may also be absent.
     pub(super) or_nothing: bool,
-    /// The key must hold none of these.
+    /// The values that the key must not hold before the operation.
     pub(super) forbids: Vec<Value>,
     /// The value of the key afterwards.
     pub(super) then: Then,
@@ -61,11 +62,12 @@ pub(super) enum Step {
     },
 }
 
-/// For each relevant text the resulting one. All others become [`UNSEEN`]. Sorted.
+/// Sorted pairs of a relevant text and the text after the append. All other texts become
+/// [`UNSEEN`].
 pub(super) type Makes = Rc<[(Value, Value)]>;
 
 impl Step {
-    /// The key of a cache: on one key, the same text gives the same result.
+    /// Identifies the step in a cache. On one key, appends of the same text give the same results.
     fn name(&self) -> (Value, Option<Value>) {
         match self {
             Self::Swap { expected, new } => (*expected, Some(*new)),
@@ -73,7 +75,7 @@ impl Step {
         }
     }
 
-    /// The results, for all texts that may be read.
+    /// Returns pairs of old and new value, for all texts that may be read.
     pub(super) fn changes(&self) -> impl Iterator<Item = (Value, Value)> + '_ {
         let (swap, makes) = match self {
             Self::Swap { expected, new } => (Some((*expected, *new)), None),
@@ -130,24 +132,25 @@ impl KeyEffect {
         }
     }
 
-    /// Returns true if it only reads.
+    /// Returns true if the effect only reads.
     pub(super) fn keeps(&self) -> bool {
         self.then == Then::Keep
     }
 
-    /// Returns true if it writes without a condition.
+    /// Returns true if the effect writes without a condition.
     pub(super) fn is_blind(&self) -> bool {
         self.needs.is_none() && self.forbids.is_empty() && matches!(self.then, Then::Set(_))
     }
 
-    /// Returns true if it appends without a condition.
+    /// Returns true if the effect appends without a condition.
     pub(super) fn is_append(&self) -> bool {
         let adds =
             matches!(&self.then, Then::Steps(steps) if matches!(**steps, [Step::Append { .. }]));
         self.needs.is_none() && self.forbids.is_empty() && adds
     }
 
-    /// Returns true if its answer or its result depends on what the key holds.
+    /// Returns true if the effect admits `value`, and the operation's answer or result depends on
+    /// that value.
     pub(super) fn sees(&self, value: Value) -> bool {
         let keeps_nothing = match &self.then {
             Then::Steps(steps) => {
@@ -159,12 +162,14 @@ impl KeyEffect {
         !self.is_blind() && self.admits(value) && !keeps_nothing
     }
 
-    /// Returns true if it has neither a condition nor an effect.
+    /// Returns true if the effect has no condition and changes nothing.
     fn is_idle(&self) -> bool {
         self.keeps() && self.needs.is_none() && self.forbids.is_empty()
     }
 
-    /// Returns true if its condition holds at any time for a key that never exists.
+    /// Returns true if the effect matters for the order. It does not matter if it is idle. It also
+    /// does not matter if the key never exists, and the effect admits an absent key and leaves it
+    /// absent.
     pub(super) fn tells(&self, exists: bool) -> bool {
         let absent = !exists && self.admits(NOTHING) && self.after(NOTHING) == NOTHING;
         !self.is_idle() && !absent
@@ -180,9 +185,9 @@ pub(super) struct Draft {
     /// The last value that was certain.
     known: Option<Value>,
     written: bool,
-    /// The texts that were appended since.
+    /// The texts that were appended after the `known` value.
     added: Option<String>,
-    /// The other changes since, whose outcome is unknown.
+    /// The other changes after the `known` value. Their outcome is unknown.
     steps: Vec<Step>,
 }
 
@@ -195,8 +200,8 @@ impl Draft {
         Some(before == Some(texts.text(known).unwrap_or_default()))
     }
 
-    /// The value with which the key began if it holds `value` now, and whether the key may have
-    /// been absent instead.
+    /// Derives the key's value before the operation from its current `value`. The flag is true if
+    /// the key may also have been absent.
     fn at_first(&self, value: Value, texts: &mut Texts<'_>) -> Option<(Value, bool)> {
         let Some(added) = &self.added else { return Some((value, false)) };
         let before = texts.text(value)?.strip_suffix(added.as_str())?.to_owned();
@@ -204,7 +209,7 @@ impl Draft {
         Some((texts.number(Some(before.into())), is_empty))
     }
 
-    /// Notes that the key was seen to hold this. Returns false if that is impossible.
+    /// Records that the operation saw `value` in the key. Returns false if that is impossible.
     pub(super) fn observe(&mut self, value: Value, texts: &mut Texts<'_>) -> bool {
         if let Some(holds) = self.holds(value, texts) {
             return holds;
@@ -222,7 +227,8 @@ impl Draft {
         could
     }
 
-    /// Notes that the key was seen not to hold this. Returns false if that is impossible.
+    /// Records that the operation saw a value other than `value`. Returns false if that is
+    /// impossible.
     pub(super) fn observe_not(&mut self, value: Value, texts: &mut Texts<'_>) -> bool {
         if let Some(holds) = self.holds(value, texts) {
             return !holds;

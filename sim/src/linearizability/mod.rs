@@ -1,11 +1,11 @@
 //! Linearizability of what clients saw (Herlihy & Wing 1990).
 //!
-//! A [`History`] is linearizable if its operations have an order in which each takes effect between
-//! its request and its answer, and in which a store that executes one operation at a time gives the
-//! same answers. An operation that was never answered may take effect at any time after its
-//! request, or not at all. [`check`] uses only what clients saw. It is sound and complete: for
-//! every history it finds such an order, or the reason why there is none. Only its limits on time
-//! and memory can stop it.
+//! A [`History`] is linearizable if its operations have an order with two properties. First, each
+//! operation takes effect between its request and its answer. Second, a store that executes the
+//! operations in this order gives the same answers. An operation that was never answered may take
+//! effect at any time after its request, or not at all. [`check`] uses only what clients saw. It is
+//! sound and complete: for every history it finds such an order, or the reason why there is none.
+//! Only its limits on time and memory can stop it.
 //!
 //! | file | content |
 //! | --- | --- |
@@ -77,7 +77,7 @@ pub const STATES_MAX: u64 = 20_000_000;
 /// range.
 const EFFECTS_MAX: u64 = 4_000_000;
 
-/// One of this number of histories may be [`Verdict::Undecided`].
+/// One history in this many may be [`Verdict::Undecided`] without a warning.
 const HISTORIES_FOR_ONE_UNDECIDED: u64 = 200;
 
 /// The first attempts assume that a write without an answer takes effect within this number of
@@ -90,8 +90,8 @@ const HORIZONS: [u32; 2] = [1_000, 10_000];
 pub enum Verdict {
     /// The history is linearizable.
     Linearizable {
-        /// The ids of the operations in an order that explains every answer. Operations that were
-        /// never answered or whose effect nobody saw may be missing. See [`replay`].
+        /// The ids of the operations in an order that explains every answer. An operation may be
+        /// missing if it was never answered, or if no client saw its effect. See [`replay`].
         witness: Vec<u64>,
     },
     /// The history is not linearizable.
@@ -100,8 +100,8 @@ pub enum Verdict {
     Undecided,
 }
 
-/// Returns a warning if there are too many undecided histories to trust the result for all of them:
-/// more than one in 200, rounded up. An undecided history may be right or wrong.
+/// Returns a warning if more than one history in 200 (rounded up) is undecided. The overall result
+/// is then not reliable, because an undecided history may not be linearizable.
 pub fn too_many_undecided(undecided: u64, histories: u64) -> Option<String> {
     let most = histories.div_ceil(HISTORIES_FOR_ONE_UNDECIDED);
     (undecided > most).then(|| {
@@ -145,7 +145,8 @@ pub fn check_within(history: &History, states_max: u64) -> Verdict {
     Verdict::Linearizable { witness: order.into_iter().filter_map(|(_, at)| id(at)).collect() }
 }
 
-/// Searches an order for the operations on `keys`. The keys to blame are keys of the history.
+/// Searches for an order of the operations on `keys`. The blamed keys in the result are numbered as
+/// in the history, not as in the part.
 fn decide(compiled: &Compiled<'_>, keys: &[Key], budget: &mut Budget) -> Ending {
     let texts = &compiled.texts;
     let part = Part::new(&compiled.tasks, keys, NEVER, NEVER, texts);
@@ -163,7 +164,7 @@ fn decide(compiled: &Compiled<'_>, keys: &[Key], budget: &mut Budget) -> Ending 
             }
         }
     }
-    // A single key that is wrong already is found before the rest of the budget is spent.
+    // Check each key alone first. This may find a violation before the rest of the budget is spent.
     if matches!(ending, Ending::GaveUp) && keys.len() > 1 {
         for key in keys {
             let part = Part::new(&compiled.tasks, &[*key], NEVER, NEVER, texts);

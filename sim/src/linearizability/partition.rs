@@ -16,7 +16,7 @@ pub(super) enum Kind {
     Invoke,
     /// The client gets the answer.
     Return,
-    /// The operation has no answer, and from now on nobody can see its effect.
+    /// The operation has no answer, and from now on no other operation can see its effect.
     Forget,
 }
 
@@ -31,15 +31,15 @@ pub(super) struct Event {
 /// The effect of a job on the keys of its part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Role {
-    /// It was answered and only reads.
+    /// The job was answered and only reads.
     Read,
-    /// It was answered, and writes whatever the present value is.
+    /// The job was answered, and writes regardless of the present value.
     Blind,
-    /// It was answered, and appends to the present value.
+    /// The job was answered, and appends to the present value.
     Append,
-    /// It was answered, and writes only if a condition holds.
+    /// The job was answered, and writes only if a condition holds.
     Conditional,
-    /// It has no answer. It may or may not have written.
+    /// The job has no answer. It may or may not have written.
     Unanswered,
 }
 
@@ -56,8 +56,7 @@ pub(super) struct Job {
     /// keys.
     pub(super) slot: u32,
     pub(super) role: Role,
-    /// If the job has no answer: the last job before it without an answer and with the same
-    /// effects.
+    /// For an unanswered job: the latest earlier unanswered job with the same effects.
     pub(super) twin: Option<u32>,
     /// If the job has no answer: for each effect, the last moment at which an operation can see it.
     pub(super) seen: Vec<u32>,
@@ -230,12 +229,13 @@ fn merge_unseen(jobs: &mut [Job], alive: RelevantTexts) {
 
 /// The last moment at which an operation can see each value.
 ///
-/// A write without an answer needs a place in the order only if the next operation on its key sees
-/// its value. Otherwise the order is valid without it, too.
+/// An unanswered write needs a place in the order only if the next operation on its key sees its
+/// value. Otherwise the order is also valid without the write.
 struct Seen {
-    /// By key and value: when the last operation was answered that saw this value.
+    /// For each key and value: the last answer moment of an operation that saw this value.
     values: BTreeMap<(u32, Value), u32>,
-    /// By key: when the last operation was answered that saw only that the key has another value.
+    /// For each key: the last answer moment of an operation that saw only which values the key did
+    /// not hold.
     others: Vec<Option<u32>>,
 }
 
@@ -273,8 +273,8 @@ impl Seen {
         seen
     }
 
-    /// An operation can see the value that a swap without an answer expects, as long as an
-    /// operation can see the value that the swap writes. The same is true for appends.
+    /// Extends the moments backwards through unanswered swaps and appends. The value before such a
+    /// step counts as visible as long as the value after the step is visible.
     fn follow(&mut self, swaps: &BTreeSet<(u32, Value, Value)>) {
         let mut by_new: BTreeMap<(u32, Value), Vec<Value>> = BTreeMap::new();
         for (key, expected, new) in swaps {

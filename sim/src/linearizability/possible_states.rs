@@ -1,8 +1,8 @@
 //! The states that one key may be in, given the answers so far.
 //!
-//! Between two operations on several keys, the keys are independent of each other. Then there is no
-//! need to search: each key has the set of all states that some order of its own operations allows.
-//! These observations keep the set small:
+//! Between two multi-key operations, the keys are independent of each other, so no search is
+//! needed. Each key has a set with all states that some order of its own operations allows. These
+//! observations keep the set small:
 //!
 //! - An operation has to take effect only when an answer demands it. So jobs are placed when one
 //!   returns, or when an operation on several keys is placed, as a chain that ends with that job.
@@ -26,8 +26,8 @@ pub(super) struct State<const W: usize> {
     pub(super) trace: u32,
     /// Jobs that took effect and have not returned.
     done: BitSet<W>,
-    /// Blind writes and appends that have not returned and may have been overwritten unseen. They may
-    /// count as done, or take effect later.
+    /// Blind writes and appends that have not returned, and may have been overwritten before any
+    /// job saw them. They may count as done, or take effect later.
     hidden: BitSet<W>,
 }
 
@@ -36,9 +36,10 @@ pub(super) struct State<const W: usize> {
 pub(super) struct Link {
     pub(super) before: u32,
     pub(super) job: u32,
-    /// The step of the search. An operation on several keys has the same one in all of them.
+    /// The step of the search. A multi-key operation has the same step in the chains of all its
+    /// keys.
     pub(super) step: u32,
-    /// The event that demanded it.
+    /// The event that required the job to be placed.
     pub(super) event: u32,
 }
 
@@ -60,7 +61,7 @@ impl Budget {
 /// The chains of jobs of all keys, and the budget.
 #[derive(Debug)]
 pub(super) struct Log {
-    /// The first one represents the beginning, not for a job.
+    /// The first link marks the beginning of all chains, and belongs to no job.
     pub(super) links: Vec<Link>,
     pub(super) step: u32,
     pub(super) event: u32,
@@ -90,7 +91,7 @@ pub(super) struct Target<'a> {
     pub(super) slot: Option<u32>,
 }
 
-/// The possible states of one key, and its jobs under way.
+/// The possible states of one key, and its jobs in progress.
 #[derive(Clone, Debug)]
 pub(super) struct PossibleStates<const W: usize> {
     pub(super) states: Rc<Vec<State<W>>>,
@@ -166,8 +167,8 @@ impl<const W: usize> PossibleStates<W> {
             })
     }
 
-    /// Returns true if each state in `other` is covered by one in `states`. Both must be of the same
-    /// time.
+    /// Returns true if each state in `other` is covered by a state in `states`. Both lists must
+    /// belong to the same moment.
     pub(super) fn all_covered(&self, states: &[State<W>], other: &[State<W>]) -> bool {
         other.iter().all(|other| states.iter().any(|one| self.covers(one, other)))
     }
@@ -182,7 +183,7 @@ impl<const W: usize> PossibleStates<W> {
         true
     }
 
-    /// Lets every read take effect that this state allows. Returns true if there was one.
+    /// Applies every pending read that this state allows. Returns true if any read was applied.
     fn read(&self, state: &mut State<W>, jobs: &[Job], log: &mut Log) -> bool {
         let mut any = false;
         for at in &self.reads {
@@ -255,7 +256,7 @@ impl<const W: usize> PossibleStates<W> {
         Some(placed)
     }
 
-    /// Adds a state in which the target is placed. Its bit is free again.
+    /// Adds a state in which the target is placed, and clears the target's slot in that state.
     fn finish(&self, placed: &mut Vec<State<W>>, mut state: State<W>, target: Target<'_>) {
         if let Some(slot) = target.slot {
             state.done.remove(slot);
@@ -264,7 +265,7 @@ impl<const W: usize> PossibleStates<W> {
         self.keep(placed, state);
     }
 
-    /// Adds the states that are one more write away.
+    /// Adds the states that one more write can reach from `state`.
     fn spread(
         &self,
         state: &State<W>,

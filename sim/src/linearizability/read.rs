@@ -208,7 +208,8 @@ struct Reader {
     begun: BTreeMap<(bool, u64), Begun>,
     ended: Vec<Ended>,
     timed: Option<bool>,
-    /// The id of the last event: its line, unless another event has that id.
+    /// The id of the last event. It is the event's line number, or the next free number if that id
+    /// is taken.
     name: usize,
     operations: usize,
     /// True if the file has porcupine's format, in which a missing key has an empty value.
@@ -301,8 +302,8 @@ impl Reader {
     }
 }
 
-/// The largest power of ten that divides all times. It is larger if the numbers would not fit into
-/// 64 bits.
+/// Returns the time unit: the largest power of ten that divides all times. The unit is larger if
+/// the times would otherwise not fit into 64 bits.
 fn unit(times: impl Iterator<Item = u128>) -> u128 {
     let (mut unit, mut last) = (10_u128.pow(PLACES.unsigned_abs()), 0);
     for time in times {

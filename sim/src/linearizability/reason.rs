@@ -73,7 +73,7 @@ impl Reason {
         }
     }
 
-    /// The numbers of the first operations as text, and how many more there are.
+    /// Returns the ids of the first few operations as text, and the number of remaining operations.
     pub fn listed(others: &[u64]) -> (Vec<String>, usize) {
         let shown = others.iter().take(LISTED_MAX).map(|id| format!("#{id}")).collect();
         (shown, others.len().saturating_sub(LISTED_MAX))

@@ -1,4 +1,4 @@
-//! A store without concurrency. It tells the answers that an order of operations must get.
+//! A store without concurrency. It computes the answers for a given order of operations.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -74,7 +74,8 @@ pub(super) fn within(key: &str, start: &str, end: &str) -> bool {
     key >= start && (end.is_empty() || key < end)
 }
 
-/// Returns true if the answer of the store is that of the client, as far as the client knows it.
+/// Returns true if the store's answer matches the client's answer. Parts that the client did not
+/// get are ignored.
 fn agrees(got: &Answer, store: &Answer) -> bool {
     match (got, store) {
         (
@@ -92,10 +93,10 @@ fn agrees(got: &Answer, store: &Answer) -> bool {
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ReplayError {
-    /// It contains an operation that does not exist, was refused, or occurs twice.
+    /// The order contains an operation that does not exist, was refused, or occurs twice.
     #[error("operation {0} has no place in the order")]
     Misplaced(u64),
-    /// It leaves out an operation that was answered.
+    /// The order lacks an operation that was answered.
     #[error("operation {0} was answered and is missing")]
     Missing(u64),
     /// The order contradicts real time.
@@ -109,19 +110,19 @@ pub enum ReplayError {
     /// The store gives another answer.
     #[error("operation {id} would have been answered {answer}")]
     Answer {
-        /// The operation.
+        /// The id of the operation.
         id: u64,
         /// The store's answer.
         answer: Answer,
     },
 }
 
-/// Executes the operations of `history` in the order `ids` on an empty store. If it succeeds, the
-/// order is a proof, however it was found.
+/// Executes the operations of `history` in the order `ids` on an empty store. Success proves that
+/// the history is linearizable, regardless of how the order was found.
 ///
 /// # Errors
 ///
-/// If the order is none that explains what the clients saw.
+/// Returns an error if the order does not explain the answers that the clients got.
 pub fn replay(history: &History, ids: &[u64]) -> Result<(), ReplayError> {
     let mut left = by_id(history);
     let mut order = Vec::with_capacity(ids.len());
@@ -133,7 +134,7 @@ pub fn replay(history: &History, ids: &[u64]) -> Result<(), ReplayError> {
     if let Some(missing) = answered.map(|operation| operation.id).min() {
         return Err(ReplayError::Missing(missing));
     }
-    // An operation must not come before one that had returned when it was sent.
+    // An operation must not come before another operation that returned before it was sent.
     let mut last: Option<&Operation> = None;
     for operation in &order {
         if let (Some(at), Some(last)) = (operation.returned(), last)
@@ -159,8 +160,8 @@ fn by_id(history: &History) -> FxHashMap<u64, &Operation> {
     history.operations().iter().map(|operation| (operation.id, operation)).collect()
 }
 
-/// Removes repetitions from `ids`. A read that occurs several times stays where the store first
-/// gives its answer. It is left out if that is nowhere.
+/// Removes duplicates from `ids`. A repeated read is kept at the first position where the store
+/// gives the read's answer. If there is no such position, the read is removed.
 pub(crate) fn first_fits(history: &History, ids: &[u64]) -> Vec<u64> {
     let (mut store, mut left) = (Store::new(), by_id(history));
     let mut fits = |id: u64| {

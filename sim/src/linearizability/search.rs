@@ -1,11 +1,11 @@
 //! The search for an order (Wing & Gong 1993, Lowe 2017, Horn & Kroening 2015).
 //!
-//! It works on a part of the history: the *jobs* that concern certain keys. `partition.rs` makes the parts,
-//! and explains jobs, slots and twins.
+//! The search works on a part of the history: the *jobs* that concern certain keys. `partition.rs`
+//! makes the parts, and explains jobs, slots and twins.
 //!
-//! The search goes from answer to answer. Operations on one key are computed, see
-//! `possible_states.rs`. Only the places of operations on several keys are searched: first as late
-//! as possible, then earlier. Three things keep the search short:
+//! The search goes from answer to answer. Single-key operations need no search, see
+//! `possible_states.rs`. Only the positions of multi-key operations are searched: first as late as
+//! possible, then earlier. Three techniques keep the search short:
 //!
 //! - A dead end names the keys that caused it. The search jumps back to a choice that concerns one of
 //!   them, and skips all others.
@@ -32,9 +32,9 @@ pub(super) enum Ending {
     Refuted {
         /// The moment of the first answer that no order explains.
         moment: u32,
-        /// The operation that got it.
+        /// The operation that got this answer.
         operation: usize,
-        /// The keys that caused it, by their index in the part.
+        /// The keys that caused the failure, by their index in the part.
         keys: Vec<usize>,
     },
     /// The budget was too small, or too many operations were in progress at once.
@@ -85,13 +85,14 @@ enum Undo<const W: usize> {
 struct Node {
     /// The position of the event.
     event: usize,
-    /// The lengths of the lists of changes and of links then. To go back is to cut them.
+    /// The length of the undo list at this node; `links` is the length of the link list.
+    /// Backtracking truncates both lists to these lengths.
     undo: usize,
     links: usize,
     step: u32,
     /// The present choice.
     choice: Choice,
-    /// The answer was taken once.
+    /// True if [`Choice::Proceed`] was already tried here.
     proceeded: bool,
     /// The jobs that were placed here and did not help.
     tried: Vec<u32>,
@@ -126,7 +127,7 @@ struct Search<'a, const W: usize> {
     /// Operations on several keys that were sent and have not returned.
     several: Vec<u32>,
     placed: Vec<bool>,
-    /// For each operation the event at which it fitted last.
+    /// For each operation: the event at which it was last placed successfully.
     fitted: Vec<Option<usize>>,
     log: Log,
     undo: Vec<Undo<W>>,
@@ -200,8 +201,8 @@ impl<'a, const W: usize> Search<'a, W> {
         effects.is_some_and(|mut effects| effects.any(|(key, _)| blame.has(*key as usize)))
     }
 
-    /// Returns true if it can help to place an operation. One without an answer helps only
-    /// operations that see its writes. Of several equal ones, the first goes first.
+    /// Returns true if placing job `at` may resolve the dead end. An unanswered job helps only
+    /// operations that see its writes. Equal unanswered jobs are placed in their order.
     fn matters(&self, at: u32, blame: &BlamedKeys, moment: u32) -> bool {
         let Some(job) = self.job(at) else { return false };
         if job.role != Role::Unanswered {
@@ -305,7 +306,8 @@ impl<'a, const W: usize> Search<'a, W> {
         }
     }
 
-    /// Takes the answer of an operation on one key, or of one that is already placed.
+    /// Handles the answer of a single-key operation, or of a multi-key operation that is already
+    /// placed.
     fn proceed(&mut self, event: Event) -> Option<Step> {
         let job = self.job(event.job)?;
         if let Some((key, effect)) = job.single() {
@@ -325,7 +327,7 @@ impl<'a, const W: usize> Search<'a, W> {
         self.possible_states.get(key as usize)?.place(target, &self.part.jobs, &mut self.log)
     }
 
-    /// Places an operation on several keys, beginning with those that caused the last dead end.
+    /// Places a multi-key operation. The keys that caused the last dead end are handled first.
     fn place(&mut self, at: u32) -> Option<Step> {
         let job = self.job(at)?;
         let blame = self.nodes.last().and_then(|node| node.blame.clone()).unwrap_or_default();
@@ -365,8 +367,8 @@ impl<'a, const W: usize> Search<'a, W> {
         Some(Ok(()))
     }
 
-    /// Returns to the last choice that could have made a difference, and makes another one. Returns
-    /// an error if there is none.
+    /// Returns to the last choice that could have made a difference, and tries an alternative.
+    /// Returns an error if no alternative is left.
     fn backtrack(&mut self, mut blame: BlamedKeys) -> Option<Step> {
         while let Some(node) = self.nodes.last() {
             let (undo, links, step, event) = (node.undo, node.links, node.step, node.event);
@@ -490,7 +492,8 @@ impl<'a, const W: usize> Search<'a, W> {
         Some(())
     }
 
-    /// The keys that caused a dead end, if this is a known one.
+    /// If the current state is a known dead end, returns the keys that caused it. The outer none
+    /// means that the budget is used up.
     fn find_dead_end(&mut self) -> Option<Option<BlamedKeys>> {
         let Some(all) = self.dead.get(&self.at) else { return Some(None) };
         self.log.budget.spend(all.len())?;
@@ -502,7 +505,7 @@ impl<'a, const W: usize> Search<'a, W> {
         Some(None)
     }
 
-    /// Returns true if everything that is possible here was possible there.
+    /// Returns true if the current state allows no more than the dead end `dead` allowed.
     fn is_no_better(&self, dead: &DeadEnd<W>) -> bool {
         let missing = self.missing(&dead.blame);
         let optional = |job: &u32| self.job(*job).is_some_and(|job| job.role == Role::Unanswered);
@@ -559,9 +562,9 @@ impl<'a, const W: usize> Search<'a, W> {
                 *placed = true;
             }
         }
-        // An operation whose effect is never seen goes to the first place where it changes nothing:
-        // before a blind write, or for an append, also before anything while the text does not
-        // matter.
+        // An operation whose effect is never seen goes to the first place where it changes nothing.
+        // Such a place is before a blind write. An append also fits wherever the key's text is
+        // irrelevant.
         let mut hidden = Vec::new();
         for (at, job) in (0..).zip(&self.part.jobs) {
             let unseen = matches!(job.role, Role::Blind | Role::Append)

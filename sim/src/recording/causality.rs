@@ -1,6 +1,6 @@
-//! Puts each arrival after its sending. In joined files an arrival may come first, if the clocks
-//! are coarse or differ a little. The receiver's later lines move with the arrival, because they
-//! may depend on it.
+//! Puts each arrival of a message after its send event. In joined files an arrival may come first,
+//! if the clocks are coarse or differ a little. The receiver's later lines move with the arrival,
+//! because they may depend on it.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -13,7 +13,7 @@ type Key = (u64, u64);
 enum Sending {
     Later,
     Done,
-    /// A message to oneself never touches the network, so it is left out.
+    /// A peer's message to itself does not use the network, so it is left out.
     ToItself,
 }
 
@@ -21,12 +21,12 @@ enum Sending {
 struct Ordered {
     events: Vec<Event>,
     sendings: BTreeMap<Key, Sending>,
-    /// The lines of each peer that waits for a sending.
+    /// The delayed lines of each peer that waits for a send event.
     waiting: Vec<VecDeque<Event>>,
     unmatched: u64,
 }
 
-/// Returns the number of arrivals that were dropped because nobody sent their message.
+/// Returns the number of arrivals that were dropped because they have no send event.
 pub(super) fn put_arrivals_after_sends(events: &mut Vec<Event>) -> u64 {
     let mut ordered = Ordered::default();
     for (from, id, message) in events.iter().filter_map(|event| event.action.sent()) {

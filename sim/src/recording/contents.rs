@@ -18,7 +18,7 @@ pub enum Content {
     Applies,
     Messages,
     Crashes,
-    /// A cluster in which the test plays no peer's part.
+    /// A cluster in which the test impersonates no peer.
     OwnCluster,
     /// A list of members that holds for the whole run.
     Members,
@@ -73,7 +73,8 @@ impl Recording {
         self.contents.0 & 1 << content as u16 != 0
     }
 
-    /// The facts without which an invariant cannot be judged; none if it is judged.
+    /// Returns a kind of facts that `invariant` needs and the recording lacks. None if the
+    /// invariant can be judged.
     pub fn missing_for(&self, invariant: Invariant) -> Option<Content> {
         use Content::*;
         let needed: &[Content] = match invariant {

@@ -10,7 +10,7 @@ use crate::scenario::moment::Moment;
 /// The first line of a recording.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Header {
-    /// The numbers of the peers. Peers that only the events name are added.
+    /// The numbers of the peers. Peers that occur only in the events are added to this list.
     pub peers: Vec<u64>,
     /// The program or the course.
     pub made_by: String,
@@ -18,7 +18,7 @@ pub struct Header {
     pub test: String,
     /// True if there is no clock, and times count steps of [`STEP_US`](super::STEP_US).
     pub steps: bool,
-    /// True if the peers are not all voters all the time. Majorities are not judged then.
+    /// True if the set of voters may differ from the set of peers. Majorities are then not checked.
     pub members_change: bool,
     /// True if lines of the run are missing. A gap among the applied entries then proves nothing.
     pub incomplete: bool,
@@ -61,8 +61,8 @@ pub enum Action {
     Receive { peer: u64, id: u64 },
     /// A message will never arrive.
     Lost { id: u64 },
-    /// The answer to a call is back. A [`Recording`](super::Recording) has a `Send` and a
-    /// `Receive` in its place.
+    /// The caller gets the answer to a call. A [`Recording`](super::Recording) replaces this line
+    /// by a `Send` and a `Receive`.
     Reply { id: u64, term: Option<u64>, reject: Option<bool> },
     /// Only peers of one group reach each other.
     Partition { groups: Vec<Vec<u64>> },
@@ -78,7 +78,7 @@ pub enum Action {
     End { passed: bool, text: String },
 }
 
-/// The state of a peer beside its log. None means unknown.
+/// The state of a peer, without its log. None means unknown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the names are those of the paper")]
 pub struct State {
@@ -100,7 +100,7 @@ pub enum Vote {
 /// An entry of a recorded log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// The term of the leader that created it.
+    /// The term of the leader that created the entry.
     pub term: u64,
     /// The command as text; none if it was not recorded.
     pub command: Option<Arc<str>>,

@@ -63,7 +63,7 @@ pub struct Finding {
     pub violation: Violation,
     /// The index of the entry that the facts are about.
     pub index: Option<u64>,
-    /// The place of each of the two facts.
+    /// The peer and the moment of each of the two facts.
     pub sightings: [Sighting; 2],
 }
 

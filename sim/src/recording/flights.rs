@@ -7,7 +7,7 @@ use super::causality::put_arrivals_after_sends;
 use super::order::sort;
 use super::{Action, Event, Message, Problem, STEP_US};
 
-/// The way of a message, or of one copy of it. The numbers are positions of lines.
+/// The transfer of a message, or of one copy of a message. The numbers are positions of lines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Flight {
     pub(crate) send: usize,
@@ -126,17 +126,20 @@ fn expand_replies(events: &mut Vec<Event>) {
     sort(events);
 }
 
-/// The time of the peer's last change of state or log that follows the arrival in the first line.
+/// The time at which the peer has handled the arrival in the first line. This is the time of the
+/// last state or log change that directly follows the arrival.
 fn handled_us(events: &[Event], peer: u64) -> Option<u64> {
     let (arrival, later) = events.split_first()?;
-    // A handler is quick, but its answer may fly for thousands of lines.
+    // Look only at the next lines: a handler is quick, but its answer may arrive thousands of lines
+    // later.
     let own = later.iter().take(50).filter(|event| event.action.peer() == Some(peer));
     let changes =
         own.take_while(|event| matches!(event.action, Action::State { .. } | Action::Log { .. }));
     Some(changes.last().unwrap_or(arrival).at_us)
 }
 
-/// Renumbers all messages if an id is used twice. Otherwise a `Lost` could end the wrong one.
+/// Renumbers all messages if an id is used twice. Otherwise a `Lost` could refer to the wrong
+/// message.
 fn make_ids_unique(events: &mut [Event]) {
     let mut ids: Vec<u64> =
         events.iter().filter_map(|event| Some(event.action.sent()?.1)).collect();
@@ -157,8 +160,9 @@ fn make_ids_unique(events: &mut [Event]) {
     }
 }
 
-/// Gives each message that never arrives one `Lost`, half of the usual delay after its sending: a
-/// sender notices a loss only seconds later. Returns the usual delay.
+/// Adds one `Lost` for each message that never arrives, half of the usual delay after its `Send`.
+/// The recorded time of a loss is too late, because a sender notices the loss only after seconds.
+/// Returns the usual delay.
 fn mark_losses(events: &mut Vec<Event>) -> u64 {
     let is_loss = |event: &Event| matches!(event.action, Action::Lost { .. });
     let (mut delays, mut missing) = (Vec::new(), Vec::new());

@@ -1,4 +1,4 @@
-//! A peer's log as far as a recording tells it. It may have gaps.
+//! The part of a peer's log that a recording shows. It may have gaps.
 
 use std::sync::Arc;
 
@@ -35,7 +35,7 @@ impl RecordedLog {
         self.entries_from(index).next().filter(|(at, _)| *at == index).map(|(_, entry)| entry)
     }
 
-    /// The term at this index, which may be the last one of the snapshot.
+    /// The term of the entry at this index. The index may be the last index of the snapshot.
     pub fn term(&self, index: u64) -> Option<u64> {
         if index == self.snapshot_index {
             return self.snapshot_term;

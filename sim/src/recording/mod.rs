@@ -70,7 +70,7 @@ pub const PEERS_MAX: usize = crate::scenario::STORES_MAX;
 pub struct Recording {
     header: Header,
     events: Vec<Event>,
-    /// The first line of each change. A world handles one change as one event.
+    /// The first line of each change. A world handles each change as one event.
     changes: Vec<usize>,
     pub(crate) flights: Flights,
     contents: Contents,
@@ -84,7 +84,7 @@ impl Recording {
     /// Reads a file. Damaged lines are left out and named by [`problems`](Self::problems).
     ///
     /// # Errors
-    /// There is nothing to show.
+    /// The text has no events of peers, or has another version of the format.
     pub fn read(text: &str) -> Result<Self, RecordingError> {
         let mut reader = Reader::default();
         let end = if text.contains('\n') { '\n' } else { '\r' };
@@ -150,14 +150,15 @@ impl Recording {
         &self.violations
     }
 
-    /// Returns true if a test has played a peer's part. That cluster is not judged.
+    /// Returns true if a test has impersonated a peer. The cluster of that test is not judged.
     pub fn is_staged(&self) -> bool {
         self.is_staged
     }
 
     /// Returns the test's result (true if it passed) and its output; none if no line reports them.
     pub fn test_result(&self) -> Option<(bool, &str)> {
-        // Only lines of left-over threads follow the end. The page asks for this in every frame.
+        // Search only the last lines, because the page calls this in every frame. Only left-over
+        // threads write lines after the `End`.
         self.events.iter().rev().take(1_000).find_map(|event| match &event.action {
             Action::End { passed, text } => Some((*passed, text.as_str())),
             _ => None,

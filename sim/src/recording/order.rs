@@ -6,9 +6,11 @@ use super::{Action, Event, Header, PEERS_MAX, Problem, Vote};
 use crate::scenario::RUN_US_MAX;
 use crate::sorting;
 
-/// The largest term or index. Sums of them cannot overflow, and JavaScript shows them exactly.
+/// The largest term or index. Sums of such numbers cannot overflow, and JavaScript shows these
+/// numbers exactly.
 const NUMBER_MAX: u64 = 1 << 53;
-/// A recording that begins later than this has times of a wall clock. They are moved to begin at 0.
+/// If a recording begins later than this, its times are wall-clock times. They are shifted to begin
+/// at 0.
 const START_US_MAX: u64 = 10_000_000;
 
 /// Events with the same time keep their order.
@@ -16,7 +18,7 @@ pub(super) fn sort(events: &mut [Event]) {
     sorting::sort_by_key(events, |event| event.at_us);
 }
 
-/// Sorts the events, and drops those with numbers that no run has.
+/// Sorts the events, and drops events whose times or numbers are out of range.
 pub(super) fn keep_in_range(events: &mut Vec<Event>) -> Option<Problem> {
     sort(events);
     // Measure from the median time, so that one wrong time drops only its own event.
@@ -51,7 +53,8 @@ fn largest_number(action: &Action) -> Option<u64> {
     }
 }
 
-/// Lists all peers in the header, in ascending order, and drops those that a world has no room for.
+/// Lists the peers in the header, in ascending order. Drops the peers beyond [`PEERS_MAX`], and
+/// their events.
 pub(super) fn list_peers(header: &mut Header, events: &mut Vec<Event>) -> Option<Problem> {
     let mut all = BTreeSet::new();
     all.extend(header.peers.iter().copied().chain(events.iter().flat_map(named_peers)));
@@ -67,7 +70,7 @@ pub(super) fn list_peers(header: &mut Header, events: &mut Vec<Event>) -> Option
         }
     }
     let too_many = all.len() > PEERS_MAX;
-    // Majorities cannot be counted without the others.
+    // Majorities cannot be counted without the dropped peers.
     header.members_change |= too_many;
     too_many.then_some(Problem::TooManyPeers { peers: all.len() as u64 })
 }
@@ -80,8 +83,8 @@ fn named_peers(event: &Event) -> impl Iterator<Item = u64> {
     event.action.peer().into_iter().chain(receiver)
 }
 
-/// The position of the first line of each change. A change is what one peer does at one time after
-/// one input, or a line without a peer.
+/// The position of the first line of each change. A change consists of the lines that one peer
+/// writes at one time after one input. A line without a peer is a change of its own.
 pub(super) fn changes(events: &[Event]) -> Vec<usize> {
     let continues = |earlier: &Event, event: &Event| {
         let is_input = matches!(

@@ -17,9 +17,9 @@ pub struct RecordedPeer {
     pub applied: Option<u64>,
     /// True from a crash to the next start.
     pub is_down: bool,
-    /// The error because of which the peer is down.
+    /// The error that stopped the peer.
     pub error: Option<Arc<str>>,
-    /// The answers to its requests for votes in this term, with the ids of their senders.
+    /// The answers to the peer's vote requests in this term, with the ids of their senders.
     pub votes: Vec<(u64, bool)>,
     has_run: bool,
 }
@@ -34,7 +34,7 @@ pub enum Observation {
     Role { peer: u64, term: Option<u64>, from: Option<StateRole>, to: Option<StateRole> },
     /// The peer has set its vote to another peer.
     Voted { peer: u64, candidate: u64 },
-    /// The peer has another commit index, and `entry` there.
+    /// The peer's commit index has changed. `entry` is the entry at the new index.
     Committed { peer: u64, index: u64, entry: Option<Entry>, leads: bool },
     /// The peer has removed `first` and all later entries.
     Removed { peer: u64, first: EntryId },
@@ -45,7 +45,7 @@ pub enum Observation {
 }
 
 impl RecordedPeer {
-    /// Returns true if the peer runs and takes itself for the leader.
+    /// Returns true if the peer runs and believes that it is the leader.
     pub fn leads(&self) -> bool {
         !self.is_down && self.state.role == Some(StateRole::Leader)
     }

@@ -1,4 +1,4 @@
-//! Why a text is no recording, and what is missing from one that opens.
+//! Errors that make a recording unreadable, and problems that affect only a part of a recording.
 
 use thiserror::Error;
 

@@ -43,7 +43,7 @@ pub struct Reader {
     other_version: Option<u64>,
     damaged: u64,
     first_error: Option<JsonError>,
-    /// The number of the latest line, if its object has no end.
+    /// The number of the latest line, if that line ends in the middle of an object.
     cut_line: Option<usize>,
     too_long: bool,
 }
@@ -66,7 +66,8 @@ impl Reader {
         }
     }
 
-    /// A line has two objects where a file without a final line break was joined to another.
+    /// Reads all objects in a line. A line has two objects if a file without a final line break was
+    /// joined to another file.
     fn read_values(&mut self, line: &str) -> Result<()> {
         let mut parser = Parser::new(line, self.lines);
         while !parser.is_end() {
@@ -84,7 +85,7 @@ impl Reader {
         Ok(())
     }
 
-    /// Joined files have several headers, which add up.
+    /// Merges a header into the earlier ones. Joined files have several headers.
     fn read_header(&mut self, node: &Node<'_>) -> Result<()> {
         let header = &mut self.header;
         header.peers.extend(optional(node, "peers", numbers)?.unwrap_or_default());
@@ -106,7 +107,7 @@ impl Reader {
     /// Orders and judges the events.
     ///
     /// # Errors
-    /// There is nothing to show.
+    /// The text has no events of peers, or has another version of the format.
     pub fn finish(self) -> Result<Recording, RecordingError> {
         if let Some(version) = self.other_version {
             return Err(RecordingError::Version(version));

@@ -140,7 +140,7 @@ impl Display for Header {
     }
 }
 
-/// The whole file. It reads as the same recording, with the same moments.
+/// Writes the whole file. Reading the file gives the same recording, with the same moments.
 impl Display for Recording {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{}", self.header)?;

@@ -8,7 +8,7 @@ use crate::scenario::ScenarioError;
 #[derive(Clone, Debug)]
 pub struct AimedSearch {
     guide: Guide,
-    /// Its number of seeds counts down.
+    /// The current round. Its `seeds` field counts the remaining seeds.
     round: Round,
 }
 
@@ -23,7 +23,7 @@ impl AimedSearch {
     /// Runs the next seed, and learns from it.
     ///
     /// # Errors
-    /// Settings with which nothing can be run.
+    /// The settings give a scenario that is not valid.
     pub fn run(&mut self, runner: &SeedRunner, seed: u64) -> Result<Verdict, ScenarioError> {
         if self.round.seeds == 0 {
             self.round = self.guide.round();

@@ -13,7 +13,7 @@ use crate::scenario::{Scenario, ScenarioError};
 const SHRINK_TRIES: usize = 2_000;
 /// The number of runs between two reports while a scenario is shrunk.
 const TRIES_PER_REPORT: usize = 8;
-/// Most seeds of one search.
+/// The maximum number of seeds in one search.
 pub const SEEDS_MAX: u64 = 1_000_000;
 
 /// The settings of a search.
@@ -26,11 +26,12 @@ pub struct BugSearchSettings {
     pub from: u64,
     /// How many seeds to run, beginning with `from`.
     pub seeds: u64,
-    /// For how long there are faults, in virtual milliseconds; none for the usual 2,000 ticks.
+    /// The duration of the faults, in virtual milliseconds; none for the default of 2,000 ticks.
     pub faults_ms: Option<u64>,
     /// Number of peers; none lets each seed draw it.
     pub peers: Option<u64>,
-    /// The classes of faults; empty for those that show the bug, or for all.
+    /// The fault classes. Empty means the classes that show the bug, or all classes if there is no
+    /// bug.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub classes: Vec<FaultClass>,
 }
@@ -40,9 +41,9 @@ pub struct BugSearchSettings {
 pub struct SearchTotals {
     /// Seeds that were run to their end.
     pub seeds: u64,
-    /// The sum of their virtual times.
+    /// The total virtual time of these seeds.
     pub virtual_ms: u64,
-    /// The sum of their events.
+    /// The total number of events of these seeds.
     pub events: u64,
 }
 
@@ -62,7 +63,7 @@ pub struct FailingRun {
 /// A failing run, made as small as possible.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShrunkRun {
-    /// It breaks the same invariant.
+    /// The shrunk run. It breaks the same invariant as the original run.
     pub found: FailingRun,
     /// The number of commands at each stage of shrinking, from the original run to the smallest.
     pub sizes: Vec<usize>,
@@ -75,15 +76,15 @@ pub struct ShrunkRun {
 /// The result of one more seed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SearchStep {
-    /// It broke nothing, and there are more seeds.
+    /// The seed broke no invariant, and there are more seeds.
     More,
-    /// It broke an invariant.
+    /// The seed broke an invariant.
     Found(Box<FailingRun>),
-    /// It broke nothing, and it was the last seed.
+    /// The seed broke no invariant, and it was the last seed.
     Done,
 }
 
-/// A search under way. It makes the same runs as a sweep.
+/// A search in progress. It makes the same runs as a sweep.
 pub struct BugSearch {
     runner: SeedRunner,
     search: AimedSearch,
@@ -96,7 +97,7 @@ impl BugSearch {
     /// A search that has not run a seed yet.
     ///
     /// # Errors
-    /// A bug that does not exist or cannot be made.
+    /// The bug does not exist or is not implemented.
     pub fn new(settings: &BugSearchSettings) -> Result<Self, ScenarioError> {
         let bug = match settings.bug {
             Some(id) => Some(Bug::by_id(id).ok_or(ScenarioError::NoBug(id))?),
@@ -171,7 +172,8 @@ impl BugSearch {
         };
         let shrunk = self.runner.shrink(&found.scenario, &found.finding, SHRINK_TRIES, count);
         let Ok((verdict, shrunk)) = shrunk else { return unchanged() };
-        // The same invariant, but at another time and perhaps with other facts.
+        // The shrunk run breaks the same invariant, but at another time and perhaps with other
+        // facts.
         let violation = verdict.violation.as_ref();
         let again = violation.map(|now| self.failing_run(found.seed, shrunk.scenario, now));
         // Keep the larger run if the smaller run needs a judge and the larger run does not.
@@ -229,7 +231,7 @@ mod tests {
         assert!(reports > 0 && shrunk.tries >= reports * TRIES_PER_REPORT);
     }
 
-    /// Bug 5 can be provoked by a judge alone, who crashes peers of a healed cluster.
+    /// The judge alone can trigger bug 5, because it crashes peers of a healed cluster.
     #[test]
     fn a_shrunk_run_breaks_its_rule_when_it_is_only_played() {
         let settings = BugSearchSettings { faults_ms: Some(20_000), ..settings(Some(5)) };

@@ -15,7 +15,7 @@ pub struct Detection {
     pub seed: u64,
     /// Number of seeds that were run.
     pub seeds: u64,
-    /// The sum of their events.
+    /// The total number of events of these seeds.
     pub events: u64,
     /// The invariant that the bug broke, with its evidence.
     pub violation: Violation,
@@ -23,8 +23,9 @@ pub struct Detection {
     pub scenario: Scenario,
 }
 
-/// Runs plain seeds from `start` on until the bug is caught, at most `seeds` of them. An assertion of
-/// the core may stop a run first. That proves nothing about the invariants, so it does not count.
+/// Runs at most `seeds` plain seeds, beginning with `start`, until the bug is caught. A run that
+/// ends with a failed assertion of the core does not count, because it proves nothing about the
+/// invariants.
 pub fn first_detection(bug: &Bug, start: u64, seeds: u64) -> Option<Detection> {
     detect(bug, start, seeds, &mut |runner, seed| catch_unwind(|| runner.run(seed)).ok()?.ok())
 }

@@ -53,9 +53,9 @@ pub fn loses_durable_data<'a>(mut commands: impl Iterator<Item = &'a TimedComman
     })
 }
 
-/// Adds a heal at `now_us`, so that a judge can check that the cluster recovers. The scenario stays as it
-/// is if it has later commands, ends with a heal already, or loses durable data: then the cluster may be
-/// unable to recover.
+/// Adds a heal at `now_us`, so that the judge can check that the cluster recovers. Does nothing if
+/// the scenario has later commands or already ends with a heal. Also does nothing if the scenario
+/// loses durable data, because the cluster may then be unable to recover.
 pub fn with_final_heal(mut scenario: Scenario, now_us: u64) -> Scenario {
     let last = scenario.commands.last();
     let healed = last.is_some_and(|last| last.command == Command::HealAll);

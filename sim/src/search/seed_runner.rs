@@ -19,7 +19,7 @@ impl SeedRunner {
     /// Runs a plain seed to its end.
     ///
     /// # Errors
-    /// Settings with which nothing can be run.
+    /// The settings give a scenario that is not valid.
     pub fn run(&self, seed: u64) -> Result<Verdict, ScenarioError> {
         if self.twice { self.config.run_twice(seed) } else { self.config.run(seed) }
     }
@@ -27,7 +27,7 @@ impl SeedRunner {
     /// As [`run`](Self::run), but with the aimed faults of [`RunConfig::run_aimed`].
     ///
     /// # Errors
-    /// Settings with which nothing can be run.
+    /// The settings give a scenario that is not valid.
     pub fn run_aimed(&self, seed: u64, style: u64) -> Result<AimedRun, ScenarioError> {
         let mut run = self.config.run_aimed(seed, style)?;
         if self.twice {
@@ -36,10 +36,10 @@ impl SeedRunner {
         Ok(run)
     }
 
-    /// Searches in at most `tries` runs for the smallest scenario that breaks the same invariant,
-    /// and runs that scenario. Calls `tried` after each run, with the number of the run's commands
-    /// if the run breaks the invariant again. The verdict has no violation if the final run breaks
-    /// no invariant.
+    /// Searches for the smallest scenario that breaks the same invariant, and runs that scenario.
+    /// The search makes at most `tries` runs, and calls `tried` after each. If a run breaks the
+    /// invariant again, `tried` gets its number of commands. The verdict has no violation if the
+    /// final run breaks no invariant.
     ///
     /// # Errors
     /// A scenario that cannot be run.

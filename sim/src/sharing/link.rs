@@ -1,11 +1,12 @@
 //! A run as one short text, for links.
 //!
-//! The text is a character for the version, then base64 (the URL alphabet, no padding) of a
-//! checksum (CRC-32, big-endian) and the JSON of a [`SharedRun`], deflated (RFC 1951). In an
-//! address it comes after the `#`, so that browsers do not send it to a server.
+//! The text begins with a character for the version. The rest is base64 with the URL alphabet and
+//! without padding. It encodes a checksum (CRC-32, big-endian), followed by the deflated (RFC 1951)
+//! JSON of a [`SharedRun`]. In an address the text comes after the `#`, so that browsers do not
+//! send it to a server.
 //!
-//! Links and files come from strangers. So sizes are checked before anything is read, lists before
-//! they are stored, and unknown fields are refused.
+//! Links and files are untrusted input. So sizes are checked before anything is read, the lengths
+//! of lists are checked before the lists are stored, and unknown fields are refused.
 
 use std::collections::BTreeMap;
 
@@ -30,7 +31,7 @@ pub const LINK_VERSION: char = '1';
 pub const LINK_BYTES_MAX: usize = 8 << 10;
 /// Longest file that is read.
 pub const FILE_BYTES_MAX: usize = 1 << 20;
-/// Most bytes that a link may inflate to.
+/// The maximum size of a link's content after decompression.
 pub const INFLATED_BYTES_MAX: usize = 4 << 20;
 
 /// Runs with more JSON than this have never fitted into a link.
@@ -45,7 +46,7 @@ const VIEW_TEXT_BYTES_MAX: usize = 256;
 /// moment.
 const SETTLE_TIMEOUTS: u64 = 10;
 
-/// A run that one person shares with another, and what to look at.
+/// A run that one person shares with another, with the moment and the view to show.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SharedRun {
@@ -61,7 +62,7 @@ pub struct SharedRun {
         deserialize_with = "bounded::map::<_, _, VIEW_MAX>"
     )]
     pub view: BTreeMap<String, String>,
-    /// The lesson that belongs to it.
+    /// The lesson that belongs to the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scene: Option<Lesson>,
 }
@@ -69,10 +70,10 @@ pub struct SharedRun {
 /// The reason why the content of a link or a file is not a run.
 #[derive(Clone, Debug, Error, PartialEq, Eq)]
 pub enum ContentError {
-    /// The bytes are no text.
+    /// The bytes are not text.
     #[error(transparent)]
     Text(#[from] TextError),
-    /// The text is no JSON, or its fields are not those of a run.
+    /// The text is not JSON, or its fields are not those of a run.
     #[error(transparent)]
     Json(#[from] JsonError),
     /// The text is a list with this number of items.
@@ -86,10 +87,10 @@ pub enum ContentError {
 /// The reason why a link or a file is refused. Nothing was run or changed.
 #[derive(Clone, Debug, Error, PartialEq)]
 pub enum LinkError {
-    /// It is empty.
+    /// The link or the file is empty.
     #[error("the link is empty")]
     Empty,
-    /// It is too long.
+    /// The link or the file is too long.
     #[error("{what} has {bytes} bytes, more than {max}")]
     TooLong {
         /// [`LinkError::LINK`] or [`LinkError::FILE`].
@@ -99,19 +100,19 @@ pub enum LinkError {
         /// The longest legal length.
         max: usize,
     },
-    /// It has another version, or is no link of this program.
+    /// The link has another version, or is not a link of this program.
     #[error("the link begins with {0:?}: this program reads version {LINK_VERSION}")]
     Version(char),
-    /// A letter is missing, or does not belong into a link.
+    /// A character is missing, or is not allowed in a link.
     #[error("the link is damaged: it is no base64")]
     Letters,
     /// The link's checksum is wrong.
     #[error("the link is damaged: a letter is wrong or missing")]
     Checksum,
-    /// Its content cannot be inflated.
+    /// The link's content cannot be decompressed.
     #[error("the link is damaged: what it holds cannot be inflated")]
     Deflate,
-    /// It inflates to more than this program ever writes.
+    /// The decompressed content is larger than any that this program writes.
     #[error("the link holds more than {INFLATED_BYTES_MAX} bytes")]
     Bomb,
     /// The content is not a run, for the reason given in English. This version returns
@@ -216,7 +217,7 @@ impl SharedRun {
         let node = json::parse(json).map_err(refuse)?;
         let node = match node.value {
             Value::Object(_) => node,
-            // Some programs put whatever they write into a list.
+            // Some programs wrap every value that they write in a list.
             Value::List(items) => match <[_; 1]>::try_from(items) {
                 Ok([item]) => item,
                 Err(items) => return Err(LinkError::Content(ContentError::List(items.len()))),
@@ -316,7 +317,7 @@ fn last_us(scenario: &Scenario) -> u64 {
 
 /// Returns true if a text looks like a link and not like the name of a file.
 pub fn looks_like_link(text: &str) -> bool {
-    /// Every link is longer.
+    /// Every link is longer than this number of bytes.
     const SHORT: usize = 40;
     let letter = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
     let bare = text.starts_with(LINK_VERSION) && text.len() >= SHORT && text.chars().all(letter);

@@ -1,7 +1,8 @@
 //! The version of the program that shared a run, and whether this version gives the same run.
 //!
 //! A change in the core can change the run of an old scenario. So a shared run contains the version
-//! of its program and a digest, among the view settings, which every version reads.
+//! of its program and a digest. Both are stored in the view settings, because every version can
+//! read those.
 
 use std::fmt;
 
@@ -19,12 +20,12 @@ const VERSION_BYTES_MAX: usize = 32;
 const PROGRAM: &str = "program";
 const DIGEST: &str = "digest";
 
-/// The version that shared a run, and a digest of the run there.
+/// The version that shared a run, and the digest of the run in that version.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Origin {
     /// The version of the program, if it is known.
     pub program: Option<String>,
-    /// A number of events, and the digest after them.
+    /// A number of events, and the digest after these events.
     pub digest: Option<(u64, u64)>,
 }
 
@@ -35,7 +36,7 @@ pub enum Rerun {
     Same,
     /// Another version shared it, and there is no digest to compare.
     Unknown,
-    /// Another run, with the first known difference.
+    /// The runs differ. The value is the first known difference.
     Other(Difference),
 }
 
@@ -62,7 +63,8 @@ pub enum Difference {
     },
 }
 
-/// Returns true if a text can be a version. It comes from strangers and is shown.
+/// Returns true if a text can be a version. The check is needed because the text is untrusted and
+/// is shown to the user.
 pub(crate) fn is_version(text: &str) -> bool {
     let letter = |c: char| c.is_ascii_alphanumeric() || ".+-".contains(c);
     !text.is_empty() && text.len() <= VERSION_BYTES_MAX && text.chars().all(letter)
@@ -76,7 +78,8 @@ impl SharedRun {
         self.view.insert(DIGEST.into(), digest);
     }
 
-    /// Adds the first version if there is none. Only for data that a program must have written.
+    /// Sets the version to 0.1.0 if the run names no version. Use this only for data that a program
+    /// has written, not for files that may be written by hand.
     #[must_use]
     pub fn signed_by_somebody(mut self) -> Self {
         self.view.entry(PROGRAM.into()).or_insert_with(|| FIRST_VERSION.into());
@@ -94,11 +97,11 @@ impl SharedRun {
 }
 
 impl Origin {
-    /// Compares with the run of this program. `world` is as near to `moment` as it can be, and has
-    /// handled `events` events by the time of that moment.
+    /// Compares the shared run with the run of this program. `world` is as near to `moment` as
+    /// possible. `events` is the number of events that `world` has handled by the time of `moment`.
     pub fn compare(&self, moment: Moment, world: &World, events: u64) -> Rerun {
         if moment.events >= EVENTS_MAX {
-            // Only the time was asked for.
+            // The moment has only a time and no number of events, so there is nothing to compare.
             return self.without_facts();
         }
         if Moment::of(world) != moment {

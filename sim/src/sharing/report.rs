@@ -203,8 +203,8 @@ pub fn rust_test(shared: &SharedRun, world: &World) -> String {
     )
 }
 
-/// The same for a run that was judged to its end. The test then includes the checks of a healed
-/// cluster and of the history.
+/// As [`rust_test`], but for a run that was judged to its end. The test includes the checks of a
+/// healed cluster and of the history.
 pub fn rust_test_of_verdict(verdict: &Verdict) -> String {
     test(
         &SharedRun::from(verdict.scenario.clone()),
@@ -216,8 +216,8 @@ pub fn rust_test_of_verdict(verdict: &Verdict) -> String {
     )
 }
 
-/// Writes the test. `run` is the expression that runs `shared`, and `digest_of` the one that has
-/// the digest then.
+/// Writes the test. `run` is the expression that runs `shared`. `digest_of` is the expression that
+/// gives the digest afterwards.
 fn test(
     shared: &SharedRun,
     violation: Option<&Violation>,

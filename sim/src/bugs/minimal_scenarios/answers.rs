@@ -123,7 +123,7 @@ fn an_answer_is_repeated() -> ScenarioBuilder {
         .put(1, "x", "once")
 }
 
-/// Only n1 has its write, and the first entry of n2 replaces it.
+/// Only n1 has the entry of a write, and the first entry of n2 replaces that entry.
 fn a_write_is_replaced() -> ScenarioBuilder {
     one_leads().partition(&[1]).put(1, "x", "unheard").at(400).campaign(2).at(500).heal()
 }

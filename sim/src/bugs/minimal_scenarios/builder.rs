@@ -4,9 +4,8 @@ use crate::scenario::command::Command;
 use crate::scenario::faults::{ClientFault, ClockFault, CrashPoint, DiskFault, LinkFault, Links};
 use crate::scenario::{MemberChange, Op, Role, Scenario, Settings, Span, TimedCommand};
 
-/// A scenario while it is written. It has no random events: every message takes 10 ms, every sync 2
-/// ms, no message is lost unless a command loses it, and no peer campaigns by itself in the first
-/// seconds.
+/// Builds a scenario without random events. Every message takes 10 ms, and every sync takes 2 ms.
+/// Only commands drop messages. No peer campaigns by itself in the first seconds.
 #[derive(Clone, Debug)]
 pub(super) struct ScenarioBuilder {
     scenario: Scenario,
@@ -22,8 +21,8 @@ pub(super) const fn exactly(ms: u64) -> Span {
 }
 
 impl ScenarioBuilder {
-    /// A cluster with this number of peers, heartbeats every 500 ms, and elections after 2.5 to 5 s
-    /// without one.
+    /// A cluster with this number of peers. The heartbeat interval is 500 ms, and the election
+    /// time-out is 2.5 to 5 s.
     pub(super) fn of(peers: u64) -> Self {
         let settings = Settings {
             tick_us: 50 * MS,
@@ -42,8 +41,9 @@ impl ScenarioBuilder {
         self
     }
 
-    /// Sets heartbeats to 100 ms, and elections to 0.5 to 1 s without one. Scenarios that end with
-    /// a heal need this, because the time to recover is measured in election time-outs.
+    /// Sets the heartbeat interval to 100 ms, and the election time-out to 0.5 to 1 s. Scenarios
+    /// that end with a heal need this, because the time to recover is measured in election
+    /// time-outs.
     pub(super) fn quick_elections(self) -> Self {
         self.with(|settings| (settings.heartbeat_tick, settings.election_tick) = (2, 10))
     }
@@ -138,8 +138,8 @@ impl ScenarioBuilder {
         self.ask(peer, Op::Put { key: key.into(), value: value.into() })
     }
 
-    /// A client sends a write to this peer, which crashes when the write is durable, before it
-    /// sends any message.
+    /// A client sends a write to this peer. The peer crashes after the write is durable, and before
+    /// it sends any message.
     pub(super) fn put_and_crash(self, peer: u64) -> Self {
         self.crash_at(peer, CrashPoint::AfterWrite).put(peer, "x", "unheard")
     }
@@ -155,7 +155,7 @@ impl ScenarioBuilder {
         self.ask(peer, Op::Members { changes: changes.iter().map(change).collect() })
     }
 
-    /// Clients send this number of writes at once, each to another key.
+    /// Clients send this number of writes at once, each to a different key.
     pub(super) fn puts(self, peer: u64, count: u64) -> Self {
         (1..=count).fold(self, |script, number| script.put(peer, &format!("k{number}"), "new"))
     }

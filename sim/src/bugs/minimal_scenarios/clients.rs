@@ -102,7 +102,7 @@ fn a_new_leader_is_asked() -> ScenarioBuilder {
         .campaign(1)
         .at(300)
         .put(1, "x", "new")
-        // The others have acknowledged the write. That it is committed does not reach them.
+        // The followers have acknowledged the write, but will not learn that it is committed.
         .at(333)
         .cut_links_from(1)
         .at(400)
@@ -135,7 +135,7 @@ fn a_slow_clock() -> ScenarioBuilder {
         .at(3_300)
         .clock(1, ClockFault::Rate { permille: 100 })
         .partition(&[1])
-        // Now the promises that n1 relies on are over.
+        // The leases that n1 relies on have now expired on the followers.
         .at(5_700)
         .campaign(2)
         .at(5_900)
@@ -159,7 +159,8 @@ fn a_slow_state_machine() -> ScenarioBuilder {
         .campaign(1)
         .at(300)
         .puts(1, 6)
-        // They are committed, and applied one by one. First n1 asks whether it still leads.
+        // The writes are committed, and n1 applies them one by one. Before the read, n1 confirms
+        // that it still leads.
         .at(327)
         .get(1, "k6")
         .at(339)

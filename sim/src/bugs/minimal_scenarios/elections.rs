@@ -195,7 +195,7 @@ fn longer_log_of_an_older_term() -> ScenarioBuilder {
         .campaign(2)
         .at(500)
         .restart(1)
-        // The first campaign fails: it has the term of n2, and n2 already has that term's votes.
+        // The first campaign fails, because n2 already has the votes of that term.
         .campaign(1)
         .campaign(1)
 }

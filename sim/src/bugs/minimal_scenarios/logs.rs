@@ -133,7 +133,7 @@ pub(super) const SCENARIOS: &[MinimalScenario] = &[
     ),
 ];
 
-/// n1 is cut off with a write that nobody else has, and n2 leads the next term.
+/// n1 is cut off with a write that no other peer has, and n2 leads the next term.
 fn a_deposed_leader() -> ScenarioBuilder {
     deposed(ScenarioBuilder::of(3)).at(600).heal()
 }
@@ -204,7 +204,7 @@ fn a_tail_beyond_the_append() -> ScenarioBuilder {
 }
 
 fn two_tails() -> ScenarioBuilder {
-    // n3 has the vote of n2, which is not to get its first entry.
+    // n3 has the vote of n2. The partition keeps the first entry of n3 from reaching n2.
     writes_of_a_cut_off_leader(&["y", "z"]).at(530).partition(&[2])
 }
 
@@ -246,7 +246,7 @@ fn an_acknowledgement_comes_late() -> ScenarioBuilder {
         .partition(&[])
         .at(1_500)
         .campaign(1)
-        // n1 has its votes again; its first entry reaches n3 only.
+        // n1 has won the election again. Its first entry reaches only n3.
         .at(1_530)
         .partition(&[1, 2, 3])
         .at(1_600)
@@ -298,13 +298,13 @@ fn an_older_entry_wins() -> ScenarioBuilder {
         .put_and_crash(1)
         .at(400)
         .campaign(2)
-        // The next write of n2 is its first entry.
+        // The next disk write of n2 contains its first entry as leader.
         .at(410)
         .crash_at(2, CrashPoint::AfterWrite)
         .at(500)
         .restart(1)
         .restart(2)
-        // In the term of n2 all votes are given.
+        // The first campaign fails, because the peers have already voted in the term of n2.
         .campaign(1)
         .campaign(1)
 }

@@ -1,9 +1,9 @@
 //! For each bug the smallest scenario that shows it, written by hand and without random events.
 //!
 //! A search proves that the invariants notice a bug among random faults. A minimal scenario
-//! explains to a reader what the broken rule is for. It is also the regression test of the
-//! invariant that catches the bug. An honest cluster breaks nothing in the same scenario, and every
-//! command is necessary: without any one of them the bug does not show in time.
+//! explains the purpose of the broken rule to a reader. It is also the regression test of the
+//! invariant that catches the bug. An honest cluster breaks no invariant in the same scenario.
+//! Every command is necessary: if one is removed, the bug does not show in time.
 //!
 //! | file | contents |
 //! | --- | --- |
@@ -30,7 +30,7 @@ use crate::scenario::Scenario;
 pub struct MinimalScenario {
     /// Number of the bug.
     pub bug: u32,
-    /// The invariant that catches it.
+    /// The invariant that catches the bug.
     pub invariant: Invariant,
     /// Explains what happens, and why it breaks the invariant.
     pub story: &'static str,
@@ -38,7 +38,7 @@ pub struct MinimalScenario {
 }
 
 impl MinimalScenario {
-    /// The scenario. It names the bug.
+    /// Builds the scenario, with [`Scenario::bug`] set to this bug.
     pub fn scenario(&self) -> Scenario {
         Scenario { bug: Some(self.bug), ..(self.build)().scenario() }
     }

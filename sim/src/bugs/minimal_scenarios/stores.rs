@@ -174,7 +174,7 @@ fn a_new_peer(script: ScenarioBuilder) -> ScenarioBuilder {
     script.spares(1).at(100).campaign(1).at(300).members(1, &[(4, Voter)])
 }
 
-/// The log is dropped as soon as two entries are applied.
+/// The log is compacted as soon as two entries are applied.
 fn short_logs() -> ScenarioBuilder {
     ScenarioBuilder::of(3)
         .with(|settings| (settings.log_gc_ticks, settings.log_gc_entries) = (1, 2))
@@ -193,7 +193,7 @@ fn a_snapshot_in_the_middle() -> ScenarioBuilder {
     a_new_peer(ScenarioBuilder::of(3).with(|settings| settings.apply_bytes_max = 1))
         .at(500)
         .puts(1, 8)
-        // They are committed, and applied one by one.
+        // The writes are committed, and n1 applies them one by one.
         .at(537)
         .disk(1, DiskFault::Slow { sync: exactly(300) })
 }
@@ -282,7 +282,8 @@ fn half_a_joint_configuration() -> ScenarioBuilder {
         .campaign(1)
         .at(300)
         .members(1, &[(2, Gone), (3, Gone), (4, Voter), (5, Voter)])
-        // The change is committed and applied; that it is over is not.
+        // The entry that enters the joint configuration is committed and applied. The entry that
+        // leaves the joint configuration is not.
         .at(345)
         .partition(&[2, 3])
         .at(800)
@@ -295,7 +296,7 @@ fn crash_between_two_engines() -> ScenarioBuilder {
         // A read needs a round of heartbeats. The first heartbeat to n4 creates its peer.
         .at(400)
         .get(1, "x")
-        // The snapshot has arrived, and the write of it takes 2 ms.
+        // The snapshot has arrived, and writing it takes 2 ms.
         .at(463)
         .crash(4)
 }
@@ -307,7 +308,8 @@ fn new_half_has_an_entry() -> ScenarioBuilder {
         .campaign(1)
         .at(300)
         .members(1, &[(2, Gone), (3, Gone), (4, Voter), (5, Voter)])
-        // The change is committed and applied; that it is over is not.
+        // The entry that enters the joint configuration is committed and applied. The entry that
+        // leaves the joint configuration is not.
         .at(345)
         .partition(&[2, 3])
 }

@@ -101,7 +101,7 @@ fn replay(path: &Path, args: &PeersArgs, out: &Output) -> Result<u8, String> {
     Ok(code(&run))
 }
 
-/// The name for the files of a second run, which must not replace those of the first.
+/// The base name for the files of a second run. These files must not replace the first run's files.
 fn name(path: &Path, suffix: &str) -> String {
     format!("{}-{suffix}", path.file_stem().unwrap_or_default().display())
 }

@@ -62,7 +62,7 @@ impl<'a> Report<'a> {
     }
 }
 
-/// Prints a text that may contain a child's output. Its first line has the colour.
+/// Prints a text that may contain a child's output. Only the first line is coloured.
 pub(super) fn say_lines(out: &Output, colour: Colour, text: &str) {
     let mut lines = text.lines().map(findings::printable);
     out.say(&out.paint(colour, &lines.next().unwrap_or_default()));
@@ -73,7 +73,7 @@ pub(super) fn printable_lines(text: &str) -> String {
     text.lines().map(findings::printable).collect::<Vec<_>>().join("\n")
 }
 
-/// One argument for the system's shell.
+/// Quotes one argument for the system's shell.
 fn quoted(word: &str) -> String {
     if cfg!(windows) {
         return format!("\"{}\"", word.replace('"', "\\\""));

@@ -25,7 +25,7 @@ struct Results {
     failures: Vec<Run>,
     /// A run that passed. It shows which rules can be judged.
     passed: Option<Run>,
-    /// True for each directed scenario that has reached its situation.
+    /// For each directed scenario: true if a run has reached the scenario's target situation.
     reached: BTreeMap<String, bool>,
     error: Option<ChildError>,
 }
@@ -132,7 +132,7 @@ fn is_slow(run: &Run) -> bool {
     run.defect.as_ref().is_some_and(Defect::is_slow)
 }
 
-/// Makes a failing run smaller, writes its files, and tries whether it repeats.
+/// Shrinks a failing run, writes its files, and checks whether the failure is reproducible.
 fn follow_up(run: Run, program: &Program, args: &PeersArgs, out: &Output) -> Result<Value, String> {
     let (name, before) = (run.stored.plan.to_string(), size(&run));
     let mut progress = Progress::new(out, "tries to make it smaller", args.tries as u64);

@@ -9,7 +9,7 @@ use crate::foreign::protocol::{Answer, Hello, Question};
 use crate::foreign::stored::Exchange;
 use crate::recording::{Action, Event};
 
-/// A usual run needs less than a hundredth of this.
+/// The limit for the total size of a run's answers. A usual run needs less than 1 % of it.
 const ANSWER_BYTES_MAX: usize = 48 << 20;
 const FLIGHTS_MAX: usize = 50_000;
 /// The chance of a snapshot after each applied entry, in thousandths.
@@ -76,7 +76,7 @@ impl Cluster<'_> {
         Ok(read)
     }
 
-    /// Records an event and follows its effect.
+    /// Records an event and applies its effect to the cluster.
     fn take(&mut self, event: Event) -> Result<(), ChildError> {
         let Some(number) = event.action.peer() else {
             self.history.events.push(event);
@@ -105,7 +105,8 @@ impl Cluster<'_> {
                     return Err(self.wrong("a `send` before `at` needs `stopped_at` with its time"));
                 }
                 let Some(to) = self.id_of(message.to) else {
-                    // Real transports drop these, such as a proposal for an unknown leader.
+                    // Real transports drop messages to unknown receivers, such as a proposal for an
+                    // unknown leader.
                     self.history.unknown_receiver.get_or_insert(message.to);
                     self.schedule(self.now_us + 1_000, Task::Lose { id: *message_id });
                     return Ok(());

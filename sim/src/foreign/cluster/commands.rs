@@ -1,4 +1,4 @@
-//! The commands of a scenario, as far as they are possible from outside of a peer.
+//! Executes those commands of a scenario that need no access to a peer's internals.
 
 use super::{Cluster, Input, Task};
 use crate::describe::command::sentence;

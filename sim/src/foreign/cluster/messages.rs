@@ -1,4 +1,4 @@
-//! Messages on their way. Their bodies stay in the child.
+//! Messages in flight. Their bodies stay in the child.
 
 use raft_core::eraftpb;
 
@@ -12,7 +12,7 @@ use crate::scenario::message_filter::FilterAction;
 /// is long, because the labs' network has both quick and slow failures.
 const CALL_FAILS_US: [u64; 4] = [100_000, 100_000, 100_000, 2_000_000];
 
-/// A message that has not arrived yet, or of which a copy has not.
+/// A message with at least one copy that has not arrived yet.
 #[derive(Clone, Debug)]
 pub(in crate::foreign) struct Flight {
     pub(in crate::foreign) id: u64,
@@ -96,7 +96,7 @@ impl Cluster<'_> {
         self.schedule(self.now_us + delay_us, Task::Lose { id });
     }
 
-    /// Returns the flight if this was its last copy.
+    /// Removes one copy of a message. Returns the flight if this was its last copy.
     fn end_copy(&mut self, id: u64, has_arrived: bool) -> Option<Flight> {
         let flight = self.flights.get_mut(&id)?;
         flight.copies -= 1;
@@ -111,14 +111,15 @@ impl Cluster<'_> {
 
     /// Lets the chosen held messages arrive.
     pub(in crate::foreign) fn release(&mut self, chosen: impl Fn(&Flight) -> bool) {
-        // Each gets its own instant, so that the rules judge the state between them.
+        // Each message arrives at a different time, so that the rules check the state after each
+        // arrival.
         for (delay_us, (id, peer)) in (1..).zip(self.take_held(chosen)) {
             let input = Input::Message { id };
             self.schedule(self.now_us + delay_us, Task::Input { peer, input });
         }
     }
 
-    /// Loses the chosen held messages.
+    /// Drops the chosen held messages.
     pub(in crate::foreign) fn discard(&mut self, chosen: impl Fn(&Flight) -> bool) {
         self.take_held(chosen).into_iter().for_each(|(id, _)| self.drop_copy(id));
     }

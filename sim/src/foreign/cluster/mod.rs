@@ -22,15 +22,16 @@ use crate::scenario::message_filter::{ActiveFilters, FilterAction};
 use crate::scenario::{Scenario, Settings, Span};
 use crate::world::hardware::network::Network;
 
-/// Peers that start in one instant and seed their timers from the clock would never elect.
+/// The delay before each start of a peer. Peers that seed their timers from the clock would never
+/// elect a leader if they started at the same time.
 const START_GAP_US: u64 = 137;
 /// Every Raft must work on a network of this speed.
 pub(super) const FAST_LATENCY: Span = Span { min_us: 4_000, max_us: 10_000 };
 
-/// Decides about a message by its content, which a message filter does not see.
+/// Chooses an action for a message by its content. A message filter cannot see the content.
 pub(super) type Gate = Box<dyn Fn(&Flight) -> Option<FilterAction>>;
 
-/// An event that is planned.
+/// A scheduled event.
 #[derive(Clone, Debug)]
 enum Task {
     Input {
@@ -71,7 +72,7 @@ pub(super) struct Peer {
     pub(super) is_up: bool,
     pub(super) term: u64,
     pub(super) role: Option<StateRole>,
-    /// The commands that it has applied since its start.
+    /// The commands that the peer has applied since its start.
     pub(super) applied: BTreeSet<Arc<str>>,
     is_saving: bool,
     waiting: VecDeque<Input>,
@@ -86,7 +87,7 @@ pub(super) struct History {
     pub(super) events: Vec<Event>,
     pub(super) exchanges: Vec<Exchange>,
     pub(super) unanswered: Option<ChildError>,
-    /// The first receiver of a message that is not a peer.
+    /// The first receiver that a message named and that is not a peer of the cluster.
     pub(super) unknown_receiver: Option<u64>,
 }
 
@@ -161,7 +162,7 @@ impl<'a> Cluster<'a> {
         self.peer(id).role == Some(StateRole::Leader)
     }
 
-    /// The peer that leads in the highest term of these peers.
+    /// Returns the leader of the highest term among these peers, if that term has one.
     pub(super) fn leader_among(&self, ids: &[u64]) -> Option<u64> {
         let term = ids.iter().map(|&id| self.peer(id).term).max()?;
         ids.iter().copied().find(|&id| self.leads(id) && self.peer(id).term == term)
@@ -171,7 +172,7 @@ impl<'a> Cluster<'a> {
         self.history.events.push(Event { at_us: self.now_us, action });
     }
 
-    /// Records a text of ours, in which `n1` means the peer with id 1.
+    /// Records a note from the simulator. In `text`, `n1` means the peer with id 1.
     pub(super) fn note(&mut self, text: &str) {
         let renumber = |word: &str| {
             let name = word.trim_end_matches(|c: char| !c.is_alphanumeric());
@@ -221,7 +222,7 @@ impl<'a> Cluster<'a> {
         }
     }
 
-    /// Lets the time pass. Returns false if the child has stopped earlier.
+    /// Advances the time to `at_us`. Returns false if the child stopped before that time.
     fn advance(&mut self, at_us: u64) -> Result<bool, ChildError> {
         if self.history.hello.tick_us.is_none() && at_us > self.now_us {
             return self.ask(at_us, Question::Wait);
@@ -230,7 +231,8 @@ impl<'a> Cluster<'a> {
         Ok(true)
     }
 
-    /// Does a task. Returns false if the child has stopped earlier, so that it is still to do.
+    /// Executes a task. Returns false if the child stopped before `at_us`; the task is then still
+    /// pending.
     fn handle(&mut self, at_us: u64, task: &Task) -> Result<bool, ChildError> {
         match *task {
             Task::Input { peer, ref input } if self.can_take(peer, input) => {
@@ -256,12 +258,13 @@ impl<'a> Cluster<'a> {
         self.peer(peer).is_up && !self.peer(peer).is_saving && !is_cut
     }
 
-    /// Gives input to a peer now, or after its write, or not at all if it cannot be reached.
+    /// Gives input to a peer. If the peer is writing, the input waits. If the peer cannot be
+    /// reached, the input is dropped.
     fn offer(&mut self, peer: u64, input: Input) -> Result<(), ChildError> {
         if self.can_take(peer, &input) {
             self.give(self.now_us, peer, &input)?;
         } else if self.peer(peer).is_saving {
-            // A real ticker drops ticks, too, while the last one waits.
+            // A real ticker also drops ticks while an earlier tick is pending.
             if input != Input::Tick || !self.peer(peer).waiting.contains(&input) {
                 self.peer_mut(peer).waiting.push_back(input);
             }

@@ -16,7 +16,7 @@ pub(super) fn two_candidates(cluster: &mut Cluster<'_>) -> Step {
 
 pub(super) fn voter_restarts(cluster: &mut Cluster<'_>) -> Step {
     ask_twice(cluster, |cluster| {
-        // The new leader's first message could make the voter save its state after all.
+        // Drop the new leader's messages, because they could make the voter save its state.
         cluster.lose(|flight| flight.from == FIRST);
         cluster.run_for(ROUND_TRIP_US / 2)?;
         cluster.restart(VOTER)
@@ -27,7 +27,8 @@ pub(super) fn late_candidate(cluster: &mut Cluster<'_>) -> Step {
     ask_twice(cluster, |cluster| Ok(cluster.run_for(HEARTBEAT_US)?))
 }
 
-/// Gives the voter the requests of two candidates of one term, with a step between them.
+/// Delivers the vote requests of two candidates of one term to the voter. Runs `between` after the
+/// first request.
 fn ask_twice(cluster: &mut Cluster<'_>, between: fn(&mut Cluster<'_>) -> Step) -> Step {
     // A running voter would become a candidate itself.
     cluster.crash(VOTER)?;
@@ -37,7 +38,8 @@ fn ask_twice(cluster: &mut Cluster<'_>, between: fn(&mut Cluster<'_>) -> Step) -
         let leads = flight.is(&Append) || flight.is(&Heartbeat);
         match flight.to {
             VOTER if asks => Some(FilterAction::Hold),
-            // With a new entry, the voter would refuse the second candidate for its log.
+            // With a new entry, the voter would refuse the second candidate because of its older
+            // log.
             VOTER => flight.has_entries().then_some(FilterAction::Drop),
             _ => (asks || leads).then_some(FilterAction::Drop),
         }
@@ -61,7 +63,8 @@ pub(super) fn late_vote(cluster: &mut Cluster<'_>) -> Step {
     let Flight { id: old_vote, to: late, .. } = cluster.wait_for(|it| it.held().next().cloned())?;
     let old_term = cluster.peer(late).term;
     cluster.isolate(late);
-    // The others elect in a term that the lonely candidate has not left behind.
+    // Wait for a vote among the other peers, in a term at least as high as the isolated
+    // candidate's.
     let vote = cluster.wait_for(|cluster| {
         let lowest = cluster.peer(late).term.max(old_term + 1);
         let decides = |vote: &&Flight| {

@@ -65,8 +65,8 @@ pub(super) fn old_entries(cluster: &mut Cluster<'_>) -> Step {
     Ok(cluster.run_for(4 * HEARTBEAT_US)?)
 }
 
-/// Leaves the first peer alone with entries that nobody else has, while the others commit one.
-/// Returns the others, with their leader first.
+/// Isolates the first peer and gives it entries that no other peer has, while the other peers
+/// commit an entry. Returns the other peers, with their leader first.
 fn diverge(cluster: &mut Cluster<'_>, [old, second, third]: [u64; 3]) -> Step<[u64; 2]> {
     cluster.isolate(old);
     cluster.write(old, SEVERAL)?;

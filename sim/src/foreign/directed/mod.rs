@@ -1,7 +1,7 @@
 //! Short scenarios that lead any Raft into the situation in which a classic mistake shows.
 //!
-//! They cannot choose whose timer runs out, so they watch the peers and hold or lose messages.
-//! They use only faults that Raft must survive, and leave the verdict to the rules.
+//! The scenarios cannot choose which peer's timer expires, so they watch the peers and hold or drop
+//! messages. They use only faults that Raft must survive. The rules then judge the run.
 
 mod elections;
 mod logs;

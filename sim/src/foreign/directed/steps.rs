@@ -5,7 +5,7 @@ use crate::foreign::error::ChildError;
 use crate::recording::MessageType::{Append, AppendResponse, VoteResponse};
 use crate::scenario::message_filter::FilterAction;
 
-/// A request and its answer take less, with the writes on both sides.
+/// An upper bound for a request and its answer, including the disk writes on both sides.
 pub(super) const ROUND_TRIP_US: u64 = 40_000;
 /// Any usual leader sends a heartbeat in this time.
 pub(super) const HEARTBEAT_US: u64 = 250_000;
@@ -14,7 +14,7 @@ const STEP_US: u64 = 12_000_000;
 
 /// The reason why a scenario ends early.
 pub(super) enum Halt {
-    /// The peers have not got into the situation. This is no mistake of theirs.
+    /// The peers have not reached the target situation. This is not a bug in the peers.
     NotReached,
     Child(ChildError),
 }
@@ -46,7 +46,7 @@ impl Cluster<'_> {
         self.wait_for(|cluster| holds(cluster).then_some(()))
     }
 
-    /// Loses the chosen messages from now on, and lets all others pass.
+    /// Drops the chosen messages from now on, and lets all others pass.
     pub(super) fn lose(&mut self, chosen: impl Fn(&Flight) -> bool + 'static) {
         self.gate = Some(Box::new(move |flight| chosen(flight).then_some(FilterAction::Drop)));
     }
@@ -66,7 +66,7 @@ impl Cluster<'_> {
         Ok(self.start(peer)?)
     }
 
-    /// Waits for a leader among these peers. Returns them with the leader first.
+    /// Waits for a leader among these peers. Returns the peers, with the leader first.
     pub(super) fn await_leader<const N: usize>(&mut self, mut peers: [u64; N]) -> Step<[u64; N]> {
         let leader = self.wait_for(|cluster| cluster.leader_among(&peers))?;
         self.run_for(ROUND_TRIP_US)?;
@@ -74,7 +74,8 @@ impl Cluster<'_> {
         Ok(peers)
     }
 
-    /// Loses the votes for all other peers. Their requests pass, so that `peer` learns their terms.
+    /// Drops all vote responses except those to `peer`. Vote requests still pass, so that `peer`
+    /// learns the terms of the other peers.
     pub(super) fn favour(&mut self, peer: u64) {
         self.note(&format!("Only votes for n{peer} get through."));
         self.lose(move |flight| flight.is(&VoteResponse) && flight.to != peer);
@@ -103,7 +104,7 @@ impl Cluster<'_> {
         Ok(())
     }
 
-    /// Gives the first peer a new command, and waits until all have applied it.
+    /// Gives the first peer a new command, and waits until all `peers` have applied it.
     pub(super) fn commit<const N: usize>(&mut self, peers: [u64; N]) -> Step {
         let command = self.new_command();
         self.propose(peers[0], &command)?;

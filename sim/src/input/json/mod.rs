@@ -1,9 +1,9 @@
 //! Reads JSON, including common variants of it.
 //!
-//! Besides the standard (RFC 8259), this accepts text with only one possible meaning: a comma after
-//! the last item, comments, `1.0` or `"1"` for an integer, a number for a string, `null` for a
-//! missing field, Python's quotes and words, and Clojure's EDN. An error names the line, the field
-//! and the problem.
+//! Besides the standard (RFC 8259), the parser accepts variants that have only one possible
+//! meaning. These are a trailing comma, comments, `1.0` or `"1"` for an integer, a number for a
+//! string, `null` for a missing field, Python's quotes and keywords, and Clojure's EDN. An error
+//! names the line, the field and the problem.
 
 mod number;
 mod parse;

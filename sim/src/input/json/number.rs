@@ -59,8 +59,8 @@ impl Decimal {
     }
 }
 
-/// A number with a fraction. In the page it is exact for up to 15 digits, which spares the download
-/// 10 KB of tables. No run depends on such a number.
+/// Parses a floating-point number. In the page, the result is exact only for up to 15 digits; this
+/// saves 10 KB of tables in the download. No run depends on such a number.
 #[expect(clippy::cast_precision_loss, reason = "only beyond 15 digits")]
 pub(crate) fn float(text: &str) -> Option<f64> {
     if !cfg!(target_arch = "wasm32") {

@@ -246,7 +246,7 @@ impl<'a> Parser<'a> {
         unit.ok_or_else(|| self.error("\\u needs four hexadecimal digits"))
     }
 
-    /// A number, a keyword, or one of the few words.
+    /// Reads a number, an EDN keyword, or a literal such as `true` or `null`.
     fn word(&mut self) -> Result<Value<'a>, JsonError> {
         let rest = self.rest();
         let ends = |c: char| c.is_whitespace() || ",[]{}()\"';".contains(c);

@@ -18,14 +18,14 @@ pub enum JsonProblem {
     UnknownField {
         /// The name as it is written in the text.
         name: String,
-        /// The fields that there are.
+        /// The names of the valid fields.
         known: &'static [&'static str],
     },
     /// No variant has this name.
     UnknownVariant {
         /// The name as it is written in the text.
         name: String,
-        /// The variants that there are.
+        /// The names of the valid variants.
         known: &'static [&'static str],
     },
     /// A comma, or the end of a list or an object, is missing before this character.
@@ -48,7 +48,7 @@ pub enum JsonProblem {
     NoName(Option<char>),
     /// A word that is neither a value nor in quotes.
     Word(String),
-    /// A text that begins like this and never ends.
+    /// A string has no closing quote. The value is the beginning of the string.
     NoEnd(String),
     /// Something follows the value.
     Trailing,
@@ -71,7 +71,7 @@ pub enum JsonKind {
     Object,
     /// The name of a field or of a variant.
     Name,
-    /// Any other kind, in the words of the reader that expects it.
+    /// Any other kind, as described by the deserializer that expects it.
     Other(String),
 }
 
@@ -101,7 +101,7 @@ impl From<&str> for JsonProblem {
     }
 }
 
-/// A character as it was written, or the end.
+/// Describes the character that was found. None means the end of the text.
 fn found(letter: Option<char>) -> String {
     letter.map_or_else(|| "the end".into(), |letter| format!("{letter:?}"))
 }

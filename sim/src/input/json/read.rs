@@ -69,7 +69,7 @@ impl<'de> Node<'de> {
         self.number().and_then(super::Decimal::whole)
     }
 
-    /// Why this value cannot stand where `expected` is.
+    /// The error for this value when a value of kind `expected` is required.
     fn refused(&self, expected: JsonKind) -> JsonError {
         JsonError::unexpected(self.line, self, expected)
     }
@@ -120,7 +120,7 @@ impl<'de> Node<'de> {
     }
 }
 
-/// Passes each method of serde's on to the one that reads such a value.
+/// Implements each listed serde method by calling the method `$read`.
 macro_rules! read {
     ($($method:ident)* => $read:ident) => {
         $(fn $method<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, JsonError> {
@@ -208,7 +208,8 @@ impl<'de> Deserializer<'de> for Node<'de> {
         visitor.visit_newtype_struct(self)
     }
 
-    /// A variant by its name, or as an object with the variant's content behind its name.
+    /// Reads a variant from its name, or from an object that maps the name to the variant's
+    /// content.
     fn deserialize_enum<V: Visitor<'de>>(
         self,
         _: &'static str,
@@ -258,7 +259,7 @@ impl<'de> Members<'de> {
         Some(Node { line, value: Value::Text(name), is_edn: false })
     }
 
-    /// The value behind the name, and the name for an error.
+    /// Returns the current field's name, for error messages, and its value.
     fn next_value(&mut self) -> Result<(Cow<'de, str>, Node<'de>), JsonError> {
         self.next.take().ok_or_else(|| JsonError::custom("a value is missing"))
     }

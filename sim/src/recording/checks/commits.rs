@@ -1,4 +1,4 @@
-//! An entry is committed only when that is safe, and then it stays.
+//! An entry is committed only when committing is safe, and a committed entry is never removed.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,8 @@ pub(super) struct Commits(BTreeMap<u64, Commit>);
 struct Commit {
     place: Place,
     entry: EntryId,
-    /// The term of the peer that committed it. Only leaders from this term on must have the entry.
+    /// The term of the peer that committed the entry. Only leaders of this or a later term must
+    /// have the entry.
     in_term: Option<u64>,
 }
 
@@ -50,8 +51,9 @@ impl Commits {
         }
     }
 
-    /// A leader of an earlier term may still overwrite a committed entry on a peer outside of the
-    /// majority (figure 8 of the paper), unless that peer knows of the commit.
+    /// Checks the removal of an entry. A leader of an earlier term may still overwrite a committed
+    /// entry on a peer outside the majority (figure 8 of the paper). This is allowed only if that
+    /// peer does not know of the commit.
     fn check_removed(&self, change: &Change<'_>, entry: EntryId, findings: &mut Findings<'_>) {
         let Some(commit) = self.0.get(&entry.index).filter(|commit| commit.entry == entry) else {
             return;

@@ -1,4 +1,5 @@
-//! One leader and one vote in a term, and terms that never fall.
+//! Each term has at most one leader, each peer votes at most once in a term, and terms never
+//! decrease.
 
 use std::collections::BTreeMap;
 
@@ -61,7 +62,7 @@ impl Elections {
             );
         }
         // Ignore votes in lost messages. A test disconnects a peer and then copies its disk, so the
-        // copy may lack them.
+        // copy may lack these votes.
         let sent = change.sent().filter(|sent| !sent.is_lost);
         let ballots = sent.filter_map(|sent| Ballot::in_message(change, &sent));
         for ballot in ballots.chain(self.ballot_in_state(change)) {
@@ -79,12 +80,14 @@ impl Elections {
         }
     }
 
-    /// The state counts only if responses are not recorded: a vote in memory binds nobody yet.
+    /// The vote in the peer's state. It counts only if responses are not recorded, because a vote
+    /// is not binding until it is sent.
     fn ballot_in_state(&self, change: &Change<'_>) -> Option<Ballot> {
         let (recording, state) = (change.recording, change.peer.state);
         let (Vote::For(number), term) = (state.vote?, state.term?) else { return None };
         let candidate = recording.id_of(number);
-        // Many Rafts note the leader as their vote when they hear of it. That does no harm.
+        // Many Rafts store the leader as their vote when they learn of the leader. This is
+        // harmless.
         let has_won = self.leaders.get(&term).is_some_and(|leader| leader.id == candidate);
         let is_unsent = recording.has(Content::Messages) && candidate == change.place.id;
         let counts = !(recording.has(Content::VoteResponses) || has_won || is_unsent);

@@ -1,8 +1,8 @@
 //! The invariants of Raft, judged from outside.
 //!
-//! The checks in `invariants/` see every write of our own peers, and hold them to our own design.
-//! These see only some facts, and must accept every correct Raft. So a check fails only if two
-//! recorded facts contradict each other, never because a fact is unknown.
+//! The checks in `invariants/` see every write of our own peers, and may assume our design. The
+//! checks here see only some facts, and must accept every correct Raft. So a check fails only if
+//! two recorded facts contradict each other, never because a fact is unknown.
 
 mod commits;
 mod elections;
@@ -51,7 +51,8 @@ struct Sent<'a> {
 }
 
 impl Sent<'_> {
-    /// Many Rafts leave the term of a yes unset or stale. It is at least that of the request.
+    /// The term of the message. Many Rafts leave the term of a positive response unset or stale, so
+    /// the result is at least the request's term.
     fn term(&self) -> Option<u64> {
         let accepted = self.request.filter(|_| self.message.reject == Some(false));
         accepted.and_then(|request| request.term).max(self.message.term)
@@ -108,7 +109,7 @@ impl Findings<'_> {
         let entry = index.and_then(|index| Some(EntryId::new(peer.log.term(index)?, index)));
         let evidence = Box::new([before, now]);
         let violation = Violation::new(symptom.invariant(), moment.at_us, *id, entry, evidence);
-        // A skipped apply is noticed only after its moment.
+        // A skipped apply is detected late, so insert the finding in the order of time.
         let at = self.all.partition_point(|found| found.moment() <= *moment);
         self.all.insert(at, Finding { symptom, violation, index, sightings });
     }
@@ -156,8 +157,8 @@ impl Checks {
     }
 }
 
-/// Returns true if the test plays a peer's part in the case that begins with these events. Such a
-/// test also makes up logs and states, and so may break the rules itself.
+/// Returns true if the test impersonates a peer in the case that begins with these events. Such a
+/// test also invents logs and states, so the test itself may break the rules.
 pub(super) fn is_staged(events: &[Event]) -> bool {
     let mut case = events.iter().take_while(|event| event.action != Action::Case);
     case.any(|event| event.action.sent().is_some_and(|(_, _, message)| message.by_test))

@@ -16,8 +16,8 @@ pub(super) struct Applies {
     first: BTreeMap<u64, (Place, Option<Arc<str>>)>,
     /// The latest apply of each peer; none after a start or a snapshot.
     latest: [Option<(Place, u64)>; PEERS_MAX],
-    /// The applies before and after each skipped index. It may be an empty entry, unless another
-    /// peer applies it.
+    /// The applies before and after each skipped index. A skipped index may be an empty entry,
+    /// unless another peer applies that index.
     skipped: BTreeMap<u64, [(Place, u64); 2]>,
 }
 

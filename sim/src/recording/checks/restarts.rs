@@ -1,4 +1,5 @@
-//! After a crash, a peer still has the term, the vote and the entries that it has told others of.
+//! After a crash, a peer still has the term, the vote and the entries that it has confirmed in
+//! messages.
 
 use raft_core::EntryId;
 
@@ -79,7 +80,8 @@ impl Promises {
 
     fn add(&mut self, change: &Change<'_>, sent: &Sent<'_>) {
         let (place, message) = (change.place, sent.message);
-        // A message of another term is a pre-vote, or it has waited while the peer went on.
+        // A message of another term is a pre-vote, or it was queued before the peer changed its
+        // term.
         let Some(term) = sent.term().filter(|term| change.peer.state.term == Some(*term)) else {
             return;
         };

@@ -1,6 +1,6 @@
-//! Finds the departure of a message that arrives, in logs whose messages have no ids.
+//! Matches the arrival of a message with its send event, in logs whose messages have no ids.
 
-/// The number of the latest messages that may still arrive.
+/// An arrival is matched only with this number of the most recently sent messages.
 const WINDOW: usize = 5_000;
 
 /// The sent messages, each with a flag that tells if it has arrived.
@@ -19,9 +19,9 @@ impl<M> InFlight<M> {
         self.0.len() as u64
     }
 
-    /// The newest matching message that has not arrived, with its id. If all have arrived, the
-    /// arrival is a copy of the newest. Taking the oldest would delay every heartbeat after a lost
-    /// one.
+    /// Returns the newest matching message that has not arrived, with its id. If all matching
+    /// messages have arrived, the arrival is a duplicate of the newest. Choosing the oldest message
+    /// would make every heartbeat after a lost heartbeat look late.
     pub(super) fn receive(&mut self, matches: impl Fn(&M) -> bool) -> Option<(u64, &M)> {
         let mut matching =
             (0..self.0.len()).rev().take(WINDOW).filter(|&at| matches(&self.0[at].0));

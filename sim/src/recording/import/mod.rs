@@ -26,7 +26,7 @@ const LINES_SNIFFED: usize = 1_000;
 /// Reads a recording, or a state trace of etcd raft.
 ///
 /// # Errors
-/// There is nothing to show.
+/// The text has no events of peers, or has another version of the format.
 pub fn read(text: &str) -> Result<Recording, RecordingError> {
     if text.lines().take(LINES_SNIFFED).any(etcd::is_line) {
         etcd::read(text)
@@ -43,7 +43,7 @@ pub fn is_recording(text: &str) -> bool {
     })
 }
 
-/// Returns true if the texts are parts of one run, because each one has the events of another peer.
+/// Returns true if the texts are parts of one run: each text has the events of a different peer.
 pub fn are_parts(texts: &[&str]) -> bool {
     let mut owners = Vec::new();
     for text in texts {

@@ -1,11 +1,11 @@
-//! One pattern: a template, and the events that a line with this form means.
+//! One pattern: a template, and the events that a matching line stands for.
 
 use std::fmt;
 
 use super::pattern_error::PatternProblem;
 use super::template::{self, Captures, Shape, Template};
 
-/// The kinds of events, each with the fields that it needs and those that it may have.
+/// The kinds of events, each with its required fields and its optional fields.
 const KINDS: [(&str, &str, &str); 13] = [
     ("state", "peer", "term role vote commit"),
     ("log", "peer index term", "command"),
@@ -51,7 +51,7 @@ pub(super) struct LogEvent {
 
 impl Pattern {
     pub(super) fn read(line: &str) -> Result<Self, PatternProblem> {
-        // Logs have arrows, too.
+        // Split at the last arrow, because the template may contain arrows, too.
         let sides = line.rsplit_once("=>").filter(|(template, _)| !template.trim().is_empty());
         let (template, meaning) = sides.ok_or(PatternProblem::Incomplete)?;
         let (template, mut events) = (Template::read(template.trim())?, Vec::new());

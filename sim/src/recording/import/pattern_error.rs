@@ -24,7 +24,7 @@ pub enum PatternProblem {
     /// There is no event with this name.
     #[error("there is no event {0}")]
     Event(String),
-    /// This word behind an event does not set one of its fields.
+    /// This word after the name of an event does not set a field of the event.
     #[error("{0} does not set a field of this event")]
     Field(String),
     /// The event needs this field.

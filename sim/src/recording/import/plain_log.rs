@@ -1,4 +1,5 @@
-//! Turns a plain log into a recording by a file of patterns. `docs/other-rafts.md` describes them.
+//! Converts a plain log into a recording, using a file of patterns. `docs/other-rafts.md` describes
+//! the patterns.
 
 use std::fmt::Write as _;
 
@@ -11,7 +12,7 @@ use crate::recording::Header;
 /// The patterns of a file, such as `{time} S{peer} leads term {term} => state role=leader`.
 #[derive(Clone, Debug, Default)]
 pub struct Patterns {
-    /// Each with its line in the file.
+    /// Each pattern with its line number in the file.
     patterns: Vec<(usize, Pattern)>,
     errors: Vec<PatternError>,
 }
@@ -31,7 +32,8 @@ pub enum LineMeaning {
 type Match = (Option<u64>, Result<Vec<LogEvent>, PatternError>);
 
 impl Patterns {
-    /// Reads a file of patterns. It leaves out those with [`errors`](Self::errors).
+    /// Reads a file of patterns. Invalid patterns are skipped, and listed in
+    /// [`errors`](Self::errors).
     pub fn read(text: &str) -> Self {
         let mut all = Self::default();
         for (line, text) in (1..).zip(text.lines()).filter(|(_, text)| is_pattern(text)) {
@@ -112,8 +114,8 @@ fn note(line: &str) -> LogEvent {
     LogEvent { kind: "note", fields: vec![("text", quoted(line))] }
 }
 
-/// The event with the kind and the fields of a recording. None if the log does not say that a
-/// received message was sent, or if an entry has the index 0.
+/// Converts a log event to the kind and the fields that a recording uses. Returns none if a
+/// received message has no send event in the log, or if an entry has the index 0.
 fn recorded<'a>(event: &'a LogEvent, in_flight: &mut InFlight<&'a LogEvent>) -> Option<LogEvent> {
     let (mut kind, mut fields) = (event.kind, event.fields.clone());
     fields.retain(|(name, _)| *name != "id");

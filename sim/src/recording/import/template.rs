@@ -12,7 +12,7 @@ pub(super) enum Shape {
     Text,
 }
 
-/// The names of the placeholders beside `time`. They are the fields of the events, too.
+/// The names of all placeholders except `time`. The fields of the events have the same names.
 const FIELDS: [(&str, Shape); 19] = [
     ("peer", Shape::Number),
     ("to", Shape::Number),
@@ -65,7 +65,7 @@ impl<'a> Captures<'a> {
     }
 }
 
-/// It matches anywhere in a line, so its first part is `{*}`.
+/// A template matches anywhere in a line, so its first part is always `{*}`.
 #[derive(Clone, Debug)]
 pub(super) struct Template(Vec<Part>);
 
@@ -88,8 +88,9 @@ impl Template {
         self.0.iter().any(|part| matches!(part, Part::Field(other, _) if *other == name))
     }
 
-    /// Each free text ends at the first place where the parts behind it match. So the time grows
-    /// with the length of the line, and not with the number of ways to divide it.
+    /// Matches a line. Each free text ends at the first place where the following parts match.
+    /// Without backtracking, the time depends only on the length of the line, not on the number of
+    /// ways to divide the line.
     pub(super) fn find<'a>(&self, mut line: &'a str) -> Option<Captures<'a>> {
         let (mut captures, mut parts) = (Captures::default(), &self.0[..]);
         while let [Part::Field(name, Shape::Text), behind @ ..] = parts {
@@ -114,7 +115,7 @@ fn placeholder(text: &str) -> Option<(&str, &str)> {
     (is_name || name.starts_with("time:")).then_some((name, rest))
 }
 
-/// The text before and behind the first place where the parts match.
+/// The text before and after the first place where the parts match.
 fn search<'a>(
     parts: &[Part],
     line: &'a str,

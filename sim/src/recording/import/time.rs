@@ -16,8 +16,9 @@ pub(super) fn digits(text: &str) -> usize {
 
 /// Reads a time at the start of a text. Returns it in microseconds, with the rest of the text.
 ///
-/// It is a clock time, perhaps behind a date, or a number of units of `10^places` microseconds.
-/// Without `places`, a number with a fraction counts seconds, and a whole one milliseconds.
+/// The time is either a clock time with an optional date before it, or a number of units of
+/// `10^places` microseconds. Without `places`, a number with a fraction counts seconds, and an
+/// integer counts milliseconds.
 pub(super) fn read(text: &str, places: Option<i32>) -> Option<(u64, &str)> {
     let has_fraction = text[digits(text)..].starts_with('.');
     clock(text).or_else(|| decimal(text, places.unwrap_or(if has_fraction { 6 } else { 3 })))
@@ -46,7 +47,8 @@ fn millis_after_comma(text: &str) -> Option<(u64, &str)> {
     decimal(text.strip_prefix(',').filter(|rest| digits(rest) == 3)?, 3)
 }
 
-/// If a clock without a date shows only evening and early morning, the morning is of the next day.
+/// Handles logs without dates that cross midnight. If all times are in the evening or the early
+/// morning, the morning times belong to the next day.
 fn past_midnight(times: &[Option<u64>]) -> Vec<Option<u64>> {
     const DAY_US: u64 = DAY_S * SECOND_US;
     let quarter = |time_us: u64| time_us / (DAY_US / 4);
@@ -61,7 +63,7 @@ fn date(text: &str) -> Option<(u64, &str)> {
     let (year, text) = part(text, b"/-")?;
     let (month, text) = part(text, b"/-")?;
     let (day, text) = part(text, b" T")?;
-    // Years begin in March here, so that a leap day is the last one.
+    // Years begin in March here, so that a leap day is the last day of its year.
     let (year, month) =
         if month > 2 { (year, month - 3) } else { (year.checked_sub(1)?, month + 9) };
     Some((year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + day, text))
@@ -81,10 +83,11 @@ fn decimal(text: &str, places: i32) -> Option<(u64, &str)> {
     Some((u64::try_from(Decimal::parse(number)?.in_parts(places)?).ok()?, rest))
 }
 
-/// Orders lines by their times. Returns for each one its time since the first line, and its index.
+/// Orders lines by their times. Returns each line's time since the first line, and its index.
 ///
-/// A line without a time follows the line before it. Lines with the same time get one microsecond
-/// each, because a recording would take them for one change. If no line has a time, they count steps.
+/// A line without a time follows the line before it. Lines with the same time are moved one
+/// microsecond apart, because a recording would treat them as one change. If no line has a time,
+/// each line counts as one step.
 pub(super) fn in_order(times: &[Option<u64>]) -> Vec<(u64, usize)> {
     let times = past_midnight(times);
     let Some(first_us) = times.iter().flatten().min() else {

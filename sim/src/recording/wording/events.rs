@@ -212,7 +212,7 @@ impl Message {
         [term, entries, index, commit, by_test].into_iter().flatten().collect()
     }
 
-    /// The message with its way and its numbers.
+    /// Describes the message: its sender, its receiver, its kind and its numbers.
     pub fn sentence(&self, from: u64, style: TextStyle) -> String {
         let details = self.details(style).join(", ");
         format!("{from} → {} {}{}", self.to, self.title(style), after_colon(Some(&details)))

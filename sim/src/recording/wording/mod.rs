@@ -1,6 +1,6 @@
 //! Events and findings of a recording in both languages. Peers have the user's numbers.
 
-/// One sentence in both languages, with the values in scope named in braces.
+/// Formats a sentence in the language of the style. Braces name variables that are in scope.
 macro_rules! say {
     ($style:expr, $english:literal, $chinese:literal) => {
         match $style {
@@ -55,7 +55,7 @@ impl Wording for Recording {
 }
 
 impl Content {
-    /// The name after "the recording has no".
+    /// The noun that completes the sentence "the recording has no ...".
     pub fn name(self, style: TextStyle) -> &'static str {
         let (english, chinese) = match self {
             Self::Terms => ("terms", "任期"),

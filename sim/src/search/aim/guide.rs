@@ -1,41 +1,44 @@
-//! Learns from runs which styles meet rare things, and gives these styles to later seeds.
+//! Learns which styles reach rare items and situations, and gives these styles to later seeds.
 
 use super::run::AimedRun;
 use super::situation::Situation;
 use crate::judge::{Effect, RuleOutcome, Verdict};
 use crate::rng::{WorldRng, mix};
 
-/// Makes the random numbers differ from all others of the seed.
+/// Separates this random stream from the other streams of the same seed.
 const SALT: u64 = 0x0047_5549_4445;
-/// Share of the seeds that get the style of an earlier run, in thousandths. The others try a new one.
+/// Share of the seeds that get the style of an earlier run, in thousandths. The other seeds try a
+/// new style.
 const GUIDED_PERMILLE: u32 = 400;
-/// Fewest runs of a round.
+/// The minimum number of runs in a round.
 const ROUND_MIN: u64 = 32;
-/// Most runs of a round.
+/// The maximum number of runs in a round.
 const ROUND_MAX: u64 = 4_096;
-/// The weight of an item that one run has met. An item that n runs have met weighs `ONCE` / n².
+/// The weight of an item that occurred in one run. An item that occurred in n runs weighs `ONCE` /
+/// n².
 const ONCE: u64 = 1 << 40;
 
-/// Counts what the runs of a search have met.
+/// Counts the items and situations that occurred in the runs of a search.
 ///
 /// A search goes in rounds. All styles of a [`Round`] are chosen from the earlier rounds, so its runs
 /// may be made in any order, on any number of threads.
 #[derive(Clone, Debug)]
 pub struct Guide {
     runs: u64,
-    /// The sum of their events.
+    /// The total number of events of the runs.
     events: u64,
-    /// One for each answer of a rule and for each effect.
+    /// One sighting for each answer of a rule and for each effect.
     items: Vec<Sighting>,
-    /// One for each situation.
+    /// One sighting for each situation.
     situations: Vec<Sighting>,
 }
 
-/// The runs that have met one thing.
+/// The runs in which one item or situation occurred.
 #[derive(Clone, Copy, Debug, Default)]
 struct Sighting {
     runs: u64,
-    /// The style of the latest one. The more often a style meets the thing, the likelier it is here.
+    /// The style of the latest such run. A style that often reaches the item is more likely to be
+    /// stored here.
     style: u64,
 }
 
@@ -44,8 +47,8 @@ struct Sighting {
 pub struct Round {
     /// Number of seeds.
     pub seeds: u64,
-    /// Sightings of items and of situations. They are apart, because the many rare situations would
-    /// outweigh a rare answer of a rule.
+    /// Sightings of items and of situations. The groups are separate, because the many rare
+    /// situations would outweigh a rare answer of a rule.
     groups: [Vec<Sighting>; 2],
 }
 
@@ -63,8 +66,8 @@ impl Guide {
         self.runs += 1;
         let Verdict { violation, events, coverage, .. } = &run.verdict;
         self.events += events;
-        // The style of a failure would show the same failure again. A long run meets more only
-        // because it is long, and its style would slow the search down.
+        // Skip failures and long runs. The style of a failure would show the same failure again. A
+        // long run covers more only because it is long, and its style would slow the search down.
         let is_long = 2 * events > 3 * (self.events / self.runs);
         if violation.is_some() || is_long || coverage.undecided() > 0 {
             return;
@@ -82,7 +85,7 @@ impl Guide {
         run.situations.numbers().for_each(|number| count(&mut self.situations[number]));
     }
 
-    /// The next round. Rounds grow, because threads wait for each other at the end of each.
+    /// The next round. Rounds grow, because threads wait for each other at the end of each round.
     pub fn round(&self) -> Round {
         let seen = |all: &Vec<Sighting>| all.iter().filter(|one| one.runs > 0).copied().collect();
         let seeds = (self.runs / 4).clamp(ROUND_MIN, ROUND_MAX);
@@ -91,7 +94,8 @@ impl Guide {
 }
 
 impl Round {
-    /// The style for a seed: its own, or that of a run which met something that few runs have met.
+    /// Returns the style for a seed. This is the seed itself, or the style of a run that reached a
+    /// rare item or situation.
     pub fn style(&self, seed: u64) -> u64 {
         let mut rng = WorldRng::new(mix(seed, SALT));
         if !rng.chance(GUIDED_PERMILLE) {

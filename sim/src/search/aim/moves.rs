@@ -17,7 +17,8 @@ pub(super) enum Move {
     CutOffFollowers,
     /// Ends the partition.
     Reconnect,
-    /// Lets a peer campaign that the leader cannot reach, or any peer if nobody leads.
+    /// Starts a campaign on a peer that the leader cannot reach, or on any peer if there is no
+    /// leader.
     Replace,
     /// Lets any peer campaign.
     Challenge,
@@ -27,33 +28,35 @@ pub(super) enum Move {
     DeliverLate,
     /// Delivers the held messages of one link.
     Deliver,
-    /// Lets the messages of a peer arrive twice, or ends that.
+    /// Starts or stops duplicating the messages of a peer.
     Duplicate,
     /// Crashes a peer, now or during its next write.
     Crash,
     /// Starts the peers that are down.
     Restart,
-    /// Makes the disk of a peer slow, or ends that.
+    /// Makes the disk of a peer slow, or restores its speed.
     SlowDisk,
     /// Asks the leader to change the members.
     Members,
-    /// Asks the leader to hand over.
+    /// Asks the leader to transfer the leadership.
     Transfer,
     /// Sends writes to a peer that believes that it leads.
     Write,
     /// Sends a read to a peer that believes that it leads.
     Read,
-    /// Holds all messages to the leader. Its own still arrive, so their answers pile up.
+    /// Holds all messages to the leader. The leader's own messages still arrive, so the answers
+    /// accumulate.
     Deafen,
     /// Delivers the held messages to a deposed leader.
     Wake,
-    /// Sends a read to a leader that lacks what a later one has committed.
+    /// Sends a read to a deposed leader that lacks entries which a later leader has committed.
     ReadDeposed,
     /// Crashes and restarts all peers that the leader cannot reach.
     Reboot,
     /// Holds the answers to a leader that reaches only a minority.
     HoldStranded,
-    /// Sends writes to such a leader. They are stored by some peers, and then replaced.
+    /// Sends writes to a leader that reaches only a minority. Some peers store the entries, which
+    /// are replaced later.
     WriteStranded,
 }
 
@@ -94,7 +97,7 @@ impl Move {
         Self::WriteStranded,
     ];
 
-    /// The class of faults that allows it; none for a request of a client.
+    /// The fault class that allows this move; none for a client request.
     pub(super) fn class(self) -> Option<FaultClass> {
         Some(match self {
             Self::CutOffLeader | Self::CutOffFollowers | Self::Reconnect => FaultClass::Partitions,
@@ -114,7 +117,7 @@ impl Move {
         })
     }
 
-    /// The class of the fault that these commands of the move begin; none if they end one.
+    /// The class of the fault that the move's `commands` begin; none if they end a fault.
     pub(super) fn begun_fault(self, commands: &[Command]) -> Option<FaultClass> {
         match (self, commands) {
             (
@@ -128,7 +131,8 @@ impl Move {
         }
     }
 
-    /// How often it is drawn, relative to the others. Moves that seldom fit have high weights.
+    /// The relative frequency with which the move is drawn. Moves that seldom fit have high
+    /// weights.
     fn weight(self, focus: Focus) -> u64 {
         use Move::*;
         match focus {
@@ -171,7 +175,8 @@ impl Move {
         is_own || matches!(self, Reconnect | Replace | Restart)
     }
 
-    /// Its commands; none if it does not fit the cluster now. `classes` are the allowed faults.
+    /// The commands of the move; none if the move does not fit the cluster now. `classes` are the
+    /// allowed faults.
     pub(super) fn commands(
         self,
         world: &World,

@@ -1,4 +1,4 @@
-//! The commands of each move. A move chooses its peers by their part in the cluster, not by id.
+//! The commands of each move. A move chooses its peers by their role in the cluster, not by id.
 
 use raft_core::StateRole;
 
@@ -11,11 +11,13 @@ use crate::world::World;
 use crate::world::client::Request;
 use crate::world::hardware::node::Node;
 
-/// The first client that moves use. The plain requests use lower numbers, so they do not delay these.
+/// The first client number that moves use. Plain requests use lower numbers, so they do not delay
+/// the requests of moves.
 const FIRST_CLIENT: u64 = 20;
 /// Number of keys, and of the clients that write them.
 const WRITERS: u64 = 4;
-/// Number of clients that read. There are more, because a read from a deposed leader stays open for long.
+/// Number of clients that read. There are more readers than writers, because a read from a deposed
+/// leader stays open for a long time.
 const READERS: u64 = 12;
 
 /// Collects the commands of a move. Each method returns none if its move does not fit.
@@ -36,7 +38,7 @@ impl<'a> Plan<'a> {
         Some(())
     }
 
-    /// Draws one of the running peers that are wanted.
+    /// Draws one of the running peers for which `wanted` returns true.
     fn member(&mut self, wanted: &dyn Fn(&Member) -> bool) -> Option<Member> {
         let fitting = || self.cluster.members.iter().filter(|member| wanted(member));
         fitting().nth(self.rng.position(fitting().count())).copied()
@@ -95,7 +97,8 @@ impl<'a> Plan<'a> {
             return None;
         }
         let is_ready = |member: &Member| member.role != StateRole::Leader && can_win(member);
-        // A peer for which messages are held has led or campaigned before. They become late if it wins.
+        // Prefer a peer with held incoming messages: it has led or campaigned before. If it wins,
+        // these messages belong to an earlier term.
         let is_awaited = |member: &Member| {
             world.scenario().store_ids().any(|from| is_clogged(world, from, member.id))
         };
@@ -243,7 +246,8 @@ impl<'a> Plan<'a> {
         let (world, peer) = (self.world, self.cluster.leader?.id);
         // Two peers that hear nothing would leave a small cluster without a majority.
         let is_first = !world.scenario().store_ids().any(|any| is_deaf(world, any));
-        // If answers to this peer are held, wait until it leads a later term. Only then are they late.
+        // If answers to this peer are held, wait until the peer leads a later term. Only then are
+        // the answers stale.
         let is_held = self.clogged_links().iter().any(|&(_, to)| to == peer);
         let is_late =
             self.cluster.links_with_late_messages(world).iter().any(|&(_, to)| to == peer);
@@ -271,7 +275,8 @@ impl<'a> Plan<'a> {
         let is_away =
             |member: &&Member| member.id != leader && !world.is_connected(leader, member.id);
         let away = || cluster.members.iter().filter(is_away);
-        // Once is enough: peers that know no leader any more have nothing to forget.
+        // Reboot only if one of these peers still follows the leader. Otherwise a reboot has
+        // nothing to erase.
         let follows = |member: &Member| {
             let peer = world.node(member.id).and_then(Node::peer);
             peer.is_some_and(|peer| peer.raft().leader() == leader)
@@ -302,7 +307,8 @@ impl<'a> Plan<'a> {
         let first = self.rng.below(clients);
         for number in first..first + count {
             let (client, key) = (lowest + number % clients, format!("k{}", number % WRITERS));
-            // A client with a session sends one request at a time. A later one would only wait.
+            // A client with a session sends one request at a time. A second request would only
+            // wait.
             let is_open = |request: &Request| request.client == client && request.outcome.is_none();
             if self.world.requests().rev().take(64).any(is_open) {
                 continue;

@@ -8,25 +8,25 @@ use crate::rng::{WorldRng, mix};
 use crate::scenario::{COMMANDS_MAX, PEERS_MAX, Reads, ScenarioError, Span};
 use crate::world::World;
 
-/// Makes the random numbers of a style differ from all others of the seed.
+/// Separates the random stream of a style from the other streams of the same seed.
 const STYLE_SALT: u64 = 0x0053_5459_4C45;
-/// The same for the random numbers of the moves.
+/// Separates the random stream of the moves from the other streams of the same seed.
 const MOVES_SALT: u64 = 0x004D_4F56_4553;
 /// Share of the styles that have only plain faults, in thousandths. Moves aim at the states that
 /// we thought of. Plain faults also reach the others.
 const PLAIN_PERMILLE: u32 = 250;
-/// The focus of the other styles is one of these.
+/// Each style with moves draws its focus from this list.
 const FOCUSES: [Focus; 10] = {
     use Focus::{Leaders, Leases, Reads};
     [Leaders, Leaders, Leaders, Leaders, Leaders, Leaders, Leaders, Reads, Reads, Leases]
 };
-/// Share of the styles about reads that have three peers, whatever their seed draws, in thousandths.
+/// Share of the read-focused styles that are forced to have three peers, in thousandths.
 const SMALL_PERMILLE: u32 = 600;
-/// More than the commands of any move.
+/// An upper bound for the number of commands of one move.
 const MOVE_COMMANDS_MAX: usize = 100;
-/// The longest pause between two moves, in messages that follow each other.
+/// The longest pause between two moves, in hops. A hop is the time of one message and its write.
 const PAUSE_HOPS_MAX: u64 = 3;
-/// Number of moves that are drawn until one fits the cluster.
+/// The maximum number of draws to find a move that fits the cluster.
 const DRAWS_MAX: u32 = 8;
 
 /// A run of the search, for [`Guide::learn`](super::Guide::learn).
@@ -51,7 +51,7 @@ impl RunConfig {
     /// A sweep uses the same number for both, unless its [`Guide`](super::Guide) chooses a style.
     ///
     /// # Errors
-    /// Settings with which nothing can be run.
+    /// The settings give a scenario that is not valid.
     pub fn run_aimed(&self, seed: u64, style: u64) -> Result<AimedRun, ScenarioError> {
         let (mut plan, moves) = self.draw_style(style);
         plan.scenario.seed = seed;
@@ -83,7 +83,7 @@ impl RunConfig {
         if focus != Focus::Leaders {
             let (settings, leases) = (&mut scenario.settings, focus == Focus::Leases);
             settings.reads = if leases { Reads::Lease } else { Reads::Index };
-            // With these two, the peers would soon tell a deposed leader of the later term.
+            // With check-quorum or pre-vote, a deposed leader would soon learn of the later term.
             (settings.check_quorum, settings.pre_vote) = (leases, leases && settings.pre_vote);
         }
         let allows = |class| self.nemesis.classes.contains(&class);
@@ -94,16 +94,16 @@ impl RunConfig {
         let entries_max = rng.pick(&[2, 10, u64::MAX, u64::MAX]);
         scenario.settings.log_gc_entries = scenario.settings.log_gc_entries.min(entries_max);
         if entries_max < u64::MAX && rng.chance(900) {
-            // A slow state machine makes them older than the commit index.
+            // With a slow state machine, snapshots are older than the commit index.
             scenario.settings.apply_bytes_max = 1;
         }
         (self.tweak)(&mut scenario.settings);
-        // A load that was asked for stays as it is.
+        // If the user has set a request rate, moves add no client requests.
         let may_request = self.nemesis.requests_per_second.is_none();
         (plan, Mix::draw(&mut rng, focus, &|made: Move| made.class().map_or(may_request, allows)))
     }
 
-    /// The configuration for a style with moves. What was asked for stays as it is.
+    /// The configuration for a style with moves. Values that the user has set do not change.
     fn quieter(&self, plain: &Nemesis, focus: Focus, rng: &mut WorldRng) -> Self {
         let mut quieter = self.clone();
         let nemesis = &mut quieter.nemesis;
@@ -114,14 +114,15 @@ impl RunConfig {
             nemesis
                 .classes
                 .retain(|class| rng.chance(kept_permille) && *class != FaultClass::ClientCopies);
-            // Moves cause more events in a second. A shorter run makes up for that.
+            // Moves cause more events in a second, so the run is shortened to keep its cost the
+            // same.
             nemesis.faults_us.get_or_insert(plain.healed_us * 2 / 3);
         } else {
             // Among three peers, one late answer makes a majority.
             if rng.chance(SMALL_PERMILLE) {
                 nemesis.peers.get_or_insert(3);
             }
-            // Among the plain faults are wrong clocks, which no lease survives.
+            // Plain faults include clock faults, which break leases even in a correct cluster.
             nemesis.classes.clear();
             // A leader must be replaced within one election time-out, while it still trusts its lease.
             let up_to = |max_us: u64| Span { min_us: 1 + max_us / 4, max_us: 1 + max_us };

@@ -42,7 +42,7 @@ impl Cluster {
         Self { members, leader }
     }
 
-    /// Returns true if the member still leads, and lacks what a later leader has committed.
+    /// Returns true if the member still leads, but lacks commits of a later leader.
     pub(super) fn is_deposed(&self, member: &Member) -> bool {
         let is_behind = |leader: Member| member.committed < leader.committed;
         member.role == StateRole::Leader && self.leader.is_some_and(is_behind)

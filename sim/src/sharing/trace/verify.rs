@@ -13,7 +13,7 @@ use crate::world::World;
 
 /// Longest line except for the first. It can hold an append of the usual 1 MiB with every byte escaped.
 const LINE_BYTES_MAX: usize = 8 << 20;
-/// Most letters of a line that an error shows.
+/// The maximum number of characters of a line that an error shows.
 const SHOWN_CHARS_MAX: usize = 2_000;
 
 /// Why a trace is wrong.
@@ -22,7 +22,7 @@ pub enum TraceError {
     /// The first line is not valid.
     #[error("line 1 is no head of a trace: {0}")]
     Header(String),
-    /// It has another version.
+    /// The trace has another version of the format.
     #[error("the trace has version {0}, this program reads version {TRACE_VERSION}")]
     Version(u32),
     /// The trace's scenario is not valid.
@@ -37,7 +37,7 @@ pub enum TraceError {
          the first difference is event {event}, line {line}\n  there: {was}\n  here:  {is}"
     )]
     OtherRun {
-        /// The version that wrote it.
+        /// The version that wrote the trace.
         program: String,
         /// The first line that differs, counted from 1.
         line: u64,
@@ -74,12 +74,12 @@ pub enum TraceError {
         /// The line in the trace.
         read: String,
     },
-    /// It cannot be read.
+    /// The trace cannot be read.
     #[error("the trace cannot be read: {0}")]
     Read(#[from] io::Error),
 }
 
-/// Compares the lines of a trace with its run. Each line costs at most as many events as lie
+/// Compares the lines of a trace with its run. For each line, it simulates at most the events
 /// between two digests.
 #[derive(Clone, Debug)]
 pub struct Verifier {
@@ -87,7 +87,7 @@ pub struct Verifier {
     line: u64,
     /// The other version that wrote the lines; none if this version wrote them.
     elsewhere: Option<String>,
-    /// Number of the last happening that is the same in both.
+    /// The position of the last happening that is the same in the trace and in the run.
     last: Seen,
 }
 
@@ -111,7 +111,7 @@ struct End {
 }
 
 impl Seen {
-    /// Returns none if it is not a line of a trace.
+    /// Returns none if `line` is not a line of a trace.
     fn of(line: &str) -> Option<Self> {
         let mut seen: Self = serde_json::from_str(line).ok()?;
         if let Some(End { at_us, events }) = seen.end {
@@ -125,8 +125,8 @@ impl Seen {
         self.event.max(self.events)
     }
 
-    /// Returns true if a program can have written this line after `last`. Lines that were changed
-    /// by hand or by damage mostly fail this.
+    /// Returns true if a program could have written this line after `last`. Most edited or damaged
+    /// lines fail this check.
     fn follows(self, last: Self) -> bool {
         let counts = self.n == 0 || self.n == last.n + 1;
         counts && self.at_us >= last.at_us && self.event() >= last.event
@@ -137,7 +137,7 @@ impl Verifier {
     /// Reads the first line.
     ///
     /// # Errors
-    /// A line that says nothing that can be run.
+    /// The line is too long, is not a valid header, or has a scenario that cannot be run.
     pub fn new(header: &str) -> Result<Self, TraceError> {
         if header.len() > HEADER_BYTES_MAX {
             return Err(TraceError::Long(1));
@@ -158,7 +158,7 @@ impl Verifier {
     /// Compares the next line.
     ///
     /// # Errors
-    /// A line that the run does not have there.
+    /// The line differs from the line of the run, or the run has already ended.
     pub fn line(&mut self, read: &str) -> Result<(), TraceError> {
         self.line += 1;
         if read.trim().is_empty() {
@@ -220,7 +220,7 @@ fn shown(line: &str) -> String {
 /// Verifies a whole trace. It keeps only one line in memory.
 ///
 /// # Errors
-/// The first difference, or what cannot be read.
+/// Returns the first difference, or the reason why the trace cannot be read.
 pub fn verify(from: &mut dyn BufRead) -> Result<Totals, TraceError> {
     let mut verifier: Option<Verifier> = None;
     let mut number = 0;
@@ -229,7 +229,7 @@ pub fn verify(from: &mut dyn BufRead) -> Result<Totals, TraceError> {
         number += 1;
         bytes.clear();
         let bytes_max = if verifier.is_none() { HEADER_BYTES_MAX } else { LINE_BYTES_MAX };
-        // One more for the end of the line.
+        // Read three more bytes: two for the line end, and one to detect a line that is too long.
         from.take(bytes_max as u64 + 3).read_until(b'\n', &mut bytes)?;
         if bytes.is_empty() {
             let empty = TraceError::Header("there is nothing".into());

@@ -10,12 +10,12 @@ pub(super) enum Kind {
     /// The node is created. It has not loaded its term and its vote yet.
     Init,
     BecomeFollower,
-    /// The application takes the writes and the messages of the lines before.
+    /// The application takes the writes and the messages of the preceding lines.
     Ready,
-    /// A leader proposes other members.
+    /// A leader proposes a membership change.
     ChangeMembers,
     Send(Box<Message>),
-    /// A message of this peer arrives.
+    /// A message arrives from the peer with this number.
     Receive(u64, Box<Message>),
     Other,
 }
@@ -58,7 +58,7 @@ impl Line {
         };
         let hard_state = |name| required(event.get("state").unwrap_or(event), name, number);
         let vote = match &kind {
-            // The trace has the answer before the vote is set.
+            // The trace logs the vote response before the vote is set in the state.
             Kind::Send(it) if it.kind == MessageType::VoteResponse && it.reject == Some(false) => {
                 it.to
             }
@@ -82,7 +82,8 @@ impl Line {
     }
 }
 
-/// Loggers count seconds, milliseconds, microseconds or nanoseconds since 1970. The length tells which.
+/// Loggers count seconds, milliseconds, microseconds or nanoseconds since 1970. The number of
+/// digits shows the unit.
 fn time_us(text: &str) -> Option<u64> {
     let places = match time::digits(text) {
         13 => 3,
@@ -93,7 +94,8 @@ fn time_us(text: &str) -> Option<u64> {
     Some(time::read(text, Some(places))?.0)
 }
 
-/// The trace has all fields for every type. This keeps those that the type uses.
+/// Reads a message. The trace has all fields for every message type, so this keeps only the fields
+/// that the type uses.
 fn message(node: &Node<'_>) -> Result<Box<Message>, JsonError> {
     let field = |name| required(node, name, index).map(Some);
     let kind = MessageType::from_name(&required(node, "type", text)?);
@@ -122,7 +124,8 @@ fn message(node: &Node<'_>) -> Result<Box<Message>, JsonError> {
     Ok(it.into())
 }
 
-/// A number that can be added to another. The recording reports those that are out of range.
+/// Reads a number, and caps it so that sums cannot overflow. The recording later reports numbers
+/// that are out of range.
 fn index(node: &Node<'_>) -> Result<u64, JsonError> {
     Ok(number(node)?.min(u64::MAX / 4))
 }

@@ -39,7 +39,7 @@ pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
     if events.is_empty() {
         return Err(RecordingError::NoEvents(None));
     }
-    // A majority of the peers means nothing unless all of them are the voters.
+    // Majorities can be checked only if the voters are exactly the peers.
     let has_other_voters = |line: &Line| match line.kind {
         Kind::ChangeMembers => true,
         Kind::Send(_) => line.voters != peers.len(),
@@ -85,8 +85,8 @@ fn read_lines(text: &str) -> Result<(Vec<Line>, Vec<Problem>), RecordingError> {
     Ok((lines, damaged.into_iter().chain(cut).collect()))
 }
 
-/// Drops the lines between a node's last `Ready` and its restart. They reached neither its disk nor
-/// the network, so the node may forget a vote that it gave in them.
+/// Drops the lines between a node's last `Ready` and its restart. Their effects reached neither the
+/// disk nor the network, so the node may forget a vote from these lines.
 fn drop_unfinished(order: &mut Vec<(u64, usize)>, lines: &[Line]) {
     if lines.iter().all(|line| line.kind != Kind::Ready) {
         return;

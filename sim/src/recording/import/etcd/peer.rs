@@ -9,7 +9,7 @@ use super::line::{Kind, Line};
 use crate::recording::import::in_flight::InFlight;
 use crate::recording::{Action, Entry, Message, MessageType, RecordedLog, State};
 
-/// The most entries that one line adds. Those before them are unknown.
+/// The maximum number of entries that one line adds. Earlier entries stay unknown.
 const ENTRIES_MAX: u64 = 1_024;
 
 /// A message on its way.
@@ -43,7 +43,8 @@ impl Peer {
         match line.kind {
             Kind::Init => {
                 (self.is_starting, self.request) = (true, None);
-                // The trace does not say when the node stopped. It has by now.
+                // The trace does not say when the node stopped, so record the crash just before the
+                // restart.
                 let has_run = std::mem::take(&mut self.state) != State::default();
                 return if has_run {
                     vec![Action::Crash { peer, error: None }]
@@ -64,7 +65,7 @@ impl Peer {
             Kind::Receive(from, message) if *from != peer => {
                 let sent = in_flight.receive(|sent| sent.from == *from && sent.message == *message);
                 self.request = sent.map(|(id, sent)| (id, sent.clone()));
-                // No message has the id 0, so the recording reports the missing departure.
+                // No message has the id 0, so the recording reports the missing send event.
                 self.actions.push(Action::Receive { peer, id: sent.map_or(0, |(id, _)| id) });
             }
             _ => {}
@@ -106,7 +107,7 @@ impl Peer {
         if known == Some(last) {
             return;
         }
-        // In term 1 there are no older entries. A new cluster begins with such entries.
+        // In term 1, all entries have term 1. A new cluster begins with such entries.
         let is_own =
             self.state.role == Some(StateRole::Leader) && self.state.term == line.state.term;
         let term = line.state.term.filter(|&term| is_own || term == 1);
@@ -144,7 +145,7 @@ impl Peer {
         self.actions.push(Action::Log { peer: self.number, after, entries });
     }
 
-    /// The entries behind `after` that end at `last` and have no gap.
+    /// The known entries after index `after` that end at `last` and have no gap.
     fn known_entries(&self, after: u64, last: u64) -> Vec<Entry> {
         let indexes = after.max(last.saturating_sub(ENTRIES_MAX)) + 1..=last;
         let mut entries: Vec<Entry> =
