@@ -12,8 +12,8 @@ pub enum ReadPolicy {
     /// clocks.
     #[default]
     Index,
-    /// The leader uses a lease. This is safe only if no clock runs faster than another by an
-    /// election time-out. Requires [`PeerConfig::check_quorum`] and the same policy on all peers.
+    /// The leader uses a lease. This is safe only if all clocks run at the same speed. Requires
+    /// [`PeerConfig::check_quorum`] and the same policy on all peers.
     Lease,
     /// Reads are written to the log, like other commands.
     Log,
