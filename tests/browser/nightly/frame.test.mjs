@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { launch } from "./lib/browser.mjs";
-import { PATIENCE_MS } from "./lib/cluster.mjs";
-import { serve } from "./lib/server.mjs";
+import { launch } from "../lib/browser.mjs";
+import { PATIENCE_MS } from "../lib/cluster.mjs";
+import { serve } from "../lib/server.mjs";
 
 // What a person may look at or point to meanwhile.
 const PARTS = [

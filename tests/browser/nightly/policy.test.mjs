@@ -6,11 +6,11 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { launch } from "./lib/browser.mjs";
-import { assertSound, leader, open, PATIENCE_MS } from "./lib/cluster.mjs";
-import { more, selectPeer, tool } from "./lib/page.mjs";
-import { copyOfPage, named, programOf } from "./lib/release.mjs";
-import { DIST, serve } from "./lib/server.mjs";
+import { launch } from "../lib/browser.mjs";
+import { assertSound, leader, open, PATIENCE_MS } from "../lib/cluster.mjs";
+import { more, selectPeer, tool } from "../lib/page.mjs";
+import { copyOfPage, named, programOf } from "../lib/release.mjs";
+import { DIST, serve } from "../lib/server.mjs";
 
 /** Notes every violation of the policy from the first line of the page on. */
 async function watchPolicy(browser) {
