@@ -22,6 +22,7 @@ pub use self::facts::{
 };
 use crate::EntryId;
 use crate::proto::eraftpb::MessageType;
+use crate::types::COPIES_FOR_SPEED;
 
 /// The rules that a peer follows. `Rules::default()` contains the rules of the paper.
 ///
@@ -147,8 +148,8 @@ impl RuleBook {
     #[inline(always)]
     pub(crate) fn with<R>(&self, decide: impl FnOnce(&Rules) -> R) -> R {
         match &self.0 {
-            None => decide(&PAPER),
-            Some(rules) => decide(rules),
+            None if COPIES_FOR_SPEED => decide(&PAPER),
+            _ => decide(self),
         }
     }
 }

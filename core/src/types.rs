@@ -3,6 +3,10 @@
 /// The id that means "no peer", for example an unknown leader.
 pub const NONE: u64 = 0;
 
+/// True if the most frequent paths get specialised copies of their code. A browser would have to
+/// download them.
+pub(crate) const COPIES_FOR_SPEED: bool = !cfg!(target_family = "wasm");
+
 /// The role of a peer in its current term.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum StateRole {

@@ -22,7 +22,7 @@ use crate::raft::{
 use crate::storage::Storage;
 use crate::trace::Tracer;
 use crate::tracker::{Configuration, Progress};
-use crate::types::{NONE, StateRole};
+use crate::types::{COPIES_FOR_SPEED, NONE, StateRole};
 
 /// One peer of a Raft cluster, as the application uses it.
 ///
@@ -291,9 +291,9 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     pub fn step_from(&mut self, message: &mut Message) -> Result<Outcome> {
         use MessageType::{MsgAppend, MsgAppendResponse};
         // These two types get copies of `step_as` without the tests that concern other types.
-        if message.msg_type == MsgAppend as i32 {
+        if COPIES_FOR_SPEED && message.msg_type == MsgAppend as i32 {
             self.step_as(MsgAppend, message)
-        } else if message.msg_type == MsgAppendResponse as i32 {
+        } else if COPIES_FOR_SPEED && message.msg_type == MsgAppendResponse as i32 {
             self.step_as(MsgAppendResponse, message)
         } else {
             self.step_any(message)

@@ -378,7 +378,7 @@ Examples:
   raft-sim zoo
   raft-sim zoo --id 4 --id 21
   raft-sim zoo --starts 5 --json
-  raft-sim zoo --starts 5 --markdown              the table of docs/zoo.md
+  raft-sim zoo --starts 5 --markdown              a table of all bugs, with their stories
   raft-sim zoo --out scenarios                    what is the least that shows each bug?")]
 pub(crate) struct ZooArgs {
     /// Only this bug; may be given again [default: all]
