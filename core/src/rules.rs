@@ -145,7 +145,7 @@ pub struct RuleBook(Option<Arc<Rules>>);
 impl RuleBook {
     /// Calls `decide` with the rules. The compiler makes a second copy of it for the paper's rules,
     /// and inlines them there. Use it for decisions that every message needs.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn with<R>(&self, decide: impl FnOnce(&Rules) -> R) -> R {
         match &self.0 {
             None if COPIES_FOR_SPEED => decide(&PAPER),

@@ -4,7 +4,7 @@
 pub const NONE: u64 = 0;
 
 /// True if the most frequent paths get specialised copies of their code. A browser would have to
-/// download them.
+/// download them. For the same reason `inline(always)` applies only outside of wasm.
 pub(crate) const COPIES_FOR_SPEED: bool = !cfg!(target_family = "wasm");
 
 /// The role of a peer in its current term.

@@ -164,7 +164,7 @@ impl<S: Storage> RaftLog<S> {
     /// # Errors
     /// - [`StorageError::Compacted`] for earlier entries
     /// - [`StorageError::Unavailable`] after the last entry
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub fn term(&self, index: u64) -> Result<u64, StorageError> {
         if index >= self.unstable.offset() {
             return self.unstable.term(index).ok_or(StorageError::Unavailable);
@@ -187,7 +187,7 @@ impl<S: Storage> RaftLog<S> {
     /// # Errors
     /// - [`StorageError::Compacted`] before the first index
     /// - [`StorageError::Unavailable`] after the last index
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub fn slice(&self, low: u64, high: u64, max_size: u64) -> Result<Vec<Entry>, StorageError> {
         if low >= self.unstable.offset() && high <= self.last_index() + 1 {
             // This is the usual case: a follower that keeps up needs only entries that are still in
@@ -298,7 +298,7 @@ impl<S: Storage> RaftLog<S> {
     }
 
     /// Like [`maybe_append`](Self::maybe_append). It takes the entries only if it needs them.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn maybe_append_from(
         &mut self,
         previous: EntryId,
@@ -341,7 +341,7 @@ impl<S: Storage> RaftLog<S> {
     ///
     /// # Errors
     /// Returns an error if the storage cannot be read.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn known_term(&self, index: u64) -> Result<Option<u64>, StorageError> {
         match self.term(index) {
             Ok(term) => Ok(Some(term)),
@@ -520,7 +520,7 @@ impl<S: Storage> RaftLog<S> {
     ///
     /// # Errors
     /// Returns an error if the storage cannot be read. No entries are lost.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn take_next_committed(
         &mut self,
         unstable: bool,
@@ -594,7 +594,7 @@ impl<S: Storage> RaftLog<S> {
 
 /// Appends copies of `from` to `to`. Most entries have no context, and a clone of empty `Bytes`
 /// would still cost an indirect call.
-#[inline(always)]
+#[cfg_attr(not(target_family = "wasm"), inline(always))]
 fn copy_entries(from: &[Entry], to: &mut Vec<Entry>) {
     // A peer may keep this vector, so it must not grow beyond its needs.
     to.reserve_exact(from.len());

@@ -146,7 +146,7 @@ impl Unstable {
 
     /// Handles the confirmation that the entries up to `id` are on disk. It is ignored if `id` was
     /// replaced during the write. The new entry will then overwrite the one on disk.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn stable_to(&mut self, id: EntryId, applying: u64) -> Persisted {
         let Some(position) = self.position(id.index) else {
             let of_snapshot = self.snapshot_id().is_some_and(|own| own.index == id.index);
@@ -167,7 +167,7 @@ impl Unstable {
 
     /// Moves those of the first `count` entries to `settled` that were not handed out to be
     /// applied.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn settle(&mut self, count: usize, applying: u64) {
         if self.settled.is_empty() && count == self.entries.len() && applying < self.offset {
             core::mem::swap(&mut self.settled, &mut self.entries);
@@ -276,7 +276,7 @@ impl Unstable {
     }
 
     /// Appends entries that follow the last one, and leaves `entries` empty.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn append(&mut self, entries: &mut Vec<Entry>) {
         let Some(first) = entries.first() else { return };
         debug_assert_eq!(first.index, self.last_index() + 1);

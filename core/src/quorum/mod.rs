@@ -106,7 +106,7 @@ impl Majority {
 
 /// The highest number that a quorum has reached. `reached` contains the number of each voter, and
 /// `others` the members that do not vote.
-#[inline(always)]
+#[cfg_attr(not(target_family = "wasm"), inline(always))]
 pub(crate) fn highest_common(
     reached: impl ExactSizeIterator<Item = u64>,
     others: &mut dyn Iterator<Item = NonVoterProgress>,
@@ -129,7 +129,7 @@ pub(crate) fn highest_common(
 
 /// The position of `id` among items that are sorted by id. The ids of a cluster are usually
 /// consecutive, and then the first guess is right.
-#[inline(always)]
+#[cfg_attr(not(target_family = "wasm"), inline(always))]
 pub(crate) fn position_of<M>(id: u64, sorted: &[M], id_of: impl Fn(&M) -> u64) -> Option<usize> {
     let guess = usize::try_from(id.wrapping_sub(id_of(sorted.first()?))).ok();
     let is_right = |&guess: &usize| sorted.get(guess).is_some_and(|item| id_of(item) == id);

@@ -43,7 +43,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Returns true if the append can be accepted although the members may be unknown.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(super) fn may_take_without_members(&self, message: &Message) -> bool {
         !self.lacks_members() || message.index == 0 && names_members(&message.entries)
     }

@@ -122,7 +122,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Like [`send_append`](Self::send_append), for the member at `position`.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn send_append_at(&mut self, position: usize, even_if_empty: bool) -> Result<bool> {
         let member = self.tracker.at_mut(position);
         let Some((to, progress)) = member.filter(|(_, progress)| !progress.is_paused()) else {

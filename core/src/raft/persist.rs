@@ -122,7 +122,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Sends an answer after all current data is on disk, and keeps its term.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(super) fn send_after_persist_with_own_term(&mut self, mut message: Message) {
         message.from = self.id;
         if self.settings.async_persist {
@@ -193,7 +193,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     /// Handles all confirmations that wait for `Ready` `number`, without `async_persist`. An error
     /// does not stop the remaining ones. Returns the first error.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn confirm_ready(&mut self, number: u64) -> Result<()> {
         if let Err(error) = self.confirm_until_error(number) {
             self.confirm_rest(number);
@@ -203,7 +203,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Each confirmation is removed before it is handled, so another call continues after an error.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn confirm_until_error(&mut self, number: u64) -> Result<()> {
         if !self.confirmations.is_empty() {
             self.confirm_queued(number)?;
@@ -278,7 +278,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     /// Handles the confirmation that the entries which this peer appended as the leader of `term`
     /// are on disk up to `index`.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn own_append_persisted(&mut self, term: u64, index: u64) -> Result<Outcome> {
         let kind = MessageType::MsgAppendResponse;
         if term < self.term {
@@ -291,7 +291,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Handles the confirmation that `write` is on disk.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn written(&mut self, write: Write) -> Result<()> {
         self.term_on_disk |= write.term > 0;
         if let Some(last) = write.last {
@@ -329,7 +329,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// already be replacing these entries in a write that is not complete. A read from the disk
     /// could then return the older entries, so the newer ones must stay in memory (etcd issue
     /// 12881).
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn stored(&mut self, term: u64, last: EntryId) {
         if term < self.term {
             let own = self.term;
@@ -430,7 +430,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
 /// Pushes `message`, and gives a new outbox room for only two. A peer in a group of three rarely has
 /// more in one `Ready`, and the usual room for four would be a fifth of the memory of the group.
-#[inline(always)]
+#[cfg_attr(not(target_family = "wasm"), inline(always))]
 pub(super) fn push_sparingly(outbox: &mut Vec<Message>, message: Message) {
     if outbox.len() == outbox.capacity() {
         make_room(outbox);

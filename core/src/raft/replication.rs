@@ -250,7 +250,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Handles an append on a follower (AppendEntries).
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn handle_append(&mut self, message: &mut Message) -> Result<Outcome> {
         if self.requested_snapshot > 0 {
             let requested = self.requested_snapshot;
@@ -297,7 +297,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.ignore(from, Ignored::StaleAppend { previous, committed })
     }
 
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn acknowledge_append(&mut self, to: u64, index: u64) {
         let commit = if self.settings.share_commit { self.log.committed() } else { 0 };
         let msg_type = MessageType::MsgAppendResponse.into();
@@ -349,7 +349,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(self.reject(Rejected::Append { previous, own_term }))
     }
 
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(super) fn handle_append_response(&mut self, message: &Message) -> Result<Outcome> {
         let (from, last) = (message.from, self.log.last_index());
         if !self.rules.with(|rules| (rules.is_acknowledgement)(message.reject)) {
@@ -452,7 +452,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     /// Handles an acknowledgement of the log up to `index`. `from` may be the leader itself, after
     /// its own write.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(super) fn acknowledged(&mut self, from: u64, index: u64) -> Result<Outcome> {
         let Some(progress) = self.tracker.get_mut(from) else {
             return Ok(self.ignore(from, Ignored::NotMember(from)));

@@ -36,7 +36,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Like [`step`](Self::step), for a message with a known type. The message is passed by
     /// reference, because moving it costs more than handling most messages. Its content may be
     /// taken.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn step_kind(
         &mut self,
         kind: MessageType,
@@ -212,7 +212,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Handles an append, a heartbeat or a snapshot on a peer that is not the leader.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn step_from_leader(&mut self, kind: MessageType, message: &mut Message) -> Result<Outcome> {
         if self.role != StateRole::Follower {
             if self.continues_pre_vote(kind, message) {

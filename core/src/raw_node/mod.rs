@@ -306,7 +306,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     }
 
     /// Checks the addresses and the term of a message of the type `kind`, and handles it.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn step_as(&mut self, kind: MessageType, message: &mut Message) -> Result<Outcome> {
         if is_local(kind) {
             return Err(Error::StepLocalMsg(kind));

@@ -48,7 +48,7 @@ pub struct Ready {
 
 impl Ready {
     /// Removes all work and keeps the memory.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn clear(&mut self) {
         (self.number, self.soft_state, self.hard_state, self.must_sync) = (0, None, None, false);
         if self.snapshot.is_some() || self.read_states.len() + self.dropped_reads.len() > 0 {
@@ -168,7 +168,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     ///
     /// # Errors
     /// See [`ready`](Self::ready). After an error `ready` is empty and has the number 0.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub fn ready_into(&mut self, ready: &mut Ready) -> Result<()> {
         ready.clear();
         self.raft.timer_fired = false;
@@ -209,7 +209,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     }
 
     /// Takes the next batch of entries to apply.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn take_committed(&mut self, entries: &mut Vec<Entry>) -> Result<()> {
         let (raft, synchronous) = (&mut self.raft, self.pipeline.is_none());
         let size = raft.log.take_next_committed(synchronous, entries)?;
@@ -222,7 +222,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     }
 
     /// Takes the entries and the snapshot to write, and remembers what their write will confirm.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn take_write(&mut self, ready: &mut Ready) {
         let raft = &mut self.raft;
         let (term, last) = (raft.term, raft.unstable_last());
@@ -280,7 +280,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     ///
     /// # Errors
     /// See [`advance`](Self::advance).
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub fn advance_ref(&mut self, ready: &Ready) -> Result<()> {
         if self.pipeline.is_some() {
             return Err(Error::WrongMode("advance"));

@@ -227,7 +227,7 @@ impl MemStorage {
     ///
     /// # Errors
     /// See [`append`](Self::append). After an error `entries` is unchanged.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub fn append_from(&mut self, entries: &mut Vec<Entry>) -> Result<(), StorageError> {
         if entries.is_empty() {
             return Ok(());
@@ -242,7 +242,7 @@ impl MemStorage {
 
     /// Removes the entries that `entries` replace. Returns how many of the new entries are already
     /// compacted.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn make_room(&mut self, entries: &[Entry]) -> Result<usize, StorageError> {
         let continues = entries.first().is_none_or(|entry| entry.index == self.last() + 1);
         if continues { Ok(0) } else { self.remove_overlap(entries) }

@@ -48,7 +48,7 @@ impl Inflights {
     }
 
     /// Removes all appends up to `index`, because they were acknowledged.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn free_to(&mut self, index: u64) {
         while let Some(&(last, bytes)) = self.appends.front() {
             if last > index {

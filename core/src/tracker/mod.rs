@@ -154,13 +154,13 @@ impl ProgressTracker {
         self.position(id).map(|position| &self.members[position].progress)
     }
 
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn get_mut(&mut self, id: u64) -> Option<&mut Progress> {
         self.position(id).map(|position| &mut self.members[position].progress)
     }
 
     /// The position of member `id`.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn position(&self, id: u64) -> Option<usize> {
         position_of(id, &self.members, |member| member.id)
     }
@@ -289,7 +289,7 @@ impl ProgressTracker {
 
     /// The highest number that a quorum has reached. `reached` returns the number of each member,
     /// and `own` is the leader.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn quorum_of(
         &self,
         own: u64,

@@ -317,7 +317,7 @@ impl Progress {
     }
 
     /// Handles an acknowledged append up to `index`.
-    #[inline(always)]
+    #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn on_acknowledged(&mut self, index: u64) {
         match self.state {
             // Every positive answer to a probe shows that the logs are equal, even if it repeats a
