@@ -51,6 +51,7 @@ impl Ready {
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn clear(&mut self) {
         (self.number, self.soft_state, self.hard_state, self.must_sync) = (0, None, None, false);
+        // These fields are usually empty, and testing them is cheaper than clearing them.
         if self.snapshot.is_some() || self.read_states.len() + self.dropped_reads.len() > 0 {
             self.snapshot = None;
             self.read_states.clear();
@@ -163,8 +164,8 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     }
 
     /// Like [`ready`](Self::ready), but replaces the content of `ready` and uses its memory again.
-    /// One `Ready` can serve all peers of a thread. Report it with
-    /// [`advance_ref`](Self::advance_ref).
+    /// One `Ready` can serve all peers of a thread. Pass it to
+    /// [`advance_ref`](Self::advance_ref) of the same peer before you fill it again.
     ///
     /// # Errors
     /// See [`ready`](Self::ready). After an error `ready` is empty and has the number 0.
