@@ -1,4 +1,13 @@
 //! The command `record`: runs the tests of a lab, and writes one recording for each.
+//!
+//! | file | meaning |
+//! | --- | --- |
+//! | `TestX.jsonl` | the test passed; the next run replaces the recording |
+//! | `TestX-failed.jsonl` | it failed; later failures get a number, so none is lost |
+//! | `TestX-broken.jsonl` | it passed, but a rule of Raft was broken |
+//! | `TestX-failed.log`, `TestX-broken.log` | the end of the test's output |
+//!
+//! The exit code is 1 if a test fails or a rule is broken, and 2 if the tests cannot be built.
 
 use std::fs::{self, File};
 use std::io::{self, Read as _, Seek as _, SeekFrom};

@@ -1,4 +1,13 @@
 //! The ways in which a child ends a run without breaking a rule of Raft.
+//!
+//! | the program | result |
+//! | --- | --- |
+//! | loops or hangs | a lab's run ends with the file and the line |
+//! | hangs under `--exec` | it is interrupted after `--timeout`, and its stack is shown |
+//! | panics or exits | the run ends with its message, and is made smaller like any other failure |
+//! | floods | the run ends at 50,000 messages in flight or 48 MiB of answers |
+//! | prints | nothing happens; its last lines are shown if it dies |
+//! | answers nonsense | the question, the answer and the reason are shown |
 
 use std::time::Duration;
 

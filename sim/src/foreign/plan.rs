@@ -1,4 +1,10 @@
 //! The faults of a run.
+//!
+//! A random run has 3 or 5 peers and 12 virtual seconds of faults. Rafts with ticks also meet
+//! copied messages, wrong clocks, and crashes during a write.
+//!
+//! Seeds 0 to 59 miss two of the mistakes in `tests/labs`: the timer that every message resets, and
+//! the vote of an older term. Directed scenarios show both.
 
 use std::fmt;
 

@@ -1,4 +1,6 @@
 //! Liveness: a healed majority elects a leader, and applies a new command.
+//!
+//! It has 20 virtual seconds for this, plus 0.4 s for each command of the run.
 
 use super::cluster::Cluster;
 use super::error::ChildError;

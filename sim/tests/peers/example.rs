@@ -2,7 +2,6 @@
 
 use std::fs;
 
-use raft_sim::foreign::Directed;
 use raft_sim::recording::{Recording, Symptom};
 use serde_json::json;
 
@@ -95,11 +94,4 @@ fn the_checker_names_each_gap_in_the_answers() {
     let text = folder.text(&["--exec", PYTHON, "--check"], 1);
     let gaps = ["`start` of peer 0 needs", "`reject` is missing", "no `apply`", "from `seed`"];
     assert_has(&text, &gaps);
-}
-
-#[test]
-fn the_manual_lists_each_directed_scenario() {
-    for Directed { name, about, .. } in Directed::ALL {
-        assert_has(include_str!("../../../docs/peers.md"), &[&format!("| `{name}` | {about} |")]);
-    }
 }

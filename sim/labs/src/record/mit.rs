@@ -1,4 +1,8 @@
 //! Adds the recorder to a lab of 6.824 or 6.5840. Every edit stays within its line.
+//!
+//! Recording about doubles the CPU time of these tests, which mostly sleep. On two shared cores, a
+//! student's `TestFigure8Unreliable` took 36 to 40 s with the recorder (4 to 7 s of CPU, a
+//! recording of 2.6 MB), and 36 to 37 s without it (3 s of CPU).
 
 use crate::error::{Error, Result};
 use crate::lab::{Course, Lab};

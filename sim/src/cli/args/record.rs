@@ -24,7 +24,7 @@ pub(crate) struct RecordArgs {
     /// Repeat each test until it fails or breaks a rule, at most so often
     #[arg(long, value_name = "N", default_value = "1")]
     pub(crate) count: NonZeroUsize,
-    /// Stop a test after this time
+    /// Stop each test after this time
     #[arg(long, default_value = "10m")]
     pub(crate) timeout: String,
     /// Stop after the first test that fails
@@ -33,13 +33,13 @@ pub(crate) struct RecordArgs {
     /// Build with Go's race detector
     #[arg(long)]
     pub(crate) race: bool,
-    /// Build with these tags
+    /// Build with these tags; other build flags go into GOFLAGS
     #[arg(long)]
     pub(crate) tags: Option<String>,
     /// Show all that a test has printed
     #[arg(long, short)]
     pub(crate) verbose: bool,
-    /// The folder for the recordings
+    /// The folder for the recordings; other files that a test writes are removed
     #[arg(long, value_name = "FOLDER", default_value = "recordings")]
     pub(crate) out: PathBuf,
 }

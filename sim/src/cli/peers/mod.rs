@@ -1,4 +1,7 @@
 //! The command `peers`: finds the run that breaks the user's own Raft.
+//!
+//! The exit code is 0 if nothing was found, 1 for a failure, 2 if the Raft could not be built or
+//! started, and 3 if the search was interrupted before it found anything.
 
 mod report;
 mod search;

@@ -4,8 +4,22 @@
 //
 //	mu sync.Mutex   ->   mu recMutex
 //
+// If Go then says that "sync" is imported and not used, remove that import. A literal
+// `mu: sync.Mutex{}` needs the new word, too.
+//
 // Then `go test -run 3B` writes one file for each test into the folder `recordings`.
 // Undo both steps before you hand in.
+//
+// Such a recording shows less than one of `raft-sim record`:
+//
+// - The test's result is missing, and a partition shows only as lost messages.
+// - In labs without the field `dead`, a crash shows only when the peer starts again.
+// - `applyCh` gets a buffer of one message, which can hide a deadlock.
+// - With the tester of 2026, the files have random names.
+//
+// The recorder finds the fields of your Raft by their names, also in nested structs. The log is a
+// slice of structs with a `Term`. After a snapshot it needs a field like `lastIncludedIndex` or
+// `snapshotIndex`, or an `Index` in each entry.
 //
 // This is one file so that it is easy to add. Its parts are the lock, the file, fields, the state,
 // the log, messages and applied commands. It is written in Go 1.15, as the older labs are.

@@ -6,6 +6,9 @@
 //
 // Then `go test ./raft -run 2AB` writes one file for each test into `raft/recordings`.
 // Undo both steps before you hand in.
+//
+// Such a recording shows less than one of `raft-sim record`. The test's result is missing, a
+// partition shows only as lost messages, and a crash shows only when the peer starts again.
 
 package raft
 
