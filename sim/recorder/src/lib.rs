@@ -26,6 +26,24 @@
 //! # Ok(())
 //! # }
 //! ```
+//!
+//! Record a `Ready` once it is on disk and before its messages leave. With raft-rs, record each
+//! `LightReady` in the same way, and use these calls:
+//!
+//! ```text
+//! recorder.receive(message!(message));
+//! node.step(message)?;
+//!
+//! recorder
+//!     .change(node.raft.id)
+//!     .append(entries!(ready.entries()))
+//!     .state(state!(node.raft.hard_state(), node.raft.state))
+//!     .apply(entries!(ready.committed_entries()))
+//!     .send(ready.messages().iter().chain(ready.persisted_messages()).map(|sent| message!(sent)));
+//! ```
+//!
+//! Call [`Recorder::members_change`] if the cluster has learners or changes its voters. A command
+//! that is not a text of at most 60 bytes is recorded as a hash.
 
 mod change;
 mod output;

@@ -1,4 +1,6 @@
 //! Questions to a child, and its answers. Peers have the child's own numbers here.
+//!
+//! The child also finds the seed of `hello` in the environment variable `RAFT_SIM_SEED`.
 
 use serde::{Deserialize, Serialize};
 

@@ -3,6 +3,25 @@
 //! The checks in `invariants/` see every write of our own peers, and may assume our design. The
 //! checks here see only some facts, and must accept every correct Raft. So a check fails only if
 //! two recorded facts contradict each other, never because a fact is unknown.
+//!
+//! | rule | broken if |
+//! | --- | --- |
+//! | election safety | two peers lead one term |
+//! | one vote a term | a peer sends two votes, or restarts without the one that it sent |
+//! | leader append-only | a leader removes an entry |
+//! | truncation | a peer removes a committed entry |
+//! | log matching | entries of one index and term differ in their command or in the term before |
+//! | log order | terms fall along a log |
+//! | leader completeness | a new leader lacks a committed entry |
+//! | commit rule | a leader commits an entry of an older term while some peer lacks it |
+//! | commit durability | an entry is committed without a majority |
+//! | state machine safety | peers commit or apply two entries at one index, or apply out of order |
+//! | monotonicity | a term or a commit index falls; a peer restarts below a term that it sent |
+//! | outbox | a peer restarts without an entry that it acknowledged |
+//! | majority progress, convergence | an `expect` line does not hold |
+//!
+//! Each rule is reported once. The page and `raft-sim play` name the rules for which a recording
+//! has too few facts.
 
 mod commits;
 mod elections;

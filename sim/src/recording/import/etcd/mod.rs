@@ -1,4 +1,15 @@
 //! Reads the state trace that etcd raft gives to its `TraceLogger` under the build tag `with_tla`.
+//!
+//! The event is the whole line or its field `event`. The time is `ts` or `time`, since 1970 or as a
+//! date; without one, lines count as steps. Other lines of the application are skipped.
+//!
+//! - A trace has only the length of each log. The terms of entries follow from who led and which
+//!   appends were accepted, so they are right only if the node stores what it accepts. Entries from
+//!   before the trace are unknown.
+//! - It has no commands, applies or pre-votes.
+//! - A crash is drawn just before the restart. The lines between a node's last `Ready` and its
+//!   restart are left out.
+//! - If members change, rules that count a majority are not judged.
 
 mod line;
 mod peer;
