@@ -1,4 +1,11 @@
 //! `window.raft`, for scripts, the browser's console and end-to-end tests. See `docs/api.md`.
+//!
+//! Wrong arguments throw an `Error` that names the call and the argument, and change nothing. Whole
+//! numbers have 64 bits. Above 2⁵³ − 1 they are returned as decimal strings, and must be passed as
+//! a `BigInt` or a string.
+//!
+//! `raft.open` takes a link, an address with a link, or the object of a shared run, such as `{
+//! scenario, moment }`. `raft.speed` takes the nearest of the page's speeds.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -20,7 +27,7 @@ use crate::session::{Session, SessionAction};
 /// Limit of the events in one call of `raft.step`, because the page is blocked meanwhile.
 const STEP_MAX: u64 = 10_000_000;
 
-/// The result of `raft.state()`.
+/// The result of `raft.state()`. If `saved` is false, the browser stores nothing.
 #[derive(Serialize)]
 struct State {
     now_us: u64,
@@ -37,6 +44,10 @@ struct State {
     peers: Vec<PeerState>,
 }
 
+/// A peer in `raft.state()`. Of a peer that is down only `id`, `failure` and `keys` have a meaning.
+///
+/// In a recording, peers have the recording's numbers. An unknown role, vote or leader is `null`
+/// there, and an unknown term or index is 0.
 #[derive(Serialize)]
 struct PeerState {
     id: u64,
@@ -51,7 +62,9 @@ struct PeerState {
     committed: u64,
     applied: u64,
     last_index: u64,
+    /// The index and the term of each entry.
     log: Vec<(u64, u64)>,
+    /// Each key with its value.
     keys: Vec<(String, String)>,
 }
 
@@ -64,9 +77,11 @@ enum RequestResult {
     /// Text of a result that has no type in the API.
     Result(String),
     Refused(String),
+    /// There was no answer, or later answers have pushed it out of memory.
     Unknown,
 }
 
+/// The result of `raft.frames()`: the script time of the last 600 frames.
 #[derive(Serialize)]
 struct FrameStats {
     count: usize,
@@ -74,6 +89,7 @@ struct FrameStats {
     p95_ms: f64,
 }
 
+/// An element of `raft.events()`.
 #[derive(Serialize)]
 struct EventJson {
     number: u64,
@@ -82,6 +98,7 @@ struct EventJson {
     text: String,
     /// The event in the words of etcd's log.
     etcd: Option<String>,
+    /// True for an event that the page shows only on request.
     detail: bool,
 }
 

@@ -1,5 +1,7 @@
 //! The cluster of a first visit. It is slow enough for the user to watch a write, and to see that a
 //! majority is enough.
+//!
+//! On a later visit its client writes again only if the user has changed nothing.
 
 use raft_sim::{Scenario, Settings, Span};
 

@@ -1,4 +1,12 @@
 //! The tasks that a worker does for the page.
+//!
+//! Scripts can start a task with `raft.background(task)`, which returns a promise:
+//!
+//! - `{ digest: { seed: "42", ms: 1000 } }` resolves to `{ digest }` of a new cluster from that
+//!   seed, after so many virtual milliseconds.
+//! - `{ judge: scenario }` resolves to `{ judged: { finding, virtual_ms, events, … } }` after the
+//!   whole run, with recovery and linearizability. `finding` is the broken rule with its two facts,
+//!   or null.
 
 use std::fmt;
 

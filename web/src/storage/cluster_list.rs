@@ -1,8 +1,8 @@
 //! The list of saved clusters.
 //!
 //! Each cluster has its own database: `raft-playground`, then `raft-playground.1`, `.2` and so on.
-//! Numbers are not reused. The list is a separate small database. It holds the names, times and
-//! sizes that help the user to choose a cluster.
+//! Numbers are not reused. The list is the small database `raft-playground.clusters`. It holds the
+//! names, times and sizes that help the user to choose a cluster.
 //!
 //! The list may be lost. Missing clusters are added to the list again if the browser can enumerate
 //! its databases.

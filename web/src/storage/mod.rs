@@ -32,6 +32,10 @@
 //! ([`StoredData::damaged`]). This peer must not start, because a peer that forgets its vote may
 //! vote twice.
 //!
+//! If the list of checksums or the cluster record is damaged, no peer starts, because nobody knows
+//! what is missing. The disks can still be exported. A database with a damaged counter is left as
+//! it is.
+//!
 //! Nothing is deleted unless the caller asks for it: [`DiskOptions::erase`], [`Disk::reset`],
 //! [`Batch::clear`], [`Batch::wipe`], [`ClusterList::delete`].
 

@@ -1,4 +1,4 @@
-//! The recordings that the user has opened, in a database of their own.
+//! The recordings that the user has opened, unchanged, in `raft-playground.recordings`.
 //!
 //! The key is the id, and the value is `[id, name, added_ms, failed, text]`. The text is a blob, so
 //! the list is read without the texts.
