@@ -18,6 +18,8 @@
 //! | `platform` | other features of the browser |
 //!
 //! The page shows the cluster and sends it commands. It holds no rules of Raft.
+//!
+//! A missing translation does not compile. For the core's events, which may grow, it fails a test.
 
 #![allow(
     missing_docs,

@@ -1,4 +1,7 @@
 //! The command `merge`: adds up the parts of a sweep that ran on many machines.
+//!
+//! With `--json`, `parts_lost` and `parts_unfinished` name the parts to run again, and `causes`
+//! groups the failures.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read as _;

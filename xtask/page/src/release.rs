@@ -1,4 +1,22 @@
 //! The page as it is published: it says which build it is, and its service worker knows every file.
+//!
+//! The release is a folder of static files, which works below any path of any server:
+//!
+//! ```text
+//! index.html ─ boot.js          checks the browser, shows errors
+//!      ├────── start.js ─ wasm  loads the program, checks its hash, shows progress
+//!      │           └───── worker.js  the same program in a worker, for background jobs
+//!      └────── sw.js            keeps the whole release for visits without a network
+//! ```
+//!
+//! - **Content policy** (`page.rs`). The page may load only files of its own origin. The policy
+//!   cannot limit workers or say who may frame the page; that takes headers of the server.
+//! - **Checksums** protect against caches and mirrors that mix versions, not against a server that
+//!   changes `index.html`. A damaged or missing file is loaded once more past all caches; then the
+//!   page shows an error.
+//! - **One version at a time.** A newer release waits until no page is open, or until the user
+//!   updates.
+//! - **Sandboxed frames** have no origin, so storage, locks and workers may fail there.
 
 use std::fmt::Write as _;
 use std::fs;
