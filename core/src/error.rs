@@ -278,6 +278,7 @@ pub enum Malformed {
         last: u64,
     },
     /// No real cluster reaches this term, and no peer could campaign after it.
+    /// The limit is half of `u64::MAX`.
     #[error("term {0} is out of range")]
     TermRange(u64),
     /// No real cluster reaches this index.
@@ -338,7 +339,8 @@ pub enum ConfChangeError {
     Contradiction,
     /// A snapshot has replaced the entry of this change and already contains its effect. The
     /// application must also skip the other entries, because the next [`Ready`](crate::Ready)
-    /// contains the snapshot.
+    /// contains the snapshot. raft-rs applies such a change to the members of the snapshot, and
+    /// TiKV guards against that outside of raft-rs.
     #[error("a snapshot has overtaken the entries up to {0}")]
     Superseded(u64),
     /// An earlier change may not be applied yet.

@@ -285,9 +285,9 @@ pub fn lease_in_force(check: &LeaseCheck) -> bool {
     check_quorum && !transfer && (promised || leader != 0 && elapsed < timeout)
 }
 
-/// Only a voter may campaign, and only with its final log and members. A snapshot that is not yet
-/// persisted will replace both. A committed membership change that is not yet applied means that
-/// other peers may already use a different majority (etcd issue 12133).
+/// Only a voter may campaign (thesis 4.2.1), and only with its final log and members. A snapshot
+/// that is not yet persisted will replace both. A committed membership change that is not yet
+/// applied means that other peers may already use a different majority (etcd issue 12133).
 pub fn may_campaign(check: &CampaignCheck) -> bool {
     let &CampaignCheck { is_voter, snapshot_pending, unapplied_change } = check;
     is_voter && !snapshot_pending && !unapplied_change

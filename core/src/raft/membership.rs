@@ -101,7 +101,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     ///
     /// The proposal may be dropped. The leader therefore repeats this check when it applies more
     /// entries and when a leadership transfer ends. A new leader also checks after it has committed
-    /// an entry of its own term (Ongaro's correction of thesis 4.1).
+    /// an entry of its own term (Ongaro's correction of thesis 4.1). etcd does not try again after
+    /// a transfer.
     #[inline]
     pub(super) fn maybe_auto_leave(&mut self) -> Result<()> {
         let is_due = self.tracker.configuration().auto_leave

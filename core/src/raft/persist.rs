@@ -329,6 +329,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// already be replacing these entries in a write that is not complete. A read from the disk
     /// could then return the older entries, so the newer ones must stay in memory (etcd issue
     /// 12881).
+    ///
+    /// A write counts only if nothing at or before its entries is still to be written, because a
+    /// leader may replace an entry and bring it back. etcd only compares terms.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn stored(&mut self, term: u64, last: EntryId) {
         if term < self.term {

@@ -77,7 +77,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
-    /// Answers a read now if this peer is certainly the leader. Otherwise it asks a quorum first.
+    /// Answers a read now if this peer is certainly the leader. Otherwise it asks a quorum first. A
+    /// single voter, too, gets here only after its first own commit, because its stored commit
+    /// index may be old.
     fn confirm_read(&mut self, request: Message) {
         let committed = self.log.committed();
         // The only voter may be another peer, if this leader is being removed.

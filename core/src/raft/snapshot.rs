@@ -100,8 +100,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.with_members(snapshot)
     }
 
-    /// Sends nothing to `to` until it sends a message. (etcd would try again at each proposal, with
-    /// the same result.)
+    /// Sends nothing to `to` until it sends a message, so a proposal does not repeat a snapshot.
+    /// etcd and TinyKV try again at each proposal, with the same result, and so do eager appends.
     fn pause_until_heard(&mut self, to: u64) {
         let eager = self.settings.eager;
         if let Some(progress) = self.tracker.get_mut(to) {

@@ -35,6 +35,8 @@ use crate::types::{COPIES_FOR_SPEED, NONE, StateRole};
 /// then calls [`on_persisted`](Self::on_persisted) and [`on_applied`](Self::on_applied) instead of
 /// [`advance`](Self::advance).
 ///
+/// Unlike in TinyKV, `ready`, `tick` and `advance` return a `Result`, because a storage may fail.
+///
 /// The application must keep this order: it writes the entries, the hard state and the snapshot of
 /// a [`Ready`] to disk *before* it sends the messages and applies the committed entries. It may
 /// call [`tick`](Self::tick) and [`step`](Self::step) at any time, also between
@@ -243,7 +245,8 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// Requests a read index. The answer arrives in [`Ready::read_states`] with the same `context`.
     /// If this peer loses its leadership first, the read is returned in [`Ready::dropped_reads`]. A
     /// follower forwards the request to the leader. The request may be lost, so the application
-    /// should repeat it after a time-out.
+    /// should repeat it after a time-out. The number of waiting reads is limited, and their
+    /// confirmations are counted again when the members change.
     ///
     /// # Errors
     /// Returns [`Error::ReadDropped`] with the reason.

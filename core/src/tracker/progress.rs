@@ -158,7 +158,8 @@ impl Progress {
     }
 
     /// Handles an acknowledgement of all entries up to `index`. Returns true if it contains new
-    /// information.
+    /// information. A lost acknowledgement is included in a later one, and an old one changes
+    /// nothing.
     #[inline]
     pub(crate) fn acknowledge(&mut self, index: u64) -> bool {
         if index >= self.matched {
