@@ -7,6 +7,13 @@
 //! sound and complete: for every history it finds such an order, or the reason why there is none.
 //! Only its limits on time and memory can stop it.
 //!
+//! Values that are written only once make the check faster and stricter. It reaches its limits only
+//! with thousands of operations on few values, many of them without an answer.
+//!
+//! With `--json`, `raft-sim check-history` prints a `verdict`: `linearizable`, `not_linearizable`,
+//! `undecided`, or `no_answers` if no operation was answered. With `not_linearizable` it prints the
+//! keys, the operation that fits nowhere, and a minimal set of answers that contradicts it.
+//!
 //! | file | content |
 //! | --- | --- |
 //! | `history.rs` | operations and answers |
