@@ -30,8 +30,8 @@ pub enum Command {
         /// The point of the write.
         point: CrashPoint,
     },
-    /// Pauses a peer. Ticks, messages and requests wait for the peer, up to a limit. Writes that
-    /// its disk has begun still become durable.
+    /// Pauses a peer. Up to 1,000 messages and requests and 100 ticks wait for the peer. Writes
+    /// that its disk has begun still become durable.
     Pause {
         /// The id of the peer, from 1.
         peer: u64,
@@ -73,7 +73,8 @@ pub enum Command {
         #[serde(deserialize_with = "bounded::list::<_, _, WAYS_MAX>")]
         ways: Vec<(u64, u64)>,
     },
-    /// Repairs every link that is cut or clogged. Messages that waited arrive at once.
+    /// Repairs every link that is cut or clogged. Messages that waited arrive at once. Loss, copies
+    /// and delays stay as they are.
     Heal,
     /// Ends all faults. Links, clocks and disks work again, message filters end, requests of
     /// clients arrive once, stalled peers resume, and peers that are down start. Lost data stays

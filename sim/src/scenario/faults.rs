@@ -1,4 +1,5 @@
-//! The faults of links, messages, processes, clocks, disks and clients.
+//! The faults of links, messages, processes, clocks, disks and clients. A fault changes only what
+//! it names.
 //!
 //! The table below each enum is the only list of its faults. Menus, the history, reports, the terminal
 //! and `docs/faults.md` are made from these tables.
@@ -86,7 +87,7 @@ pub enum LinkFault {
     },
     /// All messages are lost, including those in flight.
     Cut,
-    /// The link holds all messages back, up to a limit, until it is freed.
+    /// The link holds back up to 1,000 messages until it is freed.
     Clog,
     /// The link is no longer clogged, and all messages that it held arrive at once.
     Burst,
@@ -308,7 +309,8 @@ pub enum DiskFault {
     /// The next sync fails, and the peer stops. The unsynced writes may be durable or not.
     FailSync,
     /// A torn write: the power fails during the next write. Only the first or the last half of its
-    /// records is on the disk. At its next start the peer notices this, and stops.
+    /// records is on the disk. At its next start the peer notices this, and stops. No other fault
+    /// splits a write.
     Tear,
     /// A damaged record: the disk returns other bytes than were written. At its next start, the
     /// peer reports the record and stops. If the record is overwritten earlier, the damage has no
@@ -327,7 +329,7 @@ pub enum DiskFault {
     /// this, either.
     Wipe,
     /// The disk works as the settings say. Damaged records are restored from a good copy, and a
-    /// torn write is undone.
+    /// torn write is undone. If the disk has lied, all that the peer can read now becomes durable.
     Mend,
     /// The disk lies: it reports every sync as done, but makes nothing durable until it is mended.
     /// A crash resets the disk to the moment when it began to lie. Raft does not claim to survive
@@ -386,6 +388,8 @@ describe! {
 
 /// A fault between clients and peers. It affects everything that is sent later. Each kind of fault
 /// is set separately, and stays until it is set again or everything is healed.
+///
+/// While a copy of a request is under way, the request cannot end as refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum ClientFault {

@@ -52,8 +52,8 @@ pub struct DiskContents {
 }
 
 /// The records of an engine in the order of their keys. In JSON they are a list in which keys and
-/// values alternate, each in base64. Clones share the records, because a world is cloned often and
-/// keeps its initial disks.
+/// values alternate, each in base64 with the URL alphabet and without padding. Clones share the
+/// records, because a world is cloned often and keeps its initial disks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Records(Arc<Vec<(Bytes, Bytes)>>);
 

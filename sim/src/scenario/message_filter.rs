@@ -1,5 +1,6 @@
 //! Message filters drop, hold, delay or copy messages of chosen kinds on chosen links. Filters use
-//! no random numbers.
+//! no random numbers. So a filter does not change the random choices of a run. It ignores messages
+//! that a cut, a clog or random loss takes anyway.
 
 use std::fmt;
 

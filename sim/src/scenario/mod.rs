@@ -62,7 +62,8 @@ pub struct Scenario {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bug: Option<u32>,
     /// The id of the rule that ends the run when it is broken, such as `I6`. Rules that are broken
-    /// earlier are only reported. None means that every broken rule ends the run.
+    /// earlier are only reported. None means that every broken rule ends the run. `raft-sim run`
+    /// always ends at the first broken rule.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub end_rule: Option<String>,
     /// The disks that an earlier run left, from which this run starts. None for new disks.
@@ -93,6 +94,7 @@ pub struct Settings {
     pub sync: Span,
     /// The longest time that a write waits for a sync, if the write need not be durable at once. 0
     /// means that no write waits. A crash may lose the waiting writes and the write in progress.
+    /// The default is 0.
     pub write_back_us: u64,
     /// The share of messages between peers that are lost, in thousandths.
     pub loss_permille: u32,
@@ -114,20 +116,22 @@ pub struct Settings {
     /// True if a leader without a quorum steps down, and voters ignore candidates while they hear
     /// from a leader (thesis 6.2).
     pub check_quorum: bool,
-    /// True if a leader tells its followers about a new commit index at once.
+    /// True if a leader tells its followers about a new commit index at once. The default is true.
     pub broadcast_commit: bool,
     /// Maximum size of the entries in one message, in bytes. A message can always have one entry.
+    /// The default is 1 MiB.
     pub append_bytes_max: u64,
-    /// Maximum number of appends in flight to one follower.
+    /// Maximum number of appends in flight to one follower. The default is 256.
     pub appends_in_flight_max: u32,
     /// Maximum size of the entries that a peer applies with one write, in bytes. The peer always
-    /// applies at least one entry. A low limit lets a peer fall behind the commit index.
+    /// applies at least one entry. A low limit lets a peer fall behind the commit index. The
+    /// default is 1 MiB.
     pub apply_bytes_max: u64,
     /// Ticks between two checks of the length of the log.
     pub log_gc_ticks: u64,
     /// Applied entries that may stay in the log.
     pub log_gc_entries: u64,
-    /// Index of the first entry of the log: 6 as in TinyKV, or 1.
+    /// Index of the first entry of the log: 6 as in TinyKV, or 1. The default is 6.
     #[serde(skip_serializing_if = "is_tinykvs_first_index")]
     pub first_index: u64,
     /// The pause of the regular client, which writes one key after the other. The pause begins when
@@ -135,10 +139,10 @@ pub struct Settings {
     #[serde(skip_serializing_if = "is_zero")]
     pub write_every_us: u64,
     /// Number of stores that are far away from all others. These are the stores with the highest
-    /// ids.
+    /// ids. The default is 0.
     #[serde(skip_serializing_if = "is_zero")]
     pub far_stores: u64,
-    /// The travel time of a message from or to a far store.
+    /// The travel time of a message from or to a far store. The default is 90 to 110 ms.
     #[serde(skip_serializing_if = "is_usual_far_latency")]
     pub far_latency: Span,
 }
@@ -150,7 +154,8 @@ pub enum Reads {
     /// The leader asks a quorum whether it still leads (section 8).
     #[default]
     Index,
-    /// The leader relies on its lease. That is correct only if all clocks run at the same rate.
+    /// The leader relies on its lease. That is correct only if all clocks run at the same rate. It
+    /// needs `check_quorum`.
     Lease,
     /// The read goes through the log, like a write.
     Log,
@@ -227,6 +232,9 @@ pub struct TimedCommand {
 }
 
 /// A request to the key-value store.
+///
+/// Values of more than 1 KiB may total 32 MiB in a run. Sentences abridge them, and `window.raft`
+/// returns them whole.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Op {

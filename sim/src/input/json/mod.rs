@@ -3,7 +3,7 @@
 //! Besides the standard (RFC 8259), the parser accepts variants that have only one possible
 //! meaning. These are a trailing comma, comments, `1.0` or `"1"` for an integer, a number for a
 //! string, `null` for a missing field, Python's quotes and keywords, and Clojure's EDN. An error
-//! names the line, the field and the problem.
+//! names the line, the field and the problem. A comment begins with `//` or `#`.
 
 mod number;
 mod parse;
