@@ -5,6 +5,9 @@
 //! JSON of a [`SharedRun`]. In an address the text comes after the `#`, so that browsers do not
 //! send it to a server.
 //!
+//! A link has at most 8 KiB, and 20 commands take about 1,000 bytes. Its JSON has at most 1 MiB
+//! when it is written, and 4 MiB when it is read. `raft-sim` takes a link in place of a scenario.
+//!
 //! Links and files are untrusted input. So sizes are checked before anything is read, the lengths
 //! of lists are checked before the lists are stored, and unknown fields are refused.
 
@@ -55,7 +58,9 @@ pub struct SharedRun {
     /// The moment at which the run is opened, or `None` for its beginning.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub moment: Option<Moment>,
-    /// View settings of the page.
+    /// View settings of the page, as texts by name. `program` is the version that made the link.
+    /// `digest` has a number of events and the digest there, to check that the run is still the
+    /// same. With `play`, a speed such as `1/4` or `slow`, the run goes on at once.
     #[serde(
         default,
         skip_serializing_if = "BTreeMap::is_empty",

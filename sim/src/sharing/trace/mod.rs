@@ -4,6 +4,9 @@
 //! for each [`Happening`], and a digest after a fixed number of events. [`Trace`] makes one line at
 //! a time, so that a run can have any length. A trace from a file is never trusted: [`Verifier`]
 //! runs its scenario again and compares every line.
+//!
+//! A trace does not judge recovery and linearizability, as `raft-sim run` does. The page saves and
+//! opens traces of up to 32 MiB, which is some minutes of a busy cluster.
 
 mod verify;
 
@@ -42,7 +45,8 @@ pub struct Header {
     pub program: Option<String>,
     /// Time at which the trace ends, unless an invariant is broken earlier.
     pub until_us: u64,
-    /// Events between two digests.
+    /// Events between two digests. It is 1 to 10,000. The line of a digest has `events`, `at_us`
+    /// and `digest`.
     pub digest_every: u64,
     /// True if the trace includes the decisions inside the peers.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -51,7 +55,8 @@ pub struct Header {
     pub scenario: Scenario,
 }
 
-/// The line of a happening.
+/// The line of a happening. Fields that do not apply are left out. `n` counts from 1. A tick is an
+/// event, too, and event 0 is the start. The `cause` of a command is 0.
 #[derive(Serialize)]
 struct HappeningLine<'a> {
     n: u64,
