@@ -1,10 +1,10 @@
 //! Rules with one mistake each.
 
-use raft_core::proto::eraftpb::MessageType;
+use raft_core::proto::eraftpb::{ConfState, MessageType};
 use raft_core::rules::{
-    CommitCheck, LeaseCheck, NonVoterProgress, Rejection, Tally, TermCheck, TermVerdict,
-    VoteRequest, VoteVerdict, common_index, compare_terms, grant_vote, lease_in_force,
-    next_after_rejection, tally,
+    CampaignCheck, CommitCheck, LeaseCheck, NonVoterProgress, Rejection, Tally, TermCheck,
+    TermVerdict, VoteRequest, VoteVerdict, common_index, compare_terms, grant_vote, leader_commit,
+    lease_in_force, may_campaign, next_after_rejection, tally,
 };
 use raft_core::{EntryId, Rules};
 use raft_kv::StoreRules;
@@ -99,6 +99,16 @@ broken! {
     keeps_later_terms: Rules { conflicts: |incoming, own_term| incoming.term > own_term }
     confirms_all_reads: Rules { reads_confirmed: confirm_all_reads }
     serves_one_entry_early: StoreRules { may_serve: |applied, index| applied + 1 >= index }
+    new_role_clears_vote: Rules { vote_in_term: |_, _, _| 0 }
+    misses_terms_of_answers: Rules { compare_terms: ignore_newer_terms_in_answers }
+    takes_late_rejections: Rules { next_after_rejection: follow_every_rejection }
+    heartbeat_commits_matched: Rules { heartbeat_commit: |_, matched| matched }
+    commits_one_entry: Rules { leader_commit: commit_one_entry }
+    takes_late_transfers: Rules { compare_terms: accept_late_transfers }
+    snapshot_labelled_early: StoreRules { snapshot_index: |applied, _| applied.saturating_sub(1) }
+    snapshot_adds_voters: StoreRules { snapshot_members: keep_own_voters }
+    takes_gap_for_repeat: StoreRules { session_verdict: execute_next_number_only }
+    campaigns_with_old_members: Rules { may_campaign: ignore_unapplied_change }
 }
 
 /// A leader that steps back exactly to the last common entry replaces a follower's stale tail with
@@ -250,4 +260,52 @@ fn execute_old_copies(last: Option<u64>, sequence: u64) -> SessionVerdict {
 
 fn confirm_all_reads(quorum_position: u64, sent: u64, confirmed: u64) -> u64 {
     if quorum_position > confirmed { sent } else { confirmed }
+}
+
+/// Only the handlers of requests check for a newer term.
+fn ignore_newer_terms_in_answers(check: &TermCheck) -> TermVerdict {
+    let is_answer = matches!(
+        check.kind,
+        MessageType::MsgAppendResponse
+            | MessageType::MsgHeartbeatResponse
+            | MessageType::MsgRequestVoteResponse
+            | MessageType::MsgRequestPreVoteResponse
+    );
+    match compare_terms(check) {
+        TermVerdict::StepDown if is_answer => TermVerdict::Stale,
+        verdict => verdict,
+    }
+}
+
+/// The leader follows the hint without checking whether the rejection is outdated.
+fn follow_every_rejection(rejection: &Rejection) -> Option<u64> {
+    Some(rejection.rejected.min(rejection.hint.saturating_add(1)))
+}
+
+fn commit_one_entry(check: &CommitCheck) -> u64 {
+    leader_commit(check).min(check.committed + 1)
+}
+
+fn accept_late_transfers(check: &TermCheck) -> TermVerdict {
+    let is_transfer = check.kind == MessageType::MsgTimeoutNow;
+    if is_transfer { accept_older_terms(check) } else { compare_terms(check) }
+}
+
+/// Adds the snapshot's voters to the known voters, instead of replacing them.
+fn keep_own_voters(own: &ConfState, mut snapshot: ConfState) -> ConfState {
+    snapshot.voters.extend(own.voters.iter().filter(|id| !snapshot.learners.contains(id)));
+    snapshot.voters.sort_unstable();
+    snapshot.voters.dedup();
+    snapshot
+}
+
+fn execute_next_number_only(last: Option<u64>, sequence: u64) -> SessionVerdict {
+    match session_verdict(last, sequence) {
+        SessionVerdict::Execute if last != sequence.checked_sub(1) => SessionVerdict::Repeat,
+        verdict => verdict,
+    }
+}
+
+fn ignore_unapplied_change(check: &CampaignCheck) -> bool {
+    may_campaign(&CampaignCheck { unapplied_change: false, ..*check })
 }

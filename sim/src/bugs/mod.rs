@@ -133,7 +133,7 @@ mod tests {
     #[test]
     fn the_catalogue_is_whole_and_every_bug_is_named_once() {
         let ids: Vec<_> = BUGS.iter().map(|bug| bug.id).collect();
-        assert_eq!(ids, (1..=80).collect::<Vec<_>>());
+        assert_eq!(ids, (1..=90).collect::<Vec<_>>());
         let mut names: Vec<_> = BUGS.iter().map(|bug| bug.name).collect();
         names.sort_unstable();
         assert!(names.windows(2).all(|pair| pair[0] != pair[1]));

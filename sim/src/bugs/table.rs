@@ -163,7 +163,7 @@ pub const ALL: [Bug; 57] = match BUGS.first_chunk() {
 
 /// All bugs, in the order of their numbers.
 #[rustfmt::skip]
-pub const BUGS: [Bug; 80] = [
+pub const BUGS: [Bug; 90] = [
     bug(1, "an older term's entry is committed by counting", &[CommitRule, LeaderCompleteness],
         with_settings(rules::counts_older_terms, one_entry_per_append)),
     bug(2, "the vote is not persisted", &[VoteOnce, DiskMirror],
@@ -343,4 +343,34 @@ pub const BUGS: [Bug; 80] = [
     bug(80, "a read is answered one entry too early",
         &[ReadFreshness, Linearizability],
         under_all_faults(rules::serves_one_entry_early)),
+    bug(81, "a change of role clears the vote",
+        &[VoteOnce, ElectionSafety],
+        under_all_faults(rules::new_role_clears_vote)),
+    bug(82, "a newer term in an answer is ignored",
+        &[Convergence, MajorityProgress, Quiet, Undisturbed],
+        under_all_faults(rules::misses_terms_of_answers)),
+    bug(83, "an outdated rejection sets a leader back",
+        &[Monotonicity, Convergence, Quiet],
+        under_all_faults(rules::takes_late_rejections)),
+    bug(84, "a heartbeat commits all that a follower holds",
+        &[CommitDurability, Membership, StateMachineSafety, LeaderCompleteness, Truncation],
+        under_all_faults(rules::heartbeat_commits_matched)),
+    bug(85, "an acknowledgement commits one entry at most",
+        &[CommitRule, Convergence, MajorityProgress],
+        under_all_faults(rules::commits_one_entry)),
+    bug(86, "a transfer of an older term is obeyed",
+        &[ReadFreshness, Linearizability],
+        under_all_faults(rules::takes_late_transfers)),
+    bug(87, "a snapshot is labelled one entry too early",
+        &[SnapshotFidelity, StateMachineSafety, Membership, Convergence],
+        under_all_faults(rules::snapshot_labelled_early)),
+    bug(88, "a snapshot adds voters and removes none",
+        &[Membership, SnapshotFidelity, DiskMirror, Convergence],
+        under_all_faults(rules::snapshot_adds_voters)),
+    bug(89, "a command after a gap is taken for a repetition",
+        &[Linearizability, AcknowledgedWrites, ExactlyOnce, Convergence],
+        under_all_faults(rules::takes_gap_for_repeat)),
+    bug(90, "a peer campaigns before it applies a change of members",
+        &[LeaderCompleteness, ElectionSafety, Membership, CommitDurability, StateMachineSafety],
+        under_all_faults(rules::campaigns_with_old_members)),
 ];

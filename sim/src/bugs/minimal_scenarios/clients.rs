@@ -2,9 +2,9 @@
 
 use super::builder::{ScenarioBuilder, exactly};
 use super::{MinimalScenario, minimal};
-use crate::invariants::Invariant::{ExactlyOnce, ReadFreshness};
-use crate::scenario::Reads;
+use crate::invariants::Invariant::{AcknowledgedWrites, ExactlyOnce, ReadFreshness};
 use crate::scenario::faults::{ClientFault, ClockFault, DiskFault, LinkFault, Links};
+use crate::scenario::{Op, Reads};
 
 pub(super) const SCENARIOS: &[MinimalScenario] = &[
     minimal(
@@ -93,6 +93,22 @@ pub(super) const SCENARIOS: &[MinimalScenario] = &[
         "n1 knows that its writes are committed, and applies one at a time to a slow disk. A read \
          must wait until its index is applied. If it waits only until that index is the next to \
          apply, it misses the last write.",
+    ),
+    minimal(
+        86,
+        ReadFreshness,
+        a_transfer_of_an_earlier_term,
+        "n1 tells n2 to take over, and the message is held up. n1 hands over to n3 instead, which \
+         is then cut off with a lease. The old message arrives. A transfer overrides leases, so \
+         n2 is elected at once, and n3 serves a read without the entry of n2.",
+    ),
+    minimal(
+        89,
+        AcknowledgedWrites,
+        a_write_after_a_lost_one,
+        "The second write of a session is lost, and its client gives up. The third write skips a \
+         number. A store that executes only the next number takes it for a repetition, and \
+         acknowledges it without effect.",
     ),
 ];
 
@@ -243,4 +259,38 @@ fn one_write_is_not_applied() -> ScenarioBuilder {
         .get(1, "k6")
         .at(339)
         .disk(1, DiskFault::Slow { sync: exactly(200) })
+}
+
+fn a_transfer_of_an_earlier_term() -> ScenarioBuilder {
+    let to_n2 = Links::One { from: 1, to: 2 };
+    ScenarioBuilder::of(3)
+        .with(|settings| (settings.reads, settings.check_quorum) = (Reads::Lease, true))
+        // A peer that has just started may not vote for one election time-out.
+        .at(2_560)
+        .campaign(1)
+        .at(2_800)
+        .link(to_n2, LinkFault::Clog)
+        .ask(1, Op::TransferLeader { to: 2 })
+        .at(2_900)
+        .ask(1, Op::TransferLeader { to: 3 })
+        .at(3_600)
+        .partition(&[3])
+        .link(to_n2, LinkFault::Burst)
+        .at(3_800)
+        .get(3, "x")
+}
+
+fn a_write_after_a_lost_one() -> ScenarioBuilder {
+    ScenarioBuilder::of(3)
+        .with(|settings| (settings.sessions, settings.client_deadline_us) = (true, 1_000_000))
+        .at(100)
+        .campaign(1)
+        .at(300)
+        .put(1, "x", "one")
+        .at(500)
+        .clients(ClientFault::Loss { permille: 1_000 })
+        .put(1, "x", "lost")
+        .at(1_600)
+        .clients(ClientFault::Loss { permille: 0 })
+        .put(1, "x", "two")
 }

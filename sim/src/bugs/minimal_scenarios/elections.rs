@@ -167,6 +167,21 @@ pub(super) const SCENARIOS: &[MinimalScenario] = &[
          own among them, and two are votes. If most of a quorum's answers are enough, n1 leads \
          the term in which n4 and n5 elect n3.",
     ),
+    minimal(
+        81,
+        VoteOnce,
+        a_campaign,
+        "n1 votes for itself and wins. If every change of role clears the vote, n1 forgets it \
+         within the term. A candidate that loses forgets it, too, and may vote a second time.",
+    ),
+    minimal(
+        82,
+        Convergence,
+        a_follower_one_term_ahead,
+        "n3 wins a pre-vote, enters the next term and is cut off while a write is committed. It \
+         cannot win any more, and refuses the appends of the older term. If n1 ignores the term \
+         in these answers, n3 never catches up.",
+    ),
 ];
 
 fn two_candidates() -> ScenarioBuilder {
@@ -314,4 +329,19 @@ fn two_votes_of_three_answers() -> ScenarioBuilder {
         .link(Links::One { from: 1, to: 5 }, LinkFault::Cut)
         .campaign(1)
         .campaign(3)
+}
+
+fn a_follower_one_term_ahead() -> ScenarioBuilder {
+    ScenarioBuilder::of(3)
+        .with(|settings| settings.pre_vote = true)
+        .at(100)
+        .campaign(1)
+        .at(300)
+        .campaign(3)
+        // n3 has won the pre-vote. Its requests for votes have not left yet.
+        .at(321)
+        .partition(&[3])
+        .put(1, "x", "missed")
+        .at(500)
+        .heal_all()
 }

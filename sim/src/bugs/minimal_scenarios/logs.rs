@@ -3,7 +3,7 @@
 use super::builder::{ScenarioBuilder, exactly};
 use super::{MinimalScenario, minimal};
 use crate::invariants::Invariant::{
-    CommitDurability, CommitRule, Convergence, ElectionSafety, LogMatching, Outbox,
+    CommitDurability, CommitRule, Convergence, ElectionSafety, LogMatching, Monotonicity, Outbox,
     StateMachineSafety,
 };
 use crate::scenario::faults::{CrashPoint, DiskFault, LinkFault, Links};
@@ -130,6 +130,28 @@ pub(super) const SCENARIOS: &[MinimalScenario] = &[
         "n1 and then n2 each stop with an entry that nobody else has, at the same index. n1 is \
          elected again and sends its entry, which is of the older term. n2 must give up its own. \
          If it keeps it, the logs differ before an entry that they share.",
+    ),
+    minimal(
+        83,
+        Monotonicity,
+        a_rejection_comes_twice,
+        "n2 misses an entry, rejects an append, and then gets the entry. A copy of the rejection \
+         arrives after the acknowledgement. If n1 follows it, n1 forgets what n2 is known to \
+         hold.",
+    ),
+    minimal(
+        84,
+        CommitDurability,
+        a_write_on_two_of_five,
+        "n1 and n2 are cut off from the other three, and only they hold a write. If a heartbeat \
+         carries the follower's match index in place of the commit index, n2 commits the write.",
+    ),
+    minimal(
+        85,
+        Convergence,
+        one_answer_for_several_writes,
+        "n2 acknowledges several writes with one answer. If n1 commits only one entry for each \
+         answer, the last entries stay uncommitted although both peers hold them.",
     ),
 ];
 
@@ -307,4 +329,24 @@ fn an_older_entry_wins() -> ScenarioBuilder {
         // The first campaign fails, because the peers have already voted in the term of n2.
         .campaign(1)
         .campaign(1)
+}
+
+fn a_rejection_comes_twice() -> ScenarioBuilder {
+    let again = LinkFault::Replay { permille: 1_000, delay: exactly(100) };
+    a_rejection().link(Links::One { from: 2, to: 1 }, again)
+}
+
+fn a_write_on_two_of_five() -> ScenarioBuilder {
+    ScenarioBuilder::of(5).at(100).campaign(1).at(300).partition(&[1, 2]).put(1, "x", "new")
+}
+
+fn one_answer_for_several_writes() -> ScenarioBuilder {
+    ScenarioBuilder::of(2)
+        .quick_elections()
+        .at(100)
+        .campaign(1)
+        .at(300)
+        .puts(1, 5)
+        .at(400)
+        .heal_all()
 }

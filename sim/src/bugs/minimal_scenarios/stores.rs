@@ -3,8 +3,8 @@
 use super::builder::{ScenarioBuilder, exactly};
 use super::{MinimalScenario, minimal};
 use crate::invariants::Invariant::{
-    CommitDurability, Convergence, Determinism, DiskMirror, Membership, Outbox, SnapshotFidelity,
-    StateMachineSafety, Truncation,
+    CommitDurability, Convergence, Determinism, DiskMirror, LeaderCompleteness, Membership, Outbox,
+    SnapshotFidelity, StateMachineSafety, Truncation,
 };
 use crate::scenario::Role::{Gone, Learner, Voter};
 use crate::scenario::faults::{DiskFault, LinkFault, Links};
@@ -142,6 +142,28 @@ pub(super) const SCENARIOS: &[MinimalScenario] = &[
         "n4 and n5 are to take the place of n2 and n3, who are cut off while both halves must \
          agree. n1 commits the end of the change with n4 and n5. The old half has no majority for \
          that entry, and may elect a leader without it.",
+    ),
+    minimal(
+        87,
+        SnapshotFidelity,
+        a_first_snapshot,
+        "n4 joins by a snapshot of all that n1 has applied. Labelled with the index before, the \
+         snapshot contains an entry that it does not claim, and n4 would apply that entry again.",
+    ),
+    minimal(
+        88,
+        Membership,
+        a_snapshot_without_a_voter,
+        "n3 is cut off while n4 is removed and n5 joins as a learner. n3 catches up by a snapshot \
+         and restarts. If it adds the snapshot's voters to its own, it still counts n4.",
+    ),
+    minimal(
+        90,
+        LeaderCompleteness,
+        a_candidate_with_old_members,
+        "n4 and n5 join. n3 knows that the change is committed, but its slow disk has not applied \
+         it. n2 and n3 are cut off while the other three commit a write. If n3 campaigns now, it \
+         counts three voters, and n2 elects it without the write.",
     ),
 ];
 
@@ -312,4 +334,42 @@ fn new_half_has_an_entry() -> ScenarioBuilder {
         // leaves the joint configuration is not.
         .at(345)
         .partition(&[2, 3])
+}
+
+fn a_first_snapshot() -> ScenarioBuilder {
+    a_new_peer(ScenarioBuilder::of(3))
+}
+
+fn a_snapshot_without_a_voter() -> ScenarioBuilder {
+    ScenarioBuilder::of(4)
+        .spares(1)
+        .with(|settings| (settings.log_gc_ticks, settings.log_gc_entries) = (1, 2))
+        .at(100)
+        .campaign(1)
+        .at(300)
+        .partition(&[3])
+        // Without a learner, a restart takes the voters from the region instead.
+        .members(1, &[(4, Gone), (5, Learner)])
+        .at(700)
+        .heal()
+        .at(1_500)
+        .crash(3)
+        .restart(3)
+}
+
+fn a_candidate_with_old_members() -> ScenarioBuilder {
+    ScenarioBuilder::of(3)
+        .spares(2)
+        .with(|settings| settings.apply_bytes_max = 1)
+        .at(100)
+        .campaign(1)
+        .at(300)
+        .disk(3, DiskFault::Slow { sync: exactly(1_000) })
+        // n3 must apply these writes before the change, one with each sync.
+        .puts(1, 2)
+        .members(1, &[(4, Voter), (5, Voter)])
+        .at(1_200)
+        .partition(&[2, 3])
+        .put(1, "x", "new")
+        .campaign(3)
 }

@@ -364,7 +364,7 @@ mod tests {
     #[test]
     fn every_bug_has_a_line_and_those_that_cannot_be_made_say_why() {
         let lines = bugs(Settings::default());
-        assert_eq!(lines.len(), 80);
+        assert_eq!(lines.len(), 90);
         assert!(lines.iter().all(|line| !line.has_scenario || line.missing.is_none()));
         let without_scenario =
             lines.iter().filter(|line| !line.has_scenario && line.missing.is_none());
@@ -382,7 +382,7 @@ mod tests {
             let has = |row: &&BugRow| row.has(words, Lang::En);
             all.iter().filter(has).map(|row| row.id).collect::<Vec<_>>()
         };
-        assert_eq!(found("").len(), 80);
+        assert_eq!(found("").len(), 90);
         assert!(found("votes twice").contains(&4));
         assert!(found("i14").contains(&45) && !found("i14").contains(&1));
         assert!(found("47").contains(&47));
