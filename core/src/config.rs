@@ -99,7 +99,7 @@ pub struct Config {
     pub validate_conf_changes: bool,
     /// The number of election time-outs after which a sent snapshot counts as lost. It doubles with
     /// each copy, up to 64 times this value, until the receiver acknowledges new entries. 0 means
-    /// never (etcd).
+    /// never (etcd). The time doubles because the receiver may only be slow.
     pub give_up_snapshot_after: u32,
     /// The priority of this peer. A peer votes only for candidates with at least its own priority,
     /// unless their logs are newer (raft-rs: longer).

@@ -364,6 +364,7 @@ pub fn append_acknowledged(last_new: u64, _own_last: u64) -> u64 {
 
 /// A heartbeat does not compare entries. It can only commit entries that are known to be equal in
 /// both logs. For the same reason a leader accepts a follower's commit index only up to `matched`.
+/// The rule comes from etcd (`bcastHeartbeat`).
 pub fn heartbeat_commit(committed: u64, matched: u64) -> u64 {
     committed.min(matched)
 }

@@ -1,6 +1,6 @@
 //! Detection of two mistakes in applications: a committed membership change that is never applied,
 //! and members that are never stored. Without these checks a mistake would stay unnoticed until
-//! peers count different majorities.
+//! peers count different majorities, which can elect two leaders.
 
 use alloc::boxed::Box;
 

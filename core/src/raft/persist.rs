@@ -1,9 +1,12 @@
 //! Messages and votes that wait for the disk.
 //!
 //! A vote or an acknowledgement is a promise that must survive a crash. It is sent only after the
-//! data that it depends on is on disk (3.8, thesis 3.8). For the same reason a peer does not count
-//! its own vote or entry earlier. Both wait in `after_persist`, in order, until their
+//! data that it depends on is on disk (figure 2, thesis 3.8). For the same reason a peer does not
+//! count its own vote or entry earlier. Both wait in `after_persist`, in order, until their
 //! [`Ready`](crate::Ready) is on disk.
+//!
+//! An append promises nothing. With `async_persist`, a leader may send it before its own write is
+//! complete (thesis 10.2.1).
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -330,8 +333,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// could then return the older entries, so the newer ones must stay in memory (etcd issue
     /// 12881).
     ///
-    /// A write counts only if nothing at or before its entries is still to be written, because a
-    /// leader may replace an entry and bring it back. etcd only compares terms.
+    /// The id of `last` cannot show this, because later leaders may replace the entry and bring it
+    /// back. So a confirmation of an older term is ignored, as in etcd.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn stored(&mut self, term: u64, last: EntryId) {
         if term < self.term {

@@ -289,7 +289,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Answers an append that begins before the commit index. Committed entries are equal in all
-    /// logs, so it contains nothing new.
+    /// logs, so it contains nothing new. As in etcd, the answer confirms the commit index without a
+    /// look at the entries, because the entry before them may be compacted.
     #[cold]
     fn answer_stale_append(&mut self, from: u64, previous: EntryId) -> Outcome {
         let committed = self.log.committed();

@@ -296,6 +296,7 @@ impl Progress {
     }
 
     /// Returns true if an append with this commit index could increase the follower's commit index.
+    /// The commit index travels only as far as entries were sent.
     pub(crate) fn can_bump_commit(&self, committed: u64) -> bool {
         committed > self.sent_commit && self.sent_commit < self.next - 1
     }

@@ -2,6 +2,8 @@
 //!
 //! The run's own thread writes and reads the pipes, because a run has thousands of questions. A
 //! watchdog kills a child that does not answer. This closes the pipes and wakes the run's thread.
+//!
+//! After each run, and after Ctrl-C, the child is ended with its whole process group.
 
 use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
 use std::process::{self, ChildStdin, ChildStdout, Command, Stdio};

@@ -21,8 +21,9 @@ pub struct Header {
     /// True if the set of voters may differ from the set of peers. Majorities are then not checked.
     pub members_change: bool,
     /// True if lines of the run are missing. A gap among the applied entries then proves nothing.
+    /// A damaged file keeps this mark when it is shared.
     pub incomplete: bool,
-    /// The moment that the page shows first.
+    /// The moment that the page shows first. The page writes it when the user shares a recording.
     pub open_at: Option<Moment>,
 }
 

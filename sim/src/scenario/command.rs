@@ -106,7 +106,7 @@ pub enum Command {
         fault: FlightFault,
     },
     /// Adds a filter for messages that are sent from now on. If several filters match a message,
-    /// the first one decides.
+    /// the first one decides. Filters are numbered from 1, in the order in which they are added.
     Rule {
         /// The filter.
         rule: MessageFilter,

@@ -140,7 +140,8 @@ pub struct MessageFilter {
     /// The lifetime of the filter. None means until the filter is cleared.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub for_us: Option<u64>,
-    /// The number of messages that the filter affects. None means all.
+    /// The number of messages that the filter affects. None means all. The filter does not end
+    /// after the last of them. The messages that it holds arrive only when it ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count: Option<u32>,
 }

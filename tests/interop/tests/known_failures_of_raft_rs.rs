@@ -6,8 +6,8 @@
 //!
 //! That page gives advice for a mixed cluster. These are its reasons, all about raft-rs 0.7:
 //!
-//! - Pre-vote and check-quorum are settings of each node. Without both, a node gives older terms no
-//!   answer.
+//! - Pre-vote and check-quorum are settings of each node. A node with neither gives older terms
+//!   no answer.
 //! - Priorities yield to longer logs, not to newer ones. Different priorities may block an election
 //!   for ever.
 //! - A voter learns the end of a joint configuration only from some refused votes, so it needs

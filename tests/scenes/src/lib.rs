@@ -27,6 +27,8 @@
 //! expected output
 //! ```
 //!
+//! Between steps, blank lines and lines that begin with `#` are comments.
+//!
 //! Input lines are further commands that print into the same output, or the parts of a membership
 //! change. A backslash at the end of a line continues it. Output that contains blank lines stands
 //! between two pairs of `----`. Files may be UTF-8 or UTF-16 with any line ends.

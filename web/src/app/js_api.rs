@@ -4,8 +4,9 @@
 //! numbers have 64 bits. Above 2⁵³ − 1 they are returned as decimal strings, and must be passed as
 //! a `BigInt` or a string.
 //!
-//! `raft.open` takes a link, an address with a link, or the object of a shared run, such as `{
-//! scenario, moment }`. `raft.speed` takes the nearest of the page's speeds.
+//! `raft.open` takes a link, an address with a link, or the object of a shared run, such as
+//! `{ scenario, moment }`. `raft.speed` takes the nearest of the page's speeds. `raft.digest`
+//! returns 16 hexadecimal digits. In a recording, `raft.link` and `raft.scenario` throw.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;

@@ -22,7 +22,7 @@ pub(crate) enum NoticeKind {
     RunInMemory,
     /// The database was opened, but something is wrong.
     Warning(Warning),
-    /// The browser takes long to open the saved cluster.
+    /// The browser takes long to open the saved cluster. A run in memory is shown until then.
     Opening,
     NotOpened(OpenError),
     DiskLost(DiskLost),

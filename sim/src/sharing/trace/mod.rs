@@ -5,7 +5,7 @@
 //! a time, so that a run can have any length. A trace from a file is never trusted: [`Verifier`]
 //! runs its scenario again and compares every line.
 //!
-//! A trace does not judge recovery and linearizability, as `raft-sim run` does. The page saves and
+//! Unlike `raft-sim run`, a trace does not judge recovery and linearizability. The page saves and
 //! opens traces of up to 32 MiB, which is some minutes of a busy cluster.
 
 mod verify;

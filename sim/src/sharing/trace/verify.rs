@@ -1,9 +1,9 @@
 //! Verifies a trace: runs its scenario again and compares every line.
 //!
 //! Lines are compared byte for byte, and end with LF or CR LF. A line that is missing or extra is a
-//! difference, too. If another version wrote the trace and its run differs, `raft-sim verify
-//! --json` prints `program` and `difference` (`line`, `event`, `was`, `is`), and the page opens the
-//! trace at the first difference.
+//! difference, too. If another version wrote the trace and its run differs,
+//! `raft-sim verify --json` prints `program` and `difference` (`line`, `event`, `was`, `is`), and
+//! the page opens the trace at the first difference.
 
 use std::io::{self, BufRead, Read as _};
 

@@ -3,7 +3,7 @@
 //!
 //! A step with `play_us` is timed: time runs only as long as the step needs. The next step
 //! continues from the end of the timed step, and ignores what the reader has tried since.
-//! `docs/link.md` has the rules.
+//! The comment on `raft_sim::lesson::Step` has the rules.
 //!
 //! | file | what it does |
 //! | --- | --- |

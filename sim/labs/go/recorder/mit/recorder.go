@@ -19,7 +19,7 @@
 //
 // The recorder finds the fields of your Raft by their names, also in nested structs. The log is a
 // slice of structs with a `Term`. After a snapshot it needs a field like `lastIncludedIndex` or
-// `snapshotIndex`, or an `Index` in each entry.
+// `snapshotIndex`, or an `Index` in each entry. The role may be called `role`, `state` or `status`.
 //
 // This is one file so that it is easy to add. Its parts are the lock, the file, fields, the state,
 // the log, messages and applied commands. It is written in Go 1.15, as the older labs are.
