@@ -1,16 +1,14 @@
 //! Ordered maps for the records of a peer, and batches of writes.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::ops::Bound;
 
 use bytes::Bytes;
 use prost::Message;
 
 use crate::error::{Error, Result};
 use crate::key::Key;
-
-/// A key and its value.
-pub type Record = (Key, Bytes);
+pub use crate::record_map::Record;
+use crate::record_map::RecordMap;
 
 /// A key and its new value. `None` is a deletion.
 pub(crate) type Write = (Key, Option<Bytes>);
@@ -77,7 +75,7 @@ impl WriteBatch {
 /// An ordered map in memory. A view can read an older state while the map changes.
 #[derive(Clone, Debug, Default)]
 pub struct MemEngine {
-    records: BTreeMap<Key, Bytes>,
+    records: RecordMap,
     views: Vec<View>,
     opened: u64,
 }
@@ -100,11 +98,7 @@ struct View {
 impl MemEngine {
     /// The value at `key`.
     pub fn get(&self, key: &[u8]) -> Option<&Bytes> {
-        // Short keys can be compared faster.
-        match Key::short(key) {
-            Some(key) => self.records.get(&key),
-            None => self.records.get(key),
-        }
+        self.records.get(&key.into())
     }
 
     /// The decoded message at `key`, or `None` if the key does not exist.
@@ -124,12 +118,12 @@ impl MemEngine {
         start: &[u8],
         end: &[u8],
     ) -> impl DoubleEndedIterator<Item = (&'a Key, &'a Bytes)> + use<'a> {
-        self.records.range::<[u8], _>(bounds(start, end))
+        self.records.range(&start.into(), &end.into()).map(|(key, value)| (key, value))
     }
 
     /// All records in key order.
     pub fn iter(&self) -> impl Iterator<Item = (&Key, &Bytes)> {
-        self.records.iter()
+        self.records.iter().map(|(key, value)| (key, value))
     }
 
     /// The number of records.
@@ -139,12 +133,14 @@ impl MemEngine {
 
     /// Returns true if there are no records.
     pub fn is_empty(&self) -> bool {
-        self.records.is_empty()
+        self.len() == 0
     }
 
     /// Writes `value` at `key` and returns the old value.
     pub fn put(&mut self, key: Key, value: Bytes) -> Option<Bytes> {
-        self.keep(&key);
+        if !self.views.is_empty() {
+            self.keep(&key);
+        }
         self.records.insert(key, value)
     }
 
@@ -169,8 +165,12 @@ impl MemEngine {
     }
 
     /// Like [`write`](Self::write), but moves the records, which is faster than sharing them.
-    pub fn write_owned(&mut self, batch: WriteBatch) {
-        for (key, value) in batch.writes {
+    pub fn write_owned(&mut self, mut batch: WriteBatch) {
+        self.write_from(&mut batch);
+    }
+
+    fn write_from(&mut self, batch: &mut WriteBatch) {
+        for (key, value) in batch.writes.drain(..) {
             match value {
                 Some(value) => self.put(key, value),
                 None => self.delete(&key),
@@ -226,17 +226,16 @@ impl MemEngine {
 }
 
 impl View {
-    fn read(&mut self, records: &BTreeMap<Key, Bytes>, bytes_min: usize) -> Vec<Record> {
+    fn read(&mut self, records: &RecordMap, bytes_min: usize) -> Vec<Record> {
         let (mut read, mut bytes) = (Vec::new(), 0);
         while let Some((start, end)) = self.ranges.front_mut() {
             if bytes >= bytes_min {
                 break;
             }
-            let mut now = records.range::<[u8], _>(bounds(start, end)).peekable();
-            let mut then = self.kept.range::<[u8], _>(bounds(start, end)).peekable();
-            let key = match (now.peek(), then.peek()) {
-                (Some((now, _)), Some((then, _))) => (*now).min(*then).clone(),
-                (Some((key, _)), None) | (None, Some((key, _))) => (*key).clone(),
+            let then = self.kept.range::<Key, _>(&*start..).next().filter(|(key, _)| *key < end);
+            let key = match (records.range(start, end).next(), then) {
+                (Some((now, _)), Some((then, _))) => now.min(then).clone(),
+                (Some((key, _)), None) | (None, Some((key, _))) => key.clone(),
                 (None, None) => {
                     self.ranges.pop_front();
                     continue;
@@ -255,19 +254,13 @@ impl View {
         }
         // Empty ranges count as read.
         while self.ranges.front().is_some_and(|(start, end)| {
-            records.range::<[u8], _>(bounds(start, end)).next().is_none()
-                && self.kept.range::<[u8], _>(bounds(start, end)).next().is_none()
+            records.range(start, end).next().is_none()
+                && self.kept.range::<Key, _>(start..).next().is_none_or(|(key, _)| key >= end)
         }) {
             self.ranges.pop_front();
         }
         read
     }
-}
-
-/// Converts a half-open range. If `end` is before `start`, the result is empty, because the map
-/// would panic.
-fn bounds<'a>(start: &'a [u8], end: &'a [u8]) -> (Bound<&'a [u8]>, Bound<&'a [u8]>) {
-    (Bound::Included(start), Bound::Excluded(end.max(start)))
 }
 
 /// Two engines are equal if their records are equal. Views do not matter.
@@ -304,9 +297,14 @@ impl Engines {
     }
 
     /// Like [`write`](Self::write), but moves the records, which is faster than sharing them.
-    pub fn write_owned(&mut self, batches: Batches) {
-        self.raft.write_owned(batches.raft);
-        self.kv.write_owned(batches.kv);
+    pub fn write_owned(&mut self, mut batches: Batches) {
+        self.write_from(&mut batches);
+    }
+
+    /// Like [`write_owned`](Self::write_owned), but leaves empty batches that keep their memory.
+    pub fn write_from(&mut self, batches: &mut Batches) {
+        self.raft.write_from(&mut batches.raft);
+        self.kv.write_from(&mut batches.kv);
     }
 }
 
@@ -323,6 +321,11 @@ impl Batches {
     /// Returns true if there are no writes.
     pub fn is_empty(&self) -> bool {
         self.raft.is_empty() && self.kv.is_empty()
+    }
+
+    pub(crate) fn clear(&mut self) {
+        self.raft.writes.clear();
+        self.kv.writes.clear();
     }
 }
 

@@ -58,6 +58,19 @@ impl Key {
         (key.len() <= SHORT).then(|| Self::of(&[key]))
     }
 
+    /// A hash for a table of 256 places. A long key is hashed by its end.
+    #[inline]
+    pub(crate) fn small_hash(&self) -> u8 {
+        let last = match &self.0 {
+            Repr::Short(bytes) => bytes,
+            Repr::Long(bytes) => bytes.last_chunk().unwrap_or(&[0; SHORT + 1]),
+        };
+        let mix = |hash: u64, word: &[u8; 8]| {
+            (hash.rotate_left(29) ^ u64::from_le_bytes(*word)).wrapping_mul(0x9E37_79B9_7F4A_7C15)
+        };
+        last.as_chunks().0.iter().fold(0, mix).to_be_bytes()[0]
+    }
+
     /// The bytes of the key. A long key shares its memory.
     pub fn to_bytes(&self) -> Bytes {
         match &self.0 {

@@ -27,6 +27,7 @@
 //! | `token.rs` | the identifier of a request |
 //! | `proposals.rs` | proposals that wait for their log entries |
 //! | `reads.rs` | reads that wait for their read index |
+//! | `record_map.rs` | the ordered map inside of an engine |
 //! | `apply.rs` | the effect of commands |
 //! | `snapshot/` | transfer of snapshots in chunks |
 //! | `peer/` | one replica |
@@ -50,6 +51,7 @@ pub mod key_layout;
 mod peer;
 mod proposals;
 mod reads;
+mod record_map;
 mod region;
 pub mod rules;
 mod sessions;
