@@ -52,7 +52,7 @@ impl<'a> Op<'a> {
             Ok(CmdType::OpenSession) => Some(Op::OpenSession),
             Ok(CmdType::Invalid) | Err(_) => return Err(ErrorDetail::UnknownCommandType.into()),
         };
-        op.ok_or(ErrorDetail::NoBody.into())
+        op.ok_or_else(|| ErrorDetail::NoBody.into())
     }
 
     pub(crate) fn is_read(&self) -> bool {

@@ -23,7 +23,8 @@ pub fn single_region(id: u64, stores: impl IntoIterator<Item = u64>) -> Region {
 /// Returns [`Error::KeyNotInRegion`] if it is not.
 pub fn check_key_in_region(key: &[u8], region: &Region) -> Result<()> {
     let (start, end) = (&region.start_key[..], &region.end_key[..]);
-    if key >= start && (end.is_empty() || key < end) {
+    // A comparison with an empty slice is slow on some processors.
+    if (start.is_empty() || key >= start) && (end.is_empty() || key < end) {
         Ok(())
     } else {
         Err(Error::KeyNotInRegion { key: key.to_vec(), region: region.clone().into() })

@@ -10,7 +10,6 @@
 //! In both cases the client gets an error.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use prost::Message;
@@ -31,7 +30,8 @@ pub const SESSION_BYTES_MAX: usize = 4 << 20;
 /// The session table, as it is in the kv engine.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Sessions {
-    by_client: BTreeMap<u64, SessionState>,
+    /// In the order of the clients.
+    by_client: Vec<(u64, SessionState)>,
     bytes: usize,
 }
 
@@ -46,7 +46,7 @@ impl Sessions {
             let state =
                 SessionState::decode(value.clone()).map_err(|error| Error::corrupt(key, &error))?;
             sessions.bytes += state.response.len();
-            sessions.by_client.insert(client, state);
+            sessions.by_client.push((client, state));
         }
         Ok(sessions)
     }
@@ -54,7 +54,7 @@ impl Sessions {
     /// The number of the last command in a session, or 0 if there was none. `None` if the session
     /// is unknown.
     pub(crate) fn last(&self, client: u64) -> Option<u64> {
-        self.by_client.get(&client).map(|state| state.sequence)
+        self.state(client).map(|state| state.sequence)
     }
 
     /// The answer to the last command in a session.
@@ -62,7 +62,7 @@ impl Sessions {
     /// # Errors
     /// Returns [`Error::AnswerForgotten`] if the answer was removed because of its size.
     pub(crate) fn answer(&self, client: u64) -> Result<RaftCmdResponse> {
-        let state = self.by_client.get(&client).ok_or(Error::SessionExpired(client))?;
+        let state = self.state(client).ok_or(Error::SessionExpired(client))?;
         // A stored answer is never empty, so an empty response means that the answer was removed.
         if state.response.is_empty() {
             return Err(Error::AnswerForgotten { client, sequence: state.sequence });
@@ -73,17 +73,22 @@ impl Sessions {
 
     /// The record of a session.
     pub(crate) fn state(&self, client: u64) -> Option<&SessionState> {
-        self.by_client.get(&client)
+        Some(&self.by_client[self.position(client).ok()?].1)
+    }
+
+    /// The position of a session. The error is the position at which it would be inserted.
+    fn position(&self, client: u64) -> Result<usize, usize> {
+        self.by_client.binary_search_by_key(&client, |(id, _)| *id)
     }
 
     /// Sets or removes the record of a session in the table alone. The caller changes the engine.
     pub(crate) fn replace(&mut self, client: u64, state: Option<SessionState>) {
-        let before = match state {
-            Some(state) => {
-                self.bytes += state.response.len();
-                self.by_client.insert(client, state)
-            }
-            None => self.by_client.remove(&client),
+        self.bytes += state.as_ref().map_or(0, |state| state.response.len());
+        let before = match (self.position(client), state) {
+            (Ok(at), Some(state)) => Some(std::mem::replace(&mut self.by_client[at].1, state)),
+            (Ok(at), None) => Some(self.by_client.remove(at).1),
+            (Err(at), Some(state)) => return self.by_client.insert(at, (client, state)),
+            (Err(_), None) => None,
         };
         self.bytes -= before.map_or(0, |state| state.response.len());
     }
@@ -109,17 +114,17 @@ impl Sessions {
         let latest = state.response.len();
         self.write(client, state, writer);
         while self.by_client.len() > SESSIONS_MAX {
-            let others = self.by_client.iter().filter(|&(&id, _)| id != client);
-            let Some(oldest) = others.min_by_key(|(_, state)| state.used).map(|(&id, _)| id) else {
+            let others = self.by_client.iter().filter(|(id, _)| *id != client);
+            let Some(oldest) = others.min_by_key(|(_, state)| state.used).map(|(id, _)| *id) else {
                 break;
             };
             self.forget(oldest, writer);
         }
         while self.bytes - latest > SESSION_BYTES_MAX {
-            let others = self.by_client.iter().filter(|&(&id, _)| id != client);
+            let others = self.by_client.iter().filter(|(id, _)| *id != client);
             // Among equally large answers, remove the one that was not used for the longest time.
             let size = |state: &SessionState| (state.response.len(), Reverse(state.used));
-            let Some((&largest, state)) = others.max_by_key(|(_, state)| size(state)) else {
+            let Some(&(largest, ref state)) = others.max_by_key(|(_, state)| size(state)) else {
                 break;
             };
             let state = SessionState { response: Bytes::new(), ..state.clone() };
@@ -216,7 +221,7 @@ mod tests {
     /// The sessions whose last answer is still stored.
     fn answered(sessions: &Sessions) -> Vec<u64> {
         let with_answer = |client: &u64| sessions.answer(*client).is_ok();
-        sessions.by_client.keys().copied().filter(with_answer).collect()
+        sessions.by_client.iter().map(|(id, _)| *id).filter(with_answer).collect()
     }
 
     #[test]
@@ -227,7 +232,7 @@ mod tests {
                 sessions.record(client, sequence, encoded(size), 10 * sequence + client, writer);
             };
             with_writer(record, &mut sessions);
-            let bytes: usize = sessions.by_client.values().map(|s| s.response.len()).sum();
+            let bytes: usize = sessions.by_client.iter().map(|(_, s)| s.response.len()).sum();
             assert_eq!(sessions.bytes, bytes);
             answered(&sessions)
         };

@@ -119,10 +119,9 @@ fn fingerprint(key: &[u8], value: &[u8]) -> u64 {
     };
     let fold = |hash: u64, bytes: &[u8]| {
         let (words, rest) = bytes.as_chunks::<8>();
-        let mut last = [0; 8];
-        last[..rest.len()].copy_from_slice(rest);
+        let last = rest.iter().rev().fold(0, |word, &byte| word << 8 | u64::from(byte));
         let hash = words.iter().fold(hash, |hash, word| mix(hash, u64::from_le_bytes(*word)));
-        mix(mix(hash, u64::from_le_bytes(last)), bytes.len() as u64)
+        mix(mix(hash, last), bytes.len() as u64)
     };
     fold(fold(0x9E37_79B9_7F4A_7C15, key), value)
 }

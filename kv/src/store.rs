@@ -95,16 +95,24 @@ impl<T: Tracer + Clone> Store<T> {
     /// # Errors
     /// Returns the errors of [`Peer::step`], and [`Error::RegionNotFound`] if there is no peer and
     /// the message cannot create one. The outbox may then still contain an answer.
-    pub fn step(&mut self, message: RaftMessage) -> Result<()> {
+    pub fn step(&mut self, mut message: RaftMessage) -> Result<()> {
+        self.step_from(&mut message)
+    }
+
+    /// Like [`step`](Self::step), without moving the message. The store may take any part of it.
+    ///
+    /// # Errors
+    /// See [`step`](Self::step).
+    pub fn step_from(&mut self, message: &mut RaftMessage) -> Result<()> {
         if let State::EmptyStore(empty_store) = &mut self.state {
-            let peer = empty_store.new_peer(&self.config.peer, &message)?;
+            let peer = empty_store.new_peer(&self.config.peer, message)?;
             let config = PeerConfig { peer, ..self.config.peer.clone() };
             let born = message.region_epoch.unwrap_or_default();
             let tracer = self.tracer.clone();
             let peer = Peer::uninitialized(&config, born, &empty_store.engines, tracer)?;
             self.state = State::WithPeer(peer);
         }
-        self.peer_mut().map_or(Ok(()), |peer| peer.step(message))
+        self.peer_mut().map_or(Ok(()), |peer| peer.step_from(message))
     }
 
     /// Advances the clock of the store by one tick.
@@ -130,7 +138,8 @@ impl<T: Tracer + Clone> Store<T> {
     pub fn propose(&mut self, request: &RaftCmdRequest, token: Token) -> Result<Accepted> {
         let own = self.config.peer.region_id;
         let region = request.header.as_ref().map_or(own, |header| header.region_id);
-        self.peer_mut().ok_or(Error::RegionNotFound(region))?.propose(request, token)
+        let Some(peer) = self.peer_mut() else { return Err(Error::RegionNotFound(region)) };
+        peer.propose(request, token)
     }
 
     /// Returns the next work for the driver. See [`Peer::handle_ready`].
@@ -147,7 +156,22 @@ impl<T: Tracer + Clone> Store<T> {
     /// # Errors
     /// See [`Peer::handle_ready`].
     pub fn handle_ready_with(&mut self, cache: &mut ApplyCache) -> Result<Option<DriverWork>> {
-        self.peer_mut().map_or(Ok(None), |peer| peer.next_work(Some(cache)))
+        let mut work = DriverWork::default();
+        Ok(self.handle_ready_into(cache, &mut work)?.then_some(work))
+    }
+
+    /// Like [`handle_ready_with`](Self::handle_ready_with), but replaces the content of `work` and
+    /// uses its memory again. Returns false if there is no work.
+    ///
+    /// # Errors
+    /// See [`Peer::handle_ready`].
+    #[inline]
+    pub fn handle_ready_into(
+        &mut self,
+        cache: &mut ApplyCache,
+        work: &mut DriverWork,
+    ) -> Result<bool> {
+        self.peer_mut().map_or(Ok(false), |peer| peer.next_work(Some(cache), work))
     }
 
     /// Reports that the batches of work `number` are written. See [`Peer::persisted`]. If this work
@@ -170,6 +194,15 @@ impl<T: Tracer + Clone> Store<T> {
         match &self.state {
             State::WithPeer(peer) => peer.is_idle(),
             State::EmptyStore(empty_store) => empty_store.outbox.is_empty(),
+        }
+    }
+
+    /// Returns true if [`take_outbox`](Self::take_outbox) would return something.
+    #[inline]
+    pub fn has_outbox(&self) -> bool {
+        match &self.state {
+            State::WithPeer(peer) => peer.has_outbox(),
+            State::EmptyStore(empty_store) => !empty_store.outbox.is_empty(),
         }
     }
 

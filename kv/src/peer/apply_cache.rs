@@ -6,7 +6,7 @@ use bytes::Bytes;
 use raft_core::eraftpb::Entry;
 
 use super::Executed;
-use crate::storage::StateChange;
+use crate::storage::{LogRecords, StateChange};
 
 /// The number of log indices that are kept. A peer that lags further executes commands itself.
 const ENTRIES_MAX: usize = 256;
@@ -18,6 +18,7 @@ const BYTES_MAX: usize = 8 << 20;
 /// The first peer that applies a command executes it. Another peer repeats the cached writes if it
 /// has the same entry, the same region and a state machine with the same fingerprint. Any other
 /// peer executes the command itself. So each peer does exactly what it would do without the cache.
+/// The peers also share the encoded form of their log entries.
 ///
 /// All peers that use one cache must have the same [`StoreRules`](crate::StoreRules). A clone is
 /// empty.
@@ -28,6 +29,7 @@ pub struct ApplyCache {
     /// One place for each log index. It is empty if the entry has no command of a client.
     results: VecDeque<Option<CommandResult>>,
     bytes: usize,
+    pub(super) log_records: LogRecords,
 }
 
 /// The result of one command.

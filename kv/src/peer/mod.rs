@@ -88,8 +88,10 @@ pub struct Peer<T = ()> {
     config: PeerConfig,
     proposals: Proposals,
     reads: Reads,
-    /// The `Ready` that is being written.
-    in_flight: Option<Ready>,
+    /// The latest `Ready`. The next one uses its memory again.
+    ready: Option<Box<Ready>>,
+    /// True while `ready` is being written.
+    is_writing: bool,
     outbox: Outbox,
     /// Snapshots that this peer is sending.
     senders: Vec<Sender>,
@@ -174,7 +176,8 @@ impl<T: Tracer> Peer<T> {
             reads: Reads::new(config.seed),
             config: config.clone(),
             proposals: Proposals::default(),
-            in_flight: None,
+            ready: None,
+            is_writing: false,
             outbox: Outbox::default(),
             senders: Vec::new(),
             catch_ups: Vec::new(),
@@ -267,6 +270,10 @@ impl<T: Tracer> Peer<T> {
         self.outbox.is_empty() && !self.is_leaving() && !self.node.has_ready()
     }
 
+    pub(crate) fn has_outbox(&self) -> bool {
+        !self.outbox.is_empty()
+    }
+
     /// Takes the messages and answers that do not depend on unwritten data. Call it after each
     /// other call.
     pub fn take_outbox(&mut self) -> Outbox {
@@ -278,7 +285,11 @@ impl<T: Tracer> Peer<T> {
     /// # Errors
     /// Returns an error if the message is for another peer, or if no correct peer could have sent
     /// it. The message then has no effect.
-    pub fn step(&mut self, message: RaftMessage) -> Result<()> {
+    pub fn step(&mut self, mut message: RaftMessage) -> Result<()> {
+        self.step_from(&mut message)
+    }
+
+    pub(crate) fn step_from(&mut self, message: &mut RaftMessage) -> Result<()> {
         if message.region_id != self.region().id {
             return Err(ErrorDetail::OtherRegion.into());
         }
@@ -288,7 +299,7 @@ impl<T: Tracer> Peer<T> {
             return Err(Error::StoreNotMatch { request, actual });
         }
         if to.id != self.me.id {
-            self.handle_misaddressed(&message);
+            self.handle_misaddressed(message);
             return Err(Error::PeerNotMatch { request: to.id, actual: self.me.id });
         }
         let from = message.from_peer.ok_or(ErrorDetail::NoSender)?;
@@ -311,13 +322,13 @@ impl<T: Tracer> Peer<T> {
             self.transfer_acknowledged(from.id, ack);
         }
         if let Some(chunk) = &message.snapshot_chunk {
-            return self.receive_chunk(chunk, from, message.message.map(|inner| *inner));
+            return self.receive_chunk(chunk, from, message.message.take().map(|inner| *inner));
         }
-        match message.message {
+        match &mut message.message {
             Some(inner) if inner.snapshot.is_some() => {
                 Err(ErrorDetail::SnapshotWithoutItsRecords.into())
             }
-            Some(inner) => Ok(self.node.step(*inner).map(drop)?),
+            Some(inner) => Ok(self.node.step_from(inner).map(drop)?),
             None if message.snapshot_ack.is_some() => Ok(()),
             None => Err(ErrorDetail::EmptyMessage.into()),
         }

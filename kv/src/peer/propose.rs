@@ -67,7 +67,9 @@ impl<T: Tracer> Peer<T> {
         if bytes > max {
             return Err(Error::TooLarge { bytes, max });
         }
-        Ok(prost::Message::encode_to_vec(request))
+        let mut data = Vec::with_capacity(bytes);
+        prost::Message::encode_raw(request, &mut data);
+        Ok(data)
     }
 
     fn ask_read_index(&mut self, requests: &[Request], token: Token) -> Result<Accepted> {

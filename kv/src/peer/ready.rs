@@ -41,6 +41,19 @@ pub struct DriverWork {
     pub destroyed: bool,
 }
 
+impl DriverWork {
+    /// Removes all work and keeps the memory.
+    fn clear(&mut self) {
+        self.batches.clear();
+        self.messages.clear();
+        self.answers.clear();
+        self.applied.clear();
+        self.appended.clear();
+        self.executed.clear();
+        (self.installed, self.destroyed) = (None, false);
+    }
+}
+
 /// An applied command of a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Executed {
@@ -64,44 +77,59 @@ impl<T: Tracer> Peer<T> {
     /// Returns an error if a record cannot be read or the type of an entry is unknown. The peer
     /// cannot continue.
     pub fn handle_ready(&mut self) -> Result<Option<DriverWork>> {
-        self.next_work(None)
+        let mut work = DriverWork::default();
+        Ok(self.next_work(None, &mut work)?.then_some(work))
     }
 
+    /// Replaces `work` by the next work. Returns false if there is none.
+    #[inline]
     pub(crate) fn next_work(
         &mut self,
         cache: Option<&mut ApplyCache>,
-    ) -> Result<Option<DriverWork>> {
-        if self.in_flight.is_some() || self.is_destroyed() {
-            return Ok(None);
+        work: &mut DriverWork,
+    ) -> Result<bool> {
+        if self.is_writing || self.is_destroyed() {
+            return Ok(false);
         }
         if self.is_leaving() {
-            return Ok(Some(self.destroy()));
+            *work = self.destroy();
+            return Ok(true);
         }
         if !self.node.has_ready() {
-            return Ok(None);
+            return Ok(false);
         }
-        let mut ready = self.node.ready()?;
-        let mut work = DriverWork {
-            number: ready.number,
-            must_sync: ready.must_sync,
-            soft_state: ready.soft_state,
-            ..DriverWork::default()
-        };
+        self.take_ready(cache, work).map(|()| true)
+    }
+
+    fn take_ready(
+        &mut self,
+        mut cache: Option<&mut ApplyCache>,
+        work: &mut DriverWork,
+    ) -> Result<()> {
+        let mut ready = self.ready.take().unwrap_or_default();
+        self.node.ready_into(&mut ready)?;
+        work.clear();
+        (work.number, work.must_sync) = (ready.number, ready.must_sync);
+        work.soft_state = ready.soft_state;
         // Do this before applying entries, because a snapshot must contain the state at the time of
         // its request.
-        work.messages = self.wrap(std::mem::take(&mut ready.messages));
-        self.save(&ready, &mut work)?;
+        self.wrap(&mut ready.messages, &mut work.messages);
+        self.save(&ready, cache.as_deref_mut(), work)?;
         self.receiver.drop_unneeded(self.node.raft().log().committed());
-        work.appended = std::mem::take(&mut ready.entries);
+        if !ready.entries.is_empty() {
+            std::mem::swap(&mut work.appended, &mut ready.entries);
+        }
         self.note_reads(&ready);
-        self.apply(&ready.committed_entries, cache, &mut work)?;
-        work.applied = std::mem::take(&mut ready.committed_entries);
+        if !ready.committed_entries.is_empty() {
+            self.apply(&ready.committed_entries, cache, work)?;
+            std::mem::swap(&mut work.applied, &mut ready.committed_entries);
+        }
         self.serve_reads(&mut work.answers)?;
         if !self.is_leader() {
             self.abandon_transfers();
         }
-        self.in_flight = Some(ready);
-        Ok(Some(work))
+        (self.ready, self.is_writing) = (Some(ready), true);
+        Ok(())
     }
 
     /// Reports that the batches of work `number` are written.
@@ -109,15 +137,23 @@ impl<T: Tracer> Peer<T> {
     /// # Errors
     /// Returns an error if a record cannot be read. The peer cannot continue.
     pub fn persisted(&mut self, number: u64) -> Result<()> {
-        if let Some(ready) = self.in_flight.take_if(|ready| ready.number == number) {
-            self.node.advance(ready)?;
+        let latest = self.ready.as_ref().filter(|ready| ready.number == number);
+        if let Some(ready) = latest.filter(|_| self.is_writing) {
+            self.is_writing = false;
+            self.node.advance_ref(ready)?;
         }
         Ok(())
     }
 
-    fn save(&mut self, ready: &Ready, work: &mut DriverWork) -> Result<()> {
+    fn save(
+        &mut self,
+        ready: &Ready,
+        cache: Option<&mut ApplyCache>,
+        work: &mut DriverWork,
+    ) -> Result<()> {
         let Some(snapshot) = &ready.snapshot else {
-            return self.node.store_mut().save(ready, &mut work.batches);
+            let shared = cache.map(|cache| &mut cache.log_records);
+            return self.node.store_mut().save_with(ready, shared, &mut work.batches);
         };
         let id = EntryId::of_snapshot(snapshot);
         let missing = || Error::Inconsistent(format!("the records of snapshot {id} are missing"));
@@ -141,10 +177,10 @@ impl<T: Tracer> Peer<T> {
 
     /// Adds the region and the addresses to messages. Messages to unknown peers are dropped. A
     /// snapshot starts a transfer, and its first chunks are sent instead of the message.
-    fn wrap(&mut self, messages: Vec<Message>) -> Vec<RaftMessage> {
-        let mut wrapped = Vec::with_capacity(messages.len());
+    fn wrap(&mut self, messages: &mut Vec<Message>, wrapped: &mut Vec<RaftMessage>) {
+        wrapped.reserve(messages.len());
         let needs_region = !self.storage().is_initialized();
-        for mut message in messages {
+        for mut message in messages.drain(..).map(Box::new) {
             if needs_region && message.request_snapshot > 0 {
                 // The core would be content with the ids of the members, which come with the first
                 // entries. The region comes only with a snapshot. Without a context, the leader
@@ -155,13 +191,11 @@ impl<T: Tracer> Peer<T> {
                 self.member(message.to).or_else(|| self.non_members.get(&message.to).copied());
             let Some(to) = known else { continue };
             if message.snapshot.is_some() {
-                wrapped.extend(self.begin_transfer(to, message));
+                wrapped.extend(self.begin_transfer(to, *message));
             } else {
-                let message = Some(Box::new(message));
-                wrapped.push(RaftMessage { message, ..self.envelope(to) });
+                wrapped.push(RaftMessage { message: Some(message), ..self.envelope(to) });
             }
         }
-        wrapped
     }
 
     fn note_reads(&mut self, ready: &Ready) {
@@ -188,6 +222,9 @@ impl<T: Tracer> Peer<T> {
 
     /// Serves the reads whose index is applied.
     fn serve_reads(&mut self, answers: &mut Vec<Answer>) -> Result<()> {
+        if self.reads.len() == 0 {
+            return Ok(());
+        }
         let applied = self.storage().applied_index();
         let may_serve = self.config.store_rules.may_serve;
         for read in self.reads.take_servable(|index| may_serve(applied, index)) {

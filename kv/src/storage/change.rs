@@ -49,8 +49,15 @@ impl PeerStorage {
     /// Makes the change of another peer. Returns false and does nothing if that peer had another
     /// state or another region.
     pub(crate) fn repeat_change(&mut self, change: &StateChange, batch: &mut WriteBatch) -> bool {
-        if self.totals() != change.before || self.region != change.region {
+        if self.totals() != change.before {
             return false;
+        }
+        if !Arc::ptr_eq(&self.region, &change.region) {
+            if self.region != change.region {
+                return false;
+            }
+            // The next comparison is then one of two pointers.
+            self.region = change.region.clone();
         }
         self.kv.repeat(&change.writes, change.after);
         batch.extend_from(&change.writes);

@@ -8,6 +8,7 @@
 //! | --- | --- |
 //! | `mod.rs` | opening the storage, the log, and the interface to the core |
 //! | `log.rs` | the entries in memory, and their size |
+//! | `log_records.rs` | encoded entries that the peers of a simulator share |
 //! | `bootstrap.rs` | the first records of a store and of a region |
 //! | `states.rs` | region, members, applied and truncated index |
 //! | `change.rs` | the writes of a command, repeated from another peer |
@@ -17,6 +18,7 @@ mod bootstrap;
 mod change;
 mod install;
 mod log;
+mod log_records;
 mod states;
 
 use std::sync::Arc;
@@ -35,6 +37,7 @@ pub use self::bootstrap::{
 pub(crate) use self::change::StateChange;
 pub(crate) use self::install::Installation;
 use self::log::Log;
+pub(crate) use self::log_records::LogRecords;
 use crate::engine::{Batches, Engines, MemEngine, WriteBatch};
 use crate::error::{Error, Result};
 use crate::key_layout;
@@ -192,6 +195,15 @@ impl PeerStorage {
     /// # Errors
     /// Returns [`StorageError::Gap`] if there would be a gap in the log. Nothing changes.
     pub fn append(&mut self, entries: &[Entry], batch: &mut WriteBatch) -> Result<()> {
+        self.append_with(entries, None, batch)
+    }
+
+    fn append_with(
+        &mut self,
+        entries: &[Entry],
+        mut shared: Option<&mut LogRecords>,
+        batch: &mut WriteBatch,
+    ) -> Result<()> {
         let skip = entries.partition_point(|entry| entry.index <= self.truncated.index);
         let new = &entries[skip..];
         let (Some(first), Some(last)) = (new.first(), new.last()) else {
@@ -207,7 +219,11 @@ impl PeerStorage {
         batch.reserve(new.len() + 1);
         for entry in new {
             self.log.push(entry.clone());
-            batch.put_message(key_layout::raft_log(region, entry.index), entry);
+            let key = key_layout::raft_log(region, entry.index);
+            match &mut shared {
+                Some(shared) => batch.put(key, shared.record(entry)),
+                None => batch.put_message(key, entry),
+            }
         }
         for index in last.index + 1..=before {
             batch.delete(key_layout::raft_log(region, index));
@@ -220,7 +236,18 @@ impl PeerStorage {
     /// # Errors
     /// Returns an error if there would be a gap in the log.
     pub fn save(&mut self, ready: &Ready, batches: &mut Batches) -> Result<()> {
-        self.append(&ready.entries, &mut batches.raft)?;
+        self.save_with(ready, None, batches)
+    }
+
+    pub(crate) fn save_with(
+        &mut self,
+        ready: &Ready,
+        shared: Option<&mut LogRecords>,
+        batches: &mut Batches,
+    ) -> Result<()> {
+        if !ready.entries.is_empty() {
+            self.append_with(&ready.entries, shared, &mut batches.raft)?;
+        }
         if let Some(hard_state) = ready.hard_state {
             self.hard_state = hard_state;
         }
@@ -271,7 +298,7 @@ impl Storage for PeerStorage {
             size = size.saturating_add(prost::Message::encoded_len(*entry) as u64);
             first || size <= max_size
         });
-        Ok(fitting.cloned().collect())
+        Ok(self.log.range(from..from + fitting.count()).cloned().collect())
     }
 
     fn term(&self, index: u64) -> Result<u64, StorageError> {
