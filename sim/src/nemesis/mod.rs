@@ -88,13 +88,7 @@ pub struct Nemesis {
 impl Nemesis {
     /// Draws the scenario of a seed.
     pub fn new(seed: u64, settings: &NemesisSettings) -> Self {
-        let mut rng = WorldRng::new(mix(seed, SALT));
-        let mut scenario = Scenario::new(seed);
-        let drawn_peers = rng.pick(&[3, 3, 5, 5, 5, 5, 5, 7]);
-        scenario.peers = settings.peers.unwrap_or(drawn_peers).clamp(1, PEERS_MAX);
-        scenario.settings = tuning(&mut rng, settings);
-        let faults_us = settings.faults_us.unwrap_or(FAULTS_TICKS * scenario.settings.tick_us);
-        let faults_us = faults_us.min(HOUR_US);
+        let (mut rng, mut scenario, faults_us) = without_commands(seed, settings);
 
         // Only membership changes use spare stores.
         let spares = rng.below(3);
@@ -140,6 +134,17 @@ impl Nemesis {
     pub fn scenario(seed: u64, settings: &NemesisSettings) -> Scenario {
         Self::new(seed, settings).scenario
     }
+}
+
+/// The first draws of a seed: its peers, its speeds, and the duration of its faults.
+pub(crate) fn without_commands(seed: u64, settings: &NemesisSettings) -> (WorldRng, Scenario, u64) {
+    let mut rng = WorldRng::new(mix(seed, SALT));
+    let mut scenario = Scenario::new(seed);
+    let drawn_peers = rng.pick(&[3, 3, 5, 5, 5, 5, 5, 7]);
+    scenario.peers = settings.peers.unwrap_or(drawn_peers).clamp(1, PEERS_MAX);
+    scenario.settings = tuning(&mut rng, settings);
+    let faults_us = settings.faults_us.unwrap_or(FAULTS_TICKS * scenario.settings.tick_us);
+    (rng, scenario, faults_us.min(HOUR_US))
 }
 
 /// The shortest election time-out.
@@ -213,7 +218,7 @@ fn requests(rng: &mut WorldRng, settings: &NemesisSettings, faults_us: u64) -> V
 
 /// Draws request `number`. All its values contain that number.
 fn op(rng: &mut WorldRng, keys: u64, number: usize) -> Op {
-    let key = |rng: &mut WorldRng| format!("k{}", rng.below(keys));
+    let key = |rng: &mut WorldRng| ["k", &rng.below(keys).to_string()].concat();
     let put = |rng: &mut WorldRng| Op::Put { key: key(rng), value: number.to_string() };
     match rng.below(20) {
         0..=6 => put(rng),

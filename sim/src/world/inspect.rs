@@ -174,6 +174,11 @@ impl World {
         self.flights.iter()
     }
 
+    /// The oldest held message of each link, in the order of sending.
+    pub(crate) fn oldest_held_flights(&self) -> impl Iterator<Item = &MessageInFlight> {
+        self.flights.oldest_held()
+    }
+
     /// Requests of clients in the order in which they were sent. The oldest finished ones are
     /// forgotten.
     pub fn requests(&self) -> impl DoubleEndedIterator<Item = &Request> {

@@ -73,12 +73,14 @@ impl<'a> Plan<'a> {
 
     pub(super) fn replace(&mut self) -> Option<()> {
         let Plan { world, cluster, .. } = *self;
+        let deaf: Vec<u64> =
+            world.scenario().store_ids().filter(|&id| is_deaf(world, id)).collect();
         let is_led = |member: &Member| {
-            let leader = cluster.leader.filter(|leader| !is_deaf(world, leader.id));
+            let leader = cluster.leader.filter(|leader| !deaf.contains(&leader.id));
             leader.is_some_and(|leader| world.is_connected(leader.id, member.id))
         };
         let reaches = |member: &Member, other: &Member| {
-            let hear = !is_deaf(world, member.id) && !is_deaf(world, other.id);
+            let hear = !deaf.contains(&member.id) && !deaf.contains(&other.id);
             hear && world.is_connected(member.id, other.id)
         };
         let can_win = |member: &Member| {
@@ -306,16 +308,17 @@ impl<'a> Plan<'a> {
             if writes { (FIRST_CLIENT, WRITERS) } else { (FIRST_CLIENT + WRITERS, READERS) };
         let first = self.rng.below(clients);
         for number in first..first + count {
-            let (client, key) = (lowest + number % clients, format!("k{}", number % WRITERS));
+            let client = lowest + number % clients;
             // A client with a session sends one request at a time. A second request would only
             // wait.
             let is_open = |request: &Request| request.client == client && request.outcome.is_none();
             if self.world.requests().rev().take(64).any(is_open) {
                 continue;
             }
+            let key = format!("k{}", number % WRITERS);
             // Each value is written once, so that a read shows which write it saw.
-            let value = format!("{}.{number}", self.world.now_us());
-            let op = if writes { Op::Put { key, value } } else { Op::Get { key } };
+            let value = || format!("{}.{number}", self.world.now_us());
+            let op = if writes { Op::Put { key, value: value() } } else { Op::Get { key } };
             self.add(Command::Request { client, op, to: Some(peer) });
         }
         Some(())

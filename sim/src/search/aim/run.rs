@@ -3,7 +3,7 @@
 use super::moves::{Focus, Mix, Move};
 use super::situation::{Cluster, Situation, Situations};
 use crate::judge::{RunConfig, Verdict, judge_steered};
-use crate::nemesis::{FaultClass, Nemesis};
+use crate::nemesis::{self, FaultClass, Nemesis};
 use crate::rng::{WorldRng, mix};
 use crate::scenario::{COMMANDS_MAX, PEERS_MAX, Reads, ScenarioError, Span};
 use crate::world::World;
@@ -73,12 +73,11 @@ impl RunConfig {
     /// Draws the scenario that a run begins with, and the mix of its moves.
     fn draw_style(&self, style: u64) -> (Nemesis, Mix) {
         let mut rng = WorldRng::new(mix(style, STYLE_SALT));
-        let plain = self.plan(style);
         if rng.chance(PLAIN_PERMILLE) {
-            return (plain, Mix::default());
+            return (self.plan(style), Mix::default());
         }
         let focus = rng.pick(&FOCUSES);
-        let mut plan = self.quieter(&plain, focus, &mut rng).plan(style);
+        let mut plan = self.quieter(style, focus, &mut rng).plan(style);
         let scenario = &mut plan.scenario;
         if focus != Focus::Leaders {
             let (settings, leases) = (&mut scenario.settings, focus == Focus::Leases);
@@ -104,7 +103,9 @@ impl RunConfig {
     }
 
     /// The configuration for a style with moves. Values that the user has set do not change.
-    fn quieter(&self, plain: &Nemesis, focus: Focus, rng: &mut WorldRng) -> Self {
+    fn quieter(&self, style: u64, focus: Focus, rng: &mut WorldRng) -> Self {
+        let (_, mut plain, plain_us) = nemesis::without_commands(style, &self.nemesis);
+        (self.tweak)(&mut plain.settings);
         let mut quieter = self.clone();
         let nemesis = &mut quieter.nemesis;
         if focus == Focus::Leaders {
@@ -116,7 +117,7 @@ impl RunConfig {
                 .retain(|class| rng.chance(kept_permille) && *class != FaultClass::ClientCopies);
             // Moves cause more events in a second, so the run is shortened to keep its cost the
             // same.
-            nemesis.faults_us.get_or_insert(plain.healed_us * 2 / 3);
+            nemesis.faults_us.get_or_insert(plain_us * 2 / 3);
         } else {
             // Among three peers, one late answer makes a majority.
             if rng.chance(SMALL_PERMILLE) {
@@ -126,10 +127,10 @@ impl RunConfig {
             nemesis.classes.clear();
             // A leader must be replaced within one election time-out, while it still trusts its lease.
             let up_to = |max_us: u64| Span { min_us: 1 + max_us / 4, max_us: 1 + max_us };
-            let tick_us = plain.scenario.settings.tick_us;
+            let tick_us = plain.settings.tick_us;
             nemesis.latency.get_or_insert(up_to(tick_us / 4));
             nemesis.sync.get_or_insert(up_to(tick_us / 8));
-            nemesis.faults_us.get_or_insert(plain.healed_us / 3);
+            nemesis.faults_us.get_or_insert(plain_us / 3);
         }
         quieter
     }

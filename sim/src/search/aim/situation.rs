@@ -58,19 +58,13 @@ impl Cluster {
     /// Only receivers that lead or campaign count, because only they wait for answers.
     pub(super) fn links_with_late_messages(&self, world: &World) -> Vec<(u64, u64)> {
         let mut links = Vec::new();
-        let mut seen = 0_u128;
-        for flight in world.flights().filter(|flight| flight.held) {
-            let link = 1 << (flight.from * 10 + flight.to);
-            // The first message of a link is its oldest.
-            if seen & link == 0 {
-                seen |= link;
-                let term = flight.message.message.as_ref().map_or(0, |message| message.term);
-                let is_late = |to: &Member| {
-                    to.id == flight.to && to.role != StateRole::Follower && to.term > term
-                };
-                if self.members.iter().any(is_late) {
-                    links.push((flight.from, flight.to));
-                }
+        for flight in world.oldest_held_flights() {
+            let term = flight.message.message.as_ref().map_or(0, |message| message.term);
+            let is_late = |to: &Member| {
+                to.id == flight.to && to.role != StateRole::Follower && to.term > term
+            };
+            if self.members.iter().any(is_late) {
+                links.push((flight.from, flight.to));
             }
         }
         links

@@ -1,7 +1,7 @@
 //! The messages in flight, by number.
 
 use std::collections::VecDeque;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use crate::world::hardware::network::MessageInFlight;
 
@@ -12,6 +12,23 @@ pub(crate) struct MessagesInFlight {
     /// Number of the first message in the window.
     first: u64,
     window: VecDeque<Option<Arc<MessageInFlight>>>,
+    /// Unset until somebody asks for it, and again when a held message may have changed. A search
+    /// asks before each move, and links may hold thousands of messages.
+    oldest_held: OnceLock<OldestHeld>,
+}
+
+/// The sender, the receiver and the number of the oldest held message of each link.
+#[derive(Clone, Debug, Default)]
+struct OldestHeld(Vec<(u64, u64, u64)>);
+
+impl OldestHeld {
+    /// Call it in the order of sending.
+    fn add(&mut self, flight: &MessageInFlight) {
+        let MessageInFlight { from, to, id, held, .. } = *flight;
+        if held && !self.0.iter().any(|known| (known.0, known.1) == (from, to)) {
+            self.0.push((from, to, id));
+        }
+    }
 }
 
 impl MessagesInFlight {
@@ -28,6 +45,11 @@ impl MessagesInFlight {
         while self.first + (self.window.len() as u64) < flight.id {
             self.window.push_back(None);
         }
+        if flight.held
+            && let Some(oldest) = self.oldest_held.get_mut()
+        {
+            oldest.add(&flight);
+        }
         self.window.push_back(Some(flight));
     }
 
@@ -37,6 +59,7 @@ impl MessagesInFlight {
 
     pub(crate) fn get_mut(&mut self, id: u64) -> Option<&mut Arc<MessageInFlight>> {
         let position = self.position(id);
+        self.oldest_held.take();
         self.window.get_mut(position)?.as_mut()
     }
 
@@ -44,6 +67,9 @@ impl MessagesInFlight {
     pub(crate) fn remove(&mut self, id: u64) -> Option<Arc<MessageInFlight>> {
         let position = self.position(id);
         let flight = self.window.get_mut(position)?.take();
+        if flight.as_ref().is_some_and(|flight| flight.held) {
+            self.oldest_held.take();
+        }
         while let Some(None) = self.window.front() {
             self.window.pop_front();
             self.first += 1;
@@ -67,7 +93,18 @@ impl MessagesInFlight {
 
     /// All messages in the order of sending.
     pub(crate) fn iter_mut(&mut self) -> impl Iterator<Item = &mut Arc<MessageInFlight>> {
+        self.oldest_held.take();
         self.window.iter_mut().flatten()
+    }
+
+    /// The oldest held message of each link, in the order of sending.
+    pub(crate) fn oldest_held(&self) -> impl Iterator<Item = &MessageInFlight> {
+        let oldest = self.oldest_held.get_or_init(|| {
+            let mut oldest = OldestHeld::default();
+            self.iter().for_each(|flight| oldest.add(flight));
+            oldest
+        });
+        oldest.0.iter().filter_map(|&(.., id)| self.get(id)).map(|flight| &**flight)
     }
 }
 
@@ -115,5 +152,26 @@ mod tests {
         flights.remove(6);
         flights.push(flight(9));
         assert_eq!(flights.iter().count(), 1);
+    }
+
+    #[test]
+    fn the_oldest_held_messages_follow_every_change() {
+        let held = |id, to| Arc::new(MessageInFlight { to, held: true, ..(*flight(id)).clone() });
+        let oldest = |flights: &MessagesInFlight| -> Vec<u64> {
+            flights.oldest_held().map(|flight| flight.id).collect()
+        };
+        let mut flights = MessagesInFlight::default();
+        flights.push(flight(1));
+        assert_eq!(oldest(&flights), [0; 0]);
+        for (id, to) in [(2, 2), (3, 2), (4, 3), (5, 3)] {
+            flights.push(held(id, to));
+        }
+        assert_eq!(oldest(&flights), [2, 4]);
+        Arc::make_mut(flights.get_mut(1).unwrap()).held = true;
+        assert_eq!(oldest(&flights), [1, 4]);
+        flights.remove(4);
+        assert_eq!(oldest(&flights), [1, 5]);
+        flights.iter_mut().take(2).for_each(|flight| Arc::make_mut(flight).held = false);
+        assert_eq!(oldest(&flights), [3, 5]);
     }
 }
