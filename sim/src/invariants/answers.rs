@@ -16,39 +16,54 @@ use super::{BrokenInvariant, Invariant};
 
 /// The number of answers that are still due, by store, request and attempt.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct PendingAnswers(FxHashMap<(u64, u64, u32), u32>);
+pub(crate) struct PendingAnswers {
+    counts: FxHashMap<Attempt, u32>,
+    /// The latest attempt, which is not in `counts` yet. Most attempts are refused at once.
+    latest: Option<Attempt>,
+}
+
+/// A store, a request and the number of an attempt.
+type Attempt = (u64, u64, u32);
 
 impl PendingAnswers {
     pub(super) fn add(&mut self, fact: &Fact<'_>) {
         match *fact {
             Fact::Asked { store, request, attempt } => {
-                *self.0.entry((store, request, attempt)).or_default() += 1;
-            }
-            Fact::Refused { store, request, attempt }
-            | Fact::Replied { store, request, attempt } => {
-                if let Entry::Occupied(mut count) = self.0.entry((store, request, attempt)) {
-                    *count.get_mut() -= 1;
-                    if *count.get() == 0 {
-                        count.remove();
-                    }
+                if let Some(earlier) = self.latest.replace((store, request, attempt)) {
+                    *self.counts.entry(earlier).or_default() += 1;
                 }
             }
+            Fact::Refused { store, request, attempt }
+            | Fact::Replied { store, request, attempt } => self.remove((store, request, attempt)),
             Fact::Stopped { store } => {
-                self.0.retain(|(of, ..), _| *of != store);
+                self.latest.take_if(|(of, ..)| *of == store);
+                self.counts.retain(|(of, ..), _| *of != store);
             }
             _ => {}
         }
     }
 
+    fn remove(&mut self, attempt: Attempt) {
+        if self.latest == Some(attempt) {
+            self.latest = None;
+        } else if let Entry::Occupied(mut count) = self.counts.entry(attempt) {
+            *count.get_mut() -= 1;
+            if *count.get() == 0 {
+                count.remove();
+            }
+        }
+    }
+
     /// The number of answers that are due from a store, and the first request that waits for one.
     pub(crate) fn of_store(&self, store: u64) -> (usize, Option<u64>) {
-        let due = || self.0.iter().filter(|((of, ..), _)| *of == store);
+        let all = || self.counts.iter().chain(self.latest.as_ref().zip(Some(&1)));
+        let due = || all().filter(|((of, ..), _)| *of == store);
         let count = due().map(|(_, count)| *count as usize).sum();
         (count, due().map(|((_, request, _), _)| *request).min())
     }
 
-    fn contains(&self, store: u64, request: u64, attempt: u32) -> bool {
-        self.0.contains_key(&(store, request, attempt))
+    fn contains(&self, attempt: Attempt) -> bool {
+        self.latest == Some(attempt) || self.counts.contains_key(&attempt)
     }
 }
 
@@ -56,9 +71,9 @@ impl PendingAnswers {
 /// refused before.
 pub(super) fn check_reply(
     seen: &CheckerState,
-    (store, request, attempt): (u64, u64, u32),
+    (store, request, attempt): Attempt,
 ) -> Option<BrokenInvariant> {
-    if seen.pending_answers.contains(store, request, attempt) {
+    if seen.pending_answers.contains((store, request, attempt)) {
         return None;
     }
     let attempt = attempt.into();

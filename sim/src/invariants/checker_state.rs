@@ -70,8 +70,8 @@ pub(crate) struct Disk {
 pub(crate) struct CheckerState {
     /// The peers with ids below [`FIRST_IDS`], indexed by id. The checkers look up a peer for every
     /// fact, so the lookup must be fast.
-    peers: Vec<PeerHistory>,
-    /// The peers with higher ids. Membership changes create them, each with a new id.
+    peers: Vec<Option<Box<PeerHistory>>>,
+    /// The peers with higher ids. Each peer that a membership change creates has a new id.
     later: BTreeMap<u64, PeerHistory>,
     pub(crate) slots: Slots,
     /// The first entry that was committed at each index.
@@ -132,14 +132,25 @@ impl PeerHistory {
 
 impl CheckerState {
     /// The facts about peer `id`. Empty if the peer never started.
+    #[inline]
     pub(crate) fn peer(&self, id: u64) -> &PeerHistory {
-        let first = usize::try_from(id).ok().and_then(|at| self.peers.get(at));
-        first.or_else(|| self.later.get(&id)).unwrap_or(&self.unknown)
+        match usize::try_from(id).ok().and_then(|at| self.peers.get(at)) {
+            Some(Some(peer)) => peer,
+            _ => self.unknown_or_later_peer(id),
+        }
     }
 
+    #[cold]
+    fn unknown_or_later_peer(&self, id: u64) -> &PeerHistory {
+        self.later.get(&id).unwrap_or(&self.unknown)
+    }
+
+    #[inline]
     fn peer_mut(&mut self, id: u64) -> &mut PeerHistory {
         match usize::try_from(id) {
-            Ok(position) if position < self.peers.len() => &mut self.peers[position],
+            Ok(position) if position < self.peers.len() => {
+                self.peers[position].get_or_insert_with(new_peer)
+            }
             _ => self.new_or_later_peer(id),
         }
     }
@@ -148,8 +159,8 @@ impl CheckerState {
     fn new_or_later_peer(&mut self, id: u64) -> &mut PeerHistory {
         match usize::try_from(id) {
             Ok(position) if position < FIRST_IDS => {
-                self.peers.resize_with(position + 1, PeerHistory::default);
-                &mut self.peers[position]
+                self.peers.resize(position + 1, None);
+                self.peers[position].insert(new_peer())
             }
             _ => self.later.entry(id).or_default(),
         }
@@ -335,7 +346,9 @@ impl CheckerState {
 
     fn state(&mut self, id: u64, state: State) {
         let seen = self.peer_mut(id);
-        if !(state.role == StateRole::Leader && seen.leads() && state.term == seen.state.term) {
+        let leads = state.role == StateRole::Leader;
+        let leads_on = leads && seen.leads() && state.term == seen.state.term;
+        if !leads_on {
             seen.progress.clear();
         }
         if state.base > seen.log.base().index {
@@ -344,7 +357,7 @@ impl CheckerState {
         seen.state = state;
         seen.gone = false;
         seen.lost_from = None;
-        if state.role == StateRole::Leader {
+        if leads && !leads_on {
             self.leaders.entry(state.term).or_insert(id);
         }
         for index in self.committed.last() + 1..=state.commit {
@@ -381,7 +394,7 @@ impl CheckerState {
 
     /// Drops the records of the indices that every disk has applied.
     fn forget(&mut self) {
-        let peers = self.peers.iter().chain(self.later.values());
+        let peers = self.peers.iter().filter_map(Option::as_deref).chain(self.later.values());
         let known = peers.filter(|peer| peer.known);
         let Some(lowest) = known.map(|peer| peer.disk.applied).min() else { return };
         let floor = lowest.saturating_sub(FORGET_STEP);
@@ -402,4 +415,9 @@ impl CheckerState {
 }
 
 /// The limit between [`CheckerState::peers`] and [`CheckerState::later`].
-const FIRST_IDS: usize = 10;
+const FIRST_IDS: usize = 1_024;
+
+#[cold]
+fn new_peer() -> Box<PeerHistory> {
+    Box::default()
+}

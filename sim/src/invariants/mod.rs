@@ -114,7 +114,7 @@ impl Checker {
 
     /// The violation that has ended the run.
     pub(crate) fn violation(&self) -> Option<&Violation> {
-        self.violations.last().filter(|_| self.ended)
+        if self.ended { self.violations.last() } else { None }
     }
 
     /// The first violation of each rule that was broken so far, in the order of time.
@@ -211,7 +211,10 @@ trait OrCheck {
 impl OrCheck for Option<BrokenInvariant> {
     #[cfg_attr(not(any(debug_assertions, target_arch = "wasm32")), inline(always))]
     fn or_check(self, seen: &CheckerState, next: impl FnOnce() -> Self) -> Self {
-        self.filter(|broken| seen.unbroken(broken.invariant)).or_else(next)
+        match self {
+            Some(broken) if seen.unbroken(broken.invariant) => Some(broken),
+            _ => next(),
+        }
     }
 }
 

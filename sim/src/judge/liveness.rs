@@ -8,9 +8,10 @@
 //! *Soon* means within [`TIMEOUTS`] election time-outs. A peer that was away for long gets more
 //! time: a round trip for every few entries that it lacks.
 
+use bytes::Bytes;
 use raft_core::proto::metapb::{self, PeerRole};
 use raft_core::{RaftLog, StateRole};
-use raft_kv::{Peer, key_layout};
+use raft_kv::{Key, Peer, key_layout};
 
 use crate::invariants::evidence::{Evidence, Peer as EvidencePeer, PeerNumber, Peers, Standing};
 use crate::invariants::{Invariant, Violation};
@@ -317,22 +318,22 @@ fn agrees_and_serves(
 /// Checks that peers with the same applied entries have the same data and sessions. This is I6 at
 /// the end of a run, when all records can be compared.
 fn check_same_state(world: &World, alive: &[u64]) -> Result<(), Violation> {
-    let is_state = |key: &[u8]| {
-        key_layout::user_key(key).is_some() || key_layout::session_client(key).is_some()
-    };
-    let records = |peer: &'_ Peer<EventRecorder>| -> Vec<_> {
-        let all = peer.kv().iter().filter(|(key, _)| is_state(key));
-        all.map(|(key, value)| (key.clone(), value.clone())).collect()
-    };
-    let mut all = peers(world, alive).map(|(id, peer)| (id, records(peer)));
-    let Some((first, expected)) = all.next() else { return Ok(()) };
-    let Some((id, found)) = all.find(|(_, records)| *records != expected) else { return Ok(()) };
+    let mut all = peers(world, alive);
+    let Some((first, model)) = all.next() else { return Ok(()) };
+    let differs = |(_, peer): &(u64, &Peer<EventRecorder>)| state_of(peer).ne(state_of(model));
+    let Some((id, peer)) = all.find(differs) else { return Ok(()) };
+    let [expected, found] = [model, peer].map(|peer| state_of(peer).collect::<Vec<_>>());
     let other = found.iter().find(|record| !expected.contains(record));
     let other = other.or_else(|| expected.iter().find(|record| !found.contains(record)));
     let record = other.map(|(key, value)| format!("{key:?} = {value:?}")).unwrap_or_default();
     let before = Evidence::AppliedTheSame { first: EvidencePeer(first), second: EvidencePeer(id) };
     let now = Evidence::OnlyOneHas { record };
     Err(violation(world, Invariant::StateMachineSafety, id, before, now))
+}
+
+/// The records of the data and of the sessions.
+fn state_of(peer: &Peer<EventRecorder>) -> impl Iterator<Item = (&Key, &Bytes)> {
+    peer.kv().iter().filter(|(key, _)| key_layout::is_state(key))
 }
 
 /// I17 at the end of a run: every peer must still know each request that it has to answer.

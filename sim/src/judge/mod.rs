@@ -256,7 +256,7 @@ fn check_recovery(
     // A pre-vote keeps a stale candidate from raising terms. The check uses a copy of the world,
     // so it is no part of the run's digest.
     let disturbed = !world.scenario().settings.pre_vote && voters.len() >= 3;
-    let copy = disturbed.then(|| world.clone());
+    let copy = disturbed.then(|| world.copy_without_past());
     liveness::majority_suffices(world, &dead)?;
     copy.map_or(Ok(()), |mut copy| liveness::campaigns_despite_stale_candidate(&mut copy))
 }
@@ -264,13 +264,13 @@ fn check_recovery(
 /// Checks that a new leader takes over when all links to the old leader are cut. Only clusters with
 /// pre-vote and check-quorum must pass. The check uses a copy of the world, in which the links stay
 /// cut.
-fn check_leader_change_with_cut_links(world: &World) -> Result<(), Violation> {
+fn check_leader_change_with_cut_links(world: &mut World) -> Result<(), Violation> {
     let Settings { pre_vote, check_quorum, .. } = world.scenario().settings;
     // With two voters, both are needed.
     if !pre_vote || !check_quorum || liveness::voters(world).len() < 3 {
         return Ok(());
     }
-    liveness::serves_while_cut(&mut world.clone())
+    liveness::serves_while_cut(&mut world.copy_without_past())
 }
 
 /// Checks the answers of all clients for linearizability (I16). If `settled` is true, the outcome

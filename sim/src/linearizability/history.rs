@@ -169,6 +169,14 @@ impl History {
         Self::default()
     }
 
+    /// An empty history with room for this number of operations.
+    pub(crate) fn with_capacity(count: usize) -> Self {
+        let mut history = Self::new();
+        history.operations.reserve(count);
+        history.ids.reserve(count);
+        history
+    }
+
     /// Adds an operation.
     ///
     /// # Errors

@@ -28,6 +28,15 @@ impl World {
         copy
     }
 
+    /// A copy for a check that goes its own way. It lacks what only tells the past: the commands
+    /// of the scenario, and the history of the clients.
+    pub(crate) fn copy_without_past(&mut self) -> Self {
+        let past = self.past.take();
+        let copy = self.checkpoint();
+        self.past = past;
+        copy
+    }
+
     /// As [`checkpoint`](Self::checkpoint), for a world that is no longer needed.
     pub(crate) fn into_checkpoint(mut self) -> Self {
         self.journal = None;

@@ -11,13 +11,13 @@ use crate::world::hardware::paused_input::DeferredInput;
 
 impl World {
     /// Makes a write durable, tells the checkers, and adds it to the journal.
-    fn make_durable(&mut self, id: u64, batches: Batches) {
-        self.observe_durable(id, &batches);
+    fn make_durable(&mut self, id: u64, batches: &mut Batches) {
+        self.observe_durable(id, batches);
         if let Some(journal) = &mut self.journal {
             journal.push((id, batches.clone()));
         }
         if let Some(node) = self.nodes.get_mut(id) {
-            node.disk.write(batches);
+            node.disk.write_from(batches);
         }
     }
 
@@ -48,14 +48,18 @@ impl World {
             }
             synced => synced.is_ok(),
         };
-        let batches = std::mem::take(&mut writing.work.batches);
+        let mut batches = std::mem::take(&mut writing.work.batches);
         writing.durable = true;
         let paused_input = node.paused_input.as_mut();
         let is_paused =
             paused_input.map(|paused_input| paused_input.written(DeferredInput::Written)).is_some();
         if durable {
             self.flush(id);
-            self.make_durable(id, batches);
+            self.make_durable(id, &mut batches);
+            // The batches are empty now. The next work uses their memory.
+            if let Some(writing) = self.nodes.get_mut(id).and_then(Node::writing_mut) {
+                writing.work.batches = batches;
+            }
         }
         if !is_paused {
             self.write_done(id);
@@ -72,8 +76,8 @@ impl World {
     /// Makes all unsynced writes of a disk durable.
     pub(super) fn flush(&mut self, id: u64) {
         let Some(node) = self.nodes.get_mut(id) else { return };
-        for batches in node.disk.take_unsynced() {
-            self.make_durable(id, batches);
+        for mut batches in node.disk.take_unsynced() {
+            self.make_durable(id, &mut batches);
         }
     }
 
@@ -145,8 +149,8 @@ impl World {
             return;
         }
         self.note(HappeningKind::Unsynced { peer: id, kept: kept.len(), lost });
-        for batches in kept {
-            self.make_durable(id, batches);
+        for mut batches in kept {
+            self.make_durable(id, &mut batches);
         }
     }
 
@@ -154,13 +158,13 @@ impl World {
     /// gets its batch. Only bugs of the zoo need this. [`tear_write`](Self::tear_write) simulates
     /// the similar fault of a disk.
     fn write_one_engine(&mut self, id: u64, batches: Batches) {
-        let half = match self.rng.below(3) {
+        let mut half = match self.rng.below(3) {
             0 => Batches { raft: batches.raft, kv: WriteBatch::default() },
             1 => Batches { raft: WriteBatch::default(), kv: batches.kv },
             _ => return,
         };
         self.note(HappeningKind::Torn { peer: id });
-        self.make_durable(id, half);
+        self.make_durable(id, &mut half);
     }
 
     /// Simulates a torn write ([`DiskFault::Tear`]): the power fails in the middle of a write.

@@ -49,6 +49,8 @@ struct Effect {
 /// Maximum size of the history that a judge keeps. The check needs about three times as much
 /// memory.
 const JUDGED_BYTES_MAX: usize = 128 << 20;
+/// Room for the operations that a judge adds to those of the scenario.
+const LATER_OPERATIONS: usize = 128;
 /// The size of an operation or an effect without its values. It is the same on every platform.
 const ITEM_BYTES: usize = 160;
 
@@ -97,7 +99,9 @@ impl World {
     /// As [`keep_history`](Self::keep_history), for a run of any length. A history that grows too
     /// large is dropped, and its verdict is undecided.
     pub(crate) fn keep_history_for_judge(&mut self) {
-        self.past = Some(KeptHistory::with_room(Some(JUDGED_BYTES_MAX)));
+        let mut past = KeptHistory::with_room(Some(JUDGED_BYTES_MAX));
+        past.ended.reserve(self.scenario.commands.len() + LATER_OPERATIONS);
+        self.past = Some(past);
     }
 
     /// Returns true if the history grew too large and was dropped.
@@ -160,7 +164,7 @@ impl World {
     /// Builds the history: first the ended operations, then the unfinished ones. `settle` is called
     /// with each operation and its session.
     fn make_history(&self, settle: impl Fn(Option<(u64, u64)>, &mut Operation)) -> History {
-        let mut history = History::new();
+        let mut history = History::with_capacity(self.ended_operations().len() + LATER_OPERATIONS);
         let ended = self.ended_operations().iter();
         let ended = ended.map(|kept| (kept.session, kept.operation.clone()));
         let open = self.clients.iter().filter(|request| request.outcome.is_none());

@@ -7,6 +7,7 @@
 //! | `hardware/` | machines, disks and the network |
 //! | `client/` | clients and their requests |
 //! | `peers.rs` | ticks, messages, writes and crashes of peers |
+//! | `spare_work.rs` | finished work of peers, kept for its memory |
 //! | `pause_and_crash.rs` | paused peers, and peers that crash during a write |
 //! | `disks.rs` | syncs, errors, power cuts, damage |
 //! | `clocks.rs` | clock faults |
@@ -51,6 +52,7 @@ mod recorded;
 mod reference_store;
 mod regular_client;
 mod requests;
+mod spare_work;
 #[cfg(test)]
 mod tampering_tests;
 
@@ -69,6 +71,7 @@ use self::observe_for_checks::LastObserved;
 use self::queue::{Fifo, Next, Queue, ScheduledEvent};
 use self::recorded::Playing;
 use self::regular_client::RegularClient;
+use self::spare_work::SpareWork;
 use crate::bugs::driver_bugs::DriverBugs;
 use crate::bugs::variant::ClusterVariant;
 use crate::invariants::{Checker, Violation};
@@ -104,6 +107,7 @@ pub struct World {
     rng: WorldRng,
     nodes: Nodes,
     apply_cache: ApplyCache,
+    spare_work: SpareWork,
     network: Network,
     flights: MessagesInFlight,
     message_filters: ActiveFilters,
@@ -272,6 +276,7 @@ impl World {
             rng: WorldRng::new(mix(scenario.seed, resume.epoch)),
             nodes: scenario.store_ids().map(node).collect(),
             apply_cache: ApplyCache::default(),
+            spare_work: SpareWork::default(),
             network: Network::new(scenario.stores(), settings),
             flights: MessagesInFlight::default(),
             message_filters: ActiveFilters::default(),

@@ -97,11 +97,11 @@ impl World {
     }
 
     /// A message arrives at a peer that is up.
-    pub(super) fn deliver(&mut self, flight: Arc<MessageInFlight>) {
+    pub(super) fn deliver(&mut self, mut flight: Arc<MessageInFlight>) {
         self.note_delivered(&flight);
-        // Move the message to the peer. It is cloned only if a happening still refers to it.
-        let MessageInFlight { to, message, .. } = Arc::unwrap_or_clone(flight);
-        self.run_on_store(to, |store| store.step(message));
+        // The peer takes the message apart. It is cloned only if a happening still refers to it.
+        let MessageInFlight { to, message, .. } = Arc::make_mut(&mut flight);
+        self.run_on_store(*to, |store| store.step_from(message));
     }
 
     /// Runs an action on a store, then notes, checks and handles the changes. An error means that
@@ -186,56 +186,69 @@ impl World {
             let Some(node) = self.nodes.get_mut(id) else { return };
             let NodeState::Up { store, writing: None } = &mut node.state else { return };
             self.because = node.because;
+            if store.is_idle() {
+                return if changed {
+                    self.observe_rest(id)
+                };
+            }
             let before = Before::of(store);
-            match store.handle_ready_with(&mut self.apply_cache) {
-                Ok(None) if changed => return self.observe_rest(id),
-                Ok(None) => return,
-                Ok(Some(mut work)) => {
-                    self.change_answers(&mut work);
-                    // Work that has only messages changed nothing else.
-                    if !work.batches.is_empty() || work.destroyed {
-                        changed = true;
-                        self.observe_work(id, &work);
-                        self.execute_reference(id, &work.applied);
-                        self.remember_effects(&work);
-                        self.observe_changes(id, &before);
-                    } else if !work.messages.is_empty() {
-                        self.observe_snapshots_made(id, &work);
-                    }
-                    self.send_outbox(id);
-                    self.start_write(id, work);
-                }
+            let mut work = self.spare_work.take();
+            match store.handle_ready_into(&mut self.apply_cache, &mut work) {
+                Ok(true) => {}
+                Ok(false) if changed => return self.observe_rest(id),
+                Ok(false) => return,
                 Err(error) => return self.fail(id, error),
             }
+            self.change_answers(&mut work);
+            // Work that has only messages changed nothing else.
+            if !work.batches.is_empty() || work.destroyed {
+                changed = true;
+                self.observe_work(id, &work);
+                self.execute_reference(id, &work.applied);
+                self.remember_effects(&work);
+                self.observe_changes(id, &before);
+            } else if !work.messages.is_empty() {
+                self.observe_snapshots_made(id, &work);
+            }
+            self.send_outbox(id);
+            if self.start_write(id, &mut work) {
+                return self.wait_for_sync(id, work);
+            }
+            self.spare_work.give(work);
         }
     }
 
-    /// Starts writing the batches of `work`. If the batches are empty, finishes the work at once.
-    fn start_write(&mut self, id: u64, mut work: DriverWork) {
+    /// Starts writing the batches of `work`. Returns true if the work must wait for a sync.
+    /// Otherwise the work is finished, or the peer has stopped.
+    fn start_write(&mut self, id: u64, work: &mut DriverWork) -> bool {
         if work.batches.is_empty() {
-            return self.finish(id, &mut work, None);
+            self.finish(id, work, None);
+            return false;
         }
         self.change_batches(id, &mut work.batches);
         if self.is_armed_with(id, CrashPoint::BeforeWrite) {
-            return self.crash_at(id, CrashPoint::BeforeWrite);
+            self.crash_at(id, CrashPoint::BeforeWrite);
+            return false;
         }
+        let Some(node) = self.nodes.get_mut(id) else { return false };
+        match node.disk.accept() {
+            Err(_) if node.disk.will_tear_next_write() => self.tear_write(id, &work.batches),
+            Err(_) if self.driver_bugs.ignored_errors => self.finish(id, work, None),
+            Err(reason) => self.write_failed(id, reason),
+            Ok(()) if work.must_sync || self.scenario.settings.write_back_us == 0 => return true,
+            Ok(()) => {
+                let point = node.armed;
+                self.write_back(id, std::mem::take(&mut work.batches));
+                self.finish(id, work, point);
+            }
+        }
+        false
+    }
+
+    /// Keeps `work` until its disk has synced.
+    fn wait_for_sync(&mut self, id: u64, mut work: Box<DriverWork>) {
         let Some(node) = self.nodes.get_mut(id) else { return };
-        if let Err(reason) = node.disk.accept() {
-            if node.disk.will_tear_next_write() {
-                return self.tear_write(id, &work.batches);
-            }
-            if !self.driver_bugs.ignored_errors {
-                return self.write_failed(id, reason);
-            }
-            return self.finish(id, &mut work, None);
-        }
-        let settings = &self.scenario.settings;
-        if !work.must_sync && settings.write_back_us > 0 {
-            let point = node.armed;
-            self.write_back(id, std::mem::take(&mut work.batches));
-            return self.finish(id, &mut work, point);
-        }
-        let sync_us = self.rng.in_span(node.disk.sync.unwrap_or(settings.sync));
+        let sync_us = self.rng.in_span(node.disk.sync.unwrap_or(self.scenario.settings.sync));
         node.written_because = self.because;
         let (incarnation, number) = (node.incarnation, work.number);
         let event = ScheduledEvent::Synced { peer: id, incarnation, number };
@@ -261,6 +274,7 @@ impl World {
         self.because = node.written_because;
         let happened = self.happened;
         self.finish(id, &mut written.work, point);
+        self.spare_work.give(written.work);
         // If finishing the write caused happenings, the last of them is the cause of the next work.
         if let Some(node) = self.nodes.get_mut(id).filter(|_| self.happened > happened) {
             node.because = self.happened;
@@ -354,8 +368,8 @@ impl World {
     /// Sends the messages and answers that do not depend on a write.
     fn send_outbox(&mut self, id: u64) {
         let store = self.nodes.get_mut(id).and_then(|node| node.store_mut());
-        let outbox = store.map(Store::take_outbox).filter(|outbox| !outbox.is_empty());
-        let Some(outbox) = outbox else { return };
+        let Some(store) = store.filter(|store| store.has_outbox()) else { return };
+        let outbox = store.take_outbox();
         for message in outbox.messages {
             self.send_one(id, message);
         }

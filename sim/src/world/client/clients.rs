@@ -19,7 +19,7 @@ const HISTORY_BYTES_MAX: usize = 16 << 20;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Clients {
     /// The requests from `first_id` on. A request that was dropped leaves `None` in its position.
-    requests: VecDeque<Option<Request>>,
+    requests: VecDeque<Option<Box<Request>>>,
     first_id: u64,
     next_id: u64,
     /// The ended requests that are still in memory.
@@ -67,7 +67,7 @@ impl Clients {
         if self.requests.is_empty() {
             self.first_id = self.next_id;
         }
-        self.requests.push_back(Some(request));
+        self.requests.push_back(Some(Box::new(request)));
         self.forget_oldest();
         self.next_id
     }
@@ -92,15 +92,15 @@ impl Clients {
 
     pub(crate) fn get_mut(&mut self, id: u64) -> Option<&mut Request> {
         let place = self.place(id)?;
-        self.requests.get_mut(place)?.as_mut()
+        self.requests.get_mut(place)?.as_deref_mut()
     }
 
     pub(crate) fn iter(&self) -> impl DoubleEndedIterator<Item = &Request> {
-        self.requests.iter().flatten()
+        self.requests.iter().filter_map(Option::as_deref)
     }
 
     pub(crate) fn get(&self, id: u64) -> Option<&Request> {
-        self.requests.get(self.place(id)?)?.as_ref()
+        self.requests.get(self.place(id)?)?.as_deref()
     }
 
     /// The size of the values in all requests that are remembered.

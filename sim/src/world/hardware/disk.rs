@@ -185,7 +185,7 @@ impl Disk {
         self.unsynced.push(batches);
     }
 
-    /// Takes the unsynced writes, oldest first. The caller [writes](Self::write) them.
+    /// Takes the unsynced writes, oldest first. The caller [writes](Self::write_from) them.
     pub(crate) fn take_unsynced(&mut self) -> Vec<Batches> {
         std::mem::take(&mut self.unsynced)
     }
@@ -232,9 +232,13 @@ impl Disk {
         half
     }
 
-    /// Makes one write durable.
-    pub(crate) fn write(&mut self, batches: Batches) {
-        self.durable.write_owned(batches);
+    fn write(&mut self, mut batches: Batches) {
+        self.write_from(&mut batches);
+    }
+
+    /// Makes one write durable, and leaves the batches empty.
+    pub(crate) fn write_from(&mut self, batches: &mut Batches) {
+        self.durable.write_from(batches);
         if let Some(kept) = &mut self.kept {
             kept.reported += 1;
         }
@@ -254,7 +258,7 @@ impl Disk {
     }
 
     /// Cuts the power. A random prefix of the unsynced writes survives. The caller
-    /// [writes](Self::write) this prefix.
+    /// [writes](Self::write_from) this prefix.
     pub(crate) fn power_off(
         &mut self,
         in_progress: Option<Batches>,

@@ -162,11 +162,12 @@ impl Network {
     }
 
     fn position(&self, from: u64, to: u64) -> usize {
-        if from == 0 || to == 0 || from > self.peers || to > self.peers {
+        let (row, column) = (from.wrapping_sub(1), to.wrapping_sub(1));
+        if row >= self.peers || column >= self.peers {
             // There is no such link.
             return usize::MAX;
         }
-        usize::try_from((from - 1) * self.peers + to - 1).unwrap_or(usize::MAX)
+        usize::try_from(row * self.peers + column).unwrap_or(usize::MAX)
     }
 
     fn each(&mut self, mut action: impl FnMut(u64, u64, &mut Link)) {

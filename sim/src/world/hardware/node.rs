@@ -66,7 +66,7 @@ pub(crate) const FROZEN: u64 = u64::MAX;
 /// Work whose write is in progress.
 #[derive(Clone, Debug)]
 pub(crate) struct Writing {
-    pub(crate) work: DriverWork,
+    pub(crate) work: Box<DriverWork>,
     /// True if the write is durable, but the paused peer does not know yet.
     pub(crate) durable: bool,
 }
@@ -152,6 +152,13 @@ impl Node {
     pub(crate) fn store_mut(&mut self) -> Option<&mut Store<EventRecorder>> {
         match &mut self.state {
             NodeState::Up { store, .. } => Some(store),
+            NodeState::Down | NodeState::Failed(_) => None,
+        }
+    }
+
+    pub(crate) fn writing_mut(&mut self) -> Option<&mut Writing> {
+        match &mut self.state {
+            NodeState::Up { writing, .. } => writing.as_mut(),
             NodeState::Down | NodeState::Failed(_) => None,
         }
     }

@@ -1,0 +1,24 @@
+//! Finished work, whose memory the next work uses again.
+
+use raft_kv::DriverWork;
+
+/// At most one piece of work for each machine. A clone is empty.
+#[derive(Debug, Default)]
+#[expect(clippy::vec_box, reason = "the work moves to a machine and back without being copied")]
+pub(super) struct SpareWork(Vec<Box<DriverWork>>);
+
+impl SpareWork {
+    pub(super) fn take(&mut self) -> Box<DriverWork> {
+        self.0.pop().unwrap_or_default()
+    }
+
+    pub(super) fn give(&mut self, work: Box<DriverWork>) {
+        self.0.push(work);
+    }
+}
+
+impl Clone for SpareWork {
+    fn clone(&self) -> Self {
+        Self::default()
+    }
+}
