@@ -45,10 +45,11 @@ struct State {
     peers: Vec<PeerState>,
 }
 
-/// A peer in `raft.state()`. Of a peer that is down only `id`, `failure` and `keys` have a meaning.
+/// A peer in `raft.state()`. If the peer is down, only `id`, `up`, `failure` and `keys` have a
+/// meaning.
 ///
-/// In a recording, peers have the recording's numbers. An unknown role, vote or leader is `null`
-/// there, and an unknown term or index is 0.
+/// In a recording, `id` is the number that the recording gives the peer. An unknown role, vote or
+/// leader is `null` there, and an unknown term or index is 0.
 #[derive(Serialize)]
 struct PeerState {
     id: u64,
@@ -78,11 +79,11 @@ enum RequestResult {
     /// Text of a result that has no type in the API.
     Result(String),
     Refused(String),
-    /// There was no answer, or later answers have pushed it out of memory.
+    /// The request got no answer, or it is so old that the simulation no longer keeps it.
     Unknown,
 }
 
-/// The result of `raft.frames()`: the script time of the last 600 frames.
+/// The result of `raft.frames()`: how long the page's code ran in the last 600 frames.
 #[derive(Serialize)]
 struct FrameStats {
     count: usize,

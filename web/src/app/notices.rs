@@ -13,7 +13,8 @@ pub(super) struct NoticesProps {
     pub(super) on_remedy: Callback<(Notice, NoticeAction)>,
     /// Called when the user dismisses a notice.
     pub(super) on_dismiss: Callback<Notice>,
-    /// Called when the user dismisses the note about the moved buttons. None hides the note.
+    /// Called when the user dismisses the note that tells users of an earlier version where the
+    /// buttons have moved. None hides the note.
     pub(super) on_told: Option<Callback<MouseEvent>>,
 }
 
@@ -50,7 +51,8 @@ pub(super) fn Notices(props: &NoticesProps) -> Html {
             let notice = notice.clone();
             props.on_dismiss.reform(move |_: MouseEvent| notice.clone())
         };
-        // This notice is frequent. On a phone it takes one row, to leave room for the ring.
+        // The `RunInMemory` notice appears often. On a phone it takes only one row, to leave room
+        // for the picture of the cluster.
         let is_brief = matches!(notice.kind, NoticeKind::RunInMemory);
         html! {
             <div class={classes!("notice", is_brief.then_some("brief"))} role="alert">

@@ -15,7 +15,7 @@ const GROWTHS: usize = 4;
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Pace {
     newest: u64,
-    /// The times in ascending order.
+    /// The times of the last growths, the oldest first.
     grew_ms: [Option<f64>; GROWTHS],
 }
 

@@ -1,7 +1,8 @@
 //! Decides which part of the page is drawn in which frame.
 //!
 //! Nobody can read text that changes sixty times a second. So while time runs, each frame draws the
-//! stage and only one other part. After an action of the user, all parts are drawn at once.
+//! stage (the picture of the cluster) and only one other part. After an action of the user, all
+//! parts are drawn at once.
 //!
 //! While the page is [busy](super::pace), all text changes each time a part is drawn. Layout and
 //! painting then take longer than a frame, so each part is drawn less often.
@@ -9,13 +10,14 @@
 /// A part of the page that is not drawn in every frame. The stage is drawn in every frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Part {
-    /// The logs side by side. They are drawn twice a round, so that fewer changes appear at once.
+    /// The peers' logs. They are drawn twice in each `ROUND`, so that fewer changes appear at once.
     Logs,
-    /// The toolbar and the sentence.
+    /// The toolbar, and the sentence below the picture.
     Words,
-    /// The player with the diagram. It is animated, so it is drawn twice a round.
+    /// The playback controls and the diagram. They are animated, so they are drawn twice in each
+    /// `ROUND`.
     Player,
-    /// The selection, or the open tool.
+    /// The details of the selection, or the open tool.
     Context,
 }
 

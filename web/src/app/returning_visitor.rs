@@ -1,4 +1,4 @@
-//! Shows users of an earlier version a one-time note about the moved buttons.
+//! Shows users of an earlier version a one-time note that says where the buttons have moved.
 
 use web_sys::{Storage, window};
 

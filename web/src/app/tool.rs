@@ -16,7 +16,8 @@ use crate::ui::{PanelProps, Tool};
 use crate::widgets::tool_frame::ToolFrame;
 
 pub(super) fn tool_panel(tool: Tool, panel: &PanelProps) -> Html {
-    // A new key resets the panel, because its selection may not exist in another run.
+    // `run` is the Yew key of some panels. A new key resets the panel's state, which may refer to
+    // things that do not exist in another run.
     let run = panel.session.open_count();
     let is_recorded = panel.session.shows_recording();
     let unavailable = |why: &'static str| {
@@ -47,7 +48,8 @@ pub(super) fn tool_panel(tool: Tool, panel: &PanelProps) -> Html {
         Tool::Search => html! { <Search ..panel.clone() /> },
         Tool::Events => html! { <Events key={run} ..panel.clone() /> },
         Tool::Charts => html! { <Charts key={run} ..panel.clone() /> },
-        // The logs are always visible elsewhere, so `Logs` shows the fields.
+        // The page always shows the logs in their own place, so `Tool::Logs` opens the Fields
+        // panel.
         Tool::Fields | Tool::Logs => html! { <Fields key={run} ..panel.clone() /> },
         Tool::Shapes => html! {
             <ToolFrame panel={panel.clone()} title={tool.name(panel.lang)}>

@@ -1,5 +1,5 @@
-//! The About dialog: describes the page and its build. The user can replay seeds that were run
-//! before the build was published.
+//! The About dialog describes the page and its build. It also lets the user replay some seeds, to
+//! check that they give the same digests as when the page was built.
 
 use std::rc::Rc;
 
@@ -84,7 +84,8 @@ fn Replays(props: &DialogProps) -> Html {
                     background.post(&task);
                     *worker.borrow_mut() = Some(background);
                 }
-                // Without threads the page freezes for a moment.
+                // No worker is available, so replay on the page's thread. The page freezes for a
+                // moment.
                 Err(_) => last.set(Some((seed, Some(replay_seed(seed))))),
             }
         })

@@ -1,4 +1,4 @@
-//! The charts.
+//! Texts of the Charts tool.
 
 use super::texts;
 

@@ -1,4 +1,4 @@
-//! The rules, the bugs and the bug search.
+//! Texts of the tools for the rules, the bugs and the bug search.
 
 use super::texts;
 

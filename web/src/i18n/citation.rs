@@ -16,7 +16,7 @@ pub enum Citation {
 }
 
 impl Lang {
-    /// For example "Paper §5.3, figure 2, thesis 4.2.3, 6.4.1".
+    /// Formats citations as one list, for example "Paper §5.3, figure 2, thesis 4.2.3, 6.4.1".
     pub(crate) fn citations(self, citations: &[Citation]) -> String {
         let mut before = None;
         let parts = citations.iter().map(|&citation| match (citation, before.replace(citation)) {

@@ -1,4 +1,4 @@
-//! The cluster view, the logs and the table of peers.
+//! Texts of the cluster's picture, the logs and the table of peers.
 
 use super::{Lang, texts};
 

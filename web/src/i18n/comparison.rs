@@ -1,4 +1,4 @@
-//! Two runs side by side.
+//! Texts for the comparison of two runs side by side.
 
 use raft_core::eraftpb::MessageType;
 use raft_sim::comparison::{EventSummary, SettingChange};

@@ -130,7 +130,7 @@ impl Lang {
         say!(self, "{count} client{many}", "{count} 个客户端")
     }
 
-    /// The label of the button that shows the clients that send requests continuously.
+    /// The label of the button that opens the list of running workloads: `4 clients ask`.
     pub(crate) fn clients_ask(self, count: u64) -> String {
         let clients = self.clients(count);
         let verb = if count == 1 { "asks" } else { "ask" };

@@ -1,8 +1,9 @@
 //! The two facts that disagree when an invariant is broken, as sentences.
 //!
-//! This file has all Chinese sentences, and simpler English versions of the sentences that
-//! newcomers read most. `sim/src/invariants/evidence.rs` has all English sentences, next to the
-//! values. `invariants.rs` in this folder has the headline and the meaning of a broken invariant.
+//! This file has all Chinese sentences. It also has simpler English versions of the sentences that
+//! newcomers see most often. `sim/src/invariants/evidence.rs` has all English sentences, next to
+//! the values. `invariants.rs` in this folder has the headline and the meaning of a broken
+//! invariant.
 
 use raft_core::EntryId;
 use raft_sim::evidence::{Value, Wording};

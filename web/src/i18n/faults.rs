@@ -74,7 +74,7 @@ impl Lang {
         }
     }
 
-    /// `every 400 ms`.
+    /// Formats an interval: `every 400 ms`.
     pub(crate) fn each_time(self, us: u64) -> String {
         let time = self.time(us);
         say!(self, "every {time}", "每{time}一次")
@@ -114,7 +114,7 @@ impl Lang {
         }
     }
 
-    /// `3, 4 and 5`.
+    /// Lists peer ids without the word "peers": `3, 4 and 5`.
     fn numbers(self, ids: &[u64]) -> String {
         let peers = self.peers(ids);
         peers.split_once(' ').map_or_else(|| peers.clone(), |(_, numbers)| numbers.into())

@@ -66,12 +66,12 @@ impl Lang {
         }
     }
 
-    /// `peer 3` in the middle of a sentence.
+    /// Names a peer in the middle of a sentence: `peer 3`.
     pub fn peer(self, id: u64) -> String {
         say!(self, "peer {id}", "节点 {id}")
     }
 
-    /// `peers 1, 2 and 3`.
+    /// Names several peers in the middle of a sentence: `peers 1, 2 and 3`.
     pub(crate) fn peers(self, ids: &[u64]) -> String {
         match ids {
             [] => self.pick("nobody", "没有节点").into(),

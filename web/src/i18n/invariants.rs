@@ -21,7 +21,7 @@ pub struct InvariantWords {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ViolationWords {
-    /// The peer, the time and the rule.
+    /// One sentence that names the peer, the time and the broken rule.
     pub headline: String,
     pub before: String,
     /// The later fact, which contradicts `before`.
@@ -29,7 +29,7 @@ pub struct ViolationWords {
     pub entry: Option<String>,
 }
 
-/// Each text in English and in Chinese.
+/// The texts of one invariant. Each array holds the English and the Chinese text.
 struct Words {
     section: &'static [Citation],
     name: [&'static str; 2],

@@ -1,4 +1,4 @@
-//! The editor for lessons.
+//! Texts of the lesson editor.
 
 use raft_sim::lesson::Check;
 

@@ -1,4 +1,4 @@
-//! The lessons, and the conditions of their tasks.
+//! Texts for the lesson panels, and for the conditions of the lessons' tasks.
 
 use raft_sim::lesson::{Check, On, PeerRole, RequestState, Sending};
 use raft_sim::{Invariant, Role};

@@ -261,7 +261,8 @@ impl Lang {
         fields
     }
 
-    /// The meaning of the field `index` depends on the type.
+    /// Returns the English and the Chinese name of the message's field `index`. The meaning of that
+    /// field depends on the message type.
     fn index_meaning(self, message: &Message) -> Option<(&'static str, &'static str)> {
         use MessageType::*;
         match MessageType::try_from(message.msg_type).ok()? {

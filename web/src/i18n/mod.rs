@@ -78,7 +78,8 @@ impl Lang {
         Self::ALL.into_iter().find(|lang| is(lang.code()))
     }
 
-    /// The code in URLs and in `<html lang>`.
+    /// The language code, for `<html lang>`, for the stored choice and for the translations of
+    /// lessons.
     pub fn code(self) -> &'static str {
         match self {
             Self::En => "en",
@@ -86,7 +87,7 @@ impl Lang {
         }
     }
 
-    /// The name in the language itself.
+    /// The language's name, written in that language.
     pub fn name(self) -> &'static str {
         match self {
             Self::En => "English",

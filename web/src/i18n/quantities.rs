@@ -1,4 +1,4 @@
-//! The sentence about a value that is out of its range.
+//! Error texts for a value that is outside its allowed range.
 
 use raft_sim::Quantity;
 

@@ -1,4 +1,4 @@
-//! New runs, sharing, and the about dialog.
+//! Texts of the dialogs for a new run, for sharing, and about the page.
 
 use super::texts;
 

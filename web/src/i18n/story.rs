@@ -1,4 +1,5 @@
-//! The sentence under the picture of the cluster, and the story so far.
+//! Texts for the sentence below the picture of the cluster, and for the list of past events ("The
+//! story so far").
 
 use super::format::{capital, say};
 use super::{Lang, texts};
@@ -378,7 +379,8 @@ impl Lang {
         }
     }
 
-    /// A line of the story so far. None for an event that is shown only while it happens.
+    /// Describes an event for the list "The story so far". Returns `None` for an event that only
+    /// the sentence below the picture shows.
     pub fn story_line(self, event: &StoryEvent) -> Option<String> {
         Some(match event {
             StoryEvent::Asked { .. } => return None,

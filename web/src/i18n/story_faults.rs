@@ -43,7 +43,7 @@ impl Lang {
         (self.links_now(on, fault), why.into())
     }
 
-    /// The behaviour of the links from now on.
+    /// Describes how the links behave after the fault or the repair.
     fn links_now(self, on: Links, fault: LinkFault) -> String {
         let way = self.way(on);
         match fault {
@@ -304,7 +304,8 @@ impl Lang {
             DiskFault::KeepImage => {
                 self.pick("You can go back to this copy later.", "之后可以回退到这份副本。")
             }
-            // A general text, so that a fault that is added to the simulator needs no change here.
+            // All other disk faults share one general text, so that a new fault in the simulator
+            // needs no change here.
             _ => self.pick("Watch its next write.", "看它的下一次写入。"),
         }
     }

@@ -237,7 +237,7 @@ fn every_fault_is_told_with_what_follows_from_it() {
         let (before, happened) = (Story::of(&timeline).lines.len(), timeline.world().happened());
         timeline.apply(command.clone()).unwrap();
         let story = Story::of(&timeline);
-        // A repair has no effect if nothing is broken.
+        // Skip a command that changed nothing, such as a repair while nothing is broken.
         if is_told_by_its_effect(&command) || timeline.world().happened() == happened {
             continue;
         }

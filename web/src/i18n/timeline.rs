@@ -1,4 +1,4 @@
-//! The strip of the history, the space-time diagram, and branches.
+//! Texts for the time slider, the space-time diagram and the branches.
 
 use super::{Lang, texts};
 
@@ -64,7 +64,7 @@ impl Lang {
     }
 }
 
-/// `Six messages`, at the beginning of a sentence.
+/// Writes a number of messages for the beginning of a sentence: `Six messages`.
 fn messages(count: usize) -> String {
     const WORDS: [&str; 13] = [
         "No", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine", "Ten",

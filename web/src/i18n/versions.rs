@@ -1,4 +1,4 @@
-//! Runs and traces of other versions.
+//! Texts that warn about runs and traces from other versions of the program.
 
 use super::texts;
 

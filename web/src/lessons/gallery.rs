@@ -1,4 +1,5 @@
-//! The lessons of the page, in the order of the list. `mod.rs` tells how to add a lesson.
+//! The built-in lessons, in the order in which the page lists them. `mod.rs` explains how to add a
+//! lesson.
 
 use std::borrow::Cow;
 use std::fs;
@@ -36,7 +37,7 @@ pub(crate) struct Lesson {
     run: OnceLock<SharedRun>,
 }
 
-/// The name of a file and its text.
+/// Expands to the pair of a file's name and the file's content.
 macro_rules! named_text {
     ($name:expr) => {
         ($name, include_str!($name))

@@ -67,6 +67,7 @@ pub(crate) use self::gallery::{Group, Lesson, renewed};
 pub(crate) use self::player::{LessonAction, LessonPlayer, QuestionView};
 pub(crate) use self::test_output::{lessons_for_output, lessons_for_symptom};
 
-/// Keys in the view settings of a link: the id of a built-in lesson, and the reader's position.
+/// The view setting of a link that holds the id of a built-in lesson. `LESSON_STEP` holds the
+/// reader's position in the lesson.
 pub(crate) const LESSON_ID: &str = "story";
 pub(crate) const LESSON_STEP: &str = "step";

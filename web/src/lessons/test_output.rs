@@ -54,7 +54,8 @@ pub(crate) fn lessons_for_symptom(symptom: Symptom) -> Vec<&'static Lesson> {
 
 /// The lessons for the output of a test. Empty if it has no known message.
 pub(crate) fn lessons_for_output(output: &str) -> Vec<&'static Lesson> {
-    // `go test -v` also names the tests that pass.
+    // Skip the lines in which `go test -v` names tests that start or pass. Their names must not
+    // match `CAUSES`.
     let lines = output.lines().filter(|line| !line.contains("--- PASS") && !line.contains("=== "));
     let output = lines.collect::<Vec<_>>().join("\n").to_ascii_lowercase();
     let mut lessons = Vec::new();

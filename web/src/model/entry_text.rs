@@ -1,4 +1,4 @@
-//! Describes an entry, briefly enough for a card.
+//! Describes a log entry in a few characters, for the card that shows the entry in the logs.
 
 use prost::Message as _;
 use raft_core::eraftpb::{Entry, EntryType};

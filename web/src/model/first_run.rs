@@ -1,7 +1,8 @@
 //! The cluster of a first visit. It is slow enough for the user to watch a write, and to see that a
 //! majority is enough.
 //!
-//! On a later visit its client writes again only if the user has changed nothing.
+//! A client writes automatically. On a later visit, it continues only if the user has not changed
+//! the cluster.
 
 use raft_sim::{Scenario, Settings, Span};
 
@@ -14,7 +15,8 @@ pub fn first_run() -> Scenario {
     let settings = Settings {
         tick_us: 10_000,
         heartbeat_tick: 15,
-        // Ten times the message delay. With a shorter time-out, two peers often campaign at once.
+        // The election time-out is ten times the message delay. With a shorter time-out, two peers
+        // would often campaign at once.
         election_tick: 30,
         latency: Span { min_us: 28_000, max_us: 32_000 },
         far_stores: 2,

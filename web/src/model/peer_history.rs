@@ -5,10 +5,10 @@ use raft_sim::timeline::{MarkKind, Tape};
 /// A state of a peer during some time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TimeSpan {
-    /// The row of the peer.
+    /// The row of the peer in the diagram: an index into `lanes`.
     pub lane: usize,
     pub from_us: u64,
-    /// The end of the window if the state has not ended.
+    /// The time at which the state ended, or the end of the shown time window if that is earlier.
     pub to_us: u64,
     pub kind: TimeSpanKind,
 }
@@ -70,7 +70,8 @@ fn terms(
     (from_us, to_us): (u64, u64),
     mut each: impl FnMut(usize, u64, u64, Option<u64>),
 ) {
-    // Start with the term from before the window.
+    // Read the terms from time 0, because a peer's term at the start of the window began before the
+    // window.
     let mut current: Vec<Option<(u64, u64)>> = vec![None; lanes];
     for row in tape.terms_between(0, to_us) {
         let Some(lane) = lane_of(row.peer) else { continue };

@@ -36,7 +36,8 @@ pub struct PlaybackClock {
     last_frame_ms: Option<f64>,
     /// The fraction of a virtual microsecond that is carried over to the next frame.
     owed_us: f64,
-    /// True if the last frame did not reach its target time.
+    /// True if the last frame ran out of real time before the simulation reached the frame's target
+    /// time.
     slowed: bool,
 }
 

@@ -32,7 +32,8 @@ pub struct SearchProgress {
     pub searched: SearchTotals,
     /// In milliseconds of real time.
     pub took_ms: u64,
-    /// The reason why there is no worker. The page then searches while it is idle.
+    /// Set if no worker could be started, and holds the reason. The page then searches on its own
+    /// thread while it is idle.
     pub idle: Option<String>,
 }
 

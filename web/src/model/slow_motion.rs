@@ -28,8 +28,9 @@ pub(super) fn adapt(playback: &mut PlaybackClock, world: &World) {
     }
 }
 
-/// In a real program, the delay of a message may be a thousandth of the gap between messages. So a
-/// frame advances only to about the next event, and does not skip a message.
+/// Adapts the speed for a recording. In a real program, a message may travel for only a thousandth
+/// of the time between two messages. So a frame advances only to about the next event, and does not
+/// skip a message.
 fn adapt_to_recording(playback: &mut PlaybackClock, world: &World, recording: &Recording) {
     const FRAME_US: u64 = 16_000;
     let (now_us, delay_us) = (world.now_us(), recording.usual_delay_us());

@@ -1,4 +1,5 @@
-//! The story of a run: the few important events, each with its reason.
+//! The story of a run: the few important events, each with its reason. The sentence below the
+//! picture describes one of them.
 
 use raft_sim::Happening;
 use raft_sim::timeline::Timeline;
@@ -74,7 +75,8 @@ impl Story {
         newest(self) != before
     }
 
-    /// Returns the second newest event that has a line. None if only the start of the run is
+    /// Returns the number of the simulator event of the previous line: the newest line whose event
+    /// is earlier than that of the newest line. Returns `None` if only the start of the run is
     /// earlier.
     pub fn event_before_last(&self) -> Option<u64> {
         let last = self.lines.first()?.event;

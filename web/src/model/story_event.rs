@@ -67,7 +67,7 @@ pub enum StoryEvent {
         term: u64,
         only_asks: bool,
         again: bool,
-        /// Its election timer has just run out.
+        /// True if the peer campaigns because its election timer ran out.
         timed_out: bool,
         reach: usize,
         peers: usize,
@@ -150,7 +150,8 @@ impl StoryEvent {
             Self::Begins { .. } => 0,
             Self::Asked { .. } => 1,
             Self::Recorded(observation) => observations::weight(observation).unwrap_or(0),
-            // A message filter can expire without an action of the user.
+            // `RuleEnded` has a low weight, unlike other changes of faults, because a message
+            // filter can expire without an action of the user.
             Self::Committed { .. }
             | Self::Inherited { .. }
             | Self::Unanswered { .. }
@@ -237,8 +238,8 @@ impl StoryEvent {
         })
     }
 
-    /// The first entry of a new leader is empty, but it may commit writes of the previous leader.
-    /// `from` is the commit index before this commit.
+    /// Returns `Inherited` if the commit of a new leader's first, empty entry also commits writes
+    /// of an earlier leader. `from` is the commit index before this commit.
     fn of_first_entry(world: &World, leader: u64, from: u64, index: u64) -> Option<Self> {
         let logs = world.nodes().filter_map(|(_, node)| Some(node.peer()?.raft().log()));
         let mut logs = logs.filter(|log| log.committed() >= index);
@@ -331,8 +332,9 @@ impl StoryEvent {
         Some(Self::SteppedDown { peer, term, lost_majority })
     }
 
-    /// Returns `Stuck` for the leader's last entry if only a minority has it. The leader must be
-    /// unable to reach more peers, or the entry must be lost already.
+    /// Returns `Stuck` for the leader's last entry if only a minority has it, and one of two things
+    /// holds: the leader can reach no other peer that lacks the entry, or another entry is already
+    /// committed at the same index.
     fn of_stuck_entry(world: &World, peer: u64, counted: &Event) -> Option<Self> {
         let Event::CommitCounted { commit, term, halves, .. } = counted else { return None };
         let reached = &halves.first()?.reached;
@@ -409,7 +411,8 @@ impl StoryEvent {
 fn reception(world: &World, request: &Request) -> Reception {
     let is_up = world.node(request.target).is_some_and(Node::is_up);
     match world.role(request.target) {
-        // After a step back the story is rebuilt, and the peer may have changed since.
+        // Check the outcome first. After a step back, the story is rebuilt from old happenings, and
+        // the peer's present role may differ from its role when the request arrived.
         _ if matches!(request.outcome, Some(Outcome::Done(_))) => Reception::Taken,
         Some(StateRole::Leader) => Reception::Taken,
         _ if !is_up => Reception::Unheard,

@@ -102,8 +102,9 @@ pub fn next_write(world: &World) -> Command {
     Command::request(Op::Put { key: OWN_KEY.into(), value })
 }
 
-/// Returns the neighbour of `id` on the ring that has the longer delay. With a neighbour, the cut
-/// is drawn as one straight line. The remaining peers are near each other, and elect a leader soon.
+/// Of the two neighbours of `id` in the picture, returns the one with the longer delay to `id`. The
+/// suggested cut separates these two peers from the rest, so it can be drawn as one straight line.
+/// The remaining peers are near each other, and elect a leader soon.
 fn neighbour(world: &World, id: u64) -> u64 {
     let ids: Vec<u64> = world.nodes().map(|(id, _)| id).collect();
     let at = ids.iter().position(|&other| other == id).unwrap_or_default();

@@ -32,7 +32,7 @@ pub enum WorkerTask {
     },
     /// Run a scenario to its end, and check it.
     Judge(Box<Scenario>),
-    /// Run a seed like the sweep in CI.
+    /// Run the random test of this seed, as CI does for many seeds.
     Replay(u64),
     /// Search for a seed that breaks a rule, and shrink its run.
     #[serde(rename = "hunt")]
@@ -73,7 +73,7 @@ pub enum WorkerEvent {
     Searched(SearchTotals),
     /// A seed broke a rule. Its run will be shrunk.
     Found(Box<FailingRun>),
-    /// The number of runs that were tried.
+    /// The search is shrinking the failing run, and has tried this many smaller runs.
     Shrinking(usize),
     /// The shrunk run. The search has ended.
     Shrunk(Box<ShrunkRun>),
@@ -86,7 +86,7 @@ pub enum WorkerEvent {
 /// The reason why a search or a verdict has no result.
 #[derive(Clone, Debug, PartialEq)]
 pub enum JobFailure {
-    /// The simulator has refused the task on the page itself.
+    /// The simulator has refused the task on the page's own thread, not in a worker.
     Refused(ScenarioError),
     /// The error text from the browser or from a worker. `window.raft` reports the same text.
     Worker(String),

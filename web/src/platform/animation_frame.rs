@@ -68,7 +68,7 @@ fn watch_visibility(on_hidden: impl Fn() + 'static) {
     listener.forget();
 }
 
-/// Script time of the last frames.
+/// How long the page's code ran in each of the last frames.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct FrameTimes {
     times_ms: Vec<f64>,

@@ -27,7 +27,8 @@ pub(crate) fn save_part(name: &str, kind: &str, part: &JsValue) -> Option<()> {
     anchor.set_href(&url);
     anchor.set_download(name);
     anchor.click();
-    // Some browsers ask the user first, and read the data afterwards.
+    // Revoke the URL only after a delay. Some browsers first ask the user where to save the file,
+    // and read the data afterwards.
     let forget = Closure::once_into_js(move || drop(Url::revoke_object_url(&url)));
     let forget = forget.unchecked_ref();
     let planned = window()?.set_timeout_with_callback_and_timeout_and_arguments_0(forget, SAVE_MS);

@@ -13,7 +13,8 @@ use wasm_bindgen::prelude::*;
 const SAFE_MAX: u64 = (1 << 53) - 1;
 /// The maximum nesting depth. It also stops the recursion into cyclic objects.
 const DEPTH_MAX: usize = 64;
-/// Fields that hold a seed, which may be a string.
+/// JSON fields that may hold a seed. A script may pass a 64-bit seed as a string of digits, and
+/// `to_json` turns that string into a number.
 const SEEDS: [&str; 3] = ["seed", "replay", "from"];
 
 /// Creates an error for the caller of `window.raft`. If the error is not caught, its `ofCaller`
@@ -25,7 +26,8 @@ pub(crate) fn caller_error(message: &str) -> JsValue {
 }
 
 pub(crate) fn to_js(value: &impl Serialize) -> Result<JsValue, JsValue> {
-    // The serializer refuses numbers that would lose digits.
+    // Try the direct conversion first. It fails for numbers that JavaScript cannot hold exactly.
+    // The value then goes through JSON, where such numbers become strings.
     if let Ok(value) = value.serialize(&Serializer::json_compatible()) {
         return Ok(value);
     }
@@ -37,14 +39,14 @@ pub(crate) fn parse_json(json: &str) -> Result<JsValue, JsValue> {
     JSON::parse(&quote_large(json))
 }
 
-/// `usage` names the call in errors.
+/// Converts a JavaScript value to `T`. Error messages name the call `raft.<usage>`.
 pub(crate) fn from_js<T: DeserializeOwned>(value: &JsValue, usage: &str) -> Result<T, JsValue> {
     let json = to_json(value, usage)?;
     let read = raft_sim::from_json(&json);
     read.map_err(|error| caller_error(&format!("raft.{usage}: {}", error.reason())))
 }
 
-/// `usage` names the call in errors.
+/// Converts a JavaScript value to JSON text. Error messages name the call `raft.<usage>`.
 pub(crate) fn to_json(value: &JsValue, usage: &str) -> Result<String, JsValue> {
     let mut json = String::new();
     write(value, "", 0, &mut json).map_err(|why| caller_error(&format!("raft.{usage}: {why}")))?;
@@ -100,7 +102,7 @@ fn write(value: &JsValue, name: &str, depth: usize, json: &mut String) -> Result
 }
 
 fn quoted(text: &str) -> String {
-    // A string always encodes.
+    // Encoding a string as JSON cannot fail.
     serde_json::to_string(text).unwrap_or_default()
 }
 
@@ -108,7 +110,8 @@ fn is_whole(text: &str) -> bool {
     text.parse::<u64>().is_ok_and(|number| number.to_string() == text)
 }
 
-/// Fails if the number may have lost digits.
+/// Formats a JavaScript number for JSON. Fails if the number is not finite, or is so large that
+/// JavaScript may have rounded it.
 fn digits(number: f64) -> Result<String, &'static str> {
     #[expect(clippy::cast_precision_loss, reason = "exact")]
     let safe_max = SAFE_MAX as f64;

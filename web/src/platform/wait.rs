@@ -34,8 +34,9 @@ pub(crate) async fn sleep(ms: i32) {
     until_called(|resolve| call_after(ms, resolve)).await;
 }
 
-/// Resolves when the user has opened the page. A browser may load the page earlier (prerendering).
-/// Such a page gets no locks, and another tab may still run the cluster.
+/// Resolves when the user really opens the page. A browser may load the page in advance
+/// (prerendering). Such a page cannot get a Web Lock yet, and another tab may still run the
+/// cluster.
 pub(crate) async fn until_activated() {
     until("prerenderingchange", |document| {
         // Browsers without prerendering do not have this property.

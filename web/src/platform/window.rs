@@ -65,7 +65,8 @@ pub(crate) fn watch_contrast(changed: Callback<()>) {
 /// Closes all pop-ups except the pop-up that contains `clicked`. Closes that pop-up, too, if the
 /// click was on one of its menu buttons.
 pub(crate) fn close_popups(clicked: Option<&Element>) {
-    // The click has removed the element from the document, so its pop-up cannot be found.
+    // If the click has removed the clicked element from the document, it is unknown which pop-up
+    // contained the element. Close nothing then.
     if clicked.is_some_and(|clicked| !clicked.is_connected()) {
         return;
     }
@@ -92,7 +93,8 @@ pub(crate) fn release_focus_of_clicked_buttons() {
             let found = button.closest("dialog, [role=menu], [aria-haspopup]");
             found.is_ok_and(|found| found.is_some())
         };
-        // Clicks by keyboard or screen reader have a count of 0.
+        // `detail` is the number of mouse clicks. It is 0 if a keyboard or a screen reader pressed
+        // the button, and then the button keeps the focus.
         if let Some(button) = button.filter(|button| event.detail() > 0 && !stays(button)) {
             let _ = button.unchecked_into::<HtmlElement>().blur();
         }

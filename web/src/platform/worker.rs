@@ -29,7 +29,8 @@ pub(crate) fn serve(work: impl Fn(&str, &dyn Fn(String)) + 'static) -> bool {
 /// A worker. Dropping the handle ends it, even during a task.
 pub struct WorkerHandle {
     worker: Worker,
-    // The worker calls these closures.
+    // The handle keeps these closures alive, because the browser calls them for the worker's
+    // events.
     _on_message: Closure<dyn Fn(MessageEvent)>,
     _on_error: Closure<dyn Fn(ErrorEvent)>,
 }

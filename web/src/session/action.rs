@@ -17,9 +17,10 @@ pub(crate) enum SessionAction {
     StepTick,
     BackEvent,
     BackTick,
-    /// Play until the story gets a new line.
+    /// Play until the next event that has a sentence below the picture.
     NextSentence,
-    /// Go back to the event that the previous sentence described.
+    /// Go back to the event of the previous sentence below the picture, or to the start if there is
+    /// none.
     LastSentence,
     /// Go back to before the last command.
     Undo,
@@ -63,8 +64,8 @@ pub(crate) enum SessionAction {
 }
 
 impl SessionAction {
-    /// Returns true if the action may be used on a cluster that another tab runs, because it
-    /// changes only what this tab shows.
+    /// Returns true if the action is allowed while this tab only observes a cluster that another
+    /// tab runs. Such an action changes only what this tab shows.
     fn is_allowed_while_observing(&self) -> bool {
         matches!(
             self,
@@ -102,6 +103,8 @@ impl SessionAction {
 }
 
 impl Session {
+    /// Performs an action of the user, saves the result and tells the page.
+    ///
     /// # Errors
     /// The action is not possible now. Nothing has changed.
     pub(crate) fn act(&self, action: SessionAction) -> Result<(), TimelineError> {

@@ -1,6 +1,8 @@
-//! Jobs beside the present run: the bug search, the verdict and the second run.
+//! Jobs that run beside the present run: the bug search, the verdict (a check of the whole run by
+//! `judge_run`), and the second run of a comparison.
 //!
-//! The search survives a change of run. The verdict and the second run are dropped.
+//! When the user opens another run, the search continues. The verdict and the second run are
+//! dropped.
 
 use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
@@ -27,7 +29,7 @@ const LEAD_US: u64 = 1_000_000;
 const SLOW: f64 = 0.25;
 /// Limit of events for finding a violation on the page's own thread.
 const PREVIEW_EVENTS_MAX: u64 = 200_000;
-/// The time for which a run goes on after its last command, in election time-outs.
+/// A run continues for this many election time-outs after its last command.
 const SETTLE_TIMEOUTS: u64 = 10;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -60,12 +62,11 @@ impl BackgroundJobs {
         self.verdict.borrow().clone()
     }
 
-    /// Returns true if there is a second run.
     pub(crate) fn is_comparing(&self) -> bool {
         self.compare.borrow().is_some()
     }
 
-    /// Reads the second run.
+    /// Calls `read` with the comparison. Returns `None` if there is no comparison.
     pub(crate) fn read<T>(&self, read: impl FnOnce(&Comparison) -> T) -> Option<T> {
         self.compare.borrow().as_ref().map(read)
     }
@@ -107,7 +108,8 @@ pub(crate) fn set_comparison(
     change: Option<SettingChange>,
 ) -> Result<(), TimelineError> {
     if change.is_some() && session.is_observing() {
-        // The owner's next save would reload the run and end the comparison.
+        // Each time the tab that runs the cluster saves, this tab reloads the run. That would end
+        // the comparison.
         return Err(TimelineError::ReadOnly);
     }
     let compare = match change {

@@ -81,7 +81,8 @@ impl Session {
                 let recording = draft.recording();
                 self.simulation.borrow_mut().playback_mut().set_running(false);
                 self.read(|simulation| Rc::make_mut(&mut draft).keep_recording(simulation));
-                // The author sees what a reader will see: all commands at once.
+                // Replay the step, so that the author sees it as a reader will: all recorded
+                // commands run at once.
                 if let Some(step) = recording.filter(|it| it.what == Recorded::Beginning) {
                     self.play_draft(&draft.shared(), step.step)?;
                 }
@@ -102,7 +103,7 @@ impl Session {
         Ok(())
     }
 
-    /// Stops recording the author's actions, because their run was replaced.
+    /// Stops recording the author's actions. Call this when another run replaces the recorded run.
     pub(super) fn forget_recording(&self) {
         if self.records()
             && let Some(draft) = &mut *self.draft.borrow_mut()

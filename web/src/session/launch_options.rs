@@ -73,7 +73,7 @@ impl LaunchOptions {
         launch
     }
 
-    /// Returns true if the saved cluster is not opened.
+    /// Returns true if the page starts with a run in memory, and does not open the saved cluster.
     pub(crate) fn in_memory(&self) -> bool {
         let runs_another = self.seed.is_some() || self.shared.is_some() || self.lesson.is_some();
         self.memory || self.embed || runs_another || self.view.contains_key(RECORDING)

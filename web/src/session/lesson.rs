@@ -50,7 +50,8 @@ impl Session {
         if what == LessonAction::Leave {
             *lesson = None;
         }
-        // Requests of the old run end now, and their callbacks may read the lesson.
+        // Release the borrow first. `forget_run` calls the callbacks of pending requests, and they
+        // may read the lesson.
         drop(lesson);
         if is_other_run {
             self.saved_cluster.detach();

@@ -59,7 +59,8 @@ pub(crate) struct Session {
     revision: Cell<u64>,
     /// The target of the pending seek. Each frame runs a part of the way.
     seek_target: Cell<Option<Moment>>,
-    /// The version that shared the present run.
+    /// The program version that shared the present run. When the seek ends, the session checks that
+    /// the run behaves here as it did in that version.
     origin: RefCell<Option<Origin>>,
     lesson: RefCell<Option<LessonPlayer>>,
     /// The lesson that the user writes.
@@ -84,7 +85,7 @@ impl Session {
         let lesson = shared.and_then(renewed);
         let scenario = match lesson.as_ref().or(shared) {
             Some(shared) => shared.scenario.clone(),
-            // The run for a first visit; a saved cluster replaces it.
+            // A first-time visitor sees this run. If a saved cluster exists, it replaces the run.
             _ if !launch.in_memory() && !launch.quiet => first_run(),
             _ => Scenario::new(launch.seed.unwrap_or_else(random_seed)),
         };
@@ -185,7 +186,7 @@ impl Session {
         read(&self.simulation.borrow())
     }
 
-    /// Returns the script times of the last frames.
+    /// Returns how long the page's code ran in each of the last frames.
     pub(crate) fn times(&self) -> &RefCell<FrameTimes> {
         &self.times
     }
@@ -202,8 +203,8 @@ impl Session {
             Some(moment) => self.continue_seek(moment, in_time),
             None => self.simulation.borrow_mut().frame(frame_ms, in_time),
         };
-        // Do not check the lesson's task during a seek. Its condition may be true for a moment on
-        // the way.
+        // Do not check the lesson's task during a seek. The seek may pass a moment at which the
+        // task's condition is true, and the task would count as done.
         if moved && !self.is_seeking() {
             self.check_lesson_task();
         }
@@ -225,7 +226,8 @@ impl Session {
     }
 
     fn replace_in_memory(&self, fresh: Simulation) {
-        // If the user has not touched the first run, no notice about the change is needed.
+        // A notice says that a run in memory has replaced the saved cluster. Skip the notice if
+        // that cluster is only the unchanged run of the first visit.
         let was_used = self.read(Simulation::was_changed_by_user) || !self.is_first_run();
         let was_saved = self.saved_cluster.detach() && was_used;
         self.replace(fresh);
@@ -336,7 +338,8 @@ impl Session {
     /// Starts a new cluster, and saves it in place of the old one.
     fn reset(&self) -> Result<(), ScenarioError> {
         let running = self.read(|simulation| simulation.playback().is_running());
-        // Ignore `write_every_us`: it is saved as 0 after the user has changed the cluster.
+        // Check whether the cluster has the settings of the first visit's run. Ignore
+        // `write_every_us`, because it is saved as 0 after the user has changed the cluster.
         let (first, now) = (first_run(), self.read(|now| now.world().scenario().settings));
         let now = Settings { write_every_us: first.settings.write_every_us, ..now };
         let scenario = if now == first.settings { first } else { Scenario::new(random_seed()) };
@@ -375,7 +378,8 @@ impl Session {
     }
 }
 
-/// The only random number of the page that a replay does not repeat.
+/// Returns a random seed for a new run. All other randomness of a run comes from its seed, so that
+/// a replay repeats it.
 pub(crate) fn random_seed() -> u64 {
     // A short seed is easy to type. Without randomness the seed is 1.
     getrandom::u32().map_or(1, |seed| u64::from(seed % 1_000_000))

@@ -55,7 +55,8 @@ impl Session {
         }
     }
 
-    /// Removes the notice, because another run is shown.
+    /// Forgets which version shared the run, and removes the notice about that version. Call this
+    /// when another run is shown.
     pub(super) fn forget_origin(&self) {
         self.origin.take();
         self.notices

@@ -20,7 +20,7 @@ use crate::storage::{
     Observer, ObserverEvent, OpenError, PageLifecycle, Warning, Writer,
 };
 
-/// The key of the last opened cluster in sessionStorage and localStorage.
+/// sessionStorage and localStorage hold the number of the last opened cluster under this key.
 const LAST: &str = "raft-playground-cluster";
 /// Interval at which an observed cluster is read, in milliseconds.
 const WATCH_MS: f64 = 400.0;
@@ -49,10 +49,12 @@ pub(super) struct SavedCluster {
     name: RefCell<String>,
     writer: RefCell<Option<Writer>>,
     page_lifecycle: RefCell<Option<PageLifecycle>>,
-    /// Counts the opened runs. Callbacks of earlier runs are ignored.
+    /// Rises each time the session releases its cluster to show another run. A callback remembers
+    /// the value, and does nothing if the value has changed.
     openings: Cell<u64>,
-    /// The position when the disk was opened, and the value of `openings` when it was lost.
+    /// The commit position that the disk had when this tab opened it.
     position: Cell<CommitPosition>,
+    /// The value of `openings` when the disk was lost.
     lost: Cell<Option<u64>>,
     /// True if the browser does not flush writes to disk, so a power cut may lose the last writes.
     relaxed: Cell<bool>,
@@ -65,7 +67,7 @@ pub(super) struct SavedCluster {
 /// A cluster that another tab runs.
 struct ObservedCluster {
     viewer: Observer,
-    /// The owner has saved changes since the last read.
+    /// True if the tab that runs the cluster has saved changes since this tab last read it.
     stale: Cell<bool>,
     /// No tab runs the cluster any more.
     free: Cell<bool>,
@@ -125,7 +127,7 @@ impl Session {
         self.is_detached() && last_opened_cluster().is_some()
     }
 
-    /// Changes when another run is opened.
+    /// Returns a counter that rises each time another run is opened.
     pub(crate) fn open_count(&self) -> u64 {
         self.saved_cluster.openings.get()
     }
@@ -303,7 +305,7 @@ impl Session {
         self.saved_cluster.name.take();
         self.saved_cluster.detached.set(false);
         remember_cluster(cluster);
-        // A full disk can be read, but not written.
+        // If the storage is full, the disk opens but is already lost for writing. Report that now.
         if let Some(loss) = writer.loss() {
             self.on_disk_lost(&loss);
         }
@@ -392,7 +394,8 @@ impl Session {
     fn on_observer_event(self: &Rc<Self>, event: ObserverEvent) {
         let Some(observed) = self.saved_cluster.observed.borrow().clone() else { return };
         match event {
-            // The owner was reloaded, or another tab has opened the cluster.
+            // The cluster was free, and now a tab saves it again: the old tab was reloaded, or
+            // another tab has opened the cluster.
             ObserverEvent::Saved if observed.free.get() => {
                 let session = Rc::clone(self);
                 // Use a separate task, because the observer must not be dropped in its own
@@ -437,7 +440,7 @@ impl Session {
     ) {
         match read {
             Ok(Ok(Some(simulation))) => self.replace(simulation),
-            // The owner has deleted the records, and will write new ones.
+            // The tab that runs the cluster has deleted the records, and will write new ones.
             Ok(Ok(None)) => {}
             Ok(Err(error)) => {
                 self.add_notice(NoticeKind::NotStarted(error), self.cluster());
@@ -499,7 +502,8 @@ pub(crate) fn unix_time_ms() -> u64 {
     now_ms
 }
 
-/// sessionStorage comes first, so that a reloaded tab opens its own cluster again.
+/// Returns sessionStorage, then localStorage. With this order, a reloaded tab opens its own cluster
+/// again, not the cluster that another tab opened last.
 fn storages() -> impl Iterator<Item = Storage> {
     let window = window();
     let tab = window.as_ref().and_then(|window| window.session_storage().ok().flatten());

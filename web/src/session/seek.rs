@@ -8,7 +8,8 @@ use crate::platform::animation_frame::now_ms;
 
 /// Time limit for finishing a seek before an action, in milliseconds.
 const FINISH_SEEK_MS: f64 = 100.0;
-/// A seek over at most this much virtual time ends too quickly to show its progress.
+/// `seek_percent` reports no progress when at most this much virtual time is left, because the seek
+/// then ends too soon for the user to read it.
 const NEAR_US: u64 = 1_000_000;
 
 impl Session {

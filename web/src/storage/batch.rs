@@ -47,7 +47,7 @@ pub struct Batch {
     /// Delete all records of these peers before the writes.
     wiped: BTreeSet<u64>,
     writes: BTreeMap<Key, Option<Bytes>>,
-    /// Peers whose records will be loaded as damaged.
+    /// Peers that will count as damaged when the database is loaded again.
     marked_damaged: BTreeSet<u64>,
     cluster: Option<Bytes>,
     merged: u64,
@@ -84,7 +84,8 @@ impl Batch {
         self.wiped.insert(peer);
     }
 
-    /// The peer will be loaded as damaged. Used for copies of damaged peers.
+    /// Marks a peer as damaged for the next load. A copy of a cluster uses this, so that a damaged
+    /// peer is also damaged in the copy.
     pub(super) fn mark_damaged(&mut self, peer: u64) {
         self.marked_damaged.insert(peer);
     }
@@ -131,8 +132,8 @@ impl Batch {
         self.cluster.as_ref()
     }
 
-    /// Writes the batch in one strict transaction. Aborts if the stored epoch is not `epoch`.
-    /// `index` must include the batch already.
+    /// Writes the batch in one strict transaction. Aborts if the stored epoch is not `epoch`. The
+    /// caller must have applied the batch to `index`, because the stored checksums come from there.
     pub(super) async fn write(
         &self,
         database: &Database,
@@ -214,7 +215,7 @@ pub(super) fn with_checksum(place: Place<'_>, value: &[u8]) -> Uint8Array {
     stored
 }
 
-/// Deletes all records, but keeps the counters.
+/// Deletes all records, but keeps the epoch and the sequence number.
 pub(super) fn clear(
     raft: &IdbObjectStore,
     kv: &IdbObjectStore,

@@ -96,7 +96,7 @@ pub(super) fn decode_peer_checksums(value: &[u8]) -> Option<BTreeMap<u64, PeerCh
     if rest.is_empty() { lines.iter().map(checksum).collect() } else { None }
 }
 
-/// Size of peer id, count and sum.
+/// The bytes of one encoded `PeerChecksum`: 8 for the peer id, 8 for the count and 4 for the sum.
 const PEER_CHECKSUM_BYTES: usize = 20;
 
 /// The size and checksum of every stored record, without the values. The peers' checksums and the
@@ -106,7 +106,8 @@ pub(super) struct RecordIndex {
     /// The records, keyed by peer id and [`fingerprint`].
     records: BTreeMap<(u64, u64), Entry>,
     checksums: BTreeMap<u64, PeerChecksum>,
-    /// Peers with damaged records. Neither these records nor the checksum of the peer are changed.
+    /// Peers with damaged records. Their records and checksums stay in the database unchanged,
+    /// until a batch deletes all records of the peer.
     damaged: BTreeSet<u64>,
     cluster_bytes: u64,
     bytes: u64,
@@ -207,7 +208,8 @@ impl RecordIndex {
     }
 }
 
-/// The key of the one entry that replaces all records of a damaged peer.
+/// A damaged peer has one index entry for all its records. That entry has this value in place of a
+/// fingerprint.
 const DAMAGED: u64 = 0;
 
 /// FNV-1a hash of engine and key, so that the index does not have to hold the keys.

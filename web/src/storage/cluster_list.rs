@@ -41,11 +41,11 @@ pub struct ClusterEntry {
     pub name: String,
     /// In milliseconds since 1970, like `used_ms`.
     pub created_ms: u64,
-    /// The time of the last use.
+    /// Milliseconds since 1970. The list shows the cluster that was used last at the top.
     pub used_ms: u64,
-    /// The number of peers at the last use.
+    /// The number of peers when `record_use` was last called.
     pub peers: u64,
-    /// The size at the last use.
+    /// The size of all keys and values when `record_use` was last called.
     pub bytes: u64,
 }
 
@@ -114,7 +114,7 @@ impl ClusterList {
     /// Records the time and the size of a cluster that was opened or saved. Adds the cluster to the
     /// list if it is missing. Returns the cluster's name.
     ///
-    /// The caller may ignore an error.
+    /// The caller may ignore an error, because the entry only helps the user to choose a cluster.
     pub async fn record_use(
         &self,
         id: u64,
@@ -393,7 +393,7 @@ fn decode(id: u64, stored: &JsValue) -> ClusterEntry {
     }
 }
 
-/// Makes a name one short line without surrounding blanks.
+/// Removes control characters and surrounding spaces, and cuts the name to `NAME_MAX` characters.
 pub(super) fn normalize_name(name: &str) -> String {
     let line: String = name.chars().filter(|c| !c.is_control()).take(NAME_MAX).collect();
     line.trim().into()

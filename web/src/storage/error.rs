@@ -73,7 +73,7 @@ pub enum OpenError {
     },
     /// The storage quota of the origin is used up.
     Full,
-    /// The first write, which raises the epoch, failed.
+    /// Opening raises the epoch, so that earlier tabs can no longer write. This write failed.
     Write(DiskLost),
     Other(BrowserError),
 }
@@ -87,7 +87,7 @@ pub enum Unreadable {
     Value(String),
     /// This counter is not a whole number.
     Counter(&'static str),
-    /// There are records, but no epoch.
+    /// The database has records but no epoch, although every write stores the epoch.
     NoEpoch,
 }
 
@@ -104,7 +104,7 @@ impl From<BrowserError> for OpenError {
 }
 
 impl From<DiskLost> for OpenError {
-    /// Raising the epoch is a write, and may fail like any other.
+    /// Converts the error of the write that raises the epoch while a database is opened.
     fn from(loss: DiskLost) -> Self {
         match loss {
             DiskLost::Fenced => Self::Held,
@@ -140,7 +140,7 @@ pub enum DiskLost {
 }
 
 impl From<OpenError> for DiskLost {
-    /// A suspended or closed database could not be opened again.
+    /// Converts the error that occurs when a suspended or closed database cannot be opened again.
     fn from(error: OpenError) -> Self {
         match error {
             OpenError::Held => Self::Fenced,

@@ -36,7 +36,8 @@ const MAGIC: &[u8] = b"raft-playground disk\n";
 const PEERS_MAX: u32 = 64;
 /// The maximum number of records of all peers together. Each record needs one IndexedDB request.
 const RECORDS_MAX: u32 = 500_000;
-/// The maximum epoch and sequence in a file. Both counters can still grow after an import.
+/// The maximum epoch and sequence in a file. It is far below the largest number that can be stored,
+/// so both counters can still grow after an import.
 const COUNT_MAX: u64 = 1 << 48;
 /// Size of the checksum at the end.
 const CHECKSUM_BYTES: usize = 4;
@@ -177,7 +178,7 @@ impl Reader {
         (position.epoch <= COUNT_MAX && position.sequence <= COUNT_MAX).then_some(position)
     }
 
-    /// The records of an engine. `left` is the number of records that the file may still have.
+    /// Reads the records of one engine. `left` counts down how many more records the file may have.
     fn pairs(&mut self, left: &mut u32) -> Option<Vec<(Bytes, Bytes)>> {
         let count = self.u32()?;
         *left = left.checked_sub(count)?;

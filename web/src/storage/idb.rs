@@ -96,7 +96,7 @@ pub(super) async fn open(
         None => factory.open(name),
     };
     let request = request.map_err(refused)?;
-    // An error of the handler aborts the upgrade, and the request fails.
+    // If `upgrade` returns an error, the browser aborts the upgrade, and the open request fails.
     let opening = request.clone();
     let upgrade = Closure::once_into_js(move |event: IdbVersionChangeEvent| {
         upgrade(&opening, to_u64(&event.old_version().into()).unwrap_or(0))
@@ -129,7 +129,8 @@ pub(super) async fn delete_database(name: &str) -> Result<bool, OpenError> {
         request.set_onsuccess(Some(&resolve));
         request.set_onerror(Some(&reject));
     });
-    // Chromium reports `blocked` only after the frozen tab has answered.
+    // Chromium reports `blocked` only after the other tabs have answered, and a frozen tab does not
+    // answer. So stop waiting after a time limit.
     let late = Promise::new(&mut |resolve, _| wait::call_after(DELETE_MS, &resolve));
     let first = Promise::race(&Array::of3(&blocked, &deleted, &late));
     let event = JsFuture::from(first).await.map_err(|_| failure(&request))?;
@@ -184,7 +185,8 @@ fn refused(thrown: JsValue) -> OpenError {
     BrowserError::from(thrown).into()
 }
 
-/// Closes the database if the request succeeds later.
+/// Gives up a blocked open request. The request cannot be cancelled, so this closes the database if
+/// the request succeeds later.
 fn abandon(request: &IdbOpenDbRequest) {
     let late = request.clone();
     let close = Closure::once_into_js(move || {

@@ -40,8 +40,8 @@ extern "C" {
 
 /// A guard for the held lock. Dropping the guard releases the lock.
 pub(super) struct TabLock {
-    /// Releases the lock when called. The browser keeps the lock until this function resolves its
-    /// promise.
+    /// Call this function to release the lock. It resolves the promise for which the browser holds
+    /// the lock.
     release: Option<Function>,
 }
 
@@ -84,7 +84,7 @@ pub(super) async fn acquire(
         match request(&manager, name, mode, losses).await {
             Ok(Some(lock)) => return Ok(Some(lock)),
             Ok(None) => {}
-            // Another tab has stolen the lock immediately.
+            // Another tab has stolen the lock right after this tab got it.
             Err(error) if error.name == "AbortError" => return Err(OpenError::Held),
             // Continue without a lock. If storage is forbidden, IndexedDB reports the error later.
             Err(_) => return Ok(None),
@@ -114,8 +114,8 @@ async fn request(
     Reflect::set(&options, &option.into(), &JsValue::TRUE)?;
     let mut release = None;
     let held = Promise::new(&mut |resolve, _| release = Some(resolve));
-    // If this future is dropped early, `lock` resolves `held`, and the browser releases the lock at
-    // once.
+    // If this future is dropped early, dropping `lock` resolves the promise `held`, and the browser
+    // releases the lock at once.
     let lock = TabLock { release };
     let mut ended = Err(JsValue::UNDEFINED);
     let answered = Promise::new(&mut |resolve, _| {

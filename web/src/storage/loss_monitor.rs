@@ -1,4 +1,4 @@
-//! Records why a disk was lost, and reports it once.
+//! Records why a disk was lost, and reports it once. A disk is lost when it accepts no more writes.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -26,14 +26,15 @@ impl LossMonitor {
         let losses = Rc::clone(self);
         let ours = database.clone();
         let make_room = Closure::once_into_js(move |event: IdbVersionChangeEvent| {
-            // The running transaction still completes.
+            // `close` lets a running transaction complete, so it loses no write.
             ours.close();
             let upgrade = event.new_version().is_some();
             losses.record(if upgrade { DiskLost::Upgraded } else { DiskLost::Deleted });
         });
         database.set_onversionchange(Some(make_room.unchecked_ref()));
         let losses = Rc::clone(self);
-        // The event does not fire for our own `close`.
+        // The `close` event fires only when the browser closes the database, not when this page
+        // calls `close`.
         let closed = Closure::once_into_js(move || {
             if let Some(on_close) = &*losses.on_close.borrow() {
                 on_close();

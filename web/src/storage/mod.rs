@@ -115,7 +115,7 @@ pub struct Disk {
     /// None after the browser has closed the database or aborted a write. The next write opens it
     /// again.
     database: Option<Database>,
-    /// None in a browser without Web Locks. There, only the epoch keeps other tabs from writing.
+    /// None if the browser has no Web Locks. Then only the epoch keeps other tabs from writing.
     lock: Option<TabLock>,
     losses: Rc<LossMonitor>,
     rollback_detector: RollbackDetector,
@@ -143,7 +143,8 @@ impl Disk {
         let mut contents = disk.load().await?;
         contents.warnings.extend(no_lock);
         if options.erase {
-            // Erase only after `load` has raised the epoch, so that no earlier holder can write.
+            // Erase only after `load` has raised the epoch, so that no tab that held the lock
+            // earlier can still write.
             disk.erase().await?;
         }
         disk.losses.report_to(on_loss)?;
@@ -197,8 +198,8 @@ impl Disk {
         }
     }
 
-    /// Loads the stored data and raises the epoch in one transaction, so that no earlier holder can
-    /// write in between.
+    /// Loads the stored data and raises the epoch in one transaction, so that no tab that held the
+    /// lock earlier can write between the two steps.
     async fn try_to_load(&mut self) -> Result<StoredData, OpenError> {
         let erase = self.options.erase;
         let database = schema::open(&self.options.name, erase).await?;
@@ -212,7 +213,8 @@ impl Disk {
             contents.warnings.extend(self.rollback_detector.check(contents.position));
         }
         contents.warnings.extend((!idb::is_strict(&transaction)).then_some(Warning::Relaxed));
-        // If the database was rolled back, epochs that it had before must not be used again.
+        // A database that was rolled back has an old epoch. Choose an epoch above the one in
+        // localStorage too, so that no epoch is used twice.
         let highest = contents.position.epoch.max(self.rollback_detector.read().epoch);
         let next = CommitPosition { epoch: highest + 1, ..contents.position };
         match Batch::default().send(&transaction, next, &self.index).await {
@@ -359,7 +361,8 @@ impl Disk {
         if found == self.position || sent == Some(found) {
             return Ok(found != self.position);
         }
-        // An older position means that the browser has lost data.
+        // A newer position means that another tab has opened the database. An older position means
+        // that the browser has lost data.
         Err(if found > self.position { DiskLost::Fenced } else { DiskLost::Closed })
     }
 

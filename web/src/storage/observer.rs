@@ -94,7 +94,8 @@ async fn load_all(name: &str) -> Result<Option<StoredData>, OpenError> {
 
 async fn try_to_load(name: &str) -> Result<Option<StoredData>, OpenError> {
     let Some((database, layout)) = schema::open_as_it_is(name).await? else { return Ok(None) };
-    // Another tab may want to delete or upgrade the database meanwhile.
+    // Close the database if another tab wants to delete or upgrade it during the read, so that this
+    // tab does not block the other tab.
     let ours = database.clone();
     let make_room = Closure::<dyn FnMut()>::new(move || ours.close());
     database.set_onversionchange(Some(make_room.as_ref().unchecked_ref()));

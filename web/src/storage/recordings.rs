@@ -1,4 +1,5 @@
-//! The recordings that the user has opened, unchanged, in `raft-playground.recordings`.
+//! Stores the original text of each recording that the user has opened, in the database
+//! `raft-playground.recordings`.
 //!
 //! The key is the id, and the value is `[id, name, added_ms, failed, text]`. The text is a blob, so
 //! the list is read without the texts.

@@ -17,8 +17,8 @@ pub struct CommitPosition {
 /// Keeps a copy of the last durable position in localStorage. Browsers may roll a database back
 /// without an error, but localStorage is unlikely to roll back at the same time.
 ///
-/// The position is written after the transaction, so it never exceeds what was durable. Without
-/// localStorage nothing is detected.
+/// The copy is written after the transaction completes, so it is never ahead of the durable writes.
+/// Without localStorage nothing is detected.
 pub(super) struct RollbackDetector {
     storage: Option<Storage>,
     key: String,

@@ -25,7 +25,8 @@ use super::stored_data::{self, Layout};
 pub const VERSION: u32 = 2;
 
 /// Opens a cluster's database. Creates it if it is missing, and upgrades it if it is old. With
-/// `erase`, an old database need not be readable.
+/// `erase`, the upgrade deletes the old records without reading them, so damaged records cannot
+/// stop it.
 pub(super) async fn open(name: &str, erase: bool) -> Result<Database, OpenError> {
     let database = open_or_create(name, erase).await?;
     if !idb::has_no_stores(&database) {
@@ -47,8 +48,8 @@ async fn open_or_create(name: &str, erase: bool) -> Result<Database, OpenError> 
             return create_stores(&database);
         }
         let Some(transaction) = request.transaction() else { return Ok(()) };
-        // The first request is sent before this handler returns. Otherwise the transaction would
-        // end.
+        // IndexedDB ends a transaction that has no pending request. This task runs as a microtask,
+        // so it sends its first request before the upgrade transaction can end.
         spawn_local(async move {
             if let Err(error) = checksums(&transaction, erase).await {
                 *noted.borrow_mut() = Some(error);
@@ -65,7 +66,8 @@ async fn open_or_create(name: &str, erase: bool) -> Result<Database, OpenError> 
 /// Opens a cluster's database without creating or upgrading it. Returns `None` if the database does
 /// not exist or has no object stores.
 pub(super) async fn open_as_it_is(name: &str) -> Result<Option<(Database, Layout)>, OpenError> {
-    // In WebKit, opening and aborting would leave an empty database behind.
+    // Check the list of databases first. In WebKit, opening a missing database and aborting its
+    // creation would leave an empty database behind.
     if idb::database_names().await.is_some_and(|names| !names.iter().any(|known| known == name)) {
         return Ok(None);
     }

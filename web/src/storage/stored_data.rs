@@ -19,14 +19,14 @@ pub struct StoredData {
     pub peers: BTreeMap<u64, Records>,
     /// The peers with damaged records. They must not start.
     pub damaged: BTreeMap<u64, Damage>,
-    /// None on the first visit and after a reset.
+    /// The cluster record. None on the first visit, after a reset, and if the record is damaged.
     pub cluster: Option<Bytes>,
     /// The epoch of this opening, and the number of the last durable batch.
     pub position: CommitPosition,
     pub warnings: Vec<Warning>,
 }
 
-/// The engines of a peer, ordered by key.
+/// The records of a peer's two engines, each ordered by key.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Records {
     /// The log.
@@ -91,7 +91,7 @@ impl StoredData {
         }
         for (&peer, damage) in &self.damaged {
             if damage.readable == Records::default() {
-                // A damaged peer needs a record. Otherwise the copy would not have the peer.
+                // Write an empty record. A peer without any record would be missing from the copy.
                 batch.put(peer, Engine::Raft, Bytes::new(), Bytes::new());
             }
             batch.mark_damaged(peer);
@@ -154,7 +154,8 @@ pub(super) async fn read_counters(
     Ok(CommitPosition { epoch, sequence })
 }
 
-/// The records of an engine. IndexedDB has no request that returns keys and values together.
+/// The two requests that read the records of an engine. IndexedDB has no request that returns keys
+/// and values together.
 struct Listing {
     engine: Engine,
     keys: IdbRequest,
@@ -262,8 +263,8 @@ impl Found {
     }
 }
 
-/// Empty if the checksums themselves are damaged. All peers count as damaged then, because missing
-/// records would not be noticed.
+/// Decodes the stored checksums of all peers. Returns an empty map if that list is damaged. All
+/// peers then count as damaged, because nobody could notice a missing record.
 fn stored_peer_checksums(stored: &JsValue) -> BTreeMap<u64, PeerChecksum> {
     let value = bytes(stored).and_then(|stored| Place::PeerChecksums.verify(&stored));
     value.and_then(|(value, _)| decode_peer_checksums(&value)).unwrap_or_default()

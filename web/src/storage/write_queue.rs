@@ -19,8 +19,9 @@ use super::{Disk, DiskOptions};
 /// [`resume`](Self::resume) reopens the disk. The epoch shows whether another tab has opened the
 /// database in between.
 ///
-/// After the first loss nothing more is written, because a later batch would leave a gap. The disk
-/// is released, and `on_loss` of [`Disk::open`] is called. The cluster can go on in memory.
+/// After the first `DiskLost` error nothing more is written, because a later batch would leave a
+/// gap. The disk is released, and `on_loss` of [`Disk::open`] is called. The cluster can go on in
+/// memory.
 #[derive(Clone)]
 pub struct Writer {
     queue: Rc<RefCell<Queue>>,

@@ -52,7 +52,7 @@ impl SheetTab {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Dialog {
-    /// Shortcuts and the legend.
+    /// The keyboard shortcuts, or the touch gestures on a phone.
     Help,
     /// Links and files.
     Share,
@@ -73,8 +73,8 @@ pub(crate) enum ShownMessages {
     /// Only the messages of the selected peer, link, entry or message. Without such a selection,
     /// all messages except heartbeats and their answers.
     Focus,
-    /// All messages except heartbeats and their answers. Those are drawn only if they belong to the
-    /// selection.
+    /// All messages except heartbeats and their answers. A heartbeat or its answer is drawn only if
+    /// it belongs to the selection.
     Context,
     All,
 }
@@ -119,7 +119,7 @@ pub(crate) enum UiAction {
     SetLanguage(Lang),
 }
 
-/// The state of the drawer on small screens.
+/// How far the sheet at the bottom of a small screen (the drawer) is pulled up.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum DrawerState {
     /// The picture and the sentence are visible above the drawer.

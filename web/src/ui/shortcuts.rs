@@ -144,9 +144,12 @@ pub(crate) fn toggle_power(world: &World, peer: u64) -> Option<Command> {
 }
 
 /// Returns commands that advance the clocks of the peers that wait for an election time-out.
-/// `wanted` returns how many ticks a timer should have left. Its arguments are the peer's rank by
-/// remaining ticks, and the largest remaining ticks of any peer. A timer that already has fewer
-/// ticks left is unchanged, because clocks only jump forward.
+///
+/// `wanted(position, most)` returns how many ticks a peer's timer should have left. `position` is 0
+/// for the peer with the fewest ticks left, 1 for the next peer, and so on. `most` is the largest
+/// number of ticks that any peer has left.
+///
+/// A timer that already has fewer ticks left is unchanged, because clocks only jump forward.
 fn shifted_timers(world: &World, wanted: impl Fn(u32, u32) -> u32) -> Vec<Command> {
     let mut left: Vec<(u32, u64)> = world
         .nodes()

@@ -32,7 +32,7 @@ pub(crate) enum Tool {
     Example,
     /// Suggests lessons that match the output of a failed lab test.
     TestOutput,
-    /// Patterns for a plain log.
+    /// The editor for the patterns that turn the lines of a plain log into a recording.
     Patterns,
     /// All fields of the selection.
     Fields,
@@ -94,7 +94,8 @@ impl Tool {
     }
 
     pub(crate) fn of_code(code: &str) -> Option<Self> {
-        // Old links name the table of peers, which was shown beside the logs.
+        // Old links use `peers` for a table of peers that was shown beside the logs. They now open
+        // the logs.
         let code = if code == "peers" { "log" } else { code };
         Self::ALL.into_iter().find(|tool| tool.code() == code)
     }

@@ -13,7 +13,7 @@ use super::{Selection, ShownMessages, Tool};
 use crate::platform::url;
 use crate::session::Session;
 
-/// The name of [`ViewSettings::large`].
+/// The name under which a URL holds [`ViewSettings::large`].
 const LARGE: &str = "large";
 
 /// The part of the page's state that a URL holds.
@@ -114,15 +114,15 @@ fn selected_of(text: &str) -> Option<Selection> {
     })
 }
 
-/// Shortest time between two changes, in milliseconds. Browsers limit how often a page may change
-/// its URL.
+/// The shortest time between two changes of the URL, in milliseconds. Browsers limit how often a
+/// page may change its URL.
 const INTERVAL_MS: f64 = 500.0;
 
 #[derive(Debug, Default)]
 pub(crate) struct UrlSync {
-    /// The revision and the settings that the URL holds.
+    /// The session's revision and the view settings from which the URL was last computed.
     held: Option<(u64, ViewSettings)>,
-    /// The value of [`Session::open_count`] for `held`.
+    /// The value of [`Session::open_count`] when `held` was set.
     held_opening: u64,
     text: String,
     /// The value of [`Session::open_count`] for the run in `text`.
@@ -131,7 +131,8 @@ pub(crate) struct UrlSync {
 }
 
 impl UrlSync {
-    /// Updates the URL after a frame. The run is written only while it is paused.
+    /// Updates the URL after a frame. While the run plays, only a change of the view settings or
+    /// another run updates the URL. The passing of time alone does not.
     pub(crate) fn update(&mut self, session: &Session, view_settings: &ViewSettings, now_ms: f64) {
         if now_ms - self.changed_ms < INTERVAL_MS || session.is_seeking() {
             return;
@@ -189,7 +190,8 @@ fn show(fragment: &str) {
     let Some(window) = window() else { return };
     let Ok(history) = window.history() else { return };
     let search = window.location().search().unwrap_or_default();
-    // A seed in the query would contradict the fragment.
+    // Keep only `embed` and `speed` of the query. Other options, such as a seed, could contradict
+    // the run in the fragment.
     let kept: Vec<&str> = search
         .trim_start_matches('?')
         .split('&')

@@ -14,7 +14,8 @@ use crate::model::suggestions::{WRITE_EVERY_US, next_write};
 
 /// The delay between a message and its copy.
 pub(crate) const COPY_DELAY_US: u64 = 10_000;
-/// The delay that "Later" adds to the last message of an inbox.
+/// The action "Later" moves a message behind the next message to the same peer. If there is no next
+/// message, it adds this delay.
 const LAST_MESSAGE_DELAY_US: u64 = 20_000;
 
 /// The group in which an action is listed.
@@ -28,7 +29,7 @@ pub(crate) enum ActionGroup {
     Clock,
     Disk,
     Links,
-    /// The link duplicates or delays some messages.
+    /// Faults with which a link duplicates, delays or replays some messages.
     Noise,
     Message,
     Client,
@@ -279,7 +280,7 @@ pub(crate) fn mend_directions(world: &World, ways: &[(u64, u64)]) -> Vec<Command
     let apart = |&(from, to): &(u64, u64)| world.link(from, to).is_some_and(|link| link.apart);
     if ways.iter().any(apart) {
         // A partition blocks at least one of `ways`. Replace the partition with a list of open
-        // links: the links that are open now, plus `ways`.
+        // links: the links that the partition does not block, plus `ways`.
         let ids: Vec<u64> = world.nodes().map(|(id, _)| id).collect();
         let all = ids.iter().flat_map(|&from| ids.iter().map(move |&to| (from, to)));
         let open = all.filter(|way| way.0 != way.1 && (ways.contains(way) || !apart(way)));

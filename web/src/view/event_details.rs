@@ -25,8 +25,8 @@ pub(crate) struct EventDetails {
     /// The event that scheduled this one. None for a command of the user.
     pub cause: Option<u64>,
     pub told: Vec<Effect>,
-    /// True if the event is on another branch, in the future, or too old. The user can move the run
-    /// to the event to see its details.
+    /// True if the shown world has no details of the event, because the event is in the future or
+    /// too old. The user can move the run to the event to see its details.
     pub elsewhere: bool,
 }
 

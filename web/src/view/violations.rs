@@ -38,8 +38,8 @@ pub(crate) fn peers_of(violation: &Violation, world: &World) -> Vec<u64> {
     peers.filter(|id| world.nodes().any(|(store, _)| store == *id)).collect()
 }
 
-/// Returns true if a disk has lost durable data. Raft does not tolerate this fault, so the rules
-/// are no longer checked.
+/// Returns true if a disk has lost durable data. Raft does not tolerate this fault, so the page no
+/// longer claims that the rules hold.
 pub(crate) fn has_lost_data(timeline: &Timeline) -> bool {
     let (now_us, planned) = (timeline.head().at_us, &timeline.world().scenario().commands);
     let planned = planned.iter().take_while(|timed| timed.at_us <= now_us);

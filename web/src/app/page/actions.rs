@@ -205,7 +205,8 @@ impl App {
         window::scroll_to_top("#sheet-body");
     }
 
-    /// On a small screen, the author of a lesson must see the picture beside the editor.
+    /// On a small screen, sets the sheet with the lesson editor to half height, so that the author
+    /// can see the cluster while a step is shown or recorded.
     fn make_room_for_author(&mut self, action: &SessionAction) {
         if let SessionAction::Draft(DraftAction::ShowStep(_) | DraftAction::Record(..)) = action {
             self.sheet = DrawerState::Half;

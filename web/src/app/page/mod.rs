@@ -68,7 +68,8 @@ pub(crate) enum Msg {
     NoticeAction(Notice, NoticeAction),
     /// The user has dismissed a notice.
     Dismiss(Notice),
-    /// The user has dismissed the note about the moved buttons.
+    /// The user has dismissed the note that says where the buttons of the earlier version have
+    /// moved.
     Told,
     /// The user has changed the URL's fragment.
     Address,
@@ -111,9 +112,10 @@ pub(crate) struct App {
     sheet_tab: SheetTab,
     narrow: bool,
     still: bool,
-    /// The view for lecture halls.
+    /// True if the page shows the large view, which is meant for lecture halls.
     large: bool,
-    /// True while the note about the moved buttons is shown.
+    /// True while the page shows the note that says where the buttons of the earlier version have
+    /// moved.
     tells_of_changes: bool,
     problem: Option<Problem>,
     theme: Theme,
@@ -373,7 +375,7 @@ impl App {
         }
     }
 
-    /// The picture of the cluster with its sentence.
+    /// Draws the stage: the picture of the cluster, and below it the sentence about the last event.
     fn stage(&self, props: &PanelProps, words: PanelProps) -> Html {
         let is_past = props.session.read(|now| now.is_in_the_past() && !now.is_recording());
         let shapes = props.does::<MouseEvent>(UiAction::Show(Tool::Shapes));
@@ -495,7 +497,8 @@ impl App {
         let (runs, newest) = session.read(|now| (now.is_running(), newest_index(now.world())));
         let was_busy = self.is_busy;
         self.is_busy = self.pace.is_busy(newest, began_ms) && runs;
-        // Each frame draws only one part. So a part may still be out of date when time has stopped.
+        // Each frame redraws only one part. So the page may need to draw even if nothing is new,
+        // because a part may still show an older revision.
         let part_is_old = self.schedule.next(self.revision, began_ms, self.is_busy);
         let changed = part_is_old || news || self.is_busy != was_busy;
         if changed {
@@ -518,7 +521,7 @@ impl App {
         }
         let is_broken = session.read(|now| now.world().violation().is_some());
         if !std::mem::replace(&mut self.is_broken, is_broken) && is_broken && self.narrow {
-            // Open the sheet, because it shows the two facts that contradict each other.
+            // Open the sheet, because its context panel explains the violation.
             self.sheet_tab = SheetTab::Context;
             self.raise_sheet();
         }

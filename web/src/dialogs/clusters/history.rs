@@ -1,5 +1,5 @@
-//! The terms in the most up-to-date log of a saved cluster. They help the user to recognize the
-//! cluster.
+//! The term strip of a saved cluster: a bar with one band for each term of the most up-to-date log.
+//! It helps the user to recognize the cluster.
 
 use raft_sim::World;
 

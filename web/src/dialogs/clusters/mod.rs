@@ -36,7 +36,8 @@ struct Stored {
     room: Option<StorageEstimate>,
 }
 
-/// The open prompt. It replaces a cluster's strip, or appears above the list.
+/// The buttons or the form that the user has opened in the dialog. A prompt for a listed cluster
+/// replaces that cluster's term strip. The prompt for a new cluster appears above the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Prompt {
     /// Shows the buttons that rename, copy, export and delete the cluster with this id.
@@ -59,7 +60,8 @@ struct DialogState {
     stored: UseStateHandle<Option<Stored>>,
     said: UseStateHandle<Option<String>>,
     asked: UseStateHandle<Option<Prompt>>,
-    /// The prompt that is open now. `asked` has the prompt from the time when the state was cloned.
+    /// The prompt that is open now. A running job reads it here, because its clone of `asked` still
+    /// has the prompt from the time when the job started.
     asked_now: Rc<Cell<Option<Prompt>>>,
     /// The name that is being typed.
     typed: UseStateHandle<String>,
@@ -379,8 +381,8 @@ impl DialogState {
             return;
         }
         spawn_local(async move {
-            // These jobs also wait for the user, who chooses a file or answers the browser. So a
-            // long wait does not mean that the storage is busy.
+            // These jobs may take long although the storage is not busy: an import reads a whole
+            // file, and the browser may ask the user to allow persistent storage.
             let waits = matches!(job, Job::Import(_) | Job::Persist);
             let work = state.clone().work(job, opens);
             if !wait::with_timeout(PATIENCE_MS, work).await && !waits {

@@ -97,7 +97,7 @@ impl Number {
             | Self::FarLatencyMax
             | Self::SyncMin
             | Self::SyncMax => (1, HOUR_US),
-            // `Form::ticks` checks the real limits, which are numbers of ticks.
+            // The real limits of these fields are numbers of ticks. `Form::ticks` checks them.
             Self::Heartbeat | Self::ElectionTimeout => (1, u64::MAX),
             Self::AppendBytes | Self::ApplyBytes | Self::LogGcInterval | Self::LogGcEntries => ANY,
         }
@@ -145,7 +145,8 @@ pub(super) enum Problem {
         min: u64,
         max: u64,
     },
-    /// The time is not a whole number of ticks. Holds the nearest valid times below and above it.
+    /// The time is not a whole number of ticks. `below_us` and `above_us` are the nearest valid
+    /// times.
     NoWholeTicks {
         tick_us: u64,
         below_us: u64,
@@ -323,13 +324,14 @@ pub(super) struct Draft {
     pub(super) place: Option<Place>,
 }
 
-/// An election time-out above this limit indicates a lesson. Lessons use such time-outs so that no
-/// peer starts an election by itself.
+/// A run with a longer election time-out is assumed to be a lesson. Lessons use such time-outs so
+/// that no peer starts an election by itself.
 const PATIENCE_US_MAX: u64 = 60_000_000;
 
 impl Draft {
-    /// Returns the first draft for the run after `scenario`. The draft has the same settings. After
-    /// a lesson, it has the settings of a first visit instead.
+    /// Returns the values with which the form opens while `scenario` runs: the settings of
+    /// `scenario`. If `scenario` looks like a lesson, returns the settings of a first visit
+    /// instead.
     pub(super) fn after(scenario: &Scenario) -> Self {
         let settings = &scenario.settings;
         let patience_us = settings.tick_us.saturating_mul(settings.election_tick.into());
@@ -345,8 +347,9 @@ impl Draft {
         let place = Place::of(scenario);
         let mut settings = Settings { first_index: 1, ..scenario.settings };
         if settings.write_every_us == 0 {
-            // The client that writes was switched off, because the user had worked with this saved
-            // cluster. A new run gets this client again.
+            // A saved cluster stores `write_every_us` as 0 after the user has changed the cluster.
+            // If all other settings match a preset, turn the automatic writes on again for the new
+            // run.
             let known = place.map_or_else(|| first_run().settings, Place::settings);
             let write_every_us = known.write_every_us;
             if (Settings { write_every_us, ..settings }) == known {

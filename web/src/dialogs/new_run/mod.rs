@@ -1,5 +1,5 @@
-//! The dialog for a new run. The user chooses a place, the number of peers and the seed. All other
-//! settings are under "More settings".
+//! The dialog for a new run. The user chooses a place (a preset such as one rack or bad Wi-Fi), the
+//! number of peers and the seed. All other settings are under "More settings".
 
 mod form;
 mod pictures;

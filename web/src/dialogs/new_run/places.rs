@@ -78,7 +78,8 @@ impl Place {
             settings(place.settings()) == settings(scenario.settings)
                 && scenario.commands.starts_with(&place.commands(scenario.peers))
         };
-        // `FailingDisk` is `City` with one more command, so it must be compared first.
+        // Search from the end. `FailingDisk` is `City` with one more command, so its scenario also
+        // matches `City`.
         Self::ALL.into_iter().rev().find(is)
     }
 

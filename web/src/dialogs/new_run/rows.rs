@@ -178,7 +178,8 @@ impl Row {
     }
 }
 
-/// Formats the double of a field's value. This is the longest election time-out.
+/// Formats twice the value of a field. For the election time-out, this is the longest time-out that
+/// a peer may pick.
 pub(super) fn twice(form: &Form, number: Number) -> String {
     let value = form.value(number).map(|value| value.saturating_mul(2));
     value.map_or_else(|_| "…".into(), |value| number.unit().text(value))

@@ -68,7 +68,8 @@ impl Unit {
         }
         let whole = if whole.is_empty() { Ok(0) } else { whole.parse::<u64>() };
         let whole = whole.ok().and_then(|whole| whole.checked_mul(self.scale()));
-        // A value that overflows is also too large for every setting.
+        // The value overflows. Return the largest number instead of an error, and leave the range
+        // check to the form.
         let Some(whole) = whole else { return Ok(u64::MAX) };
         decimals(part, self.scale()).map(|part| whole.saturating_add(part)).ok_or(NoNumber::TooFine)
     }
@@ -78,7 +79,8 @@ impl Unit {
 /// not an integer.
 fn decimals(part: &str, scale: u64) -> Option<u64> {
     let part = part.trim_end_matches('0');
-    // No valid value has more decimals than 1/1024, which has ten.
+    // The finest valid step is 1/1024, which has ten decimals. So a number with more decimals is
+    // invalid.
     let power = u32::try_from(part.len()).ok().filter(|length| *length <= 10)?;
     let value = if part.is_empty() { 0 } else { part.parse::<u64>().ok()? * scale };
     let tens = 10_u64.pow(power);

@@ -117,7 +117,8 @@ pub(super) async fn opened(
         return match SharedRun::from_file(bytes) {
             Ok(shared) => Ok(Some((shared, None))),
             Err(LinkError::Version(_)) if is_cluster() => Err(Unopened::Cluster),
-            // Text without the prefix of a link is not reported as a broken link.
+            // The text does not begin like a link, so report an unknown format and not a broken
+            // link.
             Err(LinkError::Version(_)) => Err(Unopened::Nothing),
             Err(error) => Err(Unopened::Link(error)),
         };

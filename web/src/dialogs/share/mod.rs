@@ -23,7 +23,7 @@ use crate::ui::{PanelProps, UiAction, ViewSettings};
 use crate::widgets::copy::copy;
 use crate::widgets::icon::{Icon, icon};
 
-/// A link can start this much before the current moment, in seconds of playback.
+/// If the user asks for it, a link starts this many seconds of playback before the current moment.
 const EARLIER_S: f64 = 5.0;
 
 #[derive(Properties, PartialEq)]
@@ -216,9 +216,10 @@ fn open(panel: &PanelProps, said: &UseStateHandle<Html>) -> Callback<Event> {
             };
             match outcome {
                 Ok(Some((shared, text))) => {
-                    // People may write a scenario by hand, but only a program writes a moment. So a
-                    // run with a moment and without a version comes from the first version. A trace
-                    // was checked already.
+                    // A file that names no program version may be written by hand, or by the first
+                    // version of the program. Only a program writes a moment, so a run with a
+                    // moment counts as written by a program. Skip this for a trace (`text` is set),
+                    // which was verified already.
                     let is_signed = text.is_none() && shared.moment.is_some();
                     let shared = if is_signed { shared.signed_by_somebody() } else { shared };
                     on.emit(UiAction::Act(SessionAction::Open(Box::new(shared))));

@@ -33,7 +33,8 @@ fn save(session: &Session) -> Option<()> {
         let header =
             Header { open_at: Some(now.timeline().moment()), ..recording.header().clone() };
         let mut text = recording.to_string();
-        // The new file is well-formed, so record the problems of the original file as notes.
+        // The saved file has only valid lines. Add each problem of the original file as a note, so
+        // that the receiver still learns about it.
         for problem in recording.problems() {
             let action = Action::Note { text: problem.to_string() };
             text += &format!("{}\n", Event { at_us: recording.end_us(), action });

@@ -1,4 +1,4 @@
-//! The mistake behind each bug of the zoo, as a clause.
+//! The mistake behind each bug of `raft_sim::bugs`, as a clause.
 
 use raft_sim::bugs::BUGS;
 

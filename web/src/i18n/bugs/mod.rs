@@ -1,4 +1,4 @@
-//! Texts for the bugs of the zoo: the mistake and its consequence.
+//! Texts for the deliberate bugs of `raft_sim::bugs`: the mistake and its consequence.
 
 mod mistakes;
 mod stories;

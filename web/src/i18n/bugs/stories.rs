@@ -1,4 +1,4 @@
-//! The failure that each bug of the zoo causes.
+//! The failure that each bug of `raft_sim::bugs` causes.
 
 use raft_sim::bugs::BUGS;
 

@@ -50,7 +50,7 @@ impl Lang {
         })
     }
 
-    /// The members: `voters 1 and 2, learner 3`.
+    /// Lists the members: `Voters: peers 1 and 2; learners: peer 3`.
     pub(crate) fn members(self, members: &raft_core::Configuration) -> String {
         let voters = self.peers(members.voters.incoming.as_slice());
         let mut text = say!(self, "Voters: {voters}", "投票者：{voters}");

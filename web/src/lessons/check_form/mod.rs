@@ -144,7 +144,8 @@ pub(crate) fn remove(check: &mut Option<Check>, path: &[usize]) {
     }
 }
 
-/// The selection as a highlight.
+/// Converts the selection to the highlight of a lesson step. Returns `None` if a step cannot
+/// highlight the selected object.
 pub(crate) fn highlight(
     selected: Option<&Selection>,
     simulation: &Simulation,

@@ -36,8 +36,8 @@ pub(crate) struct LessonDraft {
     /// The step that the editor shows.
     shown: usize,
     recording: Option<Recording>,
-    /// The run and the moment that the picture showed when the editor last used the picture or
-    /// showed a step. `add_step` compares with it to detect changes by the user.
+    /// The run and the moment that the page showed when the editor last looked at them or set them.
+    /// `add_step` compares them with the present ones, to see whether the user has changed the run.
     seen: Option<(Scenario, Moment)>,
 }
 
@@ -106,7 +106,7 @@ impl LessonDraft {
     }
 
     /// Adds a step at the end. Normally the step continues from the previous step. If the user has
-    /// changed the picture, the step begins at the run and moment that the picture shows.
+    /// changed the shown run or moment, the step begins at that run and moment.
     pub(crate) fn add_step(&mut self, simulation: &Simulation, highlight: Option<Highlight>) {
         self.content.steps.push(new_step(highlight));
         self.shown = self.content.steps.len() - 1;
@@ -201,8 +201,9 @@ impl LessonDraft {
         (0..=at).rev().find_map(|at| self.moment_of(at))
     }
 
-    /// Applies `change` to the steps or their starting points. A moment is valid only in its own
-    /// run. So a step with a moment keeps its run, even if the steps before it now use another run.
+    /// Applies `change`, which may reorder the steps or change where they begin. A step's moment is
+    /// valid only in the run for which it was chosen. So if the steps before it now use another
+    /// run, the step gets its own copy of its old run.
     fn change_runs(&mut self, change: impl FnOnce(&mut SharedRun, &mut Vec<(Step, Scenario)>)) {
         let steps = std::mem::take(&mut self.content.steps);
         let mut run = self.run.scenario.clone();

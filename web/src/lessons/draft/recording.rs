@@ -24,8 +24,9 @@ pub(crate) struct Recording {
 }
 
 impl LessonDraft {
-    /// The lesson to play while the user records. For `Beginning`, the step has no commands and no
-    /// check, and time is paused. For `Solution`, the step gets a `play_us` of 0 if it has none.
+    /// Returns the lesson to play while the user records. For `Beginning`, the step has no commands
+    /// and no check, and time is paused. For `Solution`, the step gets a `play_us` of 0 if it has
+    /// none.
     pub(crate) fn rehearsal(&self, step: usize, what: Recorded) -> SharedRun {
         let mut shared = self.shared();
         let steps = shared.scene.as_mut().map(|content| &mut content.steps);
@@ -45,7 +46,7 @@ impl LessonDraft {
         self.recording
     }
 
-    /// Everything that the user does from now on belongs to the step.
+    /// Starts to record. The commands that the user gives from now on are collected for `step`.
     pub(crate) fn start_recording(&mut self, step: usize, what: Recorded, simulation: &Simulation) {
         let from = simulation.timeline().moment();
         self.recording = Some(Recording { step, what, from });
@@ -77,8 +78,8 @@ impl LessonDraft {
             Recorded::Solution if recorded.is_empty() => {}
             Recorded::Solution => {
                 step.solution = recorded;
-                // Make the step timed, because the page plays a solution over time only in a timed
-                // step.
+                // Give the step a `play_us`. The player keeps time paused until the reader acts
+                // only in such a step.
                 step.play_us.get_or_insert(0);
             }
         }

@@ -38,7 +38,8 @@ impl LessonDraft {
                 LessonText::Task(step) => &self.step(step)?.task,
                 LessonText::Question(step) => &question(step)?.text,
                 LessonText::Answer(step, answer) => question(step)?.answers.get(answer)?,
-                // No language has this code, so this is the author's reason.
+                // No translation has the empty language code, so `reason_in` returns the author's
+                // own text.
                 LessonText::Reason(step, answer) => question(step)?.reason_in(answer, ""),
             });
         };

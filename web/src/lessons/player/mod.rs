@@ -47,11 +47,12 @@ pub(crate) enum LessonAction {
 
 #[derive(Clone, Copy, Debug, Default)]
 struct StepProgress {
-    /// The place at which the step began, after its commands.
+    /// The branch and moment at which the step began, after its commands.
     began: Option<Place>,
-    /// The place at which time paused after that, before the reader's first action.
+    /// The branch and moment at which the step finished playing and time paused, before the
+    /// reader's first action.
     played: Option<Place>,
-    /// The place at which the step's task was done.
+    /// The branch and moment at which the reader solved the step's task.
     done: Option<Place>,
     given: Option<usize>,
 }
@@ -135,7 +136,8 @@ impl LessonPlayer {
 
     /// Encodes the reader's position for a link.
     pub(crate) fn place(&self, simulation: &Simulation) -> String {
-        // The steps so far are all in the past of the present branch.
+        // The link holds only the present branch. The earlier steps of this run began on that
+        // branch, so their moments need no branch id.
         let now = simulation.timeline().moment();
         let moment = |place: Option<Place>| {
             place.map(|place| place.moment).filter(|moment| moment.at_us <= now.at_us)
@@ -197,7 +199,8 @@ impl LessonPlayer {
     }
 
     /// Starts the first step. If the step has no moment or run of its own, it starts at the moment
-    /// `stands`. Returns the moment that the simulation has to reach first.
+    /// in the argument `stands`. If this returns a moment, the caller must seek to that moment and
+    /// then call `arrive`.
     ///
     /// # Errors
     /// A command of the step has failed.
@@ -216,7 +219,8 @@ impl LessonPlayer {
         self.enter(0, simulation)
     }
 
-    /// Returns the moment that the simulation has to reach first.
+    /// Performs an action of the reader. If it returns a moment, the caller must seek to that
+    /// moment and then call `arrive`.
     ///
     /// # Errors
     /// A command of the step has failed.
@@ -397,7 +401,8 @@ impl LessonPlayer {
         if std::mem::take(&mut self.arriving) {
             return self.begin(simulation);
         }
-        // A link may have been made while the step was playing.
+        // The lesson was opened from a link. If the link was made while the step was playing, the
+        // rest of the step still has to play.
         let end_us = self.end_us();
         self.plays = end_us > simulation.world().now_us();
         simulation.stop_at(self.plays.then_some(end_us));
@@ -446,7 +451,8 @@ impl LessonPlayer {
             return;
         }
         match self.now().played {
-            // Go to the exact place, because the next step may have begun in the same microsecond.
+            // Go to the recorded event, not only to its time. The next step's commands may have the
+            // same time, and they must not be shown yet.
             Some(played) if simulation.is_in_the_past() => drop(played.go(simulation)),
             None if !self.has_acted(simulation, u64::MAX) => {
                 self.note(|progress| progress.played = Some(Place::here(simulation)));

@@ -5,7 +5,7 @@ use raft_sim::timeline::TimelineError;
 
 use crate::model::simulation::Simulation;
 
-/// The maximum size of the list of step beginnings in a link.
+/// The maximum length of the text in a link that lists the moments at which the steps began.
 const BYTES_MAX: usize = 240;
 const NOWHERE: &str = "-";
 const DONE: char = '=';
@@ -25,7 +25,7 @@ impl Place {
 
     pub(super) fn go(self, simulation: &mut Simulation) -> Result<(), TimelineError> {
         let timeline = simulation.timeline_mut();
-        // The branch may have been removed. Its moments then belong to the present branch.
+        // If the user has removed the branch, go to the same moment on the present branch.
         if timeline.branches().iter().any(|known| known.id() == self.branch) {
             timeline.switch(self.branch)?;
         }

@@ -71,7 +71,7 @@ fn write_texts(draft: &mut LessonDraft, from: &LessonDraft, language: Option<&st
     }
 }
 
-/// The picture at the moment at which a step begins.
+/// Returns a simulation of `scenario` at `at_us`, as the page would show it to the author.
 fn picture(scenario: &Scenario, at_us: u64) -> Simulation {
     let mut simulation = Simulation::new(scenario, false).unwrap();
     simulation.timeline_mut().run_until(at_us, || true);
@@ -101,7 +101,8 @@ fn every_lesson_of_the_page_can_be_written_from_nothing() {
         let mut draft = LessonDraft::begin(&picture(wanted.run_of(0), begins_us));
         for (at, step) in wanted.content().steps.iter().enumerate() {
             if at > 0 {
-                // The picture shows another run if the teacher has prepared one.
+                // If the step has a run of its own, the author has opened that run before adding
+                // the step.
                 let begins = wanted.moment_of(at);
                 let shown = picture(wanted.run_of(at), begins.map_or(0, |begins| begins.at_us));
                 draft.add_step(&shown, None);
@@ -126,7 +127,8 @@ fn every_lesson_of_the_page_can_be_written_from_nothing() {
 }
 
 /// Removes event counts and view settings, so that a draft can be compared with a built-in lesson.
-/// The built-in files give a moment only by its time, or omit it, and they are not signed.
+/// The built-in files give a moment only by its time, or omit it, and their view settings do not
+/// name a program version.
 fn in_common_form(mut shared: SharedRun) -> SharedRun {
     let steps = shared.scene.iter_mut().flat_map(|content| &mut content.steps);
     let moments = steps.filter_map(|step| step.moment.as_mut());

@@ -160,7 +160,7 @@ fn an_answer_and_its_reason_stay_until_the_step_restarts() {
     assert_eq!(given(&reader), (None, String::new()));
 }
 
-/// The link that a session makes.
+/// Builds a link to the reader's position, as `Session::shared` does.
 fn link(reader: &Reader) -> SharedRun {
     let mut shared = reader.simulation.shared(BTreeMap::new());
     shared.view.insert(LESSON_STEP.into(), reader.player.place(&reader.simulation));

@@ -28,16 +28,18 @@ pub struct Simulation {
     /// The cluster is being saved. Requests then count as finished only when their results are
     /// durable.
     saved: bool,
-    /// The last write that was given to the database.
+    /// The number of the last batch that was given to the database.
     pushed: u64,
-    /// The last durable write.
+    /// The number of the last batch that the database has made durable.
     durable: u64,
-    /// For each finished request, the write that must be durable.
+    /// Maps the id of each finished request to the number of the batch that must be durable before
+    /// the request's result may be reported.
     ended: BTreeMap<u64, u64>,
     /// Peers whose stored records are damaged. They are down until the user wipes their disks.
     damaged: BTreeSet<u64>,
     happened: u64,
-    /// Generation of the branch whose disks were saved last.
+    /// The value of `Timeline::generation` at the last full save. If it differs now, the newest
+    /// state is on another branch, and all records must be saved again.
     generation: u64,
     /// Playback pauses once when it reaches this time.
     stop_us: Option<u64>,
@@ -131,8 +133,8 @@ impl Simulation {
         !self.timeline.is_at_head()
     }
 
-    /// Starts a new branch if a past moment is shown. If there are too many branches, the current
-    /// branch continues.
+    /// If a past moment is shown, starts a new branch there, so that the later commands are not
+    /// replayed. Does nothing if there are too many branches.
     pub fn leave_future(&mut self) {
         if self.is_in_the_past() {
             let _ = self.timeline.fork();

@@ -103,15 +103,17 @@ impl Simulation {
         !self.damaged.is_empty()
     }
 
-    /// The writes that became durable in the simulation since the last call, with the clock.
-    /// Together they are a consistent state of the whole cluster.
+    /// Returns a batch with the writes that became durable on the simulated disks since the last
+    /// call, and with the cluster record, which holds the virtual time. Together they are a
+    /// consistent state of the whole cluster.
     ///
-    /// If the newest state is on another branch than before, the batch replaces everything.
+    /// If the newest state is on another branch than before, the batch replaces all stored records.
     pub fn take_writes(&mut self) -> Batch {
         let mut batch = Batch::default();
         let writes = self.timeline.take_durable();
         if self.saved && self.generation != self.timeline.generation() {
-            // If a damaged peer has records again, the user wiped its disk at an earlier moment.
+            // A damaged peer starts with an empty simulated disk. If it has records on this branch,
+            // the user has wiped and restarted it, so it no longer counts as damaged.
             let head = self.timeline.head_world();
             let is_bare =
                 |id: u64| head.node(id).is_none_or(|node| *node.disk() == Engines::default());
@@ -159,7 +161,7 @@ impl Simulation {
         };
         let record =
             ClusterRecord { scenario, now_us: head.now_us(), last_request: head.last_request() };
-        // A record of numbers always encodes.
+        // The record is plain data, so encoding it as JSON cannot fail.
         if let Ok(record) = serde_json::to_vec(&record) {
             batch.set_cluster(Bytes::from(record));
         }

@@ -17,7 +17,8 @@ use crate::storage::StoredRecording;
 
 /// The maximum file size. It is enough for about two million events.
 const BYTES_MAX: usize = 200 << 20;
-/// For a larger file, show a notice and wait `DRAW_MS` for the page to draw it.
+/// Before the page reads a file with more bytes than this, it shows a notice. It then waits
+/// `DRAW_MS`, so that the browser can draw the notice.
 const LONG_BYTES: f64 = 2e6;
 const DRAW_MS: i32 = 50;
 /// The file of the example recording, beside `index.html`.
@@ -78,7 +79,8 @@ impl Session {
                     self.show_tool("patterns");
                 }
                 Ok(text) if let Ok(shared) = SharedRun::from_file(text.as_bytes()) => {
-                    // A file from Share is not a log. `from_file` has already checked the scenario.
+                    // The Share dialog saved this file, so open it as a run. Ignore the result,
+                    // because `from_file` has already checked the scenario.
                     let _ = self.open_shared(&shared);
                 }
                 Ok(text) => logs.push((file.name(), text)),
@@ -150,8 +152,8 @@ impl Session {
         }
     }
 
-    /// Fetches the recorder and saves it. A link with `download` may bypass the service worker, and
-    /// would then fail offline.
+    /// Fetches the recorder's source file, and saves it on the user's computer. A plain link with
+    /// `download` may bypass the service worker, and would then fail offline.
     pub(super) async fn save_recorder(&self, path: &'static str) {
         match files::fetch(path).await {
             Some(blob) => drop(files::save_part("recorder.go", "application/octet-stream", &blob)),

@@ -68,7 +68,8 @@ pub(super) struct Recordings {
     /// Ids of the listed recordings that the browser has not saved.
     unsaved: RefCell<Vec<String>>,
     shown: RefCell<Option<StoredRecording>>,
-    /// The moment to show when the simulation has run through the recording.
+    /// The moment to show first. The page goes there after the simulation has replayed the
+    /// recording to its end.
     open_at: Cell<Option<Moment>>,
     log: RefCell<PlainLog>,
 }
@@ -139,8 +140,8 @@ impl Session {
     }
 
     async fn load_recordings(&self) {
-        // A browser without storage has no recordings. The user gets a notice only when saving
-        // fails.
+        // Show no notice if the list cannot be read: a browser without storage has no recordings.
+        // The user gets a notice when saving a recording fails.
         let Ok(loaded) = StoredRecording::load_all().await else { return };
         // Another tab may have deleted recordings.
         let unsaved = self.recordings.unsaved.borrow();
@@ -172,7 +173,8 @@ impl Session {
     }
 
     async fn close_recording(self: &Rc<Self>) {
-        // This run stays if the saved cluster is empty or cannot be opened.
+        // Show the run of a first visit. It stays if the saved cluster is empty or cannot be
+        // opened.
         if let Ok(first) = Simulation::new(&first_run(), true) {
             self.saved_cluster.detach();
             self.replace(first);
@@ -182,7 +184,8 @@ impl Session {
         self.open_cluster(self.cluster(), opening).await;
     }
 
-    /// Shows a recording. The next frames run through it, so that the player has the whole run.
+    /// Shows a recording. The next frames replay it to its end, so that the time slider covers the
+    /// whole run.
     fn show_recording(&self, stored: StoredRecording, recording: Recording, at: Option<Moment>) {
         let problems = recording.problems().to_vec();
         let end = recording.end();
@@ -198,7 +201,8 @@ impl Session {
         self.finish_seek();
     }
 
-    /// Goes to the first moment to show, after the simulation has run through the recording.
+    /// Goes to the moment in `open_at`. Call this after the simulation has replayed the recording
+    /// to its end.
     pub(super) fn arrive_in_recording(&self, simulation: &mut Simulation) {
         simulation.begin_recording_at(self.recordings.open_at.take());
     }

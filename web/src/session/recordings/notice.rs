@@ -33,7 +33,8 @@ pub(crate) enum Refusal {
 }
 
 impl RecordingNotice {
-    /// Returns true if the notice ends when another run is shown.
+    /// Returns true if the notice is about the shown recording. Such a notice is removed when
+    /// another run is shown.
     pub(super) fn is_about_shown(&self) -> bool {
         matches!(self, Self::Damaged(..))
     }

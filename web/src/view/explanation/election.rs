@@ -32,7 +32,8 @@ const TRANSFER: Place =
 const TIMEOUT_NOW: Place =
     source_file("core/src/raft/transfer.rs", &[Thesis("3.10")], "Raft.Step (MsgTimeoutNow)");
 
-/// Explains a change of role by the decision before it.
+/// Explains a change of role with the peer's decision that caused it, if `cause` is such a
+/// decision.
 pub(super) fn role(
     lang: Lang,
     peer: u64,

@@ -38,7 +38,8 @@ pub(crate) enum Shown {
 pub(crate) struct LogEnd {
     pub peer: u64,
     pub last: EntryId,
-    /// The last entries with their texts. Empty if the log has changed since.
+    /// The last entries with their texts. Empty if the peer is down, or if its log no longer has
+    /// the entry `last`.
     pub entries: Vec<(EntryId, String)>,
     /// All entries up to this index are committed.
     pub committed: u64,

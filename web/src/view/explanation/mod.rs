@@ -49,12 +49,13 @@ struct Place {
     file: &'static str,
 }
 
-/// A rule of the core. An empty argument means none.
+/// Creates a `Place` for a rule in `core/src/rules.rs`. An empty `section` or `function` means that
+/// the paper or TinyKV has no counterpart.
 const fn rule(rule: &'static str, section: &'static [Citation], function: &'static str) -> Place {
     Place { rule: Some(rule), section, function, file: "" }
 }
 
-/// A file of the repository, for decisions without a rule.
+/// Creates a `Place` for a decision that has no rule, and points to a file of the repository.
 const fn source_file(
     file: &'static str,
     section: &'static [Citation],

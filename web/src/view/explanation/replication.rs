@@ -51,7 +51,8 @@ pub(super) fn committed(
     cause: Option<&Happening>,
 ) -> Explanation {
     let Some(by) = by else {
-        // The cause is a snapshot, or the tracer was off.
+        // The reason for the commit is unknown: a snapshot raised the commit index, or the tracer
+        // was off.
         return match cause.map(|cause| &cause.what) {
             Some(HappeningKind::Inside { peer: whose, event }) if *whose == peer => {
                 inside(lang, peer, event)

@@ -90,7 +90,8 @@ fn a_commit_names_who_holds_the_entry_and_whose_term_it_is() {
     let terms = "The entry (term 4) is of the same term as the leader (term 4)";
     assert_eq!(facts(&why)[1], terms);
     assert_eq!(why.section, Some(&[Paper("5.3"), Paper("5.4.2")][..]));
-    // Figure 8.
+    // A majority has an entry of an older term, so the leader must not commit it (figure 8 of the
+    // paper).
     let old = counted(7, Some(2), 6);
     let terms = "The entry (term 2) has a lower term than the leader (term 4)";
     assert_eq!(facts(&old)[0], terms, "what decided comes first");
