@@ -1,7 +1,8 @@
-// Shows what the program itself cannot: that it is missing, cannot start, or has stopped.
+// Shows the errors that the wasm program cannot show itself: it did not load, cannot start, or has
+// crashed.
 //
-// It has to run in browsers that are too old for all the rest, to say so; so it is written in the
-// JavaScript of 2009.
+// This script must also run in a browser that is too old for the rest of the page, to tell the user
+// so. It therefore uses only ES5 syntax.
 (function () {
   "use strict";
 
@@ -11,7 +12,7 @@
     try {
       return localStorage.getItem("raft-playground-" + what);
     } catch (_) {
-      return null; // Where nothing may be kept, nothing has been chosen.
+      return null; // Without localStorage there is no saved choice.
     }
   }
 
@@ -25,7 +26,7 @@
   var theme = chosen("theme");
   if (theme === "light" || theme === "dark") root.setAttribute("data-theme", theme);
 
-  // A run that somebody shared has no `=`; view settings are pairs.
+  // The fragment of a shared run has no `=`. A fragment with view settings has `key=value` pairs.
   if (/^#[^=]+$/.test(location.hash)) root.setAttribute("data-shared", "");
 
   function onReady(action) {
@@ -37,7 +38,7 @@
     document.getElementById(id).addEventListener("click", action);
   }
 
-  /** Shows the box `id`, in which the part `id-kind` is what has happened, and `reason` details. */
+  /** Shows the error box `id` and its paragraph `id-kind`. `reason` is the technical detail. */
   function show(id, kind, reason) {
     var part = document.getElementById(id + "-" + kind);
     if (part) part.hidden = false;
@@ -55,12 +56,17 @@
     onReady(action);
   }
 
-  /** What stands there until the program runs; null after that. */
+  /**
+   * Returns the placeholder that is shown while the program loads, or null once the program runs.
+   */
   function waiting() {
     return document.querySelector("#app > .frame");
   }
 
-  /** In place of the program, which has not come or must not start. */
+  /**
+   * Removes the app and shows an error box instead, because the program did not load or must not
+   * start.
+   */
   function replace(id, kind, reason) {
     var app = document.getElementById("app");
     if (app) app.parentNode.removeChild(app);
@@ -75,7 +81,10 @@
     11, 0, 11,
   ];
 
-  /** What this browser lacks of what the page cannot do without; docs/playground.md has versions. */
+  /**
+   * Lists the required features that this browser lacks. docs/playground.md names the oldest
+   * supported browsers.
+   */
   function lacking() {
     var lacks = [];
     function need(name, there) {
@@ -92,7 +101,7 @@
     return lacks;
   }
 
-  // `start.js` looks for the mark before it starts anything.
+  // Shows that the browser is not supported. `start.js` sees `data-unfit` and starts nothing.
   function refuse(kind, reason) {
     root.setAttribute("data-unfit", "");
     stop(function () {
@@ -103,8 +112,8 @@
   var lacks = lacking();
   if (lacks.length) return refuse("old", lacks.join(", "));
 
-  // Within another page there is less of this one, also before the program runs. The observer is called
-  // before anything is painted.
+  // An embedded page shows fewer controls. Give the placeholder the same layout before the program
+  // runs. The browser calls the observer before it paints.
   if (/[?&]embed=1(&|$)/.test(location.search)) {
     new MutationObserver(function (_, observer) {
       var app = document.querySelector(".frame > .app");
@@ -114,8 +123,9 @@
     }).observe(document.body, { childList: true, subtree: true });
   }
 
-  // Others, such as extensions, run scripts in the page as well. Ours are files of its folder, and the
-  // program, whose calls have addresses like `wasm://wasm/1a2b` or `wasm-function[7]`.
+  // Browser extensions also run scripts in the page, and their errors must be ignored. Our code is
+  // a file in the page's folder, or the wasm program, whose stack frames have addresses like
+  // `wasm://wasm/1a2b` or `wasm-function[7]`.
   var folder = new URL(".", document.baseURI).href;
   function isOurs(address) {
     var isInside = address.slice(0, folder.length) === folder;
@@ -124,10 +134,10 @@
     return (isInside && /^[^?#]*\.(js|wasm|css)\b/.test(address)) || /^wasm[:-]/.test(address);
   }
 
-  /** Where `error` was thrown: the first address among its calls, or "". */
+  /** Returns the first address in the stack trace of `error`, or "" if there is none. */
   function origin(error) {
     var stack = String((error && error.stack) || "");
-    // Some browsers begin with the message, which may have addresses of its own.
+    // Some browsers start the stack trace with the message, which may contain addresses too.
     var calls = stack.replace(error && error.message, "");
     return (/[a-z-]+:\/\/[^\s)]+|wasm-function/.exec(calls) || [""])[0];
   }
@@ -138,7 +148,8 @@
     });
   }
 
-  // Set while the page is loaded anew in this tab, until its program runs: it is tried only once.
+  // This key is in sessionStorage from an automatic reload until the program starts. It prevents a
+  // second automatic reload.
   var ANEW = "raft-playground-anew";
   function mayLoadAnew() {
     try {
@@ -146,20 +157,20 @@
       sessionStorage.setItem(ANEW, "1");
       return true;
     } catch (_) {
-      return false; // It might go on for ever.
+      return false; // Without sessionStorage, nothing could stop an endless loop of reloads.
     }
   }
   addEventListener("TrunkApplicationStarted", function () {
     try {
       sessionStorage.removeItem(ANEW);
     } catch (_) {
-      // Where nothing may be stored, nothing was.
+      // If sessionStorage is not available, the key was never set.
     }
   });
 
   /**
-   * Loads the page once more, past what the browser has kept of it: that may be damaged, or belong to
-   * a release that the server has replaced.
+   * Reloads the page and bypasses all caches. A cached file may be damaged, or may belong to a
+   * release that the server has replaced.
    */
   function loadAnew() {
     function ask(file) {
@@ -173,7 +184,8 @@
     var files = [].map.call(tags, function (tag) {
       return ask(tag.src || tag.href);
     });
-    // The service worker does not answer for its own script. Without a server, it is all there is.
+    // Unregister the service worker only if the server is reachable, because otherwise its cache is
+    // the only copy of the page. A request for `sw.js` tests this: it always goes to the server.
     var forgotten = ask("sw.js").then(function (answer) {
       if (!answer || !answer.ok) return;
       return navigator.serviceWorker.getRegistration().then(function (registration) {
@@ -183,10 +195,10 @@
     Promise.all(files.concat(forgotten.catch(ignore))).then(reload);
   }
 
-  /** The program has not come: `offline`, `refused` or `missing`. */
+  /** Handles a program that did not load. `kind` is `offline`, `refused` or `missing`. */
   function fail(kind, reason) {
     stop(function () {
-      // Once, nobody needs to be asked.
+      // After the first failure, reload automatically. After the second, show the error.
       if (kind !== "offline" && waiting() && mayLoadAnew()) loadAnew();
       else replace("failed", kind, reason);
     });
@@ -204,12 +216,15 @@
   addEventListener("unhandledrejection", function (event) {
     if (isOurs(origin(event.reason)) && !isOfCaller(event.reason)) crash(event.reason);
   });
-  /** Whether `window.raft` has refused what another script asked, and that script did not care. */
+  /**
+   * Returns true if `window.raft` threw `error` because another script made a bad call. That is not
+   * a crash of the page.
+   */
   function isOfCaller(error) {
     return Boolean(error && error.ofCaller);
   }
-  // If a file does not load, only its own element gets the event. So listen in the capture phase.
-  // Once the program runs, it needs no more files.
+  // If a file does not load, only its own element gets the event. So listen in the capture phase. A
+  // script element that fails after the program has started is ignored.
   function onError(event) {
     var target = event.target;
     if (target === window) {
@@ -223,7 +238,8 @@
   }
   addEventListener("error", onError, true);
   onReady(function () {
-    // Scripts wait for the styles, so these have failed before anybody could listen.
+    // A script runs only after the style sheets before it have loaded or failed. Their error events
+    // are already over, so check each sheet here.
     var styles = document.querySelectorAll("link[rel=stylesheet]");
     [].forEach.call(styles, function (style) {
       if (isOurs(style.href) && !style.sheet) failToLoad(style.href);

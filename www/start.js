@@ -1,15 +1,16 @@
-// Brings the program: loads it with progress, refuses one that is not the published one, and keeps
-// the page for the next visit. `boot.js` shows what goes wrong here.
+// Loads the wasm program and shows the progress. Refuses a program whose hash is not the published
+// one. Registers the service worker, which caches the page. `boot.js` shows the errors of this
+// script.
 //
-// `cargo xtask dist` describes the release in attributes of <html>. Without them this is a page in
-// development: nothing is checked, and nothing is kept for later visits.
+// `cargo xtask dist` describes the release in attributes of <html>. A development build has no hash
+// there, so this script checks no hash and registers no service worker.
 
 const root = document.documentElement;
 const release = root.dataset;
 const parts = document.querySelector("script[data-wasm]").dataset;
 const at = (path) => new URL(path, document.baseURI).href;
 
-/** A failure that `boot.js` has words for: `offline`, `refused` or `missing`. */
+/** A load error. `boot.js` has a message for each `kind`: `offline`, `refused` or `missing`. */
 class Failure extends Error {
   constructor(kind, cause) {
     super(`${kind}: ${cause?.message ?? cause}`, { cause });
@@ -19,7 +20,7 @@ class Failure extends Error {
 
 const failure = (cause) => new Failure(navigator.onLine ? "missing" : "offline", cause);
 
-// The only two scripts that this page ever starts by address.
+// The Trusted Types policy allows only these two script URLs: the worker and the service worker.
 const scripts = [at(parts.worker), at("sw.js")];
 const policy = globalThis.trustedTypes?.createPolicy("raft", {
   createScriptURL: (url) => {
@@ -29,7 +30,7 @@ const policy = globalThis.trustedTypes?.createPolicy("raft", {
 });
 const scriptUrl = (url) => policy?.createScriptURL(url) ?? url;
 
-/** Shows how much of the program is here. */
+/** Updates the progress bar. `bytes` is the number of bytes loaded so far. */
 function showProgress(bytes) {
   const bar = document.getElementById("boot-progress");
   if (!bar || !release.wasmBytes) return;
@@ -37,7 +38,9 @@ function showProgress(bytes) {
   bar.value = bytes;
 }
 
-/** Reads all of `body` and shows the progress. The bytes are counted after they are decompressed. */
+/**
+ * Reads all of `body` and shows the progress. The bytes are counted after they are decompressed.
+ */
 async function read(body) {
   const pieces = [];
   let length = 0;
@@ -56,15 +59,18 @@ async function read(body) {
 const hex = (buffer) =>
   Array.from(new Uint8Array(buffer), (byte) => byte.toString(16).padStart(2, "0")).join("");
 
-/** Loads the program. If the browser's cache has a damaged copy, the server may have a sound one. */
+/**
+ * Loads the program. After a failure it tries again without the HTTP cache, whose copy may be
+ * damaged.
+ */
 const load = () => loadWith("default").catch(() => loadWith("reload"));
 
 /**
  * Compiles the program while it arrives, and returns it if its hash is that of the release.
  *
- * `integrity` would check the same, but `fetch` then returns no byte before the last one has arrived,
- * so that nothing could be compiled or shown meanwhile. It is used only without `crypto.subtle`, that is,
- * if the page comes neither over https nor from this machine.
+ * The `integrity` option of `fetch` would check the hash too, but it delivers no bytes until the
+ * download is complete. That would prevent streaming compilation and the progress bar. So the
+ * option is used only if `crypto.subtle` is missing, that is, without https or localhost.
  */
 async function loadWith(cache) {
   const url = at(parts.wasm);
@@ -103,7 +109,10 @@ function worker(module) {
 const HOUR_MS = 3_600_000;
 const TAKEOVER_MS = 5_000;
 
-/** What a service worker answers to a question; those of version 0.1.0, and lost ones, never do. */
+/**
+ * Sends `question` to a service worker and resolves to its answer. It never resolves if the worker
+ * is from version 0.1.0 or has been replaced.
+ */
 function ask(worker, question) {
   const { port1, port2 } = new MessageChannel();
   try {
@@ -114,17 +123,20 @@ function ask(worker, question) {
   return new Promise((resolve) => (port1.onmessage = ({ data }) => resolve(data)));
 }
 
-/** Says whether the page opens without a network, too: `why` it does not, or "" if it does. */
+/**
+ * Records whether the page works offline. `why` is the reason why it does not, or "" if it does.
+ */
 function tellKept(why) {
   root.dataset.offline = why;
 }
 
 /**
- * Keeps the page for visits without a network, and offers newer versions: `raft-update` is sent, and
- * `raftUpdate()` reloads into the new one.
+ * Registers the service worker, which caches the page for offline visits. When a newer version is
+ * ready, dispatches the event `raft-update`. `raftUpdate()` then reloads into that version.
  */
 async function keep(container) {
-  // The version that is shown, as far as anybody knows it: the first visit has no worker to ask.
+  // The version of this page. On the first visit there is no service worker to ask, so the first
+  // version that is installed counts as this one.
   let shown = container.controller && ask(container.controller, "version");
   const offer = async (worker) => {
     const version = await ask(worker, "version");
@@ -137,7 +149,8 @@ async function keep(container) {
   let asked = false;
   container.addEventListener("controllerchange", () => {
     if (asked) location.reload();
-    // Another tab has asked. This one runs on, but what it has not loaded may be gone.
+    // Another tab has activated a new version. This tab keeps running, but files of its old version
+    // may be gone from the cache. So offer the update.
     else if (container.controller) offer(container.controller);
   });
   container.addEventListener("message", ({ data }) => {
@@ -170,7 +183,9 @@ async function keep(container) {
   });
 }
 
-/** The browser's service workers; none where it keeps nothing, as in a frame that is a sandbox. */
+/**
+ * Returns `navigator.serviceWorker`, or undefined if reading it throws, as in a sandboxed frame.
+ */
 function serviceWorkers() {
   try {
     return navigator.serviceWorker;
@@ -189,12 +204,12 @@ async function start() {
   dispatchEvent(new CustomEvent("TrunkApplicationStarted", { detail: { wasm } }));
   const embedded = new URLSearchParams(location.search).get("embed") === "1";
   if (!release.wasmSha256 || embedded) return;
-  // That a browser keeps nothing, as in private mode, is no failure.
+  // Some browsers cannot cache the page, for example in private mode. The page still works.
   if (container) await keep(container).catch((error) => tellKept(String(error)));
   else tellKept("no service workers");
 }
 
-// `boot.js` has found out whether the browser can run this, and says so if not.
+// `boot.js` sets `data-unfit` and shows a message if the browser cannot run the program.
 if (release.unfit === undefined) {
   start().catch((error) => dispatchEvent(new CustomEvent("raft-failed", { detail: error })));
 }

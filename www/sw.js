@@ -1,21 +1,22 @@
-// Keeps one version of the page, whole, for visits without a network.
+// The service worker. It caches all files of one release, so that the page works offline.
 //
-// `cargo xtask dist` writes the files of the release into this script: another release is another
-// script, which is how the browser notices it. It is loaded beside the one in use and takes over
-// when the page says so, or when no page is open any more: no visit ever sees two versions.
+// `cargo xtask dist` writes the list of files into this script. So each release changes the script,
+// and the browser notices the update. The new worker installs while the old one still runs. It
+// takes over when the page asks for it, or when no page is open. So a visit never mixes two
+// versions.
 //
-// What is kept may be lost, damaged or out of reach at any time. Whatever fails here ends in the
-// network: a visitor whose server answers gets the page.
+// The cache may be lost, damaged or unavailable at any time. After any failure this worker falls
+// back to the network, so the page always loads if the server answers.
 
 const RELEASE = { version: "", files: {} };
 
-/** How long a file may take before the network is asked as well. */
+/** How long to wait for the cache before falling back to the network. */
 const PATIENCE_MS = 3_000;
 // How long to wait for the cache now. It is 0 after the cache was too slow, until it answers again.
 let patience = PATIENCE_MS;
 
 const scope = new URL(self.registration.scope);
-// Caches belong to the whole origin, which other pages may live on too.
+// All pages of an origin share its caches, so the cache name includes the path of this page.
 const prefix = `raft-playground ${scope.pathname} `;
 const name = prefix + RELEASE.version;
 const at = (file) => new URL(file, scope).href;
@@ -35,7 +36,10 @@ addEventListener("fetch", (event) => {
   if (file !== null) event.respondWith(answer(request, file));
 });
 
-/** The file of this release that `url` means, or null; the address holds the state of the page. */
+/**
+ * Returns the file of this release that a URL asks for, or null. Only the path counts, because the
+ * rest of the URL holds the state of the page.
+ */
 function fileOf({ pathname }) {
   if (!pathname.startsWith(scope.pathname)) return null;
   const file = pathname.slice(scope.pathname.length);
@@ -44,9 +48,9 @@ function fileOf({ pathname }) {
 }
 
 /**
- * All of it or nothing: a server in the middle of an update has files of both versions. A browser
- * that keeps nothing has no use for this worker, unless it replaces one: that one may be what keeps
- * the page from opening.
+ * Caches all files of the release or none, because a server in the middle of an update has files of
+ * two versions. If the cache cannot be written, the install fails, unless an older worker is
+ * active. That worker may be the reason why the page does not open, so it must be replaced.
  */
 async function install() {
   try {
@@ -64,7 +68,8 @@ async function install() {
 }
 
 async function activate() {
-  // Takes over the open pages. Otherwise the first visit would use the network until it is loaded again.
+  // Takes over the open pages. Otherwise the first visit would use the network until it is loaded
+  // again.
   await self.clients.claim();
   const names = await caches.keys();
   const old = names.filter((other) => other.startsWith(prefix) && other !== name);
@@ -74,14 +79,14 @@ async function activate() {
 async function answer(request, file) {
   const found = find(file)
     .then((response) => response ?? restore(file))
-    // What cannot be read is not written to either.
+    // If reading the cache fails, do not try to repair it. Use the network.
     .catch(() => null);
   const late = new Promise((resolve) => setTimeout(resolve, patience, "late"));
   let response = await Promise.race([found, late]);
   if (response === "late") {
     patience = 0;
     found.then(() => (patience = PATIENCE_MS));
-    // Without a network there is nobody else to ask.
+    // When offline, the slow cache is the only source, so keep waiting for it.
     response = navigator.onLine ? null : await found;
   }
   if (response) return response;
@@ -92,7 +97,7 @@ async function answer(request, file) {
   });
 }
 
-/** The file as it is kept; null if it is not, or is not the one of this release any more. */
+/** Returns the cached file, or null if it is missing or has the wrong checksum. */
 async function find(file) {
   const cache = await caches.open(name);
   const response = await cache.match(at(file), { ignoreVary: true });
@@ -105,7 +110,10 @@ async function find(file) {
   return bytes && (await checksum(bytes)) === RELEASE.files[file] ? response : null;
 }
 
-/** Brings back a file that is lost or damaged; with the page itself, whatever else is. */
+/**
+ * Downloads and caches a lost or damaged file. If that file is the page itself, repairs all other
+ * files too.
+ */
 async function restore(file) {
   if (file === "./") {
     await mend();
@@ -116,7 +124,10 @@ async function restore(file) {
   return response;
 }
 
-/** Loads what is lost or damaged. Resolves to why the page is not kept whole; to "" if it is. */
+/**
+ * Downloads all lost or damaged files. Resolves to "" if the cache is now complete, or else to the
+ * reason of the failure.
+ */
 function mend() {
   const mendFile = async (file) => (await find(file)) ?? put(file, await load(file));
   mending ??= Promise.all(Object.keys(RELEASE.files).map(mendFile))
@@ -128,9 +139,10 @@ let mending = null;
 
 const put = async (file, response) => (await caches.open(name)).put(at(file), response);
 
-/** A file of this release from the network, as something that can be kept. */
+/** Downloads a file of this release, and returns a response that can be put into the cache. */
 async function load(file) {
-  // The page has just loaded most of them; a name with a hash in it means one content for ever.
+  // The page has just loaded most files, so the HTTP cache has them. A file with a hash in its name
+  // never changes and needs no revalidation.
   const quick = /-[0-9a-f]{16}/.test(file) ? "force-cache" : "no-cache";
   return (await loadAs(file, quick).catch(() => null)) ?? loadAs(file, "reload");
 }
@@ -142,7 +154,8 @@ async function loadAs(file, cache) {
   if ((await checksum(bytes)) !== RELEASE.files[file]) {
     throw new Error(`${at(file)} is not as it was published`);
   }
-  // This one was not redirected, does not vary (`vary: *` cannot be kept), and is not packed.
+  // Build a new response for the cache. It is not marked as redirected, has no `vary` header (the
+  // cache refuses `vary: *`), and its body is already decompressed.
   const headers = new Headers(response.headers);
   for (const header of ["vary", "content-encoding", "content-length"]) headers.delete(header);
   return new Response(bytes, { headers });

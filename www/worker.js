@@ -1,5 +1,5 @@
-// A thread of its own for the program that the page has loaded and compiled already. The program
-// notices that there is no page here, and waits for work: see `web/src/platform/worker.rs`.
+// Runs the wasm program in a web worker, with the module that the page has already compiled. The
+// program sees that it is in a worker and waits for jobs: see `web/src/platform/worker.rs`.
 
 const early = [];
 
@@ -14,7 +14,7 @@ function receive({ data }) {
   if (typeof data === "string") {
     early.push(data);
   } else {
-    // The page hears of it by the `error` event of its worker.
+    // `reportError` fires the `error` event on the page's `Worker` object.
     start(data).catch(reportError);
   }
 }

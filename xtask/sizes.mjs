@@ -1,6 +1,6 @@
-// Prints the size of every file of the built page, raw and as a web server would send it, and how
-// the page stands to its budget: what a visitor loads before anything can be clicked. Fails only far
-// above the budget; the ratios are what to look at.
+// Prints the size of every file of the built page, raw and compressed. Then compares two sizes with
+// their budgets: the wasm, and all files that a visitor loads before the page can be used. Fails
+// only above `TOLERANCE` times a budget, so watch the printed ratios.
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
@@ -12,11 +12,11 @@ if (!folder) {
   process.exit(2);
 }
 
-// In bytes after brotli.
+// The budgets, in bytes after brotli compression.
 const WASM_MAX = 800_000;
 const START_MAX = 860_000;
 const TOLERANCE = 1.5;
-// Not loaded before the page can be used.
+// The files that the page does not need to start. They do not count towards `START_MAX`.
 const LATER = /^(worker.*\.js|sw\.js|.*\.png|.*\.webmanifest|.*\.go|.*\.jsonl)$/;
 
 const files = readdirSync(folder, { recursive: true, withFileTypes: true })

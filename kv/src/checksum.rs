@@ -2,7 +2,8 @@
 
 use crc::{CRC_32_ISO_HDLC, Crc, Table};
 
-/// The number of tables. Each has 1 KiB that cannot be compressed, so a browser gets only one.
+/// The number of lookup tables. More tables are faster, but each adds 1 KiB to the program and does
+/// not compress. So the wasm build has only one.
 const TABLES: usize = if cfg!(target_arch = "wasm32") { 1 } else { 16 };
 
 static CRC: Crc<u32, Table<TABLES>> = Crc::<u32, Table<TABLES>>::new(&CRC_32_ISO_HDLC);
@@ -19,7 +20,8 @@ impl Crc32 {
 
     /// Adds the next part.
     pub fn update(&mut self, bytes: &[u8]) {
-        // A checksum is the state of the computation, inverted and with its bits reversed.
+        // Continue from the last checksum. To get the internal state of the CRC back, invert the
+        // checksum and reverse its bits.
         let mut digest = CRC.digest_with_initial((!self.0).reverse_bits());
         digest.update(bytes);
         self.0 = digest.finalize();
@@ -38,7 +40,8 @@ mod tests {
     use super::*;
 
     proptest! {
-        /// Stored checksums were made with `crc32fast`.
+        /// Older versions computed their saved checksums with `crc32fast`, so the results must
+        /// match.
         #[test]
         fn parts_give_the_checksum_of_the_whole(parts in any::<Vec<Vec<u8>>>()) {
             let mut checksum = Crc32::default();

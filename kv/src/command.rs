@@ -29,7 +29,7 @@ pub fn delete(cf: &str, key: impl Into<Bytes>) -> Request {
     Request { cmd_type: CmdType::Delete.into(), delete, ..Default::default() }
 }
 
-/// Builds TinyKV's `Snap` read. The answer describes the region, and has no stored pairs.
+/// Builds TinyKV's `Snap` read. The answer contains the region, but no keys or values.
 pub fn snap() -> Request {
     let snap = Some(SnapRequest {});
     Request { cmd_type: CmdType::Snap.into(), snap, ..Default::default() }
@@ -50,8 +50,8 @@ pub fn delete_range(cf: &str, start: impl Into<Bytes>, end: impl Into<Bytes>) ->
     Request { cmd_type: CmdType::DeleteRange.into(), delete_range, ..Default::default() }
 }
 
-/// Writes or deletes one key if it has the expected value. `None` means that the key does not
-/// exist.
+/// Writes `new` at `key` if the key has the value `expected`. If `expected` is `None`, the key must
+/// not exist. If `new` is `None`, the key is deleted.
 pub fn compare_and_swap(
     cf: &str,
     key: impl Into<Bytes>,

@@ -1,8 +1,9 @@
 //! A store without a peer, and the tombstone of its removed peer.
 //!
 //! The tombstone stops late messages from creating the removed peer again. It also contains the
-//! last region that this peer knew. With it the store can answer peers that were offline for a long
-//! time (TinyKV `handleStaleMsg`). All members that such a peer knows may have been replaced.
+//! last region that this peer knew. With this region the store can answer a peer that was offline
+//! for a long time (TinyKV `handleStaleMsg`). Such a peer needs the answer, because all members
+//! that it knows may have been removed since.
 
 use raft_core::eraftpb::MessageType;
 use raft_core::proto::metapb::{Peer as Member, Region, RegionEpoch};
@@ -20,7 +21,7 @@ use crate::region::is_epoch_stale;
 pub(crate) struct EmptyStore {
     pub(crate) engines: Engines,
     pub(crate) outbox: Outbox,
-    /// The number of forwarded questions. Each one goes to the next member.
+    /// Counts the messages that `answer` has forwarded, so that it chooses the members in turn.
     forwarded: usize,
 }
 
@@ -54,9 +55,10 @@ impl EmptyStore {
         let RegionLocalState { region, removed, .. } = tombstone.unwrap_or_default();
         let region = region.unwrap_or_default();
         let epoch = message.region_epoch.unwrap_or_default();
-        // A sender with an older epoch than the tombstone may still count an earlier peer of this
-        // store as a member. But the removed peer may have missed changes, so messages to the same
-        // id may have a newer epoch.
+        // A new peer needs a newer epoch than the tombstone, because a sender with an older epoch
+        // may still address an earlier peer of this store. It also needs another id than the
+        // removed peer: that peer may have missed membership changes, so a late message to it can
+        // have a newer epoch too.
         let is_news = is_epoch_stale(&epoch_of(&region), &epoch);
         let is_new = is_news && removed.is_none_or(|removed| removed.id != to.id);
         if is_initial(message) && (is_new || !has_tombstone) {
@@ -68,9 +70,9 @@ impl EmptyStore {
         Err(Error::RegionNotFound(region_id))
     }
 
-    /// Answers a sender with an older epoch than the tombstone. A sender that is not in the region
-    /// gets a removal notice. The question of any other sender is forwarded to a member, which may
-    /// know more.
+    /// Answers a sender whose epoch is older than the tombstone. If the sender is not in the
+    /// tombstone's region, it gets a removal notice. Otherwise the store asks another member on
+    /// behalf of the sender, because that member may know of a later removal.
     fn answer(&mut self, region: &Region, message: &RaftMessage) {
         let Some(from) = message.from_peer else { return };
         let answer = RaftMessage {

@@ -36,7 +36,7 @@ impl WriteBatch {
         self.writes.push((key, None));
     }
 
-    /// Makes room for this number of further writes.
+    /// Reserves memory for `count` more writes.
     pub(crate) fn reserve(&mut self, count: usize) {
         self.writes.reserve(count);
     }
@@ -84,14 +84,15 @@ pub struct MemEngine {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ViewId(u64);
 
-/// Some ranges of an engine in the state when the view was opened. Opening a view copies nothing.
-/// The view stores only old values that are overwritten before it has read them.
+/// A read-only view of some key ranges, as they were when the view was opened. Opening a view
+/// copies nothing. If a key changes before the view has read it, the view saves the old value.
 #[derive(Clone, Debug)]
 struct View {
     id: ViewId,
     /// The ranges that were not read yet, in order.
     ranges: VecDeque<(Key, Key)>,
-    /// The old values of keys that have changed since. `None` means that the key did not exist.
+    /// The old values of the keys that have changed since the view was opened. `None` means that
+    /// the key did not exist.
     kept: BTreeMap<Key, Option<Bytes>>,
 }
 
@@ -164,7 +165,7 @@ impl MemEngine {
         }
     }
 
-    /// Like [`write`](Self::write), but moves the records, which is faster than sharing them.
+    /// Like [`write`](Self::write), but takes the batch by value and so avoids cloning its records.
     pub fn write_owned(&mut self, mut batch: WriteBatch) {
         self.write_from(&mut batch);
     }
@@ -252,7 +253,8 @@ impl View {
                 read.push((key, value));
             }
         }
-        // Empty ranges count as read.
+        // Drop the leading ranges that have no records left, so that `is_view_at_end` is true right
+        // after the last record.
         while self.ranges.front().is_some_and(|(start, end)| {
             records.range(start, end).next().is_none()
                 && self.kept.range::<Key, _>(start..).next().is_none_or(|(key, _)| key >= end)
@@ -296,12 +298,14 @@ impl Engines {
         self.kv.write(&batches.kv);
     }
 
-    /// Like [`write`](Self::write), but moves the records, which is faster than sharing them.
+    /// Like [`write`](Self::write), but takes the batches by value and so avoids cloning their
+    /// records.
     pub fn write_owned(&mut self, mut batches: Batches) {
         self.write_from(&mut batches);
     }
 
-    /// Like [`write_owned`](Self::write_owned), but leaves empty batches that keep their memory.
+    /// Like [`write_owned`](Self::write_owned), but drains `batches`, so that the caller can reuse
+    /// their memory.
     pub fn write_from(&mut self, batches: &mut Batches) {
         self.raft.write_from(&mut batches.raft);
         self.kv.write_from(&mut batches.kv);

@@ -68,7 +68,8 @@ pub enum Error {
         /// The last executed command.
         last: u64,
     },
-    /// The command was already executed, but its answer was removed because of its size.
+    /// The command was already executed, but the session table has dropped its answer to save
+    /// space.
     #[error("command {sequence} of session {client} was executed already, its answer is forgotten")]
     AnswerForgotten {
         /// The session.

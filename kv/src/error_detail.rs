@@ -1,11 +1,12 @@
-//! Errors as values where the released types and the wire have only a text.
+//! An enum for the reasons of errors. `Error` and the protocol carry these reasons only as text,
+//! which a program cannot easily match or translate.
 
 use raft_core::proto::errorpb;
 use raft_core::proto::metapb::Region;
 
 use crate::error::Error;
 
-/// Makes the enum from lines `Name ErrorVariant "text in the error"`.
+/// Generates `ErrorDetail`. Each input line has the form `Name ErrorVariant "text in the error"`.
 macro_rules! details {
     ($($detail:ident $error:ident $text:literal)+) => {
         /// Why a request is [invalid](Error::Invalid), a peer is [busy](Error::Busy), or a
@@ -80,13 +81,15 @@ details! {
 }
 
 impl Error {
-    /// The detail of an error that holds a fixed text. Use it to word the error in another language.
+    /// Returns the reason of an `Invalid`, `Busy` or `Snapshot` error as an enum, for example to
+    /// translate it. Returns `None` for other errors.
     pub fn detail(&self) -> Option<ErrorDetail> {
         ErrorDetail::ALL.iter().copied().find(|&detail| Self::from(detail) == *self)
     }
 
-    /// The error that [`to_pb`](Self::to_pb) was made from. A region in it has only its id and its
-    /// keys. None for errors such as `TooLarge`, whose values stand only in the text.
+    /// Converts a protocol error back, as the inverse of [`to_pb`](Self::to_pb). The region in
+    /// `KeyNotInRegion` gets only its id and its key range. Returns `None` for errors such as
+    /// `TooLarge`, whose values the protocol carries only as text.
     pub fn from_pb(error: &errorpb::Error) -> Option<Self> {
         let has_text = |known: &Self| known.to_string() == error.message;
         Some(if let Some(other) = &error.not_leader {
@@ -106,7 +109,7 @@ impl Error {
         } else if let Some(session) = &error.session_expired {
             Self::SessionExpired(session.client_id)
         } else if let Some(stale) = &error.stale_sequence {
-            // Two errors fill this field.
+            // `StaleSequence` and `AnswerForgotten` both use this field. Only the text differs.
             let (client, last) = (stale.client_id, stale.last);
             let forgotten = Some(Self::AnswerForgotten { client, sequence: last }).filter(has_text);
             forgotten.unwrap_or(Self::StaleSequence { client, last })

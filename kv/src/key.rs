@@ -19,8 +19,8 @@ pub struct Key(Repr);
 
 #[derive(Clone)]
 enum Repr {
-    /// The key, zeros, and its length in the last byte. The zeros look like a longer key that ends
-    /// with zeros, and the length makes that key the greater one.
+    /// The bytes of the key, padded with zeros, and then its length in the last byte. If two keys
+    /// differ only in trailing zeros, the length byte sorts the longer one last.
     Short([u8; SHORT + 1]),
     /// A key with more than [`SHORT`] bytes.
     Long(Bytes),
@@ -58,7 +58,7 @@ impl Key {
         (key.len() <= SHORT).then(|| Self::of(&[key]))
     }
 
-    /// A hash for a table of 256 places. A long key is hashed by its end.
+    /// A hash for a table with 256 slots. Of a long key, only the last 24 bytes are hashed.
     #[inline]
     pub(crate) fn small_hash(&self) -> u8 {
         let last = match &self.0 {

@@ -1,8 +1,8 @@
 //! A key-value store that is replicated by [`raft_core`]. It corresponds to TinyKV's raftstore, but
 //! performs no I/O.
 //!
-//! A [`Peer`] is one replica. It uses no disk, no network and no clock. Its driver does this work, in
-//! the following order:
+//! A [`Peer`] is one replica. It uses no disk, no network and no clock. Its driver does this work,
+//! in the following order:
 //!
 //! ```text
 //! propose / step / tick ─► Peer::handle_ready() ─► DriverWork
@@ -11,8 +11,8 @@
 //!     3. Peer::persisted(DriverWork::number)
 //! ```
 //!
-//! Messages and answers that do not depend on unwritten data are in [`Peer::take_outbox`]. The driver
-//! takes them after each of these calls.
+//! Messages and answers that do not depend on unwritten data are in [`Peer::take_outbox`]. The
+//! driver takes them after each of these calls.
 //!
 //! | file | content |
 //! | --- | --- |

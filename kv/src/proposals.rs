@@ -48,8 +48,8 @@ impl Proposals {
         resolved
     }
 
-    /// Removes and returns the proposals up to `id`, because a snapshot up to `id` was installed.
-    /// It may or may not contain them.
+    /// Removes and returns the proposals that an installed snapshot up to `id` makes stale. Their
+    /// results are unknown: the snapshot may or may not contain their commands.
     pub(crate) fn take_covered(&mut self, id: EntryId) -> Vec<Token> {
         let gone = self
             .waiting

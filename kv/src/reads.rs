@@ -45,7 +45,7 @@ impl Reads {
         [self.salt.to_be_bytes(), self.asked.to_be_bytes()].concat().into()
     }
 
-    /// Adds the read for the last context.
+    /// Adds a read. It belongs to the context that `next_context` has just returned.
     pub(crate) fn push(&mut self, token: Token, requests: Vec<Request>, deadline: u64) {
         self.waiting.push_back(Read { number: self.asked, token, requests, deadline, index: None });
     }
@@ -82,7 +82,7 @@ impl Reads {
 
     /// Removes and returns the reads that have waited too long.
     pub(crate) fn take_expired(&mut self, tick: u64) -> Vec<Token> {
-        // The deadlines have the same order as the requests.
+        // The deadlines increase along the queue, so it is enough to check the first read.
         if self.waiting.front().is_none_or(|read| read.deadline > tick) {
             return Vec::new();
         }
@@ -95,7 +95,8 @@ impl Reads {
     }
 
     fn take(&mut self, wanted: impl Fn(&Read) -> bool) -> Vec<Read> {
-        // The wanted reads are nearly always the first ones, which a queue removes at no cost.
+        // The wanted reads are nearly always at the front, where removal from a `VecDeque` is
+        // cheap.
         let (mut taken, mut position) = (Vec::new(), 0);
         while let Some(read) = self.waiting.get(position) {
             if wanted(read) {

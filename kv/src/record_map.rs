@@ -13,13 +13,13 @@ pub type Record = (Key, Bytes);
 
 /// The most records in one block. An insertion moves up to this number of records.
 const BLOCK_MAX: usize = 32;
-/// The number of places that are remembered by the hash of their key.
+/// The number of slots in `RecordMap::hints`: one for each value of [`Key::small_hash`].
 const HINTS: usize = 1 << u8::BITS;
 
 /// Records in the order of their keys.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RecordMap {
-    /// No block is empty.
+    /// The records in key order, split into blocks. No block is empty.
     blocks: Vec<Vec<Record>>,
     len: usize,
     /// The place behind the last record that was added or removed.
@@ -98,7 +98,8 @@ impl RecordMap {
         if records.is_empty() {
             self.blocks.remove(block);
         } else if position > 0 && records.len() < records.capacity() / 4 {
-            // Blocks are never joined. One that loses its first record is usually emptied soon.
+            // Blocks are never merged, so free the unused memory. Skip this if the first record was
+            // removed: the log is then being compacted, and the block is usually empty soon.
             records.shrink_to_fit();
         }
         self.cursor = (block, position);
@@ -118,7 +119,7 @@ impl RecordMap {
         (self.key_at(place)? == key).then_some(place)
     }
 
-    /// The place of `key`. The error is the place at which it would be inserted.
+    /// Returns `Ok` with the place of `key`, or `Err` with the place at which to insert it.
     fn find(&self, key: &Key) -> Result<Place, Place> {
         if let Some(next) = self.key_at(self.cursor) {
             let (block, position) = self.cursor;
@@ -133,7 +134,8 @@ impl RecordMap {
         if self.key_at(place) == Some(key) { Ok(place) } else { Err(place) }
     }
 
-    /// The place of the first record whose key is not less than `key`, or the end of the last block.
+    /// The place of the first record whose key is not less than `key`, or the end of the last
+    /// block.
     fn lower_bound(&self, key: &Key) -> Place {
         let Some((_, earlier)) = self.blocks.split_last() else { return (0, 0) };
         let is_before = |record: &Record| record.0 < *key;
@@ -141,7 +143,8 @@ impl RecordMap {
         (block, self.blocks[block].partition_point(is_before))
     }
 
-    /// Splits the block of `place` if it is full. Returns the same place after that.
+    /// Splits the block of a place if the block is full. Returns where that place is after the
+    /// split.
     fn make_room(&mut self, (block, position): Place) -> Place {
         let Some(records) = self.blocks.get_mut(block) else {
             self.blocks.push(Vec::new());
@@ -150,7 +153,8 @@ impl RecordMap {
         if records.len() < BLOCK_MAX {
             return (block, position);
         }
-        // A log grows near the end of a block. A split at that place leaves full blocks behind.
+        // New log entries are inserted near the end of a block. Splitting there, and not in the
+        // middle, keeps the earlier blocks full.
         let split = position.max(BLOCK_MAX / 2);
         let mut later = Vec::with_capacity(BLOCK_MAX);
         later.extend(records.drain(split..));
@@ -180,7 +184,8 @@ mod tests {
         Key::of(&[&number.to_be_bytes(), &vec![7; tail]])
     }
 
-    /// A first key, a number of keys, their distance, and whether they are written or deleted.
+    /// Generates runs of operations. A run is the first key, the number of keys, the step between
+    /// keys, and true to write or false to delete them.
     fn runs() -> impl Strategy<Value = Vec<(u16, u16, u16, bool)>> {
         prop::collection::vec((0..300_u16, 1..90_u16, 0..4_u16, prop::bool::weighted(0.6)), 1..30)
     }

@@ -1,4 +1,4 @@
-//! The decisions that keep the store consistent, all on one page.
+//! The decisions that keep the store consistent, collected in one file.
 //!
 //! Like the rules of the core they are pure functions. A simulator can replace one of them by a
 //! broken one and prove that its checkers notice, and a student can see what goes wrong without it.
@@ -89,8 +89,9 @@ pub fn snapshot_index(applied: u64, _committed: u64) -> u64 {
     applied
 }
 
-/// Sessions are part of the state machine. A client may repeat a command at a peer that has its
-/// effect only from a snapshot (thesis 6.3).
+/// A snapshot contains the sessions, because they are part of the state machine. Otherwise a peer
+/// that got a command's effect from a snapshot would not recognise a retry of that command (thesis
+/// 6.3).
 pub fn snapshot_sessions() -> bool {
     true
 }
@@ -115,8 +116,8 @@ pub fn session_used(index: u64) -> u64 {
 }
 
 /// A leader changes the members only after an entry of its own term is committed (Ongaro's
-/// correction of thesis 4.1). Before that, a change of the previous leader may be committed without
-/// its knowledge.
+/// correction of thesis 4.1). Before that, the new leader cannot know whether a change of the
+/// previous leader is committed.
 pub fn may_change_members(committed_term: Option<u64>, term: u64) -> bool {
     committed_term == Some(term)
 }
@@ -130,8 +131,9 @@ pub fn compact_to(first: u64, applied: u64, count_limit: u64) -> Option<u64> {
 }
 
 /// The last index that a replica removes from its own log, independently of the leader. If it has
-/// more than twice `count_limit` applied entries, it keeps `count_limit` of them. This is needed
-/// because a leader counts from the start of its own log, which may be later after a snapshot.
+/// more than twice `count_limit` applied entries, it keeps `count_limit` of them. The leader's
+/// proposals are not enough: the leader measures only its own log, which may be much shorter after
+/// a snapshot.
 ///
 /// This is not a replaceable rule: a follower that needs a removed entry gets a snapshot.
 pub(crate) fn excess_entries(truncated: u64, applied: u64, count_limit: u64) -> Option<u64> {

@@ -30,7 +30,7 @@ pub const SESSION_BYTES_MAX: usize = 4 << 20;
 /// The session table, as it is in the kv engine.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Sessions {
-    /// In the order of the clients.
+    /// Sorted by client id.
     by_client: Vec<(u64, SessionState)>,
     bytes: usize,
 }
@@ -76,12 +76,14 @@ impl Sessions {
         Some(&self.by_client[self.position(client).ok()?].1)
     }
 
-    /// The position of a session. The error is the position at which it would be inserted.
+    /// Returns `Ok` with the position of a session, or `Err` with the position at which to insert
+    /// it.
     fn position(&self, client: u64) -> Result<usize, usize> {
         self.by_client.binary_search_by_key(&client, |(id, _)| *id)
     }
 
-    /// Sets or removes the record of a session in the table alone. The caller changes the engine.
+    /// Sets or removes a session in this table only. The caller must make the same change in the
+    /// engine.
     pub(crate) fn replace(&mut self, client: u64, state: Option<SessionState>) {
         self.bytes += state.as_ref().map_or(0, |state| state.response.len());
         let before = match (self.position(client), state) {

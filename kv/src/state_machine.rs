@@ -44,8 +44,8 @@ impl StateMachine {
         Self { engine, totals }
     }
 
-    /// A fingerprint of the user data and the sessions. It does not depend on the order of the writes,
-    /// so it is equal on replicas that have applied the same entries.
+    /// A fingerprint of the user data and the sessions. It does not depend on the order of the
+    /// writes, so it is equal on replicas that have applied the same entries.
     pub(crate) fn fingerprint(&self) -> u64 {
         self.totals.fingerprint
     }

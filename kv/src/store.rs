@@ -99,7 +99,8 @@ impl<T: Tracer + Clone> Store<T> {
         self.step_from(&mut message)
     }
 
-    /// Like [`step`](Self::step), without moving the message. The store may take any part of it.
+    /// Like [`step`](Self::step), but borrows the message. The store may move fields out of it, so
+    /// do not use it afterwards.
     ///
     /// # Errors
     /// See [`step`](Self::step).

@@ -1,7 +1,8 @@
 //! Checks that the libraries still have everything that the first release had.
 //!
-//! rustdoc describes the public items of a library. The description of the release is made once and
-//! kept in the cache folder. `cargo semver-checks` compares it with the present one.
+//! rustdoc describes the public items of a library as JSON. The JSON of the release is generated
+//! once and kept in the cache folder. `cargo semver-checks` compares it with the JSON of the
+//! working tree.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -19,8 +20,8 @@ pub(crate) const RELEASED: &str = "7066ada";
 const LIBRARIES: [(&str, &str); 3] =
     [("raft-core", "raft_core"), ("raft-kv", "raft_kv"), ("raft-sim", "raft_sim")];
 
-/// Additions that are allowed, although a program that names all variants or all fields must be
-/// changed.
+/// The lints of `cargo semver-checks` that this check tolerates. They report a new variant or
+/// field, which breaks only a program that lists all variants or all fields.
 const MAY_GROW: [&str; 3] = [
     // Breaks a `match` without `_`.
     "enum_variant_added",
@@ -30,8 +31,8 @@ const MAY_GROW: [&str; 3] = [
     "enum_struct_variant_field_added",
 ];
 
-/// The same options as `cargo semver-checks` uses. The format is not stable, so the first option is
-/// needed.
+/// The same rustdoc options as `cargo semver-checks` uses. The JSON output is unstable, so it needs
+/// `-Z unstable-options`.
 const RUSTDOC_FLAGS: &str = "-Z unstable-options --document-private-items \
                              --document-hidden-items --output-format=json --cap-lints=allow";
 
@@ -124,7 +125,8 @@ fn described(folder: &Path, file: &str) -> PathBuf {
     folder.join(file).with_extension("json")
 }
 
-/// The names of the lints in a report: `--- failure enum_missing: pub enum removed or renamed ---`.
+/// Returns the names of the failed lints in a report. A failure looks like this: `--- failure
+/// enum_missing: pub enum removed or renamed ---`.
 fn findings(report: &str) -> impl Iterator<Item = &str> {
     report.lines().filter_map(|line| line.strip_prefix("--- failure ")?.split(':').next())
 }

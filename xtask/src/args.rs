@@ -57,15 +57,15 @@ pub(crate) enum Command {
     Test(TestOptions),
     /// Play scenes.
     Scenes(ScenesOptions),
-    /// Measure the core with these arguments.
+    /// Run the benchmarks with these arguments.
     Bench(Vec<String>),
-    /// Run mixed clusters with these arguments.
+    /// Run clusters of our nodes and raft-rs nodes, with these arguments.
     Interop(Vec<String>),
     /// Build the release page.
     Dist,
-    /// A command of version 0.1.0. It only says that it is not needed any more.
+    /// The `profile` command of version 0.1.0. It now only prints that it is no longer needed.
     Profile,
-    /// Take the pictures of the tour.
+    /// Take the screenshots for `docs/playground.md`.
     Screenshots,
 }
 
@@ -85,13 +85,13 @@ pub(crate) struct ServeOptions {
 /// Options of `test`.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct TestOptions {
-    /// Add the steps that run only when they are asked for.
+    /// Also run the steps that CI leaves out.
     pub(crate) all: bool,
     /// Leave out the steps that need a browser.
     pub(crate) no_browser: bool,
     /// Stop at the first step that fails.
     pub(crate) fail_fast: bool,
-    /// The names of the steps to run. Empty means all.
+    /// The names of the steps to run. If empty, the steps of CI run, or every step with `--all`.
     pub(crate) steps: Vec<String>,
 }
 

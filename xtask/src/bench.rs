@@ -26,14 +26,14 @@ const PROTOC: Package = Package {
     ],
 };
 
-/// Without this, glibc sometimes returns freed memory to the system. The next round is then slower,
-/// because it has to get the memory again.
+/// A value for `GLIBC_TUNABLES` that stops glibc from returning freed memory to the system.
+/// Otherwise some rounds of the benchmark are slower, because they must get the memory again.
 const KEEP_FREED_MEMORY: &str =
     "glibc.malloc.mmap_threshold=33554432:glibc.malloc.trim_threshold=4294967296";
 
-/// Runs the benchmark with these options. A bare `--wasm` builds the wasm module first. `--prost`
-/// lets raft-rs use the same codec as the core. `--world` measures the simulator instead,
-/// and `--page` the built page.
+/// Runs the benchmark with these options. `--wasm` builds the wasm module first. `--prost` lets
+/// raft-rs use the same codec as the core. `--world` measures the simulator instead, and `--page`
+/// measures the built page.
 ///
 /// # Errors
 /// A missing tool cannot be installed, or the benchmark fails.

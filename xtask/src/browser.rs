@@ -42,7 +42,7 @@ pub(crate) struct Browser {
 /// Finds both programs. Installs them first if they are missing and that is possible.
 ///
 /// # Errors
-/// One is missing and cannot be installed here; the message holds the line to type.
+/// One of the two is missing and cannot be installed here. The message has the install command.
 pub(crate) fn ensure() -> Result<Browser> {
     BROWSER.ensure(find).map_err(|error| anyhow!("{error:#} (or leave it out: --no-browser)"))
 }

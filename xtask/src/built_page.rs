@@ -28,7 +28,8 @@ pub(crate) fn scripts(project: &Project) -> PathBuf {
     project.root.join("tests").join("browser")
 }
 
-/// A script of `tests/browser/package.json`, which finds Chromium and the page.
+/// Returns the command that runs the npm script `name` of `tests/browser/package.json`. Installs
+/// the npm packages first, and sets `CHROMIUM` and `DIST` for the script.
 ///
 /// # Errors
 /// There is no page, or what the script needs cannot be installed.

@@ -12,7 +12,7 @@ use crate::rust;
 use crate::sh;
 use crate::tools;
 
-/// The seeds of the sweep that tests every change. The page shows them.
+/// The range of simulator seeds that the `sweep` step of CI runs. The page shows it.
 pub(crate) const SWEPT_SEEDS: &str = "0..2000";
 
 /// Builds the release page into `dist/` and prints the size of every file.
@@ -24,7 +24,7 @@ pub(crate) fn dist(project: &Project) -> Result<()> {
     sizes(project)
 }
 
-/// Prints the size of every file of the built page, and compares the total with the limit.
+/// Prints the size of every file of the built page, and compares the download size with its budget.
 ///
 /// # Errors
 /// There is no page, node is missing, or the page is far too large.
@@ -33,7 +33,8 @@ pub(crate) fn sizes(project: &Project) -> Result<()> {
     if !dir.join("index.html").is_file() {
         bail!("there is no page yet; run `cargo xtask test page`");
     }
-    // Node has gzip and brotli. It is installed, because npm has installed wasm-opt.
+    // The script uses Node.js for gzip and brotli. The build already needs Node.js to install
+    // wasm-opt.
     let script = project.root.join("xtask").join("sizes.mjs");
     println!("\n{}", shown(&dir));
     sh::run_quietly(sh::command(node::ensure()?.node, &project.root).arg(script).arg(&dir))

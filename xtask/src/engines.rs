@@ -33,14 +33,14 @@ const WEBKIT: Package = Package {
         ("pacman", "sudo pacman -S webkit2gtk-4.1 python-gobject xorg-server-xvfb"),
     ],
 };
-/// The Python of the system. Others do not have the packages of the system.
+/// The system's Python. Another Python on `PATH` would not find the system package `python3-gi`.
 const PYTHON: &str = "/usr/bin/python3";
 
 /// A browser engine.
 pub(crate) struct Engine {
-    /// The name for people.
+    /// The name to show in messages.
     pub(crate) name: &'static str,
-    /// The variable with its path, for the tests.
+    /// The environment variable that passes the path of the program to the tests.
     pub(crate) variable: &'static str,
     package: Package,
     find: fn() -> Option<PathBuf>,
@@ -55,7 +55,7 @@ impl Engine {
     /// Finds the browser. Installs it first if it is missing and that is possible.
     ///
     /// # Errors
-    /// It is missing and cannot be installed here; the message holds the line to type.
+    /// The browser is missing and cannot be installed here. The message has the install command.
     pub(crate) fn ensure(&self) -> Result<PathBuf> {
         self.package.ensure(self.find)
     }

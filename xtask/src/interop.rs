@@ -5,8 +5,10 @@ use anyhow::Result;
 use crate::project::Project;
 use crate::sh;
 
+/// Runs `raft-interop` with these arguments.
+///
 /// # Errors
-/// A seed failed, or the batch did not show what it should.
+/// `raft-interop` does not compile or reports a failure.
 pub(crate) fn interop(project: &Project, args: &[String]) -> Result<()> {
     let mut cargo = project.cargo();
     // This profile is optimised, but keeps the assertions of the core and catches panics.

@@ -20,7 +20,8 @@ const PYTHON: Package = Package {
     ],
 };
 
-/// The tests of the peer protocol run its example in Python, except on Windows.
+/// Installs Python if it is missing. The tests of the peer protocol need it to run their example,
+/// except on Windows.
 ///
 /// # Errors
 /// Python is missing and cannot be installed.
@@ -28,8 +29,8 @@ pub(crate) fn ensure_python() -> Result<()> {
     PYTHON.ensure(|| (cfg!(windows) || sh::is_on_path("python3")).then_some(()))
 }
 
-/// Formats and vets the Go sources. Files of an overlay compile only inside a lab, so the tests of
-/// `raft-labs` vet those.
+/// Checks the Go sources with `gofmt` and `go vet`. Overlay files compile only after they are added
+/// to a lab, so the tests of `raft-labs` vet those.
 ///
 /// # Errors
 /// Go cannot be installed, or it has a complaint.
@@ -46,7 +47,8 @@ pub(crate) fn lint(project: &Project) -> Result<()> {
     Ok(())
 }
 
-/// Runs the ignored tests in all modules with this name, with Go on `PATH`.
+/// Returns the command that runs the ignored tests in all Rust modules named `module`, with Go on
+/// `PATH`.
 ///
 /// # Errors
 /// Go cannot be installed.

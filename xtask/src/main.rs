@@ -1,8 +1,8 @@
 //! `cargo xtask …`: the commands that build, test, serve and publish the playground.
 //!
 //! A new machine needs only rustup and a package manager. If a command needs another program, it
-//! installs the program and says so, or fails with the line to type. It never skips anything
-//! silently.
+//! installs the program and says so, or it fails and prints the install command. It never skips
+//! anything silently.
 
 use std::env;
 use std::io::{self, Write as _};
@@ -64,7 +64,7 @@ fn run() -> Result<()> {
     }
 }
 
-/// Not with `println!`, which panics when `| head` stops reading.
+/// Prints the help. Avoids `println!`, which panics if the reader closes the pipe, as `head` does.
 fn help() -> Result<()> {
     let text = format!("{}\n{}", args::HELP, test::list_steps());
     Ok(io::stdout().write_all(text.as_bytes())?)

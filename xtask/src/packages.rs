@@ -1,5 +1,5 @@
-//! Packages of the system. They are installed if that needs no question. Otherwise the user gets
-//! the line to type.
+//! Finds or installs system packages. xtask installs a package only if that needs no password or
+//! confirmation. Otherwise it prints the install command for the user.
 
 use std::fs;
 use std::path::Path;
@@ -10,11 +10,11 @@ use crate::sh;
 
 /// A program that comes from the system's package manager.
 pub(crate) struct Package {
-    /// The name for people.
+    /// The name to show in messages.
     pub(crate) name: &'static str,
     /// The names of its packages on Debian.
     pub(crate) debian: &'static [&'static str],
-    /// For each package manager, the line that installs it.
+    /// Pairs of a package manager and the command that installs this package with it.
     pub(crate) lines: &'static [(&'static str, &'static str)],
 }
 
@@ -23,7 +23,7 @@ impl Package {
     /// possible.
     ///
     /// # Errors
-    /// It is missing and cannot be installed; the message holds the line to type.
+    /// The package is missing and cannot be installed. The message has the install command.
     pub(crate) fn ensure<T>(&self, find: impl Fn() -> Option<T>) -> Result<T> {
         if let Some(found) = find() {
             return Ok(found);
@@ -37,15 +37,15 @@ impl Package {
         }
     }
 
-    /// The line for the first package manager that is installed.
+    /// The install command for the first package manager that this machine has.
     fn line(&self, is_here: impl Fn(&str) -> bool) -> &'static str {
         let fits = self.lines.iter().find(|(manager, _)| is_here(manager));
         fits.or(self.lines.first()).map_or("(see its own page)", |(_, line)| line)
     }
 }
 
-/// Returns true if a package can be installed without a question: as root on Debian itself. On
-/// Ubuntu, the package `chromium` only points to a snap.
+/// Returns true if xtask can install a package without asking the user: it runs as root on Debian.
+/// Ubuntu is excluded, because its package `chromium` only points to a snap.
 fn can_install() -> bool {
     let release = fs::read_to_string("/etc/os-release").unwrap_or_default();
     let is_debian = release.lines().any(|line| line == "ID=debian");

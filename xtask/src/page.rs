@@ -22,11 +22,12 @@ pub(crate) fn tool(project: &Project) -> Command {
     cargo
 }
 
-/// Compiles the tool, if it is missing, and the page's program at the same time. That is faster
-/// than one after the other, because neither build uses two cores all the time.
+/// If the tool is not compiled yet, compiles it and the page's wasm program in parallel. That is
+/// faster than one after the other, because neither build uses two cores all the time.
 ///
 /// # Errors
-/// The tool does not compile. Errors of the program are left to the tool, which compiles it again.
+/// The tool does not compile. Errors in the wasm program are ignored here: the tool compiles it
+/// again and reports them.
 pub(crate) fn prepare(project: &Project) -> Result<()> {
     if is_compiled(project) {
         return Ok(());

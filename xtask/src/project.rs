@@ -53,8 +53,8 @@ impl Project {
     }
 }
 
-/// `cargo run` sets the present path of the manifest. The path from compile time is for a direct
-/// start.
+/// The root of the repository. Prefers the `CARGO_MANIFEST_DIR` that `cargo run` sets, because the
+/// repository may have moved since the build. Without cargo, it uses the value from compile time.
 fn root() -> Result<PathBuf> {
     let manifest_dir = env::var_os("CARGO_MANIFEST_DIR")
         .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")), PathBuf::from);
@@ -85,7 +85,7 @@ fn find_locked(lock: &str, package: &str) -> Option<String> {
     Some(version.strip_suffix('"')?.to_owned())
 }
 
-/// The text of a path for people: relative to the current folder if that is shorter.
+/// Formats a path for messages. A path inside the current folder is shown relative to that folder.
 pub(crate) fn shown(path: &Path) -> String {
     let here = env::current_dir().unwrap_or_default();
     path.strip_prefix(&here).unwrap_or(path).display().to_string()

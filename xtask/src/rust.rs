@@ -18,7 +18,7 @@ pub(crate) const BARE_METAL: &str = "thumbv7em-none-eabihf";
 /// # Errors
 /// It is missing and there is no rustup to add it, or rustup fails.
 pub(crate) fn ensure_target(project: &Project, target: &str) -> Result<()> {
-    // The compiler can tell without rustup.
+    // Ask rustc whether the target is installed, because rustup may be missing.
     let mut rustc = sh::command("rustc", &project.root);
     let lib_dir = sh::read(rustc.args(["--print", "target-libdir", "--target", target]))?;
     if Path::new(&lib_dir).is_dir() {

@@ -1,4 +1,4 @@
-//! Runs other programs. They are shown before they start and checked when they end.
+//! Helpers that run other programs, print their command lines and check their exit status.
 
 use std::env;
 use std::ffi::OsStr;
@@ -15,7 +15,7 @@ pub(crate) fn command(program: impl AsRef<OsStr>, dir: &Path) -> Command {
     command
 }
 
-/// Shows and runs `command`. It shares our output.
+/// Prints the command line and runs `command`. The program writes to our stdout and stderr.
 ///
 /// # Errors
 /// The program cannot be started, or it ends with another status than success.
@@ -24,7 +24,7 @@ pub(crate) fn run(command: &mut Command) -> Result<()> {
     run_quietly(command)
 }
 
-/// Runs `command` without showing it. It shares our output.
+/// Like [`run`], but does not print the command line.
 ///
 /// # Errors
 /// As [`run`].
@@ -73,7 +73,7 @@ pub(crate) fn is_on_path(name: &str) -> bool {
     which(name).is_some()
 }
 
-/// The path of program `name` in folder `dir`, with the system's ending for programs.
+/// The path of program `name` in folder `dir`, with `.exe` on Windows.
 pub(crate) fn executable(dir: &Path, name: &str) -> PathBuf {
     dir.join(format!("{name}{}", env::consts::EXE_SUFFIX))
 }
@@ -90,7 +90,8 @@ pub(crate) fn prefix_path(command: &mut Command, dirs: &[PathBuf]) -> Result<()>
     Ok(())
 }
 
-/// The text of `command` for a terminal: the variables that it sets, except `PATH`, then the words.
+/// Formats `command` as a shell line: the variables that it sets, except `PATH`, then the program
+/// and its arguments.
 pub(crate) fn show(command: &Command) -> String {
     let variables =
         command.get_envs().filter(|(key, _)| *key != "PATH").filter_map(|(key, value)| {

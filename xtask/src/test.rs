@@ -28,7 +28,7 @@ pub(crate) fn list_steps() -> String {
 /// Runs the steps that `options` selects and prints a summary.
 ///
 /// # Errors
-/// A step failed, or `options` names one that there is not.
+/// A step failed, or `options` names a step that does not exist.
 pub(crate) fn test(project: &Project, options: &TestOptions) -> Result<()> {
     let steps = selected(&options.steps, options.all)?;
     let mut report = Report::default();
@@ -49,7 +49,8 @@ pub(crate) fn test(project: &Project, options: &TestOptions) -> Result<()> {
     }
 }
 
-/// The steps with these names. Without names, the steps of CI, or all with `all`.
+/// The steps with these names. If `names` is empty, the steps of CI, or every step if `all` is
+/// true.
 fn selected(names: &[String], all: bool) -> Result<Vec<&'static Step>> {
     for name in names {
         if !STEPS.iter().any(|step| step.name == name) {
@@ -63,7 +64,8 @@ fn selected(names: &[String], all: bool) -> Result<Vec<&'static Step>> {
     Ok(STEPS.iter().filter(wanted).collect())
 }
 
-/// Runs a step. If its work is a page that is being built, waits for that.
+/// Runs a step, unless it must be left out. If `page` holds a background build, waits for that
+/// build instead.
 fn outcome(
     project: &Project,
     options: &TestOptions,

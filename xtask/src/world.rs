@@ -9,8 +9,8 @@ use crate::project::Project;
 use crate::rust;
 use crate::sh;
 
-/// The number of measurements of each. The fastest one counts, because only other programs slow a
-/// round down.
+/// The number of measurements on each platform. The fastest one counts, because other load on the
+/// machine can only make a round slower.
 const ROUNDS: usize = 3;
 /// The number of seeds in a measurement.
 const SEEDS: &str = "40";
@@ -26,10 +26,12 @@ struct Figures {
     digest: String,
 }
 
-/// Measures both alternately and prints their ratio.
+/// Measures the simulator natively and in Chromium, in turns, and prints both speeds and their
+/// ratio.
 ///
 /// # Errors
-/// A missing tool cannot be installed, a run breaks a rule, or the two do not run alike.
+/// A missing tool cannot be installed, a run breaks a rule, or the two platforms give different
+/// digests.
 pub(crate) fn bench(project: &Project, args: &[String]) -> Result<()> {
     let (mut json, mut seeds) = (false, SEEDS);
     for arg in args {

@@ -57,8 +57,8 @@ pub enum Error {
 }
 
 impl Error {
-    /// The database has an error type for each kind of call. All of them can be converted into one
-    /// type.
+    /// Converts an error of redb. redb has one error type for each kind of call, and each of them
+    /// converts into `redb::Error`.
     pub(crate) fn database(error: impl Into<redb::Error>) -> Self {
         match error.into() {
             redb::Error::DatabaseAlreadyOpen => Self::InUse,

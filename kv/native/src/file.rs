@@ -11,8 +11,8 @@ use crate::error::{Error, Result};
 
 /// The first bytes of a database. They are written last when a database is created.
 const MAGIC: [u8; 9] = *b"redb\x1a\x0a\xa9\x0d\x0a";
-/// The database writes the bytes up to this position before the magic number. The value is rounded
-/// up to a disk sector.
+/// When redb creates a database, it writes the first `HEADER` bytes before it writes the magic
+/// number. The value is rounded up to a disk sector.
 const HEADER: usize = 512;
 
 /// Opens the file at `path`, or creates an empty one.
@@ -29,7 +29,7 @@ fn sync_parent(path: &Path) -> Result<()> {
     Ok(File::open(parent.unwrap_or(Path::new(".")))?.sync_all()?)
 }
 
-/// This platform cannot open directories.
+/// Does nothing, because this platform cannot open a directory to sync it.
 #[cfg(not(unix))]
 fn sync_parent(_: &Path) -> Result<()> {
     Ok(())

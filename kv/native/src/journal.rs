@@ -6,8 +6,8 @@
 //!
 //! Each commit therefore writes its batch to the journal as one entry, and keeps the writes in
 //! memory. It also moves some of the waiting writes to their final places, in key order, so that
-//! several of them share a page. The number of moved writes depends on the length of the journal,
-//! which is limited to a fraction of the records.
+//! several of them share a page. A commit moves enough writes to keep the journal smaller than a
+//! fraction of all records.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -24,8 +24,8 @@ use crate::tables::{KV, put_in_place};
 /// Encoded batches with the numbers of their commits.
 const JOURNAL: TableDefinition<'static, u64, &'static [u8]> = TableDefinition::new("kv journal");
 
-/// The journal may always have this length. It may be longer if the records are larger than this
-/// multiple of it.
+/// The size limit of the journal is the larger of two values: `SHORT_BYTES`, and the size of all
+/// records divided by `RECORDS_TIMES`.
 const SHORT_BYTES: u64 = 1 << 20;
 const RECORDS_TIMES: u64 = 4;
 
@@ -40,7 +40,8 @@ pub(crate) struct Journal {
     next: u64,
     /// The last key that was moved in the current pass over all keys.
     turn: Option<Key>,
-    /// All entries with a lower number can be removed after the current pass.
+    /// The current pass moves all writes of the entries with a number below this one. These entries
+    /// are removed when the pass ends.
     settled: u64,
 }
 
@@ -92,7 +93,8 @@ impl Journal {
         let entry = encoded(batch);
         let length_max = SHORT_BYTES.max(*records / RECORDS_TIMES);
         self.wait(batch);
-        // Each key is moved twice while this amount of data is written.
+        // An entry is removed after at most two passes over the waiting keys. So move enough keys
+        // to finish two passes while `length_max` bytes are added to the journal.
         let due = 2 * self.waiting.len() as u64 * entry.len() as u64 / length_max;
         let count = usize::try_from(due + 1).unwrap_or(usize::MAX);
         if count > self.waiting.len() {

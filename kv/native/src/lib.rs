@@ -17,9 +17,9 @@
 //! - It needs one more crate (`libc`), fjall about forty. Fjall is faster for large batches, but
 //!   here the engines are in memory and the batches are small.
 //!
-//! This crate adds two things: it starts again with a file whose creation was interrupted, and it
-//! reports damage that the database notices before it checks the checksums. One bit of the file has
-//! no checksum: it selects the later one of the two newest commits.
+//! This crate adds two things to redb. It clears and reuses a file whose creation was interrupted.
+//! It also turns a panic of redb on a damaged file into an error (see below). One bit of the file
+//! has no checksum: the bit that says which of the last two commits is the newer one.
 //!
 //! # Damaged files and panics
 //!

@@ -43,15 +43,15 @@ impl Replica {
         &mut self.disk
     }
 
-    /// Returns true if this entry may be on the disk. Otherwise no other peer has received it. If
-    /// the disk then fails, the command has no effect.
+    /// Returns true if the entry `id` may be on the disk. If it returns false, no other peer has
+    /// received the entry either, so its command has no effect if the disk fails now.
     pub fn may_be_logged(&self, id: EntryId) -> bool {
         id.index <= self.logged
     }
 
     /// Writes all pending data of the peer and returns the messages and answers that can be sent
-    /// now. If there is no work, it compacts a file that is much larger than its records. This may
-    /// take longer than an election.
+    /// now. If there is no work and the file is much larger than its records, it compacts the file.
+    /// A compaction may take longer than an election time-out.
     ///
     /// # Errors
     /// Returns an error if the disk or the peer fails. The replica must then be dropped and can be
@@ -64,7 +64,7 @@ impl Replica {
             self.disk.commit(&work.batches, work.must_sync)?;
             self.logged = work.appended.last().map_or(self.logged, |entry| entry.index);
             append(&mut output, Outbox { messages: work.messages, answers: work.answers });
-            // Take the outbox before the next call, because the peer may be destroyed by it.
+            // `persisted` may destroy the peer, so take the peer's outbox first.
             append(&mut output, self.store.take_outbox());
             self.store.persisted(work.number)?;
             append(&mut output, self.store.take_outbox());

@@ -22,11 +22,12 @@ const META: TableDefinition<'static, &str, u64> = TableDefinition::new("meta");
 
 /// The key of the format version in [`META`].
 const FORMAT: &str = "format";
-/// The current format. Version 1 has no journal. It is added when such a file is opened.
+/// The current format version. A file of version 1 has no journal and gets one when it is opened.
 const FORMAT_VERSION: u64 = 2;
 
-/// The file is compacted if it is longer than this limit and than this multiple of its records. In
-/// a compact file the index and free parts of pages need up to half of the space.
+/// A file is compacted only if it is longer than `LONG_BYTES` and more than `LONG_TIMES` times as
+/// large as its records. Even in a compacted file, the index and the unused parts of pages take up
+/// to half of the space.
 const LONG_BYTES: u64 = 16 << 20;
 const LONG_TIMES: u64 = 3;
 
@@ -44,10 +45,11 @@ pub struct NativeStore {
     /// The size of all keys and values that are in their final places.
     records: u64,
     journal: Journal,
-    /// The file, for its length. `None` if the store is not on a file.
+    /// A second handle of the file, used to read its length. `None` if the store was opened with
+    /// `with_backend`.
     file: Option<File>,
-    /// The length of the file after the last compaction. The next one is worth its time when the
-    /// length has doubled.
+    /// The length of the file after the last compaction. The next compaction waits until the file
+    /// is twice as long.
     compacted: u64,
 }
 
@@ -98,8 +100,9 @@ impl NativeStore {
             .set_repair_callback(move |_| repairing.store(true, Ordering::Relaxed))
             .create_with_backend(backend)
             .map_err(Error::database)?;
-        // After a crash the database has just checked all its pages. Otherwise it trusts the file,
-        // although the disk may have damaged it.
+        // After a crash, redb repairs the file and checks all pages while it does so. After a clean
+        // shutdown it checks nothing, although the disk may have damaged the file. So check the
+        // pages here.
         if !verified.load(Ordering::Relaxed) {
             database.check_integrity().map_err(Error::database)?;
         }
@@ -166,8 +169,9 @@ impl NativeStore {
         })
     }
 
-    /// Returns true if the file is so much longer than its records that [`compact`](Self::compact)
-    /// is worth its time. This check is fast. It is always false for a store that is not on a file.
+    /// Returns true if the file is much longer than its records, so that [`compact`](Self::compact)
+    /// would free much space. This check is fast. It is always false for a store that is not on a
+    /// file.
     ///
     /// # Errors
     /// Returns an error if the file cannot be accessed.

@@ -74,8 +74,9 @@ impl<T: Tracer> Peer<T> {
     ) -> Result<Accepted> {
         let changes = changes_of(admin)?;
         self.check_changes(&changes)?;
-        // Check this only before the proposal. Replicas with data of an older version may not know
-        // all former peers, but all replicas must apply the same changes.
+        // Check for reused ids only here, and not when the entry is applied. A replica whose data
+        // comes from an older version may not know all former peers. It would then accept a change
+        // that other replicas refuse.
         if changes.iter().any(|change| self.reuses_an_id(change)) {
             return Err(ErrorDetail::RemovedId.into());
         }
@@ -103,9 +104,9 @@ impl<T: Tracer> Peer<T> {
         self.accept(|peer| peer.node.propose_conf_change(change), token)
     }
 
-    /// Transfers the leadership before this leader loses its vote, to the voter with the longest
-    /// log. Otherwise, in a cluster of two members, the remaining one could never learn that the
-    /// change is committed.
+    /// Transfers the leadership to the remaining voter with the longest log. A leader does this
+    /// instead of proposing a change that removes its own vote. Otherwise, in a cluster of two, the
+    /// other member might never learn that the change is committed.
     fn transfer_leadership_first(&mut self, changes: &[ChangePeerRequest]) -> Result<Error> {
         let stays =
             |id: u64| changes.iter().all(|change| change.peer.is_none_or(|peer| peer.id != id));
@@ -216,7 +217,8 @@ impl<T: Tracer> Peer<T> {
         Ok(changes.iter().filter_map(|change| change.peer).collect())
     }
 
-    /// Ends the snapshot transfers to former members and removes their data.
+    /// Ends the snapshot transfers to removed members, and drops the state that this peer keeps
+    /// about non-members.
     fn forget_non_members(&mut self) {
         let storage = self.node.store_mut();
         self.senders.retain(|sender| {

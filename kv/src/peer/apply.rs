@@ -21,7 +21,8 @@ impl<T: Tracer> Peer<T> {
         work: &mut DriverWork,
     ) -> Result<()> {
         let Some(last) = entries.last() else { return Ok(()) };
-        // Most commands write a key and a session. The applied index follows them.
+        // Most commands make two writes: a key and a session. One more write stores the applied
+        // index.
         work.batches.kv.reserve(2 * entries.len() + 1);
         for entry in entries {
             self.apply_entry(entry, cache.as_deref_mut(), work)?;
@@ -44,7 +45,8 @@ impl<T: Tracer> Peer<T> {
         }
         let response = match entry.entry_type() {
             EntryType::EntryNormal => {
-                // The cache has no responses, so the peer that must answer executes the command.
+                // The cache stores no responses. So a peer that must answer the client executes the
+                // command itself.
                 let known = cache.as_deref().filter(|_| resolved.proposer.is_none());
                 if known.is_some_and(|cache| self.repeat_result(entry, cache, work)) {
                     return Ok(());
@@ -62,8 +64,8 @@ impl<T: Tracer> Peer<T> {
         Ok(())
     }
 
-    /// Repeats the writes of a peer that has applied this entry in the same state. Returns false if
-    /// the cache knows no such peer.
+    /// Takes the writes of this entry from the cache instead of executing its command. Returns
+    /// false unless another peer has applied the same entry to the same state.
     fn repeat_result(&mut self, entry: &Entry, cache: &ApplyCache, work: &mut DriverWork) -> bool {
         let Some(result) = cache.get(entry) else { return false };
         let repeated = self.node.store_mut().repeat_change(&result.change, &mut work.batches.kv);

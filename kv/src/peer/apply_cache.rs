@@ -8,9 +8,9 @@ use raft_core::eraftpb::Entry;
 use super::Executed;
 use crate::storage::{LogRecords, StateChange};
 
-/// The number of log indices that are kept. A peer that lags further executes commands itself.
+/// The cache covers this many log indices. A peer that lags further executes commands itself.
 const ENTRIES_MAX: usize = 256;
-/// The size of the commands and values that are kept.
+/// The maximum total size of the cached commands and values, in bytes.
 const BYTES_MAX: usize = 8 << 20;
 
 /// The results of the latest commands, for a simulator that runs all replicas of a region.
@@ -20,13 +20,13 @@ const BYTES_MAX: usize = 8 << 20;
 /// peer executes the command itself. So each peer does exactly what it would do without the cache.
 /// The peers also share the encoded form of their log entries.
 ///
-/// All peers that use one cache must have the same [`StoreRules`](crate::StoreRules). A clone is
-/// empty.
+/// All peers that use one cache must have the same [`StoreRules`](crate::StoreRules). Cloning a
+/// cache returns an empty cache.
 #[derive(Debug, Default)]
 pub struct ApplyCache {
     /// The log index after the last result.
     end: u64,
-    /// One place for each log index. It is empty if the entry has no command of a client.
+    /// One slot for each log index. A slot is `None` if no result was cached for its entry.
     results: VecDeque<Option<CommandResult>>,
     bytes: usize,
     pub(super) log_records: LogRecords,

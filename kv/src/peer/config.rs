@@ -19,14 +19,14 @@ pub enum ReadPolicy {
     Log,
 }
 
-/// The rules for removing old log entries. A follower removes them together with its leader. It
-/// also removes entries itself if it has more than twice the limit. [`PeerConfig::log_bytes_max`]
-/// limits the size in bytes.
+/// The settings for removing old log entries. The leader proposes the removal, and all replicas
+/// apply it. A follower also removes entries on its own if it has more than twice `count_limit`
+/// applied entries. [`PeerConfig::log_bytes_max`] limits the size in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LogGc {
     /// The number of ticks between two checks.
     pub tick_interval: u64,
-    /// The number of applied entries in the log above which a check removes some.
+    /// A check removes entries if the log has more applied entries than this.
     pub count_limit: u64,
 }
 
@@ -59,9 +59,9 @@ pub struct PeerConfig {
     pub reads: ReadPolicy,
     /// The rules for removing old log entries.
     pub log_gc: LogGc,
-    /// The size of the log in bytes above which a replica removes the older half of the applied
-    /// entries. Not used if [`LogGc::tick_interval`] is 0. While a follower receives a snapshot,
-    /// the leader's log may be as large as the state machine.
+    /// The maximum size of the log in bytes. Above it, a replica removes its oldest applied entries
+    /// until half of this size is left. Not used if [`LogGc::tick_interval`] is 0. While a follower
+    /// receives a snapshot, the leader's log may be as large as the state machine.
     pub log_bytes_max: u64,
     /// The maximum size of a command in bytes.
     pub max_command_bytes: usize,
@@ -124,7 +124,7 @@ impl PeerConfig {
             max_size_per_msg: self.max_size_per_msg,
             max_inflight_msgs: self.max_inflight_msgs,
             max_uncommitted_size: self.max_uncommitted_size,
-            // The value 0 would mean the limit for messages, which is too low for applying.
+            // For the core, 0 means "use `max_size_per_msg`", so pass at least 1.
             max_committed_size_per_ready: self.apply_bytes_max.max(1),
             broadcast_commit: self.broadcast_commit,
             rules: self.rules.into(),

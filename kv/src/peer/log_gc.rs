@@ -36,7 +36,8 @@ impl CatchUp {
 }
 
 impl<T: Tracer> Peer<T> {
-    /// Starts to keep entries for a follower that is sent a snapshot up to `index`.
+    /// `peer` gets a snapshot that ends at `index`. The leader keeps the later entries, so that the
+    /// peer needs no second snapshot.
     pub(super) fn begin_catch_up(&mut self, peer: u64, index: u64) {
         self.end_catch_up(peer);
         self.catch_ups.push(CatchUp { peer, has: index, silent_ticks: 0 });
@@ -46,15 +47,16 @@ impl<T: Tracer> Peer<T> {
         self.catch_ups.retain(|follower| follower.peer != peer);
     }
 
-    /// Handles a message from `peer`.
+    /// Records that a message from `peer` has arrived, so that the leader goes on keeping entries
+    /// for it.
     pub(super) fn reset_silence(&mut self, peer: u64) {
         if let Some(follower) = self.catch_ups.iter_mut().find(|follower| follower.peer == peer) {
             follower.silent_ticks = 0;
         }
     }
 
-    /// Removes followers that have caught up, and those that have been silent for as long as a
-    /// snapshot transfer may take.
+    /// Stops keeping entries for a follower that has caught up, or that has sent no message for
+    /// `PATIENCE_TIMEOUTS` election time-outs.
     pub(super) fn tick_catch_ups(&mut self) {
         if self.catch_ups.is_empty() {
             return;
@@ -69,7 +71,8 @@ impl<T: Tracer> Peer<T> {
         });
     }
 
-    /// The last entry that no follower needs for catching up. `None` if no follower is catching up.
+    /// The highest index up to which no follower in `catch_ups` needs the log. `None` if no
+    /// follower is catching up.
     fn last_unneeded(&self) -> Option<u64> {
         self.catch_ups.iter().map(|follower| follower.has).min()
     }
@@ -88,7 +91,7 @@ impl<T: Tracer> Peer<T> {
                 // The entry may already be removed. Then there is nothing to do.
                 to = EntryId::new(self.storage().term(last).unwrap_or_default(), last);
             }
-            // The entry of this command is the last applied one and must be kept.
+            // Remove only entries before this command. Later entries are not applied yet.
             if to.index < index {
                 self.node.store_mut().compact(to, &mut work.batches);
             }
@@ -114,8 +117,8 @@ impl<T: Tracer> Peer<T> {
         }
         if let Some(to) = self.storage().excess_log(applied, self.log_bytes_max()) {
             self.node.store_mut().compact(to, &mut work.batches);
-            // These followers need a new snapshot now, so the remaining entries are not kept for
-            // them.
+            // A follower that needed a removed entry now needs a new snapshot. Stop keeping entries
+            // for it.
             self.catch_ups.retain(|follower| follower.has >= to.index);
         }
         Ok(())
@@ -145,7 +148,7 @@ impl<T: Tracer> Peer<T> {
             return Ok(());
         }
         let (first, applied) = (storage.truncated().index + 1, storage.applied_index());
-        // The rule keeps the last entry before `end`.
+        // `compact_to` removes entries up to `end - 1`, so `end` is the first entry that must stay.
         let end = self.last_unneeded().map_or(applied, |last| applied.min(last + 1));
         let to = (self.config.store_rules.compact_to)(first, end, gc.count_limit);
         let Some(to) = to else { return Ok(()) };

@@ -53,7 +53,8 @@ pub struct Answer {
     pub token: Token,
     /// The result of the request.
     pub response: RaftCmdResponse,
-    /// The read index that a read waited for, for observers.
+    /// For a read, the read index that it waited for. The driver does not need it; tools can show
+    /// or check it.
     pub read_index: Option<u64>,
 }
 
@@ -88,7 +89,7 @@ pub struct Peer<T = ()> {
     config: PeerConfig,
     proposals: Proposals,
     reads: Reads,
-    /// The latest `Ready`. The next one uses its memory again.
+    /// The latest `Ready`. It is kept so that the next `Ready` can reuse its buffers.
     ready: Option<Box<Ready>>,
     /// True while `ready` is being written.
     is_writing: bool,
@@ -111,7 +112,7 @@ pub struct Peer<T = ()> {
     ticks: u64,
     /// The tick at which the last message arrived.
     last_message_at: u64,
-    /// The last entry in which this peer proposed to remove log entries.
+    /// The entry of this peer's latest `CompactLog` proposal.
     last_compaction: EntryId,
 }
 
@@ -144,8 +145,8 @@ impl<T: Tracer> Peer<T> {
         Ok(peer)
     }
 
-    /// Creates a replica after a membership change of epoch `born` has added it to this store. It
-    /// waits for a snapshot.
+    /// Creates an empty replica that a membership change has added to this store. `born` is the
+    /// region epoch in the first message to it. The replica waits for a snapshot.
     ///
     /// # Errors
     /// See [`new`](Peer::new).
@@ -274,8 +275,8 @@ impl<T: Tracer> Peer<T> {
         !self.outbox.is_empty()
     }
 
-    /// Takes the messages and answers that do not depend on unwritten data. Call it after each
-    /// other call.
+    /// Takes the messages and answers that do not depend on unwritten data. Call it after every
+    /// call that changes the peer, such as `step`, `tick` or `propose`.
     pub fn take_outbox(&mut self) -> Outbox {
         if self.outbox.is_empty() { Outbox::default() } else { std::mem::take(&mut self.outbox) }
     }

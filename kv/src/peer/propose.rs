@@ -1,4 +1,4 @@
-//! Requests: the checks in TinyKV's order, and then a proposal or a read.
+//! Checks a client's request, in the same order as TinyKV, and then proposes it or starts a read.
 
 use raft_core::proto::metapb;
 use raft_core::proto::raft_cmdpb::{AdminCmdType, AdminRequest, RaftCmdRequest, Request};
@@ -11,8 +11,8 @@ use crate::error_detail::ErrorDetail;
 use crate::region::check_epoch;
 use crate::token::Token;
 
-/// The number of election time-outs after which an unanswered read is given up. A follower's
-/// request to the leader may have been lost.
+/// A peer gives up a read after this many election time-outs. The limit is needed because a
+/// follower's request for the read index may be lost.
 const READ_TIMEOUTS: u64 = 4;
 
 /// The event that an accepted request waits for.
@@ -99,8 +99,8 @@ impl<T: Tracer> Peer<T> {
         if peer.id != self.me.id {
             return Err(Error::PeerNotMatch { request: peer.id, actual: self.me.id });
         }
-        // Accept a difference of one term, because the client may have learned about an election
-        // before this peer.
+        // Refuse a request whose term is two or more behind this peer's term, as TinyKV does. A
+        // request that has missed only one election is accepted.
         if header.term != 0 && self.raft().term() > header.term.saturating_add(1) {
             return Err(Error::StaleCommand);
         }

@@ -111,8 +111,8 @@ impl<T: Tracer> Peer<T> {
         work.clear();
         (work.number, work.must_sync) = (ready.number, ready.must_sync);
         work.soft_state = ready.soft_state;
-        // Do this before applying entries, because a snapshot must contain the state at the time of
-        // its request.
+        // Wrap the messages before applying entries. `wrap` opens the view for a snapshot, and the
+        // view must show the state at the snapshot's index.
         self.wrap(&mut ready.messages, &mut work.messages);
         self.save(&ready, cache.as_deref_mut(), work)?;
         self.receiver.drop_unneeded(self.node.raft().log().committed());
@@ -182,9 +182,9 @@ impl<T: Tracer> Peer<T> {
         let needs_region = !self.storage().is_initialized();
         for mut message in messages.drain(..).map(Box::new) {
             if needs_region && message.request_snapshot > 0 {
-                // The core would be content with the ids of the members, which come with the first
-                // entries. The region comes only with a snapshot. Without a context, the leader
-                // sends one.
+                // This peer does not know its region yet. The core only needs the member ids, which
+                // can come with the first entries, but the region comes only in a snapshot. An
+                // empty context makes the leader send a snapshot.
                 message.context = Bytes::new();
             }
             let known =

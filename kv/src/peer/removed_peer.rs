@@ -5,9 +5,9 @@
 //! the members whether it may leave. A leader sends a removal notice when a quorum of the new
 //! members has the change on disk.
 //!
-//! The leader sends the same notice to a peer that missed its removal. Such a peer still campaigns
-//! (TinyKV `handleStaleMsg`, `handleGCPeerMsg`), or it asks because it has no vote and receives no
-//! messages.
+//! The leader sends the same notice to a peer that missed its own removal. The leader hears from
+//! such a peer in one of two ways. A voter campaigns (TinyKV `handleStaleMsg`, `handleGCPeerMsg`).
+//! A peer without a vote asks the members after a long silence.
 
 use raft_core::Tracer;
 use raft_core::eraftpb::{Message, MessageType};
@@ -62,9 +62,9 @@ impl<T: Tracer> Peer<T> {
         }
     }
 
-    /// Handles a removal notice from a member. The notice counts only if its epoch is newer than
-    /// the one of this peer. A member with an older epoch may not know yet that this peer was
-    /// added.
+    /// Handles a removal notice. A peer that has applied its own removal accepts any notice. Any
+    /// other peer accepts it only if `epoch` is newer than its own, because a sender with an older
+    /// epoch may not know yet that this peer was added.
     pub(super) fn handle_removal_notice(&mut self, epoch: Option<&RegionEpoch>) {
         let alive = matches!(self.membership, MembershipStatus::Member | MembershipStatus::Removed);
         if alive && (self.is_epoch_behind(epoch) || self.membership == MembershipStatus::Removed) {
@@ -97,9 +97,9 @@ impl<T: Tracer> Peer<T> {
         }
     }
 
-    /// Refuses a message from a peer that is no longer a member, and sends it a removal notice if
-    /// this is safe. A sender with a newer epoch is accepted, because it may be a new member that
-    /// this peer does not know yet.
+    /// Returns true if `from` is no longer a member, so that its message must be ignored. Sends it
+    /// a removal notice once a quorum knows the change. A sender with a newer epoch is accepted,
+    /// because it may be a new member that this peer does not know yet.
     pub(super) fn refuse_removed_sender(
         &mut self,
         from: &Member,
@@ -118,7 +118,8 @@ impl<T: Tracer> Peer<T> {
         } else if !self.is_leader()
             && let Some(leader) = self.member(self.raft().leader())
         {
-            // The removed peer may not know the current leader, so forward its question.
+            // Only the leader sends removal notices, and the removed peer may not know the leader.
+            // So ask the leader on its behalf.
             let question = RaftMessage {
                 from_peer: Some(*from),
                 region_epoch: epoch.copied(),
@@ -189,7 +190,8 @@ impl<T: Tracer> Peer<T> {
         self.membership = MembershipStatus::Destroyed;
         self.abandon_transfers();
         let term = self.raft().term();
-        // Other peers may still commit these proposals. Reads have no effect.
+        // The result of a proposal is unknown, because other peers may still commit it. A read
+        // changes nothing, so it is simply refused.
         let unknown = Error::StaleCommand.to_response(term);
         let refused = Error::RegionNotFound(self.region().id).to_response(term);
         let proposals = self.proposals.take_all().into_iter().map(|token| (token, &unknown));

@@ -13,13 +13,14 @@ use crate::snapshot::{CHUNK_BYTES, Sender, Transfer};
 type Chunks = Vec<(SnapshotChunk, Option<Message>)>;
 
 impl<T: Tracer> Peer<T> {
-    /// The receivers of the snapshots that this peer is sending, with the number of acknowledged
-    /// chunks.
+    /// The snapshots that this peer is sending. Each item is the id of the receiving peer and the
+    /// number of chunks that it has acknowledged.
     pub fn transfers(&self) -> impl Iterator<Item = (u64, u64)> + '_ {
         self.senders.iter().map(|sender| (sender.to.id, sender.done()))
     }
 
-    /// The sender of the snapshot that this peer is receiving, with the number of received chunks.
+    /// The snapshot that this peer is receiving, as the id of its sender and the number of received
+    /// chunks.
     pub fn incoming_transfer(&self) -> Option<(u64, u64)> {
         self.receiver.incoming()
     }

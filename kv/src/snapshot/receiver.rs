@@ -24,7 +24,7 @@ pub(crate) struct Receiver {
 #[derive(Clone, Debug)]
 struct IncomingSnapshot {
     id: EntryId,
-    /// The sender.
+    /// The id of the sending peer.
     from: u64,
     next: u64,
     total: Crc32,
@@ -78,7 +78,8 @@ impl Receiver {
                 answer(id, incoming.next, SnapshotProgress::Wanted, Some(ErrorDetail::MissingChunk))
             }
             Ordering::Less | Ordering::Equal => {
-                // A copy of the last chunk is useful if the message in it was lost before.
+                // A repeated last chunk counts as complete again, so that the core gets another
+                // chance to handle the `MsgSnapshot` in it.
                 let complete = incoming.complete && chunk.last;
                 Received { complete, ..answer(id, incoming.next, SnapshotProgress::Wanted, None) }
             }
@@ -106,8 +107,8 @@ impl Receiver {
         self.incoming.take_if(|incoming| incoming.id.index <= committed);
     }
 
-    /// Removes the accepted snapshot, because the core no longer waits for it, and other snapshots
-    /// up to `committed`.
+    /// Drops the accepted snapshot, because the core no longer waits for it. Also drops an incoming
+    /// snapshot that ends at or before `committed`.
     pub(crate) fn drop_unneeded(&mut self, committed: u64) {
         self.accepted = None;
         self.drop_stale(committed);

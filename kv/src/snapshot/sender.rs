@@ -12,8 +12,8 @@ use super::stream::{Encoder, RecordBatch};
 use crate::checksum::Crc32;
 use crate::engine::ViewId;
 
-/// The number of election time-outs without an answer after which chunks are sent again, and the
-/// maximum number of repetitions.
+/// The sender resends its chunks after `RESEND_TIMEOUTS` election time-outs without progress. It
+/// does so at most `TRIES_MAX` times in a row.
 const RESEND_TIMEOUTS: u32 = 1;
 const TRIES_MAX: u32 = 10;
 /// The number of election time-outs without an answer after which a transfer is given up.
@@ -111,7 +111,8 @@ impl Sender {
         }
     }
 
-    /// Adds the current position, and the message if this is the last chunk.
+    /// Prepares a chunk for sending: sets its count of acknowledged chunks, and adds the
+    /// `MsgSnapshot` to the last chunk.
     fn with_message(&self, chunk: SnapshotChunk) -> (SnapshotChunk, Option<Message>) {
         let chunk = SnapshotChunk { acknowledged: self.acknowledged, ..chunk };
         let message = chunk.last.then(|| self.message.clone());

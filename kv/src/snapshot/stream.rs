@@ -13,7 +13,7 @@ use crate::error_detail::ErrorDetail;
 use crate::key::Key;
 use crate::key_layout;
 
-/// The tag of a record: field 3 of `RaftSnapshotData`, with a length.
+/// The protobuf tag of a record: field 3 of `RaftSnapshotData`, wire type 2 (length-delimited).
 const RECORD_TAG: u8 = 3 << 3 | 2;
 /// The maximum number of bytes of an encoded length.
 const LENGTH_BYTES_MAX: usize = 10;
@@ -81,7 +81,8 @@ impl Decoder {
         let data = std::mem::replace(&mut self.rest, rest);
         let data = RaftSnapshotData::decode(Bytes::from(data))
             .map_err(|_| ErrorDetail::UndecodableChunk)?;
-        // A snapshot must not change other records of the store, above all not its votes.
+        // A snapshot may contain only user data and sessions. It must not overwrite the store's own
+        // records, such as its identity.
         if !data.data.iter().all(|pair| key_layout::is_state(&pair.key)) {
             return Err(ErrorDetail::ForeignKeys);
         }

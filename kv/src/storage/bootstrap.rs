@@ -15,7 +15,7 @@ use crate::key_layout;
 /// The index before the first entry of a new region. It is not 0, so that a peer of a new region
 /// differs from an empty peer that a membership change has added.
 pub const INIT_LOG_INDEX: u64 = 5;
-/// The term at this index.
+/// The term of the entry at [`INIT_LOG_INDEX`].
 pub const INIT_LOG_TERM: u64 = 5;
 
 /// Writes the identity of a new store (TinyKV `BootstrapStore`).
@@ -48,8 +48,8 @@ pub fn bootstrap(engines: &Engines, region: &Region) -> Result<Batches> {
     bootstrap_after(engines, region, EntryId::new(INIT_LOG_TERM, INIT_LOG_INDEX))
 }
 
-/// Like [`bootstrap`], with a log that starts after `last`: after index 0 of term 0, the first entry
-/// has index 1.
+/// Like [`bootstrap`], but the log starts after the entry `last`. For example, if `last` has index
+/// 0 and term 0, the first entry gets index 1.
 ///
 /// # Errors
 /// See [`bootstrap`].

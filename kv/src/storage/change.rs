@@ -1,4 +1,5 @@
-//! The change that one command makes to a state machine, for other peers in the same state.
+//! The change that one command makes to a state machine. Another peer with the same state can copy
+//! the change instead of executing the command.
 
 use std::sync::Arc;
 
@@ -33,7 +34,8 @@ impl PeerStorage {
         self.kv.totals()
     }
 
-    /// Describes the `writes` that have just changed the state machine from the totals `before`.
+    /// Builds a `StateChange` from the `writes` of the command that was just executed. `before`
+    /// holds the totals from before that command.
     pub(crate) fn describe_change(&self, before: Totals, writes: &[Write]) -> StateChange {
         let clients = writes.iter().filter_map(|(key, _)| key_layout::session_client(key));
         let sessions = clients.map(|client| (client, self.sessions.state(client).cloned()));
@@ -46,8 +48,8 @@ impl PeerStorage {
         }
     }
 
-    /// Makes the change of another peer. Returns false and does nothing if that peer had another
-    /// state or another region.
+    /// Applies a change that another peer has computed. Returns false and does nothing if that peer
+    /// had a different state or region before the change.
     pub(crate) fn repeat_change(&mut self, change: &StateChange, batch: &mut WriteBatch) -> bool {
         if self.totals() != change.before {
             return false;
@@ -56,7 +58,7 @@ impl PeerStorage {
             if self.region != change.region {
                 return false;
             }
-            // The next comparison is then one of two pointers.
+            // Share the `Arc`, so that the fast `ptr_eq` check succeeds next time.
             self.region = change.region.clone();
         }
         self.kv.repeat(&change.writes, change.after);

@@ -29,8 +29,8 @@ impl PeerStorage {
     /// new one as one atomic unit (TinyKV `ApplySnapshot`).
     ///
     /// # Errors
-    /// Returns an error if the snapshot has no index, or if there would be a gap between it and the
-    /// entries.
+    /// Returns an error if the snapshot has no members, if a session in it cannot be decoded, or if
+    /// there would be a gap between the snapshot and the entries.
     pub(crate) fn install(
         &mut self,
         snapshot: &Snapshot,
@@ -94,8 +94,8 @@ impl PeerStorage {
         }
     }
 
-    /// Deletes everything and writes a tombstone. The tombstone stops late messages from creating
-    /// the peer `me` again (TinyKV `destroyPeer`).
+    /// Deletes the log and the state machine, and writes a tombstone. The tombstone stops late
+    /// messages from creating this peer again (TinyKV `destroyPeer`).
     pub(crate) fn destroy(&mut self, batches: &mut Batches) {
         self.clear_meta(batches);
         self.clear_data(batches);

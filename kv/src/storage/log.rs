@@ -39,8 +39,9 @@ impl Log {
         self.bytes -= removed.map(|entry| size(&entry)).sum::<u64>();
     }
 
-    /// The last entry to remove if the log is larger than `bytes_max`. About half of the entries
-    /// remain. The entry at `applied` and all later ones are never removed.
+    /// The last entry to remove if the log is larger than `bytes_max`. The log then shrinks to at
+    /// most half of `bytes_max`, except that the entry at `applied` and all later ones are never
+    /// removed.
     pub(super) fn excess(&self, applied: u64, bytes_max: u64) -> Option<EntryId> {
         if self.bytes <= bytes_max {
             return None;

@@ -4,12 +4,12 @@ use bytes::Bytes;
 use prost::Message;
 use raft_core::eraftpb::Entry;
 
-/// The number of log indices that are kept. A peer that lags further encodes entries itself.
+/// The cache covers this many log indices. A peer that lags further encodes entries itself.
 const ENTRIES_MAX: u64 = 256;
-/// A larger entry is not kept. So entries and records take at most 8 MiB.
+/// Entries with more data than this are not cached. This limits the cache to about 8 MiB.
 const ENTRY_BYTES_MAX: usize = 16 << 10;
 
-/// The latest entries with their records, by the remainder of their index.
+/// The latest entries with their encoded bytes. An entry is at position `index % ENTRIES_MAX`.
 #[derive(Debug, Default)]
 pub(crate) struct LogRecords(Vec<(Entry, Bytes)>);
 
@@ -21,7 +21,7 @@ impl LogRecords {
         }
         let position = usize::try_from(entry.index % ENTRIES_MAX).unwrap_or_default();
         if position >= self.0.len() {
-            // An empty record is the right one for the default entry.
+            // The filler is a valid pair, because the default entry encodes to zero bytes.
             self.0.resize_with(position + 1, Default::default);
         }
         let (known, record) = &mut self.0[position];

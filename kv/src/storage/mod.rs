@@ -62,7 +62,8 @@ pub struct PeerStorage {
     former_peers: Vec<u64>,
     /// The peer to which this storage belongs.
     own: Option<Peer>,
-    /// True if the peer's id is written, or is part of a pending write.
+    /// True if the `RegionLocalState`, which contains this peer's id, is on disk or in a pending
+    /// batch.
     named: bool,
     rules: StoreRules,
 }
@@ -88,8 +89,8 @@ impl PeerStorage {
         Ok(Self { former_peers, named: true, ..Self::load(engines, region, conf_state, rules)? })
     }
 
-    /// Creates the storage of a peer that a membership change of epoch `born` has added. It
-    /// contains no members and no entries.
+    /// Creates the empty storage of a peer that a membership change has added. It has no members
+    /// and no entries, and its region has the epoch `born`.
     ///
     /// # Errors
     /// See [`open`](Self::open).
@@ -152,7 +153,8 @@ impl PeerStorage {
         let key = |index| key_layout::raft_log(self.region.id, index);
         let first = self.truncated.index.saturating_add(1);
         let mut records = raft.range(&key(first), &key(state.last_index.saturating_add(1)));
-        // The state may be damaged, so it alone must not decide how much memory is taken.
+        // A damaged `last_index` could be huge, so reserve no more entries than the engine has
+        // records.
         let count = usize::try_from(state.last_index - self.truncated.index).unwrap_or(usize::MAX);
         self.log.reserve(count.min(raft.len()));
         for index in first..=state.last_index {
@@ -215,7 +217,7 @@ impl PeerStorage {
         };
         self.log.truncate(kept);
         let region = self.region.id;
-        // The record of the log's state follows the entries.
+        // One more write stores the `RaftLocalState` after the entries.
         batch.reserve(new.len() + 1);
         for entry in new {
             self.log.push(entry.clone());

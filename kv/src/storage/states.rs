@@ -22,12 +22,12 @@ impl PeerStorage {
         &self.region
     }
 
-    /// The region, for callers that change the storage while they use it.
+    /// The region as an `Arc`, so that a caller can hold it while it changes the storage.
     pub(crate) fn shared_region(&self) -> Arc<Region> {
         self.region.clone()
     }
 
-    /// The members as the core counts them.
+    /// The members in the form that the Raft core uses: the ids of voters and learners.
     pub fn conf_state(&self) -> &ConfState {
         &self.conf_state
     }
@@ -57,8 +57,8 @@ impl PeerStorage {
         &self.kv
     }
 
-    /// A fingerprint of the user data and the sessions. It does not depend on the order of the writes,
-    /// so it is equal on replicas that have applied the same entries.
+    /// A fingerprint of the user data and the sessions. It does not depend on the order of the
+    /// writes, so it is equal on replicas that have applied the same entries.
     pub fn fingerprint(&self) -> u64 {
         self.kv.fingerprint()
     }
@@ -134,8 +134,8 @@ impl PeerStorage {
         self.kv.bytes()
     }
 
-    /// Replaces the members. `conf_state` contains the members as the core counts them. New peers
-    /// are taken from `known`.
+    /// Replaces the members by those in `conf_state`, and adds `changes` to the epoch's `conf_ver`.
+    /// `conf_state` has only ids, so the store of each new peer is taken from `known`.
     pub(crate) fn set_members(
         &mut self,
         conf_state: ConfState,
@@ -179,7 +179,7 @@ impl PeerStorage {
         self.named = true;
     }
 
-    /// Opens a view of all records in a snapshot, in their current state.
+    /// Opens a view of the current state of all records that a snapshot must contain.
     pub(crate) fn open_view(&mut self) -> ViewId {
         let sessions =
             (self.rules.snapshot_sessions)().then(|| key_layout::sessions(self.region.id));

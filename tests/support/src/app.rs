@@ -14,7 +14,7 @@ pub struct App {
     pub term: u64,
     /// The members after the last applied entry.
     pub members: ConfState,
-    /// The data in its snapshots.
+    /// The application data. A snapshot contains exactly these bytes.
     pub data: Bytes,
 }
 
@@ -40,7 +40,8 @@ impl App {
         Snapshot { data: self.data.clone(), metadata: Some(metadata) }
     }
 
-    /// Applies `entry`, without its membership change. The data becomes a digest of all entries.
+    /// Applies `entry` by mixing its hash into `data`, which is thus a digest of all applied
+    /// entries. Does not change `members`.
     pub fn apply(&mut self, entry: &Entry) {
         let digest = mix(mix_bytes(0, &self.data), hash(entry));
         self.apply_with(entry, digest.to_le_bytes().to_vec());

@@ -80,8 +80,8 @@ pub struct Disk {
     log: MemStorage,
     /// The data that no crash can undo.
     synced: MemStorage,
-    /// The later writes in order, with the numbers of their `Ready`s. A crash never separates
-    /// writes in the same list.
+    /// The writes that are not synced yet, in order, grouped with the number of their `Ready`. A
+    /// crash keeps or loses a group as a whole.
     unsynced: VecDeque<(u64, Vec<Write>)>,
     /// The state machine in memory.
     pub app: App,
@@ -168,7 +168,7 @@ impl Disk {
     }
 }
 
-/// Does writes that must succeed.
+/// Applies `writes` to `log`. Panics if one fails.
 fn complete(log: &mut MemStorage, writes: Vec<Write>) {
     writes.into_iter().for_each(|write| write.apply_to(log).unwrap());
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-/// If there are more messages, some are lost.
+/// `overflow` drops a message if more than this number are in flight.
 const CAPACITY: usize = 400;
 
 /// A network that delivers the messages `M` when the test says so.
@@ -54,13 +54,13 @@ impl<M> Network<M> {
         self.in_flight.pop_front()
     }
 
-    /// Removes the message that `pick` selects.
+    /// Removes the message at position `pick`, modulo the number of messages in flight.
     pub fn take(&mut self, pick: usize) -> Option<M> {
         let place = pick.checked_rem(self.in_flight.len())?;
         self.in_flight.remove(place)
     }
 
-    /// Removes the message that `pick` selects if there are too many.
+    /// Like `take`, but only if more than `CAPACITY` messages are in flight.
     pub fn overflow(&mut self, pick: usize) -> Option<M> {
         if self.in_flight.len() > CAPACITY { self.take(pick) } else { None }
     }

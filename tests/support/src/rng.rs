@@ -13,8 +13,8 @@ impl Rng {
         Self(Xoshiro256PlusPlus::seed_from_u64(seed))
     }
 
-    /// Creates a separate generator for `part` of the run. More random numbers in one part then do
-    /// not change the others.
+    /// Creates a separate generator for one `part` of the run. If one part draws more numbers, the
+    /// other parts still get the same numbers as before.
     pub fn of(seed: u64, part: u64) -> Self {
         Self::new(mix(seed, part))
     }
@@ -56,7 +56,8 @@ impl Rng {
         (0..count).map(|_| self.number().to_le_bytes()[7]).collect()
     }
 
-    /// A number that selects one of several things, when only the receiver knows how many.
+    /// A random `usize` for functions such as `Network::take`, which reduce it modulo a length that
+    /// the caller does not know.
     pub fn any(&mut self) -> usize {
         self.position(usize::MAX)
     }

@@ -1,7 +1,8 @@
 //! `raft-imports`: checks that the top-level modules of each crate import one way.
 //!
 //! `order.txt` lists the modules. A module may import those below it, but never those above. So
-//! there are no circles, and each module can be read, tested and moved without those above it.
+//! there are no import cycles, and each module can be read, tested and moved without those above
+//! it.
 
 mod order;
 mod source;
@@ -27,7 +28,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// Lists all imports against the order, in all crates of the current folder.
+/// Lists the imports that violate the order, for all crates in `order.txt`.
 fn problems() -> Result<Vec<String>, String> {
     let folder = env::current_dir().map_err(|error| error.to_string())?;
     let load = |file: &Path| fs::read_to_string(folder.join(file)).ok();

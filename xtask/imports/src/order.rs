@@ -1,4 +1,4 @@
-//! The order of the modules of each crate, and the imports against it.
+//! Reads the order of each crate's modules, and finds the imports that violate it.
 
 use crate::source::Sources;
 
@@ -9,7 +9,7 @@ pub(crate) struct Order {
     pub(crate) root: String,
     /// The modules from top to bottom. Modules in the same row do not import each other.
     rows: Vec<Vec<String>>,
-    /// Imports that are allowed against the order until they are removed.
+    /// Imports that violate the order but are tolerated for now, as `(from, to)`.
     exceptions: Vec<(String, String)>,
 }
 
@@ -51,7 +51,7 @@ impl Order {
         self.rows.iter().position(|row| row.iter().any(|name| name == module))
     }
 
-    /// Lists all imports against this order, as text.
+    /// Returns one message for each violation of this order, and for each outdated line of it.
     pub(crate) fn problems(&self, sources: &Sources) -> Vec<String> {
         let mut problems = Vec::new();
         for module in sources.modules.iter().filter(|module| self.row(module).is_none()) {

@@ -27,8 +27,8 @@ pub(crate) struct Sources {
 /// Returns the text of a file, or none if the file does not exist.
 pub(crate) type Load<'a> = &'a dyn Fn(&Path) -> Option<String>;
 
-/// Reads a crate from its root file, which is `lib.rs` or `main.rs`, or a single module of it from its
-/// `mod.rs`.
+/// Reads the modules and imports below `root`. `root` is the `lib.rs` or `main.rs` of a crate, or
+/// the `mod.rs` of one module.
 ///
 /// # Errors
 /// A file is missing or is not Rust.
@@ -49,14 +49,14 @@ pub(crate) fn read(root: &Path, load: Load<'_>) -> Result<Sources, String> {
 
 struct Reader<'a> {
     load: Load<'a>,
-    /// The name of the root, if that is a module of the crate.
+    /// The name of the root module if the root is a `mod.rs`. `None` for a whole crate.
     name: Option<String>,
     modules: BTreeSet<String>,
-    /// The names that the root imports from a module. Other modules can use them like names of the
-    /// root.
+    /// Maps each name that the root imports with `use` to the module that defines it. Other modules
+    /// can reach such a name as `crate::Name`.
     exports: BTreeMap<String, String>,
-    /// The names that modules import from the root. It is not known yet which module they belong
-    /// to.
+    /// The paths that start at the root. Here `to` is only the first name in the path; `finish`
+    /// resolves it to a module.
     paths: BTreeSet<Import>,
 }
 
@@ -88,7 +88,7 @@ impl Reader<'_> {
     fn tokens(&mut self, tokens: TokenStream, place: &Place) -> Result<(), String> {
         let tokens: Vec<_> = tokens.into_iter().collect();
         let mut rest = tokens.as_slice();
-        // The file that an attribute names for the next module.
+        // The file from a `#[path = "..."]` attribute. It applies to the next `mod`.
         let mut path = None;
         while let Some(first) = rest.first() {
             if is_punct(first, '#') {
@@ -152,7 +152,7 @@ impl Reader<'_> {
         self.file(&Place { file, ..inside })
     }
 
-    /// Records the names that a `use` of the root imports, and their modules.
+    /// Records each name that a `use` in the root imports, with the module that it comes from.
     fn exported(&mut self, tree: &[TokenTree], module: Option<&str>) {
         for branch in tree.split(|token| is_punct(token, ',')) {
             let names = branch.iter().filter_map(|token| match token {
@@ -172,7 +172,8 @@ impl Reader<'_> {
         }
     }
 
-    /// Finds the module of each name. Every module may use what the root itself defines.
+    /// Resolves each imported name to its module. Names that the root itself defines are dropped,
+    /// because every module may use them.
     fn finish(self) -> Sources {
         let Self { modules, exports, paths, .. } = self;
         let known = |name: String| {
@@ -187,8 +188,9 @@ impl Reader<'_> {
     }
 }
 
-/// The names that a path takes from the root. Such a path begins with `crate::`, and with the name of
-/// the root if that is a module; or with as many `super::` as the module is deep.
+/// If `path` leads to the root, returns the names that follow the root, with their lines. A path
+/// leads to the root if it starts with `crate::`, or with `depth` times `super::`. If the root is
+/// the module `root`, the first form is `crate::root::`.
 fn names_of_root(path: &[TokenTree], depth: usize, root: Option<&str>) -> Vec<(String, usize)> {
     let Some((start, mut rest)) = path.split_first() else { return Vec::new() };
     if let Some(root) = root

@@ -1,4 +1,4 @@
-//! SHA-256 checksums, in the two ways in which the page writes them.
+//! SHA-256 checksums, in hexadecimal and in the form of the `integrity` attribute.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -14,7 +14,7 @@ impl Checksum {
         Self(Sha256::digest(bytes).into())
     }
 
-    /// In hexadecimal, as `sha256sum` prints it.
+    /// The checksum in hexadecimal, as `sha256sum` prints it.
     pub(crate) fn hex(self) -> String {
         self.0.iter().map(|byte| format!("{byte:02x}")).collect()
     }
@@ -24,7 +24,7 @@ impl Checksum {
         self.hex()[..16].to_owned()
     }
 
-    /// As the attribute `integrity` of a script or a style needs it.
+    /// The checksum as the value of the `integrity` attribute of a script or a style sheet.
     pub(crate) fn integrity(self) -> String {
         format!("sha256-{}", STANDARD.encode(self.0))
     }

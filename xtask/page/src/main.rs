@@ -1,9 +1,10 @@
-//! Builds the page. `cargo xtask serve` and `cargo xtask dist` run it in the folder of the repository:
+//! Builds the page. `cargo xtask serve` and `cargo xtask dist` run it in the folder of the
+//! repository:
 //!
-//! - `raft-page serve PORT [--open] [--release]` serves the page on this machine and builds it again
-//!   when a file changes;
-//! - `raft-page dist FOLDER SEEDS` writes the release into `FOLDER`. `SEEDS` are those that every change
-//!   is tested with; the page names them.
+//! - `raft-page serve PORT [--open] [--release]` serves the page on this machine and builds it
+//!   again when a file changes;
+//! - `raft-page dist FOLDER SEEDS` writes the release into `FOLDER`. `SEEDS` is the range of
+//!   simulator seeds that CI tests; the page shows it.
 
 use std::env;
 use std::path::Path;

@@ -1,5 +1,5 @@
-//! Puts the files of the page together, as the `data-trunk` links of `www/index.html` ask for it. trunk
-//! reads the same links, so that `trunk serve` works, too.
+//! Assembles the files of the page. The `data-trunk` links in `www/index.html` list them. The tool
+//! trunk reads the same links, so `trunk serve` works too.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -17,8 +17,9 @@ pub(crate) type Files = BTreeMap<String, Bytes>;
 /// The name of the page itself among its [`Files`].
 pub(crate) const INDEX: &str = "index.html";
 
-/// The page's Content Security Policy. `start.js` has its only policy for Trusted Types. A page
-/// cannot set a policy for its workers, but browsers start them only from the page's own origin.
+/// The page's Content Security Policy. It allows one Trusted Types policy, `raft`, which `start.js`
+/// creates. A page cannot set a policy for its workers, but browsers start them only from the
+/// page's own origin.
 const POLICY: [&str; 12] = [
     "default-src 'none'",
     "script-src 'self' 'wasm-unsafe-eval'",
@@ -34,15 +35,17 @@ const POLICY: [&str; 12] = [
     "trusted-types raft",
 ];
 
-/// HTML fragments that the policy forbids. The build refuses them, so that no browser has to.
+/// HTML fragments that the policy forbids. The build fails on them, so that the mistake shows
+/// before a browser blocks them.
 const FORBIDDEN: [&str; 7] =
     ["<script>", "<style", " style=\"", " onclick=\"", " onload=\"", " onerror=\"", "javascript:"];
 
-/// Makes the page of the files in the folder `www` and its program. `attributes` describe the build and
-/// are added to `<html>`.
+/// Builds all files of the page from the folder `www` and from `program`. `attributes` describe the
+/// build and are added to `<html>`.
 ///
 /// # Errors
-/// A file cannot be read, or `index.html` has something that this function or the policy does not allow.
+/// A file cannot be read, or `index.html` has something that this function or the policy does not
+/// allow.
 pub(crate) fn assemble(
     www: &Path,
     program: &Program,
@@ -64,13 +67,14 @@ pub(crate) fn assemble(
                     folder.as_ref().map_or(name.to_owned(), |folder| format!("{folder}/{name}"));
                 files.insert(path, read(www, href)?);
             }
-            // The program, which is built already.
+            // This link stands for the wasm program, which the caller has already built.
             "rust" => {}
             other => bail!("www/index.html has a data-trunk link with the unknown rel=\"{other}\""),
         }
     }
 
-    // One file, since a browser loads only six at a time and paints nothing before it has all styles.
+    // Join all styles into one file. A browser loads only six files at a time, and paints nothing
+    // until it has all styles.
     let style = add_hashed(&mut files, "style.css", styles.join("\n").into());
     let module = add_hashed(&mut files, "raft-web.js", program.script.clone());
     let wasm = add_hashed(&mut files, "raft-web.wasm", program.wasm.clone());
@@ -120,21 +124,22 @@ pub(crate) fn assemble(
     Ok(files)
 }
 
-/// A file whose name has its checksum, so that a browser may keep it for ever.
+/// A file with its checksum in its name, so that a browser may cache it forever.
 struct Hashed {
     name: String,
     checksum: Checksum,
 }
 
 impl Hashed {
-    /// The attributes by which a browser checks the file. Without `crossorigin` it would not do that in a
-    /// sandboxed frame, where every server counts as a foreign one.
+    /// The HTML attributes that make a browser verify the file. `crossorigin` is needed in a
+    /// sandboxed frame, where every request is cross-origin.
     fn check(&self) -> String {
         format!("integrity=\"{}\" crossorigin=\"anonymous\"", self.checksum.integrity())
     }
 }
 
-/// Adds a file under `name` and its checksum, such as `style-0123456789abcdef.css`.
+/// Adds a file and inserts its checksum into its name: `style.css` becomes
+/// `style-0123456789abcdef.css`.
 fn add_hashed(files: &mut Files, name: &str, bytes: Bytes) -> Hashed {
     let checksum = Checksum::new(&bytes);
     let name = name.replace('.', &format!("-{}.", checksum.short()));
@@ -142,12 +147,12 @@ fn add_hashed(files: &mut Files, name: &str, bytes: Bytes) -> Hashed {
     Hashed { name, checksum }
 }
 
-/// A link that asks for a part of the page.
+/// A `<link data-trunk>` element of `index.html`.
 #[derive(Debug, PartialEq, Eq)]
 struct Link {
     rel: String,
     href: String,
-    /// The folder of the page that a copy goes into.
+    /// The output folder for a `copy-file` link, from its `data-target-path`.
     folder: Option<String>,
 }
 
@@ -170,14 +175,14 @@ fn take_links(html: &str) -> Result<(String, Vec<Link>)> {
         let folder = value("data-target-path");
         let link = value("rel").zip(value("href")).map(|(rel, href)| Link { rel, href, folder });
         links.push(link.with_context(|| format!("<link{tag}> needs rel=\"…\" and href=\"…\""))?);
-        // The line of the link is not left empty.
+        // Also remove the whitespace before the link, so that no empty line remains.
         rest.truncate(rest.trim_end().len());
         rest.push_str(after);
     }
     Ok((rest, links))
 }
 
-/// Comments are for those who read the source.
+/// Removes the HTML comments, which visitors do not need to download.
 fn without_comments(html: &str) -> Result<String> {
     let mut parts = html.split("<!--");
     let mut rest = parts.next().unwrap_or_default().to_owned();

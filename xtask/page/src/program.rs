@@ -1,5 +1,5 @@
-//! The page's program: compiled by cargo, joined to JavaScript by wasm-bindgen and, for a release, made
-//! smaller by `wasm-opt`.
+//! Builds the page's wasm program. cargo compiles it, wasm-bindgen generates its JavaScript
+//! bindings, and for a release `wasm-opt` makes it smaller.
 
 use std::env;
 use std::fs;
@@ -56,13 +56,14 @@ pub(crate) fn compile(profile: Profile) -> Result<PathBuf> {
     let status = cargo.status().context("cannot start cargo")?;
     ensure!(status.success(), "the page's program does not compile");
     done("compiled the program", start);
-    // This program itself is in <target>/<profile>/.
+    // Find cargo's target folder: this executable is in `<target>/<profile>/`.
     let own = env::current_exe()?;
     let target = own.ancestors().nth(2).context("this program is not in cargo's target folder")?;
     Ok(target.join(TARGET).join(profile.name()).join("raft-web.wasm"))
 }
 
-/// Makes of the file that [`compile`] returned what a browser can load. The files stand beside it.
+/// Turns the output of [`compile`] into a script and a wasm file that a browser can load. Writes
+/// them into the folder `page` beside `linked`.
 ///
 /// # Errors
 /// A file cannot be read or written, or one of the tools fails.
@@ -88,12 +89,14 @@ pub(crate) fn join_to_javascript(linked: &Path, profile: Profile) -> Result<Prog
     Ok(Program { script: read(&folder.join("raft-web.js"))?, wasm: read(&wasm)? })
 }
 
-/// For the size after compression. In the order of their names, the copies of a generic function stand
-/// together, where brotli finds them. Higher levels take longer and make the download no smaller.
+/// The options of `wasm-opt`, chosen for the smallest compressed size. Sorting by name puts the
+/// copies of a generic function next to each other, so that brotli compresses them well. Higher
+/// levels than `-O1` take longer and make the download no smaller.
 const OPTIMISATIONS: [&str; 2] = ["-O1", "--reorder-functions-by-name"];
 
-/// Runs `wasm-opt`, which `cargo xtask` puts on the `PATH`, and returns the file that it has written. It takes
-/// a minute or more, so the same program is not optimised twice.
+/// Runs `wasm-opt` and returns the path of its output. `cargo xtask` puts the tool on the `PATH`. A
+/// run takes a minute or more, so the last output is reused if the input and the options are the
+/// same.
 fn optimise(wasm: &Path) -> Result<PathBuf> {
     let start = Instant::now();
     let small = wasm.with_file_name("raft-web_small.wasm");
@@ -102,7 +105,8 @@ fn optimise(wasm: &Path) -> Result<PathBuf> {
     if small.is_file() && fs::read_to_string(&source).is_ok_and(|last| last == present) {
         return Ok(small);
     }
-    // Until it is done, the last result counts for nothing.
+    // Remove the record of the last run first, so that the output of an interrupted run is never
+    // reused.
     let _ = fs::remove_file(&source);
     let status =
         Command::new("wasm-opt").args(OPTIMISATIONS).arg(wasm).arg("-o").arg(&small).status();

@@ -1,4 +1,5 @@
-//! The page as it is published: it says which build it is, and its service worker knows every file.
+//! Builds the release of the page. Unlike a development build, it records its version and commit,
+//! and its service worker has a list of all files.
 //!
 //! The release is a folder of static files, which works below any path of any server:
 //!
@@ -29,14 +30,15 @@ use crate::checksum::Checksum;
 use crate::page::{self, Files, INDEX};
 use crate::program::{self, Profile, Program};
 
-/// The service worker. Browsers find it by its name, so that it keeps it.
+/// The file name of the service worker. It gets no checksum, because browsers look for updates
+/// under the same name.
 const WORKER: &str = "sw.js";
 
-/// The text in `sw.js` that the list of files replaces.
+/// The placeholder in `sw.js`. `list_in_worker` replaces it by the list of files.
 const NO_RELEASE: &str = "{ version: \"\", files: {} }";
 
-/// Writes the release into `folder` and removes all else from it. `seeds` are those that every change is
-/// tested with.
+/// Replaces the content of `folder` by the release. `seeds` is the range of simulator seeds that CI
+/// tests; the page shows it.
 ///
 /// # Errors
 /// The program does not compile, or a file cannot be read or written.
@@ -48,8 +50,8 @@ pub(crate) fn build(folder: &Path, seeds: &str) -> Result<()> {
     write(folder, &files).with_context(|| format!("cannot write into {}", folder.display()))
 }
 
-/// The attributes of `<html>` that say which build this is. `start.js` and the page's dialog "About" read
-/// them. They are not compiled in, so that a commit does not change the program.
+/// The attributes of `<html>` that identify this build. `start.js` and the "About" dialog read
+/// them. They are not compiled into the wasm, so that a new commit alone does not change the wasm.
 fn describe(program: &Program, seeds: &str) -> Vec<(&'static str, String)> {
     let changed = git(&["status", "--porcelain"]).is_some_and(|changes| !changes.is_empty());
     let commit = git(&["rev-parse", "HEAD"]).unwrap_or_else(|| "unknown".to_owned());
@@ -65,22 +67,23 @@ fn describe(program: &Program, seeds: &str) -> Vec<(&'static str, String)> {
     ]
 }
 
-/// The output of git; none without git or outside a repository.
+/// Runs git and returns its output. Returns `None` if git is missing or fails.
 fn git(args: &[&str]) -> Option<String> {
     let output = Command::new("git").args(args).output().ok()?;
     let text = String::from_utf8(output.stdout).ok()?;
     output.status.success().then(|| text.trim().to_owned())
 }
 
-/// Writes the names and checksums of all files into the service worker. Their own checksum is the
-/// version of the release.
+/// Writes the names and checksums of all files into the service worker. The checksum of this list
+/// is the version of the release.
 fn list_in_worker(files: &mut Files) -> Result<()> {
     let worker = files.get(WORKER).context("index.html does not copy sw.js")?;
     let script = str::from_utf8(worker)?;
     ensure!(script.matches(NO_RELEASE).count() == 1, "sw.js has no place for the list of files");
     let mut list = String::new();
     for (name, bytes) in files.iter().filter(|(name, _)| *name != WORKER) {
-        // Visitors ask for the folder, and some servers redirect `index.html` to it.
+        // List `index.html` as `./`. Visitors request that address, and some servers redirect
+        // `index.html` to it.
         let address = if name == INDEX { "" } else { name };
         writeln!(list, "    \"./{address}\": \"{}\",", Checksum::new(bytes).integrity())?;
     }
@@ -91,7 +94,7 @@ fn list_in_worker(files: &mut Files) -> Result<()> {
     Ok(())
 }
 
-/// Replaces what `folder` holds by `files`.
+/// Deletes the content of `folder` and writes `files` into it.
 fn write(folder: &Path, files: &Files) -> Result<()> {
     if folder.exists() {
         fs::remove_dir_all(folder)?;

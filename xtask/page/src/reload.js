@@ -1,10 +1,12 @@
-// Reloads the page when `cargo xtask serve` has built another one.
+// Reloads the page when `cargo xtask serve` has a new build.
 
 const { page } = document.currentScript.dataset;
 const RETRY_MS = 1_000;
 let waiting;
 
-/** Asks the server, which answers as soon as it has another page than this one. */
+/**
+ * Waits for a new build and then reloads. The server answers only when its build differs from ours.
+ */
 async function waitForAnother({ signal }) {
   while (!signal.aborted) {
     const answer = await fetch(`changed?${page}`, { signal }).catch(() => null);
@@ -14,7 +16,10 @@ async function waitForAnother({ signal }) {
   }
 }
 
-/** A hidden page does not ask: browsers keep only six connections to a server for all of its pages. */
+/**
+ * Waits for builds only while the tab is visible. Each wait holds a connection, and a browser
+ * allows only six to one server across all tabs.
+ */
 function follow() {
   waiting?.abort();
   if (document.hidden) return;

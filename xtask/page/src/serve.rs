@@ -1,7 +1,8 @@
-//! Serves the page on this machine, builds it again when a file changes, and reloads it in the browser.
+//! Serves the page on this machine, builds it again when a file changes, and reloads it in the
+//! browser.
 //!
-//! The page is kept in memory, so that a browser gets all files of one build, and the last good build as
-//! long as the present sources do not compile.
+//! The server keeps the page in memory, so that it never serves a half-written build. If the
+//! sources do not compile, it goes on serving the last good build.
 
 use std::convert::Infallible;
 use std::fs;
@@ -28,7 +29,7 @@ use crate::sources;
 /// The interval between checks of the sources.
 const LOOK_EVERY: Duration = Duration::from_millis(300);
 
-/// The script that waits for the next build; see there.
+/// The script that reloads the page in the browser after each new build.
 const RELOAD: &str = include_str!("reload.js");
 
 /// The page that is served before the first build.
@@ -62,7 +63,7 @@ pub(crate) fn serve(port: u16, profile: Profile, open: bool) -> Result<()> {
             let (stream, _) = listener.accept().await?;
             let builds = builds.clone();
             let service = service_fn(move |request| answer(request, builds.clone()));
-            // A browser may close its connection at any time.
+            // Ignore the result, because a browser may close its connection at any time.
             tokio::spawn(http1::Builder::new().serve_connection(TokioIo::new(stream), service));
         }
     })
@@ -73,13 +74,13 @@ fn build_for_ever(builds: &watch::Sender<Build>, profile: Profile, address: &str
     let mut builder = Builder { profile, last: None };
     let mut built = None;
     loop {
-        // An editor may remove a file for a moment. That is a change, too.
+        // `look` fails if an editor removes a file for a moment. Treat that as a change.
         let state = sources::look().ok();
         if state.is_some() && state == built {
             thread::sleep(LOOK_EVERY);
             continue;
         }
-        // Files that change during the build are noticed after it.
+        // Record the state before the build, so that a change during the build starts another one.
         built = state;
         let start = Instant::now();
         println!("building the page");
@@ -104,7 +105,7 @@ fn build_for_ever(builds: &watch::Sender<Build>, profile: Profile, address: &str
     }
 }
 
-/// Builds the page, and its program only if that has changed.
+/// Builds the page. Reuses the last `Program` if the linker has not written a new wasm file.
 struct Builder {
     profile: Profile,
     /// The last program, and when the linker wrote it.
@@ -135,7 +136,7 @@ async fn answer<B>(
     if name == "changed" {
         let shown = request.uri().query().unwrap_or_default();
         let is_another = |build: &Build| !build.id.is_empty() && build.id != shown;
-        // It fails only if the thread that builds has panicked. Then nothing will change any more.
+        // The wait fails only if the build thread has panicked. No new build will come then.
         let changed = builds.wait_for(is_another).await.is_ok();
         let status = if changed { StatusCode::OK } else { StatusCode::GONE };
         return Ok(respond(status, "text/plain", Bytes::new()));

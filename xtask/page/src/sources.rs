@@ -6,10 +6,10 @@ use std::time::SystemTime;
 
 use anyhow::{Context as _, Result};
 
-/// All that the page is made of; `Trunk.toml` has the same list.
+/// The files and folders that the page is built from. `Trunk.toml` has the same list.
 const SOURCES: [&str; 8] = ["Cargo.toml", "build.rs", "core", "kv", "proto", "sim", "web", "www"];
 
-/// The state of all sources: another one means that a file has changed.
+/// A summary of all sources. If two summaries differ, a file has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct State {
     /// The latest modification time of any file or folder.
@@ -18,10 +18,10 @@ pub(crate) struct State {
     count: usize,
 }
 
-/// Looks at all files below the current folder that the page is made of.
+/// Scans `SOURCES`, relative to the current folder, and returns their `State`.
 ///
 /// # Errors
-/// A file cannot be looked at; it may have been removed at this moment.
+/// The metadata of a file cannot be read, for example because the file was just removed.
 pub(crate) fn look() -> Result<State> {
     let mut state = State { latest: SystemTime::UNIX_EPOCH, count: 0 };
     let mut open: Vec<_> = SOURCES.iter().map(PathBuf::from).collect();

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Map, Value, json};
 
-/// The limit of nested modules. Deeper modules are re-exports of items that were seen before.
+/// The maximum nesting depth to visit. It stops the walk when re-exports form a cycle.
 const DEPTH_MAX: usize = 8;
 
 /// The public items of a library.
@@ -17,7 +17,7 @@ pub(crate) struct Library {
 }
 
 impl Library {
-    /// Reads a description. Returns none if the format is unknown.
+    /// Reads the JSON output of rustdoc. Returns `None` if the format is unknown.
     pub(crate) fn read(json: &Value) -> Option<Self> {
         let index = json["index"].as_object()?;
         let mut walk = Walk { index, found: BTreeMap::new(), renamed: BTreeSet::new() };
@@ -36,8 +36,8 @@ impl Library {
         changed.collect()
     }
 
-    /// Returns true if a type of an older version is the same as one of this version. A renamed type counts
-    /// as the same while its old name is still exported.
+    /// Returns true if the type `old` from the older version equals the type `new` from this
+    /// version. A renamed type counts as equal while its old name is still exported.
     fn is_same(&self, old: &Value, new: &Value) -> bool {
         match (old, new) {
             (Value::Object(old), Value::Object(new)) => {
@@ -135,8 +135,8 @@ impl<'a> Walk<'a> {
     }
 }
 
-/// Removes data that does not belong to a type: the numbers that rustdoc assigns in each run, and
-/// the path that the source uses for a name.
+/// Normalises a type for comparison. Removes rustdoc's ids, which differ in each run, and shortens
+/// each path to its last name.
 fn plain(of: &Value) -> Value {
     match of {
         Value::Object(parts) => {
@@ -157,7 +157,8 @@ fn plain(of: &Value) -> Value {
 mod tests {
     use super::*;
 
-    /// A library with a private module, of which it exports a type with a method.
+    /// A library that re-exports `Peer` from a private module. `Peer::step` takes the type
+    /// `argument`.
     fn library(argument: &str, id: u64) -> Library {
         let item = |name: Value, visibility: &str, inner: Value| json!({ "name": name, "visibility": visibility, "inner": inner });
         let argument = json!({ "resolved_path": { "path": argument, "id": id, "args": null } });

@@ -1,5 +1,5 @@
-//! Builds the release page beside the steps that do not need it: for minutes, its linker uses only
-//! one core.
+//! Builds the release page in the background while the earlier test steps run. This saves time,
+//! because the linker uses only one core for minutes.
 
 use std::fs::{self, File};
 use std::path::PathBuf;
@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result, ensure};
 use crate::dist;
 use crate::project::Project;
 
-/// A build that runs, and the file that has its output.
+/// A running build, and the file that receives its output.
 pub(super) struct PageBuild {
     process: Child,
     output: PathBuf,
@@ -30,7 +30,7 @@ impl PageBuild {
         Ok(Self { process: build.spawn().context("cannot start cargo")?, output })
     }
 
-    /// Waits until the page is built, and prints what the build has said.
+    /// Waits until the page is built, and prints the output of the build.
     ///
     /// # Errors
     /// The build has failed.
@@ -45,7 +45,7 @@ impl PageBuild {
 /// Stops the build if nobody waits for it, because an earlier step has failed.
 impl Drop for PageBuild {
     fn drop(&mut self) {
-        // It fails if the build has ended, and then there is nothing to stop.
+        // Ignore the error: it only means that the build has already ended.
         let _ = self.process.kill();
     }
 }

@@ -70,7 +70,7 @@ impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{:<12}{:>8}  result", "step", "time")?;
         for Row { step, outcome, took } in &self.rows {
-            // The step has printed its whole message already.
+            // Show only the first line. The whole message was printed when the step ended.
             let outcome = outcome.to_string();
             let result = outcome.lines().next().unwrap_or_default();
             writeln!(f, "{step:<12}{:>6.1} s  {result}", took.as_secs_f64())?;

@@ -35,7 +35,8 @@ pub(super) struct Step {
     pub(super) check: Check,
 }
 
-/// The fast ones come first, so that simple mistakes show early.
+/// All steps in the order in which they run. The fast ones come first, so that simple mistakes show
+/// early.
 pub(super) const STEPS: [Step; 22] = [
     step("fmt", "the code is formatted", fmt),
     step("imports", "the modules of each crate import one way", imports),
@@ -154,8 +155,8 @@ fn api(project: &Project) -> Result<Outcome> {
     api::check(project).map(|()| Outcome::Passed)
 }
 
-/// Uses nextest if it is installed, because that runs all test binaries at once. `cargo test` runs
-/// the examples in the documentation.
+/// Runs the native tests. Uses nextest if it is installed, because it runs all test binaries in
+/// parallel. nextest cannot run doc tests, so `cargo test --doc` runs those.
 fn native(project: &Project) -> Result<Outcome> {
     labs::ensure_python()?;
     for example in ["cluster", "tcp"] {
@@ -198,13 +199,15 @@ fn long_native(project: &Project) -> Result<Outcome> {
     passes(cargo.envs(MORE_SEEDS))
 }
 
-/// Uses the build of the other tests. A faster build would take longer than it saves.
+/// Reuses the debug build of the tests. An optimised build would take longer to compile than it
+/// saves.
 fn interop(project: &Project) -> Result<Outcome> {
     passes(built_program(project, "raft-interop")?.args(["--seeds", "500"]))
 }
 
-/// A program of this workspace as [`native`] has built it. If cargo built the program alone, it
-/// would choose other features of the dependencies and compile them again.
+/// Returns a command for the workspace program `name`, from the same build as [`native`] uses. If
+/// cargo built the program alone, it would choose other features of the dependencies and compile
+/// them again.
 fn built_program(project: &Project, name: &str) -> Result<Command> {
     sh::run(project.cargo().args(["test", "--quiet", "--workspace", "--no-run"]))?;
     Ok(sh::command(sh::executable(&project.target_dir().join("debug"), name), &project.root))
@@ -220,8 +223,8 @@ fn sweep(project: &Project) -> Result<Outcome> {
     passes(built_program(project, "raft-sim")?.args(["sweep", "--seeds", SWEPT_SEEDS]))
 }
 
-/// Uses the release profile, which users run. It also checks here that a seed gives the same run as
-/// in the build of the tests.
+/// Runs the sweep with the release profile, which is the one that users run. First checks that a
+/// seed gives the same run in this profile as in the test build.
 fn long_sweep(project: &Project) -> Result<Outcome> {
     world::check_digest(project)?;
     let mut cargo = project.cargo();
@@ -268,7 +271,8 @@ fn long_e2e(project: &Project) -> Result<Outcome> {
     passes(&mut built_page::script(project, "nightly")?)
 }
 
-/// Skips a browser that is missing and cannot be installed, and names it.
+/// Runs the tests in Firefox and WebKitGTK. If a browser is missing and cannot be installed, the
+/// step skips it and names it in the outcome.
 fn engines(project: &Project) -> Result<Outcome> {
     let mut node = sh::command(node::ensure()?.node, &built_page::scripts(project));
     node.args(["--test", "--test-reporter=spec", "engines/storage.mjs", "engines/flows.mjs"]);

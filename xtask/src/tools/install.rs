@@ -16,8 +16,8 @@ use crate::packages::Package;
 use crate::project::{Project, shown};
 use crate::sh;
 
-/// Little optimisation. The release profiles of the tools take twice as long to compile, which
-/// these tools never make up for.
+/// Compile the tools with little optimisation. Their own release profiles take twice as long to
+/// compile, and the tools run too briefly to win that time back.
 const QUICK_RELEASE: [(&str, &str); 3] = [
     ("CARGO_PROFILE_RELEASE_LTO", "off"),
     ("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16"),
@@ -37,7 +37,7 @@ const PIP: Package = Package {
 };
 
 impl Tool {
-    /// Fills `home`, the tool's folder in the cache.
+    /// Installs the tool into `home`, its folder in the cache.
     ///
     /// # Errors
     /// The network, the compiler or the disk fails, or the tool does not run here.
@@ -84,7 +84,8 @@ impl Tool {
         cargo.args(["--version", &format!("={}", self.version)]);
         cargo.arg("--root").arg(&stage.root).arg("--target-dir").arg(&stage.build);
         cargo.args(flags).arg(self.package).envs(QUICK_RELEASE);
-        // These variables would compile the tool for another machine.
+        // These variables are meant for the project. They could make cargo compile the tool for
+        // another target.
         cargo.env_remove("CARGO_BUILD_TARGET").env_remove("RUSTFLAGS");
         cargo
     }
@@ -127,9 +128,11 @@ impl Tool {
 
 /// The temporary folders of an install.
 struct Stage {
-    /// Becomes the folder of the tool.
+    /// The install writes here. `publish` renames this folder at the end, so a half-installed tool
+    /// is never used.
     root: PathBuf,
-    /// The compiled dependencies. They stay if the build is interrupted.
+    /// cargo's target folder. It stays after an interrupted build, so that the next try can reuse
+    /// it.
     build: PathBuf,
 }
 
