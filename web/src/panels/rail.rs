@@ -10,7 +10,8 @@ pub(crate) struct RailProps {
     pub(crate) panel: PanelProps,
     /// The tool that is open.
     pub(crate) open: Option<Tool>,
-    /// True if the rail has the diagram's button. On a small screen, the player has no room for it.
+    /// True if the rail shows the button that opens the diagram. That button is usually in the
+    /// player, but on a small screen the player has no space for it.
     #[prop_or_default]
     pub(crate) has_diagram: bool,
 }

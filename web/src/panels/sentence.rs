@@ -1,4 +1,4 @@
-//! The sentence under the picture of the cluster.
+//! The sentence under the cluster picture that says what just happened, and why.
 
 use yew::prelude::*;
 

@@ -52,8 +52,8 @@ pub(crate) fn action_button(
     };
     let first = action.commands.first();
     let short = first.and_then(|command| panel.lang.short_action(command));
-    // If the button shows a short text such as "Crash", screen readers get the full text, which
-    // names the peer.
+    // The button may show a short text such as "Crash". If the full label contains that text,
+    // screen readers get the full label, because it also names the peer.
     let name = short.is_some_and(|short| action.label.contains(short));
     let key = first.and_then(key_of).map(key_label);
     let class = classes!("verb", action.outside_model.then_some("danger"));
@@ -125,7 +125,8 @@ pub(crate) fn link_icon(fault: LinkFault) -> Icon {
     }
 }
 
-/// The listeners for a button in a drawing: one for clicks, one for Enter and Space.
+/// Returns the handlers that make an SVG element act as a button: one for clicks, and one for the
+/// Enter and Space keys. Both emit `what`.
 pub(crate) fn press_or_click(
     on: &Callback<UiAction>,
     what: UiAction,

@@ -6,10 +6,12 @@ use wasm_bindgen::prelude::*;
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, ResizeObserver, window};
 use yew::prelude::*;
 
-/// The number of hues for terms. Consecutive terms also differ in lightness.
+/// The number of term colours. The terms use them in turn. The colours of consecutive terms differ
+/// in lightness as well as in hue.
 const HUES: u64 = 6;
 
-/// The number of a term's hue, from 1. 0 is the grey of term 0, which has no leader.
+/// Returns the index of a term's colour, from 1 to `HUES`. Term 0 has no leader and gets index 0,
+/// which is grey.
 pub(crate) fn hue_of(term: u64) -> usize {
     let hue = if term == 0 { 0 } else { (term - 1) % HUES + 1 };
     usize::try_from(hue).unwrap_or_default()
@@ -88,7 +90,7 @@ impl Palette {
         self.hues.get(hue_of(term)).unwrap_or(NONE)
     }
 
-    /// The colour of a term on the page's background.
+    /// Returns the colour for lines of this term that are drawn on the page's background.
     pub(crate) fn term(&self, term: u64) -> &str {
         &self.hue(term).line
     }
@@ -121,7 +123,8 @@ pub(crate) struct Surface {
 pub(crate) struct Room {
     /// The width and height in CSS pixels.
     pub(crate) size: (i32, i32),
-    /// CSS pixels per unit. It is above 1 if the root font size is above 16 pixels.
+    /// CSS pixels per *layout unit*. A layout unit is 1/16 rem, so drawings grow with the root font
+    /// size. The value is 1 if that font size is 16 pixels.
     pub(crate) unit: f64,
 }
 
@@ -135,7 +138,7 @@ impl Room {
         Self { size, unit: pixels.unwrap_or(16.0) / 16.0 }
     }
 
-    /// Width and height in units.
+    /// Returns the width and height in layout units.
     pub(crate) fn units(self) -> (f64, f64) {
         let unit = self.unit.max(0.1);
         (f64::from(self.size.0) / unit, f64::from(self.size.1) / unit)

@@ -26,8 +26,9 @@ pub(crate) struct MenuProps {
     pub(crate) on_close: Callback<()>,
 }
 
-/// The menu lists the actions that are enabled when it opens. An action that becomes impossible
-/// later is disabled but keeps its place, so that nothing moves under the pointer.
+/// Draws the context menu. It lists the actions that are enabled when it opens. An action that
+/// becomes impossible later is disabled but keeps its place, so that nothing moves under the
+/// pointer.
 #[component]
 pub(crate) fn Menu(props: &MenuProps) -> Html {
     let MenuProps { panel, open, on_close } = props;
@@ -46,7 +47,8 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     {
         let list = list.clone();
         use_effect_with(open.at, move |&at| {
-            // Remember the focused element as an `Element`, because it may be an SVG element.
+            // Remember the focused element, to give it the focus back when the menu closes. It may
+            // be an SVG element, so keep it as an `Element`.
             let before = web_sys::window().and_then(|window| window.document()?.active_element());
             take_place(&list, at);
             move || focus(before)

@@ -6,7 +6,8 @@ use yew::prelude::*;
 use crate::i18n::Lang;
 use crate::platform::clipboard;
 
-/// Copies text. If the browser refuses, `told` shows the text, to be copied by hand.
+/// Copies `text` to the clipboard, and puts a confirmation into `told`. If the browser refuses,
+/// `told` gets a text area instead, from which the user can copy the text by hand.
 pub(crate) fn copy(text: String, lang: Lang, told: UseStateHandle<Html>) {
     let written = clipboard::write(&text);
     spawn_local(async move {

@@ -1,4 +1,5 @@
-//! Explains an event: the two values that were compared, the rule, and the causes.
+//! Explains why an event happened: the two values that a peer compared, the rule that it applied,
+//! and the earlier events that caused it.
 
 use yew::prelude::*;
 
@@ -10,7 +11,7 @@ use crate::widgets::icon::{Icon, icon};
 use crate::widgets::picture::crown;
 use crate::widgets::term_class;
 
-/// The URL of the repository's files.
+/// The URL of the repository. Links to source files start with it.
 const SOURCES: &str = env!("CARGO_PKG_REPOSITORY");
 
 /// The button that leads to the moment of an event.
@@ -27,7 +28,7 @@ pub(crate) fn go_there(story: &EventDetails, panel: &PanelProps) -> Html {
     }
 }
 
-/// The effect in the words of etcd's log.
+/// Shows the line that etcd would write to its log for this effect, if there is one.
 pub(crate) fn in_etcds_words(told: &Effect, lang: Lang) -> Html {
     let Some(text) = &told.etcd else { return Html::default() };
     html! { <p class="source" title={lang.etcd_hint()}>{ "etcd " }<code>{ text }</code></p> }
@@ -44,7 +45,8 @@ pub(crate) fn planned_by(story: &EventDetails, panel: &PanelProps) -> Html {
     }
 }
 
-/// The reasons of one effect.
+/// Explains why one effect of an event happened: the compared facts, the decision, the rule, the
+/// causes and the sources.
 pub(crate) fn why(told: &Effect, panel: &PanelProps) -> Html {
     let (lang, why) = (panel.lang, &told.why);
     // Omit the sentence about the decision if the first fact is drawn as a picture.
@@ -71,7 +73,8 @@ pub(crate) fn why(told: &Effect, panel: &PanelProps) -> Html {
 
 /// Draws the two compared values side by side, with their relation between them.
 fn versus(fact: &Fact, lang: Lang) -> Html {
-    // Logs that end in the same term are compared by their length.
+    // Raft compares two logs by their last terms, and by their lengths if these terms are equal.
+    // The captions show the value that decided.
     let by_length = match (&fact.left.what, &fact.right.what) {
         (Shown::Log(left), Shown::Log(right)) => left.last.term == right.last.term,
         _ => false,
@@ -165,7 +168,8 @@ fn causes(told: &Effect, panel: &PanelProps) -> Html {
     html! { <ol class="because" aria-label={panel.lang.causes_label()}>{ for links }</ol> }
 }
 
-/// The sources of an explanation: the paper, the rule and TinyKV.
+/// Lists where to read more: the section of the Raft paper, the rule's source code, and the
+/// matching TinyKV function.
 fn source(why: &Explanation, lang: Lang) -> Html {
     let Explanation { section, rule, function, source, .. } = why;
     let name = rule.unwrap_or_else(|| lang.source());

@@ -1,4 +1,4 @@
-//! Parts that several panels draw.
+//! Widgets that several panels share.
 
 pub(crate) mod actions;
 pub(crate) mod canvas;
@@ -20,7 +20,8 @@ pub(crate) mod tool_frame;
 /// The CSS classes of terms, indexed by the term's hue.
 pub(crate) const TERM_CLASSES: [&str; 7] = ["t0", "t1", "t2", "t3", "t4", "t5", "t6"];
 
-/// The class that gives something the colour of its term. The number is always written beside it.
+/// Returns the CSS class that gives an element the colour of `term`. There are only six colours, so
+/// different terms can have the same class.
 pub(crate) fn term_class(term: u64) -> &'static str {
     TERM_CLASSES[canvas::hue_of(term)]
 }

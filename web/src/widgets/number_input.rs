@@ -19,9 +19,10 @@ pub(crate) fn number_field(
             typed.emit(number);
         }
     });
-    // Yew rewrites `value` in every render, which would overwrite incomplete input. It writes a
-    // property such as `valueAsNumber` only on a change. Only number inputs have this property, so
-    // `type` comes first, and `key` stops Yew from reusing the element for another kind of field.
+    // Yew rewrites `value` in every render, which would overwrite incomplete input. So set the
+    // property `valueAsNumber`, which Yew writes only when it changes. Only number inputs have this
+    // property. Therefore `type` must come before it, and `key` stops Yew from reusing the element
+    // for another kind of field.
     html! {
         <input
             key="number" type="number" required=true min={min.to_string()}

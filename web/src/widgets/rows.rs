@@ -44,7 +44,8 @@ pub(crate) fn keep_in_sight(list: &NodeRef) {
     list.set_scroll_top(list.scroll_top() + hidden.round() as i32);
 }
 
-/// Returns the `tabindex` of a row. Tab focuses the selected row, or else the first row.
+/// Returns the `tabindex` of a row. Tab focuses the selected row. If no row is selected, Tab
+/// focuses the row for which the caller passes `is_first`.
 pub(crate) fn reached(is_chosen: bool, is_first: bool, any_chosen: bool) -> &'static str {
     if is_chosen || (is_first && !any_chosen) { "0" } else { "-1" }
 }

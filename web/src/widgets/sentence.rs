@@ -1,4 +1,4 @@
-//! The sentence about a run: what just happened, and why.
+//! The sentence under the cluster picture. It says what just happened in the run, and why.
 
 use std::cmp::Reverse;
 
@@ -19,7 +19,8 @@ use crate::widgets::icon::{Icon, icon};
 
 /// The minimum display time of a sentence, in milliseconds, so that the user can read it.
 const STANDS_MS: f64 = 2_500.0;
-/// After this time without a new line, the sentence describes the steady state of the cluster.
+/// If the story gets no new line for this many milliseconds, the sentence describes the current
+/// state of the cluster instead, such as who leads.
 const QUIET_MS: f64 = 6_000.0;
 
 /// The maximum number of characters of a headline that contains text from the user.
@@ -37,19 +38,22 @@ pub(crate) struct SentenceView {
 }
 
 impl SentenceView {
-    /// The sentence that is shown while the run advances to the moment of a shared link.
+    /// Returns the sentence that is shown while a shared link opens, and the run is replayed up to
+    /// the link's moment. `done` is the progress in percent.
     pub(crate) fn of_opening(done: u64, lang: Lang) -> Self {
         let (what, why) = (lang.on_the_way().into(), lang.on_the_way_hint().into());
         Self { what, why, broken: false, done: Some(done) }
     }
 
-    /// The rule that the last event of a recording has broken.
+    /// Describes the rule that the current event of a recording breaks. Returns `None` if the event
+    /// breaks no rule.
     fn of_finding(world: &World, lang: Lang) -> Option<Self> {
         let (recording, finding) = (world.recording()?, finding_here(world)?);
         let [before, now] = lang
             .facts_of(recording, finding)
             .map(|fact| lang.with_stop(&shortened(&fact, WHAT_MAX)));
-        // The context panel shows both facts, so show the last received message here.
+        // The context panel already shows both facts. So replace the earlier fact with the last
+        // message that the peer received, if there is one.
         let why = match last_arrival(world, finding.violation.peer) {
             Some(arrival) => {
                 format!("{now} {}", lang.last_received(&lang.happening_in(world, arrival)))
@@ -91,7 +95,8 @@ impl SentenceView {
     }
 }
 
-/// The story line that is shown, and the time since which it is shown.
+/// Chooses the line of the `Story` that the sentence shows. It remembers the shown line, and the
+/// real time at which that line appeared.
 #[derive(Default)]
 pub(crate) struct Shown {
     line: Option<StoryLine>,
@@ -99,13 +104,15 @@ pub(crate) struct Shown {
     story: Story,
     /// The number of the newest line of the story.
     newest: Option<u64>,
-    /// Nothing has happened for a while, and the sentence says so.
+    /// True if nothing has happened for `QUIET_MS`. Then the sentence describes the current state
+    /// of the cluster instead of `line`.
     is_quiet: bool,
 }
 
 impl Shown {
-    /// Returns the sentence for the current moment. `opened` identifies the run. If `runs` is true,
-    /// each sentence is shown long enough to be read.
+    /// Returns the sentence for the current moment. `opened` identifies the run. While the run
+    /// plays (`runs`), a sentence stays for at least `STANDS_MS`, unless a fault or a more
+    /// important event replaces it.
     pub(crate) fn follow(
         &mut self,
         timeline: &Timeline,
@@ -142,7 +149,8 @@ impl Shown {
         SentenceView { what, why, broken: false, done: None }
     }
 
-    /// Chooses the line to show now. Returns `None` if nothing has happened recently.
+    /// Chooses the line to show now. `reads_along` is true while the run plays. Returns `None` if
+    /// nothing has happened recently.
     fn choose(&mut self, now_ms: f64, reads_along: bool) -> Option<StoryLine> {
         let seen = self.line.as_ref().map_or(0, |line| line.number);
         // After a step back, the shown line may not have happened yet.
@@ -179,7 +187,7 @@ impl Shown {
     }
 }
 
-/// The latest message that a recorded peer has received since its start.
+/// Returns the last message that a recorded peer has received since it was last started.
 fn last_arrival(world: &World, peer: u64) -> Option<&HappeningKind> {
     let is_start = |what: &HappeningKind| match what {
         HappeningKind::Recorded { observation, .. } => {

@@ -1,4 +1,4 @@
-//! The choice of the speed.
+//! The drop-down list that sets the playback speed.
 
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;

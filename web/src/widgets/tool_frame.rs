@@ -1,4 +1,5 @@
-//! The frame of a tool: the arrow back, the title, and the content to the right of the title.
+//! The layout that all tools share: a header with a back arrow, the title and optional controls,
+//! and the tool's content below it.
 
 use yew::prelude::*;
 
@@ -15,8 +16,8 @@ pub(crate) struct ToolFrameProps {
     pub(crate) children: Html,
 }
 
-/// The back arrow is at the same place in all tools. A long body scrolls, and the lens below the
-/// body stays in place.
+/// Draws a tool's header and content. The back arrow is at the same place in all tools. Long
+/// content scrolls, but an explanation box at its bottom (CSS class `lens`) stays in place.
 #[component]
 pub(crate) fn ToolFrame(props: &ToolFrameProps) -> Html {
     let ToolFrameProps { panel, title, aside, children } = props;

@@ -22,8 +22,9 @@ use crate::widgets::tool_frame::ToolFrame;
 /// The charts are redrawn this many times while the run advances by one column.
 const STEPS: u64 = 4;
 
-/// The cache key of the charts: the run, its branch, the current time and the head's time (both in
-/// redraw steps), and whether the whole run is shown.
+/// The cache key of the charts: the session's `open_count`, the branch id, the current time, the
+/// time of the timeline's head, and whether the whole run is shown. Both times are counted in
+/// redraw steps (see `STEPS`).
 type Made = (u64, u64, u64, u64, bool);
 
 #[component]

@@ -10,8 +10,8 @@ use crate::model::stores::peer_numbers;
 pub(super) const COLUMNS: usize = 40;
 /// The length of the short time window. The other window shows the whole run.
 pub(super) const SHORT_US: u64 = 10_000_000;
-/// The resolution of the charts. Times that are closer than `1 / APART` of the window look the
-/// same.
+/// The time resolution of the charts. Two times look the same if they are less than `1 / APART` of
+/// the time window apart.
 const APART: u64 = 300;
 
 /// A request that was answered.
@@ -22,7 +22,7 @@ pub(super) struct Answered {
     pub term: u64,
 }
 
-/// One of the small charts.
+/// The messages that one of the small bar charts counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Series {
     Kind(MessageKind),
@@ -77,8 +77,8 @@ impl ChartsView {
         let patience_us = u64::from(settings.election_tick) * settings.tick_us;
         let until_us = window.head_us.min(to_us);
         let mut spans = time_spans(window.tape, &lanes, (from_us, until_us), patience_us);
-        // Drop the spans that are too thin to see. Keep them in a recording with few spans, because
-        // a short recording has only thin spans.
+        // Drop the spans that are too thin to see. The exception is a recording with few spans: a
+        // short recording has only thin spans, and its chart would be empty.
         let are_few = timeline.world().recording().is_some() && spans.len() < COLUMNS;
         spans.retain(|span| {
             let is_seen = (span.to_us - span.from_us) * APART >= to_us - from_us;
@@ -115,7 +115,7 @@ pub(super) fn part_of(sorted: &[u64], of_100: usize) -> Option<u64> {
     sorted.get((sorted.len() * of_100).div_ceil(100).checked_sub(1)?).copied()
 }
 
-/// Keeps only one of the requests whose dots would overlap.
+/// Where the dots of several requests would overlap, keeps only the first of these requests.
 fn thin_out(answered: &mut Vec<Answered>, apart_us: u64) {
     let place = |request: &Answered| {
         let height = request.took_us.max(1).ilog2() * 16;
@@ -126,16 +126,16 @@ fn thin_out(answered: &mut Vec<Answered>, apart_us: u64) {
     answered.retain(|request| seen.insert(place(request)));
 }
 
-/// A window of time. It begins at a multiple of the width of a column, so that bars do not change while
-/// time goes on.
+/// The time window that the charts show. It begins at a multiple of a column's duration, so that
+/// the finished bars keep their values while time goes on.
 pub(super) struct Window<'a> {
     pub(super) tape: &'a Tape,
     /// Number of the first column, counted from time 0.
     first: u64,
     column_us: u64,
     pub(super) head_us: u64,
-    /// The client's deadline. No request takes longer, so this limits the search for request
-    /// starts.
+    /// The client's deadline. No request takes longer, so `answered` looks for the start of a
+    /// request at most this long before the window.
     patience_us: u64,
 }
 
@@ -176,7 +176,8 @@ impl<'a> Window<'a> {
         (self.begin_us(0), self.begin_us(COLUMNS))
     }
 
-    /// Returns the elapsed part of a column in seconds. Returns `None` if too little has elapsed.
+    /// Returns how many seconds of a column have been simulated. Returns `None` if that is a
+    /// quarter of the column or less.
     pub(super) fn seconds(&self, column: usize) -> Option<f64> {
         let begin_us = self.begin_us(column);
         let end_us = (begin_us + self.column_us).min(self.head_us);
@@ -255,8 +256,9 @@ impl<'a> Window<'a> {
         terms
     }
 
-    /// Sums the sent messages for each column. Returns the sums by kind, and the sums of the lost
-    /// messages of all kinds. `size` maps the bytes of a message to the amount that is added.
+    /// Sums the sent messages for each column. Returns the sums for each message kind, and the sums
+    /// of the lost messages of all kinds. `size` gets the byte count of a message and returns the
+    /// amount to add: 1 to count messages, or the byte count to count bytes.
     pub(super) fn sent(&self, size: impl Fn(u32) -> u64) -> ([[u64; COLUMNS]; 7], [u64; COLUMNS]) {
         let (from_us, to_us) = self.bounds();
         let (mut sent, mut lost) = ([[0; COLUMNS]; MessageKind::ALL.len()], [0; COLUMNS]);
@@ -291,9 +293,9 @@ impl<'a> Window<'a> {
     }
 }
 
-/// Converts a message type, as the tape stores it, to a `MessageKind`.
+/// Converts the number of a `MessageType`, as the timeline stores it, to a `MessageKind`.
 fn kind_of(number: i8) -> MessageKind {
-    // Only chunks of snapshots have no message type of the core.
+    // Only the messages that transfer a snapshot have no `MessageType`.
     MessageType::try_from(i32::from(number)).map_or(MessageKind::Snapshots, MessageKind::of_type)
 }
 

@@ -20,7 +20,8 @@ enum Metric {
 }
 
 impl Metric {
-    /// The title of a column. Heartbeats and votes include their answers, snapshots their chunks.
+    /// Returns the title of the metric's column. The counts of heartbeats and votes include their
+    /// answers, and the count of snapshots includes their chunks.
     fn name(self, lang: Lang) -> String {
         match self {
             Self::Commits => lang.chart_commits().into(),

@@ -14,7 +14,7 @@ use crate::view::PtrEq;
 use crate::widgets::canvas::hue_of;
 use crate::widgets::{TERM_CLASSES, term_class};
 
-/// Width and height of a drawing.
+/// The width and the height of a plot, in the units of its SVG `viewBox`.
 const WIDE: f64 = 1_000.0;
 const HIGH: f64 = 100.0;
 /// A leader's span gets its full label if it is wider than this fraction of the chart.
@@ -38,8 +38,8 @@ impl ChartsView {
     }
 }
 
-/// The range of the logarithmic scale, in powers of ten. The range changes in steps, so that most
-/// new dots do not move the existing dots.
+/// The range of the logarithmic latency axis, in powers of ten. The range changes only in large
+/// steps, so that a new dot seldom moves the existing dots.
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Scale {
     low: f64,

@@ -20,7 +20,7 @@ use crate::widgets::canvas::{Palette, Surface};
 pub(super) struct Moving {
     pub(super) messages: Vec<MovingMessage>,
     pub(super) timers: Vec<Timer>,
-    /// There are too many messages to draw their texts and tails.
+    /// True if there are so many messages that they are drawn without texts and tails.
     pub(super) is_crowded: bool,
 }
 
@@ -44,7 +44,8 @@ pub(super) struct Timer {
     pub(super) odd: bool,
 }
 
-/// Paints the timers and the messages. `unit` is the number of pixels per unit of the picture.
+/// Paints the timers and the messages. `unit` is the number of CSS pixels per unit of the picture's
+/// coordinates.
 pub(super) fn paint(
     surface: &Surface,
     moving: &Moving,

@@ -1,7 +1,8 @@
-//! Paints a crowd of messages as small signs without words.
+//! Paints messages as *signs*: small, simple shapes without text. The picture uses signs when very
+//! many messages are in flight.
 //!
-//! Hundreds of cards would hide each other. Painting a sign is also four times as fast as copying a
-//! [sprite](super::sprites).
+//! Hundreds of full-size icons would hide each other. Painting a sign is also four times as fast as
+//! copying a [sprite](super::sprites).
 
 use std::f64::consts::TAU;
 
@@ -13,7 +14,8 @@ use super::geometry::Point;
 use super::message_icon::{BLANK_CARD, Shape};
 use crate::widgets::canvas::Palette;
 
-/// The cell size of a grid. Two signs in the same cell look like a single sign.
+/// The cell size of the grid that `visible` uses. Two signs of the same shape in the same cell look
+/// like one sign, so only the first is painted.
 const HIDING: f64 = 8.0;
 
 /// Paints messages that are [signs](super::message_icon::Look::is_sign).
@@ -53,7 +55,7 @@ fn visible<'a>(signs: &[&'a MovingMessage]) -> Vec<&'a MovingMessage> {
     signs.iter().copied().filter(is_first).collect()
 }
 
-/// Paints a sign of any shape except a card.
+/// Paints the sign of a heartbeat or of an answer. `card` paints the sign of an entry.
 fn small_sign(
     context: &CanvasRenderingContext2d,
     shape: Shape,

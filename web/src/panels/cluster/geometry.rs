@@ -3,12 +3,12 @@
 
 use std::f64::consts::TAU;
 
-/// A place in the picture.
+/// A position in the cluster picture.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Point {
-    /// To the right.
+    /// The distance from the left edge.
     pub(crate) x: f64,
-    /// Down.
+    /// The distance from the top edge.
     pub(crate) y: f64,
 }
 
@@ -38,20 +38,20 @@ pub(super) fn tenths(value: f64) -> String {
     format!("{sign}{}.{}", tenths.abs() / 10, tenths.abs() % 10)
 }
 
-/// The id that represents the client among the ids of peers.
+/// The id of the client in the layout. The ids of peers start at 1, so 0 is free.
 pub(crate) const CLIENT: u64 = 0;
-/// The client and nine peers.
+/// The greatest number of positions in the layout: one for the client and nine for peers.
 const PLACES: usize = 10;
 
 /// The positions of the peers on their ring. The ring widens to an ellipse if there is room.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Layout {
     pub(super) count: usize,
-    /// There is no room for long labels.
+    /// True if the picture is too small for long labels.
     pub(super) small: bool,
     /// Radius of a peer.
     pub(super) radius: f64,
-    /// Half of the ring's width and of its height.
+    /// The horizontal and the vertical radius of the ring.
     pub(super) ring: (f64, f64),
     pub(super) centre: Point,
     /// The positions of the client and of each peer. They are cached, because hundreds of messages
@@ -78,7 +78,8 @@ impl Layout {
         let angles = (0..count).map(|place| angle(place, count));
         let wide = angles.clone().map(|angle| angle.cos().abs()).fold(0.3, f64::max);
         let deep = angles.map(f64::sin).fold(-0.9, f64::max);
-        // Room for the labels under the lowest peers, and for a crown.
+        // Reserve space for the labels below the lowest peers, and for a leader's crown above the
+        // topmost peer.
         let (below, above) = match (small, many) {
             (true, true) => (12.0, 14.0),
             (true, false) => (22.0, 14.0),
@@ -123,7 +124,7 @@ impl Layout {
         known.copied().unwrap_or_else(|| self.on_ring(self.angle(id), 0.0))
     }
 
-    /// Returns true if the links are too short for cards with text.
+    /// Returns true if the links are so short that entries must be drawn without text.
     pub(super) fn is_cramped(&self) -> bool {
         self.small && self.count >= 7
     }
@@ -150,19 +151,20 @@ impl Layout {
         Point { x: at.x - (end.y - start.y) * aside, y: at.y + (end.x - start.x) * aside }
     }
 
-    /// Returns the angles at which the dividing line of a partition meets the ring. The line passes
-    /// through the gap after each peer in `ends`.
+    /// Returns the two angles at which the dividing line of a partition meets the ring. For each
+    /// peer in `ends`, the line passes between that peer and the next peer on the ring.
     pub(super) fn cleft_angles(&self, ends: [u64; 2]) -> [f64; 2] {
         ends.map(|before| self.angle(before).midpoint(self.angle(before + 1)))
     }
 
-    /// Returns the fraction of a link at which the link is cut. That is where the dividing line
-    /// `cleft` crosses the link, or 0.5 without such a line.
+    /// Returns where a link is cut, as a fraction of its length. `cleft` describes the dividing
+    /// line of a partition (see `cleft_angles`). The link is cut where that line crosses it, or in
+    /// the middle if `cleft` is `None`.
     pub(super) fn cut_at(&self, (from, to): (u64, u64), cleft: Option<[u64; 2]>) -> f64 {
         let Some(ends) = cleft else { return 0.5 };
         let [a, b] = self.cleft_angles(ends).map(|angle| self.on_ring(angle, 0.0));
         let side = |share: f64| area(a, b, self.on_link((from, to), share, 0.0)) > 0.0;
-        // The link may be bent, so halve the range until it is a pixel or two long.
+        // The link may be bent, so find the crossing by binary search, to within a pixel or two.
         let (mut before, mut after) = (0.0_f64, 1.0);
         for _ in 0..8 {
             let middle = before.midpoint(after);
@@ -171,9 +173,10 @@ impl Layout {
         before
     }
 
-    /// Returns the position of a message at `progress` (0 to 1), and the distance it has travelled.
-    /// `(width, height)` is half of the message's size. The message stops before the rim of its
-    /// receiver. If `cut` is set, the message stops before that fraction of the link.
+    /// Returns the position of a message at `progress` (0 to 1), and the distance that it has
+    /// travelled. `(width, height)` is half of the message's size. The message stops before it
+    /// touches its receiver. If the link is cut, `cut` is the position of the cut as a fraction of
+    /// the link, and the message stops before the cut.
     pub(super) fn on_the_way(
         &self,
         (from, to): (u64, u64),
@@ -186,7 +189,7 @@ impl Layout {
         let (ux, uy) = ((end.x - start.x) / length, (end.y - start.y) / length);
         let half = ux.abs() * width + uy.abs() * height;
         let rim = |id| half + if id == CLIENT { self.client() } else { self.radius + 9.0 };
-        // Ease in and out.
+        // Move the message more slowly at the start and at the end of its path.
         let eased = progress * progress * (3.0 - 2.0 * progress) * 0.35 + progress * 0.65;
         let end = (length - rim(to)).min(cut.map_or(length, |share| share * length - half));
         let come = ((length - rim(from) - rim(to)) * eased).min(end - rim(from)).max(0.0);
@@ -200,7 +203,7 @@ impl Layout {
 
     /// Returns the links that a drag cuts. A drag from one peer to another cuts the link between
     /// them. Any other drag that starts on a peer cuts nothing. A drag that starts elsewhere cuts
-    /// every link it crosses; these links have the lower id first.
+    /// every link that it crosses. In that case, each returned pair has the lower peer id first.
     pub(super) fn cut_by(&self, from: Point, to: Point) -> Vec<(u64, u64)> {
         match (self.peer_at(from), self.peer_at(to)) {
             (Some(a), Some(b)) if a != b => return vec![(a, b)],
@@ -230,7 +233,7 @@ fn area(p: Point, q: Point, r: Point) -> f64 {
     (q.x - p.x) * (r.y - p.y) - (q.y - p.y) * (r.x - p.x)
 }
 
-/// Returns true if two lines cross.
+/// Returns true if the line segments `ab` and `cd` cross.
 fn cross(a: Point, b: Point, c: Point, d: Point) -> bool {
     let side = |p, q, r| area(p, q, r) > 0.0;
     side(a, b, c) != side(a, b, d) && side(c, d, a) != side(c, d, b)

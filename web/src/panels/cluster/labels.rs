@@ -23,7 +23,7 @@ fn label(peer: &PeerView, layout: &Layout, lang: Lang) -> Html {
     let at = layout.place(peer.id);
     let votes_below = peer.campaigns() && has_votes_below(layout, peer.id);
     if votes_below && (small || count > 5) {
-        // There is room only for the votes.
+        // The candidate's votes are drawn below it and leave no space for a label.
         return Html::default();
     }
     if small {

@@ -10,9 +10,11 @@ use super::model::{ClientMessageView, FlightView};
 use crate::widgets::canvas::{Palette, hue_of};
 use crate::widgets::picture::HEART;
 
-/// The extent of a message from its centre, including its decorations.
+/// The greatest horizontal and vertical distance that an icon reaches from its centre. This
+/// includes the selection outline and the badge of a lost or held message.
 pub(super) const REACH: (f64, f64) = (60.0, 27.0);
-/// The extent of a [dot](Look::is_dot) from its centre.
+/// The greatest horizontal and vertical distance that a [dot](Look::is_dot) reaches from its
+/// centre.
 pub(super) const DOT_REACH: (f64, f64) = (11.0, 11.0);
 /// Half of the width and height of an entry without its text.
 pub(super) const BLANK_CARD: (f64, f64) = (9.0, 6.0);
@@ -42,7 +44,7 @@ pub(super) enum Shape {
     },
     Yes,
     No,
-    /// Any other message, such as a read-index request or an order to campaign.
+    /// Any other message, such as a read-index request or `MsgTimeoutNow`.
     Other,
 }
 
@@ -57,12 +59,13 @@ pub(super) struct Look {
     blank: bool,
     lost: bool,
     held: bool,
-    /// The message will be lost, and the user has chosen to see this in advance.
+    /// True if the icon is drawn pale, because the message will be lost and the user has chosen to
+    /// see losses in advance.
     pale: bool,
     selected: bool,
 }
 
-/// The words in messages about votes.
+/// The translated texts on the icons of vote requests and their answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Words {
     pub(super) vote: &'static str,
@@ -75,7 +78,7 @@ pub(super) struct Words {
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Marks {
     pub(super) small: bool,
-    /// Entries have no room for their text.
+    /// True if the picture is too full or too small, so entries are drawn without text.
     pub(super) blank: bool,
     pub(super) lost: bool,
     pub(super) pale: bool,
@@ -120,15 +123,15 @@ impl Look {
         matches!(self.shape, Shape::Heartbeat | Shape::Beat)
     }
 
-    /// Returns true for a small icon without text or marks. Most messages use one of a few such
-    /// icons.
+    /// Returns true if the icon is a *dot*: a small icon without text, badge or selection outline.
+    /// Most messages are dots, and there are only a few different dots.
     pub(super) fn is_dot(&self) -> bool {
         let is_small = self.is_beat() || matches!(self.shape, Shape::Stored | Shape::Refused);
         is_small && !(self.lost || self.held || self.selected)
     }
 
-    /// Returns true if a [crowd](super::crowd) can paint this message as a simple sign without
-    /// losing information.
+    /// Returns true if the module [crowd](super::crowd) can paint this message as a simple shape (a
+    /// *sign*) without losing information.
     pub(super) fn is_sign(&self) -> bool {
         let is_plain_card = self.blank && !(self.lost || self.held || self.selected);
         (self.is_dot() || is_plain_card) && !self.pale
@@ -146,7 +149,8 @@ impl Look {
             Shape::Beat => (3.0, 3.0),
             Shape::Answer | Shape::Declined => (17.0, high),
             Shape::Entry if self.blank => BLANK_CARD,
-            // The first entry of a new leader has no text.
+            // The empty entry of a new leader has no text. Leave space for the crown that is drawn
+            // instead.
             Shape::Entry if self.text.is_empty() => (17.0, high),
             _ => {
                 let text = text_width(&self.text);

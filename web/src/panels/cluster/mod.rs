@@ -43,11 +43,12 @@ pub(crate) struct ClusterProps {
     pub(crate) panel: PanelProps,
     pub(crate) shown_messages: ShownMessages,
     pub(crate) show_fate: bool,
-    /// Reduced motion: messages move in steps, and timers are shown as numbers.
+    /// True if the user prefers reduced motion. Then messages move in steps, and timers are shown
+    /// as numbers.
     pub(crate) still: bool,
-    /// The revision that the peers' screen reader labels describe. The labels change with each
-    /// entry, but a screen reader cannot speak sixty updates a second. Defaults to the revision of
-    /// the picture.
+    /// The peers' screen reader labels are rebuilt when this revision number changes. The default
+    /// is the revision of the picture. The caller can pass a number that changes less often,
+    /// because a screen reader cannot speak sixty updates a second.
     #[prop_or_default]
     pub(crate) told: Option<u64>,
 }
@@ -81,14 +82,14 @@ fn message_text(world: &World, id: u64, lang: Lang) -> Option<String> {
     }
 }
 
-/// Builds the view of a frame. `crowded` carries `is_crowded` from one frame to the next.
+/// Builds the view for one frame. `crowded` remembers `is_crowded` from one frame to the next.
 fn view_of(world: &World, still: bool, crowded: &Cell<bool>) -> StageView {
     let view = StageView::after(world, crowded.get());
     crowded.set(view.is_crowded);
     if still { view.stepped() } else { view }
 }
 
-/// The peer that a lesson points to.
+/// Returns the peer that a lesson highlights, if any.
 fn pointed_peer(highlight: Option<Highlight>) -> Option<u64> {
     match highlight? {
         Highlight::Peer { peer } | Highlight::Entry { peer, .. } => Some(peer),
@@ -131,7 +132,7 @@ impl PartialEq for MessageText {
 #[derive(Clone, Properties, PartialEq)]
 struct PictureProps {
     view: PtrEq<StageView>,
-    /// Peers that take part in a broken rule.
+    /// The peers that are involved in the violation of a rule.
     #[prop_or_default]
     marked: Vec<u64>,
     /// The peer that a lesson highlights.
@@ -170,7 +171,7 @@ fn Picture(props: &PictureProps) -> Html {
         let told = (props.told.unwrap_or(panel.revision), view.peers.len(), lang, still);
         use_memo(told, move |_| names(&view.peers, lang, still))
     };
-    // The peer whose menu is open has the ring of a selected peer.
+    // While the context menu of a peer is open, draw that peer as selected.
     let selected = pointer.menu_of.as_ref().or(panel.selected.as_ref()).and_then(Selection::peer);
     let over = joined(&animation.over, &pointer.moved, props.is_own);
     let PointerHandlers { down, up, cancel, lifted, click, context, key, stroke, menu, .. } =
@@ -231,8 +232,8 @@ impl PointerHandlers {
     }
 }
 
-/// Combines the tooltip's handler `over` with the drag handler `moved`. Only the main run
-/// (`is_own`) can be dragged.
+/// Combines the tooltip's handler `over` with the drag handler `moved`. Dragging works only in the
+/// picture of the main run (`is_own`).
 fn joined(
     over: &Callback<PointerEvent>,
     moved: &Callback<PointerEvent>,
@@ -247,7 +248,8 @@ fn joined(
     })
 }
 
-/// Returns the peers without the fields that change in every frame or with each entry.
+/// Returns the peers with all fast-changing fields cleared (see `PeerView::drawn`), so that the
+/// peers are seldom redrawn.
 fn steady(peers: &[PeerView], still: bool) -> Vec<PeerView> {
     peers.iter().map(|peer| peer.drawn(still)).collect()
 }

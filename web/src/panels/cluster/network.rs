@@ -1,4 +1,5 @@
-//! The layer under the peers: the table, the links with their faults, and the labels.
+//! The layer under the peers: the ellipse that they sit around (the *table*), the links with their
+//! faults, and the labels.
 
 use yew::prelude::*;
 
@@ -17,7 +18,7 @@ pub(super) struct NetworkProps {
     pub(super) peers: PtrEq<Vec<PeerView>>,
     /// The link that is selected.
     pub(super) selected: Option<(u64, u64)>,
-    /// The peer that the client asks.
+    /// The peer that gets a line from the client. See `StageView::asked`.
     pub(super) asked: Option<u64>,
     pub(super) lang: Lang,
 }
@@ -88,7 +89,7 @@ fn along(on: &dyn Fn(f64, f64) -> Point, (from, to): (f64, f64), aside: f64) -> 
     format!("M{start}Q{control} {end}")
 }
 
-/// Draws a partition as a labelled gap through the table.
+/// Draws a partition as a labelled gap through the ellipse that the peers sit around.
 fn cleft(layout: &Layout, ends: [u64; 2], lang: Lang) -> Html {
     let [from, to] = layout.cleft_angles(ends);
     let [a, b] = [from, to].map(|angle| layout.on_ring(angle, 3.0));
@@ -104,7 +105,7 @@ fn cleft(layout: &Layout, ends: [u64; 2], lang: Lang) -> Html {
     }
 }
 
-/// A word on a dark pill.
+/// Draws a text in a dark box with round ends.
 fn tag(at: Point, text: &str) -> Html {
     let wide = wide(text) + 18.0;
     html! {

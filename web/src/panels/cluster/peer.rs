@@ -20,11 +20,11 @@ pub(super) struct PeersProps {
     pub(super) names: PtrEq<Vec<String>>,
     pub(super) layout: Layout,
     pub(super) selected: Option<u64>,
-    /// Peers that take part in a broken rule.
+    /// The peers that are involved in the violation of a rule.
     pub(super) marked: Vec<u64>,
     /// The peer that a lesson highlights.
     pub(super) pointed: Option<u64>,
-    /// Reduced motion: timers are shown as numbers.
+    /// True if the user prefers reduced motion. Then timers are shown as numbers.
     pub(super) still: bool,
     pub(super) lang: Lang,
     pub(super) on: Callback<UiAction>,
@@ -56,11 +56,11 @@ pub(super) struct PeerProps {
     pub(super) view: PeerView,
     pub(super) layout: Layout,
     pub(super) selected: bool,
-    /// The peer takes part in a broken rule.
+    /// True if the peer is involved in the violation of a rule.
     pub(super) marked: bool,
     /// A lesson highlights the peer.
     pub(super) pointed: bool,
-    /// Reduced motion: the timer is shown as a number.
+    /// True if the user prefers reduced motion. Then the timer is shown as a number.
     pub(super) still: bool,
     pub(super) lang: Lang,
 }
@@ -100,7 +100,8 @@ pub(super) struct PeerButtonProps {
     pub(super) id: u64,
     pub(super) radius: f64,
     pub(super) selected: bool,
-    /// The description of the peer. Unlike the drawing, it changes with each entry.
+    /// The description of the peer for screen readers. It changes with each new log entry, so it is
+    /// kept apart from the drawing, which seldom changes.
     pub(super) label: String,
     pub(super) on: Callback<UiAction>,
 }
@@ -176,8 +177,9 @@ pub(super) fn has_votes_below(layout: &Layout, id: u64) -> bool {
     layout.angle(id).sin() > 0.2
 }
 
-/// Draws a dot for each voter: filled means yes, crossed means no. An answer in flight is not
-/// shown, because the candidate does not know it yet.
+/// Draws a dot for each member of the cluster: filled for a granted vote, crossed for a refused
+/// vote, and empty for no answer. An answer in flight is not shown, because the candidate does not
+/// know it yet.
 fn votes(view: &PeerView, layout: &Layout) -> Html {
     let small = layout.small;
     #[expect(clippy::cast_precision_loss, reason = "at most nine peers")]

@@ -23,7 +23,8 @@ const FINGER: f64 = 22.0;
 /// The duration of a long press, which opens the menu, in milliseconds.
 const LONG_MS: i32 = 500;
 
-/// The picture's pointer handlers and its overlays.
+/// The picture's pointer handlers, and the elements that they show: the drag line and the context
+/// menu.
 #[derive(Default)]
 pub(super) struct PointerHandlers {
     pub(super) down: Callback<PointerEvent>,
@@ -38,7 +39,7 @@ pub(super) struct PointerHandlers {
     pub(super) stroke: Html,
     /// The menu, if one is open.
     pub(super) menu: Html,
-    /// The target of the open menu.
+    /// The object that the open context menu belongs to.
     pub(super) menu_of: Option<Selection>,
 }
 
@@ -115,7 +116,8 @@ struct PointerState {
     places: MessagePlaces,
     line: UseStateHandle<Option<CutLine>>,
     press: Rc<RefCell<Option<Press>>>,
-    /// Counts pointer events. A pending long press is cancelled if this counter changes.
+    /// A counter that cancels a long press. `later` opens the menu only if this counter has not
+    /// changed since the finger went down.
     rest: Rc<Cell<u32>>,
     /// A long press has opened a menu, and the finger is still down.
     long_press_fired: Rc<Cell<bool>>,
@@ -229,8 +231,8 @@ impl PointerState {
         })
     }
 
-    /// Suppresses the click at the end of a long press. It would hit the menu that has opened under
-    /// the finger.
+    /// Suppresses the click at the end of a long press. Otherwise that click would hit the menu
+    /// that has just opened under the finger.
     fn lifted(&self) -> Callback<TouchEvent> {
         let fired = Rc::clone(&self.long_press_fired);
         Callback::from(move |event: TouchEvent| {

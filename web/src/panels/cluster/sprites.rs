@@ -10,7 +10,7 @@ use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, window};
 use super::message_icon::{DOT_REACH, Look, REACH};
 use crate::widgets::canvas::Palette;
 
-/// The minimum capacity of the card cache.
+/// The minimum capacity of `Sprites::cards`.
 const KEPT: usize = 64;
 
 /// A canvas with one message.
@@ -21,16 +21,16 @@ pub(super) struct Sprite {
     context: CanvasRenderingContext2d,
 }
 
-/// The sprites of one theme and size.
+/// The cached sprites for one colour theme and one scale.
 #[derive(Default)]
 pub(super) struct Sprites {
     colours: Rc<Palette>,
     /// Device pixels per unit of the picture.
     scale: f64,
-    /// There are few kinds of dots, so all are kept. Their canvases are small, because copying
-    /// empty pixels takes time, too.
+    /// The sprites of dots (see `Look::is_dot`). There are few different dots, so all are kept.
+    /// Their canvases are small, because copying transparent pixels takes time, too.
     dots: Vec<(Look, Sprite)>,
-    /// All other messages.
+    /// The sprites of all messages that are not dots. This module calls them *cards*.
     cards: HashMap<Rc<Look>, Sprite>,
     /// The keys of `cards`, oldest first. Creating a canvas is slow, so a full cache reuses the
     /// canvas of its oldest card.
@@ -49,7 +49,8 @@ impl Sprites {
         self.room = KEPT.max(cards * 3 / 2);
     }
 
-    /// The sprite of a message; none if the browser refuses to paint it.
+    /// Returns the sprite for `look`, and paints it first if it is not cached. Returns `None` if
+    /// the browser fails to paint it.
     pub(super) fn of(&mut self, look: &Look) -> Option<&Sprite> {
         if look.is_dot() { self.dot(look) } else { self.card(look) }
     }
@@ -93,7 +94,7 @@ impl Sprite {
         Some(Self { canvas, middle, context })
     }
 
-    /// Replaces what the canvas shows.
+    /// Clears the canvas and paints `look` on it.
     fn paint(&self, look: &Look, scale: f64, colours: &Palette) -> Option<()> {
         let Self { context, middle, .. } = self;
         context.clear_rect(0.0, 0.0, middle.0 * 2.0, middle.1 * 2.0);

@@ -15,7 +15,7 @@ use crate::widgets::canvas::{Room, surface, use_colours};
 /// the picture.
 pub(super) const NEAR: f64 = 16.0;
 
-/// The positions of the messages that were painted last.
+/// The id and position of each message between peers in the most recently painted frame.
 #[derive(Clone, Default)]
 pub(super) struct MessagePlaces(Rc<RefCell<Vec<(u64, Point)>>>);
 

@@ -1,4 +1,4 @@
-//! Two runs side by side: the same seed and the same commands, with one thing changed.
+//! Two runs side by side. They have the same seed and the same commands, but differ in one setting.
 
 use std::rc::Rc;
 
@@ -37,7 +37,8 @@ pub(crate) fn OtherRun(props: &OtherRunProps) -> Html {
         let session = Rc::clone(&panel.session);
         use_callback(choices.clone(), move |at: usize, choices| {
             if let Some(change) = choices.get(at) {
-                // Only changes that make a valid scenario are offered.
+                // Ignore the result: every offered change makes a valid scenario, so this cannot
+                // fail.
                 drop(background_jobs::set_comparison(&session, Some(*change)));
             }
         })
@@ -127,8 +128,8 @@ fn difference(parts: &Divergence, other: bool, lang: Lang) -> String {
     }
 }
 
-/// Shows the point where the runs diverge, and a way to go there. Its space is reserved, so that
-/// the layout does not jump.
+/// Shows when the two runs diverge, as a button that goes to that event. If no such event is known,
+/// shows a status text in the same place, so that the layout does not jump.
 #[component]
 pub(crate) fn Parting(panel: &PanelProps) -> Html {
     let lang = panel.lang;

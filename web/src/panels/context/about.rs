@@ -79,18 +79,20 @@ pub(super) fn About(props: &AboutProps) -> Html {
     }
 }
 
-/// Faults of links and clients need more words than those of peers and messages.
+/// Returns true if the action buttons of the selected object have long labels. This is the case for
+/// links and for the client.
 fn has_long_verbs(selected: &Selection) -> bool {
     matches!(selected, Selection::Link(..) | Selection::Client)
 }
 
-/// Draws the selected object as it looks on the stage.
+/// Draws the selected object as it looks in the cluster picture.
 fn picture(view: &AboutView, selected: &Selection, panel: &PanelProps) -> Html {
     let number =
         |id: &u64| Some(panel.session.read(|simulation| simulation.world().peer_number(*id)));
     match selected {
         Selection::Peer(id) => {
-            // A leader that is cut off does not know that it was replaced.
+            // Use the peer's own role, not `World::leader`. A leader that is cut off still acts as
+            // a leader after it was replaced.
             let leads = panel.session.read(|now| now.world().role(*id)) == Some(StateRole::Leader);
             let is_down = panel.session.read(|simulation| {
                 simulation.world().recorded_peer(*id).is_some_and(|peer| peer.is_down)
@@ -139,7 +141,8 @@ fn stop(stop: &Stop) -> Html {
     }
 }
 
-/// Renders the link to the tool that shows all fields under their names in the core.
+/// Renders the link to the Fields tool, which shows all fields of the selected object under their
+/// names in `raft-core`.
 fn every_field(selected: &Selection, panel: &PanelProps) -> Html {
     if has_long_verbs(selected) || panel.session.read(Simulation::is_recording) {
         return Html::default();

@@ -15,14 +15,14 @@ use crate::ui::Selection;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct AboutView {
     pub(super) title: String,
-    /// The object's next step or its purpose.
+    /// A sentence that says what the object will do next, or what it is for.
     pub(super) line: String,
     pub(super) facts: Vec<(&'static str, String)>,
-    /// The life of an entry.
+    /// The stages in the life of an entry. Empty if the object is not an entry.
     pub(super) stops: Vec<Stop>,
     /// The term that determines the object's colour.
     pub(super) term: u64,
-    /// The text on the card.
+    /// The short text in the small picture of an entry or a message, such as `x=7`.
     pub(super) card: String,
     /// True if the object is an entry and some peer knows that it is committed.
     pub(super) is_committed: bool,
@@ -32,14 +32,14 @@ pub(super) struct AboutView {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Stop {
     pub(super) name: String,
-    /// The time at which the stop was reached, or the progress towards it.
+    /// The time at which the entry reached this stage, or how many peers have reached it so far.
     pub(super) note: String,
     pub(super) reached: bool,
 }
 
 impl AboutView {
-    /// Returns None if the selection has no description. Keys, events and requests have only
-    /// fields.
+    /// Returns `None` if this panel has no description for the selected object, as for keys, events
+    /// and requests.
     pub(super) fn of(timeline: &Timeline, selected: &Selection, lang: Lang) -> Option<Self> {
         let world = timeline.world();
         if let Some(recording) = world.recording() {
@@ -141,8 +141,8 @@ fn message(world: &World, id: u64, lang: Lang) -> AboutView {
     }
 }
 
-/// Returns at most four facts. An append has no fact for its receiver, because the title names the
-/// receiver.
+/// Returns at most four facts about a message. For an append, the receiver is left out, because the
+/// title already names it.
 fn message_facts(flight: &MessageInFlight, lang: Lang) -> Vec<(&'static str, String)> {
     let from = lang.peer(flight.from);
     let mut facts = vec![(lang.fact_from(), from.clone()), (lang.fact_to(), lang.peer(flight.to))];
@@ -273,7 +273,8 @@ fn entry(timeline: &Timeline, index: u64, term: u64, lang: Lang) -> AboutView {
         .leaderships_between(0, now_us)
         .find(|leadership| leadership.term == term)
         .map(|leadership| u64::from(leadership.peer));
-    // Events from before this page was opened have no known time.
+    // If the timeline does not know the leader of the entry's term, the entry is from before this
+    // page was opened. Then its commit time is unknown.
     let commit = commit.filter(|_| leader.is_some());
     let mut stops = Vec::new();
     let mut stop =

@@ -10,7 +10,7 @@ use crate::i18n::Lang;
 use crate::model::entry_text::{command_text, shortened};
 use crate::ui::Selection;
 
-/// The most characters of a user's text that are shown.
+/// At most this many characters of a recorded error or command are shown.
 const TEXT_MAX: usize = 300;
 
 pub(super) fn about(

@@ -1,4 +1,4 @@
-//! A broken rule: the two facts that disagree, side by side.
+//! Shows a broken rule as the two facts that contradict each other, side by side.
 
 use raft_core::EntryId;
 use raft_sim::{Evidence, Violation, World};
@@ -16,7 +16,7 @@ use crate::widgets::term_class;
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Fact {
     sentence: String,
-    /// The peers that the fact names, each with true if it is a leader.
+    /// The peers that the fact names, as pairs of the peer id and whether the peer is a leader.
     peers: Vec<(u64, bool)>,
     /// True if the first peer in `peers` votes for the second.
     is_vote: bool,
@@ -86,7 +86,8 @@ fn fact(
     );
     let goes_on = peers.is_empty() || matches!(evidence, Evidence::VotesFor { .. });
     if goes_on && violation.peer > 0 {
-        // "It votes for …": the sentence is about the peer that broke the rule.
+        // A sentence such as "It votes for …" does not name its subject. The subject is the peer
+        // that broke the rule.
         peers.insert(0, violation.peer);
     }
     let raft = |id: u64| Some(world.node(id)?.peer()?.raft());

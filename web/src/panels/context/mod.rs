@@ -1,5 +1,5 @@
-//! The context panel: the facts and actions of the selected object. Without a selection it shows a
-//! verdict, a broken rule or suggestions.
+//! The context panel: the facts and actions of the selected object. If nothing is selected, the
+//! panel shows the verdict on a recording, a broken rule, or suggestions of what to try.
 
 mod about;
 mod about_model;

@@ -1,4 +1,5 @@
-//! The story so far: the latest important events. A click on an event goes to its time.
+//! The section "The story so far", which lists the latest important events. A click on an event
+//! moves the run to that event.
 
 use yew::prelude::*;
 

@@ -1,4 +1,4 @@
-//! Three things to try, and the story so far.
+//! Suggests three actions that the user can try, and lists the latest important events below them.
 
 use raft_sim::{Command, Op, World};
 use yew::prelude::*;

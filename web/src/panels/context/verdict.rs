@@ -1,5 +1,5 @@
-//! The verdict on a recording. It shows a broken rule with its two facts and a debugging hint. If
-//! no rule is broken, it shows the story.
+//! The verdict on a recording. It shows a broken rule with the two facts that contradict each
+//! other, and a debugging hint. If no rule is broken, it lists the latest important events.
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ use crate::widgets::event_details::log_end;
 use crate::widgets::lesson_links::lesson_links;
 use crate::widgets::picture::{SmallPeer, small_peer};
 
-/// The most characters of a failed test's output that are shown.
+/// At most this many characters of a failed test's output, or of a recorded note, are shown.
 const OUTPUT_MAX: usize = 200;
 
 #[component]
@@ -29,7 +29,8 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
         let world = simulation.world();
         (world.recording().cloned(), finding_here(world).map(Finding::moment))
     });
-    // Keep showing a finding while the user steps through the events that led to it.
+    // Remember the run and the index of the shown finding. The finding then stays visible while the
+    // user steps through the events that led to it.
     let shown = use_mut_ref(|| (0, 0));
     let Some(recording) = recording else { return Html::default() };
     let (opened, findings) = (panel.session.open_count(), recording.findings());
@@ -81,7 +82,8 @@ fn go_to(event: u64, panel: &PanelProps) -> Callback<MouseEvent> {
     panel.does(UiAction::Act(SessionAction::GoToEvent(event)))
 }
 
-/// The buttons that lead to this finding and to the next one.
+/// Renders the buttons that move the run to this finding and to the next finding. If the run is
+/// already at this finding (`is_here`), the first button goes one event back.
 fn ways(all: &[Finding], finding: &Finding, is_here: bool, panel: &PanelProps) -> Html {
     let (lang, event) = (panel.lang, finding.moment().events);
     let (target, label) = if is_here {
@@ -153,7 +155,8 @@ fn figure(
     }
 }
 
-/// Shows the test's result, and the lessons about the first failure.
+/// Shows the result of the recorded test. Also links to lessons about the first finding, or else
+/// about the test's output.
 fn test_result(recording: &Recording, panel: &PanelProps) -> Html {
     let (lang, result) = (panel.lang, recording.test_result());
     let output = result.map_or("", |(_, output)| output.trim());

@@ -102,7 +102,8 @@ fn NameField(props: &NameProps) -> Html {
         Callback::from(move |event: Event| {
             let Some(input) = event.target_dyn_into::<HtmlInputElement>() else { return };
             let typed = input.value();
-            // Show the old name until the new one is accepted. So a refused name disappears.
+            // Put the old name back. If the session accepts the new name, the next render shows it.
+            // If the session refuses it, the old name stays.
             input.set_value(&name);
             on.emit(UiAction::Act(SessionAction::RenameBranch(id, typed)));
         })

@@ -1,4 +1,4 @@
-//! The branches of the history, as lines of a tree.
+//! The data for the tree of the timeline's branches, with one line for each branch.
 
 use raft_sim::timeline::{Branch, Timeline};
 
@@ -18,7 +18,7 @@ pub(super) struct BranchLine {
     pub is_needed: bool,
 }
 
-/// The branches. Each is listed below its parent.
+/// All branches of the timeline. Each branch is listed below its parent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct BranchesView {
     pub from_us: u64,

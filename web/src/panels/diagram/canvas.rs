@@ -6,7 +6,8 @@ use super::model::{Arrow, CROWD, DiagramView};
 use super::place::{Place, TOP, arrow_points, axis};
 use crate::widgets::canvas::{Palette, Room, Surface, surface};
 
-/// The opacity of these messages: first while other messages are highlighted, then while none are.
+/// The opacity of the messages that are not highlighted. The first value is used while the diagram
+/// highlights other messages, and the second value otherwise.
 const PALE: (f64, f64) = (0.42, 0.8);
 
 pub(super) fn draw(canvas: &NodeRef, room: Room, view: &DiagramView, colours: &Palette) {
@@ -25,7 +26,8 @@ pub(super) fn draw(canvas: &NodeRef, room: Room, view: &DiagramView, colours: &P
     context.restore();
 }
 
-/// The lines of the axis, and the times when links were cut.
+/// Paints the background: the grid lines of the time axis, and a band for each period in which
+/// links were cut.
 fn draw_ground(
     surface: &Surface,
     colours: &Palette,
@@ -48,7 +50,8 @@ fn draw_ground(
 /// Draws all arrows of one colour as one path, because changing the colour is slow.
 fn draw_arrows(surface: &Surface, colours: &Palette, place: &Place, view: &DiagramView) {
     let context = &surface.context;
-    // Among many arrows the heads are not visible, and they are the slowest part to paint.
+    // Leave out the arrowheads if there are many arrows. They would not be visible, and they are
+    // the slowest part to paint.
     let heads = view.arrows.len() <= CROWD;
     let pale = if view.way.is_some() { PALE.0 } else { PALE.1 };
     context.set_line_width(1.4);

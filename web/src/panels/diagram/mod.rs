@@ -28,7 +28,8 @@ use crate::widgets::canvas::{Room, use_colours, use_room};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::segments::Segments;
 
-/// The minimum time for which a request stays highlighted, so that the user can read its title.
+/// The minimum real time for which a request stays highlighted, so that the user can read the
+/// diagram's title.
 const STANDS_MS: f64 = 2_500.0;
 
 #[component]
@@ -106,8 +107,10 @@ pub(crate) fn Diagram(panel: &PanelProps) -> Html {
     }
 }
 
-/// Returns the way that the diagram highlights. Without a selection, this is the way of the last
-/// answered request. While time runs, a request stays highlighted for at least `STANDS_MS`.
+/// Returns the `Way` (the chain of messages) that the diagram highlights. Without a selection, this
+/// is the `Way` of the last answered request. While time runs, a request stays highlighted for at
+/// least `STANDS_MS`. For this, `told` remembers the request's id and the real time at which it was
+/// first highlighted.
 fn chosen_way(
     simulation: &Simulation,
     selected: Option<&Selection>,
@@ -142,8 +145,8 @@ fn has_way(selected: &Selection) -> bool {
     matches!(selected, Entry { .. } | Event(_) | Flight(_) | Request(_))
 }
 
-/// Moves the time window to a newly selected object. When the current time runs out of the window,
-/// the window follows the current time again.
+/// Moves the time window so that it shows a newly selected object. If the run then plays past the
+/// end of the window, the window starts to follow the current time again.
 #[hook]
 fn use_steady_window(panel: &PanelProps, view: &PtrEq<DiagramView>) {
     let way = view.way.as_ref();
@@ -176,7 +179,8 @@ fn use_steady_window(panel: &PanelProps, view: &PtrEq<DiagramView>) {
     });
 }
 
-/// Returns the title of the way, and a text with its number of messages.
+/// Returns the diagram's title for the highlighted `Way`, and a subtitle with the number of its
+/// messages.
 fn headline(way: Option<&Way>, lang: Lang) -> (String, String) {
     let Some(way) = way else {
         return (lang.diagram().into(), lang.diagram_hint().into());
@@ -214,7 +218,8 @@ struct Pointer {
 /// Dragging moves the window, the wheel zooms, a click selects.
 #[hook]
 fn use_pointer(panel: &PanelProps, room: Room, view: &PtrEq<DiagramView>) -> Pointer {
-    // The start position of a drag, and the time window at that moment.
+    // The state of a drag: the pointer's x position at the start, the time window at the start, and
+    // whether the pointer has moved far enough to count as a drag.
     let drag = use_mut_ref(|| None::<(i32, TimeWindow, bool)>);
     let shown = TimeWindow::between(view.from_us, view.to_us);
     let place = Place::new(view, room.units());
@@ -264,8 +269,8 @@ fn use_pointer(panel: &PanelProps, room: Room, view: &PtrEq<DiagramView>) -> Poi
     Pointer { down, moved, up, wheel }
 }
 
-/// Selects the request at this position. If there is none, selects the message there, if any, and
-/// goes to the time at this position.
+/// Handles a click at `[x, y]`. If a request is there, selects it. Otherwise moves the run to the
+/// clicked time, and selects the message near the click if there is one.
 fn click([x, y]: [f64; 2], place: &Place, view: &DiagramView, on: &Callback<UiAction>) {
     let is_there = |request: &&model::Interval| {
         let (from, to) = (place.x(request.from_us), request.to_us.map(|to_us| place.x(to_us)));

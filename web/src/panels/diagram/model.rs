@@ -8,7 +8,7 @@ use super::way::{Way, op_text};
 use crate::model::peer_history::{TimeSpan, time_spans};
 use crate::model::stores::peer_numbers;
 
-/// A message.
+/// A message between peers, which the diagram draws as an arrow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Arrow {
     pub id: u64,
@@ -17,7 +17,8 @@ pub(super) struct Arrow {
     /// The row of the receiver.
     pub to: usize,
     pub sent_us: u64,
-    /// The time of arrival or loss. For a message in flight, the end of the history.
+    /// The time at which the message arrived or was lost. If it is still in flight, this is the
+    /// time of the timeline's head.
     pub ended_us: u64,
     pub flying: bool,
     pub lost: bool,
@@ -34,7 +35,7 @@ pub(super) struct Arrow {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Interval {
     pub id: u64,
-    /// The text of the request. Empty if the world has dropped the request, or if there are too
+    /// The text of the request. Empty if the world has forgotten the request, or if there are too
     /// many requests to read.
     pub text: String,
     /// Overlapping requests get different rows.
@@ -53,23 +54,26 @@ pub(super) struct DiagramView {
     pub now_us: u64,
     /// The peers, one per row.
     pub lanes: Vec<u64>,
-    /// The peer numbers that are shown, one per row.
+    /// The number that is shown for the peer of each row. A recording uses the peer numbers of the
+    /// user's program.
     pub numbers: Vec<u64>,
-    /// A recording has no clients.
+    /// False for a recording, because a recording has no clients.
     pub has_clients: bool,
-    /// True for a recording without a clock. Its times count steps.
+    /// True for a recording that has no clock. Then the time axis shows step numbers, not seconds.
     pub in_steps: bool,
     /// The times during which a link was cut.
     pub cuts: Vec<(u64, u64)>,
-    /// In the order of drawing.
+    /// The periods in which a peer had a role or was down or paused, in the order in which they are
+    /// drawn.
     pub spans: Vec<TimeSpan>,
     pub arrows: Vec<Arrow>,
-    /// Other events, each with its row. An event without a row belongs to the whole cluster.
+    /// Events other than messages and requests, such as commits and crashes, each with the row of
+    /// its peer. An event without a row belongs to the whole cluster.
     pub marks: Vec<(Option<usize>, Mark)>,
     pub requests: Vec<Interval>,
     /// Number of messages that are not drawn.
     pub left_out: usize,
-    /// The highlighted way.
+    /// The chain of messages that the diagram highlights.
     pub way: Option<Way>,
 }
 
@@ -80,11 +84,13 @@ pub(super) const CROWD: usize = 400;
 pub(super) const REQUEST_ROWS: usize = 3;
 /// Above this number of requests, their texts are left out.
 const WRITTEN_MAX: usize = 24;
-/// The search for messages starts this long before the window. Older messages are not drawn.
+/// A message that was sent before the window may still be in flight in the window. So the search
+/// for messages starts this long before the window. Older messages are not drawn.
 const LONG_US: u64 = 2_000_000;
 
 impl DiagramView {
-    /// The content of the present branch between two times. `all` includes heartbeats.
+    /// Builds the diagram of the current branch between two times. Heartbeats are drawn only if
+    /// `all` is true or if they are part of `way`.
     pub(super) fn of(
         timeline: &Timeline,
         (from_us, to_us): (u64, u64),
@@ -114,7 +120,7 @@ impl DiagramView {
             }
             arrows.push(arrow);
         }
-        // States that have not ended are drawn up to the newest moment.
+        // A span or a cut that has not ended is drawn only up to the timeline's head.
         let until_us = to_us.min(timeline.head().at_us).max(from_us);
         let settings = &timeline.world().scenario().settings;
         let patience_us = u64::from(settings.election_tick) * settings.tick_us;

@@ -1,5 +1,5 @@
-//! The lanes, the highlighted way, and all labels of the diagram. These are few elements, so they
-//! are drawn as SVG.
+//! Draws the lanes, the highlighted messages, and all labels of the diagram. There are few of these
+//! elements, so they are drawn as SVG and not on the canvas.
 
 use raft_sim::recording::STEP_US;
 use raft_sim::timeline::{Mark, MarkKind};
@@ -19,7 +19,7 @@ const MARKS_MAX: usize = 200;
 /// The maximum width of an ASCII letter.
 const LETTER: f64 = 7.4;
 
-/// A length with one decimal.
+/// Formats a length with one decimal place.
 fn f(length: f64) -> String {
     format!("{length:.1}")
 }
@@ -129,7 +129,7 @@ fn words(span: &TimeSpan, place: &Place, lang: Lang) -> Option<Html> {
             let text = if to - x > wide(&long) + 16.0 { long } else { lang.leads().into() };
             (classes!("on", term_class(term)), text, x + 8.0)
         }
-        // Leave room for the sign at the start of the span.
+        // Leave space for the crash icon at the start of the span.
         TimeSpanKind::Down => (classes!("beside"), lang.crashed().into(), x + 18.0),
         TimeSpanKind::Paused => (classes!("beside"), lang.paused_word().into(), x + 8.0),
         _ => return None,
@@ -143,7 +143,7 @@ fn wide(text: &str) -> f64 {
     text.chars().map(|sign| if sign.is_ascii() { LETTER } else { 13.0 }).sum()
 }
 
-/// Draws a message of the highlighted way.
+/// Draws the arrow of a highlighted message.
 fn way(arrow: &Arrow, place: &Place) -> Html {
     let from = (place.x(arrow.sent_us), place.y(arrow.from));
     let to = place.end(arrow);
@@ -171,14 +171,14 @@ fn of_client(message: ClientMessage, view: &DiagramView, place: &Place) -> Html 
     let Some(lane) = view.lanes.iter().position(|&peer| peer == message.peer) else {
         return Html::default();
     };
-    // The arrow starts or ends at the top edge of the request's pill.
+    // The arrow starts or ends at the top edge of the request's bar.
     let [client, peer] = [place.clients() - 12.0, place.y(lane)];
     let (from, to) = if message.is_answer { (peer, client) } else { (client, peer) };
     let d = line((place.x(message.from_us), from), (place.x(message.to_us), to), true);
     html! { <path class="way of-client" {d} /> }
 }
 
-/// Draws a request as a pill from its start to its answer.
+/// Draws a request as a bar with round ends, from the request's start to its answer.
 fn pill(request: &Interval, chosen: bool, now_us: u64, place: &Place) -> Html {
     let (y, height) = place.request(request.row);
     let x = place.x(request.from_us);
@@ -189,7 +189,7 @@ fn pill(request: &Interval, chosen: bool, now_us: u64, place: &Place) -> Html {
         MarkKind::Done => "done",
         _ => "waits",
     };
-    // Centre the text in the visible part of the pill.
+    // Centre the text in the visible part of the bar.
     let (begin, end) = (x.max(place.left), (x + width).min(place.right));
     let written = height > 15.0 && end - begin > wide(&request.text) + 12.0;
     html! {
@@ -221,7 +221,8 @@ fn commit(view: &DiagramView, place: &Place) -> Html {
     }
 }
 
-/// Draws the sign of a rare event. An event without a lane concerns the whole cluster.
+/// Draws the icon of an event such as an election, a commit or a crash. Returns `None` if the event
+/// has no icon. `lane` is `None` if the event concerns the whole cluster.
 fn sign(lane: Option<usize>, mark: &Mark, place: &Place, height: f64) -> Option<Html> {
     let x = place.x(mark.at_us);
     let y = lane.map(|lane| place.y(lane));

@@ -2,16 +2,16 @@
 
 use super::model::{Arrow, DiagramView, REQUEST_ROWS};
 
-/// Room for the axis.
+/// The height that is reserved for the time axis at the top.
 pub(super) const TOP: f64 = 22.0;
-/// The height of a request's pill if no requests overlap.
+/// The height of a request's bar if no requests overlap.
 const PILL: f64 = 22.0;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Place {
     from_us: u64,
     us_per_unit: f64,
-    /// Room for the names of the lanes.
+    /// The x coordinate of the plot's left edge. The names of the lanes are to the left of it.
     pub(super) left: f64,
     pub(super) right: f64,
     pub(super) lane_height: f64,
@@ -50,7 +50,7 @@ impl Place {
         self.y(self.lanes)
     }
 
-    /// Top and height of a request.
+    /// Returns the top y coordinate and the height of a request's bar in the given row.
     pub(super) fn request(&self, row: usize) -> (f64, f64) {
         if !self.rows {
             return (self.clients() - PILL / 2.0, PILL);
@@ -77,9 +77,9 @@ impl Place {
         (y - TOP) / self.lane_height.max(1.0) - 0.5
     }
 
-    /// Returns the end of an arrow. A message in flight ends half-way. A message lost in the
-    /// network ends before the next lane, so that the peer of that lane does not seem to have lost
-    /// it.
+    /// Returns the end point of an arrow. The arrow of a message in flight ends half-way. The arrow
+    /// of a message that the network lost ends before the neighbouring lane. Otherwise it could
+    /// look as if the peer of that lane had lost the message.
     pub(super) fn end(&self, arrow: &Arrow) -> (f64, f64) {
         let (y1, y2) = (self.y(arrow.from), self.y(arrow.to));
         let y = match (arrow.lost && !arrow.at_peer, arrow.flying) {

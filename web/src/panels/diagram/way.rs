@@ -1,5 +1,5 @@
-//! Finds the messages to highlight in the diagram. Such a *way* leads from a request to its answer,
-//! or from the causes of an event to the event.
+//! Finds the messages to highlight in the diagram. A `Way` is a chain of messages that leads from a
+//! request to its answer, or from the causes of an event to the event.
 
 use std::collections::BTreeSet;
 
@@ -11,13 +11,14 @@ use crate::model::entry_text::written_pair;
 use crate::model::request_keys::request_of;
 use crate::ui::Selection;
 
-/// The greatest age of an event that still counts as recent.
+/// If no request was answered in the time window, `Way::of` looks for one that was answered at most
+/// this long ago.
 const RECENT_US: u64 = 10_000_000;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Topic {
-    /// A request with its id and the text of its operation. The text is None if the world has
-    /// dropped the request.
+    /// A request with its id and the text of its operation. The text is `None` if the world has
+    /// forgotten the request.
     Request(u64, Option<String>),
     /// An entry that belongs to no known request.
     Entry(u64),
@@ -43,19 +44,20 @@ pub(super) struct Way {
     /// Numbers of the messages between peers.
     pub flights: BTreeSet<u64>,
     pub client: Vec<ClientMessage>,
-    /// The peer that committed, and when.
+    /// The peer that committed the entry, and the time of the commit.
     pub commit: Option<(u64, u64)>,
 }
 
-/// Returns the longest time that a request can last. The search for its end can stop there.
+/// Returns the client's deadline. No request lasts longer, so a search for the start or the end of
+/// a request needs to cover only this much time.
 fn patience_us(world: &World) -> u64 {
     world.scenario().settings.client_deadline_us
 }
 
 impl Way {
-    /// Returns the way of the selected object. Without one, returns the way of the last request
-    /// that was answered in the window. If there is no such request, uses the last request answered
-    /// within `RECENT_US`.
+    /// Returns the `Way` of the selected event, message, request or entry. For any other selection,
+    /// returns the `Way` of the last request that was answered in the window. If there is no such
+    /// request, uses the last request that was answered within `RECENT_US`.
     pub(super) fn of(
         timeline: &Timeline,
         selected: Option<&Selection>,
@@ -85,7 +87,7 @@ impl Way {
         }
     }
 
-    /// Returns the way along the chain of events that caused `event`.
+    /// Returns the `Way` along the chain of events that caused `event`.
     fn to_event(tape: &Tape, topic: Topic, event: u64) -> Option<Self> {
         let chain = tape.chain(event);
         let rows = || chain.iter().filter_map(|number| tape.event(*number));
@@ -172,7 +174,8 @@ fn commit_of<'a>(tape: &'a Tape, world: &World, index: u64) -> Option<&'a Mark> 
     if world.recording().is_none() {
         return tape.commit_of(index).filter(|mark| mark.at_us <= world.now_us());
     }
-    // In a recording, the indices restart with each test case.
+    // A recording may hold several test cases, and the log indices restart with each one. So forget
+    // the commit found so far whenever the commit index does not grow.
     let (mut found, mut highest) = (None, 0);
     for mark in tape.commits_between(0, world.now_us()) {
         found = found.filter(|_| mark.index > highest).or((mark.index >= index).then_some(mark));
@@ -247,7 +250,8 @@ fn deciding(tape: &Tape, world: &World, since_us: u64, commit: &Mark, index: u64
                 && flight.concerns(index)
                 && flight.settled_in <= answer.sent_by
         };
-        // If no such append had arrived, the answer is a rejection: a later append overtook it.
+        // Count the answer only if an append with this entry had reached the follower before it
+        // answered. Otherwise the answer is a rejection of a later append that arrived too early.
         if let Some(copy) = flights.iter().find(copy) {
             from.push(answer.from);
             deciding.extend([copy.id, answer.id]);

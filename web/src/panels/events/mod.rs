@@ -59,7 +59,7 @@ pub(crate) fn Events(panel: &PanelProps) -> Html {
     }
     let choose = {
         let (focus, on) = (focus.clone(), panel.on.clone());
-        // The same callback each time, so that the rows are not drawn again.
+        // Reuse the same callback in each render. A new callback would make Yew redraw every row.
         use_callback((), move |(number, event): (u64, u64), ()| {
             focus.set(Some(number));
             on.emit(UiAction::SelectInTool(Selection::Event(event)));
@@ -109,7 +109,8 @@ pub(crate) fn Events(panel: &PanelProps) -> Html {
     }
 }
 
-/// The details of an event do not change, so they are looked up once.
+/// Returns the details of the selected event. They are cached, because they do not change after the
+/// event has happened.
 #[hook]
 fn use_details(panel: &PanelProps, chosen: Option<u64>) -> Rc<Option<EventDetails>> {
     let lang = panel.lang;
@@ -153,7 +154,8 @@ fn lens(
         return html! { <div class="lens why-lens"><p>{ lang.choose_an_event() }</p></div> };
     };
     let with = |number: Option<u64>| details.told.iter().find(|told| Some(told.number) == number);
-    // By default, explain the last effect, which is the event's decision.
+    // If the user chose no line, explain the event's last effect, because that is what the peer
+    // finally decided.
     let told = with(focus).or_else(|| with(in_list)).or_else(|| details.told.last());
     let others =
         details.told.iter().filter(|other| told.is_some_and(|told| told.number != other.number));

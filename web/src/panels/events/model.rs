@@ -25,7 +25,7 @@ pub(super) struct EventLine {
     /// The time without its unit.
     pub time: String,
     pub text: String,
-    /// The text in the words of etcd's log.
+    /// The same event as etcd would write it in its log, if etcd has such a line.
     pub in_etcds_words: Option<String>,
     pub peer: Option<u64>,
     pub importance: Importance,
@@ -35,7 +35,7 @@ pub(super) struct EventLine {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Importance {
-    /// Heartbeats, their answers and other routine.
+    /// Heartbeats, their answers and other routine events.
     Detail,
     /// Messages, and decisions that change little.
     Plain,
@@ -93,17 +93,20 @@ impl Filter {
 pub(super) struct Events {
     pub lines: Vec<Rc<EventLine>>,
     happened: u64,
-    /// The cluster, its branch and the language of the lines.
+    /// The lines were made for this cluster, branch and language. If one of them changes, `follow`
+    /// starts again.
     of: (u64, u64, Lang),
 }
 
 impl Events {
-    /// Adds the new events. `opened` changes with each cluster that is opened. After a step back, on
-    /// another branch or in another language, starts again from what is in memory.
+    /// Adds lines for the events that happened since the last call. `opened` identifies the
+    /// cluster: it changes each time a cluster is opened. Rebuilds all lines if the cluster, the
+    /// branch or the language has changed, or if the run went back in time.
     pub(super) fn follow(&mut self, timeline: &Timeline, opened: u64, lang: Lang) {
         let (world, of) = (timeline.world(), (opened, timeline.branch().id(), lang));
         let first = world.happenings().next().map_or(0, |happening| happening.number);
-        // At high speed, the world may forget events before they are seen here.
+        // At high speed, the world may forget events between two calls. Then start again, so that
+        // `forgotten` fills the gap.
         let has_gap = first > self.happened + 1;
         if self.of != of || world.happened() < self.happened || has_gap {
             *self = Self { of, ..Self::default() };
@@ -114,7 +117,8 @@ impl Events {
         }
         let new = world.happenings().rev().take_while(|h| h.number > self.happened);
         let new = new.map(|happening| Rc::new(line(timeline, happening, lang)));
-        // Each importance has a limit of its own, so that messages do not displace elections.
+        // Each level of importance has its own limit, so that the many lines about messages do not
+        // push out the few lines about elections.
         let mut room = [KEPT; 3];
         let fits = |line: &Rc<EventLine>| {
             let room = &mut room[line.importance as usize];
@@ -126,8 +130,8 @@ impl Events {
     }
 }
 
-/// Builds lines for old events that the world no longer remembers. They come from the marks on the
-/// tape, which cover only a few kinds of events.
+/// The world forgets old events. This rebuilds their lines from the timeline's marks, which exist
+/// only for a few kinds of events.
 fn forgotten(timeline: &Timeline, lang: Lang) -> Vec<Rc<EventLine>> {
     let world = timeline.world();
     let Some(first) = world.happenings().next().filter(|first| first.number > 1) else {
@@ -152,8 +156,8 @@ fn forgotten(timeline: &Timeline, lang: Lang) -> Vec<Rc<EventLine>> {
             sign,
         }))
     };
-    // Each mark belongs to a forgotten happening, so line numbers from 1 cannot collide with the
-    // numbers of the remembered happenings.
+    // Number these lines from 1. There are no more marks than forgotten happenings, so these
+    // numbers stay below the numbers of the happenings that the world still remembers.
     let lines = (1..).zip(&marks).skip(marks.len().saturating_sub(4 * KEPT)).filter_map(line);
     let mut lines: Vec<_> = lines.collect();
     lines.reverse();
@@ -215,8 +219,9 @@ fn line(timeline: &Timeline, happening: &Happening, lang: Lang) -> EventLine {
     }
 }
 
-/// Returns the story's sentence for a happening, if that sentence has more detail. For example, it
-/// tells what an entry writes, or which peers voted for a leader.
+/// Returns the sentence that "The story so far" uses for a happening, if that sentence has more
+/// detail than the plain one. For example, it tells what an entry writes, or which peers voted for
+/// a leader.
 fn in_story(timeline: &Timeline, happening: &Happening, lang: Lang) -> Option<String> {
     let told = StoryEvent::of(timeline, happening)?;
     let knows_more = matches!(

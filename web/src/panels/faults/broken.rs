@@ -21,7 +21,8 @@ pub(super) fn BrokenList(panel: &PanelProps) -> Html {
     }
 }
 
-/// Draws one fault. The key is the index `at`, because the same fault may be listed twice.
+/// Draws one fault. The Yew key is the index `at` and not the text, because the same fault may be
+/// listed twice.
 fn line(at: usize, broken: &Broken, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let sign = match broken.thing {

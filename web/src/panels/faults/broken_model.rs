@@ -92,14 +92,16 @@ fn cuts(world: &World, lang: Lang) -> Vec<Broken> {
     pairs.iter().map(single).collect()
 }
 
-/// Returns the time since which the direction `way` is cut, according to the run's commands.
+/// Returns the time at which the direction `way` (sender, receiver) was cut. The time comes from
+/// the run's list of commands.
 fn cut_since_us(world: &World, way: (u64, u64)) -> Option<u64> {
     let past = world.scenario().commands.iter().rev().filter(|timed| timed.at_us <= world.now_us());
     let changes = past.filter_map(|timed| Some((timed.at_us, cuts_way(&timed.command, way)?)));
     changes.take_while(|(_, cuts)| *cuts).last().map(|(at_us, _)| at_us)
 }
 
-/// Returns true if a command cuts this direction, false if it opens it. None if it does neither.
+/// Returns `Some(true)` if `command` cuts the direction from `from` to `to`, `Some(false)` if it
+/// opens that direction, and `None` if it does neither.
 fn cuts_way(command: &Command, (from, to): (u64, u64)) -> Option<bool> {
     match command {
         Command::Partition { groups } => {
@@ -175,7 +177,8 @@ fn faults_of_link(link: &LinkState, usual_loss: u32) -> Vec<LinkFaultPair> {
     add(link.delay != link.usual_delay, delay(link.delay), delay(link.usual_delay));
     let twice = |permille| LinkFault::Duplicate { permille };
     add(duplicate_permille > 0, twice(duplicate_permille), twice(0));
-    // The delay of these messages is not known here.
+    // `LinkState` does not give the delays of the `Tail` and `Replay` faults, so 1 is a
+    // placeholder.
     let tail = |permille| LinkFault::Tail { permille, max_us: 1 };
     add(tail_permille > 0, tail(tail_permille), tail(0));
     let delay = Span { min_us: 1, max_us: 1 };
@@ -206,7 +209,8 @@ fn link_faults(all: &mut Vec<Broken>, world: &World, lang: Lang) {
     }
 }
 
-/// Covers the directions `ways` with few `Links` values. Larger groups are tried first.
+/// Describes the (sender, receiver) pairs in `ways` with few `Links` values. Values that cover many
+/// pairs, such as `Links::All`, are tried first.
 fn as_links(ids: &[u64], mut ways: Vec<(u64, u64)>) -> Vec<Links> {
     let all = Reach::ways(ids);
     let of_peers = ids
@@ -243,8 +247,8 @@ fn message_filter(world: &World, filter: &ActiveFilter, lang: Lang) -> Broken {
     }
 }
 
-/// Adds a line for the messages that were held individually. Messages that a clogged link or a
-/// filter holds belong to the line of that fault.
+/// Adds a line for the messages that the user has held back one by one. Messages that a clogged
+/// link or a filter holds are not counted, because that fault has its own line.
 fn held_messages(all: &mut Vec<Broken>, world: &World, lang: Lang) {
     let by_filter = |id: u64| world.message_filters().any(|filter| filter.held.contains(&id));
     let is_clogged = |from: u64, to: u64| world.link(from, to).is_some_and(|link| link.clogged);

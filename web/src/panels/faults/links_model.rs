@@ -56,7 +56,8 @@ impl Reach {
                 parts.push(part);
             }
         }
-        // Put the smallest group first, because it has the shortest description.
+        // Put the smallest group first, because the text then reads best: "Peer 4 does not reach 1,
+        // 2, 3 and 5".
         sorting::sort_by_key(&mut parts, Vec::len);
         Some(parts)
     }
@@ -73,7 +74,8 @@ pub(super) struct LinkCell {
     pub commands: Vec<Command>,
 }
 
-/// All directions to a peer, or all from it.
+/// A header cell of the table. It stands for all link directions to one peer, or for all link
+/// directions from one peer.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct LinksOfPeer {
     pub id: u64,
@@ -228,7 +230,8 @@ pub(super) fn networks(world: &World, chosen: Option<u64>) -> Vec<Network> {
     all
 }
 
-/// Returns true if the peers at these positions reach each other, with `a < b`.
+/// Returns true if the peers `ids[a]` and `ids[b]` reach each other in a network of this shape.
+/// Requires `a < b`.
 fn is_open(shape: NetworkShape, ids: &[u64], a: usize, b: usize) -> bool {
     let half = ids.len() / 2;
     match shape {

@@ -1,4 +1,5 @@
-//! The editable sentence that defines a fault of messages.
+//! The sentence with drop-down lists in which the user composes a message fault, such as dropping
+//! or delaying messages.
 
 use raft_sim::MessageKind;
 use yew::prelude::*;
@@ -15,7 +16,8 @@ pub(super) struct SentenceProps {
     pub(super) on: Callback<UiAction>,
 }
 
-/// This component is not redrawn in every frame, so that an open drop-down list stays open.
+/// Draws the sentence and its start button. The props seldom change, so Yew does not redraw this
+/// component in every frame, and an open drop-down list stays open.
 #[component]
 pub(super) fn MessageSentence(props: &SentenceProps) -> Html {
     let SentenceProps { peers, lang, on } = props;

@@ -1,4 +1,5 @@
-//! One sentence that says what happens to messages: "Drop every vote from anybody to peer 3 for 2 s".
+//! The data of the editable sentence that describes a message fault, such as "Drop every vote from
+//! anybody to peer 3 for 2 s".
 
 use raft_sim::{
     ClientFault, Command, FilterAction, LinkFault, Links, MessageFilter, MessageKind, Span,
@@ -39,7 +40,7 @@ pub(super) enum Part {
     Effect,
     Share,
     Kind,
-    /// One direction or both directions.
+    /// The choice between "from … to …" (one direction) and "between … and …" (both directions).
     Way,
     From,
     To,
@@ -82,10 +83,11 @@ pub(super) struct Sentence {
     pub share: Share,
     pub kind: Kind,
     pub both_ways: bool,
-    /// 0 means any peer.
+    /// The id of the sending peer. Here and in `to`, 0 means any peer.
     pub from: u64,
     pub to: u64,
-    /// Times in microseconds, or a number of copies.
+    /// The shortest and the longest delay in microseconds. For `Effect::Storm`, both values are the
+    /// number of copies.
     pub amount: (u64, u64),
     pub for_us: Option<u64>,
 }
@@ -147,8 +149,8 @@ impl Sentence {
         }
     }
 
-    /// Returns a valid sentence. Keeps the part `fixed`, and changes the other parts as little as
-    /// possible.
+    /// Returns a valid sentence after the user has changed the part `fixed`. Keeps that part, and
+    /// changes the other parts as little as possible.
     fn settled(self, fixed: Part) -> Self {
         let effects = std::iter::once(self.effect).chain(EFFECTS);
         let effects = effects.filter(|effect| fixed != Part::Effect || *effect == self.effect);
@@ -200,7 +202,7 @@ impl Sentence {
             Effect::Slow => SPANS_US.into(),
             Effect::Storm => COPIES.map(same).into(),
             Effect::Duplicate if self.is_filter() => DELAYS_US.map(same).into(),
-            // 0 sends the copy at once.
+            // A delay of 0 sends the copy at once.
             Effect::Duplicate => [(0, 0)].into_iter().chain(SPANS_US).collect(),
         }
     }

@@ -1,4 +1,5 @@
-//! The Fields tool. It shows every field of the selection, under the names that the core uses.
+//! The Fields tool. It shows every field of the selected object, under the name that the field has
+//! in `raft-core`.
 
 mod model;
 mod records;
@@ -112,8 +113,8 @@ fn sections(
     }
 }
 
-/// Returns the changes that the last event made in a peer. Only while time is paused: otherwise the
-/// next event would replace them too soon.
+/// Returns the fields of the selected peer that the last event changed. Returns no changes while
+/// the run plays, because the next event would replace them before the user could see them.
 #[hook]
 fn use_changes(panel: &PanelProps, filter: Filter, now: &[Section]) -> Changes {
     let known = use_mut_ref(|| None::<((u64, u64, u64), Changes)>);
@@ -204,7 +205,8 @@ fn peers(panel: &PanelProps) -> Html {
     }
 }
 
-/// Returns the title of a section, and the core's names for the section's content.
+/// Returns the title of a section and its subtitle. The subtitle gives the technical names of the
+/// content, such as `HardState`.
 fn title(title: Title, lang: Lang) -> (&'static str, &'static str) {
     match title {
         Title::Survives => (lang.survives_crash(), "HardState, RaftLog"),

@@ -1,4 +1,4 @@
-//! All fields of the selection, with the names of the core.
+//! Collects all fields of the selected object, under the names that they have in `raft-core`.
 
 use std::collections::BTreeSet;
 
@@ -12,9 +12,11 @@ use crate::i18n::Lang;
 use crate::model::entry_text::shortened;
 use crate::view::{Effect, EventDetails};
 
-/// Limit of the entries and messages that are listed for a `Ready`.
+/// For a `Ready`, at most this many rows are listed of each kind: writes to each engine, messages,
+/// and applied entries.
 const LISTED_MAX: usize = 12;
-/// Limit of a message's text, which can be long because it contains the data of all entries.
+/// At most this many characters of a message's text are shown. The text can be long, because it
+/// contains the data of all entries.
 const MESSAGE_CHARS_MAX: usize = 2_000;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,7 +38,7 @@ pub(super) enum Title {
     RaftEngine,
     KvEngine,
     Entry,
-    /// The peers that have an entry.
+    /// The state of the selected entry on each peer.
     Holders,
     Key,
     Request,
@@ -52,7 +54,7 @@ pub(super) enum Title {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Table {
     pub head: Vec<&'static str>,
-    /// The cells, and whether the row is not durable yet.
+    /// Each row has its cells, and a flag that is true if the row is not durable yet.
     pub rows: Vec<(Vec<String>, bool)>,
     /// Number of rows that are not shown.
     pub left_out: usize,
@@ -127,14 +129,16 @@ fn state(world: &World, node: &Node, peer: &Peer<EventRecorder>) -> Vec<Section>
     sections
 }
 
-/// The changed items: names of fields, and the first cells of rows.
+/// The fields and table rows that changed. Each item has the section's title, and the field's name
+/// or the row's first cell.
 pub(super) type Changes = BTreeSet<(Title, String)>;
 
 pub(super) fn changes(now: &[Section], before: &[Section]) -> Changes {
     let mut changes = Changes::new();
     for section in now {
         let Some(old) = before.iter().find(|old| old.title == section.title) else { continue };
-        // The time to the next tick changes with every event.
+        // Ignore the field `tick`. It shows the time until the next tick, which changes with every
+        // event.
         let steady = section.fields.iter().filter(|(name, _)| *name != "tick");
         let fields = steady.filter(|field| !old.fields.contains(field));
         changes.extend(fields.map(|(name, _)| (section.title, (*name).to_owned())));
@@ -174,7 +178,8 @@ fn members(peer: &Peer<EventRecorder>) -> Vec<(&'static str, String)> {
         ("learners", list(&state.learners)),
         ("region_epoch", format!("{}, {}", epoch.conf_ver, epoch.version)),
     ];
-    // During a membership change, both the old and the new voters must form a majority.
+    // Show the old voters only during a joint membership change. Then a decision needs a majority
+    // of the old voters and a majority of the new voters.
     if !state.voters_outgoing.is_empty() {
         fields.push(("voters_outgoing", list(&state.voters_outgoing)));
         fields.push(("learners_next", list(&state.learners_next)));
@@ -182,7 +187,8 @@ fn members(peer: &Peer<EventRecorder>) -> Vec<(&'static str, String)> {
     fields
 }
 
-/// Columns of the table of [`Title::Progress`], without the number of the peer.
+/// The column titles of the [`Title::Progress`] table, without the first column, which names the
+/// peer.
 pub(super) const PROGRESS: [&str; 4] = ["match", "next", "state", "inflight"];
 
 fn progress(peer: &Peer<EventRecorder>) -> Section {

@@ -1,4 +1,4 @@
-//! The records that a peer has on its disk, in words.
+//! Decodes the records on a peer's disk into readable text.
 
 use bytes::Bytes;
 use raft_core::eraftpb::Entry;
@@ -11,14 +11,15 @@ use crate::i18n::Lang;
 
 /// The cluster has only one region.
 const REGION: u64 = 1;
-/// Limit of the records that are listed for an engine.
+/// At most this many of an engine's durable records are listed.
 const RECORDS_MAX: usize = 60;
 
-/// The records on the disk, and those that wait for a sync.
+/// Lists the records of one engine: first those on the disk, then the writes that wait for a sync.
+/// `title` selects the raft engine or the kv engine.
 pub(super) fn engine(title: Title, node: &Node, lang: Lang) -> Section {
     let raft = title == Title::RaftEngine;
     let engine: &MemEngine = if raft { &node.disk().raft } else { &node.disk().kv };
-    // The newest entries are the last ones.
+    // Leave out the first records, because the newest log entries have the last keys.
     let left_out = engine.len().saturating_sub(RECORDS_MAX);
     let shown = engine.iter().skip(left_out);
     let mut rows: Vec<(Vec<String>, bool)> =
@@ -34,7 +35,8 @@ pub(super) fn engine(title: Title, node: &Node, lang: Lang) -> Section {
     Section { title, fields: Vec::new(), table }
 }
 
-/// The bytes of a key, with their meaning (TinyKV `meta/keys.go`).
+/// Formats a key as its meaning and its bytes in hex. The key layout is that of TinyKV's
+/// `meta/keys.go`.
 pub(super) fn key_name(key: &[u8]) -> String {
     let meaning = if let Some(index) = key_layout::raft_log_index(key) {
         format!("raft_log({REGION}, {index})")

@@ -58,7 +58,7 @@ pub(crate) fn LessonList(panel: &PanelProps) -> Html {
             </section>
         }
     };
-    // Two columns of the same height.
+    // Split the groups so that both columns have about the same height.
     let (left, right) = Group::ALL.split_at(2);
     let count = Lesson::all().count();
     let write = {
@@ -121,7 +121,7 @@ fn lens(
 }
 
 /// A button that starts a draft from a built-in lesson. If a draft exists, the button first asks
-/// for confirmation.
+/// for confirmation, because the new draft replaces it.
 fn write_from(
     lesson: &'static Lesson,
     asks: &UseStateHandle<Option<&'static str>>,

@@ -29,8 +29,9 @@ struct LessonView {
     text: String,
     task: Option<TaskView>,
     question: Option<QuestionView>,
-    /// `Some` in the last step, with the id of the lesson. The id is `None` for a user's lesson,
-    /// whose completion is not recorded.
+    /// `Some` only in the last step. It holds the id under which the lesson is recorded as
+    /// finished. The id is `None` for a lesson that a user wrote, because such a lesson is not
+    /// recorded.
     ends: Option<Option<&'static str>>,
 }
 
@@ -68,7 +69,8 @@ impl LessonView {
         }
     }
 
-    /// Returns true if the reader still has something to do.
+    /// Returns true if the step's task is not done yet, or if its question still needs the right
+    /// answer.
     fn is_open(&self) -> bool {
         self.task.as_ref().is_some_and(|task| !task.done)
             || self.question.as_ref().is_some_and(|asked| asked.given != Some(asked.right))

@@ -39,8 +39,8 @@ pub(crate) fn TaskLine(panel: &PanelProps) -> Html {
         session.read_lesson(of_player).filter(|_| !session.writes_lesson())
     });
     let Some(view) = &*view else {
-        // Always render an element. Yew cannot insert a node before an empty component after the
-        // component's next sibling was replaced.
+        // Return a hidden element, not nothing. If this component is empty and its next sibling is
+        // replaced, Yew cannot insert a node before it.
         return html! { <aside class="task-line" hidden=true /> };
     };
     let back = if view.records { lang.back_to_writing() } else { lang.back_to_lesson() };

@@ -1,12 +1,13 @@
-//! The entries in the rows of the grid. Each entry is a DOM button that is updated in place.
+//! Draws the entries of the log grid. Each entry is a button that this module updates directly in
+//! the DOM, without Yew.
 //!
 //! Up to two hundred entries are visible, and some change twenty times a second. Building and
 //! diffing them in the virtual DOM takes longer than the rest of a frame. Here an unchanged entry
 //! costs one comparison.
 //!
-//! *Blank* entries have no text and are identified by their column instead of their index. So a
-//! blank entry needs no update when the window moves, unless its column then has another term or
-//! state.
+//! When entries pass too quickly to be read, they are drawn *blank*, without text. A blank entry is
+//! identified by its column instead of its log index. So when the logs scroll, a blank entry needs
+//! an update only if its column then has another term or state.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -30,7 +31,7 @@ struct EntryLook {
     /// True if this is the peer's last committed entry.
     ends: bool,
     selected: bool,
-    /// A broken rule is about this entry.
+    /// True if a rule is broken and the violation is about this entry.
     marked: bool,
     /// True for the grid's only tab stop. The arrow keys reach the other entries.
     is_entrance: bool,
@@ -42,14 +43,14 @@ struct EntryLook {
 struct Place {
     element: Element,
     entry: Option<(HtmlElement, EntryLook)>,
-    /// The class that says why there is no entry.
+    /// The CSS class that says why the cell has no entry. See `LogView::gap`.
     gap: &'static str,
 }
 
 /// The entries of one peer.
 struct Row {
     element: Element,
-    /// The index of the first place.
+    /// The log index of the first cell in `places`. It is 0 while the entries are blank.
     first: u64,
     places: VecDeque<Place>,
 }
@@ -90,7 +91,8 @@ fn copy(template: &Element) -> Result<Element, JsValue> {
 }
 
 impl Entries {
-    /// Shows the entries of `view` in the row `elements`. Returns the number of redrawn entries.
+    /// Draws the entries of `view` into `elements`, which has one row element for each peer.
+    /// Returns the number of redrawn entries.
     ///
     /// # Errors
     /// Fails if the browser cannot create an element.
@@ -107,7 +109,9 @@ impl Entries {
         let entrance = entrance(view);
         let first = if is_blank { 0 } else { view.first };
         if std::mem::replace(&mut self.was_blank, is_blank) != is_blank {
-            // Keep the elements in their columns, so that the focused element keeps the focus.
+            // The entries switch between blank and normal, which changes how cells are numbered.
+            // Renumber the existing cells instead of replacing them, so that the focused element
+            // keeps the focus.
             self.rows.iter_mut().for_each(|row| row.first = first);
         }
         let no_text: Rc<str> = " ".into();
@@ -158,7 +162,8 @@ fn entrance(view: &LogView) -> Option<(usize, usize)> {
 }
 
 impl Row {
-    /// Moves the window of visible columns. Cells that stay visible keep their elements.
+    /// Scrolls the row so that it has `count` cells, starting at index `first`. Cells that stay
+    /// visible keep their elements.
     fn move_to(&mut self, first: u64, count: usize, templates: &Templates) -> Result<(), JsValue> {
         let end = first + count as u64;
         while self.first < first && self.drop_place(VecDeque::pop_front) {
@@ -231,8 +236,8 @@ impl Place {
 }
 
 impl EntryLook {
-    /// Updates only the attributes that differ from `last`, because the browser must decode every
-    /// string that it receives.
+    /// Updates the entry's button. `last` is the look that the button has now. Only attributes that
+    /// differ from it are set, because passing a string from wasm to the browser is slow.
     fn draw(
         &self,
         button: &HtmlElement,
@@ -263,7 +268,8 @@ impl EntryLook {
         if last.is_some_and(|last| last.is_entrance) != *is_entrance {
             button.set_tab_index(if *is_entrance { 0 } else { -1 });
         }
-        // When the window moves, the first visible entry gains a term number. Keep its text.
+        // When the logs scroll, the first visible entry starts to show its term number. Then add
+        // only the number, and do not write the entry's text again.
         let keeps_text = |last: &Self| last.cell.text == cell.text && last.term_shown().is_none();
         if differs(&|last| (&last.cell.text, last.term_shown()) == (&cell.text, self.term_shown()))
         {

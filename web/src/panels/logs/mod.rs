@@ -19,7 +19,8 @@ use crate::widgets::icon::{Icon, icon};
 use crate::widgets::picture::crown;
 use crate::widgets::term_class;
 
-/// The width of the column of peer names, and of the gap between two cells, in units.
+/// The width of the column of peer names, and of the gap between two cells. Both are in layout
+/// units (see `Room::unit`).
 const NAMES: f64 = 58.0;
 const GAP: f64 = 4.0;
 
@@ -28,7 +29,8 @@ pub(crate) fn Logs(props: &PanelProps) -> Html {
     let frame = use_node_ref();
     let room = use_room(&frame);
     let (columns, cell) = columns(room);
-    // The index of the first visible column. With None, the window follows the newest entry.
+    // The index of the first visible column. With `None`, the logs scroll automatically so that the
+    // newest entry stays visible.
     let from = use_state_eq(|| None::<u64>);
     let look = || props.session.read(|simulation| LogView::of(simulation.world(), *from, columns));
     let view = use_view(look);
@@ -76,8 +78,8 @@ pub(crate) fn Logs(props: &PanelProps) -> Html {
     }
 }
 
-/// Formats a length in units as a number of rem. Avoids the standard float formatting, whose code
-/// is large.
+/// Converts a length in layout units to rem, and formats the number. This avoids Rust's float
+/// formatting, which would make the wasm file larger.
 fn rem(length: f64) -> String {
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a few units")]
     let thousandths = (length / 16.0 * 1_000.0).round() as u32;
@@ -142,7 +144,8 @@ fn legend(view: &LogView, lang: Lang) -> Html {
     let replaced = replaced.clone().any(|cell| cell.conflict.is_some());
     html! {
         <p class="legend">
-            // The header has room for three items, so the conflict item replaces the term item.
+            // The legend has space for only three items. So if an entry is in conflict, the item
+            // for conflicts replaces the item for terms.
             if !replaced { <i class="term" aria-hidden="true">{ 1 }</i>{ lang.legend_term() } }
             <i class="cell stored" />{ lang.legend_stored() }
             <i class="cell committed end" />{ lang.legend_committed() }
@@ -154,16 +157,17 @@ fn legend(view: &LogView, lang: Lang) -> Html {
 #[derive(Properties, PartialEq)]
 struct GridProps {
     view: PtrEq<LogView>,
-    /// Columns that write the selected key.
+    /// The log indices of the visible entries that write the selected key.
     writers: Vec<u64>,
-    /// The entries pass too quickly to be read, so they have no text.
+    /// True if the entries pass too quickly to be read. Then they are drawn without text.
     is_blank: bool,
     selected: Option<Selection>,
     lang: Lang,
     on: Callback<UiAction>,
 }
 
-/// The entries. They are redrawn only when they or the selection change.
+/// The grid of log entries. It is redrawn only when its props change, such as the entries or the
+/// selection.
 #[component]
 fn Grid(props: &GridProps) -> Html {
     let GridProps { view, writers, selected, lang, on, .. } = props;
@@ -177,7 +181,7 @@ fn Grid(props: &GridProps) -> Html {
             let rows = grid.children();
             // Skip the first row, which holds the indices.
             let rows = (1..rows.length()).filter_map(|row| rows.item(row));
-            // This fails only while the page is being closed.
+            // Ignore the error: creating elements fails only while the page is being closed.
             let _ = entries.borrow_mut().show(rows, &view, selected.as_ref(), is_blank, lang);
         });
     }
@@ -246,7 +250,7 @@ struct RowHeaderProps {
     up: bool,
     marked: bool,
     selected: bool,
-    /// The term in which the peer leads.
+    /// The peer's term if it is a leader, otherwise `None`.
     leads: Option<u64>,
     is_recorded: bool,
     lang: Lang,

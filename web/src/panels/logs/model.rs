@@ -22,13 +22,14 @@ const REGION: u64 = 1;
 pub(crate) struct Cell {
     pub(crate) index: u64,
     pub(crate) term: u64,
-    /// The description of the entry. Empty for the first entry of a new leader.
+    /// The short text on the entry, such as `x=7`. Empty for the empty entry that a new leader
+    /// appends.
     pub(crate) text: Rc<str>,
     /// The peer knows that the entry is committed.
     pub(crate) committed: bool,
     pub(crate) applied: bool,
-    /// True if the entry is durable on this peer. None in a recording, which does not have this
-    /// fact.
+    /// True if the entry is durable on this peer. `None` in a recording, because a recording does
+    /// not say what is on disk.
     pub(crate) stable: Option<bool>,
     /// The term of the leader's entry at this index, if that term differs. This entry will then be
     /// overwritten.
@@ -38,14 +39,15 @@ pub(crate) struct Cell {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct LogRow {
     pub(crate) peer: u64,
-    /// The peer number that is shown.
+    /// The peer number that is shown. A recording uses the numbers of the user's program.
     pub(crate) number: u64,
-    /// The peer takes part in the rule that has just been broken.
+    /// True if a rule is broken and this peer is involved in the violation.
     pub(crate) marked: bool,
-    /// If the peer is down, the row shows its disk.
+    /// False if the peer is down. Then the row shows the log on the peer's disk.
     pub(crate) up: bool,
     pub(crate) leader: bool,
-    /// The peer's term. In a recording, a leader may have no entry of its own term.
+    /// The peer's term. It cannot be read from the entries, because in a recording a leader may
+    /// have no entry of its own term.
     pub(crate) term: Option<u64>,
     /// One cell per column. None where the log has no entry.
     pub(crate) cells: Vec<Option<Cell>>,
@@ -70,7 +72,8 @@ pub(crate) struct Copies {
     pub(crate) peers: usize,
 }
 
-/// Some columns of all logs. The cost does not depend on the length of the logs.
+/// The visible columns of all logs. The time to build this view does not depend on the length of
+/// the logs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct LogView {
     pub(crate) first: u64,
@@ -80,8 +83,8 @@ pub(crate) struct LogView {
     /// The last index of the longest log.
     pub(crate) newest: u64,
     pub(crate) lanes: Vec<LogRow>,
-    /// The copies of the leader's newest entry. None if all peers have that entry, or if there is
-    /// no leader.
+    /// How many peers have the leader's newest entry on disk. `None` if all peers have it, or if
+    /// there is no leader.
     pub(crate) copies: Option<Copies>,
     /// The log index that the broken rule is about.
     pub(crate) disputed: Option<u64>,
@@ -89,7 +92,8 @@ pub(crate) struct LogView {
 }
 
 impl LogView {
-    /// Shows `columns` columns from index `from` on, or the latest ones.
+    /// Builds a view of `columns` log indices that starts at index `from`. If `from` is `None`, the
+    /// view shows the newest entries.
     pub(crate) fn of(world: &World, from: Option<u64>, columns: u64) -> Self {
         let before_first = world.scenario().settings.first_index - 1;
         let marks =
@@ -128,8 +132,8 @@ impl LogView {
         Self { first, last, oldest, newest, lanes, copies, disputed, is_recorded }
     }
 
-    /// Returns the CSS class of a cell without an entry. The entry may be in the snapshot, or the
-    /// recording may have omitted it.
+    /// Returns the CSS class of a cell without an entry: `compacted` if the entry is in the
+    /// snapshot, `unknown` if a recording does not contain it, and no class otherwise.
     pub(crate) fn gap(&self, lane: &LogRow, index: u64) -> &'static str {
         match index {
             _ if index <= lane.marks.truncated => "compacted",
@@ -138,7 +142,7 @@ impl LogView {
         }
     }
 
-    /// The indices of entries that write or delete a key.
+    /// Returns the indices of the visible entries that write or delete `key`.
     pub(crate) fn writers_of(&self, world: &World, key: &str) -> Vec<u64> {
         let writes = |entry: &Entry| {
             let command = RaftCmdRequest::decode(entry.data.clone());
@@ -193,7 +197,8 @@ fn decoded<M: prost::Message + Default>(engine: &MemEngine, key: &raft_kv::Key) 
     engine.get(key).and_then(|record| M::decode(record.clone()).ok()).unwrap_or_default()
 }
 
-/// The entries that the log has in this range: from the peer if it runs, otherwise from its disk.
+/// Returns the log entries from index `low` to index `high`, inclusive. Reads them from the peer if
+/// it runs, otherwise from its disk.
 fn entries(node: &Node, low: u64, high: u64) -> Vec<Entry> {
     let marks = marks(node);
     let (low, high) = (low.max(marks.truncated + 1), high.min(marks.last));
@@ -232,8 +237,8 @@ fn cell(entry: Entry, of_leader: Option<&(Entry, Rc<str>)>, marks: LogProgress) 
     }
 }
 
-/// Counts the peers that have the leader's newest entry on disk. The leader learns this count a
-/// little later.
+/// Counts the peers that have the leader's newest entry on disk. This is the true count. The leader
+/// learns it a little later, from the followers' answers.
 fn copies(world: &World, leader: &Node) -> Option<Copies> {
     let raft = leader.peer()?.raft();
     let newest = raft.log().last_id().ok()?;

@@ -1,5 +1,5 @@
-//! The frame on the strip that marks the diagram's time range. The user can drag the whole frame or
-//! either end.
+//! The frame on the history strip that marks the time range of the space-time diagram. The user can
+//! drag the whole frame or either end.
 
 use std::rc::Rc;
 
@@ -32,7 +32,7 @@ enum Part {
     Begin,
     Whole,
     End,
-    /// The marker of the current time. Dragging it changes that time instead of moving the frame.
+    /// The time cursor. Dragging it changes the current time instead of moving the frame.
     Hand,
 }
 
@@ -86,7 +86,8 @@ pub(super) fn Frame(props: &FrameProps) -> Html {
             let is_hand = part == Part::Whole && at.is_some_and(is_near);
             let part = if is_hand { Part::Hand } else { part };
             *drag.borrow_mut() = Some(Drag { part, x: event.client_x(), range, moves: false });
-            // Keep the strip's range input from moving as well.
+            // Prevent the default action. Otherwise the strip's `<input type="range">` would move
+            // as well.
             event.prevent_default();
         })
     };

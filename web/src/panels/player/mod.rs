@@ -25,7 +25,8 @@ pub(crate) struct PlayerProps {
     /// The player shows the button that opens the diagram.
     #[prop_or_default]
     pub(crate) has_button: bool,
-    /// In the large view, steps go from sentence to sentence.
+    /// True in the large view. There the step buttons go to the previous or next sentence under the
+    /// cluster picture, not to the previous or next event.
     #[prop_or_default]
     pub(crate) large: bool,
 }
@@ -35,7 +36,7 @@ struct PlayerView {
     running: bool,
     /// Virtual seconds per real second. None in slow motion, where the speed adapts to the events.
     speed: Option<f64>,
-    /// The computer is too slow for the speed.
+    /// True if the computer cannot simulate as fast as the chosen speed requires.
     slowed: bool,
 }
 

@@ -1,4 +1,5 @@
-//! The signs above the strip: events that changed the term, and commands to the cluster.
+//! The signs (small icons) above the history strip. They mark new leaders, crashes, broken rules,
+//! and commands to the cluster.
 
 use raft_sim::timeline::MarkKind;
 use raft_sim::{
@@ -9,7 +10,7 @@ use raft_sim::{
 use crate::widgets::actions::link_icon;
 use crate::widgets::icon::Icon;
 
-/// The minimum distance between two signs on the strip.
+/// The minimum distance between two signs, on the strip's scale from 0 to `WIDTH`.
 const APART: u64 = 200;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,9 +26,9 @@ impl Sign {
     }
 }
 
-/// Returns the sign of an event that the cluster caused itself. Marks of commands lack details, so
-/// `of_commands` provides those signs. A recording has no commands, so there the signs for network
-/// changes come from the marks, too.
+/// Returns the sign for a mark of the timeline: a broken rule, a new leader or a crash. Network
+/// changes get their signs from `of_commands`, because a command has more details than its mark. A
+/// recording has no commands, so for a recording this function returns those signs, too.
 pub(super) fn of_mark(kind: MarkKind, is_recorded: bool) -> Option<Sign> {
     Some(match kind {
         MarkKind::Violation => Sign::of(Icon::Alert, 5),
@@ -56,7 +57,8 @@ pub(super) fn of_commands(commands: &[TimedCommand]) -> impl Iterator<Item = (u6
     })
 }
 
-/// Returns None for crashes, elections and writes, because the strip shows them from their marks.
+/// Returns the sign of a command. Returns `None` for crashes, campaigns and requests, because the
+/// strip draws their effects from the timeline's marks.
 fn of_command(command: &Command) -> Option<Sign> {
     let icon = match command {
         Command::Partition { .. } | Command::OnlyLinks { .. } => Icon::Wall,
@@ -93,7 +95,8 @@ fn of_command(command: &Command) -> Option<Sign> {
     Some(Sign::of(icon, if icon == Icon::Wall { 2 } else { 1 }))
 }
 
-/// Sorts the signs from left to right, and drops those that have no room.
+/// Sorts the signs from left to right. Of two signs that are too close together, keeps only the one
+/// with the higher weight.
 pub(super) fn with_room(mut signs: Vec<(u64, Sign)>) -> Vec<(u64, Sign)> {
     sorting::sort_by_key(&mut signs, |(at, _)| *at);
     let mut drawn: Vec<(u64, Sign)> = Vec::new();

@@ -52,7 +52,8 @@ pub(super) fn Strip(props: &StripProps) -> Html {
         read_again(&mut seen.borrow_mut(), opened, timeline, || StripView::of(timeline))
     });
     let beside = panel.session.jobs().read(|run| {
-        // The comparison strip has the length of the main strip, so that length is in the key.
+        // The comparison strip uses the time range of the main strip. So its cache key must change
+        // when the end of the main strip changes.
         let key = opened * 1_000_000 + view.to_us / 1_000;
         let read = || StripView::beside(run.timeline(), &view);
         read_again(&mut seen_beside.borrow_mut(), key, run.timeline(), read)
@@ -129,7 +130,7 @@ fn Picture(props: &PictureProps) -> Html {
     let PictureProps { view, lang, place } = props;
     let (top, height) = place.map_or((18, 20), |(top, _)| (top, 16));
     let name = place.map(|(_, name)| name);
-    // The name goes in the first band that has room.
+    // When two runs are compared, write the run's name in the first band that is wide enough.
     let named = view.bands.iter().position(|band| band.to.saturating_sub(band.from) >= WRITTEN);
     let words = |at: usize, band: &Band| match name {
         Some(name) => (Some(at) == named).then(|| name.to_owned()),
@@ -148,8 +149,8 @@ fn Picture(props: &PictureProps) -> Html {
     }
 }
 
-/// Draws a notch for each write. All notches are one SVG path, because there may be 160 and all of
-/// them move as the run grows.
+/// Draws a notch for each answered request. All notches are one SVG path, because there may be 160
+/// and all of them move as the run grows.
 fn writes(places: &[u64]) -> Html {
     let notches: String = places.iter().map(|at| format!("M{at} 1v3")).collect();
     html! {
@@ -212,7 +213,8 @@ fn branch(other: &OtherBranch, panel: &PanelProps) -> Html {
         None => lang.branch_number(other.id),
     };
     let label = lang.show_branch(&name);
-    // A right click opens the diagram, whose branch list serves as the context menu.
+    // A branch has no context menu. Instead, a right click opens the diagram, whose branch list can
+    // rename and remove branches.
     let oncontextmenu = {
         let on = panel.on.clone();
         Callback::from(move |event: MouseEvent| {

@@ -1,27 +1,29 @@
-//! The whole history on one strip: a band for each term, and signs for the events that changed it.
+//! The data of the history strip, which shows the whole run: a coloured band for each leadership,
+//! and signs for important events.
 
 use raft_sim::timeline::{Mark, MarkKind, Timeline};
 
 use super::signs::{Sign, of_commands, of_mark, with_room};
 
-/// Places on the strip go from 0 to this number.
+/// Positions on the strip go from 0 (the left edge) to this number (the right edge).
 pub(super) const WIDTH: u64 = 10_000;
-/// The minimum distance between the notches of two writes. Closer writes share one notch.
+/// The minimum distance between the notches of two answered requests. Closer requests share one
+/// notch.
 const WRITES_APART: u64 = 60;
 /// The minimum width of a band. A narrower band is left out.
 const NARROWEST: u64 = 15;
-/// The shortest time that the strip shows.
+/// The strip covers at least this much time.
 const SHORTEST_US: u64 = 1_500_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Band {
     pub(super) from: u64,
     pub(super) to: u64,
-    /// 0 while there is no leader.
+    /// The leader's term, or 0 for a period without a leader.
     pub(super) term: u64,
 }
 
-/// Another branch, which can be shown instead.
+/// A branch of the timeline other than the current one. The user can switch to it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct OtherBranch {
     pub(super) id: u64,
@@ -40,7 +42,7 @@ pub(super) struct StripView {
     /// change all the time.
     pub(super) to_us: u64,
     pub(super) bands: Vec<Band>,
-    /// Signs for changes of term and for commands to the cluster.
+    /// The signs of important events and of commands, each with its position on the strip.
     pub(super) signs: Vec<(u64, Sign)>,
     pub(super) writes: Vec<u64>,
     pub(super) branches: Vec<OtherBranch>,
@@ -54,7 +56,8 @@ pub(super) struct StripKey {
     commands: usize,
     broken: bool,
     to_us: u64,
-    /// The end of the history, in 400 steps.
+    /// The position of the timeline's head, rounded down to 1/400 of the strip's width. So the
+    /// strip is not rebuilt for each small step.
     head: u64,
     leader: Option<u64>,
 }

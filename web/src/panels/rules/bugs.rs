@@ -37,7 +37,8 @@ pub(crate) fn Bugs(panel: &PanelProps) -> Html {
         })
     };
     let mut shown: Vec<BugRow> = rows.iter().filter(|row| row.has(&words, lang)).copied().collect();
-    // First list the bugs whose name contains the typed words, then those whose story does.
+    // First list the bugs whose name contains the typed words, then the bugs that match in another
+    // way.
     sorting::sort_by_key(&mut shown, |row| {
         !lang.bug(row.id).unwrap_or_default().contains(words.trim())
     });
@@ -105,7 +106,8 @@ fn BugRows(props: &BugRowsProps) -> Html {
     }
 }
 
-/// Shows the failure that a bug causes, and the two ways to see it.
+/// Describes the chosen bug. It has two buttons: one opens a short run that shows the bug, and the
+/// other restarts the current run with or without the bug.
 fn lens(row: &BugRow, running: Option<u32>, problem: &super::Problem, panel: &PanelProps) -> Html {
     let (id, lang) = (row.id, panel.lang);
     let see = {
@@ -114,7 +116,7 @@ fn lens(row: &BugRow, running: Option<u32>, problem: &super::Problem, panel: &Pa
         Callback::from(move |_: MouseEvent| {
             let Some(minimal) = MinimalScenario::of(id) else { return };
             match background_jobs::open_bug_demo(&session, &minimal.scenario()) {
-                // The user wants to see the logs and the broken rule.
+                // Close the tool, so that the user sees the logs and the broken rule.
                 Ok(()) => on.emit(UiAction::LeaveTools),
                 Err(error) => problem.set(Some(lang.reason(&error))),
             }

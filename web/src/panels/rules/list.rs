@@ -32,7 +32,7 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
         use_view(|| panel.session.read(|simulation| ChecksView::of(simulation.timeline(), judged)));
     let problem = use_state(|| None::<String>);
     let group = use_state_eq(RuleGroup::default);
-    // The rule that the lens explains.
+    // The rule that is explained in the box below the list.
     let chosen = use_state_eq(|| None::<Invariant>);
     let broken = view.broken.first().map(|broken| broken.violation.invariant);
     {
@@ -257,7 +257,8 @@ fn words_of(world: &World, violation: &Violation, lang: Lang) -> ViolationWords 
     words
 }
 
-/// Shows the judge's verdict, or the control that requests one.
+/// Shows the verdict of the judge, and the button that starts the judge. The judge checks the rules
+/// that can be checked only at the end of a run.
 fn judge(verdict: Option<&VerdictState>, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let ask = {
@@ -294,8 +295,8 @@ fn judge(verdict: Option<&VerdictState>, panel: &PanelProps) -> Html {
     }
 }
 
-/// The buttons that open the list of bugs and the search. They are slim if `is_narrow`, because
-/// there is no room for their pictures below a lens.
+/// The buttons that open the list of bugs and the search. `is_narrow` is true while an explanation
+/// is shown above them. Then the buttons are slim, because there is no space for their pictures.
 fn doors(is_narrow: bool, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let door = |tool: Tool, picture: Html, line: String| {

@@ -19,7 +19,7 @@ pub(crate) use bugs::Bugs;
 pub(crate) use list::Rules;
 pub(crate) use search::Search;
 
-/// Why the last action was refused.
+/// The error message of the last action. `None` if that action succeeded.
 type Problem = UseStateHandle<Option<String>>;
 
 /// Returns a click handler that calls `what`, and stores its error message in `problem`.

@@ -1,4 +1,5 @@
-//! The state of each rule: it holds, it is broken, or only a judge can tell.
+//! The state of each rule: it holds, it is broken, or it is not checked yet. Some rules are checked
+//! only by the *judge*, which runs the scenario to its end in the background.
 
 use raft_sim::bugs::{self, Bug, Implementation};
 use raft_sim::recording::{Content, Recording};
@@ -12,10 +13,10 @@ use crate::view::{has_lost_data, in_stores, peers_of};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum CheckTiming {
     EveryEvent,
-    /// After every event, and again by the judge at the end of a run. The judge knows all answers
-    /// that the clients received.
+    /// The rule is checked after every event, and again by the judge at the end of a run. The judge
+    /// knows all answers that the clients received.
     Both,
-    /// At the end of a run by a judge.
+    /// The rule is checked only by the judge, at the end of a run.
     ByJudge,
 }
 
@@ -74,11 +75,12 @@ impl RuleGroup {
 pub(super) enum RuleState {
     Holds,
     Broken,
-    /// Only a judge can tell, and there is no verdict yet.
+    /// Only the judge checks this rule, and it has given no verdict yet.
     NotJudged,
-    /// Raft does not promise the rule in this run, because a disk lost data or the run was not healed.
+    /// Raft does not promise the rule in this run, for example because a disk lost data or the
+    /// faults were not healed.
     NotPromised,
-    /// The run stopped earlier, because another rule was broken.
+    /// The rule was not checked, because the run stopped when another rule was broken.
     Stopped,
     /// The recording lacks this content, which is needed to check the rule.
     NotRecorded(Content),
@@ -94,11 +96,11 @@ pub(super) struct RuleLine {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ViolationView {
     pub violation: Violation,
-    /// The event that broke the rule. None if only a judge noticed.
+    /// The event that broke the rule. `None` if only the judge found the violation.
     pub event: Option<u64>,
     /// The peers that the evidence names.
     pub peers: Vec<u64>,
-    /// True if the page shows another moment than that of the violation.
+    /// True if the page currently shows a moment other than the moment of the violation.
     pub is_other_moment: bool,
 }
 
@@ -110,7 +112,7 @@ pub(super) struct ChecksView {
     pub lost: bool,
     /// Number of checked events.
     pub events: u64,
-    /// The bug of the cluster, if it has one.
+    /// The id of the deliberate bug that the cluster runs with, if any.
     pub bug: Option<u32>,
 }
 
@@ -154,7 +156,8 @@ impl ChecksView {
         Self { rules, broken, lost, events: timeline.head().events, bug: world.scenario().bug }
     }
 
-    /// The rules in a whole recording, while the page shows the moment after event `now`.
+    /// Returns the states of the rules over a whole recording. `now` is the number of the event
+    /// that the page currently shows.
     fn of_recording(recording: &Recording, now: u64) -> Self {
         let found = recording.findings().iter().map(|finding| ViolationView {
             violation: finding.violation.clone(),
@@ -199,7 +202,8 @@ fn judged_state(rule: Invariant, judged: Option<&RunVerdict>, stopped: bool) -> 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct BugRow {
     pub id: u32,
-    /// The rule that the shortest run breaks, or else the one that most likely catches the bug.
+    /// The rule that the bug's minimal scenario breaks. If there is no such scenario, this is the
+    /// first rule in `expected`.
     pub breaks: Invariant,
     /// The rules that may catch the bug.
     pub expected: &'static [Invariant],
@@ -207,15 +211,17 @@ pub(super) struct BugRow {
     pub missing: Option<&'static str>,
     /// True if a minimal scenario shows the bug.
     pub has_scenario: bool,
-    /// True if a rule that the page checks may catch the bug. Otherwise only a judge can.
+    /// True if at least one rule in `expected` is checked after every event. Otherwise only the
+    /// judge can catch the bug.
     pub checked_by_page: bool,
-    /// True if the bug shows only with other settings than those of the present run.
+    /// True if the bug needs settings that differ from those of the current run.
     pub other_settings: bool,
 }
 
 impl BugRow {
-    /// Returns true if the bug's name, its story or its rule's name contains `words`, which must be
-    /// in lower case. The bug's number and the ids of its expected rules also match.
+    /// Returns true if `words` occurs in the bug's name, in its description, or in the name of the
+    /// rule that it breaks. Also returns true if `words` is the bug's number or the id of a rule in
+    /// `expected`. `words` must be in lower case.
     pub(super) fn has(&self, words: &str, lang: Lang) -> bool {
         let words = words.trim();
         let texts = [
@@ -230,7 +236,7 @@ impl BugRow {
     }
 }
 
-/// All bugs. `settings` are those of the present run.
+/// Returns a row for each known bug. `settings` are the settings of the current run.
 pub(super) fn bugs(settings: Settings) -> Vec<BugRow> {
     let line = |bug: &Bug| {
         let (missing, other_settings) = match bug.make {

@@ -20,7 +20,7 @@ use crate::widgets::number_input::number_field;
 use crate::widgets::phrase::{PhrasePart, phrase};
 use crate::widgets::tool_frame::ToolFrame;
 
-/// The distance between two dots.
+/// The distance between two dots in the grid that shows one dot for each run.
 const GAP: u64 = 13;
 
 #[component]
@@ -32,7 +32,8 @@ pub(crate) fn Search(panel: &PanelProps) -> Html {
     });
     let problem = use_state(|| None::<String>);
     {
-        // "Go on searching" starts a search with new settings. Copy them into the sentence.
+        // The button "Go on searching" starts a search with new settings. Copy them into the
+        // editable sentence, so that it describes the search that runs.
         let settings = settings.clone();
         let started = progress.as_ref().map(|progress| progress.settings.clone());
         use_effect_with(started, move |started| {
@@ -122,7 +123,8 @@ fn place<T: PartialEq>(choices: &[T], chosen: &T) -> usize {
     choices.iter().position(|choice| choice == chosen).unwrap_or_default()
 }
 
-/// A bold part of the sentence that changes the settings.
+/// Draws one drop-down list of the sentence. `set` applies the index of the chosen name to the
+/// settings.
 fn choice(
     props: &SearchSentenceProps,
     label: &'static str,
@@ -250,7 +252,7 @@ fn lens(
     }
 }
 
-/// The content of the lens while no search runs: a title, a hint and the start button.
+/// The content of the status box while no search runs: a title, a hint and the start button.
 fn waits(
     title: &'static str,
     line: String,
@@ -342,7 +344,7 @@ fn found_run(
     }
 }
 
-/// The rule that the run breaks.
+/// Draws the heading that names the rule that the found run breaks.
 fn headline(found: &FailingRun, lang: Lang) -> Html {
     let rule = lang.invariant(found.finding.invariant);
     html! {
@@ -366,7 +368,7 @@ fn open(
     html! { <button key={name} type="button" {class} onclick={open}>{ name }</button> }
 }
 
-/// Draws the sizes of the run during shrinking, as bars.
+/// Draws a bar chart of how the failing run got shorter during shrinking.
 fn shortened(sizes: &[usize], lang: Lang) -> Html {
     let bars = bars(sizes);
     let most = bars.first().copied().unwrap_or_default().max(1);

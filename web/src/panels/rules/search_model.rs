@@ -10,11 +10,11 @@ use crate::model::search_progress::{SearchProgress, SearchStage};
 pub(super) const RUNS: [u64; 7] = [20, 100, 200, 1_000, 10_000, 100_000, 1_000_000];
 /// The choices for the duration of the faults, in seconds.
 pub(super) const SECONDS: [u64; 7] = [2, 5, 10, 20, 60, 300, 3_600];
-/// The choices for the number of peers. None lets each seed draw the number.
+/// The choices for the number of peers. With `None`, each run picks a random number from its seed.
 pub(super) const PEERS: [Option<u64>; 9] =
     [None, Some(2), Some(3), Some(4), Some(5), Some(6), Some(7), Some(8), Some(9)];
 
-/// The size of the grid of dots.
+/// The number of columns and rows in the grid that shows one dot for each run.
 pub(super) const COLUMNS: u64 = 36;
 const ROWS: u64 = 15;
 /// The maximum number of bars that show how a run was shrunk.
@@ -88,7 +88,8 @@ pub(super) fn usual_settings() -> BugSearchSettings {
     }
 }
 
-/// The runs of a search, as dots. If not all runs fit, only the current page of runs is shown.
+/// The grid that shows one dot for each run of a search. If the grid is too small for all runs, it
+/// shows only the page that contains the current run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Dots {
     pub(super) count: u64,
@@ -120,7 +121,8 @@ pub(super) fn held_runs(progress: &SearchProgress) -> u64 {
     }
 }
 
-/// The run that breaks a rule, counted from 1.
+/// Returns the number of the run that broke a rule, counted from 1. Returns `None` if the search
+/// has found no such run.
 pub(super) fn failing_run(progress: &SearchProgress) -> Option<u64> {
     let (SearchStage::Shrinking { found, .. } | SearchStage::Found { found, .. }) = &progress.stage
     else {

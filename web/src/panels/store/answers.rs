@@ -21,11 +21,12 @@ use crate::widgets::rows::{move_along, reached};
 use crate::widgets::segments::Segments;
 use crate::widgets::tool_frame::ToolFrame;
 
-/// The height of a request, and of an item in the linearization.
+/// The height of a request's bar, and of an item in the linearization.
 const PILL: usize = 26;
 /// The margin above the first row. It enlarges the touch targets.
 const ABOVE: usize = 9;
-/// The height for the lines that connect the last row with the linearization.
+/// The height of the space between the last row and the linearization. The lines that connect them
+/// bend there.
 const THREADS: usize = 44;
 
 #[component]
@@ -104,8 +105,9 @@ pub(crate) fn Answers(panel: &PanelProps) -> Html {
     }
 }
 
-/// Returns the key to show until the user chooses one. Prefers the selected key or the selected
-/// request's key, then the key of a violation's last request, then the first of `keys`.
+/// Returns the key whose requests are shown until the user chooses a key. In order of preference,
+/// this is the selected key, the key of the selected request, the key of a violation's last
+/// request, or the first of `keys`.
 fn first_key(panel: &PanelProps, order: &Linearizability, keys: &[String]) -> Option<Rc<str>> {
     let asked = match (&panel.selected, order) {
         (Some(Selection::Key(key)), _) => return Some(key.clone()),

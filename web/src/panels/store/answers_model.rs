@@ -12,15 +12,17 @@ use crate::model::entry_text::shortened;
 use crate::model::request_keys::keys_of;
 use crate::model::simulation::Simulation;
 
-/// Room for one request, in units of the drawing.
+/// The width that is reserved for each request, in units of the drawing. It limits how many
+/// requests are shown.
 const REQUEST_WIDTH: u32 = 78;
 /// The width of one character in a request's label.
 const SIGN_WIDTH: u32 = 8;
-/// Room for the numbers of the clients, at the left.
+/// The width of the left margin, which shows the numbers of the clients.
 pub(super) const LEFT: u32 = 30;
-/// The maximum number of keys to choose from. The most recently used keys are offered.
+/// The user can choose among at most this many keys. The most recently used keys are offered.
 const KEYS_MAX: usize = 6;
-/// The relative widths of an interval on the time axis, with and without a pending request.
+/// The relative width of an interval on the time axis: `BUSY` if a request is pending during the
+/// interval, and `IDLE` if not.
 const BUSY: u32 = 5;
 const IDLE: u32 = 2;
 
@@ -32,8 +34,8 @@ pub(super) struct Pill {
     pub row: usize,
     pub from: u32,
     pub to: u32,
-    /// The position at which the request took effect. None if that is unknown, or if it had no
-    /// effect.
+    /// The x position of the time at which the request took effect. `None` if that time is unknown,
+    /// or if the request had no effect.
     pub effect: Option<u32>,
     pub text: String,
     pub state: RequestState,
@@ -45,7 +47,7 @@ pub(super) struct Pill {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Place {
     pub id: u64,
-    /// The position at which the request took effect, and the row of the request.
+    /// The x position of the time at which the request took effect.
     pub effect: u32,
     pub row: usize,
     pub text: String,
@@ -54,7 +56,8 @@ pub(super) struct Place {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct AnswersView {
-    /// The client of each row. None for a further row of the same client.
+    /// The client of each row. If a client needs several rows, only its first row names it, and its
+    /// other rows have `None`.
     pub rows: Vec<Option<u64>>,
     /// The requests, in the order of their invocation.
     pub pills: Vec<Pill>,
@@ -66,10 +69,11 @@ pub(super) struct AnswersView {
     pub clients: usize,
 }
 
-/// The last request that is shown.
+/// Selects the last request that is shown. The drawing is filled with the requests before it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum Until {
-    /// The last request of the violation. Without a violation, the latest request.
+    /// Show up to the last request of the linearizability violation. If there is no violation, show
+    /// up to the latest request.
     #[default]
     Disagreement,
     Latest,
@@ -91,7 +95,7 @@ impl Until {
 /// Selects the requests that are shown.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Wanted<'a> {
-    /// None for all keys.
+    /// Only requests that touch this key are shown. `None` shows the requests for all keys.
     pub key: Option<&'a str>,
     pub until: Until,
     /// Width of the drawing.
@@ -192,7 +196,8 @@ fn is_on_keys(op: &Op) -> bool {
     !matches!(op, Op::Members { .. } | Op::TransferLeader { .. } | Op::OpenSession)
 }
 
-/// `x=3` for a write, `x? 3` for a read with its answer.
+/// Returns a short label for a request, such as `x=3` for a write, or `x? 3` for a read that
+/// returned 3.
 fn short_text(request: &Request) -> String {
     let answer = match &request.outcome {
         Some(Outcome::Done(reply)) => Some(reply),
@@ -261,7 +266,8 @@ impl Axis {
     }
 }
 
-/// The client of each row, and the row of each request.
+/// Assigns the requests to rows. Returns the client of each row (see `AnswersView::rows`), and the
+/// row of each request.
 fn rows(requests: &[&Request]) -> (Vec<Option<u64>>, Vec<usize>) {
     // For each client, the time until which each of its rows is occupied.
     let mut taken: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
@@ -284,9 +290,9 @@ fn rows(requests: &[&Request]) -> (Vec<Option<u64>>, Vec<usize>) {
     (names.collect(), places)
 }
 
-/// Returns the linearization point of each request. Any time is valid that lies between the
-/// invocation and the answer, and after the points of the preceding requests. This function picks
-/// the middle of that range.
+/// Returns the id and the linearization point of each request, in the order of the linearization. A
+/// point must lie between the request's invocation and its answer, and must not come before the
+/// points of the preceding requests. This function picks the middle of the allowed range.
 fn effects(requests: &[&Request], order: &Linearizability, now_us: u64) -> Vec<(u64, u64)> {
     let Linearizability::Holds { witness } = order else { return Vec::new() };
     let known = witness.iter().filter_map(|id| requests.iter().find(|request| request.id == *id));
@@ -312,7 +318,8 @@ fn effects(requests: &[&Request], order: &Linearizability, now_us: u64) -> Vec<(
     effects
 }
 
-/// The number of retries of a request, and the losses on its way.
+/// Counts how often a request was retried, how often it was lost, and how often its answer was
+/// lost.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Attempts {
     pub again: usize,

@@ -2,7 +2,7 @@
 
 use raft_sim::{Op, abridged};
 
-/// The word for an absent key in `cas`.
+/// In a `cas` command, this word stands for "the key has no value".
 const ABSENT: &str = "-";
 /// The separator between the start and the end of a range.
 const RANGE: &str = "..";
@@ -20,7 +20,7 @@ pub(super) const EXAMPLES: [(&str, &str); 6] = [
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct TypedRequest {
     pub(super) op: Op,
-    /// The only peer to ask.
+    /// The peer that the line names with `@`, as in `get x @2`. The request goes only to this peer.
     pub(super) to: Option<u64>,
 }
 
@@ -39,7 +39,8 @@ pub(super) enum LineError {
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Word {
     text: String,
-    /// A quoted word has no special meaning.
+    /// True if the word was in quotes. Then it is plain text, even if it looks like `-`, `;`, `@2`
+    /// or `a..b`.
     is_quoted: bool,
 }
 
@@ -48,7 +49,8 @@ impl Word {
         !self.is_quoted && self.text == text
     }
 
-    /// The parts of an unquoted word around `sign`.
+    /// Splits the word at the first `sign`. Returns `None` if the word is quoted or does not
+    /// contain `sign`.
     fn parts(&self, sign: &str) -> Option<(String, String)> {
         let (before, after) = self.text.split_once(sign).filter(|_| !self.is_quoted)?;
         Some((before.into(), after.into()))
@@ -200,7 +202,8 @@ pub(super) struct SentLines {
     lines: Vec<String>,
     /// Number of steps back from the line that is being typed.
     back: usize,
-    /// The input from before the first step back in the history.
+    /// The text that the user had typed before pressing Up. It is restored when the user steps
+    /// forward past the newest line.
     draft: String,
 }
 

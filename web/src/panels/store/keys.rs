@@ -68,7 +68,7 @@ fn value(line: &KeyLine, lang: Lang) -> Html {
     }
 }
 
-/// A dot for each peer.
+/// Draws a dot for each peer, filled if the peer has the key's value, and the count of these peers.
 fn holders(line: &KeyLine, lang: Lang) -> Html {
     let (has, all) = (line.holders.iter().filter(|has| **has).count(), line.holders.len());
     let text = if has == all { lang.all_of_them().into() } else { lang.count_of(has, all) };

@@ -1,4 +1,4 @@
-//! The content of the store: for each key its value, and which peers have it.
+//! The content of the store: the value of each key, and the peers that have this value.
 
 use raft_core::StateRole;
 use raft_kv::key_layout;
@@ -6,17 +6,19 @@ use raft_sim::{Node, World, abridged, sorting};
 
 use crate::model::entry_text::writes;
 
-/// Limit of the keys that are shown.
+/// At most this many keys are shown.
 const KEYS_MAX: usize = 60;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct KeyLine {
     pub key: String,
-    /// The value on the most advanced peer. None if the key is absent there.
+    /// The value on the peer `StoreView::peer`. `None` if the key is absent there.
     pub value: Option<String>,
-    /// A later value that the peer has in its log but has not applied. `Some(None)` is a deletion.
+    /// A newer value that the same peer has in its log but has not applied yet. `Some(None)` is a
+    /// deletion.
     pub next: Option<Option<String>>,
-    /// For each peer, whether it has the write in `next`, or `value` if there is no such write.
+    /// One flag for each peer. If `next` is set, the flag is true if the peer has that write in its
+    /// log. Otherwise it is true if the peer's store has `value`.
     pub holders: Vec<bool>,
     /// The running peers whose store has another value.
     pub others: Vec<(u64, Option<String>)>,
@@ -77,7 +79,8 @@ impl StoreView {
     }
 }
 
-/// Orders the peers by how current they are: leaders by term, then the others by applied index.
+/// Returns a sort key that is highest for the most up-to-date peer. Leaders rank above all other
+/// peers and are compared by term. The other peers are compared by applied index.
 fn node_rank(node: &Node) -> (bool, u64) {
     let Some(peer) = node.peer() else { return (false, 0) };
     let raft = peer.raft();

@@ -27,7 +27,8 @@ use crate::ui::{PanelProps, Selection, Tool, UiAction, use_view};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::tool_frame::ToolFrame;
 
-/// The view beside the console.
+/// The view that is shown beside the console: the table of keys, the workload form, or the read
+/// settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Beside {
     Keys,

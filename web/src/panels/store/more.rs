@@ -1,4 +1,5 @@
-//! Options for requests to the store: clients that keep asking, and the way reads are served.
+//! Two forms of the Store tool: one starts clients that send requests repeatedly, and one sets how
+//! reads are served.
 
 use raft_sim::Reads;
 use raft_sim::workload::{CLIENTS_MAX, WORKLOADS_MAX, Workload, WorkloadKind, WorkloadSettings};
@@ -10,7 +11,7 @@ use crate::ui::{PanelProps, UiAction, use_view};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::phrase::{PhrasePart, phrase};
 
-/// Milliseconds between two requests of a client.
+/// The choices for the time between two requests of a client, in milliseconds.
 const PAUSES_MS: [u64; 8] = [20, 50, 100, 200, 400, 1_000, 5_000, 60_000];
 /// The choices for the duration of a workload, in virtual seconds.
 const SECONDS: [u64; 7] = [1, 5, 10, 30, 60, 300, 600];

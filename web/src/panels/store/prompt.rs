@@ -19,7 +19,8 @@ pub(super) struct PromptProps {
     pub(super) on: Callback<UiAction>,
 }
 
-/// This component is not redrawn in every frame, so that typing is not disturbed.
+/// Draws the input line. The props seldom change, so Yew does not redraw this component in every
+/// frame, which would disturb the user's typing.
 #[component]
 pub(super) fn Prompt(props: &PromptProps) -> Html {
     let PromptProps { peers, lang, on } = props;

@@ -6,19 +6,19 @@ use super::command_line::line_of;
 use crate::i18n::Lang;
 use crate::model::simulation::Simulation;
 
-/// Limit of the requests that are shown.
+/// At most this many requests are shown.
 const SHOWN: usize = 40;
-/// Limit of the shown requests from the client that writes regularly. More of them would push the
-/// user's own requests out of view.
+/// At most this many requests of the automatic client are shown. That client writes all the time,
+/// and its requests would push the user's own requests out of view.
 const REGULAR_SHOWN: usize = 2;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RequestState {
     Waiting,
-    /// Answered, but not saved in the browser yet.
+    /// The request has ended, but the browser has not saved the run up to that point yet.
     Saving,
     Done,
-    /// The request has no effect.
+    /// The request was refused, so it had no effect.
     Refused,
     /// The request may or may not have taken effect.
     Unknown,
@@ -53,14 +53,16 @@ pub(super) struct RequestLine {
     pub text: String,
     pub state: RequestState,
     pub result: String,
-    /// The client, the peer and the number of attempts, if they are not the usual ones.
+    /// Extra details: the client if it is not the default one, the peer if the user chose one, and
+    /// the number of attempts if there were several.
     pub notes: String,
     /// Virtual time until the answer.
     pub latency_ms: Option<u64>,
     /// True if the request reads or writes the selected key.
     pub is_marked: bool,
-    /// The command that resends the request to the leader. It exists only if this is the client's
-    /// latest request, and the chosen peer refused it as not being the leader.
+    /// The command that sends the same request again, to the leader. It is set only if this is the
+    /// client's latest request, and the peer that the user chose answered that it is not the
+    /// leader.
     pub for_leader: Option<Command>,
 }
 

@@ -9,17 +9,18 @@ use crate::view::PtrEq;
 
 /// Shortest time between two checks while the run goes on, in milliseconds.
 const CHECK_EVERY_MS: f64 = 500.0;
-/// The pause after a check is at least this many times as long as the check took.
+/// The pause after a check is at least this many times as long as the check took. So checks use at
+/// most about 1 % of the time.
 const PAUSE_FACTOR: f64 = 100.0;
 
-/// The last check.
+/// The state of the run at the last check. It is used to decide whether a new check is needed.
 struct Checked {
-    /// Identifies the opened run, its seed, and its branch.
+    /// The session's `open_count`, the seed and the branch id. Together they identify the run.
     run: (u64, u64, u64),
     /// The number of requests, how many of them have ended, and whether a rule is broken.
     state: (u64, usize, bool),
     now_us: u64,
-    /// The earliest time of the next check while the run goes on.
+    /// The earliest real time for the next check while the run plays.
     next_ms: f64,
     /// True if the check used the lower search limit, which applies while the run plays.
     was_quick: bool,

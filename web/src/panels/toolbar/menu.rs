@@ -18,7 +18,8 @@ use crate::widgets::speed::SpeedChoice;
 pub(super) struct MenuProps {
     pub(super) panel: PanelProps,
     pub(super) theme: Theme,
-    /// On small screens, the content that does not fit into the toolbar.
+    /// On a small screen, the description of the run, which does not fit into the toolbar. `None`
+    /// on a wide screen.
     pub(super) narrow: Option<Html>,
     pub(super) speed: Option<f64>,
     pub(super) shown_messages: ShownMessages,
@@ -179,8 +180,8 @@ fn theme(props: &MenuProps) -> Html {
     }
 }
 
-/// The menu page that selects which messages are drawn, and whether messages that will be lost are
-/// paler.
+/// The menu page with two settings: which messages are drawn, and whether a message that will be
+/// lost is drawn pale.
 fn stage(props: &MenuProps, back: Callback<MouseEvent>) -> Html {
     let lang = props.panel.lang;
     let on = &props.panel.on;

@@ -36,7 +36,8 @@ pub(crate) struct ToolbarProps {
 #[derive(Clone, Debug, PartialEq)]
 struct ToolbarView {
     saved: bool,
-    /// The number of broken rules. For a recording, those of the whole run.
+    /// The number of broken rules. For a recording, this counts over the whole recording. For a
+    /// simulated run, it is 0 or 1.
     broken: usize,
     /// A disk has lost data, so no rule is checked.
     lost_data: bool,
@@ -121,7 +122,7 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
     }
 }
 
-/// Five peers on their ring.
+/// Draws the page's logo: five peers on a ring.
 fn logo() -> Html {
     const PEERS: [(&str, &str); 5] =
         [("12", "4"), ("19.6", "9.5"), ("16.7", "18.5"), ("7.3", "18.5"), ("4.4", "9.5")];
@@ -133,7 +134,7 @@ fn logo() -> Html {
     }
 }
 
-/// Shows the current run and its saving state.
+/// Describes the current run, and says whether it is saved in the browser.
 fn run(view: &ToolbarView, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     if let Some(shown) = panel.session.shown_recording() {
@@ -201,7 +202,8 @@ fn whole_page(panel: &PanelProps) -> Html {
     let session = Rc::clone(&panel.session);
     let view_settings =
         ViewSettings { selected: panel.selected.clone(), ..ViewSettings::default() };
-    // Make the link when the user presses it, so that it opens the moment that is shown then.
+    // Build the URL only when the user presses the link, so that the full page opens at the moment
+    // that is shown then.
     let renew = Callback::from(move |event: PointerEvent| {
         let link = event.target_dyn_into::<HtmlAnchorElement>();
         if let (Some(link), Ok(text)) = (link, session.shared(view_settings.to_map()).to_link()) {

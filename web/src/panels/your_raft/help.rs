@@ -1,4 +1,5 @@
-//! Hints for the example, and lessons for the output of a test.
+//! Two pages of the tool "Your Raft". One gives hints for finding the bug in the example recording.
+//! The other suggests lessons for the output of a failed test.
 
 use yew::prelude::*;
 
@@ -8,7 +9,7 @@ use crate::model::simulation::Simulation;
 use crate::ui::UiAction;
 use crate::widgets::lesson_links::lesson_links;
 
-/// The lesson on the mistake in the example.
+/// The lesson that explains the bug in the example recording.
 const EXAMPLE_LESSON: &str = "commit-rule-broken";
 const SAMPLE_OUTPUT: &str = "apply error: commit index=6 server=0 7304 != server=4 2217";
 

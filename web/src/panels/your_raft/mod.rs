@@ -34,13 +34,14 @@ pub(crate) struct YourRaftProps {
 /// The user's choices in the tool.
 #[derive(Clone, Default)]
 struct Choices {
-    /// The index in `COURSES`. An index past the end means any other Raft.
+    /// The index of the chosen course in `COURSES`. An index past the end means a Raft that belongs
+    /// to none of these courses.
     course: usize,
-    /// True if the steps use the single-file recorder instead of `raft-sim`.
+    /// True if the instructions use the single-file recorder instead of the program `raft-sim`.
     one_file: bool,
     /// The id of the recording whose deletion the user must confirm.
     deleting: Option<String>,
-    /// The number of the example's hints that are shown.
+    /// How many hints for the example recording are shown.
     hints: usize,
     /// The pasted output of a test.
     output: Option<String>,
@@ -116,7 +117,8 @@ fn link(class: &'static str, label: &'static str, path: &str) -> Html {
     html! { <a {class} href={format!("{REPOSITORY}/{path}")} target="_blank" rel="noopener">{ label }</a> }
 }
 
-/// A paragraph of the page's own text, with its `{parts in braces}` as code.
+/// Renders a paragraph in which `{parts in braces}` are shown as code. Use it only for the page's
+/// own texts, because a user's text may contain braces.
 fn paragraph(text: &str) -> Html {
     html! { <p>{ phrase(text, |code| html! { <code>{ code }</code> }) }</p> }
 }

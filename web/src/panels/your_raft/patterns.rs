@@ -1,4 +1,5 @@
-//! The editor of patterns. A live preview shows which lines of a plain log match the patterns.
+//! The editor of patterns. A pattern turns a line of a plain-text log into events of a recording. A
+//! live preview shows which lines match.
 
 use std::rc::Rc;
 
@@ -11,8 +12,8 @@ use crate::model::entry_text::shortened;
 use crate::platform::files;
 use crate::session::RecordingAction;
 
-/// The limits of the preview, which is updated after each key press: lines that are matched, lines
-/// that are shown, and characters per line.
+/// The preview is updated after each key press, so its size is limited. These are the limits for
+/// the lines that are matched, the lines that are shown, and the characters per line.
 const LINES_TRIED: usize = 3_000;
 const LINES_SHOWN: usize = 100;
 const CHARACTERS_SHOWN: usize = 300;
@@ -26,7 +27,8 @@ const SAMPLE_PATTERNS: &str = "\
 #[derive(Default)]
 pub(super) struct Preview {
     log: Rc<str>,
-    /// The patterns, the language, and whether understood lines are left out.
+    /// The inputs for which this preview was made, besides `log`: the text of the patterns, the
+    /// language, and whether matching lines are hidden.
     settings: Option<(String, Lang, bool)>,
     tried: usize,
     understood: usize,
@@ -67,7 +69,8 @@ fn row(line: &str, meaning: &LineMeaning, lang: Lang) -> Html {
 }
 
 impl Form<'_> {
-    /// Returns the button that opens the log, and the editor.
+    /// Returns two parts of the page: the button that opens the log as a recording, and the editor
+    /// of patterns.
     pub(super) fn patterns(&self, preview: &mut Preview) -> (Html, Html) {
         let (lang, session) = (self.panel.lang, Rc::clone(&self.panel.session));
         let log = session.plain_log();

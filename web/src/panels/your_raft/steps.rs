@@ -10,7 +10,8 @@ use crate::widgets::segments::Segments;
 /// The commands and the recorder for the lab of a course.
 struct Course {
     name: &'static str,
-    /// The folder of the student's Raft, and a part of the lab.
+    /// Example arguments for the shown commands: the folder of the student's Raft, and (in `part`)
+    /// the part of the lab to test, such as `3B`.
     folder: &'static str,
     part: &'static str,
     /// The path of the single-file recorder, relative to `index.html`.

@@ -1,14 +1,16 @@
-//! Classifies the cuts of the network, so that they can be seen at a glance.
+//! Classifies the set of cut links. The class decides how the picture draws the cuts.
 
 use super::Link;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Cut {
-    /// Each cut link is drawn with its own mark. Used if no link is cut in both directions, or if
-    /// at most two are and the cluster has more than three peers.
+    /// Each cut link is drawn with its own mark. This is used in two cases: no link is cut in both
+    /// directions; or the cluster has more than three peers, and at most two links are cut in both
+    /// directions.
     Links,
-    /// Two groups of adjacent peers on the ring cannot reach each other. The dividing line passes
-    /// through the gap after each of these two peers.
+    /// The ring is split into two groups of adjacent peers that cannot reach each other. The values
+    /// are the last peer of each group. The picture draws a dividing line through the gaps after
+    /// these two peers.
     Cleft([u64; 2]),
     /// Any other cut. Only the open links are drawn. The value is the number of links that are cut
     /// in both directions.

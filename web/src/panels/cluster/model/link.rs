@@ -10,7 +10,7 @@ pub(crate) struct LinkDirection {
     pub(crate) clogged: bool,
     /// Some messages are duplicated, replayed later, or delayed much longer than the others.
     pub(crate) disturbed: bool,
-    /// The longest travel time of messages, if a fault changes it.
+    /// The longest travel time of a message. `None` unless a fault has changed the link's delay.
     pub(crate) delay_ms: Option<u64>,
 }
 

@@ -16,7 +16,7 @@ pub(crate) struct FlightView {
     /// The fraction of its path that the message has travelled, from 0 to 1.
     pub(crate) progress: f64,
     pub(crate) kind: MessageKind,
-    /// True for a pre-vote or read-index message. Such a message only asks, and changes nothing.
+    /// True for a pre-vote or read-index message, and for the answer to one.
     pub(crate) hollow: bool,
     /// For an answer, true if it accepts the request. None for other messages.
     pub(crate) answer: Option<bool>,
@@ -45,7 +45,7 @@ pub(crate) struct ClientMessageView {
     /// The text of the request.
     pub(crate) text: String,
     pub(crate) lost: bool,
-    /// The peer does not execute the request.
+    /// True if the message is an answer in which the peer declines the request.
     pub(crate) refuses: bool,
 }
 
@@ -122,7 +122,8 @@ pub(super) fn flight_view(
     view
 }
 
-/// Returns whether an answer accepts. None for other messages.
+/// Returns `Some(true)` for an answer that accepts, `Some(false)` for an answer that rejects, and
+/// `None` for any other message.
 fn answer(message: &Message) -> Option<bool> {
     match MessageType::try_from(message.msg_type) {
         Ok(

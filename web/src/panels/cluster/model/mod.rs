@@ -21,9 +21,9 @@ use self::message::{client_message, flight_view, lost_message};
 
 /// The time for which a lost message stays visible, in virtual microseconds.
 const CROSS_US: u64 = 60_000;
-/// The stage becomes crowded when the number of moving messages reaches the first value. It stays
-/// crowded until the number falls below the second value. With a single limit, the picture would
-/// flicker.
+/// The picture becomes crowded (`is_crowded`) when the number of moving messages reaches the first
+/// value. It stays crowded until the number falls below the second value. With a single limit, the
+/// picture would flicker between the two states.
 const CROWD: (usize, usize) = (150, 100);
 
 /// The largest cluster that has room to show the contents of each peer's store.
@@ -53,37 +53,37 @@ pub(crate) struct PeerView {
     pub(crate) id: u64,
     /// The peer number that is shown. A recording uses the numbers of the user's program.
     pub(crate) number: u64,
-    /// The facts that a recording has about the peer. None for a simulated peer, whose state is
-    /// fully known.
+    /// Says whether the recording contains the peer's role and term. `None` for a simulated peer,
+    /// whose state is fully known.
     pub(crate) recorded: Option<recorded::Known>,
-    /// If this is not `Up`, the fields from `role` to `votes` are empty, and so is `store`. The
-    /// other fields describe the machine, and are always set.
+    /// If this is not `Up`, the fields from `role` to `votes` have their default values, and so
+    /// does `store`. The other fields describe the machine, and are always set.
     pub(crate) power: PeerStatus,
     pub(crate) role: StateRole,
     pub(crate) member: Member,
     pub(crate) term: u64,
     /// The number of the candidate that this peer voted for in this term.
     pub(crate) vote: Option<u64>,
-    /// 0 if unknown.
+    /// The leader that this peer knows, or 0 if it knows none.
     pub(crate) leader: u64,
     pub(crate) committed: u64,
     pub(crate) applied: u64,
     pub(crate) last: u64,
-    /// The remaining fraction of the election timer, from 0 to 1. A leader shows its heartbeat
-    /// timer instead.
+    /// The remaining fraction of the election timer, from 0 to 1. For a leader, this is the
+    /// fraction of its heartbeat timer.
     pub(crate) timer: f64,
     /// The remaining ticks of the timer.
     pub(crate) ticks_left: u32,
     /// The answers that a candidate has received, by peer. None means no answer yet.
     pub(crate) votes: Vec<(u64, Option<bool>)>,
-    /// The peer is paused, and messages wait.
+    /// True if the peer is paused. Messages to the peer wait until it resumes.
     pub(crate) paused: bool,
-    /// The speed of its clock in permille. 0 if the clock is stopped.
+    /// The speed of the peer's clock in permille: 1,000 is normal, and 0 is stopped.
     pub(crate) clock_permille: u64,
     /// The disk is writing. A crash would lose the write.
     pub(crate) writing: bool,
     pub(crate) disk_fault: Option<DiskTrouble>,
-    /// The disk has lost durable data, which Raft does not allow.
+    /// True if the disk has lost durable data. Raft assumes that this never happens.
     pub(crate) outside: bool,
     /// The contents of the peer's store if they are short, else the last write. Empty if the label
     /// is not drawn.
@@ -158,7 +158,7 @@ impl PeerView {
         }
     }
 
-    /// The term; none if a recording does not say it.
+    /// Returns the term, or `None` if the peer is from a recording that does not contain its term.
     pub(crate) fn known_term(&self) -> Option<u64> {
         self.recorded.is_none_or(|known| known.term).then_some(self.term)
     }
@@ -180,18 +180,18 @@ impl PeerView {
         }
     }
 
-    /// Like `without_pulse`, but also clears the log indices. They change with each entry and
-    /// appear only in the peer's sentence, not in the drawing.
+    /// Like `without_pulse`, but also clears the log indices. They change with each entry, and the
+    /// drawing does not show them. Only `sentence` uses them.
     pub(crate) fn drawn(&self, still: bool) -> Self {
         Self { committed: 0, last: 0, ..self.without_pulse(still) }
     }
 
-    /// Returns this view without the label beside the peer.
+    /// Returns this view with `store` cleared. Only the label beside the peer shows that field.
     pub(crate) fn without_label(self) -> Self {
         Self { store: StoredKeys::default(), ..self }
     }
 
-    /// The class in the style sheets.
+    /// Returns the CSS class for the peer's role or status.
     pub(crate) fn role_class(&self) -> &'static str {
         match (&self.power, self.role) {
             (PeerStatus::Down | PeerStatus::Failed(_), _) => "down",
@@ -244,11 +244,12 @@ pub(crate) struct StageView {
     pub(crate) losses: Vec<FlightView>,
     pub(crate) client_messages: Vec<ClientMessageView>,
     pub(crate) links: Vec<Link>,
-    /// The peer that the client waits for, else the leader.
+    /// The peer that the client's newest request is waiting for. If that request has ended, this is
+    /// the leader.
     pub(crate) asked: Option<u64>,
-    /// A recording has neither a client nor timers.
+    /// True if the run is a recording. Then the picture shows neither a client nor timers.
     pub(crate) is_recorded: bool,
-    /// There are too many messages to read, so entries between peers have no text.
+    /// True if there are too many messages to read. Then entries are drawn without text.
     pub(crate) is_crowded: bool,
 }
 
@@ -303,7 +304,8 @@ impl StageView {
         }
     }
 
-    /// For reduced motion: messages move in four steps, and timers are numbers.
+    /// Adapts the view for reduced motion: messages move in four steps, and timers are shown as
+    /// numbers.
     pub(crate) fn stepped(mut self) -> Self {
         let step = |progress: &mut f64| *progress = (*progress * 4.0).floor() / 4.0;
         self.flights.iter_mut().for_each(|flight| step(&mut flight.progress));

@@ -14,7 +14,8 @@ pub(crate) struct Known {
     pub(crate) term: bool,
 }
 
-/// Fills in `view` from a recorded peer. In a recording, the machines run no simulated peers.
+/// Fills in `view` from a recorded peer. The world runs no simulated peers for a recording, so the
+/// Raft state must come from the recording.
 pub(super) fn peer(world: &World, peer: &RecordedPeer, mut view: PeerView) -> PeerView {
     let state = peer.state;
     view.recorded = Some(Known { role: state.role.is_some(), term: state.term.is_some() });

@@ -1,4 +1,5 @@
-//! The fields of the whole lesson: a summary, the labs that it helps with, and its speed.
+//! The form fields for the lesson as a whole: its summary, the course labs that it helps with, and
+//! its speed.
 
 use raft_sim::lesson::Speed;
 use yew::prelude::*;
@@ -7,7 +8,8 @@ use super::form::{Form, select};
 use crate::lessons::draft::{LessonText, labs_of_text, text_of_labs};
 use crate::widgets::number_input::number_field;
 
-/// The default for a lesson with a fixed speed.
+/// The initial speed when the author chooses a fixed speed, in virtual milliseconds per real
+/// second.
 const USUAL_PERMILLE: u32 = 125;
 const PERMILLE_MAX: u64 = 1_024_000;
 

@@ -16,7 +16,7 @@ use crate::widgets::number_input::number_field;
 struct Conditions<'a> {
     step: usize,
     form: &'a Form,
-    /// One condition of each kind.
+    /// An example condition of each kind. The drop-down list offers these.
     kinds: Rc<Vec<Check>>,
     stores: u64,
 }
@@ -45,7 +45,8 @@ pub(super) fn conditions(at: usize, step: &Step, form: &Form) -> Html {
 }
 
 impl Conditions<'_> {
-    /// Draws a condition with its fields, and its sub-conditions below it.
+    /// Draws a condition with its fields, and its sub-conditions below it. `path` holds the indices
+    /// that lead from the step's top condition to this one.
     fn row(&self, check: &Check, path: &[usize]) -> Html {
         let lang = self.form.lang();
         let mut known = check.clone();
@@ -105,7 +106,7 @@ impl Conditions<'_> {
         select(label, &names, chosen, &choose)
     }
 
-    /// A handler that changes the condition at a path.
+    /// Returns a handler that calls `change` on the condition at `path`.
     fn change<E: 'static>(
         &self,
         path: &[usize],
@@ -114,7 +115,8 @@ impl Conditions<'_> {
         let (step, path) = (self.step, path.to_vec());
         self.form.edit(move |draft: &mut LessonDraft, event: E| {
             let Some(step) = draft.step_mut(step) else { return };
-            // If the step has no condition yet, insert a placeholder. Its kind does not matter.
+            // If the step has no condition yet, insert a placeholder. Its kind does not matter,
+            // because `change` then sets the kind that the user chose.
             let check = step.check.get_or_insert(Check::Leader);
             if let Some(check) = check_form::find(check, &path) {
                 change(check, event);
@@ -122,7 +124,8 @@ impl Conditions<'_> {
         })
     }
 
-    /// A handler that writes a field of the condition.
+    /// Returns a handler that writes a text into the field with index `place` of the condition at
+    /// `path`.
     fn write(&self, path: &[usize], place: usize) -> Callback<String> {
         let stores = self.stores;
         self.change(path, move |check, text: String| {

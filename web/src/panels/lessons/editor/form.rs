@@ -41,7 +41,8 @@ impl Form {
         html! { <button class="soft" {onclick}>{ label.into() }</button> }
     }
 
-    /// A click handler for a `DraftAction`, which also changes the run in the picture.
+    /// Returns a click handler that sends a `DraftAction` to the session. Unlike `edit`, such an
+    /// action also changes the run in the cluster picture.
     pub(super) fn act(&self, what: DraftAction) -> Callback<MouseEvent> {
         self.panel.does(UiAction::Act(SessionAction::Draft(what)))
     }
@@ -79,7 +80,8 @@ impl Form {
         }
     }
 
-    /// The value, the hint and the handler of a field.
+    /// Returns the value, the placeholder and the input handler of the field that edits the text
+    /// `which`.
     fn field(&self, which: LessonText, hint: String) -> (String, String, Callback<InputEvent>) {
         let language = self.language.clone();
         let value = self.draft.text(which, language.as_deref()).to_owned();

@@ -43,7 +43,7 @@ fn ways_on(form: &Form, told: &UseStateHandle<Html>) -> Html {
     let attempt = {
         let (session, shared) = (Rc::clone(&form.panel.session), Rc::clone(&shared));
         form.panel.on.reform(move |_: MouseEvent| {
-            // The lesson takes the place of the editor.
+            // Close the editor, so that the panel shows the lesson instead.
             session.write_lesson(false);
             UiAction::Act(SessionAction::Open(Box::new((*shared).clone())))
         })

@@ -1,4 +1,5 @@
-//! Lists the commands of a step, and records new commands that the author gives in the picture.
+//! Lists the commands of a step. It also records new commands: the author acts in the cluster
+//! picture, and each action becomes a command of the step.
 
 use raft_sim::lesson::SolutionCommand;
 use yew::prelude::*;

@@ -14,7 +14,7 @@ use crate::session::DraftAction;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::number_input::number_field;
 
-/// The default play time of a step.
+/// The initial play time when the author chooses that a step plays for a fixed time.
 const USUAL_PLAY_US: u64 = 500_000;
 const PLAY_MS_MAX: u64 = 3_600_000;
 
@@ -77,7 +77,8 @@ fn highlight_row(at: usize, step: &Step, form: &Form) -> Html {
     }
 }
 
-/// The collapsible form for the start of a step. Its summary describes the start in one sentence.
+/// The collapsible form that sets how a step starts. Its `<summary>` line describes these settings
+/// in one sentence.
 fn beginning(at: usize, step: &Step, form: &Form) -> Html {
     let lang = form.lang();
     let moment = form.draft.moment_of(at);
@@ -153,8 +154,9 @@ fn time_choice(at: usize, play_us: Option<u64>, form: &Form) -> Html {
     }
 }
 
-/// The choice of the broken rule that ends the run. It is hidden if the run has neither a bug nor
-/// an end rule, because a correct cluster breaks no rule.
+/// The drop-down list that selects the *end rule*: the rule whose violation ends the run. The list
+/// is hidden if the run has neither a bug nor an end rule, because a correct cluster breaks no
+/// rule.
 fn end_rule(at: usize, form: &Form) -> Html {
     let run = form.draft.run_of(at);
     if run.bug.is_none() && run.end_rule.is_none() {
