@@ -18,7 +18,8 @@ use super::{BrokenInvariant, Invariant};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PendingAnswers {
     counts: FxHashMap<Attempt, u32>,
-    /// The latest attempt, which is not in `counts` yet. Most attempts are refused at once.
+    /// The latest attempt, which is not in `counts` yet. A store refuses most attempts at once, so
+    /// this field saves an insertion into the map and a removal.
     latest: Option<Attempt>,
 }
 
@@ -54,7 +55,8 @@ impl PendingAnswers {
         }
     }
 
-    /// The number of answers that are due from a store, and the first request that waits for one.
+    /// Returns the number of answers that `store` must still give, and the lowest id of a request
+    /// that waits for such an answer.
     pub(crate) fn of_store(&self, store: u64) -> (usize, Option<u64>) {
         let all = || self.counts.iter().chain(self.latest.as_ref().zip(Some(&1)));
         let due = || all().filter(|((of, ..), _)| *of == store);

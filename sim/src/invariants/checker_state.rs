@@ -24,29 +24,29 @@ use super::fact::{DurableNumbers, Fact, FollowerProgress, Logged, Members, Snaps
 use super::slots::{IndexedRing, Slot, Slots};
 use super::terms::Terms;
 
-/// The number of indices that are dropped together.
+/// The checker drops old records in steps of at least this many log indices.
 const FORGET_STEP: u64 = 1_024;
 
 /// The facts about one peer.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PeerHistory {
-    /// True after the peer has started. A peer that a membership change created counts from its
-    /// first write.
+    /// True once the checker has seen the peer start or write its hard state. Only then does the
+    /// checker know the peer's disk.
     pub(crate) known: bool,
-    /// True if the peer was destroyed. Its last messages may still leave.
+    /// True if the peer was destroyed. The store may still send messages that the peer made before.
     pub(crate) gone: bool,
     /// The latest state in memory.
     pub(crate) state: State,
     /// The log in memory.
     pub(crate) log: Terms,
-    /// The lowest index that was cut off the log since `state` was seen.
+    /// The lowest index that the peer has cut off its log since the last [`Fact::State`].
     pub(crate) lost_from: Option<u64>,
     /// The indices of the membership changes in the log, in ascending order. Committed changes may
     /// be missing.
     pub(crate) changes: Vec<u64>,
     /// The index of the last entry that the state machine has applied.
     pub(crate) applied: u64,
-    /// The peer's knowledge of the other logs while it leads.
+    /// While the peer leads: the match index and the next index of each other peer.
     pub(crate) progress: Vec<FollowerProgress>,
     pub(crate) members: Members,
     /// The index of the entry or snapshot that `members` comes from.
@@ -65,7 +65,7 @@ pub(crate) struct Disk {
     pub(crate) log: Terms,
 }
 
-/// All facts so far.
+/// Everything that the checker has learned from the facts so far.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct CheckerState {
     /// The peers with ids below [`FIRST_IDS`], indexed by id. The checkers look up a peer for every
@@ -76,20 +76,22 @@ pub(crate) struct CheckerState {
     pub(crate) slots: Slots,
     /// The first entry that was committed at each index.
     pub(crate) committed: Terms,
-    /// The term in which each index was committed.
+    /// For each index, the term of the peer that first committed it. This term can be later than
+    /// the term of the entry.
     pub(crate) committed_in: Terms,
     pub(crate) states: IndexedRing<u64>,
     pub(crate) leaders: BTreeMap<u64, u64>,
-    /// The hash of the members from each index on.
+    /// Maps a log index to the hash of the members that are valid from that index on.
     pub(crate) configurations: BTreeMap<u64, u64>,
     pub(crate) clients: Clients,
     pub(crate) pending_answers: PendingAnswers,
     pub(crate) messages_sent: u64,
     /// The rules that were broken. Each is reported once.
     pub(super) broken: Vec<Invariant>,
-    /// The records up to this index were dropped.
+    /// The checker has dropped its records of all log indices up to this index.
     floor: u64,
-    /// The entries up to this index were not seen, because peers started with them on their disks.
+    /// The highest applied index with which a peer first started. The checker did not see the
+    /// entries up to this index, so it may have missed membership changes among them.
     horizon: u64,
     unknown: PeerHistory,
 }
@@ -286,7 +288,8 @@ impl CheckerState {
             seen.disk = Disk { hard, applied, log: Terms::after(base) };
             self.horizon = self.horizon.max(applied);
         }
-        // Entries that are committed at the first start were committed before the checkers started.
+        // The entries up to `base` were committed before the checker saw any of them. So the record
+        // of committed entries begins after `base`.
         if self.committed.last() == 0 || base.index > self.committed.last() {
             self.committed = Terms::after(base);
             self.committed_in = Terms::after(base);
@@ -414,7 +417,7 @@ impl CheckerState {
     }
 }
 
-/// The limit between [`CheckerState::peers`] and [`CheckerState::later`].
+/// Peers with a lower id are in [`CheckerState::peers`], all others in [`CheckerState::later`].
 const FIRST_IDS: usize = 1_024;
 
 #[cold]

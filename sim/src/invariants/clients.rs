@@ -1,8 +1,9 @@
 //! I15 read freshness, I17 exactly once, I18 acknowledged writes.
 //!
-//! A version of the state machine is the index of the last applied entry. Clients see only keys and
-//! values, so checking versions is stricter than any check by a client. But all three read methods
-//! (index, lease and log) give this stricter guarantee.
+//! The *version* of a state machine is the index of its last applied entry. This module checks the
+//! version that each answer comes from. That is stricter than any check by a client, because a
+//! client sees only keys and values. All three read methods (read index, lease and log) must pass
+//! this stricter check.
 //!
 //! The version also shows whether a quorum confirmed the read index in a new round, after the
 //! client asked. If so, the version includes every entry that any peer had committed by the time
@@ -30,7 +31,7 @@ const COMMANDS_MAX: usize = 1_024;
 /// The data that the clients have learned from their answers.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Clients {
-    /// The latest version in any answer.
+    /// The highest version in any answer that a client has received.
     heard: u64,
     /// For each open request, the value of `heard` and the last committed index at the time when
     /// the request was sent.

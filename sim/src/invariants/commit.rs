@@ -8,8 +8,8 @@ use super::evidence::{Evidence, Fingerprint, Peer, Peers};
 use super::fact::{Logged, State};
 use super::{BrokenInvariant, Invariant, OrCheck};
 
-/// Checks I8, I6 and I7 when a commit index has changed. The last entry is enough, because log
-/// matching covers all entries before it.
+/// Checks I8, I6 and I7 when a commit index has changed. It is enough to check the entry at the new
+/// commit index, because log matching (I4) covers all entries before it.
 pub(super) fn check_state(seen: &CheckerState, id: u64, now: &State) -> Option<BrokenInvariant> {
     let peer = seen.peer(id);
     if now.commit == peer.state.commit {

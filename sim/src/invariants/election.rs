@@ -8,8 +8,8 @@ use super::fact::{DurableNumbers, Sent, State};
 use super::{BrokenInvariant, Invariant};
 
 /// I1: a term has at most one leader in the whole run. I5: a new leader has every entry that was
-/// committed in an earlier term. The last such entry is enough, because log matching covers all
-/// entries before it.
+/// committed in an earlier term. It is enough to check the last of these entries, because log
+/// matching (I4) covers all entries before it.
 pub(super) fn check_leader(seen: &CheckerState, id: u64, now: &State) -> Option<BrokenInvariant> {
     let peer = seen.peer(id);
     let before = &peer.state;

@@ -1,5 +1,5 @@
-//! The facts of a violation as values, with one variant for each sentence. Each variant has its
-//! English sentence beside it. The page writes the same values in its own languages.
+//! The two facts that a violation reports, as typed values. [`Evidence`] has one variant for each
+//! English sentence. The web page uses the same values to write the sentence in other languages.
 
 use std::fmt;
 
@@ -41,7 +41,8 @@ macro_rules! evidence {
                 Err(Error::unknown_variant(name, &[]))
             }
 
-            /// The English sentence, with its values as `wording` writes them.
+            /// Returns the English sentence. `wording` decides how peers, entries and other values
+            /// are written.
             pub fn in_english(&self, wording: &dyn Wording) -> String {
                 match self {
                     $(Self::$name { $($value),* } => {

@@ -44,8 +44,9 @@ pub(crate) enum Fact<'a> {
     SnapshotMade { peer: u64, snapshot: Snapshot },
     /// A snapshot replaced a peer's state machine.
     Installed { peer: u64, snapshot: Snapshot },
-    /// A peer uses these members from now on. If `changed`, the entry at `index` changed them.
-    /// Otherwise they come from a snapshot or the disk, which had them at `index`.
+    /// A peer uses these members from now on. If `changed` is true, the entry at `index` changed
+    /// the members. Otherwise the peer read them from a snapshot or its disk, and they were the
+    /// members at `index`.
     Configured { peer: u64, index: u64, changed: bool, members: &'a Members },
     /// A client sent a request.
     Invoked { request: u64 },
@@ -80,14 +81,14 @@ pub(crate) struct Logged {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct State {
     pub(crate) term: u64,
-    /// The peer that got the vote; 0 if there is none.
+    /// The candidate that this peer voted for in `term`; 0 if it has not voted.
     pub(crate) vote: u64,
     pub(crate) role: StateRole,
     /// The id of the known leader; 0 if there is none.
     pub(crate) leader: u64,
     pub(crate) commit: u64,
     pub(crate) applied: u64,
-    /// The last index that the log has replaced by a snapshot.
+    /// The index of the last entry that a snapshot has replaced. The log begins after this index.
     pub(crate) base: u64,
     pub(crate) last: EntryId,
     /// True if the peer has accepted a snapshot but not applied it yet.
@@ -102,7 +103,7 @@ pub(crate) struct FollowerProgress {
     pub(crate) next: u64,
 }
 
-/// The durable numbers of a peer, without its log.
+/// The hard state and the last log index that a peer has on its disk.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct DurableNumbers {
     pub(crate) term: u64,
@@ -120,8 +121,8 @@ pub(crate) struct Sent {
     pub(crate) term: u64,
     pub(crate) index: u64,
     pub(crate) reject: bool,
-    /// The last entry of a peer that asks for a snapshot. Naming the entry counts as acknowledging
-    /// it.
+    /// Set if the message asks for a snapshot: the last entry of the sender's log. The checker
+    /// treats this as an acknowledgement of that entry.
     pub(crate) holds: Option<EntryId>,
 }
 
@@ -154,7 +155,7 @@ pub(crate) enum Answer {
     Unlogged,
 }
 
-/// A client's command, when a peer applied it.
+/// A client's command that a peer has applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Executed {
     pub(crate) client: u64,
@@ -180,7 +181,8 @@ impl Members {
 }
 
 impl Members {
-    /// A hash of the voters, with the halves kept apart.
+    /// Returns a hash of the voters. A voter in `incoming` and the same voter in `outgoing` give
+    /// different hashes.
     pub(crate) fn hash(&self) -> u64 {
         let half = |hash: Hash, ids: &[u64]| {
             ids.iter().fold(hash.number(ids.len() as u64), |hash, &id| hash.number(id))

@@ -26,7 +26,8 @@ pub enum Invariant {
     StateMachineSafety,
     /// I7: a committed entry is on the disks of a quorum, in both halves of a joint configuration.
     CommitDurability,
-    /// I8: a leader commits by counting only entries of its own term.
+    /// I8: a leader commits an entry by counting its replicas only if the entry is of the leader's
+    /// own term.
     CommitRule,
     /// I9: a committed entry is never cut off a log.
     Truncation,
@@ -37,7 +38,7 @@ pub enum Invariant {
     Monotonicity,
     /// I12: a message leaves only when the term and the entries that it mentions are durable.
     Outbox,
-    /// I13: a snapshot is the state after its last entry, and never moves a peer back.
+    /// I13: a snapshot is the state after its last entry, and never lowers a peer's applied index.
     SnapshotFidelity,
     /// I14: members change one step at a time, by committed entries and joint majorities.
     Membership,
@@ -59,9 +60,10 @@ pub enum Invariant {
     Convergence,
     /// L2: a majority makes progress even if all other peers stay down.
     MajorityProgress,
-    /// L3: a cluster that agrees raises no term and sends few messages.
+    /// L3: when all peers agree, no peer raises its term, and the peers send few messages.
     Quiet,
-    /// L4: with pre-vote, a peer that returns raises no term.
+    /// L4: with pre-vote, a peer that was cut off does not raise the cluster's term when it
+    /// returns.
     Undisturbed,
 }
 

@@ -26,7 +26,8 @@ pub(super) fn check_state(seen: &CheckerState, id: u64, now: &State) -> Option<B
         }
     }
     let State { base, applied, commit, last, term, installing, .. } = *now;
-    // A snapshot commits its entries at once and applies them when it is installed.
+    // When a peer accepts a snapshot, `base` and `commit` advance at once. `applied` advances only
+    // when the snapshot is installed, so it may be below `base` until then.
     let in_order = (base <= applied || installing)
         && base <= commit
         && applied <= commit
@@ -79,7 +80,8 @@ fn follows(id: u64, log: &Terms, entry: Logged) -> Option<BrokenInvariant> {
     )
 }
 
-/// I4: entries with the same index and term are equal, and follow an entry of the same term.
+/// I4: two entries with the same index and term have the same data, and their predecessors have the
+/// same term.
 fn matching(seen: &CheckerState, id: u64, log: &Terms, entry: Logged) -> Option<BrokenInvariant> {
     let EntryId { term, index } = entry.id;
     let first = seen.slots.get(index, term)?;

@@ -57,7 +57,7 @@ pub(super) fn check_members(
     BrokenInvariant::new(Invariant::Membership, Evidence::OtherMembers { index }, now)
 }
 
-/// If the entry with a change of members is cut off the log, the peer must give up that change.
+/// If a peer cuts a membership change off its log, the peer must return to the earlier members.
 pub(super) fn check_rolled_back(
     seen: &CheckerState,
     id: u64,

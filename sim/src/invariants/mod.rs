@@ -4,9 +4,9 @@
 //! fact with the [`CheckerState`], which has all earlier facts, and returns a violation or nothing.
 //! The function itself remembers nothing. Then the fact is added to the [`CheckerState`].
 //!
-//! The first violation ends the run, because later violations may follow from it. To show the harm,
-//! a scenario can name one rule that ends its run instead. The checker then keeps the first
-//! violation of each rule.
+//! Normally the first violation ends the run, because later violations may be only its
+//! consequences. To show these consequences, a scenario can name one rule. The run then continues
+//! until that rule is broken, and the checker keeps the first violation of each rule.
 //!
 //! | file | invariants |
 //! | --- | --- |
@@ -25,8 +25,8 @@
 //! [`Reference`](crate::world::reference_store::Reference). The module
 //! [`linearizability`](crate::linearizability) compares the answers with each other.
 //!
-//! The cost of checking a fact does not grow with the run. The checker stores only the terms of a
-//! log, which takes a few numbers for each election.
+//! The cost of checking a fact does not grow with the run. Of each peer's log, the checker stores
+//! only the indices at which the term changes.
 
 mod answers;
 mod checker_state;
@@ -93,7 +93,7 @@ pub(crate) struct Checker {
     violations: Vec<Violation>,
     /// The only rule whose violation ends the run. None means any rule.
     end_rule: Option<Invariant>,
-    /// The last violation has ended the run.
+    /// True if the last item of `violations` has ended the run.
     ended: bool,
     disabled: bool,
 }
@@ -132,8 +132,9 @@ impl Checker {
         &self.seen.peer(peer).state
     }
 
-    /// A leader's knowledge of another peer's log. `position` counts the other peers in the order
-    /// in which the leader's facts first named them.
+    /// Returns the last reported match index and next index that the leader `peer` has for another
+    /// peer. `position` selects that other peer: the peers are in the order of their first
+    /// [`Fact::Progress`].
     pub(crate) fn progress(&self, peer: u64, position: usize) -> Option<&FollowerProgress> {
         self.seen.peer(peer).progress.get(position)
     }
@@ -172,8 +173,9 @@ impl Checker {
     }
 
     /// Checks a fact, then remembers it.
-    // Each caller passes one kind of fact, so inlining leaves only the code for that kind. The page
-    // is optimised for size and would keep the code for all kinds, so it does not force inlining.
+    // Each caller passes one kind of fact, so inlining leaves only the code for that kind. The
+    // WebAssembly build is optimised for size and would keep the code for all kinds at each call,
+    // so it does not force inlining.
     #[cfg_attr(not(any(debug_assertions, target_arch = "wasm32")), inline(always))]
     pub(crate) fn check(&mut self, at_us: u64, fact: &Fact<'_>) {
         if self.disabled || self.ended {
@@ -203,7 +205,8 @@ impl Checker {
     }
 }
 
-/// Adds a check that is made if the checks before it found nothing new.
+/// Chains checks: `a.or_check(seen, b)` runs `b` unless `a` found a violation of a rule that was
+/// not broken before.
 trait OrCheck {
     fn or_check(self, seen: &CheckerState, next: impl FnOnce() -> Self) -> Self;
 }
@@ -218,8 +221,9 @@ impl OrCheck for Option<BrokenInvariant> {
     }
 }
 
-/// Returns the first rule that `fact` breaks, and skips rules that are already broken. The order
-/// matters: if breaking one rule can break another, the first is checked earlier.
+/// Returns the first rule that `fact` breaks, and skips rules that are already broken. The order of
+/// the checks matters: if a violation of rule A can cause a violation of rule B, A is checked
+/// first, so that the report names the cause.
 #[cfg_attr(not(any(debug_assertions, target_arch = "wasm32")), inline(always))]
 fn find_violation(seen: &CheckerState, fact: &Fact<'_>) -> Option<BrokenInvariant> {
     let broken = match *fact {

@@ -9,7 +9,8 @@ fn went_back(before: Evidence, now: u64) -> Option<BrokenInvariant> {
     BrokenInvariant::new(Invariant::Monotonicity, before, Evidence::HasNow { value: now })
 }
 
-/// Checks the numbers in memory, as long as the process runs.
+/// Checks that term, commit index and applied index in memory do not decrease while the process
+/// runs.
 pub(super) fn check_state(seen: &CheckerState, id: u64, now: &State) -> Option<BrokenInvariant> {
     let (peer, before) = (Peer(id), &seen.peer(id).state);
     if now.term < before.term {
@@ -24,7 +25,7 @@ pub(super) fn check_state(seen: &CheckerState, id: u64, now: &State) -> Option<B
     None
 }
 
-/// Checks the numbers on the disk.
+/// Checks that the term and the commit index on the disk do not decrease.
 pub(super) fn check_stored(
     seen: &CheckerState,
     id: u64,
@@ -44,8 +45,9 @@ fn durable(id: u64, before: DurableNumbers, (term, commit): (u64, u64)) -> Optio
     None
 }
 
-/// Checks the numbers after a restart. A peer may forget a term that was never durable, because I12
-/// ensures that no message has mentioned it.
+/// Checks that a peer does not restart with a lower term, commit index or applied index than its
+/// disk has. A peer may forget a term that was never durable, because I12 ensures that no message
+/// has mentioned that term.
 pub(super) fn check_started(seen: &CheckerState, id: u64, now: &State) -> Option<BrokenInvariant> {
     let peer = seen.peer(id);
     if !peer.known {
@@ -62,7 +64,8 @@ pub(super) fn check_started(seen: &CheckerState, id: u64, now: &State) -> Option
     None
 }
 
-/// Checks a leader's knowledge of another peer's log, during one leadership.
+/// Checks a leader's progress for one follower. The next index must be above the match index, and
+/// the match index must not decrease while the leader stays in its term.
 pub(super) fn check_progress(
     seen: &CheckerState,
     id: u64,

@@ -45,7 +45,7 @@ impl<'de> DeserializeSeed<'de> for Variant {
     }
 }
 
-/// The place for the value of a field.
+/// A variable that receives the value of one field during deserialization.
 pub(super) trait Slot<'de, A: MapAccess<'de>> {
     fn read(&mut self, from: &mut A) -> Result<(), A::Error>;
 

@@ -12,8 +12,8 @@ pub(crate) struct IndexedRing<T> {
     items: VecDeque<T>,
 }
 
-/// An index this far beyond the last record cannot be the next index of a log. Such an index is not
-/// stored, because the gap would need memory.
+/// An index is not stored if it is at least this far beyond the end of the ring. A correct log has
+/// no such gap, and filling the gap with empty records would waste memory.
 const GAP_MAX: u64 = 1 << 16;
 
 impl<T: Copy + Default> IndexedRing<T> {

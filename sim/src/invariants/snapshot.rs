@@ -21,8 +21,8 @@ pub(super) fn check_made(
     faithful(seen, id, snapshot)
 }
 
-/// An installed snapshot never moves a peer back. It may end at the peer's applied index, because a
-/// peer can ask for a snapshot to repair its state machine.
+/// An installed snapshot must not lower the peer's applied index. It may end exactly at the applied
+/// index, because a peer can ask for a snapshot to repair its state machine.
 pub(super) fn check_installed(
     seen: &CheckerState,
     id: u64,

@@ -11,7 +11,7 @@ use raft_core::EntryId;
 pub(crate) struct Terms {
     base: EntryId,
     last: u64,
-    /// The first index of each run of equal terms, ascending.
+    /// The sequences of consecutive entries with the same term, in ascending order.
     runs: Vec<Run>,
 }
 
@@ -62,8 +62,8 @@ impl Terms {
         id.index < self.base.index || self.term(id.index) == Some(id.term)
     }
 
-    /// Puts an entry at its index and removes all entries from there on. If the entry leaves a gap,
-    /// the log restarts with this entry, because the earlier entries are unknown.
+    /// Removes all entries from the index of `id` on, and then appends `id`. If that would leave a
+    /// gap, the log starts again with this entry, because the entries in the gap are unknown.
     pub(crate) fn push(&mut self, id: EntryId) {
         if id.index <= self.last {
             self.cut(id.index.saturating_sub(1));

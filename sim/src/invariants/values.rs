@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 use crate::linearizability::Reason;
 use crate::scenario::outcome::{Outcome, Reply};
 
-/// Writes values in a sentence. The default methods write the English of the command line.
+/// Decides how the values in a sentence are written. The default methods write English, as the
+/// command line shows it.
 pub trait Wording {
     /// A peer: `n3`.
     fn peer(&self, id: u64) -> String {
@@ -44,7 +45,7 @@ pub trait Wording {
     }
 }
 
-/// The English of the command line.
+/// The default [`Wording`]: English, as the command line shows it.
 #[derive(Clone, Copy, Debug)]
 pub struct Plain;
 
@@ -171,7 +172,7 @@ impl Value for Option<String> {
     }
 }
 
-/// The end of a request. None means that no answer came.
+/// The outcome of a request. None means that no answer came.
 impl Value for Option<Outcome> {
     fn show(&self, wording: &dyn Wording) -> String {
         wording.outcome(self.as_ref())

@@ -13,19 +13,19 @@ const VALUE_BYTES_MAX: u64 = 1_024;
 
 /// A condition on the present state of a world. Checking it changes nothing.
 ///
-/// Peers that are down have no role and no commit index. They can meet only conditions on their
-/// disks.
+/// A peer that is down meets no condition on its role, term, vote, log or state machine.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Check {
-    /// A majority of the voters know the leader. The leader itself counts.
+    /// A majority of the voters follow the leader in its term. The leader counts as one of them.
     Leader,
     /// A peer believes that it is the leader.
     Leads {
         /// The id of the peer, from 1.
         peer: u64,
     },
-    /// The number of peers that believe that they lead is in this range. Their terms may differ.
+    /// The number of peers that consider themselves leader is between `at_least` and `at_most`.
+    /// Their terms may differ.
     Leaders {
         /// The lowest value that meets the condition.
         #[serde(default)]
@@ -46,7 +46,7 @@ pub enum Check {
         /// The lowest value that meets the condition.
         at_least: u64,
     },
-    /// The term of a peer, or the highest term of all peers, is in this range.
+    /// The term of a peer, or the highest term of all peers, is between `at_least` and `at_most`.
     Term {
         /// The id of the peer, from 1. None means the highest term of all peers.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -58,7 +58,7 @@ pub enum Check {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         at_most: Option<u64>,
     },
-    /// A key has this value in the state machines of some peers.
+    /// A key has this value in the state machines of the peers that `on` selects.
     Value {
         /// The key whose value is checked.
         key: String,
@@ -109,7 +109,7 @@ pub enum Check {
         /// The lowest value that meets the condition.
         at_least: u64,
     },
-    /// The leader sends entries to a peer in this way.
+    /// The leader sends entries to the peer `to` in the mode `by`.
     Sending {
         /// The id of the peer, from 1.
         to: u64,
@@ -133,7 +133,7 @@ pub enum Check {
         /// The lowest value that meets the condition.
         at_least: u64,
     },
-    /// No message gets from one peer to another.
+    /// The link from `from` to `to` is cut. The opposite direction may still work.
     Cut {
         /// The id of the sender.
         from: u64,
@@ -157,8 +157,8 @@ pub enum Check {
         #[serde(default)]
         value: Option<String>,
     },
-    /// The number of client requests in this state is in this range. Old requests that the world
-    /// has forgotten do not count.
+    /// The number of client requests in `state` is between `at_least` and `at_most`. Old requests
+    /// that the world has forgotten do not count.
     Requests {
         /// The state of the requests that count.
         state: RequestState,
@@ -176,7 +176,7 @@ pub enum Check {
         /// The shortest waiting time, in microseconds.
         for_us: u64,
     },
-    /// A rule is broken: a certain one, or any.
+    /// The invariant `rule` is broken. Without `rule`, any broken invariant meets the condition.
     Violation {
         /// The id of the rule: I1 to I20, L1 to L4. None means any rule.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -189,13 +189,13 @@ pub enum Check {
     },
     /// All of these conditions hold.
     All {
-        /// The conditions, from 1 to 8.
+        /// The list of conditions. It has 1 to 8 items.
         #[serde(deserialize_with = "bounded::list::<_, _, PARTS_MAX>")]
         of: Vec<Check>,
     },
     /// At least one of these conditions holds.
     Any {
-        /// The conditions, from 1 to 8.
+        /// The list of conditions. It has 1 to 8 items.
         #[serde(deserialize_with = "bounded::list::<_, _, PARTS_MAX>")]
         of: Vec<Check>,
     },
@@ -204,7 +204,7 @@ pub enum Check {
         /// The condition that must not hold.
         check: Box<Check>,
     },
-    /// This is the last entry of a peer's log.
+    /// The last entry of a peer's log has this index and this term.
     LastEntry {
         /// The id of the peer, from 1.
         peer: u64,

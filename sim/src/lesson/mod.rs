@@ -35,7 +35,7 @@ const COMMANDS_MAX: usize = 32;
 const KEY_BYTES_MAX: u64 = 64;
 const LABS_MAX: usize = 8;
 const LAB_BYTES_MAX: u64 = 40;
-/// The highest speed: virtual milliseconds in a second.
+/// The highest playback speed, in virtual milliseconds per real second.
 const PERMILLE_MAX: u64 = 1_024_000;
 
 /// A lesson about a run.
@@ -54,7 +54,8 @@ pub struct Lesson {
         deserialize_with = "bounded::map::<_, _, LANGUAGES_MAX>"
     )]
     pub translations: BTreeMap<String, LessonTexts>,
-    /// The parts of courses that the lesson helps with, by course: `3A` of `6.5840`.
+    /// Maps a university course to the lab that this lesson helps with, for example `6.5840` to
+    /// `3A`.
     #[serde(
         default,
         skip_serializing_if = "BTreeMap::is_empty",
@@ -64,7 +65,7 @@ pub struct Lesson {
     /// The playback speed. None keeps the previous speed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub speed: Option<Speed>,
-    /// The steps, from 1 to 50.
+    /// The list of steps. It has 1 to 50 items.
     #[serde(deserialize_with = "bounded::list::<_, _, STEPS_MAX>")]
     pub steps: Vec<Step>,
 }
@@ -75,16 +76,16 @@ pub struct Lesson {
 pub enum Speed {
     /// The speed is low enough to follow each message, but waiting times are shortened.
     SlowMotion,
-    /// Always the same speed.
+    /// A constant speed, in virtual milliseconds per real second. 1,000 is real time.
     Permille(u32),
 }
 
 /// A step of a lesson.
 ///
-/// With [`play_us`](Self::play_us), time runs only as long as the step needs, and the reader's
-/// actions do not affect later steps. Without `play_us`, time keeps running in a step that has
-/// commands or a check. The next step then begins at the moment that the reader has reached.
-/// Lessons of version 0.1.0 work this way.
+/// With [`play_us`](Self::play_us), virtual time stops when the step has played, and the reader's
+/// actions do not affect later steps. Without `play_us`, virtual time keeps running in a step that
+/// has commands or a check. The next step then begins at the moment that the reader has reached.
+/// Lessons of version 0.1.0 have no `play_us`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Step {
@@ -141,7 +142,7 @@ pub struct Step {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SolutionCommand {
-    /// The command that the page gives in place of the reader.
+    /// The command. The page executes it when it shows the solution to the reader.
     pub command: Command,
     /// The delay before the next command, at most an hour.
     #[serde(default, skip_serializing_if = "is_zero")]
@@ -179,8 +180,8 @@ pub enum Highlight {
 }
 
 impl Lesson {
-    /// Returns an error if a text is too long or not plain, or if a step does not fit its run. The
-    /// first run has this number of stores.
+    /// Returns an error if a text is too long or has control characters, or if a step does not fit
+    /// its cluster. `stores` is the number of stores until a step starts a new scenario.
     pub(crate) fn validate(&self, mut stores: u64) -> Result<(), ScenarioError> {
         text(Quantity::Title, &self.title, 1, TITLE_BYTES_MAX)?;
         text(Quantity::Summary, &self.summary, 0, TITLE_BYTES_MAX)?;

@@ -15,7 +15,7 @@ use crate::scenario::{Quantity, ScenarioError, in_range};
 pub(super) const LANGUAGES_MAX: usize = 8;
 const LANGUAGE_BYTES_MAX: u64 = 16;
 
-/// The texts of a lesson in another language. An empty text is not translated.
+/// The texts of a lesson in another language. If a text is empty, the author's text is shown.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LessonTexts {
@@ -27,7 +27,7 @@ pub struct LessonTexts {
     pub summary: String,
 }
 
-/// The texts of a step in another language. An empty text is not translated.
+/// The texts of a step in another language. If a text is empty, the author's text is shown.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct StepTexts {
@@ -39,7 +39,8 @@ pub struct StepTexts {
     pub task: String,
 }
 
-/// The texts of a question in another language. An empty or missing text is not translated.
+/// The texts of a question in another language. If a text is empty or missing, the author's text is
+/// shown.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct QuestionTexts {
@@ -63,44 +64,44 @@ pub struct QuestionTexts {
 }
 
 impl Lesson {
-    /// The title in a language, or in the author's.
+    /// Returns the title in `language`. Without a translation, returns the author's text.
     pub fn title_in(&self, language: &str) -> &str {
         translated(self.translations.get(language).map(|texts| &texts.title), &self.title)
     }
 
-    /// The summary in a language, or in the author's.
+    /// Returns the summary in `language`. Without a translation, returns the author's text.
     pub fn summary_in(&self, language: &str) -> &str {
         translated(self.translations.get(language).map(|texts| &texts.summary), &self.summary)
     }
 }
 
 impl Step {
-    /// The text in a language, or in the author's.
+    /// Returns the step's text in `language`. Without a translation, returns the author's text.
     pub fn text_in(&self, language: &str) -> &str {
         translated(self.translations.get(language).map(|texts| &texts.text), &self.text)
     }
 
-    /// The task in a language, or in the author's.
+    /// Returns the task in `language`. Without a translation, returns the author's text.
     pub fn task_in(&self, language: &str) -> &str {
         translated(self.translations.get(language).map(|texts| &texts.task), &self.task)
     }
 }
 
 impl Question {
-    /// The question in a language, or in the author's.
+    /// Returns the question in `language`. Without a translation, returns the author's text.
     pub fn text_in(&self, language: &str) -> &str {
         translated(self.translations.get(language).map(|texts| &texts.text), &self.text)
     }
 
-    /// The answers in a language, or in the author's.
+    /// Returns the answers in `language`. An answer without a translation is the author's text.
     pub fn answers_in(&self, language: &str) -> impl Iterator<Item = &str> {
         let texts = self.translations.get(language);
         let answers = self.answers.iter().enumerate();
         answers.map(move |(n, own)| translated(texts.and_then(|texts| texts.answers.get(n)), own))
     }
 
-    /// The reason why an answer is right or wrong, in a language or in the author's. Empty if the
-    /// author gave none.
+    /// Returns why `answer` is right or wrong, in `language`. Without a translation, returns the
+    /// author's text, which may be empty.
     pub fn reason_in(&self, answer: usize, language: &str) -> &str {
         let of_right = if self.is_right(answer) { &*self.why } else { "" };
         let own = self.reasons.get(answer).map_or(of_right, |reason| reason);

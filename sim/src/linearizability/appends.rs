@@ -1,4 +1,5 @@
-//! Finds the texts that matter for appends: the prefixes of texts that are read.
+//! Limits the number of values that the search must distinguish when a history has appends. A
+//! *text* is a string that a key can have as its value.
 //!
 //! An append turns every text into a new text, so a key could hold any number of different texts.
 //! But two texts are equivalent if neither is read, and appends cannot turn either into a text that
@@ -13,7 +14,7 @@ use super::partition::Job;
 use super::texts::Texts;
 use crate::sorting;
 
-/// Relevant texts of a key, by number.
+/// The relevant texts of all keys, as pairs of a key and the number of a text.
 pub(super) type RelevantTexts = BTreeSet<(u32, Value)>;
 
 /// Finds the relevant texts, and stores in each append its possible results.
@@ -40,7 +41,7 @@ pub(super) fn resolve(jobs: &mut [Job], texts: &Texts<'_>) -> RelevantTexts {
     alive
 }
 
-/// The operations on one key.
+/// The texts that the operations on one key read, write and append.
 #[derive(Default)]
 struct KeyTexts<'t> {
     /// Texts that are read.
@@ -74,7 +75,8 @@ impl<'t> KeyTexts<'t> {
         }
     }
 
-    /// The relevant texts, and for each appended text its results.
+    /// Returns the relevant texts of this key. Also returns, for each appended text, the pairs of a
+    /// relevant text and the relevant text that the append turns it into.
     fn follow(self, texts: &Texts<'_>) -> (BTreeSet<Value>, BTreeMap<Value, Makes>) {
         let Self { asked, written, added } = self;
         let asked: Vec<&str> = asked.into_iter().collect();

@@ -23,7 +23,7 @@ impl<const W: usize> BitSet<W> {
         }
     }
 
-    /// The words, one after the other.
+    /// Returns the bits of the set as 64-bit words, with the lowest numbers first.
     pub(super) fn words(&self) -> &[u64; W] {
         &self.0
     }

@@ -10,7 +10,8 @@ use super::replay::within;
 use super::texts::Texts;
 use crate::sorting;
 
-/// An operation. An answered operation must take effect. An unanswered operation may take effect.
+/// An operation of the history, translated into numbers. If it was answered, it must take effect in
+/// the order. If it was not answered, the order may leave it out.
 #[derive(Clone, Debug)]
 pub(super) struct Task {
     /// The position of the operation in the history.
@@ -19,7 +20,8 @@ pub(super) struct Task {
     pub(super) invoked: u32,
     /// The moment at which it was answered, or [`NEVER`].
     pub(super) returned: u32,
-    /// The effects on the keys, in the order of the keys. Empty if the answer restricts nothing.
+    /// The effects on the keys, sorted by key. Empty if the operation fits anywhere in the order,
+    /// because it changes nothing and its answer is right in every state.
     pub(super) effects: Vec<(Key, KeyEffect)>,
 }
 
@@ -36,7 +38,7 @@ pub(super) struct Impossible {
 /// The reason why an answer is impossible in every state of the store.
 #[derive(Clone, Debug)]
 pub(super) enum WrongAnswer {
-    /// The parts of the answer disagree about the key.
+    /// The answer to one call of a batch contradicts an earlier call of the batch on the same key.
     Parts,
     /// The value that a compare-and-swap found contradicts its result.
     Found(Option<String>),
@@ -54,10 +56,10 @@ pub(super) struct Compiled<'a> {
     pub(super) tasks: Vec<Task>,
     pub(super) keys: Vec<&'a str>,
     pub(super) impossible: Option<Impossible>,
-    /// For each key: true if the key may ever exist.
+    /// For each key: true if some operation of the history may create the key.
     exists: Vec<bool>,
     pub(super) texts: Texts<'a>,
-    /// The number of effects that may still be added.
+    /// The remaining budget of effects. The compilation fails when it is used up.
     effects_left: u64,
 }
 
@@ -108,7 +110,8 @@ impl<'a> Compiled<'a> {
         Some(())
     }
 
-    /// The effects of a call whose answer is unknown.
+    /// Returns the effects that `call` would have if its answer were unknown. Returns none if there
+    /// are too many effects.
     pub(super) fn unanswered(&mut self, call: &'a Call) -> Option<Vec<(Key, KeyEffect)>> {
         self.effects(call, None).map(|(effects, _)| effects)
     }
@@ -238,7 +241,7 @@ impl<'a> Drafts<'_, 'a> {
                     self.call(call, None)?;
                 }
             }
-            // A read without an answer restricts nothing.
+            // A read without an answer fits every order, so it needs no effect.
             (Call::Get { .. } | Call::Scan { .. }, _) => {}
         }
         Some(())

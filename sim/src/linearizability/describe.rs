@@ -12,7 +12,8 @@ pub(super) fn value(value: Option<&str>) -> String {
     value.map_or_else(|| "nothing".into(), text)
 }
 
-/// The beginning of a text. It is in quotes if it could be mistaken for another word.
+/// Shortens `text` to `SHOWN_MAX` characters. Adds quotes if the text is empty, is the word
+/// `nothing`, or has spaces or special characters.
 pub(super) fn text(text: &str) -> String {
     let mut shown: String = text.chars().take(SHOWN_MAX).collect();
     if shown.len() < text.len() {

@@ -4,10 +4,11 @@
 use super::format::{BYTES_MAX, FormatError, LINE_BYTES_MAX, LineError};
 use crate::input::json::{JsonError, Node, Parser};
 
-/// Splits a stream into values. It holds at most one value, up to the maximum length.
+/// Splits a stream of bytes into JSON or EDN values, one for each event. It buffers only the
+/// current value, up to `LINE_BYTES_MAX` bytes.
 #[derive(Debug)]
 pub(super) struct Entries {
-    /// The incomplete value.
+    /// The bytes of the current value that were read so far.
     text: Vec<u8>,
     /// The line on which the value began.
     begun: usize,
@@ -46,7 +47,7 @@ impl FormatError {
 }
 
 impl Entries {
-    /// Reads the next bytes, and returns each value that ends in them.
+    /// Reads the next bytes, and calls `each` with every value that ends in them.
     pub(super) fn feed(
         &mut self,
         bytes: &[u8],
@@ -81,7 +82,8 @@ impl Entries {
         FormatError { line: self.begun, why: LineError::TooMuch { what, max } }
     }
 
-    /// The error for a value without an end. Usually a bracket is missing in an earlier line.
+    /// Returns the error for a value that is longer than `LINE_BYTES_MAX`. The usual cause is a
+    /// missing bracket in an earlier line, so a syntax error is reported if there is one.
     fn too_long(&self) -> FormatError {
         let text = String::from_utf8_lossy(&self.text);
         let mut parser = Parser::new(&text, self.begun);
@@ -99,7 +101,7 @@ impl Entries {
         }
         match byte {
             b',' | b' ' | b'\t' | b'\r' | b'\n' => {}
-            // Comments, and the marks around code in Markdown.
+            // Skip the rest of the line: it is a comment, or a code fence of Markdown.
             b'/' | b';' | b'`' => self.in_comment = true,
             b'[' if !self.in_list => self.in_list = true,
             b']' if self.in_list => self.in_list = false,
@@ -153,7 +155,7 @@ impl Entries {
         each: &mut impl FnMut(Node<'_>) -> Result<(), FormatError>,
     ) -> Result<(), FormatError> {
         let bytes = std::mem::take(&mut self.text);
-        // Both a tag of EDN and a comment begin with `#`.
+        // An EDN tag and a comment both begin with `#`. Without a `{`, the text is a comment.
         if bytes.starts_with(b"#") && !bytes.contains(&b'{') {
             return Ok(());
         }

@@ -1,9 +1,10 @@
-//! Explains why a history is not linearizable, by the smallest part of it that has no order.
+//! Explains why a history is not linearizable. The explanation is a minimal set of answers that no
+//! order of the operations can produce.
 //!
-//! The history had a valid order before the answer at which the search failed. So this answer
-//! contradicts earlier answers. To find them, this module drops as many other answers as possible;
-//! an operation without an answer restricts nothing. The failing answer contradicts the answers
-//! that remain.
+//! The history had a valid order before the answer at which the search failed. So this failing
+//! answer contradicts earlier answers. To find them, this module treats as many other answers as
+//! possible as unknown, as long as there is still no valid order. The answers that remain are those
+//! that the failing answer contradicts.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -19,12 +20,13 @@ use super::search::{Ending, search};
 use super::texts::Texts;
 use crate::sorting;
 
-/// The reason why there is no order: two facts that contradict each other.
+/// The reason why a history has no valid order: two facts that contradict each other.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explanation {
-    /// The keys of these facts.
+    /// The keys that the two facts are about.
     pub keys: Vec<String>,
-    /// The operation that does not fit. Before its answer there was an order.
+    /// The id of the operation that fits nowhere in the order. Before its answer, the history had a
+    /// valid order.
     pub operation: u64,
     /// The operations whose answers form a minimal set without a valid order: if any answer is
     /// dropped, an order exists. The set may not be minimal if the search would have taken too
@@ -53,12 +55,12 @@ impl fmt::Display for Explanation {
     }
 }
 
-/// The maximum number of states for an explanation.
+/// The maximum number of states that all searches for one explanation may examine together.
 const STATES_MAX: u64 = 10_000_000;
-/// The maximum number of states for one attempt to make the explanation smaller. The limit grows
-/// with the number of operations.
+/// The number of states that one attempt to make the explanation smaller may examine. Each
+/// operation adds 20 states to this limit.
 const ATTEMPT_MAX: u64 = 100_000;
-/// The maximum number of later answers that are tried as the contradicting answer.
+/// The maximum number of answers that `drop_future` tries as the failing answer.
 const FUTURES_MAX: usize = 64;
 
 /// The operation at a position in the history.
@@ -90,7 +92,8 @@ pub(super) fn impossible(history: &History, impossible: &Impossible) -> Explanat
     Explanation::new(vec![key.clone()], vec![id], [Reason::NoStoreAnswersSo, now])
 }
 
-/// Explains why the operations on `blamed` have no order up to `moment`, when `operation` returned.
+/// Explains why the operations on the keys `blamed` have no valid order. The search failed at
+/// `moment`, at which `operation` got its answer.
 pub(super) fn explain<'a>(
     history: &'a History,
     compiled: &mut Compiled<'a>,
@@ -114,10 +117,10 @@ pub(super) fn explain<'a>(
     core.tell(history, compiled)
 }
 
-/// A part of a history that has no order.
+/// A part of a history that has no valid order. The `drop_…` methods make it smaller.
 struct Core<'a> {
     tasks: Vec<Task>,
-    /// The effects of each operation without its answer.
+    /// For each operation, the effects that it would have if its answer were unknown.
     loose: BTreeMap<usize, Vec<(Key, KeyEffect)>>,
     keys: Vec<Key>,
     moment: u32,
@@ -127,7 +130,8 @@ struct Core<'a> {
 }
 
 impl Core<'_> {
-    /// Returns true if these tasks have no order.
+    /// Returns true if the search proves that `tasks` have no valid order on `keys`. Returns false
+    /// if it finds an order or gives up.
     fn is_wrong(&mut self, tasks: &[Task], keys: &[Key]) -> bool {
         if self.budget.spend(1 + tasks.len()).is_none() {
             return false;
@@ -141,8 +145,9 @@ impl Core<'_> {
         matches!(ending, Ending::Refuted { .. })
     }
 
-    /// Drops later answers, because they may have restricted the search. Finds the first moment at
-    /// which the answers so far have no order.
+    /// Finds the first moment at which the answers so far have no valid order, and drops all later
+    /// answers. This moment can be later than the moment at which the search failed, because the
+    /// search also used what it knew from later answers.
     fn drop_future(&mut self) {
         let all = std::mem::take(&mut self.tasks);
         let ends = all.iter().filter(|task| task.returned != NEVER && task.returned >= self.moment);
@@ -167,7 +172,8 @@ impl Core<'_> {
         self.tasks = all;
     }
 
-    /// The keys whose operations have no order: a single one if possible.
+    /// Returns keys on which `tasks` have no valid order: one key if that is enough, otherwise all
+    /// of `self.keys`. Returns none if the search finds no contradiction.
     fn wrong_keys(&mut self, tasks: &[Task]) -> Option<Vec<Key>> {
         let keys = self.keys.clone();
         match keys.iter().find(|key| self.is_wrong(tasks, &[**key])) {
@@ -177,7 +183,8 @@ impl Core<'_> {
         }
     }
 
-    /// The task without its answer. None if it then has no effect.
+    /// Returns `task` with its answer treated as unknown. Returns none if the task only reads,
+    /// because a read without an answer does not matter.
     fn loosened(&self, task: &Task) -> Option<Task> {
         let effects = self.loose.get(&task.operation)?;
         let writes = effects.iter().any(|(_, effect)| !effect.keeps());

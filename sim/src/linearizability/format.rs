@@ -133,7 +133,7 @@ pub(super) enum F {
     Batch,
 }
 
-/// A field that may be missing or null. The two have different meanings.
+/// A field that may be missing (`None`) or null (`Some(None)`). Null stands for an absent key.
 type Nullable = Option<Option<String>>;
 
 /// The arguments and results of an operation. The fields depend on the operation.
@@ -263,8 +263,8 @@ fn answer_fields(answer: &Answer) -> Fields {
     fields
 }
 
-/// Writes the lines of a history in the order of time. An operation without an answer ends at once
-/// with `info` or `fail`.
+/// Returns the history as JSON lines, sorted by time. A refused operation ends with `fail`, and an
+/// operation with an unknown outcome ends with `info`. Both lines have the time of the call.
 ///
 /// # Errors
 ///

@@ -181,8 +181,8 @@ impl History {
     ///
     /// # Errors
     ///
-    /// Returns an error if the id is used already, or if the answer does not belong to the call.
-    /// The history is then unchanged.
+    /// Returns an error if the id is used already, if a batch contains a batch, or if the answer
+    /// comes before the call or belongs to another kind of call. The history is then unchanged.
     pub fn push(&mut self, operation: Operation) -> Result<(), HistoryError> {
         let Operation { id, invoked, .. } = operation;
         if let Call::Batch(calls) = &operation.call

@@ -13,11 +13,11 @@ use std::rc::Rc;
 use super::texts::Texts;
 use crate::sorting;
 
-/// A key, by its index in the history.
+/// A key, as its index in the sorted list of all keys of the history.
 pub(super) type Key = u32;
-/// A value, by number.
+/// A value, as the number that [`Texts`] gives to its text.
 pub(super) type Value = u32;
-/// The key is absent.
+/// The value of an absent key.
 pub(super) const NOTHING: Value = 0;
 /// Stands for every text that is never read, even after further appends.
 pub(super) const UNSEEN: Value = Value::MAX;
@@ -29,7 +29,7 @@ pub(super) const NEVER: u32 = u32::MAX;
 pub(super) struct KeyEffect {
     /// The value that the key must hold before the operation.
     pub(super) needs: Option<Value>,
-    /// The key may also be absent.
+    /// True if an absent key also meets `needs`. An append treats an absent key like an empty text.
     pub(super) or_nothing: bool,
     /// The values that the key must not hold before the operation.
     pub(super) forbids: Vec<Value>,
@@ -62,12 +62,13 @@ pub(super) enum Step {
     },
 }
 
-/// Sorted pairs of a relevant text and the text after the append. All other texts become
-/// [`UNSEEN`].
+/// The results of one append: sorted pairs of a relevant text and the text that the append turns it
+/// into. The append turns every other text into [`UNSEEN`]. `appends.rs` defines *relevant*.
 pub(super) type Makes = Rc<[(Value, Value)]>;
 
 impl Step {
-    /// Identifies the step in a cache. On one key, appends of the same text give the same results.
+    /// Returns the data by which steps are compared. It leaves out `makes`, because on one key,
+    /// appends of the same text give the same results.
     fn name(&self) -> (Value, Option<Value>) {
         match self {
             Self::Swap { expected, new } => (*expected, Some(*new)),
@@ -167,27 +168,28 @@ impl KeyEffect {
         self.keeps() && self.needs.is_none() && self.forbids.is_empty()
     }
 
-    /// Returns true if the effect matters for the order. It does not matter if it is idle. It also
-    /// does not matter if the key never exists, and the effect admits an absent key and leaves it
-    /// absent.
+    /// Returns true if the effect matters for the order. `exists` is false if no operation creates
+    /// the key. An effect does not matter in two cases: it has no condition and changes nothing, or
+    /// the key never exists and the effect allows that and does not create the key.
     pub(super) fn tells(&self, exists: bool) -> bool {
         let absent = !exists && self.admits(NOTHING) && self.after(NOTHING) == NOTHING;
         !self.is_idle() && !absent
     }
 }
 
-/// The known facts about one key while an operation is compiled.
+/// Collects what the calls of one operation read from one key and write to it. `finish` turns the
+/// draft into a [`KeyEffect`].
 #[derive(Clone, Debug, Default)]
 pub(super) struct Draft {
     needs: Option<Value>,
     or_nothing: bool,
     forbids: Vec<Value>,
-    /// The last value that was certain.
+    /// The last value of the key that the operation has read or written.
     known: Option<Value>,
     written: bool,
     /// The texts that were appended after the `known` value.
     added: Option<String>,
-    /// The other changes after the `known` value. Their outcome is unknown.
+    /// The swaps and appends whose result depends on the unknown value before the operation.
     steps: Vec<Step>,
 }
 
@@ -260,7 +262,8 @@ impl Draft {
         }
     }
 
-    /// Joins the appended texts into one.
+    /// Applies the pending appends in `added`. They become a write if the key's value is known, and
+    /// otherwise one [`Step::Append`].
     fn settle(&mut self, texts: &mut Texts<'_>) {
         let Some(added) = self.added.take() else { return };
         match self.known {

@@ -7,8 +7,9 @@
 //! sound and complete: for every history it finds such an order, or the reason why there is none.
 //! Only its limits on time and memory can stop it.
 //!
-//! Values that are written only once make the check faster and stricter. It reaches its limits only
-//! with thousands of operations on few values, many of them without an answer.
+//! The check is faster and finds more violations if each value is written only once. The check
+//! reaches its limits only if thousands of operations use few values, and many of these operations
+//! have no answer.
 //!
 //! With `--json`, `raft-sim check-history` prints a `verdict`: `linearizable`, `not_linearizable`,
 //! `undecided`, or `no_answers` if no operation was answered. With `not_linearizable` it prints the
@@ -18,10 +19,10 @@
 //! | --- | --- |
 //! | `history.rs` | operations and answers |
 //! | `format.rs`, `entries.rs`, `read.rs` | histories in files, see `docs/histories.md` |
-//! | `replay.rs` | a store that does one thing at a time, which also tries a witness |
-//! | `texts.rs`, `key_effects.rs`, `compiled.rs`, `appends.rs`, `partition.rs` | a history in numbers, cut into independent parts |
-//! | `possible_states.rs` | one key: computed |
-//! | `search.rs` | operations on several keys: searched |
+//! | `replay.rs` | a sequential store, which verifies a given order of operations |
+//! | `texts.rs`, `key_effects.rs`, `compiled.rs`, `appends.rs`, `partition.rs` | translate a history into numbers, and split it into independent parts |
+//! | `possible_states.rs` | computes the possible states of one key, without a search |
+//! | `search.rs` | searches for the positions of operations on several keys |
 //! | `explain.rs`, `reason.rs` | the smallest part of a history that is wrong, and the facts that disagree |
 //!
 //! ```
@@ -87,8 +88,8 @@ const EFFECTS_MAX: u64 = 4_000_000;
 /// One history in this many may be [`Verdict::Undecided`] without a warning.
 const HISTORIES_FOR_ONE_UNDECIDED: u64 = 200;
 
-/// The first attempts assume that a write without an answer takes effect within this number of
-/// moments, or never.
+/// If the first search gives up, the next searches assume that an unanswered write takes effect
+/// within this number of moments after it was sent, or never.
 const HORIZONS: [u32; 2] = [1_000, 10_000];
 
 /// The result of [`check`].
@@ -129,7 +130,8 @@ pub fn check_within(history: &History, states_max: u64) -> Verdict {
         return Verdict::NotLinearizable(Box::new(explain::impossible(history, impossible)));
     }
     let mut order: Vec<(u32, usize)> = Vec::with_capacity(compiled.tasks.len());
-    // Operations that tell nothing about any key fit anywhere in the order.
+    // An operation without effects changes no key and has no condition, so it fits anywhere in the
+    // order.
     let idle = compiled.tasks.iter().filter(|task| task.effects.is_empty());
     order.extend(idle.map(|task| (task.returned, task.operation)));
     let mut undecided = false;
@@ -152,12 +154,12 @@ pub fn check_within(history: &History, states_max: u64) -> Verdict {
     Verdict::Linearizable { witness: order.into_iter().filter_map(|(_, at)| id(at)).collect() }
 }
 
-/// Searches for an order of the operations on `keys`. The blamed keys in the result are numbered as
-/// in the history, not as in the part.
+/// Searches for an order of the operations on `keys`. If there is none, the result names the keys
+/// that caused the failure by their index in the whole history, not by their index in `keys`.
 fn decide(compiled: &Compiled<'_>, keys: &[Key], budget: &mut Budget) -> Ending {
     let texts = &compiled.texts;
     let part = Part::new(&compiled.tasks, keys, NEVER, NEVER, texts);
-    // Most histories take few states.
+    // Search with a small budget first, because that is enough for most histories.
     let effects: usize = part.jobs.iter().map(|job| job.effects.len()).sum();
     let little = 20 * effects as u64 + 10_000;
     let mut ending = spend(&part, budget, little);

@@ -1,5 +1,6 @@
-//! The part of a history that concerns certain keys: its operations, their moments and their slots.
-//! A *job* is an operation reduced to these keys.
+//! Cuts out the *part* of a history that concerns certain keys, so that the search can handle it
+//! alone. A *job* is an operation reduced to the keys of the part. A *slot* is the bit that stands
+//! for a job in a bit set. *Twins* are unanswered jobs with equal effects.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -52,8 +53,8 @@ pub(super) struct Job {
     pub(super) returned: u32,
     /// The effects on the keys. A key is given by its position among the sorted keys of the part.
     pub(super) effects: Vec<(u32, KeyEffect)>,
-    /// The bit for this job in sets of the jobs on one key. Unused if the job concerns several
-    /// keys.
+    /// The bit that stands for this job in the bit sets of its key. Unused if the job concerns
+    /// several keys.
     pub(super) slot: u32,
     pub(super) role: Role,
     /// For an unanswered job: the latest earlier unanswered job with the same effects.
@@ -171,7 +172,8 @@ impl Part {
         }
     }
 
-    /// Gives a slot to each job that concerns only one key. The slot is free again after the job.
+    /// Gives a slot to each job that concerns only one key. When a job ends, a later job on the
+    /// same key can reuse its slot.
     fn number_slots(&mut self) {
         let mut free: Vec<BTreeSet<u32>> = vec![BTreeSet::new(); self.keys];
         let mut used = vec![0; self.keys];
@@ -234,8 +236,8 @@ fn merge_unseen(jobs: &mut [Job], alive: RelevantTexts) {
 struct Seen {
     /// For each key and value: the last answer moment of an operation that saw this value.
     values: BTreeMap<(u32, Value), u32>,
-    /// For each key: the last answer moment of an operation that saw only which values the key did
-    /// not hold.
+    /// For each key: the last answer moment of an operation that only requires the key not to hold
+    /// certain values, such as a failed compare-and-swap. Such an operation can see any write.
     others: Vec<Option<u32>>,
 }
 

@@ -4,10 +4,12 @@
 //! needed. Each key has a set with all states that some order of its own operations allows. These
 //! observations keep the set small:
 //!
-//! - An operation has to take effect only when an answer demands it. So jobs are placed when one
-//!   returns, or when an operation on several keys is placed, as a chain that ends with that job.
-//! - A read takes effect at the first state that allows its answer. A write in a chain matters only if
-//!   the next job of the chain sees it. A blind write that no job sees fits in front of any other.
+//! - A job is *placed* (gets its position in the order) only when an answer requires it: when a job
+//!   returns, or when an operation on several keys is placed. Other pending jobs may be placed just
+//!   before it. These jobs form a *chain*.
+//! - A read takes effect at the first state that allows its answer. A write in a chain matters only
+//!   if the next job of the chain sees it. A *blind* write has no condition on the old value. If no
+//!   job sees a blind write, it fits just before any other blind write.
 //! - An append to a text that is never read changes nothing. It fits wherever the key holds such a
 //!   text, and in front of any blind write.
 //! - A state can be dropped if another one allows everything that it allows.
@@ -22,12 +24,13 @@ use super::partition::{Job, Role};
 #[derive(Clone, Copy, Debug)]
 pub(super) struct State<const W: usize> {
     pub(super) value: Value,
-    /// The end of the chain of jobs that led here.
+    /// The index in [`Log::links`] of the last job in the chain that led to this state.
     pub(super) trace: u32,
-    /// Jobs that took effect and have not returned.
+    /// The slots of the jobs that took effect and have not returned.
     done: BitSet<W>,
-    /// Blind writes and appends that have not returned, and may have been overwritten before any
-    /// job saw them. They may count as done, or take effect later.
+    /// The slots of blind writes and appends that have not returned, and that may have been
+    /// overwritten before any job saw them. The search may treat such a job as done, or let it take
+    /// effect later.
     hidden: BitSet<W>,
 }
 
@@ -87,7 +90,7 @@ impl Log {
 pub(super) struct Target<'a> {
     pub(super) job: u32,
     pub(super) effect: &'a KeyEffect,
-    /// The bit of the job, if it concerns this key alone.
+    /// The job's slot. None if the job concerns several keys.
     pub(super) slot: Option<u32>,
 }
 
@@ -95,8 +98,8 @@ pub(super) struct Target<'a> {
 #[derive(Clone, Debug)]
 pub(super) struct PossibleStates<const W: usize> {
     pub(super) states: Rc<Vec<State<W>>>,
-    /// Jobs of this key alone that were sent and have not returned, in the order in which they were
-    /// sent.
+    /// `reads` and `writes` hold the jobs that concern only this key, were sent and have not
+    /// returned. Both lists are in the order of sending.
     reads: Vec<u32>,
     writes: Vec<u32>,
     read_slots: BitSet<W>,
@@ -152,7 +155,8 @@ impl<const W: usize> PossibleStates<W> {
         kept
     }
 
-    /// Returns true if `one` allows everything that `other` allows.
+    /// Returns true if every continuation of the history that is valid from `other` is also valid
+    /// from `one`. The search then does not need `other`.
     fn covers(&self, one: &State<W>, other: &State<W>) -> bool {
         one.value == other.value
             && (0..W).all(|w| {
@@ -215,7 +219,8 @@ impl<const W: usize> PossibleStates<W> {
         next
     }
 
-    /// The states after `target` has taken effect, if it can. Returns none if the budget is used up.
+    /// Returns the possible states after `target` has taken effect. The list is empty if `target`
+    /// cannot take effect. Returns none if the budget is used up.
     pub(super) fn place(
         &self,
         target: Target<'_>,
@@ -314,8 +319,8 @@ impl<const W: usize> PossibleStates<W> {
             })
     }
 
-    /// Returns true if `job` must wait for its twin. Unanswered jobs with equal effects take effect
-    /// in their order.
+    /// Returns true if the twin of `job` is still pending and has not taken effect. Twins are
+    /// interchangeable, so the search tries them only in the order of sending.
     fn waits(&self, job: &Job, state: &State<W>, jobs: &[Job]) -> bool {
         let twin = job.twin.filter(|twin| self.writes.binary_search(twin).is_ok());
         let twin = twin.and_then(|twin| jobs.get(twin as usize));

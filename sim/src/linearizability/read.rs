@@ -37,7 +37,7 @@ fn text(node: &Node<'_>, field: &str) -> Read<Option<String>> {
     node.get(field).map(text).transpose()
 }
 
-/// Reads a string field. The outer none means missing, and the inner one null.
+/// Reads a string field. Returns `None` if the field is missing, and `Some(None)` if it is null.
 fn nullable(node: &Node<'_>, field: &str) -> Read<Option<Option<String>>> {
     node.member(field).map(|_| text(node, field)).transpose()
 }
@@ -58,7 +58,8 @@ fn list<'n, 'a>(node: &'n Node<'a>, field: &str) -> Read<Option<&'n [Node<'a>]>>
     }
 }
 
-/// Reads one of these names. Upper and lower case are the same.
+/// Reads a field whose text must be one of `names`, and returns the value for that name. Upper and
+/// lower case are the same.
 fn name<T: Copy>(node: &Node<'_>, field: &str, names: &[(&str, T)]) -> Read<Option<T>> {
     let Some(given) = node.get(field) else { return Ok(None) };
     let given_text = given.text().ok_or_else(|| misplaced(given, field, "a name"))?;
@@ -78,8 +79,9 @@ fn operation(node: &Node<'_>) -> Read<Option<F>> {
     name(node, "f", &[ours.as_slice(), &jepsens].concat())
 }
 
-/// Converts an event of a Jepsen register into this format. In Jepsen, `value` has all arguments,
-/// after the key if there are several keys.
+/// Converts an event of Jepsen's register test into the format of this module. Jepsen puts all
+/// arguments into `value`. If the test has several keys, `value` is a pair of the key and the
+/// arguments.
 fn from_jepsen(mut node: Node<'_>) -> Read<Node<'_>> {
     let is_register = matches!(operation(&node)?, Some(F::Get | F::Put | F::Cas));
     let Value::Object(members) = &mut node.value else { return Ok(node) };
@@ -193,7 +195,7 @@ struct Begun {
     call: Call,
 }
 
-/// The end of an operation, with times in the smallest unit.
+/// An operation that has ended. Its times are in billionths of the unit that the file uses.
 #[derive(Debug)]
 struct Ended {
     line: usize,
@@ -208,8 +210,8 @@ struct Reader {
     begun: BTreeMap<(bool, u64), Begun>,
     ended: Vec<Ended>,
     timed: Option<bool>,
-    /// The id of the last event. It is the event's line number, or the next free number if that id
-    /// is taken.
+    /// The number of the last event: its line number, or the next free number if several events are
+    /// on one line. It is the default for the id and the time of an operation.
     name: usize,
     operations: usize,
     /// True if the file has porcupine's format, in which a missing key has an empty value.
@@ -254,7 +256,7 @@ impl Reader {
             return refuse(&node, LineError::NotBegun(process));
         };
         let outcome = match kind {
-            // The time is set when all events were read.
+            // `finish` sets `at`, because the time unit is known only after all events were read.
             Type::Ok => Outcome::Done { at: 0, answer: answer(&begun.call, &node)? },
             Type::Fail => Outcome::Refused,
             Type::Info | Type::Invoke => Outcome::Unknown,

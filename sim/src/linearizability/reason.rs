@@ -27,10 +27,11 @@ pub enum Reason {
     OutOfOrder { operation: Operation, key: String },
     /// A scan returned too many pairs.
     BeyondItsLimit { operation: Operation },
-    /// The operation was answered before the contradicting one was sent. `others` were answered
-    /// earlier.
+    /// `operation` was answered before the failing operation was sent. `others` has the ids of the
+    /// other operations in the explanation, which were answered even earlier.
     Returned { operation: Operation, others: Vec<u64> },
-    /// The operation overlapped in time with the contradicting one.
+    /// `operation` overlapped in time with the failing operation. `others` has the ids of the other
+    /// operations in the explanation, which were answered earlier.
     SawOtherwise { operation: Operation, others: Vec<u64> },
     /// No operation wrote the value that was read.
     NobodySent { keys: Vec<String> },
@@ -39,7 +40,7 @@ pub enum Reason {
 }
 
 impl Reason {
-    /// The English sentence, with operations as `tell` writes them.
+    /// Returns the English sentence. `tell` decides how an operation is written.
     pub fn in_english(&self, tell: &dyn Fn(&Operation) -> String) -> String {
         match self {
             Self::NoStoreAnswersSo => "no store answers so".into(),

@@ -7,11 +7,12 @@
 //! `possible_states.rs`. Only the positions of multi-key operations are searched: first as late as
 //! possible, then earlier. Three techniques keep the search short:
 //!
-//! - A dead end names the keys that caused it. The search jumps back to a choice that concerns one of
-//!   them, and skips all others.
-//! - The states of these keys at a dead end are remembered. With the same states, or fewer, there is no
-//!   order either, whatever the other keys hold.
-//! - An operation that must be placed again is first tried where it fitted before.
+//! - A *dead end* is a state from which no valid order continues. The search records which keys
+//!   caused it. It then jumps back to the last choice that concerns one of these keys, and skips
+//!   the choices in between.
+//! - The search remembers the possible states of these keys at the dead end. If it comes back with
+//!   the same states or a subset of them, it fails at once, whatever the other keys hold.
+//! - After backtracking, the search first tries to place an operation where it fitted before.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -62,7 +63,7 @@ fn run<const W: usize>(part: &Part, budget: &mut Budget) -> Ending {
 /// The keys that caused a dead end.
 type BlamedKeys = GrowingSet;
 
-/// A choice before an answer.
+/// A choice that the search makes before it handles an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Choice {
     /// Let an operation on several keys take effect.
@@ -80,7 +81,7 @@ enum Undo<const W: usize> {
     Placed(u32),
 }
 
-/// A moment at which there was a choice.
+/// A point of the search that has several choices. Backtracking returns to it.
 #[derive(Debug)]
 struct Node {
     /// The position of the event.
@@ -94,15 +95,17 @@ struct Node {
     choice: Choice,
     /// True if [`Choice::Proceed`] was already tried here.
     proceeded: bool,
-    /// The jobs that were placed here and did not help.
+    /// The jobs that the search has already tried to place at this node.
     tried: Vec<u32>,
-    /// Operations without an answer that changed none of the keys that caused the dead end.
+    /// Unanswered jobs that the search tried here, and that changed none of the keys in `blame`.
+    /// The search tries them again if `blame` grows.
     idle: Vec<u32>,
     blame: Option<BlamedKeys>,
 }
 
-/// A dead end: the states of the keys that caused it, and the operations on them that were still
-/// open.
+/// The search remembers where it failed, so that it does not try the same again. It keeps the
+/// states of the keys that caused the failure, and the multi-key operations on these keys that had
+/// not taken effect.
 #[derive(Debug)]
 struct DeadEnd<const W: usize> {
     blame: BlamedKeys,
@@ -110,7 +113,8 @@ struct DeadEnd<const W: usize> {
     missing: Vec<u32>,
 }
 
-/// The order within a step.
+/// The position of a job within one step of the search: before the step's multi-key operation, that
+/// operation itself, or after it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum StepPart {
     Before,
@@ -201,8 +205,9 @@ impl<'a, const W: usize> Search<'a, W> {
         effects.is_some_and(|mut effects| effects.any(|(key, _)| blame.has(*key as usize)))
     }
 
-    /// Returns true if placing job `at` may resolve the dead end. An unanswered job helps only
-    /// operations that see its writes. Equal unanswered jobs are placed in their order.
+    /// Returns true if placing job `at` may resolve the dead end that the keys in `blame` caused.
+    /// An unanswered job can help only while some operation can still see its writes, and only
+    /// after its twin was placed.
     fn matters(&self, at: u32, blame: &BlamedKeys, moment: u32) -> bool {
         let Some(job) = self.job(at) else { return false };
         if job.role != Role::Unanswered {
@@ -409,7 +414,7 @@ impl<'a, const W: usize> Search<'a, W> {
         Some(Err(blame))
     }
 
-    /// The next choice of the last node that makes a difference for these keys.
+    /// Returns the next untried choice of the last node that can affect the keys in `blame`.
     fn next_choice(&self, event: Event, blame: &BlamedKeys) -> Option<Choice> {
         let node = self.nodes.last()?;
         // Always try to proceed without a placement first, unless the job must be placed.
@@ -469,7 +474,8 @@ impl<'a, const W: usize> Search<'a, W> {
         self.log.step = step;
     }
 
-    /// Operations on these keys that were sent and have not taken effect.
+    /// Returns the multi-key operations on the keys in `blame` that were sent and have not taken
+    /// effect.
     fn missing(&self, blame: &BlamedKeys) -> Vec<u32> {
         let missing = |job: &u32| !self.is_placed(*job) && self.touches(*job, blame);
         self.several.iter().copied().filter(missing).collect()
@@ -492,8 +498,8 @@ impl<'a, const W: usize> Search<'a, W> {
         Some(())
     }
 
-    /// If the current state is a known dead end, returns the keys that caused it. The outer none
-    /// means that the budget is used up.
+    /// If the current state is a known dead end, returns the keys that caused it. Otherwise returns
+    /// `Some(None)`. Returns `None` if the budget is used up.
     fn find_dead_end(&mut self) -> Option<Option<BlamedKeys>> {
         let Some(all) = self.dead.get(&self.at) else { return Some(None) };
         self.log.budget.spend(all.len())?;
@@ -505,7 +511,8 @@ impl<'a, const W: usize> Search<'a, W> {
         Some(None)
     }
 
-    /// Returns true if the current state allows no more than the dead end `dead` allowed.
+    /// Returns true if the current state offers no option that `dead` did not have. The search must
+    /// then fail here, too.
     fn is_no_better(&self, dead: &DeadEnd<W>) -> bool {
         let missing = self.missing(&dead.blame);
         let optional = |job: &u32| self.job(*job).is_some_and(|job| job.role == Role::Unanswered);

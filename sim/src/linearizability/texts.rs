@@ -10,7 +10,8 @@ use super::key_effects::{NOTHING, Value};
 pub(super) struct Texts<'a> {
     numbers: BTreeMap<Cow<'a, str>, Value>,
     all: Vec<Cow<'a, str>>,
-    /// True if two texts may be joined into another one.
+    /// True if the history has an append to an unknown value. Such an append can create texts that
+    /// are not in this table.
     pub(super) grow: bool,
 }
 
@@ -32,7 +33,7 @@ impl<'a> Texts<'a> {
         self.numbers.get(text).copied()
     }
 
-    /// The highest number.
+    /// Returns the number of texts. Texts are numbered from 1, so this is also the highest number.
     pub(super) fn count(&self) -> Value {
         Value::try_from(self.all.len()).unwrap_or(Value::MAX)
     }

@@ -26,12 +26,12 @@ pub struct Branch {
 }
 
 impl Branch {
-    /// Its id. Ids start at 1 and are never used again.
+    /// Returns the id of the branch. Ids start at 1 and are never used again.
     pub fn id(&self) -> u64 {
         self.id
     }
 
-    /// Its name, if it has one.
+    /// Returns the name of the branch, if it has one.
     pub fn name(&self) -> Option<&str> {
         self.name.as_deref()
     }

@@ -198,8 +198,8 @@ impl Timeline {
         Ok(())
     }
 
-    /// Limits the recorded history of all branches. A chunk that several branches share counts
-    /// once.
+    /// Drops old records from the tapes while all branches together have more than
+    /// `ROWS_OF_ALL_MAX` events. A chunk that several branches share counts once.
     pub(super) fn bound_tapes(&mut self) {
         if self.branches.len() == 1 || !self.tape().last_event().is_multiple_of(CHUNK_LENGTH as u64)
         {

@@ -11,7 +11,8 @@ const DENSE: u64 = 64;
 const SPACING: (u64, u64) = (2_048, 16_384);
 /// Copying this many bytes takes about as long as handling one event.
 const BYTES_PER_EVENT: u64 = 10_000;
-/// The distance between copies grows by one event for this many events of age.
+/// When the checkpoints exceed their limits, old ones are thinned out: the wanted distance between
+/// two checkpoints is at least their age in events, divided by this number.
 const AGE_PER_EVENT: u64 = 32;
 
 /// A part of a branch's history: the id of the branch that owns the part, and the last moment of
@@ -28,7 +29,8 @@ pub(super) struct Checkpoint {
     pub(super) world: Box<World>,
 }
 
-/// The data that decides which copies are useful.
+/// The position of the cursor and the shape of the branches. They decide which checkpoints are
+/// worth keeping.
 pub(super) struct View<'a> {
     /// The history of the current branch, latest part first.
     pub(super) path: &'a [Part],
@@ -36,7 +38,7 @@ pub(super) struct View<'a> {
     pub(super) spans: &'a [(u64, u64, u64)],
     /// The event of the cursor.
     pub(super) cursor: u64,
-    /// The end of the current branch, whose copy is kept.
+    /// The end of the current branch. A checkpoint at this moment is never dropped.
     pub(super) head: Moment,
 }
 
@@ -71,7 +73,7 @@ impl Checkpoints {
         usable.max_by_key(|copy| copy.moment)
     }
 
-    /// Takes the copy of exactly this moment.
+    /// Removes and returns the checkpoint of `branch` at exactly `moment`.
     pub(super) fn take(&mut self, branch: u64, moment: Moment) -> Option<Checkpoint> {
         let at = self.place(branch, moment).ok()?;
         Some(self.remove(at))
@@ -148,15 +150,15 @@ impl Checkpoints {
 /// The worth of a checkpoint whose neighbours have exactly the wanted distance.
 const SCALE: u64 = 1_024;
 
-/// Events between two copies of a world of this size, so that copying takes a twentieth of the time
-/// of the run.
+/// Returns the number of events between two checkpoints of a world of `bytes` bytes. Within the
+/// bounds of `SPACING`, copying then takes a twentieth of the run time.
 pub(super) fn spacing(bytes: u64) -> u64 {
     (20 * bytes / BYTES_PER_EVENT).clamp(SPACING.0, SPACING.1)
 }
 
-/// Returns the number of events between two checkpoints at this distance from the cursor.
-/// Checkpoints are denser near the cursor, so that a step back is fast. They are never so dense
-/// that copying takes longer than the replay.
+/// Returns the wanted number of events between two checkpoints that are `distance` events from the
+/// cursor. Checkpoints are denser near the cursor, so that a step back is fast. A large world gets
+/// larger gaps, because it takes longer to copy.
 pub(super) fn gap(distance: u64, bytes: u64) -> u64 {
     let dense = (bytes / BYTES_PER_EVENT / 2).max(DENSE);
     (distance / 2).max(dense).min(spacing(bytes))

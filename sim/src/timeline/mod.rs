@@ -4,8 +4,9 @@
 //! commands. To go back, the timeline takes an earlier copy and replays the events after it. A
 //! replay repeats the run exactly, so it records nothing.
 //!
-//! At the head of a branch the run is live. A command there continues the branch. A command in the
-//! past starts a new branch, which shares its past with the old one. No branch is ever cut off.
+//! The *cursor* is the moment that the user looks at. The *head* is the last moment of a branch. At
+//! the head the run is live, and a command continues the branch. A command in the past starts a new
+//! branch, which shares its past with the old branch. The old branch keeps all its events.
 //!
 //! | file | what it does |
 //! | --- | --- |
@@ -35,7 +36,8 @@ pub use self::branch::Branch;
 pub use self::branching::{BRANCHES_MAX, TimelineError};
 use self::checkpoints::{Checkpoint, Checkpoints, Part, View, gap, spacing};
 pub use self::records::{EventRow, Fate, FlightRow, Leadership, Mark, MarkKind, TermRow};
-// The name of version 0.1.0. It has to stay in this public module.
+// `Reign` is the name of `Leadership` in version 0.1.0. Programs for that version import it from
+// this module.
 #[doc(no_inline)]
 pub use self::records::Leadership as Reign;
 pub use self::tape::{ROWS_MAX, Tape};
@@ -53,7 +55,7 @@ const EVENTS_PER_CLOCK_READ: u64 = 32;
 #[derive(Clone, Debug)]
 pub struct Timeline {
     world: World,
-    /// The commands of the first world.
+    /// The commands that the scenario already had when the timeline was created.
     known: Vec<TimedCommand>,
     /// The size of the long values in all commands so far, in any branch.
     long_bytes: usize,
@@ -62,7 +64,7 @@ pub struct Timeline {
     /// Index of the current branch.
     current: usize,
     last_id: u64,
-    /// Index of the next command of a replay.
+    /// The index in the current branch's `done` of the next command that a replay executes.
     next: usize,
     checkpoints: Checkpoints,
     /// `bytes` is the size of the last checkpoint. `copied` is the event number of the last
@@ -70,7 +72,8 @@ pub struct Timeline {
     bytes: u64,
     copied: u64,
     journals: bool,
-    /// Durable writes of the head that were not taken yet, while the cursor is elsewhere.
+    /// Durable writes of the live run that `take_durable` has not returned yet. They are kept here
+    /// when the cursor leaves the head.
     pending: Vec<(u64, Batches)>,
     generation: u64,
     replayed: u64,
@@ -150,8 +153,8 @@ impl Timeline {
         &self.branch().tape
     }
 
-    /// The world at the end of the current branch, wherever the cursor is. Its scenario has no
-    /// commands.
+    /// Returns the world at the end of the current branch, wherever the cursor is. While the cursor
+    /// is elsewhere, this world is a checkpoint, whose scenario has no commands.
     pub fn head_world(&self) -> &World {
         let head = self.head();
         let kept = self.checkpoints.before(&self.path(), head);
@@ -173,8 +176,8 @@ impl Timeline {
         let (handled, head) = (self.world.events_handled(), self.head().events);
         let done = self.branch().done.get(self.next).filter(|done| done.event == handled + 1);
         if let Some(timed) = done.map(|done| done.timed.clone()) {
-            // Schedule the command just before its time, as in the live run. Then it need not be
-            // removed from the queue if another command starts a new branch here.
+            // Schedule a replayed command only when it is the next event, as the live run did. So
+            // the queue never holds future commands, which a new branch would have to remove.
             if timed.at_us > time_us || self.world.plan((*timed).clone()).is_err() {
                 return false;
             }
@@ -197,14 +200,16 @@ impl Timeline {
         stepped
     }
 
-    /// Makes the run live when a replay reaches the head.
+    /// If the cursor is at the head and the journal is enabled, lets the world collect its durable
+    /// writes again.
     fn arrive(&mut self) {
         if self.journals && self.world.events_handled() == self.head().events {
             self.world.keep_journal();
         }
     }
 
-    /// Moves one event forward. Returns false if there is none, or if an invariant is broken.
+    /// Moves one event forward. Returns false if there is no event, or if a violation has already
+    /// ended the run.
     pub fn step(&mut self) -> bool {
         let stepped = self.advance(u64::MAX);
         self.copy_by(spacing(self.bytes));
@@ -233,8 +238,9 @@ impl Timeline {
         self.go_to_time(self.world.now_us().saturating_sub(tick_us));
     }
 
-    /// Runs up to and including a time, first through the known history and then live, as long as
-    /// `in_time` returns true. Returns true if it reached that time.
+    /// Runs up to and including `at_us`: it replays recorded events up to the head, and then runs
+    /// live. Stops early if `in_time` returns false, so that the caller can limit the wall-clock
+    /// time. Returns false if it stopped for this reason.
     pub fn run_until(&mut self, at_us: u64, in_time: impl Fn() -> bool) -> bool {
         let mut until_look = EVENTS_PER_CLOCK_READ;
         while self.advance(at_us) {
@@ -367,7 +373,7 @@ impl Timeline {
         }
     }
 
-    /// Copies the world if the last copy is at least this many events behind.
+    /// Adds a checkpoint if the latest checkpoint is at least `events` events before the cursor.
     fn copy_by(&mut self, events: u64) {
         let handled = self.world.events_handled();
         if handled < self.copied.saturating_add(events) {
@@ -394,7 +400,8 @@ impl Timeline {
         self.checkpoints.add(copy, &View { path: &path, spans: &spans, cursor, head });
     }
 
-    /// The parts of history that belong to the current branch, latest first.
+    /// Returns the current branch and its ancestors, latest first. Each comes with the last of its
+    /// moments that the current branch shares.
     fn path(&self) -> Vec<Part> {
         self.path_of(self.branch())
     }
@@ -455,7 +462,7 @@ impl Timeline {
     }
 }
 
-/// The branch to which a moment of this history belongs.
+/// Returns the id of the oldest branch on `path` that contains `moment`.
 fn owner(path: &[Part], moment: Moment) -> u64 {
     let parts = path.iter().take_while(|(_, end)| moment.is_before(*end));
     parts.last().map_or(0, |(branch, _)| *branch)

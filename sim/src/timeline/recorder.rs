@@ -52,7 +52,7 @@ impl Tape {
         tape
     }
 
-    /// Records event `what`, which was just handled.
+    /// Records the event `what`, which `world` has just handled.
     pub(super) fn record(&mut self, world: &World, what: NextEvent) {
         let NextEvent { number, at_us, cause, kind, peer, subject } = what;
         let back = match cause {
@@ -89,7 +89,8 @@ impl Tape {
     /// Records the new messages in flight. The world has no other list of sent messages.
     fn record_flights(&mut self, world: &World) {
         for flight in world.flights_after(self.flights.last()) {
-            // A message that was never seen gets an empty row.
+            // A message that left the network before the tape saw it gets a placeholder row,
+            // because the position of a row must match the id of its message.
             while self.flights.last() + 1 < flight.id {
                 let lost =
                     FlightRow { ended_us: Some(0), fate: Fate::LostOnTheWay, ..row(flight, 0) };
@@ -118,7 +119,8 @@ impl Tape {
         }
     }
 
-    /// Records that a flight has ended. The happenings tell whether the message arrived.
+    /// Records that message `id` has left the network. Its fate is `Waiting` until `settle` records
+    /// whether it was delivered or lost.
     fn end_flight(&mut self, id: u64, at_us: u64, event: u64) {
         let first = self.flights.first();
         let Some(row) = self.flights.get_mut(id).filter(|row| row.fate == Fate::Flying) else {
@@ -197,7 +199,7 @@ impl Tape {
         }
     }
 
-    /// Records the result of a flight.
+    /// Records that a message was delivered or lost.
     fn settle(&mut self, world: &World, flight: &MessageInFlight, fate: Fate) {
         let (at_us, event) = (world.now_us(), world.events_handled());
         self.end_flight(flight.id, at_us, event);
@@ -290,7 +292,8 @@ impl Tape {
     fn record_peer(&mut self, world: &World, id: u64) {
         self.record_flights(world);
         let Some(node) = world.node(id) else { return };
-        // A store without a peer is in no term.
+        // A store that is up but has no peer is recorded with term 0. A store that is down keeps
+        // its last term.
         let gone = node.is_up();
         let term = world.term(id).or(gone.then_some(0));
         self.record_term(world, id, term);
@@ -324,7 +327,7 @@ impl Tape {
     }
 }
 
-/// Number of links that are cut.
+/// Returns the number of links that are cut. Each direction between two peers is one link.
 fn ways_cut(world: &World) -> u64 {
     let ids = || world.nodes().map(|(id, _)| id);
     let cut = |&(from, to): &(u64, u64)| from != to && !world.is_connected(from, to);

@@ -18,7 +18,7 @@ pub struct EventRow {
     pub peer: u8,
 }
 
-/// The event was not scheduled by another event.
+/// The value of `EventRow::back` for an event that no other event scheduled.
 pub(super) const FROM_OUTSIDE: u32 = 0;
 
 /// The state of a message.
@@ -138,7 +138,7 @@ pub enum MarkKind {
     Violation,
 }
 
-/// An event that the scrubber marks.
+/// A notable event, such as an election or a crash. The page shows it as a mark on the time slider.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Mark {
     /// The virtual time, in microseconds.
@@ -151,8 +151,8 @@ pub struct Mark {
     pub peer: u8,
     /// The term; 0 if the mark has none.
     pub term: u64,
-    /// The index of the entry or the number of the request. For links, the number of links that are
-    /// cut from now on. 0 if the mark has none of these.
+    /// The index of the entry or the number of the request. For a change of the network, the number
+    /// of links that are cut afterwards. 0 for all other marks.
     pub index: u64,
 }
 

@@ -1,4 +1,5 @@
-//! The record of a branch's history, for the scrubber and the space-time diagram.
+//! The record of a branch's history. The page draws the time slider and the space-time diagram from
+//! it.
 //!
 //! The timeline adds a record after each new event, but never during a replay. A tape keeps about
 //! [`ROWS_MAX`] events and messages, and a quarter as many marks. It drops older records one chunk
@@ -14,7 +15,8 @@ use super::records::{
 use crate::world::World;
 use crate::world::events::EventKind;
 
-/// The number of events and of messages that a tape keeps at least.
+/// The number of events, and of messages, that a tape keeps before it drops old ones. A tape may
+/// keep fewer if the timeline has several branches.
 pub const ROWS_MAX: u64 = 1 << 18;
 /// The largest number of events that [`Tape::chain`] returns.
 const CHAIN_MAX: usize = 256;
@@ -135,13 +137,13 @@ impl Tape {
         between(&self.commits, from_us, to_us)
     }
 
-    /// The commit that first included an index.
+    /// Returns the mark of the commit at which the entry at `index` first became committed.
     pub fn commit_of(&self, index: u64) -> Option<&Mark> {
         self.commits.get(self.commits.partition(|mark| mark.index < index))
     }
 
-    /// The highest committed index at a time. Before the first commit in the record, it is the
-    /// index before that commit.
+    /// Returns the highest committed index at `at_us`. If that time is before the first recorded
+    /// commit, returns the index of that commit minus 1.
     pub fn committed_at(&self, at_us: u64) -> u64 {
         let later = self.commits.partition(|mark| mark.at_us <= at_us);
         match self.commits.get(later - 1) {

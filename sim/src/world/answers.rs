@@ -49,7 +49,8 @@ impl AnswerCheck {
 }
 
 impl World {
-    /// From now on every answer is compared with what the log says.
+    /// From now on, compares every answer with the answer that a reference store computes from the
+    /// log.
     pub(crate) fn compare_answers(&mut self) {
         let peers = self.nodes.iter().filter_map(|(_, node)| node.peer());
         let latest = peers.max_by_key(|peer| peer.storage().applied_index());
@@ -200,7 +201,8 @@ fn refused(store: Peer, error: &errorpb::Error) -> Option<Evidence> {
         return Some(Evidence::AnswersNoSession { store, session: expired.client_id });
     }
     let &errorpb::StaleSequence { client_id: session, last } = error.stale_sequence.as_ref()?;
-    // Both errors fill the same field.
+    // The errors for an older command and for a forgotten answer both fill `stale_sequence`. Only
+    // the message tells them apart.
     let forgotten = raft_kv::Error::AnswerForgotten { client: session, sequence: last };
     Some(if error.message == forgotten.to_string() {
         Evidence::AnswersForgotten { store, last, session }

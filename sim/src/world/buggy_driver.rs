@@ -57,7 +57,7 @@ fn hash(store: u64, bits: u32) -> u64 {
     store.wrapping_mul(0x517C_C1B7_2722_0A95) & (u64::MAX >> (64 - bits.clamp(1, 64)))
 }
 
-/// Replaces the state of the log in a batch.
+/// Applies `change` to each `RaftLocalState` that `batch` writes.
 fn change_state(batch: &mut WriteBatch, change: impl Fn(&mut RaftLocalState)) {
     let state_key = key_layout::raft_state(REGION);
     let mut changed = WriteBatch::default();
@@ -76,8 +76,9 @@ fn change_state(batch: &mut WriteBatch, change: impl Fn(&mut RaftLocalState)) {
     *batch = changed;
 }
 
-/// Keeps the entries on disk that the batch deletes at the end of the log, and ends the log at the
-/// last record.
+/// Simulates a driver that does not delete the entries that Raft cuts off the end of the log.
+/// Removes these deletions from `batch`, and sets the log's last index and term to the last entry
+/// that stays on the disk.
 fn keep_tail(batch: &mut WriteBatch, disk: &MemEngine) {
     let state = batch.iter().filter(|(key, _)| **key == key_layout::raft_state(REGION)).last();
     let state = state.and_then(|(_, value)| RaftLocalState::decode(&value?[..]).ok());

@@ -37,7 +37,7 @@ impl World {
         command
     }
 
-    /// Changes the answers of the store, and what it writes.
+    /// Changes the answers and the writes in `work` as the enabled store bug requires.
     pub(super) fn change_answers(&self, work: &mut DriverWork) {
         match self.driver_bugs.store {
             StoreBug::None => {}
@@ -89,7 +89,7 @@ fn put_response() -> Response {
     Response { cmd_type: CmdType::Put.into(), put: Some(Default::default()), ..Default::default() }
 }
 
-/// Changes one response.
+/// Changes `response` as `bug` requires.
 fn change(bug: StoreBug, response: &mut Response) {
     match bug {
         StoreBug::MiscountsRange => {
@@ -111,7 +111,7 @@ fn change(bug: StoreBug, response: &mut Response) {
     }
 }
 
-/// Keeps deleted keys of users on the disk.
+/// Removes the deletions of user keys from `batches`, so that these keys stay on the disk.
 fn keep_deleted(batches: &mut Batches) {
     let mut kept = WriteBatch::default();
     for (key, value) in batches.kv.iter() {

@@ -28,8 +28,8 @@ impl World {
         copy
     }
 
-    /// A copy for a check that goes its own way. It lacks what only tells the past: the commands
-    /// of the scenario, and the history of the clients.
+    /// Returns a copy of the world on which the judge can run an extra check. To be cheap, the copy
+    /// leaves out the journal, the commands of the scenario and the history of the clients.
     pub(crate) fn copy_without_past(&mut self) -> Self {
         let past = self.past.take();
         let copy = self.checkpoint();
@@ -44,7 +44,7 @@ impl World {
         self
     }
 
-    /// Gives a copy the commands of its scenario.
+    /// Gives a checkpoint the commands of its scenario again. A checkpoint is stored without them.
     pub(crate) fn set_commands(&mut self, commands: Vec<TimedCommand>) {
         self.long_bytes = long_bytes(&commands);
         self.scenario.commands = commands;

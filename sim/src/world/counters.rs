@@ -26,17 +26,17 @@ pub enum Effect {
     SnapshotPiece,
     /// A peer refused a message.
     Refused,
-    /// A peer crashed.
+    /// A peer crashed without losing a write in progress.
     Crashed,
     /// A peer crashed and lost a write that was under way.
     WriteLost,
-    /// A peer crashed at a point of a write.
+    /// A peer crashed at the planned step of a write.
     CrashPointReached,
-    /// A disk lost writes that waited for a sync.
+    /// A machine stopped while its disk had writes that were not synced.
     Unsynced,
     /// A peer stopped by itself.
     Failed,
-    /// A paused peer went on.
+    /// A paused peer resumed.
     Resumed,
     /// A client's attempt was lost.
     AttemptLost,
@@ -50,7 +50,7 @@ pub enum Effect {
     OutcomeUnknown,
     /// A request was refused.
     RequestRefused,
-    /// A write took effect.
+    /// A request succeeded that is not a get, a scan or a compare-and-swap.
     Written,
     /// A compare-and-swap found what it expected.
     Swapped,
@@ -63,7 +63,8 @@ pub enum Effect {
 }
 
 impl Effect {
-    /// The effects of version 0.1.0. Programs written for that version rely on the array's length.
+    /// The effects that version 0.1.0 had. Programs written for that version rely on the array's
+    /// length, so newer effects are only in [`EVERY`](Self::EVERY).
     pub const ALL: [Self; 19] = match Self::EVERY.first_chunk() {
         Some(first) => *first,
         None => panic!("effects are only added"),
@@ -100,7 +101,7 @@ impl Effect {
 pub(crate) struct Counters {
     effects: [u64; Effect::EVERY.len()],
     messages: [u64; MESSAGES],
-    /// The last entry that was committed.
+    /// The highest committed index so far.
     committed: u64,
     /// Entries that were committed.
     pub(crate) commits: u64,
@@ -194,7 +195,7 @@ impl Counters {
         self.count(effect);
     }
 
-    /// Counts any other happening.
+    /// Counts a happening. Delivered messages and ended requests have their own methods.
     pub(crate) fn happened(&mut self, what: &HappeningKind) {
         let effect = match what {
             HappeningKind::Role { to: StateRole::Leader, .. } => {

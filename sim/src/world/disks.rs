@@ -56,7 +56,7 @@ impl World {
         if durable {
             self.flush(id);
             self.make_durable(id, &mut batches);
-            // The batches are empty now. The next work uses their memory.
+            // The batches are empty now. Put them back, so that the next write reuses their memory.
             if let Some(writing) = self.nodes.get_mut(id).and_then(Node::writing_mut) {
                 writing.work.batches = batches;
             }
@@ -154,9 +154,9 @@ impl World {
         }
     }
 
-    /// Simulates a crash of a driver that writes the two engines separately: at most one engine
-    /// gets its batch. Only bugs of the zoo need this. [`tear_write`](Self::tear_write) simulates
-    /// the similar fault of a disk.
+    /// Simulates a crash of a buggy driver that writes the Raft engine and the key-value engine
+    /// separately: at most one engine gets its batch. Only the bug zoo uses this.
+    /// [`tear_write`](Self::tear_write) simulates a disk that tears a write.
     fn write_one_engine(&mut self, id: u64, batches: Batches) {
         let mut half = match self.rng.below(3) {
             0 => Batches { raft: batches.raft, kv: WriteBatch::default() },
@@ -167,9 +167,9 @@ impl World {
         self.make_durable(id, &mut half);
     }
 
-    /// Simulates a torn write ([`DiskFault::Tear`]): the power fails in the middle of a write.
-    /// Earlier unsynced writes are durable. The half on the disk is not reported to the checkers,
-    /// because no peer can start with it.
+    /// Simulates a torn write ([`DiskFault::Tear`]): the power fails when half of the write is on
+    /// the disk. Earlier unsynced writes become durable. The checkers are not told about the half
+    /// write, because a peer detects it and refuses to start.
     pub(super) fn tear_write(&mut self, id: u64, batches: &Batches) {
         self.flush(id);
         let last = self.rng.chance(500);

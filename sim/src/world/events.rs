@@ -66,7 +66,8 @@ pub enum EventKind {
     RuleEnd,
     /// The regular client writes its next key.
     RegularWrite,
-    /// A change of a recording that is not the arrival of a message.
+    /// A recording plays its next change. The arrival of a recorded message is an `Arrival`
+    /// instead.
     Recorded,
 }
 
@@ -139,8 +140,8 @@ pub enum HappeningKind {
         from: u64,
         /// The last committed entry.
         last: EntryId,
-        /// The basis of the commit. None for a snapshot, or without
-        /// [`World::listen`](crate::World::listen).
+        /// The reason why the peer advanced its commit index. None if a snapshot advanced it, or if
+        /// [`World::listen`](crate::World::listen) was not called.
         by: Option<CommitBasis>,
     },
     /// A peer stopped.
@@ -150,7 +151,7 @@ pub enum HappeningKind {
         /// True if a write was in progress and is lost.
         lost_write: bool,
     },
-    /// A peer will stop at this point of its next write.
+    /// A crash is planned: the peer will crash at `point` during its next write.
     Armed {
         /// The id of the peer's store.
         peer: u64,
@@ -268,7 +269,7 @@ pub enum HappeningKind {
     },
     /// The faults between clients and peers changed.
     ClientsSet {
-        /// The change that was made between clients and peers.
+        /// The fault that was set on the connections between clients and peers.
         fault: ClientFault,
     },
     /// An attempt of a client was lost.
@@ -396,7 +397,7 @@ impl HappeningKind {
         }
     }
 
-    /// The sentence for a happening of a world that plays this recording.
+    /// Describes this happening in `style`, for a world that plays `recording`.
     pub fn in_recording(&self, recording: &Recording, style: TextStyle) -> String {
         let message = |flight: &MessageInFlight| {
             let recorded = recording.message(flight.id);
@@ -411,7 +412,7 @@ impl HappeningKind {
         }
     }
 
-    /// Returns true for routine events inside of a peer.
+    /// Returns true for a routine event inside a peer, which has no sentence of its own.
     pub fn is_detail(&self) -> bool {
         match self {
             Self::Inside { peer, event } => peer_event::sentence(*peer, event).is_none(),
@@ -419,7 +420,8 @@ impl HappeningKind {
         }
     }
 
-    /// The log line of etcd for an event inside a peer, if etcd has one.
+    /// Returns the line that etcd would log for this event inside a peer. Returns none if etcd logs
+    /// nothing, or for any other happening.
     pub fn in_etcds_words(&self) -> Option<String> {
         match self {
             Self::Inside { peer, event } => peer_event::in_etcds_words(*peer, event),

@@ -46,8 +46,8 @@ impl World {
         filtered: Option<FilterAction>,
     ) {
         let MessageInFlight { from, to, sent_us, arrives_us, .. } = **flight;
-        // Draw copies with or without a filter, so that a filter does not change later random
-        // numbers.
+        // Draw the random copies even if a filter drops the message, so that a filter does not
+        // change later random numbers.
         let copies = match self.network.is_faulty(from, to) {
             true => self.network.copies(from, to, sent_us, &mut self.rng),
             false => [None, None],

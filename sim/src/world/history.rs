@@ -22,9 +22,10 @@ type Place = (u64, u8);
 /// The positions in the log at which a request may have taken effect.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Places {
-    /// The position that the client's answer is for.
+    /// The position at which the attempt that answered the client took effect.
     pub(super) answered: Option<Place>,
-    /// The positions of other copies of the request. A read may belong to any of them.
+    /// The positions of the other attempts and copies of the request. The answer to a read may come
+    /// from any of them.
     pub(super) others: Vec<Place>,
 }
 
@@ -49,9 +50,10 @@ struct Effect {
 /// Maximum size of the history that a judge keeps. The check needs about three times as much
 /// memory.
 const JUDGED_BYTES_MAX: usize = 128 << 20;
-/// Room for the operations that a judge adds to those of the scenario.
+/// Extra capacity for the operations that the judge adds after the scenario has ended.
 const LATER_OPERATIONS: usize = 128;
-/// The size of an operation or an effect without its values. It is the same on every platform.
+/// The number of bytes that an operation or an effect counts as, without its values. It is a
+/// constant, so that the history is dropped at the same moment on every platform.
 const ITEM_BYTES: usize = 160;
 
 /// The operations on keys that have ended.
@@ -240,14 +242,16 @@ impl World {
         held
     }
 
-    /// Checks a history that begins with the operations that have ended.
+    /// Checks `history` for linearizability, and tries the order of the log first. The history must
+    /// begin with the operations of `ended_operations`, in the same order.
     fn judge(&self, history: &History) -> Verdict {
         let (ended, mut has_copies) = (self.ended_operations(), false);
         let mut witness = Vec::with_capacity(history.operations().len());
         for (position, operation) in history.operations().iter().enumerate() {
             let mut add = |place: Place| witness.push((place, operation.invoked, operation.id));
             let Some(KeptOperation { session, places, .. }) = ended.get(position) else {
-                // An operation that no client sent is a read at the end.
+                // An id above all request ids belongs to one of the final reads that `judge_end`
+                // adds. These reads come last in the order.
                 if operation.id > self.clients.last_id() {
                     add((u64::MAX, 0));
                 }

@@ -39,8 +39,8 @@ impl World {
         self.note(HappeningKind::Lost(flight));
     }
 
-    /// Notes a happening with a cause of its own. Without `cause`, the happening has the same cause
-    /// as the rest of this event.
+    /// Notes a happening that the happening number `cause` has caused. If `cause` is none, the
+    /// happening has the same cause as the other happenings of this event.
     pub(super) fn note_because(&mut self, cause: Option<u64>, what: HappeningKind) {
         let root = self.because;
         self.because = cause.unwrap_or(root);
@@ -143,7 +143,8 @@ impl World {
         }
     }
 
-    /// The condition of machine `id`, which decides the faults that apply to it.
+    /// Returns the state of machine `id`. Tools use it to decide which faults they can apply to the
+    /// machine.
     pub fn machine_state(&self, id: u64) -> Option<MachineState> {
         let node = self.node(id)?;
         let raft = node.peer().filter(|_| !node.is_paused()).map(Peer::raft);
@@ -250,8 +251,8 @@ impl World {
         self.message_filters.iter()
     }
 
-    /// Lets happenings include every decision inside of the peers, with its facts. That changes
-    /// neither the run nor its digest, but costs time and memory.
+    /// From now on, reports every decision inside a peer as a happening. This changes neither the
+    /// run nor its digest, but costs time and memory.
     pub fn listen(&mut self) {
         self.listens = true;
         for node in self.nodes.iter_mut() {

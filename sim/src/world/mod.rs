@@ -7,7 +7,7 @@
 //! | `hardware/` | machines, disks and the network |
 //! | `client/` | clients and their requests |
 //! | `peers.rs` | ticks, messages, writes and crashes of peers |
-//! | `spare_work.rs` | finished work of peers, kept for its memory |
+//! | `spare_work.rs` | finished work of peers, kept so that its memory can be reused |
 //! | `pause_and_crash.rs` | paused peers, and peers that crash during a write |
 //! | `disks.rs` | syncs, errors, power cuts, damage |
 //! | `clocks.rs` | clock faults |
@@ -126,7 +126,8 @@ pub struct World {
     /// the last event.
     cause: u64,
     trace: Digest,
-    /// Durable writes for a copy outside of the world; none if there is no such copy.
+    /// The durable writes for a caller that keeps its own copy of the disks. None until
+    /// `keep_journal` is called.
     journal: Option<Vec<(u64, Batches)>>,
     /// The operations that have ended; none if they are not remembered.
     past: Option<KeptHistory>,
@@ -147,8 +148,8 @@ pub struct Resume {
     pub epoch: u64,
     /// Number of the last request.
     pub last_request: u64,
-    /// The disk of each peer. A peer without a disk stays down until its disk is wiped, because it
-    /// may have made promises that are now lost.
+    /// The disk of each peer. A peer whose disk is missing stays down until its disk is wiped,
+    /// because it may have sent votes or acknowledgements that it no longer remembers.
     pub disks: BTreeMap<u64, Engines>,
 }
 
@@ -158,7 +159,7 @@ impl World {
     /// names one.
     ///
     /// # Errors
-    /// A scenario that cannot be run.
+    /// Returns an error if the scenario cannot be run.
     pub fn new(scenario: &Scenario) -> Result<Self, ScenarioError> {
         Self::with_variant(scenario, scenario.variant()?)
     }
@@ -166,7 +167,7 @@ impl World {
     /// A new cluster whose peers follow other rules than those of the paper.
     ///
     /// # Errors
-    /// A scenario that cannot be run.
+    /// Returns an error if the scenario cannot be run.
     pub fn with_rules(scenario: &Scenario, rules: Rules) -> Result<Self, ScenarioError> {
         Self::with_driver_bugs(scenario, rules, DriverBugs::default())
     }
@@ -174,7 +175,7 @@ impl World {
     /// A new cluster whose peers follow these rules, and whose driver makes these mistakes.
     ///
     /// # Errors
-    /// A scenario that cannot be run.
+    /// Returns an error if the scenario cannot be run.
     pub fn with_driver_bugs(
         scenario: &Scenario,
         rules: Rules,
@@ -187,7 +188,7 @@ impl World {
     /// As [`new`](Self::new), but uses `variant` and ignores the bug that the scenario names.
     ///
     /// # Errors
-    /// A scenario that cannot be run.
+    /// Returns an error if the scenario cannot be run.
     pub fn with_variant(
         scenario: &Scenario,
         variant: ClusterVariant,
@@ -220,7 +221,7 @@ impl World {
     /// scenario, so that it still describes the whole run.
     ///
     /// # Errors
-    /// A scenario that cannot be run, or a disk that no peer can start from.
+    /// Returns an error if the scenario cannot be run, or if a peer cannot start from its disk.
     pub fn resume(scenario: &Scenario, resume: Resume) -> Result<Self, ScenarioError> {
         scenario.validate()?;
         let start = InitialDisks::of_resume(&resume, scenario.stores());
@@ -248,8 +249,8 @@ impl World {
         Ok(world)
     }
 
-    /// The cluster after a power cut, from disks that come from outside. A peer that cannot start
-    /// from its disk stops, as after a crash, and the others go on.
+    /// Starts the cluster from the disks that the scenario contains. Unlike `start`, this cannot
+    /// fail: a peer that cannot start from its disk stays down, and the other peers run.
     fn start_from(scenario: &Scenario, resume: Resume, variant: ClusterVariant) -> Self {
         let mut world = Self::with_machines_off(scenario, resume, variant);
         for id in scenario.store_ids() {
@@ -323,8 +324,8 @@ impl World {
     }
 
     /// The first violation of each broken invariant, in the order of time. Without
-    /// [`Scenario::end_rule`] there is at most one, and it has ended the run. A recording has those of
-    /// its [`findings`](Self::findings).
+    /// [`Scenario::end_rule`] there is at most one, and it has ended the run. A world that plays a
+    /// recording returns one violation for each of its [`findings`](Self::findings).
     pub fn violations(&self) -> &[Violation] {
         match self.recording() {
             Some(recording) => &recording.violations()[..self.findings().len()],
@@ -341,7 +342,7 @@ impl World {
     /// [`scenario`](Self::scenario) executes it at the same place.
     ///
     /// # Errors
-    /// A command that does not fit this cluster; nothing is done.
+    /// Returns an error if the command does not fit this cluster. The world is then unchanged.
     pub fn apply(&mut self, command: Command) -> Result<(), ScenarioError> {
         self.validate(&command)?;
         self.run_until(self.now_us);
@@ -355,7 +356,8 @@ impl World {
     /// This lets a clone of an earlier world repeat the steps of another world.
     ///
     /// # Errors
-    /// A command that does not fit this cluster, or that is of the past; nothing is done.
+    /// Returns an error if the command does not fit this cluster, or if its time is in the past.
+    /// The world is then unchanged.
     pub fn plan(&mut self, timed: TimedCommand) -> Result<(), ScenarioError> {
         self.validate(&timed.command)?;
         in_range(Quantity::TimeOfCommand, timed.at_us, self.now_us, u64::MAX)?;

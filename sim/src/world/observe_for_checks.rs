@@ -66,11 +66,12 @@ impl LastObserved {
 }
 
 impl World {
-    /// A peer has started from its disk.
+    /// Reports the state, the log and the members of a peer that has started from its disk.
     pub(super) fn observe_start(&mut self, store: u64) {
         let Some(node) = self.nodes.get(store) else { return };
         let Some(peer) = node.peer() else {
-            // If the store held a peer that had promised nothing yet, that peer is forgotten.
+            // The store starts without a peer. If it had a peer before, that peer had written
+            // nothing to the disk, so forget its id.
             return self.watch.holds(store, 0);
         };
         let (raft, now_us) = (peer.raft(), self.now_us);
@@ -102,11 +103,13 @@ impl World {
         self.checker.check(now_us, &fact);
     }
 
-    /// An event has reached a peer. Returns true if it changed anything.
+    /// Reports how an event has changed the peer on `store`. Returns true if the peer's [`State`]
+    /// has changed.
     pub(super) fn observe_peer(&mut self, store: u64) -> bool {
         let Some(peer) = self.nodes.get(store).and_then(|node| node.peer()) else { return false };
         if peer.is_destroyed() {
-            // The memory of a destroyed peer does not count.
+            // Do not check a destroyed peer: its data is deleted, so its state in memory has no
+            // meaning.
             return false;
         }
         let id = peer.raft().id();
@@ -135,7 +138,7 @@ impl World {
         changed
     }
 
-    /// A peer has returned work: it has applied entries or a snapshot.
+    /// Reports the snapshot, the entries and the commands that a peer has applied in `work`.
     pub(super) fn observe_work(&mut self, store: u64, work: &DriverWork) {
         let (id, now_us) = (self.watch.peer_on(store), self.now_us);
         let Some(peer) = self.nodes.get(store).and_then(|node| node.peer()) else { return };
@@ -167,8 +170,9 @@ impl World {
         }
     }
 
-    /// The first chunk of a snapshot says which entries the snapshot covers. The content is
-    /// compared at installation, because hashing the chunks would cost more than all other checks.
+    /// Reports each snapshot whose first chunk is in `work`. That chunk names the snapshot's last
+    /// entry. The content is checked only when a peer installs the snapshot, because hashing the
+    /// chunks would cost more than all other checks.
     pub(super) fn observe_snapshots_made(&mut self, store: u64, work: &DriverWork) {
         let id = self.watch.peer_on(store);
         let chunks = work.messages.iter().filter_map(|message| message.snapshot_chunk.as_ref());
@@ -186,13 +190,14 @@ impl World {
         self.checker.check(self.now_us, &fact);
     }
 
-    /// A write of a peer is durable.
+    /// Reports the entries, the hard state and the applied index that `batches` have made durable.
     pub(super) fn observe_durable(&mut self, store: u64, batches: &Batches) {
         let (id, now_us) = (self.watch.peer_on(store), self.now_us);
         let (mut hard, mut applied, mut first, mut destroyed) = (None, None, None, false);
         for (key, value) in batches.raft.iter() {
             if *key == self.watch.raft_state {
-                // A snapshot deletes the record and writes it again.
+                // Only the last change of this record counts: installing a snapshot deletes the
+                // record and writes it again, but destroying the peer only deletes it.
                 destroyed = value.is_none();
                 hard = value.and_then(|value| RaftLocalState::decode(&value[..]).ok());
             } else if value.is_some() && first.is_none() {
@@ -212,8 +217,9 @@ impl World {
             let base = EntryId::new(base.term, base.index);
             (base, Fact::StoredApplied { peer: id, applied: state.applied_index, base })
         });
-        // Report the entries after the snapshot if they follow it. Report them before the snapshot
-        // if it compacts them at once.
+        // One write can both add entries and move the base of the log. If the entries come after
+        // the new base, report the base first. If the new base already covers some of the entries,
+        // report the entries first.
         let before = applied.filter(|(base, _)| first.is_none_or(|first| base.index < first));
         if let Some((_, fact)) = before {
             self.checker.check(now_us, &fact);
@@ -252,7 +258,7 @@ impl World {
         self.checker.check(self.now_us, &Fact::AtRest { peer: id });
     }
 
-    /// A peer sends a message.
+    /// Reports a message that a peer sends.
     pub(super) fn observe_sent(&mut self, store: u64, message: &RaftMessage) {
         let id = self.watch.peer_on(store);
         let to = message.to_peer.map_or(0, |peer| peer.id);
@@ -268,7 +274,7 @@ impl World {
         self.checker.check(self.now_us, &Fact::Sent { peer: id, message });
     }
 
-    /// The last chunk of a snapshot carries its members.
+    /// Reports the members of a snapshot. They are in the message with the snapshot's last chunk.
     fn observe_snapshot_sent(&mut self, id: u64, snapshot: &raft_core::eraftpb::Snapshot) {
         let base = EntryId::of_snapshot(snapshot);
         let metadata = snapshot.metadata.as_ref();
@@ -296,7 +302,8 @@ impl World {
         self.checker.check(self.now_us, &Fact::Asked { store, request, attempt });
     }
 
-    /// A store has refused an attempt, or has stopped because of it.
+    /// Reports that a store has refused an attempt. Reports nothing if the store stopped while it
+    /// handled the attempt.
     pub(super) fn observe_refused(&mut self, store: u64, request: u64, attempt: u32) {
         if self.nodes.get(store).is_some_and(Node::is_up) {
             self.checker.check(self.now_us, &Fact::Refused { store, request, attempt });
@@ -321,7 +328,8 @@ impl World {
         }
     }
 
-    /// A peer answers an attempt from its present state machine.
+    /// Reports that a store answers an attempt. For a successful read, also reports the applied
+    /// index of the state that was read.
     pub(super) fn observe_reply(
         &mut self,
         store: u64,
@@ -376,8 +384,9 @@ impl World {
         let op = self.clients.get(request).map(|request| &request.op);
         let fact = match (answer, outcome) {
             (Some(answer), Outcome::Done(_)) => Fact::Answered { request, answer },
-            // An answer from the session table still has its own entry. A leadership transfer has
-            // no entry.
+            // Every acknowledged write must have a log entry, even a repeated write that is
+            // answered from its session. Administrative requests are exempt, because a leadership
+            // transfer has no entry.
             (None, Outcome::Done(_)) if op.is_some_and(|op| op.is_write() && !op.is_admin()) => {
                 Fact::Answered { request, answer: Answer::Unlogged }
             }
@@ -416,8 +425,9 @@ fn state_of(raft: &Raft<PeerStorage, EventRecorder>) -> State {
     }
 }
 
-/// The state with which a peer starts. The only peer of a cluster has already campaigned at this
-/// point. The campaign is reported as the peer's next step.
+/// Returns the state that a peer has read from its disk. A peer that is alone in its cluster
+/// campaigns while it starts, so `raft` may already be in a later term. That campaign is reported
+/// later, as the peer's next step.
 fn starting(raft: &Raft<PeerStorage, EventRecorder>) -> State {
     let hard = raft.log().storage().initial_state().unwrap_or_default().hard_state;
     let role = StateRole::Follower;

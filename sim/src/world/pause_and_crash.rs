@@ -54,7 +54,8 @@ impl World {
         }
     }
 
-    /// Drops the input of a paused process that has crashed.
+    /// Cleans up after a process has stopped: cancels its planned crash, and drops the input that
+    /// waited while it was paused.
     pub(super) fn forget_process(&mut self, id: u64) {
         let Some(node) = self.nodes.get_mut(id) else { return };
         node.armed = None;

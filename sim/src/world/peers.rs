@@ -99,7 +99,8 @@ impl World {
     /// A message arrives at a peer that is up.
     pub(super) fn deliver(&mut self, mut flight: Arc<MessageInFlight>) {
         self.note_delivered(&flight);
-        // The peer takes the message apart. It is cloned only if a happening still refers to it.
+        // `step_from` moves data out of the message, so it needs a mutable message. `make_mut`
+        // clones the message only if a happening still refers to it.
         let MessageInFlight { to, message, .. } = Arc::make_mut(&mut flight);
         self.run_on_store(*to, |store| store.step_from(message));
     }
@@ -163,7 +164,8 @@ impl World {
         if (term, to, committed) == (before.term, before.role, before.committed) {
             return changed;
         }
-        // Read the entry only if it is new: the log may have to ask the disk.
+        // Look up the term only if the commit index has advanced, because the log may have to read
+        // the entry from storage.
         let news = committed > before.committed;
         let commit_term = if news { raft.log().term(committed).unwrap_or(0) } else { 0 };
         let from = before.role;
@@ -200,7 +202,8 @@ impl World {
                 Err(error) => return self.fail(id, error),
             }
             self.change_answers(&mut work);
-            // Work that has only messages changed nothing else.
+            // Work without writes has applied nothing, so only the snapshots in its messages need a
+            // check.
             if !work.batches.is_empty() || work.destroyed {
                 changed = true;
                 self.observe_work(id, &work);

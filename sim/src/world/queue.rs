@@ -59,7 +59,8 @@ struct QueuedEvent {
 }
 
 impl QueuedEvent {
-    /// The sort key as a single number. Comparing two pairs takes twice as long.
+    /// Returns the time and the order as one number, which is the sort key. Comparing them as a
+    /// pair takes twice as long.
     fn place(&self) -> u128 {
         u128::from(self.at_us) << 64 | u128::from(self.order)
     }
@@ -86,8 +87,8 @@ impl Ord for QueuedEvent {
     }
 }
 
-/// Events that are scheduled in time order use a FIFO instead of the heap. There are many such
-/// events, and most are cancelled. Without them, the heap stays small and fast.
+/// The kinds of events that are usually scheduled in time order. Each kind has a FIFO queue and
+/// bypasses the heap. There are many such events, so this keeps the heap small and fast.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Fifo {
     /// Commands of the scenario.
@@ -109,7 +110,7 @@ const FIFOS: usize = 5;
 pub(super) struct Queue {
     events: BinaryHeap<QueuedEvent>,
     fifos: [VecDeque<QueuedEvent>; FIFOS],
-    /// The place of the first event in each FIFO, or [`NO_EVENT`] if the FIFO is empty.
+    /// The sort key of the first event in each FIFO, or [`NO_EVENT`] if the FIFO is empty.
     first: [u128; FIFOS],
     /// The FIFO whose first event is the earliest.
     earliest: usize,
@@ -152,7 +153,8 @@ impl Queue {
         self.events.push(QueuedEvent { at_us, order: self.planned, cause, event });
     }
 
-    /// Schedules an event that is probably later than all events in this FIFO.
+    /// Schedules an event that is probably later than all events in `fifo`. If it is not, it goes
+    /// into the heap.
     pub(super) fn push_in_order(&mut self, fifo: Fifo, at_us: u64, event: ScheduledEvent) {
         self.planned += 1;
         self.push_to_fifo(
@@ -235,7 +237,7 @@ impl Queue {
         ((self.events.len() + fifos) * size_of::<QueuedEvent>()) as u64
     }
 
-    /// The earliest place among the FIFOs, and the number of that FIFO.
+    /// Returns the sort key of the earliest event in any FIFO, and the index of that FIFO.
     fn first_in_fifos(&self) -> (u128, usize) {
         (self.first[self.earliest], self.earliest)
     }

@@ -27,8 +27,8 @@ pub(super) struct Playing {
 }
 
 impl World {
-    /// The world at the beginning of a recording. It takes no commands, and goes on after a broken
-    /// invariant: [`violation`](Self::violation) stays none.
+    /// Creates a world at the beginning of `recording`. This world refuses all commands. It keeps
+    /// playing after an invariant is broken, so [`violation`](Self::violation) always returns none.
     pub fn playing(recording: Arc<Recording>) -> Self {
         let peers = vec![RecordedPeer::default(); recording.header().peers.len().max(1)];
         let mut scenario = Scenario { peers: peers.len() as u64, ..Scenario::new(0) };
@@ -75,7 +75,8 @@ impl World {
         self.queue.push_caused(event.at_us, cause, ScheduledEvent::Recorded { kind, peer, flight });
     }
 
-    /// Plays the next change. `id` is its peer and `flight` the message that ends; 0 for none.
+    /// Plays the next change of the recording. `id` is the peer that changes, and `flight` is the
+    /// message that arrives or is lost. Each is 0 if the change has none.
     pub(super) fn play_change(&mut self, id: u64, flight: u64) {
         let Some(mut playing) = self.playing.take() else { return };
         let recording = Arc::clone(&playing.recording);
@@ -191,7 +192,8 @@ fn in_core(
         _ => message.kind.in_core(),
     };
     let last = message.last_index().filter(|_| message.entries > Some(0)).map(|index| {
-        // In a later term the sender's log may have changed.
+        // Use the sender's log only if the sender is still in the term of the message. In a later
+        // term, it may have replaced the entry.
         let entry = sender.log.entry(index).filter(|_| message.term == sender.state.term);
         let command = entry.and_then(|entry| entry.command.as_deref()).unwrap_or("?");
         let (term, data) = (entry.map_or(0, |entry| entry.term), Bytes::from(command.to_owned()));

@@ -26,7 +26,7 @@ impl Request {
 pub(super) struct RegularClient {
     /// The pause after a write. 0 if the client does not write.
     every_us: u64,
-    /// The write that it waits for.
+    /// The id of the write request that the client waits for.
     pending: Option<u64>,
     written: u64,
     /// Number of the latest pause. The event that ends an earlier pause is ignored.

@@ -21,12 +21,13 @@ use crate::world::hardware::refusal::RefusalAnswer;
 /// Pause before a client asks again. Without it, a cluster without a leader would be flooded.
 const RETRY_PAUSE_US: u64 = 100_000;
 
-/// The token that names an attempt inside of a peer.
+/// Packs a request id and an attempt number into a token. The peer returns the token with its
+/// answer.
 fn token(request: u64, attempt: u32) -> Token {
     Token((request << 16) | u64::from(attempt & 0xFFFF))
 }
 
-/// The attempt that a token names.
+/// Unpacks a token into the request id and the attempt number.
 pub(super) fn attempt_of(Token(token): Token) -> (u64, u32) {
     (token >> 16, (token & 0xFFFF) as u32)
 }
@@ -113,8 +114,8 @@ impl World {
         }
     }
 
-    /// Schedules a copy of an attempt. The copy may take effect after the request has ended, so the
-    /// result of the request can no longer be "no effect".
+    /// Schedules a copy of an attempt. The copy may take effect even after the request has ended.
+    /// So from now on, the client cannot be sure that an unanswered request had no effect.
     fn copy_attempt(&mut self, request: u64, attempt: u32, target: u64, travel: u64) {
         let Some(open) = self.clients.open(request) else { return };
         open.copied();

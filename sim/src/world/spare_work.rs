@@ -1,8 +1,9 @@
-//! Finished work, whose memory the next work uses again.
+//! Keeps finished `DriverWork` values, so that later work can reuse their memory.
 
 use raft_kv::DriverWork;
 
-/// At most one piece of work for each machine. A clone is empty.
+/// A pool of unused `DriverWork` values, at most one for each machine. A clone of the pool is
+/// empty, because the values hold only spare memory.
 #[derive(Debug, Default)]
 #[expect(clippy::vec_box, reason = "the work moves to a machine and back without being copied")]
 pub(super) struct SpareWork(Vec<Box<DriverWork>>);

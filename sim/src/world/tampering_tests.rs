@@ -153,7 +153,7 @@ fn entries_that_change_on_their_way_to_the_disk_are_noticed() {
     assert_eq!(caught(garbles).invariant, Invariant::LogMatching);
 }
 
-/// A peer sends its promises at once, although its disk is still busy.
+/// A peer sends its votes and acknowledgements before its disk has finished the write.
 #[test]
 fn answers_that_leave_before_the_disk_is_done_are_noticed() {
     let hasty: Tamper = |world, id| {

@@ -106,12 +106,13 @@ fn i5_accepts_a_leader_without_an_entry_that_a_majority_stored_and_nobody_commit
 #[test]
 fn i5_accepts_a_leader_that_lacks_what_was_committed_after_its_term_began() {
     let mut trace = cluster(5);
-    // Peer 4 wins term 8, but its last vote arrives late. Meanwhile the leader of term 6 …
+    // Peer 4 wins term 8, but the last vote for it arrives late. Meanwhile the leader of term 6
+    // replicates entry 6.
     trace.elect(1, 6, &[2, 3]).campaign(4, 8);
     for peer in 1..=3 {
         trace.take(peer, &[entry(6, 6)]);
     }
-    // … and a leader of term 9 can still commit entries.
+    // The leader of term 9 commits entries 6 and 7 before peer 4 begins to lead term 8.
     trace.elect(1, 9, &[2, 3]);
     for peer in 1..=3 {
         trace.take(peer, &[entry(7, 9)]);

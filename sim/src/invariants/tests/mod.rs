@@ -53,7 +53,7 @@ impl Trace {
         self
     }
 
-    /// A peer starts after entry 5 of term 5 with these entries.
+    /// Starts a peer whose log has the entries `log`. The base of the log is entry 5 of term 5.
     pub(super) fn start(
         &mut self,
         peer: u64,
@@ -84,7 +84,8 @@ impl Trace {
         self.see(&Fact::Configured { peer, index, changed: true, members: &members })
     }
 
-    /// Changes the peer's state. The last entry comes from its log.
+    /// Applies `change` to the peer's state and reports the result. `State::last` is taken from the
+    /// peer's log.
     pub(super) fn state(&mut self, peer: u64, change: impl FnOnce(&mut State)) -> &mut Self {
         let mut state = *self.checker.state(peer);
         state.last = self.checker.log(peer).last_id();

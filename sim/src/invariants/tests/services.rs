@@ -111,7 +111,8 @@ fn i14_refuses_members_that_differ_and_such_as_were_cut_off_with_their_entry() {
     trace.see(&Fact::Configured { peer: 2, index: 7, changed: true, members: &other });
     trace.breaks(Invariant::Membership);
     let mut trace = one_applied();
-    // Some cores use new members as soon as they append the entry, not when they apply it.
+    // Some Raft implementations use new members as soon as they append the entry, not when they
+    // apply it.
     trace.append(3, &[change(7, 6)]).members(3, 7, 1..=4, []);
     trace.see(&Fact::Cut { peer: 3, last: 6 }).term(3, 7).breaks(Invariant::Membership);
 }
@@ -181,7 +182,8 @@ fn i15_refuses_a_read_before_its_index_is_applied_and_one_of_what_is_not_committ
     trace.see(&read(1, 7, None)).breaks(Invariant::ReadFreshness);
 }
 
-/// No client has seen entry 6 yet, but a leader that a quorum confirms would know that entry.
+/// No client has seen entry 6, but it was committed before the read began. So a correctly confirmed
+/// read index would be at least 6.
 #[test]
 fn i15_refuses_a_read_whose_index_was_confirmed_before_it_was_asked() {
     let mut trace = one_applied();

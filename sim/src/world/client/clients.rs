@@ -55,7 +55,7 @@ pub(crate) enum NextStep {
 }
 
 impl Clients {
-    /// Continues after request `last_id`.
+    /// Creates an empty list of requests. The first request gets the id `last_id + 1`.
     pub(crate) fn starting_after(last_id: u64) -> Self {
         Self { next_id: last_id, ..Self::default() }
     }
@@ -170,12 +170,13 @@ impl Clients {
         None
     }
 
-    /// The client waits for the session that request `id` opens.
+    /// Makes `client` wait until request `id`, which opens its session, has ended.
     pub(crate) fn wait_for_session(&mut self, client: u64, id: u64) {
         self.states.entry(client).or_default().busy = Some(id);
     }
 
-    /// Records that a request has ended. Returns the client if it was waiting for this request.
+    /// Records that request `id` has ended. Returns its client if the client was waiting for this
+    /// request. If `expired` is true, that client also forgets its session.
     pub(crate) fn ended(&mut self, id: u64, expired: bool) -> Option<u64> {
         self.ended.push_back(id);
         let place = self.place(id)?;
@@ -192,7 +193,7 @@ impl Clients {
         Some(request.client)
     }
 
-    /// The request, if it has not ended and `attempt` is its latest.
+    /// Returns request `id` if it has not ended and `attempt` is its latest attempt.
     pub(crate) fn current(&mut self, id: u64, attempt: u32) -> Option<&mut Request> {
         self.open(id).filter(|request| request.attempts == attempt)
     }

@@ -29,7 +29,8 @@ pub struct ClientMessage {
     pub refuses: bool,
 }
 
-/// The travel data of a [`ClientMessage`].
+/// The peer, the times and the fate of one attempt or answer in the network. A [`ClientMessage`] is
+/// built from it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Trip {
     /// The peer that is asked or that answers. A late answer may come from the peer of an earlier
@@ -52,13 +53,13 @@ pub struct Request {
     pub op: Op,
     /// The only peer to ask. None means that the client looks for the leader.
     pub only: Option<u64>,
-    /// Time at which it was made.
+    /// The virtual time at which the client made the request.
     pub invoked_us: u64,
     /// Time of the first attempt. With sessions a request may wait for earlier ones.
     pub sent_us: Option<u64>,
-    /// Time at which it ended.
+    /// The virtual time at which the request ended.
     pub ended_us: Option<u64>,
-    /// Its outcome; none while it is under way.
+    /// The outcome of the request; none until the request has ended.
     pub outcome: Option<Outcome>,
     /// The reason for the refusal, if the request was refused.
     pub refusal: Option<Refusal>,
@@ -69,23 +70,26 @@ pub struct Request {
     /// Numbers of the happenings that caused the latest attempt and its answer; 0 if there is none.
     pub(crate) asked_by: u64,
     pub(crate) answered_by: u64,
-    /// The latest attempt and the latest answer on their way.
+    /// The last attempt that the client sent, and the last answer that a peer sent.
     pub(crate) question: Option<Trip>,
     pub(crate) answer: Option<Trip>,
     /// The error with which a peer last refused an attempt.
     pub(crate) refused_with: Option<Arc<raft_kv::Error>>,
-    /// The operations of a refused attempt. The next attempt reuses them.
+    /// The encoded operations of a refused attempt. The next attempt reuses them, so that they are
+    /// not encoded again.
     pub(crate) refused_requests: Vec<StoreRequest>,
     /// True if the network copied an attempt.
     copied: bool,
-    /// True if an attempt was not refused. It may take effect, with or without an answer.
+    /// True if a peer accepted an attempt, or if the network copied one. The request may then take
+    /// effect, even if the client gets no answer.
     pub(super) maybe_taken: bool,
     /// The last attempt that was not refused. `taken_twice` is true if an earlier attempt was not
     /// refused either.
     last_taken: u32,
     taken_twice: bool,
-    /// Peers that did not answer in this round. Other peers may still name such a peer as the
-    /// leader, but asking that peer again would only cost another time-out.
+    /// The peers that did not answer in this *round*. A round ends when the client has asked all
+    /// other peers. Until then the client ignores hints that name a silent peer as the leader,
+    /// because asking it again would only cost another time-out.
     silent: Vec<u64>,
     /// Number of attempts since the last unanswered attempt.
     since_silence: u64,

@@ -13,7 +13,7 @@ use crate::scenario::Op;
 pub(crate) enum Next {
     /// The request ends with this outcome.
     End(Outcome),
-    /// The client asks again: the peer in the hint, or the next one.
+    /// The client tries again. It asks the peer in `hint`, or the next peer if there is no hint.
     Retry { hint: Option<u64> },
 }
 
@@ -39,7 +39,8 @@ impl Request {
 
     fn read_error(&self, error: &errorpb::Error) -> Next {
         match &error.not_leader {
-            // A request for a single peer ends with that peer's answer.
+            // The request must go only to this peer, so the client cannot follow the hint to the
+            // leader.
             Some(_) if self.only.is_some() && !self.may_have_effect() => {
                 Next::End(Outcome::Refused(error.message.clone()))
             }

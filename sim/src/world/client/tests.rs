@@ -89,7 +89,8 @@ fn a_pinned_request_never_goes_elsewhere_and_a_refusal_ends_it() {
 fn a_request_may_come_twice_only_if_two_attempts_were_taken() {
     let mut clients = clients();
     let open = clients.open(1).unwrap();
-    // The first attempt was refused. The second is reported twice, as for a paused peer.
+    // The first attempt was refused. `taken` is called twice for the second attempt, as it is for a
+    // paused peer: when the attempt arrives, and when the peer handles it.
     open.taken(2);
     open.taken(2);
     assert!(!open.may_come_twice());

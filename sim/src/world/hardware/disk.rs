@@ -63,7 +63,7 @@ pub enum DiskError {
     },
 }
 
-/// One of the two engines.
+/// Selects the Raft engine or the key-value engine of a disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Side {
     Raft,
@@ -89,14 +89,14 @@ struct Torn {
     undo: Batches,
 }
 
-/// The real contents of a disk that lies about its syncs: the state from the moment when the disk
-/// began to lie.
+/// The real contents of a disk that lies about its syncs. Such a disk reports writes as durable but
+/// does not store them. So its real contents are those from the moment when it began to lie.
 #[derive(Clone, Debug)]
 struct RealContent {
     durable: Engines,
     damages: Vec<Damage>,
     torn: Option<Torn>,
-    /// The number of later writes. The disk has reported them as durable.
+    /// The number of writes that the disk has falsely reported as durable.
     reported: usize,
 }
 
@@ -105,7 +105,7 @@ struct RealContent {
 pub(crate) struct Disk {
     /// The contents that a peer sees. They are durable unless the disk lies.
     durable: Engines,
-    /// Set while the disk lies about its syncs.
+    /// The contents that a crash would leave. Set only while the disk lies about its syncs.
     kept: Option<RealContent>,
     /// The unsynced writes, oldest first.
     unsynced: Vec<Batches>,
@@ -121,7 +121,8 @@ pub(crate) struct Disk {
     torn: Option<Torn>,
     damages: Vec<Damage>,
     image: Option<Engines>,
-    /// True if the disk was set back to an earlier state. Raft does not claim to survive this.
+    /// True if the disk has lost data that it had reported as durable: it was wiped or rolled back,
+    /// or it lied about its syncs. Raft does not claim to survive this.
     pub(crate) set_back: bool,
 }
 
@@ -251,7 +252,7 @@ impl Disk {
         }
     }
 
-    /// A damaged record that was overwritten is good again.
+    /// Forgets the damage of each record that was overwritten or deleted since it was damaged.
     fn forget_overwritten(&mut self) {
         let durable = &self.durable;
         self.damages.retain(|d| d.side.of(durable).get(&d.key) == Some(&d.returned));
@@ -276,8 +277,8 @@ impl Disk {
         Survivors { lost: all - kept, kept: unsynced }
     }
 
-    /// Sets a fault. [`DiskFault::Wipe`] and [`DiskFault::RollBack`] call
-    /// [`replace`](Self::replace) instead.
+    /// Sets a fault. Ignores [`DiskFault::Wipe`] and [`DiskFault::RollBack`]: for these faults the
+    /// world calls [`replace`](Self::replace).
     pub(crate) fn set(&mut self, fault: DiskFault) {
         match fault {
             DiskFault::Slow { sync } => self.sync = Some(sync),
@@ -317,7 +318,7 @@ impl Disk {
         self.kept.as_ref().map_or(0, |kept| kept.reported)
     }
 
-    /// Cuts the power of a disk that lies. Only its real contents remain.
+    /// A disk that lies about its syncs loses power. It loses all writes since it began to lie.
     pub(crate) fn lose_reported(&mut self) {
         if let Some(kept) = &mut self.kept {
             kept.reported = 0;
@@ -331,8 +332,8 @@ impl Disk {
         self.image.as_ref()
     }
 
-    /// Repairs the disk. Everything that it has reported as durable is durable, damaged records are
-    /// restored from a good copy, and a torn write is undone.
+    /// Removes all faults of the disk. The writes that it falsely reported as durable become
+    /// durable, damaged records get their original bytes back, and a torn write is undone.
     fn mend(&mut self) {
         self.kept = None;
         (self.sync, self.full) = (None, false);
@@ -345,8 +346,8 @@ impl Disk {
         }
     }
 
-    /// Flips a bit of one record. `record` counts the records of both engines, and starts again
-    /// after the last one. A record that is already damaged does not change.
+    /// Flips a bit of one record. `record` is its position among the records of both engines,
+    /// modulo their number. A record that is already damaged does not change.
     fn damage(&mut self, record: u64) {
         let records = || {
             let raft = self.durable.raft.iter().map(|(key, value)| (Side::Raft, key, value));

@@ -12,8 +12,9 @@ pub(crate) struct MessagesInFlight {
     /// Number of the first message in the window.
     first: u64,
     window: VecDeque<Option<Arc<MessageInFlight>>>,
-    /// Unset until somebody asks for it, and again when a held message may have changed. A search
-    /// asks before each move, and links may hold thousands of messages.
+    /// A cache for `oldest_held`. It is cleared whenever a held message may have changed. The
+    /// search for violations needs this list before each move, and links may hold thousands of
+    /// messages.
     oldest_held: OnceLock<OldestHeld>,
 }
 
@@ -22,7 +23,8 @@ pub(crate) struct MessagesInFlight {
 struct OldestHeld(Vec<(u64, u64, u64)>);
 
 impl OldestHeld {
-    /// Call it in the order of sending.
+    /// Records `flight` if it is the first held message of its link. The caller must add the
+    /// messages in the order of sending.
     fn add(&mut self, flight: &MessageInFlight) {
         let MessageInFlight { from, to, id, held, .. } = *flight;
         if held && !self.0.iter().any(|known| (known.0, known.1) == (from, to)) {
@@ -37,7 +39,7 @@ impl MessagesInFlight {
         distance.and_then(|at| usize::try_from(at).ok()).unwrap_or(usize::MAX)
     }
 
-    /// Adds a message. Its number must be higher than all before.
+    /// Adds a message. Its number must be higher than the numbers of all earlier messages.
     pub(crate) fn push(&mut self, flight: Arc<MessageInFlight>) {
         if self.window.is_empty() {
             self.first = flight.id;
@@ -63,7 +65,7 @@ impl MessagesInFlight {
         self.window.get_mut(position)?.as_mut()
     }
 
-    /// Takes a message out.
+    /// Removes and returns message `id`.
     pub(crate) fn remove(&mut self, id: u64) -> Option<Arc<MessageInFlight>> {
         let position = self.position(id);
         let flight = self.window.get_mut(position)?.take();

@@ -17,7 +17,7 @@ const SHOWN_ENTRY_BYTES_MAX: usize = 40 << 10;
 /// A message between two peers that is under way.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MessageInFlight {
-    /// Unique in the run, in the order of sending.
+    /// The number of the message. Messages are numbered in the order of sending.
     pub id: u64,
     /// Sender.
     pub from: u64,
@@ -31,7 +31,8 @@ pub struct MessageInFlight {
     pub arrives_us: u64,
     /// The time at which the message is lost. None if it will arrive.
     pub dies_us: Option<u64>,
-    /// True if it waits until a command releases it.
+    /// True if the network holds the message back until a command or the end of a filter releases
+    /// it.
     pub held: bool,
     /// Number of the happening that caused the message; 0 if there was none.
     pub follows: u64,
@@ -49,7 +50,8 @@ impl MessageInFlight {
         describe::message(&message)
     }
 
-    /// Time of the end of the flight, unless the message is held.
+    /// Returns the time at which the message arrives or is lost. It does not apply to a held
+    /// message.
     pub(crate) fn ends_us(&self) -> u64 {
         self.dies_us.unwrap_or(self.arrives_us)
     }
@@ -84,7 +86,8 @@ struct Link {
     usual_delay: Span,
     delay: Span,
     replay: Span,
-    /// Arrival of the last message, for links that keep the order.
+    /// The arrival time of the last message. If links keep the order of messages, the next message
+    /// must not arrive earlier.
     last_us: u64,
 }
 
@@ -148,7 +151,7 @@ struct ClientLinks {
 pub(crate) struct Network {
     settings: Settings,
     peers: u64,
-    /// The link is at `(from - 1) * peers + (to - 1)`.
+    /// The link from peer `from` to peer `to` is at index `(from - 1) * peers + (to - 1)`.
     links: Vec<Link>,
     sent: u64,
     clients: ClientLinks,
@@ -198,7 +201,7 @@ impl Network {
         self.each(|from, to, link| link.apart = !ways.contains(&(from, to)));
     }
 
-    /// Opens every link. Other faults stay.
+    /// Ends all partitions, cuts and clogs. Loss, delays and copies stay.
     pub(crate) fn heal(&mut self) {
         let settings = self.settings;
         self.each(|_, _, link| {
@@ -250,7 +253,8 @@ impl Network {
             Transit { id: self.sent, arrives_us: now_us, dies_us: Some(now_us), held: false };
         let Some(link) = self.links.get_mut(position) else { return way };
         let mut travel = rng.in_span(link.delay);
-        // Draw this for every link, so that a cut does not change later random numbers.
+        // Draw the random loss even if the link is cut, so that a cut does not change later random
+        // numbers.
         let unlucky = rng.chance(link.loss_permille);
         let mut lost = unlucky || link.apart || link.cut;
         if link.faulty {
@@ -277,7 +281,7 @@ impl Network {
         self.sent
     }
 
-    /// Returns true if the link may copy messages.
+    /// Returns true if the link is clogged, or copies or delays some messages.
     pub(crate) fn is_faulty(&self, from: u64, to: u64) -> bool {
         self.links.get(self.position(from, to)).is_some_and(|link| link.faulty)
     }

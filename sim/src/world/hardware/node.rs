@@ -48,7 +48,7 @@ pub struct Node {
     pub(crate) period_us: u64,
     /// Input that waits, if the peer is paused.
     pub(crate) paused_input: Option<PausedInput>,
-    /// The point of the next write at which the machine is to crash.
+    /// The step of the next write at which the machine will crash, if a crash is planned.
     pub(crate) armed: Option<CrashPoint>,
     /// True if a snapshot was installed since the start.
     pub(crate) installed: bool,
@@ -226,8 +226,9 @@ impl Node {
         self.period_us
     }
 
-    /// Returns true if the disk was wiped or rolled back. Then the peer may break its promises, and
-    /// Raft is not at fault.
+    /// Returns true if the disk has lost data that it had reported as durable: it was wiped or
+    /// rolled back, or it lied about its syncs. The peer may then forget votes and entries, and
+    /// Raft is not at fault for a violation.
     pub fn is_outside_the_model(&self) -> bool {
         self.disk.set_back
     }

@@ -35,7 +35,7 @@ pub(crate) struct PausedInput {
 }
 
 impl PausedInput {
-    /// Adds ticks, up to the bound.
+    /// Adds ticks. Ticks beyond `TICKS_MAX` are dropped.
     pub(crate) fn tick(&mut self, ticks: u32) {
         let new = ticks.min(TICKS_MAX - self.ticks);
         self.ticks += new;

@@ -41,8 +41,9 @@ pub(crate) enum Expected {
     AnswerForgotten,
 }
 
-/// Each time the commands and answers have grown by this size, the reference drops the older ones.
-/// A peer that lags further behind is not compared until it has caught up.
+/// Each time the stored commands and answers have grown by this many bytes, the reference store
+/// drops the ones from before the previous such time. A peer whose applied index is older than the
+/// remaining states is not checked until it has caught up.
 const KEPT_BYTES: usize = 16 << 20;
 /// The bytes that one stored command takes, without its values. The number is the same on every
 /// platform.
@@ -55,10 +56,11 @@ pub(crate) struct Reference {
     sessions: Sessions,
     /// For each index: the term of the entry, and the answer to its command.
     expected: FxHashMap<u64, (u64, Expected)>,
-    /// The index of the last entry in the oldest state that is known.
+    /// The lowest index for which the reference store still knows the state after that entry.
     first: u64,
     applied: u64,
-    /// The next value of `first`. `bytes` is the size of the commands and answers after that entry.
+    /// The value that `first` gets when old states are dropped next. `bytes` is the size of the
+    /// commands and answers after that index.
     next_first: u64,
     bytes: usize,
 }
@@ -144,7 +146,8 @@ impl Reference {
         requests.iter().map(|request| self.values.execute(request, index)).collect()
     }
 
-    /// Returns true if the entry at this index was executed here.
+    /// Returns true if the reference store has executed the entry at `index` and still remembers
+    /// the result.
     pub(crate) fn covers(&self, index: u64) -> bool {
         self.first < index && index <= self.applied
     }

@@ -22,8 +22,9 @@ struct Remembered {
     used: u64,
 }
 
-/// All sessions. Above [`SESSIONS_MAX`] sessions, the least recently used session is dropped. Above
-/// [`SESSION_BYTES_MAX`] bytes, the largest answer is dropped and its session stays.
+/// All sessions. Above [`SESSIONS_MAX`] sessions, the least recently used session is dropped. If
+/// the answers take more than [`SESSION_BYTES_MAX`] bytes, the largest answer is dropped and its
+/// session stays. The newest answer is never dropped, and does not count towards this limit.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sessions {
     by_id: FxHashMap<u64, Remembered>,
