@@ -76,11 +76,11 @@ fn clusters_of_all_sizes_survive_the_moves() {
     }
 }
 
-/// Plain seeds need hundreds for bug 32, and for the stale reads of 72, 73 and 79. Bug 34 needs the
-/// judge's stale candidate.
+/// Plain seeds need hundreds for bug 32, and for the stale reads of 72, 73 and 79. Bugs 86 and 90
+/// need the narrow focuses, and bug 34 needs the judge's stale candidate.
 #[test]
 fn the_hardest_bugs_are_caught_soon() {
-    for id in [32, 34, 72, 73, 79] {
+    for id in [32, 34, 72, 73, 79, 86, 90] {
         let bug = Bug::by_id(id).unwrap();
         let detection = first_aimed_detection(bug, 0, 100).unwrap();
         assert!(bug.is_survived(&detection.scenario), "bug {id}");

@@ -11,7 +11,7 @@
 //! | --- | --- |
 //! | `run.rs` | runs one seed in one style |
 //! | `moves.rs` | the moves, and how often a style makes each |
-//! | `plan.rs` | the commands of each move |
+//! | `plan/` | the commands of each move |
 //! | `situation.rs` | describes a cluster by a few facts, without ids and indices |
 //! | `guide.rs` | learns from runs, and chooses the styles of later ones |
 

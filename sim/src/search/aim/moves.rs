@@ -58,6 +58,19 @@ pub(super) enum Move {
     /// Sends writes to a leader that reaches only a minority. Some peers store the entries, which
     /// are replaced later.
     WriteStranded,
+    /// Asks the leader to transfer the leadership, and holds its messages to the successor.
+    HoldTransfer,
+    /// Cuts off the leader, and delivers the messages of older terms that other peers still lack.
+    DeliverBehindLeader,
+    /// Makes the disk of a follower slow, and writes until its state machine is behind.
+    SlowFollower,
+    /// Asks the leader to add or remove two voters while the state machine of a follower is behind.
+    ChangeTwoVoters,
+    /// Cuts off a peer that counts other voters than the leader, with a majority of its voters,
+    /// and sends writes to the leader.
+    CutOffOutdated,
+    /// Lets such a peer campaign once the leader has committed more without it.
+    ChallengeOutdated,
 }
 
 /// The topic of a style's moves.
@@ -69,10 +82,14 @@ pub(super) enum Focus {
     Reads,
     /// Reads from a deposed leader that still trusts its lease.
     Leases,
+    /// Transfers of the leadership that arrive late. A transfer overrides leases.
+    Transfers,
+    /// Peers whose members are outdated.
+    Members,
 }
 
 impl Move {
-    const ALL: [Self; 22] = [
+    const ALL: [Self; 28] = [
         Self::CutOffLeader,
         Self::CutOffFollowers,
         Self::Reconnect,
@@ -95,23 +112,34 @@ impl Move {
         Self::Reboot,
         Self::HoldStranded,
         Self::WriteStranded,
+        Self::HoldTransfer,
+        Self::DeliverBehindLeader,
+        Self::SlowFollower,
+        Self::ChangeTwoVoters,
+        Self::CutOffOutdated,
+        Self::ChallengeOutdated,
     ];
 
     /// The fault class that allows this move; none for a client request.
     pub(super) fn class(self) -> Option<FaultClass> {
         Some(match self {
-            Self::CutOffLeader | Self::CutOffFollowers | Self::Reconnect => FaultClass::Partitions,
-            Self::Replace | Self::Challenge => FaultClass::Campaigns,
+            Self::CutOffLeader
+            | Self::CutOffFollowers
+            | Self::Reconnect
+            | Self::DeliverBehindLeader
+            | Self::CutOffOutdated => FaultClass::Partitions,
+            Self::Replace | Self::Challenge | Self::ChallengeOutdated => FaultClass::Campaigns,
             Self::Hold
             | Self::DeliverLate
             | Self::Deliver
             | Self::Deafen
             | Self::Wake
-            | Self::HoldStranded => FaultClass::Clogs,
+            | Self::HoldStranded
+            | Self::HoldTransfer => FaultClass::Clogs,
             Self::Duplicate => FaultClass::Duplicates,
             Self::Crash | Self::Restart | Self::Reboot => FaultClass::Crashes,
-            Self::SlowDisk => FaultClass::SlowDisks,
-            Self::Members => FaultClass::Members,
+            Self::SlowDisk | Self::SlowFollower => FaultClass::SlowDisks,
+            Self::Members | Self::ChangeTwoVoters => FaultClass::Members,
             Self::Transfer => FaultClass::Transfers,
             Self::Write | Self::Read | Self::ReadDeposed | Self::WriteStranded => return None,
         })
@@ -125,7 +153,8 @@ impl Move {
                 _,
             )
             | (_, [Command::Link { fault: LinkFault::Duplicate { permille: 0 }, .. }])
-            | (_, [Command::Disk { fault: DiskFault::Mend, .. }]) => None,
+            | (_, [Command::Disk { fault: DiskFault::Mend, .. }])
+            | (Self::SlowFollower, [Command::Request { .. }, ..]) => None,
             (_, [Command::CrashAt { .. }]) => Some(FaultClass::CrashPoints),
             _ => self.class(),
         }
@@ -143,7 +172,7 @@ impl Move {
                 CutOffLeader | Reconnect | Hold | Write | Read => 4,
                 CutOffFollowers | Challenge | Crash => 2,
                 Deliver | Duplicate | SlowDisk | Members | Transfer => 1,
-                Deafen | Wake | ReadDeposed | Reboot => 0,
+                _ => 0,
             },
             Focus::Reads => match self {
                 ReadDeposed => 32,
@@ -160,6 +189,19 @@ impl Move {
                 CutOffLeader | Deafen | Write | Transfer => 1,
                 _ => 0,
             },
+            Focus::Transfers => match self {
+                ReadDeposed => 32,
+                DeliverBehindLeader | HoldTransfer => 8,
+                Transfer => 4,
+                Reconnect | Write | Replace => 1,
+                _ => 0,
+            },
+            Focus::Members => match self {
+                ChallengeOutdated | CutOffOutdated => 32,
+                ChangeTwoVoters | SlowFollower => 16,
+                Reconnect => 1,
+                _ => 0,
+            },
         }
     }
 
@@ -171,6 +213,7 @@ impl Move {
             Focus::Leaders => matches!(self, CutOffLeader | DeliverLate | Deliver | WriteStranded),
             Focus::Reads => matches!(self, Hold | Challenge | Deafen | Wake | Read | ReadDeposed),
             Focus::Leases => matches!(self, CutOffLeader | Reboot | Wake | ReadDeposed),
+            Focus::Transfers | Focus::Members => true,
         };
         is_own || matches!(self, Reconnect | Replace | Restart)
     }
@@ -208,6 +251,14 @@ impl Move {
             Self::Reboot => plan.reboot(),
             Self::HoldStranded => plan.hold_stranded(),
             Self::WriteStranded => plan.write_stranded(),
+            Self::HoldTransfer => {
+                classes.contains(&FaultClass::Transfers).then(|| plan.hold_transfer()).flatten()
+            }
+            Self::DeliverBehindLeader => plan.deliver_behind_leader(),
+            Self::SlowFollower => plan.slow_follower(),
+            Self::ChangeTwoVoters => plan.change_two_voters(),
+            Self::CutOffOutdated => plan.cut_off_outdated(),
+            Self::ChallengeOutdated => plan.challenge_outdated(),
         };
         plan.commands
     }

@@ -20,7 +20,11 @@ const FOCUSES: [Focus; 10] = {
     use Focus::{Leaders, Leases, Reads};
     [Leaders, Leaders, Leaders, Leaders, Leaders, Leaders, Leaders, Reads, Reads, Leases]
 };
-/// Share of the read-focused styles that are forced to have three peers, in thousandths.
+/// Share of the styles with moves that get one of two narrow focuses instead, in thousandths.
+const NARROW_PERMILLE: u32 = 120;
+/// Separates the random stream that chooses these styles from the other streams of the same seed.
+const NARROW_SALT: u64 = 0x4E41_5252_4F57;
+/// Share of the styles with another focus than `Leaders` that are forced to have three peers, in thousandths.
 const SMALL_PERMILLE: u32 = 600;
 /// An upper bound for the number of commands of one move.
 const MOVE_COMMANDS_MAX: usize = 100;
@@ -76,29 +80,40 @@ impl RunConfig {
         if rng.chance(PLAIN_PERMILLE) {
             return (self.plan(style), Mix::default());
         }
-        let focus = rng.pick(&FOCUSES);
+        let mut focus = rng.pick(&FOCUSES);
+        let mut narrow = WorldRng::new(mix(style, NARROW_SALT));
+        // If the user has set a request rate, moves add no client requests. These focuses need them.
+        let may_request = self.nemesis.requests_per_second.is_none();
+        if may_request && narrow.chance(NARROW_PERMILLE) {
+            focus = narrow.pick(&[Focus::Transfers, Focus::Members]);
+        }
         let mut plan = self.quieter(style, focus, &mut rng).plan(style);
         let scenario = &mut plan.scenario;
-        if focus != Focus::Leaders {
-            let (settings, leases) = (&mut scenario.settings, focus == Focus::Leases);
+        if matches!(focus, Focus::Reads | Focus::Leases | Focus::Transfers) {
+            let (settings, leases) = (&mut scenario.settings, focus != Focus::Reads);
             settings.reads = if leases { Reads::Lease } else { Reads::Index };
             // With check-quorum or pre-vote, a deposed leader would soon learn of the later term.
             (settings.check_quorum, settings.pre_vote) = (leases, leases && settings.pre_vote);
         }
+        if focus == Focus::Members {
+            // A slow peer must get all entries, and be elected before it has applied them.
+            let settings = &mut scenario.settings;
+            (settings.append_bytes_max, settings.appends_in_flight_max) = (1 << 20, 256);
+            (settings.check_quorum, settings.pre_vote) = (false, false);
+        }
         let allows = |class| self.nemesis.classes.contains(&class);
         if allows(FaultClass::Members) {
-            scenario.spares = scenario.spares.max(rng.below(3).min(PEERS_MAX - scenario.peers));
+            let spares = if focus == Focus::Members { 2 } else { rng.below(3) };
+            scenario.spares = scenario.spares.max(spares.min(PEERS_MAX - scenario.peers));
         }
         // Short logs make snapshots frequent.
         let entries_max = rng.pick(&[2, 10, u64::MAX, u64::MAX]);
         scenario.settings.log_gc_entries = scenario.settings.log_gc_entries.min(entries_max);
-        if entries_max < u64::MAX && rng.chance(900) {
-            // With a slow state machine, snapshots are older than the commit index.
+        if focus == Focus::Members || entries_max < u64::MAX && rng.chance(900) {
+            // With a slow state machine, snapshots and members are older than the commit index.
             scenario.settings.apply_bytes_max = 1;
         }
         (self.tweak)(&mut scenario.settings);
-        // If the user has set a request rate, moves add no client requests.
-        let may_request = self.nemesis.requests_per_second.is_none();
         (plan, Mix::draw(&mut rng, focus, &|made: Move| made.class().map_or(may_request, allows)))
     }
 

@@ -1,5 +1,7 @@
 //! The commands of each move. A move chooses its peers by their role in the cluster, not by id.
 
+mod outdated_members;
+
 use raft_core::StateRole;
 
 use super::situation::{Cluster, Member};
@@ -9,6 +11,7 @@ use crate::scenario::faults::{CrashPoint, DiskFault, LinkFault, Links};
 use crate::scenario::{MemberChange, Op, Role, Span};
 use crate::world::World;
 use crate::world::client::Request;
+use crate::world::hardware::network::MessageInFlight;
 use crate::world::hardware::node::Node;
 
 /// The first client number that moves use. Plain requests use lower numbers, so they do not delay
@@ -217,6 +220,30 @@ impl<'a> Plan<'a> {
         let leader = self.cluster.leader?.id;
         let op = Op::TransferLeader { to: self.member(&|member| member.id != leader)?.id };
         self.add(Command::Request { client: FIRST_CLIENT, op, to: Some(leader) })
+    }
+
+    pub(super) fn hold_transfer(&mut self) -> Option<()> {
+        let leader = self.cluster.leader.filter(|_| self.clogged_links().is_empty())?;
+        // The leader waits until its successor has all entries.
+        let to = self.member(&|member| member.id != leader.id && member.last == leader.last)?.id;
+        self.add(Command::Link { on: Links::One { from: leader.id, to }, fault: LinkFault::Clog });
+        let op = Op::TransferLeader { to };
+        self.add(Command::Request { client: FIRST_CLIENT, op, to: Some(leader.id) })
+    }
+
+    pub(super) fn deliver_behind_leader(&mut self) -> Option<()> {
+        let Plan { world, cluster, .. } = *self;
+        let leader = cluster.leader?;
+        let is_old = |flight: &&MessageInFlight| {
+            flight.message.message.as_ref().is_some_and(|message| message.term < leader.term)
+        };
+        let &MessageInFlight { from, to, .. } = world.oldest_held_flights().find(is_old)?;
+        // A leader has no lease before it has committed in its term.
+        (leader.committed == leader.last.index).then_some(())?;
+        if leader.id != from && leader.id != to {
+            self.add(Command::Partition { groups: vec![vec![leader.id]] });
+        }
+        self.add(Command::Link { on: Links::One { from, to }, fault: LinkFault::Burst })
     }
 
     /// Draws a leader that reaches no majority.
