@@ -129,7 +129,7 @@ pub enum Event {
         committed: u64,
         /// The applied index.
         applied: u64,
-        /// The last entry.
+        /// The index and term of the last entry in the log.
         last: EntryId,
     },
     /// [`Config::peers`](crate::Config::peers) differ from the stored members. The stored members

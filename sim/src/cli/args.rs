@@ -306,7 +306,7 @@ command, and of what was found to be broken later.")]
 pub(crate) struct ReportArgs {
     #[command(flatten)]
     pub(crate) which: RunSelection,
-    /// A test in Rust that fails once the run ends otherwise
+    /// A test in Rust that fails when the run's result changes
     #[arg(long)]
     pub(crate) rust: bool,
 }

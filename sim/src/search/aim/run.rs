@@ -15,7 +15,7 @@ const MOVES_SALT: u64 = 0x004D_4F56_4553;
 /// Share of the styles that have only plain faults, in thousandths. Moves aim at the states that
 /// we thought of. Plain faults also reach the others.
 const PLAIN_PERMILLE: u32 = 250;
-/// Each style with moves draws its focus from this list.
+/// A style with moves draws its focus from this list, unless it gets a narrow one.
 const FOCUSES: [Focus; 10] = {
     use Focus::{Leaders, Leases, Reads};
     [Leaders, Leaders, Leaders, Leaders, Leaders, Leaders, Leaders, Reads, Reads, Leases]
@@ -24,7 +24,8 @@ const FOCUSES: [Focus; 10] = {
 const NARROW_PERMILLE: u32 = 120;
 /// Separates the random stream that chooses these styles from the other streams of the same seed.
 const NARROW_SALT: u64 = 0x4E41_5252_4F57;
-/// Share of the styles with another focus than `Leaders` that are forced to have three peers, in thousandths.
+/// Share of the styles with another focus than `Leaders` that are forced to have three peers, in
+/// thousandths.
 const SMALL_PERMILLE: u32 = 600;
 /// An upper bound for the number of commands of one move.
 const MOVE_COMMANDS_MAX: usize = 100;
@@ -82,7 +83,8 @@ impl RunConfig {
         }
         let mut focus = rng.pick(&FOCUSES);
         let mut narrow = WorldRng::new(mix(style, NARROW_SALT));
-        // If the user has set a request rate, moves add no client requests. These focuses need them.
+        // If the user has set a request rate, moves add no client requests. The narrow focuses
+        // need such requests.
         let may_request = self.nemesis.requests_per_second.is_none();
         if may_request && narrow.chance(NARROW_PERMILLE) {
             focus = narrow.pick(&[Focus::Transfers, Focus::Members]);
