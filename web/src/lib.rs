@@ -1,5 +1,8 @@
 //! The playground page: five Raft peers in a browser.
 //!
+//! The release page's content policy forbids `eval`, inline scripts and styles, and `style`
+//! attributes, also those that components set. Use classes, SVG attributes, or `style.setProperty`.
+//!
 //! Modules import only those below them:
 //!
 //! | module | what it holds |

@@ -1,8 +1,9 @@
 //! Counts the instructions of a commit with valgrind's callgrind. Unlike a time, the count does not
 //! depend on the processor's model or on other load.
 //!
-//! The program runs itself under callgrind with two numbers of commits. The difference of the two
-//! totals leaves out the start of the program and the election.
+//! The program runs itself under callgrind with 8,192 and with 4,096 commits. The difference of the
+//! two totals leaves out the start of the program and the election. It includes the driver's loop
+//! and the allocator.
 
 #[cfg(target_family = "wasm")]
 fn main() {}

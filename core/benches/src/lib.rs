@@ -4,6 +4,28 @@
 //! there is nothing left to do. Each crate uses its own storage, which is a vector of entries in
 //! both cases. The rounds of both alternate, and their medians are compared. Other load on the
 //! machine then slows down both, so only the ratios within one run are meaningful.
+//!
+//! Nothing is encoded. Both crates have windows of 256 appends and 1 MiB a message, and count a
+//! leader's own appends when they are persisted. All other settings are the defaults. raft-rs copies
+//! the payload. It sends an append for each proposal unless `batch_append` is on, which is not safe
+//! (`docs/raft-rs.md`). A commit has six `Ready`s and eight messages, as `tests/costs.rs` asserts.
+//! Peers with other rules than the paper's, and wasm, take more instructions.
+//!
+//! In the rows for 10,000 groups, each group has elected a leader and committed one command before.
+//! Each second writes to other groups: 256 B for the times, and 16 B for the counts. Memory is the
+//! sum of all live allocations.
+//!
+//! The figures of etcd in `docs/performance.md` come from a Go program that does the same work with
+//! the same settings. It uses `RawNode` and `MemoryStorage`, synchronous writes, a logger that
+//! discards, and a compaction every 1,024 entries. It has one thread for Go code and the garbage
+//! collector's defaults. Its memory is the live heap after a collection. etcd 3.7.0 allocates more
+//! than 3.6.0, because its messages have a pointer for each number.
+//!
+//! ```text
+//! cargo xtask bench --prost     # raft-rs with the codec that the core has
+//! cargo xtask bench --wasm      # the core as wasm (in node) next to native code
+//! cargo bench -p raft-bench     # the same work under divan, for the distribution of one figure
+//! ```
 
 pub mod ours;
 pub mod work;

@@ -3,6 +3,16 @@
 //! `paper`, `raft`, `rawnode` and `removed` reproduce the tests of TinyKV. `direct` contains
 //! additional tests. `docs/conformance.md` lists all of them. The tests of the log and of the
 //! storage are next to their code.
+//!
+//! Miri looks for undefined behaviour in the core's unit tests. This takes six minutes, and without
+//! the `--skip`s more than half an hour:
+//!
+//! ```text
+//! rustup toolchain install nightly --component miri
+//! MIRIFLAGS=-Zmiri-disable-isolation PROPTEST_CASES=4 \
+//!     cargo +nightly miri test -p raft-core --lib -- \
+//!     --skip tests::direct --skip tests::paper --skip tests::raft
+//! ```
 
 mod direct;
 pub(crate) mod harness;
