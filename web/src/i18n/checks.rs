@@ -42,8 +42,8 @@ texts! {
         "没有发现问题：共 {events} 个事件，集群时间 {seconds} 秒。"
     }
     disk_lost {
-        "A disk lost what it had promised to keep. Raft does not survive that, so no rule is checked from there on."
-        "有磁盘丢失了承诺保存的内容。Raft 无法承受这种情况，因此此后不再检查任何规则。"
+        "A disk was wiped, set back or damaged, or it lies about its syncs. Raft does not promise to survive that, so the page no longer claims that the rules hold."
+        "有磁盘被清空、回滚、损坏，或谎报同步。Raft 不保证能承受这种情况，因此页面不再声称规则成立。"
     }
     judge_only { "Only the check at the end of the run notices it." "只有运行结束时的检查才能发现。" }
     running_bug(what: &str) { "This run has a mistake on purpose: {what}." "本次运行故意带有缺陷：{what}。" }

@@ -39,7 +39,8 @@ struct ToolbarView {
     /// The number of broken rules. For a recording, this counts over the whole recording. For a
     /// simulated run, it is 0 or 1.
     broken: usize,
-    /// A disk has lost data, so no rule is checked.
+    /// True if a command wiped, rolled back or damaged a disk, or made it lie about syncs. The
+    /// badge then no longer claims that all rules hold.
     lost_data: bool,
     seed: u64,
     peers: usize,
