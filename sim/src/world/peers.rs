@@ -189,16 +189,13 @@ impl World {
             let NodeState::Up { store, writing: None } = &mut node.state else { return };
             self.because = node.because;
             if store.is_idle() {
-                return if changed {
-                    self.observe_rest(id)
-                };
+                break;
             }
             let before = Before::of(store);
             let mut work = self.spare_work.take();
             match store.handle_ready_into(&mut self.apply_cache, &mut work) {
                 Ok(true) => {}
-                Ok(false) if changed => return self.observe_rest(id),
-                Ok(false) => return,
+                Ok(false) => break,
                 Err(error) => return self.fail(id, error),
             }
             self.change_answers(&mut work);
@@ -218,6 +215,9 @@ impl World {
                 return self.wait_for_sync(id, work);
             }
             self.spare_work.give(work);
+        }
+        if changed {
+            self.observe_rest(id);
         }
     }
 

@@ -233,7 +233,7 @@ impl Disk {
         half
     }
 
-    fn write(&mut self, mut batches: Batches) {
+    pub(crate) fn write(&mut self, mut batches: Batches) {
         self.write_from(&mut batches);
     }
 
