@@ -56,8 +56,8 @@ pub enum Error {
     /// The peer was removed from its region or never belonged to it. The command has no effect.
     #[error("region {0} is not on this store")]
     RegionNotFound(u64),
-    /// The session is unknown. It was never opened, or was removed because it was not used for a
-    /// long time.
+    /// The store does not know the session. No client opened it, or the table was full and the
+    /// store removed the least recently used session.
     #[error("session {0} is unknown or has expired")]
     SessionExpired(u64),
     /// A later command of the session was already executed.

@@ -45,7 +45,7 @@ pub struct Question {
 }
 
 impl Question {
-    /// Returns true if this answer is right.
+    /// Returns true if `answer` is the position of the right answer, counted from 0.
     pub fn is_right(&self, answer: usize) -> bool {
         usize::try_from(self.right) == Ok(answer)
     }

@@ -193,7 +193,7 @@ fn decide(compiled: &Compiled<'_>, keys: &[Key], budget: &mut Budget) -> Ending 
     ending
 }
 
-/// Searches with no more than `states` of the budget.
+/// Limits this search to `states` states, so that later searches can use the rest of `budget`.
 fn spend(part: &Part, budget: &mut Budget, states: u64) -> Ending {
     let mut share = Budget { left: budget.left.min(states) };
     budget.left -= share.left;

@@ -11,7 +11,7 @@ use crate::input::text::TextReader;
 
 /// The process that causes faults in Jepsen. Its events are not operations.
 const NEMESIS: &str = "nemesis";
-/// The key of a history with a single key that has no name.
+/// Jepsen's test of a single register names no key, so the reader uses this name.
 const REGISTER: &str = "register";
 /// The maximum number of decimals of a time. They are enough for nanoseconds.
 const PLACES: i32 = 9;

@@ -19,7 +19,8 @@ impl InitialDisks {
         }
     }
 
-    /// Converts the argument of [`World::resume`], for a cluster with this number of stores.
+    /// Builds the initial disks of `stores` stores from `resume`, so that the scenario describes
+    /// the whole run. A store that `resume` lacks gets an empty disk.
     pub fn of_resume(resume: &Resume, stores: u64) -> Self {
         let empty = Engines::default();
         let disk = |id| DiskContents::of(resume.disks.get(&id).unwrap_or(&empty));

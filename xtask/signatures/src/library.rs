@@ -72,7 +72,8 @@ impl<'a> Walk<'a> {
     fn all(&mut self, ids: &Value, path: &str, depth: usize) {
         for id in ids.as_array().into_iter().flatten() {
             let Some(item) = self.item(id) else { continue };
-            // Variants, and items of traits, are as public as their type or trait.
+            // Rustdoc gives enum variants and trait items the visibility `default`. They count as
+            // public here, because their enum or trait is public.
             if ["public", "default"].iter().any(|word| item["visibility"] == *word) {
                 self.visit(item, item["name"].as_str().unwrap_or_default(), path, depth);
             }

@@ -65,11 +65,11 @@ pub(super) enum Unopened {
     Unread(ReadError),
     /// The file is an exported cluster.
     Cluster,
-    /// The file is a recording. The session opens recordings.
+    /// The file is a recording, so the dialog passes it to the session and shows no error.
     Recording,
     /// The file has an unknown format.
     Nothing,
-    /// The file is not text.
+    /// The page cannot decode the file as UTF-8 or UTF-16 text.
     Text(TextError),
     /// The file is an invalid run or a damaged link.
     Link(LinkError),
@@ -140,8 +140,8 @@ pub(super) async fn opened(
     Ok(Some((shared, Some(lang.trace_verified(count)))))
 }
 
-/// The message for a trace that another version wrote and that this version runs differently. None
-/// for any other error.
+/// Tells the user that another version wrote the trace, and where this version's run differs.
+/// Returns `None` for any other error.
 fn other_run(error: &TraceError, lang: Lang) -> Option<String> {
     /// The English text of a trace line.
     #[derive(Deserialize)]

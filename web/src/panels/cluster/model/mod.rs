@@ -103,7 +103,8 @@ pub(crate) enum Trouble {
 pub(crate) enum DiskTrouble {
     Slow,
     Full,
-    /// Any other fault that Raft survives.
+    /// The disk will fail or tear a write, will fail a sync, holds a torn or damaged record, or
+    /// lies about its syncs.
     Faulty,
     LostData,
 }
