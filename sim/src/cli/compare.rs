@@ -26,7 +26,8 @@ pub(crate) fn compare(args: &CompareArgs, out: &Output) -> Result<u8, String> {
     out.say_verdict(&first, &args.which.words());
     let mut codes = vec![code(&first)];
     let mut others = Vec::new();
-    // Stop at the end of the scenario. Later events come from the judge.
+    // Compare only up to the end of the scenario. The judge runs on after that time, but only to
+    // check the recovery.
     let end_us = SharedRun::from(scenario.clone()).end_us();
     for change in changes {
         let changed = change.apply_to(&scenario);

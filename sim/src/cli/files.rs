@@ -42,7 +42,7 @@ pub(crate) fn scenario(which: &RunSelection) -> Result<(Scenario, RunConfig), St
         let trial = trial(&which.drawn)?;
         let seed = which.seed.unwrap_or(0);
         let Some(style) = which.style else { return Ok((trial.scenario(seed), trial)) };
-        // Aimed faults depend on the run, so only a run gives the scenario.
+        // An aimed run chooses its faults while it runs, so the scenario is known only afterwards.
         let run = trial.run_aimed(seed, style).map_err(|error| error.to_string())?;
         return Ok((run.verdict.scenario, trial));
     };
@@ -103,7 +103,7 @@ fn refused(name: &str, error: &LinkError) -> String {
     match error {
         LinkError::Scenario(error) => format!("{name} cannot be run: {error}"),
         LinkError::Empty => format!("{name} is no scenario of this program: it is empty"),
-        // If the text does not begin like a link, the user meant it as a file name.
+        // Text that is not JSON is read as a link. This error means that it is not a link either.
         LinkError::Version(_) => {
             format!("{name} is no scenario of this program: it is neither JSON nor a link")
         }

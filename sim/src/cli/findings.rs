@@ -9,7 +9,7 @@ use crate::output::{Colour, Output};
 const STYLE: TextStyle = TextStyle::English;
 
 /// Prints the first broken rule in full, and each later one in a single line. Also prints which
-/// facts the file lacks.
+/// parts of the file were left out or not judged.
 pub(crate) fn say(recording: &Recording, out: &Output) {
     match recording.findings() {
         [] => out.say(&out.paint(Colour::Green, "no rule that can be judged is broken")),

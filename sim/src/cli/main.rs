@@ -63,16 +63,18 @@ mod zoo;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// No invariant is broken.
+/// Exit code: no invariant is broken.
 #[cfg(not(target_arch = "wasm32"))]
 const CLEAN: u8 = 0;
-/// An invariant is broken, a bug of the zoo was not caught, or a trace belongs to another run.
+/// Exit code: a check has failed. For example, an invariant is broken, a bug of the zoo was not
+/// caught, or a trace differs from its run.
 #[cfg(not(target_arch = "wasm32"))]
 const BROKEN: u8 = 1;
-/// The arguments or a file are not valid.
+/// Exit code: the command could not do its work, usually because an argument or a file is invalid.
 #[cfg(not(target_arch = "wasm32"))]
 const USAGE: u8 = 2;
-/// No invariant is broken, but the sweep met too few faults to prove anything.
+/// Exit code: no invariant is broken, but the result proves little. For example, a sweep met too
+/// few faults, or a history was too hard to judge.
 #[cfg(not(target_arch = "wasm32"))]
 const TOO_LITTLE: u8 = 3;
 

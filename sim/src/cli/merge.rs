@@ -55,7 +55,7 @@ struct LeastSeeds {
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 struct SeedCount {
     seed: u64,
-    /// None for a plain seed.
+    /// The style of the aimed run; none if the sweep ran with `--plain`.
     #[serde(default)]
     style: Option<u64>,
     count: u64,
@@ -110,7 +110,7 @@ pub(crate) fn merge(args: &MergeArgs, out: &Output) -> Result<u8, String> {
                 None => sweep = Some((path.clone(), part.clone())),
             }
             count = of;
-            // A part that was run again counts once.
+            // If a part was run several times, keep only the result with the most seeds.
             let known = parts.get(&number).map_or(0, |known| known.seeds);
             if part.seeds >= known {
                 parts.insert(number, part);

@@ -1,4 +1,4 @@
-//! Lines, colours, progress, JSON.
+//! Prints the results of all commands as coloured text or as JSON, and shows a progress bar.
 
 use std::io::{self, IsTerminal as _, Write as _};
 use std::time::{Duration, Instant};
@@ -55,7 +55,7 @@ impl Output {
 
     pub(crate) fn error(&self, reason: &str) {
         self.tell(&json!({ "error": reason }));
-        // If this fails, the error cannot be reported.
+        // Ignore a failed write to stderr, because there is no other place to report it.
         let _ = writeln!(io::stderr(), "error: {reason}");
     }
 
@@ -77,7 +77,8 @@ impl Output {
         self.paint(Colour::Red, &violation.to_string())
     }
 
-    /// Prints the verdict on a run. `again` has the arguments that select the same run.
+    /// Prints the verdict on a run. `again` holds the command-line arguments that select this run.
+    /// They appear in the advice to shrink a scenario that is too long for a link.
     pub(crate) fn say_verdict(&self, verdict: &Verdict, again: &str) {
         let Verdict { violation, virtual_us, events, digest, scenario, coverage } = verdict;
         self.say(&match violation {
@@ -139,7 +140,7 @@ pub(crate) fn violation_json(violation: &Violation) -> Value {
     })
 }
 
-/// A number with its noun, which gets an `s` if there are several.
+/// Formats a count and its noun, such as `1 seed` or `0 seeds`.
 pub(crate) fn counted(count: u64, name: &str) -> String {
     if count == 1 { format!("1 {name}") } else { format!("{count} {name}s") }
 }

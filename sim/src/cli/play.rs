@@ -78,7 +78,8 @@ fn read(path: &Path) -> Result<String, String> {
     text::decode_damaged(&bytes).map_err(|error| format!("{name}: {error}"))
 }
 
-/// Plays the recording, and returns the world at its end.
+/// Plays the recording, and prints the last events up to the first broken rule (all events with
+/// `--all`). Returns the world at the end of the recording.
 fn say_events(recording: &Arc<Recording>, args: &PlayArgs, out: &Output) -> World {
     let until = recording.findings().first().map_or(u64::MAX, |first| first.moment().events);
     let mut world = World::playing(Arc::clone(recording));

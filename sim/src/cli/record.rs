@@ -28,7 +28,7 @@ use crate::{BROKEN, CLEAN, findings};
 /// are kept.
 const OUTPUT_BYTES_MAX: u64 = 32 << 20;
 
-/// A test that has run.
+/// The result of one run of a test.
 struct Outcome {
     run: TestRun,
     recording: Option<Recording>,

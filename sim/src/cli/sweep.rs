@@ -51,7 +51,7 @@ use crate::{BROKEN, CLEAN, TOO_LITTLE, files};
 /// A sweep with at least this number of seeds must cover every kind of fault and message.
 const SEEDS_OF_A_SWEEP: u64 = 1_000;
 
-/// The style of each seed.
+/// Maps a seed to the style with which the aimed search ran that seed.
 type Styles = BTreeMap<u64, u64>;
 
 /// A seed whose run broke an invariant.
@@ -59,11 +59,12 @@ struct Failure {
     seed: u64,
     /// The scenario of the seed, before it was shrunk.
     drawn: Scenario,
-    /// The digest of that scenario's run.
+    /// The digest of the run of `drawn`.
     drawn_digest: u64,
-    /// The command line that repeats that run.
+    /// The command line that repeats the run of `drawn`.
     command: String,
-    /// The verdict on the run that is shown. The run is shrunk if the options say so.
+    /// The verdict on the shrunk scenario. If the scenario was not shrunk, this is the verdict on
+    /// `drawn`.
     verdict: Verdict,
 }
 
@@ -131,8 +132,9 @@ fn shortfall(batch: &Batch, trial: &RunConfig, planned: u64, args: &SweepArgs) -
     none.into_iter().chain(met.into_iter().flatten()).chain(hard).collect()
 }
 
-/// Runs the `planned` seeds of this part round by round, and prints each failure when it is found.
-/// Also returns the styles of the aimed seeds with the fewest commits, elections and reads.
+/// Runs the `planned` seeds of this shard round by round, and prints each failure when it is found.
+/// Returns the totals, the failures, and the styles of the aimed seeds with the fewest commits,
+/// elections and reads.
 fn run_seeds(
     runner: &SeedRunner,
     planned: u64,
@@ -175,7 +177,8 @@ fn run_seeds(
     refused.map_or(Ok((batch, failures, styles)), Err)
 }
 
-/// Runs a seed, and shrinks its scenario if it fails. Without a round the seed is plain.
+/// Runs a seed, and shrinks its scenario if the run fails. `round` chooses the style of an aimed
+/// run. If `round` is `None`, the run has only the random faults of the seed.
 fn run(
     runner: &SeedRunner,
     seed: u64,
@@ -195,7 +198,7 @@ fn run(
         None => None,
         Some(violation) => {
             let (drawn, drawn_digest) = (verdict.scenario.clone(), verdict.digest);
-            // A difference between two runs cannot be shrunk.
+            // A `Determinism` violation cannot be shrunk, because a single run does not show it.
             let single = violation.invariant != Invariant::Determinism;
             let verdict = if single {
                 runner.shrink(&drawn, violation, args.shrink_tries, |_| {})?.0
@@ -225,8 +228,8 @@ fn tell_command_of_panics() {
     }));
 }
 
-/// The paths for a failing scenario: first for the shown scenario, then for the scenario before
-/// shrinking.
+/// Returns two file paths for a failing seed: one for the shrunk scenario and one for the original
+/// scenario.
 fn paths(folder: &Path, seed: u64) -> [PathBuf; 2] {
     [folder.join(format!("seed-{seed}.json")), folder.join(format!("seed-{seed}.drawn.json"))]
 }
@@ -303,7 +306,7 @@ fn coverage_json(coverage: &Coverage) -> Value {
     let mut groups: BTreeMap<&str, Map<String, Value>> = BTreeMap::new();
     for item in CoveredItem::all() {
         let count = item.count(coverage);
-        // Most types of messages never leave a peer.
+        // Leave out message types that did not occur: most types are never sent between peers.
         if count > 0 || !matches!(item, CoveredItem::Message(_)) {
             groups.entry(item.group()).or_default().insert(item.name(), count.into());
         }

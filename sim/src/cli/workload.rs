@@ -27,7 +27,8 @@ pub(crate) fn workload(args: &WorkloadArgs, out: &Output) -> Result<u8, String> 
     Ok(code(&verdict))
 }
 
-/// The scenario with the requests that the clients send in it.
+/// Runs `scenario` with generated clients. Returns a copy of the scenario that also has the
+/// clients' requests as commands.
 fn with_clients(
     scenario: &Scenario,
     settings: WorkloadSettings,
@@ -39,7 +40,7 @@ fn with_clients(
     let healing = scenario.commands.last().filter(|last| last.command == Command::HealAll);
     let end_us = healing.map_or(u64::MAX, |last| last.at_us);
     let room = COMMANDS_MAX.saturating_sub(scenario.commands.len()) as u64;
-    // Time stops once a rule is broken.
+    // The world's time stops at a violation, so the loop must stop there, too.
     while let Some(next_us) = workloads.next_us().filter(|next_us| *next_us < end_us)
         && workloads.iter().all(|workload| workload.sent + settings.clients <= room)
         && timeline.world().violation().is_none()

@@ -76,8 +76,8 @@ struct BugResult<'a> {
     bug: &'a Bug,
     /// The detection of the search from each start seed. None if that search did not catch the bug.
     detections: Vec<Option<Detection>>,
-    /// True if an honest cluster breaks nothing in the scenario that caught the bug. None if the
-    /// bug was not caught.
+    /// True if a cluster without the bug breaks no invariant in the scenarios that caught the bug.
+    /// None if the bug was not caught.
     honest: Option<bool>,
     /// The maximum number of seeds that the search from each start seed tries.
     tried: u64,
@@ -88,7 +88,7 @@ struct BugResult<'a> {
     written: Option<(PathBuf, usize)>,
 }
 
-/// The head of the table.
+/// The head of the table that `--markdown` prints.
 const HEAD: &str = "\
 | # | bug | caught by | seeds | story | its rule | commands |
 | --- | --- | --- | --- | --- | --- | --- |";
@@ -115,7 +115,8 @@ impl<'a> BugResult<'a> {
         self.minimal.is_some_and(|(minimal, rule)| rule == Some(minimal.invariant))
     }
 
-    /// The detection with the median number of seeds. A search without a detection sorts last.
+    /// Sorts the searches by the number of seeds that they needed, and returns the detection of the
+    /// middle search. A search that did not catch the bug sorts last.
     fn median(&self) -> Option<&Detection> {
         let mut detections: Vec<_> = self.detections.iter().map(Option::as_ref).collect();
         detections.sort_by_key(|detection| detection.map_or(u64::MAX, |detection| detection.seeds));
@@ -177,7 +178,7 @@ impl<'a> BugResult<'a> {
         out.tell(&self.json());
     }
 
-    /// A row of the table.
+    /// Formats this result as a row of the table that `--markdown` prints.
     fn row(&self) -> String {
         let Bug { id, name, .. } = self.bug;
         let (rule, seeds) = match (self.missing, self.median()) {

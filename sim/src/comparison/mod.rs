@@ -25,7 +25,7 @@ pub struct EventSummary {
     pub at_us: u64,
     /// The kind of the event.
     pub kind: EventKind,
-    /// 0 if the event belongs to no peer.
+    /// The id of the event's peer; 0 if the event belongs to no peer.
     pub peer: u64,
     /// Sent messages: type and receivers. A chunk of a snapshot has no type.
     pub sent: Vec<(Option<MessageType>, Vec<u64>)>,
@@ -51,7 +51,8 @@ struct CompareProgress {
     flight: u64,
 }
 
-/// A second run that follows the present one.
+/// Compares two runs. The "present run" is the one that the user controls. The "second run" has one
+/// setting changed, and gets the same commands at the same times.
 #[derive(Debug)]
 pub struct Comparison {
     change: SettingChange,
@@ -155,7 +156,8 @@ impl Comparison {
             if !self.other.run_until(timed.at_us, in_time) {
                 return false;
             }
-            // After a violation the world accepts no commands, and the user should see that.
+            // Ignore the error. After a violation the second world accepts no commands, and it
+            // stays at the violation so that the user can see it.
             let _ = self.other.apply(timed.command.clone());
             self.done += 1;
         }
@@ -213,7 +215,8 @@ impl Comparison {
                 (None, None) => None,
             };
         };
-        // The other run may still send the same message.
+        // Ignore a difference after event `last`: the run that is behind may still send the same
+        // message.
         let sent = sent.filter(|&event| event <= last);
         let Some(event) = [first, sent].into_iter().flatten().min() else { return };
         let summary = |tape| summary(tape, event, self.progress.flight);

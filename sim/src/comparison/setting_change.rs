@@ -34,7 +34,8 @@ pub enum SettingChange {
 }
 
 impl SettingChange {
-    /// All changes that make a valid scenario, except new bugs.
+    /// Returns the changes that are offered for `scenario` and keep it valid. The list may remove
+    /// the scenario's bug, but never adds a bug.
     pub fn all(scenario: &Scenario) -> Vec<Self> {
         let now = &scenario.settings;
         let mut all = vec![Self::PreVote(!now.pre_vote), Self::CheckQuorum(!now.check_quorum)];
@@ -53,7 +54,8 @@ impl SettingChange {
         all
     }
 
-    /// All changes, then all bugs that a cluster can have from its start.
+    /// Returns the changes of `all`, followed by one change for each implemented bug that the
+    /// scenario does not have.
     pub fn choices(scenario: &Scenario) -> Vec<Self> {
         let made = BUGS.iter().filter(|bug| bug.is_made());
         let others = made.filter(|bug| scenario.bug != Some(bug.id));

@@ -8,8 +8,8 @@ use super::process::Program;
 use super::run::{Defect, Run};
 use crate::recording::{Action, Event, Message, MessageType};
 
-/// The number of random runs. They add the questions that a run without faults lacks: losses,
-/// duplicates and snapshots.
+/// The number of random runs in the check. They cause the questions that the directed run lacks:
+/// those about lost messages, duplicates and snapshots.
 const RANDOM_RUNS: u64 = 4;
 
 /// One requirement of the protocol.
@@ -99,7 +99,8 @@ fn missing_field(message: &Message) -> Option<&'static str> {
     }
 }
 
-/// Describes the first event that the first command needs and that is missing in `events`.
+/// Looks for each kind of event that a cluster needs to apply a command, from the vote request to
+/// the apply. Describes the first kind that `events` lacks.
 fn no_progress(events: &[Event]) -> Option<String> {
     type Test = fn(&Action) -> bool;
     fn sends(action: &Action, kind: &MessageType) -> bool {

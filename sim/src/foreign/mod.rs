@@ -1,6 +1,7 @@
-//! Runs somebody else's Raft, as a child process, under the simulator's network, disks, clients
-//! and faults. The result is a [`Recording`](crate::recording::Recording), which the rules judge.
-//! `docs/peer-protocol.md` describes the conversation with the child.
+//! Runs the user's Raft program under the simulator's network, disks, clients and faults. The
+//! program runs as a child process, called "the child" in this module. The result is a
+//! [`Recording`](crate::recording::Recording), which is checked against the rules of Raft.
+//! `docs/peer-protocol.md` describes the questions to the child and its answers.
 //!
 //! | file | content |
 //! | --- | --- |

@@ -26,8 +26,8 @@ const FAULTS_US: u64 = 12_000_000;
 /// The time between the last command and the end of the faults, so that the command can take
 /// effect.
 const LAST_COMMAND_US: u64 = 1_500_000;
-/// The fault classes that need no access to a peer's code. Classes that change the leader are
-/// listed twice, so they are drawn more often.
+/// The fault classes that need no access to a peer's code. `Partitions` and `Crashes` often change
+/// the leader, so they are listed twice and are drawn more often.
 const CLASSES: [FaultClass; 16] = {
     use FaultClass::*;
     [
@@ -85,7 +85,8 @@ impl Plan {
         let mut rng = WorldRng::new(mix(seed, SALT));
         let latency = rng.pick(&[FAST_LATENCY, Span { min_us: 2_000, max_us: 60_000 }]);
         let mut scenario = empty_scenario(seed, rng.pick(&[3, 3, 5]), latency);
-        // A child is slow, so the faults of a long run are packed into a short one.
+        // A child process is slow. So draw the faults for a run that is `density` times as long,
+        // and then divide their times by `density`.
         let density = rng.pick(&[2, 2, 4, 8]);
         let shifts = density == 2;
         let settings = NemesisSettings {
@@ -125,7 +126,7 @@ impl Plan {
         }
     }
 
-    /// The seed, the size and the speeds of the cluster.
+    /// Returns the scenario that gives the cluster its seed, its number of peers and its settings.
     pub(super) fn scenario(&self) -> Result<Scenario, ChildError> {
         match &self.faults {
             Faults::Directed { name, seed } => {

@@ -5,7 +5,8 @@ use std::collections::VecDeque;
 use std::io::{self, Write};
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// Go prints the stacks of all threads after a fatal error, and only the first one matters.
+/// The number of bytes of output that are kept. It is large because Go prints the stacks of all
+/// goroutines after a fatal error, and the first stack is the important one.
 const KEPT_BYTES: usize = 1 << 20;
 const SHOWN_LINES: usize = 14;
 const SHOWN_CHARS: usize = 300;

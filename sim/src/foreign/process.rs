@@ -22,7 +22,7 @@ use super::protocol::Child;
 const ANSWER_START: &str = "{\"answer\"";
 const LINE_BYTES_MAX: u64 = 8 << 20;
 const WATCH_EVERY: Duration = Duration::from_millis(50);
-/// The time for a child's last output, such as a stack trace.
+/// How long the simulator waits for the last output of an ending child, such as a stack trace.
 const LAST_OUTPUT: Duration = Duration::from_secs(1);
 
 /// A program that speaks the peer protocol. Each run starts it again.
@@ -47,7 +47,8 @@ impl Program {
         }
     }
 
-    /// A line for the system's shell. It runs in the current folder.
+    /// Creates a program from a command line for the system's shell. The program runs in the
+    /// current folder.
     pub fn shell(line: &str) -> Self {
         let line = line.to_owned();
         Self { in_temporary_folder: false, ..Self::new(move || system::shell(&line)) }
@@ -166,7 +167,8 @@ impl Child for Process {
             return Err(ChildError::Interrupted);
         }
         self.watchdog.turns.fetch_add(1, Relaxed);
-        // If the child is gone, its remaining output says more than this error.
+        // Ignore a write error. If the child has ended, the loop below reads its remaining output,
+        // which explains the failure better.
         let _ = self.stdin.write_all(format!("{question}\n").as_bytes());
         loop {
             let mut bytes = Vec::new();
@@ -182,7 +184,8 @@ impl Child for Process {
             let line = String::from_utf8_lossy(&bytes);
             let (print, answer) = line.split_at(line.find(ANSWER_START).unwrap_or(line.len()));
             self.prints.add(print.as_bytes());
-            // An interrupted child may flush the answer that it has kept in its buffer.
+            // Ignore an answer after the timeout: the watchdog's interrupt may make the child flush
+            // an answer that was stuck in its buffer.
             if !answer.is_empty() && !self.watchdog.expired.load(Relaxed) {
                 self.watchdog.turns.fetch_add(1, Relaxed);
                 return Ok(answer.trim_end().into());
@@ -241,7 +244,7 @@ mod system {
         command.creation_flags(CREATE_NEW_PROCESS_GROUP);
     }
 
-    /// Windows has no such signal.
+    /// Does nothing, because Windows has no SIGINT to send to a process group.
     pub(super) fn interrupt(_group: u32) {}
 
     pub(super) fn kill(group: u32) {

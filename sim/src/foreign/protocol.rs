@@ -1,4 +1,5 @@
-//! Questions to a child, and its answers. Peers have the child's own numbers here.
+//! The questions that the simulator sends to the child process, and the child's answers. Both name
+//! a peer by the number that the child gave it in `hello`, not by the simulator's id.
 //!
 //! The child also finds the seed of `hello` in the environment variable `RAFT_SIM_SEED`.
 
@@ -49,7 +50,7 @@ impl Question<'_> {
         serde_json::to_string(&Line { ask: number, at: at_us, question: self }).unwrap_or_default()
     }
 
-    /// The peer that runs because of this question.
+    /// Returns the peer whose code the child runs to answer this question, if there is one.
     pub(super) fn running_peer(self) -> Option<u64> {
         match self {
             Self::Start { peer }
@@ -71,7 +72,8 @@ pub(super) struct Hello {
     /// The numbers of the peers, in ascending order.
     pub(super) peers: Vec<u64>,
     pub(super) made_by: String,
-    /// None if the child has a virtual clock of its own.
+    /// The time between two ticks of a peer. None if the child needs no ticks, because it has a
+    /// virtual clock of its own.
     pub(super) tick_us: Option<u64>,
     pub(super) calls: bool,
     pub(super) snapshots: bool,
@@ -110,7 +112,8 @@ impl Answer {
     pub(super) fn read(line: &str, number: u64, from_us: u64, to_us: u64) -> Result<Self, String> {
         let node = json::parse(line).map_err(|error| error.reason())?;
         let error: Option<String> = field(&node, "error")?;
-        // A watchdog that reports an error may not know the number.
+        // An answer with an error needs no question number. It may come from a watchdog inside the
+        // child, which does not know the current question.
         if error.is_none() && field(&node, "answer")? != Some(number) {
             return Err(format!("`answer` must be {number}: each question gets one answer"));
         }

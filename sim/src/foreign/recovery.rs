@@ -1,6 +1,6 @@
 //! Liveness: a healed majority elects a leader, and applies a new command.
 //!
-//! It has 20 virtual seconds for this, plus 0.4 s for each command of the run.
+//! The majority has 20 virtual seconds to do so, plus 0.4 s for each command of the run.
 
 use super::cluster::Cluster;
 use super::error::ChildError;
@@ -8,9 +8,11 @@ use crate::recording::Action;
 
 /// Twice the time that the labs' tests allow for an agreement.
 const RECOVERY_US: u64 = 20_000_000;
-/// A correct leader may repair a log by one entry for each heartbeat, backwards and then forwards.
+/// The extra recovery time for each command of the run. A correct but slow leader may move by only
+/// one entry per heartbeat: first back to the last matching entry, then forward again.
 const RECOVERY_PER_ENTRY_US: u64 = 400_000;
-/// A command is lost if its leader is deposed, so the client repeats it.
+/// The client repeats its command after this time, because a command may be lost when the leader
+/// changes.
 const RETRY_US: u64 = 2_000_000;
 
 /// Ends all faults and expects progress. With an odd seed, a minority stays down.

@@ -13,7 +13,8 @@ use crate::recording::{Action, Event, Header, Recording, Symptom};
 use crate::shrink::shrink;
 use crate::world::digest::fingerprint;
 
-/// A recording goes on for this time after a broken rule, to show its first consequences.
+/// The recording keeps the events of this period after a rule is broken, to show the first
+/// consequences.
 const AFTERMATH_US: u64 = 100_000;
 
 /// The first thing that went wrong in a run.
@@ -21,12 +22,14 @@ const AFTERMATH_US: u64 = 100_000;
 pub enum Defect {
     /// A rule of Raft is broken. The first finding of the recording has the facts.
     Rule(Symptom),
-    /// The child has ended the run.
+    /// The child process caused an error, for example by crashing, hanging or giving an invalid
+    /// answer.
     Child(ChildError),
 }
 
 impl Defect {
-    /// Returns true for hangs and floods. A run with such a defect takes seconds.
+    /// Returns true if the child hung, flooded the simulator or reported that it cannot go on. A
+    /// run with such a defect may take seconds of real time.
     pub fn is_slow(&self) -> bool {
         use ChildError::{Flood, Reported, Silent};
         matches!(self, Self::Child(Silent { .. } | Reported(_) | Flood(_)))
@@ -69,7 +72,7 @@ impl Run {
         Self::with(&mut process.map_err(|error| ChildError::Start(error.to_string()))?, plan)
     }
 
-    /// Runs a stored run again, without the program.
+    /// Replays a run from its stored answers, so it does not need the user's Raft program.
     ///
     /// # Errors
     /// The plan is not valid, or leads to other questions than the stored ones.
@@ -130,7 +133,8 @@ impl Run {
         let Some(wanted) = self.defect.clone().filter(|defect| !defect.is_slow()) else {
             return self;
         };
-        // One later command stays, so that the faults last until the defect.
+        // Drop the commands after the defect, except the first. The faults end soon after the last
+        // command, so this command keeps them active until the defect occurs.
         let needed =
             scenario.commands.partition_point(|timed| timed.at_us <= self.recording.end_us());
         scenario.commands.truncate(needed + 1);
@@ -159,7 +163,7 @@ fn header(history: &History, plan: &Plan) -> Header {
     Header { peers, made_by, test: plan.to_string(), ..Header::default() }
 }
 
-/// The first symptom and its time.
+/// Judges the events so far. Returns the symptom and the time of the first broken rule.
 fn first_violation(history: &History, plan: &Plan) -> Option<(Symptom, u64)> {
     let recording = Recording::new(header(history, plan), history.events.clone());
     recording.findings().first().map(|first| (first.symptom, first.violation.at_us))

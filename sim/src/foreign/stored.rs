@@ -64,7 +64,8 @@ impl StoredRun {
         Ok(Self { plan, digest, exchanges, unanswered })
     }
 
-    /// The first question that got another answer in the other run, with both answers.
+    /// Compares two runs. Returns a text with the first question that they answer differently, and
+    /// with both answers. Returns none if all questions and answers are equal.
     pub fn first_difference(&self, other: &Self) -> Option<String> {
         let count = self.exchanges.len().max(other.exchanges.len());
         let mut pairs = (0..count).map(|at| (self.exchanges.get(at), other.exchanges.get(at)));
@@ -93,7 +94,8 @@ impl fmt::Display for StoredRun {
     }
 }
 
-/// Answers from a stored run, as long as the questions are the same.
+/// Takes the place of the child in a replay. It returns the stored answers as long as the questions
+/// match the stored questions.
 pub(super) struct Replay<'a> {
     stored: &'a StoredRun,
     asked: usize,

@@ -1,4 +1,5 @@
-//! Reads lists in JSON up to a maximum length. A longer list is refused before it is in memory.
+//! Deserializes lists and maps up to a maximum length. A longer one is refused at its first extra
+//! item.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -17,7 +17,7 @@ pub enum FaultClass {
     Duplicates,
     /// Some messages are very late.
     Tails,
-    /// A link is slow.
+    /// Some links, or all, need up to 1 second for each message.
     SlowLinks,
     /// Messages arrive a second time, much later.
     Replays,
@@ -31,7 +31,7 @@ pub enum FaultClass {
     Isolation,
     /// Two halves are connected through one peer only.
     Bridges,
-    /// Each peer hears its neighbours only.
+    /// The peers form a ring, and each peer can reach only its two neighbours.
     Rings,
     /// The links between many random pairs of peers are cut.
     Omissions,
@@ -39,7 +39,8 @@ pub enum FaultClass {
     Clogs,
     /// A peer stops and starts.
     Crashes,
-    /// A peer crashes during a write.
+    /// A peer crashes at a chosen step of its work: before or after a write, after sending
+    /// messages, or after answering clients.
     CrashPoints,
     /// Most of the peers, or all, stop together.
     MassCrashes,
@@ -53,25 +54,26 @@ pub enum FaultClass {
     Jumps,
     /// A clock stops.
     Freezes,
-    /// A disk is slow.
+    /// One peer's disk needs up to 1.5 seconds for each sync.
     SlowDisks,
     /// A disk is full.
     FullDisks,
     /// A write or a sync fails.
     DiskErrors,
-    /// A record is damaged.
+    /// One record on a peer's disk is corrupted, and the peer restarts so that it reads the record.
     Damage,
     /// Requests and answers of clients are lost.
     ClientLoss,
     /// Requests of clients arrive twice, perhaps late.
     ClientCopies,
-    /// Clients ask again all at once.
+    /// All waiting clients send their requests again at the same time.
     Storms,
     /// Members are added or removed, or change their role.
     Members,
     /// Leadership is handed over.
     Transfers,
-    /// A disk is set back to an earlier state. Raft does not promise to survive that.
+    /// A peer's disk is wiped or set back to an earlier state. Raft does not promise to survive
+    /// that.
     Amnesia,
 }
 
@@ -306,7 +308,7 @@ impl FaultClass {
                 plan.rng.pick(&[DiskFault::FailWrite, DiskFault::FailSync, DiskFault::Tear])
             }
             Self::Damage => {
-                // A record is read only at the next start.
+                // Restart the peer, because it reads the damaged record only when it starts.
                 plan.at(1, Command::Crash { peer });
                 plan.at(2, Command::Restart { peer });
                 DiskFault::Corrupt { record: plan.rng.below(1_000) }
@@ -364,7 +366,7 @@ pub(super) struct Plan<'a> {
     pub(super) rng: &'a mut WorldRng,
     pub(super) peers: u64,
     pub(super) latency: Span,
-    /// Time of the fault.
+    /// The start time of the fault that is being planned.
     pub(super) at_us: u64,
     pub(super) commands: &'a mut Vec<TimedCommand>,
 }

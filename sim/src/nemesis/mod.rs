@@ -112,7 +112,7 @@ impl Nemesis {
             scenario.settings.reads = Reads::Lease;
             scenario.settings.check_quorum = true;
         }
-        // A slow state machine falls behind the commit index.
+        // A small limit makes the state machine slow, so that it falls behind the commit index.
         scenario.settings.apply_bytes_max = rng.pick(&[1, 300, 1 << 20, 1 << 20]);
         if settings.requests_per_second.is_none() {
             uncommon::add(seed, scenario.peers, faults_us, &mut scenario.settings, &mut commands);
@@ -130,13 +130,14 @@ impl Nemesis {
         Self { scenario, classes, healed_us: faults_us, well_us, quiet_us }
     }
 
-    /// Draws the scenario of a seed, without the other data.
+    /// Draws the scenario of a seed, and discards the other fields of the `Nemesis`.
     pub fn scenario(seed: u64, settings: &NemesisSettings) -> Scenario {
         Self::new(seed, settings).scenario
     }
 }
 
-/// The first draws of a seed: its peers, its speeds, and the duration of its faults.
+/// Makes the first random choices for a seed. Returns the generator, a scenario that has peers and
+/// settings but no commands, and the duration of the fault phase.
 pub(crate) fn without_commands(seed: u64, settings: &NemesisSettings) -> (WorldRng, Scenario, u64) {
     let mut rng = WorldRng::new(mix(seed, SALT));
     let mut scenario = Scenario::new(seed);
@@ -171,7 +172,8 @@ fn tuning(rng: &mut WorldRng, asked: &NemesisSettings) -> Settings {
         check_quorum: rng.chance(500),
         broadcast_commit: rng.chance(700),
         append_bytes_max,
-        // Many messages with one entry each would only cost time.
+        // If each append has only one entry, 256 appends in flight would only slow down the
+        // simulation.
         appends_in_flight_max: rng.pick(&[1, 2, 8, if append_bytes_max == 1 { 8 } else { 256 }]),
         log_gc_ticks: rng.pick(&[1, 5, 20]),
         log_gc_entries: rng.pick(&[2, 10, 50, 200, 128_000]),
@@ -225,7 +227,8 @@ fn op(rng: &mut WorldRng, keys: u64, number: usize) -> Op {
         7..=12 => Op::Get { key: key(rng) },
         13 | 14 => Op::Delete { key: key(rng) },
         15 | 16 => {
-            // Expected values are guesses: an absent key, or one of the latest writes.
+            // The generator does not know the key's value, so it guesses: either the key is absent,
+            // or it has the value of one of the last 8 requests.
             let guess = number.checked_sub(1 + rng.position(8)).filter(|_| rng.chance(600));
             let (expected, new) = (guess.map(|n| n.to_string()), Some(number.to_string()));
             Op::Cas { key: key(rng), expected, new }

@@ -43,7 +43,8 @@ pub(super) fn add(
     }
     if rng.chance(60) {
         add_all(requests, many_sessions(faults_us));
-        // With one entry at a time, that many requests would take longer than the run.
+        // Raise the limits. If peers sent and applied one entry at a time, opening all these
+        // sessions would take longer than the run.
         settings.append_bytes_max = settings.append_bytes_max.max(2_000);
         settings.apply_bytes_max = 1 << 20;
     }

@@ -26,7 +26,8 @@ struct Ordered {
     unmatched: u64,
 }
 
-/// Returns the number of arrivals that were dropped because they have no send event.
+/// Moves each arrival behind its send event. Returns the number of arrivals that were dropped
+/// because they have no send event.
 pub(super) fn put_arrivals_after_sends(events: &mut Vec<Event>) -> u64 {
     let mut ordered = Ordered::default();
     for (from, id, message) in events.iter().filter_map(|event| event.action.sent()) {
@@ -43,7 +44,8 @@ pub(super) fn put_arrivals_after_sends(events: &mut Vec<Event>) -> u64 {
         }
         ordered.release_ready();
     }
-    // Peers wait for each other only if the recording is wrong.
+    // Lines are left only if peers wait for each other's send events in a cycle, which means that
+    // the recording is wrong. Release these lines anyway.
     while !ordered.waiting.is_empty() {
         ordered.release(0);
         ordered.release_ready();

@@ -1,4 +1,4 @@
-//! The kinds of facts that a recording has, and so the invariants that can be judged.
+//! Finds out which kinds of facts a recording contains. They decide which invariants can be judged.
 
 use super::checks::is_staged;
 use super::{Action, Event, MessageType, Recording};
@@ -24,9 +24,9 @@ pub enum Content {
     Members,
     /// Times by which a healthy cluster must have made progress.
     Deadlines,
-    /// No recording has the requests and answers of clients.
+    /// The requests of clients and their answers. No recording contains them.
     Clients,
-    /// No recording has the data on disks and in snapshots.
+    /// The data on disks and in snapshots. No recording contains it.
     Internals,
 }
 

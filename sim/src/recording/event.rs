@@ -12,7 +12,7 @@ use crate::scenario::moment::Moment;
 pub struct Header {
     /// The numbers of the peers. Peers that occur only in the events are added to this list.
     pub peers: Vec<u64>,
-    /// The program or the course.
+    /// The name of the program or of the university course that the recording comes from.
     pub made_by: String,
     /// The name of the test; empty if the run was not a test.
     pub test: String,
@@ -42,11 +42,11 @@ pub struct Event {
 pub enum Action {
     /// A peer starts, for the first time or after a crash.
     Start { peer: u64 },
-    /// A peer stops. With an error, it stops by itself.
+    /// A peer stops. `error` is set if the peer stopped by itself, as in a panic.
     Crash { peer: u64, error: Option<String> },
-    /// The known fields of `state` have changed.
+    /// A peer's state has changed. The fields of `state` that are `None` were not reported.
     State { peer: u64, state: State },
-    /// After this index, the log is exactly these entries.
+    /// The peer's log after index `after` now consists of exactly `entries`.
     Log { peer: u64, after: u64, entries: Vec<Entry> },
     /// A snapshot replaces the log up to this index.
     Snapshot { peer: u64, index: u64, term: Option<u64> },
@@ -94,7 +94,7 @@ pub struct State {
 pub enum Vote {
     /// The peer has not voted.
     Nobody,
-    /// The peer has voted for the peer with this id.
+    /// The peer has voted for the peer with this number.
     For(u64),
 }
 

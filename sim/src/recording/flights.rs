@@ -21,7 +21,7 @@ pub(crate) struct Flight {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Flights {
     pub(crate) all: Vec<Flight>,
-    /// For each line that ends a flight, the position of that flight.
+    /// Maps the position of each `Receive` or `Lost` line to the position of its flight in `all`.
     ended_by: Vec<usize>,
     /// The median time from sending to arrival.
     pub(crate) usual_delay_us: u64,
@@ -67,8 +67,8 @@ struct Sent {
     ends: Vec<usize>,
 }
 
-/// If an id is used again, a line refers to the latest message with that id. If the line names a
-/// peer, only messages to that peer count.
+/// Groups the lines by the message that they are about. If several messages have the same id, a
+/// line refers to the latest of them. If the line names a peer, only messages to that peer count.
 fn match_lines(events: &[Event]) -> Vec<Sent> {
     let mut all: Vec<Sent> = Vec::new();
     let mut by_id: BTreeMap<(u64, Option<u64>), usize> = BTreeMap::new();
@@ -126,8 +126,9 @@ fn expand_replies(events: &mut Vec<Event>) {
     sort(events);
 }
 
-/// The time at which the peer has handled the arrival in the first line. This is the time of the
-/// last state or log change that directly follows the arrival.
+/// Estimates when `peer` finished handling the arrival in `events[0]`. Returns the time of the
+/// peer's last state or log change that directly follows the arrival, or else the time of the
+/// arrival.
 fn handled_us(events: &[Event], peer: u64) -> Option<u64> {
     let (arrival, later) = events.split_first()?;
     // Look only at the next lines: a handler is quick, but its answer may arrive thousands of lines

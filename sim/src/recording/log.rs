@@ -6,7 +6,8 @@ use raft_core::EntryId;
 
 use super::Entry;
 
-/// Copies of a world share pieces of this many entries.
+/// The log is stored in pieces of at most this many entries. Clones of a world share the pieces,
+/// which makes cloning cheap.
 const PIECE_LENGTH: usize = 256;
 
 /// A recorded log.
@@ -66,7 +67,7 @@ impl RecordedLog {
         after + 1 + same.count() as u64
     }
 
-    /// Makes `entries` the rest of the log after this index.
+    /// Replaces all entries after index `after` by `entries`.
     pub(super) fn replace(&mut self, after: u64, entries: &[Entry]) {
         if after < self.snapshot_index {
             (self.snapshot_index, self.snapshot_term) = (after, None);

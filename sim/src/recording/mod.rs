@@ -60,9 +60,9 @@ use crate::scenario::moment::Moment;
 pub const VERSION: u64 = 1;
 /// The time of one step in a recording without a clock.
 pub const STEP_US: u64 = 1_000;
-/// The most events that are read.
+/// The maximum number of events that are read from a file.
 pub const EVENTS_MAX: usize = 2_000_000;
-/// The most peers that are shown.
+/// The maximum number of peers that a recording shows.
 pub const PEERS_MAX: usize = crate::scenario::STORES_MAX;
 
 /// The events of a run in the order of time, with the invariants that they break.
@@ -125,7 +125,7 @@ impl Recording {
         recording
     }
 
-    /// The first line. Its peers are complete and in ascending order.
+    /// The header of the recording. It lists all peers, in ascending order.
     pub fn header(&self) -> &Header {
         &self.header
     }
@@ -165,7 +165,8 @@ impl Recording {
         })
     }
 
-    /// The latest note, if it is shortly before the world's event with this number.
+    /// Returns the text of the latest `Note` in the 200 lines before the world's event number
+    /// `event`.
     pub fn note_before(&self, event: u64) -> Option<&str> {
         let mut earlier = self.events[..self.lines_of(event).start].iter().rev().take(200);
         earlier.find_map(|event| match &event.action {
@@ -226,7 +227,8 @@ impl Recording {
     }
 }
 
-/// The position in a list of a peer, a flight or an event. Their numbers count from 1.
+/// Converts the id of a peer, a flight or an event, which counts from 1, to a list index, which
+/// counts from 0.
 pub(crate) fn position(number: u64) -> usize {
     usize::try_from(number.wrapping_sub(1)).unwrap_or(usize::MAX)
 }

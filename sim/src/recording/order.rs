@@ -13,7 +13,7 @@ const NUMBER_MAX: u64 = 1 << 53;
 /// at 0.
 const START_US_MAX: u64 = 10_000_000;
 
-/// Events with the same time keep their order.
+/// Sorts the events by time. Events with the same time keep their order.
 pub(super) fn sort(events: &mut [Event]) {
     sorting::sort_by_key(events, |event| event.at_us);
 }

@@ -1,4 +1,5 @@
-//! A peer that decides nothing: the lines of a recording set its state.
+//! The state of a recorded peer. This peer runs no Raft code: the lines of the recording set its
+//! state.
 
 use std::sync::Arc;
 
@@ -28,7 +29,7 @@ pub struct RecordedPeer {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the sentence of a variant says what its values are")]
 pub enum Observation {
-    /// The peer starts; `again` after a crash.
+    /// The peer starts. `again` is true if the peer has run before.
     Started { peer: u64, again: bool },
     /// The peer has another role or another term.
     Role { peer: u64, term: Option<u64>, from: Option<StateRole>, to: Option<StateRole> },

@@ -127,7 +127,7 @@ impl Reader {
 }
 
 impl Action {
-    /// Reads a line without its time.
+    /// Reads the action of a line. The caller reads the line's time, `at`.
     pub(crate) fn read(node: &Node<'_>) -> Result<Self> {
         let must = |name| required(node, name, number);
         let may = |name| optional(node, name, number);
@@ -240,7 +240,8 @@ fn vote(node: &Node<'_>) -> Result<Vote> {
     if node.is_null() || is_negative(node) { Ok(Vote::Nobody) } else { number(node).map(Vote::For) }
 }
 
-/// An index or a term. Many Rafts write -1 for the position before the first entry.
+/// Reads an index or a term. A negative number becomes 0, because many Rafts write -1 for the
+/// position before the first entry.
 fn position(node: &Node<'_>) -> Result<u64> {
     number(node).or_else(|error| if is_negative(node) { Ok(0) } else { Err(error) })
 }
@@ -250,7 +251,8 @@ fn is_negative(node: &Node<'_>) -> bool {
 }
 
 pub(super) fn number(node: &Node<'_>) -> Result<u64> {
-    // Nearly all numbers are plain digits, and a long recording has millions.
+    // This is a fast path: nearly all numbers are plain digits, and a long recording has millions
+    // of them.
     if let Value::Number(digits) = node.value
         && let Ok(number) = digits.parse()
     {
@@ -260,7 +262,7 @@ pub(super) fn number(node: &Node<'_>) -> Result<u64> {
     whole.ok_or_else(|| unexpected(node, JsonKind::WholeNumber))
 }
 
-/// Drops fractions of a microsecond.
+/// Reads a time in microseconds, and drops any fraction.
 fn time(node: &Node<'_>) -> Result<u64> {
     let rounded = || u64::try_from(node.number()?.in_parts(0)?).ok();
     number(node).or_else(|error| rounded().ok_or(error))

@@ -120,8 +120,8 @@ pub enum LinkError {
     /// The decompressed content is larger than any that this program writes.
     #[error("the link holds more than {INFLATED_BYTES_MAX} bytes")]
     Bomb,
-    /// The content is not a run, for the reason given in English. This version returns
-    /// [`Content`](Self::Content) instead.
+    /// The content is not a run, for the reason given in English. This crate no longer returns this
+    /// variant; it returns [`Content`](Self::Content) instead.
     #[error("this is no run of this program: {0}")]
     Format(String),
     /// The content is not a run.
@@ -229,7 +229,7 @@ impl SharedRun {
             },
             _ => return Err(LinkError::Content(ContentError::NoObject)),
         };
-        // Only a shared run contains a scenario.
+        // A `SharedRun` has a field `scenario`. Read any other object as a bare `Scenario`.
         let shared = match node.get("scenario") {
             Some(_) => Self::deserialize(node).map_err(refuse)?,
             None => Self::from(Scenario::deserialize(node).map_err(refuse)?),
@@ -243,7 +243,8 @@ impl SharedRun {
     /// # Errors
     /// See [`from_text`](Self::from_text). Bytes that are not text are an error, too.
     pub fn from_file(bytes: &[u8]) -> Result<Self, LinkError> {
-        // In UTF-16 a letter has two bytes.
+        // Allow twice the size before decoding, because UTF-16 needs two bytes for an ASCII
+        // character, and two more for the byte-order mark.
         at_most(LinkError::FILE, bytes.len(), 2 * FILE_BYTES_MAX + 2)?;
         let text = text::decode(bytes).map_err(|error| LinkError::Content(error.into()))?;
         at_most(LinkError::FILE, text.len(), FILE_BYTES_MAX)?;

@@ -12,11 +12,11 @@ use crate::world::World;
 
 /// The version of this program. Links and traces contain it.
 pub const PROGRAM_VERSION: &str = env!("CARGO_PKG_VERSION");
-/// The only version that did not write its number.
+/// The only version of this program that did not write its version number into links and traces.
 pub(crate) const FIRST_VERSION: &str = "0.1.0";
 const VERSION_BYTES_MAX: usize = 32;
 
-/// The keys among the view settings.
+/// `PROGRAM` and `DIGEST` are the keys under which `SharedRun::view` stores the origin.
 const PROGRAM: &str = "program";
 const DIGEST: &str = "digest";
 
@@ -117,7 +117,8 @@ impl Origin {
         }
     }
 
-    /// The result if nothing has been run yet.
+    /// Returns the result when the runs cannot be compared: `Unknown` if another version shared the
+    /// run, and `Same` otherwise.
     pub fn without_facts(&self) -> Rerun {
         let is_other = self.program.as_deref().is_some_and(|program| program != PROGRAM_VERSION);
         if is_other { Rerun::Unknown } else { Rerun::Same }

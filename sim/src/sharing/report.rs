@@ -216,8 +216,8 @@ pub fn rust_test_of_verdict(verdict: &Verdict) -> String {
     )
 }
 
-/// Writes the test. `run` is the expression that runs `shared`. `digest_of` is the expression that
-/// gives the digest afterwards.
+/// Writes the source code of the test. `run` holds the statements that run `shared` and define
+/// `broken`. `digest_of` is the expression that gives the digest afterwards.
 fn test(
     shared: &SharedRun,
     violation: Option<&Violation>,
@@ -253,7 +253,7 @@ fn test(
     )
 }
 
-/// The number of `#` that a raw string with this JSON needs.
+/// Returns the `#` characters that a Rust raw string needs to enclose this JSON.
 fn fence(json: &str) -> String {
     let mut fence = String::from("#");
     while json.contains(&format!("\"{fence}")) {

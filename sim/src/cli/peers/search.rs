@@ -1,4 +1,5 @@
-//! Runs directed scenarios and random seeds on all cores, and follows up on the failures.
+//! Runs directed scenarios and random seeds on all cores. Then shrinks and reports the failing
+//! runs.
 
 use std::collections::BTreeMap;
 use std::ops::{ControlFlow, Range};
@@ -13,7 +14,8 @@ use crate::output::{Colour, Output, Progress, counted};
 use crate::{BROKEN, CLEAN, TOO_LITTLE, files, findings, parallel};
 
 const SEEDS: Range<u64> = 0..200;
-/// A directed scenario depends on the peers' timers, so it may miss its situation with one seed.
+/// The number of seeds for each directed scenario. One seed is not enough: the peers' random timers
+/// may keep a run from reaching the scenario's target situation.
 const DIRECTED_SEEDS: u64 = 3;
 
 #[derive(Default)]
@@ -105,7 +107,8 @@ fn run_all(program: &Program, args: &PeersArgs, out: &Output) -> Results {
 }
 
 impl Results {
-    /// Returns the run's error if the program has not even answered `hello`.
+    /// Adds a run to the results. Returns the run's error if the program has not even answered
+    /// `hello` and no earlier run has failed.
     fn add(&mut self, run: Run) -> Result<(), ChildError> {
         self.runs += 1;
         self.virtual_us += run.recording.end_us();

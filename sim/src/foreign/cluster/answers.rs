@@ -25,7 +25,9 @@ impl Cluster<'_> {
         self.ids().try_for_each(|peer| self.start(peer))
     }
 
-    /// Asks a question. Returns false if the child has stopped before `at_us`.
+    /// Asks the child a question at time `at_us`, and records the events of the answer. Returns
+    /// false if the child stopped its clock before `at_us`, so that it has not handled the
+    /// question.
     pub(super) fn ask(&mut self, at_us: u64, question: Question<'_>) -> Result<bool, ChildError> {
         let own_line = match question {
             Question::Start { peer } => Some(Action::Start { peer }),
@@ -132,7 +134,8 @@ impl Cluster<'_> {
         ChildError::Protocol { reason: reason.into(), question, answer }
     }
 
-    /// The error for too many answers. It names the most frequent message.
+    /// Builds the error for a child that exceeds `ANSWER_BYTES_MAX` or `FLIGHTS_MAX`. The error
+    /// names the sender and the type of the most frequent message.
     fn flood(&self) -> ChildError {
         let mut counts = BTreeMap::new();
         for event in &self.history.events {

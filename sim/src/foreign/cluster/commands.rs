@@ -18,7 +18,8 @@ impl Cluster<'_> {
                 self.reconnect();
                 self.release(|_| true);
             }
-            // Old leaders get commands, too, as in the labs' tests.
+            // Every peer that believes that it leads gets a command, even a deposed leader. The
+            // labs' tests do the same.
             Command::Request { .. } => {
                 for peer in self.ids() {
                     if self.leads(peer) {

@@ -104,7 +104,7 @@ impl Cluster<'_> {
         if flight.copies == 0 { self.flights.remove(&id) } else { None }
     }
 
-    /// The messages that wait in the network, by their ids.
+    /// Returns the messages that the network holds back, in the order of their ids.
     pub(in crate::foreign) fn held(&self) -> impl Iterator<Item = &Flight> {
         self.flights.values().filter(|flight| flight.is_held)
     }
@@ -134,7 +134,8 @@ impl Cluster<'_> {
         taken
     }
 
-    /// Ends one message filter, or all.
+    /// Ends the message filter `id`, or all filters if `id` is `None`. Releases the messages that
+    /// the ended filters held.
     pub(super) fn end_filters(&mut self, id: Option<u64>) {
         let ended = match id {
             Some(id) => Vec::from_iter(self.filters.remove(id)),

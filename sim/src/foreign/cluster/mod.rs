@@ -107,7 +107,8 @@ pub(super) struct Cluster<'a> {
     peers: Vec<Peer>,
     flights: BTreeMap<u64, Flight>,
     used_ids: BTreeSet<u64>,
-    /// Tasks by their time, then in the order of planning.
+    /// The pending tasks, ordered by time. Tasks with the same time keep the order in which they
+    /// were scheduled.
     queue: BTreeMap<(u64, u64), Task>,
     planned: u64,
     answer_bytes: usize,
@@ -149,7 +150,7 @@ impl<'a> Cluster<'a> {
         &mut self.peers[position(id)]
     }
 
-    /// The child's number of a peer.
+    /// Converts the simulator's id of a peer to the number that the child uses for that peer.
     pub(super) fn number(&self, id: u64) -> u64 {
         self.history.hello.peers[position(id)]
     }
@@ -239,7 +240,8 @@ impl<'a> Cluster<'a> {
                 return self.give(at_us, peer, input);
             }
             Task::Lose { id } => return self.ask(at_us, Question::Lose { id }),
-            // The questions above move the child's clock themselves.
+            // The two arms above send a question that carries the new time. For all other tasks,
+            // advance the child's clock first.
             _ if !self.advance(at_us)? => return Ok(false),
             Task::Input { peer, ref input } => self.offer(peer, input.clone())?,
             Task::Timer { peer } => {

@@ -30,7 +30,7 @@ pub(super) fn late_candidate(cluster: &mut Cluster<'_>) -> Step {
 /// Delivers the vote requests of two candidates of one term to the voter. Runs `between` after the
 /// first request.
 fn ask_twice(cluster: &mut Cluster<'_>, between: fn(&mut Cluster<'_>) -> Step) -> Step {
-    // A running voter would become a candidate itself.
+    // Keep the voter down for now. Otherwise its timer would expire and make it a candidate, too.
     cluster.crash(VOTER)?;
     cluster.note("n1 and n2 do not hear each other, and their requests to n3 are slow.");
     cluster.gate = Some(Box::new(|flight| {
@@ -95,7 +95,8 @@ pub(super) fn deaf_leader(cluster: &mut Cluster<'_>) -> Step {
         "n{old} hears nothing, but its messages of the old term {old_term} arrive. They must not \
          keep n{second} and n{third} from electing."
     ));
-    // Messages of a newer term could disturb a correct Raft for ever.
+    // Let only the old leader's messages of its old term pass. If it campaigned in ever newer
+    // terms, it could keep even a correct Raft from making progress.
     cluster.lose(move |it| it.to == old || (it.from == old && it.message.term != Some(old_term)));
     cluster.restart(leader)?;
     Ok(expect_progress(cluster, &[second, third])?)

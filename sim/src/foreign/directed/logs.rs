@@ -4,7 +4,7 @@ use super::steps::{HEARTBEAT_US, ROUND_TRIP_US, Step};
 use crate::foreign::cluster::{Cluster, Flight};
 use crate::recording::MessageType::AppendResponse;
 
-/// More entries than a Raft with small appends sends at once.
+/// A number of entries that needs more than one append if a Raft keeps its appends small.
 const SEVERAL: usize = 4;
 /// The time for several elections.
 const ELECTIONS_US: u64 = 6_000_000;
@@ -89,7 +89,8 @@ pub(super) fn stale_candidate(cluster: &mut Cluster<'_>) -> Step {
 pub(super) fn old_leader_returns(cluster: &mut Cluster<'_>) -> Step {
     let peers @ [old, ..] = cluster.await_leader([1, 2, 3])?;
     let [leader, next] = diverge(cluster, peers)?;
-    // A new leader begins at the end of its log, so its first message replaces nothing.
+    // Change the leader. A new leader first assumes that every follower has its whole log, so its
+    // first append to `old` does not replace the wrong entries there.
     cluster.hand_over(leader, next)?;
     cluster.run_for(ROUND_TRIP_US)?;
     cluster.reconnect();

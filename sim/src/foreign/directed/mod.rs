@@ -23,7 +23,8 @@ pub struct Directed {
 }
 
 impl Directed {
-    /// All scenarios. The simplest come first, because their pictures are the easiest to read.
+    /// All directed scenarios. The simplest come first, because their recordings are the easiest to
+    /// understand.
     pub const ALL: [Self; 13] = [
         Self {
             name: "two-candidates",
@@ -114,7 +115,8 @@ impl Directed {
         found.ok_or_else(|| ChildError::Plan(format!("there is no scenario {name:?}")))
     }
 
-    /// Returns false if the peers have not reached the situation.
+    /// Runs the scenario's script. Returns false if the peers did not reach the situation that
+    /// `about` describes.
     pub(super) fn execute(self, cluster: &mut Cluster<'_>) -> Result<bool, ChildError> {
         cluster.note(self.about);
         match (self.script)(cluster) {

@@ -7,7 +7,7 @@ use crate::scenario::message_filter::FilterAction;
 
 /// An upper bound for a request and its answer, including the disk writes on both sides.
 pub(super) const ROUND_TRIP_US: u64 = 40_000;
-/// Any usual leader sends a heartbeat in this time.
+/// The leader of a typical Raft sends at least one heartbeat within this time.
 pub(super) const HEARTBEAT_US: u64 = 250_000;
 /// A scenario gives up if one step takes longer.
 const STEP_US: u64 = 12_000_000;
@@ -81,7 +81,7 @@ impl Cluster<'_> {
         self.lose(move |flight| flight.is(&VoteResponse) && flight.to != peer);
     }
 
-    /// Restarts the leader, and lets this peer win the next election.
+    /// Restarts `leader`, and makes peer `to` win the next election.
     pub(super) fn hand_over(&mut self, leader: u64, to: u64) -> Step {
         self.restart(leader)?;
         self.elect(to)

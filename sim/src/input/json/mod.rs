@@ -175,7 +175,8 @@ pub fn from_json<T: DeserializeOwned>(json: &str) -> Result<T, JsonError> {
     T::deserialize(parse(json)?)
 }
 
-/// The content of a text without the white space, the comments and the Markdown marks around it.
+/// Removes white space from both ends of a text, `//` comments from its start, and a Markdown code
+/// fence around it.
 pub(crate) fn without_frame(text: &str) -> &str {
     let mut text = text.trim();
     while text.starts_with("```") || text.starts_with("//") {

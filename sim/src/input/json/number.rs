@@ -1,4 +1,4 @@
-//! Numbers with all digits of the text.
+//! Reads decimal numbers exactly, without the rounding of floating-point numbers.
 
 /// A decimal number: `digits * 10^exponent`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

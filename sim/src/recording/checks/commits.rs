@@ -90,7 +90,8 @@ impl Commits {
                 && Some(index) == change.peer.log.last_index().min(Some(new)))
             .then_some(commit);
         }
-        // The commit index that a peer starts with was decided before the recording.
+        // Do not check the commit index with which a peer starts: that commit was decided earlier,
+        // perhaps before the recording began.
         let is_new = change.before.commit.is_some() || change.peer.leads() && !change.starts();
         if let Some(commit) = newest.filter(|_| is_new) {
             check_decision(change, commit, findings);

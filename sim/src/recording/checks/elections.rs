@@ -61,8 +61,9 @@ impl Elections {
                 [before, (place, Evidence::HasNow { value: new })],
             );
         }
-        // Ignore votes in lost messages. A test disconnects a peer and then copies its disk, so the
-        // copy may lack these votes.
+        // Ignore votes in lost messages. To crash a peer, a test first disconnects the peer and
+        // then copies its disk. The peer may still vote after the copy, but such a vote never
+        // arrives.
         let sent = change.sent().filter(|sent| !sent.is_lost);
         let ballots = sent.filter_map(|sent| Ballot::in_message(change, &sent));
         for ballot in ballots.chain(self.ballot_in_state(change)) {
@@ -80,8 +81,8 @@ impl Elections {
         }
     }
 
-    /// The vote in the peer's state. It counts only if responses are not recorded, because a vote
-    /// is not binding until it is sent.
+    /// Returns the vote that the peer's state shows. This vote counts only if the recording has no
+    /// vote responses, because a vote is not binding until it is sent.
     fn ballot_in_state(&self, change: &Change<'_>) -> Option<Ballot> {
         let (recording, state) = (change.recording, change.peer.state);
         let (Vote::For(number), term) = (state.vote?, state.term?) else { return None };

@@ -79,7 +79,7 @@ impl Sent<'_> {
 }
 
 impl Change<'_> {
-    /// The same peer just before the change.
+    /// Returns the place of this peer at the event just before the change.
     fn earlier(&self) -> Place {
         Place { event: self.place.event - 1, ..self.place }
     }
@@ -152,7 +152,7 @@ fn sighting(recording: &Recording, Place { event, id }: Place) -> Sighting {
     Sighting { moment: Moment { events: event, at_us }, id, peer }
 }
 
-/// The memory of all checks about one cluster.
+/// The facts that the checks remember about one cluster. Each new test case resets them.
 #[derive(Default)]
 struct Checks {
     restarts: restarts::Restarts,
@@ -163,7 +163,8 @@ struct Checks {
 }
 
 impl Checks {
-    /// The checks run in this order so that a cause is reported before its effects.
+    /// Runs all checks on one change. Their order ensures that a cause is reported before its
+    /// effects.
     fn check(&mut self, change: &Change<'_>, findings: &mut Findings<'_>) {
         if change.peer.is_down {
             return;
@@ -183,7 +184,8 @@ pub(super) fn is_staged(events: &[Event]) -> bool {
     case.any(|event| event.action.sent().is_some_and(|(_, _, message)| message.by_test))
 }
 
-/// Returns the findings, and true if some case was not judged because it is staged.
+/// Checks a whole recording. Returns the findings, and true if a test case was skipped because the
+/// test impersonates a peer (see `is_staged`).
 pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, bool) {
     let mut findings = Findings { recording, all: Vec::new() };
     let mut peers = vec![RecordedPeer::default(); recording.header.peers.len()];

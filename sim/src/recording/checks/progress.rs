@@ -8,8 +8,8 @@ use crate::invariants::Evidence;
 use crate::invariants::evidence::{Peer, Peers};
 use crate::recording::{Action, Content, Observation, PEERS_MAX, RecordedPeer, Symptom, position};
 
-/// Applies are compared only with each other. Their indexes differ from those of the log if a Raft
-/// hides empty entries from its service.
+/// Checks the `Apply` lines. It compares them with each other and not with the log, because their
+/// indexes differ from the log's if a Raft hides empty entries from its service.
 #[derive(Default)]
 pub(super) struct Applies {
     /// The first apply of each index.
@@ -86,7 +86,8 @@ fn out_of_order(steps: [(Place, u64); 2], findings: &mut Findings<'_>) {
     findings.add(Symptom::AppliesOutOfOrder, Some(steps[1].1), facts);
 }
 
-/// Checks the event if it is an `Expect`.
+/// If the event is an `Expect` line, checks that one of the line's peers leads, and that all of
+/// them have applied the line's command.
 pub(super) fn check_deadline(
     event: u64,
     applies: &Applies,

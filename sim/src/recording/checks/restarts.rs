@@ -17,7 +17,7 @@ struct Promises {
     term: Option<(Place, u64)>,
     vote: Option<Ballot>,
     entry: Option<(Place, EntryId)>,
-    /// True from a start until the log is recorded.
+    /// True from a start of the peer until the next line that shows its log.
     awaits_log: bool,
 }
 

@@ -1,6 +1,6 @@
 //! Matches the arrival of a message with its send event, in logs whose messages have no ids.
 
-/// An arrival is matched only with this number of the most recently sent messages.
+/// The search for the send event of an arrival covers only this many of the latest messages.
 const WINDOW: usize = 5_000;
 
 /// The sent messages, each with a flag that tells if it has arrived.
@@ -13,7 +13,7 @@ impl<M> Default for InFlight<M> {
 }
 
 impl<M> InFlight<M> {
-    /// Returns the id of the message.
+    /// Stores a sent message, and returns a new id for it.
     pub(super) fn send(&mut self, message: M) -> u64 {
         self.0.push((message, false));
         self.0.len() as u64

@@ -141,7 +141,7 @@ fn role(word: &str) -> Option<&'static str> {
 }
 
 pub(super) fn quoted(text: &str) -> String {
-    // Every string can be written.
+    // This cannot fail: every string can be written as JSON.
     serde_json::to_string(text).unwrap_or_default()
 }
 

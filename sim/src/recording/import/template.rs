@@ -35,7 +35,8 @@ const FIELDS: [(&str, Shape); 19] = [
     ("*", Shape::Text),
 ];
 
-/// The units of `{time:ms}`, as powers of ten microseconds.
+/// The units that a placeholder such as `{time:ms}` may name. With the number `n`, one unit is
+/// `10^n` microseconds.
 const UNITS: [(&str, i32); 5] = [("ns", -3), ("us", 0), ("100us", 2), ("ms", 3), ("s", 6)];
 
 pub(super) fn field(name: &str) -> Option<(&'static str, Shape)> {

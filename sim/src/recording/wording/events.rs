@@ -136,7 +136,8 @@ fn line(action: &Action, style: TextStyle) -> String {
         Action::End { text, .. } => {
             say!(style, "The test fails", "测试失败") + &after_colon(Some(text))
         }
-        // These lines have observations of their own, or are flights.
+        // These actions need no sentence here. Other `Observation` variants describe the changes of
+        // a peer, and `Message::sentence` describes messages.
         Action::Start { .. }
         | Action::State { .. }
         | Action::Log { .. }

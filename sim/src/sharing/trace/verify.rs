@@ -154,7 +154,8 @@ impl Verifier {
         }
         let program = header.program.clone().unwrap_or_else(|| FIRST_VERSION.into());
         let mut trace = Trace::new(header)?;
-        // Another version may have left out settings that this one writes.
+        // Skip the header line instead of comparing it: another version may have left out settings
+        // that this version writes.
         trace.next();
         let elsewhere = Some(program).filter(|program| program != PROGRAM_VERSION);
         Ok(Self { trace, line: 1, elsewhere, last: Seen::default() })
@@ -201,15 +202,16 @@ impl Verifier {
         self.trace.world()
     }
 
-    /// Must be called after the last line.
+    /// Checks that the run ends where the trace ends, and returns the run's totals. Call this after
+    /// the last line.
     ///
     /// # Errors
-    /// A trace that ends before its run does.
+    /// The trace ends before its run does.
     pub fn finish(mut self) -> Result<Totals, TraceError> {
         if let Some(run) = self.trace.next() {
             return Err(TraceError::Short { line: self.line + 1, run: shown(&run) });
         }
-        // Without another line, the run has ended.
+        // The run has no more lines, so `totals` is set and this error cannot occur.
         self.trace.totals.ok_or_else(|| TraceError::Header(String::new()))
     }
 }
@@ -240,7 +242,7 @@ pub fn verify(from: &mut dyn BufRead) -> Result<Totals, TraceError> {
             let empty = TraceError::Header("there is nothing".into());
             return verifier.map_or(Err(empty), Verifier::finish);
         }
-        // A line that is not text differs from every line.
+        // Invalid UTF-8 needs no error of its own: the line then differs from the line of the run.
         let text = String::from_utf8_lossy(&bytes);
         let text = text.strip_suffix('\n').unwrap_or(&text);
         let text = text.strip_suffix('\r').unwrap_or(text);

@@ -59,7 +59,8 @@ impl Peer {
         if std::mem::replace(&mut self.state, line.state) != line.state {
             self.actions.push(Action::State { peer, state: line.state });
         }
-        // A node sends its own vote and its own acknowledgements to itself.
+        // etcd raft sends a node's own vote and acknowledgements to the node itself. Skip these
+        // messages.
         match &line.kind {
             Kind::Send(message) if message.to != peer => self.send(message, in_flight),
             Kind::Receive(from, message) if *from != peer => {
