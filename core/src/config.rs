@@ -58,8 +58,8 @@ pub struct Config {
     /// The last index that the application has applied before a restart. Entries up to this index
     /// are not returned again.
     pub applied: u64,
-    /// The seed for random numbers. All peers of a cluster can use the same seed, because the id is
-    /// added to it.
+    /// The seed for random numbers. All peers of a cluster can use the same seed, because each peer
+    /// mixes its own id into the seed.
     pub seed: u64,
     /// If true, a peer first asks whether it could win, and only then campaigns. A peer that
     /// returns from a partition then does not disturb the cluster (thesis 9.6). All peers must use
@@ -97,16 +97,18 @@ pub struct Config {
     /// this only if the application serializes the changes itself (etcd
     /// `DisableConfChangeValidation`).
     pub validate_conf_changes: bool,
-    /// The number of election time-outs after which a sent snapshot counts as lost. It doubles with
-    /// each copy, up to 64 times this value, until the receiver acknowledges new entries. 0 means
-    /// never (etcd). The time doubles because the receiver may only be slow.
+    /// The number of election time-outs after which the leader treats a sent snapshot as lost. The
+    /// receiver may only be slow, so the wait doubles each time the leader sends a snapshot again,
+    /// up to 64 times this value. The wait is reset when the receiver acknowledges new entries.
+    /// With 0 the leader never gives up, as in etcd.
     pub give_up_snapshot_after: u32,
-    /// The priority of this peer. A peer votes only for candidates with at least its own priority,
-    /// unless their logs are newer (raft-rs: longer).
+    /// The priority of this peer in elections. The peer refuses a candidate that has a lower
+    /// priority and an equally new log. `rules::grant_vote` lists the exceptions.
     pub priority: i64,
-    /// If true, votes and answers also contain the commit index, as in raft-rs. Other peers can
-    /// then commit earlier. This is important if a leader steps down because of its own removal: it
-    /// may be the only peer that knows that the change is committed. etcd does not do this.
+    /// If true, vote requests, refused votes and a follower's answers to its leader also contain
+    /// the commit index, as in raft-rs. Other peers can then commit earlier. This is important if a
+    /// leader steps down because of its own removal: it may be the only peer that knows that the
+    /// change is committed. etcd does not do this.
     pub share_commit: bool,
     /// The moment when the peer counts its own vote and entries.
     pub self_ack: SelfAck,

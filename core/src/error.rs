@@ -131,13 +131,15 @@ pub enum ConfigError {
     /// The id 0 cannot be a member.
     #[error("cannot use 0 as a peer")]
     ZeroPeer,
-    /// The window must have room for at least one full message.
+    /// `max_inflight_bytes` must be 0 or at least `max_size_per_msg`, so that one full append fits.
     #[error("max inflight bytes must be >= max message size")]
     InflightBelowMessage,
-    /// Leases need the quorum check that ends them.
+    /// `ReadOnly::LeaseBased` needs `check_quorum`. Without it, voters could elect a new leader
+    /// while the old leader's lease is still valid.
     #[error("check quorum must be on for reads by lease")]
     LeaseWithoutCheckQuorum,
-    /// With overlapping writes an append cannot be counted before it is written.
+    /// `async_persist` needs `SelfAck::OnPersist`. Messages then leave before the write is
+    /// complete, so a peer must not count its own vote or entries until they are on disk.
     #[error("pipelined persistence needs SelfAck::OnPersist")]
     AsyncNeedsOnPersist,
 }
@@ -197,7 +199,7 @@ pub enum DropReason {
     /// The leader has been removed from the cluster.
     #[error("the leader is not a member")]
     NotMember,
-    /// The leadership is being transferred to this peer.
+    /// The leader is transferring its leadership to the peer with this id.
     #[error("leadership is being transferred to {0}")]
     Transferring(u64),
     /// The proposal has no entries.
@@ -338,12 +340,12 @@ pub enum ConfChangeError {
     #[error("the configuration contradicts itself")]
     Contradiction,
     /// A snapshot has replaced the entry of this change and already contains its effect. The
-    /// application must also skip the other entries, because the next [`Ready`](crate::Ready)
-    /// contains the snapshot. raft-rs applies such a change to the members of the snapshot, and
-    /// TiKV guards against that outside of raft-rs.
+    /// application must also skip the remaining committed entries of this batch, because the next
+    /// [`Ready`](crate::Ready) contains the snapshot. raft-rs has no such error: it applies the
+    /// change on top of the snapshot's members, and TiKV prevents that in its own code.
     #[error("a snapshot has overtaken the entries up to {0}")]
     Superseded(u64),
-    /// An earlier change may not be applied yet.
+    /// The log may contain an earlier membership change that the leader has not applied yet.
     #[error("possible unapplied conf change at index {index} (applied to {applied})")]
     Pending {
         /// The highest index that the earlier change can have.

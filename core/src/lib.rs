@@ -120,8 +120,9 @@
 //! [`on_applied`](RawNode::on_applied) when the state machine has applied the entries.
 //!
 //! Some calls save time in a busy process. [`ready_into`](RawNode::ready_into),
-//! [`step_from`](RawNode::step_from) and [`advance_ref`](RawNode::advance_ref) do the same without
-//! moving their arguments. With [`idle_ticks`](Raft::idle_ticks) and
+//! [`step_from`](RawNode::step_from) and [`advance_ref`](RawNode::advance_ref) work like `ready`,
+//! `step` and `advance`, but borrow the `Ready` or the message. With
+//! [`idle_ticks`](Raft::idle_ticks) and
 //! [`tick_many`](RawNode::tick_many) an idle peer needs no ticks until a timer is due.
 //!
 //! No message from another peer can cause a panic. [`step`](RawNode::step) returns an [`Outcome`]

@@ -13,9 +13,9 @@ use crate::types::StateRole;
 pub enum Outcome {
     /// The message had its normal effect.
     Handled,
-    /// The message did not have its normal effect, and the sender gets no rejection. The receiver
-    /// may still have learned something from it, for example a commit index. A sender that is
-    /// behind gets an answer with the missing information.
+    /// The message did not have its normal effect. The receiver may still have learned something
+    /// from it, for example a commit index. In some cases the receiver also answers, for example to
+    /// tell the sender its commit index or to ask for a snapshot.
     Ignored(Ignored),
     /// The message was rejected, and the sender is informed.
     Rejected(Rejected),
@@ -83,23 +83,23 @@ pub enum Ignored {
         /// The last index of the log.
         last: u64,
     },
-    /// The peer does not know the members and cannot accept the append. Its answer requests the
-    /// members.
+    /// The peer does not accept the append, because it does not know the members of the cluster. It
+    /// asks the leader for the members.
     MembersUnknown,
-    /// The peer waits for a snapshot and does not accept the append. Its answer repeats the
-    /// request.
+    /// The peer ignores the append, because it waits for a snapshot. It asks the leader for the
+    /// snapshot again.
     AwaitingSnapshot {
         /// The lowest index that the snapshot must contain.
         requested: u64,
     },
-    /// The leader has already sent a snapshot to this peer.
+    /// A follower asked for a snapshot, but the leader has already sent it one.
     SnapshotOnItsWay {
         /// The receiver of the snapshot.
         to: u64,
         /// The last index of the snapshot.
         index: u64,
     },
-    /// The peer is not a follower or does not know a leader.
+    /// The peer has no leader to forget, because it is not a follower or does not know a leader.
     NoLeaderToForget(StateRole),
     /// A peer in this role does not handle such messages.
     NotForRole {
@@ -124,7 +124,8 @@ pub enum Ignored {
     NoTermLeft(u64),
     /// The peer knows no leader to forward the request to.
     NoLeader(MessageType),
-    /// The entries of the append are already committed. The answer contains the commit index.
+    /// The append starts at an index that the peer has already committed. The peer ignores the
+    /// entries and tells the leader its commit index.
     StaleAppend {
         /// The entry before the append.
         previous: EntryId,
@@ -147,16 +148,17 @@ pub enum Ignored {
         /// The next index to send.
         next: u64,
     },
-    /// The follower rejected an entry that it had acknowledged. The answer may be outdated, or the
-    /// follower has lost the end of its log. The leader asks again after the next message from this
-    /// follower. Until then its acknowledgements do not count.
+    /// The follower rejected an entry that it had acknowledged. The rejection may be outdated, or
+    /// the follower has lost the end of its log. The leader checks that log again after the
+    /// follower's next message. Until then the leader does not count this follower for a commit.
     DeniedEntry {
         /// The follower.
         from: u64,
         /// The index of the entry, up to which the logs were known to be equal.
         matched: u64,
     },
-    /// The leader has not sent a snapshot to this peer.
+    /// The application reported the result of a snapshot transfer, but the leader does not wait for
+    /// a snapshot to reach the peer with this id.
     NoSnapshotPending(u64),
     /// The snapshot contains nothing new (7).
     StaleSnapshot {
@@ -165,19 +167,21 @@ pub enum Ignored {
         /// The commit index.
         committed: u64,
     },
-    /// The snapshot contains no members, so it is not usable.
+    /// The snapshot names no voters, so the peer cannot use it.
     SnapshotOfOthers(EntryId),
     /// The log already contains all entries of the snapshot. Only the commit index has changed.
     SnapshotInLog(EntryId),
     /// The target of the leadership transfer is a learner.
     TransferToLearner(u64),
-    /// The leadership is already being transferred to this peer.
+    /// The leader is already transferring its leadership to the peer with this id.
     TransferInProgress(u64),
     /// The target of the leadership transfer is already the leader.
     TransferToSelf,
-    /// With leases a follower must not forget its leader.
+    /// The follower does not forget its leader, because reads use leases. The leader's lease relies
+    /// on this follower not voting for another peer.
     LeaseBased,
-    /// No read waits for this confirmation.
+    /// The answer to a heartbeat confirms a read position that the leader has not sent. The leader
+    /// numbers its reads, and these numbers are called positions.
     UnknownRead {
         /// The position in the answer.
         position: u64,
@@ -210,8 +214,8 @@ pub enum Rejected {
         /// The term of the local entry at this index, if there is one.
         own_term: Option<u64>,
     },
-    /// The message has an older term. The sender is informed about the newer term, because it could
-    /// otherwise block this peer forever.
+    /// The message has an older term. The peer answers with its newer term, because the sender
+    /// might never learn that term otherwise.
     LowerTerm {
         /// The type of the message.
         kind: MessageType,

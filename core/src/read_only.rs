@@ -56,7 +56,8 @@ struct Queue {
     beats: VecDeque<(u64, u64)>,
     /// The tick of the latest heartbeat that a quorum has answered.
     lease_start: Option<u64>,
-    /// True if a successor was asked to campaign, which ignores leases.
+    /// True if the leader has asked a successor to campaign. Voters ignore leases for that
+    /// campaign, so the lease is no longer safe.
     lease_void: bool,
 }
 
@@ -85,7 +86,7 @@ impl ReadOnlyQueue {
         self.queue().postponed.push_back(request);
     }
 
-    /// Removes the oldest read that waits for this commit.
+    /// Removes and returns the oldest postponed read.
     pub(crate) fn pop_postponed(&mut self) -> Option<Message> {
         self.0.as_mut()?.postponed.pop_front()
     }
@@ -107,8 +108,8 @@ impl ReadOnlyQueue {
         queue.beats.push_back((queue.sent, tick));
     }
 
-    /// The context for a heartbeat: the highest position, if something waits for it. It has eight
-    /// bytes, lowest first, as in etcd.
+    /// The context for a heartbeat: the highest position, or no bytes if that position is already
+    /// confirmed. A position is encoded as eight little-endian bytes, as in etcd.
     pub(crate) fn context(&self) -> Bytes {
         match self.sent() {
             sent if sent == self.confirmed() => Bytes::new(),

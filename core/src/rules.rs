@@ -143,8 +143,8 @@ impl Default for Rules {
 pub struct RuleBook(Option<Arc<Rules>>);
 
 impl RuleBook {
-    /// Calls `decide` with the rules. The compiler makes a second copy of it for the paper's rules,
-    /// and inlines them there. Use it for decisions that every message needs.
+    /// Calls `decide` with the rules. The compiler makes a second copy of `decide` in which the
+    /// paper's rules are inlined. Use this function for decisions that every message needs.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn with<R>(&self, decide: impl FnOnce(&Rules) -> R) -> R {
         match &self.0 {
@@ -174,8 +174,9 @@ impl fmt::Debug for Rules {
     }
 }
 
-/// A majority (5.2). Any two majorities have a peer in common. Two leaders in one term, or a leader
-/// without a committed entry, would require that this peer votes twice or loses data.
+/// A quorum is a majority (5.2). Any two majorities have a peer in common. So a term can have two
+/// leaders only if that peer votes twice, and a leader can lack a committed entry only if that peer
+/// loses data.
 pub fn quorum(voters: usize) -> usize {
     voters / 2 + 1
 }
@@ -193,8 +194,8 @@ pub fn quorum(voters: usize) -> usize {
 /// cluster without a leader, so there are three exceptions:
 ///
 /// - A newer log always wins.
-/// - A preferred voter grants its vote if it cannot lead itself, because it may not campaign or did
-///   not win its last campaign.
+/// - A voter with a higher priority still grants its vote if it is unlikely to become leader: it
+///   may not campaign, or it has started two campaigns since it last knew a leader.
 /// - A candidate that the old leader chose as its successor gets the vote.
 pub fn grant_vote(request: &VoteRequest) -> VoteVerdict {
     if request.voted_for != request.candidate && !request.pre_vote_ahead {
@@ -285,16 +286,17 @@ pub fn lease_in_force(check: &LeaseCheck) -> bool {
     check_quorum && !transfer && (promised || leader != 0 && elapsed < timeout)
 }
 
-/// Only a voter may campaign (thesis 4.2.1), and only with its final log and members. A snapshot
-/// that is not yet persisted will replace both. A committed membership change that is not yet
-/// applied means that other peers may already use a different majority (etcd issue 12133).
+/// Only a voter may campaign (thesis 4.2.1), and only if its log and its members are not about to
+/// change. A snapshot that is not yet persisted will replace both. A committed membership change
+/// that is not yet applied means that other peers may already use a different majority (etcd issue
+/// 12133).
 pub fn may_campaign(check: &CampaignCheck) -> bool {
     let &CampaignCheck { is_voter, snapshot_pending, unapplied_change } = check;
     is_voter && !snapshot_pending && !unapplied_change
 }
 
-/// Each campaign uses a new term (5.2). After a split vote, all votes of the old term are given. A
-/// second campaign in the same term would get the same answers.
+/// Each campaign uses a new term (5.2). After a split vote, the voters have used their votes for
+/// the old term. A second campaign in the same term would get the same answers.
 pub fn campaign_term(term: u64, _is_candidate: bool) -> u64 {
     term.saturating_add(1)
 }
@@ -321,7 +323,7 @@ pub fn compare_terms(check: &TermCheck) -> TermVerdict {
 
 /// The election timer restarts only for a message from the leader or for a granted vote (5.2). A
 /// newer term alone does not restart it. Otherwise a peer that campaigns often but cannot win would
-/// stop other peers from campaigning. A leader or candidate has no such timer and starts a new one.
+/// stop other peers from campaigning. A leader or candidate that steps down starts a new timer.
 ///
 /// The timer also keeps running if the leader reports that no quorum answers it, because the peer
 /// that waits for this leader may be the one that can win an election.
@@ -375,10 +377,10 @@ pub fn is_acknowledgement(reject: bool) -> bool {
     !reject
 }
 
-/// The highest number that a quorum of the voters has reached (5.3). In ascending order it is the
-/// first number of the last `quorum` numbers. Members that do not vote here do not count. This
-/// includes a leader that is being removed (thesis 4.2.2), because its copy of the log may
-/// disappear with it.
+/// The highest log index or read position that a quorum of the voters has reached (5.3). For
+/// example, with the values 3, 5 and 8 and a quorum of 2 the result is 5. Members that are not
+/// voters of this majority do not count. This includes a leader that is being removed (thesis
+/// 4.2.2), because its copy of the log may disappear with it.
 ///
 /// The function may reorder `voters`.
 pub fn common_index(
@@ -418,14 +420,14 @@ pub fn leader_commit(check: &CommitCheck) -> u64 {
     }
 }
 
-/// The leader tries an earlier index, where the two logs may be equal (5.3). The result is `None`
-/// if the rejection is outdated: it answers an older append, or an entry below `matched`.
+/// After a rejection the leader tries an earlier index, where the two logs may be equal (5.3). The
+/// result is `None` if the rejection is outdated, because it answers an older append.
 ///
 /// A follower that rejects an entry which it acknowledged before has lost data, for example because
 /// its disk was restored from a backup. The result is then an index at or below `matched`, and
 /// earlier acknowledgements no longer count. One rejection is not enough, because the network may
-/// deliver an old rejection late or twice. The leader therefore repeats the append with a number,
-/// and the answer must contain this number.
+/// deliver an old rejection late or twice. The leader therefore repeats the append with a check
+/// number, and believes the loss only if a second rejection contains this number.
 pub fn next_after_rejection(rejection: &Rejection) -> Option<u64> {
     let Rejection { rejected, hint, matched, next, pipelined, denials } = *rejection;
     if pipelined {
@@ -464,8 +466,9 @@ pub fn may_read(committed_term: Option<u64>, term: u64) -> bool {
     committed_term == Some(term)
 }
 
-/// Each read gets its own position (thesis 6.4). Heartbeats for an earlier read were sent before
-/// this read arrived. Their answers may be older than the first write of a new leader.
+/// Each read gets a new number, its position (thesis 6.4). A read must not share the position of an
+/// earlier read, because the heartbeats for that position were sent before this read arrived. A new
+/// leader may have committed a write since the followers answered them.
 pub fn read_position(sent: u64, _confirmed: u64) -> u64 {
     sent.saturating_add(1)
 }

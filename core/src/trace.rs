@@ -353,8 +353,8 @@ pub enum Event {
         /// The next index to send.
         next: u64,
     },
-    /// A follower has caught up without the snapshot that was sent, so the leader can send entries
-    /// again.
+    /// A follower in the state `Snapshot` has caught up with the start of the leader's log, usually
+    /// because it installed the snapshot. The leader can send entries again.
     SnapshotNoLongerNeeded {
         /// The follower.
         to: u64,
@@ -439,7 +439,7 @@ pub enum Event {
         /// The last entry.
         last: EntryId,
     },
-    /// The snapshot contains no members.
+    /// The peer ignored a snapshot that names no voters.
     SnapshotForeign(ConfState),
     /// The peer ignored a snapshot.
     SnapshotIgnored {
@@ -524,7 +524,7 @@ pub enum Event {
         /// The progress in each majority that must agree.
         halves: Vec<QuorumProgress>,
     },
-    /// A follower acknowledged entries.
+    /// A follower acknowledged entries, or the leader's own entries reached its disk.
     Acknowledged {
         /// The follower.
         from: u64,

@@ -3,8 +3,9 @@
 /// The id that means "no peer", for example an unknown leader.
 pub const NONE: u64 = 0;
 
-/// True if the most frequent paths get specialised copies of their code. A browser would have to
-/// download them. For the same reason `inline(always)` applies only outside of wasm.
+/// True if the compiler makes specialised copies of the most frequently used code. False for wasm,
+/// because the copies would enlarge the browser's download. For the same reason `inline(always)`
+/// applies only outside of wasm.
 pub(crate) const COPIES_FOR_SPEED: bool = !cfg!(target_family = "wasm");
 
 /// The role of a peer in its current term.

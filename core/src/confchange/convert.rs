@@ -6,8 +6,8 @@ use crate::proto::eraftpb::{
     EntryType,
 };
 
-/// Returns `None` if `change` is simple. Otherwise returns whether the leader leaves the joint
-/// configuration automatically.
+/// Returns `None` if `change` does not enter a joint configuration. Otherwise returns whether the
+/// leader later leaves the joint configuration automatically.
 ///
 /// # Errors
 /// Returns an error if the schema does not contain the transition.

@@ -23,7 +23,7 @@ use crate::tracker::{Configuration, ProgressTracker};
 pub struct Changer<'a> {
     /// The current members.
     pub tracker: &'a ProgressTracker,
-    /// The last index of the log. The leader first probes a new member there.
+    /// The last index of the log. The leader starts to probe the log of a new member at this index.
     pub last_index: u64,
 }
 
@@ -114,8 +114,8 @@ impl Changer<'_> {
         Ok(checked(next))
     }
 
-    /// Applies changes to the new voters and the learners. A change of peer 0 is skipped, so that
-    /// an application can withdraw a change.
+    /// Applies changes to the incoming voters and the learners. It skips a change whose `node_id`
+    /// is 0, because an application cancels a change by setting this id to 0.
     fn apply(
         &self,
         next: &mut ProgressTracker,

@@ -1,7 +1,8 @@
 //! Events as log lines of etcd.
 //!
-//! Each line describes one event. Most events that etcd does not log have no line. The texts are
-//! exactly those of etcd, because people search their logs for them.
+//! Each line describes one event. If etcd logs the event, the line uses etcd's text, because people
+//! search their logs for that text. A few warnings and errors exist only in this core. All other
+//! events have no line.
 
 use alloc::format;
 use alloc::string::String;

@@ -1,7 +1,7 @@
 //! Text form of background writes.
 //!
-//! etcd sends messages to an append thread and to an apply thread, which answer with messages. In
-//! this core they are only data and never leave the peer.
+//! etcd sends messages to an append thread and to an apply thread, which answer with messages. This
+//! core has no such threads. It only prints its writes in the form of these messages.
 
 use alloc::string::String;
 use core::fmt::Write;
@@ -48,8 +48,8 @@ pub fn storage_append(id: u64, ready: &Ready, responses: &[Response]) -> Option<
     Some(text)
 }
 
-/// The message to the apply thread of peer `id`. `None` without entries. With `respond` it also
-/// shows the response that waits for it.
+/// The message that asks the apply thread of peer `id` to apply `entries`, or `None` if there are
+/// no entries. With `respond` the text also shows the thread's future answer.
 pub fn storage_apply(id: u64, entries: &[Entry], respond: bool) -> Option<String> {
     if entries.is_empty() {
         return None;

@@ -35,8 +35,8 @@ pub struct RaftLog<S> {
     unstable: Unstable,
     committed: u64,
     applied: u64,
-    /// The highest index that was handed out to be applied. `applied` follows when the application
-    /// reports it.
+    /// The highest index that a `Ready` has given to the application to apply. `applied` reaches
+    /// this index when the application reports that it has applied the entries.
     applying: u64,
     /// The size of the entries between `applied` and `applying`, and its limit.
     applying_size: u64,
@@ -203,7 +203,7 @@ impl<S: Storage> RaftLog<S> {
         Ok(entries)
     }
 
-    /// Like [`slice`](Self::slice), but into an empty vector, so that its memory is used again.
+    /// Works like [`slice`](Self::slice), but fills the caller's empty vector to reuse its memory.
     #[inline(never)]
     fn append_slice(
         &self,
@@ -297,7 +297,8 @@ impl<S: Storage> RaftLog<S> {
         self.maybe_append_from(previous, leader_commit, &mut entries, rules)
     }
 
-    /// Like [`maybe_append`](Self::maybe_append). It takes the entries only if it needs them.
+    /// Works like [`maybe_append`](Self::maybe_append), but borrows `entries`. It may move the
+    /// entries out of the vector.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn maybe_append_from(
         &mut self,
@@ -487,7 +488,8 @@ impl<S: Storage> RaftLog<S> {
         self.applying_paused = self.applying_size >= self.max_applying_size;
     }
 
-    /// The last index that may be applied. Without `unstable`, only entries on disk are applied.
+    /// The last index that may be applied. If `unstable` is false, only entries on disk may be
+    /// applied.
     fn applicable(&self, unstable: bool) -> u64 {
         if unstable { self.committed } else { self.committed.min(self.stabled()) }
     }
@@ -530,7 +532,7 @@ impl<S: Storage> RaftLog<S> {
         let room = self.max_applying_size.saturating_sub(self.applying_size);
         let (low, high) = (self.applying + 1, self.applicable(unstable) + 1);
         match self.unstable.take_all_settled(low, high, room, entries) {
-            // Usually the bound is below the limit, so the exact size is not needed.
+            // Usually the estimate `most` is below the limit, so the exact size is not needed.
             Some(most) if unstable && most < room => {
                 self.applying = high - 1;
                 self.applying_size += most;
@@ -542,7 +544,8 @@ impl<S: Storage> RaftLog<S> {
         Ok(self.applying(entries, unstable))
     }
 
-    /// Like [`append_slice`](Self::append_slice), but settled entries are moved and not read.
+    /// Works like [`append_slice`](Self::append_slice), but moves entries out of the cache
+    /// `Unstable::settled` if it can. This saves a read from the storage.
     #[inline(never)]
     fn take_slice(
         &mut self,
@@ -564,15 +567,17 @@ impl<S: Storage> RaftLog<S> {
         }
     }
 
-    /// The size of entries that are handed out to be applied. It is an upper bound if that is
-    /// below the limit and the next batch must wait for this one. Otherwise it is exact.
+    /// The size that `entries` count towards the limit while they are applied. In the synchronous
+    /// mode (`unstable`) only one batch is applied at a time, so a cheap upper bound is enough if
+    /// it is below the limit. Otherwise the size is exact.
     fn applying_bytes(&self, entries: &[Entry], unstable: bool) -> u64 {
         let most = bound(entries);
         let room = self.max_applying_size.saturating_sub(self.applying_size);
         if unstable && most < room { most } else { entries.iter().map(encoded_size).sum() }
     }
 
-    /// Handles entries that were handed out to be applied. Returns their size.
+    /// Records that `entries` were handed out to be applied. Returns the size that they count
+    /// towards the limit, or 0 if there is no limit.
     #[inline(never)]
     pub(crate) fn applying(&mut self, entries: &[Entry], unstable: bool) -> u64 {
         let Some(last) = entries.last() else {
@@ -585,7 +590,7 @@ impl<S: Storage> RaftLog<S> {
         }
         let size = self.applying_bytes(entries, unstable);
         self.applying_size = self.applying_size.saturating_add(size);
-        // The batch ended because of the limit, so the next entry would exceed it.
+        // If the batch ends before the last applicable entry, the next entry did not fit.
         self.applying_paused =
             self.applying_size >= self.max_applying_size || last.index < self.applicable(unstable);
         size
@@ -596,7 +601,7 @@ impl<S: Storage> RaftLog<S> {
 /// would still cost an indirect call.
 #[cfg_attr(not(target_family = "wasm"), inline(always))]
 fn copy_entries(from: &[Entry], to: &mut Vec<Entry>) {
-    // A peer may keep this vector, so it must not grow beyond its needs.
+    // The peer may keep this vector for reuse, so reserve no more memory than needed.
     to.reserve_exact(from.len());
     for entry in from {
         let data = entry.data.clone();

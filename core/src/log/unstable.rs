@@ -40,7 +40,7 @@ pub enum Persisted {
     Missing,
     /// A snapshot has replaced the entry.
     OfSnapshot,
-    /// This entry has replaced the written one.
+    /// Another entry has replaced the written one. The value is the id of the new entry.
     Mismatch(EntryId),
 }
 
@@ -57,7 +57,7 @@ pub(crate) enum Rewrite {
 }
 
 impl Unstable {
-    /// Creates an empty part after a storage that ends before `offset`.
+    /// Creates an `Unstable` without entries. `offset` is the storage's last index plus 1.
     pub(crate) fn new(offset: u64) -> Self {
         Self {
             snapshot: None,
@@ -165,8 +165,8 @@ impl Unstable {
         Persisted::Known
     }
 
-    /// Moves those of the first `count` entries to `settled` that were not handed out to be
-    /// applied.
+    /// Removes the first `count` entries, which are now on disk. Those after the index `applying`
+    /// move to `settled`, because the application must still apply them.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn settle(&mut self, count: usize, applying: u64) {
         if self.settled.is_empty() && count == self.entries.len() && applying < self.offset {

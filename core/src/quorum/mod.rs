@@ -15,8 +15,8 @@ use crate::rules::{NonVoterProgress, Rules, Tally};
 pub struct Majority(Vec<u64>);
 
 impl Majority {
-    /// Creates an empty set. It agrees to everything, so one half of a [`JointConfig`] can be
-    /// empty.
+    /// Creates an empty set. An empty set counts as agreeing to every decision, so an empty half of
+    /// a [`JointConfig`] blocks nothing.
     pub const fn new() -> Self {
         Self(Vec::new())
     }
@@ -88,7 +88,7 @@ impl Majority {
         self.verdict(self.iter().filter_map(vote), rules)
     }
 
-    /// The result of an election. Answers of other peers are ignored.
+    /// The result of an election. Answers of peers that are not in this set are ignored.
     fn tally(&self, answers: &[(u64, bool)], rules: &Rules) -> Tally {
         let own = answers.iter().filter(|(id, _)| self.contains(*id));
         self.verdict(own.map(|&(_, granted)| granted), rules)
@@ -104,8 +104,8 @@ impl Majority {
     }
 }
 
-/// The highest number that a quorum has reached. `reached` contains the number of each voter, and
-/// `others` the members that do not vote.
+/// The highest log index or read position that a quorum has reached. `reached` contains this value
+/// for each voter, and `others` for each member that does not vote.
 #[cfg_attr(not(target_family = "wasm"), inline(always))]
 pub(crate) fn highest_common(
     reached: impl ExactSizeIterator<Item = u64>,
@@ -128,7 +128,7 @@ pub(crate) fn highest_common(
 }
 
 /// The position of `id` among items that are sorted by id. The ids of a cluster are usually
-/// consecutive, and then the first guess is right.
+/// consecutive, so the function first tries the position `id` minus the first id.
 #[cfg_attr(not(target_family = "wasm"), inline(always))]
 pub(crate) fn position_of<M>(id: u64, sorted: &[M], id_of: impl Fn(&M) -> u64) -> Option<usize> {
     let guess = usize::try_from(id.wrapping_sub(id_of(sorted.first()?))).ok();

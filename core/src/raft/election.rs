@@ -27,8 +27,8 @@ pub(super) enum Campaign {
 }
 
 impl<S: Storage, T: Tracer> Raft<S, T> {
-    /// Starts a pre-vote or a campaign, as the configuration says. `MsgHup` asks for it when the election
-    /// timer fires.
+    /// Starts a pre-vote if `Config::pre_vote` is set, and a real election otherwise. The election
+    /// timer and `MsgHup` both lead here.
     pub(super) fn start_election(&mut self) -> Result<Outcome> {
         let pre_vote = self.settings.pre_vote;
         self.campaign_if_allowed(if pre_vote { Campaign::PreElection } else { Campaign::Election })
@@ -89,7 +89,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     fn may_win(&self) -> bool {
         // A storage error also prevents a campaign.
         let may_campaign = self.campaign_check().is_ok_and(|q| (self.rules.may_campaign)(&q));
-        // A peer that has already campaigned once without finding a leader probably cannot win.
+        // A peer that has started two campaigns since it last knew a leader probably cannot win.
         may_campaign && self.campaigns < 2
     }
 
@@ -238,8 +238,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         });
     }
 
-    /// The commit index and the term of its entry. Other peers can commit up to this entry if they
-    /// have it.
+    /// The commit index and the term of its entry, or zeros without `share_commit`. Another peer
+    /// that has this entry can commit up to it.
     fn shared_commit(&self) -> (u64, u64) {
         let committed = self.log.committed();
         match self.log.known_term(committed) {

@@ -42,13 +42,14 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.log.slice(1, 2, 0).is_ok_and(|entries| names_members(&entries))
     }
 
-    /// Returns true if the append can be accepted although the members may be unknown.
+    /// Returns true if the peer may accept the append: it already knows the members, or the append
+    /// starts the log with a membership change that names them.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(super) fn may_take_without_members(&self, message: &Message) -> bool {
         !self.lacks_members() || message.index == 0 && names_members(&message.entries)
     }
 
-    /// Learns the first members from an append that contains them. Returns false if it does not.
+    /// Learns the first members from an append. Returns false if the append contains no members.
     #[cold]
     pub(super) fn learn_members(&mut self, message: &Message) -> Result<bool> {
         let named = message.snapshot.as_deref().and_then(|snapshot| snapshot.metadata.as_ref());
@@ -78,7 +79,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(self.ignore(leader, Ignored::MembersUnknown))
     }
 
-    /// The first members, if they are known and the log is complete.
+    /// Returns the first members, if this peer knows them and its log still starts at index 1.
+    /// Otherwise a new peer needs a snapshot.
     fn first_members(&self) -> Option<ConfState> {
         if self.log.first_index().ok()? != 1 {
             return None;
@@ -90,16 +92,17 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             .or_else(|| self.changes.first_members().cloned())
     }
 
-    /// Remembers the members before the first change, if the application started at the beginning
-    /// of the log.
+    /// Remembers the current members as the first members. It does so only once, and only if no
+    /// membership change was applied before this peer started.
     pub(super) fn note_first_members(&mut self) {
         if self.changes.first_members().is_none() && self.starts_with_first_members {
             self.changes.note_first_members(self.tracker.conf_state());
         }
     }
 
-    /// Handles a request for the members. They are part of each append until the new peer accepts
-    /// one or receives a snapshot.
+    /// Handles a new peer's request for the first members. The leader adds them to each append
+    /// until the new peer acknowledges entries. If the leader cannot provide them, it sends a
+    /// snapshot.
     pub(super) fn handle_members_request(&mut self, from: u64) -> Result<Outcome> {
         self.note_first_members();
         let known = self.first_members().is_some();
@@ -113,7 +116,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(Outcome::Handled)
     }
 
-    /// The members for an append to `to`, as a snapshot of the empty log.
+    /// Returns the first members if peer `to` has asked for them. An append has no field for
+    /// members, so they travel in a snapshot with index 0 and no data.
     pub(super) fn members_for(&self, to: u64) -> Option<Box<Snapshot>> {
         self.tracker.get(to).filter(|progress| progress.lacks_members)?;
         let conf_state = Some(self.first_members()?);

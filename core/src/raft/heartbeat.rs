@@ -48,7 +48,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
                     ..Message::default()
                 },
             );
-            // In etcd a heartbeat may lower the commit index that an append has already sent.
+            // Eager mode copies etcd, where a heartbeat may lower `sent_commit`.
             progress.sent_commit = if eager { commit } else { progress.sent_commit.max(commit) };
         }
     }
@@ -81,9 +81,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         })
     }
 
-    /// Answers a heartbeat. `missing` contains the leader's commit index and the last entry of this
-    /// log, if the log does not reach that index. The leader may otherwise believe that it has
-    /// nothing to send.
+    /// Answers a heartbeat. If this log ends before the leader's commit index, `missing` contains
+    /// that index and the last entry of this log. The answer reports both, because the leader would
+    /// otherwise believe that this peer has all entries.
     fn answer_heartbeat(
         &mut self,
         to: u64,
@@ -99,8 +99,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
         self.promise_to_wait();
         if self.must_persist_term() {
-            // A lease may depend on this answer. After a crash only the stored term shows that the
-            // peer may have answered.
+            // The leader may base a lease on this answer. After a crash the peer keeps that promise
+            // only if it finds a term on disk, so the term must be written first.
             self.send_after_persist(answer);
         } else {
             self.send(answer);

@@ -39,8 +39,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.switch_to(next)
     }
 
-    /// Replaces the members. A leader then steps down if it is no longer a voter, commits entries
-    /// that only a removed member delayed, and sends the log to new members.
+    /// Replaces the members. A leader that is no longer a voter steps down if
+    /// `step_down_on_removal` is set. Any other leader commits the entries that a quorum of the new
+    /// voters has, and sends the log to new members.
     pub(crate) fn switch_to(&mut self, next: ProgressTracker) -> Result<()> {
         self.tracker = next;
         self.trace(|raft| Event::ConfigurationChanged(raft.tracker.configuration().clone()));
@@ -48,8 +49,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             return Ok(());
         }
         if self.tracker.get(self.id).is_none_or(|own| own.is_learner) {
-            // This leader accepts no more proposals, but its heartbeats would stop other peers from
-            // campaigning.
+            // The leader is no longer a voter. If it stayed leader, its heartbeats would stop the
+            // voters from campaigning.
             if self.settings.step_down_on_removal {
                 self.send_commit_before_stepping_down();
                 self.become_follower(self.term, NONE);

@@ -41,7 +41,7 @@ pub(crate) fn is_from_leader(kind: MessageType) -> bool {
     matches!(kind, MsgAppend | MsgHeartbeat | MsgSnapshot)
 }
 
-/// The context of a vote request that the leader asked for.
+/// The context of a vote request whose candidate campaigns because of a leadership transfer.
 pub(super) const CAMPAIGN_TRANSFER: &[u8] = b"CampaignTransfer";
 
 /// Returns true if the leader asked the candidate to campaign.

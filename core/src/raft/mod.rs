@@ -138,7 +138,8 @@ pub struct Raft<S, T = ()> {
     pub(crate) election_elapsed: u32,
     pub(crate) randomized_election_timeout: u32,
     pub(crate) heartbeat_elapsed: u32,
-    /// True if there is certainly no work for a `Ready`. Each event that can make work clears it.
+    /// True if there is certainly no work for a `Ready`. Each event that can create work sets it to
+    /// false.
     pub(crate) quiet: bool,
     /// True if the election timer has fired since the last `Ready`.
     pub(crate) timer_fired: bool,
@@ -165,8 +166,9 @@ pub struct Raft<S, T = ()> {
     /// Confirmations for this peer itself, in the order of the `Ready`s that they wait for. Used
     /// without `async_persist`.
     pub(crate) confirmations: VecDeque<(u64, PersistConfirmation)>,
-    /// The write and the batch of the latest `Ready`. Most applications advance a `Ready` before
-    /// they take the next one, so these two rarely have to enter `confirmations`.
+    /// The data to write and the entries to apply that the latest `Ready` handed out. Most
+    /// applications advance a `Ready` before they take the next one, so these two values rarely
+    /// have to move into the queue `confirmations`.
     pub(crate) latest_write: Option<Write>,
     pub(crate) latest_batch: Option<Batch>,
     /// Messages and confirmations that wait for the disk, in order. Used with `async_persist`.
@@ -186,8 +188,8 @@ pub struct Raft<S, T = ()> {
     /// Index of the first entry that this leader appended in its term.
     first_own: u64,
     pub(crate) transferee: Option<u64>,
-    /// Index of the last membership change in the log. The next change must wait until this one is
-    /// applied.
+    /// The highest index that may contain an unapplied membership change. The leader accepts the
+    /// next change only after it has applied this index.
     pub(crate) pending_conf_index: u64,
     /// Payload bytes of the entries that this leader appended and that are not yet applied.
     pub(crate) uncommitted_size: u64,
@@ -196,7 +198,8 @@ pub struct Raft<S, T = ()> {
     /// The application was still applying the entries up to this index when a snapshot replaced
     /// them. 0 if there are none.
     superseded: u64,
-    /// True if the leader must send heartbeats to confirm reads.
+    /// True if the next `Ready` must contain heartbeats, because the heartbeat timer fired or reads
+    /// wait for a confirmation.
     heartbeat_due: bool,
     /// True if a storage error prevented a change of the commit index or the release of reads.
     commit_undecided: bool,
@@ -297,7 +300,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         T::ACTIVE && self.tracer.listens()
     }
 
-    /// Reports that the message from `from` changed nothing.
+    /// Traces that the message from `from` was ignored, and returns the matching outcome.
     pub(crate) fn ignore(&mut self, from: u64, reason: Ignored) -> Outcome {
         self.trace(|raft| Event::Ignored { reason: reason.clone(), from, term: raft.term });
         Outcome::Ignored(reason)

@@ -32,7 +32,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.tracker.iter().any(|(id, pr)| id != self.id && needs_append(pr))
     }
 
-    /// The commit index that justifies an append without entries, or 0.
+    /// Returns the commit index if `broadcast_commit` is set. Otherwise returns 0, so that a new
+    /// commit index alone causes no append.
     fn commit_to_broadcast(&self) -> u64 {
         if self.settings.broadcast_commit { self.log.committed() } else { 0 }
     }
@@ -41,7 +42,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     pub(super) fn schedule_appends(&mut self) {
         let (own, eager) = (self.id, self.settings.eager);
         for (id, progress) in self.tracker.iter_mut() {
-            // In the other states the progress itself shows that an append is needed.
+            // Without eager appends only a probe needs the flag. In the state `Replicate`,
+            // `wants_append` sees by itself what the follower lacks.
             if eager || progress.state == crate::ProgressState::Probe && !progress.paused {
                 progress.append_due |= id != own;
             }
@@ -175,8 +177,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(last_sent + 1 < end)
     }
 
-    /// Adds the number of a check and the first members to the append that was just made for `to`.
-    /// Only the answer to this append shows which entries the follower has now.
+    /// Adds a check number or the first members to the append just made for `to`, if the follower
+    /// needs them. The follower copies the number into its rejection, so the leader can tell a new
+    /// rejection from a delayed one.
     #[cold]
     fn add_check(&mut self, to: u64) {
         let number = self.tracker.get_mut(to).and_then(crate::Progress::next_check_number);

@@ -20,7 +20,8 @@ pub(crate) struct PendingChanges(Option<Box<Changes>>);
 struct Changes {
     /// The number of changes that were handed out and not yet applied.
     due: u32,
-    /// True if changes were still missing when the application reported the last one as applied.
+    /// True if the application reported the entry at `last` as applied, but has not yet passed all
+    /// changes to `apply_conf_change` or `refuse_conf_change`.
     overdue: bool,
     /// Index of the last change that was handed out.
     last: u64,
@@ -71,8 +72,9 @@ impl PendingChanges {
 }
 
 impl<S: Storage, T: Tracer> Raft<S, T> {
-    /// Checks for missing changes after a batch was reported as applied. The application may still
-    /// apply a change of this batch before its next report.
+    /// Checks, after the application has reported a batch as applied, that it has not skipped a
+    /// membership change. A skipped change is an error only at the next report, because the
+    /// application may still apply the change until then.
     pub(crate) fn check_changes(&mut self) -> Result<()> {
         let Some(changes) = &mut self.changes.0 else { return Ok(()) };
         let (last, unstored) = (changes.last, changes.unstored);
@@ -116,8 +118,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
-    /// The stored members, if they differ from the current ones. A snapshot that is being written
-    /// does not count, because its members cannot be stored yet.
+    /// Returns the stored members if they differ from the current ones. Returns `None` while a
+    /// snapshot is being written, because the storage cannot contain the snapshot's members yet.
     #[cold]
     fn outdated_members(&self) -> Option<ConfState> {
         if self.log.pending_snapshot().is_some() {

@@ -2,8 +2,9 @@
 //!
 //! A vote or an acknowledgement is a promise that must survive a crash. It is sent only after the
 //! data that it depends on is on disk (figure 2, thesis 3.8). For the same reason a peer does not
-//! count its own vote or entry earlier. Both wait in `after_persist`, in order, until their
-//! [`Ready`](crate::Ready) is on disk.
+//! count its own vote or entry earlier. These messages and confirmations wait until their
+//! [`Ready`](crate::Ready) is on disk: in `after_persist` with `async_persist`, and otherwise in
+//! `late_msgs` and `confirmations`.
 //!
 //! An append promises nothing. With `async_persist`, a leader may send it before its own write is
 //! complete (thesis 10.2.1).
@@ -51,8 +52,8 @@ pub enum PersistConfirmation {
     /// All data that was in memory in `term` is on disk, up to the entry `last`. The memory can be
     /// released.
     Stored {
-        /// The term in which the data was handed out. In a later term another leader may be
-        /// replacing it.
+        /// The term in which the data was handed out. If the peer is now in a later term, a new
+        /// leader may be replacing the entries, so the peer keeps them in memory.
         term: u64,
         /// The last entry at that time, if some entries were only in memory.
         last: Option<EntryId>,
@@ -176,9 +177,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         !self.term_on_disk && self.term > 0 && self.settings.read_only == ReadOnly::LeaseBased
     }
 
-    /// The last entry, if some entries are only in memory. It must be confirmed even if nothing new
-    /// is written. An earlier confirmation may be invalid because of a new term, and the last
-    /// confirmation of a term must cover all entries before it.
+    /// Returns the last entry, if some entries are only in memory. Every `Ready` confirms this
+    /// entry, even a `Ready` that writes nothing new. The reason: the peer ignores confirmations
+    /// from an older term, so the entries could otherwise stay in memory forever.
     pub(crate) fn unstable_last(&self) -> Option<EntryId> {
         let last = self.log.unstable_entries().last()?;
         Some(EntryId::new(last.term, self.log.last_index()))
@@ -205,7 +206,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.check_changes()
     }
 
-    /// Each confirmation is removed before it is handled, so another call continues after an error.
+    /// Handles the confirmations that wait for `Ready` `number`, and stops at the first error. It
+    /// removes each confirmation before it handles it, so another call continues with the next one.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn confirm_until_error(&mut self, number: u64) -> Result<()> {
         if !self.confirmations.is_empty() {
@@ -333,8 +335,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// could then return the older entries, so the newer ones must stay in memory (etcd issue
     /// 12881).
     ///
-    /// The id of `last` cannot show this, because later leaders may replace the entry and bring it
-    /// back. So a confirmation of an older term is ignored, as in etcd.
+    /// Comparing the id of `last` with the log does not detect this case, because one leader may
+    /// replace the entry and a later leader may restore it. The peer therefore ignores every
+    /// confirmation of an older term, as etcd does.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn stored(&mut self, term: u64, last: EntryId) {
         if term < self.term {
@@ -353,7 +356,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
-    /// Returns a batch of `size` bytes that was handed out but not applied.
+    /// Takes back a batch of `size` bytes that the application did not apply. A later `Ready` hands
+    /// out its entries again.
     #[cold]
     pub(crate) fn return_unapplied(&mut self, size: u64) {
         self.log.apply_again(size);
@@ -378,9 +382,10 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
-    /// Returns true if the storage contains the data that `response` depends on. `disk` is its hard
-    /// state. The storage may already contain newer data, so entries of an earlier term are not
-    /// checked, and neither are those that a snapshot or a leader has replaced.
+    /// Returns true if the storage contains the data that `response` depends on. `disk` is the
+    /// stored hard state. The storage may already contain newer data. The function therefore does
+    /// not check writes of an earlier term, and it accepts a stored entry that has replaced the
+    /// written one.
     pub(crate) fn is_persisted(&self, response: &Response, disk: HardState) -> bool {
         let storage = self.log.storage();
         let voted = |term: u64, for_whom: u64| {
@@ -391,7 +396,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
                 Ok(MessageType::MsgRequestVoteResponse) if !message.reject => {
                     voted(message.term, message.to)
                 }
-                // This message carries the term that the candidate would enter.
+                // A granted pre-vote carries a term that nobody has entered, so no disk has it.
                 Ok(MessageType::MsgRequestPreVoteResponse) => true,
                 _ => disk.term >= message.term,
             },
@@ -401,7 +406,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             Response::Own(PersistConfirmation::Stored { term, last: Some(last), .. })
                 if *term == self.term =>
             {
-                // What has replaced the entry must be on disk, too.
+                // The disk must have the written entry, or the entry that has replaced it.
                 let stored = storage.term(last.index);
                 stored == Ok(last.term) || stored == self.log.term(last.index)
             }
@@ -434,8 +439,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 }
 
-/// Pushes `message`, and gives a new outbox room for only two. A peer in a group of three rarely has
-/// more in one `Ready`, and the usual room for four would be a fifth of the memory of the group.
+/// Pushes `message`. An empty outbox grows to two slots, not to the usual four of a `Vec`. A peer
+/// in a group of three rarely sends more than two messages in one `Ready`, and four slots would
+/// take a fifth of the group's memory.
 #[cfg_attr(not(target_family = "wasm"), inline(always))]
 pub(super) fn push_sparingly(outbox: &mut Vec<Message>, message: Message) {
     if outbox.len() == outbox.capacity() {

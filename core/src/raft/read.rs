@@ -77,9 +77,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
-    /// Answers a read now if this peer is certainly the leader. Otherwise it asks a quorum first. A
-    /// single voter, too, gets here only after its first own commit, because its stored commit
-    /// index may be old.
+    /// Answers a read now if this peer is certainly the leader. Otherwise it asks a quorum first.
+    /// The leader must already have committed an entry of its own term. This also holds for a
+    /// single voter, because the commit index that it read from its disk may be old.
     fn confirm_read(&mut self, request: Message) {
         let committed = self.log.committed();
         // The only voter may be another peer, if this leader is being removed.
@@ -99,9 +99,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
-    /// Returns the basis for a read without a quorum: the leader is the only voter, or it has a
-    /// valid lease. A lease assumes that all clocks run at the same speed. It is invalid after the
-    /// leader asked a successor to campaign, because the successor ignores leases.
+    /// Returns the leader's lease, if it has a valid one. The leader can then answer a read without
+    /// asking a quorum. A lease assumes that all clocks run at the same speed. It is invalid after
+    /// the leader asked a successor to campaign, because voters ignore leases for that campaign.
     fn lease_basis(&self) -> Option<ReadBasis> {
         if self.settings.read_only != ReadOnly::LeaseBased || self.transferee.is_some() {
             return None;

@@ -29,7 +29,7 @@ pub enum Proposal {
     },
     /// The peer forwarded the proposal to the leader. It may be lost on the way.
     Forwarded {
-        /// The leader that received it.
+        /// The leader to which the peer sent the proposal.
         leader: u64,
     },
 }
@@ -99,7 +99,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(refused.map_or(Outcome::Handled, |reason| self.ignore(message.from, reason)))
     }
 
-    /// Returns the proposal, and the reason if a membership change among the entries was refused.
+    /// Appends the entries to the leader's log. Returns their position, and the reason if the
+    /// leader refused a membership change among them.
     fn propose_as_leader(
         &mut self,
         mut entries: Vec<Entry>,
@@ -241,8 +242,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         true
     }
 
-    /// The term of the entry at `index`. If the storage cannot be read, the leader tries again with
-    /// the next heartbeat, because no other event may trigger the same decision.
+    /// Returns the term of the entry at `index`. If the storage cannot be read, it sets
+    /// `commit_undecided`. The leader then tries to commit again at the next heartbeat, because
+    /// there may be no further acknowledgement that makes it try.
     pub(super) fn committable_term(&mut self, index: u64) -> Option<u64> {
         let term = self.log.known_term(index);
         self.commit_undecided |= term.is_err();
@@ -288,9 +290,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(Outcome::Handled)
     }
 
-    /// Answers an append that begins before the commit index. Committed entries are equal in all
-    /// logs, so it contains nothing new. As in etcd, the answer confirms the commit index without a
-    /// look at the entries, because the entry before them may be compacted.
+    /// Answers an append that begins before the commit index. As in etcd, the peer does not look at
+    /// the entries, because the entry before them may be compacted. It acknowledges its commit
+    /// index instead. This is safe, because the leader has all committed entries.
     #[cold]
     fn answer_stale_append(&mut self, from: u64, previous: EntryId) -> Outcome {
         let committed = self.log.committed();
@@ -325,8 +327,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Rejects an append. The answer contains the last entry at which the logs may be equal: all
-    /// later entries have terms that the leader's log cannot have at these indices. It also repeats
-    /// the number of the append, if it has one, so that the leader knows which one was rejected.
+    /// later entries have terms that the leader's log cannot have at these indices. The answer also
+    /// repeats the append's check number, if it has one, so that the leader knows which append
+    /// failed.
     #[cold]
     fn reject_append(
         &mut self,
@@ -372,9 +375,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(outcome)
     }
 
-    /// Learns the commit index of a follower that knows more than a new leader. The leader may lack
-    /// a committed membership change and still count a member that has been removed. It would wait
-    /// for this member forever.
+    /// Takes over a follower's commit index if it is higher than the leader's. A new leader may not
+    /// know that the removal of a member is committed. It would then still count the removed
+    /// member, and could wait for its acknowledgement forever.
     #[inline]
     pub(super) fn learn_commit_of_follower(&mut self, message: &Message) -> Result<()> {
         if message.commit > self.log.committed() { self.adopt_commit(message) } else { Ok(()) }
@@ -441,8 +444,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(Outcome::Handled)
     }
 
-    /// The highest index at which the follower's log may be equal. If the follower reports a term,
-    /// the leader skips its own entries of later terms. Each round then covers a whole term.
+    /// The highest index at which the follower's log may equal the leader's. If the follower
+    /// reports a term, the leader skips its own entries of later terms. One rejection then skips a
+    /// whole term and not just one entry.
     fn rejection_hint(&self, hint: EntryId) -> u64 {
         if hint.term == 0 {
             hint.index
@@ -460,8 +464,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         };
         progress.mark_heard();
         progress.requested_snapshot = 0;
-        // An answer without new entries can still end a probe. It can also confirm a snapshot that
-        // was requested although the log was complete.
+        // An acknowledgement without new entries can still end a probe. It can also confirm a
+        // snapshot that the follower requested although it already had all entries.
         let settles = match progress.state {
             ProgressState::Probe => progress.matched == index,
             ProgressState::Snapshot => index >= progress.pending_snapshot,
@@ -471,7 +475,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             let matched = progress.matched;
             return Ok(self.ignore(from, Ignored::StaleAcknowledgement { index, matched }));
         }
-        // The leader's own copy makes work only if it completes a quorum.
+        // The leader's own acknowledgement creates work for a `Ready` only if it commits entries.
+        // `raise_commit` clears `quiet` in that case.
         self.quiet &= from == self.id;
         if progress.state == ProgressState::Snapshot {
             self.resume_after_snapshot(from);
@@ -490,8 +495,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(Outcome::Handled)
     }
 
-    /// Sends the eager appends that follow an acknowledgement of `from`. A new commit index goes to
-    /// all followers, a known one only to `from`. Then `from` gets entries until its window is full.
+    /// Sends the eager appends that follow an acknowledgement of `from`. If the acknowledgement
+    /// raised the commit index, all followers get the new index. Otherwise only `from` gets the
+    /// commit index, if it lacks it. Then `from` gets entries until its window is full.
     #[inline(never)]
     fn send_after_acknowledgement(&mut self, from: u64, commits: bool) -> Result<()> {
         if commits {

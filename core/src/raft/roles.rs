@@ -16,8 +16,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.vote = (self.rules.vote_in_term)(self.term, term, self.vote);
         self.forget_votes(term);
         if term != self.term {
-            // The request was sent to the old leader, and the new leader may replace the entries
-            // that it covers.
+            // The snapshot request went to the old leader, and the new leader may replace the
+            // entries that the snapshot had to contain.
             self.requested_snapshot = 0;
             self.wants_snapshot = false;
         }
@@ -107,7 +107,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.role = StateRole::Leader;
         self.leader = self.id;
         self.campaigns = 0;
-        // The log may contain a membership change that is not yet applied, up to its last entry.
+        // Any entry in the log may be a membership change that is not yet applied.
         let last = self.log.last_index();
         self.pending_conf_index = last;
         self.first_own = last + 1;
@@ -144,8 +144,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
-    /// The number of ticks that can pass before a timer of this peer may fire. A peer that may not
-    /// campaign has none while its election timer has run out.
+    /// The number of ticks that can pass before a timer of this peer may fire. The result is always
+    /// 0 for a peer whose election timer has run out but that may not campaign, such as a learner.
     pub fn idle_ticks(&self) -> u32 {
         let election = |timeout: u32| timeout.saturating_sub(self.election_elapsed);
         let until_due = if self.role == StateRole::Leader {
@@ -227,8 +227,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             return Ok(());
         }
         self.update_lacks_quorum();
-        // The transfer took too long. The leader continues to lead (thesis 3.10) and does what the
-        // transfer had delayed.
+        // A transfer that is still running has taken too long, so the leader cancels it (thesis
+        // 3.10). The transfer may have blocked the proposal to leave a joint configuration.
         if self.end_transfer() {
             self.maybe_auto_leave()?;
         }

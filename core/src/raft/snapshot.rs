@@ -100,8 +100,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.with_members(snapshot)
     }
 
-    /// Sends nothing to `to` until it sends a message, so a proposal does not repeat a snapshot.
-    /// etcd and TinyKV try again at each proposal, with the same result, and so do eager appends.
+    /// Pauses appends to `to` until it sends a message, so that the leader does not try to send a
+    /// snapshot again at each proposal. With eager appends there is no pause: the leader tries
+    /// again at each proposal, as etcd and TinyKV do.
     fn pause_until_heard(&mut self, to: u64) {
         let eager = self.settings.eager;
         if let Some(progress) = self.tracker.get_mut(to) {
@@ -179,8 +180,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             self.trace(|_| Event::SnapshotForeign(conf_state.clone()));
             return Some(Ignored::SnapshotOfOthers(id));
         }
-        // A snapshot that ends before the log does not satisfy the request. Installing it would
-        // delete entries that this peer has acknowledged.
+        // If the log already contains the snapshot's last entry, keep the log, unless the snapshot
+        // satisfies this peer's request. Installing the snapshot could delete later entries that
+        // this peer has acknowledged.
         let own_term = self.log.known_term(id.index).ok().flatten();
         if !requested && (self.rules.snapshot_in_log)(id, own_term) {
             let last = self.log.last_id().unwrap_or_default();
@@ -207,8 +209,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// its log is not (raft-rs `request_snapshot`).
     ///
     /// Until the snapshot arrives, the peer answers appends and heartbeats with the request. The
-    /// request expires after an election time-out. Without the acknowledgements of this peer, the
-    /// cluster may be unable to commit the entries that the snapshot must contain.
+    /// request expires after an election time-out, because the peer acknowledges no new entries
+    /// while it waits. The cluster may need these acknowledgements to commit the entries that the
+    /// snapshot must contain.
     pub(crate) fn request_snapshot(&mut self) -> Result<()> {
         let (last, term) = (self.log.last_id()?, self.term);
         let error = if self.role == StateRole::Leader {

@@ -22,7 +22,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// # Errors
     /// - [`Error::ProposalDropped`](crate::Error::ProposalDropped) if a proposal cannot be accepted
     ///   or forwarded
-    /// - [`Error::ReadDropped`](crate::Error::ReadDropped) if a read cannot
+    /// - [`Error::ReadDropped`](crate::Error::ReadDropped) if a read cannot be accepted or
+    ///   forwarded
     /// - [`Error::Malformed`](crate::Error::Malformed) if no correct peer could have sent the
     ///   message
     /// - storage errors
@@ -33,16 +34,17 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.step_kind(kind, &mut message)
     }
 
-    /// Like [`step`](Self::step), for a message with a known type. The message is passed by
-    /// reference, because moving it costs more than handling most messages. Its content may be
-    /// taken.
+    /// Works like [`step`](Self::step), for a message with a known type. It borrows the message,
+    /// because moving it costs more than handling most messages. It may move fields out of the
+    /// message.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn step_kind(
         &mut self,
         kind: MessageType,
         message: &mut Message,
     ) -> Result<Outcome> {
-        // Half of all answers to appends are outdated. Their handlers clear `quiet` if they make work.
+        // Many answers to appends are outdated and create no work. They leave `quiet` as it is, and
+        // their handlers clear it if needed. Every other message clears it here.
         self.quiet &= kind == MessageType::MsgAppendResponse;
         let refused_in_none = || kind == MessageType::MsgRequestPreVoteResponse;
         if (message.term != NONE || refused_in_none()) && !is_termless(kind) {
@@ -172,12 +174,12 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     ///
     /// - With check-quorum, voters may ignore the vote requests of this peer.
     /// - With pre-vote, the term of this peer may never spread.
-    /// - A peer that is not a voter does not send vote requests. A peer that does not know the
-    ///   sender as a voter does not send it one. It may lack the membership change that added these
-    ///   voters, and the cluster may need its acknowledgement to commit anything.
-    /// - A peer that voted for another candidate does not campaign in this term. If that candidate
-    ///   is a removed peer which the sender ignores, the candidate could collect one vote after
-    ///   another, and no other peer would learn its terms.
+    /// - This peer or the sender is not a voter in this peer's configuration, so this peer sends it
+    ///   no vote request. This peer may only lack the membership change that added the voter, and
+    ///   the cluster may need this peer's acknowledgement to commit anything.
+    /// - This peer voted for another candidate, so it sends no vote requests in this term. That
+    ///   candidate may be a removed peer whose requests the sender ignores. It could then raise
+    ///   this peer's term again and again, and the sender would never learn these terms.
     fn answer_lower_term(&mut self, kind: MessageType, message: &Message) -> Result<Outcome> {
         let (from, theirs, own) = (message.from, message.term, self.term);
         let voters = &self.tracker.configuration().voters;
@@ -201,8 +203,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             }
             _ => {
                 if is_vote_answer(kind) && message.reject {
-                    // A committed entry is committed in every term. This peer may need it to win an
-                    // election.
+                    // The commit index in a refused vote is valid even if the term is old. This
+                    // peer may need that index to win an election.
                     self.learn_commit(message);
                 }
                 return Ok(self.ignore(from, Ignored::LowerTerm { kind, from, theirs, own }));

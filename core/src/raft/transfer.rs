@@ -32,8 +32,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Outcome::Handled
     }
 
-    /// Transfers the leadership to `to`. If the log of `to` is complete, the transfer starts now,
-    /// otherwise after it has caught up. Proposals are refused during the transfer, for at most one
+    /// Transfers the leadership to `to`. The leader asks `to` to campaign as soon as `to` has all
+    /// entries of the leader's log. Proposals are refused during the transfer, for at most one
     /// election time-out. A later request replaces an earlier one. A request with the leader itself
     /// as the target cancels the transfer.
     fn handle_transfer_leader(&mut self, to: u64) -> Result<Outcome> {

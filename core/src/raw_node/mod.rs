@@ -55,7 +55,7 @@ pub struct RawNode<S, T = ()> {
     spare: ready::Spare,
 }
 
-/// The consequences of `Ready`s that are not yet complete.
+/// The actions that wait until the application has written or applied its `Ready`s.
 #[derive(Clone, Debug, Default)]
 struct Pipeline {
     /// Messages and confirmations that wait for the disk, in order of the `Ready`s.
@@ -130,7 +130,8 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         &mut self.raft.tracer
     }
 
-    /// The protocol state for a change. After a change there may be a new `Ready`.
+    /// Returns the protocol state for modification. It clears `quiet`, because the caller may
+    /// create work for a `Ready`.
     pub(crate) fn raft_mut(&mut self) -> &mut Raft<S, T> {
         self.raft.quiet = false;
         &mut self.raft
@@ -157,8 +158,8 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// Returns an error if a campaign starts and the storage cannot be read.
     #[inline]
     pub fn tick(&mut self) -> Result<()> {
-        // The last event may have made no `Ready`, for example an outdated acknowledgement. Without
-        // this check `has_ready` would search for work after each tick until the next `Ready`.
+        // The last event may have cleared `quiet` without creating work. Set the flag again, or
+        // `has_ready` would search for work after each tick until the next `Ready`.
         if !self.raft.quiet {
             self.settle();
         }
@@ -167,12 +168,12 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
 
     /// Like `ticks` calls of [`tick`](Self::tick), but [idle ticks](Raft::idle_ticks) take no time.
     ///
-    /// A process with many peers can let each one sleep for its idle ticks. Before any other call
-    /// it gives the peer the ticks that have passed. After that call it asks for the idle ticks
-    /// again, because a message may start an earlier timer.
+    /// A process with many peers need not tick a peer during its idle ticks. Before any other call
+    /// to that peer, the process must pass the missed ticks to this function. After the other call
+    /// it must read `idle_ticks` again, because a message may make a timer fire earlier.
     ///
     /// # Errors
-    /// See [`tick`](Self::tick). The remaining ticks do not pass then.
+    /// See [`tick`](Self::tick). After an error the peer does not count the remaining ticks.
     pub fn tick_many(&mut self, mut ticks: u32) -> Result<()> {
         loop {
             ticks -= self.raft.skip_idle_ticks(ticks);
@@ -184,8 +185,9 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         }
     }
 
-    /// Starts a campaign without waiting for the election timer. If reads use leases, the peer
-    /// first waits until its promise to the current leader has expired.
+    /// Starts a campaign without waiting for the election timer. If reads use leases and the peer's
+    /// promise to the leader is still valid, the peer does not campaign and returns
+    /// `Ignored::LeaseInForce`.
     ///
     /// # Errors
     /// Returns an error if the storage cannot be read.
@@ -285,15 +287,16 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         self.step_from(&mut message)
     }
 
-    /// Like [`step`](Self::step), without moving the message. The peer may take any part of it, so
-    /// its content is unspecified afterwards.
+    /// Works like [`step`](Self::step), but borrows the message. Do not rely on the message's
+    /// content afterwards, because the peer may move fields out of it.
     ///
     /// # Errors
     /// See [`step`](Self::step).
     #[inline(never)]
     pub fn step_from(&mut self, message: &mut Message) -> Result<Outcome> {
         use MessageType::{MsgAppend, MsgAppendResponse};
-        // These two types get copies of `step_as` without the tests that concern other types.
+        // These two types are the most frequent. The compiler inlines `step_as` for each of them
+        // and removes the checks that concern other types.
         if COPIES_FOR_SPEED && message.msg_type == MsgAppend as i32 {
             self.step_as(MsgAppend, message)
         } else if COPIES_FOR_SPEED && message.msg_type == MsgAppendResponse as i32 {
@@ -315,8 +318,8 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
             return Err(Error::StepLocalMsg(kind));
         }
         let (from, to) = (message.from, message.to);
-        // A forwarded message contains the peer that created it, or the successor in a leadership
-        // transfer. This peer may be the leader now.
+        // In a forwarded message, `from` is the peer that created it, or the target of a leadership
+        // transfer. That can be the receiver itself, so `from` may equal `to`.
         let handed_on = || is_termless(kind) || kind == MessageType::MsgTransferLeader;
         if from == NONE || to == NONE || from == to && !handed_on() {
             return Err(Malformed::Addresses { from, to }.into());
@@ -362,7 +365,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         self.raft_mut().request_snapshot()
     }
 
-    /// Sets the priority of this peer as a leader.
+    /// Sets the priority of this peer in elections. See `Config::priority`.
     pub fn set_priority(&mut self, priority: i64) {
         self.raft_mut().settings.priority = priority;
     }

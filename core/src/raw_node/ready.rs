@@ -65,7 +65,7 @@ impl Ready {
     }
 }
 
-/// A peer keeps no vector with room for more items than this.
+/// The peer does not keep a vector for reuse if its capacity is larger than this.
 const MAX_KEPT: usize = 256;
 
 /// Moves all items to the end of `to`. If `to` is empty, the vectors change places.
@@ -108,8 +108,8 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         !self.raft.quiet && self.has_something()
     }
 
-    /// Remembers that there is no more work. Until the next event [`has_ready`](Self::has_ready)
-    /// then reads only one cache line instead of ten.
+    /// Sets `quiet` if there is no work for a `Ready`. Until the next event,
+    /// [`has_ready`](Self::has_ready) then reads only this flag: one cache line instead of ten.
     #[inline(never)]
     pub(super) fn settle(&mut self) {
         self.raft.quiet = !self.has_something();
@@ -137,8 +137,9 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         self.raft.log.has_next_committed(self.pipeline.is_none()) && self.may_hand_out_committed()
     }
 
-    /// In the synchronous mode only one batch is applied at a time. If the application gives up a
-    /// batch, it must get the same batch again before any later one.
+    /// Returns true if a `Ready` may contain committed entries. The peer must know the members. In
+    /// the synchronous mode the previous batch must also be applied, because an application that
+    /// gives up a batch must get it again before any later one.
     fn may_hand_out_committed(&self) -> bool {
         let log = &self.raft.log;
         (self.pipeline.is_some() || log.applying_index() <= log.applied())
@@ -252,8 +253,8 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         }
     }
 
-    /// Reports that `ready` is written, sent and applied. Each `Ready` can be advanced once. Its
-    /// fields may be empty by then.
+    /// Reports that `ready` is written, sent and applied. Advance each `Ready` only once. The
+    /// application may have moved the entries and messages out of `ready` before this call.
     ///
     /// If an earlier `Ready` was never advanced, the peer assumes that the application gave it up,
     /// for example because a write failed. This `Ready` also contains the data that the earlier one
@@ -267,7 +268,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// - [`Error::WrongMode`] with `async_persist`
     /// - [`Error::UnknownReady`] for a `Ready` of another peer
     ///
-    /// After one of the first two errors the rest of the report is still processed.
+    /// After an error of the first two kinds, `ready` still counts as advanced.
     #[inline]
     pub fn advance(&mut self, mut ready: Ready) -> Result<()> {
         keep(&mut self.spare.entries, &mut ready.entries);
@@ -415,7 +416,8 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         let log = &self.raft.log;
         let index = index.min(log.applying_index());
         if index > log.applied() {
-            // The batch is not complete. Its bytes are counted when it is.
+            // Only a part of the batch is applied. The size of the batch is released later, when
+            // all of it is applied.
             let part = PersistConfirmation::Applied { index, size: 0, payload: 0 };
             result = result.and(self.raft.receive(part).map(drop));
         }
@@ -433,8 +435,9 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         Ok(due.into_iter().all(|(_, response)| self.raft.is_persisted(response, disk)))
     }
 
-    /// The messages and confirmations that wait for `Ready` `number`, in order. For applications
-    /// that report to their peer message by message, as the storage threads of etcd do. Used with
+    /// The messages and confirmations that wait for `Ready` `number`, in order. This is for
+    /// applications that deliver each confirmation separately, as etcd's storage threads do. Used
+    /// with
     /// [`Config::async_persist`](crate::Config::async_persist).
     pub fn responses(&self, number: u64) -> impl Iterator<Item = &Response> + '_ {
         let of_ready = move |&(waits_for, _): &&(u64, Response)| *waits_for == number;

@@ -23,8 +23,8 @@ pub struct VoteRequest {
     pub own_last: EntryId,
     /// The voter's own priority as a leader.
     pub own_priority: i64,
-    /// True if the voter could lead itself: it may campaign, and it has not campaigned without
-    /// success since it last knew a leader.
+    /// True if the voter could become leader itself: it may campaign, and it has started fewer than
+    /// two campaigns since it last knew a leader.
     pub own_prospects: bool,
     /// True if the leader asked the candidate to campaign.
     pub transfer: bool,
@@ -35,9 +35,9 @@ pub struct VoteRequest {
 pub enum VoteVerdict {
     /// The candidate gets the vote.
     Grant,
-    /// The voter has already voted for this peer in this term.
+    /// The voter has already voted in this term, for the peer with this id.
     AlreadyVoted(u64),
-    /// This term already has this leader.
+    /// The voter already knows a leader of this term: the peer with this id.
     HasLeader(u64),
     /// The candidate's log is older than the voter's.
     LogBehind {
@@ -69,7 +69,7 @@ pub enum Tally {
 /// How a peer treats the term of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TermVerdict {
-    /// The term is older. The message changes nothing.
+    /// The term is older. The peer does not handle the message, but may answer with its own term.
     Stale,
     /// The terms are equal.
     Current,
@@ -98,7 +98,7 @@ pub struct TermCheck {
 pub struct NonVoterProgress {
     /// True for the leader itself.
     pub own: bool,
-    /// The number that the member has reached.
+    /// The log index or read position that the member has reached.
     pub reached: u64,
 }
 

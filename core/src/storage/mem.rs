@@ -132,8 +132,8 @@ impl MemStorage {
         }
     }
 
-    /// Replaces the whole log by a snapshot. The current snapshot is accepted again, because the peer
-    /// may have requested it, or its first write may have failed.
+    /// Replaces the whole log by a snapshot. The storage also accepts the snapshot that it already
+    /// has, because the peer may have requested that snapshot, or may be repeating a failed write.
     ///
     /// # Errors
     /// Returns [`StorageError::SnapshotOutOfDate`] if the storage already has a newer snapshot, or
@@ -182,9 +182,9 @@ impl MemStorage {
         Ok(&self.snapshot)
     }
 
-    /// Stores the members of a new snapshot, for applications that store members only there.
-    /// Members that were stored separately are kept if they are newer, because the rest of the log
-    /// leads to them.
+    /// Records `given`, the members of a new snapshot at `index`, as the stored members. Some
+    /// applications store members only in snapshots. The members from `set_conf_state` stay if they
+    /// are newer, that is, if the changes after `index` lead from `given` to them.
     fn note_members(&self, known: &mut Members, index: u64, given: &ConfState) {
         let rest = &self.entries[self.entries.partition_point(|entry| entry.index <= index)..];
         let newer =

@@ -52,7 +52,7 @@ pub struct VoteCount {
 /// The progress of the voters in one majority.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct QuorumProgress {
-    /// Each voter and the number that it has reached, sorted by id.
+    /// The id of each voter and the log index or read position that it has reached, sorted by id.
     pub reached: Vec<(u64, u64)>,
     /// The number of voters that is needed.
     pub quorum: usize,
@@ -252,8 +252,8 @@ impl ProgressTracker {
     }
 
     /// Counts the voters that were active since the last check. Returns this number, the size of a
-    /// quorum and the number of voters. In a joint configuration it returns the half that lacks
-    /// more voters.
+    /// quorum and the number of voters. In a joint configuration it returns the numbers of the half
+    /// that is further from a quorum.
     pub(crate) fn fewest_active(&self, rules: &Rules) -> (usize, usize, usize) {
         let active = |&id: &u64| self.get(id).is_some_and(|progress| progress.recent_active);
         let count = |half: &Majority| {
@@ -287,8 +287,8 @@ impl ProgressTracker {
         self.quorum_of(NONE, |_, progress| progress.matched, rules)
     }
 
-    /// The highest number that a quorum has reached. `reached` returns the number of each member,
-    /// and `own` is the leader.
+    /// The highest log index or read position that a quorum has reached. `reached` returns this
+    /// value for each member, and `own` is the id of the leader.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(crate) fn quorum_of(
         &self,

@@ -10,9 +10,9 @@ pub(crate) enum RejectionKind {
     Stale,
     /// The leader must try an earlier index.
     StepBack,
-    /// The follower rejected an entry that it had acknowledged. The answer may be outdated, so the
-    /// leader asks again after the next message from this follower. Until then its acknowledgements
-    /// do not count.
+    /// The follower rejected an entry that it had acknowledged. The rejection may be outdated, so
+    /// the leader checks the follower's log again after the follower's next message. Until then the
+    /// leader does not count this follower for a commit.
     Denial,
     /// The follower has lost entries that it had acknowledged.
     Loss,
@@ -54,8 +54,8 @@ pub struct Progress {
     pub inflights: Inflights,
     /// The lowest index that a requested snapshot must contain, or 0 without a request.
     pub requested_snapshot: u64,
-    /// True if an append is needed, even an empty one. It finds out up to which index the logs are
-    /// equal, or whether appends were lost.
+    /// True if the leader must send an append, even an empty one. The answer shows up to which
+    /// index the logs are equal, or whether earlier appends were lost.
     pub(crate) append_due: bool,
     /// True if the follower does not know the members. Appends then contain them.
     pub(crate) lacks_members: bool,
@@ -63,13 +63,14 @@ pub struct Progress {
     pub(crate) read_position: u64,
     /// The commit index in the last message to the follower.
     pub(crate) sent_commit: u64,
-    /// How many times in a row the follower has rejected the entry at `matched` in answers to new
-    /// requests.
+    /// How many times in a row the follower has rejected the entry at `matched`, which it had
+    /// acknowledged before. Delayed or duplicated rejections do not count.
     pub(super) denials: u8,
-    /// The number of the latest request for that entry. It starts again at 0 after the highest
-    /// number.
+    /// The number of the latest check. A check is an append that tests whether the follower still
+    /// has the entry at `matched`. The number wraps around to 0.
     pub(super) check_number: u16,
-    /// The number of the latest request before the last of these rejections arrived.
+    /// The value of `check_number` when the leader last increased `denials`. The leader ignores
+    /// rejections of this check and of older ones.
     pub(super) settled_check_number: u16,
     /// The age of the sent snapshot in election time-outs.
     pub(super) snapshot_age: u16,
@@ -107,8 +108,9 @@ impl Progress {
         }
     }
 
-    /// Handles any message from the follower. If it was silent before, the earlier snapshots were
-    /// probably lost and not just slow.
+    /// Records that the follower sent a message. If the follower was silent before, earlier
+    /// snapshots were probably lost and not just slow, so `give_up_snapshot` returns to its
+    /// shortest wait.
     #[inline]
     pub(crate) fn mark_heard(&mut self) {
         self.recent_active = true;
@@ -126,8 +128,8 @@ impl Progress {
         self.inflights.reset();
     }
 
-    /// Starts to search for the last equal index, after the entries that are known to be equal or
-    /// were just sent in a snapshot.
+    /// Enters the state `Probe`, in which the leader searches for the last index at which the logs
+    /// are equal. The search starts after `matched`, or after the snapshot that was just sent.
     pub(crate) fn become_probe(&mut self) {
         let after_snapshot = match self.state {
             ProgressState::Snapshot => self.pending_snapshot + 1,
@@ -198,8 +200,8 @@ impl Progress {
         Some(self.check_number)
     }
 
-    /// Returns true if the rejection answers a request that was sent after the previous rejection
-    /// arrived. Several requests can be in flight.
+    /// Returns true if `answered` is the number of a check that the leader sent after it counted
+    /// the previous rejection. Several such checks can be in flight.
     fn answers_open_check(&self, answered: Option<u16>) -> bool {
         let open = self.check_number.wrapping_sub(self.settled_check_number);
         answered.is_some_and(|number| {
@@ -208,7 +210,8 @@ impl Progress {
     }
 
     /// Handles a rejected append. The follower lacks the entry at `rejected`, and the logs may be
-    /// equal up to `hint`. `answered` is the number of the request in the answer.
+    /// equal up to `hint`. `answered` is the check number that the follower copied from the append,
+    /// if it had one. The leader uses it to ignore rejections of older checks.
     pub(crate) fn reject(
         &mut self,
         rejected: u64,
@@ -243,7 +246,7 @@ impl Progress {
             (self.matched, self.denials, self.snapshots) = (0, 0, 0);
         }
         self.next = next.max(1);
-        // The follower did not accept what was sent after this index.
+        // The follower rejected the append, so it did not learn the commit index in it either.
         self.sent_commit = self.sent_commit.min(self.next - 1);
         self.paused = false;
         if lost { RejectionKind::Loss } else { RejectionKind::StepBack }
@@ -296,13 +299,13 @@ impl Progress {
     }
 
     /// Returns true if an append with this commit index could increase the follower's commit index.
-    /// The commit index travels only as far as entries were sent.
+    /// A follower can commit only entries that the leader has sent to it.
     pub(crate) fn can_bump_commit(&self, committed: u64) -> bool {
         committed > self.sent_commit && self.sent_commit < self.next - 1
     }
 
     /// Returns true if the leader should send an append. `last_index` and `committed` describe the
-    /// leader's log. With `committed` 0 a new commit index alone is no reason.
+    /// leader's log. Pass 0 as `committed` if a new commit index alone must not cause an append.
     #[inline]
     pub(crate) fn wants_append(&self, last_index: u64, committed: u64) -> bool {
         if self.is_paused() {
@@ -330,8 +333,8 @@ impl Progress {
         }
     }
 
-    /// Handles a report that the follower is unreachable. The leader then sends nothing more
-    /// without an answer.
+    /// Handles a report that the follower is unreachable. The leader goes back to probing, so it
+    /// sends only one append at a time.
     pub(crate) fn on_unreachable(&mut self) {
         if self.state == ProgressState::Replicate {
             self.become_probe();
@@ -354,9 +357,9 @@ impl Progress {
     /// Gives up a snapshot after `patience` election time-outs, in case its result is never
     /// reported. Called once per election time-out. Returns true if the snapshot was given up.
     ///
-    /// The snapshot may only be slow, and each copy slows it down further. The time therefore
-    /// doubles with each copy, up to 64 times the first one, until the follower acknowledges new
-    /// entries.
+    /// The snapshot may only be slow, and sending it again slows the transfer down further. The
+    /// wait therefore doubles with each snapshot sent, up to 64 times `patience`, until the
+    /// follower acknowledges new entries.
     pub(crate) fn give_up_snapshot(&mut self, patience: u32) -> bool {
         self.silent |= !core::mem::take(&mut self.heard);
         if self.state != ProgressState::Snapshot || patience == 0 {
