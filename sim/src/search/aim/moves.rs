@@ -60,7 +60,8 @@ pub(super) enum Move {
     WriteStranded,
     /// Asks the leader to transfer the leadership, and holds its messages to the successor.
     HoldTransfer,
-    /// Cuts off the leader, and delivers the messages of older terms that other peers still lack.
+    /// Delivers the held messages of an older term on one link. First cuts off the leader, unless
+    /// it is their sender or receiver.
     DeliverBehindLeader,
     /// Makes the disk of a follower slow, and writes until its state machine is behind.
     SlowFollower,
@@ -154,6 +155,7 @@ impl Move {
             )
             | (_, [Command::Link { fault: LinkFault::Duplicate { permille: 0 }, .. }])
             | (_, [Command::Disk { fault: DiskFault::Mend, .. }])
+            | (Self::DeliverBehindLeader, [Command::Link { .. }])
             | (Self::SlowFollower, [Command::Request { .. }, ..]) => None,
             (_, [Command::CrashAt { .. }]) => Some(FaultClass::CrashPoints),
             _ => self.class(),
@@ -251,9 +253,7 @@ impl Move {
             Self::Reboot => plan.reboot(),
             Self::HoldStranded => plan.hold_stranded(),
             Self::WriteStranded => plan.write_stranded(),
-            Self::HoldTransfer => {
-                classes.contains(&FaultClass::Transfers).then(|| plan.hold_transfer()).flatten()
-            }
+            Self::HoldTransfer => plan.hold_transfer(),
             Self::DeliverBehindLeader => plan.deliver_behind_leader(),
             Self::SlowFollower => plan.slow_follower(),
             Self::ChangeTwoVoters => plan.change_two_voters(),

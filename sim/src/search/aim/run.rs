@@ -81,14 +81,8 @@ impl RunConfig {
         if rng.chance(PLAIN_PERMILLE) {
             return (self.plan(style), Mix::default());
         }
-        let mut focus = rng.pick(&FOCUSES);
-        let mut narrow = WorldRng::new(mix(style, NARROW_SALT));
-        // If the user has set a request rate, moves add no client requests. The narrow focuses
-        // need such requests.
-        let may_request = self.nemesis.requests_per_second.is_none();
-        if may_request && narrow.chance(NARROW_PERMILLE) {
-            focus = narrow.pick(&[Focus::Transfers, Focus::Members]);
-        }
+        let usual = rng.pick(&FOCUSES);
+        let focus = self.narrow_focus(style).unwrap_or(usual);
         let mut plan = self.quieter(style, focus, &mut rng).plan(style);
         let scenario = &mut plan.scenario;
         if matches!(focus, Focus::Reads | Focus::Leases | Focus::Transfers) {
@@ -102,6 +96,8 @@ impl RunConfig {
             let settings = &mut scenario.settings;
             (settings.append_bytes_max, settings.appends_in_flight_max) = (1 << 20, 256);
             (settings.check_quorum, settings.pre_vote) = (false, false);
+            // Leases need check-quorum.
+            settings.reads = Reads::Index;
         }
         let allows = |class| self.nemesis.classes.contains(&class);
         if allows(FaultClass::Members) {
@@ -116,7 +112,24 @@ impl RunConfig {
             scenario.settings.apply_bytes_max = 1;
         }
         (self.tweak)(&mut scenario.settings);
+        // If the user has set a request rate, moves add no client requests.
+        let may_request = self.nemesis.requests_per_second.is_none();
         (plan, Mix::draw(&mut rng, focus, &|made: Move| made.class().map_or(may_request, allows)))
+    }
+
+    /// The narrow focus of a style, if it has one. The moves of such a focus depend on each other,
+    /// so the user must allow all of them, and their requests.
+    fn narrow_focus(&self, style: u64) -> Option<Focus> {
+        use FaultClass::{Campaigns, Clogs, Members, Partitions, SlowDisks, Transfers};
+        let mut rng = WorldRng::new(mix(style, NARROW_SALT));
+        if !rng.chance(NARROW_PERMILLE) || self.nemesis.requests_per_second.is_some() {
+            return None;
+        }
+        let (focus, needed) = rng.pick(&[
+            (Focus::Transfers, [Transfers, Clogs, Partitions, Campaigns]),
+            (Focus::Members, [Members, SlowDisks, Partitions, Campaigns]),
+        ]);
+        needed.iter().all(|class| self.nemesis.classes.contains(class)).then_some(focus)
     }
 
     /// The configuration for a style with moves. Values that the user has set do not change.
@@ -212,4 +225,29 @@ fn run_until_election(world: &mut World, time_us: u64) {
         }
     }
     world.run_until(time_us);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::nemesis::NemesisSettings;
+
+    #[test]
+    fn every_style_gives_a_valid_scenario() {
+        let nemesis = NemesisSettings { faults_us: Some(1_000_000), ..NemesisSettings::default() };
+        let config = RunConfig::honest(nemesis);
+        for style in 0..3_000 {
+            assert_eq!(config.draw_style(style).0.scenario.validate(), Ok(()), "style {style}");
+        }
+    }
+
+    #[test]
+    fn a_narrow_focus_needs_all_of_its_faults() {
+        let narrow = |classes: Vec<FaultClass>| {
+            let config = RunConfig::honest(NemesisSettings { classes, ..Default::default() });
+            (0..200).filter_map(|style| config.narrow_focus(style)).count()
+        };
+        assert!(narrow(NemesisSettings::default().classes) > 10);
+        assert_eq!(narrow(vec![FaultClass::Transfers, FaultClass::Clogs]), 0);
+    }
 }
