@@ -14,6 +14,9 @@ use crate::error_detail::ErrorDetail;
 use crate::reads::Read;
 use crate::storage::Installation;
 
+/// After a burst, a peer keeps room for at most this number of messages.
+const MESSAGES_KEPT: usize = 256;
+
 /// The next work for the driver. The [front page of the crate](crate) shows the order of the steps.
 #[derive(Clone, Debug, Default)]
 pub struct DriverWork {
@@ -114,6 +117,7 @@ impl<T: Tracer> Peer<T> {
         // Wrap the messages before applying entries. `wrap` opens the view for a snapshot, and the
         // view must show the state at the snapshot's index.
         self.wrap(&mut ready.messages, &mut work.messages);
+        ready.messages.shrink_to(MESSAGES_KEPT);
         self.save(&ready, cache.as_deref_mut(), work)?;
         self.receiver.drop_unneeded(self.node.raft().log().committed());
         if !ready.entries.is_empty() {

@@ -8,7 +8,7 @@ use crate::scenario::values::long_bytes;
 
 /// Size of a machine with an empty log and an empty store.
 const NODE_BYTES: u64 = 8_000;
-/// Size of one record of an engine: its key, the handle of its value, and its share of the tree.
+/// Size of one record of an engine: its key, the handle of its value, and its share of a block.
 /// All copies share the value itself.
 const RECORD_BYTES: u64 = 110;
 /// Size of one decoded entry of a log.
@@ -41,6 +41,7 @@ impl World {
     pub(crate) fn into_checkpoint(mut self) -> Self {
         self.journal = None;
         self.scenario.commands = Vec::new();
+        (self.apply_cache, self.spare_work) = Default::default();
         self
     }
 

@@ -3,7 +3,7 @@
 use raft_kv::DriverWork;
 
 /// A pool of unused `DriverWork` values, at most one for each machine. A clone of the pool is
-/// empty, because the values hold only spare memory.
+/// empty, because nobody reads their old content.
 #[derive(Debug, Default)]
 #[expect(clippy::vec_box, reason = "the work moves to a machine and back without being copied")]
 pub(super) struct SpareWork(Vec<Box<DriverWork>>);
