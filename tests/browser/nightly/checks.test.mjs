@@ -130,7 +130,7 @@ test("a rule says where it comes from, and what this run does not promise", asyn
   await rule(rules, "A leader counts only copies of its own term").getByRole("button").click();
   await rules.getByText(/^I8 · Paper §5\.4\.2, figure 8 · checked after every event/).waitFor();
   await page.evaluate(() => window.raft.apply({ disk: { peer: 1, fault: "wipe" } }));
-  await rules.getByText("A disk lost what it had promised to keep").waitFor();
+  await rules.getByText("A disk was wiped, set back or damaged").waitFor();
   await rules.getByText("this run does not promise it").first().waitFor();
   assert.deepEqual(browser.errors, []);
 });
