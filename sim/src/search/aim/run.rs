@@ -117,8 +117,9 @@ impl RunConfig {
         (plan, Mix::draw(&mut rng, focus, &|made: Move| made.class().map_or(may_request, allows)))
     }
 
-    /// The narrow focus of a style, if it has one. The moves of such a focus depend on each other,
-    /// so the user must allow all of them, and their requests.
+    /// Returns the narrow focus of a style, if it has one. Each move of such a focus prepares the
+    /// next. So there is none if the user has left out a fault class that one of the moves needs,
+    /// or has set a request rate.
     fn narrow_focus(&self, style: u64) -> Option<Focus> {
         use FaultClass::{Campaigns, Clogs, Members, Partitions, SlowDisks, Transfers};
         let mut rng = WorldRng::new(mix(style, NARROW_SALT));

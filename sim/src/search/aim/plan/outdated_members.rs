@@ -1,4 +1,4 @@
-//! The moves that let a peer campaign with outdated members, in the order in which they fit.
+//! The moves that let a peer campaign with outdated members. Each move prepares the next.
 //!
 //! A slow follower falls behind, and the voters change by two. The follower is cut off with a
 //! majority of the old voters, and campaigns after the new voters have committed without it.
@@ -93,8 +93,8 @@ fn is_behind(world: &World, member: &Member) -> bool {
     peer.is_some_and(|peer| peer.storage().applied_index() + WRITERS < member.committed)
 }
 
-/// Returns true if a voter knows members that differ from the leader's by two or more voters. With
-/// a difference of one voter, any two majorities still overlap.
+/// Returns true if store `id` is a voter, and its list of voters differs from the leader's by two
+/// or more. With a difference of one voter, any two majorities still overlap.
 fn is_outdated(world: &World, id: u64, leader: u64) -> bool {
     let (own, latest) = (voters(world, id), voters(world, leader));
     let differs = |store: &u64| own.contains(store) != latest.contains(store);
