@@ -11,6 +11,8 @@ use bytes::Bytes;
 /// The longest key that is stored inline. This covers all internal keys, and user keys of up to 15
 /// bytes in the default column family.
 pub(crate) const SHORT: usize = 23;
+/// The number of bits of [`Key::small_hash`].
+pub(crate) const SMALL_HASH_BITS: u32 = 10;
 
 /// A key of an engine, in byte order. Short keys are stored inline and compared word by word,
 /// because most of the work of a map is comparing keys.
@@ -58,9 +60,9 @@ impl Key {
         (key.len() <= SHORT).then(|| Self::of(&[key]))
     }
 
-    /// A hash for a table with 256 slots. Of a long key, only the last 24 bytes are hashed.
+    /// A hash for a small table. Of a long key, only the last 24 bytes are hashed.
     #[inline]
-    pub(crate) fn small_hash(&self) -> u8 {
+    pub(crate) fn small_hash(&self) -> usize {
         let last = match &self.0 {
             Repr::Short(bytes) => bytes,
             Repr::Long(bytes) => bytes.last_chunk().unwrap_or(&[0; SHORT + 1]),
@@ -68,7 +70,8 @@ impl Key {
         let mix = |hash: u64, word: &[u8; 8]| {
             (hash.rotate_left(29) ^ u64::from_le_bytes(*word)).wrapping_mul(0x9E37_79B9_7F4A_7C15)
         };
-        last.as_chunks().0.iter().fold(0, mix).to_be_bytes()[0]
+        let hash = last.as_chunks().0.iter().fold(0, mix);
+        usize::try_from(hash >> (u64::BITS - SMALL_HASH_BITS)).unwrap_or_default()
     }
 
     /// The bytes of the key. A long key shares its memory.

@@ -6,7 +6,7 @@
 
 use bytes::Bytes;
 
-use crate::key::Key;
+use crate::key::{Key, SMALL_HASH_BITS};
 
 /// A key and its value.
 pub type Record = (Key, Bytes);
@@ -14,7 +14,7 @@ pub type Record = (Key, Bytes);
 /// The most records in one block. An insertion moves up to this number of records.
 const BLOCK_MAX: usize = 32;
 /// The number of slots in `RecordMap::hints`: one for each value of [`Key::small_hash`].
-const HINTS: usize = 1 << u8::BITS;
+const HINTS: usize = 1 << SMALL_HASH_BITS;
 
 /// Records in the order of their keys.
 #[derive(Clone, Debug, Default)]
@@ -25,8 +25,9 @@ pub(crate) struct RecordMap {
     /// The place behind the last record that was added or removed.
     cursor: Place,
     /// The places of overwritten records, by [`Key::small_hash`]. Empty until a record is
-    /// overwritten. Like `cursor`, a place may be outdated, so each use compares the key.
-    hints: Vec<(u16, u8)>,
+    /// overwritten. A place is stored as `block * BLOCK_MAX + position`. Like `cursor`, it may be
+    /// outdated, so each use compares the key.
+    hints: Vec<u16>,
 }
 
 /// The number of a block, and a position in that block.
@@ -75,9 +76,9 @@ impl RecordMap {
     fn find_and_insert(&mut self, key: Key, value: Bytes) -> Option<Bytes> {
         match self.find(&key) {
             Ok((block, position)) => {
-                self.hints.resize(HINTS, (0, 0));
-                let hint = u16::try_from(block).ok().zip(u8::try_from(position).ok());
-                self.hints[usize::from(key.small_hash())] = hint.unwrap_or_default();
+                self.hints.resize(HINTS, 0);
+                let hint = u16::try_from(block * BLOCK_MAX + position);
+                self.hints[key.small_hash()] = hint.unwrap_or_default();
                 Some(std::mem::replace(&mut self.blocks[block][position].1, value))
             }
             Err(place) => {
@@ -114,8 +115,8 @@ impl RecordMap {
     /// The remembered place of `key`, if it is still right.
     #[inline]
     fn hint(&self, key: &Key) -> Option<Place> {
-        let &(block, position) = self.hints.get(usize::from(key.small_hash()))?;
-        let place = (block.into(), position.into());
+        let hint = usize::from(*self.hints.get(key.small_hash())?);
+        let place = (hint / BLOCK_MAX, hint % BLOCK_MAX);
         (self.key_at(place)? == key).then_some(place)
     }
 

@@ -10,6 +10,7 @@
 //! In both cases the client gets an error.
 
 use std::cmp::Reverse;
+use std::collections::VecDeque;
 
 use bytes::Bytes;
 use prost::Message;
@@ -30,8 +31,9 @@ pub const SESSION_BYTES_MAX: usize = 4 << 20;
 /// The session table, as it is in the kv engine.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Sessions {
-    /// Sorted by client id.
-    by_client: Vec<(u64, SessionState)>,
+    /// Sorted by client id. A full table mostly loses sessions at the front and gains them at the
+    /// back.
+    by_client: VecDeque<(u64, SessionState)>,
     bytes: usize,
 }
 
@@ -46,7 +48,7 @@ impl Sessions {
             let state =
                 SessionState::decode(value.clone()).map_err(|error| Error::corrupt(key, &error))?;
             sessions.bytes += state.response.len();
-            sessions.by_client.push((client, state));
+            sessions.by_client.push_back((client, state));
         }
         Ok(sessions)
     }
@@ -88,7 +90,7 @@ impl Sessions {
         self.bytes += state.as_ref().map_or(0, |state| state.response.len());
         let before = match (self.position(client), state) {
             (Ok(at), Some(state)) => Some(std::mem::replace(&mut self.by_client[at].1, state)),
-            (Ok(at), None) => Some(self.by_client.remove(at).1),
+            (Ok(at), None) => self.by_client.remove(at).map(|(_, state)| state),
             (Err(at), Some(state)) => return self.by_client.insert(at, (client, state)),
             (Err(_), None) => None,
         };

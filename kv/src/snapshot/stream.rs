@@ -50,7 +50,7 @@ impl Encoder {
             let more = RaftSnapshotData { data, ..RaftSnapshotData::default() };
             let mut bytes = Vec::with_capacity(self.rest.len() + more.encoded_len());
             bytes.extend_from_slice(&self.rest);
-            bytes.extend(more.encode_to_vec());
+            more.encode_raw(&mut bytes);
             (self.rest, self.at_end) = (bytes.into(), last);
         }
         let data = self.rest.split_to(size.min(self.rest.len()));
