@@ -148,7 +148,7 @@ impl CheckerState {
     }
 
     #[inline]
-    fn peer_mut(&mut self, id: u64) -> &mut PeerHistory {
+    pub(super) fn peer_mut(&mut self, id: u64) -> &mut PeerHistory {
         match usize::try_from(id) {
             Ok(position) if position < self.peers.len() => {
                 self.peers[position].get_or_insert_with(new_peer)

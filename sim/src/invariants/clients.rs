@@ -27,6 +27,8 @@ use super::{BrokenInvariant, Invariant};
 
 /// The number of commands that are remembered for each client.
 const COMMANDS_MAX: usize = 1_024;
+/// The number of log indices whose commands are found without a search.
+const LATEST: u8 = 64;
 
 /// The data that the clients have learned from their answers.
 #[derive(Clone, Debug, Default)]
@@ -38,6 +40,8 @@ pub(crate) struct Clients {
     open: FxHashMap<u64, (u64, u64)>,
     /// Applied commands by client, in the order of their sequence numbers.
     executed: FxHashMap<u64, VecDeque<Executed>>,
+    /// The latest applied commands, each at its log index modulo [`LATEST`].
+    latest: Vec<Option<Executed>>,
 }
 
 impl Clients {
@@ -58,6 +62,8 @@ impl Clients {
                 self.open.remove(&request);
             }
             Fact::Executed { command, .. } => {
+                self.latest.resize(LATEST.into(), None);
+                self.latest[position(command)] = Some(command);
                 let known = self.executed.entry(command.client).or_default();
                 if let Err(place) = search(known, command.sequence) {
                     known.insert(place, command);
@@ -70,10 +76,19 @@ impl Clients {
         }
     }
 
+    /// Returns true if a peer has lately reported the same command with the same result.
+    pub(super) fn was_just_executed(&self, command: Executed) -> bool {
+        self.latest.get(position(command)) == Some(&Some(command))
+    }
+
     fn executed(&self, command: Executed) -> Option<Executed> {
         let known = self.executed.get(&command.client)?;
         known.get(search(known, command.sequence).ok()?).copied()
     }
+}
+
+fn position(command: Executed) -> usize {
+    usize::try_from(command.index % u64::from(LATEST)).unwrap_or_default()
 }
 
 /// A binary search that tries the end first, because most commands are the latest of their client.

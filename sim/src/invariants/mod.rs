@@ -17,6 +17,7 @@
 //! | `outbox.rs` | I12 outbox |
 //! | `snapshot.rs`, `membership.rs`, `mirror.rs` | I13, I14, I19 |
 //! | `clients.rs`, `answers.rs` | I15 reads, I17 exactly once, I18 acknowledged writes |
+//! | `repeats.rs` | facts that need no check, because another peer has reported the same |
 //! | `evidence.rs`, `values.rs` | the facts of a violation, as values and in English |
 //!
 //! `judge/liveness.rs` checks L1 to L4 in a world that was healed.
@@ -43,6 +44,7 @@ mod mirror;
 mod monotonicity;
 mod outbox;
 mod read_evidence;
+mod repeats;
 mod slots;
 mod snapshot;
 mod terms;
@@ -180,6 +182,10 @@ impl Checker {
     pub(crate) fn check(&mut self, at_us: u64, fact: &Fact<'_>) {
         if self.disabled || self.ended {
             return;
+        }
+        if self.seen.is_repeat(fact) {
+            debug_assert!(find_violation(&self.seen, fact).is_none(), "{fact:?}");
+            return self.seen.add_repeat(fact);
         }
         // One fact may break several rules. Each rule is reported once, so the loop ends.
         while let Some(broken) = find_violation(&self.seen, fact) {
