@@ -1,4 +1,4 @@
-//! Measures the speed of a busy run with all checkers, natively or in a browser. It asserts no
+//! Measures the speed of the runs of `raft-sim bench`, natively or in a browser. It asserts no
 //! speed, because a shared machine cannot guarantee one. `cargo xtask bench --world` runs it in
 //! both places and compares the results.
 
@@ -53,7 +53,7 @@ fn how_fast_the_busy_run_goes() {
     let (trial, mut load) = (busy(), Load::default());
     let start = now_ms();
     for seed in 0..SEEDS.parse().unwrap() {
-        load.add(trial.run(seed).unwrap());
+        load.add(trial.run_load(seed).unwrap());
     }
     let wall_s = (now_ms() - start) / 1e3;
     assert!(load.batch.failures.is_empty(), "{:?}", load.batch.failures);

@@ -44,7 +44,7 @@ fn tell(load: &Load, wall_s: f64, no_faults: bool, out: &Output) {
     let faults = if no_faults { "no faults" } else { "all faults" };
     out.say(&format!(
         "{BUSY_PEERS} peers, {BUSY_REQUESTS} operations a second of {BUSY_CLIENTS} clients, {faults}, \
-         all checkers, one core:\n\
+         all invariants, one core:\n\
          {pace:.0} virtual s a second, {events_per_s:.0} events a second\n\
          of {asked:.0} operations a virtual second, {answered:.0} were answered\n\
          {}\n\

@@ -18,7 +18,7 @@ pub const BUSY_US: u64 = 30_000_000;
 
 /// Five peers with ticks of 50 ms and 200 operations a second from 50 clients. Two thirds of them
 /// are writes. Links and disks take 1 to 10 ms. Each class of faults that Raft survives is on in
-/// about half of the runs. Every invariant is checked, as in a sweep.
+/// about half of the runs. Every invariant is checked.
 ///
 /// Protocol switches, time-outs and log collection are random, as in a sweep. Settings that would
 /// limit the rate are fixed: a message carries many entries, many messages are in flight, and a
