@@ -154,7 +154,7 @@ pub(crate) struct SeedOptions {
     /// A cluster with this bug of the zoo [default: the scenario's own, if it has one]
     #[arg(long, value_name = "ID", value_parser = bug)]
     pub(crate) bug: Option<&'static Bug>,
-    /// How long there are faults, for seeds; at most 1h [default: 2,000 ticks]
+    /// How long there are faults, for seeds; at most 1h [default: 2,000 ticks; less if aimed]
     #[arg(long, value_name = "TIME", value_parser = at_most_an_hour)]
     pub(crate) faults_for: Option<Duration>,
     /// Number of peers, for seeds [default: drawn]
@@ -413,8 +413,9 @@ pub(crate) struct ZooArgs {
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = "\
-Five peers with ticks of 50 ms, 200 operations a second of 50 clients, all faults and all checkers,
-on one core. Time counts while there is load; that the cluster then has to recover only costs time.
+Five peers with ticks of 50 ms, 200 operations a second of 50 clients and all faults, on one core.
+All invariants are checked, but unlike in a sweep no reference store checks the answers. Time counts
+while there is load; that the cluster then has to recover only costs time.
 
 Examples:
   raft-sim bench

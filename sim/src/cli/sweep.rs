@@ -26,10 +26,9 @@
 //! - `shortfall`: the reasons for code 3.
 //!
 //! In an aimed sweep, a move that is a fault needs its class in `--faults`: `partitions`,
-//! `campaigns`, `clogs`, `crashes`, `crash_points`, `duplicates`, `slow_disks`, `members` or
-//! `transfers`. Other moves send requests to a peer that believes that it leads; `--requests` turns
-//! them off. With moves, the faults last two thirds of the usual 2,000 ticks if the style aims at
-//! elections and logs, and one third if it aims at reads from a deposed leader.
+//! `campaigns`, `clogs`, `crashes`, `crash_points`, `drift`, `duplicates`, `slow_disks`, `members`
+//! or `transfers`. Other moves send requests to a peer that believes that it leads; `--requests`
+//! turns them off.
 
 use std::collections::BTreeMap;
 use std::io::{Write as _, stderr};

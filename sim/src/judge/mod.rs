@@ -25,7 +25,7 @@ use crate::bugs::variant::ClusterVariant;
 use crate::invariants::evidence::{Evidence, Fingerprint};
 use crate::invariants::{Invariant, Violation};
 use crate::linearizability;
-use crate::nemesis::{LATE_MAX_US, Nemesis, NemesisSettings};
+use crate::nemesis::{LATE_MAX_US, Nemesis, NemesisSettings, Strike};
 use crate::scenario::command::Command;
 use crate::scenario::{Scenario, ScenarioError, Settings};
 use crate::shrink::{Shrunk, shrink};
@@ -146,8 +146,8 @@ fn run_and_check(
 }
 
 /// As [`judge`], but `steer` runs the world first and may apply commands. The verdict's scenario
-/// contains these commands, so [`judge`] repeats the run. `steer` must stop before the scenario's
-/// last command.
+/// contains these commands, so [`judge`] repeats the run. `steer` must stop before the last
+/// command that it has scheduled.
 pub(crate) fn judge_steered(
     scenario: &Scenario,
     variant: ClusterVariant,
@@ -333,14 +333,14 @@ impl RunConfig {
 
     /// The scenario of a seed.
     pub fn scenario(&self, seed: u64) -> Scenario {
-        self.plan(seed).scenario
+        self.plan(seed).0.scenario
     }
 
-    pub(crate) fn plan(&self, seed: u64) -> Nemesis {
-        let mut nemesis = Nemesis::new(seed, &self.nemesis);
+    pub(crate) fn plan(&self, seed: u64) -> (Nemesis, Vec<Strike>) {
+        let (mut nemesis, strikes) = Nemesis::with_strikes(seed, &self.nemesis);
         (self.tweak)(&mut nemesis.scenario.settings);
         nemesis.scenario.bug = self.bug;
-        nemesis
+        (nemesis, strikes)
     }
 
     /// Runs a seed.
@@ -348,7 +348,7 @@ impl RunConfig {
     /// # Errors
     /// The settings give a scenario that is not valid.
     pub fn run(&self, seed: u64) -> Result<Verdict, ScenarioError> {
-        let nemesis = self.plan(seed);
+        let (nemesis, _) = self.plan(seed);
         let mut verdict = judge_scenario(nemesis.scenario, self.variant)?;
         verdict.coverage.faults =
             sorting::inserted(nemesis.classes.into_iter().map(|(c, n)| (c, n.into())));

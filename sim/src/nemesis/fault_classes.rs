@@ -130,6 +130,7 @@ impl FaultClass {
         plan.at_us = plan.rng.below((2 * period_us).min(until_us));
         let mut strikes = 0;
         while plan.at_us < until_us && strikes < STRIKES_MAX {
+            plan.strikes.push((plan.at_us, self));
             self.strike(plan);
             strikes += 1;
             plan.at_us += 1 + plan.rng.below(2 * period_us);
@@ -358,6 +359,9 @@ impl FaultClass {
 
 /// The maximum time by which a fault delays a message or a request.
 pub(crate) const LATE_MAX_US: u64 = 4_000_000;
+
+/// The start time and the class of one fault.
+pub(crate) type Strike = (u64, FaultClass);
 /// Maximum number of faults of one class in a run.
 const STRIKES_MAX: u32 = 300;
 
@@ -369,6 +373,7 @@ pub(super) struct Plan<'a> {
     /// The start time of the fault that is being planned.
     pub(super) at_us: u64,
     pub(super) commands: &'a mut Vec<TimedCommand>,
+    pub(super) strikes: &'a mut Vec<Strike>,
 }
 
 impl Plan<'_> {

@@ -11,8 +11,8 @@ mod uncommon;
 use serde::{Deserialize, Serialize};
 
 pub use self::fault_classes::FaultClass;
-pub(crate) use self::fault_classes::LATE_MAX_US;
 use self::fault_classes::Plan;
+pub(crate) use self::fault_classes::{LATE_MAX_US, Strike};
 use crate::rng::{WorldRng, mix};
 use crate::scenario::command::{CLIENTS_MAX, Command};
 use crate::scenario::{
@@ -88,6 +88,11 @@ pub struct Nemesis {
 impl Nemesis {
     /// Draws the scenario of a seed.
     pub fn new(seed: u64, settings: &NemesisSettings) -> Self {
+        Self::with_strikes(seed, settings).0
+    }
+
+    /// As [`new`](Self::new), and lists the faults.
+    pub(crate) fn with_strikes(seed: u64, settings: &NemesisSettings) -> (Self, Vec<Strike>) {
         let (mut rng, mut scenario, faults_us) = without_commands(seed, settings);
 
         // Only membership changes use spare stores.
@@ -97,14 +102,14 @@ impl Nemesis {
 
         let mut commands = requests(&mut rng, settings, faults_us);
         let mut classes: Vec<(FaultClass, u32)> = Vec::new();
-        let mut faults = Vec::new();
+        let (mut faults, mut strikes) = (Vec::new(), Vec::new());
         for &class in &settings.classes {
             // Draw this even if it is not used, so that later random numbers stay the same.
             let period_us = 800_000 << rng.below(6);
             if rng.chance(500) {
                 let (peers, latency) = (scenario.stores(), scenario.settings.latency);
-                let commands = &mut faults;
-                let mut plan = Plan { rng: &mut rng, peers, latency, at_us: 0, commands };
+                let (commands, strikes) = (&mut faults, &mut strikes);
+                let mut plan = Plan { rng: &mut rng, peers, latency, at_us: 0, commands, strikes };
                 classes.push((class, class.plan(&mut plan, period_us, faults_us)));
             }
         }
@@ -127,7 +132,7 @@ impl Nemesis {
         let calm_us = election_us(&scenario.settings) * u64::from(settings.calm_timeouts);
         let late_us = LATE_MAX_US + (scenario.stores() + 1) * scenario.settings.client_timeout_us;
         let (well_us, quiet_us) = (faults_us + calm_us, faults_us + calm_us.max(late_us));
-        Self { scenario, classes, healed_us: faults_us, well_us, quiet_us }
+        (Self { scenario, classes, healed_us: faults_us, well_us, quiet_us }, strikes)
     }
 
     /// Draws the scenario of a seed, and discards the other fields of the `Nemesis`.

@@ -26,7 +26,7 @@ pub struct BugSearchSettings {
     pub from: u64,
     /// How many seeds to run, beginning with `from`.
     pub seeds: u64,
-    /// The duration of the faults, in virtual milliseconds; none for the default of 2,000 ticks.
+    /// The duration of the faults, in virtual milliseconds; none for the default of a sweep.
     pub faults_ms: Option<u64>,
     /// Number of peers; none lets each seed draw it.
     pub peers: Option<u64>,

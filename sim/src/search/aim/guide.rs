@@ -2,7 +2,7 @@
 
 use super::run::AimedRun;
 use super::situation::Situation;
-use crate::judge::{Effect, RuleOutcome, Verdict};
+use crate::judge::{Coverage, Effect, RuleOutcome, Verdict};
 use crate::rng::{WorldRng, mix};
 
 /// Separates this random stream from the other streams of the same seed.
@@ -14,8 +14,7 @@ const GUIDED_PERMILLE: u32 = 400;
 const ROUND_MIN: u64 = 32;
 /// The maximum number of runs in a round.
 const ROUND_MAX: u64 = 4_096;
-/// The weight of an item that occurred in one run. An item that occurred in n runs weighs `ONCE` /
-/// n².
+/// The weight of an item that occurred once. An item that occurred n times weighs `ONCE` / n².
 const ONCE: u64 = 1 << 40;
 
 /// Counts the items and situations that occurred in the runs of a search.
@@ -27,19 +26,35 @@ pub struct Guide {
     runs: u64,
     /// The total number of events of the runs.
     events: u64,
-    /// One sighting for each answer of a rule and for each effect.
+    /// One sighting for each item of [`hits`].
     items: Vec<Sighting>,
     /// One sighting for each situation.
     situations: Vec<Sighting>,
 }
 
-/// The runs in which one item or situation occurred.
+/// The occurrences of one item or situation. A situation counts once in a run.
 #[derive(Clone, Copy, Debug, Default)]
 struct Sighting {
-    runs: u64,
-    /// The style of the latest such run. A style that often reaches the item is more likely to be
-    /// stored here.
+    total: u64,
+    /// The style of a recent run with many occurrences.
     style: u64,
+    /// The occurrences that a run needs to replace `style`. Each run with fewer lowers this number,
+    /// so that one lucky run does not keep its place for ever.
+    record: u64,
+}
+
+impl Sighting {
+    fn add(&mut self, hits: u64, style: u64) {
+        if hits == 0 {
+            return;
+        }
+        self.total += hits;
+        if hits >= self.record {
+            (self.style, self.record) = (style, hits);
+        } else {
+            self.record -= 1;
+        }
+    }
 }
 
 /// Chooses the styles for some seeds in a row.
@@ -55,7 +70,7 @@ pub struct Round {
 impl Default for Guide {
     fn default() -> Self {
         let unseen = |count| vec![Sighting::default(); count];
-        let items = unseen(RuleOutcome::ALL.len() + Effect::EVERY.len());
+        let items = unseen(hits(&Coverage::default()).count());
         Self { runs: 0, events: 0, items, situations: unseen(Situation::COUNT) }
     }
 }
@@ -68,29 +83,30 @@ impl Guide {
         self.events += events;
         // Skip failures and long runs. The style of a failure would show the same failure again. A
         // long run covers more only because it is long, and its style would slow the search down.
-        let is_long = 2 * events > 3 * (self.events / self.runs);
+        let is_long = *events > 2 * (self.events / self.runs);
         if violation.is_some() || is_long || coverage.undecided() > 0 {
             return;
         }
-        let count = |sighting: &mut Sighting| {
-            *sighting = Sighting { runs: sighting.runs + 1, style: run.style };
-        };
-        let rules = RuleOutcome::ALL.iter().map(|&outcome| coverage.branch(outcome));
-        let hits = rules.chain(Effect::EVERY.iter().map(|&effect| coverage.effect(effect)));
-        self.items
-            .iter_mut()
-            .zip(hits)
-            .filter(|(_, hits)| *hits > 0)
-            .for_each(|(item, _)| count(item));
-        run.situations.numbers().for_each(|number| count(&mut self.situations[number]));
+        for (item, hits) in self.items.iter_mut().zip(hits(coverage)) {
+            item.add(hits, run.style);
+        }
+        run.situations.numbers().for_each(|number| self.situations[number].add(1, run.style));
     }
 
     /// The next round. Rounds grow, because threads wait for each other at the end of each round.
     pub fn round(&self) -> Round {
-        let seen = |all: &Vec<Sighting>| all.iter().filter(|one| one.runs > 0).copied().collect();
+        let seen = |all: &Vec<Sighting>| all.iter().filter(|one| one.total > 0).copied().collect();
         let seeds = (self.runs / 4).clamp(ROUND_MIN, ROUND_MAX);
         Round { seeds, groups: [&self.items, &self.situations].map(seen) }
     }
+}
+
+/// How often each answer of a rule and each effect occurred. Answers that a correct cluster hardly
+/// gives are left out, because they would always be the rarest.
+fn hits(coverage: &Coverage) -> impl Iterator<Item = u64> {
+    let rules = RuleOutcome::ALL.iter().filter(|outcome| outcome.out_of_reach().is_none());
+    let rules = rules.map(|&outcome| coverage.branch(outcome));
+    rules.chain(Effect::EVERY.iter().map(|&effect| coverage.effect(effect)))
 }
 
 impl Round {
@@ -102,7 +118,7 @@ impl Round {
             return seed;
         }
         let group = &self.groups[rng.position(self.groups.len())];
-        let weight = |position: usize| ONCE / group[position].runs / group[position].runs;
+        let weight = |position: usize| ONCE / group[position].total / group[position].total;
         rng.weighted(group.len(), &weight).map_or(seed, |position| group[position].style)
     }
 }
@@ -126,6 +142,16 @@ mod tests {
     fn seeds_with(guide: &Guide, style: u64) -> usize {
         let round = guide.round();
         (100..1_100).filter(|&seed| round.style(seed) == style).count()
+    }
+
+    #[test]
+    fn the_style_with_most_occurrences_is_kept_for_a_while() {
+        let mut sighting = Sighting::default();
+        let styles = [(1, 1), (3, 2), (0, 3), (1, 4), (1, 5), (1, 6)].map(|(hits, style)| {
+            sighting.add(hits, style);
+            sighting.style
+        });
+        assert_eq!((styles, sighting.total), ([1, 2, 2, 2, 2, 6], 7));
     }
 
     #[test]

@@ -10,16 +10,20 @@
 //! | file | what it does |
 //! | --- | --- |
 //! | `run.rs` | runs one seed in one style |
+//! | `style.rs` | draws a style |
+//! | `mover.rs` | makes the moves of a run, and ends its faults |
 //! | `moves.rs` | the moves, and how often a style makes each |
 //! | `plan/` | the commands of each move |
 //! | `situation.rs` | describes a cluster by a few facts, without ids and indices |
 //! | `guide.rs` | learns from runs, and chooses the styles of later ones |
 
 mod guide;
+mod mover;
 mod moves;
 mod plan;
 mod run;
 mod situation;
+mod style;
 
 pub use self::guide::{Guide, Round};
 pub use self::run::AimedRun;

@@ -5,7 +5,7 @@ use super::situation::Cluster;
 use crate::nemesis::FaultClass;
 use crate::rng::WorldRng;
 use crate::scenario::command::Command;
-use crate::scenario::faults::{DiskFault, LinkFault};
+use crate::scenario::faults::{ClockFault, DiskFault, LinkFault};
 use crate::world::World;
 
 /// One step of an aimed run.
@@ -72,6 +72,10 @@ pub(super) enum Move {
     CutOffOutdated,
     /// Lets such a peer campaign once the leader has committed more without it.
     ChallengeOutdated,
+    /// Slows down the clock of the leader, or restores the speed of a clock.
+    SlowClock,
+    /// Sends many writes to a leader that has few entries left to apply, so that it falls behind.
+    Flood,
 }
 
 /// The topic of a style's moves.
@@ -87,10 +91,12 @@ pub(super) enum Focus {
     Transfers,
     /// Peers whose members are outdated.
     Members,
+    /// Snapshots that a busy leader makes.
+    Snapshots,
 }
 
 impl Move {
-    const ALL: [Self; 28] = [
+    const ALL: [Self; 30] = [
         Self::CutOffLeader,
         Self::CutOffFollowers,
         Self::Reconnect,
@@ -119,6 +125,8 @@ impl Move {
         Self::ChangeTwoVoters,
         Self::CutOffOutdated,
         Self::ChallengeOutdated,
+        Self::SlowClock,
+        Self::Flood,
     ];
 
     /// The fault class that allows this move; none for a client request.
@@ -142,7 +150,10 @@ impl Move {
             Self::SlowDisk | Self::SlowFollower => FaultClass::SlowDisks,
             Self::Members | Self::ChangeTwoVoters => FaultClass::Members,
             Self::Transfer => FaultClass::Transfers,
-            Self::Write | Self::Read | Self::ReadDeposed | Self::WriteStranded => return None,
+            Self::SlowClock => FaultClass::Drift,
+            Self::Write | Self::Read | Self::ReadDeposed | Self::WriteStranded | Self::Flood => {
+                return None;
+            }
         })
     }
 
@@ -155,6 +166,7 @@ impl Move {
             )
             | (_, [Command::Link { fault: LinkFault::Duplicate { permille: 0 }, .. }])
             | (_, [Command::Disk { fault: DiskFault::Mend, .. }])
+            | (_, [Command::Clock { fault: ClockFault::Rate { permille: 1_000 }, .. }])
             | (Self::DeliverBehindLeader, [Command::Link { .. }])
             | (Self::SlowFollower, [Command::Request { .. }, ..]) => None,
             (_, [Command::CrashAt { .. }]) => Some(FaultClass::CrashPoints),
@@ -172,8 +184,8 @@ impl Move {
                 WriteStranded => 16,
                 Replace | Restart => 8,
                 CutOffLeader | Reconnect | Hold | Write | Read => 4,
-                CutOffFollowers | Challenge | Crash => 2,
-                Deliver | Duplicate | SlowDisk | Members | Transfer => 1,
+                CutOffFollowers | Challenge | Crash | Members => 2,
+                Deliver | Duplicate | SlowDisk | SlowClock | Transfer => 1,
                 _ => 0,
             },
             Focus::Reads => match self {
@@ -187,7 +199,7 @@ impl Move {
             Focus::Leases => match self {
                 ReadDeposed | Reboot => 32,
                 Replace => 16,
-                Read | Wake | Reconnect => 4,
+                Read | Wake | Reconnect | SlowClock => 4,
                 CutOffLeader | Deafen | Write | Transfer => 1,
                 _ => 0,
             },
@@ -204,6 +216,13 @@ impl Move {
                 Reconnect => 1,
                 _ => 0,
             },
+            Focus::Snapshots => match self {
+                Flood => 64,
+                Members => 4,
+                CutOffFollowers | Restart => 2,
+                Reconnect | Crash | Duplicate | Challenge => 1,
+                _ => 0,
+            },
         }
     }
 
@@ -212,10 +231,13 @@ impl Move {
     fn is_essential(self, focus: Focus) -> bool {
         use Move::*;
         let is_own = match focus {
-            Focus::Leaders => matches!(self, CutOffLeader | DeliverLate | Deliver | WriteStranded),
+            Focus::Leaders => {
+                matches!(self, CutOffLeader | DeliverLate | Deliver | HoldStranded | WriteStranded)
+            }
             Focus::Reads => matches!(self, Hold | Challenge | Deafen | Wake | Read | ReadDeposed),
             Focus::Leases => matches!(self, CutOffLeader | Reboot | Wake | ReadDeposed),
             Focus::Transfers | Focus::Members => true,
+            Focus::Snapshots => matches!(self, Flood | CutOffFollowers | Members),
         };
         is_own || matches!(self, Reconnect | Replace | Restart)
     }
@@ -258,6 +280,8 @@ impl Move {
             Self::SlowFollower => plan.slow_follower(),
             Self::ChangeTwoVoters => plan.change_two_voters(),
             Self::CutOffOutdated => plan.cut_off_outdated(),
+            Self::SlowClock => plan.slow_clock(),
+            Self::Flood => plan.flood(),
             Self::ChallengeOutdated => plan.challenge_outdated(),
         };
         plan.commands

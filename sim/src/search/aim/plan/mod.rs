@@ -7,7 +7,7 @@ use raft_core::StateRole;
 use super::situation::{Cluster, Member};
 use crate::rng::WorldRng;
 use crate::scenario::command::Command;
-use crate::scenario::faults::{CrashPoint, DiskFault, LinkFault, Links};
+use crate::scenario::faults::{ClockFault, CrashPoint, DiskFault, LinkFault, Links};
 use crate::scenario::{MemberChange, Op, Role, Span};
 use crate::world::World;
 use crate::world::client::Request;
@@ -202,6 +202,18 @@ impl<'a> Plan<'a> {
         self.add(Command::Disk { peer, fault: DiskFault::Slow { sync } })
     }
 
+    pub(super) fn slow_clock(&mut self) -> Option<()> {
+        let (world, leader) = (self.world, self.cluster.leader?.id);
+        let tick_us = world.scenario().settings.tick_us;
+        // A clock stays slow for as long as its peer believes that it leads.
+        let (peer, permille) = match world.nodes().find(|(_, node)| node.tick_us() != tick_us) {
+            Some((peer, _)) if world.role(peer) == Some(StateRole::Leader) => return None,
+            Some((peer, _)) => (peer, 1_000),
+            None => (leader, self.rng.pick(&[300, 500])),
+        };
+        self.add(Command::Clock { peer, fault: ClockFault::Rate { permille } })
+    }
+
     pub(super) fn members(&mut self) -> Option<()> {
         let leader = self.cluster.leader?.id;
         let stores = self.world.scenario().stores();
@@ -271,6 +283,16 @@ impl<'a> Plan<'a> {
         self.ask(leader.id, true)
     }
 
+    pub(super) fn flood(&mut self) -> Option<()> {
+        let leader = self.cluster.leader?;
+        let applied = self.world.node(leader.id)?.peer()?.storage().applied_index();
+        (applied + WRITERS >= leader.last.index).then_some(())?;
+        for number in 0..WRITERS + READERS {
+            self.send(FIRST_CLIENT + number, number, leader.id, true);
+        }
+        Some(())
+    }
+
     pub(super) fn deafen(&mut self) -> Option<()> {
         let (world, peer) = (self.world, self.cluster.leader?.id);
         // Two peers that hear nothing would leave a small cluster without a majority.
@@ -335,20 +357,24 @@ impl<'a> Plan<'a> {
             if writes { (FIRST_CLIENT, WRITERS) } else { (FIRST_CLIENT + WRITERS, READERS) };
         let first = self.rng.below(clients);
         for number in first..first + count {
-            let client = lowest + number % clients;
-            // A client with a session sends one request at a time. A second request would only
-            // wait.
-            let is_open = |request: &Request| request.client == client && request.outcome.is_none();
-            if self.world.requests().rev().take(64).any(is_open) {
-                continue;
-            }
-            let key = format!("k{}", number % WRITERS);
-            // Each value is written once, so that a read shows which write it saw.
-            let value = || format!("{}.{number}", self.world.now_us());
-            let op = if writes { Op::Put { key, value: value() } } else { Op::Get { key } };
-            self.add(Command::Request { client, op, to: Some(peer) });
+            self.send(lowest + number % clients, number, peer, writes);
         }
         Some(())
+    }
+
+    /// Lets `client` write or read at `peer`. `number` selects the key, and must differ between the
+    /// writes of one move.
+    fn send(&mut self, client: u64, number: u64, peer: u64, writes: bool) {
+        // A client with a session sends one request at a time. A second request would only wait.
+        let is_open = |request: &Request| request.client == client && request.outcome.is_none();
+        if self.world.requests().rev().take(64).any(is_open) {
+            return;
+        }
+        let key = format!("k{}", number % WRITERS);
+        // Each value is written once, so that a read shows which write it saw.
+        let value = || format!("{}.{number}", self.world.now_us());
+        let op = if writes { Op::Put { key, value: value() } } else { Op::Get { key } };
+        self.add(Command::Request { client, op, to: Some(peer) });
     }
 }
 
