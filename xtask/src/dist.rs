@@ -13,7 +13,7 @@ use crate::sh;
 use crate::tools;
 
 /// The range of simulator seeds that the `sweep` step of CI runs. The page shows it.
-pub(crate) const SWEPT_SEEDS: &str = "0..2000";
+pub(crate) const SWEPT_SEEDS: &str = "0..5000";
 
 /// Builds the release page into `dist/` and prints the size of every file.
 ///

@@ -52,7 +52,7 @@ pub(super) const STEPS: [Step; 22] = [
     step("native", "unit, black-box and documentation tests", native),
     step("labs", "the Go sources are clean; Rafts in Go are recorded and searched", labs),
     step("interop", "500 clusters of our nodes and raft-rs's keep every promise", interop),
-    step("sweep", "2,000 clusters under faults keep every rule, and met every kind of them", sweep),
+    step("sweep", "5,000 clusters under faults keep every rule, and met every kind of them", sweep),
     step("wasm", "the tests that need a browser, in headless Chromium", wasm).in_browser(),
     step(PAGE, "the release page builds", page).in_browser(),
     step(SIZE, "that page is not far above its budget", size).in_browser(),
@@ -74,7 +74,7 @@ pub(super) const STEPS: [Step; 22] = [
     step("long-interop", "30,000 clusters of our nodes and raft-rs's", long_interop).on_request(),
     step(
         "long-sweep",
-        "50,000 clusters under faults, and the digests of a release build",
+        "100,000 clusters under faults, the zoo, and the digests of a release build",
         long_sweep,
     )
     .on_request(),
@@ -224,12 +224,17 @@ fn sweep(project: &Project) -> Result<Outcome> {
 }
 
 /// Runs the sweep with the release profile, which is the one that users run. First checks that a
-/// seed gives the same run in this profile as in the test build.
+/// seed gives the same run in this profile as in the test build, and that the search catches each
+/// bug of the zoo within 300 seeds from three of five starts.
 fn long_sweep(project: &Project) -> Result<Outcome> {
     world::check_digest(project)?;
-    let mut cargo = project.cargo();
-    cargo.args(["run", "--quiet", "--release", "-p", "raft-sim", "--"]);
-    passes(cargo.args(["sweep", "--seeds", "0..50000"]))
+    let raft_sim = || {
+        let mut cargo = project.cargo();
+        cargo.args(["run", "--quiet", "--release", "-p", "raft-sim", "--"]);
+        cargo
+    };
+    sh::run(raft_sim().args(["zoo", "--starts", "5", "--seeds", "300"]))?;
+    passes(raft_sim().args(["sweep", "--seeds", "0..100000"]))
 }
 
 fn deny(project: &Project) -> Result<Outcome> {
