@@ -25,8 +25,8 @@ pub(crate) struct RecordMap {
     /// The place behind the last record that was added or removed.
     cursor: Place,
     /// The places of overwritten records, by [`Key::small_hash`]. Empty until a record is
-    /// overwritten. A place is stored as `block * BLOCK_MAX + position`. Like `cursor`, it may be
-    /// outdated, so each use compares the key.
+    /// overwritten. A place is stored as `block * BLOCK_MAX + position`, if that fits. Like
+    /// `cursor`, it may be outdated, so each use compares the key.
     hints: Vec<u16>,
 }
 

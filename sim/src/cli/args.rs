@@ -154,7 +154,8 @@ pub(crate) struct SeedOptions {
     /// A cluster with this bug of the zoo [default: the scenario's own, if it has one]
     #[arg(long, value_name = "ID", value_parser = bug)]
     pub(crate) bug: Option<&'static Bug>,
-    /// How long there are faults, for seeds; at most 1h [default: 2,000 ticks; less if aimed]
+    /// How long there are faults, for seeds; at most 1h [default: 2,000 ticks; in a sweep without
+    /// --plain mostly 600 or fewer]
     #[arg(long, value_name = "TIME", value_parser = at_most_an_hour)]
     pub(crate) faults_for: Option<Duration>,
     /// Number of peers, for seeds [default: drawn]

@@ -359,11 +359,11 @@ impl FaultClass {
 
 /// The maximum time by which a fault delays a message or a request.
 pub(crate) const LATE_MAX_US: u64 = 4_000_000;
+/// Maximum number of faults of one class in a run.
+const STRIKES_MAX: u32 = 300;
 
 /// The start time and the class of one fault.
 pub(crate) type Strike = (u64, FaultClass);
-/// Maximum number of faults of one class in a run.
-const STRIKES_MAX: u32 = 300;
 
 /// Collects the commands of faults.
 pub(super) struct Plan<'a> {

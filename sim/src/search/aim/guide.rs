@@ -118,7 +118,8 @@ impl Round {
             return seed;
         }
         let group = &self.groups[rng.position(self.groups.len())];
-        let weight = |position: usize| ONCE / group[position].total / group[position].total;
+        let weight =
+            |position: usize| (ONCE / group[position].total / group[position].total).max(1);
         rng.weighted(group.len(), &weight).map_or(seed, |position| group[position].style)
     }
 }

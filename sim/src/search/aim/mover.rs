@@ -89,7 +89,8 @@ impl<'a> Mover<'a> {
             }
         }
         plan(world, TimedCommand { at_us: planned_us, command: Command::HealAll });
-        self.strikes.retain(|&(at_us, _)| at_us <= planned_us);
+        let ended_us = if world.violation().is_some() { world.now_us() } else { planned_us };
+        self.strikes.retain(|&(at_us, _)| at_us <= ended_us);
     }
 
     fn make_move(&mut self, world: &mut World, cluster: &Cluster) {

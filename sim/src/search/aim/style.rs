@@ -18,7 +18,7 @@ const EVENTS_MAX: u64 = 8_000;
 /// Share of the styles that have only plain faults, in thousandths. Moves aim at the states that
 /// we thought of. Plain faults also reach the others.
 const PLAIN_PERMILLE: u32 = 250;
-/// Share of these styles that are not shortened, in thousandths. Some bugs need a long history.
+/// Share of the plain styles that are not shortened, in thousandths. Some bugs need a long history.
 const LONG_PERMILLE: u32 = 100;
 /// A style with moves draws its focus from this list, unless it gets a narrow one.
 const FOCUSES: [Focus; 10] = {
@@ -134,8 +134,8 @@ fn make_room_for_moves(
             |class: &FaultClass| rng.chance(kept_permille) && *class != FaultClass::ClientCopies;
         return nemesis.classes.retain(is_kept);
     }
-    // Among three peers, one late answer makes a majority. But they cannot change their members
-    // while a follower falls behind the log.
+    // Among three peers, one late answer makes a majority. The focus on snapshots needs more peers,
+    // so that a voter can be removed while another voter is cut off.
     if focus != Focus::Snapshots && rng.chance(SMALL_PERMILLE) {
         nemesis.peers.get_or_insert(3);
     }
