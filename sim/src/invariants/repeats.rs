@@ -9,7 +9,7 @@ use super::slots::Slot;
 use super::terms::Terms;
 
 impl CheckerState {
-    /// Returns true if `fact` is such a repeat.
+    /// Returns true if `fact` only repeats an earlier report, and so needs no check.
     #[cfg_attr(not(any(debug_assertions, target_arch = "wasm32")), inline(always))]
     pub(super) fn is_repeat(&self, fact: &Fact<'_>) -> bool {
         match *fact {
@@ -21,7 +21,7 @@ impl CheckerState {
         }
     }
 
-    /// As [`add`](Self::add), for a repeat. Only the log of its peer is new.
+    /// As [`add`](Self::add), for a repeat. It changes at most the log of the reporting peer.
     #[cfg_attr(not(any(debug_assertions, target_arch = "wasm32")), inline(always))]
     pub(super) fn add_repeat(&mut self, fact: &Fact<'_>) {
         match *fact {

@@ -18,7 +18,7 @@ const EVENTS_MAX: u64 = 8_000;
 /// Share of the styles that have only plain faults, in thousandths. Moves aim at the states that
 /// we thought of. Plain faults also reach the others.
 const PLAIN_PERMILLE: u32 = 250;
-/// Share of the plain styles that are not shortened, in thousandths. Some bugs need a long history.
+/// Share of the plain styles that are not shortened, in thousandths. A bug may need a long history.
 const LONG_PERMILLE: u32 = 100;
 /// A style with moves draws its focus from this list, unless it gets a narrow one.
 const FOCUSES: [Focus; 10] = {
@@ -74,8 +74,8 @@ impl Style {
         }
         shorten_logs(&mut plan.scenario, &mut rng);
         (config.tweak)(&mut plan.scenario.settings);
-        // Wrong clocks break leases even in a correct cluster. So the two meet only if the user has
-        // asked for leases.
+        // Wrong clocks break leases even in a correct cluster. So with leases, moves change clocks
+        // only if the user has asked for the leases.
         let may_bend =
             settings.reads == Reads::Lease || plan.scenario.settings.reads != Reads::Lease;
         let is_allowed = |made: Move| match made.class() {
@@ -100,7 +100,8 @@ fn events_max(asked: &NemesisSettings, scenario: &Scenario) -> u64 {
     }
 }
 
-/// Returns true if the run opens more sessions than a store remembers. No other plan opens any.
+/// Returns true if the run opens more sessions than a store remembers. Only such runs have a
+/// command that opens a session.
 fn opens_many_sessions(scenario: &Scenario) -> bool {
     let mut commands = scenario.commands.iter().map(|timed| &timed.command);
     commands.any(|command| matches!(command, Command::Request { op: Op::OpenSession, .. }))
