@@ -93,6 +93,60 @@ fn a_peer_that_missed_its_removal_learns_of_it_when_it_campaigns() {
     assert_eq!(group.leader(), Some(1), "and it deposed nobody");
 }
 
+/// Peer 2 has missed the removal of peer 3 and votes for it. Peer 1 ignores peer 3, but needs the
+/// vote of peer 2, and always campaigns just after peer 3.
+#[test]
+fn a_removed_peer_cannot_take_a_needed_vote_in_every_term() {
+    let mut group = Group::new(5);
+    group.campaign(1);
+    group.network.disconnect(&[2, 3]);
+    group.change(1, RemoveNode, id(3)).unwrap().unwrap();
+    group.start(1).unwrap();
+    group.start(4).unwrap();
+    group.network.heal();
+    group.network.disconnect(&[5]);
+    for _ in 0..2 {
+        for store in [3, 1] {
+            assert_eq!(group.leader(), None);
+            group.peer_mut(store).campaign().unwrap();
+            group.settle();
+        }
+    }
+    assert_eq!(group.leader(), Some(1));
+}
+
+#[test]
+fn a_removed_peer_raises_no_term_of_a_peer_that_nobody_has_refused() {
+    let mut group = Group::new(3);
+    group.campaign(1);
+    group.network.disconnect(&[3]);
+    group.change(1, RemoveNode, id(3)).unwrap().unwrap();
+    group.start(1).unwrap();
+    group.start(2).unwrap();
+    group.network.heal();
+    let terms = |group: &Group| [1, 2].map(|store| group.peer(store).raft().term());
+    let before = terms(&group);
+    group.peer_mut(3).campaign().unwrap();
+    group.settle();
+    assert_eq!((terms(&group), group.leader()), (before, None));
+}
+
+#[test]
+fn a_member_may_ask_whether_it_is_still_one() {
+    let mut group = Group::new(3);
+    group.campaign(1);
+    let empty = RaftMessage {
+        region_id: 1,
+        from_peer: Some(id(2)),
+        to_peer: Some(id(1)),
+        ..RaftMessage::default()
+    };
+    let region_epoch = group.peer(2).region().region_epoch;
+    assert_eq!(group.store(1).step(RaftMessage { region_epoch, ..empty.clone() }), Ok(()));
+    assert_eq!(group.outbox(1), []);
+    assert!(group.store(1).step(empty).is_err());
+}
+
 #[test]
 fn a_peer_learns_of_its_removal_from_unknown_peers() {
     let mut group = Group::with_spares(3, 2);

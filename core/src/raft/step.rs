@@ -116,6 +116,15 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
+    /// See [`RawNode::learn_term`](crate::RawNode::learn_term).
+    pub(crate) fn learn_term(&mut self, from: u64, theirs: u64) {
+        let (kind, own) = (MessageType::MsgRequestVote, self.term);
+        if own < theirs && theirs <= EntryId::LIMIT {
+            self.trace(|_| Event::HigherTerm { kind, from, theirs, own });
+            self.enter_newer_term(theirs, NONE);
+        }
+    }
+
     /// Becomes a follower in a newer term. Without a leader in that term, the election timer of a
     /// follower keeps running.
     fn enter_newer_term(&mut self, term: u64, leader: u64) {

@@ -356,6 +356,15 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         self.raft_mut().forget_leader()
     }
 
+    /// Enters the term of a vote request from peer `from`, but neither votes nor answers. Does
+    /// nothing unless the term is newer.
+    ///
+    /// This is for an application that drops the messages of removed peers. Such a peer may win the
+    /// vote of a member that missed the removal, and the others then need a newer term to get it.
+    pub fn learn_term(&mut self, from: u64, term: u64) {
+        self.raft_mut().learn_term(from, term);
+    }
+
     /// Requests a snapshot from the leader, because the state machine of this peer is damaged and
     /// its log is not.
     ///

@@ -109,6 +109,8 @@ pub struct Peer<T = ()> {
     reported_commits: BTreeMap<u64, u64>,
     /// The index of the last known membership change.
     members_changed_at: u64,
+    /// The newest term in which another peer has refused to vote for this one.
+    vote_refused_in: Option<u64>,
     ticks: u64,
     /// The tick at which the last message arrived.
     last_message_at: u64,
@@ -187,6 +189,7 @@ impl<T: Tracer> Peer<T> {
             membership,
             reported_commits: BTreeMap::new(),
             members_changed_at,
+            vote_refused_in: None,
             ticks: 0,
             last_message_at: 0,
             last_compaction: EntryId::default(),
@@ -309,6 +312,7 @@ impl<T: Tracer> Peer<T> {
             return Ok(());
         }
         if self.refuse_removed_sender(&from, message.region_epoch.as_ref()) {
+            self.keep_up_with_removed_candidate(message);
             return Ok(());
         }
         self.reset_silence(from.id);
@@ -318,6 +322,7 @@ impl<T: Tracer> Peer<T> {
         }
         if let Some(inner) = &message.message {
             self.record_reported_commit(inner);
+            self.record_refused_vote(inner);
         }
         if let Some(ack) = &message.snapshot_ack {
             self.transfer_acknowledged(from.id, ack);
@@ -331,6 +336,8 @@ impl<T: Tracer> Peer<T> {
             }
             Some(inner) => Ok(self.node.step_from(inner).map(drop)?),
             None if message.snapshot_ack.is_some() => Ok(()),
+            // The sender asks whether it was removed. As far as this peer knows, it was not.
+            None if message.region_epoch.is_some() => Ok(()),
             None => Err(ErrorDetail::EmptyMessage.into()),
         }
     }

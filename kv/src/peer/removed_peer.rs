@@ -9,11 +9,11 @@
 //! such a peer in one of two ways. A voter campaigns (TinyKV `handleStaleMsg`, `handleGCPeerMsg`).
 //! A peer without a vote asks the members after a long silence.
 
-use raft_core::Tracer;
 use raft_core::eraftpb::{Message, MessageType};
 use raft_core::proto::metapb::{Peer as Member, RegionEpoch};
 use raft_core::proto::raft_cmdpb::RaftCmdResponse;
 use raft_core::proto::raft_serverpb::RaftMessage;
+use raft_core::{NONE, Tracer};
 
 use super::{Answer, DriverWork, Peer};
 use crate::engine::Batches;
@@ -128,6 +128,29 @@ impl<T: Tracer> Peer<T> {
             self.outbox.messages.push(question);
         }
         true
+    }
+
+    /// Takes the term from the vote request of a removed peer, if this peer was refused a vote in
+    /// its own term and knows no leader.
+    ///
+    /// A member that missed the removal may vote for the removed peer in term after term. Without
+    /// these terms, this peer would always ask for that vote too late. In all other cases a removed
+    /// peer must not change the term, because it would disturb a leader or a promising campaign.
+    pub(super) fn keep_up_with_removed_candidate(&mut self, message: &RaftMessage) {
+        let raft = self.raft();
+        if let Some(request) = &message.message
+            && request.msg_type() == MessageType::MsgRequestVote
+            && raft.leader() == NONE
+            && self.vote_refused_in == Some(raft.term())
+        {
+            self.node.learn_term(request.from, request.term);
+        }
+    }
+
+    pub(super) fn record_refused_vote(&mut self, message: &Message) {
+        if message.reject && message.msg_type() == MessageType::MsgRequestVoteResponse {
+            self.vote_refused_in = self.vote_refused_in.max(Some(message.term));
+        }
     }
 
     /// Returns true if this peer is the leader and a quorum knows the last membership change.

@@ -129,7 +129,11 @@ impl Lang {
                 "通知 {from}→{to}：接收者已被移除"
             );
         }
-        say!(self, "Empty message {from}→{to}", "空消息 {from}→{to}")
+        say!(
+            self,
+            "Question {from}→{to}: was the sender removed?",
+            "询问 {from}→{to}：发送者是否已被移除？"
+        )
     }
 
     /// Summarizes the content of a message. Empty if the message type says everything.

@@ -184,3 +184,20 @@ fn direct_refused_candidate_leaves_the_vote_to_others() {
     assert_eq!((raft.term, raft.vote, raft.leader), (3, NONE, NONE));
     assert!(grants(&mut raft, vote_request(3, 3)));
 }
+
+#[test]
+fn direct_learned_term_brings_no_vote_and_no_answer() {
+    let mut raft = fresh(1, &[1, 2, 3]);
+    raft.become_follower(2, NONE);
+    tick(&mut raft, 3);
+    for ignored in [1, 2, u64::MAX] {
+        raft.learn_term(9, ignored);
+        assert_eq!(raft.term, 2);
+    }
+    raft.learn_term(9, 5);
+    assert_eq!((raft.term, raft.vote, raft.election_elapsed), (5, NONE, 3));
+    assert_eq!(sent(&mut raft), []);
+    raft.become_candidate();
+    raft.learn_term(9, 7);
+    assert_eq!((raft.role, raft.term, raft.vote), (Follower, 7, NONE));
+}
