@@ -20,7 +20,7 @@
 //! | `repeats.rs` | facts that need no check, because another peer has reported the same |
 //! | `evidence.rs`, `values.rs` | the facts of a violation, as values and in English |
 //!
-//! `judge/liveness.rs` checks L1 to L4 in a world that was healed.
+//! `judge/liveness/` checks L1 to L4 in a world that was healed.
 //!
 //! `world/answers.rs` compares answers (I16 to I18) with a
 //! [`Reference`](crate::world::reference_store::Reference). The module

@@ -33,6 +33,7 @@ use crate::sorting;
 use crate::world::World;
 use crate::world::events::Happening;
 use listener::ListenedRun;
+use liveness::HealWithoutBest;
 
 /// Number of heartbeats for which a cluster must be quiet.
 const QUIET_HEARTBEATS: u32 = 20;
@@ -170,11 +171,16 @@ fn finish_and_check(
     until: &StopCondition,
 ) -> Verdict {
     let end_of_scenario_us = end_of_scenario_us(&scenario);
+    observer.run_until(&mut world, last_us(&scenario).min(until.time_us));
+    let is_at_heal =
+        is_healed(&scenario) && world.violation().is_none() && world.now_us() < until.time_us;
+    let without_best = is_at_heal.then(|| HealWithoutBest::prepare(&mut world)).flatten();
     observer.run_until(&mut world, end_of_scenario_us.min(until.time_us));
     let recovery = if is_healed(&scenario) {
         let quiet_us =
             end_of_scenario_us.max(last_us(&scenario).saturating_add(settle_us(&scenario)));
         check_recovery(&mut world, quiet_us, &mut observer, until)
+            .and_then(|()| without_best.map_or(Ok(()), HealWithoutBest::check))
     } else {
         check_linearizability(&mut world, false)
     };

@@ -8,6 +8,8 @@
 //! *Soon* means within [`TIMEOUTS`] election time-outs. A peer that was away for long gets more
 //! time: a round trip for every few entries that it lacks.
 
+mod hard_elections;
+
 use bytes::Bytes;
 use raft_core::proto::metapb::{self, PeerRole};
 use raft_core::{RaftLog, StateRole};
@@ -21,6 +23,8 @@ use crate::scenario::outcome::{NO_LEADER, Outcome, Reply};
 use crate::scenario::{Op, Reads, ScenarioError};
 use crate::world::World;
 use crate::world::hardware::node::{EventRecorder, Node, REGION};
+
+pub(super) use self::hard_elections::{HealWithoutBest, campaigns_despite_stale_candidate};
 
 /// The number of election time-outs within which a cluster must agree. The time-out is the longest
 /// that a peer may draw. The limit leaves time for a few split votes.
@@ -170,46 +174,6 @@ pub fn serves_while_cut(world: &mut World) -> Result<(), Violation> {
         apply(world, rule, Command::Crash { peer })?;
     }
     agrees_and_serves(world, &[leader], rule).map(drop)
-}
-
-/// L2 with a candidate that cannot win: the leader is cut off, and a voter with an older log
-/// campaigns twice in each election time-out. Another voter must still campaign (5.2).
-///
-/// No scenario can show this. After a heal, the peer with the older log would have to draw the
-/// shortest time-out dozens of times in a row. The cluster must agree at the time of the call, and
-/// must have at least three voters.
-pub(super) fn campaigns_despite_stale_candidate(world: &mut World) -> Result<(), Violation> {
-    let rule = Invariant::MajorityProgress;
-    let mut others = voters(world);
-    others.retain(|&voter| Some(voter) != world.leader());
-    let Some(stale) = others.pop() else { return Ok(()) };
-    let link = |on, fault| Command::Link { on, fault };
-    apply(world, rule, link(Links::Of { peer: stale }, LinkFault::Cut))?;
-    let value = format!("{} us", world.now_us());
-    let leader = world.leader();
-    let written = check_write(world, rule, &value).is_ok();
-    // Without the write or after an election, it is not known which voters have the newer log.
-    let Some(leader) = leader.filter(|_| written && world.leader() == leader) else {
-        return check_safety(world);
-    };
-    apply(world, rule, link(Links::From { peer: stale }, LinkFault::Mend))?;
-    apply(world, rule, link(Links::Of { peer: leader }, LinkFault::Cut))?;
-    let campaigns = |world: &World| {
-        others.iter().any(|&id| world.role(id).is_some_and(|role| role != StateRole::Follower))
-    };
-    for _ in 0..4 * TIMEOUTS {
-        apply(world, rule, Command::Campaign { peer: stale })?;
-        let end_us = world.now_us() + timeout_us(world) / 4;
-        // The next vote request turns a candidate into a follower again, so check after each event.
-        while world.now_us() < end_us && world.step() {
-            if campaigns(world) {
-                return Ok(());
-            }
-        }
-    }
-    check_safety(world)?;
-    let owed = Evidence::OthersMustCampaign { peer: EvidencePeer(stale) };
-    Err(violation(world, rule, stale, owed, Evidence::NobodyElseCampaigns {}))
 }
 
 /// The longest election time-out that a peer may draw.

@@ -1,0 +1,109 @@
+//! L2 in elections that the judge makes hard on purpose.
+//!
+//! After a heal all peers are up, and the one with the best log can win. Some mistakes show only if
+//! that peer stays down, or if another one keeps campaigning.
+
+use std::cmp::Reverse;
+
+use raft_core::StateRole;
+
+use super::{
+    TIMEOUTS, apply, check_safety, check_write, majority_suffices, timeout_us, violation, voters,
+};
+use crate::invariants::evidence::{Evidence, Peer as EvidencePeer};
+use crate::invariants::{Invariant, Violation};
+use crate::scenario::command::Command;
+use crate::scenario::faults::{LinkFault, Links};
+use crate::sorting;
+use crate::world::World;
+
+/// L2 with a candidate that cannot win: the leader is cut off, and a voter with an older log
+/// campaigns twice in each election time-out. Another voter must still campaign (5.2).
+///
+/// No scenario can show this. After a heal, the peer with the older log would have to draw the
+/// shortest time-out dozens of times in a row. The cluster must agree at the time of the call, and
+/// must have at least three voters.
+pub(in crate::judge) fn campaigns_despite_stale_candidate(
+    world: &mut World,
+) -> Result<(), Violation> {
+    let rule = Invariant::MajorityProgress;
+    let mut others = voters(world);
+    others.retain(|&voter| Some(voter) != world.leader());
+    let Some(stale) = others.pop() else { return Ok(()) };
+    let link = |on, fault| Command::Link { on, fault };
+    apply(world, rule, link(Links::Of { peer: stale }, LinkFault::Cut))?;
+    let value = format!("{} us", world.now_us());
+    let leader = world.leader();
+    let written = check_write(world, rule, &value).is_ok();
+    // Without the write or after an election, it is not known which voters have the newer log.
+    let Some(leader) = leader.filter(|_| written && world.leader() == leader) else {
+        return check_safety(world);
+    };
+    apply(world, rule, link(Links::From { peer: stale }, LinkFault::Mend))?;
+    apply(world, rule, link(Links::Of { peer: leader }, LinkFault::Cut))?;
+    let campaigns = |world: &World| {
+        others.iter().any(|&id| world.role(id).is_some_and(|role| role != StateRole::Follower))
+    };
+    for _ in 0..4 * TIMEOUTS {
+        apply(world, rule, Command::Campaign { peer: stale })?;
+        let end_us = world.now_us() + timeout_us(world) / 4;
+        // The next vote request turns a candidate into a follower again, so check after each event.
+        while world.now_us() < end_us && world.step() {
+            if campaigns(world) {
+                return Ok(());
+            }
+        }
+    }
+    check_safety(world)?;
+    let owed = Evidence::OthersMustCampaign { peer: EvidencePeer(stale) };
+    Err(violation(world, rule, stale, owed, Evidence::NobodyElseCampaigns {}))
+}
+
+/// L2 in the state that the faults have left: the voters with the best logs stay down.
+pub(in crate::judge) struct HealWithoutBest {
+    /// A copy of the world at the heal.
+    world: World,
+    dead: Vec<u64>,
+}
+
+impl HealWithoutBest {
+    /// Prepares the check in a world that was just healed. Returns none if the other voters are in
+    /// the same term, because their election is then an ordinary one. Also returns none if the
+    /// voters do not agree on the members.
+    pub(in crate::judge) fn prepare(world: &mut World) -> Option<Self> {
+        let mut dead = voters(world);
+        let epoch = settled_epoch(world, *dead.first()?)?;
+        dead.iter().all(|&voter| settled_epoch(world, voter) == Some(epoch)).then_some(())?;
+        sorting::sort_by_key(&mut dead, |&voter| Reverse(last_entry(world, voter)));
+        let rest = dead.split_off((dead.len() - 1) / 2);
+        let terms_differ = rest.iter().any(|&voter| world.term(voter) != world.term(rest[0]));
+        (terms_differ && !dead.is_empty()).then(|| Self { world: world.copy_without_past(), dead })
+    }
+
+    pub(in crate::judge) fn check(self) -> Result<(), Violation> {
+        let Self { mut world, dead } = self;
+        let voters_before = voters(&world);
+        let epoch = settled_epoch(&world, dead[0]);
+        world.start_regular_client(0);
+        let Err(violation) = majority_suffices(&mut world, &dead) else { return Ok(()) };
+        // After a change of the members, the peers that are up may be no majority.
+        let mut rest = voters_before.into_iter().filter(|voter| !dead.contains(voter));
+        let is_majority = rest.all(|voter| settled_epoch(&world, voter) == epoch);
+        if is_majority { Err(violation) } else { check_safety(&world) }
+    }
+}
+
+/// The number of membership changes that the peer on this store knows. Returns none if the peer
+/// does not run, has no members yet, or is in a joint configuration.
+fn settled_epoch(world: &World, store: u64) -> Option<u64> {
+    let peer = world.node(store)?.peer()?;
+    let members = peer.storage().conf_state();
+    let is_settled = !members.voters.is_empty() && members.voters_outgoing.is_empty();
+    peer.region().region_epoch.filter(|_| is_settled).map(|epoch| epoch.conf_ver)
+}
+
+/// Term and index of the last entry of the peer on this store; zeros if no peer runs there.
+fn last_entry(world: &World, store: u64) -> (u64, u64) {
+    let last = world.node(store).and_then(|node| node.peer()?.raft().log().last_id().ok());
+    last.map_or((0, 0), |last| (last.term, last.index))
+}
