@@ -76,6 +76,9 @@ pub(super) enum Move {
     SlowClock,
     /// Sends many writes to a leader that has few entries left to apply, so that it falls behind.
     Flood,
+    /// Writes while the leader's messages to a follower are held, and delivers these messages once
+    /// the leader has committed without that follower.
+    Overtake,
 }
 
 /// The topic of a style's moves.
@@ -96,7 +99,7 @@ pub(super) enum Focus {
 }
 
 impl Move {
-    const ALL: [Self; 30] = [
+    const ALL: [Self; 31] = [
         Self::CutOffLeader,
         Self::CutOffFollowers,
         Self::Reconnect,
@@ -127,6 +130,7 @@ impl Move {
         Self::ChallengeOutdated,
         Self::SlowClock,
         Self::Flood,
+        Self::Overtake,
     ];
 
     /// The fault class that allows this move; none for a client request.
@@ -144,7 +148,8 @@ impl Move {
             | Self::Deafen
             | Self::Wake
             | Self::HoldStranded
-            | Self::HoldTransfer => FaultClass::Clogs,
+            | Self::HoldTransfer
+            | Self::Overtake => FaultClass::Clogs,
             Self::Duplicate => FaultClass::Duplicates,
             Self::Crash | Self::Restart | Self::Reboot => FaultClass::Crashes,
             Self::SlowDisk | Self::SlowFollower => FaultClass::SlowDisks,
@@ -161,7 +166,12 @@ impl Move {
     pub(super) fn begun_fault(self, commands: &[Command]) -> Option<FaultClass> {
         match (self, commands) {
             (
-                Self::Reconnect | Self::DeliverLate | Self::Deliver | Self::Wake | Self::Restart,
+                Self::Reconnect
+                | Self::DeliverLate
+                | Self::Deliver
+                | Self::Wake
+                | Self::Restart
+                | Self::Overtake,
                 _,
             )
             | (_, [Command::Link { fault: LinkFault::Duplicate { permille: 0 }, .. }])
@@ -190,22 +200,23 @@ impl Move {
             },
             Focus::Reads => match self {
                 ReadDeposed => 32,
-                Replace | Read => 16,
-                Hold => 8,
-                Wake | Deafen | Challenge => 4,
-                Write | Deliver | Transfer => 1,
+                Read => 24,
+                Replace => 16,
+                Hold | Deafen => 4,
+                Wake | Deliver => 2,
+                Challenge | Write | Transfer => 1,
                 _ => 0,
             },
             Focus::Leases => match self {
                 ReadDeposed | Reboot => 32,
                 Replace => 16,
-                Read | Wake | Reconnect | SlowClock => 4,
-                CutOffLeader | Deafen | Write | Transfer => 1,
+                Read | CutOffLeader | CutOffFollowers | SlowClock => 4,
+                Reconnect | Write | Transfer => 1,
                 _ => 0,
             },
             Focus::Transfers => match self {
                 ReadDeposed => 32,
-                DeliverBehindLeader | HoldTransfer => 8,
+                DeliverBehindLeader | HoldTransfer | Overtake => 8,
                 Transfer => 4,
                 Reconnect | Write | Replace => 1,
                 _ => 0,
@@ -235,7 +246,7 @@ impl Move {
                 matches!(self, CutOffLeader | DeliverLate | Deliver | HoldStranded | WriteStranded)
             }
             Focus::Reads => matches!(self, Hold | Challenge | Deafen | Wake | Read | ReadDeposed),
-            Focus::Leases => matches!(self, CutOffLeader | Reboot | Wake | ReadDeposed),
+            Focus::Leases => matches!(self, CutOffLeader | CutOffFollowers | ReadDeposed),
             Focus::Transfers | Focus::Members => true,
             Focus::Snapshots => matches!(self, Flood | CutOffFollowers | Members),
         };
@@ -282,6 +293,7 @@ impl Move {
             Self::CutOffOutdated => plan.cut_off_outdated(),
             Self::SlowClock => plan.slow_clock(),
             Self::Flood => plan.flood(),
+            Self::Overtake => plan.overtake(),
             Self::ChallengeOutdated => plan.challenge_outdated(),
         };
         plan.commands

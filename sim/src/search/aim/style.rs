@@ -23,7 +23,7 @@ const LONG_PERMILLE: u32 = 100;
 /// A style with moves draws its focus from this list, unless it gets a narrow one.
 const FOCUSES: [Focus; 10] = {
     use Focus::{Leaders, Leases, Reads};
-    [Leaders, Leaders, Leaders, Leaders, Leaders, Leaders, Leaders, Reads, Reads, Leases]
+    [Leaders, Leaders, Leaders, Leaders, Leaders, Leaders, Reads, Reads, Leases, Leases]
 };
 /// Share of the styles with moves that get one of three narrow focuses instead, in thousandths.
 const NARROW_PERMILLE: u32 = 250;

@@ -258,6 +258,19 @@ impl<'a> Plan<'a> {
         self.add(Command::Link { on: Links::One { from, to }, fault: LinkFault::Burst })
     }
 
+    pub(super) fn overtake(&mut self) -> Option<()> {
+        let (world, leader) = (self.world, self.cluster.leader?);
+        let is_waiting = |member: &Member| {
+            member.role == StateRole::Follower && is_clogged(world, leader.id, member.id)
+        };
+        let follower = self.member(&is_waiting)?;
+        if follower.last.index >= leader.committed {
+            return self.ask(leader.id, true);
+        }
+        let on = Links::One { from: leader.id, to: follower.id };
+        self.add(Command::Link { on, fault: LinkFault::Burst })
+    }
+
     /// Draws a leader that reaches no majority.
     fn stranded(&mut self) -> Option<Member> {
         let Plan { world, cluster, .. } = *self;
