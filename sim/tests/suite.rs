@@ -6,6 +6,7 @@
 
 mod aim;
 mod answers;
+mod blind;
 mod causes;
 mod checkers;
 mod cli;

@@ -66,7 +66,7 @@ pub(super) const STEPS: [Step; 22] = [
     step("deny", "licences, sources and advisories of the dependencies", deny).on_request(),
     step(
         "long-native",
-        "the tests of TinyKV and MIT, fuzzed clusters, kills and power cuts with more seeds; full sizes",
+        "the tests of TinyKV and MIT, fuzzed clusters, kills and power cuts with more seeds; full sizes; blind bugs",
         long_native,
     )
     .on_request(),
@@ -196,7 +196,9 @@ fn long_native(project: &Project) -> Result<Outcome> {
     for suite in ["seeds", "tinykv", "mit", "fuzz_corpus", "kill", "power", "memory"] {
         cargo.args(["--test", suite]);
     }
-    passes(cargo.envs(MORE_SEEDS))
+    sh::run(cargo.envs(MORE_SEEDS))?;
+    let blind = ["--test", "suite", "--", "--ignored", "--nocapture", "blind::"];
+    passes(project.cargo().args(["test", "--workspace"]).args(blind))
 }
 
 /// Reuses the debug build of the tests. An optimised build would take longer to compile than it
