@@ -148,8 +148,9 @@ impl<T: Tracer> Peer<T> {
     }
 
     pub(super) fn record_refused_vote(&mut self, message: &Message) {
-        if message.reject && message.msg_type() == MessageType::MsgRequestVoteResponse {
-            self.vote_refused_in = self.vote_refused_in.max(Some(message.term));
+        let refuses = message.reject && message.msg_type() == MessageType::MsgRequestVoteResponse;
+        if refuses && message.term >= self.raft().term() {
+            self.vote_refused_in = Some(message.term);
         }
     }
 
