@@ -361,6 +361,9 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     ///
     /// This is for an application that drops the messages of removed peers. Such a peer may win the
     /// vote of a member that missed the removal, and the others then need a newer term to get it.
+    ///
+    /// Call it only if this peer knows no leader and was refused a vote in its term. The call makes
+    /// any peer a follower, so a removed peer could otherwise depose each leader.
     pub fn learn_term(&mut self, from: u64, term: u64) {
         self.raft_mut().learn_term(from, term);
     }

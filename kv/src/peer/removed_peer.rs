@@ -97,9 +97,9 @@ impl<T: Tracer> Peer<T> {
         }
     }
 
-    /// Returns true if `from` is no longer a member, so that its message must be ignored. Sends it
-    /// a removal notice once a quorum knows the change. A sender with a newer epoch is accepted,
-    /// because it may be a new member that this peer does not know yet.
+    /// Returns true if `from` is no longer a member, so that the core must not get its message.
+    /// Sends it a removal notice once a quorum knows the change. A sender with a newer epoch is
+    /// accepted, because it may be a new member that this peer does not know yet.
     pub(super) fn refuse_removed_sender(
         &mut self,
         from: &Member,
