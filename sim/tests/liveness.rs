@@ -3,11 +3,13 @@
 use crate::support::*;
 use raft_core::Rules;
 use raft_core::rules::{Rejection, TermCheck, TermVerdict};
+use raft_sim::judge::judge;
 use raft_sim::judge::liveness::{
     converges, majority_suffices, returns_quietly, serves_while_cut, stays_quiet,
 };
 use raft_sim::{
-    ClientFault, Command, DriverBugs, Invariant, LinkFault, Links, Op, Scenario, Span, World,
+    ClientFault, ClusterVariant, Command, DriverBugs, Invariant, LinkFault, Links, Op, Scenario,
+    Span, TimedCommand, World,
 };
 
 fn world(seed: u64) -> World {
@@ -97,6 +99,24 @@ fn l2_accepts_a_majority_of_which_one_alone_has_the_last_write() {
 }
 
 /// A follower with a slow disk answers late, and late copies of old requests still arrive.
+/// Peers 2 and 3 are in different terms at the heal, and cannot talk for a minute after it.
+#[test]
+fn l2_does_not_crash_the_leader_at_the_heal_while_a_late_message_blocks_a_link() {
+    let span = Span { min_us: 90 * SECOND, max_us: 90 * SECOND };
+    let link = |a, b, fault| Command::Link { on: Links::Between { a, b }, fault };
+    let commands = [
+        (0, Command::Campaign { peer: 1 }),
+        (3_000_000, link(2, 3, LinkFault::Delay { span })),
+        (3_000_000, link(1, 3, LinkFault::Cut)),
+        (3_100_000, Command::Campaign { peer: 3 }),
+        (3_500_000, Command::HealAll),
+    ];
+    let commands = commands.map(|(at_us, command)| TimedCommand { at_us, command }).into();
+    let mut scenario = Scenario { peers: 3, commands, ..Scenario::new(1) };
+    scenario.settings.fifo = true;
+    assert_eq!(judge(&scenario, ClusterVariant::default()).unwrap().violation, None);
+}
+
 #[test]
 fn l3_accepts_a_cluster_that_is_loud_for_a_while() {
     let mut world = world(5);

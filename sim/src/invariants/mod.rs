@@ -168,6 +168,10 @@ impl Checker {
         self.disabled = true;
     }
 
+    pub(crate) fn is_disabled(&self) -> bool {
+        self.disabled
+    }
+
     /// The number of log indices that the checker remembers.
     #[cfg(test)]
     pub(crate) fn indices_kept(&self) -> usize {

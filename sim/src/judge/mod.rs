@@ -211,8 +211,8 @@ fn last_us(scenario: &Scenario) -> u64 {
     scenario.commands.last().map_or(0, |timed| timed.at_us)
 }
 
-/// The time at which the judge takes over. After this time, the judge sends requests, cuts links
-/// and crashes peers.
+/// The time at which the judge takes over the run. After this time, the judge sends requests, cuts
+/// links and crashes peers. Before it, the judge changes only a copy of the world.
 fn end_of_scenario_us(scenario: &Scenario) -> u64 {
     let calm = u64::from(NemesisSettings::default().calm_timeouts);
     let timeouts = if is_healed(scenario) { calm } else { SETTLE_TIMEOUTS };

@@ -175,6 +175,11 @@ impl World {
         self.flights.iter()
     }
 
+    /// Returns true if a disk has lost data that was durable. Raft promises nothing after that.
+    pub(crate) fn has_lost_durable_data(&self) -> bool {
+        self.checker.is_disabled()
+    }
+
     /// The oldest held message of each link, in the order of sending.
     pub(crate) fn oldest_held_flights(&self) -> impl Iterator<Item = &MessageInFlight> {
         self.flights.oldest_held()

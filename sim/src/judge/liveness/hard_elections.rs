@@ -6,16 +6,19 @@
 use std::cmp::Reverse;
 
 use raft_core::StateRole;
+use raft_kv::Peer;
 
 use super::{
     TIMEOUTS, apply, check_safety, check_write, majority_suffices, timeout_us, violation, voters,
 };
 use crate::invariants::evidence::{Evidence, Peer as EvidencePeer};
 use crate::invariants::{Invariant, Violation};
+use crate::nemesis::LATE_MAX_US;
 use crate::scenario::command::Command;
 use crate::scenario::faults::{LinkFault, Links};
 use crate::sorting;
 use crate::world::World;
+use crate::world::hardware::node::EventRecorder;
 
 /// L2 with a candidate that cannot win: the leader is cut off, and a voter with an older log
 /// campaigns twice in each election time-out. Another voter must still campaign (5.2).
@@ -63,47 +66,69 @@ pub(in crate::judge) fn campaigns_despite_stale_candidate(
 pub(in crate::judge) struct HealWithoutBest {
     /// A copy of the world at the heal.
     world: World,
+    /// The [`epoch`] of all voters at the heal.
+    epoch: u64,
     dead: Vec<u64>,
 }
 
 impl HealWithoutBest {
     /// Prepares the check in a world that was just healed. Returns none if the other voters are in
-    /// the same term, because their election is then an ordinary one. Also returns none if the
-    /// voters do not agree on the members.
+    /// the same term, because their election is then an ordinary one. Also returns none if it is
+    /// not certain that they can agree.
     pub(in crate::judge) fn prepare(world: &mut World) -> Option<Self> {
         let mut dead = voters(world);
-        let epoch = settled_epoch(world, *dead.first()?)?;
-        dead.iter().all(|&voter| settled_epoch(world, voter) == Some(epoch)).then_some(())?;
+        let epoch = world.nodes().filter_map(|(_, node)| node.peer().map(epoch)).max()?;
+        let knows_members =
+            |&voter: &u64| peer(world, voter).is_some_and(|peer| is_at(peer, epoch));
+        if dead.len() < 3 || !dead.iter().all(knows_members) || !can_recover_soon(world) {
+            return None;
+        }
         sorting::sort_by_key(&mut dead, |&voter| Reverse(last_entry(world, voter)));
         let rest = dead.split_off((dead.len() - 1) / 2);
         let terms_differ = rest.iter().any(|&voter| world.term(voter) != world.term(rest[0]));
-        (terms_differ && !dead.is_empty()).then(|| Self { world: world.copy_without_past(), dead })
+        terms_differ.then(|| Self { world: world.copy_without_past(), epoch, dead })
     }
 
     pub(in crate::judge) fn check(self) -> Result<(), Violation> {
-        let Self { mut world, dead } = self;
+        let Self { mut world, epoch, dead } = self;
         let voters_before = voters(&world);
-        let epoch = settled_epoch(&world, dead[0]);
         world.start_regular_client(0);
         let Err(violation) = majority_suffices(&mut world, &dead) else { return Ok(()) };
         // After a change of the members, the peers that are up may be no majority.
-        let mut rest = voters_before.into_iter().filter(|voter| !dead.contains(voter));
-        let is_majority = rest.all(|voter| settled_epoch(&world, voter) == epoch);
-        if is_majority { Err(violation) } else { check_safety(&world) }
+        let has_changed =
+            |&voter: &u64| peer(&world, voter).is_some_and(|peer| !is_at(peer, epoch));
+        let is_excused = violation.invariant == Invariant::MajorityProgress
+            && voters_before.iter().any(has_changed);
+        if is_excused { Ok(()) } else { Err(violation) }
     }
 }
 
-/// The number of membership changes that the peer on this store knows. Returns none if the peer
-/// does not run, has no members yet, or is in a joint configuration.
-fn settled_epoch(world: &World, store: u64) -> Option<u64> {
-    let peer = world.node(store)?.peer()?;
+/// Returns false if a disk has lost durable data, or if a very late message still blocks a link
+/// that keeps the order.
+fn can_recover_soon(world: &World) -> bool {
+    let soon_us = world.now_us() + LATE_MAX_US + timeout_us(world);
+    let is_blocked =
+        world.scenario().settings.fifo && world.flights().any(|flight| flight.arrives_us > soon_us);
+    !world.has_lost_durable_data() && !is_blocked
+}
+
+fn peer(world: &World, store: u64) -> Option<&Peer<EventRecorder>> {
+    world.node(store)?.peer()
+}
+
+/// A number that grows with each membership change.
+fn epoch(peer: &Peer<EventRecorder>) -> u64 {
+    peer.region().region_epoch.unwrap_or_default().conf_ver
+}
+
+/// Returns true if the peer knows the members of this epoch, and they are no joint configuration.
+fn is_at(peer: &Peer<EventRecorder>, wanted: u64) -> bool {
     let members = peer.storage().conf_state();
-    let is_settled = !members.voters.is_empty() && members.voters_outgoing.is_empty();
-    peer.region().region_epoch.filter(|_| is_settled).map(|epoch| epoch.conf_ver)
+    epoch(peer) == wanted && !members.voters.is_empty() && members.voters_outgoing.is_empty()
 }
 
 /// Term and index of the last entry of the peer on this store; zeros if no peer runs there.
 fn last_entry(world: &World, store: u64) -> (u64, u64) {
-    let last = world.node(store).and_then(|node| node.peer()?.raft().log().last_id().ok());
+    let last = peer(world, store).and_then(|peer| peer.raft().log().last_id().ok());
     last.map_or((0, 0), |last| (last.term, last.index))
 }
