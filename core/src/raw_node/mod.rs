@@ -360,7 +360,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// nothing unless the term is newer.
     ///
     /// This is for an application that drops the messages of removed peers. Such a peer may win the
-    /// vote of a member that missed the removal, and the others then need a newer term to get it.
+    /// vote of a member that missed the removal. That member can vote again only in a newer term.
     ///
     /// Call it only if this peer knows no leader and was refused a vote in its term. The call makes
     /// any peer a follower, so a removed peer could otherwise depose each leader.

@@ -133,9 +133,9 @@ impl<T: Tracer> Peer<T> {
     /// Takes the term from the vote request of a removed peer, if this peer was refused a vote in
     /// its own term and knows no leader.
     ///
-    /// A member that missed the removal may vote for the removed peer in term after term. Without
-    /// these terms, this peer would always ask for that vote too late. In all other cases a removed
-    /// peer must not change the term, because it would disturb a leader or a promising campaign.
+    /// A member that missed the removal may vote for the removed peer in each term. If this peer
+    /// did not learn these terms, it would always ask that member too late. In all other cases a
+    /// removed peer must not change the term: it would depose a leader or end a campaign.
     pub(super) fn keep_up_with_removed_candidate(&mut self, message: &RaftMessage) {
         let raft = self.raft();
         if let Some(request) = &message.message

@@ -1,4 +1,4 @@
-//! The first ten mistakes. The judge's check without the best logs was made for the first of them.
+//! The first ten mistakes. The first of them has shaped the check of L2.
 
 use raft_core::proto::eraftpb::ConfState;
 use raft_core::rules::{self, LeaseCheck, VoteRequest, VoteVerdict};

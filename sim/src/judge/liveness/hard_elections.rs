@@ -121,7 +121,7 @@ fn epoch(peer: &Peer<EventRecorder>) -> u64 {
     peer.region().region_epoch.unwrap_or_default().conf_ver
 }
 
-/// Returns true if the peer knows the members of this epoch, and they are no joint configuration.
+/// Returns true if the peer has the members of this epoch and is not in a joint configuration.
 fn is_at(peer: &Peer<EventRecorder>, wanted: u64) -> bool {
     let members = peer.storage().conf_state();
     epoch(peer) == wanted && !members.voters.is_empty() && members.voters_outgoing.is_empty()
