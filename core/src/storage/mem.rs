@@ -133,7 +133,8 @@ impl MemStorage {
     }
 
     /// Replaces the whole log by a snapshot. The storage also accepts the snapshot that it already
-    /// has, because the peer may have requested that snapshot, or may be repeating a failed write.
+    /// has, because the peer may have requested that snapshot, or may be repeating a write. It then
+    /// keeps the entries after the snapshot, which the peer may have acknowledged since.
     ///
     /// # Errors
     /// Returns [`StorageError::SnapshotOutOfDate`] if the storage already has a newer snapshot, or
@@ -145,9 +146,10 @@ impl MemStorage {
         if own.index >= included.index && !same {
             return Err(StorageError::SnapshotOutOfDate);
         }
+        let keeps = same && self.truncated.index <= included.index;
+        self.entries.retain(|entry| keeps && entry.index > included.index);
         self.truncated = included;
         self.members = None;
-        self.entries.clear();
         self.snapshot = snapshot;
         Ok(())
     }

@@ -274,11 +274,11 @@ fn members_that_the_log_does_not_lead_to_are_taken_as_they_are_given() {
 }
 
 #[test]
-fn the_same_snapshot_may_be_applied_again() {
+fn the_same_snapshot_may_be_applied_again_and_keeps_the_entries_after_it() {
     let mut storage = MemStorage::new();
     storage.apply_snapshot(snapshot(4, 4, &[1, 2, 3])).unwrap();
     storage.append(&[entry(4, 5)]).unwrap();
     storage.apply_snapshot(snapshot(4, 4, &[1, 2, 3])).unwrap();
-    assert_eq!((storage.first_index(), storage.last_index()), (Ok(5), Ok(4)));
+    assert_eq!((storage.first_index(), storage.last_index()), (Ok(5), Ok(5)));
     assert_eq!(storage.apply_snapshot(Snapshot::default()), Err(SnapshotOutOfDate));
 }
