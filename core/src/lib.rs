@@ -163,6 +163,8 @@ mod trace;
 mod tracker;
 mod types;
 
+/// The version of `bytes` whose `Bytes` the messages contain.
+pub use bytes;
 pub use compat::*;
 pub use confchange::conf_change_of;
 pub use config::{Appends, Config, ReadOnly, SelfAck};
@@ -173,6 +175,8 @@ pub use error::{
 };
 pub use log::{Appended, Conflict, Persisted, RaftLog};
 pub use outcome::{Ballot, Ignored, Outcome, Rejected};
+/// The version of `prost` whose trait `Message` encodes and decodes the messages.
+pub use prost;
 pub use proto::eraftpb;
 pub use raft::{PersistConfirmation, Proposal, Raft, Response, SnapshotStatus, SoftState};
 pub use raw_node::{RawNode, Ready, Status};
