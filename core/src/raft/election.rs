@@ -145,7 +145,12 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             if campaign == Campaign::Transfer {
                 request.context = bytes::Bytes::from_static(CAMPAIGN_TRANSFER);
             }
-            self.send_with_own_term(request);
+            match ballot {
+                Ballot::PreVote => self.send_with_own_term(request),
+                // A crash must not undo the term, the vote or the log that the request names. The
+                // peer could otherwise win this term twice, or with a log that it has lost.
+                Ballot::Vote => self.send_after_persist_with_own_term(request),
+            }
         }
         if self.settings.self_ack == SelfAck::OnAppend {
             self.conclude_election(ballot)?;
@@ -303,8 +308,20 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if self.role != role {
             return Ok(self.ignore(self.id, Ignored::NotForRole { kind, role: self.role }));
         }
+        if self.waits_for_own_vote() {
+            // The vote requests leave now, and the voters get a whole time-out to answer.
+            self.election_elapsed = 0;
+        }
         self.count_vote(ballot, self.id, true)?;
         Ok(Outcome::Handled)
+    }
+
+    /// Returns true if this candidate's vote requests still wait for a write in the background.
+    /// Another campaign would only queue another write behind it.
+    pub(super) fn waits_for_own_vote(&self) -> bool {
+        self.settings.async_persist
+            && self.role == StateRole::Candidate
+            && self.tracker.vote(self.id).is_none()
     }
 
     fn count_vote(&mut self, ballot: Ballot, from: u64, granted: bool) -> Result<()> {

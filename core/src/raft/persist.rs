@@ -1,10 +1,10 @@
 //! Messages and votes that wait for the disk.
 //!
-//! A vote or an acknowledgement is a promise that must survive a crash. It is sent only after the
-//! data that it depends on is on disk (figure 2, thesis 3.8). For the same reason a peer does not
-//! count its own vote or entry earlier. These messages and confirmations wait until their
-//! [`Ready`](crate::Ready) is on disk: in `after_persist` with `async_persist`, and otherwise in
-//! `late_msgs` and `confirmations`.
+//! A vote, a vote request or an acknowledgement is a promise that must survive a crash. It is sent
+//! only after the data that it depends on is on disk (figure 2, thesis 3.8). For the same reason a
+//! peer does not count its own vote or entry earlier. These messages and confirmations wait until
+//! their [`Ready`](crate::Ready) is on disk: in `after_persist` with `async_persist`, and otherwise
+//! in `late_msgs` and `confirmations`. The documentation of `Ready` lists what each one needs.
 //!
 //! An append promises nothing. With `async_persist`, a leader may send it before its own write is
 //! complete (thesis 10.2.1).
@@ -125,7 +125,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.send_after_persist_with_own_term(message);
     }
 
-    /// Sends an answer after all current data is on disk, and keeps its term.
+    /// Sends a message after all current data is on disk, and keeps its term.
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     pub(super) fn send_after_persist_with_own_term(&mut self, mut message: Message) {
         message.from = self.id;

@@ -190,7 +190,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
         let fired = self.election_elapsed >= self.randomized_election_timeout;
         self.timer_fired |= fired;
-        if !fired || !self.is_promotable() {
+        if !fired || !self.is_promotable() || self.waits_for_own_vote() {
             return Ok(());
         }
         self.trace(|raft| Event::ElectionTimedOut {
