@@ -94,8 +94,9 @@ pub struct Config {
     /// If true, a leader becomes a follower when it is removed or becomes a learner.
     pub step_down_on_removal: bool,
     /// If true, a leader refuses membership changes that do not fit its own configuration. Disable
-    /// this only if the application serializes the changes itself (etcd
-    /// `DisableConfChangeValidation`).
+    /// this only if the application serializes the changes itself, and proposes one only after the
+    /// leader has applied the one before it (etcd `DisableConfChangeValidation`). While a change is
+    /// uncommitted, the leader refuses the next one in any case.
     pub validate_conf_changes: bool,
     /// The number of election time-outs after which the leader treats a sent snapshot as lost. The
     /// receiver may only be slow, so the wait doubles each time the leader sends a snapshot again,

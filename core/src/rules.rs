@@ -97,6 +97,10 @@ pub struct Rules {
     pub reads_confirmed: fn(quorum_position: u64, sent: u64, confirmed: u64) -> u64,
     /// Decides whether a membership change may be appended. See [`may_change_membership`].
     pub may_change_membership: fn(pending: u64, applied: u64) -> bool,
+    /// The term in which a peer starts. See [`term_at_start`].
+    pub term_at_start: fn(stored: u64, last_term: u64) -> u64,
+    /// The commit index with which a peer starts. See [`commit_at_start`].
+    pub commit_at_start: fn(stored: u64, last_but_one_change: u64) -> u64,
 }
 
 static PAPER: Rules = Rules {
@@ -130,6 +134,8 @@ static PAPER: Rules = Rules {
     read_position,
     reads_confirmed,
     may_change_membership,
+    term_at_start,
+    commit_at_start,
 };
 
 impl Default for Rules {
@@ -484,6 +490,23 @@ pub fn reads_confirmed(quorum_position: u64, sent: u64, confirmed: u64) -> u64 {
 /// the old majority and the new majority might have no peer in common.
 pub fn may_change_membership(pending: u64, applied: u64) -> bool {
     pending <= applied
+}
+
+/// A peer starts at least in the term of its last entry (5.1). A crash may have come between the
+/// write of a leader's entries or snapshot and the write of that leader's term. In its older term
+/// the peer would confirm the new log to a deposed leader, or campaign for a term that already has
+/// a leader. It has not voted in the newer term, because it would have stored that term first.
+pub fn term_at_start(stored: u64, last_term: u64) -> u64 {
+    stored.max(last_term)
+}
+
+/// Of the membership changes in a log only the last one can be uncommitted, because a leader appends
+/// a change only after the one before it is committed (thesis 4.1). A crash may have come between
+/// the write of the entries and the write of the commit index. A peer that trusted the stored index
+/// would campaign with members that are two changes old, whose majority need not meet the current
+/// one. `last_but_one_change` is the index of that change, or 0.
+pub fn commit_at_start(stored: u64, last_but_one_change: u64) -> u64 {
+    stored.max(last_but_one_change)
 }
 
 // Names of version 0.1.0.

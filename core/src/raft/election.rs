@@ -9,7 +9,7 @@ use crate::EntryId;
 use crate::config::{ReadOnly, SelfAck};
 use crate::error::Result;
 use crate::outcome::{Ballot, Ignored, Outcome, Rejected};
-use crate::proto::eraftpb::{EntryType, Message, MessageType};
+use crate::proto::eraftpb::{Message, MessageType};
 use crate::rules::{CampaignCheck, Tally, VoteRequest, VoteVerdict};
 use crate::storage::Storage;
 use crate::trace::{CommitBasis, Event, Tracer, VoteFacts};
@@ -98,17 +98,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             // The snapshot contains the members, and the entries before it can no longer be read.
             return Ok(false);
         }
-        let mut low = self.log.applied() + 1;
-        let high = self.log.committed() + 1;
-        // Read in pages, because there may be many unapplied entries.
-        while low < high {
-            let entries = self.log.slice(low, high, self.settings.max_size_per_msg)?;
-            if entries.iter().any(|e| e.entry_type != i32::from(EntryType::EntryNormal)) {
-                return Ok(true);
-            }
-            low += entries.len().max(1) as u64;
-        }
-        Ok(false)
+        // The application may pass a change to the peer after it has reported its entry as applied.
+        let unapplied = self.log.applied() + 1..self.log.committed() + 1;
+        Ok(self.changes.any_due() || !self.conf_changes_in(unapplied)?.is_empty())
     }
 
     fn campaign(&mut self, campaign: Campaign) -> Result<()> {

@@ -1,5 +1,8 @@
 //! Applying membership changes (section 6, thesis 4), from the log or from a snapshot.
 
+use alloc::vec::Vec;
+use core::ops::Range;
+
 use super::Raft;
 use crate::confchange::{self, Changer};
 use crate::error::{ConfChangeError, Error, Result};
@@ -31,6 +34,19 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         change: &ConfChangeV2,
     ) -> Result<ProgressTracker, ConfChangeError> {
         Changer { tracker: &self.tracker, last_index: self.log.last_index() }.change(change)
+    }
+
+    /// The entries with these indices that are membership changes.
+    pub(super) fn conf_changes_in(&self, mut indices: Range<u64>) -> Result<Vec<Entry>> {
+        let mut changes = Vec::new();
+        // Read in pages, because there may be many entries.
+        while !indices.is_empty() {
+            let page =
+                self.log.slice(indices.start, indices.end, self.settings.max_size_per_msg)?;
+            indices.start += page.len().max(1) as u64;
+            changes.extend(page.into_iter().filter(|entry| entry.entry_type != 0));
+        }
+        Ok(changes)
     }
 
     /// Restores the members from the storage or from a snapshot.

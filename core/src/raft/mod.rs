@@ -183,8 +183,8 @@ pub struct Raft<S, T = ()> {
     /// True if, as far as this peer knows, no membership change was applied before it started.
     starts_with_first_members: bool,
     /// True if the disk contains a term of this peer. After a restart the peer then knows that it
-    /// ran before.
-    term_on_disk: bool,
+    /// ran before. False at the start if the log is newer than the stored term.
+    pub(crate) term_on_disk: bool,
     /// Index of the first entry that this leader appended in its term.
     first_own: u64,
     pub(crate) transferee: Option<u64>,

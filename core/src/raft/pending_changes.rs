@@ -37,6 +37,11 @@ impl PendingChanges {
         self.0.as_ref().map_or(0, |changes| changes.last)
     }
 
+    /// Returns true if a change was handed out and is neither applied nor refused.
+    pub(super) fn any_due(&self) -> bool {
+        self.0.as_ref().is_some_and(|changes| changes.due > 0)
+    }
+
     pub(super) fn first_members(&self) -> Option<&ConfState> {
         self.0.as_ref()?.first_members.as_ref()
     }

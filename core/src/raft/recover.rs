@@ -3,6 +3,7 @@
 use alloc::vec::Vec;
 
 use super::{Raft, check_range};
+use crate::EntryId;
 use crate::config::Config;
 use crate::error::Result;
 use crate::proto::eraftpb::ConfState;
@@ -11,7 +12,7 @@ use crate::trace::{Event, Tracer};
 use crate::types::NONE;
 
 impl<S: Storage, T: Tracer> Raft<S, T> {
-    /// Restores the members, the commit index and the applied index.
+    /// Restores the members, the term, the commit index and the applied index.
     pub(super) fn recover(&mut self, config: &Config, stored: RaftState) -> Result<()> {
         let RaftState { hard_state, conf_state: stored } = stored;
         let given = ConfState { voters: config.peers.clone(), ..ConfState::default() };
@@ -28,13 +29,11 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
         self.recover_commit(hard_state.commit)?;
         self.recover_applied(config.applied)?;
+        self.commit_earlier_changes()?;
         self.starts_with_first_members =
             starts_with_members && (!has_members || self.log.applied() == 0);
-        self.become_follower(self.term, NONE);
-        if self.term_on_disk {
-            self.promise_to_wait();
-        }
         let last = self.log.last_id()?;
+        self.recover_term(last.term)?;
         self.trace(|raft| Event::Started {
             voters: raft.tracker.configuration().voters.ids().iter().collect(),
             term: raft.term,
@@ -61,6 +60,27 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
         self.log.commit_to(applied);
         self.log.applied_to(applied);
+        Ok(())
+    }
+
+    /// Commits the membership changes that a later change in the log proves to be committed.
+    fn commit_earlier_changes(&mut self) -> Result<()> {
+        let committed = self.log.committed();
+        let changes = self.conf_changes_in(committed + 1..self.log.last_index() + 1)?;
+        let last_but_one = changes.iter().nth_back(1).map_or(0, |change| change.index);
+        self.log.commit_to((self.rules.commit_at_start)(committed, last_but_one));
+        Ok(())
+    }
+
+    /// Becomes a follower in the stored term, or in the term of the last entry if that is newer.
+    fn recover_term(&mut self, last_term: u64) -> Result<()> {
+        check_range("term of the last entry", last_term, 0, EntryId::LIMIT)?;
+        let stored = self.term;
+        self.become_follower((self.rules.term_at_start)(stored, last_term), NONE);
+        if self.term_on_disk {
+            self.promise_to_wait();
+        }
+        self.term_on_disk &= self.term == stored;
         Ok(())
     }
 

@@ -108,9 +108,14 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// See [`Raft::new`].
     pub fn with_tracer(config: &Config, storage: S, tracer: T) -> Result<Self> {
         let raft = Raft::with_tracer(config, storage, tracer)?;
+        let mut on_disk = raft.hard_state();
+        if !raft.term_on_disk {
+            // The peer may have taken its term from its log. The first `Ready` then stores it.
+            on_disk.term = 0;
+        }
         let mut node = Self {
             offered_soft_state: raft.soft_state(),
-            offered_hard_state: raft.hard_state(),
+            offered_hard_state: on_disk,
             raft,
             advanced: 0,
             pipeline: config.async_persist.then(Box::default),
@@ -235,7 +240,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
             let pending = raft.pending_conf_index;
             match raft.conf_change_obstacle(&v2, leaves_joint(&v2), pending) {
                 Some(reason @ ConfChangeError::NoVoters) => return Err(reason.into()),
-                Some(reason) if raft.settings.validate_conf_changes => {
+                Some(reason) if raft.is_binding(reason)? => {
                     return Err(Error::ProposalDropped(DropReason::ConfChange(reason)));
                 }
                 _ => {}
