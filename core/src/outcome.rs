@@ -192,6 +192,14 @@ pub enum Ignored {
     ReadWithoutContext(usize),
     /// The context in the answer to a heartbeat has this number of bytes instead of eight.
     UnknownContext(usize),
+    /// A heartbeat contains a commit index, but the peer cannot tell whether its entries up to that
+    /// index are the leader's. The peer answers, and the leader then checks the log.
+    CommitUnchecked {
+        /// The leader's commit index.
+        commit: u64,
+        /// The peer's commit index.
+        committed: u64,
+    },
 }
 
 /// The reason why a message was rejected. The sender is informed.

@@ -69,6 +69,8 @@ pub struct Rules {
     pub append_acknowledged: fn(last_new: u64, own_last: u64) -> u64,
     /// The commit index that a heartbeat or its answer may confirm. See [`heartbeat_commit`].
     pub heartbeat_commit: fn(committed: u64, matched: u64) -> u64,
+    /// The index up to which a follower knows that its log is the leader's. See [`known_to_match`].
+    pub known_to_match: fn(acknowledged: u64, last: EntryId, term: u64) -> u64,
     /// Decides whether the answer to an append means that the follower accepted it. See
     /// [`is_acknowledgement`].
     pub is_acknowledgement: fn(reject: bool) -> bool,
@@ -123,6 +125,7 @@ static PAPER: Rules = Rules {
     follower_commit,
     append_acknowledged,
     heartbeat_commit,
+    known_to_match,
     is_acknowledgement,
     common_index,
     leader_commit,
@@ -375,6 +378,14 @@ pub fn append_acknowledged(last_new: u64, _own_last: u64) -> u64 {
 /// The rule comes from etcd (`bcastHeartbeat`).
 pub fn heartbeat_commit(committed: u64, matched: u64) -> u64 {
     committed.min(matched)
+}
+
+/// A follower does not rely on the leader's memory of what it has acknowledged, because its disk may
+/// have lost those writes and contain the old entries again. It knows that its log is the leader's
+/// up to the index that it has `acknowledged` in this term since its start, and up to its end if the
+/// last entry has the leader's term (5.3). A heartbeat commits nothing beyond that.
+pub fn known_to_match(acknowledged: u64, last: EntryId, term: u64) -> u64 {
+    if last.term >= term { last.index } else { acknowledged }
 }
 
 /// Only a positive answer tells which entries a follower has (5.3). A rejection names an entry that

@@ -54,46 +54,49 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Handles a heartbeat on a follower. The leader sends a commit index only up to the entries
-    /// that this peer has acknowledged. If the log does not reach this index, entries have been
-    /// lost.
+    /// that this peer has acknowledged, but the disk may have lost them since.
     pub(crate) fn handle_heartbeat(&mut self, message: &mut Message) -> Result<Outcome> {
         let (leader, commit) = (message.from, message.commit);
         let (from, last) = (self.log.committed(), self.log.last_index());
-        if commit <= last {
-            self.log.commit_to(commit);
+        if from < commit && commit <= last {
+            let matched =
+                (self.rules.known_to_match)(self.acknowledged, self.log.last_id()?, self.term);
+            self.log.commit_to((self.rules.heartbeat_commit)(commit, matched));
         }
         let committed = self.log.committed();
         if committed > from {
             let by = CommitBasis::Heartbeat { leader: commit };
             self.trace(|_| Event::Committed { from, to: committed, by });
         }
-        let lost = commit > last;
         if self.requested_snapshot > 0 {
             self.send_snapshot_request()?;
         } else {
-            let missing = if lost { Some((commit, self.log.last_id()?)) } else { None };
-            self.answer_heartbeat(leader, core::mem::take(&mut message.context), missing);
+            let needs_append = committed < commit;
+            let refusal = if needs_append { Some((commit, self.log.last_id()?)) } else { None };
+            self.answer_heartbeat(leader, core::mem::take(&mut message.context), refusal);
         }
-        Ok(if lost {
+        Ok(if commit > last {
             self.ignore(leader, Ignored::CommitBeyondLog { commit, last })
+        } else if commit > committed {
+            self.ignore(leader, Ignored::CommitUnchecked { commit, committed })
         } else {
             Outcome::Handled
         })
     }
 
-    /// Answers a heartbeat. If this log ends before the leader's commit index, `missing` contains
-    /// that index and the last entry of this log. The answer reports both, because the leader would
-    /// otherwise believe that this peer has all entries.
+    /// Answers a heartbeat. A `refusal` contains the heartbeat's commit index and the last entry of
+    /// this log. It makes the leader send an append, although it believes that this peer has all
+    /// entries.
     fn answer_heartbeat(
         &mut self,
         to: u64,
         context: bytes::Bytes,
-        missing: Option<(u64, EntryId)>,
+        refusal: Option<(u64, EntryId)>,
     ) {
         let commit = if self.settings.share_commit { self.log.committed() } else { 0 };
         let msg_type = MessageType::MsgHeartbeatResponse.into();
         let mut answer = Message { msg_type, to, commit, context, ..Message::default() };
-        if let Some((index, last)) = missing {
+        if let Some((index, last)) = refusal {
             (answer.reject, answer.index) = (true, index);
             (answer.reject_hint, answer.log_term) = (last.index, last.term);
         }

@@ -185,6 +185,8 @@ pub struct Raft<S, T = ()> {
     /// True if the disk contains a term of this peer. After a restart the peer then knows that it
     /// ran before. False at the start if the log is newer than the stored term.
     pub(crate) term_on_disk: bool,
+    /// The highest index that this follower has acknowledged in this term since its start.
+    acknowledged: u64,
     /// Index of the first entry that this leader appended in its term.
     first_own: u64,
     pub(crate) transferee: Option<u64>,
@@ -272,6 +274,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             changes: PendingChanges::default(),
             starts_with_first_members: false,
             term_on_disk: hard_state.term > 0,
+            acknowledged: 0,
             first_own: 0,
             transferee: None,
             pending_conf_index: 0,

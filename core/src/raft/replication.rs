@@ -317,6 +317,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     #[cfg_attr(not(target_family = "wasm"), inline(always))]
     fn acknowledge_append(&mut self, to: u64, index: u64) {
+        self.acknowledged = self.acknowledged.max(index);
         let commit = if self.settings.share_commit { self.log.committed() } else { 0 };
         let msg_type = MessageType::MsgAppendResponse.into();
         self.send_after_persist(Message { msg_type, to, index, commit, ..Message::default() });

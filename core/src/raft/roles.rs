@@ -20,6 +20,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             // entries that the snapshot had to contain.
             self.requested_snapshot = 0;
             self.wants_snapshot = false;
+            self.acknowledged = 0;
         }
         self.term = term;
         self.leader = NONE;

@@ -252,8 +252,7 @@ impl Progress {
         if lost { RejectionKind::Loss } else { RejectionKind::StepBack }
     }
 
-    /// Starts a new probe, because the follower reports that its log ends before an acknowledged
-    /// entry.
+    /// Starts a new probe, because the follower has refused a heartbeat.
     pub(crate) fn probe_again(&mut self) {
         if self.state == ProgressState::Replicate {
             self.become_probe();
