@@ -27,6 +27,14 @@ pub enum ReadOnly {
     /// The leader assumes that no other leader can be elected for one election time-out after it
     /// sent a heartbeat that a quorum answered. This is safe only if all clocks run at the same
     /// speed. Requires [`Config::check_quorum`].
+    ///
+    /// Each follower tells the leader how long it will wait, and the lease is no longer than the
+    /// shortest of these times. A member that uses `Safe`, or is a node of raft-rs or of version
+    /// 0.2.0, promises nothing. The leader then asks a quorum for each read until its term ends.
+    ///
+    /// A restarted peer keeps its last promise only as far as its new settings go. Before you start
+    /// it with `Safe` or with a lower [`Config::election_tick`], leave it stopped for its old
+    /// election time-out.
     LeaseBased,
 }
 
@@ -50,7 +58,8 @@ pub struct Config {
     /// because they include all later changes.
     pub peers: Vec<u64>,
     /// The number of ticks without a leader after which a peer campaigns. The actual time-out is
-    /// random, in `election_tick..2 * election_tick` (paper section 5.2).
+    /// random, in `election_tick..2 * election_tick` (paper section 5.2). It may differ among
+    /// peers. With leases, read [`ReadOnly::LeaseBased`] before you lower it.
     pub election_tick: u32,
     /// The number of ticks between two heartbeats. It must be lower than `election_tick`, usually a
     /// tenth of it.
@@ -69,9 +78,11 @@ pub struct Config {
     /// follower refuses to vote if it has received a message from its leader within this time
     /// (thesis 6.2, 4.2.3). All peers must use the same value.
     pub check_quorum: bool,
-    /// The way in which reads are confirmed.
+    /// The way in which reads are confirmed. It may differ among peers, but a leader has a lease
+    /// only if all members use [`ReadOnly::LeaseBased`].
     pub read_only: ReadOnly,
-    /// The maximum number of reads that wait for a confirmation.
+    /// The maximum number of reads that wait for a confirmation. A leader refuses further reads. A
+    /// follower drops its oldest read, whose answer is probably lost.
     pub max_pending_reads: u32,
     /// The maximum size of the entries in one append, in bytes. An append always contains at least
     /// one entry, even a larger one.

@@ -200,6 +200,9 @@ pub enum Ignored {
         /// The peer's commit index.
         committed: u64,
     },
+    /// The message belongs to a read of this peer that is already answered or dropped, was
+    /// requested again since, or comes from before a restart.
+    OutdatedRead,
 }
 
 /// The reason why a message was rejected. The sender is informed.

@@ -59,6 +59,8 @@ struct Queue {
     /// True if the leader has asked a successor to campaign. Voters ignore leases for that
     /// campaign, so the lease is no longer safe.
     lease_void: bool,
+    /// The shortest time, in ticks, that a follower has promised this leader to wait.
+    shortest_promise: Option<u32>,
 }
 
 impl ReadOnlyQueue {
@@ -143,6 +145,16 @@ impl ReadOnlyQueue {
     pub(crate) fn lease_age(&self, tick: u64) -> Option<u64> {
         let valid = self.0.as_ref().filter(|queue| !queue.lease_void);
         valid.and_then(|queue| queue.lease_start).map(|start| tick.saturating_sub(start))
+    }
+
+    /// Records that a follower has promised not to vote for another leader for `ticks`.
+    pub(crate) fn note_promise(&mut self, ticks: u32) {
+        let shortest = &mut self.queue().shortest_promise;
+        *shortest = Some(shortest.map_or(ticks, |earlier| earlier.min(ticks)));
+    }
+
+    pub(crate) fn shortest_promise(&self) -> Option<u32> {
+        self.0.as_ref()?.shortest_promise
     }
 
     /// Ends the lease. The next answer of a quorum starts a new one.

@@ -17,7 +17,7 @@ use core::fmt;
 use core::ops::Deref;
 
 pub use self::facts::{
-    CampaignCheck, CommitCheck, LeaseCheck, NonVoterProgress, Rejection, Tally, TermCheck,
+    CampaignCheck, CommitCheck, LeaseCheck, NonVoterProgress, ReadId, Rejection, Tally, TermCheck,
     TermVerdict, VoteRequest, VoteVerdict,
 };
 use crate::EntryId;
@@ -97,6 +97,10 @@ pub struct Rules {
     pub read_position: fn(sent: u64, confirmed: u64) -> u64,
     /// The highest confirmed read position. See [`reads_confirmed`].
     pub reads_confirmed: fn(quorum_position: u64, sent: u64, confirmed: u64) -> u64,
+    /// Decides whether the leader's answer confirms a follower's read. See [`answers_read`].
+    pub answers_read: fn(asked: ReadId, answered: ReadId) -> bool,
+    /// The duration of a leader's lease in ticks. See [`lease_length`].
+    pub lease_length: fn(election_timeout: u32, shortest_promise: u32) -> u32,
     /// Decides whether a membership change may be appended. See [`may_change_membership`].
     pub may_change_membership: fn(pending: u64, applied: u64) -> bool,
     /// The term in which a peer starts. See [`term_at_start`].
@@ -136,6 +140,8 @@ static PAPER: Rules = Rules {
     may_read,
     read_position,
     reads_confirmed,
+    answers_read,
+    lease_length,
     may_change_membership,
     term_at_start,
     commit_at_start,
@@ -495,6 +501,21 @@ pub fn read_position(sent: u64, _confirmed: u64) -> u64 {
 /// read, and an answer with an unknown number confirms nothing.
 pub fn reads_confirmed(quorum_position: u64, sent: u64, confirmed: u64) -> u64 {
     quorum_position.min(sent).max(confirmed)
+}
+
+/// The leader's answer confirms only the request that it repeats (thesis 6.4). The same context is
+/// not enough: the application may have used it before, or before a restart, and the index in the
+/// answer to that earlier request lacks the writes since.
+pub fn answers_read(asked: ReadId, answered: ReadId) -> bool {
+    asked == answered
+}
+
+/// A lease ends before any peer may vote for another leader (thesis 6.4.1). Each follower states in
+/// its answer to a heartbeat how long it promises to wait: for its own election time-out, or not at
+/// all if it does not use leases. The lease is one tick shorter than the shortest promise, because a
+/// follower may count its first tick directly after the heartbeat.
+pub fn lease_length(election_timeout: u32, shortest_promise: u32) -> u32 {
+    election_timeout.min(shortest_promise).saturating_sub(1)
 }
 
 /// Only one membership change may be in progress (thesis 4.1). With two changes at the same time,

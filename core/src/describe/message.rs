@@ -61,7 +61,8 @@ pub fn message(message: &Message) -> String {
     if message.request_snapshot != 0 {
         let _ = write!(text, " RequestSnapshot:{}", message.request_snapshot);
     }
-    if message.priority != 0 {
+    // In the answer to a heartbeat the field is no priority, and etcd prints nothing there.
+    if message.priority != 0 && message.msg_type != i32::from(MessageType::MsgHeartbeatResponse) {
         let _ = write!(text, " Priority:{}", message.priority);
     }
     write_entries(&mut text, "", &message.entries);

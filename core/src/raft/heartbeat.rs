@@ -100,7 +100,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             (answer.reject, answer.index) = (true, index);
             (answer.reject_hint, answer.log_term) = (last.index, last.term);
         }
-        self.promise_to_wait();
+        answer.priority = self.promise_to_wait().into();
         if self.must_persist_term() {
             // The leader may base a lease on this answer. After a crash the peer keeps that promise
             // only if it finds a term on disk, so the term must be written first.

@@ -17,6 +17,7 @@
 //! | `persist.rs` | messages and votes that wait for the disk | 3.8 |
 //! | `snapshot.rs` | sending, installing and requesting snapshots | 7 |
 //! | `read.rs` | linearizable reads without a log entry | 8, thesis 6.4 |
+//! | `forwarded_reads.rs` | reads at a follower | thesis 6.4 |
 //! | `membership.rs` | applying membership changes | 6, thesis 4 |
 //! | `recover.rs` | start from the storage | 3.8 |
 //! | `pending_changes.rs` | detection of membership changes that the application missed | |
@@ -25,6 +26,7 @@
 
 mod election;
 mod first_members;
+mod forwarded_reads;
 mod heartbeat;
 mod membership;
 mod message_kinds;
@@ -42,6 +44,7 @@ mod transfer;
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
+use self::forwarded_reads::ForwardedReads;
 pub(crate) use self::message_kinds::{is_local, is_response, is_termless, message_type};
 use self::pending_changes::PendingChanges;
 pub(crate) use self::persist::{Batch, Write};
@@ -176,6 +179,9 @@ pub struct Raft<S, T = ()> {
     pub(crate) read_states: Vec<ReadState>,
     pub(crate) dropped_reads: Vec<DroppedRead>,
     pub(crate) reads: ReadOnlyQueue,
+    forwarded_reads: ForwardedReads,
+    /// The last entry of the log when this peer started.
+    last_at_start: EntryId,
     /// Until this tick the peer must not vote for another leader, because reads may use leases. The
     /// peer has answered a heartbeat, or has restarted and may have answered one.
     promised_until: u64,
@@ -266,6 +272,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             read_states: Vec::new(),
             dropped_reads: Vec::new(),
             reads: ReadOnlyQueue::default(),
+            forwarded_reads: ForwardedReads::default(),
+            last_at_start: EntryId::default(),
             heartbeat_elapsed: 0,
             election_elapsed: 0,
             randomized_election_timeout: 0,

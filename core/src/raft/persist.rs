@@ -423,6 +423,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if payload > 0 && index >= self.first_own {
             self.uncommitted_size = self.uncommitted_size.saturating_sub(payload);
         }
+        if self.forwarded_reads.are_held() {
+            self.release_held_reads();
+        }
         self.maybe_auto_leave()
     }
 

@@ -5,6 +5,7 @@ use alloc::vec;
 use bytes::Bytes;
 
 use super::Raft;
+use super::forwarded_reads::read_id_of;
 use crate::EntryId;
 use crate::config::ReadOnly;
 use crate::error::{DropReason, Error, Malformed, Result};
@@ -28,21 +29,27 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if request.entries.len() != 1 {
             return Err(Malformed::ReadEntries(request.entries.len()).into());
         }
+        let own = request.from == NONE || request.from == self.id;
+        if own && read_id_of(&request.entries[0]).is_some() {
+            // This peer forwarded the request in an earlier term or start, and has dropped it since.
+            return Ok(self.ignore(self.id, Ignored::OutdatedRead));
+        }
         if self.role == StateRole::Leader {
             return self.read_as_leader(core::mem::take(request));
         }
         // Never send a request back to the peer that forwarded it. It would travel in a circle.
         let leader = Some(self.leader).filter(|&leader| leader != NONE && leader != request.from);
-        match leader.filter(|_| self.role == StateRole::Follower) {
-            Some(leader) => {
-                self.send_with_own_term(Message { to: leader, ..core::mem::take(request) });
-                Ok(Outcome::Handled)
+        match (leader.filter(|_| self.role == StateRole::Follower), own) {
+            (Some(_), true) => self.forward_read(core::mem::take(&mut request.entries[0].data)),
+            (Some(to), false) => {
+                self.send_with_own_term(Message { to, ..core::mem::take(request) })
             }
-            None if request.from != NONE && request.from != self.id => {
-                Ok(self.ignore(request.from, Ignored::NoLeader(MessageType::MsgReadIndex)))
+            (None, true) => return Err(self.drop_read(DropReason::NoLeader)),
+            (None, false) => {
+                return Ok(self.ignore(request.from, Ignored::NoLeader(MessageType::MsgReadIndex)));
             }
-            None => Err(self.drop_read(DropReason::NoLeader)),
         }
+        Ok(Outcome::Handled)
     }
 
     fn drop_read(&mut self, reason: DropReason) -> Error {
@@ -119,11 +126,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
-    /// The duration of a lease: one tick less than the election time-out. The clocks of two peers
-    /// do not tick at the same moment, and a follower may count its first tick directly after the
-    /// heartbeat.
     fn lease_ticks(&self) -> u64 {
-        u64::from(self.settings.election_timeout.saturating_sub(1))
+        let timeout = self.settings.election_timeout;
+        (self.rules.lease_length)(timeout, self.reads.shortest_promise().unwrap_or(timeout)).into()
     }
 
     fn answer_read(&mut self, mut request: Message, index: u64, basis: ReadBasis) {
@@ -151,6 +156,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         let sent = self.reads.sent();
         if position > sent {
             return self.ignore(message.from, Ignored::UnknownRead { position, sent });
+        }
+        if self.settings.read_only == ReadOnly::LeaseBased {
+            self.reads.note_promise(u32::try_from(message.priority).unwrap_or(0));
         }
         if let Some(progress) = self.tracker.get_mut(message.from) {
             progress.read_position = progress.read_position.max(position);
@@ -197,7 +205,6 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             let by = CommitBasis::Read;
             self.trace(|raft| Event::Committed { from: before, to: raft.log.committed(), by });
         }
-        self.read_states.push(ReadState { index: message.index, context: entry.data });
-        Outcome::Handled
+        self.confirm_forwarded_read(message.from, entry, message.index)
     }
 }

@@ -33,6 +33,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.starts_with_first_members =
             starts_with_members && (!has_members || self.log.applied() == 0);
         let last = self.log.last_id()?;
+        self.last_at_start = last;
         self.recover_term(last.term)?;
         self.trace(|raft| Event::Started {
             voters: raft.tracker.configuration().voters.ids().iter().collect(),

@@ -78,7 +78,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Error::ProposalDropped(reason)
     }
 
-    fn forward_proposal(&mut self, entries: Vec<Entry>) -> Proposal {
+    pub(super) fn forward_proposal(&mut self, entries: Vec<Entry>) -> Proposal {
         let leader = self.leader;
         let msg_type = MessageType::MsgPropose.into();
         self.send_with_own_term(Message { msg_type, to: leader, entries, ..Message::default() });

@@ -54,6 +54,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Drops all pending reads. This peer reports its own reads to the application. Other peers
     /// will ask again.
     pub(super) fn drop_reads(&mut self, reason: DropReason) {
+        self.drop_forwarded_reads(reason);
         for mut request in self.reads.reset() {
             if request.from == NONE || request.from == self.id {
                 let context = request.entries.pop().unwrap_or_default().data;

@@ -149,12 +149,14 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         })
     }
 
-    /// Promises the leader not to vote for another peer during the next election time-out. Leases
-    /// depend on this promise.
-    pub(super) fn promise_to_wait(&mut self) {
-        if self.settings.read_only == ReadOnly::LeaseBased {
-            self.promised_until = self.ticks + u64::from(self.settings.election_timeout);
+    /// Promises the leader not to vote for another peer during the next election time-out, if reads
+    /// use leases. Returns the number of promised ticks.
+    pub(super) fn promise_to_wait(&mut self) -> u32 {
+        if self.settings.read_only != ReadOnly::LeaseBased {
+            return 0;
         }
+        self.promised_until = self.ticks + u64::from(self.settings.election_timeout);
+        self.settings.election_timeout
     }
 
     /// Ticks until this peer may vote for another leader.

@@ -250,10 +250,16 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     }
 
     /// Requests a read index. The answer arrives in [`Ready::read_states`] with the same `context`.
-    /// If this peer loses its leadership first, the read is returned in [`Ready::dropped_reads`]. A
-    /// follower forwards the request to the leader. The request may be lost, so the application
-    /// should repeat it after a time-out. The number of waiting reads is limited, and their
-    /// confirmations are counted again when the members change.
+    /// If the leader changes first, the read is returned in [`Ready::dropped_reads`]. The number of
+    /// waiting reads is limited, and their confirmations are counted again when the members change.
+    ///
+    /// A follower forwards the request to the leader. The request may be lost, so the application
+    /// should repeat it after a time-out. The first read after a follower's restart waits until a
+    /// new entry is applied, and the follower proposes an empty one if nobody writes. An answer
+    /// from before the restart therefore confirms no read.
+    ///
+    /// Give each read its own context. If reads share one, each still gets its own answer, and the
+    /// answers come in the order of the requests.
     ///
     /// # Errors
     /// Returns [`Error::ReadDropped`] with the reason.

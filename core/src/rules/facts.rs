@@ -163,3 +163,12 @@ pub struct CampaignCheck {
     /// A membership change is committed but not yet applied.
     pub unapplied_change: bool,
 }
+
+/// Identifies a follower's request for a read index, among all starts of that follower.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ReadId {
+    /// The last entry of the follower's log at its start.
+    pub start: EntryId,
+    /// The number of the request since that start.
+    pub number: u64,
+}
