@@ -149,8 +149,8 @@ pub enum Ignored {
         next: u64,
     },
     /// The follower rejected an entry that it had acknowledged. The rejection may be outdated, or
-    /// the follower has lost the end of its log. The leader checks that log again after the
-    /// follower's next message. Until then the leader does not count this follower for a commit.
+    /// the follower has lost the end of its log. The leader checks that log again, and does not
+    /// count this follower for a commit until the answer arrives.
     DeniedEntry {
         /// The follower.
         from: u64,

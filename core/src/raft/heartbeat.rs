@@ -18,6 +18,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
         self.lacks_quorum = self.lacks_quorum && !self.tracker.quorum_heard(self.id, &self.rules);
         self.begin_lease_beat();
+        self.tracker.iter_mut().for_each(|(_, progress)| progress.repeated = false);
         if self.settings.eager {
             self.broadcast_heartbeat();
         } else {
@@ -111,15 +112,15 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Handles the answer to a heartbeat. If the follower is behind, or its progress is unknown,
-    /// the leader sends an append. An empty append is enough to find out whether earlier ones were
-    /// lost.
+    /// the leader sends an append, once in each heartbeat interval. An empty append is enough to
+    /// find out whether earlier ones were lost.
     pub(super) fn handle_heartbeat_response(&mut self, message: &Message) -> Result<Outcome> {
         let (from, last) = (message.from, self.log.last_index());
         let Some(progress) = self.tracker.get_mut(from) else {
             return Ok(self.ignore(from, Ignored::NotMember(from)));
         };
         progress.mark_heard();
-        progress.paused &= !(self.rules.pause_lifted)(progress.inflights.is_full());
+        let state_before = progress.state;
         // A follower that still needs a snapshot repeats its request in every answer.
         progress.requested_snapshot = 0;
         if message.reject && message.index <= progress.matched {
@@ -130,9 +131,14 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             // The follower has installed the snapshot, but its answer may have been lost.
             progress.become_probe();
         }
-        let unsure = progress.state == ProgressState::Probe;
-        progress.append_due |= unsure || progress.matched < last;
-        self.send_if_eager()?;
+        // Only the timer sends heartbeats without a context.
+        if !progress.repeated || message.context.is_empty() || progress.state != state_before {
+            let lags = progress.state == ProgressState::Probe || progress.matched < last;
+            progress.paused &= !(self.rules.pause_lifted)(progress.inflights.is_full());
+            progress.append_due |= lags;
+            progress.repeated = lags;
+            self.send_if_eager()?;
+        }
         self.learn_commit_of_follower(message)?;
         Ok(self.count_read_acknowledgement(message))
     }

@@ -442,6 +442,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
                 return Ok(self.ignore(from, Ignored::StaleRejection { rejected, matched, next }));
             }
             RejectionKind::Denial => {
+                self.send_if_eager()?;
                 return Ok(self.ignore(from, Ignored::DeniedEntry { from, matched }));
             }
             RejectionKind::Loss => {

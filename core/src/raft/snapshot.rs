@@ -270,6 +270,11 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         {
             return Ok(self.ignore(from, Ignored::SnapshotOnItsWay { to: from, index }));
         }
+        if let Some(progress) = self.tracker.get(from).filter(|pr| pr.paused && pr.repeated) {
+            // The last attempt has failed. The next one waits for the heartbeat timer.
+            let (rejected, matched, next) = (message.index, progress.matched, progress.next);
+            return Ok(self.ignore(from, Ignored::StaleRejection { rejected, matched, next }));
+        }
         if last.term > 0 && self.log.holds(last) {
             self.acknowledged(from, last.index)?;
         }

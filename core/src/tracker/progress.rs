@@ -11,8 +11,8 @@ pub(crate) enum RejectionKind {
     /// The leader must try an earlier index.
     StepBack,
     /// The follower rejected an entry that it had acknowledged. The rejection may be outdated, so
-    /// the leader checks the follower's log again after the follower's next message. Until then the
-    /// leader does not count this follower for a commit.
+    /// the leader checks the follower's log again. Until the answer arrives, the leader does not
+    /// count this follower for a commit.
     Denial,
     /// The follower has lost entries that it had acknowledged.
     Loss,
@@ -57,6 +57,10 @@ pub struct Progress {
     /// True if the leader must send an append, even an empty one. The answer shows up to which
     /// index the logs are equal, or whether earlier appends were lost.
     pub(crate) append_due: bool,
+    /// True if a message of the follower has made the leader send something again since the last
+    /// beat of the heartbeat timer. Each round of reads is a heartbeat, too, and without this limit
+    /// each of their answers would repeat a probe or a snapshot.
+    pub(crate) repeated: bool,
     /// True if the follower does not know the members. Appends then contain them.
     pub(crate) lacks_members: bool,
     /// The highest read position that the follower has answered.
@@ -95,6 +99,7 @@ impl Progress {
             inflights,
             requested_snapshot: 0,
             append_due: false,
+            repeated: false,
             lacks_members: false,
             read_position: 0,
             sent_commit: 0,
@@ -237,7 +242,10 @@ impl Progress {
             return RejectionKind::Stale;
         };
         if denied && next > matched {
-            (self.denials, self.paused) = (denials, true);
+            // Only the first check leaves at once, or a follower that rejects everything would be
+            // asked without end.
+            (self.append_due, self.paused) = (denials == 1, denials > 1);
+            self.denials = denials;
             self.settled_check_number = self.check_number;
             return RejectionKind::Denial;
         }
@@ -263,7 +271,7 @@ impl Progress {
     pub(crate) fn request_snapshot(&mut self, index: u64) {
         if self.state != ProgressState::Snapshot {
             self.requested_snapshot = index;
-            self.paused = false;
+            (self.paused, self.repeated) = (false, true);
         }
     }
 
