@@ -102,7 +102,8 @@ pub struct Config {
     /// If true, a leader sends a new commit index immediately. Otherwise the index goes out with
     /// the next entries or heartbeat.
     pub broadcast_commit: bool,
-    /// If true, a leader becomes a follower when it is removed or becomes a learner.
+    /// If true, a leader becomes a follower when it is removed or becomes a learner, and asks the
+    /// voter with the most entries to campaign.
     pub step_down_on_removal: bool,
     /// If true, a leader refuses membership changes that do not fit its own configuration. Disable
     /// this only if the application serializes the changes itself, and proposes one only after the

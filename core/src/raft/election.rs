@@ -77,7 +77,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(Outcome::Handled)
     }
 
-    fn campaign_check(&self) -> Result<CampaignCheck> {
+    pub(super) fn campaign_check(&self) -> Result<CampaignCheck> {
         Ok(CampaignCheck {
             is_voter: self.tracker.configuration().voters.contains(self.id),
             snapshot_pending: self.log.pending_snapshot().is_some(),

@@ -136,8 +136,10 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             let lags = progress.state == ProgressState::Probe || progress.matched < last;
             progress.paused &= !(self.rules.pause_lifted)(progress.inflights.is_full());
             progress.append_due |= lags;
-            progress.repeated = lags;
+            progress.repeated = lags || self.transferee == Some(from);
             self.send_if_eager()?;
+            // The order to campaign may be lost, or the target could not obey it yet.
+            self.continue_transfer(from, false);
         }
         self.learn_commit_of_follower(message)?;
         Ok(self.count_read_acknowledgement(message))

@@ -69,6 +69,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             // voters from campaigning.
             if self.settings.step_down_on_removal {
                 self.send_commit_before_stepping_down();
+                self.name_successor();
                 self.become_follower(self.term, NONE);
             }
             return Ok(());

@@ -196,6 +196,9 @@ pub struct Raft<S, T = ()> {
     /// Index of the first entry that this leader appended in its term.
     first_own: u64,
     pub(crate) transferee: Option<u64>,
+    /// True if the leader has asked this follower to campaign, but it may not do so yet. The next
+    /// heartbeat cancels the order, because a leader that still wants it repeats it.
+    ordered_to_campaign: bool,
     /// The highest index that may contain an unapplied membership change. The leader accepts the
     /// next change only after it has applied this index.
     pub(crate) pending_conf_index: u64,
@@ -285,6 +288,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             acknowledged: 0,
             first_own: 0,
             transferee: None,
+            ordered_to_campaign: false,
             pending_conf_index: 0,
             uncommitted_size: 0,
             requested_snapshot: 0,

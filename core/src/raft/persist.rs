@@ -426,6 +426,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if self.forwarded_reads.are_held() {
             self.release_held_reads();
         }
+        if self.ordered_to_campaign {
+            self.campaign_as_ordered()?;
+        }
         self.maybe_auto_leave()
     }
 

@@ -507,7 +507,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             self.send_after_acknowledgement(from, commits)?;
         }
         if self.transferee.is_some() && from != self.id {
-            self.continue_transfer(from);
+            self.continue_transfer(from, true);
         }
         Ok(Outcome::Handled)
     }

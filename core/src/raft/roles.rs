@@ -31,6 +31,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.randomized_election_timeout =
             (self.rules.election_timeout)(base, self.rng.below(base));
         self.end_transfer();
+        self.ordered_to_campaign = false;
         self.pending_conf_index = 0;
         self.uncommitted_size = 0;
         self.heartbeat_due = false;

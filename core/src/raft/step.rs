@@ -236,6 +236,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
         if kind == MessageType::MsgHeartbeat {
             self.lacks_quorum = message.reject;
+            self.ordered_to_campaign = false;
         }
         self.note_leader_message(message.from);
         match kind {

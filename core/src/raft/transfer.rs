@@ -1,5 +1,7 @@
 //! Leadership transfer (thesis 3.10).
 
+use core::cmp::Reverse;
+
 use super::Raft;
 use super::election::Campaign;
 use crate::error::Result;
@@ -33,9 +35,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Transfers the leadership to `to`. The leader asks `to` to campaign as soon as `to` has all
-    /// entries of the leader's log. Proposals are refused during the transfer, for at most one
-    /// election time-out. A later request replaces an earlier one. A request with the leader itself
-    /// as the target cancels the transfer.
+    /// entries of the leader's log, and again after each heartbeat. Proposals are refused during the
+    /// transfer, for at most one election time-out. A later request replaces an earlier one. A
+    /// request with the leader itself as the target cancels the transfer.
     fn handle_transfer_leader(&mut self, to: u64) -> Result<Outcome> {
         let Some(progress) = self.tracker.get(to) else {
             return Ok(self.ignore(to, Ignored::NotMember(to)));
@@ -75,14 +77,25 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         transferee.is_some()
     }
 
-    /// Completes the transfer if the log of the target is now up to date.
-    pub(super) fn continue_transfer(&mut self, from: u64) {
+    /// Orders `from` to campaign, if it is the target of the transfer and its log is up to date.
+    pub(super) fn continue_transfer(&mut self, from: u64, after_catch_up: bool) {
         if self.transferee != Some(from) {
             return;
         }
         let matched = self.tracker.get(from).map(|progress| progress.matched);
         if matched == Some(self.log.last_index()) {
-            self.send_timeout_now(from, true);
+            self.send_timeout_now(from, after_catch_up);
+        }
+    }
+
+    /// Orders the voter with the most entries to campaign, because this leader is about to step
+    /// down. The cluster would otherwise have no leader until an election timer fires.
+    pub(super) fn name_successor(&mut self) {
+        let voters = &self.tracker.configuration().voters.incoming;
+        let others = self.tracker.iter().filter(|&(id, _)| id != self.id && voters.contains(id));
+        let best = others.min_by_key(|(_, progress)| Reverse(progress.rank_as_successor()));
+        if let Some((to, _)) = best {
+            self.send_timeout_now(to, false);
         }
     }
 
@@ -102,7 +115,20 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     #[cold]
     pub(super) fn handle_timeout_now(&mut self, from: u64) -> Result<Outcome> {
         self.trace(|raft| Event::TimeoutNowReceived { from, term: raft.term });
+        // A campaign that starts clears the flag again.
+        self.ordered_to_campaign = true;
         self.campaign_if_allowed(Campaign::Transfer)
+    }
+
+    /// Starts the campaign that the leader has asked for, if the peer has now applied the membership
+    /// change or the snapshot that prevented it.
+    #[cold]
+    pub(super) fn campaign_as_ordered(&mut self) -> Result<()> {
+        if self.role == StateRole::Follower && (self.rules.may_campaign)(&self.campaign_check()?) {
+            self.quiet = false;
+            self.campaign_if_allowed(Campaign::Transfer)?;
+        }
+        Ok(())
     }
 
     /// Forgets the leader without starting a campaign. With check-quorum, a quorum of such peers

@@ -189,6 +189,11 @@ impl Progress {
         if self.denials == 0 { self.matched } else { 0 }
     }
 
+    /// A value that is higher for a follower that is more likely to win an election now.
+    pub(crate) fn rank_as_successor(&self) -> (bool, u64) {
+        (!self.silent, self.matched_for_commit())
+    }
+
     /// Returns true if the leader must check the follower's log: the follower rejected an
     /// acknowledged entry or does not know the members.
     pub(crate) fn is_in_doubt(&self) -> bool {
