@@ -115,6 +115,11 @@ pub struct Config {
     /// up to 64 times this value. The wait is reset when the receiver acknowledges new entries.
     /// With 0 the leader never gives up, as in etcd.
     pub give_up_snapshot_after: u32,
+    /// With `async_persist`: the number of election time-outs after which a leader steps down if
+    /// its entries wait for the disk and no write completes. It asks the voter with the most entries
+    /// to campaign. Such a leader can apply nothing, but its heartbeats would keep it in office.
+    /// With 0 it stays. In the synchronous mode the heartbeats wait for the disk, too.
+    pub give_up_disk_after: u32,
     /// The priority of this peer in elections. The peer refuses a candidate that has a lower
     /// priority and an equally new log. `rules::grant_vote` lists the exceptions.
     pub priority: i64,
@@ -160,6 +165,7 @@ impl Config {
             step_down_on_removal: true,
             validate_conf_changes: true,
             give_up_snapshot_after: 2,
+            give_up_disk_after: 2,
             priority: 0,
             share_commit: true,
             self_ack: SelfAck::default(),

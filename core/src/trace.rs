@@ -560,4 +560,11 @@ pub enum Event {
         /// The answered positions in each majority that must agree.
         halves: Vec<QuorumProgress>,
     },
+    /// The leader steps down, because its disk completes no write.
+    DiskStalled {
+        /// The highest index that is on disk.
+        stabled: u64,
+        /// The number of election time-outs that the leader has waited.
+        timeouts: u32,
+    },
 }

@@ -125,6 +125,9 @@ fn election(id: u64, event: &Event) -> Line {
         Event::QuorumLost { .. } => {
             warn(format!("{id:x} stepped down to follower since quorum is not active"))
         }
+        Event::DiskStalled { stabled, .. } => warn(format!(
+            "{id:x} stepped down to follower since no write after {stabled} completes"
+        )),
         Event::LeaderForgotten { leader, term } => {
             info(format!("{id:x} forgetting leader {leader:x} at term {term}"))
         }

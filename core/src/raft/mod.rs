@@ -88,6 +88,7 @@ pub(crate) struct Settings {
     pub(crate) max_uncommitted_size: u64,
     pub(crate) priority: i64,
     pub(crate) give_up_snapshot_after: u32,
+    pub(crate) give_up_disk_after: u32,
     pub(crate) pre_vote: bool,
     pub(crate) check_quorum: bool,
     pub(crate) read_only: ReadOnly,
@@ -118,6 +119,7 @@ impl From<&Config> for Settings {
             step_down_on_removal: config.step_down_on_removal,
             validate_conf_changes: config.validate_conf_changes,
             give_up_snapshot_after: config.give_up_snapshot_after,
+            give_up_disk_after: config.give_up_disk_after,
             priority: config.priority,
             share_commit: config.share_commit,
             self_ack: config.self_ack,
@@ -191,6 +193,9 @@ pub struct Raft<S, T = ()> {
     /// True if the disk contains a term of this peer. After a restart the peer then knows that it
     /// ran before. False at the start if the log is newer than the stored term.
     pub(crate) term_on_disk: bool,
+    /// How often this leader's election timer has fired since a write last completed, while
+    /// entries were waiting for the disk.
+    timeouts_without_write: u32,
     /// The highest index that this follower has acknowledged in this term since its start.
     acknowledged: u64,
     /// Index of the first entry that this leader appended in its term.
@@ -285,6 +290,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             changes: PendingChanges::default(),
             starts_with_first_members: false,
             term_on_disk: hard_state.term > 0,
+            timeouts_without_write: 0,
             acknowledged: 0,
             first_own: 0,
             transferee: None,

@@ -273,6 +273,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             PersistConfirmation::Append { term, index } => self.own_append_persisted(term, index),
             PersistConfirmation::Vote { ballot, term } => self.own_vote_persisted(ballot, term),
             PersistConfirmation::Stored { term, last, snapshot } => {
+                self.timeouts_without_write = 0;
                 self.written(Write { term, last, snapshot }).map(|()| Outcome::Handled)
             }
             PersistConfirmation::Applied { index, size, payload } => {

@@ -34,6 +34,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.ordered_to_campaign = false;
         self.pending_conf_index = 0;
         self.uncommitted_size = 0;
+        self.timeouts_without_write = 0;
         self.heartbeat_due = false;
         self.commit_undecided = false;
         self.drop_reads(DropReason::LeadershipLost);
@@ -223,7 +224,10 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     /// Runs the checks that a leader makes once per election time-out.
     fn finish_election_timeout(&mut self) -> Result<()> {
-        if self.settings.check_quorum {
+        if self.settings.async_persist {
+            self.check_disk();
+        }
+        if self.settings.check_quorum && self.role == StateRole::Leader {
             self.check_quorum();
         }
         if self.role != StateRole::Leader {
@@ -240,6 +244,24 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             progress.append_due |= progress.give_up_snapshot(patience);
         }
         Ok(())
+    }
+
+    /// Steps down if no write has completed for `Config::give_up_disk_after` election time-outs, and
+    /// another voter can take over.
+    fn check_disk(&mut self) {
+        let limit = self.settings.give_up_disk_after;
+        let alone = self.tracker.configuration().voters.ids().iter().all(|id| id == self.id);
+        if limit == 0 || alone || self.log.stabled() == self.log.last_index() {
+            return;
+        }
+        // The first count may come directly after a proposal.
+        if self.timeouts_without_write < limit {
+            self.timeouts_without_write += 1;
+            return;
+        }
+        self.trace(|raft| Event::DiskStalled { stabled: raft.log.stabled(), timeouts: limit });
+        self.name_successor();
+        self.become_follower(self.term, NONE);
     }
 
     /// Checks whether a quorum still answers this leader. Needed with pre-vote and without
