@@ -60,7 +60,7 @@ pub enum Error {
     #[error("{0}")]
     Start(#[from] StartError),
     /// This `Ready` belongs to another peer, or was not handed out yet.
-    #[error("Ready {number} was not handed out: the last one was {last}")]
+    #[error("Ready {number} was not handed out by this peer, whose last one was {last}")]
     UnknownReady {
         /// The number of this `Ready`.
         number: u64,

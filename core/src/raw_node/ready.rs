@@ -13,12 +13,15 @@ use crate::raft::{Batch, PersistConfirmation, Response, SoftState, Write};
 use crate::read_only::{DroppedRead, ReadState};
 use crate::storage::Storage;
 use crate::trace::Tracer;
+use crate::types::NONE;
 
 /// The work that the application must do next. Fields without work are empty or `None`.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default)]
 pub struct Ready {
     /// The number of this `Ready`, starting from 1.
     pub number: u64,
+    /// The id of the peer that handed out this `Ready`. `==` compares only the other fields.
+    pub peer: u64,
     /// Leader and role, if they changed. They need not be written to disk.
     pub soft_state: Option<SoftState>,
     /// Term, vote and commit index, if they changed. Write them to disk before sending the
@@ -44,6 +47,29 @@ pub struct Ready {
     /// commit index alone need not be flushed, because the peer learns it again after a crash. A
     /// snapshot must always be flushed.
     pub must_sync: bool,
+}
+
+impl PartialEq for Ready {
+    fn eq(&self, other: &Self) -> bool {
+        let Self {
+            number,
+            peer: _,
+            soft_state,
+            hard_state,
+            read_states,
+            dropped_reads,
+            entries,
+            snapshot,
+            committed_entries,
+            messages,
+            must_sync,
+        } = other;
+        (self.number, self.soft_state, self.hard_state, self.must_sync)
+            == (*number, *soft_state, *hard_state, *must_sync)
+            && (&self.read_states, &self.dropped_reads) == (read_states, dropped_reads)
+            && (&self.entries, &self.committed_entries) == (entries, committed_entries)
+            && (&self.snapshot, &self.messages) == (snapshot, messages)
+    }
 }
 
 impl Ready {
@@ -201,7 +227,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         move_all(&mut self.raft.msgs, &mut ready.messages);
         move_all(&mut self.raft.late_msgs, &mut ready.messages);
         self.raft.last_ready += 1;
-        ready.number = self.raft.last_ready;
+        (ready.number, ready.peer) = (self.raft.last_ready, self.raft.id);
         if self.pipeline.is_some() {
             self.fill_pipeline();
         }
@@ -286,6 +312,9 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     pub fn advance_ref(&mut self, ready: &Ready) -> Result<()> {
         if self.pipeline.is_some() {
             return Err(Error::WrongMode("advance"));
+        }
+        if ready.peer != self.raft.id && ready.peer != NONE {
+            return Err(Error::UnknownReady { number: ready.number, last: self.raft.last_ready });
         }
         let number = self.handed_out(ready.number)?;
         self.advanced = self.advanced.max(number);
