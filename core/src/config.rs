@@ -65,7 +65,8 @@ pub struct Config {
     /// tenth of it.
     pub heartbeat_tick: u32,
     /// The last index that the application has applied before a restart. Entries up to this index
-    /// are not returned again.
+    /// are not returned again. Later ones are, also membership changes that the stored members
+    /// already contain: see [`Storage::earlier_members`](crate::Storage::earlier_members).
     pub applied: u64,
     /// The seed for random numbers. All peers of a cluster can use the same seed, because each peer
     /// mixes its own id into the seed.

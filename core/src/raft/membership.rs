@@ -18,11 +18,20 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// # Errors
     /// Returns an error if the change cannot be applied. The members stay the same.
     pub(crate) fn apply_conf_change(&mut self, change: &ConfChangeV2) -> Result<ConfState> {
+        let is_first = self.changes.is_first_due();
         self.changes.take();
         if self.superseded > 0 {
             return Err(ConfChangeError::Superseded(self.superseded).into());
         }
-        let next = self.changed_by(change)?;
+        let next = match self.changed_by(change) {
+            // The members with which this peer started may already contain its first change: the
+            // application stored them before the applied index, or they are the oldest ones that a
+            // peer which joined has ever stored.
+            Err(_) if is_first && self.is_result_of(change) => {
+                return Ok(self.tracker.conf_state());
+            }
+            next => next?,
+        };
         self.note_first_members();
         self.switch_to(next)?;
         Ok(self.tracker.conf_state())
@@ -34,6 +43,21 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         change: &ConfChangeV2,
     ) -> Result<ProgressTracker, ConfChangeError> {
         Changer { tracker: &self.tracker, last_index: self.log.last_index() }.change(change)
+    }
+
+    /// Returns true if the members are what entering or leaving a joint configuration by `change`
+    /// leads to.
+    fn is_result_of(&self, change: &ConfChangeV2) -> bool {
+        let now = self.tracker.configuration();
+        if !now.voters.is_joint() {
+            return confchange::leaves_joint(change);
+        }
+        let voters = now.voters.outgoing.iter().collect();
+        let before =
+            ConfState { voters, learners: now.learners.iter().collect(), ..ConfState::default() };
+        confchange::restore(&self.tracker, &before, 0)
+            .and_then(|tracker| Changer { tracker: &tracker, last_index: 0 }.change(change))
+            .is_ok_and(|after| after.configuration() == now)
     }
 
     /// The entries with these indices that are membership changes.

@@ -20,6 +20,8 @@ pub(crate) struct PendingChanges(Option<Box<Changes>>);
 struct Changes {
     /// The number of changes that were handed out and not yet applied.
     due: u32,
+    /// True if the application has applied or refused a change since the start.
+    any_taken: bool,
     /// True if the application reported the entry at `last` as applied, but has not yet passed all
     /// changes to `apply_conf_change` or `refuse_conf_change`.
     overdue: bool,
@@ -40,6 +42,11 @@ impl PendingChanges {
     /// Returns true if a change was handed out and is neither applied nor refused.
     pub(super) fn any_due(&self) -> bool {
         self.0.as_ref().is_some_and(|changes| changes.due > 0)
+    }
+
+    /// Returns true if the first change since the start is due.
+    pub(super) fn is_first_due(&self) -> bool {
+        self.0.as_ref().is_some_and(|changes| changes.due > 0 && !changes.any_taken)
     }
 
     pub(super) fn first_members(&self) -> Option<&ConfState> {
@@ -64,6 +71,7 @@ impl PendingChanges {
         if let Some(changes) = &mut self.0 {
             changes.due = changes.due.saturating_sub(1);
             changes.overdue &= changes.due > 0;
+            changes.any_taken = true;
         }
     }
 

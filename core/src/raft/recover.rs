@@ -7,7 +7,7 @@ use crate::EntryId;
 use crate::config::Config;
 use crate::error::Result;
 use crate::proto::eraftpb::ConfState;
-use crate::storage::{RaftState, Storage};
+use crate::storage::{RaftState, Storage, members_before_replay};
 use crate::trace::{Event, Tracer};
 use crate::types::NONE;
 
@@ -22,14 +22,15 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             0 => config.max_size_per_msg,
             limit => limit,
         });
-        self.restore_members(conf_state)?;
+        self.recover_commit(hard_state.commit)?;
+        self.recover_applied(config.applied)?;
+        self.commit_earlier_changes()?;
+        let earlier = if has_members { self.members_before_replay(&stored, &given)? } else { None };
+        self.restore_members(earlier.as_ref().unwrap_or(conf_state))?;
         let starts_with_members = !conf_state.voters.is_empty();
         if has_members && !given.voters.is_empty() {
             self.trace_ignored_peers(given.voters, &stored);
         }
-        self.recover_commit(hard_state.commit)?;
-        self.recover_applied(config.applied)?;
-        self.commit_earlier_changes()?;
         self.starts_with_first_members =
             starts_with_members && (!has_members || self.log.applied() == 0);
         let last = self.log.last_id()?;
@@ -71,6 +72,26 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         let last_but_one = changes.iter().nth_back(1).map_or(0, |change| change.index);
         self.log.commit_to((self.rules.commit_at_start)(committed, last_but_one));
         Ok(())
+    }
+
+    /// Returns the members at the applied index, if the `stored` ones already contain changes that
+    /// the application will apply again. `given` are the first members according to the `Config`.
+    fn members_before_replay(
+        &self,
+        stored: &ConfState,
+        given: &ConfState,
+    ) -> Result<Option<ConfState>> {
+        let (applied, end) = (self.log.applied(), self.log.last_index() + 1);
+        if self.conf_changes_in(applied + 1..end)?.is_empty() {
+            return Ok(None);
+        }
+        let is_given = !given.voters.is_empty() && self.log.first_index()? == 1;
+        let earlier = self.log.storage().earlier_members(applied);
+        let Some((index, before)) = earlier.or_else(|| is_given.then(|| (0, given.clone()))) else {
+            return Ok(None);
+        };
+        let changes = self.conf_changes_in(index.saturating_add(1)..end)?;
+        Ok(members_before_replay(applied, &before, &changes, stored))
     }
 
     /// Becomes a follower in the stored term, or in the term of the last entry if that is newer.

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use bytes::Bytes;
 
-use super::members::members_at;
+use super::members::{in_snapshot, members_at};
 use super::{RaftState, Storage, count_within};
 use crate::EntryId;
 use crate::error::StorageError;
@@ -303,5 +303,9 @@ impl Storage for MemStorage {
 
     fn snapshot(&self) -> Result<Snapshot, StorageError> {
         Ok(self.snapshot.clone())
+    }
+
+    fn earlier_members(&self, index: u64) -> Option<(u64, ConfState)> {
+        in_snapshot(self, index).or_else(|| Some((self.truncated.index, self.members().truncated)))
     }
 }

@@ -1,5 +1,6 @@
 //! The members at each index of a log.
 
+use super::Storage;
 use crate::confchange::{Changer, conf_change_of, restore};
 use crate::proto::eraftpb::{ConfState, Entry};
 use crate::tracker::ProgressTracker;
@@ -21,15 +22,49 @@ pub(super) fn members_at(
         if entry.index > index && at_index.is_none() {
             at_index = Some(members.conf_state());
         }
-        // Every peer refuses a change that cannot be applied.
-        if let Ok(Some(change)) = conf_change_of(entry)
-            && let Ok(next) = (Changer { tracker: &members, last_index: 0 }).change(&change)
-        {
-            members = next;
-            leads_to_latest |= members.configuration() == latest.configuration();
-        }
+        members = after(members, entry);
+        leads_to_latest |= members.configuration() == latest.configuration();
     }
     leads_to_latest.then(|| at_index.unwrap_or_else(|| members.conf_state()))
+}
+
+/// Returns the members at `applied` if the `stored` ones are newer, that is, if they are the result
+/// of a change after `applied`. `before` are the members before the first of `changes`.
+pub(crate) fn members_before_replay(
+    applied: u64,
+    before: &ConfState,
+    changes: &[Entry],
+    stored: &ConfState,
+) -> Option<ConfState> {
+    let (done, replayed) =
+        changes.split_at(changes.partition_point(|entry| entry.index <= applied));
+    let (first, stored) = (tracker_of(before)?, tracker_of(stored)?);
+    let at_applied = done.iter().fold(first, after);
+    let is_stored = |members: &ProgressTracker| members.configuration() == stored.configuration();
+    let mut later = replayed.iter().scan(at_applied.clone(), |members, change| {
+        *members = after(members.clone(), change);
+        Some(is_stored(members))
+    });
+    (!is_stored(&at_applied) && later.any(|found| found)).then(|| at_applied.conf_state())
+}
+
+/// The members in the snapshot of `storage` and its index, if the log continues from there and the
+/// snapshot does not go beyond `index`.
+pub(super) fn in_snapshot<S: Storage + ?Sized>(
+    storage: &S,
+    index: u64,
+) -> Option<(u64, ConfState)> {
+    let metadata = storage.snapshot().ok()?.metadata?;
+    let members = metadata.conf_state.filter(|members| !members.voters.is_empty())?;
+    let usable = storage.first_index().ok()?.saturating_sub(1)..=index;
+    usable.contains(&metadata.index).then_some((metadata.index, members))
+}
+
+/// The members after the change in `entry`. Every peer refuses a change that cannot be applied.
+fn after(members: ProgressTracker, entry: &Entry) -> ProgressTracker {
+    let change = conf_change_of(entry).ok().flatten();
+    let changer = Changer { tracker: &members, last_index: 0 };
+    change.and_then(|change| changer.change(&change).ok()).unwrap_or(members)
 }
 
 fn tracker_of(state: &ConfState) -> Option<ProgressTracker> {

@@ -9,6 +9,7 @@ mod members;
 use alloc::vec::Vec;
 
 pub use self::mem::MemStorage;
+pub(crate) use self::members::members_before_replay;
 use crate::EntryId;
 use crate::error::StorageError;
 use crate::proto::eraftpb::{ConfState, Entry, HardState, Snapshot};
@@ -79,6 +80,20 @@ pub trait Storage {
             return Err(StorageError::SnapshotTemporarilyUnavailable);
         }
         Ok(snapshot)
+    }
+
+    /// The members as they were at some entry in `first_index() - 1..=index`, and the index of that
+    /// entry. `None` if the storage does not know any.
+    ///
+    /// A peer asks at its start if its log has membership changes after
+    /// [`Config::applied`](crate::Config::applied). The stored members may already contain these
+    /// changes, for example because the state machine is made again from the log. The peer then
+    /// goes back to the members at `applied`.
+    ///
+    /// The default takes the members from [`snapshot`](Self::snapshot). A storage that writes the
+    /// members and the applied index in one step can return `None`.
+    fn earlier_members(&self, index: u64) -> Option<(u64, ConfState)> {
+        members::in_snapshot(self, index)
     }
 }
 

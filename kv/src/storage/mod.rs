@@ -335,6 +335,12 @@ impl Storage for PeerStorage {
             metadata: Some(SnapshotMetadata { conf_state, index, term }),
         })
     }
+
+    /// The members are written together with the applied index. The default would start to make a
+    /// snapshot.
+    fn earlier_members(&self, _index: u64) -> Option<(u64, raft_core::eraftpb::ConfState)> {
+        None
+    }
 }
 
 /// Two storages are equal if their content is equal. Their rules may differ.
