@@ -5,13 +5,18 @@
 //! applies the first change. The peer therefore accepts no entries before it knows the members, and
 //! requests the members from the leader. The leader sends them with its next append. A leader that
 //! does not know them, and every raft-rs leader, sends a snapshot, which contains the members.
+//!
+//! The application stores members only when it applies a change. A peer that restarts before that
+//! has entries but no members, and asks again. It goes on accepting entries, because it may already
+//! be a voter that the leader needs, but applies none. A snapshot must then reach the end of its
+//! log, because it replaces entries that the peer has acknowledged.
 
 use alloc::boxed::Box;
 
 use super::Raft;
 use crate::EntryId;
 use crate::error::Result;
-use crate::outcome::{Ignored, Outcome};
+use crate::outcome::Outcome;
 use crate::proto::eraftpb::{ConfState, Entry, Message, MessageType, Snapshot, SnapshotMetadata};
 use crate::storage::Storage;
 use crate::trace::Tracer;
@@ -60,9 +65,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(!self.tracker.configuration().is_empty())
     }
 
-    /// Rejects an append and requests the members.
+    /// Requests the members, in the form of a rejected append.
     #[cold]
-    pub(super) fn request_members(&mut self, leader: u64, previous: EntryId) -> Result<Outcome> {
+    pub(super) fn request_members(&mut self, leader: u64, previous: EntryId) -> Result<()> {
         let last = self.log.last_id()?;
         self.send_after_persist(Message {
             msg_type: MessageType::MsgAppendResponse.into(),
@@ -72,11 +77,11 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             reject_hint: last.index,
             log_term: last.term,
             // Other implementations do not know this request. They send a snapshot instead.
-            request_snapshot: 1,
+            request_snapshot: last.index.max(1),
             context: bytes::Bytes::from_static(MEMBERS_UNKNOWN),
             ..Message::default()
         });
-        Ok(self.ignore(leader, Ignored::MembersUnknown))
+        Ok(())
     }
 
     /// Returns the first members, if this peer knows them and its log still starts at index 1.
@@ -102,14 +107,14 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     /// Handles a new peer's request for the first members. The leader adds them to each append
     /// until the new peer acknowledges entries. If the leader cannot provide them, it sends a
-    /// snapshot.
-    pub(super) fn handle_members_request(&mut self, from: u64) -> Result<Outcome> {
+    /// snapshot that reaches `index`.
+    pub(super) fn handle_members_request(&mut self, from: u64, index: u64) -> Result<Outcome> {
         self.note_first_members();
         let known = self.first_members().is_some();
         if let Some(progress) = self.tracker.get_mut(from) {
             progress.become_probe();
             progress.lacks_members = known;
-            progress.requested_snapshot = u64::from(!known);
+            progress.requested_snapshot = if known { 0 } else { index.max(1) };
         }
         self.schedule_append(from);
         self.send_if_eager()?;

@@ -72,7 +72,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if self.requested_snapshot > 0 {
             self.send_snapshot_request()?;
         } else {
-            let needs_append = committed < commit;
+            let needs_append = committed < commit || committed > 0 && self.lacks_members();
             let refusal = if needs_append { Some((commit, self.log.last_id()?)) } else { None };
             self.answer_heartbeat(leader, core::mem::take(&mut message.context), refusal);
         }

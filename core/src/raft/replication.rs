@@ -279,11 +279,12 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if previous.index < committed {
             return Ok(self.answer_stale_append(from, previous));
         }
-        if !self.may_take_without_members(message)
+        let lacks_members = !self.may_take_without_members(message)
             && self.log.holds(previous)
-            && !self.learn_members(message)?
-        {
-            return self.request_members(from, previous);
+            && !self.learn_members(message)?;
+        if lacks_members && self.log.last_index() == 0 {
+            self.request_members(from, previous)?;
+            return Ok(self.ignore(from, Ignored::MembersUnknown));
         }
         let (commit, entries) = (message.commit, &mut message.entries);
         let accepted = self.rules.with(
@@ -302,6 +303,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         };
         self.trace_append(committed, commit, &appended);
         self.acknowledge_append(from, index);
+        if lacks_members {
+            self.request_members(from, previous)?;
+        }
         Ok(Outcome::Handled)
     }
 
@@ -423,7 +427,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         };
         progress.mark_heard();
         if is_members_request(message) {
-            return self.handle_members_request(from);
+            return self.handle_members_request(from, message.request_snapshot);
         }
         if message.request_snapshot > 0 {
             return self.handle_snapshot_request(message);

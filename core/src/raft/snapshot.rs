@@ -169,7 +169,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     fn reason_to_ignore(&mut self, id: EntryId, conf_state: &ConfState) -> Option<Ignored> {
         let committed = self.log.committed();
         // A requested snapshot may arrive late, and need not contain new entries.
-        let requested = self.wants_snapshot && id.index >= self.log.last_index();
+        let last = self.log.last_index();
+        let wanted = self.wants_snapshot || last > 0 && self.lacks_members();
+        let requested = wanted && id.index >= last;
         let news = (self.rules.accept_snapshot)(id.index, committed);
         if !(news || requested) {
             return Some(Ignored::StaleSnapshot { index: id.index, committed });
