@@ -108,8 +108,8 @@ pub struct Config {
     pub step_down_on_removal: bool,
     /// If true, a leader refuses membership changes that do not fit its own configuration. Disable
     /// this only if the application serializes the changes itself, and proposes one only after the
-    /// leader has applied the one before it (etcd `DisableConfChangeValidation`). While a change is
-    /// uncommitted, the leader refuses the next one in any case.
+    /// leader has applied the one before it (etcd `DisableConfChangeValidation`). All peers must use the
+    /// same value, because a restart concludes from it which changes in the log are committed.
     pub validate_conf_changes: bool,
     /// The number of election time-outs after which the leader treats a sent snapshot as lost. The
     /// receiver may only be slow, so the wait doubles each time the leader sends a snapshot again,

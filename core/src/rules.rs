@@ -106,7 +106,7 @@ pub struct Rules {
     /// The term in which a peer starts. See [`term_at_start`].
     pub term_at_start: fn(stored: u64, last_term: u64) -> u64,
     /// The commit index with which a peer starts. See [`commit_at_start`].
-    pub commit_at_start: fn(stored: u64, last_but_one_change: u64) -> u64,
+    pub commit_at_start: fn(stored: u64, earlier_change: u64) -> u64,
 }
 
 static PAPER: Rules = Rules {
@@ -536,9 +536,9 @@ pub fn term_at_start(stored: u64, last_term: u64) -> u64 {
 /// a change only after the one before it is committed (thesis 4.1). A crash may have come between
 /// the write of the entries and the write of the commit index. A peer that trusted the stored index
 /// would campaign with members that are two changes old, whose majority need not meet the current
-/// one. `last_but_one_change` is the index of that change, or 0.
-pub fn commit_at_start(stored: u64, last_but_one_change: u64) -> u64 {
-    stored.max(last_but_one_change)
+/// one. `earlier_change` is the index of the last change but one, or 0.
+pub fn commit_at_start(stored: u64, earlier_change: u64) -> u64 {
+    stored.max(earlier_change)
 }
 
 // Names of version 0.1.0.

@@ -6,7 +6,7 @@ use super::{Raft, check_range};
 use crate::EntryId;
 use crate::config::Config;
 use crate::error::Result;
-use crate::proto::eraftpb::ConfState;
+use crate::proto::eraftpb::{ConfState, Entry};
 use crate::storage::{RaftState, Storage, members_before_replay};
 use crate::trace::{Event, Tracer};
 use crate::types::NONE;
@@ -65,12 +65,16 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(())
     }
 
-    /// Commits the membership changes that a later change in the log proves to be committed.
+    /// Commits the membership changes that a later change in the log proves to be committed. Without
+    /// `validate_conf_changes` a leader also appends a change behind an uncommitted one, so only the
+    /// changes that it has marked with `sync_log` are proofs.
     fn commit_earlier_changes(&mut self) -> Result<()> {
         let committed = self.log.committed();
         let changes = self.conf_changes_in(committed + 1..self.log.last_index() + 1)?;
-        let last_but_one = changes.iter().nth_back(1).map_or(0, |change| change.index);
-        self.log.commit_to((self.rules.commit_at_start)(committed, last_but_one));
+        let is_proof = |change: &Entry| self.settings.validate_conf_changes || change.sync_log;
+        let proven = changes.windows(2).rfind(|pair| is_proof(&pair[1]));
+        let earlier_change = proven.map_or(0, |pair| pair[0].index);
+        self.log.commit_to((self.rules.commit_at_start)(committed, earlier_change));
         Ok(())
     }
 

@@ -136,7 +136,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
                 continue;
             };
             match self.conf_change_obstacle(&change, leaves_joint_or_empty(&change), pending) {
-                Some(reason) if self.is_binding(reason)? => {
+                Some(reason)
+                    if self.settings.validate_conf_changes || is_never_applicable(reason) =>
+                {
                     let v1 = entry.entry_type == i32::from(EntryType::EntryConfChange);
                     self.trace(|raft| {
                         let configuration = raft.tracker.configuration().clone();
@@ -145,7 +147,13 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
                     *entry = Entry::default();
                     refused = Some(reason);
                 }
-                _ => pending = index,
+                _ => {
+                    if !self.settings.validate_conf_changes {
+                        // A restart needs to know this: see `commit_earlier_changes`.
+                        entry.sync_log = self.changes_are_committed(pending)?;
+                    }
+                    pending = index;
+                }
             }
         }
         Ok((pending, refused))
@@ -170,21 +178,11 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
-    /// Returns true if `obstacle` refuses a membership change. Two obstacles do so even if the
-    /// application validates changes itself: no peer could ever apply a change that leaves no
-    /// voter, and [`commit_at_start`](crate::rules::commit_at_start) relies on a log with at most
-    /// one uncommitted change.
-    pub(crate) fn is_binding(&self, obstacle: ConfChangeError) -> Result<bool> {
-        Ok(match obstacle {
-            _ if self.settings.validate_conf_changes => true,
-            ConfChangeError::NoVoters => true,
-            // An index after the log belongs to an earlier change of the same proposal.
-            ConfChangeError::Pending { index, .. } => {
-                index > self.log.last_index()
-                    || !self.conf_changes_in(self.log.committed() + 1..index + 1)?.is_empty()
-            }
-            _ => false,
-        })
+    /// Returns true if all membership changes up to `index` are committed. An index after the log
+    /// belongs to a change that is being proposed.
+    fn changes_are_committed(&self, index: u64) -> Result<bool> {
+        Ok(index <= self.log.last_index()
+            && self.conf_changes_in(self.log.committed() + 1..index + 1)?.is_empty())
     }
 
     /// Adds the payload to the uncommitted size, or drops the proposal if the limit is exceeded. A
@@ -572,6 +570,12 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 /// transition and without peers means the same, as in etcd.
 fn leaves_joint_or_empty(change: &ConfChangeV2) -> bool {
     leaves_joint(change) || change.changes.is_empty()
+}
+
+/// Returns true if no peer could ever apply the change. Such a change is refused even if the
+/// application validates changes itself.
+fn is_never_applicable(reason: ConfChangeError) -> bool {
+    reason == ConfChangeError::NoVoters
 }
 
 /// Checks that the entries follow `message.index` without a gap, and that their terms do not

@@ -240,7 +240,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
             let pending = raft.pending_conf_index;
             match raft.conf_change_obstacle(&v2, leaves_joint(&v2), pending) {
                 Some(reason @ ConfChangeError::NoVoters) => return Err(reason.into()),
-                Some(reason) if raft.is_binding(reason)? => {
+                Some(reason) if raft.settings.validate_conf_changes => {
                     return Err(Error::ProposalDropped(DropReason::ConfChange(reason)));
                 }
                 _ => {}
