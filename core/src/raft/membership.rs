@@ -34,6 +34,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         };
         self.note_first_members();
         self.switch_to(next)?;
+        if self.ordered_to_campaign {
+            self.campaign_as_ordered()?;
+        }
         Ok(self.tracker.conf_state())
     }
 
