@@ -65,7 +65,8 @@
 //! - Elections: `election-tick=3`, `heartbeat-tick=1`, `seed`, `priority`, `prevote`,
 //!   `checkquorum`.
 //! - Reads: `read-only=safe` or `lease-based`, `pending-reads`.
-//! - Persistence: `async-storage-writes`, `self-ack=on-persist` or `on-append`.
+//! - Persistence: `async-storage-writes`, `self-ack=on-persist` or `on-append`,
+//!   `give-up-disk-after`.
 //! - Messages: `appends=eager` or `coalesced`, `inflight`, `inflight-bytes`, `max-size`,
 //!   `max-committed-size-per-ready`, `max-uncommitted`, `broadcast-commit`, `share-commit`,
 //!   `forward-proposals`.

@@ -18,7 +18,7 @@ impl Breach {
 type Break = fn(&mut Rules);
 
 /// All changes with their names. `docs/rules.md` explains them.
-const BREACHES: [(&str, Break); 31] = [
+const BREACHES: [(&str, Break); 36] = [
     ("vote-for-all", |rules| rules.grant_vote = |_| VoteVerdict::Grant),
     ("forget-votes", |rules| rules.vote_in_term = |_, _, _| 0),
     ("half-is-enough", |rules| rules.quorum = |voters| voters / 2),
@@ -76,6 +76,11 @@ const BREACHES: [(&str, Break); 31] = [
         rules.read_position = |sent, confirmed| sent.max(confirmed + 1);
     }),
     ("read-unconfirmed", |rules| rules.reads_confirmed = |_, sent, _| sent),
+    ("stored-term", |rules| rules.term_at_start = |stored, _| stored),
+    ("stored-commit", |rules| rules.commit_at_start = |stored, _| stored),
+    ("trust-the-tail", |rules| rules.known_to_match = |_, last, _| last.index),
+    ("any-answer-reads", |rules| rules.answers_read = |_, _| true),
+    ("own-lease-length", |rules| rules.lease_length = |timeout, _| timeout - 1),
 ];
 
 impl FromStr for Breach {

@@ -174,8 +174,11 @@ impl SafetyChecker {
                 let facts = || format!("{id} votes for {first} and for {candidate} in term {term}");
                 holds(first == candidate, "one vote a term (5.2)", facts)
             }
-            // A candidate votes for itself. The vote counts when it is on disk.
-            MessageType::MsgRequestVote if (disk.term, disk.vote) == (term, id) => {
+            // A candidate votes for itself.
+            MessageType::MsgRequestVote => {
+                let is_saved = (disk.term, disk.vote) == (term, id) || disk.term > term;
+                let facts = || format!("{id} campaigns in term {term} and has saved {disk:?}");
+                holds(is_saved, SAVED_FIRST, facts)?;
                 let first = *self.votes.entry((id, term)).or_insert(id);
                 let facts = || format!("{id} votes for {first} and for itself in term {term}");
                 holds(first == id, "one vote a term (5.2)", facts)

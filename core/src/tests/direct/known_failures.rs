@@ -180,6 +180,7 @@ fn snapshot_refused_though_it_reconnects() {
     let mut raft = on_storage(1, &[], storage);
     lead(&mut raft);
     sent(&mut raft);
+    let ack = |from, index| Message { term: 2, ..ack(from, index) };
     raft.step(Message { reject: true, ..ack(2, 20) }).unwrap();
     assert_eq!(kinds(&sent(&mut raft)), [MsgSnapshot]);
     assert_eq!(raft.tracker.get(2).unwrap().pending_snapshot, 18);
@@ -328,7 +329,7 @@ fn group_stuck_when_its_leader_is_removed() {
     for id in 1..=3 {
         apply(&mut net[id]);
     }
-    assert_eq!(net[1].role, Follower);
+    assert_eq!((net[1].role, kinds(&sent(&mut net[1]))), (Follower, vec![MsgTimeoutNow]));
     for _ in 0..3 * ELECTION_TICK {
         tick(&mut net[1], 1);
         assert_eq!(sent(&mut net[1]), []);

@@ -29,7 +29,8 @@ fn beats(raft: &mut TestRaft) -> Vec<Message> {
 
 fn echo(from: u64, heartbeat: &Message) -> Message {
     let (term, context) = (heartbeat.term, heartbeat.context.clone());
-    Message { term, context, ..msg(MsgHeartbeatResponse, from, heartbeat.from) }
+    let priority = ELECTION_TICK.into();
+    Message { term, context, priority, ..msg(MsgHeartbeatResponse, from, heartbeat.from) }
 }
 
 /// The leader of three peers. Its first entry is committed, and it has no lease yet.
@@ -60,6 +61,7 @@ fn direct_lease_serves_reads_at_every_peer_without_a_round() {
         }
         net.send([beat(1)]);
         let before = net.count_delivered(MsgHeartbeat);
+        apply(&mut net[at]);
         net.send([read(at)]);
         assert_eq!(served(&mut net[at]), [last]);
         assert_eq!(net.count_delivered(MsgHeartbeat), before);
@@ -140,6 +142,7 @@ fn direct_lease_stays_void_after_a_transfer_that_came_to_nothing() {
     net.send([hup(1)]);
     net[1].step(transfer(3, 1)).unwrap();
     let order = sent(&mut net[1]).into_iter().find(|m| kind(m) == MsgTimeoutNow).unwrap();
+    net.ignore(MsgTimeoutNow);
     for _ in 0..ELECTION_TICK {
         tick(&mut net[1], 1);
         net.send([beat(1)]);

@@ -47,7 +47,7 @@ fn direct_new_leader_probes_and_does_not_move_on_before_an_answer() {
     assert_eq!(view(&raft), (ProgressState::Probe, 0, 4));
     raft.step(propose(1, "data")).unwrap();
     assert_eq!(sent(&mut raft), [], "one append at a time");
-    raft.step(ack(2, 4)).unwrap();
+    raft.step(Message { term: 2, ..ack(2, 4) }).unwrap();
     assert_eq!(appends(&sent(&mut raft)), [(2, 4, 1)]);
     assert_eq!(view(&raft), (ProgressState::Replicate, 4, 6));
 }
@@ -59,6 +59,7 @@ fn direct_stale_refusal_of_a_probe_is_ignored() {
     lead(&mut raft);
     sent(&mut raft);
     assert_eq!(view(&raft), (ProgressState::Probe, 0, 6));
+    let refusal = |from, index, hint| Message { term: 2, ..refusal(from, index, hint) };
     for index in [4, 6, 0] {
         raft.step(refusal(2, index, 1)).unwrap();
         assert_eq!(view(&raft), (ProgressState::Probe, 0, 6), "{index}");

@@ -58,6 +58,7 @@ fn direct_read_at_any_peer_sees_all_writes_before_it() {
             net.send([propose(1, "data")]);
         }
         last += 10;
+        apply(&mut net[at]);
         net.send([read(at, context)]);
         assert_eq!(states(&mut net[at]), [state(last, context)], "at {at}");
         for other in 1..=3 {
@@ -76,6 +77,7 @@ fn direct_read_at_a_learner_is_answered_by_the_leader() {
         for _ in 0..10 {
             net.send([propose(1, "data")]);
         }
+        apply(&mut net[at]);
         net.send([read(at, "ctx")]);
         assert_eq!(states(&mut net[at]), [state(index, "ctx")]);
     }
@@ -114,7 +116,8 @@ fn direct_read_waits_for_the_new_leaders_first_commit() {
     net.send([beat(1)]);
     assert_eq!(net[1].log.committed(), 3);
     assert_eq!(states(&mut net[1]), [state(3, "early")]);
-    assert_eq!(states(&mut net[2]), [state(3, "early too")]);
+    let answers = net.delivered.iter().filter(|m| kind(m) == MsgReadIndexResp);
+    assert_eq!(answers.map(|m| (m.to, m.index)).collect::<Vec<_>>(), [(2, 3)]);
     net.send([read(1, "late")]);
     assert_eq!(states(&mut net[1]), [state(3, "late")]);
 }
@@ -295,9 +298,14 @@ fn direct_joint_configuration_confirms_reads_with_both_halves() {
 fn direct_answer_to_a_read_brings_the_commit_index() {
     let mut raft = fresh(2, &[1, 2, 3]);
     raft.step(Message { term: 1, entries: entries_of(&[1]), ..msg(MsgAppend, 1, 2) }).unwrap();
-    let answer = Message { term: 1, index: 1, ..read_from(1, 2, "ctx") };
-    raft.step(Message { msg_type: MsgReadIndexResp.into(), ..answer }).unwrap();
-    assert_eq!((raft.log.committed(), states(&mut raft)), (1, vec![state(1, "ctx")]));
+    raft.step(Message { term: 1, commit: 1, ..msg(MsgHeartbeat, 1, 2) }).unwrap();
+    apply(&mut raft);
+    let entries = vec![entry(1, 2)];
+    raft.step(Message { term: 1, log_term: 1, index: 1, entries, ..msg(MsgAppend, 1, 2) }).unwrap();
+    raft.step(read(2, "ctx")).unwrap();
+    let entries = sent(&mut raft).into_iter().find(|m| kind(m) == MsgReadIndex).unwrap().entries;
+    raft.step(Message { term: 1, index: 2, entries, ..msg(MsgReadIndexResp, 1, 2) }).unwrap();
+    assert_eq!((raft.log.committed(), states(&mut raft)), (2, vec![state(2, "ctx")]));
 }
 
 /// Without a leader the read is refused. It is never forwarded in a circle.

@@ -85,6 +85,7 @@ fn direct_each_cause_makes_a_node_ready() {
     ];
     for (name, cause) in causes {
         let mut node = RawNode::new(&config(1, &[1, 2, 3]), terms(&[1])).unwrap();
+        settle(&mut node);
         assert!(!node.has_ready(), "{name}");
         cause(&mut node);
         assert!(node.has_ready(), "{name}");

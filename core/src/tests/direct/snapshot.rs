@@ -33,7 +33,7 @@ fn sending() -> TestRaft {
 }
 
 fn answer(kind: MessageType, index: u64, reject: bool) -> Message {
-    Message { term: 1, index, reject, ..msg(kind, 2, 1) }
+    Message { term: 2, index, reject, ..msg(kind, 2, 1) }
 }
 
 fn view(raft: &TestRaft) -> (ProgressState, u64, u64) {

@@ -234,6 +234,7 @@ fn direct_malformed_message_of_a_newer_term_leaves_no_trace() {
     ];
     for (message, reason) in rows {
         let mut node = RawNode::new(&config(1, &[1, 2, 3]), terms(&[1, 1])).unwrap();
+        settle(&mut node);
         let before = (node.raft().hard_state(), node.raft().soft_state());
         let message = Message { term: 9, ..message };
         assert_eq!(node.step(message), Err(Error::Malformed(reason)));

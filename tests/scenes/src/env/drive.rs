@@ -134,7 +134,7 @@ impl Env {
     }
 
     /// Writes the log, the hard state and the snapshot of a `Ready`.
-    fn write(&mut self, id: u64, work: &AppendWork) -> Result<()> {
+    pub(super) fn write(&mut self, id: u64, work: &AppendWork) -> Result<()> {
         let ready = &work.ready;
         let disk = self.node(id)?.raw.store_mut();
         let written = disk.write(ready.number, Write::all_of(ready));

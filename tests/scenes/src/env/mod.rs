@@ -84,6 +84,7 @@ impl Env {
         match call.name.clone().as_str() {
             "add-nodes" => self.add_nodes(&mut call)?,
             "restart" => self.restart(&mut call)?,
+            "crash-before-hard-state" => self.crash_before_hard_state(&mut call)?,
             "log-level" => {
                 let level: String = call.need("a log level")?;
                 self.out.set_level_by_name(&level)?;

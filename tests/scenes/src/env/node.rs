@@ -38,18 +38,28 @@ pub(crate) struct Node {
     pub(crate) id: u64,
     pub(crate) config: Config,
     pub(crate) raw: RawNode<Disk, Log>,
+    /// The last index of the log that `add-nodes` has given to the peer.
+    last_given: u64,
     pub(crate) append_work: VecDeque<AppendWork>,
     pub(crate) apply_work: VecDeque<Vec<Entry>>,
 }
 
 impl Node {
     /// Starts a peer from its disk.
-    pub(crate) fn start(config: Config, disk: Disk) -> raft_core::Result<Self> {
-        let raw = RawNode::with_tracer(&config, disk, Log::default())?;
+    pub(crate) fn start(config: Config, disk: Disk, last_given: u64) -> raft_core::Result<Self> {
+        let mut rules = *config.rules;
+        if disk.last() == last_given && disk.hard_state().term == 0 {
+            // No leader has written the snapshot of `add-nodes`. Although it has term 1, the peer
+            // starts in term 0, as in etcd.
+            rules.term_at_start = |stored, _| stored;
+        }
+        let with_rules = Config { rules: rules.into(), ..config.clone() };
+        let raw = RawNode::with_tracer(&with_rules, disk, Log::default())?;
         Ok(Self {
             id: config.id,
             config,
             raw,
+            last_given,
             append_work: VecDeque::new(),
             apply_work: VecDeque::new(),
         })
@@ -59,7 +69,7 @@ impl Node {
     pub(crate) fn restart(&self) -> raft_core::Result<Self> {
         let disk = self.raw.store().clone();
         let config = Config { applied: disk.app.index, ..self.config.clone() };
-        Self::start(config, disk)
+        Self::start(config, disk, self.last_given)
     }
 
     /// The current state for the safety checker.

@@ -1,10 +1,10 @@
 //! The commands `add-nodes` and `restart`, with the configuration and the first disk of a peer.
 
 use raft_core::eraftpb::{ConfState, Entry, HardState};
-use raft_core::{Appends, Config, ReadOnly, Rules, SelfAck};
+use raft_core::{Appends, Config, RawNode, ReadOnly, Ready, Rules, SelfAck};
 use raft_test_support::{App, Disk, Snapshots, Write};
 
-use super::node::Node;
+use super::node::{AppendWork, Node};
 use super::{Env, refused};
 use crate::rules::Breach;
 use crate::script::{Call, Flag};
@@ -46,14 +46,26 @@ impl Env {
 
     fn add_node(&mut self, config: Config, disk: Disk) -> Result<()> {
         let (id, applied) = (config.id, disk.app.index);
-        let node = Node::start(config, disk).map_err(|error| refused(&error))?;
+        let last_given = disk.last();
+        let node = Node::start(config, disk, last_given).map_err(|error| refused(&error))?;
         self.nodes.push(node);
         self.born(id, applied)
     }
 
     /// `restart 1` keeps only the data on disk.
     pub(super) fn restart(&mut self, call: &mut Call) -> Result<()> {
-        let id: u64 = call.need("a peer")?;
+        self.restart_peer(call.need("a peer")?)
+    }
+
+    /// `crash-before-hard-state 1` writes the snapshot and the entries of a `Ready`, and restarts.
+    pub(super) fn crash_before_hard_state(&mut self, call: &mut Call) -> Result<()> {
+        let id = call.need("a peer")?;
+        let ready = Ready { hard_state: None, ..self.act(id, RawNode::ready)? };
+        self.write(id, &AppendWork { ready, responses: Vec::new() })?;
+        self.restart_peer(id)
+    }
+
+    fn restart_peer(&mut self, id: u64) -> Result<()> {
         let node = self.node(id)?;
         let left = node.view_of_disk().map_err(|error| refused(&error))?;
         let applied = node.raw.store().app.index;
@@ -83,6 +95,7 @@ fn config_like_etcd() -> Config {
         step_down_on_removal: false,
         share_commit: false,
         give_up_snapshot_after: 0,
+        give_up_disk_after: 0,
         self_ack: SelfAck::OnPersist,
         appends: Appends::Eager,
         ..Config::new(1)
@@ -145,6 +158,7 @@ fn limits(call: &mut Call, config: &mut Config) -> Result<()> {
     call.set("max-uncommitted", &mut config.max_uncommitted_size)?;
     call.set("pending-reads", &mut config.max_pending_reads)?;
     call.set("give-up-snapshot-after", &mut config.give_up_snapshot_after)?;
+    call.set("give-up-disk-after", &mut config.give_up_disk_after)?;
     call.set("priority", &mut config.priority)?;
     call.set("seed", &mut config.seed)
 }

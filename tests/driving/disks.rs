@@ -1,0 +1,130 @@
+//! Disks that are slow, hang, fail or forget.
+
+use raft_core::eraftpb::MessageType::{MsgRequestPreVote, MsgRequestVote};
+use raft_core::{Error, StateRole};
+
+use crate::cluster::{Cluster, in_background};
+
+#[test]
+fn a_candidate_asks_for_votes_only_when_its_term_is_on_disk() {
+    let mut cluster = Cluster::new(3, in_background);
+    cluster[1].disk_hangs = true;
+    cluster.campaign(1);
+    assert_eq!(cluster.count_sent(MsgRequestVote), 0);
+    cluster[1].disk_hangs = false;
+    cluster.run();
+    assert_eq!(cluster.leaders(), [1]);
+}
+
+#[test]
+fn a_pre_vote_does_not_wait_for_the_disk_but_the_election_after_it_does() {
+    let mut cluster =
+        Cluster::new(3, |config| (config.async_persist, config.pre_vote) = (true, true));
+    cluster[1].disk_hangs = true;
+    cluster.campaign(1);
+    assert_eq!((cluster.count_sent(MsgRequestPreVote), cluster.count_sent(MsgRequestVote)), (2, 0));
+}
+
+#[test]
+fn a_successor_asks_for_votes_only_when_its_term_is_on_disk() {
+    let mut cluster = Cluster::with_leader(3, in_background);
+    cluster[2].disk_hangs = true;
+    cluster[1].node.transfer_leader(2).unwrap();
+    cluster.run();
+    assert_eq!((cluster[2].node.raft().role(), cluster.leaders()), (StateRole::Candidate, vec![1]));
+}
+
+#[test]
+fn a_candidate_keeps_its_term_while_its_vote_is_being_written() {
+    let mut cluster = Cluster::new(3, in_background);
+    cluster[1].disk_hangs = true;
+    cluster.campaign(1);
+    cluster[1].node.tick_many(100).unwrap();
+    cluster[1].disk_hangs = false;
+    cluster.run();
+    assert_eq!((cluster.leaders(), cluster[1].node.raft().term()), (vec![1], 1));
+}
+
+#[test]
+fn a_leader_whose_disk_hangs_hands_over() {
+    for check_quorum in [false, true] {
+        let mut cluster = Cluster::with_leader(3, |config| {
+            (config.async_persist, config.check_quorum) = (true, check_quorum);
+        });
+        cluster[1].disk_hangs = true;
+        cluster.propose(1, "a");
+        cluster.tick(30);
+        assert_eq!(cluster.leaders(), [2]);
+        cluster.propose(2, "b");
+        cluster.tick(100);
+        assert_eq!((cluster.leaders(), cluster.texts()), (vec![2], vec!["", "ab", "ab"]));
+    }
+}
+
+#[test]
+fn a_leader_whose_writes_all_fail_hands_over() {
+    let mut cluster = Cluster::with_leader(3, in_background);
+    cluster[1].disk_hangs = true;
+    cluster.propose(1, "a");
+    for _ in 0..30 {
+        let oldest = cluster[1].unwritten[0].number;
+        cluster[1].unwritten.clear();
+        cluster[1].node.write_failed(oldest).unwrap();
+        cluster.tick(1);
+    }
+    assert_eq!(cluster.leaders(), [2]);
+}
+
+#[test]
+fn a_leader_whose_disk_is_always_behind_but_works_stays() {
+    let mut cluster = Cluster::with_leader(3, in_background);
+    for _ in 0..10 {
+        cluster[1].disk_hangs = true;
+        cluster.propose(1, "a");
+        cluster.tick(15);
+        cluster[1].disk_hangs = false;
+        cluster.run();
+    }
+    assert_eq!((cluster.leaders(), cluster[1].node.raft().term()), (vec![1], 1));
+}
+
+#[test]
+fn the_only_voter_stays_leader_while_its_disk_hangs() {
+    let mut cluster = Cluster::with_leader(1, in_background);
+    cluster[1].disk_hangs = true;
+    cluster.propose(1, "a");
+    cluster.tick(100);
+    assert_eq!(cluster.leaders(), [1]);
+}
+
+#[test]
+fn a_follower_that_has_its_old_tail_again_is_repaired_and_never_applies_it() {
+    // The old tail is shorter than the leader's log, as long, or longer.
+    for old_entries in 1..=3 {
+        let mut cluster = Cluster::with_leader(3, |_| {});
+        cluster.isolate(1);
+        (0..old_entries).for_each(|_| cluster.propose(1, "old"));
+        let backup = cluster[1].node.store().clone();
+        cluster.campaign(2);
+        cluster.propose(2, "new");
+        cluster.network.heal();
+        cluster.tick(2);
+        assert_eq!(cluster.texts(), ["new"; 3]);
+        cluster.restart_at(1, backup, 0);
+        cluster.tick(1);
+        assert_eq!(cluster.texts(), ["new"; 3], "{old_entries} old entries");
+    }
+}
+
+#[test]
+fn a_ready_of_another_peer_is_refused() {
+    let mut cluster = Cluster::new(2, |_| {});
+    let [own, other] = [1, 2].map(|id| {
+        cluster[id].node.campaign().unwrap();
+        cluster[id].node.ready().unwrap()
+    });
+    assert_eq!(own.number, other.number);
+    assert!(matches!(cluster[1].node.advance_ref(&other), Err(Error::UnknownReady { .. })));
+    assert!(matches!(cluster[1].node.advance(other), Err(Error::UnknownReady { .. })));
+    assert_eq!(cluster[1].node.raft().tracker().vote(1), None, "its vote is not on disk");
+}

@@ -1,0 +1,12 @@
+//! The core under drivers that `raft-kv` is not: writes in the background, crashes between two
+//! writes, disks that stall or forget, and settings that differ among peers. Each test is one short
+//! run through the public interface. `tests/fuzz_corpus/cluster/` searches for such runs.
+
+#![allow(clippy::unwrap_used, clippy::panic, reason = "a test fails by panicking")]
+
+mod cluster;
+mod disks;
+mod reads;
+mod repeats;
+mod restarts;
+mod transfers;

@@ -1,0 +1,61 @@
+//! Leadership transfers whose target is not ready, or does not get the order.
+
+use raft_core::eraftpb::ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
+use raft_core::eraftpb::MessageType::MsgTimeoutNow;
+
+use crate::cluster::{Cluster, in_background, joint, leave_joint, simple};
+
+#[test]
+fn a_voter_that_was_just_promoted_takes_over_without_a_tick() {
+    let mut cluster = Cluster::with_leader(3, |_| {});
+    cluster.start_new_peer();
+    cluster.change(simple(AddLearnerNode, 4));
+    cluster[1].node.propose_conf_change(simple(AddNode, 4)).unwrap();
+    cluster.round();
+    cluster.round();
+    cluster.work();
+    assert_eq!(cluster.members(1), "voters=(1 2 3 4)");
+    cluster[1].node.transfer_leader(4).unwrap();
+    cluster.run();
+    assert_eq!(cluster.leaders(), [4]);
+}
+
+#[test]
+fn a_lost_order_is_repeated_after_the_next_heartbeat() {
+    let mut cluster = Cluster::with_leader(3, |_| {});
+    cluster.holds = Some(MsgTimeoutNow);
+    cluster[1].node.transfer_leader(2).unwrap();
+    cluster.run();
+    cluster.holds = None;
+    cluster.tick(1);
+    assert_eq!(cluster.leaders(), [2]);
+}
+
+#[test]
+fn a_target_forgets_the_order_of_a_transfer_that_has_ended() {
+    let mut cluster = Cluster::with_leader(3, in_background);
+    cluster[2].apply_hangs = true;
+    cluster.change(simple(AddLearnerNode, 4));
+    cluster[1].node.transfer_leader(2).unwrap();
+    cluster.tick(11);
+    cluster[2].apply_hangs = false;
+    cluster.tick(1);
+    assert_eq!(cluster.leaders(), [1]);
+}
+
+#[test]
+fn a_leader_that_is_no_voter_any_more_names_a_successor_that_has_its_log() {
+    let ways = [
+        vec![simple(RemoveNode, 1)],
+        vec![simple(AddLearnerNode, 1)],
+        vec![joint(RemoveNode, 1), leave_joint()],
+    ];
+    for (changes, broadcast_commit) in ways.iter().flat_map(|way| [(way, false), (way, true)]) {
+        let mut cluster = Cluster::with_leader(5, |config| {
+            (config.check_quorum, config.broadcast_commit) = (true, broadcast_commit);
+        });
+        cluster.isolate(2);
+        changes.iter().for_each(|change| cluster.change(change.clone()));
+        assert_eq!(cluster.leaders(), [3], "{changes:?}");
+    }
+}
