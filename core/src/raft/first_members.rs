@@ -7,16 +7,15 @@
 //! does not know them, and every raft-rs leader, sends a snapshot, which contains the members.
 //!
 //! The application stores members only when it applies a change. A peer that restarts before that
-//! has entries but no members, and asks again. It goes on accepting entries, because it may already
-//! be a voter that the leader needs, but applies none. A snapshot must then reach the end of its
-//! log, because it replaces entries that the peer has acknowledged.
+//! has entries but no members, and asks again. A snapshot must then reach the end of its log,
+//! because it replaces entries that the peer has acknowledged.
 
 use alloc::boxed::Box;
 
 use super::Raft;
 use crate::EntryId;
 use crate::error::Result;
-use crate::outcome::Outcome;
+use crate::outcome::{Ignored, Outcome};
 use crate::proto::eraftpb::{ConfState, Entry, Message, MessageType, Snapshot, SnapshotMetadata};
 use crate::storage::Storage;
 use crate::trace::Tracer;
@@ -65,9 +64,21 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(!self.tracker.configuration().is_empty())
     }
 
-    /// Requests the members, in the form of a rejected append.
+    /// Returns true once in each election time-out, if the peer has entries from before a restart.
+    /// It may be a voter without which the leader cannot commit what the snapshot must contain.
     #[cold]
-    pub(super) fn request_members(&mut self, leader: u64, previous: EntryId) -> Result<()> {
+    pub(super) fn takes_one_append_anyway(&mut self) -> bool {
+        let waited = self.ticks - self.requested_at >= u64::from(self.settings.election_timeout);
+        let takes = waited && self.log.last_index() > 0;
+        if takes {
+            self.requested_at = self.ticks;
+        }
+        takes
+    }
+
+    /// Rejects an append and requests the members.
+    #[cold]
+    pub(super) fn request_members(&mut self, leader: u64, previous: EntryId) -> Result<Outcome> {
         let last = self.log.last_id()?;
         self.send_after_persist(Message {
             msg_type: MessageType::MsgAppendResponse.into(),
@@ -81,7 +92,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             context: bytes::Bytes::from_static(MEMBERS_UNKNOWN),
             ..Message::default()
         });
-        Ok(())
+        Ok(self.ignore(leader, Ignored::MembersUnknown))
     }
 
     /// Returns the first members, if this peer knows them and its log still starts at index 1.

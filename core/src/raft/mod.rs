@@ -209,7 +209,7 @@ pub struct Raft<S, T = ()> {
     pub(crate) pending_conf_index: u64,
     /// Payload bytes of the entries that this leader appended and that are not yet applied.
     pub(crate) uncommitted_size: u64,
-    /// The tick at which a snapshot was requested.
+    /// The tick from which this peer waits for a requested snapshot, or for the members.
     requested_at: u64,
     /// The application was still applying the entries up to this index when a snapshot replaced
     /// them. 0 if there are none.

@@ -277,12 +277,12 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if previous.index < committed {
             return Ok(self.answer_stale_append(from, previous));
         }
-        let lacks_members = !self.may_take_without_members(message)
+        if !self.may_take_without_members(message)
             && self.log.holds(previous)
-            && !self.learn_members(message)?;
-        if lacks_members && self.log.last_index() == 0 {
-            self.request_members(from, previous)?;
-            return Ok(self.ignore(from, Ignored::MembersUnknown));
+            && !self.learn_members(message)?
+            && !self.takes_one_append_anyway()
+        {
+            return self.request_members(from, previous);
         }
         let (commit, entries) = (message.commit, &mut message.entries);
         let accepted = self.rules.with(
@@ -301,9 +301,6 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         };
         self.trace_append(committed, commit, &appended);
         self.acknowledge_append(from, index);
-        if lacks_members {
-            self.request_members(from, previous)?;
-        }
         Ok(Outcome::Handled)
     }
 
