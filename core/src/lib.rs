@@ -38,6 +38,9 @@
 //!                 self.raft.store_mut().apply_snapshot(*snapshot)?;
 //!                 (self.text, self.applied) = (text, self.raft.store().truncated().index);
 //!             }
+//!             if let Some(members) = ready.first_members.take() {
+//!                 self.raft.store_mut().set_first_members(*members);
+//!             }
 //!             self.raft.store_mut().append(&ready.entries)?;
 //!             if let Some(hard_state) = ready.hard_state {
 //!                 self.raft.store_mut().set_hard_state(hard_state);

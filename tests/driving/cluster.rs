@@ -22,6 +22,8 @@ pub(crate) struct Peer {
     pub(crate) disk_hangs: bool,
     /// With `async_persist`: the state machine applies nothing.
     pub(crate) apply_hangs: bool,
+    /// False as in the applications of version 0.2.0, whose `Ready` had no first members.
+    pub(crate) stores_first_members: bool,
     pub(crate) unwritten: VecDeque<Ready>,
     unapplied: Vec<Entry>,
 }
@@ -37,12 +39,16 @@ impl Peer {
             dropped_reads: 0,
             disk_hangs: false,
             apply_hangs: false,
+            stores_first_members: false,
             unwritten: VecDeque::new(),
             unapplied: Vec::new(),
         }
     }
 
     fn write(&mut self, ready: &Ready) {
+        if let Some(members) = ready.first_members.clone().filter(|_| self.stores_first_members) {
+            self.node.store_mut().set_first_members(*members);
+        }
         persist(self.node.store_mut(), ready);
         if let Some(snapshot) = &ready.snapshot {
             self.text = String::from_utf8(snapshot.data.to_vec()).unwrap();

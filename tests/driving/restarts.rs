@@ -138,3 +138,15 @@ fn a_new_peer_that_restarts_before_it_has_stored_members_asks_for_them_again() {
     assert_eq!((cluster.members(4), cluster[4].text.as_str()), (cluster.members(1), "a"));
     assert_eq!(cluster.count_sent(MessageType::MsgSnapshot), 0);
 }
+
+#[test]
+fn a_new_peer_that_has_stored_the_first_members_needs_no_leader_after_a_restart() {
+    let mut cluster = Cluster::with_leader(1, |config| config.async_persist = true);
+    cluster.start_new_peer();
+    (cluster[2].stores_first_members, cluster[2].apply_hangs) = (true, true);
+    cluster.change(simple(AddNode, 2));
+    cluster.change(simple(RemoveNode, 1));
+    cluster.restart(2);
+    cluster.tick(20);
+    assert_eq!((cluster.leaders(), cluster.members(2)), (vec![2], "voters=(2)".into()));
+}

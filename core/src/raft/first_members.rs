@@ -6,9 +6,10 @@
 //! requests the members from the leader. The leader sends them with its next append. A leader that
 //! does not know them, and every raft-rs leader, sends a snapshot, which contains the members.
 //!
-//! The application stores members only when it applies a change. A peer that restarts before that
-//! has entries but no members, and asks again. A snapshot must then reach the end of its log,
-//! because it replaces entries that the peer has acknowledged.
+//! The new peer hands them to its application in
+//! [`Ready::first_members`](crate::Ready::first_members). If the application does not store them, a
+//! restart may leave the peer with entries but without members, and it asks again. A snapshot must
+//! then reach the end of its log, because it replaces entries that the peer has acknowledged.
 
 use alloc::boxed::Box;
 
@@ -61,7 +62,15 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             return Ok(false);
         };
         self.restore_members(members)?;
+        self.changes.note_first_members(self.tracker.conf_state());
         Ok(!self.tracker.configuration().is_empty())
+    }
+
+    /// The first members, if this peer did not start with them. The application must store them.
+    #[cold]
+    pub(crate) fn learned_first_members(&self) -> Option<Box<ConfState>> {
+        let learned = self.changes.first_members().filter(|_| !self.starts_with_first_members);
+        learned.cloned().map(Box::new)
     }
 
     /// Returns true once in each election time-out, if the peer has entries from before a restart.
@@ -101,11 +110,11 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if self.log.first_index().ok()? != 1 {
             return None;
         }
-        let stored = self.log.snapshot().ok().and_then(|snapshot| snapshot.metadata);
-        let stored = stored.filter(|metadata| metadata.index == 0).and_then(|m| m.conf_state);
-        stored
-            .filter(|members| !members.voters.is_empty())
-            .or_else(|| self.changes.first_members().cloned())
+        self.changes.first_members().cloned().or_else(|| {
+            let stored =
+                self.log.snapshot().ok()?.metadata.filter(|metadata| metadata.index == 0)?;
+            stored.conf_state.filter(|members| !members.voters.is_empty())
+        })
     }
 
     /// Remembers the current members as the first members. It does so only once, and only if no

@@ -29,7 +29,7 @@ struct Changes {
     last: u64,
     /// Index of the last change that was applied while the storage still had older members.
     unstored: u64,
-    /// The members before the first change, if the peer started with them.
+    /// The members before the first change, if the peer started with them or has learned them.
     first_members: Option<ConfState>,
 }
 

@@ -8,7 +8,7 @@ use super::RawNode;
 use crate::EntryId;
 use crate::error::{Error, Result};
 use crate::outcome::Outcome;
-use crate::proto::eraftpb::{Entry, HardState, Message, Snapshot};
+use crate::proto::eraftpb::{ConfState, Entry, HardState, Message, Snapshot};
 use crate::raft::{Batch, PersistConfirmation, Response, SoftState, Write};
 use crate::read_only::{DroppedRead, ReadState};
 use crate::storage::Storage;
@@ -37,6 +37,11 @@ pub struct Ready {
     /// A snapshot that replaces the log, the members and the state machine. Write and apply it
     /// first.
     pub snapshot: Option<Box<Snapshot>>,
+    /// The first members of the cluster, which a peer that [joins](RawNode::join) has learned from
+    /// its leader. Store them before the entries, unless the storage already contains members.
+    /// Without them a restart leaves the peer unable to apply or campaign until a leader tells it
+    /// the members again.
+    pub first_members: Option<Box<ConfState>>,
     /// Committed entries to apply, in order. Each entry is handed out once.
     pub committed_entries: Vec<Entry>,
     /// Messages to send after the data above is on disk. With
@@ -60,6 +65,7 @@ impl PartialEq for Ready {
             dropped_reads,
             entries,
             snapshot,
+            first_members,
             committed_entries,
             messages,
             must_sync,
@@ -68,7 +74,8 @@ impl PartialEq for Ready {
             == (*number, *soft_state, *hard_state, *must_sync)
             && (&self.read_states, &self.dropped_reads) == (read_states, dropped_reads)
             && (&self.entries, &self.committed_entries) == (entries, committed_entries)
-            && (&self.snapshot, &self.messages) == (snapshot, messages)
+            && (&self.snapshot, &self.first_members) == (snapshot, first_members)
+            && self.messages == *messages
     }
 }
 
@@ -86,6 +93,7 @@ impl Ready {
         if !self.entries.is_empty() {
             self.entries.clear();
         }
+        self.first_members = None;
         self.committed_entries.clear();
         self.messages.clear();
     }
@@ -256,6 +264,9 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         let (term, last) = (raft.term, raft.unstable_last());
         if last.is_some() {
             raft.log.offer_entries(&mut ready.entries);
+            if ready.entries.first().is_some_and(|entry| entry.index == 1) {
+                ready.first_members = raft.learned_first_members();
+            }
         }
         if let Some(snapshot) = raft.log.offer_snapshot() {
             ready.snapshot = Some(snapshot.clone());

@@ -77,6 +77,14 @@ impl MemStorage {
         self.keep_members(members);
     }
 
+    /// Stores [`Ready::first_members`](crate::Ready::first_members), unless the storage already
+    /// contains members.
+    pub fn set_first_members(&mut self, conf_state: ConfState) {
+        if self.members().stored == ConfState::default() {
+            self.set_conf_state(conf_state);
+        }
+    }
+
     fn snapshot_members(&self) -> Option<&ConfState> {
         self.snapshot.metadata.as_ref()?.conf_state.as_ref()
     }

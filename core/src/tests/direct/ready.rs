@@ -30,6 +30,7 @@ fn direct_ready_contains_all_changes() {
     let ready = node.ready().unwrap();
     let expected = Ready {
         peer: 1,
+        first_members: None,
         number: 1,
         read_states: vec![],
         dropped_reads: vec![],
