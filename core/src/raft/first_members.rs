@@ -43,7 +43,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     /// Returns true if the log begins with changes that add the first members, as in etcd.
     #[cold]
-    fn log_names_members(&self) -> bool {
+    pub(super) fn log_names_members(&self) -> bool {
         self.log.slice(1, 2, 0).is_ok_and(|entries| names_members(&entries))
     }
 

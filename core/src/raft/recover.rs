@@ -91,10 +91,17 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
         let is_given = !given.voters.is_empty() && self.log.first_index()? == 1;
         let earlier = self.log.storage().earlier_members(applied);
+        let earlier =
+            earlier.filter(|(_, members)| !members.voters.is_empty() || self.log_names_members());
         let Some((index, before)) = earlier.or_else(|| is_given.then(|| (0, given.clone()))) else {
             return Ok(None);
         };
-        let changes = self.conf_changes_in(index.saturating_add(1)..end)?;
+        let mut changes = self.conf_changes_in(index.saturating_add(1)..end)?;
+        if changes.first().is_some_and(|first| first.index <= applied) {
+            // The application may have refused one of these, and the result would then be wrong. A
+            // committed change corrects that before the peer can campaign.
+            changes.retain(|change| change.index <= self.log.committed());
+        }
         Ok(members_before_replay(applied, &before, &changes, stored))
     }
 
