@@ -141,6 +141,11 @@ impl ReadOnlyQueue {
         queue.unconfirmed.pop_front_if(|read| read.position <= confirmed)
     }
 
+    /// Removes the oldest read that waits for a quorum.
+    pub(crate) fn pop_unconfirmed(&mut self) -> Option<PendingRead> {
+        self.0.as_mut()?.unconfirmed.pop_front()
+    }
+
     /// Ticks since the heartbeat on which the lease is based, if there is a valid lease.
     pub(crate) fn lease_age(&self, tick: u64) -> Option<u64> {
         let valid = self.0.as_ref().filter(|queue| !queue.lease_void);

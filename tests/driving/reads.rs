@@ -112,3 +112,17 @@ fn a_leader_has_no_lease_from_followers_that_do_not_use_leases() {
     assert_eq!(cluster[1].reads.drain(..).count(), 1, "a quorum confirms the read");
     assert_eq!(reads_of_a_deposed_leader(&mut cluster), []);
 }
+
+#[test]
+fn a_read_by_lease_does_not_overtake_one_that_waits_for_a_quorum() {
+    let mut cluster = Cluster::with_leader(3, with_leases);
+    cluster[1].node.tick().unwrap();
+    cluster.round();
+    cluster.work();
+    // The answers that start the lease are on their way, but do not confirm this read.
+    cluster[1].node.read_index("first").unwrap();
+    cluster.network.take_all(|_| true).into_iter().for_each(|answer| cluster.deliver(answer));
+    cluster.read(1, "second");
+    let contexts: Vec<_> = cluster[1].reads.iter().map(|read| read.context.clone()).collect();
+    assert_eq!(contexts, ["first", "second"]);
+}

@@ -93,6 +93,10 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         let alone = self.tracker.configuration().voters.is_only(self.id);
         let basis = if alone { Some(ReadBasis::Alone) } else { self.lease_basis() };
         if let Some(basis) = basis {
+            // Earlier reads need no quorum either, and must be answered first.
+            while let Some(read) = self.reads.pop_unconfirmed() {
+                self.answer_read(read.request, read.index, basis);
+            }
             self.answer_read(request, committed, basis);
             return;
         }
