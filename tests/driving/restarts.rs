@@ -2,7 +2,7 @@
 
 use raft_core::eraftpb::ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
 use raft_core::eraftpb::{ConfChangeV2, MessageType};
-use raft_core::{Ready, Storage as _};
+use raft_core::{Error, Outcome, Ready, Storage as _};
 
 use crate::cluster::{Cluster, joint, leave_joint, simple};
 
@@ -149,4 +149,17 @@ fn a_new_peer_that_has_stored_the_first_members_needs_no_leader_after_a_restart(
     cluster.restart(2);
     cluster.tick(20);
     assert_eq!((cluster.leaders(), cluster.members(2)), (vec![2], "voters=(2)".into()));
+}
+
+#[test]
+fn a_peer_does_not_campaign_between_advance_and_apply_conf_change() {
+    let mut cluster = Cluster::with_leader(3, |_| {});
+    cluster[1].node.propose_conf_change(simple(RemoveNode, 2)).unwrap();
+    (0..3).for_each(|_| _ = cluster.round());
+    let node = &mut cluster[2].node;
+    let ready = node.ready().unwrap();
+    assert_eq!(ready.committed_entries.len(), 1);
+    node.advance(ready).unwrap();
+    assert!(matches!(node.campaign(), Ok(Outcome::Ignored(_))));
+    assert_eq!(node.tick_many(20), Err(Error::ConfChangeNotApplied(2)));
 }

@@ -215,8 +215,10 @@ impl Peer {
             disk.set_hard_state(state);
         }
         for entry in &ready.committed_entries {
-            if let Ok(Some(change)) = conf_change_of(entry) {
-                let _ = self.node.apply_conf_change(&change);
+            match conf_change_of(entry) {
+                Ok(Some(change)) => drop(self.node.apply_conf_change(&change)),
+                Ok(None) => {}
+                Err(_) => self.node.refuse_conf_change(),
             }
         }
         let applied = ready.committed_entries.last().map(|entry| entry.index);

@@ -89,13 +89,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// membership change. A skipped change is an error only at the next report, because the
     /// application may still apply the change until then.
     pub(crate) fn check_changes(&mut self) -> Result<()> {
+        self.check_overdue_change()?;
         let Some(changes) = &mut self.changes.0 else { return Ok(()) };
         let (last, unstored) = (changes.last, changes.unstored);
-        if changes.overdue {
-            self.changes.forget();
-            self.trace(|_| Event::ConfChangeNotApplied { index: last });
-            return Err(Error::ConfChangeNotApplied(last));
-        }
         let settled = last <= self.log.applied();
         changes.overdue = changes.due > 0 && settled;
         // While a newer change is being applied, the storage may correctly lack it. If the storage
@@ -110,6 +106,16 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             }
         }
         Ok(())
+    }
+
+    /// Reports once that the application has skipped a change in a batch that it has reported.
+    #[inline]
+    pub(super) fn check_overdue_change(&mut self) -> Result<()> {
+        let overdue = self.changes.0.as_ref().filter(|changes| changes.overdue);
+        let Some(index) = overdue.map(|changes| changes.last) else { return Ok(()) };
+        self.changes.forget();
+        self.trace(|_| Event::ConfChangeNotApplied { index });
+        Err(Error::ConfChangeNotApplied(index))
     }
 
     /// Checks the stored members after all entries up to `index` were applied. They should be

@@ -132,8 +132,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Advances the clock of the peer by one tick (TinyKV `tick`).
     ///
     /// # Errors
-    /// Returns an error if a campaign starts and the storage cannot be read. The timer keeps
-    /// running.
+    /// Returns an error if a campaign is due and the storage cannot be read, or the application has
+    /// skipped a membership change. The timer keeps running.
     #[inline]
     pub fn tick(&mut self) -> Result<()> {
         if !self.count_tick() {
@@ -202,6 +202,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             timeout: raft.randomized_election_timeout,
         });
         self.election_elapsed = 0;
+        // A change that the application has skipped would otherwise prevent every campaign.
+        self.check_overdue_change()?;
         self.start_election().map(drop)
     }
 

@@ -160,7 +160,8 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// Advances the clock of the peer by one tick.
     ///
     /// # Errors
-    /// Returns an error if a campaign starts and the storage cannot be read.
+    /// Returns an error if a campaign is due and the storage cannot be read, or the application has
+    /// skipped a membership change ([`Error::ConfChangeNotApplied`]).
     #[inline]
     pub fn tick(&mut self) -> Result<()> {
         // The last event may have cleared `quiet` without creating work. Set the flag again, or
