@@ -1,7 +1,7 @@
 //! Restarts after a crash between two writes, and with a state machine that replays the log.
 
 use raft_core::eraftpb::ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
-use raft_core::eraftpb::{ConfChangeV2, MessageType};
+use raft_core::eraftpb::{ConfChangeV2, ConfState, MessageType};
 use raft_core::{Error, Outcome, Ready, Storage as _};
 
 use crate::cluster::{Cluster, joint, leave_joint, simple};
@@ -162,4 +162,21 @@ fn a_peer_does_not_campaign_between_advance_and_apply_conf_change() {
     node.advance(ready).unwrap();
     assert!(matches!(node.campaign(), Ok(Outcome::Ignored(_))));
     assert_eq!(node.tick_many(20), Err(Error::ConfChangeNotApplied(2)));
+}
+
+#[test]
+fn a_snapshot_without_members_gets_no_newer_ones_after_a_restart() {
+    let mut cluster = Cluster::with_leader(1, |_| {});
+    let store = cluster[1].node.store_mut();
+    store.create_snapshot(1, Some(ConfState::default()), "").unwrap();
+    store.compact(1).unwrap();
+    cluster.change(joint(AddLearnerNode, 2));
+    cluster.restart(1);
+    cluster.start_new_peer();
+    cluster.campaign(1);
+    cluster.tick(3);
+    assert_eq!(cluster.count_sent(MessageType::MsgSnapshot), 0);
+    cluster[1].compact();
+    cluster.tick(3);
+    assert_eq!(cluster.members(2), cluster.members(1));
 }

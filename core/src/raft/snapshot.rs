@@ -74,7 +74,12 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         let metadata = snapshot.metadata.get_or_insert_default();
         let members = metadata.conf_state.get_or_insert_default();
         if members.voters.is_empty() {
-            if metadata.index < self.changes.last_index() {
+            // `changes` knows only those since the start. The log has the earlier ones.
+            let since =
+                self.conf_changes_in(metadata.index.saturating_add(1)..self.log.applied() + 1);
+            if metadata.index < self.changes.last_index()
+                || since.is_ok_and(|since| !since.is_empty())
+            {
                 return Err(StorageError::Corrupt("a snapshot without members"));
             }
             *members = self.tracker.conf_state();
