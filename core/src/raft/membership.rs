@@ -53,7 +53,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     fn is_result_of(&self, change: &ConfChangeV2) -> bool {
         let now = self.tracker.configuration();
         if !now.voters.is_joint() {
-            return confchange::leaves_joint(change);
+            let was_in_log = self.log.applied() < self.last_at_start.index;
+            return was_in_log && confchange::leaves_joint(change);
         }
         let voters = now.voters.outgoing.iter().collect();
         let before =
