@@ -89,20 +89,23 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if self.conf_changes_in(applied + 1..end)?.is_empty() {
             return Ok(None);
         }
-        let is_given = !given.voters.is_empty() && self.log.first_index()? == 1;
-        let earlier = self.log.storage().earlier_members(applied);
-        let earlier =
-            earlier.filter(|(_, members)| !members.voters.is_empty() || self.log_names_members());
-        let Some((index, before)) = earlier.or_else(|| is_given.then(|| (0, given.clone()))) else {
-            return Ok(None);
+        let (index, before) = match self.log.storage().earlier_members(applied) {
+            Some(earlier) => earlier,
+            None if self.log.first_index()? == 1 => (0, ConfState::default()),
+            None => return Ok(None),
         };
+        // A storage without members has not seen a change yet.
+        let before = if before.voters.is_empty() { given } else { &before };
+        if before.voters.is_empty() && !self.log_names_members() {
+            return Ok(None);
+        }
         let mut changes = self.conf_changes_in(index.saturating_add(1)..end)?;
         if changes.first().is_some_and(|first| first.index <= applied) {
             // The application may have refused one of these, and the result would then be wrong. A
             // committed change corrects that before the peer can campaign.
             changes.retain(|change| change.index <= self.log.committed());
         }
-        Ok(members_before_replay(applied, &before, &changes, stored))
+        Ok(members_before_replay(applied, before, &changes, stored))
     }
 
     /// Becomes a follower in the stored term, or in the term of the last entry if that is newer.

@@ -14,6 +14,10 @@ pub(super) fn members_at(
     entries: &[Entry],
     latest: &ConfState,
 ) -> Option<ConfState> {
+    // Only a log that begins with changes names its first members itself.
+    if before.voters.is_empty() && entries.first().is_some_and(|first| first.entry_type == 0) {
+        return None;
+    }
     let mut members = tracker_of(before)?;
     let latest = tracker_of(latest)?;
     let mut at_index = None;
