@@ -9,4 +9,6 @@ mod bytes;
 #[path = "../../tests/fuzz_corpus/cluster/mod.rs"]
 mod cluster;
 
-libfuzzer_sys::fuzz_target!(|data: &[u8]| cluster::clumsy_drivers(data));
+libfuzzer_sys::fuzz_target!(|data: &[u8]| {
+    cluster::run(data, cluster::Mistakes::default());
+});

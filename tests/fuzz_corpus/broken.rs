@@ -1,27 +1,24 @@
-//! These tests break one rule at a time. Some cluster must then fail.
+//! These tests make one mistake at a time. One of the ordinary clusters must then fail.
 
 use std::panic::catch_unwind;
 
 use raft_core::Rules;
 use raft_core::rules::{self, VoteVerdict};
-use raft_test_support::Rng;
 
-use crate::cluster;
+use crate::cluster::{self, Mistakes};
+use crate::{CLUSTERS, cluster_input};
 
-/// The settings of a cluster with leases and fixed members, in the first byte of its input.
-const LEASES: u8 = 0b1_0111;
-
-/// Runs clusters with these rules until one fails. `settings` are enabled in all of them.
-fn notices(name: &str, settings: u8, rules: Rules) {
-    const ENOUGH: u64 = 30_000;
-    let fails = |seed: &u64| {
-        let mut input = Rng::new(*seed).bytes(20_000);
-        input[0] |= settings;
-        catch_unwind(|| cluster::run(&input, rules)).is_err()
-    };
-    let failing = (1..ENOUGH).find(fails);
-    println!("{name}: seed {failing:?} fails");
+fn notices_mistakes(name: &str, mistakes: Mistakes) {
+    let fails =
+        |number, mistakes| catch_unwind(|| cluster::run(&cluster_input(number), mistakes)).is_err();
+    let failing = (0..CLUSTERS)
+        .find(|&number| fails(number, mistakes) && !fails(number, Mistakes::default()));
+    println!("{name}: cluster {failing:?} fails");
     assert!(failing.is_some(), "{name}: nobody noticed");
+}
+
+fn notices(name: &str, rules: Rules) {
+    notices_mistakes(name, Mistakes { rules, ..Mistakes::default() });
 }
 
 #[test]
@@ -30,7 +27,7 @@ fn clusters_notice_votes_that_are_given_twice() {
         VoteVerdict::AlreadyVoted(_) => VoteVerdict::Grant,
         verdict => verdict,
     };
-    notices("two votes", 0, Rules { grant_vote, ..Rules::default() });
+    notices("two votes", Rules { grant_vote, ..Rules::default() });
 }
 
 #[test]
@@ -39,51 +36,90 @@ fn clusters_notice_votes_for_older_logs() {
         VoteVerdict::LogBehind { .. } => VoteVerdict::Grant,
         verdict => verdict,
     };
-    notices("older logs", 0, Rules { grant_vote, ..Rules::default() });
+    notices("older logs", Rules { grant_vote, ..Rules::default() });
 }
 
 #[test]
 fn clusters_notice_new_members_that_decide_alone() {
     let joint_commit = |incoming, _| incoming;
     let joint_tally = |incoming, _| incoming;
-    notices("new members alone", 0, Rules { joint_commit, joint_tally, ..Rules::default() });
+    notices("new members alone", Rules { joint_commit, joint_tally, ..Rules::default() });
 }
 
 #[test]
-#[ignore = "needs about ten thousand seeds"]
 fn clusters_notice_membership_changes_at_the_same_time() {
     let may_change_membership = |_, _| true;
-    notices("two changes", 0, Rules { may_change_membership, ..Rules::default() });
+    notices("two changes", Rules { may_change_membership, ..Rules::default() });
 }
 
 #[test]
 fn clusters_notice_reads_that_nobody_confirms() {
     let reads_confirmed = |_, sent, _| sent;
-    notices("unconfirmed reads", 0, Rules { reads_confirmed, ..Rules::default() });
+    notices("unconfirmed reads", Rules { reads_confirmed, ..Rules::default() });
 }
 
 #[test]
 fn clusters_notice_reads_before_a_leader_knows_what_is_committed() {
-    notices("early reads", 0, Rules { may_read: |_, _| true, ..Rules::default() });
+    notices("early reads", Rules { may_read: |_, _| true, ..Rules::default() });
 }
 
 #[test]
 fn clusters_notice_heartbeats_that_commit_what_was_not_checked() {
     let heartbeat_commit = |committed, _| committed;
-    notices("heartbeats", 0, Rules { heartbeat_commit, ..Rules::default() });
+    notices("heartbeats", Rules { heartbeat_commit, ..Rules::default() });
 }
 
 #[test]
 fn clusters_notice_followers_that_keep_what_conflicts() {
-    notices("conflicts", 0, Rules { conflicts: |_, _| false, ..Rules::default() });
+    notices("conflicts", Rules { conflicts: |_, _| false, ..Rules::default() });
 }
 
 #[test]
 fn clusters_notice_leases_that_hold_nobody_back() {
-    notices("no leases", LEASES, Rules { lease_in_force: |_| false, ..Rules::default() });
+    notices("no leases", Rules { lease_in_force: |_| false, ..Rules::default() });
 }
 
 #[test]
 fn clusters_notice_campaigns_that_should_not_be() {
-    notices("campaigns", 0, Rules { may_campaign: |_| true, ..Rules::default() });
+    notices("campaigns", Rules { may_campaign: |_| true, ..Rules::default() });
+}
+
+#[test]
+fn clusters_notice_vote_requests_that_leave_before_the_write() {
+    notices_mistakes(
+        "early requests",
+        Mistakes { early_vote_requests: true, ..Mistakes::default() },
+    );
+}
+
+#[test]
+fn clusters_notice_a_start_in_a_term_before_the_log() {
+    notices("stored term", Rules { term_at_start: |stored, _| stored, ..Rules::default() });
+}
+
+#[test]
+fn clusters_notice_a_start_with_two_uncommitted_changes() {
+    notices("stored commit", Rules { commit_at_start: |stored, _| stored, ..Rules::default() });
+}
+
+#[test]
+fn clusters_notice_followers_that_commit_their_old_tail() {
+    notices("old tail", Rules { known_to_match: |_, last, _| last.index, ..Rules::default() });
+}
+
+#[test]
+fn clusters_notice_old_answers_that_confirm_new_reads() {
+    notices("any answer", Rules { answers_read: |_, _| true, ..Rules::default() });
+}
+
+#[test]
+fn clusters_notice_answers_from_before_a_restart() {
+    let answers_read =
+        |asked: rules::ReadId, answered: rules::ReadId| asked.number == answered.number;
+    notices("answers to an earlier start", Rules { answers_read, ..Rules::default() });
+}
+
+#[test]
+fn clusters_notice_leases_that_outlast_a_promise() {
+    notices("long leases", Rules { lease_length: |timeout, _| timeout - 1, ..Rules::default() });
 }

@@ -30,6 +30,11 @@ impl<'a> Bytes<'a> {
         u64::from(self.byte()) % count
     }
 
+    /// One of `options`.
+    pub(crate) fn pick<T: Copy, const N: usize>(&mut self, options: [T; N]) -> T {
+        options[usize::from(self.byte()) % N]
+    }
+
     pub(crate) fn flag(&mut self) -> bool {
         self.byte() & 1 == 1
     }

@@ -3,7 +3,11 @@
 //! inputs.
 //!
 //! `FUZZ_INPUTS=5000000 FUZZ_SEED=7 cargo test --release --test fuzz_corpus` runs more and
-//! different inputs. `FUZZ_CLUSTERS=100000` runs more clusters. A failing input is printed.
+//! different inputs. A failing input is printed.
+//!
+//! `cargo test --test fuzz_corpus every_mode -- --nocapture` runs the search of `cluster/`, and
+//! prints how often it has met each mode. `FUZZ_CLUSTERS=100000` runs more clusters, starting with
+//! the number `FUZZ_FIRST`.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test fails by panicking")]
 
@@ -21,6 +25,8 @@ use std::time::Instant;
 use prost::Message as _;
 use raft_core::eraftpb::{ConfState, Entry, Message, Snapshot, SnapshotMetadata};
 use raft_test_support::Rng;
+
+use self::cluster::{Mistakes, Modes};
 
 fn setting(name: &str, default: u64) -> u64 {
     env::var(name).ok().and_then(|text| text.parse().ok()).unwrap_or(default)
@@ -67,16 +73,33 @@ fn any_calls_in_any_order_on_a_failing_disk_leave_a_sound_peer() {
     run("call sequence", driver::call_sequence, setting("FUZZ_INPUTS", 60_000), input);
 }
 
-/// The choices of a cluster with random drivers.
-fn cluster_input(rng: &mut Rng) -> Vec<u8> {
-    let length = 100 + rng.below(3_000);
+/// The number of clusters in an ordinary run of the tests.
+const CLUSTERS: u64 = 2_000;
+
+/// The choices of the cluster with this number.
+fn cluster_input(number: u64) -> Vec<u8> {
+    let mut rng = Rng::new(setting("FUZZ_SEED", 1) << 40 | number);
+    let length = 500 + rng.below(4_500);
     rng.bytes(length)
 }
 
 #[test]
-fn clumsy_drivers_lose_nothing_fall_silent_and_recover() {
-    let clusters = setting("FUZZ_CLUSTERS", 1_000);
-    run("clumsy drivers", cluster::clumsy_drivers, clusters, cluster_input);
+fn clusters_in_every_mode_lose_nothing_fall_silent_and_recover() {
+    let (first, count) = (setting("FUZZ_FIRST", 0), setting("FUZZ_CLUSTERS", CLUSTERS));
+    let (mut modes, mut failed) = (Modes::default(), Vec::new());
+    for number in first..first + count {
+        match catch_unwind(|| cluster::run(&cluster_input(number), Mistakes::default())) {
+            Ok(met) => modes.count(&met),
+            Err(_) => failed.push(number),
+        }
+    }
+    assert!(failed.is_empty(), "FUZZ_CLUSTERS=1 FUZZ_FIRST=… repeats one of {failed:?}");
+    // One run in two hundred. Fewer runs than usual are too few for the rare modes.
+    let least = if count < CLUSTERS { 0 } else { count / 200 };
+    println!("of {count} clusters, these have met each mode (at least {least} must):");
+    modes.rows().for_each(|(mode, runs)| println!("{runs:>8}  {mode}"));
+    let rare: Vec<_> = modes.rows().filter(|&(_, runs)| runs < least).collect();
+    assert!(rare.is_empty(), "tested too little: {rare:?}");
 }
 
 /// A message with random values in all fields.

@@ -1,238 +1,323 @@
 //! One peer with a driver that does everything that the documentation allows.
 
 use std::collections::VecDeque;
+use std::mem;
 
 use raft_core::eraftpb::{ConfState, Entry, Message, MessageType};
 use raft_core::{
-    ConfChangeError, Config, Error, RawNode, ReadState, Ready, SelfAck, SnapshotStatus,
+    ConfChangeError, Config, DroppedRead, Error, Outcome, RawNode, ReadState, Ready, Response,
     Storage as _, conf_change_of,
 };
-use raft_test_support::{App, Disk, Snapshots, Write};
+use raft_test_support::{App, Disk, Snapshots};
+
+use super::checks::check_promise;
+use super::settings::{Contexts, Habits, Machine, Reports};
+use super::{Mode, Modes};
+
+/// The driver takes no further `Ready` while this many are open.
+const OPEN_MAX: usize = 4;
 
 /// The visible results of a peer's work.
 #[derive(Default)]
-pub(crate) struct Output {
-    pub(crate) messages: Vec<Message>,
-    pub(crate) reads: Vec<ReadState>,
+pub(super) struct Output {
+    pub(super) messages: Vec<Message>,
+    pub(super) reads: Vec<ReadState>,
+    pub(super) dropped_reads: Vec<DroppedRead>,
     /// The state machine after each entry or snapshot.
-    pub(crate) applied: Vec<App>,
+    pub(super) applied: Vec<App>,
+    /// The index of the first of these entries that changed the members.
+    pub(super) first_change: Option<u64>,
 }
 
-/// The reaction of a driver to a failed write.
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum AfterFailure {
-    /// Drops the `Ready` and continues with the next one.
-    GoOn,
-    /// Reports the failure to the peer.
-    Report,
-    /// Writes the same `Ready` again.
-    Retry,
-    /// Stops the peer.
-    Crash,
+/// A `Ready` that is not advanced or reported yet.
+pub(super) struct Open {
+    pub(super) ready: Ready,
+    pub(super) written: bool,
 }
 
-/// A `Ready` that is not advanced yet.
-struct Open {
-    ready: Ready,
-    written: bool,
-}
-
-pub(crate) struct Peer {
-    pub(crate) config: Config,
-    /// True if the state machine is only in memory and restarts from the last snapshot. Otherwise
-    /// the state machine has its own disk, and may be ahead of the synced commit index.
-    rebuilds: bool,
-    first_members: ConfState,
-    pub(crate) node: Option<RawNode<Disk>>,
+pub(super) struct Peer {
+    pub(super) config: Config,
+    pub(super) habits: Habits,
+    pub(super) modes: Modes,
+    /// Empty on a new peer until its driver has stored them.
+    pub(super) first_members: ConfState,
+    pub(super) node: Option<RawNode<Disk>>,
     /// The disk while the peer is stopped.
-    disk: Disk,
+    pub(super) disk: Disk,
     /// The state machine on its own disk.
-    saved_app: App,
-    open: VecDeque<Open>,
+    pub(super) saved_app: App,
+    /// An earlier state of the disk, to which it may fall back.
+    pub(super) backup: Option<Disk>,
+    pub(super) open: VecDeque<Open>,
     /// Batches that are not applied yet. Used with `async_persist`.
-    unapplied: VecDeque<Vec<Entry>>,
+    unapplied: VecDeque<VecDeque<Entry>>,
+    /// The number of ticks for which the disk completes no write.
+    pub(super) disk_stalls_for: u32,
+    /// The same for the apply thread. Used with `async_persist`.
+    pub(super) apply_stalls_for: u32,
+    /// Idle ticks that the peer has not been told of.
+    missed_ticks: u32,
+    reads: u64,
+    starts: u64,
 }
 
 impl Peer {
     /// Creates a peer that has never run. Without members it waits until it is added.
-    pub(crate) fn new(config: Config, rebuilds: bool, first_members: ConfState) -> Self {
+    pub(super) fn new(config: Config, habits: Habits, members: ConfState) -> Self {
+        let first_members =
+            if habits.stores_first_members { members } else { ConfState::default() };
+        let app = App { members: first_members.clone(), ..App::default() };
+        let mut disk = Disk::new(app, Snapshots::Stored);
+        disk.members_beside_log = habits.machine == Machine::Replayed;
         let mut peer = Self {
             config,
-            rebuilds,
+            habits,
+            modes: Modes::default(),
             first_members,
             node: None,
-            disk: Disk::new(App::default(), Snapshots::Stored),
+            disk,
             saved_app: App::default(),
+            backup: None,
             open: VecDeque::new(),
             unapplied: VecDeque::new(),
+            disk_stalls_for: 0,
+            apply_stalls_for: 0,
+            missed_ticks: 0,
+            reads: 0,
+            starts: 0,
         };
         peer.start();
         peer
     }
 
-    pub(crate) fn start(&mut self) {
+    pub(super) fn start(&mut self) {
         if self.node.is_some() {
             return;
         }
-        let mut disk = core::mem::take(&mut self.disk);
-        if !self.rebuilds && self.saved_app.index > disk.app.index {
+        let mut disk = mem::take(&mut self.disk);
+        if self.habits.machine == Machine::OwnDisk && self.saved_app.index > disk.app.index {
             disk.app = self.saved_app.clone();
         }
         if disk.app.index == 0 {
             disk.app.members = self.first_members.clone();
         }
-        let config = Config { applied: disk.app.index, ..self.config.clone() };
-        self.node = Some(RawNode::new(&config, disk).unwrap());
+        let (stored, applied) = (disk.initial_state().unwrap(), disk.app.index);
+        let node = RawNode::new(&Config { applied, ..self.config.clone() }, disk).unwrap();
+        let (raft, hard_state) = (node.raft(), stored.hard_state);
+        let (members, none) = (raft.tracker().conf_state(), ConfState::default());
+        for (mode, met) in [
+            (Mode::TermFromLog, raft.term() > hard_state.term),
+            (Mode::CommitFromLog, raft.log().committed() > hard_state.commit.max(applied)),
+            (Mode::ReplayOfMembers, stored.conf_state != none && stored.conf_state != members),
+            (Mode::StartWithoutMembers, members == none && raft.log().last_index() > 0),
+        ] {
+            self.modes.note(mode, met);
+        }
+        self.node = Some(node);
+        self.starts += 1;
+        if self.habits.contexts != Contexts::Unique {
+            self.reads = 0;
+        }
     }
 
-    /// Stops the peer. All data that is not synced may be lost.
-    pub(crate) fn crash(&mut self, pick: usize) {
+    /// Stops the peer. `pick` decides how many of the writes that are not synced survive.
+    pub(super) fn crash(&mut self, pick: usize) {
         if let Some(mut node) = self.node.take() {
-            self.disk = core::mem::take(node.store_mut());
+            self.disk = mem::take(node.store_mut());
             self.disk.crash(pick);
         }
         self.open.clear();
         self.unapplied.clear();
+        self.missed_ticks = 0;
     }
 
-    pub(crate) fn app(&self) -> &App {
-        self.node.as_ref().map_or(&self.disk.app, |node| &node.store().app)
+    /// The id of this peer and the number of its starts.
+    pub(super) fn life(&self) -> (u64, u64) {
+        (self.config.id, self.starts)
     }
 
-    /// The commit index that other peers may rely on. A peer that counts its own entries
-    /// immediately may still lose them, so only applied entries are certain.
-    pub(crate) fn committed(&self) -> u64 {
-        match &self.node {
-            Some(node) if self.config.self_ack == SelfAck::OnPersist => {
-                node.raft().log().committed()
-            }
-            _ => 0,
-        }
+    pub(super) fn node(&self) -> Option<&RawNode<Disk>> {
+        self.node.as_ref()
     }
 
-    pub(crate) fn busy(&self) -> bool {
-        !self.open.is_empty()
-            || !self.unapplied.is_empty()
-            || self.node.as_ref().is_some_and(RawNode::has_ready)
+    /// The peer for a call, after it has got the ticks that it has missed.
+    pub(super) fn wake(&mut self) -> Option<&mut RawNode<Disk>> {
+        let node = self.node.as_mut()?;
+        self.modes.note(Mode::TickMany, self.missed_ticks > 1);
+        node.tick_many(mem::take(&mut self.missed_ticks)).unwrap();
+        Some(node)
     }
 
-    pub(crate) fn take_ready(&mut self, out: &mut Output) {
-        let Some(node) = self.node.as_mut().filter(|node| node.has_ready()) else {
-            return;
-        };
-        if self.open.len() >= 4 {
-            return;
-        }
-        let mut ready = node.ready().unwrap();
-        if self.config.async_persist {
-            send(node, core::mem::take(&mut ready.messages), out);
-            if !ready.committed_entries.is_empty() {
-                self.unapplied.push_back(core::mem::take(&mut ready.committed_entries));
-            }
-        }
-        out.reads.append(&mut ready.read_states);
-        self.open.push_back(Open { ready, written: false });
+    pub(super) fn store(&self) -> &Disk {
+        self.node().map_or(&self.disk, RawNode::store)
     }
 
-    /// Writes the oldest `Ready` that is not written. The write may fail after some of its parts.
-    pub(crate) fn write(&mut self, failure: Option<(usize, AfterFailure)>) {
+    pub(super) fn tick(&mut self) {
+        self.disk_stalls_for = self.disk_stalls_for.saturating_sub(1);
+        self.apply_stalls_for = self.apply_stalls_for.saturating_sub(1);
         let Some(node) = &mut self.node else { return };
-        let Some(place) = self.open.iter().position(|open| !open.written) else { return };
-        let joins = self.first_members == ConfState::default() && node.store().app.index == 0;
-        if joins && node.raft().log().pending_snapshot().is_none() {
-            // The new peer has learned the first members, which are not part of any `Ready`.
-            self.first_members = node.raft().tracker().conf_state();
-            node.store_mut().app.members = self.first_members.clone();
+        if !self.habits.sleeps {
+            return node.tick().unwrap();
         }
-        let written = write(node.store_mut(), &self.open[place].ready, failure.map(|f| f.0));
-        let Some((parts, after)) = failure.filter(|_| !written) else {
-            self.open[place].written = true;
+        self.missed_ticks += 1;
+        if self.missed_ticks > node.raft().idle_ticks() {
+            self.wake();
+        }
+    }
+
+    pub(super) fn step(&mut self, mut message: Message) -> Option<raft_core::Result<Outcome>> {
+        let borrows = self.habits.borrows;
+        let node = self.wake()?;
+        Some(if borrows { node.step_from(&mut message) } else { node.step(message) })
+    }
+
+    pub(super) fn next_read_context(&mut self) -> Vec<u8> {
+        self.reads += u64::from(self.habits.contexts != Contexts::AlwaysTheSame);
+        self.reads.to_le_bytes().to_vec()
+    }
+
+    /// Returns true if the driver has work that no stall prevents.
+    pub(super) fn busy(&self) -> bool {
+        self.open.front().is_some_and(|open| open.written || self.disk_stalls_for == 0)
+            || !self.unapplied.is_empty() && self.apply_stalls_for == 0
+            || self.may_take_ready()
+    }
+
+    fn may_take_ready(&self) -> bool {
+        // With `async_persist` a stalled disk does not stop the messages.
+        let queues = self.config.async_persist && self.disk_stalls_for > 0;
+        (queues || self.open.len() < OPEN_MAX) && self.node().is_some_and(RawNode::has_ready)
+    }
+
+    pub(super) fn take_ready(&mut self, spare: &mut Ready, out: &mut Output) {
+        if !self.may_take_ready() {
             return;
+        }
+        let (habits, in_background) = (self.habits, self.config.async_persist);
+        let node = self.wake().unwrap();
+        let mut ready = if habits.borrows {
+            node.ready_into(spare).unwrap();
+            mem::take(spare)
+        } else {
+            node.ready().unwrap()
         };
-        // In the synchronous mode a later `Ready` repeats the data of the earlier ones. An
-        // incomplete write therefore affects all `Ready`s that are not advanced.
-        let doubtful = if self.config.async_persist { place } else { 0 };
-        let unapplied = self.open.iter().any(|open| !open.ready.committed_entries.is_empty());
-        match after {
-            AfterFailure::Crash => return self.crash(parts),
-            AfterFailure::Retry => {
-                write(node.store_mut(), &self.open[place].ready, None);
-                self.open[place].written = true;
-                return;
+        out.reads.append(&mut ready.read_states);
+        out.dropped_reads.append(&mut ready.dropped_reads);
+        if in_background {
+            if habits.early_vote_requests {
+                ready.messages.extend(vote_requests(node, ready.number));
             }
-            // Unapplied entries would be repeated only after the next event, and there may be none.
-            AfterFailure::GoOn if !self.config.async_persist && !unapplied => {}
-            AfterFailure::GoOn | AfterFailure::Report => {
-                node.write_failed(self.open[doubtful].ready.number).unwrap();
+            send(node, mem::take(&mut ready.messages), out);
+            if !ready.committed_entries.is_empty() {
+                self.unapplied.push_back(mem::take(&mut ready.committed_entries).into());
             }
         }
-        // The messages are lost. The leader must be informed about a lost snapshot.
-        for message in self.open.drain(doubtful..).flat_map(|open| open.ready.messages) {
-            if message.msg_type == i32::from(MessageType::MsgSnapshot) {
-                node.report_snapshot(message.to, SnapshotStatus::Failure);
-            }
-        }
+        self.open.push_back(Open { ready, written: false });
+        let writes = self.open.iter().filter(|open| open.ready.must_sync).count();
+        self.modes.note(Mode::SeveralWrites, in_background && writes > 1);
+        self.modes.note(Mode::SeveralOpen, !in_background && self.open.len() > 1);
+        self.modes.note(Mode::SlowApply, self.unapplied.len() > 1);
     }
 
     /// Reports the oldest `Ready` as done, if it is written.
-    pub(crate) fn finish(&mut self, out: &mut Output) {
-        let Some(node) = &mut self.node else { return };
-        let Some(Open { mut ready, .. }) = self.open.pop_front_if(|open| open.written) else {
-            return;
-        };
-        if let Some(snapshot) = &ready.snapshot {
-            node.store_mut().app = App::of(snapshot);
-            self.unapplied.clear();
-            out.applied.push(node.store().app.clone());
-        }
+    pub(super) fn finish(&mut self, spare: &mut Ready, out: &mut Output) {
+        let Some(mut ready) = self.next_written(out) else { return };
         if self.config.async_persist {
-            let messages = node.on_persisted(ready.number).unwrap();
-            send(node, messages, out);
-            return;
+            return self.report_written(ready.number, out);
         }
-        send(node, core::mem::take(&mut ready.messages), out);
-        let committed = core::mem::take(&mut ready.committed_entries);
-        self.apply(&committed, out);
-        if let Some(node) = &mut self.node {
+        send(self.node.as_ref().unwrap(), ready.messages.clone(), out);
+        self.apply(&ready.committed_entries, out);
+        let borrows = self.habits.borrows;
+        self.modes.note(Mode::Borrowing, borrows && !ready.committed_entries.is_empty());
+        let node = self.wake().unwrap();
+        if borrows {
+            node.advance_ref(&ready).unwrap();
+            mem::swap(spare, &mut ready);
+        } else {
             node.advance(ready).unwrap();
         }
     }
 
-    /// Applies the oldest batch.
-    pub(crate) fn apply_batch(&mut self, out: &mut Output) {
-        let Some(batch) = self.unapplied.pop_front() else { return };
-        self.apply(&batch, out);
-        if let Some(node) = &mut self.node {
-            node.on_applied(node.store().app.index).unwrap();
+    /// Takes the oldest `Ready` if it is written, and gives its snapshot to the state machine.
+    fn next_written(&mut self, out: &mut Output) -> Option<Ready> {
+        let ready = self.open.pop_front_if(|open| open.written)?.ready;
+        if let Some(snapshot) = &ready.snapshot {
+            self.node.as_mut()?.store_mut().app = App::of(snapshot);
+            self.unapplied.clear();
+            out.applied.push(App::of(snapshot));
+            self.modes.note(Mode::SnapshotInstalled, true);
+        }
+        Some(ready)
+    }
+
+    fn report_written(&mut self, mut number: u64, out: &mut Output) {
+        let reports = self.habits.reports;
+        while reports == Reports::Together
+            && let Some(later) = self.next_written(out)
+        {
+            number = later.number;
+            self.modes.note(Mode::SeveralReported, true);
+        }
+        self.modes.note(Mode::OwnConfirmations, reports == Reports::Confirmations);
+        let node = self.wake().unwrap();
+        if reports != Reports::Confirmations {
+            let messages = node.on_persisted(number).unwrap();
+            return send(node, messages, out);
+        }
+        for response in node.take_responses(number) {
+            match response {
+                Response::Send(message) => send(node, vec![message], out),
+                Response::Own(confirmation) => drop(node.receive(confirmation).unwrap()),
+            }
         }
     }
 
-    fn apply(&mut self, entries: &[Entry], out: &mut Output) {
-        let Some(node) = &mut self.node else { return };
+    /// Lets the apply thread apply at most `count` entries of its oldest batch.
+    pub(super) fn apply_some(&mut self, count: usize, out: &mut Output) {
+        let Some(batch) = self.unapplied.front_mut().filter(|_| self.apply_stalls_for == 0) else {
+            return;
+        };
+        let entries: Vec<_> = batch.drain(..count.min(batch.len())).collect();
+        let whole = self.unapplied.pop_front_if(|batch| batch.is_empty()).is_some();
+        self.modes.note(Mode::PartOfBatch, !whole);
+        if !self.apply(&entries, out) {
+            self.unapplied.clear();
+        }
+        let node = self.wake().unwrap();
+        node.on_applied(node.store().app.index).unwrap();
+    }
+
+    /// Returns false if it stops early, because a received snapshot contains the entries.
+    fn apply(&mut self, entries: &[Entry], out: &mut Output) -> bool {
+        let node = self.wake().unwrap();
+        let mut joint = false;
         for entry in entries {
             let change = conf_change_of(entry).unwrap();
             let members = change.map(|change| node.apply_conf_change(&change));
             if let Some(Err(Error::ConfChange(ConfChangeError::Superseded(_)))) = members {
-                // A received snapshot, which is not written yet, contains this entry.
-                return;
+                return false;
             }
-            let app = &mut node.store_mut().app;
-            app.apply(entry);
+            let disk = node.store_mut();
+            disk.app.apply(entry);
             // All peers refuse the same changes.
             if let Some(Ok(members)) = members {
-                app.members = members;
+                joint |= !members.voters_outgoing.is_empty();
+                disk.set_members(members);
+                out.first_change.get_or_insert(entry.index);
             }
-            out.applied.push(app.clone());
+            out.applied.push(disk.app.clone());
         }
+        self.modes.note(Mode::JointMembers, joint);
+        true
     }
 
     /// Writes the state machine to its own disk. This can happen at any time.
-    pub(crate) fn save_app(&mut self) {
-        self.saved_app = self.app().clone();
+    pub(super) fn save_app(&mut self) {
+        self.saved_app = self.store().app.clone();
     }
 
     /// Creates a snapshot of the applied entries and removes all but `keep` entries before it.
-    pub(crate) fn compact(&mut self, keep: u64) {
+    pub(super) fn compact(&mut self, keep: u64) {
         let Some(node) = &mut self.node else { return };
         let disk = node.store_mut();
         if disk.app.index > App::of(&disk.snapshot().unwrap()).index {
@@ -241,60 +326,19 @@ impl Peer {
     }
 }
 
-/// Writes the data of `ready` in several parts, between which the peer may crash. With `fail_after`
-/// the write fails after this number of parts. Returns true if it was successful.
-fn write(disk: &mut Disk, ready: &Ready, fail_after: Option<usize>) -> bool {
-    let mut parts = Vec::new();
-    if ready.snapshot.is_some() {
-        // A snapshot and the entries after it replace the log in one step.
-        parts.push(Write::all_of(ready));
-    } else {
-        // Skip entries that are already in the log. Writing them again would first remove the
-        // entries after them.
-        let there = |entry: &&Entry| disk.term(entry.index) == Ok(entry.term);
-        let known = ready.entries.iter().take_while(there).count();
-        let entries = &ready.entries[known..];
-        let halves = entries.split_at(entries.len() / 2);
-        parts.push(vec![Write::Entries(halves.0.to_vec())]);
-        parts.push(vec![Write::Entries(halves.1.to_vec())]);
-        parts.push(ready.hard_state.into_iter().map(Write::HardState).collect());
-    }
-    for (number, part) in parts.into_iter().enumerate() {
-        if fail_after == Some(number) {
-            return false;
+/// Copies of the vote requests that wait for `Ready` `number`.
+fn vote_requests(node: &RawNode<Disk>, number: u64) -> impl Iterator<Item = Message> {
+    node.responses(number).filter_map(|response| match response {
+        Response::Send(sent) if sent.msg_type() == MessageType::MsgRequestVote => {
+            Some(sent.clone())
         }
-        disk.write(ready.number, part).unwrap();
-    }
-    if ready.must_sync || ready.snapshot.is_some() {
-        disk.sync(ready.number);
-    }
-    true
+        _ => None,
+    })
 }
 
-/// Checks and sends messages.
 fn send(node: &RawNode<Disk>, messages: Vec<Message>, out: &mut Output) {
     for message in messages {
-        check_promise(node.store(), &message);
+        check_promise(node.raft(), &message);
         out.messages.push(message);
-    }
-}
-
-/// Checks that the disk contains the data that a message depends on.
-fn check_promise(disk: &Disk, message: &Message) {
-    let log = disk.synced();
-    let state = log.initial_state().unwrap().hard_state;
-    match MessageType::try_from(message.msg_type).unwrap() {
-        MessageType::MsgRequestVoteResponse if !message.reject => {
-            let voted =
-                state.term > message.term || state.term == message.term && state.vote == message.to;
-            assert!(voted, "{state:?} on disk, {message:?}");
-        }
-        MessageType::MsgAppendResponse if !message.reject => {
-            let last = log.last_index().unwrap();
-            let holds =
-                state.term > message.term || state.term == message.term && last >= message.index;
-            assert!(holds, "{state:?} and {last} on disk, {message:?}");
-        }
-        _ => {}
     }
 }

@@ -7,7 +7,7 @@
 
 use std::collections::VecDeque;
 
-use raft_core::eraftpb::{Entry, HardState, Snapshot};
+use raft_core::eraftpb::{ConfState, Entry, HardState, Snapshot};
 use raft_core::{MemStorage, RaftState, Ready, Storage, StorageError};
 
 use crate::app::App;
@@ -87,6 +87,8 @@ pub struct Disk {
     pub app: App,
     /// The snapshots that the peer can send.
     pub snapshots: Snapshots,
+    /// True if the members are stored with the log. Otherwise they are part of the state machine.
+    pub members_beside_log: bool,
 }
 
 impl Disk {
@@ -98,13 +100,31 @@ impl Disk {
         } else {
             log.set_conf_state(app.members.clone());
         }
-        Self { synced: log.clone(), log, unsynced: VecDeque::new(), app, snapshots }
+        Self {
+            synced: log.clone(),
+            log,
+            unsynced: VecDeque::new(),
+            app,
+            snapshots,
+            members_beside_log: false,
+        }
     }
 
     /// Writes and syncs the hard state.
     pub fn set_hard_state(&mut self, state: HardState) {
         self.log.set_hard_state(state);
         self.synced.set_hard_state(state);
+    }
+
+    /// Gives the state machine new members. With `members_beside_log` they are synced now, after
+    /// all earlier writes.
+    pub fn set_members(&mut self, members: ConfState) {
+        if self.members_beside_log {
+            self.sync(u64::MAX);
+            self.log.set_conf_state(members.clone());
+            self.synced.set_conf_state(members.clone());
+        }
+        self.app.members = members;
     }
 
     /// Writes data of the `Ready` with this number. A crash keeps all of `writes` or none.
@@ -175,6 +195,9 @@ fn complete(log: &mut MemStorage, writes: Vec<Write>) {
 
 impl Storage for Disk {
     fn initial_state(&self) -> Result<RaftState, StorageError> {
+        if self.members_beside_log {
+            return self.log.initial_state();
+        }
         Ok(RaftState { hard_state: self.hard_state(), conf_state: self.app.members.clone() })
     }
 
@@ -200,5 +223,9 @@ impl Storage for Disk {
             Snapshots::Stored => self.log.snapshot(),
             Snapshots::Unavailable => Err(StorageError::SnapshotTemporarilyUnavailable),
         }
+    }
+
+    fn earlier_members(&self, index: u64) -> Option<(u64, ConfState)> {
+        self.log.earlier_members(index)
     }
 }
