@@ -137,6 +137,7 @@
 //! | [`rules`] | the decisions that make Raft safe, each with its reason |
 //! | [`RawNode`], [`Ready`] | the interface for applications |
 //! | [`RaftLog`], [`Storage`] | the log in memory and on disk |
+//! | [`storage_kit`] | tests for your own `Storage` |
 //! | [`Progress`], [`quorum`], [`confchange`] | the progress of followers, majorities, and membership changes |
 //! | [`Outcome`], [`Event`] | the result of a message, and events inside a peer |
 //! | [`describe`] | text forms of messages and states |
@@ -162,6 +163,7 @@ mod read_only;
 mod rng;
 pub mod rules;
 mod storage;
+pub mod storage_kit;
 mod trace;
 mod tracker;
 mod types;
