@@ -360,4 +360,6 @@ impl PartialEq for PeerStorage {
 }
 
 #[cfg(test)]
+mod kit_tests;
+#[cfg(test)]
 mod tests;
