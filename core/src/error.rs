@@ -80,8 +80,9 @@ pub enum StartError {
     /// an empty one.
     #[error("the storage is not empty: restart from it")]
     NotEmpty,
-    /// The storage is empty, so the peer has lost its disk. It may have voted before, so it must be
-    /// removed from the cluster and added again.
+    /// The storage is empty, so the peer has lost its disk. It needs a new id: under the old one it
+    /// could vote twice in a term, or elect a leader that lacks entries which it has acknowledged.
+    /// Remove the old id from the cluster, and [`join`](crate::RawNode::join) with an unused one.
     #[error("the storage is empty: there is nothing to restart from")]
     Empty,
 }

@@ -13,6 +13,7 @@ use crate::storage::{RaftState, Storage};
 /// | a new cluster | [`first_start`](Self::first_start) on every member | contains the same members on each peer, and nothing else |
 /// | the peer ran before | [`restart`](Self::restart) | as the peer left it. Set [`Config::applied`], too. |
 /// | a new peer in a running cluster | [`join`](Self::join), then let the leader propose to add it | empty |
+/// | the peer has lost its disk | [`join`](Self::join) with a **new id**; let the leader remove the old id and add the new one | empty |
 ///
 /// [`new`](Self::new) accepts every storage, and uses [`Config::peers`] if the storage contains no
 /// members. It is for programs that always start with the same settings.
@@ -38,7 +39,8 @@ impl<S: Storage> RawNode<S> {
     /// machine has applied.
     ///
     /// # Errors
-    /// Returns [`StartError::Empty`] if the storage is empty. See also [`new`](Self::new).
+    /// Returns [`StartError::Empty`] if the storage is empty. The peer has then lost its disk, and
+    /// must [`join`](Self::join) with a new id. See also [`new`](Self::new).
     pub fn restart(config: &Config, storage: S) -> Result<Self> {
         let found = Found::of(&storage)?;
         if !found.past && !found.members {
@@ -49,6 +51,11 @@ impl<S: Storage> RawNode<S> {
 
     /// Starts a new peer of a running cluster. It waits until a leader sends the log or a snapshot,
     /// and learns the members from there.
+    ///
+    /// The cluster must never have used [`Config::id`], and this function cannot check that. A peer
+    /// that has lost its disk has forgotten its votes and the entries that it has acknowledged, but
+    /// the others still rely on them. Under its old id it could help to elect a second leader in a
+    /// term, or a leader that lacks a committed entry.
     ///
     /// # Errors
     /// Returns [`StartError::NotEmpty`] if the storage is not empty. See also [`new`](Self::new).
