@@ -8,7 +8,8 @@
 //!
 //! Each peer is a thread with an inbox and uses the clock of this machine. Its disk is memory that
 //! outlives the thread. `Node` contains everything that an application must do. The order of the
-//! steps in `Node::drive` is important. `examples/tcp/` does the same with files and sockets.
+//! steps in `Node::drive` is important. For a service of your own, copy `examples/tcp/`:
+//! it adds files, sockets, addresses, and retries that are applied only once.
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -17,10 +18,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
-use prost::Message as _;
 use raft_core::eraftpb::{
     ConfChange, ConfChangeType, ConfChangeV2, Entry, Message, MessageType, Snapshot,
 };
+use raft_core::prost::{self, Message as _};
 use raft_core::{
     Config, MemStorage, Proposal, RawNode, ReadState, SnapshotStatus, StateRole, conf_change_of,
 };
@@ -38,6 +39,7 @@ type Result<T, E = Box<dyn Error + Send + Sync>> = std::result::Result<T, E>;
 
 /// The state machine: all commands so far. A snapshot contains them in encoded form.
 #[derive(Clone, PartialEq, prost::Message)]
+#[prost(prost_path = "raft_core::prost")]
 pub(crate) struct Machine {
     #[prost(string, repeated, tag = "1")]
     pub(crate) commands: Vec<String>,
@@ -49,14 +51,16 @@ pub(crate) struct Machine {
 /// The data that a peer needs for a restart. On a real disk, the members in `log` and the state
 /// machine must be written in one transaction.
 #[derive(Default)]
-struct Disk {
-    log: MemStorage,
-    machine: Machine,
+pub(crate) struct Disk {
+    pub(crate) log: MemStorage,
+    pub(crate) machine: Machine,
+    /// How often the peer has started. On a real disk, flush it before the first read.
+    pub(crate) starts: u64,
 }
 
 /// The messages in a peer's inbox. If the channel for an answer is closed, the client must ask
 /// again, perhaps another peer.
-enum Mail {
+pub(crate) enum Mail {
     Raft(Message),
     /// The answer is sent when the command is applied.
     Command(String, Sender<()>),
@@ -70,7 +74,7 @@ enum Mail {
 /// The inboxes of all running peers.
 type Network = Arc<Mutex<BTreeMap<u64, Sender<Mail>>>>;
 
-fn post(network: &Network, to: u64, mail: Mail) -> bool {
+pub(crate) fn post(network: &Network, to: u64, mail: Mail) -> bool {
     let inboxes = network.lock().unwrap_or_else(PoisonError::into_inner);
     inboxes.get(&to).is_some_and(|inbox| inbox.send(mail).is_ok())
 }
@@ -83,8 +87,10 @@ struct Node {
     /// Clients that wait for the entry at an index. The entry must have the given term.
     proposals: BTreeMap<u64, (u64, Sender<()>)>,
     /// Clients that wait for a read, by its context.
-    readers: BTreeMap<u64, Sender<Machine>>,
-    next_reader: u64,
+    readers: BTreeMap<Vec<u8>, Sender<Machine>>,
+    starts: u64,
+    /// The number of reads since the last start.
+    read_count: u64,
     /// Reads that can be answered when their index is applied.
     reads: Vec<ReadState>,
 }
@@ -107,14 +113,10 @@ impl Node {
                     let proposal = self.raft.propose_conf_change(change);
                     self.await_proposal(&proposal, answer);
                 }
-                Ok(Mail::Read(answer)) => {
-                    self.next_reader += 1;
-                    if self.raft.read_index(self.next_reader.to_be_bytes().to_vec()).is_ok() {
-                        self.readers.insert(self.next_reader, answer);
-                    }
-                }
+                Ok(Mail::Read(answer)) => self.start_read(answer),
                 Ok(Mail::Stop) | Err(RecvTimeoutError::Disconnected) => {
-                    return Ok(Disk { log: self.raft.store().clone(), machine: self.machine });
+                    let log = self.raft.store().clone();
+                    return Ok(Disk { log, machine: self.machine, starts: self.starts });
                 }
                 Err(RecvTimeoutError::Timeout) => {}
             }
@@ -125,6 +127,16 @@ impl Node {
                 self.raft.tick()?;
                 next_tick = Instant::now() + TICK;
             }
+        }
+    }
+
+    fn start_read(&mut self, answer: Sender<Machine>) {
+        // A context must be unique, also across restarts. Otherwise a late answer to an earlier
+        // read could confirm this one with an old index.
+        self.read_count += 1;
+        let context = [self.starts.to_be_bytes(), self.read_count.to_be_bytes()].concat();
+        if self.raft.read_index(context.clone()).is_ok() {
+            self.readers.insert(context, answer);
         }
     }
 
@@ -154,7 +166,7 @@ impl Node {
             }
             self.answer_reads(&mut ready.read_states);
             for read in ready.dropped_reads.drain(..) {
-                self.readers.remove(&reader_of(&read.context));
+                self.readers.remove(&read.context[..]);
             }
             if ready.soft_state.is_some_and(|state| state.role == StateRole::Leader) {
                 println!("peer {} leads term {}", self.raft.raft().id(), self.raft.raft().term());
@@ -209,7 +221,7 @@ impl Node {
     fn answer_reads(&mut self, new: &mut Vec<ReadState>) {
         self.reads.append(new);
         for read in self.reads.extract_if(.., |read| read.index <= self.machine.applied) {
-            if let Some(answer) = self.readers.remove(&reader_of(&read.context)) {
+            if let Some(answer) = self.readers.remove(&read.context[..]) {
                 let _ = answer.send(self.machine.clone());
             }
         }
@@ -226,22 +238,18 @@ impl Node {
     }
 }
 
-fn reader_of(context: &[u8]) -> u64 {
-    context.try_into().map_or(0, u64::from_be_bytes)
-}
-
 /// One of the three ways to start a peer: `RawNode::first_start`, `restart` or `join`.
 type Begin = fn(&Config, MemStorage) -> raft_core::Result<RawNode<MemStorage>>;
 
 /// The peers as their clients see them.
 #[derive(Default)]
-struct Cluster {
-    network: Network,
+pub(crate) struct Cluster {
+    pub(crate) network: Network,
     threads: BTreeMap<u64, JoinHandle<Result<Disk>>>,
 }
 
 impl Cluster {
-    fn start(&mut self, id: u64, begin: Begin, disk: Disk) -> Result<()> {
+    pub(crate) fn start(&mut self, id: u64, begin: Begin, disk: Disk) -> Result<()> {
         let config = Config {
             pre_vote: true,
             check_quorum: true,
@@ -259,7 +267,8 @@ impl Cluster {
             network: self.network.clone(),
             proposals: BTreeMap::new(),
             readers: BTreeMap::new(),
-            next_reader: 0,
+            starts: disk.starts + 1,
+            read_count: 0,
             reads: Vec::new(),
         };
         self.network.lock().unwrap_or_else(PoisonError::into_inner).insert(id, outbox);
@@ -268,7 +277,7 @@ impl Cluster {
         Ok(())
     }
 
-    fn stop(&mut self, id: u64) -> Result<Disk> {
+    pub(crate) fn stop(&mut self, id: u64) -> Result<Disk> {
         post(&self.network, id, Mail::Stop);
         let thread = self.threads.remove(&id).ok_or("no such peer runs")?;
         thread.join().map_err(|_| "the peer panicked")?
