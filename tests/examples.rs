@@ -1,19 +1,17 @@
-//! Tests of the programs in `examples/`, with a restart and a snapshot.
+//! Tests of `examples/cluster.rs`. The tests of `examples/tcp/` are in its folder.
 
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
-#![allow(dead_code, reason = "the programs are whole, a test uses a part")]
+#![allow(dead_code, reason = "the program is whole, a test uses a part")]
 
-use std::process::Command;
-use std::{env, fs, process};
+use std::sync::mpsc::channel;
 
-use raft_core::eraftpb::{ConfState, Entry, HardState};
+use raft_core::eraftpb::{Message, MessageType};
+use raft_core::{MemStorage, RawNode};
 
 #[path = "../examples/cluster.rs"]
 mod cluster;
-#[path = "../examples/tcp/main.rs"]
-mod tcp;
 
-use tcp::journal::{Journal, Record};
+use cluster::{Cluster, Disk, Mail, post};
 
 #[test]
 fn the_peers_of_the_example_cluster_agree_after_a_restart_a_snapshot_and_a_new_member() {
@@ -23,61 +21,32 @@ fn the_peers_of_the_example_cluster_agree_after_a_restart_a_snapshot_and_a_new_m
     assert!(machines.iter().all(|machine| machine.commands == machines[0].commands));
 }
 
-/// The environment variable with which the next test starts this program as a peer.
-const PEER_ARGS: &str = "RAFT_EXAMPLE_PEER";
-
-#[test]
-fn the_peers_of_the_example_with_sockets_agree_after_a_restart_a_snapshot_and_a_lost_disk() {
-    let (states, installed) = tcp::play(&|args| {
-        let mut command = Command::new(env::current_exe().unwrap());
-        command.args(["--ignored", "--exact", "one_peer", "--nocapture"]);
-        command.env(PEER_ARGS, args.join("\n"));
-        command
-    })
-    .unwrap();
-    assert_eq!(states.len(), 5);
-    assert!(states[&1].ends_with("x = 30"), "{states:?}");
-    assert!(states.values().all(|state| *state == states[&1]), "{states:?}");
-    assert!(!installed.is_empty(), "nobody needed a snapshot");
-}
-
-#[test]
-#[ignore = "a peer of the test above, in a process of its own"]
-fn one_peer() {
-    if let Ok(args) = env::var(PEER_ARGS) {
-        tcp::run_peer(&args.lines().map(str::to_owned).collect::<Vec<_>>()).unwrap();
+/// Acts as the leader of peer 1, and returns the context of a read that peer 1 forwards.
+fn forwarded_context(cluster: &Cluster) -> Vec<u8> {
+    let (sender, inbox) = channel();
+    cluster.network.lock().unwrap().insert(2, sender);
+    let msg_type = MessageType::MsgHeartbeat.into();
+    let heartbeat = Message { msg_type, from: 2, to: 1, term: 1, ..Message::default() };
+    loop {
+        // Peer 1 forgets its leader if this thread pauses, so both are repeated.
+        post(&cluster.network, 1, Mail::Raft(heartbeat.clone()));
+        post(&cluster.network, 1, Mail::Read(channel().0));
+        if let Mail::Raft(message) = inbox.recv().unwrap()
+            && message.msg_type() == MessageType::MsgReadIndex
+        {
+            return message.entries[0].data.to_vec();
+        }
     }
 }
 
 #[test]
-fn a_journal_that_was_torn_holds_every_record_but_the_last() {
-    let folder = env::temp_dir().join(format!("raft-journal-{}", process::id()));
-    fs::create_dir_all(&folder).unwrap();
-    let path = folder.join("1.journal");
-    let entry = |index| Entry { term: 1, index, data: "command".into(), ..Entry::default() };
-    let record = |index| Record {
-        members: (index == 1).then(|| ConfState { voters: vec![1], ..ConfState::default() }),
-        entries: vec![entry(index)],
-        hard_state: Some(HardState { term: 1, vote: 1, commit: index - 1 }),
-        ..Record::default()
-    };
-    let (mut journal, _) = Journal::open(&path).unwrap();
-    journal.write(&record(1)).unwrap();
-    let one = fs::read(&path).unwrap().len();
-    journal.write(&record(2)).unwrap();
-    let whole = fs::read(&path).unwrap();
-    for length in one..=whole.len() {
-        fs::write(&path, &whole[..length]).unwrap();
-        let (mut journal, log) = Journal::open(&path).unwrap();
-        let kept = if length == whole.len() { 2 } else { 1 };
-        assert_eq!(log.all_entries().len(), kept, "after {length} bytes");
-        // The journal continues after the last complete record.
-        journal.write(&record(kept as u64 + 1)).unwrap();
-        assert_eq!(Journal::open(&path).unwrap().1.all_entries().len(), kept + 1);
-    }
-    let mut damaged = whole;
-    damaged[one / 2] ^= 1;
-    fs::write(&path, &damaged).unwrap();
-    assert!(Journal::open(&path).is_err(), "what others rely on is missing");
-    fs::remove_dir_all(folder).unwrap();
+fn a_read_of_the_example_cluster_has_a_new_context_after_a_restart() {
+    let mut cluster = Cluster::default();
+    let disk = Disk { log: MemStorage::with_voters([1, 2]), ..Disk::default() };
+    cluster.start(1, RawNode::first_start, disk).unwrap();
+    let before = forwarded_context(&cluster);
+    let disk = cluster.stop(1).unwrap();
+    cluster.start(1, RawNode::restart, disk).unwrap();
+    assert_ne!(forwarded_context(&cluster), before);
+    cluster.stop(1).unwrap();
 }

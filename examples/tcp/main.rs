@@ -1,260 +1,193 @@
-//! Peers in separate processes that communicate over TCP and store their logs in files.
+//! A whole replicated service to copy from: peers in separate processes that communicate over TCP
+//! and store their logs in files. Its state is the list of all lines typed into any peer.
 //!
 //! ```text
-//! cargo run --example tcp                                    # five peers and a short demonstration
-//! cargo run --example tcp -- 1 127.0.0.1:7001 127.0.0.1:7002 127.0.0.1:7003
+//! cargo run --example tcp                                    # five peers and a demonstration
+//! cargo run --example tcp -- 1 127.0.0.1:7001 127.0.0.1:7002 127.0.0.1:7003      # one of three
+//! cargo run --example tcp -- --join 4 127.0.0.1:7004                             # a new member
 //! ```
 //!
-//! The second form starts one peer. Its arguments are the id of the peer and the addresses of all
-//! peers, in the order of their ids. Each line typed into any peer is a command, and every peer
-//! prints the commands that it applies. `:show` prints all commands so far. `:remove 3` and `:add
-//! 3` change the members.
+//! # Starting a peer
 //!
-//! A peer stores its data in `raft-data/`, or in the directory after `--data`, and continues from
-//! there after a restart. A peer that has lost this directory has forgotten its votes, so it must
-//! not simply start again. Remove it from the cluster, start it with `--join`, and add it again.
+//! The arguments are the id of the peer and the addresses of all first members, in the order of
+//! their ids. A single address is the peer's own. With port 0 the system chooses the peer's own
+//! port; for another peer it means that the address is unknown until that peer gets in touch.
 //!
-//! `peer.rs` contains the driver, `journal.rs` the disk, and `network.rs` the sockets.
+//! A peer stores its journal in `raft-data/`, or in the folder after `--data`. If the journal
+//! exists, the peer continues from it. Otherwise the peer is a first member of a new cluster, or,
+//! with `--join`, waits until a member adds it. Start a new member before you add it, because it
+//! counts for the majority at once. If you forget `--join`, the members refuse the new peer: delete
+//! its journal and start it again.
+//!
+//! # Typing
+//!
+//! | line | effect |
+//! | --- | --- |
+//! | `:show` | prints all commands, including each that any peer has answered with `done` |
+//! | `:add 4 127.0.0.1:7004` | adds a member; `:add 4` is enough if this peer knows the address |
+//! | `:remove 3` | removes a member |
+//! | any line without a leading `:` | is a command, of at most 1 MiB |
+//!
+//! Any member takes any line. Each line that is not empty gets one answer, in order:
+//!
+//! | answer | meaning |
+//! | --- | --- |
+//! | `done: LINE` | It has taken effect exactly once. |
+//! | `all: COMMANDS` | The answer to `:show`. |
+//! | `refused: REASON` | It has no effect. |
+//! | `unknown: LINE (REASON)` | Ten seconds of retries brought no result. |
+//!
+//! An `unknown` line takes effect once or never, and not after a later command of the same peer.
+//! The same holds for a line that had no answer when its peer crashed.
+//!
+//! A peer also prints `listens ADDRESS`, `leads TERM`, `applied INDEX COMMAND`, `members [IDS]`
+//! and, for a snapshot from the leader, `installed INDEX`. After a restart it applies the entries
+//! since its last snapshot again.
+//!
+//! # A lost or damaged journal
+//!
+//! A peer cuts a record that a crash has torn. With any other damage it does not start. A peer
+//! without its journal has forgotten its votes, so it must not return under its old id: `:remove`
+//! it, start a peer with `--join` and a new id, and `:add` that one. If it returns anyway, each
+//! peer that has met it refuses it, and it stops. The others cannot notice a journal from a backup,
+//! or the loss of one that they never met.
+//!
+//! # Limits
+//!
+//! Peers trust each other: there is no authentication and no encryption. The state lives in memory
+//! and has at most 15 MiB, because a snapshot is one message. Each write waits for its own flush.
+//!
+//! # Files
+//!
+//! | file | job |
+//! | --- | --- |
+//! | `main.rs`, `arguments.rs`, `event.rs` | the clock, the terminal and the command line |
+//! | `peer.rs` | starts and drives Raft, takes and installs snapshots; read it first |
+//! | `machine.rs` | the state machine, which applies each request once; replace its commands |
+//! | `request.rs`, `client.rs` | proposals and reads, with retries and answers |
+//! | `journal.rs` | the disk; needs the crate `crc32fast` |
+//! | `network.rs`, `contacts.rs` | the sockets; the addresses and journal ids of the peers |
+//! | `demo.rs`, `processes.rs`, `journal_v1.rs`, `tests/` | not needed in a copy |
 
-pub(crate) mod journal;
+mod arguments;
+mod client;
+mod contacts;
+mod demo;
+mod event;
+mod journal;
+mod journal_v1;
+mod machine;
 mod network;
 mod peer;
+mod processes;
+mod request;
+#[cfg(test)]
+mod tests;
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
-use std::io::{BufRead as _, BufReader, Write as _};
+use std::fs::File;
+use std::io::{self, BufRead, Read as _};
 use std::net::TcpListener;
-use std::path::PathBuf;
-use std::process::{Child, ChildStdin, Command, Stdio};
-use std::sync::mpsc::{Receiver, Sender, channel};
-use std::time::Duration;
-use std::{env, fs, process, thread};
+use std::process::{Command, ExitCode};
+use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use std::time::{Duration, Instant};
+use std::{env, thread};
 
-use self::peer::{Mail, Peer, Settings};
+use crate::arguments::{Arguments, USAGE, port_of};
+use crate::event::Event;
+use crate::network::Network;
+use crate::peer::Peer;
+use crate::request::MAX_LINE_BYTES;
 
 type Result<T, E = Box<dyn Error + Send + Sync>> = std::result::Result<T, E>;
 
-fn main() -> Result<()> {
-    let args: Vec<String> = env::args().skip(1).collect();
-    if !args.is_empty() {
-        return run_peer(&args);
+const TICK: Duration = Duration::from_millis(20);
+/// With more waiting events, the threads that read the sockets and the terminal pause.
+const MAX_EVENTS: usize = 1024;
+
+fn main() -> ExitCode {
+    let args: Result<Vec<_>, _> =
+        env::args_os().skip(1).map(std::ffi::OsString::into_string).collect();
+    let result = match args {
+        Err(arg) => Err(format!("{arg:?} is not UTF-8").into()),
+        Ok(args) if args.is_empty() => demo::run(|args| {
+            let mut command = Command::new(env::current_exe()?);
+            command.args(args);
+            Ok(command)
+        }),
+        Ok(args) => run_peer(&args),
+    };
+    let Err(error) = result else { return ExitCode::SUCCESS };
+    eprintln!("error: {error}");
+    ExitCode::FAILURE
+}
+
+/// Runs one peer in this process, until an error occurs.
+fn run_peer(args: &[String]) -> Result<()> {
+    let mut arguments = Arguments::parse(args).map_err(|error| format!("{error}\n{USAGE}"))?;
+    let _lock = lock_journal(&arguments)
+        .map_err(|error| format!("cannot use {}: {error}", arguments.folder.display()))?;
+    let address = arguments.addresses.entry(arguments.id).or_default();
+    let listener = TcpListener::bind(address.as_str())
+        .map_err(|error| format!("cannot listen on {address}: {error}"))?;
+    let bound = listener.local_addr()?;
+    // The peer tells the others this address. They cannot use 0.0.0.0, and port 0 means "unknown".
+    if bound.ip().is_unspecified() {
+        *address = "0.0.0.0:0".into();
+    } else if port_of(address)? == 0 {
+        *address = bound.to_string();
     }
-    let program = env::current_exe()?;
-    play(&|args| {
-        let mut command = Command::new(&program);
-        command.args(args);
-        command
-    })
-    .map(drop)
+    let peer = Peer::start(&arguments)?;
+    println!("listens {bound}");
+    let (events, inbox) = sync_channel(MAX_EVENTS);
+    let network = Network::start(listener, events.clone());
+    thread::spawn(move || read_lines(io::stdin().lock(), &events));
+    serve(peer, network, &inbox)
 }
 
-/// Runs one peer in this process.
-pub(crate) fn run_peer(args: &[String]) -> Result<()> {
-    let (peer, mail) = Peer::start(&parse(args)?)?;
-    read_lines(mail);
-    peer.run()
+/// Keeps a second process from starting the same peer. The lock ends with the process.
+fn lock_journal(arguments: &Arguments) -> Result<File> {
+    journal::create_folder(&arguments.folder)?;
+    let file = File::create(arguments.folder.join(format!("{}.lock", arguments.id)))?;
+    file.try_lock().map_err(|error| format!("peer {} already runs ({error})", arguments.id))?;
+    Ok(file)
 }
 
-fn parse(args: &[String]) -> Result<Settings> {
-    let (mut folder, mut join, mut rest) = (PathBuf::from("raft-data"), false, args);
+fn serve(mut peer: Peer, mut network: Network, inbox: &Receiver<Event>) -> Result<()> {
+    let mut next_tick = Instant::now();
     loop {
-        rest = match rest {
-            [option, value, rest @ ..] if option == "--data" => {
-                folder = value.into();
-                rest
-            }
-            [option, rest @ ..] if option == "--join" => {
-                join = true;
-                rest
-            }
-            [id, addresses @ ..] if addresses.len() > 1 => {
-                let id = id.parse().map_err(|_| format!("{id} is no id"))?;
-                return Ok(Settings { id, addresses: addresses.to_vec(), folder, join });
-            }
-            _ => return Err("either no arguments, or an id and at least two addresses".into()),
+        // Check the clock before each event, because the inbox may never be empty. Missed ticks are
+        // not repeated. Otherwise the peer would campaign right after the machine was suspended.
+        if Instant::now() >= next_tick {
+            peer.handle(Event::Tick)?;
+            next_tick = Instant::now() + TICK;
+        } else if let Ok(event) = inbox.recv_timeout(next_tick - Instant::now()) {
+            peer.handle(event)?;
         }
-    }
-}
-
-fn read_lines(mail: Sender<Mail>) {
-    thread::spawn(move || {
-        for line in std::io::stdin().lines().map_while(Result::ok) {
-            if mail.send(Mail::Line(line)).is_err() {
-                return;
-            }
-        }
-    });
-}
-
-// The play.
-
-/// The time to wait for an answer before asking again, and the maximum number of attempts.
-const PATIENCE: Duration = Duration::from_millis(500);
-const ATTEMPTS: u32 = 200;
-
-/// The id of a peer and a line that it printed.
-type Line = (u64, String);
-
-/// The processes and their output.
-struct Stage<'a> {
-    program: &'a dyn Fn(&[String]) -> Command,
-    addresses: Vec<String>,
-    folder: PathBuf,
-    actors: BTreeMap<u64, Actor>,
-    lines: (Sender<Line>, Receiver<Line>),
-    leader: u64,
-    /// The peers that received a snapshot.
-    installed: BTreeSet<u64>,
-}
-
-struct Actor {
-    process: Child,
-    stdin: ChildStdin,
-}
-
-impl Drop for Actor {
-    fn drop(&mut self) {
-        // The process may already have ended.
-        let _ = self.process.kill();
-        let _ = self.process.wait();
-    }
-}
-
-impl Drop for Stage<'_> {
-    fn drop(&mut self) {
-        self.actors.clear();
-        let _ = fs::remove_dir_all(&self.folder);
-    }
-}
-
-/// Lets five peers agree on commands and stops their leader. It returns after the others have
-/// compacted the log that it missed. Then it also loses its disk. `program` runs a peer with the
-/// given arguments.
-///
-/// Returns the final state of each peer, and the peers that received a snapshot.
-pub(crate) fn play(
-    program: &dyn Fn(&[String]) -> Command,
-) -> Result<(BTreeMap<u64, String>, BTreeSet<u64>)> {
-    let mut stage = Stage::new(program)?;
-    for id in 1..=5 {
-        stage.start(id, &[])?;
-    }
-    stage.command(1, "x = 1")?;
-    let leader = stage.leader;
-    println!("all five have applied x = 1; peer {leader}, which leads, is killed");
-    stage.actors.remove(&leader);
-
-    let other = leader % 5 + 1;
-    for x in 2..=30 {
-        stage.command(other, &format!("x = {x}"))?;
-    }
-    stage.read_all()?;
-    println!("the other four have applied 29 more; peer {leader} starts again");
-    stage.start(leader, &[])?;
-    stage.read_all()?;
-    println!("it has caught up; then it loses its disk, and joins as a new peer");
-    stage.actors.remove(&leader);
-    fs::remove_dir_all(stage.folder_of(leader))?;
-    let is_member = format!("{leader}");
-    stage.ask(other, &format!(":remove {leader}"), |id, line| {
-        id == other && line.starts_with("members") && !line.contains(&is_member)
-    })?;
-    stage.start(leader, &["--join"])?;
-    stage.ask(other, &format!(":add {leader}"), |id, line| {
-        id == other && line.starts_with("members") && line.contains(&is_member)
-    })?;
-    let states = stage.read_all()?;
-    println!("all five hold the same again");
-    Ok((states, std::mem::take(&mut stage.installed)))
-}
-
-impl<'a> Stage<'a> {
-    fn new(program: &'a dyn Fn(&[String]) -> Command) -> Result<Self> {
-        // These ports are free now, and most likely still free a moment later.
-        let listeners = (0..5).map(|_| TcpListener::bind("127.0.0.1:0"));
-        let listeners = listeners.collect::<Result<Vec<_>, _>>()?;
-        let addresses = listeners.iter().map(|listener| Ok(listener.local_addr()?.to_string()));
-        Ok(Self {
-            program,
-            addresses: addresses.collect::<Result<_>>()?,
-            folder: env::temp_dir().join(format!("raft-tcp-{}", process::id())),
-            actors: BTreeMap::new(),
-            lines: channel(),
-            leader: 0,
-            installed: BTreeSet::new(),
-        })
-    }
-
-    fn folder_of(&self, id: u64) -> PathBuf {
-        self.folder.join(id.to_string())
-    }
-
-    fn start(&mut self, id: u64, options: &[&str]) -> Result<()> {
-        let folder = self.folder_of(id).display().to_string();
-        let options = options.iter().map(ToString::to_string);
-        let mut args: Vec<_> = ["--data".to_owned(), folder].into_iter().chain(options).collect();
-        args.push(id.to_string());
-        args.extend(self.addresses.iter().cloned());
-        let mut process =
-            (self.program)(&args).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
-        let stdin = process.stdin.take().ok_or("the process has no input")?;
-        let stdout = process.stdout.take().ok_or("the process has no output")?;
-        let sender = self.lines.0.clone();
-        thread::spawn(move || {
-            for line in BufReader::new(stdout).lines().map_while(Result::ok) {
-                if sender.send((id, line)).is_err() {
-                    return;
-                }
-            }
-        });
-        self.actors.insert(id, Actor { process, stdin });
-        Ok(())
-    }
-
-    /// Types `line` into peer `id` until a line of output is the answer. If the line is typed
-    /// again, a command may be executed twice.
-    fn ask(
-        &mut self,
-        id: u64,
-        line: &str,
-        mut is_answer: impl FnMut(u64, &str) -> bool,
-    ) -> Result<()> {
-        for _ in 0..ATTEMPTS {
-            writeln!(self.actors.get_mut(&id).ok_or("no such peer runs")?.stdin, "{line}")?;
-            while let Ok((from, line)) = self.lines.1.recv_timeout(PATIENCE) {
-                if line.starts_with("leads") {
-                    self.leader = from;
-                } else if line.starts_with("installed") {
-                    self.installed.insert(from);
-                }
-                if is_answer(from, &line) {
-                    return Ok(());
+        while !peer.outbox.is_empty() {
+            for envelope in std::mem::take(&mut peer.outbox) {
+                if let Err(failure) = network.send(envelope) {
+                    peer.handle(Event::Sent(failure))?;
                 }
             }
         }
-        Err(format!("peer {id} does not answer {line:?}").into())
+        peer.output.drain(..).for_each(|line| println!("{line}"));
     }
+}
 
-    /// Waits until all running peers have applied the command.
-    fn command(&mut self, id: u64, command: &str) -> Result<()> {
-        let mut missing: BTreeSet<u64> = self.actors.keys().copied().collect();
-        self.ask(id, command, |from, line| {
-            if line.starts_with("applied") && line.ends_with(command) {
-                missing.remove(&from);
-            }
-            missing.is_empty()
-        })
-    }
-
-    /// The state of each running peer.
-    fn read_all(&mut self) -> Result<BTreeMap<u64, String>> {
-        let mut states = BTreeMap::new();
-        for id in self.actors.keys().copied().collect::<Vec<_>>() {
-            self.ask(id, ":show", |from, line| {
-                let state = line.strip_prefix("all: ").filter(|_| from == id);
-                state.is_some_and(|state| states.insert(id, state.to_owned()).is_none())
-            })?;
+/// Reads until the input ends. Of a line that is too long it keeps just enough to refuse it.
+fn read_lines(mut input: impl BufRead, events: &SyncSender<Event>) -> Result<()> {
+    loop {
+        let mut line = Vec::new();
+        let limit = (MAX_LINE_BYTES + "\r\n".len()) as u64;
+        if input.by_ref().take(limit).read_until(b'\n', &mut line)? == 0 {
+            return Ok(());
         }
-        Ok(states)
+        if line.pop_if(|byte| *byte == b'\n').is_some() {
+            line.pop_if(|byte| *byte == b'\r');
+        } else if line.len() > MAX_LINE_BYTES {
+            input.skip_until(b'\n')?;
+        }
+        events.send(Event::Line(line))?;
     }
 }

@@ -1,254 +1,264 @@
-//! One peer with its clock, disk and state machine.
+//! One peer: Raft with its journal and state machine. It has neither a clock nor sockets. It takes
+//! events and leaves envelopes and lines for `main.rs`.
 
-use std::fs;
-use std::path::PathBuf;
-use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, SyncSender, channel};
-use std::time::{Duration, Instant};
+use std::hash::{BuildHasher as _, RandomState};
 
-use prost::Message as _;
-use raft_core::eraftpb::{ConfChange, ConfChangeType, ConfState, Entry, Message, Snapshot};
-use raft_core::{
-    Config, MemStorage, RawNode, ReadState, SnapshotStatus, StateRole, Storage as _, conf_change_of,
-};
+use raft_core::eraftpb::{ConfState, HardState, Message, MessageType, Snapshot};
+use raft_core::prost::Message as _;
+use raft_core::{Config, MemStorage, RawNode, SnapshotStatus, StateRole, Storage as _};
 
-use super::Result;
-use super::journal::{Journal, Record};
-use super::network::{MAX_MESSAGE, connect, is_snapshot, listen};
+use crate::Result;
+use crate::arguments::Arguments;
+use crate::client::Client;
+use crate::contacts::{Contacts, Envelope, REPLACEMENT_ADVICE};
+use crate::event::{Delivery, Event};
+use crate::journal::{Journal, JournalId, Record};
+use crate::machine::{Context, Effect, Machine};
 
-const TICK: Duration = Duration::from_millis(20);
-/// A longer log is compacted into a snapshot.
-const MAX_LOG: u64 = 20;
+/// The number of entries between two snapshots. A real service takes thousands.
+const SNAPSHOT_INTERVAL_ENTRIES: u64 = 20;
 /// The number of entries that stay in the log, so that a peer that is only a little behind needs no
 /// snapshot.
-const KEPT_LOG: u64 = 5;
-/// The maximum size of a command. It must fit into a message to the other peers.
-const MAX_COMMAND: usize = MAX_MESSAGE / 16;
-
-pub(crate) struct Settings {
-    pub(crate) id: u64,
-    /// The addresses of all peers, in the order of their ids.
-    pub(crate) addresses: Vec<String>,
-    pub(crate) folder: PathBuf,
-    /// Wait until a running cluster adds this peer.
-    pub(crate) join: bool,
-}
-
-/// The events that a peer receives.
-pub(crate) enum Mail {
-    Raft(Box<Message>),
-    /// A line that the user has typed.
-    Line(String),
-    /// The result of sending a message.
-    Sent {
-        to: u64,
-        snapshot: bool,
-        sent: bool,
-    },
-}
-
-/// The state machine: all commands so far. A snapshot contains them in encoded form.
-#[derive(Clone, PartialEq, prost::Message)]
-struct Machine {
-    #[prost(string, repeated, tag = "1")]
-    commands: Vec<String>,
-    /// The last applied index.
-    #[prost(uint64, tag = "2")]
-    applied: u64,
-}
+const KEPT_ENTRIES: u64 = 5;
+/// The time between two rounds of greetings.
+const GREETING_TICKS: u64 = 25;
 
 pub(crate) struct Peer {
-    raft: RawNode<MemStorage>,
+    pub(crate) raft: RawNode<MemStorage>,
     /// The data on disk. The core reads a copy of it in memory.
     journal: Journal,
     machine: Machine,
-    /// Reads that can be answered when their index is applied.
-    reads: Vec<ReadState>,
-    outboxes: Vec<SyncSender<Message>>,
-    inbox: Receiver<Mail>,
+    contacts: Contacts,
+    client: Client,
+    ticks: u64,
+    /// Envelopes to send. The data on which they depend is on disk.
+    pub(crate) outbox: Vec<Envelope>,
+    /// Lines to print.
+    pub(crate) output: Vec<String>,
+    pub(crate) last_warning: String,
 }
 
 impl Peer {
-    /// Starts a peer for the first time, or again from its directory.
-    pub(crate) fn start(settings: &Settings) -> Result<(Self, Sender<Mail>)> {
-        let Settings { id, addresses, folder, join } = settings;
-        let own = usize::try_from(*id)?.checked_sub(1).and_then(|position| addresses.get(position));
-        // This also prevents a second process from starting the same peer.
-        let listener =
-            std::net::TcpListener::bind(own.ok_or("the id counts the addresses from 1")?)?;
-
-        fs::create_dir_all(folder)?;
-        let (mut journal, mut log) = Journal::open(&folder.join(format!("{id}.journal")))?;
-        let config = Config { pre_vote: true, check_quorum: true, seed: *id, ..Config::new(*id) };
-        if journal.is_new {
-            let voters = (1..=addresses.len() as u64).collect();
-            let members = (!join).then(|| ConfState { voters, ..ConfState::default() });
-            let record = Record { members, ..Record::default() };
-            journal.write(&record)?;
-            record.apply_to(&mut log)?;
+    /// Starts a peer for the first time, or again from its journal.
+    pub(crate) fn start(arguments: &Arguments) -> Result<Self> {
+        let (id, path) = (arguments.id, arguments.folder.join(format!("{}.journal", arguments.id)));
+        let (mut journal, mut log) = Journal::open(&path).map_err(|error| {
+            format!("{}: {error}. If it stays unreadable, {REPLACEMENT_ADVICE}", path.display())
+        })?;
+        let founds_cluster = journal.is_new() && !arguments.join;
+        if founds_cluster && arguments.addresses.len() < 2 {
+            let advice = "a new cluster needs at least two addresses, and a new member --join";
+            return Err(format!("{} does not exist: {advice}", path.display()).into());
         }
-        let begin = match log == MemStorage::new() {
-            true => RawNode::join,
-            false if journal.is_new => RawNode::first_start,
-            false => RawNode::restart,
+        let voters = arguments.addresses.keys().copied().collect();
+        let random = || RandomState::new().hash_one(id);
+        let journal_id = journal.journal_ids.get(&id).copied().unwrap_or_else(random);
+        let record = Record {
+            members: founds_cluster.then(|| ConfState { voters, ..ConfState::default() }),
+            first_member_count: if founds_cluster { arguments.addresses.len() as u64 } else { 0 },
+            starts: journal.starts + 1,
+            journal_ids: vec![JournalId { peer: id, id: journal_id }],
+            ..Record::default()
         };
-        // The state machine starts from the snapshot. Later entries and membership changes are
-        // applied again.
+        journal.write(&record)?;
+        record.apply_to(&mut log)?;
+
+        // The state machine starts from the snapshot. Later entries are applied again.
         let machine = Machine::decode(log.snapshot()?.data)?;
-        let raft = begin(&Config { applied: machine.applied, ..config }, log)?;
-
-        let (mail, inbox) = channel();
-        listen(listener, mail.clone());
-        let outboxes = addresses.iter().map(|address| connect(address.clone(), mail.clone()));
-        let outboxes = outboxes.collect();
-        Ok((Self { raft, journal, machine, reads: Vec::new(), outboxes, inbox }, mail))
+        let mut contacts = Contacts::new(arguments, &journal);
+        contacts.replicated.clone_from(&machine.contacts);
+        Ok(Self {
+            raft: start_raft(id, machine.applied, founds_cluster, log)?,
+            client: Client::new(id, journal.starts),
+            journal,
+            machine,
+            contacts,
+            ticks: 0,
+            outbox: Vec::new(),
+            output: Vec::new(),
+            last_warning: String::new(),
+        })
     }
 
-    /// Runs until an error occurs, for example on the disk. The peer must then send nothing more.
-    /// It can be restarted from its disk.
-    pub(crate) fn run(mut self) -> Result<()> {
-        let mut next_tick = Instant::now() + TICK;
-        loop {
-            self.drive()?;
-            match self.inbox.recv_timeout(next_tick.saturating_duration_since(Instant::now())) {
-                Ok(mail) => self.handle(mail),
-                Err(RecvTimeoutError::Timeout) => {}
-                Err(RecvTimeoutError::Disconnected) => return Ok(()),
-            }
-            if Instant::now() >= next_tick {
-                // Check the clock after each event, because the inbox may never be empty. Missed
-                // ticks are not repeated. Otherwise the peer would campaign immediately after the
-                // machine was suspended.
-                self.raft.tick()?;
-                next_tick = Instant::now() + TICK;
-            }
-        }
-    }
-
-    fn handle(&mut self, mail: Mail) {
-        match mail {
-            // Raft tolerates lost messages, so an error can be ignored here.
-            Mail::Raft(message) => {
-                if let Err(error) = self.raft.step(*message) {
-                    eprintln!("a message is refused: {error}");
-                }
-            }
-            Mail::Line(line) => {
-                if let Err(error) = self.take_line(&line) {
-                    println!("refused: {error}");
-                }
-            }
-            // The leader sends nothing else to this peer until it knows the result of the snapshot.
-            Mail::Sent { to, snapshot: true, sent } => {
-                let status = if sent { SnapshotStatus::Finish } else { SnapshotStatus::Failure };
+    /// Handles an event and all work that follows from it. After an error, for example on the disk,
+    /// the peer must send nothing more. It can be restarted from its journal.
+    pub(crate) fn handle(&mut self, event: Event) -> Result<()> {
+        match event {
+            Event::Tick => self.tick()?,
+            Event::Line(line) if line.is_empty() => {}
+            Event::Line(line) => self.client.lines.push_back(line),
+            Event::Received(envelope) => self.receive(envelope)?,
+            Event::BadInput(error) => self.warn(format!("a connection is closed: {error}")),
+            // The leader sends no entries to this peer until it knows the result of the snapshot.
+            Event::Sent(Delivery { to, is_snapshot: true, succeeded }) => {
+                let status =
+                    if succeeded { SnapshotStatus::Finish } else { SnapshotStatus::Failure };
                 self.raft.report_snapshot(to, status);
             }
-            Mail::Sent { to, .. } => drop(self.raft.report_unreachable(to)),
+            Event::Sent(Delivery { to, .. }) => drop(self.raft.report_unreachable(to)),
         }
-    }
-
-    fn take_line(&mut self, line: &str) -> Result<()> {
-        let change = |kind: ConfChangeType, id: &str| -> Result<ConfChange> {
-            Ok(ConfChange { change_type: kind.into(), node_id: id.parse()?, ..Default::default() })
-        };
-        match line.split_once(' ').unwrap_or((line, "")) {
-            (":add", id) => {
-                self.raft.propose_conf_change(change(ConfChangeType::AddNode, id)?)?;
+        loop {
+            if let Some(answer) = self.client.poll(&mut self.raft, &self.machine, &self.contacts) {
+                self.output.push(answer);
+            } else if self.raft.has_ready() {
+                self.handle_ready()?;
+            } else {
+                return Ok(());
             }
-            (":remove", id) => {
-                self.raft.propose_conf_change(change(ConfChangeType::RemoveNode, id)?)?;
-            }
-            (":show", _) => self.raft.read_index("show")?,
-            _ if line.len() > MAX_COMMAND => return Err("a command too long".into()),
-            _ => drop(self.raft.propose(line.to_owned())?),
         }
-        Ok(())
     }
 
     /// Does the work in a `Ready`, in this order: write, send, apply, advance.
-    fn drive(&mut self) -> Result<()> {
-        while self.raft.has_ready() {
-            let mut ready = self.raft.ready()?;
-            let record = Record {
-                members: None,
-                snapshot: ready.snapshot.take().map(|snapshot| *snapshot),
-                entries: std::mem::take(&mut ready.entries),
-                hard_state: Some(self.raft.raft().hard_state()),
-            };
-            // A new commit index alone need not be on disk, because the peer learns it again.
-            if ready.must_sync || record.snapshot.is_some() {
-                self.journal.write(&record)?;
+    fn handle_ready(&mut self) -> Result<()> {
+        let mut ready = self.raft.ready()?;
+        let record = Record {
+            snapshot: ready.snapshot.take().map(|snapshot| *snapshot),
+            entries: std::mem::take(&mut ready.entries),
+            hard_state: Some(self.raft.raft().hard_state()),
+            ..Record::default()
+        };
+        // A new commit index alone need not be on disk, because the peer learns it again.
+        if ready.must_sync || record.snapshot.is_some() {
+            self.journal.write(&record)?;
+        }
+        record.apply_to(self.raft.store_mut())?;
+        if let Some(snapshot) = record.snapshot {
+            self.machine = Machine::decode(snapshot.data)?;
+            self.contacts.replicated.clone_from(&self.machine.contacts);
+            self.output.push(format!("installed {}", self.machine.applied));
+        }
+        ready.messages.drain(..).for_each(|message| self.send(message.to, Some(message)));
+        let mut members_changed = false;
+        for entry in ready.committed_entries.drain(..) {
+            match self.machine.apply(&entry, &mut self.raft)? {
+                Effect::Command(text) => {
+                    self.output.push(format!("applied {} {text}", entry.index));
+                }
+                Effect::Members(members) => {
+                    self.contacts.replicated.clone_from(&self.machine.contacts);
+                    self.output.push(format!("members {:?}", members.voters));
+                    members_changed = true;
+                }
+                Effect::Refused(_) | Effect::None => {}
             }
-            record.apply_to(self.raft.store_mut())?;
-            if let Some(snapshot) = record.snapshot {
-                self.install(snapshot)?;
-            }
-            // The messages depend on the data that is now on disk.
-            ready.messages.drain(..).for_each(|message| self.send(message));
-            for entry in ready.committed_entries.drain(..) {
-                self.apply(&entry)?;
-            }
-            self.answer_reads(&mut ready.read_states);
-            for _ in ready.dropped_reads.drain(..) {
-                println!("refused: the leader has changed, ask again");
-            }
-            if ready.soft_state.is_some_and(|state| state.role == StateRole::Leader) {
-                println!("leads {}", self.raft.raft().term());
-            }
-            self.raft.advance(ready)?;
-            self.fold()?;
+        }
+        self.client.observe(&ready);
+        if ready.soft_state.is_some_and(|state| state.role == StateRole::Leader) {
+            self.output.push(format!("leads {}", self.raft.raft().term()));
+        }
+        self.raft.advance(ready)?;
+        // Only a snapshot stores changed members and their addresses. Without one, a peer that has
+        // joined would need a leader to tell it the members after each restart.
+        let due = self.raft.store().truncated().index + KEPT_ENTRIES + SNAPSHOT_INTERVAL_ENTRIES;
+        if members_changed || self.machine.applied >= due {
+            self.take_snapshot()?;
         }
         Ok(())
     }
 
-    /// A snapshot replaces the log and the state machine.
-    fn install(&mut self, snapshot: Snapshot) -> Result<()> {
-        self.machine = Machine::decode(snapshot.data)?;
-        println!("installed {}", self.machine.applied);
+    /// Replaces the older part of the log by a snapshot of the state machine.
+    fn take_snapshot(&mut self) -> Result<()> {
+        let (applied, members) = (self.machine.applied, self.raft.raft().tracker().conf_state());
+        let log = self.raft.store_mut();
+        // Name the members. The storage cannot derive them from a log with refused changes.
+        log.create_snapshot(applied, Some(members), self.machine.encode_to_vec())?;
+        if applied > log.truncated().index + KEPT_ENTRIES {
+            log.compact(applied - KEPT_ENTRIES)?;
+        }
+        self.journal.rewrite(log)
+    }
+
+    fn tick(&mut self) -> Result<()> {
+        if self.ticks.is_multiple_of(GREETING_TICKS) {
+            // A peer that has not joined yet knows no members, and greets everybody.
+            let members = self.raft.raft().tracker().configuration();
+            let mut ids = self.contacts.ids();
+            ids.retain(|&id| {
+                id != self.raft.raft().id() && (members.is_empty() || members.contains(id))
+            });
+            ids.into_iter().for_each(|id| self.send(id, None));
+        }
+        self.ticks += 1;
+        self.client.tick();
+        Ok(self.raft.tick()?)
+    }
+
+    fn send(&mut self, to: u64, message: Option<Message>) {
+        self.outbox.push(Envelope {
+            sender: self.contacts.get(self.raft.raft().id()),
+            receiver: self.contacts.get(to),
+            message: message.map(Box::new),
+            first_member_count: self.journal.first_member_count,
+        });
+    }
+
+    fn receive(&mut self, envelope: Envelope) -> Result<()> {
+        if let Err(error) = check_envelope(&envelope, self.raft.raft().id()) {
+            self.warn(format!("a message is refused: {error}"));
+            return Ok(());
+        }
+        let refusal = self.contacts.meet(&envelope, &mut self.journal)?;
+        // The sender has not met this peer yet. A greeting that names a journal id for its receiver
+        // gets none in return, so the exchange ends.
+        let is_known = self.contacts.get(envelope.sender.id).journal_id.is_some();
+        if is_known && envelope.receiver.journal_id.is_none() {
+            self.send(envelope.sender.id, None);
+        }
+        if let Some(refusal) = refusal {
+            self.warn(refusal);
+        } else if let Some(Err(error)) = envelope.message.map(|message| self.raft.step(*message)) {
+            // Raft tolerates lost messages, so the peer continues.
+            self.warn(format!("a message is refused: {error}"));
+        }
         Ok(())
     }
 
-    fn send(&mut self, message: Message) {
-        let (to, snapshot) = (message.to, is_snapshot(&message));
-        let position = usize::try_from(to).ok().and_then(|to| to.checked_sub(1));
-        let outbox = position.and_then(|position| self.outboxes.get(position));
-        // The thread reports the result. A full queue accepts no more messages.
-        if outbox.is_none_or(|outbox| outbox.try_send(message).is_err()) {
-            self.handle(Mail::Sent { to, snapshot, sent: false });
+    /// A cause often repeats with each heartbeat, so a repeated warning is not printed.
+    fn warn(&mut self, warning: String) {
+        if warning != self.last_warning {
+            eprintln!("{warning}");
+            self.last_warning = warning;
         }
     }
+}
 
-    fn apply(&mut self, entry: &Entry) -> Result<()> {
-        if let Some(change) = conf_change_of(entry)? {
-            // From now on the core uses the majorities of these members. The next snapshot contains
-            // them.
-            let members = self.raft.apply_conf_change(&change)?;
-            println!("members {:?}", members.voters);
-            self.raft.store_mut().set_conf_state(members);
-        } else if !entry.data.is_empty() {
-            // The first entry of a new leader is empty.
-            let command = String::from_utf8_lossy(&entry.data).into_owned();
-            println!("applied {} {command}", entry.index);
-            self.machine.commands.push(command);
-        }
-        self.machine.applied = entry.index;
-        Ok(())
-    }
+/// Chooses among the three ways to start. The journal decides, so the same command line serves the
+/// first start and each restart.
+fn start_raft(
+    id: u64,
+    applied: u64,
+    founds_cluster: bool,
+    log: MemStorage,
+) -> Result<RawNode<MemStorage>> {
+    let config = Config { pre_vote: true, check_quorum: true, applied, ..Config::new(id) };
+    let stored = log.initial_state()?;
+    Ok(if founds_cluster {
+        RawNode::first_start(&config, log)?
+    } else if stored.conf_state.voters.is_empty() && stored.hard_state == HardState::default() {
+        // No leader has reached this peer yet, in this run or in an earlier one.
+        RawNode::join(&config, log)?
+    } else {
+        RawNode::restart(&config, log)?
+    })
+}
 
-    fn answer_reads(&mut self, new: &mut Vec<ReadState>) {
-        self.reads.append(new);
-        for _ in self.reads.extract_if(.., |read| read.index <= self.machine.applied) {
-            println!("all: {}", self.machine.commands.join("; "));
-        }
+/// Raft does not look into entries and snapshots. One that the state machine cannot decode must not
+/// reach the journal, or the peer would fail again at each start.
+fn check_envelope(envelope: &Envelope, id: u64) -> Result<()> {
+    if envelope.receiver.id != id {
+        return Err(format!("it is meant for peer {}", envelope.receiver.id).into());
     }
-
-    /// Compacts the older part of a long log into a snapshot of the state machine.
-    fn fold(&mut self) -> Result<()> {
-        let (applied, log) = (self.machine.applied, self.raft.store_mut());
-        if applied >= log.truncated().index + MAX_LOG {
-            log.create_snapshot(applied, None, self.machine.encode_to_vec())?;
-            log.compact(applied - KEPT_LOG)?;
-            self.journal.rewrite(log)?;
-        }
-        Ok(())
+    if envelope.sender.id == 0 || envelope.sender.id == id || envelope.sender.journal_id.is_none() {
+        return Err("it does not name another peer as its sender".into());
     }
+    let Some(message) = &envelope.message else { return Ok(()) };
+    if matches!(message.msg_type(), MessageType::MsgPropose | MessageType::MsgAppend) {
+        message.entries.iter().try_for_each(|entry| Context::of(entry).map(drop))?;
+    }
+    if let Some(Snapshot { data, metadata: Some(metadata) }) = message.snapshot.as_deref()
+        && Machine::decode(data.clone())?.applied != metadata.index
+    {
+        return Err("the state in its snapshot has another index".into());
+    }
+    Ok(())
 }

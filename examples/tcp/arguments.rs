@@ -1,0 +1,58 @@
+//! The command line of a peer, and the ids and addresses that a user types.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use crate::Result;
+
+pub(crate) const USAGE: &str = "usage: tcp [--data FOLDER] [--join] ID ADDRESS...";
+
+pub(crate) struct Arguments {
+    pub(crate) id: u64,
+    /// The addresses by id. The address of this peer is always among them.
+    pub(crate) addresses: BTreeMap<u64, String>,
+    pub(crate) folder: PathBuf,
+    /// Wait until a running cluster adds this peer.
+    pub(crate) join: bool,
+}
+
+impl Arguments {
+    pub(crate) fn parse(args: &[String]) -> Result<Self> {
+        let (mut folder, mut join, mut words) = ("raft-data", false, Vec::new());
+        let mut args = args.iter().map(String::as_str);
+        while let Some(arg) = args.next() {
+            match arg {
+                "--data" => folder = args.next().ok_or("--data needs a folder")?,
+                "--join" => join = true,
+                _ if arg.starts_with('-') => return Err(format!("{arg} is no option").into()),
+                _ => words.push(arg),
+            }
+        }
+        let [id, list @ ..] = words.as_slice() else { return Err("the id is missing".into()) };
+        let id = parse_id(id)?;
+        let first_id = if list.len() == 1 { id } else { 1 };
+        let mut addresses = BTreeMap::new();
+        for (id, &address) in (first_id..=u64::MAX).zip(list) {
+            if port_of(address)? != 0 && addresses.values().any(|other| other == address) {
+                return Err(format!("two peers have the address {address}").into());
+            }
+            addresses.insert(id, address.to_owned());
+        }
+        if !addresses.contains_key(&id) {
+            return Err(format!("the address of peer {id} is missing").into());
+        }
+        Ok(Self { id, addresses, folder: std::path::absolute(folder)?, join })
+    }
+}
+
+pub(crate) fn parse_id(text: &str) -> Result<u64> {
+    let id = text.parse().ok().filter(|&id| id > 0);
+    id.ok_or_else(|| format!("{text:?} is no id: ids are numbers from 1").into())
+}
+
+/// Checks the form of an address and returns its port. It asks no name server, which could block.
+pub(crate) fn port_of(address: &str) -> Result<u16> {
+    let parts = address.rsplit_once(':').filter(|(host, _)| (1..=255).contains(&host.len()));
+    let port = parts.and_then(|(_, port)| port.parse().ok());
+    port.ok_or_else(|| format!("{address:?} is no address: write HOST:PORT").into())
+}

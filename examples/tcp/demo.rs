@@ -1,0 +1,124 @@
+//! The demonstration: five peers survive a crash, a damaged journal and a lost one. It checks every
+//! answer.
+
+use std::fs;
+
+use crate::Result;
+use crate::processes::{ANY_PORT, Processes, Program};
+
+const FIRST_MEMBERS: u64 = 5;
+
+struct Demo {
+    peers: Processes,
+    /// The commands that were answered with `done`.
+    commands: Vec<String>,
+}
+
+pub(crate) fn run(program: Program) -> Result<()> {
+    let mut demo = Demo { peers: Processes::new(program)?, commands: Vec::new() };
+    for id in 1..=FIRST_MEMBERS {
+        demo.start(id)?;
+    }
+    demo.read_everywhere()?;
+    let leader = demo.peers.running.iter().max_by_key(|(_, peer)| peer.led_term());
+    let leader = *leader.ok_or("no peer runs")?.0;
+    let follower = leader % FIRST_MEMBERS + 1;
+    println!("peer {leader} leads, and peer {follower} forwards to it");
+    demo.command(follower, "x = 1")?;
+    println!("  x = 1 is done");
+    println!("  :add six is {}", demo.expect(follower, ":add six", "refused: ")?);
+
+    println!(
+        "peer {leader} is killed; peer {follower} repeats its request until there is a leader"
+    );
+    demo.peers.running.remove(&leader);
+    for x in 2..=30 {
+        demo.command(follower, &format!("x = {x}"))?;
+    }
+    demo.read_everywhere()?;
+    demo.damage_and_restart(leader)?;
+    demo.lose_and_replace(leader, follower)
+}
+
+impl Demo {
+    fn damage_and_restart(&mut self, id: u64) -> Result<()> {
+        println!("a bit flips in the journal of peer {id}");
+        let path = self.peers.journal(id);
+        let intact = fs::read(&path)?;
+        let mut damaged = intact.clone();
+        // The first frame begins at byte 8, with its length.
+        damaged[8] ^= 1;
+        fs::write(&path, damaged)?;
+        self.fail_to_start(id)?;
+
+        println!("the bit is restored, but the journal has a torn end");
+        fs::write(&path, [intact.as_slice(), &intact[8..22]].concat())?;
+        self.start(id)?;
+        let peer = self.peers.peer(id)?;
+        println!("  it has cut {}", peer.find("cut ")?);
+        println!("  it has installed a snapshot of index {}", peer.find("installed ")?);
+        self.read_everywhere()
+    }
+
+    fn lose_and_replace(&mut self, id: u64, member: u64) -> Result<()> {
+        println!("peer {id} loses its journal, and starts under its old id");
+        self.peers.running.remove(&id);
+        fs::remove_file(self.peers.journal(id))?;
+        self.fail_to_start(id)?;
+
+        println!("peer 6 replaces it, and knows only its own address");
+        let args = format!("--join 6 {ANY_PORT}");
+        let address = self.peers.start(6, &args)?;
+        for line in [format!(":remove {id}"), format!(":add 6 {address}")] {
+            println!("  {}", self.expect(member, &line, "done: ")?);
+        }
+        self.command(6, "x = 31")?;
+        self.read_everywhere()?;
+
+        println!("peer 6 is killed, starts on another port, and finds the others by its snapshot");
+        self.peers.running.remove(&6);
+        self.peers.start(6, &args)?;
+        self.command(6, "x = 32")?;
+        self.read_everywhere()
+    }
+
+    fn start(&mut self, id: u64) -> Result<()> {
+        let args = self.peers.first_member_args(id, FIRST_MEMBERS)?;
+        self.peers.start(id, &args).map(drop)
+    }
+
+    fn fail_to_start(&mut self, id: u64) -> Result<()> {
+        let args = self.peers.first_member_args(id, FIRST_MEMBERS)?;
+        println!("  it stops: {}", self.peers.spawn(&args)?.failure()?);
+        Ok(())
+    }
+
+    fn expect(&mut self, id: u64, line: &str, prefix: &str) -> Result<String> {
+        let answer = self.peers.peer(id)?.ask(line)?;
+        if !answer.starts_with(prefix) {
+            return Err(format!("peer {id} answers {line:?} with {answer:?}").into());
+        }
+        Ok(answer)
+    }
+
+    fn command(&mut self, id: u64, command: &str) -> Result<()> {
+        self.expect(id, command, "done: ")?;
+        self.commands.push(command.to_owned());
+        Ok(())
+    }
+
+    fn read_everywhere(&mut self) -> Result<()> {
+        let expected = format!("all: {}", self.commands.join("; "));
+        for (id, peer) in &mut self.peers.running {
+            let answer = peer.ask(":show")?;
+            if answer != expected {
+                return Err(format!("peer {id} shows {answer:?} instead of {expected:?}").into());
+            }
+        }
+        let (ids, count) = (self.peers.running.keys(), self.commands.len());
+        if count > 0 {
+            println!("  peers {ids:?} read all {count} commands, each once");
+        }
+        Ok(())
+    }
+}

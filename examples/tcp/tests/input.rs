@@ -1,0 +1,67 @@
+//! Bad arguments, long lines and bad bytes from the network.
+
+use std::sync::mpsc::sync_channel;
+
+use crate::arguments::Arguments;
+use crate::event::Event;
+use crate::network::receive;
+use crate::read_lines;
+use crate::request::MAX_LINE_BYTES;
+
+fn parse(line: &str) -> crate::Result<Arguments> {
+    Arguments::parse(&line.split(' ').map(str::to_owned).collect::<Vec<_>>())
+}
+
+#[test]
+fn addresses_count_from_one_and_a_single_address_is_the_own_one() {
+    let ids = |line| parse(line).unwrap().addresses.into_keys().collect::<Vec<_>>();
+    assert_eq!(ids("--data d --join 2 a:1 b:2 [::1]:3"), [1, 2, 3]);
+    assert_eq!(ids("--join 7 a:1"), [7]);
+    assert_eq!(ids("--join 18446744073709551615 a:1"), [u64::MAX]);
+}
+
+#[test]
+fn each_bad_argument_is_named() {
+    for (line, expected) in [
+        ("--join", "the id is missing"),
+        ("--data", "--data needs a folder"),
+        ("--jion 1 a:1", "--jion is no option"),
+        ("0 a:1 b:2", "\"0\" is no id"),
+        ("a:1 b:2", "\"a:1\" is no id"),
+        ("1", "the address of peer 1 is missing"),
+        ("3 a:1 b:2", "the address of peer 3 is missing"),
+        ("1 a:1 b", "\"b\" is no address"),
+        ("1 a:1 b:65536", "is no address"),
+        ("1 a:1 a:1", "two peers have the address a:1"),
+    ] {
+        let error = parse(line).err().unwrap().to_string();
+        assert!(error.contains(expected), "{line}: {error}");
+    }
+}
+
+#[test]
+fn a_long_line_stays_too_long_and_the_next_lines_are_read() {
+    for extra in [0, 1, 2, 3, MAX_LINE_BYTES] {
+        let input = [&vec![b'x'; MAX_LINE_BYTES + extra][..], b"\r\n\xff\nlast"].concat();
+        let (events, inbox) = sync_channel(9);
+        read_lines(input.as_slice(), &events).unwrap();
+        let line = |event| if let Event::Line(line) = event { line } else { panic!() };
+        let lines: Vec<_> = inbox.try_iter().map(line).collect();
+        assert_eq!(lines[0].len() > MAX_LINE_BYTES, extra > 0);
+        assert_eq!(lines[1..], [&b"\xff"[..], b"last"]);
+    }
+}
+
+#[test]
+fn bad_bytes_end_the_connection_with_a_reason() {
+    for (bytes, expected) in [
+        (&b"GET / HTTP/1.1\r\n"[..], "too long"),
+        (b"\x01\0\0\x01", "too long"),
+        (b"\0\0\0\x09abc", "ended within"),
+        (b"\0\0\0\x02\xff\xff", "failed to decode"),
+    ] {
+        let (events, inbox) = sync_channel(9);
+        let error = receive(bytes, &events).unwrap_err().to_string();
+        assert!(error.contains(expected) && inbox.try_recv().is_err(), "{error}");
+    }
+}

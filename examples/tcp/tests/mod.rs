@@ -1,0 +1,6 @@
+//! Tests of the example: `cargo test --example tcp`.
+
+mod input;
+mod journal;
+mod peer;
+mod processes;
