@@ -233,21 +233,23 @@ fn a_snapshot_is_reported_and_answers_the_proposal_that_it_contains() {
 #[test]
 fn a_read_has_a_new_context_after_a_restart_and_ignores_the_old_answer() {
     let mut cluster = Cluster::new();
-    cluster.hold = |e| is(e, MsgReadIndexResp) || e.receiver.id == 2 && is(e, MsgAppend);
+    cluster.hold = |envelope| is(envelope, MsgReadIndexResp);
     cluster.type_line(2, ":show");
     let old = cluster.take_held(MsgReadIndexResp);
-    cluster.execute(1, "a");
     cluster.start(2);
-    cluster.tick(1);
+    cluster.execute(1, "a");
+    cluster.hold = |e| is(e, MsgReadIndexResp) || e.receiver.id == 2 && is(e, MsgAppend);
+    cluster.execute(1, "b");
     cluster.type_line(2, ":show");
     let new = cluster.take_held(MsgReadIndexResp);
-    assert_ne!(old.message.as_ref().unwrap().entries, new.message.as_ref().unwrap().entries);
+    let context = |envelope: &Envelope| envelope.message.as_ref().unwrap().entries[0].data.clone();
+    assert_ne!(context(&old), context(&new));
     cluster.handle(2, Event::Received(old));
     // The right answer is not enough either, until the entry is applied.
     cluster.handle(2, Event::Received(new));
     assert_eq!(cluster.answer(2), None);
     cluster.release();
-    assert_eq!(cluster.await_answer(2), "all: a");
+    assert_eq!(cluster.await_answer(2), "all: a; b");
 }
 
 #[test]
