@@ -155,6 +155,9 @@ impl Node {
             if let Some(snapshot) = ready.snapshot.take() {
                 self.install(*snapshot)?;
             }
+            if let Some(members) = ready.first_members.take() {
+                self.raft.store_mut().set_first_members(*members);
+            }
             self.raft.store_mut().append(&ready.entries)?;
             if let Some(state) = ready.hard_state {
                 self.raft.store_mut().set_hard_state(state);

@@ -47,7 +47,7 @@ pub(crate) struct JournalId {
 #[derive(Clone, PartialEq, prost::Message)]
 #[prost(prost_path = "raft_core::prost")]
 pub(crate) struct Record {
-    /// The first members of a new cluster.
+    /// The first members of the cluster.
     #[prost(message, optional, tag = "1")]
     pub(crate) members: Option<ConfState>,
     /// A snapshot that replaces the whole log.
@@ -56,8 +56,7 @@ pub(crate) struct Record {
     /// Entries that replace all entries from their first index on.
     #[prost(message, repeated, tag = "3")]
     pub(crate) entries: Vec<Entry>,
-    /// Term, vote and commit index. They share a record with the entries: a peer that has an entry
-    /// must also know the membership changes that were committed before it.
+    /// Term, vote and commit index.
     #[prost(message, optional, tag = "4")]
     pub(crate) hard_state: Option<HardState>,
     /// How often the peer has started, or 0 if the number is unchanged.

@@ -112,6 +112,7 @@ impl Peer {
     fn handle_ready(&mut self) -> Result<()> {
         let mut ready = self.raft.ready()?;
         let record = Record {
+            members: ready.first_members.take().map(|members| *members),
             snapshot: ready.snapshot.take().map(|snapshot| *snapshot),
             entries: std::mem::take(&mut ready.entries),
             hard_state: Some(self.raft.raft().hard_state()),
@@ -147,8 +148,7 @@ impl Peer {
             self.output.push(format!("leads {}", self.raft.raft().term()));
         }
         self.raft.advance(ready)?;
-        // Only a snapshot stores changed members and their addresses. Without one, a peer that has
-        // joined would need a leader to tell it the members after each restart.
+        // Only a snapshot stores changed members and their addresses.
         let due = self.raft.store().truncated().index + KEPT_ENTRIES + SNAPSHOT_INTERVAL_ENTRIES;
         if members_changed || self.machine.applied >= due {
             self.take_snapshot()?;
