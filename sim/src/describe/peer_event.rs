@@ -199,6 +199,12 @@ fn ignored(peer: u64, from: u64, reason: &Ignored) -> Option<String> {
         Ignored::CommitBeyondLog { commit, last } => {
             format!("{commit} is committed there, and the own log ends at {last}")
         }
+        Ignored::CommitUnchecked { commit, committed } => {
+            format!(
+                "{commit} is committed there, and the own log is checked only up to {committed}"
+            )
+        }
+        Ignored::OutdatedRead => "that read is over".into(),
         Ignored::DeniedEntry { matched, .. } => {
             format!("it refuses {matched}, which it has acknowledged, and will be asked again")
         }

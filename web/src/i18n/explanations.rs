@@ -222,7 +222,7 @@ impl Lang {
 }
 
 /// Each row has the name of a rule, then its description in English and in Chinese.
-const RULES: [[&str; 3]; 25] = [
+const RULES: [[&str; 3]; 27] = [
     [
         "election_timeout",
         "A peer that hears no leader for a while asks for votes. How long it waits is drawn by lot, so that two rarely ask at once.",
@@ -304,6 +304,16 @@ const RULES: [[&str; 3]; 25] = [
         "heartbeat_commit",
         "A heartbeat compares no logs here, so it commits only what is known to be the same.",
         "这里的心跳不比较日志，因此只提交已知一致的条目。",
+    ],
+    [
+        "known_to_match",
+        "A follower checks for itself that its entries are the leader's, because its disk may have lost some.",
+        "跟随者会自己核对条目是否与领导者一致，因为它的磁盘可能丢失过条目。",
+    ],
+    [
+        "answers_read",
+        "An answer confirms only the read that asked for it.",
+        "一个回复只确认发出该请求的那次读取。",
     ],
     [
         "accept_snapshot",

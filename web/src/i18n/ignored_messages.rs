@@ -90,6 +90,11 @@ impl Lang {
                 "{commit} is committed there, and its own log ends at {last}",
                 "对方已提交 {commit}，而自己的日志只到 {last}"
             ),
+            Ignored::CommitUnchecked { commit, committed } => say!(
+                self,
+                "{commit} is committed there, but its own log is known to be the same only up to {committed}",
+                "对方已提交 {commit}，但自己的日志只到 {committed} 才确知与对方一致"
+            ),
             Ignored::AwaitingSnapshot { requested } => say!(
                 self,
                 "it waits for a snapshot that reaches {requested}",
@@ -186,6 +191,9 @@ impl Lang {
                 "an answer to a read has {count} entries, not one",
                 "读响应带有 {count} 个条目，而不是一个"
             ),
+            Ignored::OutdatedRead => {
+                say!(self, "it belongs to a read that no longer waits", "它对应的读请求已不再等待")
+            }
             Ignored::UnknownContext(bytes) => say!(
                 self,
                 "a heartbeat's context has {bytes} bytes, not eight",

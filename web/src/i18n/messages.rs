@@ -259,7 +259,10 @@ impl Lang {
         if !message.context.is_empty() {
             add("context", "上下文", self.context(message));
         }
-        if message.priority != 0 {
+        let ticks = message.priority;
+        if ticks != 0 && message.msg_type() == MessageType::MsgHeartbeatResponse {
+            add("promises to wait", "承诺等待", say!(self, "{ticks} ticks", "{ticks} 个 tick"));
+        } else if message.priority != 0 {
             add("priority", "优先级", message.priority.to_string());
         }
         fields

@@ -81,11 +81,9 @@ impl Lang {
             Event::TransferEnded { to, .. } => {
                 say!(self, "stops handing over to peer {to}", "结束向节点 {to} 的移交")
             }
-            Event::TimeoutNowSent { to, after_catch_up: false } => say!(
-                self,
-                "tells peer {to} to ask for votes at once: its log is complete",
-                "通知节点 {to} 立即竞选：它的日志已完整"
-            ),
+            Event::TimeoutNowSent { to, after_catch_up: false } => {
+                say!(self, "tells peer {to} to ask for votes at once", "通知节点 {to} 立即竞选")
+            }
             Event::TimeoutNowSent { to, .. } => say!(
                 self,
                 "tells peer {to} to ask for votes at once: its log is complete now",

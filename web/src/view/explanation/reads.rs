@@ -8,6 +8,7 @@ use crate::i18n::Lang;
 
 const MAY_READ: Place = rule("may_read", &[Paper("8"), Thesis("6.4")], "");
 const CONFIRMED: Place = rule("reads_confirmed", &[Paper("8"), Thesis("6.4")], "");
+const ANSWERS: Place = rule("answers_read", &[Thesis("6.4")], "");
 const LEASE: Place = source_file("core/src/raft/read.rs", &[Thesis("6.4.1")], "");
 const ALONE: Place = source_file("core/src/raft/read.rs", &[Paper("8")], "");
 
@@ -58,6 +59,7 @@ pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
                 )];
                 Explanation::new(CONFIRMED, sentence(), facts)
             }
+            Ignored::OutdatedRead => Explanation::new(ANSWERS, sentence(), Vec::new()),
             Ignored::LeaseBased => Explanation::new(LEASE, sentence(), Vec::new()),
             Ignored::ReadWithoutContext(_) | Ignored::UnknownContext(_) => {
                 Explanation::new(CONFIRMED, sentence(), Vec::new())

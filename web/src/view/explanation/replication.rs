@@ -24,6 +24,7 @@ const OWN_TERM: Place =
 const FOLLOWER_COMMIT: Place =
     rule("follower_commit", &[Figure(2), Thesis("AppendEntries 5")], "Raft.handleAppendEntries");
 const HEARTBEAT: Place = rule("heartbeat_commit", &[Paper("5.2")], "Raft.handleHeartbeat");
+const OWN_TAIL: Place = rule("known_to_match", &[Paper("5.3")], "Raft.handleHeartbeat");
 const HEARD: Place = source_file("core/src/raft/election.rs", &[], "");
 const SNAPSHOT: Place = rule("accept_snapshot", &[Paper("7")], "Raft.handleSnapshot");
 const IN_LOG: Place = rule("snapshot_in_log", &[Paper("7")], "Raft.handleSnapshot");
@@ -217,6 +218,7 @@ fn ignored(lang: Lang, reason: &Ignored, sentence: String) -> Option<Explanation
             Explanation::new(BACK, sentence, facts)
         }
         Ignored::DeniedEntry { .. } => Explanation::new(BACK, sentence, Vec::new()),
+        Ignored::CommitUnchecked { .. } => Explanation::new(OWN_TAIL, sentence, Vec::new()),
         Ignored::CommitBeyondLog { commit, last } => {
             let facts = vec![fact(
                 (lang.fact_told_to_be_committed(), commit),
