@@ -31,8 +31,8 @@
 //!     fn drive(&mut self, network: &mut VecDeque<Message>) -> Result<()> {
 //!         while self.raft.has_ready() {
 //!             let mut ready = self.raft.ready()?;
-//!             // 1. Write and flush. Start with the snapshot, because it replaces the log, the members
-//!             //    and the state machine.
+//!             // 1. Write in this order, and flush. The snapshot replaces the log, the members and the
+//!             //    state machine. A crash between two of these writes is safe.
 //!             if let Some(snapshot) = ready.snapshot.take() {
 //!                 let text = String::from_utf8_lossy(&snapshot.data).into_owned();
 //!                 self.raft.store_mut().apply_snapshot(*snapshot)?;
@@ -113,14 +113,15 @@
 //!
 //! The log grows until the application compacts it. It should regularly create a snapshot of the
 //! state machine at the applied index, and then compact the log up to this index.
-//! `examples/cluster.rs` shows this, and also membership changes. `examples/tcp/` does the same
-//! with files and sockets.
+//! `examples/tcp/` is a whole service to copy from, with files, sockets, snapshots, reads and
+//! membership changes. `examples/cluster.rs` is a smaller one in a single process.
 //!
 //! The example uses the synchronous mode: write, send, apply, [`advance`](RawNode::advance). With
 //! [`Config::async_persist`] the application can write several [`Ready`]s at the same time. It
 //! sends their messages immediately and calls [`on_persisted`](RawNode::on_persisted) when a
 //! `Ready` is on disk. This call returns more messages to send. The application calls
-//! [`on_applied`](RawNode::on_applied) when the state machine has applied the entries.
+//! [`on_applied`](RawNode::on_applied) when the state machine has applied the entries. [`Ready`]
+//! lists what waits for the disk in each mode.
 //!
 //! Some calls save time in a busy process. [`ready_into`](RawNode::ready_into),
 //! [`step_from`](RawNode::step_from) and [`advance_ref`](RawNode::advance_ref) work like `ready`,

@@ -354,7 +354,8 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     }
 
     /// Transfers the leadership to `transferee`, now or after it has caught up. Works on every peer
-    /// that knows the leader.
+    /// that knows the leader. The leader refuses proposals meanwhile, repeats its order after each
+    /// heartbeat, and gives up after an election time-out.
     ///
     /// # Errors
     /// Returns an error if the storage cannot be read.

@@ -16,6 +16,46 @@ use crate::trace::Tracer;
 use crate::types::NONE;
 
 /// The work that the application must do next. Fields without work are empty or `None`.
+///
+/// # Writing
+///
+/// Write the snapshot, the first members, the entries and the hard state in this order, or all in
+/// one atomic step. A crash between two of them, or after some of the entries, is safe: the restart
+/// takes the term from the last entry, and knows which membership changes must be committed. Any
+/// other order is unsafe, although a restart refuses a commit index beyond the end of the log.
+///
+/// A `Ready` may repeat a snapshot or entries that are already stored, and that the peer has
+/// acknowledged. A crash during the second write must not lose them: either replace them
+/// atomically, or skip what the storage already has.
+///
+/// # What waits for the disk
+///
+/// In the synchronous mode the application sends all messages of a `Ready` after its write. With
+/// [`Config::async_persist`](crate::Config::async_persist) it sends [`messages`](Self::messages) at
+/// once, and the peer holds back what must wait until [`RawNode::on_persisted`].
+///
+/// | message | must be on disk first | with `async_persist` it leaves |
+/// | --- | --- | --- |
+/// | vote request | the term, the own vote, and the log that the request names | after the write |
+/// | granted vote | the term and the vote | after the write |
+/// | acknowledgement of entries or of a snapshot | the term, and the log up to that index | after the write |
+/// | refused vote, answer to a pre-vote, rejected append, request for a snapshot | nothing | after the write, in order with the answers above |
+/// | append, snapshot, heartbeat, order to campaign, answer to a read | the leader's term, which it stored as a candidate; not its new entries (thesis 10.2.1) | at once |
+/// | answer to a heartbeat | with leases any term, so that a restart keeps the promise to wait; otherwise nothing | at once, or after the write of the first term |
+/// | forwarded read | an entry that is newer than the log was at the start ([`RawNode::read_index`]) | at once, when such an entry is applied |
+/// | pre-vote request, forwarded proposal or transfer | nothing | at once |
+///
+/// | quorum | another peer counts | the peer counts itself |
+/// | --- | --- | --- |
+/// | election | with its granted vote | after `advance` or `on_persisted` |
+/// | commit | with its acknowledgement | after `advance` or `on_persisted`; the others may commit without it |
+/// | pre-vote | with its granted pre-vote | as in an election, although nothing is at stake |
+/// | read, lease | with its answer to a heartbeat | always |
+/// | check-quorum | with any answer | always; see [`Config::give_up_disk_after`](crate::Config::give_up_disk_after) |
+///
+/// With [`SelfAck::OnAppend`](crate::SelfAck::OnAppend), which only the synchronous mode has, a peer
+/// counts itself at once. Nothing that follows from this is sent or applied before the write. With
+/// `async_persist` only entries that are on the peer's own disk are handed out to be applied.
 #[derive(Clone, Debug, Default)]
 pub struct Ready {
     /// The number of this `Ready`, starting from 1.
