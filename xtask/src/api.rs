@@ -1,6 +1,6 @@
-//! Checks that the libraries still have everything that the first release had.
+//! Checks that the libraries still have everything that each release had.
 //!
-//! rustdoc describes the public items of a library as JSON. The JSON of the release is generated
+//! rustdoc describes the public items of a library as JSON. The JSON of a release is generated
 //! once and kept in the cache folder. `cargo semver-checks` compares it with the JSON of the
 //! working tree.
 
@@ -13,8 +13,8 @@ use crate::project::Project;
 use crate::sh;
 use crate::tools;
 
-/// The commit of version 0.1.0. Programs that were written for it must still compile.
-pub(crate) const RELEASED: &str = "7066ada";
+/// The released versions and their commits. Programs that were written for them must still compile.
+const RELEASES: [(&str, &str); 2] = [("0.1.0", "7066ada"), ("0.2.0", "e2751e5")];
 
 /// The published libraries, with the names that rustdoc gives their files.
 const LIBRARIES: [(&str, &str); 3] =
@@ -36,13 +36,15 @@ const MAY_GROW: [&str; 3] = [
 const RUSTDOC_FLAGS: &str = "-Z unstable-options --document-private-items \
                              --document-hidden-items --output-format=json --cap-lints=allow";
 
-/// Returns true if the repository has the commit of the release. A shallow clone does not.
-pub(crate) fn has_release(project: &Project) -> bool {
-    let commit = format!("{RELEASED}^{{commit}}");
-    sh::succeeds(sh::command("git", &project.root).args(["cat-file", "-e", &commit]))
+/// Returns the commit of a release that the repository lacks, as a shallow clone does.
+pub(crate) fn missing_release(project: &Project) -> Option<&'static str> {
+    RELEASES.into_iter().map(|(_, commit)| commit).find(|commit| {
+        let object = format!("{commit}^{{commit}}");
+        !sh::succeeds(sh::command("git", &project.root).args(["cat-file", "-e", &object]))
+    })
 }
 
-/// Compares every library with its release.
+/// Compares every library with each of its releases.
 ///
 /// # Errors
 /// An item was removed or changed, or the libraries cannot be compared.
@@ -50,15 +52,25 @@ pub(crate) fn check(project: &Project) -> Result<()> {
     let tool = tools::cargo_semver_checks().ensure(project)?;
     let tool = sh::executable(&tool, "cargo-semver-checks");
     let target = project.target_dir().join("api");
-    let before = released(project, &target)?;
     let now = target.join("now");
     describe(project, &project.root, &target, &now)?;
+    for (version, commit) in RELEASES {
+        let broken = compare(project, &tool, &released(project, &target, commit)?, &now)?;
+        if !broken.is_empty() {
+            bail!("what version {version} offered is gone or has changed: {}", broken.join(", "));
+        }
+    }
+    Ok(())
+}
+
+/// Returns the findings of `tool` and of `raft-signatures` between two folders of descriptions.
+fn compare(project: &Project, tool: &Path, before: &Path, now: &Path) -> Result<Vec<String>> {
     let mut broken = Vec::new();
     for (package, file) in LIBRARIES {
-        let mut command = sh::command(&tool, &project.root);
+        let mut command = sh::command(tool, &project.root);
         command.args(["semver-checks", "--color", "never", "--release-type", "minor"]);
-        command.arg("--baseline-rustdoc").arg(described(&before, file));
-        command.arg("--current-rustdoc").arg(described(&now, file));
+        command.arg("--baseline-rustdoc").arg(described(before, file));
+        command.arg("--current-rustdoc").arg(described(now, file));
         println!("$ {}", sh::show(&command));
         let output = command.output().context("cargo-semver-checks does not start")?;
         let text = String::from_utf8_lossy(&output.stdout);
@@ -72,27 +84,24 @@ pub(crate) fn check(project: &Project) -> Result<()> {
         // `cargo semver-checks` does not compare types.
         let mut types = project.cargo();
         types.args(["run", "--quiet", "-p", "raft-signatures", "--"]);
-        types.arg(described(&before, file)).arg(described(&now, file));
+        types.arg(described(before, file)).arg(described(now, file));
         if sh::run(&mut types).is_err() {
             broken.push(format!("{package}: types"));
         }
     }
-    if broken.is_empty() {
-        return Ok(());
-    }
-    bail!("what version 0.1.0 offered is gone or has changed: {}", broken.join(", "))
+    Ok(broken)
 }
 
-/// The folder with the description of the release. Creates the description if it is missing.
-fn released(project: &Project, target: &Path) -> Result<PathBuf> {
+/// The folder with the description of a release. Creates the description if it is missing.
+fn released(project: &Project, target: &Path, commit: &str) -> Result<PathBuf> {
     // Each version of the compiler writes another format.
     let rustc = sh::read(sh::command("rustc", &project.root).arg("--version"))?;
     let rustc = rustc.split(' ').nth(1).unwrap_or_default().to_owned();
-    let kept = project.cache.join("api").join(format!("{RELEASED}-{rustc}"));
+    let kept = project.cache.join("api").join(format!("{commit}-{rustc}"));
     if LIBRARIES.iter().all(|(_, file)| described(&kept, file).is_file()) {
         return Ok(kept);
     }
-    println!("describing the libraries of {RELEASED}, once");
+    println!("describing the libraries of {commit}, once");
     let source = target.join("source");
     if source.exists() {
         fs::remove_dir_all(&source).context("cannot remove an older copy of the release")?;
@@ -100,7 +109,7 @@ fn released(project: &Project, target: &Path) -> Result<PathBuf> {
     let mut clone = sh::command("git", &project.root);
     clone.args(["clone", "--quiet", "--shared", "--no-checkout", "."]).arg(&source);
     sh::run(&mut clone)?;
-    sh::run(sh::command("git", &source).args(["checkout", "--quiet", "--detach", RELEASED]))?;
+    sh::run(sh::command("git", &source).args(["checkout", "--quiet", "--detach", commit]))?;
     describe(project, &source, target, &kept)?;
     fs::remove_dir_all(&source).context("cannot remove the copy of the release")?;
     Ok(kept)

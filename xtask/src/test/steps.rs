@@ -48,7 +48,7 @@ pub(super) const STEPS: [Step; 22] = [
         "the core builds for wasm, which imports nothing, and for a machine without an OS",
         no_std,
     ),
-    step("api", "the libraries offer all that version 0.1.0 did", api),
+    step("api", "the libraries offer all that the released versions did", api),
     step("native", "unit, black-box and documentation tests", native),
     step("labs", "the Go sources are clean; Rafts in Go are recorded and searched", labs),
     step("interop", "500 clusters of our nodes and raft-rs's keep every promise", interop),
@@ -148,8 +148,8 @@ fn no_std(project: &Project) -> Result<Outcome> {
 }
 
 fn api(project: &Project) -> Result<Outcome> {
-    if !api::has_release(project) {
-        let (release, why) = (api::RELEASED, "this clone is shallow: `git fetch --unshallow`");
+    if let Some(release) = api::missing_release(project) {
+        let why = "this clone is shallow: `git fetch --unshallow`";
         return Ok(Outcome::left_out(&format!("the history has no {release} to compare; {why}")));
     }
     api::check(project).map(|()| Outcome::Passed)
