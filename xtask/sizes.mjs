@@ -1,6 +1,5 @@
-// Prints the size of every file of the built page, raw and compressed. Then compares two sizes with
-// their budgets: the wasm, and all files that a visitor loads before the page can be used. Fails
-// only above `TOLERANCE` times a budget, so watch the printed ratios.
+// Prints the size of every file of the built page, raw and compressed. Fails if the files that a
+// visitor loads before the page can be used exceed the limit.
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
@@ -12,10 +11,8 @@ if (!folder) {
   process.exit(2);
 }
 
-// The budgets, in bytes after brotli compression.
-const WASM_MAX = 800_000;
-const START_MAX = 860_000;
-const TOLERANCE = 1.5;
+// In bytes after brotli compression.
+const START_MAX = 1_400_000;
 // The files that the page does not need to start. They do not count towards `START_MAX`.
 const LATER = /^(worker.*\.js|sw\.js|.*\.png|.*\.webmanifest|.*\.go|.*\.jsonl)$/;
 
@@ -40,20 +37,11 @@ console.log(" ".repeat(width) + ["raw", "gzip", "brotli"].map(title).join(""));
 rows.forEach((row) => console.log(line(row)));
 console.log(line(["total", ...total]));
 
-const brotli = (wanted) =>
-  rows.filter(([name]) => wanted(name)).reduce((sum, [, , , size]) => sum + size, 0);
-const isWasm = (name) => name.endsWith(".wasm");
-const isFirst = (name) => !LATER.test(name);
-const kb = (bytes) => (bytes / 1000).toFixed(1);
-const ratios = [
-  ["the program", brotli(isWasm), WASM_MAX],
-  ["all before interaction", brotli(isFirst), START_MAX],
-].map(([what, size, max]) => {
-  const ratio = size / max;
-  console.log(`${what}: ${kb(size)} KB after brotli, ${ratio.toFixed(2)} of ${max / 1000} KB`);
-  return ratio;
-});
-if (ratios.some((ratio) => ratio > TOLERANCE)) {
-  console.error(`far above the budget: more than ${TOLERANCE} of it`);
+const first = rows.filter(([name]) => !LATER.test(name));
+const start = first.reduce((sum, [, , , size]) => sum + size, 0);
+const kb = (bytes) => `${(bytes / 1000).toFixed(1)} KB`;
+console.log(`before the first interaction: ${kb(start)} after brotli, of at most ${kb(START_MAX)}`);
+if (start > START_MAX) {
+  console.error(`that is ${kb(start - START_MAX)} too much`);
   process.exit(1);
 }

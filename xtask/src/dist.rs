@@ -24,7 +24,7 @@ pub(crate) fn dist(project: &Project) -> Result<()> {
     sizes(project)
 }
 
-/// Prints the size of every file of the built page, and compares the download size with its budget.
+/// Prints the size of every file of the built page, and compares the download size with its limit.
 ///
 /// # Errors
 /// There is no page, node is missing, or the page is far too large.

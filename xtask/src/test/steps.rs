@@ -55,7 +55,7 @@ pub(super) const STEPS: [Step; 22] = [
     step("sweep", "5,000 clusters under faults keep every rule, and met every kind of them", sweep),
     step("wasm", "the tests that need a browser, in headless Chromium", wasm).in_browser(),
     step(PAGE, "the release page builds", page).in_browser(),
-    step(SIZE, "that page is not far above its budget", size).in_browser(),
+    step(SIZE, "that page loads no more than its limit before the first interaction", size).in_browser(),
     step(E2E, "the main flows on that page, in headless Chromium", e2e).in_browser(),
     step(ENGINES, "the main flows and what that page keeps, in Firefox and WebKitGTK", engines)
         .in_browser()
@@ -184,7 +184,7 @@ const MORE_SEEDS: [(&str, &str); 8] = [
     ("FUZZ_INPUTS", "500000"),
     ("TINYKV_SEEDS", "20"),
     ("MIT_SEEDS", "200"),
-    ("FUZZ_CLUSTERS", "9000"),
+    ("FUZZ_CLUSTERS", "30000"),
     ("KILL_SEEDS", "20"),
     ("POWER_SEEDS", "200"),
     ("FULL_SIZES", "1"),
