@@ -98,13 +98,15 @@ pub struct Config {
     /// The maximum size of committed entries that are being applied at the same time, in bytes. 0
     /// means the value of `max_size_per_msg`.
     pub max_committed_size_per_ready: u64,
-    /// If true, a follower forwards proposals to its leader.
+    /// If true, a follower forwards proposals to its leader. Otherwise it still sends the empty
+    /// entry that a [read](crate::RawNode::read_index) after a restart may need.
     pub forward_proposals: bool,
     /// If true, a leader sends a new commit index immediately. Otherwise the index goes out with
     /// the next entries or heartbeat.
     pub broadcast_commit: bool,
     /// If true, a leader becomes a follower when it is removed or becomes a learner, and asks the
-    /// voter with the most entries to campaign.
+    /// voter with the most entries to campaign. Otherwise it refuses all proposals, and the
+    /// application must transfer the leadership or stop the peer.
     pub step_down_on_removal: bool,
     /// If true, a leader refuses membership changes that do not fit its own configuration. Disable
     /// this only if the application serializes the changes itself, and proposes one only after the

@@ -200,8 +200,8 @@ pub enum Ignored {
         /// The peer's commit index.
         committed: u64,
     },
-    /// The message belongs to a read of this peer that is already answered or dropped, was
-    /// requested again since, or comes from before a restart.
+    /// The message belongs to a read of this peer that is already answered or dropped, or was
+    /// requested before a restart.
     OutdatedRead,
 }
 

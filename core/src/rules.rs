@@ -503,11 +503,11 @@ pub fn reads_confirmed(quorum_position: u64, sent: u64, confirmed: u64) -> u64 {
     quorum_position.min(sent).max(confirmed)
 }
 
-/// The leader's answer confirms only the request that it repeats (thesis 6.4). The same context is
-/// not enough: the application may have used it before, or before a restart, and the index in the
-/// answer to that earlier request lacks the writes since.
+/// The leader's answer confirms the request that it repeats, and the earlier ones of the same start
+/// (thesis 6.4). The same context is not enough: the application may have used it before, or before
+/// a restart, and the index in the answer to that request lacks the writes since.
 pub fn answers_read(asked: ReadId, answered: ReadId) -> bool {
-    asked == answered
+    asked.start == answered.start && asked.number <= answered.number
 }
 
 /// A lease ends before any peer may vote for another leader (thesis 6.4.1). Each follower states in

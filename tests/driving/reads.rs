@@ -39,7 +39,17 @@ fn a_late_or_repeated_answer_confirms_no_later_read_with_its_context() {
     cluster.read(3, "r");
     cluster.held.extend(cluster.held.clone());
     cluster.release();
-    assert_eq!(indices(&cluster, 3), [2, 2]);
+    assert_eq!(indices(&cluster, 3), [1, 2]);
+}
+
+#[test]
+fn reads_that_follow_each_other_with_one_context_are_all_answered() {
+    let mut cluster = Cluster::with_leader(3, |_| {});
+    for _ in 0..20 {
+        cluster[3].node.read_index("r").unwrap();
+        cluster.round();
+    }
+    assert_eq!(cluster[3].reads.len(), 16, "four are on their way");
 }
 
 #[test]

@@ -115,7 +115,7 @@ fn clusters_notice_old_answers_that_confirm_new_reads() {
 #[test]
 fn clusters_notice_answers_from_before_a_restart() {
     let answers_read =
-        |asked: rules::ReadId, answered: rules::ReadId| asked.number == answered.number;
+        |asked: rules::ReadId, answered: rules::ReadId| asked.number <= answered.number;
     notices("answers to an earlier start", Rules { answers_read, ..Rules::default() });
 }
 

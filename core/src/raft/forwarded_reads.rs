@@ -2,8 +2,7 @@
 //!
 //! An answer may arrive late, twice, or after a restart, and the application may have used its
 //! context again by then. Each request therefore carries a [`ReadId`] in the field `context` of its
-//! entry, which every leader sends back, and the follower accepts only the answer to its latest
-//! request with a context.
+//! entry, which every leader sends back. An answer confirms the waiting reads up to that id.
 //!
 //! The id must differ from those of earlier starts, but the core has no source of randomness and
 //! stores no counter. It names a start by the last entry that the log had then, and sends no request
@@ -11,9 +10,8 @@
 //! start ends with another entry. If nobody writes, the follower proposes an empty entry.
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeMap;
+use alloc::collections::VecDeque;
 use alloc::vec;
-use alloc::vec::Vec;
 
 use bytes::{Buf as _, Bytes};
 
@@ -33,21 +31,14 @@ pub(super) struct ForwardedReads(Option<Box<Reads>>);
 
 #[derive(Clone, Debug, Default)]
 struct Reads {
-    by_context: BTreeMap<Bytes, Unanswered>,
+    /// The number and the context of each read, oldest first.
+    waiting: VecDeque<(u64, Bytes)>,
     /// The number of the latest request.
     numbered: u64,
     /// True if the requests are not sent yet, because no new entry was applied since the start.
     held: bool,
     /// The tick at which this peer last proposed an empty entry for them.
     proposed_at: Option<u64>,
-}
-
-/// The reads with one context.
-#[derive(Clone, Copy, Debug, Default)]
-struct Unanswered {
-    /// The number of the latest request. Its answer is valid for the earlier ones, too.
-    number: u64,
-    count: usize,
 }
 
 impl ForwardedReads {
@@ -64,17 +55,18 @@ impl ForwardedReads {
 impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Asks the leader for the index of a read of this peer's application.
     pub(super) fn forward_read(&mut self, context: Bytes) {
-        let limit = self.settings.max_pending_reads.max(1);
-        let has_moved_on = self.has_applied_new_entry();
         let reads = self.forwarded_reads.get();
         reads.numbered += 1;
-        let read = reads.by_context.entry(context.clone()).or_default();
-        *read = Unanswered { number: reads.numbered, count: limit.min(read.count + 1) };
-        let number = read.number;
-        if reads.by_context.len() > limit {
-            self.drop_oldest_forwarded_read(limit);
+        let (number, limit) = (reads.numbered, self.settings.max_pending_reads);
+        reads.waiting.push_back((number, context.clone()));
+        // The request or the answer of the oldest read is probably lost.
+        if reads.waiting.len() > limit.max(1)
+            && let Some((_, context)) = reads.waiting.pop_front()
+        {
+            self.dropped_reads
+                .push(DroppedRead { reason: DropReason::TooManyReads(limit), context });
         }
-        if has_moved_on {
+        if self.has_applied_new_entry() {
             self.request_read_index(context, number);
         } else {
             self.hold_reads();
@@ -98,7 +90,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
-    /// Sends the requests that were held back, if they may leave now.
+    /// Asks for the reads that were held back, if it may now. The request of the last one is enough.
     #[cold]
     pub(super) fn release_held_reads(&mut self) {
         if self.leader == crate::NONE || !self.has_applied_new_entry() {
@@ -106,11 +98,10 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
         let reads = self.forwarded_reads.get();
         reads.held = false;
-        let held = reads.by_context.iter().map(|(context, read)| (context.clone(), read.number));
-        for (context, number) in held.collect::<Vec<_>>() {
+        if let Some((number, context)) = reads.waiting.back().cloned() {
             self.request_read_index(context, number);
+            self.quiet = false;
         }
-        self.quiet = false;
     }
 
     fn request_read_index(&mut self, context: Bytes, number: u64) {
@@ -125,34 +116,27 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Handles the answer of `leader`, which repeats the entry of the request.
-    pub(super) fn confirm_forwarded_read(
+    pub(super) fn confirm_forwarded_reads(
         &mut self,
         leader: u64,
-        request: Entry,
+        request: &Entry,
         index: u64,
     ) -> Outcome {
-        let (start, reads) = (self.last_at_start, self.forwarded_reads.get());
-        let answered = read_id_of(&request);
-        let read = reads.by_context.get(&request.data).copied().filter(|read| {
-            let asked = ReadId { start, number: read.number };
-            answered.is_some_and(|answered| (self.rules.answers_read)(asked, answered))
-        });
-        let Some(read) = read else {
-            return self.ignore(leader, Ignored::OutdatedRead);
+        let (start, answered) = (self.last_at_start, read_id_of(request));
+        let is_answered = |&mut (number, _): &mut (u64, Bytes)| {
+            answered.is_some_and(|answered| {
+                (self.rules.answers_read)(ReadId { start, number }, answered)
+            })
         };
-        reads.by_context.remove(&request.data);
-        let state = ReadState { index, context: request.data };
-        self.read_states.extend(core::iter::repeat_n(state, read.count));
-        Outcome::Handled
-    }
-
-    /// Makes room for a new read. The request or the answer of the oldest one is probably lost.
-    fn drop_oldest_forwarded_read(&mut self, limit: usize) {
-        let reads = &mut self.forwarded_reads.get().by_context;
-        let oldest = reads.iter().min_by_key(|(_, read)| read.number).map(|(key, _)| key.clone());
-        if let Some((context, read)) = oldest.and_then(|context| reads.remove_entry(&context)) {
-            let dropped = DroppedRead { reason: DropReason::TooManyReads(limit), context };
-            self.dropped_reads.extend(core::iter::repeat_n(dropped, read.count));
+        let before = self.read_states.len();
+        while let Some((_, context)) = self.forwarded_reads.get().waiting.pop_front_if(is_answered)
+        {
+            self.read_states.push(ReadState { index, context });
+        }
+        if self.read_states.len() > before {
+            Outcome::Handled
+        } else {
+            self.ignore(leader, Ignored::OutdatedRead)
         }
     }
 
@@ -160,10 +144,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     pub(super) fn drop_forwarded_reads(&mut self, reason: DropReason) {
         let Some(reads) = &mut self.forwarded_reads.0 else { return };
         reads.held = false;
-        for (context, read) in core::mem::take(&mut reads.by_context) {
-            let dropped = DroppedRead { reason, context };
-            self.dropped_reads.extend(core::iter::repeat_n(dropped, read.count));
-        }
+        let dropped = reads.waiting.drain(..).map(|(_, context)| DroppedRead { reason, context });
+        self.dropped_reads.extend(dropped);
     }
 }
 

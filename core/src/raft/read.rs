@@ -209,6 +209,6 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             let by = CommitBasis::Read;
             self.trace(|raft| Event::Committed { from: before, to: raft.log.committed(), by });
         }
-        self.confirm_forwarded_read(message.from, entry, message.index)
+        self.confirm_forwarded_reads(message.from, &entry, message.index)
     }
 }

@@ -255,12 +255,13 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
     /// waiting reads is limited, and their confirmations are counted again when the members change.
     ///
     /// A follower forwards the request to the leader. The request may be lost, so the application
-    /// should repeat it after a time-out. The first read after a follower's restart waits until a
-    /// new entry is applied, and the follower proposes an empty one if nobody writes. An answer
-    /// from before the restart therefore confirms no read.
+    /// should repeat it after a time-out. An answer from before a restart confirms no read, unless
+    /// the disk has lost writes. For this the first read after a restart waits until a new entry is
+    /// applied. If nobody writes, the follower proposes an empty one, even without
+    /// [`Config::forward_proposals`].
     ///
-    /// Give each read its own context. If reads share one, each still gets its own answer, and the
-    /// answers come in the order of the requests.
+    /// Give each read its own context, also across restarts. Reads that share one get one answer
+    /// each, in the order of the requests, so the application must count them.
     ///
     /// # Errors
     /// Returns [`Error::ReadDropped`] with the reason.

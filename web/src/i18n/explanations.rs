@@ -312,8 +312,8 @@ const RULES: [[&str; 3]; 27] = [
     ],
     [
         "answers_read",
-        "An answer confirms only the read that asked for it.",
-        "一个回复只确认发出该请求的那次读取。",
+        "An answer confirms no read that was asked later.",
+        "回复不能确认在它的请求之后才发起的读取。",
     ],
     [
         "accept_snapshot",
