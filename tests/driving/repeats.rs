@@ -1,10 +1,11 @@
 //! How often a leader sends something again: once for each heartbeat interval, and not later.
 
+use raft_core::eraftpb::ConfChangeType::AddLearnerNode;
 use raft_core::eraftpb::Message;
 use raft_core::eraftpb::MessageType::{MsgAppendResponse, MsgSnapshot};
 use raft_core::{Appends, SnapshotStatus};
 
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, in_background, simple};
 
 const TICKS: usize = 4;
 
@@ -50,7 +51,7 @@ fn reads_do_not_repeat_a_failed_snapshot_that_the_follower_has_requested() {
 #[test]
 fn reads_do_not_repeat_the_appends_to_a_follower_that_is_writing() {
     for probed in [false, true] {
-        let mut cluster = Cluster::with_leader(3, |config| config.async_persist = true);
+        let mut cluster = Cluster::with_leader(3, in_background);
         cluster[3].disk_hangs = true;
         cluster.propose(1, "a");
         if probed {
@@ -70,4 +71,22 @@ fn a_late_rejection_does_not_hold_back_the_next_append() {
     cluster.deliver(Message { index: 1, reject: true, ..answer });
     cluster.propose(1, "a");
     assert_eq!(cluster.texts(), ["a"; 3]);
+}
+
+#[test]
+fn a_slow_snapshot_for_a_peer_without_members_is_sent_once() {
+    let mut cluster = Cluster::with_leader(3, in_background);
+    cluster.start_new_peer();
+    cluster[4].apply_hangs = true;
+    cluster.change(simple(AddLearnerNode, 4));
+    cluster.restart(4);
+    cluster[1].compact();
+    cluster.holds = Some(MsgSnapshot);
+    for _ in 0..TICKS {
+        cluster.tick(1);
+        cluster.read(1, "r");
+    }
+    assert_eq!(cluster.count_sent(MsgSnapshot), 1);
+    cluster.release();
+    assert_eq!(cluster.members(4), cluster.members(1));
 }

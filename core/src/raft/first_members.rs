@@ -74,7 +74,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Returns true once in each election time-out, if the peer has entries from before a restart.
-    /// It may be a voter without which the leader cannot commit what the snapshot must contain.
+    /// While it refuses appends, the leader's snapshots catch up with its log. But it may be a voter
+    /// that the leader needs for a commit, so it must not refuse all of them.
     #[cold]
     pub(super) fn takes_one_append_anyway(&mut self) -> bool {
         let waited = self.ticks - self.requested_at >= u64::from(self.settings.election_timeout);
@@ -129,6 +130,10 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// until the new peer acknowledges entries. If the leader cannot provide them, it sends a
     /// snapshot that reaches `index`.
     pub(super) fn handle_members_request(&mut self, from: u64, index: u64) -> Result<Outcome> {
+        let sent = self.tracker.get(from).map_or(0, |progress| progress.pending_snapshot);
+        if sent >= index.max(1) {
+            return Ok(self.ignore(from, Ignored::SnapshotOnItsWay { to: from, index: sent }));
+        }
         self.note_first_members();
         let known = self.first_members().is_some();
         if let Some(progress) = self.tracker.get_mut(from) {

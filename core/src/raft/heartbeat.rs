@@ -126,8 +126,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if message.reject && message.index <= progress.matched {
             progress.probe_again();
         }
-        if progress.state == ProgressState::Snapshot && message.commit >= progress.pending_snapshot
-        {
+        let has_snapshot = !message.reject && message.commit >= progress.pending_snapshot;
+        if progress.state == ProgressState::Snapshot && has_snapshot {
             // The follower has installed the snapshot, but its answer may have been lost.
             progress.become_probe();
         }
