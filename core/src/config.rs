@@ -111,7 +111,8 @@ pub struct Config {
     /// If true, a leader refuses membership changes that do not fit its own configuration. Disable
     /// this only if the application serializes the changes itself, and proposes one only after the
     /// leader has applied the one before it (etcd `DisableConfChangeValidation`). All peers must use the
-    /// same value, because a restart concludes from it which changes in the log are committed.
+    /// same value, because a restart concludes from it which changes in the log are committed. Turn
+    /// it on only while no log has an uncommitted change.
     pub validate_conf_changes: bool,
     /// The number of election time-outs after which the leader treats a sent snapshot as lost. The
     /// receiver may only be slow, so the wait doubles each time the leader sends a snapshot again,

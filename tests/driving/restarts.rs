@@ -1,8 +1,8 @@
 //! Restarts after a crash between two writes, and with a state machine that replays the log.
 
 use raft_core::eraftpb::ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
-use raft_core::eraftpb::{ConfChangeV2, ConfState, MessageType};
-use raft_core::{Error, Outcome, Ready, Storage as _};
+use raft_core::eraftpb::{ConfChangeV2, ConfState, Entry, HardState, MessageType};
+use raft_core::{Config, Error, MemStorage, Outcome, RawNode, Ready, Storage as _};
 
 use crate::cluster::{Cluster, joint, leave_joint, simple};
 
@@ -179,4 +179,29 @@ fn a_snapshot_without_members_gets_no_newer_ones_after_a_restart() {
     cluster[1].compact();
     cluster.tick(3);
     assert_eq!(cluster.members(2), cluster.members(1));
+}
+
+#[test]
+fn a_refused_change_stays_refused_although_a_later_one_would_undo_it() {
+    let mut disk = MemStorage::with_voters([1, 2, 3]);
+    for (change, index) in [simple(RemoveNode, 3), simple(AddNode, 3)].into_iter().zip(1..) {
+        disk.append(&[Entry { term: 1, index, ..change.into() }]).unwrap();
+    }
+    disk.set_hard_state(HardState { term: 1, vote: 0, commit: 2 });
+    let node = RawNode::restart(&Config { applied: 1, ..Config::new(1) }, disk).unwrap();
+    assert_eq!(node.status().configuration.to_string(), "voters=(1 2 3)");
+}
+
+#[test]
+fn members_that_were_set_by_hand_stay_although_an_uncommitted_change_leads_to_them() {
+    let mut cluster = Cluster::with_leader(2, |_| {});
+    cluster.isolate(2);
+    cluster.change(simple(RemoveNode, 2));
+    cluster[1]
+        .node
+        .store_mut()
+        .set_conf_state(ConfState { voters: vec![1], ..ConfState::default() });
+    cluster.restart(1);
+    cluster.campaign(1);
+    assert_eq!(cluster.leaders(), [1]);
 }

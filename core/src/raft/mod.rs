@@ -191,7 +191,7 @@ pub struct Raft<S, T = ()> {
     /// True if, as far as this peer knows, no membership change was applied before it started.
     starts_with_first_members: bool,
     /// True if the disk contains a term of this peer. After a restart the peer then knows that it
-    /// ran before. False at the start if the log is newer than the stored term.
+    /// ran before. A term that the peer has taken from its log must be written first.
     pub(crate) term_on_disk: bool,
     /// How often this leader's election timer has fired since a write last completed, while
     /// entries were waiting for the disk.

@@ -86,7 +86,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         given: &ConfState,
     ) -> Result<Option<ConfState>> {
         let (applied, end) = (self.log.applied(), self.log.last_index() + 1);
-        if self.conf_changes_in(applied + 1..end)?.is_empty() {
+        if self.conf_changes_in(applied + 1..self.log.committed() + 1)?.is_empty() {
             return Ok(None);
         }
         let (index, before) = match self.log.storage().earlier_members(applied) {
@@ -99,12 +99,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if before.voters.is_empty() && !self.log_names_members() {
             return Ok(None);
         }
-        let mut changes = self.conf_changes_in(index.saturating_add(1)..end)?;
-        if changes.first().is_some_and(|first| first.index <= applied) {
-            // The application may have refused one of these, and the result would then be wrong. A
-            // committed change corrects that before the peer can campaign.
-            changes.retain(|change| change.index <= self.log.committed());
-        }
+        let changes = self.conf_changes_in(index.saturating_add(1)..end)?;
         Ok(members_before_replay(applied, before, &changes, stored))
     }
 

@@ -124,7 +124,10 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// change or the snapshot that prevented it.
     #[cold]
     pub(super) fn campaign_as_ordered(&mut self) -> Result<()> {
-        if self.role == StateRole::Follower && (self.rules.may_campaign)(&self.campaign_check()?) {
+        // The log cannot be read while the application has compacted more than it has reported.
+        let may_campaign =
+            self.campaign_check().is_ok_and(|check| (self.rules.may_campaign)(&check));
+        if self.role == StateRole::Follower && may_campaign {
             self.quiet = false;
             self.campaign_if_allowed(Campaign::Transfer)?;
         }

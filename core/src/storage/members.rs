@@ -49,7 +49,15 @@ pub(crate) fn members_before_replay(
         *members = after(members.clone(), change);
         Some(is_stored(members))
     });
-    (!is_stored(&at_applied) && later.any(|found| found)).then(|| at_applied.conf_state())
+    if is_stored(&at_applied) || !later.any(|found| found) {
+        return None;
+    }
+    // The application may have refused a change in `done`, and `at_applied` would then be wrong. So
+    // keep the stored members if the replay works with them, too.
+    let end = replayed.iter().fold(at_applied.clone(), after);
+    let from_stored = replayed.iter().try_fold(stored, |members, entry| changed(&members, entry));
+    let works = from_stored.is_some_and(|members| members.configuration() == end.configuration());
+    (done.is_empty() || !works).then(|| at_applied.conf_state())
 }
 
 /// The members in the snapshot of `storage` and its index, if the log continues from there and the
@@ -64,11 +72,14 @@ pub(super) fn in_snapshot<S: Storage + ?Sized>(
     usable.contains(&metadata.index).then_some((metadata.index, members))
 }
 
-/// The members after the change in `entry`. Every peer refuses a change that cannot be applied.
+/// The members after the change in `entry`, or `None` if it cannot be applied.
+fn changed(members: &ProgressTracker, entry: &Entry) -> Option<ProgressTracker> {
+    Changer { tracker: members, last_index: 0 }.change(&conf_change_of(entry).ok()??).ok()
+}
+
+/// Like [`changed`]. Every peer refuses a change that cannot be applied.
 fn after(members: ProgressTracker, entry: &Entry) -> ProgressTracker {
-    let change = conf_change_of(entry).ok().flatten();
-    let changer = Changer { tracker: &members, last_index: 0 };
-    change.and_then(|change| changer.change(&change).ok()).unwrap_or(members)
+    changed(&members, entry).unwrap_or(members)
 }
 
 fn tracker_of(state: &ConfState) -> Option<ProgressTracker> {

@@ -34,8 +34,8 @@ pub trait Storage {
     /// Returns an error if the data cannot be read. The peer then does not start.
     fn initial_state(&self) -> Result<RaftState, StorageError>;
 
-    /// The entries `low..high` in order, limited to `max_size` bytes in encoded form. At least one
-    /// entry is returned.
+    /// The entries `low..high` in order and with all their fields, limited to `max_size` bytes in
+    /// encoded form. At least one entry is returned.
     ///
     /// # Errors
     /// - [`StorageError::Compacted`] before the first index
@@ -85,7 +85,7 @@ pub trait Storage {
     /// The members as they were at some entry in `first_index() - 1..=index`, and the index of that
     /// entry. `None` if the storage does not know any.
     ///
-    /// A peer asks at its start if its log has membership changes after
+    /// A peer asks at its start if its log has committed membership changes after
     /// [`Config::applied`](crate::Config::applied). The stored members may already contain these
     /// changes, for example because the state machine is made again from the log. The peer then
     /// goes back to the members at `applied`.
