@@ -185,7 +185,7 @@ pub use outcome::{Ballot, Ignored, Outcome, Rejected};
 pub use prost;
 pub use proto::eraftpb;
 pub use raft::{PersistConfirmation, Proposal, Raft, Response, SnapshotStatus, SoftState};
-pub use raw_node::{RawNode, Ready, Status};
+pub use raw_node::{Owner, RawNode, Ready, Status};
 pub use read_only::{DroppedRead, ReadState};
 pub use rules::{RuleBook, Rules};
 pub use storage::{MemStorage, RaftState, Storage, limit_size};

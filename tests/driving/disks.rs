@@ -117,14 +117,15 @@ fn a_follower_that_has_its_old_tail_again_is_repaired_and_never_applies_it() {
 }
 
 #[test]
-fn a_ready_of_another_peer_is_refused() {
-    let mut cluster = Cluster::new(2, |_| {});
-    let [own, other] = [1, 2].map(|id| {
-        cluster[id].node.campaign().unwrap();
-        cluster[id].node.ready().unwrap()
+fn a_ready_of_another_peer_is_refused_even_if_that_has_the_same_id() {
+    let mut groups = [(); 2].map(|()| Cluster::new(1, |_| {}));
+    let [own, other] = groups.each_mut().map(|group| {
+        group[1].node.campaign().unwrap();
+        group[1].node.ready().unwrap()
     });
-    assert_eq!(own.number, other.number);
-    assert!(matches!(cluster[1].node.advance_ref(&other), Err(Error::UnknownReady { .. })));
-    assert!(matches!(cluster[1].node.advance(other), Err(Error::UnknownReady { .. })));
-    assert_eq!(cluster[1].node.raft().tracker().vote(1), None, "its vote is not on disk");
+    assert_eq!(own, other);
+    let node = &mut groups[0][1].node;
+    assert!(matches!(node.advance_ref(&other), Err(Error::UnknownReady { .. })));
+    assert!(matches!(node.advance(other), Err(Error::UnknownReady { .. })));
+    assert_eq!(node.raft().role(), StateRole::Candidate, "its vote is not on disk");
 }

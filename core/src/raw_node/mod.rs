@@ -1,5 +1,6 @@
 //! The interface between an application and a peer.
 
+mod owner;
 mod ready;
 mod start;
 
@@ -9,6 +10,7 @@ use alloc::vec::Vec;
 
 use bytes::Bytes;
 
+pub use self::owner::Owner;
 pub use self::ready::Ready;
 use crate::confchange::leaves_joint;
 use crate::config::Config;
@@ -49,6 +51,7 @@ pub struct RawNode<S, T = ()> {
     pub(crate) offered_hard_state: HardState,
     /// The number of the last `Ready` that is on disk.
     advanced: u64,
+    owner: Owner,
     /// The data that waits for the disk and the state machine. Used with `async_persist`.
     pipeline: Option<Box<Pipeline>>,
     /// The vectors of an earlier `Ready`, to be used again.
@@ -118,6 +121,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
             offered_hard_state: on_disk,
             raft,
             advanced: 0,
+            owner: Owner::unique(),
             pipeline: config.async_persist.then(Box::default),
             spare: ready::Spare::default(),
         };

@@ -4,7 +4,7 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::mem;
 
-use super::RawNode;
+use super::{Owner, RawNode};
 use crate::EntryId;
 use crate::error::{Error, Result};
 use crate::outcome::Outcome;
@@ -13,7 +13,6 @@ use crate::raft::{Batch, PersistConfirmation, Response, SoftState, Write};
 use crate::read_only::{DroppedRead, ReadState};
 use crate::storage::Storage;
 use crate::trace::Tracer;
-use crate::types::NONE;
 
 /// The work that the application must do next. Fields without work are empty or `None`.
 ///
@@ -60,8 +59,8 @@ use crate::types::NONE;
 pub struct Ready {
     /// The number of this `Ready`, starting from 1.
     pub number: u64,
-    /// The id of the peer that handed out this `Ready`. `==` compares only the other fields.
-    pub peer: u64,
+    /// The peer that handed out this `Ready`. `==` ignores this field.
+    pub owner: Owner,
     /// Leader and role, if they changed. They need not be written to disk.
     pub soft_state: Option<SoftState>,
     /// Term, vote and commit index, if they changed. Write them to disk before sending the
@@ -98,7 +97,7 @@ impl PartialEq for Ready {
     fn eq(&self, other: &Self) -> bool {
         let Self {
             number,
-            peer: _,
+            owner: _,
             soft_state,
             hard_state,
             read_states,
@@ -275,7 +274,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         move_all(&mut self.raft.msgs, &mut ready.messages);
         move_all(&mut self.raft.late_msgs, &mut ready.messages);
         self.raft.last_ready += 1;
-        (ready.number, ready.peer) = (self.raft.last_ready, self.raft.id);
+        (ready.number, ready.owner) = (self.raft.last_ready, self.owner);
         if self.pipeline.is_some() {
             self.fill_pipeline();
         }
@@ -364,7 +363,7 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         if self.pipeline.is_some() {
             return Err(Error::WrongMode("advance"));
         }
-        if ready.peer != self.raft.id && ready.peer != NONE {
+        if ready.owner != self.owner && ready.owner != Owner::default() {
             return Err(Error::UnknownReady { number: ready.number, last: self.raft.last_ready });
         }
         let number = self.handed_out(ready.number)?;

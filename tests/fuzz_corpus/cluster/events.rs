@@ -169,13 +169,13 @@ impl Cluster<'_> {
 
     /// A driver that shares one `Ready` among its peers passes it to the wrong one.
     fn advance_foreign_ready(&mut self, at: usize) {
+        let other = &self.peers[(at + 1) % self.peers.len()];
+        let Some(foreign) = other.open.front().map(|open| open.ready.clone()) else { return };
         let peer = &mut self.peers[at];
-        let is_foreign = ![0, peer.config.id].contains(&self.spare.peer);
-        if is_foreign
-            && !peer.config.async_persist
+        if !peer.config.async_persist
             && let Some(node) = peer.wake()
         {
-            assert!(matches!(node.advance_ref(&self.spare), Err(Error::UnknownReady { .. })));
+            assert!(matches!(node.advance_ref(&foreign), Err(Error::UnknownReady { .. })));
             self.modes.note(Mode::ForeignReady, true);
         }
     }

@@ -29,7 +29,7 @@ fn direct_ready_contains_all_changes() {
     node.step(append(0, 3, 2)).unwrap();
     let ready = node.ready().unwrap();
     let expected = Ready {
-        peer: 1,
+        owner: ready.owner,
         first_members: None,
         number: 1,
         read_states: vec![],
