@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use raft_core::eraftpb::{ConfState, Message, MessageType};
+use raft_core::eraftpb::{Message, MessageType};
 use raft_core::{EntryId, Raft, StateRole, Storage as _};
 use raft_test_support::{App, Disk, hash};
 
