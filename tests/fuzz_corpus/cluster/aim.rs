@@ -1,7 +1,7 @@
 //! Faults that wait for the moment at which they can do most harm.
 
 use raft_core::eraftpb::{HardState, MessageType};
-use raft_core::{EntryId, MemStorage, Ready, StateRole, Storage as _};
+use raft_core::{EntryId, MemStorage, ReadOnly, Ready, StateRole, Storage as _};
 use raft_test_support::{App, Disk};
 
 use super::peer::{Output, Peer};
@@ -54,6 +54,20 @@ impl Cluster<'_> {
         if let Some(&message) = old.get(usize::from(self.bytes.byte()) % old.len().max(1)) {
             self.modes.note(Mode::OldReadAnswer, kind == Some(MessageType::MsgReadIndexResp));
             self.deliver(&message.clone());
+        }
+    }
+
+    /// Cuts off a leader that may have a lease, lets another peer campaign before any tick, and reads
+    /// at the old leader.
+    pub(super) fn depose_lease_holder(&mut self) {
+        let uses_leases = |at: &usize| self.peers[*at].config.read_only == ReadOnly::LeaseBased;
+        let Some(leader) = self.leaders().into_iter().find(uses_leases) else { return };
+        if self.aims() {
+            self.cut_off(leader, 0);
+            let rival = self.any_peer();
+            self.campaign(rival);
+            self.work_to_the_end();
+            self.read(leader);
         }
     }
 

@@ -93,6 +93,7 @@ impl Cluster<'_> {
             }
         }
         self.lose_writes();
+        self.depose_lease_holder();
     }
 
     fn propose(&mut self, at: usize) {
@@ -107,7 +108,7 @@ impl Cluster<'_> {
         }
     }
 
-    fn read(&mut self, at: usize) {
+    pub(super) fn read(&mut self, at: usize) {
         // A peer that counts its own entries immediately may still lose them.
         let certain = self.peers.iter().filter(|peer| peer.config.self_ack == SelfAck::OnPersist);
         let committed =
