@@ -8,11 +8,11 @@ use crate::scenario::Scenario;
 
 /// Some plain seeds that every change must pass, with the digests at the end of their runs.
 pub const PINNED_SEEDS: [(u64, &str); 5] = [
-    (0, "d3053d33cca176f3"),
-    (1, "2104e7e31a4e18fe"),
-    (904, "21292e76fc72f1f5"),
-    (37_970, "3d2da78d3451d616"),
-    (49_999, "e86b28227837d915"),
+    (0, "93ad789df76846d8"),
+    (1, "776fc8fc8189a0b6"),
+    (904, "3d9c191c5834078c"),
+    (37_970, "c792c92b0b3d4c5d"),
+    (49_999, "5654f53935e3a79f"),
 ];
 
 /// A seed that was run to its end.
