@@ -54,6 +54,11 @@ impl Lang {
                 "has heard from {active} of {voters} peers, itself included. That is no majority, so it steps down",
                 "连同自己只有 {voters} 个节点中的 {active} 个有消息，不足多数，于是退位"
             ),
+            Event::DiskStalled { stabled, .. } => say!(
+                self,
+                "has waited too long for its disk to store the entries after {stabled}, so it steps down",
+                "等待磁盘保存 {stabled} 之后的条目太久，于是退位"
+            ),
             Event::LeaderForgotten { leader, term } => say!(
                 self,
                 "forgets that peer {leader} leads term {term}",
