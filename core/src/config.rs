@@ -110,9 +110,9 @@ pub struct Config {
     pub step_down_on_removal: bool,
     /// If true, a leader refuses membership changes that do not fit its own configuration. Disable
     /// this only if the application serializes the changes itself, and proposes one only after the
-    /// leader has applied the one before it (etcd `DisableConfChangeValidation`). All peers must use the
-    /// same value, because a restart concludes from it which changes in the log are committed. Turn
-    /// it on only while no log has an uncommitted change.
+    /// leader has applied the one before it (etcd `DisableConfChangeValidation`). All peers must
+    /// use the same value, because a restart concludes from it which changes in the log are
+    /// committed. Turn it on only while no log has an uncommitted change.
     pub validate_conf_changes: bool,
     /// The number of election time-outs after which the leader treats a sent snapshot as lost. The
     /// receiver may only be slow, so the wait doubles each time the leader sends a snapshot again,
@@ -120,9 +120,9 @@ pub struct Config {
     /// With 0 the leader never gives up, as in etcd.
     pub give_up_snapshot_after: u32,
     /// With `async_persist`: the number of election time-outs after which a leader steps down if
-    /// its entries wait for the disk and no write completes. It asks the voter with the most entries
-    /// to campaign. Such a leader can apply nothing, but its heartbeats would keep it in office.
-    /// With 0 it stays. In the synchronous mode the heartbeats wait for the disk, too.
+    /// its entries wait for the disk and no write completes. It asks the voter with the most
+    /// entries to campaign. Such a leader can apply nothing, but its heartbeats would keep it in
+    /// office. With 0 it stays. In the synchronous mode the heartbeats wait for the disk, too.
     pub give_up_disk_after: u32,
     /// The priority of this peer in elections. The peer refuses a candidate that has a lower
     /// priority and an equally new log. `rules::grant_vote` lists the exceptions.

@@ -31,8 +31,8 @@
 //!     fn drive(&mut self, network: &mut VecDeque<Message>) -> Result<()> {
 //!         while self.raft.has_ready() {
 //!             let mut ready = self.raft.ready()?;
-//!             // 1. Write in this order, and flush. The snapshot replaces the log, the members and the
-//!             //    state machine. A crash between two of these writes is safe.
+//!             // 1. Write in this order, and flush. The snapshot replaces the log, the members and
+//!             //    the state machine. A crash between two of these writes is safe.
 //!             if let Some(snapshot) = ready.snapshot.take() {
 //!                 let text = String::from_utf8_lossy(&snapshot.data).into_owned();
 //!                 self.raft.store_mut().apply_snapshot(*snapshot)?;

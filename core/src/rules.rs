@@ -386,10 +386,10 @@ pub fn heartbeat_commit(committed: u64, matched: u64) -> u64 {
     committed.min(matched)
 }
 
-/// A follower does not rely on the leader's memory of what it has acknowledged, because its disk may
-/// have lost those writes and contain the old entries again. It knows that its log is the leader's
-/// up to the index that it has `acknowledged` in this term since its start, and up to its end if the
-/// last entry has the leader's term (5.3). A heartbeat commits nothing beyond that.
+/// A follower does not rely on the leader's memory of what it has acknowledged, because its disk
+/// may have lost those writes and contain the old entries again. It knows that its log is the
+/// leader's up to the index that it has `acknowledged` in this term since its start, and up to its
+/// end if the last entry has the leader's term (5.3). A heartbeat commits nothing beyond that.
 pub fn known_to_match(acknowledged: u64, last: EntryId, term: u64) -> u64 {
     if last.term >= term { last.index } else { acknowledged }
 }
@@ -512,8 +512,8 @@ pub fn answers_read(asked: ReadId, answered: ReadId) -> bool {
 
 /// A lease ends before any peer may vote for another leader (thesis 6.4.1). Each follower states in
 /// its answer to a heartbeat how long it promises to wait: for its own election time-out, or not at
-/// all if it does not use leases. The lease is one tick shorter than the shortest promise, because a
-/// follower may count its first tick directly after the heartbeat.
+/// all if it does not use leases. The lease is one tick shorter than the shortest promise, because
+/// a follower may count its first tick directly after the heartbeat.
 pub fn lease_length(election_timeout: u32, shortest_promise: u32) -> u32 {
     election_timeout.min(shortest_promise).saturating_sub(1)
 }
@@ -532,11 +532,11 @@ pub fn term_at_start(stored: u64, last_term: u64) -> u64 {
     stored.max(last_term)
 }
 
-/// Of the membership changes in a log only the last one can be uncommitted, because a leader appends
-/// a change only after the one before it is committed (thesis 4.1). A crash may have come between
-/// the write of the entries and the write of the commit index. A peer that trusted the stored index
-/// would campaign with members that are two changes old, whose majority need not meet the current
-/// one. `earlier_change` is the index of the last change but one, or 0.
+/// Of the membership changes in a log only the last one can be uncommitted, because a leader
+/// appends a change only after the one before it is committed (thesis 4.1). A crash may have come
+/// between the write of the entries and the write of the commit index. A peer that trusted the
+/// stored index would campaign with members that are two changes old, whose majority need not meet
+/// the current one. `earlier_change` is the index of the last change but one, or 0.
 pub fn commit_at_start(stored: u64, earlier_change: u64) -> u64 {
     stored.max(earlier_change)
 }

@@ -74,8 +74,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Returns true once in each election time-out, if the peer has entries from before a restart.
-    /// While it refuses appends, the leader's snapshots catch up with its log. But it may be a voter
-    /// that the leader needs for a commit, so it must not refuse all of them.
+    /// While it refuses appends, the leader's snapshots catch up with its log. But it may be a
+    /// voter that the leader needs for a commit, so it must not refuse all of them.
     #[cold]
     pub(super) fn takes_one_append_anyway(&mut self) -> bool {
         let waited = self.ticks - self.requested_at >= u64::from(self.settings.election_timeout);

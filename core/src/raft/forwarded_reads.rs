@@ -5,9 +5,9 @@
 //! entry, which every leader sends back. An answer confirms the waiting reads up to that id.
 //!
 //! The id must differ from those of earlier starts, but the core has no source of randomness and
-//! stores no counter. It names a start by the last entry that the log had then, and sends no request
-//! before it has applied a newer entry. That entry is committed and on disk, so the log of the next
-//! start ends with another entry. If nobody writes, the follower proposes an empty entry.
+//! stores no counter. It names a start by the last entry that the log had then, and sends no
+//! request before it has applied a newer entry. That entry is committed and on disk, so the log of
+//! the next start ends with another entry. If nobody writes, the follower proposes an empty entry.
 
 use alloc::boxed::Box;
 use alloc::collections::VecDeque;
@@ -90,7 +90,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
-    /// Asks for the reads that were held back, if it may now. The request of the last one is enough.
+    /// Asks for the reads that were held back, if it may now. The request of the last one is
+    /// enough.
     #[cold]
     pub(super) fn release_held_reads(&mut self) {
         if self.leader == crate::NONE || !self.has_applied_new_entry() {

@@ -31,7 +31,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
         let own = request.from == NONE || request.from == self.id;
         if own && read_id_of(&request.entries[0]).is_some() {
-            // This peer forwarded the request in an earlier term or start, and has dropped it since.
+            // This peer forwarded the request in an earlier term or start, and has dropped it
+            // since.
             return Ok(self.ignore(self.id, Ignored::OutdatedRead));
         }
         if self.role == StateRole::Leader {

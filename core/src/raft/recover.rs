@@ -65,9 +65,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(())
     }
 
-    /// Commits the membership changes that a later change in the log proves to be committed. Without
-    /// `validate_conf_changes` a leader also appends a change behind an uncommitted one, so only the
-    /// changes that it has marked with `sync_log` are proofs.
+    /// Commits the membership changes that a later change in the log proves to be committed.
+    /// Without `validate_conf_changes` a leader also appends a change behind an uncommitted one, so
+    /// only the changes that it has marked with `sync_log` are proofs.
     fn commit_earlier_changes(&mut self) -> Result<()> {
         let committed = self.log.committed();
         let changes = self.conf_changes_in(committed + 1..self.log.last_index() + 1)?;

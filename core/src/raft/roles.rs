@@ -248,8 +248,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         Ok(())
     }
 
-    /// Steps down if no write has completed for `Config::give_up_disk_after` election time-outs, and
-    /// another voter can take over.
+    /// Steps down if no write has completed for `Config::give_up_disk_after` election time-outs,
+    /// and another voter can take over.
     fn check_disk(&mut self) {
         let limit = self.settings.give_up_disk_after;
         let alone = self.tracker.configuration().voters.ids().iter().all(|id| id == self.id);

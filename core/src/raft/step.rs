@@ -80,8 +80,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         }
     }
 
-    /// Handles a message of another term, or a vote request. Returns an outcome if the message needs
-    /// no further handling.
+    /// Handles a message of another term, or a vote request. Returns an outcome if the message
+    /// needs no further handling.
     #[cold]
     fn settle_term(
         &mut self,

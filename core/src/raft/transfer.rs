@@ -35,8 +35,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     }
 
     /// Transfers the leadership to `to`. The leader asks `to` to campaign as soon as `to` has all
-    /// entries of the leader's log, and again after each heartbeat. Proposals are refused during the
-    /// transfer, for at most one election time-out. A later request replaces an earlier one. A
+    /// entries of the leader's log, and again after each heartbeat. Proposals are refused during
+    /// the transfer, for at most one election time-out. A later request replaces an earlier one. A
     /// request with the leader itself as the target cancels the transfer.
     fn handle_transfer_leader(&mut self, to: u64) -> Result<Outcome> {
         let Some(progress) = self.tracker.get(to) else {
@@ -120,8 +120,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         self.campaign_if_allowed(Campaign::Transfer)
     }
 
-    /// Starts the campaign that the leader has asked for, if the peer has now applied the membership
-    /// change or the snapshot that prevented it.
+    /// Starts the campaign that the leader has asked for, if the peer has now applied the
+    /// membership change or the snapshot that prevented it.
     #[cold]
     pub(super) fn campaign_as_ordered(&mut self) -> Result<()> {
         // The log cannot be read while the application has compacted more than it has reported.

@@ -52,9 +52,9 @@ use crate::trace::Tracer;
 /// | read, lease | with its answer to a heartbeat | always |
 /// | check-quorum | with any answer | always; see [`Config::give_up_disk_after`](crate::Config::give_up_disk_after) |
 ///
-/// With [`SelfAck::OnAppend`](crate::SelfAck::OnAppend), which only the synchronous mode has, a peer
-/// counts itself at once. Nothing that follows from this is sent or applied before the write. With
-/// `async_persist` only entries that are on the peer's own disk are handed out to be applied.
+/// With [`SelfAck::OnAppend`](crate::SelfAck::OnAppend), which only the synchronous mode has, a
+/// peer counts itself at once. Nothing that follows from this is sent or applied before the write.
+/// With `async_persist` only entries that are on the peer's own disk are handed out to be applied.
 #[derive(Clone, Debug, Default)]
 pub struct Ready {
     /// The number of this `Ready`, starting from 1.

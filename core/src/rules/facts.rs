@@ -129,8 +129,8 @@ pub struct Rejection {
     /// True if the leader sends appends without waiting for answers.
     pub pipelined: bool,
     /// How many times in a row the follower has rejected the entry at `matched`, although it had
-    /// acknowledged it. A repeated rejection counts only if it answers a request that was sent after
-    /// the previous rejection had arrived.
+    /// acknowledged it. A repeated rejection counts only if it answers a request that was sent
+    /// after the previous rejection had arrived.
     pub denials: u32,
 }
 

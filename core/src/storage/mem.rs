@@ -163,8 +163,8 @@ impl MemStorage {
     }
 
     /// Creates a snapshot at `index` with the state `data`. Without `conf_state` it contains the
-    /// members that the log had at `index`. An application that refuses membership changes must pass
-    /// `conf_state`, because the log does not show a refusal. The log stays the same.
+    /// members that the log had at `index`. An application that refuses membership changes must
+    /// pass `conf_state`, because the log does not show a refusal. The log stays the same.
     ///
     /// # Errors
     /// - [`StorageError::SnapshotOutOfDate`] if the current snapshot is not older

@@ -14,8 +14,8 @@ impl Cluster<'_> {
         self.bytes.byte() > u8::MAX - self.shared.aim
     }
 
-    /// Lets a peer write. If the write is delicate, the peer may crash in the middle, start again at
-    /// once, and campaign before it has heard from anybody.
+    /// Lets a peer write. If the write is delicate, the peer may crash in the middle, start again
+    /// at once, and campaign before it has heard from anybody.
     pub(super) fn write_with_aim(&mut self, at: usize, out: &mut Output) {
         let peer = &self.peers[at];
         let Some(ready) = peer.next_write() else { return };
@@ -57,8 +57,8 @@ impl Cluster<'_> {
         }
     }
 
-    /// Cuts off a leader that may have a lease, lets another peer campaign before any tick, and reads
-    /// at the old leader.
+    /// Cuts off a leader that may have a lease, lets another peer campaign before any tick, and
+    /// reads at the old leader.
     pub(super) fn depose_lease_holder(&mut self) {
         let uses_leases = |at: &usize| self.peers[*at].config.read_only == ReadOnly::LeaseBased;
         let Some(leader) = self.leaders().into_iter().find(uses_leases) else { return };

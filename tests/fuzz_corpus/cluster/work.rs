@@ -13,7 +13,8 @@ use super::{Cluster, Mode, place_of};
 const SILENCE: usize = 5_000;
 
 impl Cluster<'_> {
-    /// Lets each driver do some of its steps, and the network deliver, lose or repeat some messages.
+    /// Lets each driver do some of its steps, and the network deliver, lose or repeat some
+    /// messages.
     pub(super) fn work_a_little(&mut self) {
         for at in 0..self.peers.len() {
             let (steps, mut out) = (self.bytes.byte(), Output::default());

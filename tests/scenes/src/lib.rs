@@ -86,11 +86,12 @@
 //! cargo xtask scenes ../raft/testdata ../raft/quorum/testdata ../raft/confchange/testdata
 //! ```
 //!
-//! `docs/divergence.md` explains the four that differ. The others pass byte for byte, in the text of
-//! version 3.6 with two changes of 3.7: a refused membership change is printed as `transition:… changes:{type:… node_id:…}`, and members
-//! are hexadecimal. In 3.6 itself `confchange_v2_add_single_explicit` passes only with
-//! `--semantic`. Older copies differ in `MustSync`, `pendingSnap`, `Commit:`, `commit=`,
-//! `Witness:`, message names, line breaks and empty appends.
+//! `docs/divergence.md` explains the four that differ. The others pass byte for byte, in the text
+//! of version 3.6 with two changes of 3.7: a refused membership change is printed as `transition:…
+//! changes:{type:… node_id:…}`, and members are hexadecimal. In 3.6 itself
+//! `confchange_v2_add_single_explicit` passes only with `--semantic`. Older copies differ in
+//! `MustSync`, `pendingSnap`, `Commit:`, `commit=`, `Witness:`, message names, line breaks and
+//! empty appends.
 //!
 //! The runner uses etcd's defaults, but reads differ, as `docs/divergence.md` says.
 

@@ -93,8 +93,8 @@ fn direct_finished_snapshot_is_followed_by_a_probe_behind_it() {
     assert_eq!(sent[0].index, 8);
 }
 
-/// The acknowledgement of a snapshot may be lost. The commit index in the answer to a heartbeat shows
-/// the leader that the follower has the snapshot.
+/// The acknowledgement of a snapshot may be lost. The commit index in the answer to a heartbeat
+/// shows the leader that the follower has the snapshot.
 #[test]
 fn direct_heartbeat_answer_replaces_the_lost_acknowledgement_of_a_snapshot() {
     let mut raft = sending();
