@@ -43,7 +43,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         match (leader.filter(|_| self.role == StateRole::Follower), own) {
             (Some(_), true) => self.forward_read(core::mem::take(&mut request.entries[0].data)),
             (Some(to), false) => {
-                self.send_with_own_term(Message { to, ..core::mem::take(request) })
+                self.send_with_own_term(Message { to, ..core::mem::take(request) });
             }
             (None, true) => return Err(self.drop_read(DropReason::NoLeader)),
             (None, false) => {

@@ -1,7 +1,7 @@
 //! Faults that wait for the moment at which they can do most harm.
 
 use raft_core::eraftpb::{HardState, MessageType};
-use raft_core::{EntryId, MemStorage, ReadOnly, Ready, StateRole, Storage as _};
+use raft_core::{EntryId, MemStorage, RawNode, ReadOnly, Ready, StateRole, Storage as _};
 use raft_test_support::{App, Disk};
 
 use super::peer::{Output, Peer};
@@ -103,7 +103,7 @@ impl Cluster<'_> {
     }
 
     fn is_dispensable(&self, at: usize) -> bool {
-        let Some(raft) = self.peers[at].node().map(|node| node.raft()) else { return false };
+        let Some(raft) = self.peers[at].node().map(RawNode::raft) else { return false };
         let last = raft.log().last_id().unwrap();
         let has_it = |other: &&Peer| {
             let log = other.store().synced();

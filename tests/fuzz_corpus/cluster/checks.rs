@@ -87,7 +87,7 @@ impl Checker {
                 self.check_vote(message.from, term, message.from);
             }
             MsgRequestVoteResponse if !message.reject => {
-                self.check_vote(message.from, term, message.to)
+                self.check_vote(message.from, term, message.to);
             }
             _ => {}
         }

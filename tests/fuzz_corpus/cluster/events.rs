@@ -37,18 +37,18 @@ impl Cluster<'_> {
             234..=235 => self.peers[at].back_up(),
             236 => self.advance_foreign_ready(at),
             237..=241 => self.campaign(at),
-            242..=243 => self.call(at, |node| drop(node.forget_leader())),
+            242..=243 => self.call(at, RawNode::forget_leader),
             244..=246 => self.call(at, |node| drop(node.request_snapshot())),
-            247..=249 => self.call(at, |node| drop(node.report_unreachable(other))),
+            247..=249 => self.call(at, |node| node.report_unreachable(other)),
             250..=251 => {
-                self.call(at, |node| drop(node.report_snapshot(other, SnapshotStatus::Failure)))
+                self.call(at, |node| node.report_snapshot(other, SnapshotStatus::Failure));
             }
             252 => self.call(at, |node| node.set_priority(i64::from(number % 3) - 1)),
             _ => self.call(at, |node| drop(node.transfer_leader(other))),
         }
     }
 
-    pub(super) fn call(&mut self, at: usize, call: impl FnOnce(&mut RawNode<Disk>)) {
+    pub(super) fn call<R>(&mut self, at: usize, call: impl FnOnce(&mut RawNode<Disk>) -> R) {
         if let Some(node) = self.peers[at].wake() {
             call(node);
         }

@@ -105,9 +105,7 @@ impl Cluster<'_> {
     /// Reports the result of a snapshot. Some peers would otherwise never send it again.
     fn report(&mut self, message: &Message, status: SnapshotStatus) {
         if message.msg_type() == MessageType::MsgSnapshot {
-            self.call(place_of(message.from), |node| {
-                drop(node.report_snapshot(message.to, status))
-            });
+            self.call(place_of(message.from), |node| node.report_snapshot(message.to, status));
         }
     }
 

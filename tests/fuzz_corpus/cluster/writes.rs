@@ -58,7 +58,7 @@ impl Peer {
                 disk.sync(ready.number);
                 match between {
                     Some((Write::Snapshot(_), _)) => {
-                        self.modes.note(Mode::CrashAfterSnapshot, true)
+                        self.modes.note(Mode::CrashAfterSnapshot, true);
                     }
                     Some((_, Write::Entries(_))) => self.modes.note(Mode::CrashAmidEntries, true),
                     between => self.modes.note(Mode::CrashBeforeHardState, between.is_some()),

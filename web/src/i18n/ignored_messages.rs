@@ -82,6 +82,14 @@ impl Lang {
         })
     }
 
+    fn unchecked(self, commit: u64, committed: u64) -> String {
+        say!(
+            self,
+            "{commit} is committed there, but its own log is known to be the same only up to {committed}",
+            "对方已提交 {commit}，但自己的日志只到 {committed} 才确知与对方一致"
+        )
+    }
+
     fn ignored_in_replication(self, reason: &Ignored) -> Option<String> {
         Some(match reason {
             Ignored::ConfChange(reason) => self.reason(reason),
@@ -90,11 +98,7 @@ impl Lang {
                 "{commit} is committed there, and its own log ends at {last}",
                 "对方已提交 {commit}，而自己的日志只到 {last}"
             ),
-            Ignored::CommitUnchecked { commit, committed } => say!(
-                self,
-                "{commit} is committed there, but its own log is known to be the same only up to {committed}",
-                "对方已提交 {commit}，但自己的日志只到 {committed} 才确知与对方一致"
-            ),
+            Ignored::CommitUnchecked { commit, committed } => self.unchecked(*commit, *committed),
             Ignored::AwaitingSnapshot { requested } => say!(
                 self,
                 "it waits for a snapshot that reaches {requested}",
