@@ -1,19 +1,15 @@
-//! Names of version 0.1.0. Programs that use them still compile.
+//! Names of released versions. Programs that use them still compile.
 
 use raft_core::Rules;
 
-use crate::bugs::driver_bugs::DriverBugs;
 use crate::invariants::Violation;
 use crate::judge::RunConfig;
 use crate::scenario::message_filter::ActiveFilter;
 use crate::scenario::{Scenario, ScenarioError};
 use crate::timeline::{Leadership, Tape};
 use crate::world::World;
+use crate::world::driver_bugs::DriverBugs;
 
-pub use crate::bugs::driver_bugs::{
-    DriverBugs as Flaws, SendOrder as Order, StoreBug as StoreFlaw,
-};
-pub use crate::bugs::variant::ClusterVariant as Variant;
 pub use crate::judge::liveness;
 pub use crate::linearizability as linear;
 pub use crate::scenario::initial_disks::{DiskContents as StartDisk, InitialDisks as Start};
@@ -22,14 +18,18 @@ pub use crate::scenario::message_filter::{
 };
 pub use crate::sharing::link::SharedRun as Shared;
 pub use crate::sharing::{report as export, trace};
+pub use crate::world::driver_bugs::{
+    DriverBugs as Flaws, SendOrder as Order, StoreBug as StoreFlaw,
+};
 pub use crate::world::events::{HappeningKind as What, NextEvent as Upcoming};
 pub use crate::world::hardware::network::MessageInFlight as Flight;
-pub use crate::world::hardware::node::EventRecorder as Ear;
+pub use crate::world::hardware::node::{EventBuffer as Ear, EventBuffer as EventRecorder};
+pub use crate::world::variant::ClusterVariant as Variant;
 
 /// The old name of [`lesson`](crate::lesson).
 pub mod scene {
-    pub use crate::lesson::Lesson as Scene;
-    pub use crate::lesson::*;
+    pub use crate::sharing::lesson::Lesson as Scene;
+    pub use crate::sharing::lesson::*;
 }
 
 /// The old name of [`judge`](crate::judge).

@@ -7,21 +7,23 @@
 //!
 //! | folder | content |
 //! | --- | --- |
-//! | `scenario/` | everything that describes a run: settings, commands, faults |
+//! | `scenario/` | everything that describes a run; random scenarios, and the smallest one that fails |
 //! | `world/` | the simulated cluster: events, clocks, network, disks, clients |
 //! | `invariants/` | what must hold after every event |
 //! | `linearizability/` | the check of what clients saw |
 //! | `judge/` | runs a scenario and checks it, also after its faults are healed |
-//! | `nemesis/`, `search/`, `shrink.rs` | random scenarios, and the smallest one that fails |
+//! | `search/` | runs seeds until one breaks an invariant |
 //! | `bugs/` | the bug zoo: clusters with one deliberate bug each |
 //! | `recording/` | what another Raft did, and the invariants that it broke |
 //! | `foreign/` | runs another Raft as a child process, and records it |
-//! | `timeline/` | going back in time, and branches |
-//! | `workload.rs`, `comparison/` | clients that send requests to a timeline, and a second run with one setting changed |
-//! | `sharing/`, `lesson/` | links, files, traces and reports, and lessons in links |
+//! | `timeline/` | going back in time, branches, and a second run with one setting changed |
+//! | `sharing/` | links, files, lessons, traces and reports |
 //! | `input/` | reading files and links from strangers |
-//! | `describe/` | commands and events in English sentences |
 //! | `cli/` | the command `raft-sim` |
+//!
+//! The feature `cli` is on by default. It builds the command, and the part of the library that
+//! starts child processes. With `default-features = false` the library needs none of their
+//! dependencies.
 //!
 //! ```
 //! use raft_sim::{Command, Op, Outcome, Reply, Scenario, World};
@@ -36,36 +38,53 @@
 //! ```
 
 pub mod bugs;
-pub mod comparison;
 mod compat;
-mod describe;
-#[cfg(not(target_arch = "wasm32"))]
-pub mod foreign;
 mod input;
 mod invariants;
 pub mod judge;
-pub mod lesson;
 pub mod linearizability;
-mod nemesis;
 pub mod recording;
-mod rng;
 mod scenario;
-pub mod search;
 pub mod sharing;
-mod shrink;
-#[doc(hidden)]
-pub mod sorting;
 pub mod timeline;
-pub mod workload;
 mod world;
 
-pub use bugs::driver_bugs::{DriverBugs, SendOrder, StoreBug};
-pub use bugs::variant::ClusterVariant;
-pub use compat::*;
-pub use input::json::{JsonError, JsonKind, JsonProblem, from_json};
+/// A lesson about a run: steps with a text, a question, and a task that is checked.
+pub mod lesson {
+    pub use crate::sharing::lesson::*;
+}
+
+// The page and the command line are other crates, so their plumbing must be public. What follows
+// was released and keeps compiling, but is not meant for other users. New plumbing goes into
+// `internal`.
+#[doc(hidden)]
+pub mod comparison {
+    pub use crate::timeline::comparison::*;
+}
+#[cfg(all(feature = "cli", not(target_arch = "wasm32")))]
+#[doc(hidden)]
+pub mod foreign;
+#[doc(hidden)]
+pub mod search;
+#[doc(hidden)]
+pub mod workload {
+    pub use crate::timeline::workload::*;
+}
+#[doc(hidden)]
 pub use input::text;
+#[doc(hidden)]
+pub use scenario::wording::TextStyle;
+
+#[doc(hidden)]
+pub mod internal;
+#[doc(hidden)]
+pub mod sorting;
+
+#[doc(hidden)]
+pub use compat::*;
+
+pub use input::json::{JsonError, JsonKind, JsonProblem, from_json};
 pub use invariants::{Evidence, Invariant, Violation, evidence};
-pub use nemesis::{FaultClass, Nemesis, NemesisSettings};
 pub use scenario::command::Command;
 pub use scenario::condition::{DiskState, LinkState, MachineState};
 pub use scenario::faults::{
@@ -74,9 +93,10 @@ pub use scenario::faults::{
 pub use scenario::initial_disks::{DiskContents, InitialDisks, Records};
 pub use scenario::message_filter::{ActiveFilter, FilterAction, MessageFilter, MessageKind};
 pub use scenario::moment::Moment;
+pub use scenario::nemesis::{FaultClass, Nemesis, NemesisSettings};
 pub use scenario::outcome::{Outcome, Refusal, Reply};
+pub use scenario::shrink::{Shrunk, shrink};
 pub use scenario::values::abridged;
-pub use scenario::wording::TextStyle;
 pub use scenario::{
     COMMANDS_MAX, MemberChange, Op, Quantity, Reads, Role, Scenario, ScenarioError, Settings, Span,
     TimedCommand, VERSION,
@@ -86,11 +106,12 @@ pub use sharing::link::{
     SharedRun, looks_like_link,
 };
 pub use sharing::origin::{Difference, Origin, PROGRAM_VERSION, Rerun};
-pub use shrink::{Shrunk, shrink};
 pub use timeline::{Timeline, TimelineError};
 pub use world::client::{ClientMessage, Request};
+pub use world::driver_bugs::{DriverBugs, SendOrder, StoreBug};
 pub use world::events::{EventKind, Failure, Happening, HappeningKind, NextEvent};
 pub use world::hardware::disk::DiskError;
 pub use world::hardware::network::MessageInFlight;
-pub use world::hardware::node::{EventRecorder, Node};
+pub use world::hardware::node::{EventBuffer, Node};
+pub use world::variant::ClusterVariant;
 pub use world::{Resume, World};

@@ -10,8 +10,8 @@ use raft_core::{EntryId, Rules};
 use raft_kv::StoreRules;
 use raft_kv::rules::{SessionVerdict, session_verdict};
 
-use crate::bugs::driver_bugs::{DriverBugs, SendOrder, StoreBug};
-use crate::bugs::variant::ClusterVariant;
+use crate::world::driver_bugs::{DriverBugs, SendOrder, StoreBug};
+use crate::world::variant::ClusterVariant;
 
 /// An honest cluster with one wrong rule.
 macro_rules! broken {

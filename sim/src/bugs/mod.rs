@@ -1,22 +1,23 @@
 //! The bug zoo: clusters with one deliberate bug each, to prove that the invariants notice it.
 //!
+//! A bug is a [`ClusterVariant`]: a core or a store with one rule replaced, or a driver that makes a
+//! mistake. A scenario names its bug by number, so [`Scenario::variant`] is defined here.
+//! `docs/extending.md` shows how to add a bug.
+//!
 //! | file | what it holds |
 //! | --- | --- |
 //! | `table.rs` | all bugs: what is broken, under which faults it shows, which invariant catches it |
 //! | `broken_rules.rs` | the broken rules |
-//! | `driver_bugs.rs`, `variant.rs` | mistakes of a driver, and all that can differ in a cluster |
 //! | `minimal_scenarios/` | for each bug the smallest scenario that shows it |
 
 mod broken_rules;
-pub(crate) mod driver_bugs;
 mod minimal_scenarios;
 mod table;
-pub(crate) mod variant;
 
-use crate::bugs::variant::ClusterVariant;
 use crate::invariants::Invariant;
-use crate::nemesis::FaultClass;
+use crate::scenario::nemesis::FaultClass;
 use crate::scenario::{Reads, Scenario, ScenarioError, Settings};
+use crate::world::variant::ClusterVariant;
 
 pub use self::minimal_scenarios::MinimalScenario;
 pub use self::table::{ALL, BUGS};

@@ -2,10 +2,10 @@
 
 use super::Implementation::Missing;
 use super::{BrokenCluster, Bug, Implementation, broken_rules as rules};
-use crate::bugs::variant::ClusterVariant;
 use crate::invariants::Invariant::{self, *};
-use crate::nemesis::FaultClass;
+use crate::scenario::nemesis::FaultClass;
 use crate::scenario::{Reads, Settings, Span};
+use crate::world::variant::ClusterVariant;
 
 const fn bug(
     id: u32,

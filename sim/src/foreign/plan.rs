@@ -13,11 +13,11 @@ use serde::{Deserialize, Serialize};
 use super::cluster::{Cluster, FAST_LATENCY};
 use super::directed::Directed;
 use super::error::ChildError;
-use crate::nemesis::{FaultClass, Nemesis, NemesisSettings};
-use crate::rng::{WorldRng, mix};
 use crate::scenario::command::Command;
 use crate::scenario::faults::Links;
 use crate::scenario::message_filter::{FilterAction, MessageFilter, MessageKind};
+use crate::scenario::nemesis::{FaultClass, Nemesis, NemesisSettings};
+use crate::scenario::rng::{WorldRng, mix};
 use crate::scenario::{Op, Scenario, Settings, Span, TimedCommand};
 
 /// Makes the random numbers differ from those of the cluster with the same seed.

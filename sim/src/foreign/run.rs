@@ -10,7 +10,7 @@ use super::protocol::Child;
 use super::recovery::heal_and_expect;
 use super::stored::{Replay, StoredRun};
 use crate::recording::{Action, Event, Header, Recording, Symptom};
-use crate::shrink::shrink;
+use crate::scenario::shrink::shrink;
 use crate::world::digest::fingerprint;
 
 /// The recording keeps the events of this period after a rule is broken, to show the first

@@ -23,7 +23,7 @@
 //! `judge/liveness/` checks L1 to L4 in a world that was healed.
 //!
 //! `world/answers.rs` compares answers (I16 to I18) with a
-//! [`Reference`](crate::world::reference_store::Reference). The module
+//! [`Reference`](crate::world::checks::reference_store::Reference). The module
 //! [`linearizability`](crate::linearizability) compares the answers with each other.
 //!
 //! The cost of checking a fact does not grow with the run. Of each peer's log, the checker stores

@@ -5,8 +5,8 @@ use serde_json::Value;
 
 use super::{Coverage, CoveredItem, Verdict};
 use crate::invariants::Violation;
-use crate::nemesis::FaultClass;
 use crate::scenario::Scenario;
+use crate::scenario::nemesis::FaultClass;
 
 /// A run that broke an invariant.
 #[derive(Clone, Debug)]
@@ -130,7 +130,7 @@ pub fn name_of(value: &impl Serialize) -> String {
 mod tests {
     use super::*;
     use crate::judge::RunConfig;
-    use crate::nemesis::NemesisSettings;
+    use crate::scenario::nemesis::NemesisSettings;
 
     #[test]
     fn a_batch_need_not_show_the_effects_of_faults_that_are_off() {

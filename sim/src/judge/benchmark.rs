@@ -1,10 +1,10 @@
 //! The run with which speed and memory are measured.
 
 use super::{Batch, RunConfig, Verdict};
-use crate::bugs::variant::ClusterVariant;
-use crate::nemesis::NemesisSettings;
 use crate::scenario::Span;
 use crate::scenario::command::Command;
+use crate::scenario::nemesis::NemesisSettings;
+use crate::world::variant::ClusterVariant;
 
 /// Number of peers of a [`busy`] cluster.
 pub const BUSY_PEERS: u64 = 5;

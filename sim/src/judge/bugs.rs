@@ -3,11 +3,11 @@
 use std::panic::catch_unwind;
 
 use super::{RunConfig, Verdict, judge};
-use crate::bugs::variant::ClusterVariant;
 use crate::bugs::{Bug, Implementation, MinimalScenario};
 use crate::invariants::Invariant;
-use crate::nemesis::NemesisSettings;
+use crate::scenario::nemesis::NemesisSettings;
 use crate::scenario::{Scenario, ScenarioError};
+use crate::world::variant::ClusterVariant;
 
 impl Bug {
     /// The configuration that shows this bug; none if the bug is not implemented yet.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use raft_core::eraftpb::MessageType;
 
 use super::rule_coverage::{OutcomeCounts, RuleOutcome};
-use crate::nemesis::FaultClass;
+use crate::scenario::nemesis::FaultClass;
 use crate::world::counters::Counters;
 pub use crate::world::counters::Effect;
 

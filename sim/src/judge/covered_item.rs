@@ -5,7 +5,7 @@ use std::fmt;
 use raft_core::eraftpb::MessageType;
 
 use super::{Coverage, Effect, RuleOutcome, name_of};
-use crate::nemesis::{FaultClass, NemesisSettings};
+use crate::scenario::nemesis::{FaultClass, NemesisSettings};
 
 /// A fault, effect, message or answer of a rule that may occur in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -21,17 +21,17 @@ pub use self::covered_item::CoveredItem;
 pub use self::recent_history::{Contradiction, Linearizability, RecentHistory};
 pub use self::rule_coverage::{RuleOutcome, counting};
 
-use crate::bugs::variant::ClusterVariant;
 use crate::invariants::evidence::{Evidence, Fingerprint};
 use crate::invariants::{Invariant, Violation};
 use crate::linearizability;
-use crate::nemesis::{LATE_MAX_US, Nemesis, NemesisSettings, Strike};
 use crate::scenario::command::Command;
+use crate::scenario::nemesis::{LATE_MAX_US, Nemesis, NemesisSettings, Strike};
+use crate::scenario::shrink::{Shrunk, shrink};
 use crate::scenario::{Scenario, ScenarioError, Settings};
-use crate::shrink::{Shrunk, shrink};
 use crate::sorting;
 use crate::world::World;
 use crate::world::events::Happening;
+use crate::world::variant::ClusterVariant;
 use listener::ListenedRun;
 use liveness::HealWithoutBest;
 
@@ -43,9 +43,6 @@ const ABSENCE_TIMEOUTS: u64 = 1;
 const SHRINK_EVENTS_MAX: u64 = 60_000_000;
 /// The maximum number of states for the linearizability check of an incomplete history.
 const UNSETTLED_STATES_MAX: u64 = 100_000;
-/// Number of election time-outs for which a run continues after its last command, unless that
-/// command heals the cluster.
-const SETTLE_TIMEOUTS: u64 = 10;
 
 /// The verdict on one run.
 #[derive(Clone, Debug)]
@@ -171,14 +168,14 @@ fn finish_and_check(
     until: &StopCondition,
 ) -> Verdict {
     let end_of_scenario_us = end_of_scenario_us(&scenario);
-    observer.run_until(&mut world, last_us(&scenario).min(until.time_us));
+    observer.run_until(&mut world, scenario.last_command_us().min(until.time_us));
     let is_at_heal =
         is_healed(&scenario) && world.violation().is_none() && world.now_us() < until.time_us;
     let without_best = is_at_heal.then(|| HealWithoutBest::prepare(&mut world)).flatten();
     observer.run_until(&mut world, end_of_scenario_us.min(until.time_us));
     let recovery = if is_healed(&scenario) {
         let quiet_us =
-            end_of_scenario_us.max(last_us(&scenario).saturating_add(settle_us(&scenario)));
+            end_of_scenario_us.max(scenario.last_command_us().saturating_add(settle_us(&scenario)));
         check_recovery(&mut world, quiet_us, &mut observer, until)
             .and_then(|()| without_best.map_or(Ok(()), HealWithoutBest::check))
     } else {
@@ -206,18 +203,14 @@ fn is_healed(scenario: &Scenario) -> bool {
     scenario.commands.last().is_some_and(|last| last.command == Command::HealAll)
 }
 
-/// Time of the last command.
-fn last_us(scenario: &Scenario) -> u64 {
-    scenario.commands.last().map_or(0, |timed| timed.at_us)
-}
-
 /// The time at which the judge takes over the run. After this time, the judge sends requests, cuts
 /// links and crashes peers. Before it, the judge changes only a copy of the world.
 fn end_of_scenario_us(scenario: &Scenario) -> u64 {
-    let calm = u64::from(NemesisSettings::default().calm_timeouts);
-    let timeouts = if is_healed(scenario) { calm } else { SETTLE_TIMEOUTS };
-    let election_us = scenario.settings.tick_us * u64::from(scenario.settings.election_tick);
-    last_us(scenario).saturating_add(timeouts * election_us)
+    if is_healed(scenario) {
+        scenario.after_last_command_us(NemesisSettings::default().calm_timeouts.into())
+    } else {
+        scenario.settled_us()
+    }
 }
 
 /// Checks that a healed cluster recovers.
@@ -488,8 +481,8 @@ impl RunConfig {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bugs::driver_bugs::{DriverBugs, SendOrder};
     use crate::scenario::TimedCommand;
+    use crate::world::driver_bugs::{DriverBugs, SendOrder};
 
     #[test]
     fn only_a_healed_run_must_recover() {

@@ -14,7 +14,7 @@ use raft_core::{EntryId, Rules};
 use raft_kv::StoreRules;
 use raft_kv::rules::{self as store, SessionVerdict};
 
-use crate::bugs::variant::ClusterVariant;
+use crate::world::variant::ClusterVariant;
 
 macro_rules! branches {
     ($($name:ident $text:literal)*) => {

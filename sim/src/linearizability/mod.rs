@@ -26,7 +26,7 @@
 //! | `explain.rs`, `reason.rs` | the smallest part of a history that is wrong, and the facts that disagree |
 //!
 //! ```
-//! use raft_sim::linear::{Verdict, check, read_history};
+//! use raft_sim::linearizability::{Verdict, check, read_history};
 //!
 //! let lines = r#"
 //! {"process":1,"type":"invoke","f":"put","key":"k","value":"a","time":0}

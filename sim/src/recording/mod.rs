@@ -30,6 +30,7 @@ mod contents;
 mod event;
 mod finding;
 mod flights;
+#[doc(hidden)]
 pub mod import;
 mod log;
 mod message;
@@ -48,8 +49,10 @@ pub use self::event::{Action, Entry, Event, Header, State, Vote};
 pub use self::finding::{Finding, Sighting, Symptom};
 pub(crate) use self::flights::Flight;
 use self::flights::Flights;
+#[doc(hidden)]
 pub use self::log::RecordedLog;
 pub use self::message::{Message, MessageType};
+#[doc(hidden)]
 pub use self::peer::{Observation, RecordedPeer};
 pub use self::problem::{Problem, RecordingError};
 pub use self::read::Reader;
@@ -59,10 +62,12 @@ use crate::scenario::moment::Moment;
 /// The version of the format.
 pub const VERSION: u64 = 1;
 /// The time of one step in a recording without a clock.
+#[doc(hidden)]
 pub const STEP_US: u64 = 1_000;
 /// The maximum number of events that are read from a file.
 pub const EVENTS_MAX: usize = 2_000_000;
 /// The maximum number of peers that a recording shows.
+#[doc(hidden)]
 pub const PEERS_MAX: usize = crate::scenario::STORES_MAX;
 
 /// The events of a run in the order of time, with the invariants that they break.
@@ -98,6 +103,7 @@ impl Recording {
     }
 
     /// As [`new`](Self::new), for events from a file that had these problems.
+    #[doc(hidden)]
     pub fn with_problems(
         mut header: Header,
         mut events: Vec<Event>,
@@ -151,6 +157,7 @@ impl Recording {
     }
 
     /// Returns true if a test has impersonated a peer. The cluster of that test is not judged.
+    #[doc(hidden)]
     pub fn is_staged(&self) -> bool {
         self.is_staged
     }
@@ -167,6 +174,7 @@ impl Recording {
 
     /// Returns the text of the latest `Note` in the 200 lines before the world's event number
     /// `event`.
+    #[doc(hidden)]
     pub fn note_before(&self, event: u64) -> Option<&str> {
         let mut earlier = self.events[..self.lines_of(event).start].iter().rev().take(200);
         earlier.find_map(|event| match &event.action {
@@ -181,11 +189,13 @@ impl Recording {
     }
 
     /// The moment after the last event.
+    #[doc(hidden)]
     pub fn end(&self) -> Moment {
         Moment { events: self.changes.len() as u64, at_us: self.end_us() }
     }
 
     /// The median time that a message takes.
+    #[doc(hidden)]
     pub fn usual_delay_us(&self) -> u64 {
         self.flights.usual_delay_us
     }
@@ -201,6 +211,7 @@ impl Recording {
     }
 
     /// The message of a flight in the world, with the number of its sender.
+    #[doc(hidden)]
     pub fn message(&self, flight: u64) -> Option<(u64, &Message)> {
         let (from, _, message) =
             self.events[self.flights.all.get(position(flight))?.send].action.sent()?;
@@ -208,6 +219,7 @@ impl Recording {
     }
 
     /// The request that a flight in the world answers.
+    #[doc(hidden)]
     pub fn request(&self, flight: u64) -> Option<&Message> {
         self.request_of(self.flights.all.get(position(flight))?)
     }
@@ -217,6 +229,7 @@ impl Recording {
     }
 
     /// The lines that the world's event with this number plays.
+    #[doc(hidden)]
     pub fn events_of(&self, event: u64) -> &[Event] {
         &self.events[self.lines_of(event)]
     }

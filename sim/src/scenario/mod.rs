@@ -1,5 +1,7 @@
 //! A scenario describes a run completely: a seed, settings and timed commands. It is the format in
 //! which runs are exchanged.
+//!
+//! `nemesis/` draws a random scenario from a seed, and `shrink.rs` makes a failing one smaller.
 
 pub(crate) mod command;
 pub(crate) mod condition;
@@ -8,8 +10,11 @@ pub(crate) mod faults;
 pub(crate) mod initial_disks;
 pub(crate) mod message_filter;
 pub(crate) mod moment;
+pub(crate) mod nemesis;
 pub(crate) mod outcome;
 mod quantity;
+pub(crate) mod rng;
+pub(crate) mod shrink;
 pub(crate) mod values;
 pub(crate) mod wording;
 
@@ -409,6 +414,23 @@ impl Scenario {
     /// Ids of the initial peers.
     pub fn peer_ids(&self) -> impl Iterator<Item = u64> + use<> {
         1..=self.peers
+    }
+
+    /// The time of the last command, or of the start if there is no command.
+    pub(crate) fn last_command_us(&self) -> u64 {
+        let start_us = self.start.as_ref().map_or(0, |start| start.now_us);
+        self.commands.last().map_or(0, |timed| timed.at_us).max(start_us)
+    }
+
+    /// The time by which the run has settled: ten election time-outs after its last command.
+    pub(crate) fn settled_us(&self) -> u64 {
+        self.after_last_command_us(10)
+    }
+
+    /// The time that lies this many election time-outs after the last command.
+    pub(crate) fn after_last_command_us(&self, timeouts: u64) -> u64 {
+        let election_us = self.settings.tick_us.saturating_mul(self.settings.election_tick.into());
+        self.last_command_us().saturating_add(timeouts.saturating_mul(election_us))
     }
 
     /// Checks everything except the bug.

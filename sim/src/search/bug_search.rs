@@ -6,7 +6,7 @@ use super::{AimedSearch, SeedRunner};
 use crate::bugs::Bug;
 use crate::invariants::Violation;
 use crate::judge::RunConfig;
-use crate::nemesis::{FaultClass, NemesisSettings};
+use crate::scenario::nemesis::{FaultClass, NemesisSettings};
 use crate::scenario::{Scenario, ScenarioError};
 
 /// The maximum number of runs for shrinking one scenario.

@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::judge::RunConfig;
-use crate::nemesis::NemesisSettings;
 use crate::scenario::Scenario;
+use crate::scenario::nemesis::NemesisSettings;
 
 /// Some plain seeds that every change must pass, with the digests at the end of their runs.
 pub const PINNED_SEEDS: [(u64, &str); 5] = [

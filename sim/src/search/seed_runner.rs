@@ -3,8 +3,8 @@
 use super::AimedRun;
 use crate::invariants::Violation;
 use crate::judge::{RunConfig, Verdict, judge};
+use crate::scenario::shrink::Shrunk;
 use crate::scenario::{Scenario, ScenarioError};
-use crate::shrink::Shrunk;
 
 /// Runs seeds, and shrinks the runs that break an invariant.
 #[derive(Clone, Debug)]

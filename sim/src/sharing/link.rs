@@ -23,9 +23,9 @@ use crate::input::base64;
 use crate::input::bounded;
 use crate::input::json::{self, JsonError, Value};
 use crate::input::text::{self, TextError};
-use crate::lesson::Lesson;
 use crate::scenario::moment::{EVENTS_MAX, Moment};
 use crate::scenario::{Quantity, RUN_US_MAX, Scenario, ScenarioError, in_range};
+use crate::sharing::lesson::Lesson;
 use crate::world::World;
 
 /// The first character of a link.
@@ -45,9 +45,6 @@ const LEVEL: u8 = 9;
 const VIEW_MAX: usize = 32;
 const VIEW_NAME_BYTES_MAX: usize = 32;
 const VIEW_TEXT_BYTES_MAX: usize = 256;
-/// Number of election time-outs for which a run goes on after its last command, if it names no
-/// moment.
-const SETTLE_TIMEOUTS: u64 = 10;
 
 /// A run that one person shares with another, with the moment and the view to show.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -175,11 +172,7 @@ impl SharedRun {
 
     /// The end of the run: its moment, or some election time-outs after its last command.
     pub fn end_us(&self) -> u64 {
-        let settings = &self.scenario.settings;
-        let election_us = settings.tick_us.saturating_mul(settings.election_tick.into());
-        let settled_us =
-            last_us(&self.scenario).saturating_add(SETTLE_TIMEOUTS.saturating_mul(election_us));
-        self.moment.map_or(settled_us, |moment| moment.at_us)
+        self.moment.map_or(self.scenario.settled_us(), |moment| moment.at_us)
     }
 
     /// Runs the scenario to its moment, or to [`end_us`](Self::end_us) if it has none. This may
@@ -310,15 +303,9 @@ impl SharedRun {
 }
 
 fn validate_moment(moment: Moment, scenario: &Scenario) -> Result<(), ScenarioError> {
-    let last_us = last_us(scenario).saturating_add(RUN_US_MAX);
+    let last_us = scenario.last_command_us().saturating_add(RUN_US_MAX);
     in_range(Quantity::TimeOfMoment, moment.at_us, 0, last_us)?;
     in_range(Quantity::NumberOfEvents, moment.events, 0, EVENTS_MAX)
-}
-
-/// Time of the last command.
-fn last_us(scenario: &Scenario) -> u64 {
-    let start_us = scenario.start.as_ref().map_or(0, |start| start.now_us);
-    scenario.commands.last().map_or(0, |timed| timed.at_us).max(start_us)
 }
 
 /// Returns true if a text looks like a link and not like the name of a file.

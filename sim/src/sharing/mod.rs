@@ -1,5 +1,6 @@
-//! Sharing runs: links, files, traces and reports.
+//! Sharing runs: links, files, lessons, traces and reports.
 
+pub(crate) mod lesson;
 pub(crate) mod link;
 pub(crate) mod origin;
 pub mod report;

@@ -7,13 +7,13 @@ use std::fmt::Write as _;
 use serde_json::Value;
 
 use crate::bugs::Bug;
-pub use crate::describe::command::sentence;
 use crate::invariants::Violation;
 use crate::judge::Verdict;
 use crate::scenario::moment::Moment;
 use crate::scenario::{Scenario, Settings};
 use crate::sharing::link::SharedRun;
 use crate::world::World;
+pub use crate::world::describe::command::sentence;
 use crate::world::events::HappeningKind;
 use raft_core::StateRole;
 
@@ -210,7 +210,7 @@ pub fn rust_test_of_verdict(verdict: &Verdict) -> String {
         &SharedRun::from(verdict.scenario.clone()),
         verdict.violation.as_ref(),
         verdict.digest,
-        "let verdict = raft_sim::zoo::play(&shared.scenario)?;\n    \
+        "let verdict = raft_sim::judge::judge_with_named_bug(&shared.scenario)?;\n    \
          let broken = verdict.violation.map(|broken| (broken.invariant.id(), broken.at_us));",
         "verdict.digest",
     )
@@ -245,7 +245,7 @@ fn test(
     format!(
         "const {run_name}: &str = r{fence}\"{json}\"{fence};\n\n\
          {text}#[test]\nfn {name}() -> Result<(), Box<dyn std::error::Error>> {{\n    \
-         let shared = raft_sim::Shared::from_json({run_name})?;\n    \
+         let shared = raft_sim::SharedRun::from_json({run_name})?;\n    \
          {run}\n    \
          assert_eq!(broken, {expected});\n    \
          assert_eq!(format!(\"{{:016x}}\", {digest_of}), \"{digest:016x}\");\n    \

@@ -15,7 +15,9 @@
 //! | `branch.rs` | one line of history |
 //! | `checkpoints.rs` | copies of the world, within a budget |
 //! | `previous.rs` | the world before the last event |
-//! | `tape.rs`, `records.rs`, `recorder.rs`, `chunked_list.rs` | the event log for drawing |
+//! | `tape.rs`, `records.rs`, `tape_writer.rs`, `chunked_list.rs` | the event log for drawing |
+//! | `workload.rs` | clients that send requests to a timeline |
+//! | `comparison/` | a second run with one setting changed |
 //!
 //! With [`Timeline::keep_journal`], durable writes of live progress can be copied to real storage.
 //! When [`Timeline::generation`] changes, the head belongs to another branch, and the stored disks
@@ -25,10 +27,12 @@ mod branch;
 mod branching;
 mod checkpoints;
 mod chunked_list;
+pub(crate) mod comparison;
 mod previous;
-mod recorder;
 mod records;
 mod tape;
+mod tape_writer;
+pub(crate) mod workload;
 
 use raft_kv::Batches;
 

@@ -10,8 +10,8 @@ use raft_core::proto::raft_serverpb::{RaftLocalState, RaftMessage};
 use raft_kv::{Batches, MemEngine, WriteBatch, key_layout};
 
 use super::World;
-use crate::bugs::driver_bugs::{DriverBugs, SendOrder};
 use crate::sorting;
+use crate::world::driver_bugs::{DriverBugs, SendOrder};
 use crate::world::hardware::node::REGION;
 
 impl World {

@@ -7,7 +7,7 @@ use raft_kv::{Batches, DriverWork, Token, WriteBatch, key_layout};
 
 use super::World;
 use super::requests::attempt_of;
-use crate::bugs::driver_bugs::StoreBug;
+use crate::world::driver_bugs::StoreBug;
 
 impl World {
     /// The command that the store executes in place of `command`.

@@ -1,7 +1,7 @@
 //! Checkpoints: copies of a world, which let a timeline return to an earlier moment.
 
 use super::World;
-use super::history::KeptHistory;
+use super::checks::history::KeptHistory;
 use super::latest_happenings::LatestHappenings;
 use crate::scenario::TimedCommand;
 use crate::scenario::values::long_bytes;

@@ -7,7 +7,6 @@ use raft_core::proto::errorpb;
 use raft_core::{CommitBasis, EntryId, StateRole, describe};
 use thiserror::Error;
 
-use crate::describe::peer_event;
 use crate::recording::{Observation, Recording};
 use crate::scenario::Op;
 use crate::scenario::faults::{
@@ -16,6 +15,7 @@ use crate::scenario::faults::{
 use crate::scenario::message_filter::MessageFilter;
 use crate::scenario::outcome::{Outcome, Refusal};
 use crate::scenario::wording::TextStyle;
+use crate::world::describe::peer_event;
 use crate::world::hardware::disk::DiskError;
 use crate::world::hardware::network::MessageInFlight;
 

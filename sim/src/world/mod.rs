@@ -1,5 +1,7 @@
 //! The world: one queue of events, handled one after the other.
 //!
+//! [`World`] is one struct, and its methods are spread over the files of this folder by subject.
+//!
 //! | file | what it does |
 //! | --- | --- |
 //! | `mod.rs` | the clock, the queue, commands |
@@ -16,45 +18,45 @@
 //! | `requests.rs` | attempts, answers and time-outs of requests |
 //! | `regular_client.rs` | a client that writes one key after the other |
 //! | `recorded.rs` | peers and messages that a recording sets |
-//! | `observe_for_checks.rs` | reports facts to the invariants |
-//! | `answers.rs`, `reference_store/` | checks answers and stored data against the log |
-//! | `history.rs` | what clients saw, for the linearizability checker |
-//! | `buggy_driver.rs`, `buggy_store.rs` | mistakes of the bug zoo |
+//! | `checks/` | reports to the invariants, and checks answers against the log |
+//! | `variant.rs`, `driver_bugs.rs` | all that can differ between a correct cluster and a buggy one |
+//! | `buggy_driver.rs`, `buggy_store.rs` | carry out these differences |
+//! | `describe/` | commands and events in the terminal's English |
 //! | `events.rs`, `counters.rs` | what happened, as values and as totals |
 //! | `latest_happenings.rs` | the bounded list of recent happenings |
 //! | `inspect.rs`, `next_event.rs` | what tools can see, and the digest |
 //! | `checkpoint.rs`, `moment.rs`, `initial_disks.rs` | copies, positions and disks of a run |
 
-mod answers;
 mod buggy_driver;
 mod buggy_store;
 mod checkpoint;
+pub(crate) mod checks;
 pub(crate) mod client;
 mod clocks;
 pub(crate) mod counters;
+pub(crate) mod describe;
 pub(crate) mod digest;
 mod disks;
+pub(crate) mod driver_bugs;
 pub(crate) mod events;
 mod faults;
 pub(crate) mod hardware;
-mod history;
 mod initial_disks;
 mod inspect;
 mod latest_happenings;
 mod message_filters;
 mod moment;
 mod next_event;
-mod observe_for_checks;
 mod pause_and_crash;
 mod peers;
 mod queue;
 mod recorded;
-mod reference_store;
 mod regular_client;
 mod requests;
 mod spare_work;
 #[cfg(test)]
 mod tampering_tests;
+pub(crate) mod variant;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -64,32 +66,32 @@ use raft_kv::{
     ApplyCache, Batches, Engines, StoreRules, bootstrap_after, bootstrap_store, single_region,
 };
 
-use self::answers::AnswerCheck;
-use self::history::KeptHistory;
+use self::checks::answers::AnswerCheck;
+use self::checks::history::KeptHistory;
+use self::checks::observe::LastObserved;
 use self::latest_happenings::LatestHappenings;
-use self::observe_for_checks::LastObserved;
 use self::queue::{Fifo, Next, Queue, ScheduledEvent};
 use self::recorded::Playing;
 use self::regular_client::RegularClient;
 use self::spare_work::SpareWork;
-use crate::bugs::driver_bugs::DriverBugs;
-use crate::bugs::variant::ClusterVariant;
 use crate::invariants::{Checker, Violation};
-use crate::rng::{WorldRng, mix};
 use crate::scenario::command::Command;
 use crate::scenario::faults::{LinkFault, Links};
 use crate::scenario::initial_disks::InitialDisks;
 use crate::scenario::message_filter::ActiveFilters;
+use crate::scenario::rng::{WorldRng, mix};
 use crate::scenario::values::{LONG_BYTES_MAX, long_bytes};
 use crate::scenario::{COMMANDS_MAX, Quantity, Scenario, ScenarioError, TimedCommand, in_range};
 use crate::sorting;
 use crate::world::client::Clients;
 use crate::world::counters::Counters;
 use crate::world::digest::Digest;
+use crate::world::driver_bugs::DriverBugs;
 use crate::world::events::HappeningKind;
 use crate::world::hardware::in_flight::MessagesInFlight;
 use crate::world::hardware::network::Network;
 use crate::world::hardware::node::{CLUSTER, Node, Nodes, REGION};
+use crate::world::variant::ClusterVariant;
 
 /// A cluster, its network, its disks, its clients and its time.
 #[derive(Clone, Debug)]

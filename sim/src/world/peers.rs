@@ -8,12 +8,12 @@ use raft_core::{CommitBasis, EntryId, Event as Inside, StateRole};
 use raft_kv::{DriverWork, Peer, Store};
 
 use super::{Fifo, ScheduledEvent, World};
-use crate::bugs::variant::ClusterVariant;
 use crate::scenario::faults::CrashPoint;
 use crate::world::events::{Failure, HappeningKind};
 use crate::world::hardware::network::MessageInFlight;
-use crate::world::hardware::node::{EventRecorder, FROZEN, Node, NodeState, Writing};
+use crate::world::hardware::node::{EventBuffer, FROZEN, Node, NodeState, Writing};
 use crate::world::hardware::paused_input::DeferredInput;
+use crate::world::variant::ClusterVariant;
 
 /// State of a peer before an event, to find out what the event changed.
 struct Before {
@@ -110,7 +110,7 @@ impl World {
     pub(super) fn run_on_store(
         &mut self,
         id: u64,
-        action: impl FnOnce(&mut Store<EventRecorder>) -> raft_kv::Result<()>,
+        action: impl FnOnce(&mut Store<EventBuffer>) -> raft_kv::Result<()>,
     ) {
         let Some(store) = self.nodes.get_mut(id).and_then(|node| node.store_mut()) else { return };
         let before = Before::of(store);
@@ -447,7 +447,7 @@ impl World {
 }
 
 impl Before {
-    fn of(store: &Store<EventRecorder>) -> Self {
+    fn of(store: &Store<EventBuffer>) -> Self {
         let Some(raft) = store.peer().map(Peer::raft) else {
             return Self { role: StateRole::Follower, term: 0, committed: 0 };
         };

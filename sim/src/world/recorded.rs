@@ -11,12 +11,12 @@ use super::events::{EventKind, HappeningKind};
 use super::hardware::network::MessageInFlight;
 use super::queue::ScheduledEvent;
 use super::{Resume, World};
-use crate::bugs::variant::ClusterVariant;
 use crate::recording::{
     Action, Finding, Flight, Message, MessageType, Observation, RecordedPeer, Recording, STEP_US,
     position,
 };
 use crate::scenario::Scenario;
+use crate::world::variant::ClusterVariant;
 
 /// A recording, and its peers at the present moment.
 #[derive(Clone, Debug)]

@@ -3,9 +3,9 @@
 //! The client's writes are not commands, so a scenario does not grow during a long run.
 
 use super::{ScheduledEvent, World};
-use crate::rng::mix;
 use crate::scenario::Op;
 use crate::scenario::command::CLIENTS_MAX;
+use crate::scenario::rng::mix;
 use crate::world::client::Request;
 use crate::world::events::HappeningKind;
 

@@ -6,13 +6,13 @@ use raft_core::proto::metapb::{Peer, Region};
 use raft_core::proto::raft_cmdpb::RaftCmdResponse;
 use raft_kv::{Accepted, Answer, Token};
 
-use super::history::Places;
+use super::checks::history::Places;
 use super::{Fifo, ScheduledEvent, World};
-use crate::bugs::driver_bugs::StoreBug;
 use crate::scenario::Op;
 use crate::scenario::faults::ClientFault;
 use crate::scenario::outcome::{Outcome, Refusal};
 use crate::world::client::{Next, NextStep, Request, Trip};
+use crate::world::driver_bugs::StoreBug;
 use crate::world::events::HappeningKind;
 use crate::world::hardware::node::Node;
 use crate::world::hardware::paused_input::DeferredInput;

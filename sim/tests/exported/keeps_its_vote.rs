@@ -72,8 +72,8 @@ const SEED_1_BREAKS_L1: &str = r#"{
 /// - At 0.2 s, `every fault is taken away`.
 #[test]
 fn seed_1_breaks_l1() -> Result<(), Box<dyn std::error::Error>> {
-    let shared = raft_sim::Shared::from_json(SEED_1_BREAKS_L1)?;
-    let verdict = raft_sim::zoo::play(&shared.scenario)?;
+    let shared = raft_sim::SharedRun::from_json(SEED_1_BREAKS_L1)?;
+    let verdict = raft_sim::judge::judge_with_named_bug(&shared.scenario)?;
     let broken = verdict.violation.map(|broken| (broken.invariant.id(), broken.at_us));
     assert_eq!(broken, Some(("L1", 26250000)));
     assert_eq!(format!("{:016x}", verdict.digest), "f85acfe50a0775a3");

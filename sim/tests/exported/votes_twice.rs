@@ -62,7 +62,7 @@ const SEED_1_BREAKS_I2: &str = r#"{
 /// - At 0.1 s, `the election timer of n2 fires`.
 #[test]
 fn seed_1_breaks_i2() -> Result<(), Box<dyn std::error::Error>> {
-    let shared = raft_sim::Shared::from_json(SEED_1_BREAKS_I2)?;
+    let shared = raft_sim::SharedRun::from_json(SEED_1_BREAKS_I2)?;
     let world = shared.play()?;
     let broken = world.violation().map(|broken| (broken.invariant.id(), broken.at_us));
     assert_eq!(broken, Some(("I2", 112000)));

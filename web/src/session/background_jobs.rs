@@ -8,6 +8,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::{Rc, Weak};
 
 use raft_sim::comparison::{Comparison, SettingChange};
+use raft_sim::internal::settled_us;
 use raft_sim::search::{
     BugSearch, BugSearchSettings, FailingRun, RunVerdict, SearchStep, judge_run,
 };
@@ -29,8 +30,6 @@ const LEAD_US: u64 = 1_000_000;
 const SLOW: f64 = 0.25;
 /// Limit of events for finding a violation on the page's own thread.
 const PREVIEW_EVENTS_MAX: u64 = 200_000;
-/// A run continues for this many election time-outs after its last command.
-const SETTLE_TIMEOUTS: u64 = 10;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum VerdictState {
@@ -130,7 +129,7 @@ pub(crate) fn open_bug_demo(
     scenario: &Scenario,
 ) -> Result<(), TimelineError> {
     let broken_us = find_violation_us(scenario);
-    let at_us = broken_us.unwrap_or_else(|| end_us(scenario));
+    let at_us = broken_us.unwrap_or_else(|| settled_us(scenario));
     let moment = Moment { events: u64::MAX, at_us: at_us.saturating_sub(LEAD_US) };
     session.act(SessionAction::Open(Box::new(shared_at(scenario.clone(), moment))))?;
     session.act(SessionAction::SetSpeed(SLOW))?;
@@ -158,7 +157,7 @@ pub(crate) fn open_failing_run(
     found: &FailingRun,
 ) -> Result<(), TimelineError> {
     let FailingRun { scenario, finding, alone, .. } = found;
-    let at_us = if *alone { finding.at_us } else { end_us(scenario) };
+    let at_us = if *alone { finding.at_us } else { settled_us(scenario) };
     let moment = Moment { events: u64::MAX, at_us };
     session.act(SessionAction::Open(Box::new(shared_at(scenario.clone(), moment))))?;
     if !alone {
@@ -171,19 +170,11 @@ fn shared_at(scenario: Scenario, moment: Moment) -> SharedRun {
     SharedRun { moment: Some(moment), ..SharedRun::from(scenario) }
 }
 
-/// Returns the time by which a run has settled after its last command.
-fn end_us(scenario: &Scenario) -> u64 {
-    let settings = &scenario.settings;
-    let election_us = settings.tick_us * u64::from(settings.election_tick);
-    let last_us = scenario.commands.last().map_or(0, |timed| timed.at_us);
-    last_us.saturating_add(SETTLE_TIMEOUTS * election_us)
-}
-
 /// Returns the time at which the run breaks a rule. None if no rule breaks within
 /// [`PREVIEW_EVENTS_MAX`] events.
 fn find_violation_us(scenario: &Scenario) -> Option<u64> {
     let mut world = World::new(scenario).ok()?;
-    let end_us = end_us(scenario);
+    let end_us = settled_us(scenario);
     while world.events_handled() < PREVIEW_EVENTS_MAX && world.now_us() <= end_us && world.step() {}
     world.violation().map(|violation| violation.at_us)
 }

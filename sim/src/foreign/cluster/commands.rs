@@ -1,11 +1,11 @@
 //! Executes those commands of a scenario that need no access to a peer's internals.
 
 use super::{Cluster, Input, Task};
-use crate::describe::command::sentence;
 use crate::foreign::error::ChildError;
 use crate::recording::Action;
 use crate::scenario::command::Command;
 use crate::scenario::faults::{ClockFault, DiskFault, LinkFault, Links};
+use crate::world::describe::command::sentence;
 
 impl Cluster<'_> {
     /// Executes a command that is valid for a cluster of this size.

@@ -17,8 +17,8 @@ use super::error::ChildError;
 use super::protocol::{Child, Hello, Question};
 use super::stored::Exchange;
 use crate::recording::{Action, Event};
-use crate::rng::WorldRng;
 use crate::scenario::message_filter::{ActiveFilters, FilterAction};
+use crate::scenario::rng::WorldRng;
 use crate::scenario::{Scenario, Settings, Span};
 use crate::world::hardware::network::Network;
 

@@ -13,12 +13,12 @@ use super::{
 };
 use crate::invariants::evidence::{Evidence, Peer as EvidencePeer};
 use crate::invariants::{Invariant, Violation};
-use crate::nemesis::LATE_MAX_US;
 use crate::scenario::command::Command;
 use crate::scenario::faults::{LinkFault, Links};
+use crate::scenario::nemesis::LATE_MAX_US;
 use crate::sorting;
 use crate::world::World;
-use crate::world::hardware::node::EventRecorder;
+use crate::world::hardware::node::EventBuffer;
 
 /// L2 with a candidate that cannot win: the leader is cut off, and a voter with an older log
 /// campaigns twice in each election time-out. Another voter must still campaign (5.2).
@@ -112,17 +112,17 @@ fn can_recover_soon(world: &World) -> bool {
     !world.has_lost_durable_data() && !is_blocked
 }
 
-fn peer(world: &World, store: u64) -> Option<&Peer<EventRecorder>> {
+fn peer(world: &World, store: u64) -> Option<&Peer<EventBuffer>> {
     world.node(store)?.peer()
 }
 
 /// A number that grows with each membership change.
-fn epoch(peer: &Peer<EventRecorder>) -> u64 {
+fn epoch(peer: &Peer<EventBuffer>) -> u64 {
     peer.region().region_epoch.unwrap_or_default().conf_ver
 }
 
 /// Returns true if the peer has the members of this epoch and is not in a joint configuration.
-fn is_at(peer: &Peer<EventRecorder>, wanted: u64) -> bool {
+fn is_at(peer: &Peer<EventBuffer>, wanted: u64) -> bool {
     let members = peer.storage().conf_state();
     epoch(peer) == wanted && !members.voters.is_empty() && members.voters_outgoing.is_empty()
 }

@@ -22,7 +22,7 @@ use crate::scenario::faults::{LinkFault, Links};
 use crate::scenario::outcome::{NO_LEADER, Outcome, Reply};
 use crate::scenario::{Op, Reads, ScenarioError};
 use crate::world::World;
-use crate::world::hardware::node::{EventRecorder, Node, REGION};
+use crate::world::hardware::node::{EventBuffer, Node, REGION};
 
 pub(super) use self::hard_elections::{HealWithoutBest, campaigns_despite_stale_candidate};
 
@@ -161,7 +161,7 @@ pub fn returns_quietly(world: &mut World, timeouts: u64) -> Result<(), Violation
 /// See [`converges`].
 pub fn serves_while_cut(world: &mut World) -> Result<(), Violation> {
     let rule = Invariant::Convergence;
-    let leads = |peer: &Peer<EventRecorder>| peer.raft().role() == StateRole::Leader;
+    let leads = |peer: &Peer<EventBuffer>| peer.raft().role() == StateRole::Leader;
     let leader = peers(world, &members(world)).find(|(_, peer)| leads(peer)).map(|(id, _)| id);
     let Some(leader) = leader else { return Ok(()) };
     let stores = world.scenario().stores();
@@ -215,7 +215,7 @@ fn limit_us(world: &World, alive: &[u64], lowest_applied: u64) -> u64 {
 fn peers<'a>(
     world: &'a World,
     alive: &'a [u64],
-) -> impl Iterator<Item = (u64, &'a Peer<EventRecorder>)> {
+) -> impl Iterator<Item = (u64, &'a Peer<EventBuffer>)> {
     let alive = world.nodes().filter(|(id, _)| alive.contains(id));
     alive.filter_map(|(id, node)| Some((id, node.peer()?)))
 }
@@ -233,7 +233,7 @@ pub fn voters(world: &World) -> Vec<u64> {
 
 fn latest_peers(world: &World) -> &[metapb::Peer] {
     let peers = world.nodes().filter_map(|(_, node)| node.peer());
-    let version = |peer: &&Peer<EventRecorder>| {
+    let version = |peer: &&Peer<EventBuffer>| {
         let epoch = peer.region().region_epoch.unwrap_or_default();
         (epoch.conf_ver, peer.storage().applied_index())
     };
@@ -284,7 +284,7 @@ fn agrees_and_serves(
 fn check_same_state(world: &World, alive: &[u64]) -> Result<(), Violation> {
     let mut all = peers(world, alive);
     let Some((first, model)) = all.next() else { return Ok(()) };
-    let differs = |(_, peer): &(u64, &Peer<EventRecorder>)| state_of(peer).ne(state_of(model));
+    let differs = |(_, peer): &(u64, &Peer<EventBuffer>)| state_of(peer).ne(state_of(model));
     let Some((id, peer)) = all.find(differs) else { return Ok(()) };
     let [expected, found] = [model, peer].map(|peer| state_of(peer).collect::<Vec<_>>());
     let other = found.iter().find(|record| !expected.contains(record));
@@ -296,7 +296,7 @@ fn check_same_state(world: &World, alive: &[u64]) -> Result<(), Violation> {
 }
 
 /// The records of the data and of the sessions.
-fn state_of(peer: &Peer<EventRecorder>) -> impl Iterator<Item = (&Key, &Bytes)> {
+fn state_of(peer: &Peer<EventBuffer>) -> impl Iterator<Item = (&Key, &Bytes)> {
     peer.kv().iter().filter(|(key, _)| key_layout::is_state(key))
 }
 
@@ -322,7 +322,7 @@ fn disagreement(world: &World, alive: &[u64]) -> Option<(u64, Evidence)> {
     if let Some((id, _)) = world.nodes().find(|(id, n)| alive.contains(id) && n.peer().is_none()) {
         return Some((id, Evidence::IsDown { peer: EvidencePeer(id) }));
     }
-    let leads = |peer: &Peer<EventRecorder>| peer.raft().role() == StateRole::Leader;
+    let leads = |peer: &Peer<EventBuffer>| peer.raft().role() == StateRole::Leader;
     let leaders: Vec<_> = peers(world, alive).filter(|(_, peer)| leads(peer)).collect();
     let &[(_, first)] = leaders.as_slice() else {
         let ids: Vec<_> = leaders.iter().map(|(id, _)| *id).collect();
@@ -387,8 +387,7 @@ fn check_requests_succeed(
     let start_us = world.now_us();
     let key = key_layout::data(key_layout::CFS[0], KEY.as_bytes());
     loop {
-        let lacks =
-            |peer: &Peer<EventRecorder>| peer.kv().get(&key).is_none_or(|own| *own != value);
+        let lacks = |peer: &Peer<EventBuffer>| peer.kv().get(&key).is_none_or(|own| *own != value);
         let members = members(world);
         let lacking = peers(world, alive).find(|(id, peer)| members.contains(id) && lacks(peer));
         let Some((id, _)) = lacking else { return Ok(()) };

@@ -3,7 +3,7 @@
 use super::run::AimedRun;
 use super::situation::Situation;
 use crate::judge::{Coverage, Effect, RuleOutcome, Verdict};
-use crate::rng::{WorldRng, mix};
+use crate::scenario::rng::{WorldRng, mix};
 
 /// Separates this random stream from the other streams of the same seed.
 const SALT: u64 = 0x0047_5549_4445;
@@ -128,7 +128,7 @@ impl Round {
 mod tests {
     use super::*;
     use crate::judge::RunConfig;
-    use crate::nemesis::{FaultClass, NemesisSettings};
+    use crate::scenario::nemesis::{FaultClass, NemesisSettings};
 
     /// A run of 1,000 events under these faults, which claims this style.
     fn run(classes: &[FaultClass], style: u64) -> AimedRun {

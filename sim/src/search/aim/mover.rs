@@ -5,9 +5,9 @@ use std::collections::VecDeque;
 use super::moves::Mix;
 use super::situation::{Cluster, Situation, Situations};
 use super::style::Style;
-use crate::nemesis::{FaultClass, Nemesis, Strike};
-use crate::rng::{WorldRng, mix};
 use crate::scenario::command::Command;
+use crate::scenario::nemesis::{FaultClass, Nemesis, Strike};
+use crate::scenario::rng::{WorldRng, mix};
 use crate::scenario::{COMMANDS_MAX, Scenario, TimedCommand};
 use crate::world::World;
 

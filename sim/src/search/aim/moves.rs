@@ -2,10 +2,10 @@
 
 use super::plan::Plan;
 use super::situation::Cluster;
-use crate::nemesis::FaultClass;
-use crate::rng::WorldRng;
 use crate::scenario::command::Command;
 use crate::scenario::faults::{ClockFault, DiskFault, LinkFault};
+use crate::scenario::nemesis::FaultClass;
+use crate::scenario::rng::WorldRng;
 use crate::world::World;
 
 /// One step of an aimed run.

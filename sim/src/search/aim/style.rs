@@ -2,9 +2,9 @@
 
 use super::moves::{Focus, Mix, Move};
 use crate::judge::RunConfig;
-use crate::nemesis::{self, FaultClass, Nemesis, NemesisSettings, Strike};
-use crate::rng::{WorldRng, mix};
 use crate::scenario::command::Command;
+use crate::scenario::nemesis::{self, FaultClass, Nemesis, NemesisSettings, Strike};
+use crate::scenario::rng::{WorldRng, mix};
 use crate::scenario::{Op, PEERS_MAX, Reads, Scenario, Settings, Span};
 
 /// Separates the random stream of a style from the other streams of the same seed.

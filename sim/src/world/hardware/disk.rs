@@ -16,10 +16,10 @@ use bytes::Bytes;
 use raft_kv::{Batches, Engines, Key, MemEngine, WriteBatch, key_layout};
 use thiserror::Error;
 
-use crate::rng::WorldRng;
 use crate::scenario::Span;
 use crate::scenario::condition::DiskState;
 use crate::scenario::faults::DiskFault;
+use crate::scenario::rng::WorldRng;
 use crate::world::digest::fingerprint;
 
 /// The reason why a disk cannot be written, or must not be read.

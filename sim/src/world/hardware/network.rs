@@ -3,9 +3,9 @@
 use raft_core::describe;
 use raft_core::proto::raft_serverpb::RaftMessage;
 
-use crate::rng::WorldRng;
 use crate::scenario::condition::LinkState;
 use crate::scenario::faults::{ClientFault, LinkFault, Links};
+use crate::scenario::rng::WorldRng;
 use crate::scenario::values::abridged;
 use crate::scenario::{Settings, Span};
 

@@ -4,28 +4,28 @@ use raft_core::proto::metapb;
 use raft_core::{Event, Tracer};
 use raft_kv::{Batches, DriverWork, Engines, LogGc, Peer, PeerConfig, Store, StoreConfig};
 
-use crate::bugs::variant::ClusterVariant;
-use crate::rng::mix;
 use crate::scenario::Scenario;
 use crate::scenario::condition::DiskState;
 use crate::scenario::faults::CrashPoint;
+use crate::scenario::rng::mix;
 use crate::world::hardware::disk::Disk;
 use crate::world::hardware::paused_input::PausedInput;
 use crate::world::hardware::refusal::RefusalAnswer;
+use crate::world::variant::ClusterVariant;
 
 /// The cluster that all stores belong to.
 pub(crate) const CLUSTER: u64 = 1;
 /// The only region of the cluster.
 pub(crate) const REGION: u64 = 1;
 
-/// Records the events inside of a peer while `listens` is true.
+/// Collects the events inside of a peer while `listens` is true.
 #[derive(Clone, Debug, Default)]
-pub struct EventRecorder {
+pub struct EventBuffer {
     pub(crate) listens: bool,
     pub(crate) heard: Vec<Event>,
 }
 
-impl Tracer for EventRecorder {
+impl Tracer for EventBuffer {
     fn listens(&self) -> bool {
         self.listens
     }
@@ -76,7 +76,7 @@ pub(crate) struct Writing {
 #[expect(clippy::large_enum_variant, reason = "nearly all nodes run nearly all the time")]
 pub(crate) enum NodeState {
     Up {
-        store: Store<EventRecorder>,
+        store: Store<EventBuffer>,
         writing: Option<Writing>,
     },
     Down,
@@ -137,7 +137,7 @@ impl Node {
     }
 
     /// The peer, if the machine is up and has one.
-    pub fn peer(&self) -> Option<&Peer<EventRecorder>> {
+    pub fn peer(&self) -> Option<&Peer<EventBuffer>> {
         match &self.state {
             NodeState::Up { store, .. } => store.peer(),
             NodeState::Down | NodeState::Failed(_) => None,
@@ -149,7 +149,7 @@ impl Node {
         matches!(self.state, NodeState::Up { .. })
     }
 
-    pub(crate) fn store_mut(&mut self) -> Option<&mut Store<EventRecorder>> {
+    pub(crate) fn store_mut(&mut self) -> Option<&mut Store<EventBuffer>> {
         match &mut self.state {
             NodeState::Up { store, .. } => Some(store),
             NodeState::Down | NodeState::Failed(_) => None,
@@ -275,8 +275,8 @@ impl Node {
             store_rules,
             ..PeerConfig::new(metapb::Peer { id, store_id: id, role: 0 }, REGION)
         };
-        let recorder = EventRecorder { listens, heard: Vec::new() };
-        let store = Store::open(&StoreConfig { peer }, self.disk.durable(), recorder)?;
+        let buffer = EventBuffer { listens, heard: Vec::new() };
+        let store = Store::open(&StoreConfig { peer }, self.disk.durable(), buffer)?;
         self.state = NodeState::Up { store, writing: None };
         Ok(())
     }

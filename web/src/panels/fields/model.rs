@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use raft_core::{Progress, ProgressState, StateRole, describe};
 use raft_kv::{DriverWork, MemEngine, Peer, key_layout};
 use raft_sim::timeline::Timeline;
-use raft_sim::{EventRecorder, HappeningKind, Node, World, abridged};
+use raft_sim::{EventBuffer, HappeningKind, Node, World, abridged};
 
 use super::records::{engine, key_name, record};
 use crate::i18n::Lang;
@@ -86,7 +86,7 @@ pub(super) fn peer(world: &World, id: u64, filter: Filter, lang: Lang) -> Vec<Se
     }
 }
 
-fn state(world: &World, node: &Node, peer: &Peer<EventRecorder>) -> Vec<Section> {
+fn state(world: &World, node: &Node, peer: &Peer<EventBuffer>) -> Vec<Section> {
     let (raft, log) = (peer.raft(), peer.raft().log());
     let hard = raft.hard_state();
     let first = log.first_index().unwrap_or(0);
@@ -166,7 +166,7 @@ fn tick(world: &World, node: &Node) -> String {
     format!("in {until_us} of {} µs", node.tick_us())
 }
 
-fn members(peer: &Peer<EventRecorder>) -> Vec<(&'static str, String)> {
+fn members(peer: &Peer<EventBuffer>) -> Vec<(&'static str, String)> {
     let state = peer.raft().tracker().conf_state();
     let list = |ids: &[u64]| {
         let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
@@ -191,7 +191,7 @@ fn members(peer: &Peer<EventRecorder>) -> Vec<(&'static str, String)> {
 /// peer.
 pub(super) const PROGRESS: [&str; 4] = ["match", "next", "state", "inflight"];
 
-fn progress(peer: &Peer<EventRecorder>) -> Section {
+fn progress(peer: &Peer<EventBuffer>) -> Section {
     let row = |(id, progress): (u64, &Progress)| {
         let mut state = match progress.state {
             ProgressState::Probe => "probe".into(),

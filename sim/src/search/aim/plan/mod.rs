@@ -5,9 +5,9 @@ mod outdated_members;
 use raft_core::StateRole;
 
 use super::situation::{Cluster, Member};
-use crate::rng::WorldRng;
 use crate::scenario::command::Command;
 use crate::scenario::faults::{ClockFault, CrashPoint, DiskFault, LinkFault, Links};
+use crate::scenario::rng::WorldRng;
 use crate::scenario::{MemberChange, Op, Role, Span};
 use crate::world::World;
 use crate::world::client::Request;

@@ -1,4 +1,4 @@
-//! Records events, messages and marks in a tape.
+//! Writes events, messages and marks to a tape.
 
 use prost::Message;
 use raft_core::StateRole;

@@ -2,9 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::rng::WorldRng;
 use crate::scenario::command::Command;
 use crate::scenario::faults::{ClientFault, ClockFault, CrashPoint, DiskFault, LinkFault, Links};
+use crate::scenario::rng::WorldRng;
 use crate::scenario::{MemberChange, Op, Role, Span, TimedCommand};
 
 /// Faults that are turned on and off together.

@@ -8,8 +8,8 @@
 use raft_kv::{CHUNK_BYTES, SESSIONS_MAX};
 
 use super::REQUESTS_MAX;
-use crate::rng::{WorldRng, mix};
 use crate::scenario::command::Command;
+use crate::scenario::rng::{WorldRng, mix};
 use crate::scenario::values::SHORT_VALUE_BYTES_MAX;
 use crate::scenario::{BATCH_MAX, Op, Settings, TimedCommand};
 

@@ -24,7 +24,7 @@ use rustc_hash::FxHashMap;
 
 use self::sessions::Sessions;
 use self::values::Values;
-use crate::world::hardware::node::EventRecorder;
+use crate::world::hardware::node::EventBuffer;
 
 /// The right answer to a command.
 #[derive(Clone, Debug, PartialEq)]
@@ -67,7 +67,7 @@ pub(crate) struct Reference {
 
 impl Reference {
     /// Starts with a copy of a peer's present state.
-    pub(crate) fn of_peer(peer: &Peer<EventRecorder>) -> Self {
+    pub(crate) fn of_peer(peer: &Peer<EventBuffer>) -> Self {
         let applied = peer.storage().applied_index();
         Self {
             values: Values::of_engine(peer.kv(), applied),

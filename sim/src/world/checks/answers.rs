@@ -12,13 +12,13 @@ use raft_core::proto::raft_serverpb::RaftApplyState;
 use raft_kv::key_layout;
 use rustc_hash::FxHashMap;
 
-use super::World;
 use crate::invariants::evidence::{Evidence, Peer, Replies};
 use crate::invariants::{BrokenInvariant, Invariant};
 use crate::scenario::values::abridged;
+use crate::world::World;
+use crate::world::checks::reference_store::{Difference, Expected, Reference};
 use crate::world::client::read_reply;
 use crate::world::hardware::node::{Node, REGION};
-use crate::world::reference_store::{Difference, Expected, Reference};
 
 /// Identifies an attempt: the store that got it, the number of the request, and the number of the
 /// attempt.
@@ -26,7 +26,7 @@ type Attempt = (u64, u64, u32);
 
 /// The data for comparing answers with the log.
 #[derive(Clone, Debug, Default)]
-pub(super) struct AnswerCheck {
+pub(in crate::world) struct AnswerCheck {
     /// None until a peer is up.
     reference: Option<Reference>,
     /// For each attempt, its log entries that are not answered yet, in the order in which a store
@@ -59,7 +59,12 @@ impl World {
     }
 
     /// Records that a store has appended an attempt to its log as entry `id`.
-    pub(super) fn expect_answer(&mut self, of: Attempt, id: EntryId, requests: Vec<Request>) {
+    pub(in crate::world) fn expect_answer(
+        &mut self,
+        of: Attempt,
+        id: EntryId,
+        requests: Vec<Request>,
+    ) {
         if let Some(check) = &mut self.answers {
             check.owed.entry(of).or_default().push_back(id);
             check.asked.insert(id, requests);
@@ -67,7 +72,7 @@ impl World {
     }
 
     /// Forgets the answers that are expected from a store, because its process has ended.
-    pub(super) fn forget_expected_answers(&mut self, store: u64) {
+    pub(in crate::world) fn forget_expected_answers(&mut self, store: u64) {
         if let Some(check) = &mut self.answers {
             check.owed.retain(|(of, ..), _| *of != store);
         }
@@ -75,7 +80,7 @@ impl World {
 
     /// Executes the entries that a peer has applied on the reference store. The first peer that
     /// applies an index decides which entry counts as committed there.
-    pub(super) fn execute_reference(&mut self, store: u64, entries: &[Entry]) {
+    pub(in crate::world) fn execute_reference(&mut self, store: u64, entries: &[Entry]) {
         let (Some(check), Some(first)) = (&mut self.answers, entries.first()) else { return };
         let follows = |reference: &&mut Reference| first.index <= reference.applied() + 1;
         let Some(reference) = check.reference.as_mut().filter(follows) else {
@@ -93,7 +98,7 @@ impl World {
     }
 
     /// Checks a store's answer to an attempt that the store did not refuse.
-    pub(super) fn compare_answer(&mut self, of: Attempt, response: &RaftCmdResponse) {
+    pub(in crate::world) fn compare_answer(&mut self, of: Attempt, response: &RaftCmdResponse) {
         let Some(check) = &mut self.answers else { return };
         let entry = check.take_owed(of);
         let reference = self.answers.as_ref().and_then(|check| check.reference.as_ref());

@@ -8,11 +8,11 @@ use raft_core::proto::raft_cmdpb::RaftCmdResponse;
 use raft_kv::{DriverWork, Executed, key_layout};
 use rustc_hash::FxHashMap;
 
-use super::World;
 use crate::linearizability::{self, Answer, Call, History, Operation, Verdict};
 use crate::scenario::Op;
 use crate::scenario::outcome::{Outcome, Reply};
 use crate::sorting;
+use crate::world::World;
 use crate::world::client::{Next, Request, read_result};
 
 /// A position in the log: `(index, 0)` is the entry at `index`, and `(index, 1)` is the state after
@@ -21,12 +21,12 @@ type Place = (u64, u8);
 
 /// The positions in the log at which a request may have taken effect.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Places {
+pub(in crate::world) struct Places {
     /// The position at which the attempt that answered the client took effect.
-    pub(super) answered: Option<Place>,
+    pub(in crate::world) answered: Option<Place>,
     /// The positions of the other attempts and copies of the request. The answer to a read may come
     /// from any of them.
-    pub(super) others: Vec<Place>,
+    pub(in crate::world) others: Vec<Place>,
 }
 
 /// An operation, with the data that only the simulator knows.
@@ -58,7 +58,7 @@ const ITEM_BYTES: usize = 160;
 
 /// The operations on keys that have ended.
 #[derive(Clone, Debug)]
-pub(super) struct KeptHistory {
+pub(in crate::world) struct KeptHistory {
     ended: Vec<KeptOperation>,
     /// The first execution of each command, by session id and sequence number.
     effects: FxHashMap<(u64, u64), Effect>,
@@ -81,7 +81,7 @@ impl KeptHistory {
         self.room.is_some()
     }
 
-    pub(super) fn len(&self) -> usize {
+    pub(in crate::world) fn len(&self) -> usize {
         self.ended.len()
     }
 }
@@ -189,7 +189,7 @@ impl World {
     }
 
     /// Remembers a request that has ended.
-    pub(super) fn remember(&mut self, request: u64, places: Places) {
+    pub(in crate::world) fn remember(&mut self, request: u64, places: Places) {
         let Some(past) = &mut self.past else { return };
         let request = self.clients.get(request);
         let request = request.filter(|request| past.make_room(request.value_bytes()));
@@ -283,7 +283,7 @@ impl World {
     }
 
     /// Notes the commands of sessions that a peer has executed.
-    pub(super) fn remember_effects(&mut self, work: &DriverWork) {
+    pub(in crate::world) fn remember_effects(&mut self, work: &DriverWork) {
         let Some(past) = &mut self.past else { return };
         for command in work.executed.iter().filter(|command| command.effect) {
             let Executed { client, sequence, index, ref reply, .. } = *command;

@@ -13,8 +13,8 @@ use serde::{Deserialize, Serialize};
 pub use self::fault_classes::FaultClass;
 use self::fault_classes::Plan;
 pub(crate) use self::fault_classes::{LATE_MAX_US, Strike};
-use crate::rng::{WorldRng, mix};
 use crate::scenario::command::{CLIENTS_MAX, Command};
+use crate::scenario::rng::{WorldRng, mix};
 use crate::scenario::{
     COMMANDS_MAX, HOUR_US, Op, PEERS_MAX, Reads, Scenario, Settings, Span, TimedCommand,
 };

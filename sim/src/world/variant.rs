@@ -3,7 +3,7 @@
 use raft_core::Rules;
 use raft_kv::StoreRules;
 
-use crate::bugs::driver_bugs::DriverBugs;
+use crate::world::driver_bugs::DriverBugs;
 
 /// The rules and the driver of a cluster. `ClusterVariant::default()` is honest.
 #[derive(Clone, Copy, Debug, Default)]

@@ -14,18 +14,18 @@ use raft_core::{EntryId, Raft, StateRole, Storage as _};
 use raft_kv::{Accepted, Batches, DriverWork, Key, PeerStorage, key_layout};
 use rustc_hash::FxHashMap;
 
-use super::World;
 use super::history::Places;
 use crate::invariants::{
     Answer, Checker, DurableNumbers, Executed, Fact, FollowerProgress, Hash, Logged, Members, Sent,
     Snapshot, State,
 };
 use crate::scenario::outcome::Outcome;
-use crate::world::hardware::node::{EventRecorder, Node, REGION};
+use crate::world::World;
+use crate::world::hardware::node::{EventBuffer, Node, REGION};
 
 /// The data from earlier observations that later ones need.
 #[derive(Clone, Debug)]
-pub(super) struct LastObserved {
+pub(in crate::world) struct LastObserved {
     /// For each store, the id of its current or last peer.
     peers: Vec<u64>,
     raft_state: Key,
@@ -51,7 +51,7 @@ impl LastObserved {
 
     /// Forgets the results of a request. Returns true if there were any.
     #[cfg(test)]
-    pub(super) fn forget_entries(&mut self, request: u64) -> bool {
+    pub(in crate::world) fn forget_entries(&mut self, request: u64) -> bool {
         self.asked.get_mut(&request).is_some_and(|heard| !std::mem::take(heard).is_empty())
     }
 
@@ -67,7 +67,7 @@ impl LastObserved {
 
 impl World {
     /// Reports the state, the log and the members of a peer that has started from its disk.
-    pub(super) fn observe_start(&mut self, store: u64) {
+    pub(in crate::world) fn observe_start(&mut self, store: u64) {
         let Some(node) = self.nodes.get(store) else { return };
         let Some(peer) = node.peer() else {
             // The store starts without a peer. If it had a peer before, that peer had written
@@ -105,7 +105,7 @@ impl World {
 
     /// Reports how an event has changed the peer on `store`. Returns true if the peer's [`State`]
     /// has changed.
-    pub(super) fn observe_peer(&mut self, store: u64) -> bool {
+    pub(in crate::world) fn observe_peer(&mut self, store: u64) -> bool {
         let Some(peer) = self.nodes.get(store).and_then(|node| node.peer()) else { return false };
         if peer.is_destroyed() {
             // Do not check a destroyed peer: its data is deleted, so its state in memory has no
@@ -139,7 +139,7 @@ impl World {
     }
 
     /// Reports the snapshot, the entries and the commands that a peer has applied in `work`.
-    pub(super) fn observe_work(&mut self, store: u64, work: &DriverWork) {
+    pub(in crate::world) fn observe_work(&mut self, store: u64, work: &DriverWork) {
         let (id, now_us) = (self.watch.peer_on(store), self.now_us);
         let Some(peer) = self.nodes.get(store).and_then(|node| node.peer()) else { return };
         let state = Some(peer.storage().fingerprint());
@@ -173,7 +173,7 @@ impl World {
     /// Reports each snapshot whose first chunk is in `work`. That chunk names the snapshot's last
     /// entry. The content is checked only when a peer installs the snapshot, because hashing the
     /// chunks would cost more than all other checks.
-    pub(super) fn observe_snapshots_made(&mut self, store: u64, work: &DriverWork) {
+    pub(in crate::world) fn observe_snapshots_made(&mut self, store: u64, work: &DriverWork) {
         let id = self.watch.peer_on(store);
         let chunks = work.messages.iter().filter_map(|message| message.snapshot_chunk.as_ref());
         for chunk in chunks.filter(|chunk| chunk.number == 0) {
@@ -191,7 +191,7 @@ impl World {
     }
 
     /// Reports the entries, the hard state and the applied index that `batches` have made durable.
-    pub(super) fn observe_durable(&mut self, store: u64, batches: &Batches) {
+    pub(in crate::world) fn observe_durable(&mut self, store: u64, batches: &Batches) {
         let (id, now_us) = (self.watch.peer_on(store), self.now_us);
         let (mut hard, mut applied, mut first, mut destroyed) = (None, None, None, false);
         for (key, value) in batches.raft.iter() {
@@ -248,7 +248,7 @@ impl World {
 
     /// Reports a peer without pending work. Does nothing if a write is in progress or waits for a
     /// sync.
-    pub(super) fn observe_rest(&mut self, store: u64) {
+    pub(in crate::world) fn observe_rest(&mut self, store: u64) {
         let rests =
             |node: &Node| node.peer().is_some() && !node.is_busy() && !node.disk.is_behind();
         if !self.nodes.get(store).is_some_and(rests) {
@@ -259,7 +259,7 @@ impl World {
     }
 
     /// Reports a message that a peer sends.
-    pub(super) fn observe_sent(&mut self, store: u64, message: &RaftMessage) {
+    pub(in crate::world) fn observe_sent(&mut self, store: u64, message: &RaftMessage) {
         let id = self.watch.peer_on(store);
         let to = message.to_peer.map_or(0, |peer| peer.id);
         let Some(message) = &message.message else { return };
@@ -292,26 +292,26 @@ impl World {
     }
 
     /// A client sends a request.
-    pub(super) fn observe_invoked(&mut self, request: u64) {
+    pub(in crate::world) fn observe_invoked(&mut self, request: u64) {
         self.watch.asked.insert(request, Vec::new());
         self.checker.check(self.now_us, &Fact::Invoked { request });
     }
 
     /// An attempt arrives at a store that is up.
-    pub(super) fn observe_asked(&mut self, store: u64, request: u64, attempt: u32) {
+    pub(in crate::world) fn observe_asked(&mut self, store: u64, request: u64, attempt: u32) {
         self.checker.check(self.now_us, &Fact::Asked { store, request, attempt });
     }
 
     /// Reports that a store has refused an attempt. Reports nothing if the store stopped while it
     /// handled the attempt.
-    pub(super) fn observe_refused(&mut self, store: u64, request: u64, attempt: u32) {
+    pub(in crate::world) fn observe_refused(&mut self, store: u64, request: u64, attempt: u32) {
         if self.nodes.get(store).is_some_and(Node::is_up) {
             self.checker.check(self.now_us, &Fact::Refused { store, request, attempt });
         }
     }
 
     /// The process of a store has ended.
-    pub(super) fn observe_stop(&mut self, store: u64) {
+    pub(in crate::world) fn observe_stop(&mut self, store: u64) {
         self.checker.check(self.now_us, &Fact::Stopped { store });
     }
 
@@ -322,7 +322,12 @@ impl World {
     }
 
     /// A peer has accepted an attempt.
-    pub(super) fn observe_accepted(&mut self, request: u64, attempt: u32, accepted: Accepted) {
+    pub(in crate::world) fn observe_accepted(
+        &mut self,
+        request: u64,
+        attempt: u32,
+        accepted: Accepted,
+    ) {
         if let (Some(heard), Accepted::Entry(id)) = (self.watch.asked.get_mut(&request), accepted) {
             heard.push((attempt, Answer::Written(id)));
         }
@@ -330,7 +335,7 @@ impl World {
 
     /// Reports that a store answers an attempt. For a successful read, also reports the applied
     /// index of the state that was read.
-    pub(super) fn observe_reply(
+    pub(in crate::world) fn observe_reply(
         &mut self,
         store: u64,
         request: u64,
@@ -356,7 +361,7 @@ impl World {
     /// Reports that a client has received the outcome of its request. Copies of an attempt may have
     /// become several entries, and the answer may belong to any of these entries. Returns the log
     /// positions at which the request may have taken effect.
-    pub(super) fn observe_answered(
+    pub(in crate::world) fn observe_answered(
         &mut self,
         request: u64,
         attempt: u32,
@@ -397,7 +402,7 @@ impl World {
     }
 
     /// A client has given up.
-    pub(super) fn observe_gave_up(&mut self, request: u64) {
+    pub(in crate::world) fn observe_gave_up(&mut self, request: u64) {
         self.watch.asked.remove(&request);
         self.checker.check(self.now_us, &Fact::GaveUp { request });
     }
@@ -408,7 +413,7 @@ impl World {
     }
 }
 
-fn state_of(raft: &Raft<PeerStorage, EventRecorder>) -> State {
+fn state_of(raft: &Raft<PeerStorage, EventBuffer>) -> State {
     let log = raft.log();
     State {
         term: raft.term(),
@@ -428,13 +433,13 @@ fn state_of(raft: &Raft<PeerStorage, EventRecorder>) -> State {
 /// Returns the state that a peer has read from its disk. A peer that is alone in its cluster
 /// campaigns while it starts, so `raft` may already be in a later term. That campaign is reported
 /// later, as the peer's next step.
-fn starting(raft: &Raft<PeerStorage, EventRecorder>) -> State {
+fn starting(raft: &Raft<PeerStorage, EventBuffer>) -> State {
     let hard = raft.log().storage().initial_state().unwrap_or_default().hard_state;
     let role = StateRole::Follower;
     State { term: hard.term, vote: hard.vote, role, leader: 0, ..state_of(raft) }
 }
 
-fn members_of(raft: &Raft<PeerStorage, EventRecorder>) -> Members {
+fn members_of(raft: &Raft<PeerStorage, EventBuffer>) -> Members {
     let voters = &raft.tracker().configuration().voters;
     Members {
         incoming: voters.incoming.as_slice().to_vec(),
@@ -502,7 +507,7 @@ fn varint(bytes: &mut &[u8]) -> Option<u64> {
 
 /// Reports the differences between the log of a peer and the last observation. New entries are in
 /// memory only, because a peer is observed before its writes start.
-fn tell_log(checker: &mut Checker, id: u64, raft: &Raft<PeerStorage, EventRecorder>, at_us: u64) {
+fn tell_log(checker: &mut Checker, id: u64, raft: &Raft<PeerStorage, EventBuffer>, at_us: u64) {
     let log = raft.log();
     if let Some(snapshot) = log.pending_snapshot() {
         let base = EntryId::of_snapshot(snapshot);

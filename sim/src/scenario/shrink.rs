@@ -310,7 +310,7 @@ resets!(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::nemesis::{Nemesis, NemesisSettings};
+    use crate::scenario::nemesis::{Nemesis, NemesisSettings};
 
     fn nemesis(seed: u64) -> Scenario {
         Nemesis::scenario(seed, &NemesisSettings::default())

@@ -9,7 +9,7 @@ use crate::scenario::Role;
 use crate::scenario::outcome::{Outcome, Reply};
 use crate::world::World;
 use crate::world::client::Request;
-use crate::world::hardware::node::EventRecorder;
+use crate::world::hardware::node::EventBuffer;
 
 impl Check {
     /// Returns true if the condition holds now.
@@ -90,7 +90,7 @@ impl Check {
         match self {
             Self::Leader => is_followed(world),
             Self::Leaders { at_least, at_most } => {
-                let leads = |peer: &&Peer<EventRecorder>| peer.raft().role() == StateRole::Leader;
+                let leads = |peer: &&Peer<EventBuffer>| peer.raft().role() == StateRole::Leader;
                 within(peers(world).filter(leads).count() as u64, *at_least, *at_most)
             }
             Self::SplitVote { at_least } => is_split(world, *at_least),
@@ -154,11 +154,11 @@ fn within(number: u64, at_least: u64, at_most: Option<u64>) -> bool {
 }
 
 /// The peers that run.
-fn peers(world: &World) -> impl Iterator<Item = &Peer<EventRecorder>> {
+fn peers(world: &World) -> impl Iterator<Item = &Peer<EventBuffer>> {
     world.nodes().filter_map(|(_, node)| node.peer())
 }
 
-fn of_peer(world: &World, id: u64, check: impl FnOnce(&Peer<EventRecorder>) -> bool) -> bool {
+fn of_peer(world: &World, id: u64, check: impl FnOnce(&Peer<EventBuffer>) -> bool) -> bool {
     world.node(id).and_then(crate::world::hardware::node::Node::peer).is_some_and(check)
 }
 
@@ -166,7 +166,7 @@ fn role(world: &World, id: u64) -> Option<StateRole> {
     world.node(id)?.peer().map(|peer| peer.raft().role())
 }
 
-fn leader(world: &World) -> Option<&Peer<EventRecorder>> {
+fn leader(world: &World) -> Option<&Peer<EventBuffer>> {
     world.node(world.leader()?)?.peer()
 }
 
@@ -187,7 +187,7 @@ fn is_followed(world: &World) -> bool {
 fn is_split(world: &World, at_least: u64) -> bool {
     let count = |role: StateRole, term: u64| {
         let has =
-            |peer: &&Peer<EventRecorder>| (peer.raft().role(), peer.raft().term()) == (role, term);
+            |peer: &&Peer<EventBuffer>| (peer.raft().role(), peer.raft().term()) == (role, term);
         peers(world).filter(has).count() as u64
     };
     peers(world).map(|peer| peer.raft().term()).any(|term| {
@@ -201,7 +201,7 @@ fn longest(world: &World) -> u64 {
 }
 
 fn agree(world: &World) -> bool {
-    let state = |peer: &Peer<EventRecorder>| {
+    let state = |peer: &Peer<EventBuffer>| {
         let (raft, log) = (peer.raft(), peer.raft().log());
         (raft.term(), log.last_index(), log.last_term().ok(), log.committed())
     };
@@ -210,7 +210,7 @@ fn agree(world: &World) -> bool {
     first.is_some() && states.all(|state| Some(state) == first)
 }
 
-fn member(leader: &Peer<EventRecorder>, store: u64) -> Role {
+fn member(leader: &Peer<EventBuffer>, store: u64) -> Role {
     let members = leader.raft().tracker().conf_state();
     let has = |ids: &[u64]| {
         ids.iter()
@@ -227,7 +227,7 @@ fn member(leader: &Peer<EventRecorder>, store: u64) -> Role {
 
 fn has_value(world: &World, key: &str, value: Option<&str>, on: On) -> bool {
     let name = key_layout::data("default", key.as_bytes());
-    let has = |peer: &Peer<EventRecorder>| {
+    let has = |peer: &Peer<EventBuffer>| {
         peer.kv().get(&name).map(|bytes| &bytes[..]) == value.map(str::as_bytes)
     };
     match on {

@@ -1,0 +1,9 @@
+//! Plumbing for the page and the command line. Nothing here is promised: it may change or go in
+//! any version.
+
+use crate::scenario::Scenario;
+
+/// The time by which a run has settled after its last command.
+pub fn settled_us(scenario: &Scenario) -> u64 {
+    scenario.settled_us()
+}
