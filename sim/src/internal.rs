@@ -1,6 +1,9 @@
 //! Plumbing for the page and the command line. Nothing here is promised: it may change or go in
 //! any version.
 
+pub use crate::invariants::row::{
+    CheckTiming, Citation, InvariantGroup, InvariantKind, InvariantRow,
+};
 use crate::scenario::Scenario;
 
 /// The time by which a run has settled after its last command.

@@ -14,6 +14,7 @@ mod docs;
 mod end_rule;
 mod export;
 mod faults;
+mod invariants_page;
 mod lesson_checks;
 mod lesson_texts;
 mod linear;

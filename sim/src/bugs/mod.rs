@@ -15,6 +15,7 @@ mod minimal_scenarios;
 mod table;
 
 use crate::invariants::Invariant;
+use crate::invariants::row::InvariantRow;
 use crate::scenario::nemesis::FaultClass;
 use crate::scenario::{Reads, Scenario, ScenarioError, Settings};
 use crate::world::variant::ClusterVariant;
@@ -115,12 +116,8 @@ impl Scenario {
 
     /// The invariant of [`end_rule`](Self::end_rule).
     pub(crate) fn end_invariant(&self) -> Option<Invariant> {
-        let id = self.end_rule.as_deref()?;
-        // Only the judge can detect violations of the other invariants, because it must heal the
-        // cluster or run the scenario twice.
-        let mut checked =
-            Invariant::ALL.into_iter().take_while(|rule| *rule != Invariant::Determinism);
-        checked.find(|rule| rule.id() == id)
+        let invariant = Invariant::with_id(self.end_rule.as_deref()?)?;
+        InvariantRow::of(invariant).timing.can_end_a_run().then_some(invariant)
     }
 }
 
@@ -134,7 +131,7 @@ mod tests {
     #[test]
     fn the_catalogue_is_whole_and_every_bug_is_named_once() {
         let ids: Vec<_> = BUGS.iter().map(|bug| bug.id).collect();
-        assert_eq!(ids, (1..=90).collect::<Vec<_>>());
+        assert_eq!(ids, (1..).take(BUGS.len()).collect::<Vec<_>>());
         let mut names: Vec<_> = BUGS.iter().map(|bug| bug.name).collect();
         names.sort_unstable();
         assert!(names.windows(2).all(|pair| pair[0] != pair[1]));

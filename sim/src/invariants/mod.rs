@@ -10,6 +10,7 @@
 //!
 //! | file | invariants |
 //! | --- | --- |
+//! | `table.rs` | all of them, with their ids and texts; `row.rs` explains the columns |
 //! | `election.rs` | I1 election safety, I2 one vote, I5 leader completeness |
 //! | `log.rs` | I3 leader append-only, I4 log matching, I9 truncation, I10 order |
 //! | `commit.rs` | I6 state machine safety, I7 commit durability, I8 commit rule |
@@ -20,7 +21,7 @@
 //! | `repeats.rs` | facts that need no check, because another peer has reported the same |
 //! | `evidence.rs`, `values.rs` | the facts of a violation, as values and in English |
 //!
-//! `judge/liveness/` checks L1 to L4 in a world that was healed.
+//! `judge/liveness/` checks the liveness invariants in a world that was healed.
 //!
 //! `world/answers.rs` compares answers (I16 to I18) with a
 //! [`Reference`](crate::world::checks::reference_store::Reference). The module
@@ -37,7 +38,6 @@ mod election;
 pub mod evidence;
 mod fact;
 mod hash;
-mod invariant;
 mod log;
 mod membership;
 mod mirror;
@@ -45,12 +45,15 @@ mod monotonicity;
 mod outbox;
 mod read_evidence;
 mod repeats;
+pub(crate) mod row;
 mod slots;
 mod snapshot;
+mod table;
 mod terms;
 #[cfg(test)]
 mod tests;
 mod values;
+mod violation;
 
 use raft_core::EntryId;
 
@@ -61,8 +64,9 @@ pub(crate) use self::fact::{
     State,
 };
 pub(crate) use self::hash::{Hash, last_word};
-pub use self::invariant::{Invariant, Violation};
+pub use self::table::Invariant;
 pub(crate) use self::terms::Terms;
+pub use self::violation::Violation;
 
 /// A broken invariant, with the two facts that contradict each other.
 #[derive(Clone, Debug)]

@@ -69,7 +69,7 @@ impl Verdict {
 }
 
 /// Runs a scenario to its end and checks all invariants. If its last command heals everything, the
-/// judge then checks that the cluster recovers (L1 to L4): it cuts links, isolates a follower and
+/// judge then checks that the cluster recovers (liveness): it cuts links, isolates a follower and
 /// crashes a minority.
 ///
 /// The cluster gets `variant`, even if the scenario names a bug. [`Scenario::variant`] returns the

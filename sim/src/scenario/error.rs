@@ -49,10 +49,10 @@ pub enum ScenarioError {
     #[error("{0} is no plain text")]
     NoPlainText(&'static str),
     /// No invariant has this name.
-    #[error("there is no rule {0:?}: rules are I1 to I20 and L1 to L4")]
+    #[error("there is no rule {0:?}: a rule has an id such as I7 or L1")]
     NoRule(String),
     /// No rule with this name can end a run.
-    #[error("no rule {0:?} can end a run: I1 to I19 can")]
+    #[error("no rule {0:?} can end a run: name one that is checked during the run, such as I6")]
     NoEndRule(String),
     /// Checks are nested too deeply.
     #[error("a check has too many checks within each other")]

@@ -18,7 +18,7 @@ pub struct RunVerdict {
     pub virtual_ms: u64,
     /// Number of events.
     pub events: u64,
-    /// True if the scenario ends with a heal, so that L1 to L4 were checked.
+    /// True if the scenario ends with a heal, so that liveness was checked.
     pub healed: bool,
     /// True if the clients had sessions, so that linearizability (I16) was checked.
     pub ordered: bool,

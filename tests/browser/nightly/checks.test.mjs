@@ -89,9 +89,9 @@ test("a mistake is switched on in the present run, which begins anew with all th
 
 test("mistakes are found by their words, and arrows lead through them", async (t) => {
   const { browser, page, rules } = await checks(t, "?seed=42&paused=1", BREAK);
-  await rules.getByText("90 of 90").waitFor();
+  await rules.getByText(/^(\d+) of \1$/).waitFor();
   await rules.getByRole("searchbox").fill("VOTE");
-  await rules.getByText(/^\d+ of 90$/).waitFor();
+  await rules.getByText(/^(\d+) of (?!\1$)\d+$/).waitFor();
   const rows = rules.getByRole("list", { name: "Mistakes" }).getByRole("button");
   const count = await rows.count();
   assert.ok(count > 5 && count < 40, `${count}`);

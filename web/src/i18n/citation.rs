@@ -1,19 +1,9 @@
 //! Citations of the Raft paper, Ongaro's thesis and this repository.
 
+pub use raft_sim::internal::Citation;
+
 use super::Lang;
 use super::format::{capital, say};
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Citation {
-    /// A section of the paper.
-    Paper(&'static str),
-    /// A figure of the paper.
-    Figure(u8),
-    /// A section of the thesis.
-    Thesis(&'static str),
-    /// A file of the repository.
-    File(&'static str),
-}
 
 impl Lang {
     /// Formats citations as one list, for example "Paper §5.3, figure 2, thesis 4.2.3, 6.4.1".

@@ -95,8 +95,10 @@ impl InWords for ScenarioError {
             Self::NoPlainText(what) => {
                 format!("{} 不是纯文本", self.quantity().map_or(*what, |it| lang.quantity(it)))
             }
-            Self::NoEndRule(name) => format!("规则 {name:?} 不能结束运行：I1 到 I19 可以"),
-            Self::NoRule(name) => format!("没有规则 {name:?}：规则是 I1 到 I20 和 L1 到 L4"),
+            Self::NoEndRule(name) => {
+                format!("规则 {name:?} 不能结束运行：请指定运行期间就会检查的规则，例如 I6")
+            }
+            Self::NoRule(name) => format!("没有规则 {name:?}：规则的编号形如 I7 或 L1"),
             Self::Recorded => "已记录的内容无法更改".into(),
             Self::DeepCheck => "检查嵌套过多".into(),
             Self::Order(position) => format!("第 {position} 个命令早于前一个"),

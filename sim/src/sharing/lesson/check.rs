@@ -178,7 +178,7 @@ pub enum Check {
     },
     /// The invariant `rule` is broken. Without `rule`, any broken invariant meets the condition.
     Violation {
-        /// The id of the rule: I1 to I20, L1 to L4. None means any rule.
+        /// The id of the invariant, such as `I7`. None means any invariant.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         rule: Option<String>,
     },
@@ -318,7 +318,7 @@ impl Check {
             }
             Self::Read { key: name, value: wanted } => key(name).and_then(|()| value(wanted)),
             Self::Violation { rule: Some(rule) } => {
-                let known = Invariant::ALL.iter().any(|invariant| invariant.id() == rule);
+                let known = Invariant::with_id(rule).is_some();
                 if known { Ok(()) } else { Err(ScenarioError::NoRule(rule.clone())) }
             }
             Self::All { of } | Self::Any { of } => {

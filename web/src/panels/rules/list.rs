@@ -3,11 +3,12 @@
 use std::rc::Rc;
 
 use raft_sim::bugs::BUGS;
+use raft_sim::internal::{CheckTiming, InvariantGroup, InvariantRow};
 use raft_sim::search::{RunVerdict, with_final_heal};
 use raft_sim::{Invariant, Violation, World};
 use yew::prelude::*;
 
-use super::model::{CheckTiming, ChecksView, RuleGroup, RuleLine, RuleState, ViolationView};
+use super::model::{ChecksView, RuleLine, RuleState, ViolationView, group_name};
 use super::{does, refusal};
 use crate::i18n::{Lang, ViolationWords, capital, grouped};
 use crate::model::simulation::Simulation;
@@ -31,7 +32,7 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
     let view =
         use_view(|| panel.session.read(|simulation| ChecksView::of(simulation.timeline(), judged)));
     let problem = use_state(|| None::<String>);
-    let group = use_state_eq(RuleGroup::default);
+    let group = use_state_eq(InvariantGroup::default);
     // The rule that is explained in the box below the list.
     let chosen = use_state_eq(|| None::<Invariant>);
     let broken = view.broken.first().map(|broken| broken.violation.invariant);
@@ -41,15 +42,17 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
         use_effect_with(broken, move |broken| {
             chosen.set(*broken);
             if let Some(rule) = *broken {
-                group.set(RuleGroup::of(rule));
+                group.set(InvariantRow::of(rule).group);
             }
         });
     }
     let on_group = {
         let (group, chosen) = (group.clone(), chosen.clone());
         Callback::from(move |at: usize| {
-            group.set(RuleGroup::ALL[at]);
-            chosen.set(broken.filter(|rule| RuleGroup::of(*rule) == RuleGroup::ALL[at]));
+            group.set(InvariantGroup::ALL[at]);
+            chosen.set(
+                broken.filter(|rule| InvariantRow::of(*rule).group == InvariantGroup::ALL[at]),
+            );
         })
     };
     let on_choose = {
@@ -66,7 +69,7 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
         (Some(violation), _) => Some(broken_rule(violation, panel)),
         (None, Some(line)) => Some(about_rule(line, lang)),
         (None, None) => {
-            (is_own && *group == RuleGroup::AtTheEnd).then(|| judge(verdict.as_ref(), panel))
+            (is_own && *group == InvariantGroup::AtTheEnd).then(|| judge(verdict.as_ref(), panel))
         }
     };
     let doors = is_own.then(|| doors(lens.is_some(), panel));
@@ -74,8 +77,8 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
         <ToolFrame panel={panel.clone()} title={lang.rules_heading()} aside={summary(&view, lang)}>
             <Segments
                 label={lang.which_rules()}
-                names={RuleGroup::ALL.map(|group| AttrValue::from(group.name(lang))).to_vec()}
-                chosen={RuleGroup::ALL.iter().position(|each| *each == *group)}
+                names={InvariantGroup::ALL.map(|group| AttrValue::from(group_name(group, lang))).to_vec()}
+                chosen={InvariantGroup::ALL.iter().position(|each| *each == *group)}
                 on_choose={on_group}
             />
             if let Some(bug) = view.bug {
@@ -87,7 +90,7 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
             if view.lost { <p class="on-purpose">{ lang.disk_lost() }</p> }
             { refusal(&problem) }
             <RuleRows
-                rules={view.rules.iter().filter(|line| RuleGroup::of(line.rule) == *group).copied().collect::<Vec<_>>()}
+                rules={view.rules.iter().filter(|line| InvariantRow::of(line.rule).group == *group).copied().collect::<Vec<_>>()}
                 chosen={*chosen} {on_choose} {lang}
             />
             { lens.unwrap_or_default() }
@@ -171,10 +174,12 @@ fn state(state: RuleState, lang: Lang) -> &'static str {
 /// Shows the full text of a rule, its source, and when it is checked.
 fn about_rule(line: &RuleLine, lang: Lang) -> Html {
     let words = lang.invariant(line.rule);
-    let checked = match line.checked {
+    let checked = match InvariantRow::of(line.rule).timing {
         CheckTiming::EveryEvent => lang.rule_every_event(),
-        CheckTiming::Both => lang.rule_both(),
-        CheckTiming::ByJudge => lang.rule_by_judge(),
+        CheckTiming::EveryEventAndAtTheEnd => lang.rule_both(),
+        CheckTiming::AgainstAllAnswers | CheckTiming::BySecondRun | CheckTiming::AfterTheHeal => {
+            lang.rule_by_judge()
+        }
     };
     let checked = match line.state {
         RuleState::NotRecorded(content) => lang.rule_needs(content.name(lang.into())),

@@ -2,6 +2,7 @@
 //! only by the *judge*, which runs the scenario to its end in the background.
 
 use raft_sim::bugs::{self, Bug, Implementation};
+use raft_sim::internal::{CheckTiming, InvariantGroup, InvariantRow};
 use raft_sim::recording::{Content, Recording};
 use raft_sim::search::RunVerdict;
 use raft_sim::timeline::Timeline;
@@ -10,65 +11,18 @@ use raft_sim::{Invariant, Settings, Violation};
 use crate::i18n::Lang;
 use crate::view::{has_lost_data, in_stores, peers_of};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum CheckTiming {
-    EveryEvent,
-    /// The rule is checked after every event, and again by the judge at the end of a run. The judge
-    /// knows all answers that the clients received.
-    Both,
-    /// The rule is checked only by the judge, at the end of a run.
-    ByJudge,
-}
-
-impl CheckTiming {
-    pub(super) fn of(rule: Invariant) -> Self {
-        match rule {
-            Invariant::AcknowledgedWrites => Self::Both,
-            Invariant::Linearizability | Invariant::Determinism => Self::ByJudge,
-            rule if rule.is_liveness() => Self::ByJudge,
-            _ => Self::EveryEvent,
-        }
+pub(super) fn group_name(group: InvariantGroup, lang: Lang) -> &'static str {
+    match group {
+        InvariantGroup::Elections => lang.rules_elections(),
+        InvariantGroup::Logs => lang.rules_logs(),
+        InvariantGroup::Store => lang.rules_store(),
+        InvariantGroup::Members => lang.rules_members(),
+        InvariantGroup::AtTheEnd => lang.rules_at_the_end(),
     }
 }
 
-/// Rules that are shown together.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum RuleGroup {
-    #[default]
-    Elections,
-    Logs,
-    Store,
-    /// The invariants about each member and about membership changes.
-    Members,
-    /// The invariants that are checked only at the end of a run.
-    AtTheEnd,
-}
-
-impl RuleGroup {
-    pub(super) const ALL: [Self; 5] =
-        [Self::Elections, Self::Logs, Self::Store, Self::Members, Self::AtTheEnd];
-
-    pub(super) fn of(rule: Invariant) -> Self {
-        use Invariant::*;
-        match rule {
-            ElectionSafety | VoteOnce | LeaderCompleteness | LeaderAppendOnly => Self::Elections,
-            LogMatching | CommitDurability | CommitRule | Truncation | LogOrder => Self::Logs,
-            StateMachineSafety | SnapshotFidelity | ReadFreshness | ExactlyOnce
-            | AcknowledgedWrites => Self::Store,
-            Membership | Monotonicity | Outbox | DiskMirror => Self::Members,
-            _ => Self::AtTheEnd,
-        }
-    }
-
-    pub(super) fn name(self, lang: Lang) -> &'static str {
-        match self {
-            Self::Elections => lang.rules_elections(),
-            Self::Logs => lang.rules_logs(),
-            Self::Store => lang.rules_store(),
-            Self::Members => lang.rules_members(),
-            Self::AtTheEnd => lang.rules_at_the_end(),
-        }
-    }
+fn needs_judge(invariant: Invariant) -> bool {
+    InvariantRow::of(invariant).timing.needs_judge()
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -89,7 +43,6 @@ pub(super) enum RuleState {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct RuleLine {
     pub rule: Invariant,
-    pub checked: CheckTiming,
     pub state: RuleState,
 }
 
@@ -108,7 +61,7 @@ pub(super) struct ViolationView {
 pub(super) struct ChecksView {
     pub rules: Vec<RuleLine>,
     pub broken: Vec<ViolationView>,
-    /// True if a disk lost durable data. The rules are not checked after that.
+    /// True if a disk lost durable data. Unbroken invariants then show as `NotPromised`.
     pub lost: bool,
     /// Number of checked events.
     pub events: u64,
@@ -144,14 +97,13 @@ impl ChecksView {
         let lost = has_lost_data(timeline);
         let state = |rule| {
             let is_broken = broken.iter().any(|broken| broken.violation.invariant == rule);
-            match (is_broken, CheckTiming::of(rule)) {
+            match (is_broken, lost) {
                 (true, _) => RuleState::Broken,
-                _ if lost => RuleState::NotPromised,
-                (_, CheckTiming::EveryEvent | CheckTiming::Both) => RuleState::Holds,
-                (_, CheckTiming::ByJudge) => judged_state(rule, judged, stopped),
+                (false, true) => RuleState::NotPromised,
+                (false, false) => unbroken_state(rule, judged, stopped),
             }
         };
-        let line = |rule| RuleLine { rule, checked: CheckTiming::of(rule), state: state(rule) };
+        let line = |rule| RuleLine { rule, state: state(rule) };
         let rules = Invariant::ALL.into_iter().map(line).collect();
         Self { rules, broken, lost, events: timeline.head().events, bug: world.scenario().bug }
     }
@@ -169,28 +121,25 @@ impl ChecksView {
             let is_broken = recording.violations().iter().any(|broken| broken.invariant == rule);
             let state =
                 recording.missing_for(rule).map_or(RuleState::Holds, RuleState::NotRecorded);
-            RuleLine {
-                rule,
-                checked: CheckTiming::of(rule),
-                state: if is_broken { RuleState::Broken } else { state },
-            }
+            RuleLine { rule, state: if is_broken { RuleState::Broken } else { state } }
         };
         let (rules, events) = (Invariant::ALL.map(line).to_vec(), recording.events().len() as u64);
         Self { rules, broken: found.collect(), lost: false, events, bug: None }
     }
 }
 
-/// The state of a rule that only the judge checks, given that the rule is not reported as broken.
-fn judged_state(rule: Invariant, judged: Option<&RunVerdict>, stopped: bool) -> RuleState {
+/// The state of an invariant that is not reported as broken.
+fn unbroken_state(rule: Invariant, judged: Option<&RunVerdict>, stopped: bool) -> RuleState {
+    let is_promised: fn(&RunVerdict) -> bool = match InvariantRow::of(rule).timing {
+        CheckTiming::EveryEvent | CheckTiming::EveryEventAndAtTheEnd => return RuleState::Holds,
+        CheckTiming::AgainstAllAnswers => |judged| judged.ordered,
+        CheckTiming::BySecondRun => |judged| judged.twice,
+        CheckTiming::AfterTheHeal => |judged| judged.healed,
+    };
     let Some(judged) = judged else {
         return if stopped { RuleState::Stopped } else { RuleState::NotJudged };
     };
-    let promised = match rule {
-        Invariant::Linearizability => judged.ordered,
-        Invariant::Determinism => judged.twice,
-        _ => judged.healed,
-    };
-    match (promised, judged.finding.is_some()) {
+    match (is_promised(judged), judged.finding.is_some()) {
         (false, _) => RuleState::NotPromised,
         // The judge stops at the first violation.
         (true, true) => RuleState::Stopped,
@@ -254,10 +203,7 @@ pub(super) fn bugs(settings: Settings) -> Vec<BugRow> {
             expected: bug.expected,
             missing,
             has_scenario: minimal.is_some(),
-            checked_by_page: bug
-                .expected
-                .iter()
-                .any(|&rule| CheckTiming::of(rule) != CheckTiming::ByJudge),
+            checked_by_page: bug.expected.iter().any(|&rule| !needs_judge(rule)),
             other_settings,
         }
     };
@@ -283,9 +229,9 @@ mod tests {
         let mut timeline = timeline(&Scenario::new(1));
         timeline.run_until(2_000_000, || true);
         let view = ChecksView::of(&timeline, None);
-        assert_eq!((view.rules.len(), view.broken.len()), (24, 0));
+        assert_eq!((view.rules.len(), view.broken.len()), (Invariant::ALL.len(), 0));
         for line in &view.rules {
-            let holds = line.checked != CheckTiming::ByJudge;
+            let holds = !needs_judge(line.rule);
             let expected = if holds { RuleState::Holds } else { RuleState::NotJudged };
             assert_eq!(line.state, expected, "{}", line.rule);
         }
@@ -293,18 +239,6 @@ mod tests {
         let view = ChecksView::of(&timeline, Some(&judged));
         assert_eq!(state(&view, Invariant::Linearizability), RuleState::NotPromised, "no sessions");
         assert_eq!(state(&view, Invariant::Convergence), RuleState::NotPromised, "not healed");
-    }
-
-    #[test]
-    fn the_last_group_has_the_rules_that_need_the_whole_run() {
-        for rule in Invariant::ALL {
-            let needs_end = CheckTiming::of(rule) == CheckTiming::ByJudge;
-            assert_eq!(RuleGroup::of(rule) == RuleGroup::AtTheEnd, needs_end, "{rule}");
-        }
-        for group in RuleGroup::ALL {
-            let count = Invariant::ALL.iter().filter(|rule| RuleGroup::of(**rule) == group).count();
-            assert!((4..=6).contains(&count), "{group:?} has {count}");
-        }
     }
 
     #[test]
@@ -354,9 +288,7 @@ mod tests {
 
     #[test]
     fn a_violation_that_only_a_judge_notices_shows_after_the_verdict() {
-        let only_judged = |minimal: &&bugs::MinimalScenario| {
-            CheckTiming::of(minimal.invariant) == CheckTiming::ByJudge
-        };
+        let only_judged = |minimal: &&bugs::MinimalScenario| needs_judge(minimal.invariant);
         let minimal = bugs::MinimalScenario::all().find(only_judged).unwrap();
         let scenario = minimal.scenario();
         let mut timeline = timeline(&scenario);
@@ -370,7 +302,7 @@ mod tests {
     #[test]
     fn every_bug_has_a_line_and_those_that_cannot_be_made_say_why() {
         let lines = bugs(Settings::default());
-        assert_eq!(lines.len(), 90);
+        assert_eq!(lines.len(), bugs::BUGS.len());
         assert!(lines.iter().all(|line| !line.has_scenario || line.missing.is_none()));
         let without_scenario =
             lines.iter().filter(|line| !line.has_scenario && line.missing.is_none());
@@ -388,7 +320,7 @@ mod tests {
             let has = |row: &&BugRow| row.has(words, Lang::En);
             all.iter().filter(has).map(|row| row.id).collect::<Vec<_>>()
         };
-        assert_eq!(found("").len(), 90);
+        assert_eq!(found("").len(), bugs::BUGS.len());
         assert!(found("votes twice").contains(&4));
         assert!(found("i14").contains(&45) && !found("i14").contains(&1));
         assert!(found("47").contains(&47));
