@@ -14,9 +14,9 @@
 //! | `ui` | what the user has selected and opened, and the URL that holds it |
 //! | `session` | the cluster of this tab: the only way to change it |
 //! | `lessons` | guided lessons |
-//! | `view` | plain data that several panels show, computed from the world |
+//! | `explain` | why an event happened and which actions are available, in words |
 //! | `i18n` | all texts, in English and in Chinese |
-//! | `model` | the simulation with its clock and its clients; no DOM |
+//! | `model` | the simulation with its clock and its clients, and data derived from it; no DOM |
 //! | `storage` | saved clusters in IndexedDB |
 //! | `platform` | other features of the browser |
 //!
@@ -31,6 +31,7 @@
 
 mod app;
 mod dialogs;
+mod explain;
 pub mod i18n;
 mod lessons;
 pub mod model;
@@ -39,7 +40,6 @@ pub mod platform;
 mod session;
 pub mod storage;
 mod ui;
-pub mod view;
 mod widgets;
 
 pub use app::run;

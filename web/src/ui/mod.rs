@@ -14,11 +14,11 @@ pub(crate) use self::tool::Tool;
 pub(crate) use self::url_sync::{UrlSync, ViewSettings};
 use crate::i18n::Lang;
 
+use crate::model::ptr_eq::PtrEq;
 pub(crate) use crate::model::selection::Selection;
 use crate::model::time_window::TimeWindow;
 use crate::platform::theme::Theme;
 use crate::session::{RecordingAction, Session, SessionAction};
-use crate::view::PtrEq;
 
 /// The tab that the sheet of a small screen shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -7,11 +7,11 @@ use raft_sim::{ClockFault, Command, FlightFault, Op, World, sorting};
 
 use super::keys::ShortcutAction;
 use super::{Dialog, Selection, Tool, UiAction};
+use crate::explain::available_actions::COPY_DELAY_US;
 use crate::i18n::{InWords, Lang};
 use crate::lessons::Lesson;
 use crate::model::simulation::Simulation;
 use crate::session::{Session, SessionAction};
-use crate::view::available_actions::COPY_DELAY_US;
 
 /// The reason why an action of the user was not carried out.
 #[derive(Clone, Debug, PartialEq)]

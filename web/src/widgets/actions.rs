@@ -3,10 +3,10 @@
 use raft_sim::{ClientFault, Command, FlightFault, LinkFault, Op};
 use yew::prelude::*;
 
+use crate::explain::available_actions::{ActionGroup, AvailableAction};
 use crate::i18n::Lang;
 use crate::ui::keys::{ShortcutAction, key_label};
 use crate::ui::{PanelProps, UiAction};
-use crate::view::available_actions::{ActionGroup, AvailableAction};
 use crate::widgets::icon::{Icon, icon};
 
 /// The groups of actions that are collapsed until the user clicks them, with their icons.

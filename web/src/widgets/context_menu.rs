@@ -4,8 +4,8 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
+use crate::explain::available_actions::{self, ActionGroup, AvailableAction};
 use crate::ui::{PanelProps, Selection, use_view};
-use crate::view::available_actions::{self, ActionGroup, AvailableAction};
 use crate::widgets::actions::{FOLDED, action_button, group_name, is_folded};
 use crate::widgets::icon::{Icon, icon};
 

@@ -3,10 +3,10 @@
 
 use yew::prelude::*;
 
+use crate::explain::{Effect, EventDetails, Fact, LogEnd, Reasoning, Shown, Side};
 use crate::i18n::{Lang, capital};
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, Selection, UiAction};
-use crate::view::{Effect, EventDetails, Explanation, Fact, LogEnd, Shown, Side};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::picture::crown;
 use crate::widgets::term_class;
@@ -170,8 +170,8 @@ fn causes(told: &Effect, panel: &PanelProps) -> Html {
 
 /// Lists where to read more: the section of the Raft paper, the rule's source code, and the
 /// matching TinyKV function.
-fn source(why: &Explanation, lang: Lang) -> Html {
-    let Explanation { section, rule, function, source, .. } = why;
+fn source(why: &Reasoning, lang: Lang) -> Html {
+    let Reasoning { section, rule, function, source, .. } = why;
     let name = rule.unwrap_or_else(|| lang.source());
     let link = source.as_ref().map(|source| {
         let href = format!("{SOURCES}/blob/main/{source}");

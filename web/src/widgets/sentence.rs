@@ -13,8 +13,8 @@ use crate::model::entry_text::shortened;
 use crate::model::observations;
 use crate::model::stores::{hearing, voters};
 use crate::model::story::{Story, StoryLine};
+use crate::model::violations::{finding_here, violation_of};
 use crate::platform::animation_frame::now_ms;
-use crate::view::{finding_here, violation_of};
 use crate::widgets::icon::{Icon, icon};
 
 /// The minimum display time of a sentence, in milliseconds, so that the user can read it.

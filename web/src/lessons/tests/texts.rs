@@ -6,10 +6,10 @@ use std::collections::BTreeSet;
 use raft_sim::lesson::{Lesson as LessonContent, Step};
 use raft_sim::{Scenario, World};
 
+use crate::explain::available_actions;
 use crate::i18n::Lang;
 use crate::lessons::Lesson;
 use crate::ui::Tool;
-use crate::view::available_actions;
 use crate::widgets::actions::{group_name, is_folded};
 
 /// The longest text that a reader can take in while looking at the picture.

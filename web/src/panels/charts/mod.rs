@@ -12,10 +12,10 @@ use self::numbers::{NumbersView, table, written};
 use self::plots::{Bars, Latencies, Leaders, name_of};
 use crate::i18n::{Lang, format_ms};
 use crate::model::peer_history::{TimeSpan, TimeSpanKind};
+use crate::model::ptr_eq::PtrEq;
 use crate::model::simulation::Simulation;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction};
-use crate::view::PtrEq;
 use crate::widgets::segments::Segments;
 use crate::widgets::tool_frame::ToolFrame;
 

@@ -10,7 +10,7 @@ use super::model::{COLUMNS, ChartsView, Rates, Series, to_f64};
 use super::numbers::message_kind_name;
 use crate::i18n::Lang;
 use crate::model::peer_history::TimeSpanKind;
-use crate::view::PtrEq;
+use crate::model::ptr_eq::PtrEq;
 use crate::widgets::canvas::hue_of;
 use crate::widgets::{TERM_CLASSES, term_class};
 

@@ -34,8 +34,9 @@ use self::pointer::{PointerHandlers, use_pointer};
 use self::tooltip::{MessagePlaces, use_animation_layer};
 use crate::i18n::Lang;
 use crate::lessons::LessonPlayer;
+use crate::model::ptr_eq::PtrEq;
+use crate::model::violations::violation_peers;
 use crate::ui::{PanelProps, Selection, ShownMessages, UiAction, use_view};
-use crate::view::{PtrEq, violation_peers};
 use crate::widgets::canvas::use_room;
 
 #[derive(Clone, Properties, PartialEq)]

@@ -7,7 +7,7 @@ use super::geometry::{CLIENT, Layout, Point, tenths};
 use super::labels::labels;
 use super::model::{Cut, Link, PeerView};
 use crate::i18n::Lang;
-use crate::view::PtrEq;
+use crate::model::ptr_eq::PtrEq;
 use crate::widgets::icon::Icon;
 
 #[derive(Properties, PartialEq)]

@@ -4,9 +4,9 @@ use raft_core::StateRole;
 use yew::prelude::*;
 
 use super::about_model::{AboutView, Stop};
+use crate::explain::available_actions::{self, ActionGroup, AvailableAction};
 use crate::model::simulation::Simulation;
 use crate::ui::{PanelProps, Selection, Tool, UiAction, use_view};
-use crate::view::available_actions::{self, ActionGroup, AvailableAction};
 use crate::widgets::actions::{FOLDED, action_button, group_name, is_folded};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::picture::{SmallPeer, crown, small_peer};

@@ -6,9 +6,9 @@ use yew::prelude::*;
 
 use crate::i18n::{Lang, capital};
 use crate::model::entry_text::shortened;
+use crate::model::violations::violation_of;
 use crate::session::SessionAction;
 use crate::ui::{Dialog, PanelProps, Tool, UiAction, use_view};
-use crate::view::violation_of;
 use crate::widgets::picture::{SmallPeer, small_peer};
 use crate::widgets::term_class;
 

@@ -8,12 +8,13 @@ use raft_sim::recording::{Finding, Recording, Sighting};
 use yew::prelude::*;
 
 use super::story::StorySoFar;
+use crate::explain::LogEnd;
 use crate::i18n::Lang;
 use crate::lessons::{lessons_for_output, lessons_for_symptom};
 use crate::model::entry_text::{command_text, shortened};
+use crate::model::violations::finding_here;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction};
-use crate::view::{LogEnd, finding_here};
 use crate::widgets::copy::copy;
 use crate::widgets::event_details::log_end;
 use crate::widgets::lesson_links::lesson_links;

@@ -9,11 +9,12 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use self::model::{EventLine, Events as EventList, Filter, Importance};
+use crate::explain::{Effect, EventDetails};
 use crate::i18n::Lang;
+use crate::model::ptr_eq::PtrEq;
 use crate::model::stores::peer_numbers;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, Selection, Tool, UiAction};
-use crate::view::{Effect, EventDetails, PtrEq};
 use crate::widgets::event_details;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::phrase::PhrasePart;

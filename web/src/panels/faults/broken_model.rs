@@ -6,8 +6,8 @@ use raft_sim::{
 };
 
 use super::links_model::Reach;
+use crate::explain::available_actions::mend_directions;
 use crate::i18n::Lang;
-use crate::view::available_actions::mend_directions;
 
 /// Up to this many cut links get a line each. More cut links share one line with their count.
 const CUTS_MAX: usize = 2;

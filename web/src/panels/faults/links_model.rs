@@ -2,8 +2,8 @@
 
 use raft_sim::{Command, LinkFault, Links, World, sorting};
 
+use crate::explain::available_actions::{mend_direction, mend_directions};
 use crate::i18n::Lang;
-use crate::view::available_actions::{mend_direction, mend_directions};
 
 /// The connectivity between peers. Random message loss is ignored.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -8,9 +8,9 @@ use raft_sim::timeline::Timeline;
 use raft_sim::{EventBuffer, HappeningKind, Node, World, abridged};
 
 use super::records::{engine, key_name, record};
+use crate::explain::{Effect, EventDetails};
 use crate::i18n::Lang;
 use crate::model::entry_text::shortened;
-use crate::view::{Effect, EventDetails};
 
 /// For a `Ready`, at most this many rows are listed of each kind: writes to each engine, messages,
 /// and applied entries.

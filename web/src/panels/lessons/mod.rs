@@ -15,9 +15,9 @@ pub(crate) use self::list::LessonList;
 pub(crate) use self::task_line::TaskLine;
 use crate::i18n::Lang;
 use crate::lessons::{LessonAction, LessonPlayer, QuestionView, progress};
+use crate::model::violations::violation_of;
 use crate::session::{DraftAction, SessionAction};
 use crate::ui::{PanelProps, Tool, UiAction, use_view};
-use crate::view::violation_of;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::tool_frame::ToolFrame;
 

@@ -12,7 +12,7 @@ use raft_sim::{Node, World};
 
 use super::recorded;
 use crate::model::entry_text::entry_text;
-use crate::view::{finding_here, violation_peers};
+use crate::model::violations::{finding_here, violation_peers};
 
 /// The cluster has only one region.
 const REGION: u64 = 1;

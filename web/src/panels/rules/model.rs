@@ -9,7 +9,7 @@ use raft_sim::timeline::Timeline;
 use raft_sim::{Invariant, Settings, Violation};
 
 use crate::i18n::Lang;
-use crate::view::{has_lost_data, in_stores, peers_of};
+use crate::model::violations::{has_lost_data, in_stores, peers_of};
 
 pub(super) fn group_name(group: InvariantGroup, lang: Lang) -> &'static str {
     match group {

@@ -5,9 +5,9 @@ use yew::prelude::*;
 use super::requests_model::RequestLine;
 use crate::i18n::Lang;
 use crate::model::entry_text::shortened;
+use crate::model::ptr_eq::PtrEq;
 use crate::session::SessionAction;
 use crate::ui::{Selection, UiAction};
-use crate::view::PtrEq;
 use crate::widgets::rows::{move_along, reached};
 
 #[derive(Properties, PartialEq)]

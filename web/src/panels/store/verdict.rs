@@ -3,9 +3,9 @@
 use raft_sim::judge::{Linearizability, RecentHistory};
 use yew::prelude::*;
 
+use crate::model::ptr_eq::PtrEq;
 use crate::platform::animation_frame::now_ms;
 use crate::ui::PanelProps;
-use crate::view::PtrEq;
 
 /// Shortest time between two checks while the run goes on, in milliseconds.
 const CHECK_EVERY_MS: f64 = 500.0;

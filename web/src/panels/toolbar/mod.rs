@@ -12,11 +12,11 @@ use yew::prelude::*;
 use self::menu::Menu;
 use crate::model::entry_text::shortened;
 use crate::model::simulation::Simulation;
+use crate::model::violations::has_lost_data;
 use crate::platform::theme::Theme;
 use crate::platform::url;
 use crate::session::RecordingAction;
 use crate::ui::{Dialog, PanelProps, ShownMessages, Tool, UiAction, ViewSettings, use_view};
-use crate::view::has_lost_data;
 use crate::widgets::icon::{Icon, icon};
 
 /// The maximum number of characters of a cluster's name in the toolbar.

@@ -3,7 +3,7 @@
 use raft_sim::timeline::Timeline;
 
 use super::causes::{Cause, causes};
-use super::explanation::Explanation;
+use super::reasoning::Reasoning;
 use crate::i18n::Lang;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -13,7 +13,7 @@ pub(crate) struct Effect {
     pub text: String,
     /// The same effect as etcd would log it.
     pub etcd: Option<String>,
-    pub why: Explanation,
+    pub why: Reasoning,
     /// The causes of this effect, oldest first.
     pub causes: Vec<Cause>,
 }
@@ -41,7 +41,7 @@ impl EventDetails {
                 number: happening.number,
                 text: lang.happening_in(world, &happening.what),
                 etcd: happening.what.in_etcds_words(),
-                why: Explanation::of(happening, world, lang),
+                why: Reasoning::of(happening, world, lang),
                 causes: causes(timeline, happening, lang),
             })
             .collect();

@@ -1,19 +1,7 @@
-//! Views that several panels share, computed from the simulation as plain data.
-
-pub(crate) mod available_actions;
-mod causes;
-mod event_details;
-mod explanation;
-mod violations;
+//! A shared value that components can compare cheaply.
 
 use std::ops::Deref;
 use std::rc::Rc;
-
-pub(crate) use event_details::{Effect, EventDetails};
-pub(crate) use explanation::{Explanation, Fact, LogEnd, Shown, Side};
-pub(crate) use violations::{
-    finding_here, has_lost_data, in_stores, peers_of, violation_of, violation_peers,
-};
 
 /// Shared data that is compared by pointer, because a comparison by value would take long.
 #[derive(Debug)]

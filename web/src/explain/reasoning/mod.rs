@@ -1,6 +1,6 @@
 //! Explains an event: what was compared, the rule that decided, and the event that caused it.
 //!
-//! The facts come from the core's tracer ([`World::listen`]). An explanation has only the facts
+//! The facts come from the core's tracer ([`World::listen`]). A `Reasoning` has only the facts
 //! that the tracer has reported.
 
 mod clients;
@@ -21,7 +21,7 @@ use crate::i18n::{Citation, Lang};
 use crate::model::entry_text::shortened;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Explanation {
+pub(crate) struct Reasoning {
     /// The decision with its reason.
     pub decision: Option<String>,
     /// The comparisons that were made. The deciding comparison comes first.
@@ -64,7 +64,7 @@ const fn source_file(
     Place { rule: None, section, function, file }
 }
 
-impl Explanation {
+impl Reasoning {
     fn new(place: Place, decision: String, facts: Vec<Fact>) -> Self {
         let some = |text: &'static str| (!text.is_empty()).then_some(text);
         let source = match place.rule {
@@ -119,12 +119,12 @@ pub(crate) fn recent_event(world: &World, number: u64) -> Option<&Happening> {
 }
 
 /// Explains an event inside a peer.
-fn inside(lang: Lang, peer: u64, event: &Event) -> Explanation {
+fn inside(lang: Lang, peer: u64, event: &Event) -> Reasoning {
     election::of(lang, peer, event)
         .or_else(|| replication::of(lang, peer, event))
         .or_else(|| reads::of(lang, peer, event))
-        .unwrap_or_else(|| Explanation {
+        .unwrap_or_else(|| Reasoning {
             decision: Some(lang.inside(peer, event)),
-            ..Explanation::default()
+            ..Reasoning::default()
         })
 }

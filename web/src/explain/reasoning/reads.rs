@@ -2,7 +2,7 @@
 
 use raft_core::{Event, Ignored, ReadBasis};
 
-use super::{Explanation, Fact, Place, Relation, Shown, fact, reached, rule, source_file};
+use super::{Fact, Place, Reasoning, Relation, Shown, fact, reached, rule, source_file};
 use crate::i18n::Citation::{Paper, Thesis};
 use crate::i18n::Lang;
 
@@ -12,7 +12,7 @@ const ANSWERS: Place = rule("answers_read", &[Thesis("6.4")], "");
 const LEASE: Place = source_file("core/src/raft/read.rs", &[Thesis("6.4.1")], "");
 const ALONE: Place = source_file("core/src/raft/read.rs", &[Paper("8")], "");
 
-pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
+pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Reasoning> {
     let sentence = || lang.inside(peer, event);
     Some(match event {
         Event::ReadPostponed { committed_term, term } => {
@@ -22,7 +22,7 @@ pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
                 Relation::same(committed_term, &Some(*term)),
                 (lang.fact_leader(), Shown::Term(*term)),
             )];
-            Explanation::new(MAY_READ, sentence(), facts)
+            Reasoning::new(MAY_READ, sentence(), facts)
         }
         Event::ReadsCounted { position, sent, confirmed, halves } => {
             let asked = confirmed + 1;
@@ -35,21 +35,21 @@ pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
                 Relation::exceeds(position, confirmed),
                 (lang.fact_one_before(), *confirmed),
             ));
-            Explanation::new(CONFIRMED, sentence(), facts)
+            Reasoning::new(CONFIRMED, sentence(), facts)
         }
         Event::ReadConfirmed { basis, .. } => match basis {
-            ReadBasis::Quorum => Explanation::new(CONFIRMED, sentence(), Vec::new()),
+            ReadBasis::Quorum => Reasoning::new(CONFIRMED, sentence(), Vec::new()),
             ReadBasis::Lease { age, length } => {
                 let facts = vec![fact(
                     (lang.fact_age_of_lease_in_ticks(), *age),
                     Relation::of(age, length),
                     (lang.fact_its_length(), *length),
                 )];
-                Explanation::new(LEASE, sentence(), facts)
+                Reasoning::new(LEASE, sentence(), facts)
             }
-            ReadBasis::Alone => Explanation::new(ALONE, sentence(), Vec::new()),
+            ReadBasis::Alone => Reasoning::new(ALONE, sentence(), Vec::new()),
         },
-        Event::ReadDropped { .. } => Explanation::new(ALONE, sentence(), Vec::new()),
+        Event::ReadDropped { .. } => Reasoning::new(ALONE, sentence(), Vec::new()),
         Event::Ignored { reason, .. } => match reason {
             Ignored::UnknownRead { position, sent } => {
                 let facts = vec![fact(
@@ -57,12 +57,12 @@ pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
                     Relation::of(position, sent),
                     (lang.fact_questions_asked(), *sent),
                 )];
-                Explanation::new(CONFIRMED, sentence(), facts)
+                Reasoning::new(CONFIRMED, sentence(), facts)
             }
-            Ignored::OutdatedRead => Explanation::new(ANSWERS, sentence(), Vec::new()),
-            Ignored::LeaseBased => Explanation::new(LEASE, sentence(), Vec::new()),
+            Ignored::OutdatedRead => Reasoning::new(ANSWERS, sentence(), Vec::new()),
+            Ignored::LeaseBased => Reasoning::new(LEASE, sentence(), Vec::new()),
             Ignored::ReadWithoutContext(_) | Ignored::UnknownContext(_) => {
-                Explanation::new(CONFIRMED, sentence(), Vec::new())
+                Reasoning::new(CONFIRMED, sentence(), Vec::new())
             }
             _ => return None,
         },

@@ -3,7 +3,7 @@
 use raft_core::proto::errorpb;
 use raft_sim::{HappeningKind, World, abridged};
 
-use super::{Explanation, Fact, Place, Relation, Shown, fact, source_file};
+use super::{Fact, Place, Reasoning, Relation, Shown, fact, source_file};
 use crate::i18n::Citation::{Figure, Paper, Thesis};
 use crate::i18n::{Lang, Ms};
 
@@ -23,7 +23,7 @@ const DISK: Place = source_file(
 );
 const OUTSIDE: Place = source_file("docs/faults.md", &[], "");
 
-pub(super) fn of(lang: Lang, what: &HappeningKind, world: &World) -> Explanation {
+pub(super) fn of(lang: Lang, what: &HappeningKind, world: &World) -> Reasoning {
     let sentence = lang.happening(what);
     match what {
         HappeningKind::Declined { target, error, .. } => declined(lang, *target, error, sentence),
@@ -34,24 +34,24 @@ pub(super) fn of(lang: Lang, what: &HappeningKind, world: &World) -> Explanation
                 Relation::reaches(waited_us, &limit_us),
                 (lang.fact_time_out_of_client(), Ms(limit_us).to_string()),
             )];
-            Explanation::new(CLIENT, sentence, facts)
+            Reasoning::new(CLIENT, sentence, facts)
         }
-        HappeningKind::Invoked { .. } => Explanation::new(PROPOSE, sentence, Vec::new()),
+        HappeningKind::Invoked { .. } => Reasoning::new(PROPOSE, sentence, Vec::new()),
         HappeningKind::Retried { .. }
         | HappeningKind::Ended { .. }
         | HappeningKind::AttemptLost { .. }
         | HappeningKind::AttemptCopied { .. }
-        | HappeningKind::AnswerLost { .. } => Explanation::new(CLIENT, sentence, Vec::new()),
-        HappeningKind::Refused { .. } => Explanation::new(STEP, sentence, Vec::new()),
-        HappeningKind::Started { .. } => Explanation::new(START, sentence, Vec::new()),
+        | HappeningKind::AnswerLost { .. } => Reasoning::new(CLIENT, sentence, Vec::new()),
+        HappeningKind::Refused { .. } => Reasoning::new(STEP, sentence, Vec::new()),
+        HappeningKind::Started { .. } => Reasoning::new(START, sentence, Vec::new()),
         HappeningKind::Unsynced { .. }
         | HappeningKind::Torn { .. }
-        | HappeningKind::Failed { .. } => Explanation::new(DISK, sentence, Vec::new()),
-        _ => Explanation::new(OUTSIDE, sentence, Vec::new()),
+        | HappeningKind::Failed { .. } => Reasoning::new(DISK, sentence, Vec::new()),
+        _ => Reasoning::new(OUTSIDE, sentence, Vec::new()),
     }
 }
 
-fn declined(lang: Lang, target: u64, error: &errorpb::Error, sentence: String) -> Explanation {
+fn declined(lang: Lang, target: u64, error: &errorpb::Error, sentence: String) -> Reasoning {
     if let Some(not_leader) = &error.not_leader {
         let leader = match &not_leader.leader {
             Some(leader) => Shown::Peer(leader.store_id),
@@ -62,10 +62,10 @@ fn declined(lang: Lang, target: u64, error: &errorpb::Error, sentence: String) -
             Relation::Differs,
             (lang.fact_leader(), leader),
         )];
-        return Explanation::new(CHECK, sentence, facts);
+        return Reasoning::new(CHECK, sentence, facts);
     }
     if let Some(outside) = &error.key_not_in_region {
-        return Explanation::new(CHECK, sentence, vec![bounds(lang, outside)]);
+        return Reasoning::new(CHECK, sentence, vec![bounds(lang, outside)]);
     }
     if let Some(stale) = &error.stale_sequence {
         let older = lang.fact_older().to_owned();
@@ -74,7 +74,7 @@ fn declined(lang: Lang, target: u64, error: &errorpb::Error, sentence: String) -
             Relation::Greater,
             (lang.fact_this_command(), older),
         )];
-        return Explanation::new(SESSION, sentence, facts);
+        return Reasoning::new(SESSION, sentence, facts);
     }
     let place = if error.stale_command.is_some() {
         STALE
@@ -83,7 +83,7 @@ fn declined(lang: Lang, target: u64, error: &errorpb::Error, sentence: String) -
     } else {
         CHECK
     };
-    Explanation::new(place, sentence, Vec::new())
+    Reasoning::new(place, sentence, Vec::new())
 }
 
 fn bounds(lang: Lang, outside: &errorpb::KeyNotInRegion) -> Fact {

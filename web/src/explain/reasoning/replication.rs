@@ -4,7 +4,7 @@ use raft_core::{CommitBasis, ConfChangeError, DropReason, EntryId, Event, Ignore
 use raft_sim::{Happening, HappeningKind};
 
 use super::{
-    Explanation, Fact, Place, Relation, Shown, Side, fact, inside, reached, rule, source_file,
+    Fact, Place, Reasoning, Relation, Shown, Side, fact, inside, reached, rule, source_file,
 };
 use crate::i18n::Citation::{Figure, Paper, Thesis};
 use crate::i18n::{Lang, capital};
@@ -50,7 +50,7 @@ pub(super) fn committed(
     last: EntryId,
     by: Option<CommitBasis>,
     cause: Option<&Happening>,
-) -> Explanation {
+) -> Reasoning {
     let Some(by) = by else {
         // The reason for the commit is unknown: a snapshot raised the commit index, or the tracer
         // was off.
@@ -58,10 +58,9 @@ pub(super) fn committed(
             Some(HappeningKind::Inside { peer: whose, event }) if *whose == peer => {
                 inside(lang, peer, event)
             }
-            _ => Explanation {
-                decision: Some(lang.commits(peer, last.index)),
-                ..Explanation::default()
-            },
+            _ => {
+                Reasoning { decision: Some(lang.commits(peer, last.index)), ..Reasoning::default() }
+            }
         };
     };
     let reason = capital(lang.commit_basis(by));
@@ -72,9 +71,9 @@ pub(super) fn committed(
     match by {
         CommitBasis::Counted => match cause.map(|cause| &cause.what) {
             Some(HappeningKind::Inside { event, .. }) => {
-                Explanation { decision: Some(reason), ..inside(lang, peer, event) }
+                Reasoning { decision: Some(reason), ..inside(lang, peer, event) }
             }
-            _ => Explanation::new(COMMIT, reason, Vec::new()),
+            _ => Reasoning::new(COMMIT, reason, Vec::new()),
         },
         CommitBasis::Append { leader, confirmed } => {
             let agree = fact(
@@ -82,76 +81,74 @@ pub(super) fn committed(
                 Relation::of(&leader, &confirmed),
                 (lang.fact_both_logs_agree_up_to(), confirmed),
             );
-            Explanation::new(FOLLOWER_COMMIT, reason, vec![told(leader), agree])
+            Reasoning::new(FOLLOWER_COMMIT, reason, vec![told(leader), agree])
         }
-        CommitBasis::Heartbeat { leader } => {
-            Explanation::new(HEARTBEAT, reason, vec![told(leader)])
-        }
+        CommitBasis::Heartbeat { leader } => Reasoning::new(HEARTBEAT, reason, vec![told(leader)]),
         CommitBasis::Follower { theirs, matched, .. } => {
             let agree = fact(
                 (lang.fact_other_has_committed(), theirs),
                 Relation::of(&theirs, &matched),
                 (lang.fact_both_logs_agree_up_to(), matched),
             );
-            Explanation::new(HEARTBEAT, reason, vec![told(theirs), agree])
+            Reasoning::new(HEARTBEAT, reason, vec![told(theirs), agree])
         }
-        CommitBasis::Vote { id, .. } => Explanation::new(HEARD, reason, vec![told(id.index)]),
-        _ => Explanation::new(HEARD, reason, Vec::new()),
+        CommitBasis::Vote { id, .. } => Reasoning::new(HEARD, reason, vec![told(id.index)]),
+        _ => Reasoning::new(HEARD, reason, Vec::new()),
     }
 }
 
-pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
+pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Reasoning> {
     let sentence = || lang.inside(peer, event);
     Some(match event {
-        Event::Conflict { index, existing, incoming } => Explanation::new(
+        Event::Conflict { index, existing, incoming } => Reasoning::new(
             CONFLICTS,
             sentence(),
             vec![at_index(lang, *index, *incoming, *existing)],
         ),
         Event::UnstableReplaced { .. } | Event::UnstableTruncated { .. } => {
-            Explanation::new(CONFLICTS, sentence(), Vec::new())
+            Reasoning::new(CONFLICTS, sentence(), Vec::new())
         }
         Event::AppendRefused { previous, own_term, .. } => {
             let own = if *own_term == 0 { None } else { Some(*own_term) };
-            Explanation::new(MATCHES, sentence(), vec![before_append(lang, *previous, own)])
+            Reasoning::new(MATCHES, sentence(), vec![before_append(lang, *previous, own)])
         }
         Event::Rejected(Rejected::Append { previous, own_term }) => {
-            Explanation::new(MATCHES, sentence(), vec![before_append(lang, *previous, *own_term)])
+            Reasoning::new(MATCHES, sentence(), vec![before_append(lang, *previous, *own_term)])
         }
         Event::CommitCounted { .. } => counted(lang, event, sentence()),
-        Event::Acknowledged { .. } => Explanation::new(ACKNOWLEDGED, sentence(), Vec::new()),
+        Event::Acknowledged { .. } => Reasoning::new(ACKNOWLEDGED, sentence(), Vec::new()),
         Event::AppendRejected { .. }
         | Event::ProgressDecreased { .. }
-        | Event::LogEndLost { .. } => Explanation::new(BACK, sentence(), Vec::new()),
+        | Event::LogEndLost { .. } => Reasoning::new(BACK, sentence(), Vec::new()),
         Event::SnapshotSent { first, before, .. } => {
             let facts = vec![fact(
                 (lang.fact_follower_needs_entry(), before.next),
                 Relation::of(&before.next, first),
                 (lang.fact_log_begins_at(), *first),
             )];
-            Explanation::new(SEND_SNAPSHOT, sentence(), facts)
+            Reasoning::new(SEND_SNAPSHOT, sentence(), facts)
         }
         Event::SnapshotForInactive { .. }
         | Event::SnapshotUnavailable { .. }
         | Event::SnapshotReported { .. }
         | Event::SnapshotNoLongerNeeded { .. }
-        | Event::Unreachable { .. } => Explanation::new(SEND_SNAPSHOT, sentence(), Vec::new()),
+        | Event::Unreachable { .. } => Reasoning::new(SEND_SNAPSHOT, sentence(), Vec::new()),
         Event::SnapshotRestoring { id, committed, .. }
         | Event::SnapshotIgnored { id, committed } => {
-            Explanation::new(SNAPSHOT, sentence(), vec![of_snapshot(lang, id.index, *committed)])
+            Reasoning::new(SNAPSHOT, sentence(), vec![of_snapshot(lang, id.index, *committed)])
         }
         Event::SnapshotRestored { .. } | Event::SnapshotForeign(_) => {
-            Explanation::new(SNAPSHOT, sentence(), Vec::new())
+            Reasoning::new(SNAPSHOT, sentence(), Vec::new())
         }
         Event::SnapshotFastForwarded { id, committed, .. } => {
-            Explanation::new(IN_LOG, sentence(), vec![of_snapshot(lang, id.index, *committed)])
+            Reasoning::new(IN_LOG, sentence(), vec![of_snapshot(lang, id.index, *committed)])
         }
         Event::ProposalDropped { reason, .. } => dropped(lang, *reason, sentence()),
         Event::ConfChangeRefused { reason, .. } => {
-            Explanation::new(CHANGE, sentence(), pending(lang, *reason))
+            Reasoning::new(CHANGE, sentence(), pending(lang, *reason))
         }
         Event::ConfigurationChanged(_) | Event::AutoLeave { .. } => {
-            Explanation::new(MEMBERS, sentence(), Vec::new())
+            Reasoning::new(MEMBERS, sentence(), Vec::new())
         }
         Event::Ignored { reason, .. } => return ignored(lang, reason, sentence()),
         _ => return persisted(lang, event, sentence()),
@@ -159,7 +156,7 @@ pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
 }
 
 /// Explains what a peer learned about its own disk.
-fn persisted(lang: Lang, event: &Event, sentence: String) -> Option<Explanation> {
+fn persisted(lang: Lang, event: &Event, sentence: String) -> Option<Reasoning> {
     Some(match event {
         Event::StalePersist { theirs, own } => {
             let facts = vec![fact(
@@ -167,7 +164,7 @@ fn persisted(lang: Lang, event: &Event, sentence: String) -> Option<Explanation>
                 Relation::of(theirs, own),
                 (lang.fact_peer(), Shown::Term(*own)),
             )];
-            Explanation::new(PERSIST, sentence, facts)
+            Reasoning::new(PERSIST, sentence, facts)
         }
         Event::PersistMismatch { theirs, own } => {
             let facts = vec![fact(
@@ -175,16 +172,16 @@ fn persisted(lang: Lang, event: &Event, sentence: String) -> Option<Explanation>
                 Relation::same(theirs, own),
                 (lang.fact_entry_there_now(), lang.at(*own)),
             )];
-            Explanation::new(PERSIST, sentence, facts)
+            Reasoning::new(PERSIST, sentence, facts)
         }
         Event::PersistMissing { .. } | Event::PersistOfSnapshot { .. } => {
-            Explanation::new(PERSIST, sentence, Vec::new())
+            Reasoning::new(PERSIST, sentence, Vec::new())
         }
         _ => return None,
     })
 }
 
-fn ignored(lang: Lang, reason: &Ignored, sentence: String) -> Option<Explanation> {
+fn ignored(lang: Lang, reason: &Ignored, sentence: String) -> Option<Reasoning> {
     Some(match *reason {
         Ignored::StaleAppend { previous, committed } => {
             let facts = vec![fact(
@@ -192,7 +189,7 @@ fn ignored(lang: Lang, reason: &Ignored, sentence: String) -> Option<Explanation
                 Relation::of(&previous.index, &committed),
                 (lang.fact_committed_up_to(), committed),
             )];
-            Explanation::new(OLD_APPEND, sentence, facts)
+            Reasoning::new(OLD_APPEND, sentence, facts)
         }
         Ignored::StaleAcknowledgement { index, matched } => {
             let facts = vec![fact(
@@ -200,7 +197,7 @@ fn ignored(lang: Lang, reason: &Ignored, sentence: String) -> Option<Explanation
                 Relation::exceeds(&index, &matched),
                 (lang.fact_known_to_be_stored(), matched),
             )];
-            Explanation::new(ACKNOWLEDGED, sentence, facts)
+            Reasoning::new(ACKNOWLEDGED, sentence, facts)
         }
         Ignored::StaleRejection { rejected, matched, next } => {
             let refused = |name, other: u64, relation| {
@@ -215,28 +212,28 @@ fn ignored(lang: Lang, reason: &Ignored, sentence: String) -> Option<Explanation
                 ),
                 refused(lang.fact_one_in_doubt(), before, Relation::same(&rejected, &before)),
             ];
-            Explanation::new(BACK, sentence, facts)
+            Reasoning::new(BACK, sentence, facts)
         }
-        Ignored::DeniedEntry { .. } => Explanation::new(BACK, sentence, Vec::new()),
-        Ignored::CommitUnchecked { .. } => Explanation::new(OWN_TAIL, sentence, Vec::new()),
+        Ignored::DeniedEntry { .. } => Reasoning::new(BACK, sentence, Vec::new()),
+        Ignored::CommitUnchecked { .. } => Reasoning::new(OWN_TAIL, sentence, Vec::new()),
         Ignored::CommitBeyondLog { commit, last } => {
             let facts = vec![fact(
                 (lang.fact_told_to_be_committed(), commit),
                 Relation::of(&commit, &last),
                 (lang.fact_its_own_log_ends_at(), last),
             )];
-            Explanation::new(HEARTBEAT, sentence, facts)
+            Reasoning::new(HEARTBEAT, sentence, facts)
         }
         Ignored::StaleSnapshot { index, committed } => {
-            Explanation::new(SNAPSHOT, sentence, vec![of_snapshot(lang, index, committed)])
+            Reasoning::new(SNAPSHOT, sentence, vec![of_snapshot(lang, index, committed)])
         }
         Ignored::SnapshotOfOthers(_)
         | Ignored::AwaitingSnapshot { .. }
         | Ignored::SnapshotOnItsWay { .. }
-        | Ignored::NoSnapshotPending(_) => Explanation::new(SNAPSHOT, sentence, Vec::new()),
-        Ignored::SnapshotInLog(_) => Explanation::new(IN_LOG, sentence, Vec::new()),
-        Ignored::ConfChange(reason) => Explanation::new(CHANGE, sentence, pending(lang, reason)),
-        Ignored::NotMember(_) => Explanation::new(MEMBERS, sentence, Vec::new()),
+        | Ignored::NoSnapshotPending(_) => Reasoning::new(SNAPSHOT, sentence, Vec::new()),
+        Ignored::SnapshotInLog(_) => Reasoning::new(IN_LOG, sentence, Vec::new()),
+        Ignored::ConfChange(reason) => Reasoning::new(CHANGE, sentence, pending(lang, reason)),
+        Ignored::NotMember(_) => Reasoning::new(MEMBERS, sentence, Vec::new()),
         _ => return None,
     })
 }
@@ -276,7 +273,7 @@ fn pending(lang: Lang, reason: ConfChangeError) -> Vec<Fact> {
     vec![fact(earlier, relation, (lang.fact_applied_up_to(), applied))]
 }
 
-fn dropped(lang: Lang, reason: DropReason, sentence: String) -> Explanation {
+fn dropped(lang: Lang, reason: DropReason, sentence: String) -> Reasoning {
     match reason {
         DropReason::UncommittedSize { proposed, uncommitted, max } => {
             let sum = uncommitted.saturating_add(proposed);
@@ -285,19 +282,19 @@ fn dropped(lang: Lang, reason: DropReason, sentence: String) -> Explanation {
                 Relation::exceeds(&sum, &max),
                 (lang.fact_limit(), max),
             )];
-            Explanation::new(PROPOSE, sentence, facts)
+            Reasoning::new(PROPOSE, sentence, facts)
         }
-        DropReason::ConfChange(reason) => Explanation::new(CHANGE, sentence, pending(lang, reason)),
-        _ => Explanation::new(PROPOSE, sentence, Vec::new()),
+        DropReason::ConfChange(reason) => Reasoning::new(CHANGE, sentence, pending(lang, reason)),
+        _ => Reasoning::new(PROPOSE, sentence, Vec::new()),
     }
 }
 
 /// Compares the number of copies of an entry with a majority, and the entry's term with the
 /// leader's term.
-fn counted(lang: Lang, event: &Event, sentence: String) -> Explanation {
+fn counted(lang: Lang, event: &Event, sentence: String) -> Reasoning {
     let Event::CommitCounted { committed, quorum_index, quorum_term, term, halves, .. } = event
     else {
-        return Explanation::default();
+        return Reasoning::default();
     };
     // Show the last entry that a majority has. If it was committed before, show the first
     // uncommitted entry, which has too few copies.
@@ -312,9 +309,9 @@ fn counted(lang: Lang, event: &Event, sentence: String) -> Explanation {
     match quorum_term {
         // The entry's term prevents the commit, so the comparison of terms comes first.
         Some(of) if of != term => {
-            Explanation::new(OWN_TERM, sentence, terms.into_iter().chain(copies).collect())
+            Reasoning::new(OWN_TERM, sentence, terms.into_iter().chain(copies).collect())
         }
-        Some(_) => Explanation::new(COMMIT, sentence, copies.chain(terms).collect()),
-        None => Explanation::new(COPIES, sentence, copies.collect()),
+        Some(_) => Reasoning::new(COMMIT, sentence, copies.chain(terms).collect()),
+        None => Reasoning::new(COPIES, sentence, copies.collect()),
     }
 }

@@ -13,12 +13,12 @@ use super::*;
 use crate::i18n::Citation::{Figure, Paper, Thesis};
 
 /// Explains `event` as an event of peer 3.
-fn of(event: &Event) -> Explanation {
+fn of(event: &Event) -> Reasoning {
     super::inside(Lang::En, 3, event)
 }
 
 /// The comparisons as English sentences.
-fn facts(why: &Explanation) -> Vec<String> {
+fn facts(why: &Reasoning) -> Vec<String> {
     why.facts.iter().map(|fact| fact.sentence(Lang::En)).collect()
 }
 
@@ -171,7 +171,7 @@ fn an_election_is_explained_from_the_time_out_to_the_leader() {
     let leads =
         |h: &&Happening| matches!(h.what, HappeningKind::Role { to: StateRole::Leader, .. });
     let leader = world.happenings().find(leads).unwrap();
-    let why = Explanation::of(leader, &world, Lang::En);
+    let why = Reasoning::of(leader, &world, Lang::En);
     assert_eq!((why.rule, why.function), (Some("tally"), Some("Raft.becomeLeader")));
     assert_eq!(facts(&why), ["Votes (3 of 5) are enough for a majority (3)"]);
     // Follow the causes back: the last vote, the vote request, and the election time-out.
@@ -194,7 +194,7 @@ fn a_commit_of_a_leader_and_of_a_follower_are_explained() {
     world.run_until(3_500_000);
     let find = |wanted: fn(&CommitBasis) -> bool| {
         let fits = |h: &&Happening| matches!(&h.what, HappeningKind::Committed { by: Some(by), .. } if wanted(by));
-        Explanation::of(world.happenings().rev().find(fits).unwrap(), &world, Lang::En)
+        Reasoning::of(world.happenings().rev().find(fits).unwrap(), &world, Lang::En)
     };
     let leader = find(|by| matches!(by, CommitBasis::Counted));
     assert!(facts(&leader)[0].starts_with("Entry "), "{leader:?}");
@@ -219,7 +219,7 @@ fn a_client_that_is_sent_on_and_one_that_waits_in_vain_are_explained() {
     world.apply(request(other % 5 + 1)).unwrap();
     world.run_until(5_000_000);
     let find = |wanted: fn(&HappeningKind) -> bool| {
-        Explanation::of(world.happenings().find(|h| wanted(&h.what)).unwrap(), &world, Lang::En)
+        Reasoning::of(world.happenings().find(|h| wanted(&h.what)).unwrap(), &world, Lang::En)
     };
     let declined = find(|what| matches!(what, HappeningKind::Declined { .. }));
     assert_eq!(
@@ -262,12 +262,12 @@ fn explanations_lead_to_places_that_exist() {
         world.run_until(4_500_000);
         for happening in world.happenings() {
             let (en, zh) = (
-                Explanation::of(happening, &world, Lang::En),
-                Explanation::of(happening, &world, Lang::Zh),
+                Reasoning::of(happening, &world, Lang::En),
+                Reasoning::of(happening, &world, Lang::Zh),
             );
             assert_eq!((en.rule, en.section, en.function), (zh.rule, zh.section, zh.function));
             let relations =
-                |why: &Explanation| why.facts.iter().map(|f| f.relation).collect::<Vec<_>>();
+                |why: &Reasoning| why.facts.iter().map(|f| f.relation).collect::<Vec<_>>();
             assert_eq!(relations(&en), relations(&zh));
             for fact in en.facts.iter().zip(&zh.facts) {
                 assert_ne!(fact.0.left.name, fact.1.left.name);

@@ -5,7 +5,7 @@ use raft_core::{EntryId, Event, Ignored, Rejected, StateRole, VoteCount, VoteFac
 use raft_sim::{Happening, HappeningKind};
 
 use super::{
-    Explanation, Fact, Place, Relation, Shown, Side, Voter, fact, inside, rule, source_file,
+    Fact, Place, Reasoning, Relation, Shown, Side, Voter, fact, inside, rule, source_file,
 };
 use crate::i18n::Citation::{Figure, Paper, Thesis};
 use crate::i18n::{Lang, capital};
@@ -40,7 +40,7 @@ pub(super) fn role(
     term: u64,
     to: StateRole,
     cause: Option<&Happening>,
-) -> Explanation {
+) -> Reasoning {
     let decided = match cause.map(|cause| &cause.what) {
         Some(HappeningKind::Inside { peer: whose, event }) if *whose == peer => {
             inside(lang, peer, event)
@@ -48,7 +48,7 @@ pub(super) fn role(
         _ => {
             let (peer, role) = (lang.peer(peer), lang.role(to));
             let now = lang.fact_becomes(&peer, role, term);
-            Explanation::new(ROLE, capital(now), Vec::new())
+            Reasoning::new(ROLE, capital(now), Vec::new())
         }
     };
     let function = match to {
@@ -56,37 +56,37 @@ pub(super) fn role(
         StateRole::PreCandidate | StateRole::Candidate => "Raft.becomeCandidate",
         StateRole::Leader => "Raft.becomeLeader",
     };
-    Explanation { function: Some(function), ..decided }
+    Reasoning { function: Some(function), ..decided }
 }
 
-pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
+pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Reasoning> {
     let sentence = || lang.inside(peer, event);
     Some(match event {
-        Event::Started { .. } => Explanation::new(START, sentence(), Vec::new()),
-        Event::Became { .. } => Explanation::new(ROLE, sentence(), Vec::new()),
+        Event::Started { .. } => Reasoning::new(START, sentence(), Vec::new()),
+        Event::Became { .. } => Reasoning::new(ROLE, sentence(), Vec::new()),
         Event::ElectionTimedOut { elapsed, timeout } => {
             let facts = vec![fact(
                 (lang.fact_ticks_without_leader(), *elapsed),
                 Relation::reaches(elapsed, timeout),
                 (lang.fact_its_election_time_out(), *timeout),
             )];
-            Explanation::new(TIMEOUT, sentence(), facts)
+            Reasoning::new(TIMEOUT, sentence(), facts)
         }
-        Event::CampaignStarted { .. } => Explanation::new(CAMPAIGN, sentence(), Vec::new()),
-        Event::VoteRequested { .. } => Explanation::new(ASK, sentence(), Vec::new()),
+        Event::CampaignStarted { .. } => Reasoning::new(CAMPAIGN, sentence(), Vec::new()),
+        Event::VoteRequested { .. } => Reasoning::new(ASK, sentence(), Vec::new()),
         Event::VoteCast(facts) | Event::VoteRefused(facts) => {
-            Explanation::new(VOTE, sentence(), votes(lang, peer, facts))
+            Reasoning::new(VOTE, sentence(), votes(lang, peer, facts))
         }
         Event::VoteIgnored(_, remaining) => {
-            Explanation::new(LEASE, sentence(), vec![remaining_lease(lang, *remaining)])
+            Reasoning::new(LEASE, sentence(), vec![remaining_lease(lang, *remaining)])
         }
-        Event::VoteReceived { .. } => Explanation::new(ANSWER, sentence(), Vec::new()),
+        Event::VoteReceived { .. } => Reasoning::new(ANSWER, sentence(), Vec::new()),
         Event::VotesCounted { halves, .. } => {
             let facts = halves.iter().map(|half| counts(lang, half)).collect();
-            Explanation::new(TALLY, sentence(), facts)
+            Reasoning::new(TALLY, sentence(), facts)
         }
         Event::HigherTerm { theirs, own, .. } => {
-            Explanation::new(FOLLOW, sentence(), vec![terms(lang, *theirs, *own)])
+            Reasoning::new(FOLLOW, sentence(), vec![terms(lang, *theirs, *own)])
         }
         Event::QuorumLost { active, quorum, .. } => {
             let facts = vec![fact(
@@ -94,22 +94,22 @@ pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Explanation> {
                 Relation::reaches(active, quorum),
                 (lang.fact_majority(), *quorum),
             )];
-            Explanation::new(QUORUM, sentence(), facts)
+            Reasoning::new(QUORUM, sentence(), facts)
         }
         Event::Rejected(Rejected::Vote { candidate, verdict, .. }) => {
             refused(lang, peer, (*candidate, *verdict), sentence())
         }
         Event::Rejected(Rejected::LowerTerm { theirs, own, .. }) => {
-            Explanation::new(TERM, sentence(), vec![terms(lang, *theirs, *own)])
+            Reasoning::new(TERM, sentence(), vec![terms(lang, *theirs, *own)])
         }
         Event::Ignored { reason, .. } => return ignored(lang, reason, sentence()),
         Event::TransferStarted { .. }
         | Event::TransferAborted { .. }
-        | Event::TransferEnded { .. } => Explanation::new(TRANSFER, sentence(), Vec::new()),
+        | Event::TransferEnded { .. } => Reasoning::new(TRANSFER, sentence(), Vec::new()),
         Event::TimeoutNowSent { .. } | Event::TimeoutNowReceived { .. } => {
-            Explanation::new(TIMEOUT_NOW, sentence(), Vec::new())
+            Reasoning::new(TIMEOUT_NOW, sentence(), Vec::new())
         }
-        Event::LeaderForgotten { .. } => Explanation::new(TERM, sentence(), Vec::new()),
+        Event::LeaderForgotten { .. } => Reasoning::new(TERM, sentence(), Vec::new()),
         _ => return None,
     })
 }
@@ -119,7 +119,7 @@ fn refused(
     peer: u64,
     (candidate, verdict): (u64, VoteVerdict),
     sentence: String,
-) -> Explanation {
+) -> Reasoning {
     let the_candidate = (lang.fact_candidate(), Shown::Peer(candidate));
     let (place, facts) = match verdict {
         VoteVerdict::Grant => (VOTE, Vec::new()),
@@ -140,19 +140,19 @@ fn refused(
             (PRIORITY, vec![fact(priority, Relation::of(&theirs, &own), own_priority)])
         }
     };
-    Explanation::new(place, sentence, facts)
+    Reasoning::new(place, sentence, facts)
 }
 
-fn ignored(lang: Lang, reason: &Ignored, sentence: String) -> Option<Explanation> {
+fn ignored(lang: Lang, reason: &Ignored, sentence: String) -> Option<Reasoning> {
     Some(match reason {
         Ignored::LowerTerm { theirs, own, .. } => {
-            Explanation::new(TERM, sentence, vec![terms(lang, *theirs, *own)])
+            Reasoning::new(TERM, sentence, vec![terms(lang, *theirs, *own)])
         }
         Ignored::LeaseInForce { remaining, .. } => {
-            Explanation::new(LEASE, sentence, vec![remaining_lease(lang, *remaining)])
+            Reasoning::new(LEASE, sentence, vec![remaining_lease(lang, *remaining)])
         }
         Ignored::RepeatedVote { .. } | Ignored::NotVoter(_) => {
-            Explanation::new(ANSWER, sentence, Vec::new())
+            Reasoning::new(ANSWER, sentence, Vec::new())
         }
         Ignored::UnappliedConfChange { applied, committed } => {
             let facts = vec![fact(
@@ -160,14 +160,14 @@ fn ignored(lang: Lang, reason: &Ignored, sentence: String) -> Option<Explanation
                 Relation::of(applied, committed),
                 (lang.fact_committed_up_to(), *committed),
             )];
-            Explanation::new(CAMPAIGN, sentence, facts)
+            Reasoning::new(CAMPAIGN, sentence, facts)
         }
         Ignored::NotPromotable | Ignored::AlreadyLeader | Ignored::NoTermLeft(_) => {
-            Explanation::new(CAMPAIGN, sentence, Vec::new())
+            Reasoning::new(CAMPAIGN, sentence, Vec::new())
         }
         Ignored::TransferToLearner(_)
         | Ignored::TransferInProgress(_)
-        | Ignored::TransferToSelf => Explanation::new(TRANSFER, sentence, Vec::new()),
+        | Ignored::TransferToSelf => Reasoning::new(TRANSFER, sentence, Vec::new()),
         _ => return None,
     })
 }

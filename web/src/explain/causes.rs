@@ -5,7 +5,7 @@ use raft_core::eraftpb::MessageType;
 use raft_sim::timeline::Timeline;
 use raft_sim::{Happening, HappeningKind, MessageInFlight, World};
 
-use super::explanation::recent_event;
+use super::reasoning::recent_event;
 use crate::i18n::Lang;
 
 /// The maximum number of causes that are shown. The most recent causes are kept.

@@ -3,27 +3,27 @@
 use raft_core::eraftpb::MessageType;
 use raft_sim::MessageInFlight;
 
-use super::{Explanation, Place, rule, source_file};
+use super::{Place, Reasoning, rule, source_file};
 use crate::i18n::Citation::{Paper, Thesis};
 use crate::i18n::Lang;
 
-pub(super) fn delivered(lang: Lang, flight: &MessageInFlight) -> Explanation {
+pub(super) fn delivered(lang: Lang, flight: &MessageInFlight) -> Reasoning {
     let message = flight.message.message.as_deref();
     let kind = message.and_then(|message| MessageType::try_from(message.msg_type).ok());
     let Some(kind) = kind else {
         let place = source_file("kv/src/peer/transfers.rs", &[Paper("7")], "snapRunner");
-        return Explanation::new(place, lang.flight(flight), Vec::new());
+        return Reasoning::new(place, lang.flight(flight), Vec::new());
     };
     let (purpose, name) = (lang.message_purpose(flight), lang.paper_name(kind));
-    Explanation::new(place(kind), lang.purpose_and_name(purpose, name), Vec::new())
+    Reasoning::new(place(kind), lang.purpose_and_name(purpose, name), Vec::new())
 }
 
-pub(super) fn lost(lang: Lang, flight: &MessageInFlight) -> Explanation {
+pub(super) fn lost(lang: Lang, flight: &MessageInFlight) -> Reasoning {
     let reason = match flight.dies_us {
         Some(_) => lang.fact_lost_on_the_way(),
         None => lang.fact_lost_at_the_end(),
     };
-    Explanation::new(
+    Reasoning::new(
         source_file("sim/src/world/hardware/network.rs", &[], ""),
         reason.to_owned(),
         Vec::new(),

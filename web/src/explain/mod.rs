@@ -1,0 +1,10 @@
+//! What several panels say in words about the world: why an event happened, and which actions are
+//! available. Everything here needs the texts of `i18n`; data that needs none belongs in `model`.
+
+pub(crate) mod available_actions;
+mod causes;
+mod event_details;
+mod reasoning;
+
+pub(crate) use event_details::{Effect, EventDetails};
+pub(crate) use reasoning::{Fact, LogEnd, Reasoning, Shown, Side};
