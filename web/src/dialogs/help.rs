@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use super::DialogProps;
-use crate::ui::keys::{KeyGroup, SHORTCUTS};
+use crate::ui::shortcuts::{KeyGroup, SHORTCUTS};
 use crate::ui::{Dialog, PanelProps, Tool, UiAction};
 
 /// Returns the help lines of `group`. Shortcuts with the same label share a line, for example those

@@ -1,6 +1,5 @@
 //! The state of the page, and what the user can do.
 
-pub(crate) mod keys;
 pub(crate) mod shortcuts;
 mod tool;
 mod url_sync;

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::explain::available_actions::{ActionGroup, AvailableAction};
 use crate::i18n::Lang;
-use crate::ui::keys::{ShortcutAction, key_label};
+use crate::ui::shortcuts::{ShortcutAction, key_label};
 use crate::ui::{PanelProps, UiAction};
 use crate::widgets::icon::{Icon, icon};
 

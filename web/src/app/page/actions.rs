@@ -16,8 +16,7 @@ use crate::session::{
     DraftAction, Notice, NoticeAction, NoticeKind, OpenOptions, RecordingAction, Session,
     SessionAction,
 };
-use crate::ui::keys::{self, ShortcutAction};
-use crate::ui::shortcuts::{self, Problem};
+use crate::ui::shortcuts::{self, Problem, ShortcutAction};
 use crate::ui::{Dialog, DrawerState, Selection, SheetTab, Tool, UiAction, ViewSettings};
 
 impl App {
@@ -266,9 +265,10 @@ impl App {
             key => key.to_owned(),
         };
         let element = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-        let kept = element.is_some_and(|element| keys::keeps(&element, &key));
+        let kept = element.is_some_and(|element| shortcuts::is_handled_by(&element, &key));
         let ctrl = event.ctrl_key() || event.meta_key();
-        let Some((action, peer)) = keys::pressed(&key, event.shift_key(), ctrl).filter(|_| !kept)
+        let Some((action, peer)) =
+            shortcuts::pressed(&key, event.shift_key(), ctrl).filter(|_| !kept)
         else {
             return false;
         };

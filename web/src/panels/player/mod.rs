@@ -11,7 +11,7 @@ use self::strip::Strip;
 use crate::i18n::Lang;
 use crate::model::simulation::Simulation;
 use crate::session::SessionAction;
-use crate::ui::keys::{ShortcutAction, key_label};
+use crate::ui::shortcuts::{ShortcutAction, key_label};
 use crate::ui::{PanelProps, UiAction, use_view};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::speed::SpeedChoice;

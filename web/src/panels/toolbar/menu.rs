@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::i18n::Lang;
 use crate::platform::theme::Theme;
 use crate::session::{RecordingAction, SessionAction};
-use crate::ui::keys::{ShortcutAction, key_label};
+use crate::ui::shortcuts::{ShortcutAction, key_label};
 use crate::ui::{Dialog, PanelProps, ShownMessages, UiAction};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::rows::move_along;

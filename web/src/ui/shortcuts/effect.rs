@@ -5,13 +5,13 @@ use raft_core::StateRole;
 use raft_sim::timeline::TimelineError;
 use raft_sim::{ClockFault, Command, FlightFault, Op, World, sorting};
 
-use super::keys::ShortcutAction;
-use super::{Dialog, Selection, Tool, UiAction};
+use super::ShortcutAction;
 use crate::explain::available_actions::COPY_DELAY_US;
 use crate::i18n::{InWords, Lang};
 use crate::lessons::Lesson;
 use crate::model::simulation::Simulation;
 use crate::session::{Session, SessionAction};
+use crate::ui::{Dialog, Selection, Tool, UiAction};
 
 /// The reason why an action of the user was not carried out.
 #[derive(Clone, Debug, PartialEq)]
@@ -63,7 +63,7 @@ pub(crate) fn resolve(
         }),
         ShortcutAction::Console => Some(UiAction::Show(Tool::Store)),
         ShortcutAction::Gallery => Some(UiAction::Show(Tool::Lessons)),
-        ShortcutAction::ReplicationScene => {
+        ShortcutAction::ReplicationLesson => {
             act(SessionAction::StartLesson(Lesson::by_id("replication")?))
         }
         ShortcutAction::LargeView => Some(UiAction::SetLarge(true)),
@@ -138,7 +138,7 @@ fn to_cluster(
 }
 
 /// Returns the command that crashes a running peer, or restarts a peer that is down.
-pub(crate) fn toggle_power(world: &World, peer: u64) -> Option<Command> {
+fn toggle_power(world: &World, peer: u64) -> Option<Command> {
     let node = world.node(peer)?;
     Some(if node.is_up() { Command::Crash { peer } } else { Command::Restart { peer } })
 }

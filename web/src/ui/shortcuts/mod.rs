@@ -1,7 +1,16 @@
 //! The keyboard shortcuts. One table defines the keys, the help and the hints on buttons.
+//!
+//! | file | content |
+//! | --- | --- |
+//! | `mod.rs` | the table: which key stands for which action |
+//! | `effect.rs` | what an action does, given the selection and the state of the cluster |
+//! | `focus.rs` | the keys that a focused control handles itself |
 
-use web_sys::Element;
+mod effect;
+mod focus;
 
+pub(crate) use self::effect::{Problem, missing_selection, resolve};
+pub(crate) use self::focus::is_handled_by;
 use crate::i18n::Lang;
 
 /// The action of a keyboard shortcut.
@@ -27,7 +36,7 @@ pub(crate) enum ShortcutAction {
     Request,
     Spread,
     Align,
-    ReplicationScene,
+    ReplicationLesson,
     Partition,
     Duplicate,
     Drop,
@@ -127,7 +136,12 @@ pub(crate) const SHORTCUTS: [Shortcut; 33] = [
     key("Backspace", "⌫", ShortcutAction::Drop, (KeyGroup::Rest, Lang::key_drop)),
     key("k", "K", ShortcutAction::Console, (KeyGroup::Rest, Lang::key_console)),
     key("g", "G", ShortcutAction::Gallery, (KeyGroup::Rest, Lang::key_gallery)),
-    key("l", "L", ShortcutAction::ReplicationScene, (KeyGroup::Rest, Lang::key_replication_lesson)),
+    key(
+        "l",
+        "L",
+        ShortcutAction::ReplicationLesson,
+        (KeyGroup::Rest, Lang::key_replication_lesson),
+    ),
     key("v", "V", ShortcutAction::LargeView, (KeyGroup::Rest, Lang::key_large_view)),
     shift(key("?", "?", ShortcutAction::Help, (KeyGroup::Rest, Lang::key_help))),
     key("?", "?", ShortcutAction::Help, (KeyGroup::Rest, Lang::key_help)),
@@ -151,58 +165,6 @@ pub(crate) fn pressed(
     let exact = SHORTCUTS.iter().filter(is).find(|key| key.shift == shift);
     let any = || SHORTCUTS.iter().filter(is).find(|key| !key.shift && key.code.len() == 1);
     exact.or_else(any).map(|key| (key.action, None))
-}
-
-/// The focused control, classified by the keys that it handles itself.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Control {
-    /// The control takes typed text, or letters choose one of its options.
-    Text,
-    /// Space or Enter presses the control.
-    Button,
-    /// The arrow keys, Home and End move the slider.
-    Slider,
-    /// The arrow keys and Space choose an option.
-    Radio,
-    /// Anything else.
-    Other,
-}
-
-impl Control {
-    /// Classifies an element by its tag name and its `type` attribute.
-    fn of(tag: &str, kind: Option<&str>) -> Self {
-        match (tag, kind) {
-            ("INPUT", Some("range")) => Self::Slider,
-            ("INPUT", Some("radio")) => Self::Radio,
-            ("INPUT", Some("checkbox")) | ("BUTTON" | "A" | "SUMMARY", _) => Self::Button,
-            ("INPUT" | "TEXTAREA" | "SELECT", _) => Self::Text,
-            _ => Self::Other,
-        }
-    }
-
-    /// Returns true if this control handles `key` itself.
-    fn keeps(self, key: &str) -> bool {
-        let presses = matches!(key, " " | "Enter");
-        let moves = matches!(key, "ArrowLeft" | "ArrowRight" | "Home" | "End");
-        match self {
-            Self::Text => key != "Escape",
-            Self::Button => presses,
-            Self::Slider => moves,
-            Self::Radio => presses || moves,
-            Self::Other => false,
-        }
-    }
-}
-
-/// Returns true if the focused `element` handles `key` itself, or if `key` scrolls the element's
-/// container.
-pub(crate) fn keeps(element: &Element, key: &str) -> bool {
-    let control = Control::of(&element.tag_name(), element.get_attribute("type").as_deref());
-    let scrolls = || {
-        let scroll = element.closest(".scroll").ok().flatten();
-        scroll.is_some_and(|scroll| scroll.scroll_width() > scroll.client_width())
-    };
-    control.keeps(key) || matches!(key, "ArrowLeft" | "ArrowRight") && scrolls()
 }
 
 /// The label of an action's key, for the hints on buttons.
@@ -231,20 +193,5 @@ mod tests {
         assert_eq!(pressed("z", false, false), Some((ShortcutAction::Pause, None)));
         assert_eq!(pressed("z", false, true), Some((ShortcutAction::Undo, None)));
         assert_eq!(pressed("ArrowUp", false, false), None);
-    }
-
-    #[test]
-    fn a_control_keeps_the_keys_that_work_it_and_no_others() {
-        let kept = |tag, kind| {
-            let control = Control::of(tag, kind);
-            [" ", "ArrowRight", "Home", "x", "Escape"].map(|key| control.keeps(key))
-        };
-        assert_eq!(kept("BUTTON", Some("submit")), [true, false, false, false, false]);
-        assert_eq!(kept("INPUT", Some("checkbox")), kept("BUTTON", None));
-        assert_eq!(kept("INPUT", Some("range")), [false, true, true, false, false]);
-        assert_eq!(kept("INPUT", Some("radio")), [true, true, true, false, false]);
-        assert_eq!(kept("INPUT", Some("number")), [true, true, true, true, false]);
-        assert_eq!(kept("SELECT", None), kept("INPUT", None));
-        assert_eq!(kept("DIV", None), [false; 5]);
     }
 }
