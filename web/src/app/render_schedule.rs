@@ -12,7 +12,7 @@
 pub(super) enum Part {
     /// The peers' logs. They are drawn twice in each `ROUND`, so that fewer changes appear at once.
     Logs,
-    /// The toolbar, and the sentence below the picture.
+    /// The toolbar, and the narration below the picture.
     Words,
     /// The playback controls and the diagram. They are animated, so they are drawn twice in each
     /// `ROUND`.

@@ -3,7 +3,7 @@
 
 use super::format::{capital, say};
 use super::{Lang, texts};
-use crate::model::story::{Reception, StoryEvent};
+use crate::model::narration::{NarrationEvent, Reception};
 
 texts! {
     story_title { "The story so far" "至此发生了什么" }
@@ -30,17 +30,17 @@ texts! {
 
 impl Lang {
     /// Returns the description of an event and its reason.
-    pub fn told(self, event: &StoryEvent) -> (String, String) {
+    pub fn told(self, event: &NarrationEvent) -> (String, String) {
         match event {
-            StoryEvent::Recorded(seen) => {
+            NarrationEvent::Recorded(seen) => {
                 (self.with_stop(&seen.sentence(self.into())), String::new())
             }
-            StoryEvent::Begins { peers: 1 } => (
+            NarrationEvent::Begins { peers: 1 } => (
                 self.pick("One peer starts.", "一个节点启动。").into(),
                 self.pick("It will vote for itself and lead.", "它会投票给自己并成为领导者。")
                     .into(),
             ),
-            StoryEvent::Begins { peers } => (
+            NarrationEvent::Begins { peers } => (
                 say!(
                     self,
                     "{peers} peers start. None of them leads.",
@@ -48,13 +48,13 @@ impl Lang {
                 ),
                 self.rings_run_out().into(),
             ),
-            StoryEvent::Committed { index, written, holders, peers, safe: false, .. } => {
+            NarrationEvent::Committed { index, written, holders, peers, safe: false, .. } => {
                 self.told_of_doubtful_commit(*index, written.as_ref(), (holders.len(), *peers))
             }
-            StoryEvent::Committed { index, written, holders, peers, leader, .. } => {
+            NarrationEvent::Committed { index, written, holders, peers, leader, .. } => {
                 self.told_of_commit(*index, written.as_ref(), (holders, *peers), *leader)
             }
-            StoryEvent::Inherited { leader, older } => (
+            NarrationEvent::Inherited { leader, older } => (
                 say!(
                     self,
                     "Peer {leader} commits the older entries up to {older}.",
@@ -66,7 +66,7 @@ impl Lang {
                 )
                 .into(),
             ),
-            StoryEvent::Leads { peer, term, voters, peers } => {
+            NarrationEvent::Leads { peer, term, voters, peers } => {
                 let count = voters.len();
                 let voters = capital(self.peers(voters));
                 (
@@ -82,19 +82,19 @@ impl Lang {
                     ),
                 )
             }
-            StoryEvent::Asked { .. }
-            | StoryEvent::Stuck { .. }
-            | StoryEvent::Replaced { .. }
-            | StoryEvent::Unanswered { .. }
-            | StoryEvent::GaveUp { .. } => self.told_of_open_write(event),
+            NarrationEvent::Asked { .. }
+            | NarrationEvent::Stuck { .. }
+            | NarrationEvent::Replaced { .. }
+            | NarrationEvent::Unanswered { .. }
+            | NarrationEvent::GaveUp { .. } => self.told_of_open_write(event),
             _ => self.told_of_faults(event),
         }
     }
 
     /// Describes a write that is not committed yet, or will never be committed.
-    fn told_of_open_write(self, event: &StoryEvent) -> (String, String) {
+    fn told_of_open_write(self, event: &NarrationEvent) -> (String, String) {
         match event {
-            StoryEvent::Asked { key, value, peer, reception } => (
+            NarrationEvent::Asked { key, value, peer, reception } => (
                 say!(
                     self,
                     "The client asks to set {key} to {value}.",
@@ -102,7 +102,7 @@ impl Lang {
                 ),
                 self.reception(*peer, *reception),
             ),
-            StoryEvent::Stuck { peer, entry, written, holders, peers } => {
+            NarrationEvent::Stuck { peer, entry, written, holders, peers } => {
                 let what = self.written(entry.index, written.as_ref());
                 let (count, holders) = (holders.len(), capital(self.peers(holders)));
                 let verb = if count == 1 { "has" } else { "have" };
@@ -119,7 +119,7 @@ impl Lang {
                     ),
                 )
             }
-            StoryEvent::Replaced { peer, from, written } => {
+            NarrationEvent::Replaced { peer, from, written } => {
                 let what = self.written(from.index, written.as_ref());
                 (
                     say!(self, "{what} is gone.", "{what} 没有了。"),
@@ -130,7 +130,7 @@ impl Lang {
                     ),
                 )
             }
-            StoryEvent::Unanswered { .. } | StoryEvent::GaveUp { .. } => {
+            NarrationEvent::Unanswered { .. } | NarrationEvent::GaveUp { .. } => {
                 self.told_of_failed_write(event)
             }
             _ => Default::default(),
@@ -165,9 +165,9 @@ impl Lang {
     }
 
     /// Describes a write that got no answer, or that the client has given up.
-    fn told_of_failed_write(self, event: &StoryEvent) -> (String, String) {
+    fn told_of_failed_write(self, event: &NarrationEvent) -> (String, String) {
         match event {
-            StoryEvent::Unanswered { key, value, peer } => (
+            NarrationEvent::Unanswered { key, value, peer } => (
                 say!(self, "The client asks again for {key} = {value}.", "客户端再次请求 {key} = {value}。"),
                 say!(
                     self,
@@ -175,7 +175,7 @@ impl Lang {
                     "节点 {peer} 已停机，没有回答。于是客户端去问其他节点。"
                 ),
             ),
-            StoryEvent::GaveUp { key, value, refused_by: Some(peer), .. } => (
+            NarrationEvent::GaveUp { key, value, refused_by: Some(peer), .. } => (
                 say!(
                     self,
                     "Peer {peer} refuses to set {key} to {value}.",
@@ -187,7 +187,7 @@ impl Lang {
                 )
                 .into(),
             ),
-            StoryEvent::GaveUp { key, value, taken, .. } => (
+            NarrationEvent::GaveUp { key, value, taken, .. } => (
                 say!(
                     self,
                     "The client gives up on {key} = {value}.",
@@ -306,10 +306,10 @@ impl Lang {
         }
     }
 
-    fn told_of_faults(self, event: &StoryEvent) -> (String, String) {
+    fn told_of_faults(self, event: &NarrationEvent) -> (String, String) {
         let pair = |what: String, en: &str, zh: &str| (what, self.pick(en, zh).into());
         match event {
-            StoryEvent::Campaigns { peer, only_asks: true, .. } => pair(
+            NarrationEvent::Campaigns { peer, only_asks: true, .. } => pair(
                 say!(
                     self,
                     "Peer {peer} asks who would vote for it.",
@@ -318,48 +318,48 @@ impl Lang {
                 "Only with a majority behind it does it start a new term.",
                 "只有得到多数支持，它才会开始新的任期。",
             ),
-            StoryEvent::Campaigns { peer, term, again, timed_out, reach, peers, .. } => (
+            NarrationEvent::Campaigns { peer, term, again, timed_out, reach, peers, .. } => (
                 say!(self, "Peer {peer} asks for votes.", "节点 {peer} 请求投票。"),
                 self.of_campaign(*term, (*again, *timed_out), (*reach, *peers)),
             ),
-            StoryEvent::SteppedDown { peer, lost_majority: true, .. } => pair(
+            NarrationEvent::SteppedDown { peer, lost_majority: true, .. } => pair(
                 say!(self, "Peer {peer} no longer leads.", "节点 {peer} 不再是领导者。"),
                 "It has heard no majority for a while. So another peer may lead by now.",
                 "它有一段时间没有听到多数节点，所以可能已有别的领导者。",
             ),
-            StoryEvent::SteppedDown { peer, term, .. } => pair(
+            NarrationEvent::SteppedDown { peer, term, .. } => pair(
                 say!(self, "Peer {peer} no longer leads.", "节点 {peer} 不再是领导者。"),
                 &format!("It has heard of term {term}, which is newer than its own."),
                 &format!("它得知了任期 {term}，比自己的任期更新。"),
             ),
-            StoryEvent::Links { on, fault, leader } => self.told_of_links(*on, *fault, *leader),
-            StoryEvent::Changed(what) => self.told_of_change(what),
-            StoryEvent::Crashed { peer, led: true } => pair(
+            NarrationEvent::Links { on, fault, leader } => self.told_of_links(*on, *fault, *leader),
+            NarrationEvent::Changed(what) => self.told_of_change(what),
+            NarrationEvent::Crashed { peer, led: true } => pair(
                 say!(self, "The leader, peer {peer}, crashed.", "领导者节点 {peer} 崩溃了。"),
                 "No heartbeat comes any more. The first peer whose grey ring runs out asks for votes.",
                 "不再有心跳。灰色圆环最先耗尽的节点会请求投票。",
             ),
-            StoryEvent::Crashed { peer, .. } => pair(
+            NarrationEvent::Crashed { peer, .. } => pair(
                 say!(self, "Peer {peer} crashed.", "节点 {peer} 崩溃了。"),
                 "Its disk keeps what it stored. The others go on while they are a majority.",
                 "它的磁盘保留已保存的内容。其他节点只要是多数就能继续。",
             ),
-            StoryEvent::Restarted { peer } => pair(
+            NarrationEvent::Restarted { peer } => pair(
                 say!(self, "Peer {peer} is back.", "节点 {peer} 回来了。"),
                 "It starts from its disk and follows, whatever it was. What it missed, it gets from the leader.",
                 "它从磁盘启动，无论以前是什么，现在都是跟随者。缺少的条目由领导者补发。",
             ),
-            StoryEvent::Paused { peer } => pair(
+            NarrationEvent::Paused { peer } => pair(
                 say!(self, "Peer {peer} is paused.", "节点 {peer} 暂停了。"),
                 "It hears and says nothing. To the others it looks like a crash.",
                 "它既不接收也不发送。在其他节点看来，这和崩溃一样。",
             ),
-            StoryEvent::Resumed { peer } => pair(
+            NarrationEvent::Resumed { peer } => pair(
                 say!(self, "Peer {peer} goes on.", "节点 {peer} 继续运行。"),
                 "All that waited for it arrives now.",
                 "等待它的消息现在全部到达。",
             ),
-            StoryEvent::Cut { groups } => {
+            NarrationEvent::Cut { groups } => {
                 let sides: Vec<String> = groups.iter().map(|group| self.peers(group)).collect();
                 let sides = sides.join(self.pick(" | ", " | "));
                 (
@@ -381,18 +381,18 @@ impl Lang {
 
     /// Describes an event for the list "The story so far". Returns `None` for an event that only
     /// the sentence below the picture shows.
-    pub fn story_line(self, event: &StoryEvent) -> Option<String> {
+    pub fn story_line(self, event: &NarrationEvent) -> Option<String> {
         Some(match event {
-            StoryEvent::Asked { .. } => return None,
-            StoryEvent::Committed { index, written: Some((key, value)), .. } => say!(
+            NarrationEvent::Asked { .. } => return None,
+            NarrationEvent::Committed { index, written: Some((key, value)), .. } => say!(
                 self,
                 "Entry {index} is committed: {key} is {value}.",
                 "条目 {index} 已提交：{key} 为 {value}。"
             ),
-            StoryEvent::Committed { index, .. } => {
+            NarrationEvent::Committed { index, .. } => {
                 say!(self, "Entry {index} is committed.", "条目 {index} 已提交。")
             }
-            StoryEvent::Leads { peer, term, voters, .. } => {
+            NarrationEvent::Leads { peer, term, voters, .. } => {
                 let voters = self.peers(voters);
                 say!(
                     self,
@@ -400,12 +400,12 @@ impl Lang {
                     "节点 {peer} 凭{voters} 的选票成为任期 {term} 的领导者。"
                 )
             }
-            StoryEvent::Campaigns { peer, term, only_asks: false, .. } => say!(
+            NarrationEvent::Campaigns { peer, term, only_asks: false, .. } => say!(
                 self,
                 "Peer {peer} starts term {term} and asks for votes.",
                 "节点 {peer} 开始任期 {term} 并请求投票。"
             ),
-            StoryEvent::Stuck { peer, entry, holders, peers, .. } => {
+            NarrationEvent::Stuck { peer, entry, holders, peers, .. } => {
                 let (index, count) = (entry.index, holders.len());
                 say!(
                     self,
@@ -424,7 +424,7 @@ mod tests {
 
     #[test]
     fn a_commit_is_told_with_who_has_it() {
-        let event = StoryEvent::Committed {
+        let event = NarrationEvent::Committed {
             index: 9,
             written: Some(("x".into(), "7".into())),
             holders: vec![1, 2, 3],

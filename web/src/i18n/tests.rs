@@ -12,7 +12,7 @@ use raft_sim::{
 };
 
 use super::Lang;
-use crate::model::story::Story;
+use crate::model::narration::Narration;
 
 /// Substrings that reveal debug output or a missing part in a text.
 const ODD: [&str; 16] = [
@@ -234,9 +234,10 @@ fn every_fault_is_told_with_what_follows_from_it() {
         if let Command::Disk { peer, fault: DiskFault::RollBack } = command {
             timeline.apply(Command::Disk { peer, fault: DiskFault::KeepImage }).unwrap();
         }
-        let (before, happened) = (Story::of(&timeline).lines.len(), timeline.world().happened());
+        let (before, happened) =
+            (Narration::of(&timeline).lines.len(), timeline.world().happened());
         timeline.apply(command.clone()).unwrap();
-        let story = Story::of(&timeline);
+        let story = Narration::of(&timeline);
         // Skip a command that changed nothing, such as a repair while nothing is broken.
         if is_told_by_its_effect(&command) || timeline.world().happened() == happened {
             continue;

@@ -2,7 +2,7 @@
 
 pub mod entry_text;
 pub mod first_run;
-pub mod observations;
+pub mod narration;
 pub mod peer_history;
 pub mod playback;
 pub(crate) mod ptr_eq;
@@ -13,8 +13,6 @@ pub mod simulation;
 mod slow_motion;
 pub mod stored_keys;
 pub mod stores;
-pub mod story;
-mod story_event;
 pub mod suggestions;
 pub mod time_window;
 pub(crate) mod violations;

@@ -17,11 +17,11 @@ pub(crate) enum SessionAction {
     StepTick,
     BackEvent,
     BackTick,
-    /// Play until the next event that has a sentence below the picture.
-    NextSentence,
-    /// Go back to the event of the previous sentence below the picture, or to the start if there is
+    /// Play until the next event that the page narrates.
+    NextNarrationLine,
+    /// Go back to the previous event that the page narrates, or to the start if there is
     /// none.
-    LastSentence,
+    PreviousNarrationLine,
     /// Go back to before the last command.
     Undo,
     /// Start a new branch at the present moment.
@@ -149,7 +149,7 @@ impl Session {
             }
             SessionAction::StopWorkload(id) => self.simulation.borrow_mut().stop_workload(id),
             SessionAction::ServeReads(reads, followers) => self.serve_reads(reads, followers)?,
-            SessionAction::NextSentence => {
+            SessionAction::NextNarrationLine => {
                 if self.read(|now| now.world().violation().is_some()) {
                     return Err(TimelineError::Broken);
                 }

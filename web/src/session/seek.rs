@@ -75,7 +75,7 @@ impl Session {
         if goes {
             simulation.set_running(false);
         }
-        if action == SessionAction::LastSentence {
+        if action == SessionAction::PreviousNarrationLine {
             simulation.go_to_last_news();
             return Ok(());
         }

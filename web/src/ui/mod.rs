@@ -121,10 +121,10 @@ pub(crate) enum UiAction {
 /// How far the sheet at the bottom of a small screen (the drawer) is pulled up.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum DrawerState {
-    /// The picture and the sentence are visible above the drawer.
+    /// The picture and the narration are visible above the drawer.
     #[default]
     Closed,
-    /// The drawer covers the sentence.
+    /// The drawer covers the narration.
     Half,
     /// The drawer covers the screen.
     Full,

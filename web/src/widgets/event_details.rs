@@ -15,14 +15,14 @@ use crate::widgets::term_class;
 const SOURCES: &str = env!("CARGO_PKG_REPOSITORY");
 
 /// The button that leads to the moment of an event.
-pub(crate) fn go_there(story: &EventDetails, panel: &PanelProps) -> Html {
-    let go = UiAction::Act(SessionAction::GoToEvent(story.event));
+pub(crate) fn go_there(details: &EventDetails, panel: &PanelProps) -> Html {
+    let go = UiAction::Act(SessionAction::GoToEvent(details.event));
     let time = |at_us| panel.session.read(|now| panel.lang.exact_time_in(now.world(), at_us));
     html! {
         <button type="button" class="main" onclick={panel.does::<MouseEvent>(go)}>
-            { match story.at_us {
+            { match details.at_us {
                 Some(at_us) => panel.lang.go_there(&time(at_us)),
-                None => panel.lang.go_to_event(story.event),
+                None => panel.lang.go_to_event(details.event),
             } }
         </button>
     }
@@ -35,8 +35,8 @@ pub(crate) fn in_etcds_words(told: &Effect, lang: Lang) -> Html {
 }
 
 /// A button that selects the event that scheduled the shown event.
-pub(crate) fn planned_by(story: &EventDetails, panel: &PanelProps) -> Html {
-    let Some(event) = story.cause else { return Html::default() };
+pub(crate) fn planned_by(details: &EventDetails, panel: &PanelProps) -> Html {
+    let Some(event) = details.cause else { return Html::default() };
     let select = UiAction::SelectInTool(Selection::Event(event));
     html! {
         <button type="button" class="link" onclick={panel.does::<MouseEvent>(select)}>

@@ -291,9 +291,9 @@ impl App {
         {
             self.set_large(false);
         } else if self.large && action == ShortcutAction::EventForward {
-            self.act(session, UiAction::Act(SessionAction::NextSentence));
+            self.act(session, UiAction::Act(SessionAction::NextNarrationLine));
         } else if self.large && action == ShortcutAction::EventBack {
-            self.act(session, UiAction::Act(SessionAction::LastSentence));
+            self.act(session, UiAction::Act(SessionAction::PreviousNarrationLine));
         } else if action == ShortcutAction::Close && self.front_tool().is_some() {
             self.act(session, UiAction::CloseTool);
         } else if action == ShortcutAction::Close && self.diagram && self.selected.is_none() {

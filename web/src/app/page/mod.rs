@@ -20,14 +20,14 @@ use crate::i18n::{Lang, language};
 use crate::lessons::LessonPlayer;
 use crate::model::time_window::TimeWindow;
 use crate::panels::cluster::{Cluster, OtherCluster};
-use crate::panels::comparison::{ComparedSentence, OtherRun, Parting, this_run};
+use crate::panels::comparison::{ComparedNarration, OtherRun, Parting, this_run};
 use crate::panels::context::Context as ContextPanel;
 use crate::panels::diagram::Diagram;
 use crate::panels::lessons::{LessonPanel, TaskLine};
 use crate::panels::logs::Logs;
+use crate::panels::narration::NarrationPanel;
 use crate::panels::player::Player;
 use crate::panels::rail::Rail;
-use crate::panels::sentence::Sentence;
 use crate::panels::toolbar::Toolbar;
 use crate::platform::animation_frame;
 use crate::platform::build_info as release;
@@ -321,7 +321,7 @@ impl App {
         true
     }
 
-    /// Draws the view for lecture halls: the ring, the logs, the sentence and the player.
+    /// Draws the view for lecture halls: the ring, the logs, the narration and the player.
     fn large_view(&self, props: &PanelProps, part: &impl Fn(Part) -> PanelProps) -> Html {
         let leave = props.does::<MouseEvent>(UiAction::SetLarge(false));
         html! {
@@ -375,7 +375,7 @@ impl App {
         }
     }
 
-    /// Draws the stage: the picture of the cluster, and below it the sentence about the last event.
+    /// Draws the stage: the picture of the cluster, and below it the narration.
     fn stage(&self, props: &PanelProps, words: PanelProps) -> Html {
         let is_past = props.session.read(|now| now.is_in_the_past() && !now.is_recording());
         let shapes = props.does::<MouseEvent>(UiAction::Show(Tool::Shapes));
@@ -392,9 +392,9 @@ impl App {
                     show_fate={self.show_fate} still={self.still} told={words.revision}
                 />
                 if compares {
-                    <ComparedSentence panel={words} other=false />
+                    <ComparedNarration panel={words} other=false />
                 } else {
-                    <Sentence ..words />
+                    <NarrationPanel ..words />
                 }
             </section>
         }

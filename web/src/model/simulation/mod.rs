@@ -18,9 +18,9 @@ use raft_sim::workload::{WorkloadSettings, Workloads};
 use raft_sim::{Command, Scenario, ScenarioError, SharedRun, World};
 
 pub use self::saving::LoadError;
+use crate::model::narration::Narration;
 use crate::model::playback::PlaybackClock;
 use crate::model::slow_motion;
-use crate::model::story::Story;
 
 pub struct Simulation {
     timeline: Timeline,
@@ -44,8 +44,8 @@ pub struct Simulation {
     /// Playback pauses once when it reaches this time.
     stop_us: Option<u64>,
     workloads: Workloads,
-    /// If set, playback pauses as soon as this story gets a new line.
-    story: Option<Story>,
+    /// If set, playback pauses as soon as this narration gets a new line.
+    narration: Option<Narration>,
 }
 
 impl Simulation {
@@ -67,7 +67,7 @@ impl Simulation {
             generation: 0,
             stop_us: None,
             workloads: Workloads::default(),
-            story: None,
+            narration: None,
         }
     }
 
@@ -97,10 +97,10 @@ impl Simulation {
         &mut self.playback
     }
 
-    /// Plays or pauses, and cancels the pause at the next story line. A recording that has ended
-    /// plays again from its start.
+    /// Plays or pauses, and cancels the pause at the next narration line. A recording that has
+    /// ended plays again from its start.
     pub fn set_running(&mut self, running: bool) {
-        self.story = None;
+        self.narration = None;
         if running && self.is_recording() && self.timeline.is_at_head() {
             self.timeline.go_to(self.timeline.start());
         }
@@ -162,22 +162,22 @@ impl Simulation {
         before != (self.timeline.moment(), self.playback.is_slowed())
     }
 
-    /// Plays until the story gets a new line.
+    /// Plays until the narration gets a new line.
     pub fn play_to_news(&mut self) {
-        self.story = Some(Story::of(&self.timeline));
+        self.narration = Some(Narration::of(&self.timeline));
         self.playback.set_running(true);
     }
 
     fn stop_at_news(&mut self) {
         let timeline = &self.timeline;
-        if self.story.take_if(|story| story.has_news(timeline)).is_some() {
+        if self.narration.take_if(|narration| narration.has_news(timeline)).is_some() {
             self.playback.set_running(false);
         }
     }
 
-    /// Goes back to the event of the previous story line, or to the start of the run.
+    /// Goes back to the event of the previous narration line, or to the start of the run.
     pub fn go_to_last_news(&mut self) {
-        match Story::of(&self.timeline).event_before_last() {
+        match Narration::of(&self.timeline).event_before_last() {
             Some(event) => self.timeline.go_to_event(event),
             None => self.timeline.go_to(self.timeline.start()),
         }

@@ -10,8 +10,8 @@ use crate::model::simulation::Simulation;
 use crate::session::{SessionAction, background_jobs};
 use crate::ui::{PanelProps, UiAction, use_view};
 use crate::widgets::icon::{Icon, icon};
+use crate::widgets::narration::{NarrationView, Narrator, narration};
 use crate::widgets::phrase::{PhrasePart, phrase};
-use crate::widgets::sentence::{SentenceView, Shown, sentence};
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct OtherRunProps {
@@ -66,7 +66,7 @@ pub(crate) fn OtherRun(props: &OtherRunProps) -> Html {
                 </button>
             </header>
             { props.children.clone() }
-            <ComparedSentence panel={panel.clone()} other=true />
+            <ComparedNarration panel={panel.clone()} other=true />
         </section>
     }
 }
@@ -77,47 +77,50 @@ pub(crate) fn this_run(lang: Lang) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-pub(crate) struct ComparedSentenceProps {
+pub(crate) struct ComparedNarrationProps {
     pub(crate) panel: PanelProps,
-    /// True if the sentence describes the other run, false for the main run.
+    /// True if the narration describes the other run, false for the main run.
     pub(crate) other: bool,
 }
 
 /// Describes the latest event of one run. At the point where the runs diverge, describes the
 /// difference.
 #[component]
-pub(crate) fn ComparedSentence(props: &ComparedSentenceProps) -> Html {
-    let ComparedSentenceProps { panel, other } = props;
-    let shown = use_mut_ref(Shown::default);
+pub(crate) fn ComparedNarration(props: &ComparedNarrationProps) -> Html {
+    let ComparedNarrationProps { panel, other } = props;
+    let narrator = use_mut_ref(Narrator::default);
     let lang = panel.lang;
     let view = use_view(|| {
         let (opened, jobs) = (panel.session.open_count(), panel.session.jobs());
         let (runs, event) = panel
             .session
             .read(|simulation| (simulation.is_running(), simulation.world().events_handled()));
-        let told = if *other {
+        let latest = if *other {
             let follow =
-                |run: &Comparison| shown.borrow_mut().follow(run.timeline(), opened, runs, lang);
+                |run: &Comparison| narrator.borrow_mut().follow(run.timeline(), opened, runs, lang);
             jobs.read(follow).unwrap_or_default()
         } else {
             let follow =
-                |run: &Simulation| shown.borrow_mut().follow(run.timeline(), opened, runs, lang);
+                |run: &Simulation| narrator.borrow_mut().follow(run.timeline(), opened, runs, lang);
             panel.session.read(follow)
         };
         let difference = jobs.read(|run| {
             let parts = run.divergence().filter(|parts| parts.event == event);
             parts.map(|parts| difference(parts, *other, lang))
         });
-        (told, difference.flatten())
+        (latest, difference.flatten())
     });
-    let (told, difference) = &*view;
+    let (latest, difference) = &*view;
     match difference {
         Some(difference) => {
-            let told =
-                SentenceView { what: difference.clone(), why: told.what.clone(), ..told.clone() };
-            sentence(&told)
+            let parted = NarrationView {
+                what: difference.clone(),
+                why: latest.what.clone(),
+                ..latest.clone()
+            };
+            narration(&parted)
         }
-        None => sentence(told),
+        None => narration(latest),
     }
 }
 

@@ -5,7 +5,7 @@ mod about;
 mod about_model;
 mod about_recorded;
 mod broken;
-mod story;
+mod narration;
 mod try_this;
 mod verdict;
 

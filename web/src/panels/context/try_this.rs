@@ -3,7 +3,7 @@
 use raft_sim::{Command, Op, World};
 use yew::prelude::*;
 
-use super::story::StorySoFar;
+use super::narration::NarrationSoFar;
 use crate::lessons::Lesson;
 use crate::model::suggestions::{Suggestion, next_write};
 use crate::session::SessionAction;
@@ -29,7 +29,7 @@ pub(super) fn TryThis(panel: &PanelProps) -> Html {
                 if *is_past { <p>{ lang.begins_branch() }</p> }
             </header>
             <div class="tries">{ for suggestions.iter().enumerate().map(|(at, (term, each))| card((at, each), (*term, write), panel)) }</div>
-            <StorySoFar ..panel.clone() />
+            <NarrationSoFar ..panel.clone() />
         </>
     }
 }

@@ -7,7 +7,7 @@ use raft_core::{EntryId, StateRole};
 use raft_sim::recording::{Finding, Recording, Sighting};
 use yew::prelude::*;
 
-use super::story::StorySoFar;
+use super::narration::NarrationSoFar;
 use crate::explain::LogEnd;
 use crate::i18n::Lang;
 use crate::lessons::{lessons_for_output, lessons_for_symptom};
@@ -45,7 +45,7 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
             <>
                 <header><h2>{ lang.no_judged_rule_broken() }</h2></header>
                 { test_result(&recording, panel) }
-                <StorySoFar ..panel.clone() />
+                <NarrationSoFar ..panel.clone() />
                 { limits }
             </>
         };

@@ -8,7 +8,7 @@ use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
-use self::model::{EventLine, Events as EventList, Filter, Importance};
+use self::model::{EventLine, Events as EventList, Filter, Prominence};
 use crate::explain::{Effect, EventDetails};
 use crate::i18n::Lang;
 use crate::model::ptr_eq::PtrEq;
@@ -50,7 +50,7 @@ pub(crate) fn Events(panel: &PanelProps) -> Html {
     let of_event = || lines.iter().filter(|line| Some(line.event) == chosen);
     let focused = of_event()
         .find(|line| Some(line.number) == *focus)
-        .or_else(|| of_event().max_by_key(|line| line.importance))
+        .or_else(|| of_event().max_by_key(|line| line.prominence))
         .map(|line| line.number);
     let rows = use_node_ref();
     {
@@ -225,7 +225,7 @@ fn EventRow(props: &EventRowProps) -> Html {
         })
     };
     let class = classes!(
-        (line.importance == Importance::Detail).then_some("detail"),
+        (line.prominence == Prominence::Detail).then_some("detail"),
         is_mine.then_some("mine"),
     );
     html! {

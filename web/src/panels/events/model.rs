@@ -9,8 +9,7 @@ use raft_sim::timeline::{Mark, MarkKind, Timeline};
 use raft_sim::{Happening, HappeningKind, MessageInFlight, MessageKind, World, sorting};
 
 use crate::i18n::Lang;
-use crate::model::observations;
-use crate::model::story::StoryEvent;
+use crate::model::narration::{Importance, NarrationEvent};
 use crate::widgets::icon::Icon;
 
 /// The list keeps fewer than this many lines for each level of importance.
@@ -28,13 +27,13 @@ pub(super) struct EventLine {
     /// The same event as etcd would write it in its log, if etcd has such a line.
     pub in_etcds_words: Option<String>,
     pub peer: Option<u64>,
-    pub importance: Importance,
+    pub prominence: Prominence,
     pub topic: Topic,
     pub sign: Icon,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Importance {
+pub(super) enum Prominence {
     /// Heartbeats, their answers and other routine events.
     Detail,
     /// Messages, and decisions that change little.
@@ -81,8 +80,8 @@ impl Filter {
 
     pub(super) fn shows(self, line: &EventLine) -> bool {
         match self {
-            Self::Matters => line.importance == Importance::Important,
-            Self::Topic(topic) => line.topic == topic && line.importance > Importance::Detail,
+            Self::Matters => line.prominence == Prominence::Important,
+            Self::Topic(topic) => line.topic == topic && line.prominence > Prominence::Detail,
             Self::All => true,
         }
     }
@@ -121,7 +120,7 @@ impl Events {
         // push out the few lines about elections.
         let mut room = [KEPT; 3];
         let fits = |line: &Rc<EventLine>| {
-            let room = &mut room[line.importance as usize];
+            let room = &mut room[line.prominence as usize];
             *room = room.saturating_sub(1);
             *room > 0
         };
@@ -151,7 +150,7 @@ fn forgotten(timeline: &Timeline, lang: Lang) -> Vec<Rc<EventLine>> {
             text,
             in_etcds_words: None,
             peer: Some(u64::from(mark.peer)).filter(|peer| *peer > 0),
-            importance: Importance::Important,
+            prominence: Prominence::Important,
             topic,
             sign,
         }))
@@ -166,7 +165,7 @@ fn forgotten(timeline: &Timeline, lang: Lang) -> Vec<Rc<EventLine>> {
 
 fn of_mark(world: &World, mark: &Mark, lang: Lang) -> Option<(String, Topic, Icon)> {
     let (peer, term) = (world.peer_number(mark.peer.into()), mark.term);
-    let story = |what: StoryEvent| lang.story_line(&what).as_deref().map(without_stop);
+    let narrate = |what: NarrationEvent| lang.story_line(&what).as_deref().map(without_stop);
     Some(match mark.kind {
         MarkKind::Leader => {
             let (from, to) = (StateRole::Candidate, StateRole::Leader);
@@ -174,20 +173,20 @@ fn of_mark(world: &World, mark: &Mark, lang: Lang) -> Option<(String, Topic, Ico
             (lang.happening(&elected), Topic::Elections, Icon::Crown)
         }
         MarkKind::Commit => {
-            let told = StoryEvent::of_commit(world, mark.index);
-            (story(told)?, Topic::Entries, Icon::Check)
+            let narrated = NarrationEvent::of_commit(world, mark.index);
+            (narrate(narrated)?, Topic::Entries, Icon::Check)
         }
         MarkKind::Crash => {
-            (story(StoryEvent::Crashed { peer, led: false })?, Topic::Faults, Icon::Crash)
+            (narrate(NarrationEvent::Crashed { peer, led: false })?, Topic::Faults, Icon::Crash)
         }
         MarkKind::Failure => (lang.peer_has_stopped(peer), Topic::Faults, Icon::Crash),
         MarkKind::Start if mark.event > 0 => {
-            (story(StoryEvent::Restarted { peer })?, Topic::Faults, Icon::Play)
+            (narrate(NarrationEvent::Restarted { peer })?, Topic::Faults, Icon::Play)
         }
-        MarkKind::Pause => (story(StoryEvent::Paused { peer })?, Topic::Faults, Icon::Pause),
-        MarkKind::Resume => (story(StoryEvent::Resumed { peer })?, Topic::Faults, Icon::Play),
+        MarkKind::Pause => (narrate(NarrationEvent::Paused { peer })?, Topic::Faults, Icon::Pause),
+        MarkKind::Resume => (narrate(NarrationEvent::Resumed { peer })?, Topic::Faults, Icon::Play),
         MarkKind::Partition => (lang.network_was_cut().into(), Topic::Faults, Icon::Wall),
-        MarkKind::Heal => (story(StoryEvent::Healed)?, Topic::Faults, Icon::Heal),
+        MarkKind::Heal => (narrate(NarrationEvent::Healed)?, Topic::Faults, Icon::Heal),
         _ => return None,
     })
 }
@@ -203,17 +202,17 @@ fn without_stop(text: &str) -> String {
 
 fn line(timeline: &Timeline, happening: &Happening, lang: Lang) -> EventLine {
     let what = &happening.what;
-    let (importance, topic, sign) = kind(what, happening.event);
+    let (prominence, topic, sign) = kind(what, happening.event);
     EventLine {
         number: happening.number,
         event: happening.event,
         at_us: happening.at_us,
         time: time(timeline.world(), happening.at_us, lang),
-        text: in_story(timeline, happening, lang)
+        text: in_narration(timeline, happening, lang)
             .unwrap_or_else(|| lang.happening_in(timeline.world(), what)),
         in_etcds_words: what.in_etcds_words(),
         peer: what.peer(),
-        importance,
+        prominence,
         topic,
         sign,
     }
@@ -222,21 +221,21 @@ fn line(timeline: &Timeline, happening: &Happening, lang: Lang) -> EventLine {
 /// Returns the sentence that "The story so far" uses for a happening, if that sentence has more
 /// detail than the plain one. For example, it tells what an entry writes, or which peers voted for
 /// a leader.
-fn in_story(timeline: &Timeline, happening: &Happening, lang: Lang) -> Option<String> {
-    let told = StoryEvent::of(timeline, happening)?;
+fn in_narration(timeline: &Timeline, happening: &Happening, lang: Lang) -> Option<String> {
+    let narrated = NarrationEvent::of(timeline, happening)?;
     let knows_more = matches!(
-        told,
-        StoryEvent::Committed { written: Some(_), .. }
-            | StoryEvent::Leads { .. }
-            | StoryEvent::Crashed { led: true, .. }
-            | StoryEvent::Cut { .. }
+        narrated,
+        NarrationEvent::Committed { written: Some(_), .. }
+            | NarrationEvent::Leads { .. }
+            | NarrationEvent::Crashed { led: true, .. }
+            | NarrationEvent::Cut { .. }
     );
-    lang.story_line(&told).filter(|_| knows_more).as_deref().map(without_stop)
+    lang.story_line(&narrated).filter(|_| knows_more).as_deref().map(without_stop)
 }
 
 /// Returns the importance, topic and icon of a happening.
-fn kind(what: &HappeningKind, event: u64) -> (Importance, Topic, Icon) {
-    use Importance::{Detail, Important, Plain};
+fn kind(what: &HappeningKind, event: u64) -> (Prominence, Topic, Icon) {
+    use Prominence::{Detail, Important, Plain};
     use Topic::{Elections, Entries, Faults};
     match what {
         HappeningKind::Recorded { observation, .. } => recorded(observation),
@@ -246,8 +245,8 @@ fn kind(what: &HappeningKind, event: u64) -> (Importance, Topic, Icon) {
             _ => (Plain, Faults, Icon::Close),
         },
         HappeningKind::Inside { event, .. } => {
-            let (importance, topic, sign) = inside(event);
-            (if what.is_detail() { Detail } else { importance }, topic, sign)
+            let (prominence, topic, sign) = inside(event);
+            (if what.is_detail() { Detail } else { prominence }, topic, sign)
         }
         HappeningKind::Role { to: StateRole::Leader, .. } => (Important, Elections, Icon::Crown),
         HappeningKind::Role { to: StateRole::Candidate, .. } => (Important, Elections, Icon::Help),
@@ -287,7 +286,7 @@ fn kind(what: &HappeningKind, event: u64) -> (Importance, Topic, Icon) {
     }
 }
 
-fn recorded(observation: &Observation) -> (Importance, Topic, Icon) {
+fn recorded(observation: &Observation) -> (Prominence, Topic, Icon) {
     use Topic::{Elections, Entries, Faults};
     let (topic, sign) = match observation {
         Observation::Role { to: Some(StateRole::Leader), .. } => (Elections, Icon::Crown),
@@ -309,13 +308,13 @@ fn recorded(observation: &Observation) -> (Importance, Topic, Icon) {
         Observation::Line(Action::Heal) => (Faults, Icon::Heal),
         Observation::Line(_) => (Faults, Icon::Jump),
     };
-    let matters = observations::weight(observation).is_some()
+    let matters = Importance::of_observation(observation).is_some()
         || matches!(observation, Observation::Voted { .. });
-    (if matters { Importance::Important } else { Importance::Plain }, topic, sign)
+    (if matters { Prominence::Important } else { Prominence::Plain }, topic, sign)
 }
 
-fn inside(event: &Event) -> (Importance, Topic, Icon) {
-    use Importance::{Important, Plain};
+fn inside(event: &Event) -> (Prominence, Topic, Icon) {
+    use Prominence::{Important, Plain};
     use Topic::{Elections, Entries};
     match event {
         Event::VoteCast(facts) if facts.ballot == Ballot::Vote => {
@@ -354,16 +353,16 @@ fn inside(event: &Event) -> (Importance, Topic, Icon) {
     }
 }
 
-fn of_message(flight: &MessageInFlight, sign: Icon) -> (Importance, Topic, Icon) {
+fn of_message(flight: &MessageInFlight, sign: Icon) -> (Prominence, Topic, Icon) {
     use MessageType::*;
     let message = flight.message.message.as_ref();
     let kind = message.and_then(|message| MessageType::try_from(message.msg_type).ok());
     match kind.map(|kind| (MessageKind::of_type(kind), kind)) {
-        Some((MessageKind::Heartbeats, _)) => (Importance::Detail, Topic::Entries, sign),
+        Some((MessageKind::Heartbeats, _)) => (Prominence::Detail, Topic::Entries, sign),
         Some((MessageKind::Votes, _) | (_, MsgTimeoutNow | MsgTransferLeader)) => {
-            (Importance::Plain, Topic::Elections, sign)
+            (Prominence::Plain, Topic::Elections, sign)
         }
-        _ => (Importance::Plain, Topic::Entries, sign),
+        _ => (Prominence::Plain, Topic::Entries, sign),
     }
 }
 
@@ -397,9 +396,9 @@ mod tests {
         chinese.follow(&timeline, 0, Lang::Zh);
         assert_eq!(chinese.lines[0].number, newest);
         assert_ne!(chinese.lines[0].text, events.lines[0].text);
-        let details = |line: &&Rc<EventLine>| line.importance == Importance::Detail;
+        let details = |line: &&Rc<EventLine>| line.prominence == Prominence::Detail;
         assert_eq!(events.lines.iter().filter(details).count(), KEPT - 1);
-        assert!(events.lines.iter().any(|line| line.importance == Importance::Important));
+        assert!(events.lines.iter().any(|line| line.prominence == Prominence::Important));
         assert_eq!(events.lines[0].number, newest);
         assert!(events.lines.windows(2).all(|pair| pair[0].number > pair[1].number));
     }

@@ -5,15 +5,15 @@ mod broken;
 mod broken_model;
 mod links;
 mod links_model;
-mod sentence;
-mod sentence_model;
+mod message_fault;
+mod message_fault_model;
 
 use raft_sim::Command;
 use yew::prelude::*;
 
 use self::broken::BrokenList;
 use self::links::{LinkTableView, Networks};
-use self::sentence::MessageSentence;
+use self::message_fault::MessageFaultEditor;
 use crate::ui::{PanelProps, UiAction};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::tool_frame::ToolFrame;
@@ -33,7 +33,7 @@ pub(crate) fn Faults(panel: &PanelProps) -> Html {
                 <LinkTableView ..panel.clone() />
                 <Networks ..panel.clone() />
             </div>
-            <MessageSentence {peers} {lang} on={panel.on.clone()} />
+            <MessageFaultEditor {peers} {lang} on={panel.on.clone()} />
             <p class="faults-tip">{ lang.faults_elsewhere() }</p>
         </ToolFrame>
     }

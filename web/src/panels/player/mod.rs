@@ -25,8 +25,8 @@ pub(crate) struct PlayerProps {
     /// The player shows the button that opens the diagram.
     #[prop_or_default]
     pub(crate) has_button: bool,
-    /// True in the large view. There the step buttons go to the previous or next sentence under the
-    /// cluster picture, not to the previous or next event.
+    /// True in the large view. There the step buttons go to the previous or next narration line
+    /// under the cluster picture, not to the previous or next event.
     #[prop_or_default]
     pub(crate) large: bool,
 }
@@ -105,8 +105,8 @@ fn Transport(props: &TransportProps) -> Html {
     let run = SessionAction::SetRunning(!view.running);
     let [(back, back_label), (next, next_label)] = match large {
         true => [
-            (SessionAction::LastSentence, lang.last_sentence()),
-            (SessionAction::NextSentence, lang.next_sentence()),
+            (SessionAction::PreviousNarrationLine, lang.last_sentence()),
+            (SessionAction::NextNarrationLine, lang.next_sentence()),
         ],
         false => [
             (SessionAction::BackEvent, lang.event_back()),

@@ -1,4 +1,4 @@
-//! The data of the editable sentence that describes a message fault, such as "Drop every vote from
+//! The message fault that the user composes, such as "Drop every vote from
 //! anybody to peer 3 for 2 s".
 
 use raft_sim::{
@@ -34,9 +34,9 @@ pub(super) enum Kind {
     Client,
 }
 
-/// A part of the sentence that can be changed.
+/// A part of the fault that can be changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Part {
+pub(super) enum FaultPart {
     Effect,
     Share,
     Kind,
@@ -78,7 +78,7 @@ const SPANS_US: [(u64, u64); 5] = [
 const COPIES: [u64; 5] = [1, 2, 5, 20, 100];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Sentence {
+pub(super) struct MessageFault {
     pub effect: Effect,
     pub share: Share,
     pub kind: Kind,
@@ -92,7 +92,7 @@ pub(super) struct Sentence {
     pub for_us: Option<u64>,
 }
 
-impl Default for Sentence {
+impl Default for MessageFault {
     fn default() -> Self {
         Self {
             effect: Effect::Drop,
@@ -107,65 +107,65 @@ impl Default for Sentence {
     }
 }
 
-impl Sentence {
-    /// Returns one sentence for each choice of `part`. If a choice conflicts with other parts,
+impl MessageFault {
+    /// Returns one fault for each choice of `part`. If a choice conflicts with other parts,
     /// those parts are adjusted.
-    pub(super) fn choices(self, part: Part, peers: u64) -> Vec<Self> {
+    pub(super) fn choices(self, part: FaultPart, peers: u64) -> Vec<Self> {
         let kinds = || {
             let single = MessageKind::ALL.map(Kind::One);
             [Kind::Any].into_iter().chain(single).chain([Kind::Client])
         };
         let all: Vec<Self> = match part {
-            Part::Effect => EFFECTS.map(|effect| Self { effect, ..self }).into(),
-            Part::Share => SHARES.map(|share| Self { share, ..self }).into(),
-            Part::Kind => kinds().map(|kind| Self { kind, ..self }).collect(),
-            Part::Way => [false, true].map(|both_ways| Self { both_ways, ..self }).into(),
-            Part::From => {
+            FaultPart::Effect => EFFECTS.map(|effect| Self { effect, ..self }).into(),
+            FaultPart::Share => SHARES.map(|share| Self { share, ..self }).into(),
+            FaultPart::Kind => kinds().map(|kind| Self { kind, ..self }).collect(),
+            FaultPart::Way => [false, true].map(|both_ways| Self { both_ways, ..self }).into(),
+            FaultPart::From => {
                 let others = (0..=peers).filter(|id| *id == 0 || *id != self.to);
                 others.map(|from| Self { from, ..self }).collect()
             }
-            Part::To => {
+            FaultPart::To => {
                 let others = (0..=peers).filter(|id| *id == 0 || *id != self.from);
                 others.map(|to| Self { to, ..self }).collect()
             }
-            Part::Amount => {
+            FaultPart::Amount => {
                 self.amounts().into_iter().map(|amount| Self { amount, ..self }).collect()
             }
-            Part::Time => {
+            FaultPart::Time => {
                 let times = TIMES_US.map(Some).into_iter().chain([None]);
                 times.map(|for_us| Self { for_us, ..self }).collect()
             }
         };
-        all.into_iter().map(|sentence| sentence.settled(part)).collect()
+        all.into_iter().map(|draft| draft.settled(part)).collect()
     }
 
-    pub(super) fn has(self, part: Part) -> bool {
+    pub(super) fn has(self, part: FaultPart) -> bool {
         match part {
-            Part::Effect | Part::Kind => true,
-            Part::Share => !matches!(self.effect, Effect::Slow | Effect::Storm),
-            Part::Way | Part::From | Part::To => self.kind != Kind::Client,
-            Part::Amount => !self.amounts().is_empty(),
-            Part::Time => self.is_filter(),
+            FaultPart::Effect | FaultPart::Kind => true,
+            FaultPart::Share => !matches!(self.effect, Effect::Slow | Effect::Storm),
+            FaultPart::Way | FaultPart::From | FaultPart::To => self.kind != Kind::Client,
+            FaultPart::Amount => !self.amounts().is_empty(),
+            FaultPart::Time => self.is_filter(),
         }
     }
 
-    /// Returns a valid sentence after the user has changed the part `fixed`. Keeps that part, and
+    /// Returns a valid fault after the user has changed the part `fixed`. Keeps that part, and
     /// changes the other parts as little as possible.
-    fn settled(self, fixed: Part) -> Self {
+    fn settled(self, fixed: FaultPart) -> Self {
         let effects = std::iter::once(self.effect).chain(EFFECTS);
-        let effects = effects.filter(|effect| fixed != Part::Effect || *effect == self.effect);
+        let effects = effects.filter(|effect| fixed != FaultPart::Effect || *effect == self.effect);
         let kinds = [self.kind, Kind::Any, Kind::Client];
-        let kinds = kinds.into_iter().filter(|kind| fixed != Part::Kind || *kind == self.kind);
+        let kinds = kinds.into_iter().filter(|kind| fixed != FaultPart::Kind || *kind == self.kind);
         let shares = [self.share, Share::Every, Share::OneIn(10)];
         let shares =
-            shares.into_iter().filter(|share| fixed != Part::Share || *share == self.share);
+            shares.into_iter().filter(|share| fixed != FaultPart::Share || *share == self.share);
         let all = effects.flat_map(|effect| {
             let shares = shares.clone();
             kinds.clone().flat_map(move |kind| {
                 shares.clone().map(move |share| Self { effect, kind, share, ..self })
             })
         });
-        let mut found = all.into_iter().find(|sentence| sentence.is_possible()).unwrap_or(self);
+        let mut found = all.into_iter().find(|draft| draft.is_possible()).unwrap_or(self);
         let amounts = found.amounts();
         if !amounts.contains(&found.amount) {
             found.amount = amounts.get(amounts.len() / 2).copied().unwrap_or_default();
@@ -186,7 +186,7 @@ impl Sentence {
         }
     }
 
-    /// Returns true if the sentence becomes a message filter. Otherwise it becomes a fault of links
+    /// Returns true if the fault becomes a message filter. Otherwise it becomes a fault of links
     /// or clients, which stays until it is healed.
     fn is_filter(self) -> bool {
         self.kind != Kind::Client
@@ -275,26 +275,28 @@ impl Sentence {
 mod tests {
     use super::*;
 
-    const PARTS: [Part; 8] = [
-        Part::Effect,
-        Part::Share,
-        Part::Kind,
-        Part::Way,
-        Part::From,
-        Part::To,
-        Part::Amount,
-        Part::Time,
+    const PARTS: [FaultPart; 8] = [
+        FaultPart::Effect,
+        FaultPart::Share,
+        FaultPart::Kind,
+        FaultPart::Way,
+        FaultPart::From,
+        FaultPart::To,
+        FaultPart::Amount,
+        FaultPart::Time,
     ];
 
     #[test]
     fn whatever_is_chosen_can_be_done_and_keeps_the_choice() {
-        let first = Sentence::default();
-        for sentence in
-            first.choices(Part::Effect, 5).into_iter().flat_map(|s| s.choices(Part::Kind, 5))
+        let first = MessageFault::default();
+        for draft in first
+            .choices(FaultPart::Effect, 5)
+            .into_iter()
+            .flat_map(|s| s.choices(FaultPart::Kind, 5))
         {
-            for part in PARTS.into_iter().filter(|part| sentence.has(*part)) {
-                let choices = sentence.choices(part, 5);
-                assert!(choices.contains(&sentence), "{part:?} of {sentence:?}");
+            for part in PARTS.into_iter().filter(|part| draft.has(*part)) {
+                let choices = draft.choices(part, 5);
+                assert!(choices.contains(&draft), "{part:?} of {draft:?}");
                 for choice in choices {
                     assert!(choice.is_possible(), "{choice:?}");
                     assert_eq!(choice.command().validate(5), Ok(()), "{choice:?}");
@@ -305,23 +307,24 @@ mod tests {
 
     #[test]
     fn a_choice_that_does_not_fit_changes_the_others() {
-        let votes = Sentence::default();
-        let one_in_ten = votes.choices(Part::Share, 5)[9];
+        let votes = MessageFault::default();
+        let one_in_ten = votes.choices(FaultPart::Share, 5)[9];
         assert_eq!((one_in_ten.share, one_in_ten.kind), (Share::OneIn(10), Kind::Any));
         let fault = LinkFault::Loss { permille: 100 };
         assert_eq!(one_in_ten.command(), Command::Link { on: Links::All, fault });
-        let clients = *votes.choices(Part::Kind, 5).last().unwrap();
+        let clients = *votes.choices(FaultPart::Kind, 5).last().unwrap();
         assert_eq!(
             clients.command(),
             Command::Clients { fault: ClientFault::Loss { permille: 1_000 } }
         );
-        assert!(!clients.has(Part::From) && !clients.has(Part::Time));
+        assert!(!clients.has(FaultPart::From) && !clients.has(FaultPart::Time));
     }
 
     #[test]
     fn two_choices_name_links() {
-        let links =
-            |from, to, both_ways| Sentence { from, to, both_ways, ..Sentence::default() }.links();
+        let links = |from, to, both_ways| {
+            MessageFault { from, to, both_ways, ..MessageFault::default() }.links()
+        };
         assert_eq!(links(0, 0, true), Links::All);
         assert_eq!(links(2, 0, false), Links::From { peer: 2 });
         assert_eq!(links(0, 2, false), Links::Into { peer: 2 });

@@ -11,9 +11,9 @@ use raft_sim::{
     World, abridged,
 };
 
-use super::entry_text::written_pair;
-use super::observations;
-use super::stores::{hearing, store_of, voters};
+use super::Importance;
+use crate::model::entry_text::written_pair;
+use crate::model::stores::{hearing, store_of, voters};
 
 /// The maximum number of earlier happenings that are searched for votes and commit counts.
 const SEARCHED: usize = 4_000;
@@ -32,7 +32,7 @@ pub enum Reception {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub enum StoryEvent {
+pub enum NarrationEvent {
     /// The peers start without a leader.
     Begins {
         peers: usize,
@@ -143,34 +143,34 @@ pub enum StoryEvent {
     Recorded(Arc<Observation>),
 }
 
-impl StoryEvent {
-    /// The importance of the event. Of two recent events, the page shows the more important.
-    pub fn weight(&self) -> u8 {
+impl NarrationEvent {
+    pub fn importance(&self) -> Importance {
         match self {
-            Self::Begins { .. } => 0,
-            Self::Asked { .. } => 1,
-            Self::Recorded(observation) => observations::weight(observation).unwrap_or(0),
-            // `RuleEnded` has a low weight, unlike other changes of faults, because a message
+            Self::Begins { .. } => Importance::Background,
+            Self::Asked { .. } => Importance::Request,
+            Self::Recorded(observation) => {
+                Importance::of_observation(observation).unwrap_or(Importance::Background)
+            }
+            // `RuleEnded` ranks low, unlike other changes of faults, because a message
             // filter can expire without an action of the user.
             Self::Committed { .. }
             | Self::Inherited { .. }
             | Self::Unanswered { .. }
             | Self::GaveUp { .. }
-            | Self::Changed(HappeningKind::RuleEnded { .. }) => 2,
-            Self::Campaigns { .. } | Self::SteppedDown { .. } => 3,
-            Self::Leads { .. } | Self::Stuck { .. } | Self::Replaced { .. } => 4,
-            _ => 5,
+            | Self::Changed(HappeningKind::RuleEnded { .. }) => Importance::Progress,
+            Self::Campaigns { .. } | Self::SteppedDown { .. } => Importance::Election,
+            Self::Leads { .. } | Self::Stuck { .. } | Self::Replaced { .. } => Importance::Major,
+            _ => Importance::Fault,
         }
     }
 
-    /// Converts a happening. Returns `None` if it is only a detail. The story later fills in
+    /// Converts a happening. Returns `None` if it is only a detail. The narration later fills in
     /// `again` of a campaign and `written` of a replaced entry.
     pub fn of(timeline: &Timeline, happening: &Happening) -> Option<Self> {
         let world = timeline.world();
         match &happening.what {
-            HappeningKind::Recorded { observation, .. } => {
-                observations::weight(observation).map(|_| Self::Recorded(Arc::clone(observation)))
-            }
+            HappeningKind::Recorded { observation, .. } => Importance::of_observation(observation)
+                .map(|_| Self::Recorded(Arc::clone(observation))),
             HappeningKind::Role { .. } => Self::of_role(world, happening),
             HappeningKind::Invoked { .. }
             | HappeningKind::Committed { .. }
@@ -400,19 +400,13 @@ impl StoryEvent {
         let safe = world.violations().is_empty();
         Self::Committed { index, written, holders: Vec::new(), peers: 0, leader: 0, safe }
     }
-
-    /// Returns true if the user may have caused this event. The user expects to read about it at
-    /// once.
-    pub fn is_fault(&self) -> bool {
-        self.weight() == 5
-    }
 }
 
 fn reception(world: &World, request: &Request) -> Reception {
     let is_up = world.node(request.target).is_some_and(Node::is_up);
     match world.role(request.target) {
-        // Check the outcome first. After a step back, the story is rebuilt from old happenings, and
-        // the peer's present role may differ from its role when the request arrived.
+        // Check the outcome first. After a step back, the narration is rebuilt from old happenings,
+        // and the peer's present role may differ from its role when the request arrived.
         _ if matches!(request.outcome, Some(Outcome::Done(_))) => Reception::Taken,
         Some(StateRole::Leader) => Reception::Taken,
         _ if !is_up => Reception::Unheard,

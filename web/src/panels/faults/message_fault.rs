@@ -1,53 +1,53 @@
-//! The sentence with drop-down lists in which the user composes a message fault, such as dropping
+//! The phrase with drop-down lists in which the user composes a message fault, such as dropping
 //! or delaying messages.
 
 use raft_sim::MessageKind;
 use yew::prelude::*;
 
-use super::sentence_model::{Effect, Kind, Part, Sentence, Share};
+use super::message_fault_model::{Effect, FaultPart, Kind, MessageFault, Share};
 use crate::i18n::Lang;
 use crate::ui::UiAction;
 use crate::widgets::phrase::{PhrasePart, phrase};
 
 #[derive(Properties, PartialEq)]
-pub(super) struct SentenceProps {
+pub(super) struct MessageFaultEditorProps {
     pub(super) peers: u64,
     pub(super) lang: Lang,
     pub(super) on: Callback<UiAction>,
 }
 
-/// Draws the sentence and its start button. The props seldom change, so Yew does not redraw this
+/// Draws the phrase and its start button. The props seldom change, so Yew does not redraw this
 /// component in every frame, and an open drop-down list stays open.
 #[component]
-pub(super) fn MessageSentence(props: &SentenceProps) -> Html {
-    let SentenceProps { peers, lang, on } = props;
+pub(super) fn MessageFaultEditor(props: &MessageFaultEditorProps) -> Html {
+    let MessageFaultEditorProps { peers, lang, on } = props;
     let (peers, lang) = (*peers, *lang);
-    let sentence = use_state_eq(|| Sentence { to: peers.min(3), ..Sentence::default() });
+    let draft = use_state_eq(|| MessageFault { to: peers.min(3), ..MessageFault::default() });
     let part = |name: &str| {
-        let Some((part, label)) = named(name, lang).filter(|(part, _)| sentence.has(*part)) else {
+        let Some((part, label)) = named(name, lang).filter(|(part, _)| draft.has(*part)) else {
             return Html::default();
         };
-        let options = sentence.choices(part, peers);
-        let chosen = options.iter().position(|choice| *choice == *sentence).unwrap_or_default();
+        let options = draft.choices(part, peers);
+        let chosen = options.iter().position(|choice| *choice == *draft).unwrap_or_default();
         let choices: Vec<AttrValue> =
             options.iter().map(|choice| text(*choice, part, lang).into()).collect();
-        let sentence = sentence.clone();
+        let draft = draft.clone();
         let on_choose = Callback::from(move |at: usize| {
             if let Some(choice) = options.get(at) {
-                sentence.set(*choice);
+                draft.set(*choice);
             }
         });
         html! { <PhrasePart key={name.to_owned()} {label} {choices} {chosen} {on_choose} /> }
     };
-    let pattern = match (sentence.kind, sentence.effect) {
+    let pattern = match (draft.kind, draft.effect) {
         (_, Effect::Storm) => lang.storm_phrase(),
         (Kind::Client, _) => lang.client_messages_phrase(),
-        _ if sentence.both_ways => lang.messages_between_phrase(),
+        _ if draft.both_ways => lang.messages_between_phrase(),
         _ => lang.messages_from_phrase(),
     };
     let start = on.reform({
-        let sentence = *sentence;
-        move |_: MouseEvent| UiAction::commands(&[sentence.command()])
+        let draft = *draft;
+        move |_: MouseEvent| UiAction::commands(&[draft.command()])
     });
     html! {
         <section class="message-sentence" aria-labelledby="message-sentence">
@@ -58,25 +58,25 @@ pub(super) fn MessageSentence(props: &SentenceProps) -> Html {
     }
 }
 
-/// Returns the `Part` and its label for a placeholder name in a phrase.
-fn named(name: &str, lang: Lang) -> Option<(Part, &'static str)> {
+/// Returns the `FaultPart` and its label for a placeholder name in a phrase.
+fn named(name: &str, lang: Lang) -> Option<(FaultPart, &'static str)> {
     Some(match name {
-        "effect" => (Part::Effect, lang.what_happens()),
-        "share" => (Part::Share, lang.how_many_messages()),
-        "kind" => (Part::Kind, lang.which_messages()),
-        "way" => (Part::Way, lang.which_way()),
-        "from" => (Part::From, lang.from_peer()),
-        "to" => (Part::To, lang.to_peer()),
-        "amount" => (Part::Amount, lang.how_much()),
-        "time" => (Part::Time, lang.how_long()),
+        "effect" => (FaultPart::Effect, lang.what_happens()),
+        "share" => (FaultPart::Share, lang.how_many_messages()),
+        "kind" => (FaultPart::Kind, lang.which_messages()),
+        "way" => (FaultPart::Way, lang.which_way()),
+        "from" => (FaultPart::From, lang.from_peer()),
+        "to" => (FaultPart::To, lang.to_peer()),
+        "amount" => (FaultPart::Amount, lang.how_much()),
+        "time" => (FaultPart::Time, lang.how_long()),
         _ => return None,
     })
 }
 
-fn text(sentence: Sentence, part: Part, lang: Lang) -> String {
+fn text(draft: MessageFault, part: FaultPart, lang: Lang) -> String {
     let peer = |id: u64| if id == 0 { lang.anybody().into() } else { lang.peer(id) };
     match part {
-        Part::Effect => match sentence.effect {
+        FaultPart::Effect => match draft.effect {
             Effect::Drop => lang.effect_drop(),
             Effect::Hold => lang.effect_hold(),
             Effect::Delay => lang.effect_delay(),
@@ -85,16 +85,16 @@ fn text(sentence: Sentence, part: Part, lang: Lang) -> String {
             Effect::Storm => lang.effect_storm(),
         }
         .into(),
-        Part::Share => match sentence.share {
+        FaultPart::Share => match draft.share {
             Share::Every => lang.every_message().into(),
             Share::Next(1) => lang.next_message().into(),
             Share::Next(count) => lang.next_messages(count),
             Share::OneIn(count) => lang.one_in(count),
         },
-        Part::Kind => {
-            let is_one = matches!(sentence.share, Share::Every | Share::Next(1))
-                && sentence.has(Part::Share);
-            match sentence.kind {
+        FaultPart::Kind => {
+            let is_one =
+                matches!(draft.share, Share::Every | Share::Next(1)) && draft.has(FaultPart::Share);
+            match draft.kind {
                 Kind::Any => lang.any_message(is_one),
                 Kind::One(MessageKind::Others) => lang.other_message(is_one),
                 Kind::One(kind) => lang.message_of_kind(kind, is_one),
@@ -102,19 +102,19 @@ fn text(sentence: Sentence, part: Part, lang: Lang) -> String {
             }
             .into()
         }
-        Part::Way if sentence.both_ways => lang.way_between().into(),
-        Part::Way => lang.way_from().into(),
-        Part::From => peer(sentence.from),
-        Part::To => peer(sentence.to),
-        Part::Amount => match (sentence.effect, sentence.amount) {
+        FaultPart::Way if draft.both_ways => lang.way_between().into(),
+        FaultPart::Way => lang.way_from().into(),
+        FaultPart::From => peer(draft.from),
+        FaultPart::To => peer(draft.to),
+        FaultPart::Amount => match (draft.effect, draft.amount) {
             (Effect::Storm, (copies, _)) => lang.times(copies),
             (Effect::Delay, (_, us)) => lang.by_time(us),
             (Effect::Slow, (from_us, to_us)) => lang.takes_time(from_us, to_us),
             (_, (_, 0)) => lang.at_once().into(),
             (_, (from_us, to_us)) => lang.after_time(from_us, to_us),
         },
-        Part::Time => {
-            sentence.for_us.map_or_else(|| lang.until_ended().into(), |us| lang.for_time(us))
+        FaultPart::Time => {
+            draft.for_us.map_or_else(|| lang.until_ended().into(), |us| lang.for_time(us))
         }
     }
 }

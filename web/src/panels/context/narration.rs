@@ -3,21 +3,21 @@
 
 use yew::prelude::*;
 
-use crate::model::story::{Story, StoryLine};
+use crate::model::narration::{Narration, NarrationLine};
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction};
 
-/// The number of story lines that fit in the panel.
+/// The number of narration lines that fit in the panel.
 const LINES: usize = 6;
 
 #[component]
-pub(super) fn StorySoFar(panel: &PanelProps) -> Html {
+pub(super) fn NarrationSoFar(panel: &PanelProps) -> Html {
     let lang = panel.lang;
-    let story = use_mut_ref(Story::default);
+    let narration = use_mut_ref(Narration::default);
     let lines: Vec<Html> = panel.session.read(|simulation| {
-        let mut story = story.borrow_mut();
-        story.follow(simulation.timeline(), panel.session.open_count());
-        let item = |line: &StoryLine| {
+        let mut narration = narration.borrow_mut();
+        narration.follow(simulation.timeline(), panel.session.open_count());
+        let item = |line: &NarrationLine| {
             let text = lang.story_line(&line.what)?;
             let go = panel.does::<MouseEvent>(UiAction::Act(SessionAction::GoToEvent(line.event)));
             Some(html! {
@@ -29,7 +29,7 @@ pub(super) fn StorySoFar(panel: &PanelProps) -> Html {
                 </li>
             })
         };
-        story.lines.iter().filter_map(item).take(LINES).collect()
+        narration.lines.iter().filter_map(item).take(LINES).collect()
     });
     html! {
         <section class="so-far" aria-labelledby="story-title">

@@ -1,4 +1,4 @@
-//! The sentence under the cluster picture. It says what just happened in the run, and why.
+//! The narration under the cluster picture. It says what just happened in the run, and why.
 
 use std::cmp::Reverse;
 
@@ -10,25 +10,24 @@ use yew::prelude::*;
 
 use crate::i18n::Lang;
 use crate::model::entry_text::shortened;
-use crate::model::observations;
+use crate::model::narration::{Importance, Narration, NarrationLine};
 use crate::model::stores::{hearing, voters};
-use crate::model::story::{Story, StoryLine};
 use crate::model::violations::{finding_here, violation_of};
 use crate::platform::animation_frame::now_ms;
 use crate::widgets::icon::{Icon, icon};
 
 /// The minimum display time of a sentence, in milliseconds, so that the user can read it.
-const STANDS_MS: f64 = 2_500.0;
-/// If the story gets no new line for this many milliseconds, the sentence describes the current
+const SHOWN_MS_MIN: f64 = 2_500.0;
+/// If the narration gets no new line for this many milliseconds, the sentence describes the current
 /// state of the cluster instead, such as who leads.
 const QUIET_MS: f64 = 6_000.0;
 
 /// The maximum number of characters of a headline that contains text from the user.
 const WHAT_MAX: usize = 70;
 
-/// The content of the sentence.
+/// What the narration shows now.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct SentenceView {
+pub(crate) struct NarrationView {
     pub(crate) what: String,
     pub(crate) why: String,
     /// A rule is broken.
@@ -37,7 +36,7 @@ pub(crate) struct SentenceView {
     pub(crate) done: Option<u64>,
 }
 
-impl SentenceView {
+impl NarrationView {
     /// Returns the sentence that is shown while a shared link opens, and the run is replayed up to
     /// the link's moment. `done` is the progress in percent.
     pub(crate) fn of_opening(done: u64, lang: Lang) -> Self {
@@ -67,13 +66,15 @@ impl SentenceView {
     fn of_recorded_event(world: &World, lang: Lang) -> Self {
         let event = world.events_handled();
         let all = || world.happenings().filter(|happening| happening.event == event);
-        let weight = |happening: &&Happening| match &happening.what {
-            HappeningKind::Recorded { observation, .. } => Some(observations::weight(observation)),
+        let importance = |happening: &&Happening| match &happening.what {
+            HappeningKind::Recorded { observation, .. } => {
+                Some(Importance::of_observation(observation))
+            }
             _ => None,
         };
         let text =
             |happening: &Happening| lang.with_stop(&lang.happening_in(world, &happening.what));
-        let main = all().rev().max_by_key(weight);
+        let main = all().rev().max_by_key(importance);
         let others = all().filter(|other| main.is_some_and(|main| main.number != other.number));
         let sent = world.flights().filter(|flight| flight.sent_by == event).filter_map(|flight| {
             let (from, message) = world.recording()?.message(flight.id)?;
@@ -95,47 +96,46 @@ impl SentenceView {
     }
 }
 
-/// Chooses the line of the `Story` that the sentence shows. It remembers the shown line, and the
-/// real time at which that line appeared.
+/// Chooses the line of the `Narration` that the sentence shows. It remembers the shown line, and
+/// the real time at which that line appeared.
 #[derive(Default)]
-pub(crate) struct Shown {
-    line: Option<StoryLine>,
+pub(crate) struct Narrator {
+    line: Option<NarrationLine>,
     since_ms: f64,
-    story: Story,
-    /// The number of the newest line of the story.
+    narration: Narration,
+    /// The number of the newest line of the narration.
     newest: Option<u64>,
     /// True if nothing has happened for `QUIET_MS`. Then the sentence describes the current state
     /// of the cluster instead of `line`.
     is_quiet: bool,
 }
 
-impl Shown {
-    /// Returns the sentence for the current moment. `opened` identifies the run. While the run
-    /// plays (`runs`), a sentence stays for at least `STANDS_MS`, unless a fault or a more
-    /// important event replaces it.
+impl Narrator {
+    /// Returns what to narrate at the current moment. Keeps a line long enough to read, unless a
+    /// fault or a more important event occurs.
     pub(crate) fn follow(
         &mut self,
         timeline: &Timeline,
         opened: u64,
         runs: bool,
         lang: Lang,
-    ) -> SentenceView {
+    ) -> NarrationView {
         let world = timeline.world();
         if let Some(violation) = violation_of(world) {
             let words = lang.invariant(violation.invariant);
             let what = lang.rule_is_broken_in_words(words.name);
-            return SentenceView { what, why: words.broken.to_owned(), broken: true, done: None };
+            return NarrationView { what, why: words.broken.to_owned(), broken: true, done: None };
         }
-        self.story.follow(timeline, opened);
+        self.narration.follow(timeline, opened);
         if world.recording().is_some() {
             // Describe every event while paused, and only important ones while playing.
-            let told = self.choose(now_ms(), runs).or_else(|| self.line.clone()).filter(|_| runs);
-            return SentenceView::of_finding(world, lang).unwrap_or_else(|| match told {
-                Some(line) => SentenceView {
+            let line = self.choose(now_ms(), runs).or_else(|| self.line.clone()).filter(|_| runs);
+            return NarrationView::of_finding(world, lang).unwrap_or_else(|| match line {
+                Some(line) => NarrationView {
                     what: shortened(&lang.told(&line.what).0, WHAT_MAX),
-                    ..SentenceView::default()
+                    ..NarrationView::default()
                 },
-                None => SentenceView::of_recorded_event(world, lang),
+                None => NarrationView::of_recorded_event(world, lang),
             });
         }
         let (what, why) = match (self.choose(now_ms(), runs), world.leader()) {
@@ -146,43 +146,43 @@ impl Shown {
             },
             (None, None) => (lang.nobody_leads().into(), lang.rings_run_out().into()),
         };
-        SentenceView { what, why, broken: false, done: None }
+        NarrationView { what, why, broken: false, done: None }
     }
 
-    /// Chooses the line to show now. `reads_along` is true while the run plays. Returns `None` if
-    /// nothing has happened recently.
-    fn choose(&mut self, now_ms: f64, reads_along: bool) -> Option<StoryLine> {
+    /// Chooses the line to show now. Returns `None` if nothing has happened recently.
+    fn choose(&mut self, now_ms: f64, is_playing: bool) -> Option<NarrationLine> {
         let seen = self.line.as_ref().map_or(0, |line| line.number);
         // After a step back, the shown line may not have happened yet.
-        let stands = self.line.as_ref().is_some_and(|line| self.story.lines.contains(line));
-        let newest = self.story.lines.first().map(|line| line.number);
+        let is_in_run = self.line.as_ref().is_some_and(|line| self.narration.lines.contains(line));
+        let newest = self.narration.lines.first().map(|line| line.number);
         let has_news = std::mem::replace(&mut self.newest, newest) != newest;
-        if !reads_along && stands && !has_news {
+        if !is_playing && is_in_run && !has_news {
             // Keep the current sentence: the user may have paused to read it.
             return self.line.clone().filter(|_| !self.is_quiet);
         }
-        let news = self.story.lines.iter().take_while(|line| !stands || line.number > seen);
-        if !stands {
+        let news = self.narration.lines.iter().take_while(|line| !is_in_run || line.number > seen);
+        if !is_in_run {
             self.line = None;
         }
         // While paused, show the latest line. While playing, show the most important new line.
-        let next = match reads_along && stands {
-            true => news.min_by_key(|line| Reverse(line.what.weight())),
-            false => self.story.lines.first(),
+        let next = match is_playing && is_in_run {
+            true => news.min_by_key(|line| Reverse(line.what.importance())),
+            false => self.narration.lines.first(),
         };
         let age_ms = now_ms - self.since_ms;
-        let weight = |line: &StoryLine| line.what.weight();
-        let waits = reads_along && stands && age_ms < STANDS_MS;
-        let is_heavier = |next: &&StoryLine| {
+        let importance = |line: &NarrationLine| line.what.importance();
+        let waits = is_playing && is_in_run && age_ms < SHOWN_MS_MIN;
+        let may_replace = |next: &&NarrationLine| {
             !waits
-                || next.what.is_fault()
-                || self.line.as_ref().is_none_or(|shown| weight(next) > weight(shown))
+                || importance(next) == Importance::Fault
+                || self.line.as_ref().is_none_or(|shown| importance(next) > importance(shown))
         };
-        if let Some(next) = next.filter(is_heavier).filter(|next| self.line.as_ref() != Some(*next))
+        if let Some(next) =
+            next.filter(may_replace).filter(|next| self.line.as_ref() != Some(*next))
         {
             (self.line, self.since_ms) = (Some(next.clone()), now_ms);
         }
-        self.is_quiet = reads_along && now_ms - self.since_ms > QUIET_MS;
+        self.is_quiet = is_playing && now_ms - self.since_ms > QUIET_MS;
         self.line.clone().filter(|_| !self.is_quiet)
     }
 }
@@ -209,8 +209,8 @@ fn deserted_leader(world: &World, leader: u64) -> Option<u64> {
     others.find(|id| hearing(world, *id).len() * 2 <= voters(world, *id).len())
 }
 
-pub(crate) fn sentence(view: &SentenceView) -> Html {
-    let SentenceView { what, why, broken, done } = view;
+pub(crate) fn narration(view: &NarrationView) -> Html {
+    let NarrationView { what, why, broken, done } = view;
     html! {
         <div class={classes!("sentence", broken.then_some("broken"))} role="status">
             if *broken { { icon(Icon::Alert) } }
@@ -228,59 +228,60 @@ pub(crate) fn sentence(view: &SentenceView) -> Html {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::story::StoryEvent;
+    use crate::model::narration::NarrationEvent;
 
-    fn line(number: u64, what: StoryEvent) -> StoryLine {
-        StoryLine { number, event: number, at_us: 0, what }
+    fn line(number: u64, what: NarrationEvent) -> NarrationLine {
+        NarrationLine { number, event: number, at_us: 0, what }
     }
 
-    fn asked(number: u64) -> StoryLine {
+    fn asked(number: u64) -> NarrationLine {
         line(
             number,
-            StoryEvent::Asked {
+            NarrationEvent::Asked {
                 key: "x".into(),
                 value: "1".into(),
                 peer: 1,
-                reception: crate::model::story::Reception::Taken,
+                reception: crate::model::narration::Reception::Taken,
             },
         )
     }
 
     #[test]
     fn a_sentence_can_be_read_unless_something_more_important_happens() {
-        let mut shown = Shown::default();
-        shown.story.lines = vec![asked(1)];
-        assert_eq!(shown.choose(0.0, true).unwrap().number, 1);
-        shown.story.lines.insert(0, asked(2));
-        assert_eq!(shown.choose(1_000.0, true).unwrap().number, 1, "it is still read");
-        shown.story.lines.insert(0, line(3, StoryEvent::Crashed { peer: 1, led: true }));
-        assert_eq!(shown.choose(1_100.0, true).unwrap().number, 3);
-        shown.story.lines.insert(0, asked(4));
-        assert_eq!(shown.choose(4_000.0, true).unwrap().number, 4);
-        assert_eq!(shown.choose(12_000.0, true), None, "nothing happens any more");
+        let mut narrator = Narrator::default();
+        narrator.narration.lines = vec![asked(1)];
+        assert_eq!(narrator.choose(0.0, true).unwrap().number, 1);
+        narrator.narration.lines.insert(0, asked(2));
+        assert_eq!(narrator.choose(1_000.0, true).unwrap().number, 1, "it is still read");
+        narrator.narration.lines.insert(0, line(3, NarrationEvent::Crashed { peer: 1, led: true }));
+        assert_eq!(narrator.choose(1_100.0, true).unwrap().number, 3);
+        narrator.narration.lines.insert(0, asked(4));
+        assert_eq!(narrator.choose(4_000.0, true).unwrap().number, 4);
+        assert_eq!(narrator.choose(12_000.0, true), None, "nothing happens any more");
     }
 
     #[test]
     fn the_sentence_stays_when_the_run_is_stopped() {
-        let mut shown = Shown::default();
-        shown.story.lines = vec![line(3, StoryEvent::Crashed { peer: 1, led: true })];
-        assert_eq!(shown.choose(0.0, true).unwrap().number, 3);
-        shown.story.lines.insert(0, asked(4));
-        assert_eq!(shown.choose(100.0, true).unwrap().number, 3, "it is still read");
-        assert_eq!(shown.choose(110.0, false).unwrap().number, 3, "also when time stands still");
-        assert_eq!(shown.choose(4_000.0, true).unwrap().number, 4);
-        assert_eq!(shown.choose(20_000.0, true), None);
-        assert_eq!(shown.choose(20_001.0, false), None);
+        let mut narrator = Narrator::default();
+        narrator.narration.lines = vec![line(3, NarrationEvent::Crashed { peer: 1, led: true })];
+        assert_eq!(narrator.choose(0.0, true).unwrap().number, 3);
+        narrator.narration.lines.insert(0, asked(4));
+        assert_eq!(narrator.choose(100.0, true).unwrap().number, 3, "it is still read");
+        assert_eq!(narrator.choose(110.0, false).unwrap().number, 3, "also when time stands still");
+        assert_eq!(narrator.choose(4_000.0, true).unwrap().number, 4);
+        assert_eq!(narrator.choose(20_000.0, true), None);
+        assert_eq!(narrator.choose(20_001.0, false), None);
     }
 
     #[test]
     fn who_steps_through_time_reads_the_latest_thing() {
-        let mut shown = Shown::default();
-        shown.story.lines = vec![line(3, StoryEvent::Crashed { peer: 1, led: true }), asked(2)];
-        assert_eq!(shown.choose(0.0, false).unwrap().number, 3);
-        shown.story.lines.insert(0, asked(4));
-        assert_eq!(shown.choose(1.0, false).unwrap().number, 4);
-        shown.story.lines = vec![asked(2)];
-        assert_eq!(shown.choose(2.0, false).unwrap().number, 2);
+        let mut narrator = Narrator::default();
+        narrator.narration.lines =
+            vec![line(3, NarrationEvent::Crashed { peer: 1, led: true }), asked(2)];
+        assert_eq!(narrator.choose(0.0, false).unwrap().number, 3);
+        narrator.narration.lines.insert(0, asked(4));
+        assert_eq!(narrator.choose(1.0, false).unwrap().number, 4);
+        narrator.narration.lines = vec![asked(2)];
+        assert_eq!(narrator.choose(2.0, false).unwrap().number, 2);
     }
 }

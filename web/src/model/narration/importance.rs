@@ -1,0 +1,46 @@
+//! How important an event of the narration is for the user.
+
+use raft_core::StateRole;
+use raft_sim::recording::{Action, Observation};
+
+/// The importance of an event, the lowest first. Of two recent events, the page narrates the more
+/// important.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Importance {
+    /// The run begins.
+    Background,
+    /// A client asks for a write.
+    Request,
+    /// The run goes its usual way: an entry is committed, or a client retries or gives up.
+    Progress,
+    /// A peer campaigns, or a leader steps down.
+    Election,
+    /// A peer wins an election, or entries are stuck or replaced. The faults in a recording rank
+    /// here too, because the user has not caused them.
+    Major,
+    /// A fault begins or ends. The user may have caused it, and expects to read about it at once.
+    Fault,
+}
+
+impl Importance {
+    /// Rates an observation of a recording. Returns `None` for a routine observation, which the
+    /// narration leaves out.
+    pub fn of_observation(observation: &Observation) -> Option<Self> {
+        match observation {
+            Observation::Line(
+                Action::Apply { snapshot: false, .. }
+                | Action::Timeout { .. }
+                | Action::Propose { .. }
+                | Action::Snapshot { .. },
+            ) => None,
+            Observation::Role { to: Some(StateRole::Leader), .. }
+            | Observation::Removed { .. }
+            | Observation::Started { again: true, .. }
+            | Observation::Line(_) => Some(Self::Major),
+            Observation::Role { to: Some(StateRole::Candidate), .. }
+            | Observation::Role { from: Some(StateRole::Leader), .. } => Some(Self::Election),
+            Observation::Committed { leads: true, .. } => Some(Self::Progress),
+            _ => None,
+        }
+    }
+}
