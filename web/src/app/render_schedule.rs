@@ -9,7 +9,7 @@
 
 /// A part of the page that is not drawn in every frame. The stage is drawn in every frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Part {
+pub(super) enum PagePart {
     /// The peers' logs. They are drawn twice in each `ROUND`, so that fewer changes appear at once.
     Logs,
     /// The toolbar, and the narration below the picture.
@@ -22,10 +22,16 @@ pub(super) enum Part {
 }
 
 /// The part that each frame draws. After the last frame the round starts again.
-const ROUND: [Part; 6] =
-    [Part::Logs, Part::Player, Part::Words, Part::Logs, Part::Player, Part::Context];
+const ROUND: [PagePart; 6] = [
+    PagePart::Logs,
+    PagePart::Player,
+    PagePart::Words,
+    PagePart::Logs,
+    PagePart::Player,
+    PagePart::Context,
+];
 
-impl Part {
+impl PagePart {
     /// The shortest time between two draws of this part while the page is busy.
     fn rest_ms(self) -> f64 {
         if self == Self::Player { 90.0 } else { 390.0 }
@@ -61,7 +67,7 @@ impl RenderSchedule {
     }
 
     /// The revision that this part shows.
-    pub(super) fn revision(&self, part: Part) -> u64 {
+    pub(super) fn revision(&self, part: PagePart) -> u64 {
         self.seen[part as usize]
     }
 }
@@ -70,7 +76,8 @@ impl RenderSchedule {
 mod tests {
     use super::*;
 
-    const PARTS: [Part; 4] = [Part::Logs, Part::Words, Part::Player, Part::Context];
+    const PARTS: [PagePart; 4] =
+        [PagePart::Logs, PagePart::Words, PagePart::Player, PagePart::Context];
 
     #[test]
     fn a_frame_draws_one_part_and_a_round_all_of_them() {

@@ -9,7 +9,7 @@ use std::sync::OnceLock;
 use raft_sim::lesson::Lesson as LessonContent;
 use raft_sim::{Scenario, SharedRun};
 
-use super::player::ReadersPlace;
+use super::player::ReaderPosition;
 use super::{LESSON_ID, LESSON_STEP};
 use crate::i18n::Lang;
 
@@ -175,10 +175,10 @@ impl PartialEq for Lesson {
 /// current version. The reader's position in the old version is not valid in the current version.
 pub(crate) fn renewed(shared: &SharedRun) -> Option<SharedRun> {
     let lesson = Lesson::of_link(shared)?;
-    let place = shared.view.get(LESSON_STEP).map(|place| ReadersPlace::parse(place).step);
+    let step = shared.view.get(LESSON_STEP).map(|text| ReaderPosition::parse(text).step);
     let without_commands =
         |scenario: &Scenario| Scenario { commands: Vec::new(), ..scenario.clone() };
-    let own = without_commands(lesson.scenario_of(place.unwrap_or(0)));
+    let own = without_commands(lesson.scenario_of(step.unwrap_or(0)));
     let is_present = own == without_commands(&shared.scenario);
     (!is_present).then(|| lesson.link())
 }

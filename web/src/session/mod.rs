@@ -272,8 +272,8 @@ impl Session {
             simulation.playback_mut().set_running(true);
         }
         match (LessonPlayer::of(shared), shared.view.get(LESSON_STEP)) {
-            (Some(mut player), Some(place)) => {
-                player.resume(place, &mut self.simulation.borrow_mut());
+            (Some(mut player), Some(position)) => {
+                player.resume(position, &mut self.simulation.borrow_mut());
                 *self.lesson.borrow_mut() = Some(player);
             }
             (player, _) => self.begin_lesson(player),
@@ -290,7 +290,7 @@ impl Session {
                 shared.view.insert(LESSON_ID.into(), lesson.id.into());
             }
             shared.scene = player.shared_content();
-            shared.view.insert(LESSON_STEP.into(), player.place(&simulation));
+            shared.view.insert(LESSON_STEP.into(), player.position(&simulation));
         }
         shared
     }

@@ -9,7 +9,7 @@ use js_sys::Uint8Array;
 use wasm_bindgen::prelude::*;
 use web_sys::{IdbObjectStore, IdbTransaction};
 
-use super::checksum::{CHECKSUM_BYTES, Place, RecordIndex, encode_peer_checksums};
+use super::checksum::{CHECKSUM_BYTES, RecordIndex, ValueLocation, encode_peer_checksums};
 use super::error::{BrowserError, DiskLost};
 use super::idb::{self, CLUSTER, Database, EPOCH, META, PEER_CHECKSUMS, SEQUENCE};
 use super::rollback_detector::CommitPosition;
@@ -183,22 +183,22 @@ impl Batch {
             kv.delete(&range).map_err(BrowserError::from)?;
         }
         for ((engine, peer, key), value) in &self.writes {
-            let place = Place::Record(*engine, *peer, key);
+            let location = ValueLocation::Record(*engine, *peer, key);
             let key = idb::key(*peer, key).ok_or(DiskLost::PeerId(*peer))?;
             let store = match engine {
                 Engine::Raft => &raft,
                 Engine::Kv => &kv,
             };
             match value {
-                Some(value) => put(store, &key, &with_checksum(place, value))?,
+                Some(value) => put(store, &key, &with_checksum(location, value))?,
                 None => store.delete(&key).map(drop).map_err(BrowserError::from)?,
             }
         }
         if let Some(record) = &self.cluster {
-            put(&meta, &CLUSTER.into(), &with_checksum(Place::Cluster, record))?;
+            put(&meta, &CLUSTER.into(), &with_checksum(ValueLocation::Cluster, record))?;
         }
         let checksums =
-            with_checksum(Place::PeerChecksums, &encode_peer_checksums(index.checksums()));
+            with_checksum(ValueLocation::PeerChecksums, &encode_peer_checksums(index.checksums()));
         put(&meta, &PEER_CHECKSUMS.into(), &checksums)?;
         put(&meta, &EPOCH.into(), &idb::from_u64(next.epoch))?;
         put(&meta, &SEQUENCE.into(), &idb::from_u64(next.sequence))
@@ -206,11 +206,11 @@ impl Batch {
 }
 
 /// The stored form of a value: the checksum, then the value.
-pub(super) fn with_checksum(place: Place<'_>, value: &[u8]) -> Uint8Array {
+pub(super) fn with_checksum(location: ValueLocation<'_>, value: &[u8]) -> Uint8Array {
     // The length fits in a `u32`, because a cluster's size limit is far below 4 GiB.
     let length = u32::try_from(value.len()).unwrap_or(u32::MAX).saturating_add(CHECKSUM_BYTES);
     let stored = Uint8Array::new_with_length(length);
-    stored.subarray(0, CHECKSUM_BYTES).copy_from(&place.checksum(value).to_le_bytes());
+    stored.subarray(0, CHECKSUM_BYTES).copy_from(&location.checksum(value).to_le_bytes());
     stored.subarray(CHECKSUM_BYTES, length).copy_from(value);
     stored
 }

@@ -20,14 +20,14 @@ pub(super) const CHECKSUM_BYTES: u32 = 4;
 
 /// The location of a value in the database. The location is part of the value's checksum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Place<'a> {
+pub(super) enum ValueLocation<'a> {
     Record(Engine, u64, &'a [u8]),
     Cluster,
     PeerChecksums,
 }
 
-impl Place<'_> {
-    /// The checksum of `value` and its place. It reveals a value that was moved to another key.
+impl ValueLocation<'_> {
+    /// The checksum of `value` and its location. It reveals a value that was moved to another key.
     pub(super) fn checksum(self, value: &[u8]) -> u32 {
         let mut hasher = Crc32::default();
         match self {
@@ -121,10 +121,10 @@ struct Entry {
 
 impl RecordIndex {
     /// Adds a record, or replaces it.
-    pub(super) fn insert(&mut self, place: (Engine, u64, &[u8]), value: &[u8], checksum: u32) {
-        let (engine, peer, key) = place;
+    pub(super) fn insert(&mut self, location: (Engine, u64, &[u8]), value: &[u8], checksum: u32) {
+        let (engine, peer, key) = location;
         let bytes = (key.len() + value.len()) as u64;
-        self.remove(place);
+        self.remove(location);
         self.records.insert((peer, fingerprint(engine, key)), Entry { bytes, checksum });
         self.checksums.entry(peer).or_default().add(checksum);
         self.bytes += bytes;
@@ -175,7 +175,7 @@ impl RecordIndex {
         for ((engine, peer, key), value) in batch.writes() {
             match value {
                 Some(value) => {
-                    let checksum = Place::Record(*engine, *peer, key).checksum(value);
+                    let checksum = ValueLocation::Record(*engine, *peer, key).checksum(value);
                     self.insert((*engine, *peer, key), value, checksum);
                 }
                 None => self.remove((*engine, *peer, key)),
@@ -226,30 +226,30 @@ mod tests {
         Bytes::from_static(text.as_bytes())
     }
 
-    fn framed(place: Place<'_>, value: &[u8]) -> Bytes {
-        [&place.checksum(value).to_le_bytes()[..], value].concat().into()
+    fn framed(location: ValueLocation<'_>, value: &[u8]) -> Bytes {
+        [&location.checksum(value).to_le_bytes()[..], value].concat().into()
     }
 
     #[test]
-    fn a_checksum_depends_on_the_value_and_its_place() {
-        let place = Place::Record(Engine::Raft, 1, b"key");
-        let stored = framed(place, b"value");
-        assert_eq!(place.verify(&stored).unwrap().0, "value");
+    fn a_checksum_depends_on_the_value_and_its_location() {
+        let location = ValueLocation::Record(Engine::Raft, 1, b"key");
+        let stored = framed(location, b"value");
+        assert_eq!(location.verify(&stored).unwrap().0, "value");
         for other in [
-            Place::Record(Engine::Kv, 1, b"key"),
-            Place::Record(Engine::Raft, 2, b"key"),
-            Place::Record(Engine::Raft, 1, b"ke"),
-            Place::Cluster,
+            ValueLocation::Record(Engine::Kv, 1, b"key"),
+            ValueLocation::Record(Engine::Raft, 2, b"key"),
+            ValueLocation::Record(Engine::Raft, 1, b"ke"),
+            ValueLocation::Cluster,
         ] {
             assert_eq!(other.verify(&stored), None, "{other:?}");
         }
         for length in 0..stored.len() {
-            assert_eq!(place.verify(&stored.slice(..length)), None, "cut to {length}");
+            assert_eq!(location.verify(&stored.slice(..length)), None, "cut to {length}");
         }
         for bit in 0..stored.len() * 8 {
             let mut flipped = stored.to_vec();
             flipped[bit / 8] ^= 1 << (bit % 8);
-            assert_eq!(place.verify(&flipped.into()), None, "bit {bit}");
+            assert_eq!(location.verify(&flipped.into()), None, "bit {bit}");
         }
     }
 
@@ -300,7 +300,7 @@ mod tests {
         }
         let mut fresh = RecordIndex::default();
         for ((engine, peer, key), value) in &left {
-            let checksum = Place::Record(*engine, *peer, key).checksum(value);
+            let checksum = ValueLocation::Record(*engine, *peer, key).checksum(value);
             fresh.insert((*engine, *peer, key), value, checksum);
         }
         assert_eq!(index.checksums(), fresh.checksums());

@@ -16,7 +16,7 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::{IdbDatabase, IdbOpenDbRequest, IdbTransaction};
 
 use super::batch::{self, Engine, with_checksum};
-use super::checksum::{Place, RecordIndex, encode_peer_checksums};
+use super::checksum::{RecordIndex, ValueLocation, encode_peer_checksums};
 use super::error::{BrowserError, OpenError};
 use super::idb::{self, CLUSTER, Database, META, PEER_CHECKSUMS};
 use super::stored_data::{self, Layout};
@@ -118,18 +118,19 @@ async fn checksums(transaction: &IdbTransaction, erase: bool) -> Result<(), Open
             [(Engine::Raft, &raft, &records.raft), (Engine::Kv, &kv, &records.kv)]
         {
             for (key, value) in pairs {
-                let place = Place::Record(engine, peer, key);
-                index.insert((engine, peer, key), value, place.checksum(value));
+                let location = ValueLocation::Record(engine, peer, key);
+                index.insert((engine, peer, key), value, location.checksum(value));
                 // The key was just read from this database, so it is valid.
                 let Some(key) = idb::key(peer, key) else { continue };
-                batch::put(store, &key, &with_checksum(place, value))?;
+                batch::put(store, &key, &with_checksum(location, value))?;
             }
         }
     }
     if let Some(record) = &contents.cluster {
-        batch::put(&meta, &CLUSTER.into(), &with_checksum(Place::Cluster, record))?;
+        batch::put(&meta, &CLUSTER.into(), &with_checksum(ValueLocation::Cluster, record))?;
     }
-    let checksums = with_checksum(Place::PeerChecksums, &encode_peer_checksums(index.checksums()));
+    let checksums =
+        with_checksum(ValueLocation::PeerChecksums, &encode_peer_checksums(index.checksums()));
     meta.put_with_key(&checksums, &PEER_CHECKSUMS.into()).map_err(BrowserError::from)?;
     Ok(())
 }

@@ -8,7 +8,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::{IdbRequest, IdbTransaction};
 
 use super::batch::{Batch, Engine};
-use super::checksum::{PeerChecksum, Place, RecordIndex, decode_peer_checksums};
+use super::checksum::{PeerChecksum, RecordIndex, ValueLocation, decode_peer_checksums};
 use super::error::{BrowserError, DamageKind, OpenError, Unreadable, Warning};
 use super::idb::{self, CLUSTER, EPOCH, META, PEER_CHECKSUMS, SEQUENCE};
 use super::rollback_detector::CommitPosition;
@@ -200,7 +200,7 @@ impl Found {
         let stored = bytes(stored)?;
         let record = match self.layout {
             Layout::Plain => stored,
-            Layout::Checked => Place::Cluster.verify(&stored)?.0,
+            Layout::Checked => ValueLocation::Cluster.verify(&stored)?.0,
         };
         self.index.set_cluster_bytes(record.len());
         Some(record)
@@ -215,13 +215,13 @@ impl Found {
             let (peer, key) =
                 split(&key).ok_or_else(|| unreadable(engine.name(), Unreadable::Key(name())))?;
             let stored = bytes(&stored);
-            let place = Place::Record(engine, peer, &key);
+            let location = ValueLocation::Record(engine, peer, &key);
             let value = match self.layout {
                 Layout::Plain => match stored {
                     Some(value) => Some((value, 0)),
                     None => return Err(unreadable(engine.name(), Unreadable::Value(name()))),
                 },
-                Layout::Checked => stored.and_then(|stored| place.verify(&stored)),
+                Layout::Checked => stored.and_then(|stored| location.verify(&stored)),
             };
             match value {
                 Some((value, check)) => {
@@ -266,7 +266,7 @@ impl Found {
 /// Decodes the stored checksums of all peers. Returns an empty map if that list is damaged. All
 /// peers then count as damaged, because nobody could notice a missing record.
 fn stored_peer_checksums(stored: &JsValue) -> BTreeMap<u64, PeerChecksum> {
-    let value = bytes(stored).and_then(|stored| Place::PeerChecksums.verify(&stored));
+    let value = bytes(stored).and_then(|stored| ValueLocation::PeerChecksums.verify(&stored));
     value.and_then(|(value, _)| decode_peer_checksums(&value)).unwrap_or_default()
 }
 

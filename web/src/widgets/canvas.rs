@@ -120,43 +120,43 @@ pub(crate) struct Surface {
 
 /// The size of an element on the screen.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(crate) struct Room {
+pub(crate) struct ElementSize {
     /// The width and height in CSS pixels.
-    pub(crate) size: (i32, i32),
+    pub(crate) pixels: (i32, i32),
     /// CSS pixels per *layout unit*. A layout unit is 1/16 rem, so drawings grow with the root font
     /// size. The value is 1 if that font size is 16 pixels.
     pub(crate) unit: f64,
 }
 
-impl Room {
+impl ElementSize {
     fn of(element: &Element) -> Self {
         let style = root().and_then(|root| window()?.get_computed_style(&root).ok().flatten());
         let font = style.and_then(|style| style.get_property_value("font-size").ok());
-        let pixels =
+        let font_px =
             font.map(|font| js_sys::parse_float(&font)).filter(|pixels| pixels.is_finite());
-        let size = (element.client_width(), element.client_height());
-        Self { size, unit: pixels.unwrap_or(16.0) / 16.0 }
+        let pixels = (element.client_width(), element.client_height());
+        Self { pixels, unit: font_px.unwrap_or(16.0) / 16.0 }
     }
 
     /// Returns the width and height in layout units.
     pub(crate) fn units(self) -> (f64, f64) {
         let unit = self.unit.max(0.1);
-        (f64::from(self.size.0) / unit, f64::from(self.size.1) / unit)
+        (f64::from(self.pixels.0) / unit, f64::from(self.pixels.1) / unit)
     }
 }
 
 /// Returns the size of an element, as a `ResizeObserver` reports it. Measuring in every frame,
 /// after the DOM has changed, would force an extra layout.
 #[hook]
-pub(crate) fn use_room(node: &NodeRef) -> Room {
-    let room = use_state_eq(Room::default);
-    let (node, told) = (node.clone(), room.clone());
+pub(crate) fn use_element_size(node: &NodeRef) -> ElementSize {
+    let size = use_state_eq(ElementSize::default);
+    let (node, reported) = (node.clone(), size.clone());
     use_effect_with((), move |()| {
         let element = node.cast::<Element>();
         let observed = element.clone();
         let changed = Closure::<dyn Fn()>::new(move || {
             if let Some(element) = &observed {
-                told.set(Room::of(element));
+                reported.set(ElementSize::of(element));
             }
         });
         let observer = ResizeObserver::new(changed.as_ref().unchecked_ref()).ok();
@@ -170,13 +170,13 @@ pub(crate) fn use_room(node: &NodeRef) -> Room {
             drop(changed);
         }
     });
-    *room
+    *size
 }
 
-/// Width and height of an element in pixels, see [`use_room`].
+/// Width and height of an element in pixels, see [`use_element_size`].
 #[hook]
 pub(crate) fn use_size(node: &NodeRef) -> (i32, i32) {
-    use_room(node).size
+    use_element_size(node).pixels
 }
 
 /// Resizes a canvas to its size on the screen in device pixels, and clears it.

@@ -13,7 +13,7 @@ use super::file_drop::{DRAG_EVENTS, dropped_files};
 use super::notices::Notices;
 use super::pace::{Pace, newest_index};
 use super::phone_sheet::PhoneSheet;
-use super::render_schedule::{Part, RenderSchedule};
+use super::render_schedule::{PagePart, RenderSchedule};
 use super::returning_visitor;
 use super::tool::tool_panel;
 use crate::i18n::{Lang, language};
@@ -242,7 +242,7 @@ impl Component for App {
         html! {
             <div {class}>
                 <Toolbar
-                    panel={part(Part::Words)} theme={self.theme} narrow={self.narrow}
+                    panel={part(PagePart::Words)} theme={self.theme} narrow={self.narrow}
                     shown_messages={self.shown_messages} show_fate={self.show_fate}
                 />
                 if embedded {
@@ -255,26 +255,26 @@ impl Component for App {
                     />
                 }
                 if has_diagram {
-                    <Rail panel={part(Part::Words)} open={self.front_tool()} />
+                    <Rail panel={part(PagePart::Words)} open={self.front_tool()} />
                 }
                 <main class="sheet">
-                    { self.stage(&props, part(Part::Words)) }
+                    { self.stage(&props, part(PagePart::Words)) }
                     if embedded {
-                        { self.embedded_side(&part(Part::Context)) }
+                        { self.embedded_side(&part(PagePart::Context)) }
                     } else if self.narrow {
                         { self.other_run(&props) }
                         { self.problem() }
                         <PhoneSheet
-                            panel={part(Part::Context)} tab={self.sheet_tab} state={self.sheet}
+                            panel={part(PagePart::Context)} tab={self.sheet_tab} state={self.sheet}
                             tool={self.front_tool()}
                         />
                     } else {
-                        { self.side(&props, part(Part::Logs), part(Part::Context)) }
+                        { self.side(&props, part(PagePart::Logs), part(PagePart::Context)) }
                     }
-                    if compares { <Parting ..part(Part::Words) /> }
-                    if has_diagram && diagram { <Diagram ..part(Part::Player) /> }
+                    if compares { <Parting ..part(PagePart::Words) /> }
+                    if has_diagram && diagram { <Diagram ..part(PagePart::Player) /> }
                 </main>
-                <Player panel={part(Part::Player)} {diagram} has_button={has_diagram} />
+                <Player panel={part(PagePart::Player)} {diagram} has_button={has_diagram} />
                 if let Some(open) = self.dialog {
                     { crate::dialogs::dialog(open, &props, self.view_settings()) }
                 }
@@ -322,22 +322,22 @@ impl App {
     }
 
     /// Draws the view for lecture halls: the ring, the logs, the narration and the player.
-    fn large_view(&self, props: &PanelProps, part: &impl Fn(Part) -> PanelProps) -> Html {
+    fn large_view(&self, props: &PanelProps, part: &impl Fn(PagePart) -> PanelProps) -> Html {
         let leave = props.does::<MouseEvent>(UiAction::SetLarge(false));
         html! {
             <div class="app large">
                 <main class="sheet">
-                    { self.stage(props, part(Part::Words)) }
+                    { self.stage(props, part(PagePart::Words)) }
                     <div class="side">
                         if props.session.jobs().is_comparing() {
                             { self.other_run(props) }
                         } else {
-                            <Logs ..part(Part::Logs) />
+                            <Logs ..part(PagePart::Logs) />
                         }
                         { self.problem() }
                     </div>
                 </main>
-                <Player panel={part(Part::Player)} large=true />
+                <Player panel={part(PagePart::Player)} large=true />
                 <button class="quiet only-icon leave-large" onclick={leave} aria-label={self.lang.leave_large_view()}>
                     { icon(Icon::Close) }
                 </button>
@@ -357,7 +357,7 @@ impl App {
             <OtherRun panel={props.clone()}>
                 <OtherCluster
                     panel={props.clone()} shown_messages={self.shown_messages} still={self.still}
-                    show_fate={self.show_fate} told={self.schedule.revision(Part::Words)}
+                    show_fate={self.show_fate} told={self.schedule.revision(PagePart::Words)}
                 />
             </OtherRun>
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use raft_sim::{Reads, Scenario, Settings, Span, TimedCommand, sorting};
 
-use super::places::Place;
+use super::presets::Preset;
 use super::units::{NoNumber, Unit};
 use crate::model::first_run::first_run;
 
@@ -97,7 +97,8 @@ impl Number {
             | Self::FarLatencyMax
             | Self::SyncMin
             | Self::SyncMax => (1, HOUR_US),
-            // The real limits of these fields are numbers of ticks. `Form::ticks` checks them.
+            // The real limits of these fields are numbers of ticks. `NewRunForm::ticks` checks
+            // them.
             Self::Heartbeat | Self::ElectionTimeout => (1, u64::MAX),
             Self::AppendBytes | Self::ApplyBytes | Self::LogGcInterval | Self::LogGcEntries => ANY,
         }
@@ -161,9 +162,9 @@ pub(super) enum Problem {
     LeaseWithoutQuorum,
 }
 
-/// All input for a new run, except the `Place`.
+/// All input for a new run, except the `Preset`.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Form {
+pub(super) struct NewRunForm {
     texts: BTreeMap<Number, String>,
     /// The values of the switches and choices. The numeric fields of this `Settings` are ignored.
     pub(super) switches: Settings,
@@ -171,7 +172,7 @@ pub(super) struct Form {
     pub(super) bug: Option<u32>,
 }
 
-impl Form {
+impl NewRunForm {
     fn of(scenario: &Scenario) -> Self {
         let text = |number: Number| (number, number.unit().text(number.of(scenario)));
         Self {
@@ -317,11 +318,11 @@ impl Form {
 /// The form, together with its default values.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Draft {
-    pub(super) form: Form,
-    /// The default values: those of the chosen place, or those of the current run.
-    pub(super) usual: Form,
-    /// The chosen place. `None` if the settings come from the current run and match no place.
-    pub(super) place: Option<Place>,
+    pub(super) form: NewRunForm,
+    /// The default values: those of the chosen preset, or those of the current run.
+    pub(super) usual: NewRunForm,
+    /// The chosen preset. `None` if the settings come from the current run and match no preset.
+    pub(super) preset: Option<Preset>,
 }
 
 /// A run with a longer election time-out is assumed to be a lesson. Lessons use such time-outs so
@@ -344,31 +345,32 @@ impl Draft {
     /// Returns a draft with the settings of `scenario`. The new log begins at index 1, as in the
     /// paper.
     pub(super) fn of(scenario: &Scenario) -> Self {
-        let place = Place::of(scenario);
+        let preset = Preset::of(scenario);
         let mut settings = Settings { first_index: 1, ..scenario.settings };
         if settings.write_every_us == 0 {
             // A saved cluster stores `write_every_us` as 0 after the user has changed the cluster.
             // If all other settings match a preset, turn the automatic writes on again for the new
             // run.
-            let known = place.map_or_else(|| first_run().settings, Place::settings);
+            let known = preset.map_or_else(|| first_run().settings, Preset::settings);
             let write_every_us = known.write_every_us;
             if (Settings { write_every_us, ..settings }) == known {
                 settings = known;
             }
         }
         let scenario = Scenario { settings, ..scenario.clone() };
-        let form = Form::of(&scenario);
-        Self { usual: form.clone(), form, place }
+        let form = NewRunForm::of(&scenario);
+        Self { usual: form.clone(), form, preset }
     }
 
-    /// Switches to the settings of `place`. Keeps the user's peers, spares, seed, bug and protocol
+    /// Switches to the settings of `preset`. Keeps the user's peers, spares, seed, bug and protocol
     /// options.
-    pub(super) fn choose(&mut self, place: Place) {
+    pub(super) fn choose(&mut self, preset: Preset) {
         let old = &self.form;
         let peers = old.value(Number::Peers).unwrap_or(5);
-        let scenario = Scenario { settings: place.settings(), peers, ..Scenario::new(0) };
-        let mut form = Form { seed: old.seed.clone(), bug: old.bug, ..Form::of(&scenario) };
-        self.usual = Form { bug: None, ..form.clone() };
+        let scenario = Scenario { settings: preset.settings(), peers, ..Scenario::new(0) };
+        let mut form =
+            NewRunForm { seed: old.seed.clone(), bug: old.bug, ..NewRunForm::of(&scenario) };
+        self.usual = NewRunForm { bug: None, ..form.clone() };
         form.write(Number::Spares, old.text(Number::Spares).to_owned());
         let Settings {
             pre_vote, check_quorum, sessions, reads, follower_reads, first_index, ..
@@ -383,7 +385,7 @@ impl Draft {
             first_index,
             ..chosen
         };
-        (self.form, self.place) = (form, Some(place));
+        (self.form, self.preset) = (form, Some(preset));
     }
 
     /// Builds the scenario. Returns `None` if a field is invalid.
@@ -391,7 +393,7 @@ impl Draft {
         let (form, seed) = (&self.form, self.form.seed()?);
         let (peers, spares) = (form.value(Number::Peers).ok()?, form.spares().ok()?);
         let commands: Vec<TimedCommand> =
-            self.place.map(|place| place.commands(peers)).unwrap_or_default();
+            self.preset.map(|preset| preset.commands(peers)).unwrap_or_default();
         let settings = form.settings().ok()?;
         Some(Scenario { peers, spares, settings, bug: form.bug, commands, ..Scenario::new(seed) })
     }
@@ -401,7 +403,7 @@ impl Draft {
 mod tests {
     use super::*;
 
-    fn drafted(change: impl FnOnce(&mut Form)) -> Draft {
+    fn drafted(change: impl FnOnce(&mut NewRunForm)) -> Draft {
         let mut draft = Draft::of(&Scenario::new(7));
         change(&mut draft.form);
         draft
@@ -422,12 +424,12 @@ mod tests {
         for scenario in [first_run(), odd] {
             assert_eq!(Draft::of(&scenario).scenario(), Some(scenario));
         }
-        for place in Place::ALL {
+        for preset in Preset::ALL {
             let mut draft = Draft::of(&first_run());
-            draft.choose(place);
+            draft.choose(preset);
             let scenario = draft.scenario().unwrap();
-            assert_eq!(scenario.settings, place.settings());
-            assert_eq!((Place::of(&scenario), &draft.form), (Some(place), &draft.usual));
+            assert_eq!(scenario.settings, preset.settings());
+            assert_eq!((Preset::of(&scenario), &draft.form), (Some(preset), &draft.usual));
         }
     }
 
@@ -509,13 +511,13 @@ mod tests {
     }
 
     #[test]
-    fn another_place_keeps_what_a_person_has_chosen_besides() {
+    fn another_preset_keeps_what_a_person_has_chosen_besides() {
         let mut draft = drafted(|form| {
             form.switches.pre_vote = true;
             form.write(Number::Peers, "7".into());
             form.write(Number::Spares, "1".into());
         });
-        draft.choose(Place::Rack);
+        draft.choose(Preset::Rack);
         let scenario = draft.scenario().unwrap();
         assert!(scenario.settings.pre_vote && !draft.usual.switches.pre_vote);
         assert_eq!((scenario.peers, scenario.spares, scenario.seed), (7, 1, 7));

@@ -1,9 +1,9 @@
-//! The dialog for a new run. The user chooses a place (a preset such as one rack or bad Wi-Fi), the
+//! The dialog for a new run. The user chooses a preset (a place such as one rack or bad Wi-Fi), the
 //! number of peers and the seed. All other settings are under "More settings".
 
 mod form;
 mod pictures;
-mod places;
+mod presets;
 mod rows;
 mod settings;
 mod units;
@@ -13,8 +13,8 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use self::form::{Draft, Number};
-use self::pictures::place_picture;
-use self::places::Place;
+use self::pictures::preset_picture;
+use self::presets::Preset;
 use self::rows::{Group, changed_count, first_problem};
 use self::settings::MoreSettings;
 use self::units::Unit;
@@ -88,7 +88,7 @@ pub(super) fn NewRun(props: &DialogProps) -> Html {
         let more = more.clone();
         Callback::from(move |_: MouseEvent| more.set(!*more))
     };
-    let changed = match (changed_count(&draft), draft.place) {
+    let changed = match (changed_count(&draft), draft.preset) {
         (0, _) if !*more => lang.more_settings_hint().to_owned(),
         (0, None) => lang.as_present_run().to_owned(),
         (0, _) => String::new(),
@@ -99,7 +99,7 @@ pub(super) fn NewRun(props: &DialogProps) -> Html {
         <form class="window-form" onsubmit={start} novalidate=true>
             <div class={classes!("window-body", "new-run", more.then_some("with-more"))} tabindex="0">
                 if !*more { <p class="lead">{ lang.new_run_lead() }</p> }
-                { places(&editor) }
+                { presets(&editor) }
                 { basics(&editor) }
                 <button type="button" class="more-fold" aria-expanded={more.to_string()} onclick={fold}>
                     { icon(if *more { Icon::Down } else { Icon::Right }) }
@@ -141,49 +141,49 @@ fn present_run(props: &DialogProps) -> Html {
     }
 }
 
-fn places(editor: &Editor) -> Html {
+fn presets(editor: &Editor) -> Html {
     let Editor { draft, lang } = editor;
     let peers = draft.form.value(Number::Peers).unwrap_or(5);
-    let card = |place: Place| {
-        let chosen = draft.place == Some(place);
-        let choose = editor.edit(move |draft, _: Event| draft.choose(place));
+    let card = |preset: Preset| {
+        let chosen = draft.preset == Some(preset);
+        let choose = editor.edit(move |draft, _: Event| draft.choose(preset));
         html! {
             <label class={classes!("run-place", chosen.then_some("chosen"))}>
                 <input type="radio" name="place" checked={chosen} onchange={choose} />
-                { place_picture(place, peers) }
-                <strong>{ name(place, *lang) }</strong>
-                <span>{ details(place, *lang) }</span>
+                { preset_picture(preset, peers) }
+                <strong>{ name(preset, *lang) }</strong>
+                <span>{ details(preset, *lang) }</span>
             </label>
         }
     };
     html! {
         <div class="run-places" role="radiogroup" aria-label={lang.place()}>
-            { for Place::ALL.map(card) }
+            { for Preset::ALL.map(card) }
         </div>
     }
 }
 
-fn name(place: Place, lang: Lang) -> &'static str {
-    match place {
-        Place::Rack => lang.card_rack(),
-        Place::City => lang.card_city(),
-        Place::Continents => lang.card_continents(),
-        Place::Wifi => lang.card_wifi(),
-        Place::FailingDisk => lang.card_disk(),
+fn name(preset: Preset, lang: Lang) -> &'static str {
+    match preset {
+        Preset::Rack => lang.card_rack(),
+        Preset::City => lang.card_city(),
+        Preset::Continents => lang.card_continents(),
+        Preset::Wifi => lang.card_wifi(),
+        Preset::FailingDisk => lang.card_disk(),
     }
 }
 
-/// Describes the latency and the faults of a place.
-fn details(place: Place, lang: Lang) -> String {
-    let settings = place.settings();
+/// Describes the latency and the faults of a preset.
+fn details(preset: Preset, lang: Lang) -> String {
+    let settings = preset.settings();
     let Span { min_us, max_us } = settings.latency;
     let middle = Unit::Ms.text(u64::midpoint(min_us, max_us));
-    match place {
-        Place::Wifi => {
+    match preset {
+        Preset::Wifi => {
             let one_in = 1_000 / settings.loss_permille.max(1);
             lang.place_loses(&Unit::Ms.text(min_us), &Unit::Ms.text(max_us), one_in)
         }
-        Place::FailingDisk => lang.place_stalls(&middle),
+        Preset::FailingDisk => lang.place_stalls(&middle),
         _ => lang.place_takes(&middle),
     }
 }

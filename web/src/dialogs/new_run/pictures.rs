@@ -1,15 +1,15 @@
-//! Pictures of the places, and timelines of the settings, drawn to scale.
+//! Pictures of the presets, and timelines of the settings, drawn to scale.
 
 use yew::prelude::*;
 
-use super::form::{Form, Number};
-use super::places::{Place, SICK_PEER};
+use super::form::{NewRunForm, Number};
+use super::presets::{Preset, SICK_PEER};
 use super::units::Unit;
 use crate::i18n::Lang;
 use crate::widgets::picture::HEART;
 
-/// Draws the peers of a place. The distance between the peers grows with the latency.
-pub(super) fn place_picture(place: Place, peers: u64) -> Html {
+/// Draws the peers of a preset. The distance between the peers grows with the latency.
+pub(super) fn preset_picture(preset: Preset, peers: u64) -> Html {
     // In bad Wi-Fi the delays vary, so the peers do not stand on a regular ring.
     const SHIFTS: [(f64, f64); 5] =
         [(6.0, 2.0), (-5.0, 5.0), (3.0, -6.0), (-6.0, 2.0), (4.0, -4.0)];
@@ -18,26 +18,26 @@ pub(super) fn place_picture(place: Place, peers: u64) -> Html {
         .map(|at| {
             let turn = |at: u64| f64::from(u8::try_from(at).unwrap_or_default());
             let angle = (turn(at) / turn(count) - 0.25) * std::f64::consts::TAU;
-            let (dx, dy) = match place {
-                Place::Wifi => SHIFTS[usize::try_from(at).unwrap_or_default() % SHIFTS.len()],
+            let (dx, dy) = match preset {
+                Preset::Wifi => SHIFTS[usize::try_from(at).unwrap_or_default() % SHIFTS.len()],
                 _ => (0.0, 0.0),
             };
-            let radius = if count == 1 { 0.0 } else { place.radius() };
+            let radius = if count == 1 { 0.0 } else { preset.radius() };
             (66.0 + radius * angle.cos() + dx, 48.0 + radius * angle.sin() + dy)
         })
         .collect();
-    let size = match (place, count) {
-        (Place::Rack, 6..) => 3.5,
-        (Place::Rack, _) | (_, 6..) => 5.0,
+    let size = match (preset, count) {
+        (Preset::Rack, 6..) => 3.5,
+        (Preset::Rack, _) | (_, 6..) => 5.0,
         _ => 6.0,
     };
     let links = (0..places.len()).flat_map(|a| (a + 1..places.len()).map(move |b| (a, b)));
     let link = |(a, b): (usize, usize)| {
         let ((x1, y1), (x2, y2)) = (places[a], places[b]);
-        let lossy = place == Place::Wifi && (a + b) % 3 != 0;
+        let lossy = preset == Preset::Wifi && (a + b) % 3 != 0;
         html! { <path class={classes!("path", lossy.then_some("asks"))} d={format!("M{x1:.1} {y1:.1}L{x2:.1} {y2:.1}")} /> }
     };
-    let sick = (place == Place::FailingDisk).then_some(SICK_PEER.min(count));
+    let sick = (preset == Preset::FailingDisk).then_some(SICK_PEER.min(count));
     let peer = |(id, (x, y)): (u64, &(f64, f64))| {
         let class = classes!("spot", (sick == Some(id)).then_some("sick"));
         html! { <circle {class} cx={format!("{x:.1}")} cy={format!("{y:.1}")} r={size.to_string()} /> }
@@ -131,7 +131,7 @@ fn stretch(axis: Axis, (from_us, to_us): (u64, u64), y: u32, words: &'static str
 }
 
 /// Draws the heartbeat interval, and the time when an election starts if no heartbeat arrives.
-pub(super) fn elections(form: &Form, lang: Lang) -> Html {
+pub(super) fn elections(form: &NewRunForm, lang: Lang) -> Html {
     let times = (form.value(Number::Heartbeat), form.value(Number::ElectionTimeout));
     let (Ok(heartbeat_us), Ok(timeout_us)) = times else { return nothing("0 0 560 62") };
     let longest_us = timeout_us.saturating_mul(2);
@@ -151,7 +151,7 @@ pub(super) fn elections(form: &Form, lang: Lang) -> Html {
 }
 
 /// Draws the arrival time of a message that is sent at 0.
-pub(super) fn network(form: &Form, lang: Lang) -> Html {
+pub(super) fn network(form: &NewRunForm, lang: Lang) -> Html {
     let span = |min, max| Some((form.value(min).ok()?, form.value(max).ok()?));
     let Some(near) = span(Number::LatencyMin, Number::LatencyMax) else {
         return nothing("0 0 560 62");

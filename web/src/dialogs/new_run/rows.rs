@@ -2,7 +2,7 @@
 
 use raft_sim::Settings;
 
-use super::form::{Draft, Form, Number, Problem};
+use super::form::{Draft, NewRunForm, Number, Problem};
 use super::units::Unit;
 use crate::i18n::Lang;
 
@@ -127,7 +127,7 @@ impl Row {
         }
     }
 
-    pub(super) fn is_on(self, field: fn(&mut Settings) -> &mut bool, form: &Form) -> bool {
+    pub(super) fn is_on(self, field: fn(&mut Settings) -> &mut bool, form: &NewRunForm) -> bool {
         *field(&mut form.switches.clone())
     }
 
@@ -168,7 +168,7 @@ impl Row {
         }
     }
 
-    pub(super) fn problem(self, form: &Form) -> Option<Problem> {
+    pub(super) fn problem(self, form: &NewRunForm) -> Option<Problem> {
         match self.control {
             Control::Number(number) | Control::Timeout(number) => form.problem(number),
             Control::Span(min, max) => form.problem(min).or_else(|| form.problem(max)),
@@ -180,13 +180,13 @@ impl Row {
 
 /// Formats twice the value of a field. For the election time-out, this is the longest time-out that
 /// a peer may pick.
-pub(super) fn twice(form: &Form, number: Number) -> String {
+pub(super) fn twice(form: &NewRunForm, number: Number) -> String {
     let value = form.value(number).map(|value| value.saturating_mul(2));
     value.map_or_else(|_| "…".into(), |value| number.unit().text(value))
 }
 
 /// The first invalid setting, with its group and its problem.
-pub(super) fn first_problem(form: &Form) -> Option<(Group, Row, Problem)> {
+pub(super) fn first_problem(form: &NewRunForm) -> Option<(Group, Row, Problem)> {
     let of = |group: Group| {
         group.rows().iter().find_map(move |row| Some((group, *row, row.problem(form)?)))
     };

@@ -3,25 +3,25 @@
 use raft_core::proto::errorpb;
 use raft_sim::{HappeningKind, World, abridged};
 
-use super::{Fact, Place, Reasoning, Relation, Shown, fact, source_file};
+use super::{Decider, Fact, Reasoning, Relation, Shown, fact, source_file};
 use crate::i18n::Citation::{Figure, Paper, Thesis};
 use crate::i18n::{Lang, Ms};
 
-const CHECK: Place =
+const CHECK: Decider =
     source_file("kv/src/peer/propose.rs", &[Paper("8")], "peerMsgHandler.preProposeRaftCommand");
-const PROPOSE: Place =
+const PROPOSE: Decider =
     source_file("kv/src/peer/propose.rs", &[Paper("8")], "peerMsgHandler.proposeRaftCommand");
-const STALE: Place = source_file("kv/src/proposals.rs", &[], "NotifyStaleReq");
-const SESSION: Place = source_file("kv/src/sessions.rs", &[Paper("8"), Thesis("6.3")], "");
-const CLIENT: Place = source_file("sim/src/world/requests.rs", &[Paper("8")], "");
-const STEP: Place = source_file("core/src/raft/step.rs", &[], "RawNode.Step");
-const START: Place = source_file("kv/src/storage/mod.rs", &[], "NewPeerStorage, newRaft");
-const DISK: Place = source_file(
+const STALE: Decider = source_file("kv/src/proposals.rs", &[], "NotifyStaleReq");
+const SESSION: Decider = source_file("kv/src/sessions.rs", &[Paper("8"), Thesis("6.3")], "");
+const CLIENT: Decider = source_file("sim/src/world/requests.rs", &[Paper("8")], "");
+const STEP: Decider = source_file("core/src/raft/step.rs", &[], "RawNode.Step");
+const START: Decider = source_file("kv/src/storage/mod.rs", &[], "NewPeerStorage, newRaft");
+const DISK: Decider = source_file(
     "sim/src/world/disks.rs",
     &[Figure(2), Thesis("3.8")],
     "PeerStorage.SaveReadyState",
 );
-const OUTSIDE: Place = source_file("docs/faults.md", &[], "");
+const OUTSIDE: Decider = source_file("docs/faults.md", &[], "");
 
 pub(super) fn of(lang: Lang, what: &HappeningKind, world: &World) -> Reasoning {
     let sentence = lang.happening(what);
@@ -76,14 +76,14 @@ fn declined(lang: Lang, target: u64, error: &errorpb::Error, sentence: String) -
         )];
         return Reasoning::new(SESSION, sentence, facts);
     }
-    let place = if error.stale_command.is_some() {
+    let decider = if error.stale_command.is_some() {
         STALE
     } else if error.session_expired.is_some() {
         SESSION
     } else {
         CHECK
     };
-    Reasoning::new(place, sentence, Vec::new())
+    Reasoning::new(decider, sentence, Vec::new())
 }
 
 fn bounds(lang: Lang, outside: &errorpb::KeyNotInRegion) -> Fact {

@@ -5,31 +5,33 @@ use raft_core::{EntryId, Event, Ignored, Rejected, StateRole, VoteCount, VoteFac
 use raft_sim::{Happening, HappeningKind};
 
 use super::{
-    Fact, Place, Reasoning, Relation, Shown, Side, Voter, fact, inside, rule, source_file,
+    Decider, Fact, Reasoning, Relation, Shown, Side, Voter, fact, inside, rule, source_file,
 };
 use crate::i18n::Citation::{Figure, Paper, Thesis};
 use crate::i18n::{Lang, capital};
 
-const TIMEOUT: Place = rule("election_timeout", &[Paper("5.2")], "Raft.tick");
-const CAMPAIGN: Place =
+const TIMEOUT: Decider = rule("election_timeout", &[Paper("5.2")], "Raft.tick");
+const CAMPAIGN: Decider =
     rule("may_campaign", &[Paper("5.2")], "Raft.Step (MsgHup), Raft.becomeCandidate");
-const VOTE: Place =
+const VOTE: Decider =
     rule("grant_vote", &[Paper("5.2"), Paper("5.4.1")], "Raft.Step (MsgRequestVote)");
-const ONE_VOTE: Place = rule("grant_vote", &[Paper("5.2")], "Raft.Step (MsgRequestVote)");
-const NEWER_LOG: Place = rule("grant_vote", &[Paper("5.4.1")], "Raft.Step (MsgRequestVote)");
-const PRIORITY: Place = rule("grant_vote", &[], "");
-const ASK: Place = source_file("core/src/raft/election.rs", &[Paper("5.2")], "Raft.Step (MsgHup)");
-const ANSWER: Place = rule("answer_counts", &[Paper("5.2")], "Raft.Step (MsgRequestVoteResponse)");
-const TALLY: Place = rule("tally", &[Paper("5.2")], "Raft.Step (MsgRequestVoteResponse)");
-const TERM: Place = rule("compare_terms", &[Paper("5.1")], "Raft.Step");
-const FOLLOW: Place = rule("compare_terms", &[Paper("5.1")], "Raft.Step, Raft.becomeFollower");
-const LEASE: Place = rule("lease_in_force", &[Thesis("4.2.3"), Thesis("6.4.1")], "");
-const QUORUM: Place = rule("quorum", &[Thesis("6.2")], "");
-const ROLE: Place = source_file("core/src/raft/roles.rs", &[Paper("5.2")], "Raft.becomeFollower");
-const START: Place = source_file("core/src/raft/mod.rs", &[Figure(2)], "newRaft");
-const TRANSFER: Place =
+const ONE_VOTE: Decider = rule("grant_vote", &[Paper("5.2")], "Raft.Step (MsgRequestVote)");
+const NEWER_LOG: Decider = rule("grant_vote", &[Paper("5.4.1")], "Raft.Step (MsgRequestVote)");
+const PRIORITY: Decider = rule("grant_vote", &[], "");
+const ASK: Decider =
+    source_file("core/src/raft/election.rs", &[Paper("5.2")], "Raft.Step (MsgHup)");
+const ANSWER: Decider =
+    rule("answer_counts", &[Paper("5.2")], "Raft.Step (MsgRequestVoteResponse)");
+const TALLY: Decider = rule("tally", &[Paper("5.2")], "Raft.Step (MsgRequestVoteResponse)");
+const TERM: Decider = rule("compare_terms", &[Paper("5.1")], "Raft.Step");
+const FOLLOW: Decider = rule("compare_terms", &[Paper("5.1")], "Raft.Step, Raft.becomeFollower");
+const LEASE: Decider = rule("lease_in_force", &[Thesis("4.2.3"), Thesis("6.4.1")], "");
+const QUORUM: Decider = rule("quorum", &[Thesis("6.2")], "");
+const ROLE: Decider = source_file("core/src/raft/roles.rs", &[Paper("5.2")], "Raft.becomeFollower");
+const START: Decider = source_file("core/src/raft/mod.rs", &[Figure(2)], "newRaft");
+const TRANSFER: Decider =
     source_file("core/src/raft/transfer.rs", &[Thesis("3.10")], "Raft.Step (MsgTransferLeader)");
-const TIMEOUT_NOW: Place =
+const TIMEOUT_NOW: Decider =
     source_file("core/src/raft/transfer.rs", &[Thesis("3.10")], "Raft.Step (MsgTimeoutNow)");
 
 /// Explains a change of role with the peer's decision that caused it, if `cause` is such a
@@ -121,7 +123,7 @@ fn refused(
     sentence: String,
 ) -> Reasoning {
     let the_candidate = (lang.fact_candidate(), Shown::Peer(candidate));
-    let (place, facts) = match verdict {
+    let (decider, facts) = match verdict {
         VoteVerdict::Grant => (VOTE, Vec::new()),
         VoteVerdict::AlreadyVoted(other) => {
             let vote = (lang.fact_its_vote_in_this_term(), Shown::Peer(other));
@@ -140,7 +142,7 @@ fn refused(
             (PRIORITY, vec![fact(priority, Relation::of(&theirs, &own), own_priority)])
         }
     };
-    Reasoning::new(place, sentence, facts)
+    Reasoning::new(decider, sentence, facts)
 }
 
 fn ignored(lang: Lang, reason: &Ignored, sentence: String) -> Option<Reasoning> {

@@ -3,7 +3,7 @@
 use raft_core::eraftpb::MessageType;
 use raft_sim::MessageInFlight;
 
-use super::{Place, Reasoning, rule, source_file};
+use super::{Decider, Reasoning, rule, source_file};
 use crate::i18n::Citation::{Paper, Thesis};
 use crate::i18n::Lang;
 
@@ -11,11 +11,11 @@ pub(super) fn delivered(lang: Lang, flight: &MessageInFlight) -> Reasoning {
     let message = flight.message.message.as_deref();
     let kind = message.and_then(|message| MessageType::try_from(message.msg_type).ok());
     let Some(kind) = kind else {
-        let place = source_file("kv/src/peer/transfers.rs", &[Paper("7")], "snapRunner");
-        return Reasoning::new(place, lang.flight(flight), Vec::new());
+        let decider = source_file("kv/src/peer/transfers.rs", &[Paper("7")], "snapRunner");
+        return Reasoning::new(decider, lang.flight(flight), Vec::new());
     };
     let (purpose, name) = (lang.message_purpose(flight), lang.paper_name(kind));
-    Reasoning::new(place(kind), lang.purpose_and_name(purpose, name), Vec::new())
+    Reasoning::new(decider(kind), lang.purpose_and_name(purpose, name), Vec::new())
 }
 
 pub(super) fn lost(lang: Lang, flight: &MessageInFlight) -> Reasoning {
@@ -31,7 +31,7 @@ pub(super) fn lost(lang: Lang, flight: &MessageInFlight) -> Reasoning {
 }
 
 /// Returns the rule or file that handles this message type. It matches `docs/messages.md`.
-fn place(kind: MessageType) -> Place {
+fn decider(kind: MessageType) -> Decider {
     use MessageType::*;
     match kind {
         MsgRequestPreVote => rule("grant_vote", &[Thesis("9.6")], ""),

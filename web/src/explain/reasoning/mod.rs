@@ -42,41 +42,41 @@ pub(crate) struct Reasoning {
 
 /// The rule or file that makes a decision, with references to the paper and to TinyKV.
 #[derive(Clone, Copy)]
-struct Place {
+struct Decider {
     rule: Option<&'static str>,
     section: &'static [Citation],
     function: &'static str,
     file: &'static str,
 }
 
-/// Creates a `Place` for a rule in `core/src/rules.rs`. An empty `section` or `function` means that
-/// the paper or TinyKV has no counterpart.
-const fn rule(rule: &'static str, section: &'static [Citation], function: &'static str) -> Place {
-    Place { rule: Some(rule), section, function, file: "" }
+/// Creates a `Decider` for a rule in `core/src/rules.rs`. An empty `section` or `function` means
+/// that the paper or TinyKV has no counterpart.
+const fn rule(rule: &'static str, section: &'static [Citation], function: &'static str) -> Decider {
+    Decider { rule: Some(rule), section, function, file: "" }
 }
 
-/// Creates a `Place` for a decision that has no rule, and points to a file of the repository.
+/// Creates a `Decider` for a decision that has no rule, and points to a file of the repository.
 const fn source_file(
     file: &'static str,
     section: &'static [Citation],
     function: &'static str,
-) -> Place {
-    Place { rule: None, section, function, file }
+) -> Decider {
+    Decider { rule: None, section, function, file }
 }
 
 impl Reasoning {
-    fn new(place: Place, decision: String, facts: Vec<Fact>) -> Self {
+    fn new(decider: Decider, decision: String, facts: Vec<Fact>) -> Self {
         let some = |text: &'static str| (!text.is_empty()).then_some(text);
-        let source = match place.rule {
+        let source = match decider.rule {
             Some(rule) => Some(format!("docs/rules.md#{rule}")),
-            None => some(place.file).map(str::to_owned),
+            None => some(decider.file).map(str::to_owned),
         };
         Self {
             decision: Some(decision).filter(|decision| !decision.is_empty()),
             facts,
-            rule: place.rule,
-            section: Some(place.section).filter(|section| !section.is_empty()),
-            function: some(place.function),
+            rule: decider.rule,
+            section: Some(decider.section).filter(|section| !section.is_empty()),
+            function: some(decider.function),
             source,
             cause: None,
             lines: Vec::new(),

@@ -2,15 +2,15 @@
 
 use raft_core::{Event, Ignored, ReadBasis};
 
-use super::{Fact, Place, Reasoning, Relation, Shown, fact, reached, rule, source_file};
+use super::{Decider, Fact, Reasoning, Relation, Shown, fact, reached, rule, source_file};
 use crate::i18n::Citation::{Paper, Thesis};
 use crate::i18n::Lang;
 
-const MAY_READ: Place = rule("may_read", &[Paper("8"), Thesis("6.4")], "");
-const CONFIRMED: Place = rule("reads_confirmed", &[Paper("8"), Thesis("6.4")], "");
-const ANSWERS: Place = rule("answers_read", &[Thesis("6.4")], "");
-const LEASE: Place = source_file("core/src/raft/read.rs", &[Thesis("6.4.1")], "");
-const ALONE: Place = source_file("core/src/raft/read.rs", &[Paper("8")], "");
+const MAY_READ: Decider = rule("may_read", &[Paper("8"), Thesis("6.4")], "");
+const CONFIRMED: Decider = rule("reads_confirmed", &[Paper("8"), Thesis("6.4")], "");
+const ANSWERS: Decider = rule("answers_read", &[Thesis("6.4")], "");
+const LEASE: Decider = source_file("core/src/raft/read.rs", &[Thesis("6.4.1")], "");
+const ALONE: Decider = source_file("core/src/raft/read.rs", &[Paper("8")], "");
 
 pub(super) fn of(lang: Lang, peer: u64, event: &Event) -> Option<Reasoning> {
     let sentence = || lang.inside(peer, event);

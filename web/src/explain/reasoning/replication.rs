@@ -4,42 +4,43 @@ use raft_core::{CommitBasis, ConfChangeError, DropReason, EntryId, Event, Ignore
 use raft_sim::{Happening, HappeningKind};
 
 use super::{
-    Fact, Place, Reasoning, Relation, Shown, Side, fact, inside, reached, rule, source_file,
+    Decider, Fact, Reasoning, Relation, Shown, Side, fact, inside, reached, rule, source_file,
 };
 use crate::i18n::Citation::{Figure, Paper, Thesis};
 use crate::i18n::{Lang, capital};
 
-const MATCHES: Place = rule("log_matches", &[Paper("5.3")], "Raft.handleAppendEntries");
-const CONFLICTS: Place = rule("conflicts", &[Paper("5.3")], "Raft.handleAppendEntries");
-const OLD_APPEND: Place =
+const MATCHES: Decider = rule("log_matches", &[Paper("5.3")], "Raft.handleAppendEntries");
+const CONFLICTS: Decider = rule("conflicts", &[Paper("5.3")], "Raft.handleAppendEntries");
+const OLD_APPEND: Decider =
     source_file("core/src/raft/replication.rs", &[Paper("5.3")], "Raft.handleAppendEntries");
-const ACKNOWLEDGED: Place =
+const ACKNOWLEDGED: Decider =
     rule("is_acknowledgement", &[Paper("5.3")], "Raft.Step (MsgAppendResponse)");
-const BACK: Place = rule("next_after_rejection", &[Paper("5.3")], "Raft.Step (MsgAppendResponse)");
-const COPIES: Place = rule("common_index", &[Paper("5.3")], "Raft.Step (MsgAppendResponse)");
-const COMMIT: Place =
+const BACK: Decider =
+    rule("next_after_rejection", &[Paper("5.3")], "Raft.Step (MsgAppendResponse)");
+const COPIES: Decider = rule("common_index", &[Paper("5.3")], "Raft.Step (MsgAppendResponse)");
+const COMMIT: Decider =
     rule("leader_commit", &[Paper("5.3"), Paper("5.4.2")], "Raft.Step (MsgAppendResponse)");
-const OWN_TERM: Place =
+const OWN_TERM: Decider =
     rule("leader_commit", &[Paper("5.4.2"), Figure(8)], "Raft.Step (MsgAppendResponse)");
-const FOLLOWER_COMMIT: Place =
+const FOLLOWER_COMMIT: Decider =
     rule("follower_commit", &[Figure(2), Thesis("AppendEntries 5")], "Raft.handleAppendEntries");
-const HEARTBEAT: Place = rule("heartbeat_commit", &[Paper("5.2")], "Raft.handleHeartbeat");
-const OWN_TAIL: Place = rule("known_to_match", &[Paper("5.3")], "Raft.handleHeartbeat");
-const HEARD: Place = source_file("core/src/raft/election.rs", &[], "");
-const SNAPSHOT: Place = rule("accept_snapshot", &[Paper("7")], "Raft.handleSnapshot");
-const IN_LOG: Place = rule("snapshot_in_log", &[Paper("7")], "Raft.handleSnapshot");
-const SEND_SNAPSHOT: Place =
+const HEARTBEAT: Decider = rule("heartbeat_commit", &[Paper("5.2")], "Raft.handleHeartbeat");
+const OWN_TAIL: Decider = rule("known_to_match", &[Paper("5.3")], "Raft.handleHeartbeat");
+const HEARD: Decider = source_file("core/src/raft/election.rs", &[], "");
+const SNAPSHOT: Decider = rule("accept_snapshot", &[Paper("7")], "Raft.handleSnapshot");
+const IN_LOG: Decider = rule("snapshot_in_log", &[Paper("7")], "Raft.handleSnapshot");
+const SEND_SNAPSHOT: Decider =
     source_file("core/src/raft/snapshot.rs", &[Paper("7")], "Raft.sendAppend");
-const PROPOSE: Place =
+const PROPOSE: Decider =
     source_file("core/src/raft/replication.rs", &[Paper("5.3")], "Raft.Step (MsgPropose)");
-const CHANGE: Place =
+const CHANGE: Decider =
     rule("may_change_membership", &[Paper("6"), Thesis("4.1")], "RawNode.ProposeConfChange");
-const MEMBERS: Place = source_file(
+const MEMBERS: Decider = source_file(
     "core/src/raft/membership.rs",
     &[Paper("6"), Thesis("4.1")],
     "RawNode.ApplyConfChange, Raft.addNode, Raft.removeNode",
 );
-const PERSIST: Place =
+const PERSIST: Decider =
     source_file("core/src/raft/persist.rs", &[Figure(2), Thesis("3.8")], "RawNode.Advance");
 
 /// Explains a change of the commit index.

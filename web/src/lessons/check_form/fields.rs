@@ -35,7 +35,7 @@ impl CheckField<'_> {
 
 /// The fields of a condition, for a cluster with `stores` stores. A group has no fields.
 pub(crate) fn fields(check: &mut Check, lang: Lang, stores: u64) -> Vec<CheckField<'_>> {
-    let form = Form { lang, stores };
+    let builder = FieldBuilder { lang, stores };
     match check {
         Check::Leader
         | Check::Agree
@@ -43,61 +43,63 @@ pub(crate) fn fields(check: &mut Check, lang: Lang, stores: u64) -> Vec<CheckFie
         | Check::All { .. }
         | Check::Any { .. }
         | Check::Not { .. } => Vec::new(),
-        Check::Leads { peer } | Check::Up { peer } | Check::Down { peer } => vec![form.peer(peer)],
-        Check::Leaders { at_least, at_most } => form.range(at_least, at_most).into(),
-        Check::Role { peer, role } => vec![form.peer(peer), form.role(role)],
-        Check::SplitVote { at_least } => vec![form.at_least(at_least)],
+        Check::Leads { peer } | Check::Up { peer } | Check::Down { peer } => {
+            vec![builder.peer(peer)]
+        }
+        Check::Leaders { at_least, at_most } => builder.range(at_least, at_most).into(),
+        Check::Role { peer, role } => vec![builder.peer(peer), builder.role(role)],
+        Check::SplitVote { at_least } => vec![builder.at_least(at_least)],
         Check::Term { peer, at_least, at_most } => {
-            let [at_least, at_most] = form.range(at_least, at_most);
-            vec![form.any_peer(peer), at_least, at_most]
+            let [at_least, at_most] = builder.range(at_least, at_most);
+            vec![builder.any_peer(peer), at_least, at_most]
         }
         Check::Value { key, value, on } => {
             let mut fields = vec![text(lang.key_field(), key)];
-            fields.extend(form.value(value));
-            fields.push(form.on(on));
+            fields.extend(builder.value(value));
+            fields.push(builder.on(on));
             fields
         }
         Check::Committed { peer, at_least }
         | Check::Uncommitted { peer, at_least }
         | Check::Behind { peer, at_least }
         | Check::Truncated { peer, at_least }
-        | Check::Started { peer, at_least } => vec![form.peer(peer), form.at_least(at_least)],
+        | Check::Started { peer, at_least } => vec![builder.peer(peer), builder.at_least(at_least)],
         Check::Entry { peer, index, term } | Check::LastEntry { peer, index, term } => vec![
-            form.peer(peer),
+            builder.peer(peer),
             number(lang.index_field(), index, 1),
             number(lang.term_field(), term, 1),
         ],
-        Check::Sending { to, by } => vec![form.peer(to), form.sending(by)],
+        Check::Sending { to, by } => vec![builder.peer(to), builder.sending(by)],
         Check::Cut { from, to } => {
-            vec![form.store(lang.from_field(), from), form.store(lang.to_field(), to)]
+            vec![builder.store(lang.from_field(), from), builder.store(lang.to_field(), to)]
         }
         Check::Voted { peer, candidate } => {
-            vec![form.peer(peer), form.store(lang.candidate_field(), candidate)]
+            vec![builder.peer(peer), builder.store(lang.candidate_field(), candidate)]
         }
-        Check::Member { store, role } => vec![form.peer(store), form.member(role)],
+        Check::Member { store, role } => vec![builder.peer(store), builder.member(role)],
         Check::Read { key, value } => {
             let mut fields = vec![text(lang.key_field(), key)];
-            fields.extend(form.value(value));
+            fields.extend(builder.value(value));
             fields
         }
         Check::Requests { state, at_least, at_most } => {
-            let [at_least, at_most] = form.range(at_least, at_most);
-            vec![form.state(state), at_least, at_most]
+            let [at_least, at_most] = builder.range(at_least, at_most);
+            vec![builder.state(state), at_least, at_most]
         }
         Check::Unanswered { peer, for_us } => {
-            vec![form.peer(peer), number(lang.ms_field(), for_us, 1_000)]
+            vec![builder.peer(peer), number(lang.ms_field(), for_us, 1_000)]
         }
-        Check::Violation { rule } => vec![form.rule(rule)],
+        Check::Violation { rule } => vec![builder.rule(rule)],
         Check::Time { at_least_us } => vec![number(lang.ms_field(), at_least_us, 1_000)],
     }
 }
 
-struct Form {
+struct FieldBuilder {
     lang: Lang,
     stores: u64,
 }
 
-impl Form {
+impl FieldBuilder {
     fn peer<'a>(&self, peer: &'a mut u64) -> CheckField<'a> {
         self.store(self.lang.peer_field(), peer)
     }

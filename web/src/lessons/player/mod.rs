@@ -11,10 +11,10 @@
 //! | `task.rs` | the task of a step |
 //! | `texts.rs` | what a panel shows |
 //! | `open_at.rs` | opens a lesson at one of its steps, for its author |
-//! | `place.rs` | moments to which a lesson comes back, and the reader's place in a link |
+//! | `position.rs` | moments to which a lesson comes back, and the reader's position in a link |
 
 mod open_at;
-mod place;
+mod position;
 mod task;
 mod texts;
 
@@ -25,8 +25,8 @@ use raft_sim::lesson::{Lesson as LessonContent, Speed, Step};
 use raft_sim::timeline::TimelineError;
 use raft_sim::{Moment, Scenario, SharedRun};
 
-use self::place::Place;
-pub(crate) use self::place::ReadersPlace;
+use self::position::BranchMoment;
+pub(crate) use self::position::ReaderPosition;
 pub(crate) use self::texts::QuestionView;
 use super::Lesson;
 use crate::model::simulation::Simulation;
@@ -48,12 +48,12 @@ pub(crate) enum LessonAction {
 #[derive(Clone, Copy, Debug, Default)]
 struct StepProgress {
     /// The branch and moment at which the step began, after its commands.
-    began: Option<Place>,
+    began: Option<BranchMoment>,
     /// The branch and moment at which the step finished playing and time paused, before the
     /// reader's first action.
-    played: Option<Place>,
+    played: Option<BranchMoment>,
     /// The branch and moment at which the reader solved the step's task.
-    done: Option<Place>,
+    done: Option<BranchMoment>,
     given: Option<usize>,
 }
 
@@ -113,16 +113,16 @@ impl LessonPlayer {
         })
     }
 
-    /// Continues the lesson at `place`, the reader's position from a link.
-    pub(crate) fn resume(&mut self, place: &str, simulation: &mut Simulation) {
+    /// Continues the lesson at `position`, the reader's position from a link.
+    pub(crate) fn resume(&mut self, position: &str, simulation: &mut Simulation) {
         self.set_speed(simulation);
         self.is_resumed = true;
         let branch = simulation.timeline().branch().id();
-        let at = |moment: Moment| Place { branch, moment };
-        let place = ReadersPlace::parse(place);
-        self.at = usize::min(place.step, self.progress.len().saturating_sub(1));
+        let at = |moment: Moment| BranchMoment { branch, moment };
+        let position = ReaderPosition::parse(position);
+        self.at = usize::min(position.step, self.progress.len().saturating_sub(1));
         self.run = self.run_of(self.at);
-        for (progress, began) in self.progress.iter_mut().zip(place.began) {
+        for (progress, began) in self.progress.iter_mut().zip(position.began) {
             progress.began = began.map(at);
         }
         // A link does not store when the earlier tasks were solved. Use the start of the next step
@@ -130,24 +130,24 @@ impl LessonPlayer {
         for step in 0..self.at {
             self.progress[step].done = self.progress[step + 1].began;
         }
-        self.note(|progress| progress.done = place.done.map(at));
+        self.note(|progress| progress.done = position.done.map(at));
         self.arriving = false;
     }
 
     /// Encodes the reader's position for a link.
-    pub(crate) fn place(&self, simulation: &Simulation) -> String {
+    pub(crate) fn position(&self, simulation: &Simulation) -> String {
         // The link holds only the present branch. The earlier steps of this run began on that
         // branch, so their moments need no branch id.
         let now = simulation.timeline().moment();
-        let moment = |place: Option<Place>| {
-            place.map(|place| place.moment).filter(|moment| moment.at_us <= now.at_us)
+        let moment = |noted: Option<BranchMoment>| {
+            noted.map(|noted| noted.moment).filter(|moment| moment.at_us <= now.at_us)
         };
         let began = self.progress.iter().take(self.at + 1).enumerate();
         let began = began
             .map(|(at, progress)| moment(progress.began.filter(|_| self.run_of(at) == self.run)));
-        let place =
-            ReadersPlace { step: self.at, began: began.collect(), done: moment(self.now().done) };
-        place.to_text()
+        let position =
+            ReaderPosition { step: self.at, began: began.collect(), done: moment(self.now().done) };
+        position.to_text()
     }
 
     /// The content of a user's lesson, for a link to the present run. If the present run is not the
@@ -263,7 +263,8 @@ impl LessonPlayer {
         let is_known = self.progress[next].began.is_some();
         let is_timed = self.step().is_some_and(|step| step.play_us.is_some());
         let began = self.now().began.map(|began| began.branch);
-        let is_unchanged = began.is_none_or(|branch| branch == Place::here(simulation).branch);
+        let is_unchanged =
+            began.is_none_or(|branch| branch == BranchMoment::here(simulation).branch);
         if is_known && (is_timed || is_unchanged && simulation.is_in_the_past()) {
             return self.come_back(next, simulation);
         }
@@ -304,7 +305,7 @@ impl LessonPlayer {
             }
         }
         simulation.timeline_mut().run_until(self.end_us(), || true);
-        self.note(|progress| progress.played = Some(Place::here(simulation)));
+        self.note(|progress| progress.played = Some(BranchMoment::here(simulation)));
         Ok(())
     }
 
@@ -407,7 +408,7 @@ impl LessonPlayer {
         self.plays = end_us > simulation.world().now_us();
         simulation.stop_at(self.plays.then_some(end_us));
         if !self.plays {
-            self.note(|progress| progress.played = Some(Place::here(simulation)));
+            self.note(|progress| progress.played = Some(BranchMoment::here(simulation)));
         }
         Ok(())
     }
@@ -416,7 +417,7 @@ impl LessonPlayer {
         let commands = self.step().map(|step| step.commands.clone()).unwrap_or_default();
         let acts = !commands.is_empty();
         let done = commands.into_iter().try_for_each(|command| simulation.apply(command));
-        let began = Some(Place::here(simulation));
+        let began = Some(BranchMoment::here(simulation));
         self.forget_later_steps();
         self.note(|progress| *progress = StepProgress { began, ..StepProgress::default() });
         self.set_pace(simulation, acts);
@@ -444,18 +445,18 @@ impl LessonPlayer {
         self.stand_still(simulation);
     }
 
-    /// If a timed step has just finished playing, records the place at which time paused.
+    /// If a timed step has just finished playing, notes the moment at which time paused.
     fn stand_still(&mut self, simulation: &mut Simulation) {
         let is_over = simulation.stop_us().is_none() || simulation.world().violation().is_some();
         if !is_over || !std::mem::take(&mut self.plays) {
             return;
         }
         match self.now().played {
-            // Go to the recorded event, not only to its time. The next step's commands may have the
+            // Go to the noted event, not only to its time. The next step's commands may have the
             // same time, and they must not be shown yet.
             Some(played) if simulation.is_in_the_past() => drop(played.go(simulation)),
             None if !self.has_acted(simulation, u64::MAX) => {
-                self.note(|progress| progress.played = Some(Place::here(simulation)));
+                self.note(|progress| progress.played = Some(BranchMoment::here(simulation)));
             }
             _ => {}
         }

@@ -4,7 +4,7 @@ use raft_sim::lesson::{SolutionCommand, Step};
 use raft_sim::timeline::TimelineError;
 
 use super::LessonPlayer;
-use super::place::Place;
+use super::position::BranchMoment;
 use crate::model::simulation::Simulation;
 
 /// How long `solve` waits for the check after the last command. The tests confirm that this is
@@ -51,7 +51,7 @@ impl LessonPlayer {
         if !check.holds(simulation.world()) {
             return false;
         }
-        let done = Some(Place::here(simulation));
+        let done = Some(BranchMoment::here(simulation));
         self.note(|progress| progress.done = done);
         if is_timed {
             self.forget_later_steps();
@@ -122,7 +122,7 @@ impl LessonPlayer {
                 break;
             }
         }
-        self.note(|progress| progress.done = Some(Place::here(simulation)));
+        self.note(|progress| progress.done = Some(BranchMoment::here(simulation)));
         Ok(())
     }
 }

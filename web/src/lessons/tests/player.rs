@@ -163,7 +163,7 @@ fn an_answer_and_its_reason_stay_until_the_step_restarts() {
 /// Builds a link to the reader's position, as `Session::shared` does.
 fn link(reader: &Reader) -> SharedRun {
     let mut shared = reader.simulation.shared(BTreeMap::new());
-    shared.view.insert(LESSON_STEP.into(), reader.player.place(&reader.simulation));
+    shared.view.insert(LESSON_STEP.into(), reader.player.position(&reader.simulation));
     shared.scene = reader.player.shared_content();
     SharedRun::from_link(&shared.to_link().unwrap()).unwrap()
 }

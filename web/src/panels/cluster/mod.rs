@@ -37,7 +37,7 @@ use crate::lessons::LessonPlayer;
 use crate::model::ptr_eq::PtrEq;
 use crate::model::violations::violation_peers;
 use crate::ui::{PanelProps, Selection, ShownMessages, UiAction, use_view};
-use crate::widgets::canvas::use_room;
+use crate::widgets::canvas::use_element_size;
 
 #[derive(Clone, Properties, PartialEq)]
 pub(crate) struct ClusterProps {
@@ -153,18 +153,18 @@ struct PictureProps {
 fn Picture(props: &PictureProps) -> Html {
     let PictureProps { view, panel, still, text, .. } = props;
     let frame = use_node_ref();
-    let room = use_room(&frame);
-    let layout = Layout::new(room.units(), view.peers.len());
+    let size = use_element_size(&frame);
+    let layout = Layout::new(size.units(), view.peers.len());
     let places = (*use_memo((), |()| MessagePlaces::default())).clone();
-    let pointer = use_pointer(panel, &frame, room, layout, &places).allowed_in(view);
+    let pointer = use_pointer(panel, &frame, size, layout, &places).allowed_in(view);
     let animation = {
         let text = text.clone();
-        use_animation_layer(moving(props, &layout), room, places, move |id| (text.0)(id))
+        use_animation_layer(moving(props, &layout), size, places, move |id| (text.0)(id))
     };
-    let (width, height) = room.units();
+    let (width, height) = size.units();
     let view_box = format!("0 0 {} {}", geometry::tenths(width), geometry::tenths(height));
     let lang = panel.lang;
-    let is_here = room.size.0 > 0;
+    let is_here = size.pixels.0 > 0;
     let still = *still;
     let steady = use_view(|| steady(&view.peers, still));
     let names = {

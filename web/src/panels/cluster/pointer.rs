@@ -13,7 +13,7 @@ use yew::prelude::*;
 use super::geometry::{Layout, Point, tenths};
 use super::tooltip::{MessagePlaces, NEAR};
 use crate::ui::{PanelProps, Selection, UiAction};
-use crate::widgets::canvas::Room;
+use crate::widgets::canvas::ElementSize;
 use crate::widgets::context_menu::{Menu, OpenMenu};
 
 /// A pointer must move further than this to start a drag, in pixels.
@@ -58,14 +58,14 @@ type CutLine = (Point, Point);
 pub(super) fn use_pointer(
     panel: &PanelProps,
     frame: &NodeRef,
-    room: Room,
+    size: ElementSize,
     layout: Layout,
     places: &MessagePlaces,
 ) -> PointerHandlers {
     let open = use_state_eq(|| None::<OpenMenu>);
     let pointer = PointerState {
         frame: frame.clone(),
-        unit: room.unit,
+        unit: size.unit,
         layout,
         places: places.clone(),
         line: use_state_eq(|| None::<CutLine>),

@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::animation::{Moving, paint};
 use super::geometry::{Point, tenths};
 use super::sprites::Sprites;
-use crate::widgets::canvas::{Room, surface, use_colours};
+use crate::widgets::canvas::{ElementSize, surface, use_colours};
 
 /// The pointer is on a message if it is within this distance of the message's centre, in units of
 /// the picture.
@@ -41,7 +41,7 @@ pub(super) struct AnimationLayer {
 #[hook]
 pub(super) fn use_animation_layer(
     moving: Moving,
-    room: Room,
+    size: ElementSize,
     places: MessagePlaces,
     text: impl Fn(u64) -> Option<String> + 'static,
 ) -> AnimationLayer {
@@ -51,13 +51,13 @@ pub(super) fn use_animation_layer(
     let tooltip = use_memo((), |()| Tooltip::default());
     let renew = {
         let (tooltip, places, element) = (Rc::clone(&tooltip), places.clone(), element.clone());
-        Rc::new(move || tooltip.renew(&element, room, &places, &text))
+        Rc::new(move || tooltip.renew(&element, size, &places, &text))
     };
     {
         let (canvas, renew) = (canvas.clone(), Rc::clone(&renew));
         use_effect(move || {
-            if let Some(surface) = surface(&canvas, room.size) {
-                paint(&surface, &moving, room.unit, &colours, &mut sprites.borrow_mut());
+            if let Some(surface) = surface(&canvas, size.pixels) {
+                paint(&surface, &moving, size.unit, &colours, &mut sprites.borrow_mut());
             }
             let of_peers = moving.messages.iter().filter(|message| message.id > 0);
             *places.0.borrow_mut() = of_peers.map(|message| (message.id, message.at)).collect();
@@ -103,13 +103,13 @@ impl Tooltip {
     fn renew(
         &self,
         element: &NodeRef,
-        room: Room,
+        size: ElementSize,
         places: &MessagePlaces,
         text: &impl Fn(u64) -> Option<String>,
     ) {
-        let (width, height) = (f64::from(room.size.0), f64::from(room.size.1));
+        let (width, height) = (f64::from(size.pixels.0), f64::from(size.pixels.1));
         let under = |(x, y)| {
-            let at = Point { x: x / room.unit, y: y / room.unit };
+            let at = Point { x: x / size.unit, y: y / size.unit };
             Some((places.at(at, NEAR)?, x, y))
         };
         let what = self.pointer.get().and_then(under);

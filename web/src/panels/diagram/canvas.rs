@@ -2,27 +2,27 @@
 
 use yew::prelude::*;
 
+use super::layout::{DiagramLayout, TOP, arrow_points, axis};
 use super::model::{Arrow, CROWD, DiagramView};
-use super::place::{Place, TOP, arrow_points, axis};
-use crate::widgets::canvas::{Palette, Room, Surface, surface};
+use crate::widgets::canvas::{ElementSize, Palette, Surface, surface};
 
 /// The opacity of the messages that are not highlighted. The first value is used while the diagram
 /// highlights other messages, and the second value otherwise.
 const PALE: (f64, f64) = (0.42, 0.8);
 
-pub(super) fn draw(canvas: &NodeRef, room: Room, view: &DiagramView, colours: &Palette) {
-    let Some(surface) = surface(canvas, room.size) else { return };
+pub(super) fn draw(canvas: &NodeRef, size: ElementSize, view: &DiagramView, colours: &Palette) {
+    let Some(surface) = surface(canvas, size.pixels) else { return };
     let context = &surface.context;
-    let place = Place::new(view, room.units());
+    let layout = DiagramLayout::new(view, size.units());
     context.save();
     // Clip the drawing, so that it does not cover the names of the lanes.
     context.begin_path();
-    context.rect(place.left * room.unit, 0.0, surface.width, surface.height);
+    context.rect(layout.left * size.unit, 0.0, surface.width, surface.height);
     context.clip();
     // Scale the diagram with the rest of the page.
-    let _ = context.scale(room.unit, room.unit);
-    draw_ground(&surface, colours, &place, view, room.units().1);
-    draw_arrows(&surface, colours, &place, view);
+    let _ = context.scale(size.unit, size.unit);
+    draw_ground(&surface, colours, &layout, view, size.units().1);
+    draw_arrows(&surface, colours, &layout, view);
     context.restore();
 }
 
@@ -31,24 +31,24 @@ pub(super) fn draw(canvas: &NodeRef, room: Room, view: &DiagramView, colours: &P
 fn draw_ground(
     surface: &Surface,
     colours: &Palette,
-    place: &Place,
+    layout: &DiagramLayout,
     view: &DiagramView,
     height: f64,
 ) {
     let context = &surface.context;
     context.set_fill_style_str(&colours.down);
     for &(from_us, to_us) in &view.cuts {
-        let x = place.x(from_us);
-        context.fill_rect(x, TOP - 4.0, place.x(to_us) - x, height);
+        let x = layout.x(from_us);
+        context.fill_rect(x, TOP - 4.0, layout.x(to_us) - x, height);
     }
     context.set_fill_style_str(&colours.line);
-    for at_us in axis(view, place).0 {
-        context.fill_rect(place.x(at_us), TOP - 4.0, 1.0, height);
+    for at_us in axis(view, layout).0 {
+        context.fill_rect(layout.x(at_us), TOP - 4.0, 1.0, height);
     }
 }
 
 /// Draws all arrows of one colour as one path, because changing the colour is slow.
-fn draw_arrows(surface: &Surface, colours: &Palette, place: &Place, view: &DiagramView) {
+fn draw_arrows(surface: &Surface, colours: &Palette, layout: &DiagramLayout, view: &DiagramView) {
     let context = &surface.context;
     // Leave out the arrowheads if there are many arrows. They would not be visible, and they are
     // the slowest part to paint.
@@ -67,8 +67,8 @@ fn draw_arrows(surface: &Surface, colours: &Palette, place: &Place, view: &Diagr
         context.set_stroke_style_str(colours.term(hue));
         context.begin_path();
         for arrow in arrows {
-            let from = (place.x(arrow.sent_us), place.y(arrow.from));
-            let [(x1, y1), (x2, y2), a, b] = arrow_points(from, place.end(arrow));
+            let from = (layout.x(arrow.sent_us), layout.y(arrow.from));
+            let [(x1, y1), (x2, y2), a, b] = arrow_points(from, layout.end(arrow));
             context.move_to(x1, y1);
             context.line_to(x2, y2);
             if heads && !arrow.lost && !arrow.flying {
@@ -84,7 +84,7 @@ fn draw_arrows(surface: &Surface, colours: &Palette, place: &Place, view: &Diagr
     context.set_line_width(1.8);
     context.begin_path();
     for arrow in weak().filter(|arrow| arrow.lost) {
-        let (x, y) = place.end(arrow);
+        let (x, y) = layout.end(arrow);
         context.move_to(x - 3.5, y - 3.5);
         context.line_to(x + 3.5, y + 3.5);
         context.move_to(x + 3.5, y - 3.5);

@@ -3,9 +3,9 @@
 mod branches;
 mod branches_model;
 mod canvas;
+mod layout;
 mod model;
 mod picture;
-mod place;
 mod way;
 
 use std::cell::RefCell;
@@ -14,8 +14,8 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 use self::branches::Branches;
+use self::layout::DiagramLayout;
 use self::model::DiagramView;
-use self::place::Place;
 use self::way::{Topic, Way};
 use crate::i18n::Lang;
 use crate::model::ptr_eq::PtrEq;
@@ -24,7 +24,7 @@ use crate::model::time_window::TimeWindow;
 use crate::platform::animation_frame::now_ms;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, Selection, UiAction, use_view};
-use crate::widgets::canvas::{Room, use_colours, use_room};
+use crate::widgets::canvas::{ElementSize, use_colours, use_element_size};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::segments::Segments;
 
@@ -38,7 +38,7 @@ pub(crate) fn Diagram(panel: &PanelProps) -> Html {
     // A recorded Raft may have bugs, so any heartbeat may matter. Show all messages by default.
     let all = use_state_eq(|| panel.session.read(Simulation::is_recording));
     let (plot, canvas) = (use_node_ref(), use_node_ref());
-    let (room, colours) = (use_room(&plot), use_colours());
+    let (size, colours) = (use_element_size(&plot), use_colours());
     let told = use_mut_ref(|| None::<(u64, f64)>);
     let view = use_view(|| {
         panel.session.read(|simulation| {
@@ -49,8 +49,8 @@ pub(crate) fn Diagram(panel: &PanelProps) -> Html {
     });
     {
         let canvas = canvas.clone();
-        use_effect_with((view.clone(), room, colours), move |(view, room, colours)| {
-            canvas::draw(&canvas, *room, view, colours);
+        use_effect_with((view.clone(), size, colours), move |(view, size, colours)| {
+            canvas::draw(&canvas, *size, view, colours);
         });
     }
     use_steady_window(panel, &view);
@@ -62,7 +62,7 @@ pub(crate) fn Diagram(panel: &PanelProps) -> Html {
     let show = |window: TimeWindow| panel.does::<MouseEvent>(UiAction::ShowTime(window));
     let window = panel.time_window;
     let names = [lang.what_matters(), lang.all_messages()].map(AttrValue::from).to_vec();
-    let pointer = use_pointer(panel, room, &view);
+    let pointer = use_pointer(panel, size, &view);
     html! {
         <section class="diagram" aria-label={lang.tool_diagram()}>
             <header>
@@ -100,7 +100,7 @@ pub(crate) fn Diagram(panel: &PanelProps) -> Html {
                 onwheel={pointer.wheel}
             >
                 <canvas ref={canvas} />
-                if room.size.0 > 0 { { picture::picture(&view, room.units(), lang) } }
+                if size.pixels.0 > 0 { { picture::picture(&view, size.units(), lang) } }
                 if view.left_out > 0 { <p class="hint">{ lang.left_out(view.left_out) }</p> }
             </div>
         </section>
@@ -217,12 +217,12 @@ struct Pointer {
 
 /// Dragging moves the window, the wheel zooms, a click selects.
 #[hook]
-fn use_pointer(panel: &PanelProps, room: Room, view: &PtrEq<DiagramView>) -> Pointer {
+fn use_pointer(panel: &PanelProps, size: ElementSize, view: &PtrEq<DiagramView>) -> Pointer {
     // The state of a drag: the pointer's x position at the start, the time window at the start, and
     // whether the pointer has moved far enough to count as a drag.
     let drag = use_mut_ref(|| None::<(i32, TimeWindow, bool)>);
     let shown = TimeWindow::between(view.from_us, view.to_us);
-    let place = Place::new(view, room.units());
+    let layout = DiagramLayout::new(view, size.units());
     let down = {
         let drag = Rc::clone(&drag);
         Callback::from(move |event: PointerEvent| {
@@ -240,7 +240,7 @@ fn use_pointer(panel: &PanelProps, room: Room, view: &PtrEq<DiagramView>) -> Poi
             }
             *moves = true;
             #[expect(clippy::cast_possible_truncation, reason = "a few minutes at most")]
-            let by_us = place.length_us(f64::from(by) / room.unit) as i64;
+            let by_us = layout.length_us(f64::from(by) / size.unit) as i64;
             on.emit(UiAction::ShowTime(window.moved(0, -by_us)));
         })
     };
@@ -250,8 +250,8 @@ fn use_pointer(panel: &PanelProps, room: Room, view: &PtrEq<DiagramView>) -> Poi
             if let Some((_, _, false)) = drag.borrow_mut().take() {
                 // Pin the window, so that it does not move when the click changes the current time.
                 on.emit(UiAction::ShowTime(shown));
-                let at = [event.offset_x(), event.offset_y()].map(|at| f64::from(at) / room.unit);
-                click(at, &place, &view, &on);
+                let at = [event.offset_x(), event.offset_y()].map(|at| f64::from(at) / size.unit);
+                click(at, &layout, &view, &on);
             }
         })
     };
@@ -271,19 +271,19 @@ fn use_pointer(panel: &PanelProps, room: Room, view: &PtrEq<DiagramView>) -> Poi
 
 /// Handles a click at `[x, y]`. If a request is there, selects it. Otherwise moves the run to the
 /// clicked time, and selects the message near the click if there is one.
-fn click([x, y]: [f64; 2], place: &Place, view: &DiagramView, on: &Callback<UiAction>) {
+fn click([x, y]: [f64; 2], layout: &DiagramLayout, view: &DiagramView, on: &Callback<UiAction>) {
     let is_there = |request: &&model::Interval| {
-        let (from, to) = (place.x(request.from_us), request.to_us.map(|to_us| place.x(to_us)));
-        let (top, height) = place.request(request.row);
+        let (from, to) = (layout.x(request.from_us), request.to_us.map(|to_us| layout.x(to_us)));
+        let (top, height) = layout.request(request.row);
         let inside = x > from - 4.0 && to.is_none_or(|to| x < to + 4.0);
         inside && (top - 2.0..top + height + 2.0).contains(&y)
     };
     if let Some(request) = view.requests.iter().find(is_there) {
         return on.emit(UiAction::Select(Selection::Request(request.id)));
     }
-    let at_us = place.time(x);
-    let us_per_lane = place.length_us(place.lane_height);
-    if let Some(id) = view.nearest(at_us, place.lane_at(y), us_per_lane) {
+    let at_us = layout.time(x);
+    let us_per_lane = layout.length_us(layout.lane_height);
+    if let Some(id) = view.nearest(at_us, layout.lane_at(y), us_per_lane) {
         on.emit(UiAction::Select(Selection::Flight(id)));
     }
     on.emit(UiAction::Act(SessionAction::GoToTime(at_us)));

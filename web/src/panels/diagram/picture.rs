@@ -5,8 +5,8 @@ use raft_sim::recording::STEP_US;
 use raft_sim::timeline::{Mark, MarkKind};
 use yew::prelude::*;
 
+use super::layout::{DiagramLayout, TOP, arrow_points, axis};
 use super::model::{Arrow, DiagramView, Interval};
-use super::place::{Place, TOP, arrow_points, axis};
 use super::way::{ClientMessage, Topic};
 use crate::i18n::Lang;
 use crate::model::peer_history::{TimeSpan, TimeSpanKind};
@@ -25,9 +25,9 @@ fn f(length: f64) -> String {
 }
 
 pub(super) fn picture(view: &DiagramView, (width, height): (f64, f64), lang: Lang) -> Html {
-    let place = Place::new(view, (width, height));
-    let now = place.x(view.now_us);
-    let (times, decimals) = axis(view, &place);
+    let layout = DiagramLayout::new(view, (width, height));
+    let now = layout.x(view.now_us);
+    let (times, decimals) = axis(view, &layout);
     let strong = view.arrows.iter().filter(|arrow| arrow.strong);
     let marks = || view.marks.iter().take(MARKS_MAX);
     let client = view.way.iter().flat_map(|way| &way.client);
@@ -46,46 +46,46 @@ pub(super) fn picture(view: &DiagramView, (width, height): (f64, f64), lang: Lan
                     <path class="hatch-line" d="M0 0v7" />
                 </pattern>
                 <clipPath id="diagram-part">
-                    <rect x={f(place.left)} width={f(width - place.left)} height={f(height)} />
+                    <rect x={f(layout.left)} width={f(width - layout.left)} height={f(height)} />
                 </clipPath>
             </defs>
             { for times.map(|at_us| html! {
-                <text key={at_us} class="time" x={f(place.x(at_us))} y="13">
+                <text key={at_us} class="time" x={f(layout.x(at_us))} y="13">
                     { if view.in_steps { (at_us / STEP_US).to_string() } else { seconds(at_us, decimals) } }
                 </text>
             }) }
             <g clip-path="url(#diagram-part)">
-                { for view.spans.iter().map(|span| lane(span, &place)) }
-                { for client.map(|message| of_client(*message, view, &place)) }
-                { for strong.map(|arrow| way(arrow, &place)) }
-                { for view.spans.iter().filter_map(|span| words(span, &place, lang)) }
-                { for marks().filter_map(|(lane, mark)| sign(*lane, mark, &place, height)) }
+                { for view.spans.iter().map(|span| lane(span, &layout)) }
+                { for client.map(|message| of_client(*message, view, &layout)) }
+                { for strong.map(|arrow| way(arrow, &layout)) }
+                { for view.spans.iter().filter_map(|span| words(span, &layout, lang)) }
+                { for marks().filter_map(|(lane, mark)| sign(*lane, mark, &layout, height)) }
                 { for view.requests.iter().map(|request| {
-                    pill(request, is_chosen(request), view.now_us, &place)
+                    pill(request, is_chosen(request), view.now_us, &layout)
                 }) }
-                { commit(view, &place) }
+                { commit(view, &layout) }
                 // Events after the current moment are pale.
                 <rect class="later" x={f(now)} y={f(TOP - 4.0)} width={f(width)} height={f(height)} />
                 <rect class="now" x={f(now - 1.5)} y={f(TOP - 6.0)} width="3" height={f(height)} rx="1.5" />
             </g>
             { for view.numbers.iter().enumerate().map(|(at, peer)| html! {
                 <text
-                    key={format!("peer {peer}")} class="lane-name" x={f(place.left * 0.4)}
-                    y={f(place.y(at) + 5.0)}
+                    key={format!("peer {peer}")} class="lane-name" x={f(layout.left * 0.4)}
+                    y={f(layout.y(at) + 5.0)}
                 >
                     { peer }
                 </text>
             }) }
-            if view.has_clients { { client_sign(&place) } }
+            if view.has_clients { { client_sign(&layout) } }
         </svg>
     }
 }
 
-fn client_sign(place: &Place) -> Html {
+fn client_sign(layout: &DiagramLayout) -> Html {
     html! {
         <g
             class="client"
-            transform={format!("translate({} {})", f(place.left * 0.5), f(place.clients()))}
+            transform={format!("translate({} {})", f(layout.left * 0.5), f(layout.clients()))}
         >
             <rect x="-12" y="-10" width="24" height="20" rx="5" />
             <path d="M-4-3l3 3-3 3M1 3.5h4" />
@@ -100,7 +100,7 @@ fn seconds(at_us: u64, decimals: usize) -> String {
 }
 
 /// Draws a lane span: thick for a leader, dashed for a candidate, hatched if down or paused.
-fn lane(span: &TimeSpan, place: &Place) -> Html {
+fn lane(span: &TimeSpan, layout: &DiagramLayout) -> Html {
     let (class, term, thick): (_, _, f64) = match span.kind {
         TimeSpanKind::Leads(term) => ("leads", term, 20.0),
         TimeSpanKind::Campaigns(term) => ("campaigns", term, 10.0),
@@ -108,21 +108,21 @@ fn lane(span: &TimeSpan, place: &Place) -> Html {
         TimeSpanKind::Down => ("down", 0, 8.0),
         TimeSpanKind::Paused => ("paused", 0, 8.0),
     };
-    let thick = thick.min(place.lane_height * 0.8);
-    let (x, to) = (place.x(span.from_us), place.x(span.to_us));
+    let thick = thick.min(layout.lane_height * 0.8);
+    let (x, to) = (layout.x(span.from_us), layout.x(span.to_us));
     let rounded = (class == "leads").then_some("4");
     html! {
         <rect
             class={classes!("lane", class, term_class(term))} x={f(x)} width={f((to - x).max(1.0))}
-            y={f(place.y(span.lane) - thick / 2.0)} height={f(thick)} rx={rounded}
+            y={f(layout.y(span.lane) - thick / 2.0)} height={f(thick)} rx={rounded}
         />
     }
 }
 
 /// Returns the label on or beside a lane, if there is room.
-fn words(span: &TimeSpan, place: &Place, lang: Lang) -> Option<Html> {
-    let (x, to) = (place.x(span.from_us), place.x(span.to_us));
-    let y = f(place.y(span.lane) + 4.5);
+fn words(span: &TimeSpan, layout: &DiagramLayout, lang: Lang) -> Option<Html> {
+    let (x, to) = (layout.x(span.from_us), layout.x(span.to_us));
+    let y = f(layout.y(span.lane) + 4.5);
     let (class, text, x) = match span.kind {
         TimeSpanKind::Leads(term) => {
             let long = lang.leads_term(term);
@@ -144,9 +144,9 @@ fn wide(text: &str) -> f64 {
 }
 
 /// Draws the arrow of a highlighted message.
-fn way(arrow: &Arrow, place: &Place) -> Html {
-    let from = (place.x(arrow.sent_us), place.y(arrow.from));
-    let to = place.end(arrow);
+fn way(arrow: &Arrow, layout: &DiagramLayout) -> Html {
+    let from = (layout.x(arrow.sent_us), layout.y(arrow.from));
+    let to = layout.end(arrow);
     let head = !arrow.lost && !arrow.flying;
     html! {
         <>
@@ -167,30 +167,30 @@ fn line(from: (f64, f64), to: (f64, f64), head: bool) -> String {
     }
 }
 
-fn of_client(message: ClientMessage, view: &DiagramView, place: &Place) -> Html {
+fn of_client(message: ClientMessage, view: &DiagramView, layout: &DiagramLayout) -> Html {
     let Some(lane) = view.lanes.iter().position(|&peer| peer == message.peer) else {
         return Html::default();
     };
     // The arrow starts or ends at the top edge of the request's bar.
-    let [client, peer] = [place.clients() - 12.0, place.y(lane)];
+    let [client, peer] = [layout.clients() - 12.0, layout.y(lane)];
     let (from, to) = if message.is_answer { (peer, client) } else { (client, peer) };
-    let d = line((place.x(message.from_us), from), (place.x(message.to_us), to), true);
+    let d = line((layout.x(message.from_us), from), (layout.x(message.to_us), to), true);
     html! { <path class="way of-client" {d} /> }
 }
 
 /// Draws a request as a bar with round ends, from the request's start to its answer.
-fn pill(request: &Interval, chosen: bool, now_us: u64, place: &Place) -> Html {
-    let (y, height) = place.request(request.row);
-    let x = place.x(request.from_us);
+fn pill(request: &Interval, chosen: bool, now_us: u64, layout: &DiagramLayout) -> Html {
+    let (y, height) = layout.request(request.row);
+    let x = layout.x(request.from_us);
     let to_us = request.to_us.unwrap_or(now_us.max(request.from_us));
-    let width = (place.x(to_us) - x).max(3.0);
+    let width = (layout.x(to_us) - x).max(3.0);
     let state = match request.end {
         MarkKind::Refused | MarkKind::Unknown => "failed",
         MarkKind::Done => "done",
         _ => "waits",
     };
     // Centre the text in the visible part of the bar.
-    let (begin, end) = (x.max(place.left), (x + width).min(place.right));
+    let (begin, end) = (x.max(layout.left), (x + width).min(layout.right));
     let written = height > 15.0 && end - begin > wide(&request.text) + 12.0;
     html! {
         <g key={request.id} class={classes!("request", state, chosen.then_some("chosen-one"))}>
@@ -203,7 +203,7 @@ fn pill(request: &Interval, chosen: bool, now_us: u64, place: &Place) -> Html {
 }
 
 /// Marks the point at which the chosen request was committed.
-fn commit(view: &DiagramView, place: &Place) -> Html {
+fn commit(view: &DiagramView, layout: &DiagramLayout) -> Html {
     let found = view.way.as_ref().and_then(|way| way.commit);
     let Some((peer, at_us)) = found else { return Html::default() };
     let Some(lane) = view.lanes.iter().position(|&id| id == peer) else { return Html::default() };
@@ -213,7 +213,7 @@ fn commit(view: &DiagramView, place: &Place) -> Html {
         TimeSpanKind::Leads(term) => Some(term),
         _ => None,
     });
-    let at = format!("translate({} {})", f(place.x(at_us)), f(place.y(lane)));
+    let at = format!("translate({} {})", f(layout.x(at_us)), f(layout.y(lane)));
     html! {
         <g class={classes!("committed-here", term_class(term.unwrap_or_default()))} transform={at}>
             <circle r="9" /><path d="M-4 .5l2.6 2.7 5.4-6" />
@@ -223,9 +223,9 @@ fn commit(view: &DiagramView, place: &Place) -> Html {
 
 /// Draws the icon of an event such as an election, a commit or a crash. Returns `None` if the event
 /// has no icon. `lane` is `None` if the event concerns the whole cluster.
-fn sign(lane: Option<usize>, mark: &Mark, place: &Place, height: f64) -> Option<Html> {
-    let x = place.x(mark.at_us);
-    let y = lane.map(|lane| place.y(lane));
+fn sign(lane: Option<usize>, mark: &Mark, layout: &DiagramLayout, height: f64) -> Option<Html> {
+    let x = layout.x(mark.at_us);
+    let y = lane.map(|lane| layout.y(lane));
     let at = |y: f64| format!("translate({} {})", f(x), f(y));
     Some(match (mark.kind, y) {
         (MarkKind::Leader, Some(y)) => html! {

@@ -40,7 +40,7 @@ struct EntryLook {
 }
 
 /// One cell of a row. The cell is empty if the log has no entry there.
-struct Place {
+struct EntrySlot {
     element: Element,
     entry: Option<(HtmlElement, EntryLook)>,
     /// The CSS class that says why the cell has no entry. See `LogView::gap`.
@@ -50,9 +50,9 @@ struct Place {
 /// The entries of one peer.
 struct Row {
     element: Element,
-    /// The log index of the first cell in `places`. It is 0 while the entries are blank.
+    /// The log index of the first cell in `slots`. It is 0 while the entries are blank.
     first: u64,
-    places: VecDeque<Place>,
+    slots: VecDeque<EntrySlot>,
 }
 
 /// The entries of all peers.
@@ -66,7 +66,7 @@ pub(super) struct Entries {
 /// Empty elements to clone. Cloning takes one call to the browser; building an element takes
 /// several.
 struct Templates {
-    place: Element,
+    slot: Element,
     /// A button that is not selected and is not a tab stop.
     button: Element,
     text: Element,
@@ -76,10 +76,10 @@ struct Templates {
 impl Templates {
     fn new() -> Result<Self, JsValue> {
         let document = document()?;
-        let [place, button, text, term] =
+        let [slot, button, text, term] =
             ["span", "button", "span", "b"].map(|tag| document.create_element(tag));
-        let templates = Self { place: place?, button: button?, text: text?, term: term? };
-        templates.place.set_attribute("role", "gridcell")?;
+        let templates = Self { slot: slot?, button: button?, text: text?, term: term? };
+        templates.slot.set_attribute("role", "gridcell")?;
         templates.button.set_attribute("aria-pressed", "false")?;
         templates.button.set_attribute("tabindex", "-1")?;
         Ok(templates)
@@ -121,11 +121,11 @@ impl Entries {
             // The row elements may have changed, for example after another cluster was opened.
             if self.rows.get(row).is_none_or(|known| known.element != element) {
                 self.rows.truncate(row);
-                self.rows.push(Row { element, first, places: VecDeque::new() });
+                self.rows.push(Row { element, first, slots: VecDeque::new() });
             }
-            let places = &mut self.rows[row];
-            places.move_to(first, lane.cells.len(), templates)?;
-            for (column, (place, cell)) in places.places.iter_mut().zip(&lane.cells).enumerate() {
+            let slots = &mut self.rows[row];
+            slots.move_to(first, lane.cells.len(), templates)?;
+            for (column, (slot, cell)) in slots.slots.iter_mut().zip(&lane.cells).enumerate() {
                 let before = column.checked_sub(1).and_then(|at| lane.cells[at].as_ref());
                 let look = cell.as_ref().map(|cell| EntryLook {
                     cell: match is_blank {
@@ -145,8 +145,8 @@ impl Entries {
                     lang,
                 });
                 let index = view.first + column as u64;
-                place.show_gap(if look.is_none() { view.gap(lane, index) } else { "" }, lang)?;
-                drawn += usize::from(place.show(look, templates)?);
+                slot.show_gap(if look.is_none() { view.gap(lane, index) } else { "" }, lang)?;
+                drawn += usize::from(slot.show(look, templates)?);
             }
             count = row + 1;
         }
@@ -166,37 +166,37 @@ impl Row {
     /// visible keep their elements.
     fn move_to(&mut self, first: u64, count: usize, templates: &Templates) -> Result<(), JsValue> {
         let end = first + count as u64;
-        while self.first < first && self.drop_place(VecDeque::pop_front) {
+        while self.first < first && self.drop_slot(VecDeque::pop_front) {
             self.first += 1;
         }
-        while self.first + self.places.len() as u64 > end && self.drop_place(VecDeque::pop_back) {}
-        if self.places.is_empty() {
+        while self.first + self.slots.len() as u64 > end && self.drop_slot(VecDeque::pop_back) {}
+        if self.slots.is_empty() {
             self.first = first;
         }
         while self.first > first {
-            let place = Place::new(templates)?;
-            let next = self.places.front().map(|place| &*place.element);
-            self.element.insert_before(&place.element, next)?;
-            self.places.push_front(place);
+            let slot = EntrySlot::new(templates)?;
+            let next = self.slots.front().map(|slot| &*slot.element);
+            self.element.insert_before(&slot.element, next)?;
+            self.slots.push_front(slot);
             self.first -= 1;
         }
-        while self.places.len() < count {
-            let place = Place::new(templates)?;
-            self.element.append_child(&place.element)?;
-            self.places.push_back(place);
+        while self.slots.len() < count {
+            let slot = EntrySlot::new(templates)?;
+            self.element.append_child(&slot.element)?;
+            self.slots.push_back(slot);
         }
         Ok(())
     }
 
     /// Removes the cell that `take` returns. Returns false if the row is empty.
-    fn drop_place(&mut self, take: fn(&mut VecDeque<Place>) -> Option<Place>) -> bool {
-        take(&mut self.places).map(|place| place.element.remove()).is_some()
+    fn drop_slot(&mut self, take: fn(&mut VecDeque<EntrySlot>) -> Option<EntrySlot>) -> bool {
+        take(&mut self.slots).map(|slot| slot.element.remove()).is_some()
     }
 }
 
-impl Place {
+impl EntrySlot {
     fn new(templates: &Templates) -> Result<Self, JsValue> {
-        Ok(Self { element: copy(&templates.place)?, entry: None, gap: "" })
+        Ok(Self { element: copy(&templates.slot)?, entry: None, gap: "" })
     }
 
     fn show_gap(&mut self, gap: &'static str, lang: Lang) -> Result<(), JsValue> {

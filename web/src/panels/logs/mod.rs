@@ -14,21 +14,21 @@ use self::model::{Cell, Copies, LogRow, LogView};
 use crate::i18n::Lang;
 use crate::model::ptr_eq::PtrEq;
 use crate::ui::{PanelProps, Selection, UiAction, use_view};
-use crate::widgets::canvas::{Room, use_room};
+use crate::widgets::canvas::{ElementSize, use_element_size};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::picture::crown;
 use crate::widgets::term_class;
 
 /// The width of the column of peer names, and of the gap between two cells. Both are in layout
-/// units (see `Room::unit`).
+/// units (see `ElementSize::unit`).
 const NAMES: f64 = 58.0;
 const GAP: f64 = 4.0;
 
 #[component]
 pub(crate) fn Logs(props: &PanelProps) -> Html {
     let frame = use_node_ref();
-    let room = use_room(&frame);
-    let (columns, cell) = columns(room);
+    let size = use_element_size(&frame);
+    let (columns, cell) = columns(size);
     // The index of the first visible column. With `None`, the logs scroll automatically so that the
     // newest entry stays visible.
     let from = use_state_eq(|| None::<u64>);
@@ -40,7 +40,7 @@ pub(crate) fn Logs(props: &PanelProps) -> Html {
         let (from, first) = (from.clone(), view.first);
         let index = props.selected.as_ref().and_then(Selection::index).or(view.disputed);
         // Wait until the panel's size is known. Before that, no entry is visible.
-        use_effect_with(index.filter(|_| room.size.0 > 0), move |index| {
+        use_effect_with(index.filter(|_| size.pixels.0 > 0), move |index| {
             if let Some(column) = index.and_then(|index| column_to_see(index, first, columns)) {
                 from.set(Some(column));
             }
@@ -87,8 +87,8 @@ fn rem(length: f64) -> String {
 }
 
 /// Returns the number of columns that fit, and their width.
-fn columns(room: Room) -> (u64, f64) {
-    let width = room.units().0;
+fn columns(size: ElementSize) -> (u64, f64) {
+    let width = size.units().0;
     let (least, inner) = if width < 480.0 { (42.0, width - 32.0) } else { (50.0, width - 48.0) };
     let free = (inner - NAMES).max(least);
     let count = (free / (least + GAP)).floor().max(1.0);
@@ -339,7 +339,7 @@ mod tests {
 
     #[test]
     fn as_many_columns_as_fit_share_the_width() {
-        let at = |width| columns(Room { size: (width, 200), unit: 1.0 });
+        let at = |width| columns(ElementSize { pixels: (width, 200), unit: 1.0 });
         for width in [343, 630, 900, 1_000] {
             let (count, cell) = at(width);
             #[expect(clippy::cast_precision_loss, reason = "a few columns")]

@@ -28,7 +28,7 @@ pub(super) struct FrameProps {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Part {
+enum DraggedPart {
     Begin,
     Whole,
     End,
@@ -39,13 +39,13 @@ enum Part {
 /// A drag in progress, with the pointer position and the frame's range at its start.
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Drag {
-    part: Part,
+    part: DraggedPart,
     x: i32,
     range: (u64, u64),
     moves: bool,
 }
 
-impl Part {
+impl DraggedPart {
     /// Returns the time window after this part of the frame has moved by `by_us`.
     fn moved(self, (from_us, to_us): (u64, u64), by_us: i64) -> TimeWindow {
         let least_us = WIDTH_MIN_US;
@@ -74,7 +74,7 @@ pub(super) fn Frame(props: &FrameProps) -> Html {
     // The minimum width keeps the frame visible and draggable in long runs.
     let width = (to - from).max(WIDTH / 60);
     let from = from.min(WIDTH - width);
-    let down = |part: Part| {
+    let down = |part: DraggedPart| {
         let drag = Rc::clone(&drag);
         let (range, strip, now_us) = (*range, *strip, *now_us);
         Callback::from(move |event: PointerEvent| {
@@ -83,8 +83,8 @@ pub(super) fn Frame(props: &FrameProps) -> Html {
             let at = time_at(&target, &event, strip);
             let is_near =
                 |(at_us, us_per_px): (u64, f64)| to_f64(at_us.abs_diff(now_us)) < HAND * us_per_px;
-            let is_hand = part == Part::Whole && at.is_some_and(is_near);
-            let part = if is_hand { Part::Hand } else { part };
+            let is_hand = part == DraggedPart::Whole && at.is_some_and(is_near);
+            let part = if is_hand { DraggedPart::Hand } else { part };
             *drag.borrow_mut() = Some(Drag { part, x: event.client_x(), range, moves: false });
             // Prevent the default action. Otherwise the strip's `<input type="range">` would move
             // as well.
@@ -108,7 +108,7 @@ pub(super) fn Frame(props: &FrameProps) -> Html {
             #[expect(clippy::cast_possible_truncation, reason = "at most the length of a run")]
             let by_us = (f64::from(by) * us_per_px) as i64;
             on.emit(match drag.part {
-                Part::Hand => UiAction::Act(SessionAction::GoToTime(at_us)),
+                DraggedPart::Hand => UiAction::Act(SessionAction::GoToTime(at_us)),
                 part => UiAction::ShowTime(part.moved(drag.range, by_us)),
             });
         })
@@ -124,7 +124,7 @@ pub(super) fn Frame(props: &FrameProps) -> Html {
             }
         })
     };
-    let keys = |part: Part| {
+    let keys = |part: DraggedPart| {
         let (on, range) = (on.clone(), *range);
         Callback::from(move |event: KeyboardEvent| {
             let step_us = ((range.1 - range.0) / 8).cast_signed();
@@ -138,7 +138,11 @@ pub(super) fn Frame(props: &FrameProps) -> Html {
             on.emit(UiAction::ShowTime(part.moved(range, by_us)));
         })
     };
-    let handle = |part: Part, label: &'static str, at_us: u64, x: u64, width: Option<u64>| {
+    let handle = |part: DraggedPart,
+                  label: &'static str,
+                  at_us: u64,
+                  x: u64,
+                  width: Option<u64>| {
         let text = format!("{} s", format_ms(at_us));
         html! {
             <rect
@@ -154,9 +158,9 @@ pub(super) fn Frame(props: &FrameProps) -> Html {
     };
     html! {
         <svg class="part-in-diagram">
-            { handle(Part::Whole, lang.shown_part(), range.0, from, Some(width)) }
-            { handle(Part::Begin, lang.shown_from(), range.0, from, None) }
-            { handle(Part::End, lang.shown_to(), range.1, from + width, None) }
+            { handle(DraggedPart::Whole, lang.shown_part(), range.0, from, Some(width)) }
+            { handle(DraggedPart::Begin, lang.shown_from(), range.0, from, None) }
+            { handle(DraggedPart::End, lang.shown_to(), range.1, from + width, None) }
         </svg>
     }
 }
@@ -183,11 +187,11 @@ mod tests {
     #[test]
     fn the_ends_move_alone_and_never_pass_each_other() {
         let range = (1_000_000, 2_000_000);
-        let moved = |part: Part, by_us| part.moved(range, by_us).range(0);
-        assert_eq!(moved(Part::Whole, 500_000), (1_500_000, 2_500_000));
-        assert_eq!(moved(Part::Begin, 500_000), (1_500_000, 2_000_000));
-        assert_eq!(moved(Part::End, 500_000), (1_000_000, 2_500_000));
-        assert_eq!(moved(Part::Begin, 5_000_000), (1_980_000, 2_000_000));
-        assert_eq!(moved(Part::End, -5_000_000), (1_000_000, 1_020_000));
+        let moved = |part: DraggedPart, by_us| part.moved(range, by_us).range(0);
+        assert_eq!(moved(DraggedPart::Whole, 500_000), (1_500_000, 2_500_000));
+        assert_eq!(moved(DraggedPart::Begin, 500_000), (1_500_000, 2_000_000));
+        assert_eq!(moved(DraggedPart::End, 500_000), (1_000_000, 2_500_000));
+        assert_eq!(moved(DraggedPart::Begin, 5_000_000), (1_980_000, 2_000_000));
+        assert_eq!(moved(DraggedPart::End, -5_000_000), (1_000_000, 1_020_000));
     }
 }

@@ -7,7 +7,9 @@ use raft_sim::Request;
 use raft_sim::judge::{Contradiction, Linearizability, RecentHistory};
 use yew::prelude::*;
 
-use super::answers_model::{AnswersView, Attempts, LEFT, Pill, Place, Until, Wanted, recent_keys};
+use super::answers_model::{
+    AnswersView, Attempts, LEFT, LinearizedRequest, Pill, Until, Wanted, recent_keys,
+};
 use super::requests_model::{client_name, request_text, result};
 use super::use_verdict;
 use crate::i18n::{capital, format_ms};
@@ -15,7 +17,7 @@ use crate::model::request_keys::keys_of;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, Selection, UiAction, use_view};
 use crate::widgets::actions::press_or_click;
-use crate::widgets::canvas::use_room;
+use crate::widgets::canvas::use_element_size;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::rows::{move_along, reached};
 use crate::widgets::segments::Segments;
@@ -33,7 +35,7 @@ const THREADS: usize = 44;
 pub(crate) fn Answers(panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let frame = use_node_ref();
-    let (width, _) = use_room(&frame).units();
+    let (width, _) = use_element_size(&frame).units();
     let verdict = use_verdict(panel);
     let keys = use_view(|| panel.session.read(recent_keys));
     // `None` until the user chooses a key. `Some(None)` means all keys.
@@ -175,23 +177,23 @@ fn drawing(view: &AnswersView, width: u32, panel: &PanelProps, selected: Option<
     let last = view.pills.last().map(|pill| pill.id);
     let step = (width - LEFT) / u32::try_from(view.order.len().max(1)).unwrap_or(1);
     let center = |at: usize| LEFT + step * u32::try_from(at).unwrap_or_default() + step / 2;
-    let thread = |(at, place): (usize, &Place)| {
-        let (x, to, y) = (place.effect, center(at), place.row * row + ABOVE + PILL);
+    let thread = |(at, linearized): (usize, &LinearizedRequest)| {
+        let (x, to, y) = (linearized.effect, center(at), linearized.row * row + ABOVE + PILL);
         let (bend, end) = (order_top - 30, order_top);
         let path = format!("M{x} {y}V{bend}C{x} {} {to} {} {to} {end}", end - 8, bend + 8);
         html! { <path class="thread" d={path} /> }
     };
-    let place = |(at, place): (usize, &Place)| {
+    let order_box = |(at, linearized): (usize, &LinearizedRequest)| {
         let wide = step.saturating_sub(8).min(76);
         let (x, y) = (center(at), order_top + 1);
-        let class = if place.is_write { "place write" } else { "place" };
+        let class = if linearized.is_write { "place write" } else { "place" };
         html! {
             <g {class}>
                 <rect
                     x={(x - wide / 2).to_string()} y={y.to_string()} width={wide.to_string()}
                     height="24" rx="5"
                 />
-                <text x={x.to_string()} y={(y + 17).to_string()}>{ &place.text }</text>
+                <text x={x.to_string()} y={(y + 17).to_string()}>{ &linearized.text }</text>
             </g>
         }
     };
@@ -207,7 +209,7 @@ fn drawing(view: &AnswersView, width: u32, panel: &PanelProps, selected: Option<
                 let tab = reached(is_selected, Some(each.id) == last, any);
                 pill(each, (row, is_selected, tab), panel)
             }) }
-            { for view.order.iter().enumerate().map(place) }
+            { for view.order.iter().enumerate().map(order_box) }
         </svg>
     }
 }

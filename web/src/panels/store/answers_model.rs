@@ -43,9 +43,9 @@ pub(super) struct Pill {
     pub is_blamed: bool,
 }
 
-/// An item in the linearization.
+/// A request at its position in the linearization.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Place {
+pub(super) struct LinearizedRequest {
     pub id: u64,
     /// The x position of the time at which the request took effect.
     pub effect: u32,
@@ -61,7 +61,7 @@ pub(super) struct AnswersView {
     pub rows: Vec<Option<u64>>,
     /// The requests, in the order of their invocation.
     pub pills: Vec<Pill>,
-    pub order: Vec<Place>,
+    pub order: Vec<LinearizedRequest>,
     /// The numbers of hidden requests before and after the shown requests.
     pub earlier: usize,
     pub later: usize,
@@ -156,9 +156,9 @@ impl AnswersView {
                 is_blamed: blamed.contains(&request.id),
             });
         }
-        let place = |(id, at_us): &(u64, u64)| {
+        let linearized = |(id, at_us): &(u64, u64)| {
             let position = shown.iter().position(|request| request.id == *id)?;
-            Some(Place {
+            Some(LinearizedRequest {
                 id: *id,
                 effect: axis.at(*at_us),
                 row: row_of[position],
@@ -170,7 +170,7 @@ impl AnswersView {
         Self {
             rows,
             pills,
-            order: effects.iter().filter_map(place).collect(),
+            order: effects.iter().filter_map(linearized).collect(),
             earlier: start,
             later: all.len() - end,
             clients: clients.len(),
@@ -397,7 +397,7 @@ mod tests {
             let effect = pill.effect.unwrap();
             assert!(pill.from <= effect && effect <= pill.to && pill.to <= WIDTH, "{pill:?}");
         }
-        assert!(view.order.is_sorted_by_key(|place| place.effect), "{:?}", view.order);
+        assert!(view.order.is_sorted_by_key(|request| request.effect), "{:?}", view.order);
         assert_eq!(view.pills[5].text, "x? 7");
     }
 

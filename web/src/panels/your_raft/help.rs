@@ -3,7 +3,7 @@
 
 use yew::prelude::*;
 
-use super::{Form, button, paragraph, text_area};
+use super::{YourRaftContext, button, paragraph, text_area};
 use crate::lessons::{Lesson, lessons_for_output};
 use crate::model::simulation::Simulation;
 use crate::ui::UiAction;
@@ -13,7 +13,7 @@ use crate::widgets::lesson_links::lesson_links;
 const EXAMPLE_LESSON: &str = "commit-rule-broken";
 const SAMPLE_OUTPUT: &str = "apply error: commit index=6 server=0 7304 != server=4 2217";
 
-impl Form<'_> {
+impl YourRaftContext<'_> {
     pub(super) fn example(&self) -> Html {
         let lang = self.panel.lang;
         let hints = [lang.example_hint_1(), lang.example_hint_2(), lang.example_hint_3()];

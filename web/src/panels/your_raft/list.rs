@@ -4,12 +4,12 @@ use js_sys::Date;
 use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
-use super::{Form, button, paragraph};
+use super::{YourRaftContext, button, paragraph};
 use crate::session::RecordingAction;
 use crate::storage::StoredRecording;
 use crate::widgets::icon::{Icon, icon};
 
-impl Form<'_> {
+impl YourRaftContext<'_> {
     pub(super) fn list(&self) -> Html {
         let recordings = self.panel.session.recordings();
         if recordings.is_empty() {

@@ -50,7 +50,7 @@ struct Choices {
 }
 
 /// The context that all parts of the tool share.
-struct Form<'a> {
+struct YourRaftContext<'a> {
     panel: &'a PanelProps,
     choices: UseStateHandle<Choices>,
 }
@@ -58,16 +58,16 @@ struct Form<'a> {
 #[component]
 pub(crate) fn YourRaft(props: &YourRaftProps) -> Html {
     let YourRaftProps { panel, tool } = props;
-    let form = Form { panel, choices: use_state(Choices::default) };
+    let context = YourRaftContext { panel, choices: use_state(Choices::default) };
     let preview = use_mut_ref(patterns::Preview::default);
     let has_no_example = *tool == Tool::Example && !panel.session.shows_example();
     let tool = if has_no_example { Tool::YourRaft } else { *tool };
     let (aside, body) = match tool {
-        Tool::Recordings => (form.file_button("soft", panel.lang.choose_file()), form.list()),
-        Tool::Example => (Html::default(), form.example()),
-        Tool::TestOutput => (Html::default(), form.test_output()),
-        Tool::Patterns => form.patterns(&mut preview.borrow_mut()),
-        _ => (form.courses(), form.steps()),
+        Tool::Recordings => (context.file_button("soft", panel.lang.choose_file()), context.list()),
+        Tool::Example => (Html::default(), context.example()),
+        Tool::TestOutput => (Html::default(), context.test_output()),
+        Tool::Patterns => context.patterns(&mut preview.borrow_mut()),
+        _ => (context.courses(), context.steps()),
     };
     html! {
         <ToolFrame panel={panel.clone()} title={tool.name(panel.lang)} {aside}>
@@ -76,7 +76,7 @@ pub(crate) fn YourRaft(props: &YourRaftProps) -> Html {
     }
 }
 
-impl Form<'_> {
+impl YourRaftContext<'_> {
     /// A callback that changes the choices.
     fn sets<E>(&self, change: impl Fn(&mut Choices, E) + 'static) -> Callback<E> {
         let choices = self.choices.clone();

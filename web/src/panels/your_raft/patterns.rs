@@ -6,7 +6,7 @@ use std::rc::Rc;
 use raft_sim::recording::import::{LineMeaning, Patterns};
 use yew::prelude::*;
 
-use super::{Form, button, link, text_area};
+use super::{YourRaftContext, button, link, text_area};
 use crate::i18n::Lang;
 use crate::model::entry_text::shortened;
 use crate::platform::files;
@@ -68,7 +68,7 @@ fn row(line: &str, meaning: &LineMeaning, lang: Lang) -> Html {
     html! { <li {class}>{ shortened(line, CHARACTERS_SHOWN) }<b>{ shortened(&meaning, CHARACTERS_SHOWN) }</b></li> }
 }
 
-impl Form<'_> {
+impl YourRaftContext<'_> {
     /// Returns two parts of the page: the button that opens the log as a recording, and the editor
     /// of patterns.
     pub(super) fn patterns(&self, preview: &mut Preview) -> (Html, Html) {

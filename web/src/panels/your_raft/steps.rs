@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use super::{Form, button, link, paragraph};
+use super::{YourRaftContext, button, link, paragraph};
 use crate::session::RecordingAction;
 use crate::ui::{Tool, UiAction};
 use crate::widgets::segments::Segments;
@@ -37,7 +37,7 @@ const COURSES: [Course; 2] = [
     },
 ];
 
-impl Form<'_> {
+impl YourRaftContext<'_> {
     pub(super) fn courses(&self) -> Html {
         let lang = self.panel.lang;
         let names = vec![COURSES[0].name.into(), COURSES[1].name.into(), lang.other_raft().into()];

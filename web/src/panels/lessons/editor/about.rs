@@ -4,7 +4,7 @@
 use raft_sim::lesson::Speed;
 use yew::prelude::*;
 
-use super::form::{Form, select};
+use super::form::{LessonForm, select};
 use crate::lessons::draft::{LessonText, labs_of_text, text_of_labs};
 use crate::widgets::number_input::number_field;
 
@@ -13,7 +13,7 @@ use crate::widgets::number_input::number_field;
 const USUAL_PERMILLE: u32 = 125;
 const PERMILLE_MAX: u64 = 1_024_000;
 
-pub(super) fn about(form: &Form) -> Html {
+pub(super) fn about(form: &LessonForm) -> Html {
     let lang = form.lang();
     let summary = form.text(LessonText::Summary, lang.lesson_summary());
     if form.language.is_some() {
@@ -43,7 +43,7 @@ pub(super) fn about(form: &Form) -> Html {
     }
 }
 
-fn speed(speed: Option<Speed>, form: &Form) -> Html {
+fn speed(speed: Option<Speed>, form: &LessonForm) -> Html {
     let lang = form.lang();
     let names = [lang.speed_as_before(), lang.speed_slow(), lang.speed_always()];
     let chosen = match speed {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use raft_sim::lesson::{Check, Step};
 use yew::prelude::*;
 
-use super::form::{Form, select, typed};
+use super::form::{LessonForm, select, typed};
 use crate::i18n::Lang;
 use crate::lessons::check_form::{self, FieldKind};
 use crate::lessons::draft::LessonDraft;
@@ -15,13 +15,13 @@ use crate::widgets::number_input::number_field;
 /// The context that all condition rows share.
 struct Conditions<'a> {
     step: usize,
-    form: &'a Form,
+    form: &'a LessonForm,
     /// An example condition of each kind. The drop-down list offers these.
     kinds: Rc<Vec<Check>>,
     stores: u64,
 }
 
-pub(super) fn conditions(at: usize, step: &Step, form: &Form) -> Html {
+pub(super) fn conditions(at: usize, step: &Step, form: &LessonForm) -> Html {
     let selected = form.panel.selected.as_ref();
     let kinds =
         form.panel.session.read(|simulation| check_form::kinds(selected, simulation)).into();

@@ -11,14 +11,14 @@ use crate::session::{DraftAction, SessionAction};
 use crate::ui::{PanelProps, UiAction};
 
 /// The context that all parts of the editor share.
-pub(super) struct Form {
+pub(super) struct LessonForm {
     pub(super) panel: PanelProps,
     pub(super) draft: Rc<LessonDraft>,
     /// The language into which the user translates. `None` while the user edits the original texts.
     pub(super) language: Option<String>,
 }
 
-impl Form {
+impl LessonForm {
     pub(super) fn lang(&self) -> Lang {
         self.panel.lang
     }

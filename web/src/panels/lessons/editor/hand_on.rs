@@ -4,13 +4,13 @@ use std::rc::Rc;
 
 use yew::prelude::*;
 
-use super::form::Form;
+use super::form::LessonForm;
 use crate::platform::{files, url};
 use crate::session::SessionAction;
 use crate::ui::UiAction;
 use crate::widgets::copy::copy;
 
-pub(super) fn hand_on(form: &Form, told: &UseStateHandle<Html>) -> Html {
+pub(super) fn hand_on(form: &LessonForm, told: &UseStateHandle<Html>) -> Html {
     let lang = form.lang();
     let session = &form.panel.session;
     let close = {
@@ -32,7 +32,7 @@ pub(super) fn hand_on(form: &Form, told: &UseStateHandle<Html>) -> Html {
     }
 }
 
-fn ways_on(form: &Form, told: &UseStateHandle<Html>) -> Html {
+fn ways_on(form: &LessonForm, told: &UseStateHandle<Html>) -> Html {
     let lang = form.lang();
     let shared = form.draft.shared();
     if let Err(error) = shared.validate() {

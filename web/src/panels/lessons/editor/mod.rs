@@ -23,7 +23,7 @@ mod task;
 
 use yew::prelude::*;
 
-use self::form::Form;
+use self::form::LessonForm;
 use crate::i18n::Lang;
 use crate::lessons::check_form::highlight;
 use crate::lessons::draft::{LessonDraft, LessonText};
@@ -41,7 +41,7 @@ pub(super) fn Editor(panel: &PanelProps) -> Html {
     let languages = draft.languages(lang);
     // A language can disappear from the list when its last translated text is deleted.
     let chosen = (*language).clone().filter(|code| languages.contains(code));
-    let form = Form { panel: panel.clone(), draft, language: chosen };
+    let form = LessonForm { panel: panel.clone(), draft, language: chosen };
     let choose_language = {
         let languages = languages.clone();
         Callback::from(move |at: usize| {
@@ -74,7 +74,7 @@ pub(super) fn Editor(panel: &PanelProps) -> Html {
 }
 
 /// A numbered button for each step, and a button that adds a step.
-fn step_numbers(form: &Form) -> Html {
+fn step_numbers(form: &LessonForm) -> Html {
     let lang = form.lang();
     let (steps, shown) = (form.draft.content().steps.len(), form.draft.shown());
     let number = |at: usize| {

@@ -3,7 +3,7 @@
 use raft_sim::lesson::{Question, Step};
 use yew::prelude::*;
 
-use super::form::Form;
+use super::form::LessonForm;
 use crate::lessons::draft::LessonText;
 use crate::widgets::icon::{Icon, icon};
 
@@ -11,7 +11,7 @@ use crate::widgets::icon::{Icon, icon};
 const ANSWERS_MAX: usize = 4;
 const ANSWERS_MIN: usize = 2;
 
-pub(super) fn question_form(at: usize, step: &Step, form: &Form) -> Html {
+pub(super) fn question_form(at: usize, step: &Step, form: &LessonForm) -> Html {
     let lang = form.lang();
     let translates = form.language.is_some();
     let Some(question) = &step.question else {
@@ -42,7 +42,7 @@ pub(super) fn question_form(at: usize, step: &Step, form: &Form) -> Html {
     }
 }
 
-fn answer(at: usize, number: usize, question: &Question, form: &Form) -> Html {
+fn answer(at: usize, number: usize, question: &Question, form: &LessonForm) -> Html {
     let lang = form.lang();
     let is_right = question.is_right(number);
     let right = form.edit(move |draft, _: Event| {

@@ -4,7 +4,7 @@
 use raft_sim::lesson::SolutionCommand;
 use yew::prelude::*;
 
-use super::form::Form;
+use super::form::LessonForm;
 use crate::i18n::{Lang, Ms};
 use crate::lessons::LessonPlayer;
 use crate::lessons::draft::Recorded;
@@ -12,12 +12,12 @@ use crate::session::DraftAction;
 use crate::widgets::icon::{Icon, icon};
 
 /// Returns true if the author is now recording `what` for step `at`.
-pub(super) fn is_for(at: usize, what: Recorded, form: &Form) -> bool {
+pub(super) fn is_for(at: usize, what: Recorded, form: &LessonForm) -> bool {
     form.draft.recording().is_some_and(|now| (now.step, now.what) == (at, what))
 }
 
 /// Lists the commands of a step, each with a remove button, and a button that starts a recording.
-pub(super) fn commands(at: usize, what: Recorded, form: &Form) -> Html {
+pub(super) fn commands(at: usize, what: Recorded, form: &LessonForm) -> Html {
     if is_for(at, what, form) {
         return under_way(what, form);
     }
@@ -73,7 +73,7 @@ fn in_words(commands: &[SolutionCommand], lang: Lang) -> Vec<String> {
     words.collect()
 }
 
-fn under_way(what: Recorded, form: &Form) -> Html {
+fn under_way(what: Recorded, form: &LessonForm) -> Html {
     let lang = form.lang();
     let session = &form.panel.session;
     let recorded = session.read(|simulation| form.draft.recorded(simulation));

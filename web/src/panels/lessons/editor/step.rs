@@ -5,7 +5,7 @@ use std::rc::Rc;
 use raft_sim::lesson::{Highlight, Step};
 use yew::prelude::*;
 
-use super::form::{Form, select};
+use super::form::{LessonForm, select};
 use super::{question, recording, task};
 use crate::i18n::Ms;
 use crate::lessons::check_form::{self, highlight};
@@ -18,7 +18,7 @@ use crate::widgets::number_input::number_field;
 const USUAL_PLAY_US: u64 = 500_000;
 const PLAY_MS_MAX: u64 = 3_600_000;
 
-pub(super) fn step_form(at: usize, form: &Form) -> Html {
+pub(super) fn step_form(at: usize, form: &LessonForm) -> Html {
     let lang = form.lang();
     let Some(step) = form.draft.step(at) else { return Html::default() };
     let number = at + 1;
@@ -44,7 +44,7 @@ pub(super) fn step_form(at: usize, form: &Form) -> Html {
     }
 }
 
-fn highlight_row(at: usize, step: &Step, form: &Form) -> Html {
+fn highlight_row(at: usize, step: &Step, form: &LessonForm) -> Html {
     let lang = form.lang();
     let take = {
         let (session, selected) = (Rc::clone(&form.panel.session), form.panel.selected.clone());
@@ -79,7 +79,7 @@ fn highlight_row(at: usize, step: &Step, form: &Form) -> Html {
 
 /// The collapsible form that sets how a step starts. Its `<summary>` line describes these settings
 /// in one sentence.
-fn beginning(at: usize, step: &Step, form: &Form) -> Html {
+fn beginning(at: usize, step: &Step, form: &LessonForm) -> Html {
     let lang = form.lang();
     let moment = form.draft.moment_of(at);
     let records = recording::is_for(at, Recorded::Beginning, form);
@@ -124,7 +124,7 @@ fn beginning(at: usize, step: &Step, form: &Form) -> Html {
     }
 }
 
-fn time_choice(at: usize, play_us: Option<u64>, form: &Form) -> Html {
+fn time_choice(at: usize, play_us: Option<u64>, form: &LessonForm) -> Html {
     let lang = form.lang();
     let names = [lang.time_stands().into(), lang.time_runs_for("…"), lang.time_runs_on().into()];
     let chosen = match play_us {
@@ -157,7 +157,7 @@ fn time_choice(at: usize, play_us: Option<u64>, form: &Form) -> Html {
 /// The drop-down list that selects the *end rule*: the rule whose violation ends the run. The list
 /// is hidden if the run has neither a bug nor an end rule, because a correct cluster breaks no
 /// rule.
-fn end_rule(at: usize, form: &Form) -> Html {
+fn end_rule(at: usize, form: &LessonForm) -> Html {
     let run = form.draft.run_of(at);
     if run.bug.is_none() && run.end_rule.is_none() {
         return Html::default();
@@ -171,7 +171,7 @@ fn end_rule(at: usize, form: &Form) -> Html {
 }
 
 /// The buttons that show the step in the picture, move it, and remove it.
-fn order(at: usize, form: &Form) -> Html {
+fn order(at: usize, form: &LessonForm) -> Html {
     let (lang, number) = (form.lang(), at + 1);
     let steps = form.draft.content().steps.len();
     let sign = |sign: Icon, label: String, possible: bool, onclick: Callback<MouseEvent>| {

@@ -5,13 +5,13 @@ use std::rc::Rc;
 use raft_sim::lesson::Step;
 use yew::prelude::*;
 
-use super::form::Form;
+use super::form::LessonForm;
 use super::{conditions, recording};
 use crate::lessons::check_form::kinds;
 use crate::lessons::draft::{LessonText, Recorded};
 use crate::platform::window::focus_after_render;
 
-pub(super) fn task_form(at: usize, step: &Step, form: &Form) -> Html {
+pub(super) fn task_form(at: usize, step: &Step, form: &LessonForm) -> Html {
     let lang = form.lang();
     let has_task = step.check.is_some() || !step.task.is_empty() || !step.solution.is_empty();
     let hint = step.check.as_ref().map_or(String::new(), |check| lang.check(check));

@@ -1,12 +1,13 @@
-//! The places (presets) for a new run. Each place defines the latency and the faults.
+//! The presets for a new run, which the page calls places. Each preset defines the latency and the
+//! faults.
 
 use raft_sim::{Command, DiskFault, Scenario, Settings, Span, TimedCommand};
 
-/// The peer whose disk stalls in `Place::FailingDisk`.
+/// The peer whose disk stalls in `Preset::FailingDisk`.
 pub(super) const SICK_PEER: u64 = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Place {
+pub(crate) enum Preset {
     Rack,
     City,
     Continents,
@@ -18,11 +19,11 @@ const fn span(min_us: u64, max_us: u64) -> Span {
     Span { min_us, max_us }
 }
 
-impl Place {
+impl Preset {
     pub(super) const ALL: [Self; 5] =
         [Self::Rack, Self::City, Self::Continents, Self::Wifi, Self::FailingDisk];
 
-    /// Returns the settings of this place. The election time-out is much longer than the latency,
+    /// Returns the settings of this preset. The election time-out is much longer than the latency,
     /// because otherwise two peers would often campaign at once. A client writes regularly, so that
     /// the user has something to watch.
     pub(super) fn settings(self) -> Settings {
@@ -60,7 +61,7 @@ impl Place {
         }
     }
 
-    /// The commands that inject the faults of this place at the start of a run.
+    /// The commands that inject the faults of this preset at the start of a run.
     pub(super) fn commands(self, peers: u64) -> Vec<TimedCommand> {
         let fault = DiskFault::Slow { sync: span(400_000, 800_000) };
         let command = Command::Disk { peer: SICK_PEER.min(peers), fault };
@@ -70,13 +71,13 @@ impl Place {
         }
     }
 
-    /// Returns the place whose settings and faults match `scenario`, if there is such a place.
+    /// Returns the preset whose settings and faults match `scenario`, if there is such a preset.
     pub(super) fn of(scenario: &Scenario) -> Option<Self> {
         // Ignore `write_every_us`: it is saved as 0 after the user has changed the cluster.
         let settings = |settings: Settings| Settings { write_every_us: 0, ..settings };
-        let is = |place: &Self| {
-            settings(place.settings()) == settings(scenario.settings)
-                && scenario.commands.starts_with(&place.commands(scenario.peers))
+        let is = |preset: &Self| {
+            settings(preset.settings()) == settings(scenario.settings)
+                && scenario.commands.starts_with(&preset.commands(scenario.peers))
         };
         // Search from the end. `FailingDisk` is `City` with one more command, so its scenario also
         // matches `City`.
@@ -99,39 +100,40 @@ mod tests {
     use super::*;
     use raft_sim::World;
 
-    fn scenario(place: Place, peers: u64, seed: u64) -> Scenario {
-        let commands = place.commands(peers);
-        Scenario { peers, settings: place.settings(), commands, ..Scenario::new(seed) }
+    fn scenario(preset: Preset, peers: u64, seed: u64) -> Scenario {
+        let commands = preset.commands(peers);
+        Scenario { peers, settings: preset.settings(), commands, ..Scenario::new(seed) }
     }
 
     #[test]
-    fn in_every_place_a_leader_is_elected_and_writes_end_well() {
-        for place in Place::ALL {
+    fn in_every_preset_a_leader_is_elected_and_writes_end_well() {
+        for preset in Preset::ALL {
             for (peers, seed) in [(1, 1), (3, 2), (5, 3), (5, 4), (7, 5), (9, 6)] {
-                let mut world = World::new(&scenario(place, peers, seed)).unwrap();
+                let mut world = World::new(&scenario(preset, peers, seed)).unwrap();
                 world.run_until(60_000_000);
                 let done = world.requests().filter(|request| request.outcome.is_some()).count();
-                assert!(done >= 10, "{place:?} with {peers} peers: {done} writes in a minute");
+                assert!(done >= 10, "{preset:?} with {peers} peers: {done} writes in a minute");
                 assert!(world.violation().is_none());
             }
         }
     }
 
     #[test]
-    fn a_place_is_known_by_its_settings() {
-        for place in Place::ALL {
-            let mut scenario = scenario(place, 5, 7);
-            assert_eq!(Place::of(&scenario), Some(place));
+    fn a_preset_is_known_by_its_settings() {
+        for preset in Preset::ALL {
+            let mut scenario = scenario(preset, 5, 7);
+            assert_eq!(Preset::of(&scenario), Some(preset));
             scenario.settings.write_every_us = 0;
-            assert_eq!(Place::of(&scenario), Some(place));
+            assert_eq!(Preset::of(&scenario), Some(preset));
             scenario.settings.loss_permille += 1;
-            assert_eq!(Place::of(&scenario), None);
+            assert_eq!(Preset::of(&scenario), None);
         }
     }
 
     #[test]
     fn what_is_farther_away_is_drawn_farther_apart() {
-        let radii = [Place::Rack, Place::City, Place::Wifi, Place::Continents].map(Place::radius);
+        let radii =
+            [Preset::Rack, Preset::City, Preset::Wifi, Preset::Continents].map(Preset::radius);
         assert!(radii[0] < radii[1] && radii[1] < radii[3] && radii[3] < 40.0, "{radii:?}");
     }
 }

@@ -8,7 +8,7 @@ pub(super) const TOP: f64 = 22.0;
 const PILL: f64 = 22.0;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Place {
+pub(super) struct DiagramLayout {
     from_us: u64,
     us_per_unit: f64,
     /// The x coordinate of the plot's left edge. The names of the lanes are to the left of it.
@@ -20,7 +20,7 @@ pub(super) struct Place {
     rows: bool,
 }
 
-impl Place {
+impl DiagramLayout {
     pub(super) fn new(view: &DiagramView, (width, height): (f64, f64)) -> Self {
         let small = width < 720.0;
         let (left, right) = if small { (30.0, 8.0) } else { (58.0, 20.0) };
@@ -92,8 +92,11 @@ impl Place {
 }
 
 /// Returns the times of the axis labels, and the number of decimals that they need.
-pub(super) fn axis(view: &DiagramView, place: &Place) -> (impl Iterator<Item = u64>, usize) {
-    let least_us = place.length_us(if place.left < 40.0 { 110.0 } else { 130.0 });
+pub(super) fn axis(
+    view: &DiagramView,
+    layout: &DiagramLayout,
+) -> (impl Iterator<Item = u64>, usize) {
+    let least_us = layout.length_us(if layout.left < 40.0 { 110.0 } else { 130.0 });
     let steps = (3..9).flat_map(|power| [1, 2, 5].map(|part| part * 10_u64.pow(power)));
     let step_us = { steps }.find(|&step_us| to_f64(step_us) >= least_us).unwrap_or(1_000_000_000);
     let decimals = match step_us {

@@ -12,12 +12,12 @@ const DONE: char = '=';
 
 /// A moment on a branch of the run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Place {
+pub(super) struct BranchMoment {
     pub(super) branch: u64,
     pub(super) moment: Moment,
 }
 
-impl Place {
+impl BranchMoment {
     pub(super) fn here(simulation: &Simulation) -> Self {
         let timeline = simulation.timeline();
         Self { branch: timeline.branch().id(), moment: timeline.moment() }
@@ -37,13 +37,13 @@ impl Place {
 /// The reader's position in a link: the present step, the moment at which each step so far began,
 /// and the moment at which the present task was solved.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct ReadersPlace {
+pub(crate) struct ReaderPosition {
     pub(crate) step: usize,
     pub(crate) began: Vec<Option<Moment>>,
     pub(crate) done: Option<Moment>,
 }
 
-impl ReadersPlace {
+impl ReaderPosition {
     /// Ignores invalid parts.
     pub(crate) fn parse(text: &str) -> Self {
         let moment = |word: &str| {
@@ -79,20 +79,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_place_in_a_link_is_read_back_also_that_of_a_released_version() {
+    fn a_position_in_a_link_is_read_back_also_that_of_a_released_version() {
         let moment = |events, at_us| Some(Moment { events, at_us });
-        let place = ReadersPlace {
+        let position = ReaderPosition {
             step: 2,
             began: vec![moment(1, 20), None, moment(300, 4_000)],
             done: moment(310, 4_100),
         };
-        assert_eq!(place.to_text(), "2 1.20 - 300.4000 =310.4100");
-        assert_eq!(ReadersPlace::parse(&place.to_text()), place);
-        let released = ReadersPlace { done: None, ..place };
-        assert_eq!(ReadersPlace::parse("2 1.20 - 300.4000"), released);
-        assert_eq!(ReadersPlace::parse(""), ReadersPlace::default());
-        assert_eq!(ReadersPlace::parse("x =y z").began, [None]);
-        let long = ReadersPlace { began: vec![moment(1_000_000, 2_000_000); 40], ..released };
+        assert_eq!(position.to_text(), "2 1.20 - 300.4000 =310.4100");
+        assert_eq!(ReaderPosition::parse(&position.to_text()), position);
+        let released = ReaderPosition { done: None, ..position };
+        assert_eq!(ReaderPosition::parse("2 1.20 - 300.4000"), released);
+        assert_eq!(ReaderPosition::parse(""), ReaderPosition::default());
+        assert_eq!(ReaderPosition::parse("x =y z").began, [None]);
+        let long = ReaderPosition { began: vec![moment(1_000_000, 2_000_000); 40], ..released };
         assert_eq!(long.to_text(), "2");
     }
 }
