@@ -106,7 +106,7 @@ struct EventJson {
 
 /// The newest events first.
 fn latest_events(world: &World, count: usize) -> Vec<EventJson> {
-    let told = |happening: &Happening| EventJson {
+    let to_json = |happening: &Happening| EventJson {
         number: happening.number,
         at_us: happening.at_us,
         peer: happening.what.peer(),
@@ -114,7 +114,7 @@ fn latest_events(world: &World, count: usize) -> Vec<EventJson> {
         etcd: happening.what.in_etcds_words(),
         detail: happening.what.is_detail(),
     };
-    world.happenings().rev().take(count).map(told).collect()
+    world.happenings().rev().take(count).map(to_json).collect()
 }
 
 pub(crate) fn install(session: &Rc<Session>) {

@@ -26,7 +26,7 @@ pub fn run() {
     }
     wasm_bindgen_futures::spawn_local(async {
         let query = web_sys::window().and_then(|window| window.location().search().ok());
-        let knows_old_page = returning_visitor::has_to_be_told();
+        let knows_old_page = returning_visitor::needs_note();
         let launch = LaunchOptions::parse(&query.unwrap_or_default(), url::fragment().as_deref());
         match Session::open(&launch).await {
             Ok(session) => show(session, knows_old_page),

@@ -15,7 +15,7 @@ pub(super) struct NoticesProps {
     pub(super) on_dismiss: Callback<Notice>,
     /// Called when the user dismisses the note that tells users of an earlier version where the
     /// buttons have moved. None hides the note.
-    pub(super) on_told: Option<Callback<MouseEvent>>,
+    pub(super) on_dismiss_changes_note: Option<Callback<MouseEvent>>,
 }
 
 /// Shows each notice as a banner.
@@ -65,7 +65,7 @@ pub(super) fn Notices(props: &NoticesProps) -> Html {
     html! {
         <div class="notices">
             { for props.notices.iter().map(banner) }
-            if let Some(onclick) = props.on_told.clone() {
+            if let Some(onclick) = props.on_dismiss_changes_note.clone() {
                 <div class="notice quiet-notice" role="status">
                     <p>{ lang.where_buttons_went() }</p>
                     <button {onclick}>{ lang.dismiss() }</button>

@@ -3,7 +3,7 @@
 use web_sys::{Storage, window};
 
 /// The page sets this localStorage key when the visitor has read the note or does not need it.
-const TOLD: &str = "raft-playground-told";
+const NOTE_DISMISSED: &str = "raft-playground-told";
 /// The localStorage keys that version 0.1.0 left behind.
 const LEFT: [&str; 5] = [
     "raft-playground-cluster",
@@ -19,22 +19,22 @@ fn storage() -> Option<Storage> {
 
 /// Returns true if this browser has used an earlier version, and the user has not dismissed the
 /// note. Call this before the page stores anything.
-pub(super) fn has_to_be_told() -> bool {
+pub(super) fn needs_note() -> bool {
     let Some(storage) = storage() else { return false };
     let has = |key: &str| storage.get_item(key).is_ok_and(|text| text.is_some());
-    if has(TOLD) {
+    if has(NOTE_DISMISSED) {
         return false;
     }
     let is_returning = LEFT.into_iter().any(has);
     if !is_returning {
-        set_told();
+        dismiss_note();
     }
     is_returning
 }
 
-pub(super) fn set_told() {
+pub(super) fn dismiss_note() {
     if let Some(storage) = storage() {
         // If the browser cannot store this, the note is shown again on the next visit.
-        let _ = storage.set_item(TOLD, "1");
+        let _ = storage.set_item(NOTE_DISMISSED, "1");
     }
 }

@@ -143,7 +143,7 @@ async fn a_selected_peer_is_crashed_by_its_button_and_then_offers_to_restart() {
 #[component]
 fn Stage(props: &PanelProps) -> Html {
     html! {
-        <Cluster panel={props.clone()} shown_messages={ShownMessages::All} show_fate=false still=false />
+        <Cluster panel={props.clone()} shown_messages={ShownMessages::All} show_fate=false reduced_motion=false />
     }
 }
 

@@ -16,9 +16,9 @@ use crate::ui::{PanelProps, Tool};
 use crate::widgets::tool_frame::ToolFrame;
 
 pub(super) fn tool_panel(tool: Tool, panel: &PanelProps) -> Html {
-    // `run` is the Yew key of some panels. A new key resets the panel's state, which may refer to
-    // things that do not exist in another run.
-    let run = panel.session.open_count();
+    // `run_id` is the Yew key of some panels. A new key resets the panel's state, which may refer
+    // to things that do not exist in another run.
+    let run_id = panel.session.run_id();
     let is_recorded = panel.session.shows_recording();
     let unavailable = |why: &'static str| {
         html! {
@@ -41,16 +41,16 @@ pub(super) fn tool_panel(tool: Tool, panel: &PanelProps) -> Html {
         Tool::Lessons => html! { <LessonList ..panel.clone() /> },
         Tool::Lesson => html! { <LessonPanel ..panel.clone() /> },
         Tool::Store => html! { <Store ..panel.clone() /> },
-        Tool::Answers => html! { <Answers key={run} ..panel.clone() /> },
-        Tool::Faults => html! { <Faults key={run} ..panel.clone() /> },
+        Tool::Answers => html! { <Answers key={run_id} ..panel.clone() /> },
+        Tool::Faults => html! { <Faults key={run_id} ..panel.clone() /> },
         Tool::Rules => html! { <Rules ..panel.clone() /> },
         Tool::Bugs => html! { <Bugs ..panel.clone() /> },
         Tool::Search => html! { <Search ..panel.clone() /> },
-        Tool::Events => html! { <Events key={run} ..panel.clone() /> },
-        Tool::Charts => html! { <Charts key={run} ..panel.clone() /> },
+        Tool::Events => html! { <Events key={run_id} ..panel.clone() /> },
+        Tool::Charts => html! { <Charts key={run_id} ..panel.clone() /> },
         // The page always shows the logs in their own place, so `Tool::Logs` opens the Fields
         // panel.
-        Tool::Fields | Tool::Logs => html! { <Fields key={run} ..panel.clone() /> },
+        Tool::Fields | Tool::Logs => html! { <Fields key={run_id} ..panel.clone() /> },
         Tool::Shapes => html! {
             <ToolFrame panel={panel.clone()} title={tool.name(panel.lang)}>
                 <Legend lang={panel.lang} />

@@ -16,7 +16,7 @@ use crate::widgets::rows::{move_along, reached};
 pub(super) fn CompareForm(props: &DialogProps) -> Html {
     let panel = &props.panel;
     let lang = panel.lang;
-    let choices = use_memo(panel.session.open_count(), |_| {
+    let choices = use_memo(panel.session.run_id(), |_| {
         let scenario = panel.session.read(|simulation| simulation.world().scenario().clone());
         SettingChange::choices(&scenario)
     });

@@ -39,12 +39,12 @@ struct DialogProps {
     panel: PanelProps,
     run: PresentRun,
     /// Changes when another run is opened.
-    opened: u64,
+    run_id: u64,
 }
 
 impl PartialEq for DialogProps {
     fn eq(&self, other: &Self) -> bool {
-        (self.panel.lang, self.run, self.opened) == (other.panel.lang, other.run, other.opened)
+        (self.panel.lang, self.run, self.run_id) == (other.panel.lang, other.run, other.run_id)
     }
 }
 
@@ -58,7 +58,7 @@ impl DialogProps {
         } else {
             PresentRun::InMemory
         };
-        Self { panel: panel.clone(), run, opened: session.open_count() }
+        Self { panel: panel.clone(), run, run_id: session.run_id() }
     }
 }
 

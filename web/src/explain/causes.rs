@@ -30,8 +30,8 @@ pub(super) fn causes(timeline: &Timeline, happening: &Happening, lang: Lang) -> 
         let by_user = timeline.branch().commands().any(|(event, _)| event == cause.event);
         let recorded = world.recording().map(|_| lang.happening_in(world, &cause.what));
         let Some(text) = recorded.or_else(|| lang.cause(&cause.what, by_user)) else { return };
-        let is_told = chain.last().map_or(own.as_ref(), |last| Some(&last.text)) == Some(&text);
-        if !is_told {
+        let is_repeated = chain.last().map_or(own.as_ref(), |last| Some(&last.text)) == Some(&text);
+        if !is_repeated {
             chain.push(Cause { event: cause.event, text });
         }
     };

@@ -24,7 +24,7 @@ pub(crate) struct EventDetails {
     pub at_us: Option<u64>,
     /// The event that scheduled this one. None for a command of the user.
     pub cause: Option<u64>,
-    pub told: Vec<Effect>,
+    pub effects: Vec<Effect>,
     /// True if the shown world has no details of the event, because the event is in the future or
     /// too old. The user can move the run to the event to see its details.
     pub elsewhere: bool,
@@ -35,7 +35,7 @@ impl EventDetails {
         let world = timeline.world();
         let row = timeline.tape().event(event);
         let happenings = world.happenings().rev().skip_while(|h| h.event > event);
-        let mut told: Vec<Effect> = happenings
+        let mut effects: Vec<Effect> = happenings
             .take_while(|happening| happening.event == event)
             .map(|happening| Effect {
                 number: happening.number,
@@ -45,13 +45,13 @@ impl EventDetails {
                 causes: causes(timeline, happening, lang),
             })
             .collect();
-        told.reverse();
+        effects.reverse();
         let forgotten = world.happenings().next().is_none_or(|first| first.event > event);
         Self {
             event,
             at_us: row.map(|row| row.at_us),
             cause: timeline.tape().cause_of(event).filter(|&cause| cause > 0),
-            told,
+            effects,
             elsewhere: event > world.events_handled() || forgotten,
         }
     }
@@ -78,7 +78,8 @@ mod tests {
         let elected = marks.find(|mark| mark.kind == MarkKind::Leader).unwrap().event;
         let details = EventDetails::of(&timeline, elected, Lang::En);
         assert!(!details.elsewhere && details.cause.is_some());
-        let role = details.told.iter().find(|told| told.text.contains(" leads term ")).unwrap();
+        let role =
+            details.effects.iter().find(|effect| effect.text.contains(" leads term ")).unwrap();
         assert!(!role.why.facts.is_empty(), "{role:?}");
         assert!(role.causes.iter().all(|cause| cause.event <= elected), "{role:?}");
         assert!(role.causes[0].text.ends_with(" heard no leader"), "{role:?}");
@@ -90,6 +91,6 @@ mod tests {
         let last = timeline.head().events;
         timeline.go_to_time(500_000);
         let details = EventDetails::of(&timeline, last, Lang::En);
-        assert!(details.elsewhere && details.told.is_empty() && details.at_us.is_some());
+        assert!(details.elsewhere && details.effects.is_empty() && details.at_us.is_some());
     }
 }

@@ -13,8 +13,8 @@ pub(crate) fn NarrationPanel(panel: &PanelProps) -> Html {
             return NarrationView::of_opening(done, panel.lang);
         }
         panel.session.read(|simulation| {
-            let (opened, runs) = (panel.session.open_count(), simulation.is_running());
-            narrator.borrow_mut().follow(simulation.timeline(), opened, runs, panel.lang)
+            let (run_id, is_playing) = (panel.session.run_id(), simulation.is_running());
+            narrator.borrow_mut().follow(simulation.timeline(), run_id, is_playing, panel.lang)
         })
     });
     narration(&view)

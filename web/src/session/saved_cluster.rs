@@ -128,7 +128,7 @@ impl Session {
     }
 
     /// Returns a counter that rises each time another run is opened.
-    pub(crate) fn open_count(&self) -> u64 {
+    pub(crate) fn run_id(&self) -> u64 {
         self.saved_cluster.openings.get()
     }
 
@@ -201,10 +201,10 @@ impl Session {
                 }
             }
         };
-        let before = self.open_count();
+        let before = self.run_id();
         let opened = Disk::open(&options, on_loss).await;
         self.remove_notice(&NoticeKind::Opening);
-        if opening.unasked && self.open_count() != before {
+        if opening.unasked && self.run_id() != before {
             // The user has opened something else meanwhile.
             return;
         }
@@ -239,11 +239,10 @@ impl Session {
     /// Waits until no other tab runs the cluster, and then opens it. If this tab is busy with
     /// another run, a notice offers to open the cluster instead.
     fn open_when_free(self: &Rc<Self>, cluster: u64) {
-        let (session, opening) = (Rc::downgrade(self), self.open_count());
+        let (session, run_id) = (Rc::downgrade(self), self.run_id());
         let name = ClusterList::default().database(cluster);
         spawn_local(async move {
-            let is_over =
-                || session.upgrade().is_none_or(|session| session.open_count() != opening);
+            let is_over = || session.upgrade().is_none_or(|session| session.run_id() != run_id);
             // A background tab waits, so that a visible tab can take the cluster first.
             while storage::until_free(&name, is_over).await {
                 if !wait::is_hidden() {
@@ -251,7 +250,7 @@ impl Session {
                 }
                 wait::until_visible().await;
             }
-            let Some(session) = session.upgrade().filter(|session| session.open_count() == opening)
+            let Some(session) = session.upgrade().filter(|session| session.run_id() == run_id)
             else {
                 return;
             };
@@ -330,7 +329,7 @@ impl Session {
     /// Continues in memory. Acknowledged requests stay acknowledged.
     fn on_disk_lost(self: &Rc<Self>, loss: &DiskLost) {
         self.saved_cluster.release();
-        self.saved_cluster.lost.set(Some(self.open_count()));
+        self.saved_cluster.lost.set(Some(self.run_id()));
         self.simulation.borrow_mut().stop_saving();
         self.add_notice(NoticeKind::DiskLost(loss.clone()), self.cluster());
         if *loss == DiskLost::Fenced {
@@ -359,7 +358,7 @@ impl Session {
     /// The state in memory, if this tab runs the cluster and has lost its disk.
     pub(crate) fn newer_than_stored(&self, cluster: u64) -> Option<ExportFile> {
         let is_here =
-            self.saved_cluster.lost.get() == Some(self.open_count()) && self.cluster() == cluster;
+            self.saved_cluster.lost.get() == Some(self.run_id()) && self.cluster() == cluster;
         (is_here && !self.read(Simulation::is_damaged)).then(|| {
             let mut contents = self.read(Simulation::stored_data);
             contents.position = self.saved_cluster.position.get();

@@ -122,11 +122,11 @@ const INTERVAL_MS: f64 = 500.0;
 pub(crate) struct UrlSync {
     /// The session's revision and the view settings from which the URL was last computed.
     held: Option<(u64, ViewSettings)>,
-    /// The value of [`Session::open_count`] when `held` was set.
-    held_opening: u64,
+    /// The value of [`Session::run_id`] when `held` was set.
+    held_run_id: u64,
     text: String,
-    /// The value of [`Session::open_count`] for the run in `text`.
-    opening: u64,
+    /// The value of [`Session::run_id`] for the run in `text`.
+    run_id: u64,
     changed_ms: f64,
 }
 
@@ -142,11 +142,11 @@ impl UrlSync {
         let is_held = self.held.as_ref().is_some_and(|(held, seen)| {
             seen == view_settings && (*held == revision || !stands || !session.is_detached())
         });
-        if is_held && self.held_opening == session.open_count() {
+        if is_held && self.held_run_id == session.run_id() {
             return;
         }
         self.held = Some((revision, view_settings.clone()));
-        self.held_opening = session.open_count();
+        self.held_run_id = session.run_id();
         let link = if session.shows_recording() {
             let mut view = view_settings.unusual().to_map();
             session.name_recording(&mut view);
@@ -160,10 +160,10 @@ impl UrlSync {
             Some(link) => link,
             // The run is too long for a URL. Keep the old URL if it holds an earlier moment of the
             // same run.
-            None if session.is_detached() && self.opening == session.open_count() => return,
+            None if session.is_detached() && self.run_id == session.run_id() => return,
             None => url::encode_pairs(&view_settings.unusual().to_map()),
         };
-        self.opening = session.open_count();
+        self.run_id = session.run_id();
         if text != self.text {
             show(&text);
             self.changed_ms = now_ms;
@@ -175,7 +175,7 @@ impl UrlSync {
     /// to inspect the link, or try it elsewhere.
     pub(crate) fn keep(&mut self, session: &Session, view_settings: ViewSettings) {
         self.reset();
-        self.held_opening = session.open_count();
+        self.held_run_id = session.run_id();
         self.held = Some((session.revision(), view_settings));
     }
 

@@ -6,12 +6,12 @@ use yew::prelude::*;
 use crate::i18n::Lang;
 use crate::platform::clipboard;
 
-/// Copies `text` to the clipboard, and puts a confirmation into `told`. If the browser refuses,
-/// `told` gets a text area instead, from which the user can copy the text by hand.
-pub(crate) fn copy(text: String, lang: Lang, told: UseStateHandle<Html>) {
+/// Copies `text` to the clipboard, and puts a confirmation into `status`. If the browser refuses,
+/// `status` gets a text area instead, from which the user can copy the text by hand.
+pub(crate) fn copy(text: String, lang: Lang, status: UseStateHandle<Html>) {
     let written = clipboard::write(&text);
     spawn_local(async move {
-        told.set(if written.await {
+        status.set(if written.await {
             lang.copied().into()
         } else {
             html! {

@@ -29,8 +29,8 @@ pub(crate) fn go_there(details: &EventDetails, panel: &PanelProps) -> Html {
 }
 
 /// Shows the line that etcd would write to its log for this effect, if there is one.
-pub(crate) fn in_etcds_words(told: &Effect, lang: Lang) -> Html {
-    let Some(text) = &told.etcd else { return Html::default() };
+pub(crate) fn in_etcds_words(effect: &Effect, lang: Lang) -> Html {
+    let Some(text) = &effect.etcd else { return Html::default() };
     html! { <p class="source" title={lang.etcd_hint()}>{ "etcd " }<code>{ text }</code></p> }
 }
 
@@ -47,11 +47,11 @@ pub(crate) fn planned_by(details: &EventDetails, panel: &PanelProps) -> Html {
 
 /// Explains why one effect of an event happened: the compared facts, the decision, the rule, the
 /// causes and the sources.
-pub(crate) fn why(told: &Effect, panel: &PanelProps) -> Html {
-    let (lang, why) = (panel.lang, &told.why);
+pub(crate) fn why(effect: &Effect, panel: &PanelProps) -> Html {
+    let (lang, why) = (panel.lang, &effect.why);
     // Omit the sentence about the decision if the first fact is drawn as a picture.
     let is_drawn = |fact: &Fact| matches!(fact.left.what, Shown::Log(_) | Shown::Voters(_));
-    let decision = why.decision.as_ref().filter(|decision| **decision != told.text);
+    let decision = why.decision.as_ref().filter(|decision| **decision != effect.text);
     let decision = decision.filter(|_| !why.facts.first().is_some_and(is_drawn));
     let rule = why.rule.and_then(|rule| lang.rule_of_core(rule));
     let (first, others) = match why.facts.split_first() {
@@ -65,8 +65,8 @@ pub(crate) fn why(told: &Effect, panel: &PanelProps) -> Html {
             if let Some(decision) = decision { <p>{ decision }</p> }
             if let Some(rule) = rule { <p class="rule">{ rule }</p> }
             { for why.lines.iter().map(|line| html! { <p class="source"><code>{ line }</code></p> }) }
-            { causes(told, panel) }
-            { source(&told.why, lang) }
+            { causes(effect, panel) }
+            { source(&effect.why, lang) }
         </div>
     }
 }
@@ -150,11 +150,11 @@ pub(crate) fn log_end(end: &LogEnd) -> Html {
 }
 
 /// The causes of an effect, oldest first. Each link selects its event.
-fn causes(told: &Effect, panel: &PanelProps) -> Html {
-    if told.causes.is_empty() {
+fn causes(effect: &Effect, panel: &PanelProps) -> Html {
+    if effect.causes.is_empty() {
         return Html::default();
     }
-    let links = told.causes.iter().enumerate().map(|(at, cause)| {
+    let links = effect.causes.iter().enumerate().map(|(at, cause)| {
         let select = UiAction::SelectInTool(Selection::Event(cause.event));
         html! {
             <li key={at}>

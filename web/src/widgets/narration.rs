@@ -116,8 +116,8 @@ impl Narrator {
     pub(crate) fn follow(
         &mut self,
         timeline: &Timeline,
-        opened: u64,
-        runs: bool,
+        run_id: u64,
+        is_playing: bool,
         lang: Lang,
     ) -> NarrationView {
         let world = timeline.world();
@@ -126,10 +126,13 @@ impl Narrator {
             let what = lang.rule_is_broken_in_words(words.name);
             return NarrationView { what, why: words.broken.to_owned(), broken: true, done: None };
         }
-        self.narration.follow(timeline, opened);
+        self.narration.follow(timeline, run_id);
         if world.recording().is_some() {
             // Describe every event while paused, and only important ones while playing.
-            let line = self.choose(now_ms(), runs).or_else(|| self.line.clone()).filter(|_| runs);
+            let line = self
+                .choose(now_ms(), is_playing)
+                .or_else(|| self.line.clone())
+                .filter(|_| is_playing);
             return NarrationView::of_finding(world, lang).unwrap_or_else(|| match line {
                 Some(line) => NarrationView {
                     what: shortened(&lang.told(&line.what).0, WHAT_MAX),
@@ -138,7 +141,7 @@ impl Narrator {
                 None => NarrationView::of_recorded_event(world, lang),
             });
         }
-        let (what, why) = match (self.choose(now_ms(), runs), world.leader()) {
+        let (what, why) = match (self.choose(now_ms(), is_playing), world.leader()) {
             (Some(line), _) => lang.told(&line.what),
             (None, Some(leader)) => match deserted_leader(world, leader) {
                 Some(old) => (lang.two_leaders(leader), lang.no_majority_behind(old)),

@@ -21,7 +21,7 @@ use crate::ui::{Dialog, DrawerState, Selection, SheetTab, Tool, UiAction, ViewSe
 
 impl App {
     /// Applies the view settings of the opened link.
-    pub(super) fn look_as_told(&mut self, session: &Session) {
+    pub(super) fn apply_view_of_link(&mut self, session: &Session) {
         if let Some(view) = session.take_view() {
             self.look_as(ViewSettings::from_map(&view));
         }
@@ -165,7 +165,7 @@ impl App {
         self.problem = outcome.err().map(Problem::Refused);
         if tells {
             self.follow_lesson(session);
-            self.look_as_told(session);
+            self.apply_view_of_link(session);
         } else if is_command {
             self.return_to_lesson(session);
         }

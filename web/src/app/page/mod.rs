@@ -70,13 +70,13 @@ pub(crate) enum Msg {
     Dismiss(Notice),
     /// The user has dismissed the note that says where the buttons of the earlier version have
     /// moved.
-    Told,
+    DismissChangesNote,
     /// The user has changed the URL's fragment.
     Address,
     /// The window has changed between the narrow and the wide layout. True means narrow.
     Narrow(bool),
     /// The user's preference for reduced motion has changed. True means reduced motion.
-    Still(bool),
+    ReducedMotion(bool),
     /// The system's theme has changed.
     SystemTheme,
     /// The window size or the contrast has changed, so the canvases must be repainted.
@@ -90,8 +90,8 @@ pub(crate) struct App {
     pace: Pace,
     /// True if the logs grow too fast to read.
     is_busy: bool,
-    /// Identifies the open run: the last seen value of [`Session::open_count`].
-    opening: u64,
+    /// Identifies the open run: the last seen value of [`Session::run_id`].
+    run_id: u64,
     notices: Vec<Notice>,
     selected: Option<Selection>,
     tool: Option<Tool>,
@@ -111,12 +111,12 @@ pub(crate) struct App {
     sheet: DrawerState,
     sheet_tab: SheetTab,
     narrow: bool,
-    still: bool,
+    reduced_motion: bool,
     /// True if the page shows the large view, which is meant for lecture halls.
     large: bool,
     /// True while the page shows the note that says where the buttons of the earlier version have
     /// moved.
-    tells_of_changes: bool,
+    shows_changes_note: bool,
     problem: Option<Problem>,
     theme: Theme,
     lang: Lang,
@@ -165,7 +165,7 @@ impl Component for App {
             schedule: RenderSchedule::default(),
             pace: Pace::default(),
             is_busy: false,
-            opening: session.open_count(),
+            run_id: session.run_id(),
             notices: session.notices(),
             selected: None,
             tool: None,
@@ -181,9 +181,9 @@ impl Component for App {
             sheet: DrawerState::default(),
             sheet_tab: SheetTab::default(),
             narrow: window::watch_narrow(link.callback(Msg::Narrow)),
-            still: window::watch_reduced_motion(link.callback(Msg::Still)),
+            reduced_motion: window::watch_reduced_motion(link.callback(Msg::ReducedMotion)),
             large: false,
-            tells_of_changes: ctx.props().knows_old_page,
+            shows_changes_note: ctx.props().knows_old_page,
             problem: None,
             theme: Theme::preferred(),
             lang,
@@ -197,7 +197,7 @@ impl Component for App {
             listen_for_files(&app.on);
         }
         app.follow_lesson(session);
-        app.look_as_told(session);
+        app.apply_view_of_link(session);
         if app.notices.iter().any(|notice| matches!(notice.kind, NoticeKind::LinkRefused(_))) {
             app.url_sync.keep(session, app.view_settings());
         }
@@ -251,7 +251,9 @@ impl Component for App {
                     <Notices
                         notices={self.notices.clone()} lang={self.lang}
                         on_remedy={self.on_remedy.clone()} on_dismiss={self.on_dismiss.clone()}
-                        on_told={self.tells_of_changes.then(|| ctx.link().callback(|_| Msg::Told))}
+                        on_dismiss_changes_note={self.shows_changes_note.then(|| {
+                            ctx.link().callback(|_| Msg::DismissChangesNote)
+                        })}
                     />
                 }
                 if has_diagram {
@@ -303,12 +305,12 @@ impl App {
             Msg::NoticeAction(notice, action) => self.action(session, &notice, action),
             Msg::Address => self.open_address(session),
             Msg::Dismiss(notice) => session.dismiss(&notice),
-            Msg::Told => {
-                returning_visitor::set_told();
-                self.tells_of_changes = false;
+            Msg::DismissChangesNote => {
+                returning_visitor::dismiss_note();
+                self.shows_changes_note = false;
             }
             Msg::Narrow(narrow) => self.narrow = narrow,
-            Msg::Still(still) => self.still = still,
+            Msg::ReducedMotion(reduced_motion) => self.reduced_motion = reduced_motion,
             Msg::SystemTheme => {
                 self.theme.show();
                 session.mark_changed();
@@ -356,8 +358,10 @@ impl App {
         html! {
             <OtherRun panel={props.clone()}>
                 <OtherCluster
-                    panel={props.clone()} shown_messages={self.shown_messages} still={self.still}
-                    show_fate={self.show_fate} told={self.schedule.revision(PagePart::Words)}
+                    panel={props.clone()} shown_messages={self.shown_messages}
+                    reduced_motion={self.reduced_motion}
+                    show_fate={self.show_fate}
+                    label_revision={self.schedule.revision(PagePart::Words)}
                 />
             </OtherRun>
         }
@@ -389,7 +393,8 @@ impl App {
                 </button>
                 <Cluster
                     panel={props.clone()} shown_messages={self.shown_messages}
-                    show_fate={self.show_fate} still={self.still} told={words.revision}
+                    show_fate={self.show_fate} reduced_motion={self.reduced_motion}
+                    label_revision={words.revision}
                 />
                 if compares {
                     <ComparedNarration panel={words} other=false />
@@ -406,7 +411,8 @@ impl App {
         let compares = props.session.jobs().is_comparing();
         let whole = tool.is_some_and(|tool| !tool.is_below_logs());
         // The open diagram already describes a selected entry or request.
-        let told = self.diagram && self.selected.as_ref().is_some_and(is_told_by_diagram);
+        let is_in_diagram =
+            self.diagram && self.selected.as_ref().is_some_and(is_described_by_diagram);
         html! {
             <div class={classes!("side", whole.then_some("whole"))}>
                 if !whole {
@@ -418,7 +424,7 @@ impl App {
                 }
                 if let Some(tool) = tool {
                     { tool_panel(tool, &context) }
-                } else if !told && (!compares || self.selected.is_some()) {
+                } else if !is_in_diagram && (!compares || self.selected.is_some()) {
                     <ContextPanel ..context />
                 }
             </div>
@@ -430,8 +436,8 @@ impl App {
     fn front_tool(&self) -> Option<Tool> {
         let open = self.tool.filter(|_| self.tool_in_front || self.selected.is_none());
         let selected = self.selected.as_ref();
-        let told = selected.filter(|it| !(self.diagram && is_told_by_diagram(it)));
-        open.or_else(|| told.and_then(tool_that_shows))
+        let outside_diagram = selected.filter(|it| !(self.diagram && is_described_by_diagram(it)));
+        open.or_else(|| outside_diagram.and_then(tool_that_shows))
     }
 
     /// Says why the last action of the user was not possible.
@@ -494,9 +500,10 @@ impl App {
         session.frame(frame_ms);
         self.url_sync.update(session, &self.view_settings(), began_ms);
         let news = self.refresh(session);
-        let (runs, newest) = session.read(|now| (now.is_running(), newest_index(now.world())));
+        let (is_playing, newest) =
+            session.read(|now| (now.is_running(), newest_index(now.world())));
         let was_busy = self.is_busy;
-        self.is_busy = self.pace.is_busy(newest, began_ms) && runs;
+        self.is_busy = self.pace.is_busy(newest, began_ms) && is_playing;
         // Each frame redraws only one part. So the page may need to draw even if nothing is new,
         // because a part may still show an older revision.
         let part_is_old = self.schedule.next(self.revision, began_ms, self.is_busy);
@@ -513,7 +520,7 @@ impl App {
     /// Copies the session's changes into the page. Returns true if anything changed.
     fn refresh(&mut self, session: &Session) -> bool {
         self.notice_opening(session);
-        self.look_as_told(session);
+        self.apply_view_of_link(session);
         let task_done = session.read_lesson(LessonPlayer::is_done).unwrap_or(false);
         if task_done && !std::mem::replace(&mut self.task_done, task_done) {
             // The task is done, so show the lesson with its next text.
@@ -533,7 +540,7 @@ impl App {
 
     /// Clears the selection and the last problem if another cluster was opened.
     fn notice_opening(&mut self, session: &Session) {
-        if std::mem::replace(&mut self.opening, session.open_count()) != self.opening {
+        if std::mem::replace(&mut self.run_id, session.run_id()) != self.run_id {
             (self.problem, self.selected) = (None, None);
             if session.shows_recording() {
                 // Show the context panel, which explains the failure in the recording.
@@ -557,7 +564,7 @@ fn tool_that_shows(selected: &Selection) -> Option<Tool> {
 
 /// Returns true if the diagram's headline describes this selection, so the context panel is not
 /// needed.
-fn is_told_by_diagram(selected: &Selection) -> bool {
+fn is_described_by_diagram(selected: &Selection) -> bool {
     matches!(selected, Selection::Entry { .. } | Selection::Request(_))
 }
 

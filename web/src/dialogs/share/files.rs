@@ -127,8 +127,8 @@ pub(super) async fn opened(
     let mut count = 1;
     for line in lines {
         if let Err(error) = verifier.line(line) {
-            let told = other_run(&error, lang).ok_or(Unopened::Trace(error))?;
-            return Ok(Some((SharedRun::of(verifier.world()), Some(told))));
+            let note = other_run(&error, lang).ok_or(Unopened::Trace(error))?;
+            return Ok(Some((SharedRun::of(verifier.world()), Some(note))));
         }
         count += 1;
         if !breathe().await {
@@ -145,11 +145,11 @@ pub(super) async fn opened(
 fn other_run(error: &TraceError, lang: Lang) -> Option<String> {
     /// The English text of a trace line.
     #[derive(Deserialize)]
-    struct Told {
+    struct TraceLine {
         text: String,
     }
     let TraceError::OtherRun { program, line, event, was, is } = error else { return None };
-    let words = |line: &str| serde_json::from_str(line).map(|told: Told| told.text).ok();
+    let words = |line: &str| serde_json::from_str(line).map(|line: TraceLine| line.text).ok();
     let (was, is) = match (words(was), words(is)) {
         (Some(was), Some(is)) if was != is => (was, is),
         _ => (was.clone(), is.clone()),
@@ -196,9 +196,9 @@ mod tests {
     #[test]
     fn a_trace_comes_back_compared_and_at_its_end() {
         let text = written(&shared());
-        let (opened, told) = read(text.as_bytes()).unwrap();
+        let (opened, note) = read(text.as_bytes()).unwrap();
         assert_eq!(opened, shared());
-        assert!(told.unwrap().contains("are the same"));
+        assert!(note.unwrap().contains("are the same"));
     }
 
     /// Encodes `text` as `PowerShell` does: in UTF-16, with Windows line endings.
@@ -209,9 +209,9 @@ mod tests {
 
     #[test]
     fn what_a_person_saved_on_windows_is_opened() {
-        let (opened, told) = read(&from_windows(&written(&shared()))).unwrap();
+        let (opened, note) = read(&from_windows(&written(&shared()))).unwrap();
         assert_eq!(opened, shared());
-        assert!(told.is_some());
+        assert!(note.is_some());
         let run = shared().to_json();
         assert_eq!(read(&from_windows(&run)).unwrap(), (shared(), None));
         let link = format!("http://127.0.0.1:8080/#{}\n", shared().to_link().unwrap());
@@ -248,9 +248,9 @@ mod tests {
         assert!(read(text.as_bytes()).unwrap().1.unwrap().contains("are the same"));
         let other = text.replacen("⇨ candidate", "⇨ leader", 1);
         assert_ne!(text, other);
-        let (opened, told) = read(other.as_bytes()).unwrap();
-        let told = told.unwrap();
-        assert!(told.contains("version 0.1.0") && told.contains("⇨ leader – and is: "), "{told}");
+        let (opened, note) = read(other.as_bytes()).unwrap();
+        let note = note.unwrap();
+        assert!(note.contains("version 0.1.0") && note.contains("⇨ leader – and is: "), "{note}");
         assert!(opened.moment.unwrap().at_us < 1_000_000);
     }
 

@@ -40,7 +40,7 @@ pub(super) fn Share(props: &ShareProps) -> Html {
     let begins_earlier = use_state(|| false);
     // Capture the run when the dialog opens: the run may go on, and a link that changes cannot be
     // selected.
-    let snapshot = use_memo(panel.session.open_count(), |_| {
+    let snapshot = use_memo(panel.session.run_id(), |_| {
         let shared = panel.session.shared(props.view_settings.to_map());
         // A link to a lesson starts at the lesson's step, so it cannot start earlier.
         let in_lesson = panel.session.read_lesson(|_| ()).is_some();
@@ -50,7 +50,7 @@ pub(super) fn Share(props: &ShareProps) -> Html {
     let (shared, earlier) = &*snapshot;
     let link_of =
         |shared: &SharedRun| shared.to_link().map(|link| format!("{}#{link}", url::page()));
-    let link = use_memo((*begins_earlier, panel.session.open_count()), |(begins_earlier, _)| {
+    let link = use_memo((*begins_earlier, panel.session.run_id()), |(begins_earlier, _)| {
         link_of(earlier.as_ref().filter(|_| *begins_earlier).unwrap_or(shared))
     });
     let copies = |text: String| {

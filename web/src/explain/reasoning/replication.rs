@@ -65,7 +65,7 @@ pub(super) fn committed(
         };
     };
     let reason = capital(lang.commit_basis(by));
-    let told = |index: u64| {
+    let announced = |index: u64| {
         let own = (lang.fact_its_own_before(), from);
         fact((lang.fact_told_to_be_committed(), index), Relation::of(&index, &from), own)
     };
@@ -82,18 +82,20 @@ pub(super) fn committed(
                 Relation::of(&leader, &confirmed),
                 (lang.fact_both_logs_agree_up_to(), confirmed),
             );
-            Reasoning::new(FOLLOWER_COMMIT, reason, vec![told(leader), agree])
+            Reasoning::new(FOLLOWER_COMMIT, reason, vec![announced(leader), agree])
         }
-        CommitBasis::Heartbeat { leader } => Reasoning::new(HEARTBEAT, reason, vec![told(leader)]),
+        CommitBasis::Heartbeat { leader } => {
+            Reasoning::new(HEARTBEAT, reason, vec![announced(leader)])
+        }
         CommitBasis::Follower { theirs, matched, .. } => {
             let agree = fact(
                 (lang.fact_other_has_committed(), theirs),
                 Relation::of(&theirs, &matched),
                 (lang.fact_both_logs_agree_up_to(), matched),
             );
-            Reasoning::new(HEARTBEAT, reason, vec![told(theirs), agree])
+            Reasoning::new(HEARTBEAT, reason, vec![announced(theirs), agree])
         }
-        CommitBasis::Vote { id, .. } => Reasoning::new(HEARD, reason, vec![told(id.index)]),
+        CommitBasis::Vote { id, .. } => Reasoning::new(HEARD, reason, vec![announced(id.index)]),
         _ => Reasoning::new(HEARD, reason, Vec::new()),
     }
 }

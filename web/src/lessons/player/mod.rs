@@ -435,13 +435,13 @@ impl LessonPlayer {
     fn set_pace(&mut self, simulation: &mut Simulation, acts: bool) {
         (self.tries, self.shows) = (false, None);
         let Some(step) = self.step() else { return };
-        let runs = match step.play_us {
+        let lets_time_run = match step.play_us {
             Some(play_us) => play_us > 0,
             None => step.check.is_some() || acts,
         };
         self.plays = step.play_us.is_some();
-        simulation.stop_at((self.plays && runs).then_some(self.end_us()));
-        simulation.playback_mut().set_running(runs);
+        simulation.stop_at((self.plays && lets_time_run).then_some(self.end_us()));
+        simulation.playback_mut().set_running(lets_time_run);
         self.stand_still(simulation);
     }
 

@@ -36,12 +36,12 @@ pub struct Narration {
 }
 
 impl Narration {
-    /// Adds lines for the new happenings. `opened` must change whenever a cluster is opened. In
+    /// Adds lines for the new happenings. `run_id` must change whenever a cluster is opened. In
     /// another run or after a step back, rebuilds the narration from the happenings that the world
     /// still has.
-    pub fn follow(&mut self, timeline: &Timeline, opened: u64) {
+    pub fn follow(&mut self, timeline: &Timeline, run_id: u64) {
         let world = timeline.world();
-        let run = (opened, timeline.branch().id());
+        let run = (run_id, timeline.branch().id());
         if self.run != run || world.happened() < self.happened {
             *self = Self { run, ..Self::default() };
         }

@@ -22,7 +22,7 @@ use crate::widgets::tool_frame::ToolFrame;
 /// The charts are redrawn this many times while the run advances by one column.
 const STEPS: u64 = 4;
 
-/// The cache key of the charts: the session's `open_count`, the branch id, the current time, the
+/// The cache key of the charts: the session's `run_id`, the branch id, the current time, the
 /// time of the timeline's head, and whether the whole run is shown. Both times are counted in
 /// redraw steps (see `STEPS`).
 type Made = (u64, u64, u64, u64, bool);
@@ -40,7 +40,7 @@ pub(crate) fn Charts(panel: &PanelProps) -> Html {
         let known_us = last.as_ref().map_or(0, |(_, view)| view.to_us - view.from_us);
         let step_us = known_us.max(model::SHORT_US) / COLUMNS as u64 / STEPS;
         let (now, head) = (timeline.world().now_us() / step_us, timeline.head().at_us / step_us);
-        let made = (panel.session.open_count(), timeline.branch().id(), now, head, *whole);
+        let made = (panel.session.run_id(), timeline.branch().id(), now, head, *whole);
         match &*last {
             Some((of, view)) if *of == made => view.clone(),
             _ => {
@@ -144,7 +144,7 @@ fn charts(
     let shown_us = looked_us.unwrap_or(now_us);
     let column = view.column(shown_us);
     let Slider { moved, left, blurred, click, key } = slider(panel, view, shown_us, looked_us);
-    let told = told(view, shown_us, lang);
+    let spoken_values = spoken_values(view, shown_us, lang);
     let moment = || moment(view, now_us, **looked_us);
     let time = lang.charts_at(&format_ms(shown_us));
     let is_looked = looked_us.is_some();
@@ -154,7 +154,7 @@ fn charts(
             aria-valuemin={(view.from_us / 1_000).to_string()}
             aria-valuemax={(view.to_us / 1_000).to_string()}
             aria-valuenow={(shown_us / 1_000).to_string()}
-            aria-valuetext={format!("{} s: {}", format_ms(shown_us), lang.list(&told))}
+            aria-valuetext={format!("{} s: {}", format_ms(shown_us), lang.list(&spoken_values))}
             onpointermove={moved} onpointerleave={left} onblur={blurred} onclick={click} onkeydown={key}
         >
             if !panel.session.read(Simulation::is_recording) {
@@ -244,7 +244,7 @@ fn leader(view: &ChartsView, at_us: u64, lang: Lang) -> String {
 }
 
 /// Describes the charts' values at `at_us` for screen readers.
-fn told(view: &ChartsView, at_us: u64, lang: Lang) -> Vec<String> {
+fn spoken_values(view: &ChartsView, at_us: u64, lang: Lang) -> Vec<String> {
     let column = view.column(at_us);
     let latency = view.medians[column].map(|us| format!("{} ms", us.div_ceil(1_000)));
     let rates = view.rates.iter().filter(|rates| rates.values[column].is_some_and(|v| v > 0.0));

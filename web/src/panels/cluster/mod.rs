@@ -46,12 +46,12 @@ pub(crate) struct ClusterProps {
     pub(crate) show_fate: bool,
     /// True if the user prefers reduced motion. Then messages move in steps, and timers are shown
     /// as numbers.
-    pub(crate) still: bool,
+    pub(crate) reduced_motion: bool,
     /// The peers' screen reader labels are rebuilt when this revision number changes. The default
     /// is the revision of the picture. The caller can pass a number that changes less often,
     /// because a screen reader cannot speak sixty updates a second.
     #[prop_or_default]
-    pub(crate) told: Option<u64>,
+    pub(crate) label_revision: Option<u64>,
 }
 
 /// Draws the cluster of the page's main run.
@@ -59,7 +59,8 @@ pub(crate) struct ClusterProps {
 pub(crate) fn Cluster(props: &ClusterProps) -> Html {
     let panel = &props.panel;
     let crowded = use_memo((), |()| Cell::new(false));
-    let view = use_view(|| panel.session.read(|now| view_of(now.world(), props.still, &crowded)));
+    let view =
+        use_view(|| panel.session.read(|now| view_of(now.world(), props.reduced_motion, &crowded)));
     let marked = use_view(|| panel.session.read(|simulation| violation_peers(simulation.world())));
     let pointed = panel.session.read_lesson(LessonPlayer::highlight).flatten();
     let (session, lang) = (Rc::clone(&panel.session), panel.lang);
@@ -68,8 +69,9 @@ pub(crate) fn Cluster(props: &ClusterProps) -> Html {
     html! {
         <Picture
             {view} marked={(*marked).clone()} pointed={pointed_peer(pointed)} panel={panel.clone()}
-            shown_messages={props.shown_messages} show_fate={props.show_fate} still={props.still}
-            told={props.told} text={MessageText(text)} is_own=true
+            shown_messages={props.shown_messages} show_fate={props.show_fate}
+            reduced_motion={props.reduced_motion}
+            label_revision={props.label_revision} text={MessageText(text)} is_own=true
         />
     }
 }
@@ -84,10 +86,10 @@ fn message_text(world: &World, id: u64, lang: Lang) -> Option<String> {
 }
 
 /// Builds the view for one frame. `crowded` remembers `is_crowded` from one frame to the next.
-fn view_of(world: &World, still: bool, crowded: &Cell<bool>) -> StageView {
+fn view_of(world: &World, reduced_motion: bool, crowded: &Cell<bool>) -> StageView {
     let view = StageView::after(world, crowded.get());
     crowded.set(view.is_crowded);
-    if still { view.stepped() } else { view }
+    if reduced_motion { view.stepped() } else { view }
 }
 
 /// Returns the peer that a lesson highlights, if any.
@@ -104,7 +106,8 @@ pub(crate) fn OtherCluster(props: &ClusterProps) -> Html {
     let panel = &props.panel;
     let jobs = panel.session.jobs();
     let crowded = use_memo((), |()| Cell::new(false));
-    let view = use_view(|| jobs.read(|compare| view_of(compare.world(), props.still, &crowded)));
+    let view =
+        use_view(|| jobs.read(|compare| view_of(compare.world(), props.reduced_motion, &crowded)));
     let (session, lang) = (Rc::clone(&panel.session), panel.lang);
     let text = Rc::new(move |id| {
         session.jobs().read(|compare| message_text(compare.world(), id, lang)).flatten()
@@ -113,8 +116,9 @@ pub(crate) fn OtherCluster(props: &ClusterProps) -> Html {
     html! {
         <Picture
             view={PtrEq::new(view)} panel={PanelProps { selected: None, ..panel.clone() }}
-            shown_messages={props.shown_messages} show_fate={props.show_fate} still={props.still}
-            told={props.told} text={MessageText(text)} is_own=false
+            shown_messages={props.shown_messages} show_fate={props.show_fate}
+            reduced_motion={props.reduced_motion}
+            label_revision={props.label_revision} text={MessageText(text)} is_own=false
         />
     }
 }
@@ -142,8 +146,8 @@ struct PictureProps {
     panel: PanelProps,
     shown_messages: ShownMessages,
     show_fate: bool,
-    still: bool,
-    told: Option<u64>,
+    reduced_motion: bool,
+    label_revision: Option<u64>,
     text: MessageText,
     /// True for the main run, which the user can change. False for the comparison run.
     is_own: bool,
@@ -151,7 +155,7 @@ struct PictureProps {
 
 #[component]
 fn Picture(props: &PictureProps) -> Html {
-    let PictureProps { view, panel, still, text, .. } = props;
+    let PictureProps { view, panel, reduced_motion, text, .. } = props;
     let frame = use_node_ref();
     let size = use_element_size(&frame);
     let layout = Layout::new(size.units(), view.peers.len());
@@ -165,12 +169,17 @@ fn Picture(props: &PictureProps) -> Html {
     let view_box = format!("0 0 {} {}", geometry::tenths(width), geometry::tenths(height));
     let lang = panel.lang;
     let is_here = size.pixels.0 > 0;
-    let still = *still;
-    let steady = use_view(|| steady(&view.peers, still));
+    let reduced_motion = *reduced_motion;
+    let steady = use_view(|| steady(&view.peers, reduced_motion));
     let names = {
         let view = view.clone();
-        let told = (props.told.unwrap_or(panel.revision), view.peers.len(), lang, still);
-        use_memo(told, move |_| names(&view.peers, lang, still))
+        let key = (
+            props.label_revision.unwrap_or(panel.revision),
+            view.peers.len(),
+            lang,
+            reduced_motion,
+        );
+        use_memo(key, move |_| names(&view.peers, lang, reduced_motion))
     };
     // While the context menu of a peer is open, draw that peer as selected.
     let selected = pointer.menu_of.as_ref().or(panel.selected.as_ref()).and_then(Selection::peer);
@@ -212,7 +221,8 @@ fn Picture(props: &PictureProps) -> Html {
                     }
                     <Peers
                         {steady} names={PtrEq::from(&names)} {layout} {selected}
-                        marked={props.marked.clone()} pointed={props.pointed} {still} {lang}
+                        marked={props.marked.clone()} pointed={props.pointed}
+                        {reduced_motion} {lang}
                         on={panel.on.clone()}
                     />
                     { stroke }
@@ -251,13 +261,13 @@ fn joined(
 
 /// Returns the peers with all fast-changing fields cleared (see `PeerView::drawn`), so that the
 /// peers are seldom redrawn.
-fn steady(peers: &[PeerView], still: bool) -> Vec<PeerView> {
-    peers.iter().map(|peer| peer.drawn(still)).collect()
+fn steady(peers: &[PeerView], reduced_motion: bool) -> Vec<PeerView> {
+    peers.iter().map(|peer| peer.drawn(reduced_motion)).collect()
 }
 
 /// Returns a description of each peer, for screen readers.
-fn names(peers: &[PeerView], lang: Lang, still: bool) -> Vec<String> {
-    peers.iter().map(|peer| peer.without_pulse(still).sentence(lang)).collect()
+fn names(peers: &[PeerView], lang: Lang, reduced_motion: bool) -> Vec<String> {
+    peers.iter().map(|peer| peer.without_pulse(reduced_motion).sentence(lang)).collect()
 }
 
 fn link_of(selected: Option<&Selection>) -> Option<(u64, u64)> {

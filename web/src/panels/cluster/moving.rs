@@ -15,7 +15,7 @@ const TAIL: f64 = 34.0;
 
 /// Returns the timers, and the messages that the user has chosen to see.
 pub(super) fn moving(props: &PictureProps, layout: &Layout) -> Moving {
-    let PictureProps { view, panel, still, .. } = props;
+    let PictureProps { view, panel, reduced_motion, .. } = props;
     let (small, blank) = (layout.small, view.is_crowded || layout.is_cramped());
     let words = words(panel.lang);
     let cleft = match Cut::of(&view.links, view.peers.len()) {
@@ -39,12 +39,12 @@ pub(super) fn moving(props: &PictureProps, layout: &Layout) -> Moving {
         let way = if is_answer { (peer, CLIENT) } else { (CLIENT, peer) };
         place(layout, Look::of_client(message, small), way, progress, None)
     });
-    let runs = |peer: &&PeerView| {
+    let has_running_timer = |peer: &&PeerView| {
         peer.power == PeerStatus::Up
             && peer.member == Member::Voter
-            && !(peer.leads() || peer.paused || *still || view.is_recorded)
+            && !(peer.leads() || peer.paused || *reduced_motion || view.is_recorded)
     };
-    let timers = view.peers.iter().filter(runs).map(|peer| Timer {
+    let timers = view.peers.iter().filter(has_running_timer).map(|peer| Timer {
         at: layout.place(peer.id),
         radius: layout.radius + if small && layout.count > 5 { 5.0 } else { 7.0 },
         left: peer.timer,

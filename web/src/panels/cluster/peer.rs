@@ -25,7 +25,7 @@ pub(super) struct PeersProps {
     /// The peer that a lesson highlights.
     pub(super) pointed: Option<u64>,
     /// True if the user prefers reduced motion. Then timers are shown as numbers.
-    pub(super) still: bool,
+    pub(super) reduced_motion: bool,
     pub(super) lang: Lang,
     pub(super) on: Callback<UiAction>,
 }
@@ -33,14 +33,16 @@ pub(super) struct PeersProps {
 /// Draws all peers. In most frames no peer needs to be redrawn.
 #[component]
 pub(super) fn Peers(props: &PeersProps) -> Html {
-    let PeersProps { steady, names, layout, selected, marked, pointed, still, lang, on } = props;
+    let PeersProps { steady, names, layout, selected, marked, pointed, reduced_motion, lang, on } =
+        props;
     let one = |(peer, name): (&PeerView, &String)| {
         let id = peer.id;
         let selected = *selected == Some(id);
         html! {
             <g key={id} data-target={format!("peer {id}")} transform={layout.place(id).translate()}>
                 <Peer
-                    view={peer.clone().without_label()} layout={*layout} still={*still} {selected}
+                    view={peer.clone().without_label()} layout={*layout}
+                    reduced_motion={*reduced_motion} {selected}
                     lang={*lang} marked={marked.contains(&id)} pointed={*pointed == Some(id)}
                 />
                 <PeerButton {id} radius={layout.radius} {selected} label={name.clone()} on={on.clone()} />
@@ -61,13 +63,13 @@ pub(super) struct PeerProps {
     /// A lesson highlights the peer.
     pub(super) pointed: bool,
     /// True if the user prefers reduced motion. Then the timer is shown as a number.
-    pub(super) still: bool,
+    pub(super) reduced_motion: bool,
     pub(super) lang: Lang,
 }
 
 #[component]
 pub(super) fn Peer(props: &PeerProps) -> Html {
-    let PeerProps { view, layout, selected, marked, pointed, still, lang } = props;
+    let PeerProps { view, layout, selected, marked, pointed, reduced_motion, lang } = props;
     let radius = layout.radius;
     let up = view.power == PeerStatus::Up;
     let class = classes!("peer", view.role_class(), up.then(|| term_class(view.term)));
@@ -85,7 +87,7 @@ pub(super) fn Peer(props: &PeerProps) -> Html {
             }
             if view.leads() { { circle("halo", 8.0) } }
             { body(view, radius) }
-            { numbers(view, radius, *still, *lang) }
+            { numbers(view, radius, *reduced_motion, *lang) }
             if view.leads() { { crown(layout) } }
             if view.campaigns() { { votes(view, layout) } }
             if let Some(trouble) = view.trouble().filter(|_| up) {
@@ -135,7 +137,7 @@ fn body(view: &PeerView, radius: f64) -> Html {
 }
 
 /// Draws the peer's number and its term.
-fn numbers(view: &PeerView, radius: f64, still: bool, lang: Lang) -> Html {
+fn numbers(view: &PeerView, radius: f64, reduced_motion: bool, lang: Lang) -> Html {
     let tight = radius < 25.0;
     let (size, up, down) = match (tight, radius < 36.0) {
         (true, _) => (0.62, 1.0, 13.0),
@@ -154,7 +156,7 @@ fn numbers(view: &PeerView, radius: f64, still: bool, lang: Lang) -> Html {
         <>
             <text class="number" y={tenths(up)} font-size={tenths(radius * size)}>{ view.number }</text>
             <text class="term-number" y={tenths(down)}>{ under }</text>
-            if still && view.power == PeerStatus::Up && !view.leads() && view.recorded.is_none() {
+            if reduced_motion && view.power == PeerStatus::Up && !view.leads() && view.recorded.is_none() {
                 <text class="ticks" x={tenths(radius + 14.0)} y={tenths(-radius * 0.6)}>
                     { view.ticks_left }
                 </text>

@@ -24,7 +24,7 @@ pub(crate) struct OtherRunProps {
 #[component]
 pub(crate) fn OtherRun(props: &OtherRunProps) -> Html {
     let (panel, lang) = (&props.panel, props.panel.lang);
-    let choices = use_memo(panel.session.open_count(), |_| {
+    let choices = use_memo(panel.session.run_id(), |_| {
         let scenario = panel.session.read(|simulation| simulation.world().scenario().clone());
         SettingChange::choices(&scenario)
     });
@@ -91,17 +91,19 @@ pub(crate) fn ComparedNarration(props: &ComparedNarrationProps) -> Html {
     let narrator = use_mut_ref(Narrator::default);
     let lang = panel.lang;
     let view = use_view(|| {
-        let (opened, jobs) = (panel.session.open_count(), panel.session.jobs());
-        let (runs, event) = panel
+        let (run_id, jobs) = (panel.session.run_id(), panel.session.jobs());
+        let (is_playing, event) = panel
             .session
             .read(|simulation| (simulation.is_running(), simulation.world().events_handled()));
         let latest = if *other {
-            let follow =
-                |run: &Comparison| narrator.borrow_mut().follow(run.timeline(), opened, runs, lang);
+            let follow = |run: &Comparison| {
+                narrator.borrow_mut().follow(run.timeline(), run_id, is_playing, lang)
+            };
             jobs.read(follow).unwrap_or_default()
         } else {
-            let follow =
-                |run: &Simulation| narrator.borrow_mut().follow(run.timeline(), opened, runs, lang);
+            let follow = |run: &Simulation| {
+                narrator.borrow_mut().follow(run.timeline(), run_id, is_playing, lang)
+            };
             panel.session.read(follow)
         };
         let difference = jobs.read(|run| {

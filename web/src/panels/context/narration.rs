@@ -16,7 +16,7 @@ pub(super) fn NarrationSoFar(panel: &PanelProps) -> Html {
     let narration = use_mut_ref(Narration::default);
     let lines: Vec<Html> = panel.session.read(|simulation| {
         let mut narration = narration.borrow_mut();
-        narration.follow(simulation.timeline(), panel.session.open_count());
+        narration.follow(simulation.timeline(), panel.session.run_id());
         let item = |line: &NarrationLine| {
             let text = lang.story_line(&line.what)?;
             let go = panel.does::<MouseEvent>(UiAction::Act(SessionAction::GoToEvent(line.event)));

@@ -34,11 +34,11 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
     // user steps through the events that led to it.
     let shown = use_mut_ref(|| (0, 0));
     let Some(recording) = recording else { return Html::default() };
-    let (opened, findings) = (panel.session.open_count(), recording.findings());
+    let (run_id, findings) = (panel.session.run_id(), recording.findings());
     let (of_run, last) = *shown.borrow();
     let here = findings.iter().position(|finding| Some(finding.moment()) == now);
-    let at = here.unwrap_or(if of_run == opened { last } else { 0 });
-    *shown.borrow_mut() = (opened, at);
+    let at = here.unwrap_or(if of_run == run_id { last } else { 0 });
+    *shown.borrow_mut() = (run_id, at);
     let limits = html! { <p class="hint limits">{ lang.limits_of(&recording) }</p> };
     let Some(finding) = findings.get(at) else {
         return html! {

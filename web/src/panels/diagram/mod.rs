@@ -30,7 +30,7 @@ use crate::widgets::segments::Segments;
 
 /// The minimum real time for which a request stays highlighted, so that the user can read the
 /// diagram's title.
-const STANDS_MS: f64 = 2_500.0;
+const SHOWN_MS_MIN: f64 = 2_500.0;
 
 #[component]
 pub(crate) fn Diagram(panel: &PanelProps) -> Html {
@@ -39,11 +39,11 @@ pub(crate) fn Diagram(panel: &PanelProps) -> Html {
     let all = use_state_eq(|| panel.session.read(Simulation::is_recording));
     let (plot, canvas) = (use_node_ref(), use_node_ref());
     let (size, colours) = (use_element_size(&plot), use_colours());
-    let told = use_mut_ref(|| None::<(u64, f64)>);
+    let highlighted = use_mut_ref(|| None::<(u64, f64)>);
     let view = use_view(|| {
         panel.session.read(|simulation| {
             let window = panel.time_window.range(simulation.world().now_us());
-            let way = chosen_way(simulation, panel.selected.as_ref(), window, &told);
+            let way = chosen_way(simulation, panel.selected.as_ref(), window, &highlighted);
             DiagramView::of(simulation.timeline(), window, way, *all)
         })
     });
@@ -109,22 +109,22 @@ pub(crate) fn Diagram(panel: &PanelProps) -> Html {
 
 /// Returns the `Way` (the chain of messages) that the diagram highlights. Without a selection, this
 /// is the `Way` of the last answered request. While time runs, a request stays highlighted for at
-/// least `STANDS_MS`. For this, `told` remembers the request's id and the real time at which it was
-/// first highlighted.
+/// least `SHOWN_MS_MIN`. For this, `highlighted` remembers the request's id and the real time at
+/// which it was first highlighted.
 fn chosen_way(
     simulation: &Simulation,
     selected: Option<&Selection>,
     window: (u64, u64),
-    told: &Rc<RefCell<Option<(u64, f64)>>>,
+    highlighted: &Rc<RefCell<Option<(u64, f64)>>>,
 ) -> Option<Way> {
     let timeline = simulation.timeline();
     if selected.is_some_and(has_way) {
         return Way::of(timeline, selected, window);
     }
-    let mut told = told.borrow_mut();
-    if let Some((id, since_ms)) = *told
+    let mut highlighted = highlighted.borrow_mut();
+    if let Some((id, since_ms)) = *highlighted
         && simulation.is_running()
-        && now_ms() - since_ms < STANDS_MS
+        && now_ms() - since_ms < SHOWN_MS_MIN
     {
         let way = Way::of(timeline, Some(&Selection::Request(id)), window);
         if way.as_ref().is_some_and(|way| way.to_us.is_some()) {
@@ -133,9 +133,9 @@ fn chosen_way(
     }
     let way = Way::of(timeline, None, window);
     if let Some(Topic::Request(id, _)) = way.as_ref().map(|way| &way.topic)
-        && told.is_none_or(|(last, _)| last != *id)
+        && highlighted.is_none_or(|(last, _)| last != *id)
     {
-        *told = Some((*id, now_ms()));
+        *highlighted = Some((*id, now_ms()));
     }
     way
 }
@@ -152,13 +152,14 @@ fn use_steady_window(panel: &PanelProps, view: &PtrEq<DiagramView>) {
     let way = view.way.as_ref();
     let way = way.map(|way| (way.from_us, way.to_us.unwrap_or(view.now_us)));
     let (from_us, to_us) = (view.from_us, view.to_us);
-    let runs = panel.session.read(Simulation::is_running);
+    let is_playing = panel.session.read(Simulation::is_running);
     let is_first = use_mut_ref(|| true);
     {
         let (on, selected) = (panel.on.clone(), panel.selected.clone());
         use_effect_with(selected, move |selected| {
             // Also move to the last request if the diagram is opened while time is paused.
-            let wanted = selected.as_ref().is_some_and(has_way) || is_first.replace(false) && !runs;
+            let wanted =
+                selected.as_ref().is_some_and(has_way) || is_first.replace(false) && !is_playing;
             let Some((begins_us, ends_us)) = way.filter(|_| wanted) else { return };
             if begins_us < from_us || ends_us > to_us {
                 let around_us = (ends_us - begins_us) / 4 + 20_000;
@@ -170,7 +171,7 @@ fn use_steady_window(panel: &PanelProps, view: &PtrEq<DiagramView>) {
     }
     let is_inside = (from_us..=to_us).contains(&view.now_us);
     let was_inside = use_mut_ref(|| false);
-    let has_left = was_inside.replace(is_inside) && !is_inside && runs;
+    let has_left = was_inside.replace(is_inside) && !is_inside && is_playing;
     let (on, window) = (panel.on.clone(), panel.time_window);
     use_effect_with(has_left, move |has_left| {
         if *has_left && !window.follows() {

@@ -33,7 +33,7 @@ pub(crate) fn Events(panel: &PanelProps) -> Html {
     let list = use_mut_ref(EventList::default);
     let (lines, peers) = panel.session.read(|simulation| {
         let mut list = list.borrow_mut();
-        list.follow(simulation.timeline(), panel.session.open_count(), lang);
+        list.follow(simulation.timeline(), panel.session.run_id(), lang);
         let shown = |line: &&Rc<EventLine>| {
             filter.shows(line) && only.is_none_or(|only| line.peer == Some(only))
         };
@@ -117,7 +117,7 @@ fn use_details(panel: &PanelProps, chosen: Option<u64>) -> Rc<Option<EventDetail
     let lang = panel.lang;
     let (run, has_happened) = panel.session.read(|simulation| {
         let timeline = simulation.timeline();
-        let run = (panel.session.open_count(), timeline.branch().id());
+        let run = (panel.session.run_id(), timeline.branch().id());
         (run, chosen.is_some_and(|event| event <= timeline.world().events_handled()))
     });
     use_memo((chosen, run, has_happened, lang), |_| {
@@ -154,12 +154,15 @@ fn lens(
     let Some(details) = details else {
         return html! { <div class="lens why-lens"><p>{ lang.choose_an_event() }</p></div> };
     };
-    let with = |number: Option<u64>| details.told.iter().find(|told| Some(told.number) == number);
+    let with =
+        |number: Option<u64>| details.effects.iter().find(|effect| Some(effect.number) == number);
     // If the user chose no line, explain the event's last effect, because that is what the peer
     // finally decided.
-    let told = with(focus).or_else(|| with(in_list)).or_else(|| details.told.last());
-    let others =
-        details.told.iter().filter(|other| told.is_some_and(|told| told.number != other.number));
+    let effect = with(focus).or_else(|| with(in_list)).or_else(|| details.effects.last());
+    let others = details
+        .effects
+        .iter()
+        .filter(|other| effect.is_some_and(|effect| effect.number != other.number));
     let other = |other: &Effect| {
         let (number, event) = (other.number, details.event);
         html! {
@@ -170,11 +173,11 @@ fn lens(
             </li>
         }
     };
-    let count = details.told.len().saturating_sub(1);
+    let count = details.effects.len().saturating_sub(1);
     // Do not repeat a sentence that the list already shows.
-    let title = match told {
-        Some(told) if in_list == Some(told.number) => lang.why_title().to_owned(),
-        Some(told) => told.text.clone(),
+    let title = match effect {
+        Some(effect) if in_list == Some(effect.number) => lang.why_title().to_owned(),
+        Some(effect) => effect.text.clone(),
         None => lang.event_number(details.event),
     };
     html! {
@@ -184,14 +187,14 @@ fn lens(
                 { event_details::go_there(details, panel) }
             </header>
             if details.elsewhere { <p>{ lang.elsewhere() }</p> }
-            if let Some(told) = told { { event_details::why(told, panel) } }
-            if let Some(told) = told {
+            if let Some(effect) = effect { { event_details::why(effect, panel) } }
+            if let Some(effect) = effect {
                 <details class="also">
                     <summary>
                         { if count > 0 { lang.also_in_event(count) } else { lang.more_of_event().into() } }
                     </summary>
                     <ul>{ for others.map(other) }</ul>
-                    { event_details::in_etcds_words(told, lang) }
+                    { event_details::in_etcds_words(effect, lang) }
                     { event_details::planned_by(details, panel) }
                 </details>
             }

@@ -98,11 +98,11 @@ pub(super) struct Events {
 }
 
 impl Events {
-    /// Adds lines for the events that happened since the last call. `opened` identifies the
+    /// Adds lines for the events that happened since the last call. `run_id` identifies the
     /// cluster: it changes each time a cluster is opened. Rebuilds all lines if the cluster, the
     /// branch or the language has changed, or if the run went back in time.
-    pub(super) fn follow(&mut self, timeline: &Timeline, opened: u64, lang: Lang) {
-        let (world, of) = (timeline.world(), (opened, timeline.branch().id(), lang));
+    pub(super) fn follow(&mut self, timeline: &Timeline, run_id: u64, lang: Lang) {
+        let (world, of) = (timeline.world(), (run_id, timeline.branch().id(), lang));
         let first = world.happenings().next().map_or(0, |happening| happening.number);
         // At high speed, the world may forget events between two calls. Then start again, so that
         // `forgotten` fills the gap.

@@ -119,12 +119,12 @@ fn sections(
 fn use_changes(panel: &PanelProps, filter: Filter, now: &[Section]) -> Changes {
     let known = use_mut_ref(|| None::<((u64, u64, u64), Changes)>);
     let Some(Selection::Peer(id)) = panel.selected else { return Changes::new() };
-    let opened = panel.session.open_count();
+    let run_id = panel.session.run_id();
     panel.session.read(|simulation| {
         if simulation.is_running() || filter != Filter::State {
             return Changes::new();
         }
-        let key = (id, opened, simulation.world().events_handled());
+        let key = (id, run_id, simulation.world().events_handled());
         let mut known = known.borrow_mut();
         if let Some((_, changes)) = known.as_ref().filter(|(of, _)| *of == key) {
             return changes.clone();

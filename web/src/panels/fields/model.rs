@@ -375,7 +375,7 @@ pub(super) fn event(timeline: &Timeline, number: u64, lang: Lang) -> Vec<Section
         ("subject", or_none(row.subject)),
         ("cause", timeline.tape().cause_of(number).map_or_else(none, |cause| cause.to_string())),
     ];
-    let effects = EventDetails::of(timeline, number, lang).told;
+    let effects = EventDetails::of(timeline, number, lang).effects;
     let logged = |effect: Effect| (vec![effect.etcd.unwrap_or(effect.text)], false);
     let rows: Vec<_> = effects.into_iter().map(logged).collect();
     let mut sections = vec![Section { title: Title::Event, fields, table: None }];

@@ -18,7 +18,7 @@ pub(crate) fn LessonList(panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let under_way = panel.session.read_lesson(LessonPlayer::lesson).flatten();
     // Read the progress from the browser's storage once per run, and not in every frame.
-    let finished = use_memo(panel.session.open_count(), |_| progress::finished());
+    let finished = use_memo(panel.session.run_id(), |_| progress::finished());
     let chosen = use_state_eq(|| None::<&'static str>);
     let asks = use_state_eq(|| None::<&'static str>);
     let first = || Lesson::all().find(|lesson| !finished.contains(lesson));

@@ -209,7 +209,7 @@ fn question(asked: &QuestionView, panel: &PanelProps) -> Html {
             </button>
         }
     };
-    let told = asked.given.map(|given| match (asked.reason.as_str(), given == asked.right) {
+    let feedback = asked.given.map(|given| match (asked.reason.as_str(), given == asked.right) {
         ("", true) => lang.answer_right(),
         ("", false) => lang.answer_wrong(),
         (reason, _) => reason,
@@ -218,7 +218,7 @@ fn question(asked: &QuestionView, panel: &PanelProps) -> Html {
         <fieldset class="question">
             <legend>{ &asked.text }</legend>
             { for asked.answers.iter().enumerate().map(answer) }
-            <p role="status">{ told.map(ToOwned::to_owned) }</p>
+            <p role="status">{ feedback.map(ToOwned::to_owned) }</p>
         </fieldset>
     }
 }

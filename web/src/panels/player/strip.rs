@@ -30,11 +30,11 @@ type Seen = Option<((u64, StripKey), PtrEq<StripView>)>;
 /// slow, because long runs have many marks.
 fn read_again(
     seen: &mut Seen,
-    opened: u64,
+    run_id: u64,
     timeline: &Timeline,
     read: impl FnOnce() -> StripView,
 ) -> PtrEq<StripView> {
-    let now = (opened, StripKey::of(timeline));
+    let now = (run_id, StripKey::of(timeline));
     match seen {
         Some((last, view)) if *last == now => view.clone(),
         _ => seen.insert((now, PtrEq::new(read()))).1.clone(),
@@ -46,15 +46,15 @@ pub(super) fn Strip(props: &StripProps) -> Html {
     let StripProps { panel, framed } = props;
     let lang = panel.lang;
     let (seen, seen_beside) = (use_mut_ref(Seen::default), use_mut_ref(Seen::default));
-    let opened = panel.session.open_count();
+    let run_id = panel.session.run_id();
     let view = panel.session.read(|simulation| {
         let timeline = simulation.timeline();
-        read_again(&mut seen.borrow_mut(), opened, timeline, || StripView::of(timeline))
+        read_again(&mut seen.borrow_mut(), run_id, timeline, || StripView::of(timeline))
     });
     let beside = panel.session.jobs().read(|run| {
         // The comparison strip uses the time range of the main strip. So its cache key must change
         // when the end of the main strip changes.
-        let key = opened * 1_000_000 + view.to_us / 1_000;
+        let key = run_id * 1_000_000 + view.to_us / 1_000;
         let read = || StripView::beside(run.timeline(), &view);
         read_again(&mut seen_beside.borrow_mut(), key, run.timeline(), read)
     });

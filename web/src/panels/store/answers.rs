@@ -286,7 +286,7 @@ fn lens(
 
 fn request(panel: &PanelProps, id: u64, close: &Callback<MouseEvent>) -> Html {
     let lang = panel.lang;
-    let told = panel.session.read(|simulation| {
+    let description = panel.session.read(|simulation| {
         let request = simulation.world().request(id)?;
         let attempts = Attempts::of(simulation.timeline(), request);
         let Request { target, invoked_us, ended_us, .. } = *request;
@@ -301,7 +301,7 @@ fn request(panel: &PanelProps, id: u64, close: &Callback<MouseEvent>) -> Html {
             format!("{} → {}", request_text(request, lang), result(simulation, request, lang));
         Some((title, text.join(" "), ended_us.unwrap_or(invoked_us)))
     });
-    let Some((title, text, at_us)) = told else {
+    let Some((title, text, at_us)) = description else {
         return html! { <div class="lens"><p>{ lang.request_forgotten() }</p></div> };
     };
     let go = UiAction::Act(SessionAction::GoToTime(at_us));

@@ -15,7 +15,7 @@ const PAUSE_FACTOR: f64 = 100.0;
 
 /// The state of the run at the last check. It is used to decide whether a new check is needed.
 struct Checked {
-    /// The session's `open_count`, the seed and the branch id. Together they identify the run.
+    /// The session's `run_id`, the seed and the branch id. Together they identify the run.
     run: (u64, u64, u64),
     /// The number of requests, how many of them have ended, and whether a rule is broken.
     state: (u64, usize, bool),
@@ -36,7 +36,7 @@ pub(super) fn use_verdict(props: &PanelProps) -> PtrEq<RecentHistory> {
         let (world, timeline) = (simulation.world(), simulation.timeline());
         let ended = world.requests().filter(|request| request.outcome.is_some()).count();
         let (broken, running) = (world.violation().is_some(), simulation.playback().is_running());
-        let run = (props.session.open_count(), world.scenario().seed, timeline.branch().id());
+        let run = (props.session.run_id(), world.scenario().seed, timeline.branch().id());
         let state = (world.last_request(), ended, broken);
         // Discard the result if it belongs to another run.
         last.take_if(|(checked, _)| checked.run != run);

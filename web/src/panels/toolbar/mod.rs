@@ -180,9 +180,9 @@ fn rules(view: &ToolbarView, panel: &PanelProps) -> Html {
         1 => Some(lang.one_rule_broken().into()),
         count => Some(lang.rules_broken(count)),
     };
-    let (class, told) = if let Some(count) = broken.clone() {
-        let told = html! { <strong role="alert">{ count }</strong> };
-        ("rules-badge broken", html! { <>{ icon(Icon::Alert) }{ told }</> })
+    let (class, status) = if let Some(count) = broken.clone() {
+        let status = html! { <strong role="alert">{ count }</strong> };
+        ("rules-badge broken", html! { <>{ icon(Icon::Alert) }{ status }</> })
     } else if view.lost_data {
         ("rules-badge unsure", html! { <>{ icon(Icon::Disk) }{ lang.disk_lost_data() }</> })
     } else {
@@ -190,12 +190,12 @@ fn rules(view: &ToolbarView, panel: &PanelProps) -> Html {
     };
     if panel.session.is_embedded() {
         // An embedded page has no Rules tool to open, so the badge is not a button.
-        return html! { <span {class}>{ told }</span> };
+        return html! { <span {class}>{ status }</span> };
     }
     let show = panel.does::<MouseEvent>(UiAction::Show(Tool::Rules));
     let hint = if view.lost_data { lang.disk_lost() } else { sound_hint };
     // Set `aria-label`, because the text of an alert is not part of the button's accessible name.
-    html! { <button {class} onclick={show} title={hint} aria-label={broken}>{ told }</button> }
+    html! { <button {class} onclick={show} title={hint} aria-label={broken}>{ status }</button> }
 }
 
 /// A link from the embedded page to the full page, which opens with the same run and selection.

@@ -170,11 +170,11 @@ impl PeerView {
     }
 
     /// Clears the fields that change in every frame, such as the timer. With reduced motion
-    /// (`still`), `ticks_left` is kept, because it is shown as a number.
-    pub(crate) fn without_pulse(&self, still: bool) -> Self {
+    /// (`reduced_motion`), `ticks_left` is kept, because it is shown as a number.
+    pub(crate) fn without_pulse(&self, reduced_motion: bool) -> Self {
         Self {
             timer: 0.0,
-            ticks_left: if still { self.ticks_left } else { 0 },
+            ticks_left: if reduced_motion { self.ticks_left } else { 0 },
             applied: 0,
             writing: false,
             ..self.clone()
@@ -183,8 +183,8 @@ impl PeerView {
 
     /// Like `without_pulse`, but also clears the log indices. They change with each entry, and the
     /// drawing does not show them. Only `sentence` uses them.
-    pub(crate) fn drawn(&self, still: bool) -> Self {
-        Self { committed: 0, last: 0, ..self.without_pulse(still) }
+    pub(crate) fn drawn(&self, reduced_motion: bool) -> Self {
+        Self { committed: 0, last: 0, ..self.without_pulse(reduced_motion) }
     }
 
     /// Returns this view with `store` cleared. Only the label beside the peer shows that field.

@@ -10,7 +10,7 @@ use crate::session::SessionAction;
 use crate::ui::UiAction;
 use crate::widgets::copy::copy;
 
-pub(super) fn hand_on(form: &LessonForm, told: &UseStateHandle<Html>) -> Html {
+pub(super) fn hand_on(form: &LessonForm, status: &UseStateHandle<Html>) -> Html {
     let lang = form.lang();
     let session = &form.panel.session;
     let close = {
@@ -23,7 +23,7 @@ pub(super) fn hand_on(form: &LessonForm, told: &UseStateHandle<Html>) -> Html {
     };
     html! {
         <>
-            { ways_on(form, told) }
+            { ways_on(form, status) }
             <div class="acts">
                 <button class="soft" onclick={close}>{ lang.close_draft() }</button>
                 <button class="soft danger" onclick={throw}>{ lang.throw_draft() }</button>
@@ -32,7 +32,7 @@ pub(super) fn hand_on(form: &LessonForm, told: &UseStateHandle<Html>) -> Html {
     }
 }
 
-fn ways_on(form: &LessonForm, told: &UseStateHandle<Html>) -> Html {
+fn ways_on(form: &LessonForm, status: &UseStateHandle<Html>) -> Html {
     let lang = form.lang();
     let shared = form.draft.shared();
     if let Err(error) = shared.validate() {
@@ -49,19 +49,19 @@ fn ways_on(form: &LessonForm, told: &UseStateHandle<Html>) -> Html {
         })
     };
     let link = {
-        let (shared, told) = (Rc::clone(&shared), told.clone());
+        let (shared, status) = (Rc::clone(&shared), status.clone());
         Callback::from(move |_: MouseEvent| match shared.to_link() {
-            Ok(link) => copy(format!("{}#{link}", url::page()), lang, told.clone()),
-            Err(_) => told.set(lang.lesson_too_long().into()),
+            Ok(link) => copy(format!("{}#{link}", url::page()), lang, status.clone()),
+            Err(_) => status.set(lang.lesson_too_long().into()),
         })
     };
     let save = {
-        let told = told.clone();
+        let status = status.clone();
         Callback::from(move |_: MouseEvent| {
             let name = format!("raft-lesson-{}.json", shared.scenario.seed);
             match shared.to_file() {
                 Ok(json) => drop(files::save(&name, "application/json", &json)),
-                Err(error) => told.set(lang.reason(&error).into()),
+                Err(error) => status.set(lang.reason(&error).into()),
             }
         })
     };
@@ -72,7 +72,7 @@ fn ways_on(form: &LessonForm, told: &UseStateHandle<Html>) -> Html {
                 <button class="main" onclick={link}>{ lang.copy_lesson_link() }</button>
                 <button class="soft" onclick={save}>{ lang.save_lesson() }</button>
             </div>
-            <p role="status">{ (**told).clone() }</p>
+            <p role="status">{ (**status).clone() }</p>
         </>
     }
 }

@@ -35,7 +35,7 @@ use crate::widgets::tool_frame::ToolFrame;
 #[component]
 pub(super) fn Editor(panel: &PanelProps) -> Html {
     let lang = panel.lang;
-    let told = use_state(Html::default);
+    let status = use_state(Html::default);
     let language = use_state(|| None::<String>);
     let Some(draft) = panel.session.draft() else { return Html::default() };
     let languages = draft.languages(lang);
@@ -67,7 +67,7 @@ pub(super) fn Editor(panel: &PanelProps) -> Html {
                 { about::about(&form) }
                 { step_numbers(&form) }
                 { step::step_form(at, &form) }
-                { hand_on::hand_on(&form, &told) }
+                { hand_on::hand_on(&form, &status) }
             </div>
         </ToolFrame>
     }
