@@ -240,14 +240,14 @@ pub(crate) fn of_message_at(
     actions.add(!flight.held, lang.later(), to(later_us));
     actions.add(true, lang.deliver_now(), fault(FlightFault::Release));
     let message = flight.message.message.as_deref();
-    let rule = MessageFilter {
+    let filter = MessageFilter {
         on: Links::One { from: flight.from, to: flight.to },
         kinds: vec![message.map_or(MessageKind::Snapshots, MessageKind::of)],
         what: FilterAction::Drop,
         for_us: None,
         count: None,
     };
-    actions.add(true, lang.drop_all_like_this(), vec![Command::Rule { rule }]);
+    actions.add(true, lang.drop_all_like_this(), vec![Command::Rule { rule: filter }]);
     actions.all
 }
 

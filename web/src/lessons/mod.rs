@@ -25,9 +25,9 @@
 //! slowly, with `other_way`, with "Show me", and by skipping every task. A failing test prints all
 //! peers and logs. `raft-sim replay gallery/<id>.json` shows the run before the first step.
 //!
-//! # Rules for a good lesson
+//! # Guidelines for a good lesson
 //!
-//! The tests check these rules as far as they can.
+//! The tests check these guidelines as far as they can.
 //!
 //! **Text.** A step describes what the reader sees, in one or two short sentences of at most 220
 //! characters in total. A task names buttons by their exact labels, in “quotes”.
@@ -51,7 +51,7 @@
 //! **Numbers.** Terms begin at 0 and logs at 1 (`"first_index": 1`).
 //!
 //! **Several runs.** To compare two runs, or to repeat a run without its bug, let a step begin
-//! another run (`scenario`). To show the consequence of a bug, name the rule that ends the run
+//! another run (`scenario`). To show the consequence of a bug, name the invariant that ends the run
 //! (`end_rule`).
 
 pub(crate) mod check_form;

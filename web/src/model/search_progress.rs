@@ -7,7 +7,7 @@ use crate::model::worker_tasks::{JobFailure, WorkerEvent};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SearchStage {
     Searching,
-    /// A seed broke a rule, and its run is being shrunk.
+    /// A seed broke an invariant, and its run is being shrunk.
     Shrinking {
         found: Box<FailingRun>,
         /// Number of runs that were tried.
@@ -19,7 +19,7 @@ pub enum SearchStage {
         /// None if the search was cancelled while it shrank the run.
         shrunken: Option<Box<ShrunkRun>>,
     },
-    /// No seed broke a rule.
+    /// No seed broke an invariant.
     Nothing,
     Cancelled,
     Failed(JobFailure),

@@ -1,4 +1,4 @@
-//! The broken rule of a run, and the peers that are involved.
+//! The broken invariant of a run, and the peers that are involved.
 
 use raft_sim::recording::Finding;
 use raft_sim::search::loses_durable_data;
@@ -10,12 +10,12 @@ pub(crate) fn violation_of(world: &World) -> Option<Violation> {
     Some(in_stores(world.violation()?, world))
 }
 
-/// The first rule that the last event of a recording has broken.
+/// The first invariant that the last event of a recording has broken.
 pub(crate) fn finding_here(world: &World) -> Option<&Finding> {
     world.findings().iter().find(|finding| finding.moment().events == world.events_handled())
 }
 
-/// The peers that take part in the broken rule, if one is broken.
+/// The peers that take part in the broken invariant, if one is broken.
 pub(crate) fn violation_peers(world: &World) -> Vec<u64> {
     if let Some(finding) = finding_here(world) {
         return finding.violation.peers();
@@ -39,7 +39,7 @@ pub(crate) fn peers_of(violation: &Violation, world: &World) -> Vec<u64> {
 }
 
 /// Returns true if a disk has lost durable data. Raft does not tolerate this fault, so the page no
-/// longer claims that the rules hold.
+/// longer claims that the invariants hold.
 pub(crate) fn has_lost_data(timeline: &Timeline) -> bool {
     let (now_us, planned) = (timeline.head().at_us, &timeline.world().scenario().commands);
     let planned = planned.iter().take_while(|timed| timed.at_us <= now_us);

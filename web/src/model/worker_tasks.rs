@@ -5,8 +5,8 @@
 //! - `{ digest: { seed: "42", ms: 1000 } }` resolves to `{ digest }` of a new cluster from that
 //!   seed, after so many virtual milliseconds.
 //! - `{ judge: scenario }` resolves to `{ judged: { finding, virtual_ms, events, … } }` after the
-//!   whole run, with recovery and linearizability. `finding` is the broken rule with its two facts,
-//!   or null.
+//!   whole run, with recovery and linearizability. `finding` is the broken invariant with its two
+//!   facts, or null.
 
 use std::fmt;
 
@@ -34,7 +34,7 @@ pub enum WorkerTask {
     Judge(Box<Scenario>),
     /// Run the random test of this seed, as CI does for many seeds.
     Replay(u64),
-    /// Search for a seed that breaks a rule, and shrink its run.
+    /// Search for a seed that breaks an invariant, and shrink its run.
     #[serde(rename = "hunt")]
     Search(BugSearchSettings),
 }
@@ -71,13 +71,13 @@ pub enum WorkerEvent {
     Replayed(Box<ReplayedSeed>),
     /// The totals of a search that has no result yet.
     Searched(SearchTotals),
-    /// A seed broke a rule. Its run will be shrunk.
+    /// A seed broke an invariant. Its run will be shrunk.
     Found(Box<FailingRun>),
     /// The search is shrinking the failing run, and has tried this many smaller runs.
     Shrinking(usize),
     /// The shrunk run. The search has ended.
     Shrunk(Box<ShrunkRun>),
-    /// No seed broke a rule. The search has ended.
+    /// No seed broke an invariant. The search has ended.
     Nothing(SearchTotals),
     /// The task is not valid, or has failed.
     Refused(String),

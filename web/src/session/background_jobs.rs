@@ -170,7 +170,7 @@ fn shared_at(scenario: Scenario, moment: Moment) -> SharedRun {
     SharedRun { moment: Some(moment), ..SharedRun::from(scenario) }
 }
 
-/// Returns the time at which the run breaks a rule. None if no rule breaks within
+/// Returns the time at which the run breaks an invariant. None if no invariant breaks within
 /// [`PREVIEW_EVENTS_MAX`] events.
 fn find_violation_us(scenario: &Scenario) -> Option<u64> {
     let mut world = World::new(scenario).ok()?;

@@ -7,17 +7,17 @@ use raft_sim::timeline::TimelineError;
 
 use super::Session;
 use crate::lessons::LessonPlayer;
-use crate::lessons::draft::{LessonDraft, Recorded};
+use crate::lessons::draft::{CaptureTarget, LessonDraft};
 
 /// An action of the lesson editor that affects the shown run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum DraftAction {
     /// Show the moment at which the reader starts to act in this step.
     ShowStep(usize),
-    /// Go to this step, and record the author's actions.
-    Record(usize, Recorded),
-    KeepRecording,
-    DropRecording,
+    /// Go to this step, and capture the author's actions.
+    StartCapture(usize, CaptureTarget),
+    KeepCapture,
+    DropCapture,
 }
 
 impl Session {
@@ -59,9 +59,9 @@ impl Session {
         self.write_lesson(false);
     }
 
-    /// Returns true if the user's actions are being recorded for the draft.
-    pub(crate) fn records(&self) -> bool {
-        self.draft.borrow().as_ref().is_some_and(|draft| draft.recording().is_some())
+    /// Returns true if the user's actions are being captured for the draft.
+    pub(crate) fn is_capturing(&self) -> bool {
+        self.draft.borrow().as_ref().is_some_and(|draft| draft.capture().is_some())
     }
 
     pub(super) fn act_on_draft(&self, what: DraftAction) -> Result<(), TimelineError> {
@@ -71,24 +71,24 @@ impl Session {
                 self.play_draft(&draft.shared(), step)?;
                 self.read(|simulation| Rc::make_mut(&mut draft).note_picture(simulation));
             }
-            DraftAction::Record(step, what) => {
+            DraftAction::StartCapture(step, what) => {
                 self.play_draft(&draft.rehearsal(step, what), step)?;
                 self.read(|simulation| {
-                    Rc::make_mut(&mut draft).start_recording(step, what, simulation);
+                    Rc::make_mut(&mut draft).start_capture(step, what, simulation);
                 });
             }
-            DraftAction::KeepRecording => {
-                let recording = draft.recording();
+            DraftAction::KeepCapture => {
+                let capture = draft.capture();
                 self.simulation.borrow_mut().playback_mut().set_running(false);
-                self.read(|simulation| Rc::make_mut(&mut draft).keep_recording(simulation));
-                // Replay the step, so that the author sees it as a reader will: all recorded
+                self.read(|simulation| Rc::make_mut(&mut draft).keep_capture(simulation));
+                // Replay the step, so that the author sees it as a reader will: all captured
                 // commands run at once.
-                if let Some(step) = recording.filter(|it| it.what == Recorded::Beginning) {
+                if let Some(step) = capture.filter(|it| it.what == CaptureTarget::Beginning) {
                     self.play_draft(&draft.shared(), step.step)?;
                 }
                 self.read(|simulation| Rc::make_mut(&mut draft).note_picture(simulation));
             }
-            DraftAction::DropRecording => Rc::make_mut(&mut draft).drop_recording(),
+            DraftAction::DropCapture => Rc::make_mut(&mut draft).drop_capture(),
         }
         *self.draft.borrow_mut() = Some(draft);
         Ok(())
@@ -103,12 +103,13 @@ impl Session {
         Ok(())
     }
 
-    /// Stops recording the author's actions. Call this when another run replaces the recorded run.
-    pub(super) fn forget_recording(&self) {
-        if self.records()
+    /// Stops capturing the author's actions. Call this when another run replaces the run of the
+    /// capture.
+    pub(super) fn forget_capture(&self) {
+        if self.is_capturing()
             && let Some(draft) = &mut *self.draft.borrow_mut()
         {
-            Rc::make_mut(draft).drop_recording();
+            Rc::make_mut(draft).drop_capture();
         }
     }
 }

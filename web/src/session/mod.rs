@@ -255,7 +255,7 @@ impl Session {
         self.seek_target.set(None);
         self.forget_origin();
         self.jobs.clear_run();
-        self.forget_recording();
+        self.forget_capture();
         self.forget_shown_recording();
         // The requests of the old cluster end as `unknown`.
         let abandoned = self.pending_requests.take();

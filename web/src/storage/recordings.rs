@@ -24,7 +24,7 @@ pub(crate) struct StoredRecording {
     pub(crate) name: String,
     /// In milliseconds since 1970.
     pub(crate) added_ms: u64,
-    /// True if the test failed or a rule is broken.
+    /// True if the test failed or an invariant is broken.
     pub(crate) failed: bool,
     pub(crate) text: Blob,
 }

@@ -15,11 +15,11 @@ pub(crate) enum Tool {
     Answers,
     /// Faults of links and messages, and the list of active faults.
     Faults,
-    /// The rules that must always hold.
+    /// The invariants that must always hold.
     Rules,
-    /// Known mistakes, each of which breaks a rule.
+    /// Known mistakes, each of which breaks an invariant.
     Bugs,
-    /// The search for a run that breaks a rule.
+    /// The search for a run that breaks an invariant.
     Search,
     /// The events of the run, with their causes.
     Events,

@@ -30,7 +30,7 @@ const WHAT_MAX: usize = 70;
 pub(crate) struct NarrationView {
     pub(crate) what: String,
     pub(crate) why: String,
-    /// A rule is broken.
+    /// An invariant is broken.
     pub(crate) broken: bool,
     /// The progress of a long operation, in percent.
     pub(crate) done: Option<u64>,
@@ -44,8 +44,8 @@ impl NarrationView {
         Self { what, why, broken: false, done: Some(done) }
     }
 
-    /// Describes the rule that the current event of a recording breaks. Returns `None` if the event
-    /// breaks no rule.
+    /// Describes the invariant that the current event of a recording breaks. Returns `None` if the
+    /// event breaks no invariant.
     fn of_finding(world: &World, lang: Lang) -> Option<Self> {
         let (recording, finding) = (world.recording()?, finding_here(world)?);
         let [before, now] = lang

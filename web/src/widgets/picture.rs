@@ -41,7 +41,7 @@ impl SmallPeer {
 }
 
 /// Draws a small peer at `(x, y)`, in the colour of `term`. Shows the peer's number if `id` is
-/// given. If `wrong` is true, a ring marks the peer as involved in a broken rule.
+/// given. If `wrong` is true, a ring marks the peer as involved in a broken invariant.
 pub(crate) fn small_peer(
     (x, y): (i32, i32),
     radius: i32,

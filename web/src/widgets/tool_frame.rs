@@ -17,7 +17,7 @@ pub(crate) struct ToolFrameProps {
 }
 
 /// Draws a tool's header and content. The back arrow is at the same place in all tools. Long
-/// content scrolls, but an explanation box at its bottom (CSS class `lens`) stays in place.
+/// content scrolls, but a box of details at its bottom (CSS class `lens`) stays in place.
 #[component]
 pub(crate) fn ToolFrame(props: &ToolFrameProps) -> Html {
     let ToolFrameProps { panel, title, aside, children } = props;

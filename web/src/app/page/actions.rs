@@ -185,7 +185,7 @@ impl App {
     fn select(&mut self, session: &Session, what: Selection) {
         let front = self.front_tool();
         let takes_it = matches!(front, Some(Tool::Fields | Tool::Diagram))
-            || front == Some(Tool::Lesson) && session.writes_lesson() && !session.records()
+            || front == Some(Tool::Lesson) && session.writes_lesson() && !session.is_capturing()
             || front.is_some() && front == tool_that_shows(&what);
         self.tool_in_front = self.tool.is_some() && takes_it;
         self.selected = Some(what);
@@ -207,7 +207,9 @@ impl App {
     /// On a small screen, sets the sheet with the lesson editor to half height, so that the author
     /// can see the cluster while a step is shown or recorded.
     fn make_room_for_author(&mut self, action: &SessionAction) {
-        if let SessionAction::Draft(DraftAction::ShowStep(_) | DraftAction::Record(..)) = action {
+        if let SessionAction::Draft(DraftAction::ShowStep(_) | DraftAction::StartCapture(..)) =
+            action
+        {
             self.sheet = DrawerState::Half;
         }
     }

@@ -99,7 +99,7 @@ pub(crate) struct App {
     tool_in_front: bool,
     /// True if the lesson's task was done at the last refresh.
     task_done: bool,
-    /// True if a rule was broken at the last refresh.
+    /// True if an invariant was broken at the last refresh.
     is_broken: bool,
     /// True if the open tool needs the list of recordings, and the page has requested the list.
     lists_recordings: bool,

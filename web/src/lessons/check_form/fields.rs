@@ -89,7 +89,7 @@ pub(crate) fn fields(check: &mut Check, lang: Lang, stores: u64) -> Vec<CheckFie
         Check::Unanswered { peer, for_us } => {
             vec![builder.peer(peer), number(lang.ms_field(), for_us, 1_000)]
         }
-        Check::Violation { rule } => vec![builder.rule(rule)],
+        Check::Violation { rule } => vec![builder.invariant(rule)],
         Check::Time { at_least_us } => vec![number(lang.ms_field(), at_least_us, 1_000)],
     }
 }
@@ -200,16 +200,17 @@ impl FieldBuilder {
         choice(self.lang.requests_field(), state, named.into())
     }
 
-    fn rule<'a>(&self, rule: &'a mut Option<String>) -> CheckField<'a> {
-        choice(self.lang.rule_field(), rule, rules(self.lang))
+    fn invariant<'a>(&self, id: &'a mut Option<String>) -> CheckField<'a> {
+        choice(self.lang.rule_field(), id, invariants(self.lang))
     }
 }
 
-/// The choices for a rule, as id and label. The first choice has no id and means "any rule".
-pub(crate) fn rules(lang: Lang) -> Vec<(Option<String>, String)> {
-    let named = Invariant::ALL.iter().map(|rule| {
-        let id = rule.id();
-        (Some(id.into()), format!("{id}: {}", lang.invariant(*rule).name))
+/// The choices for an invariant, as id and label. The first choice has no id and means "any
+/// invariant".
+pub(crate) fn invariants(lang: Lang) -> Vec<(Option<String>, String)> {
+    let named = Invariant::ALL.iter().map(|invariant| {
+        let id = invariant.id();
+        (Some(id.into()), format!("{id}: {}", lang.invariant(*invariant).name))
     });
     [(None, lang.any_rule().into())].into_iter().chain(named).collect()
 }

@@ -11,7 +11,7 @@ use std::mem::discriminant;
 use raft_sim::Role;
 use raft_sim::lesson::{Check, Highlight, On, PeerRole, RequestState, Sending};
 
-pub(crate) use self::fields::{FieldKind, fields, rules};
+pub(crate) use self::fields::{FieldKind, fields, invariants};
 use crate::model::selection::Selection;
 use crate::model::simulation::Simulation;
 

@@ -7,9 +7,9 @@
 //! | --- | --- |
 //! | `mod.rs` | the steps, and where they begin |
 //! | `texts.rs` | all texts in all languages, and the answers of a question |
-//! | `recording.rs` | commands that the user gives on the picture |
+//! | `capture.rs` | commands that the user gives on the picture |
 
-mod recording;
+mod capture;
 mod texts;
 
 use std::collections::BTreeMap;
@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 use raft_sim::lesson::{Highlight, Lesson as LessonContent, Step};
 use raft_sim::{Moment, Scenario, SharedRun};
 
-pub(crate) use self::recording::{Recorded, Recording};
+pub(crate) use self::capture::{Capture, CaptureTarget};
 pub(crate) use self::texts::{LessonText, labs_of_text, text_of_labs};
 use super::{LESSON_ID, LESSON_STEP};
 use crate::model::simulation::Simulation;
@@ -35,7 +35,7 @@ pub(crate) struct LessonDraft {
     content: LessonContent,
     /// The step that the editor shows.
     shown: usize,
-    recording: Option<Recording>,
+    capture: Option<Capture>,
     /// The run and the moment that the page showed when the editor last looked at them or set them.
     /// `add_step` compares them with the present ones, to see whether the user has changed the run.
     seen: Option<(Scenario, Moment)>,
@@ -47,7 +47,7 @@ impl LessonDraft {
         let run = run_so_far(simulation);
         let seen = place(&run);
         let content = LessonContent { steps: vec![new_step(None)], ..LessonContent::default() };
-        Self { run, content, shown: 0, recording: None, seen }
+        Self { run, content, shown: 0, capture: None, seen }
     }
 
     /// Creates a draft from an existing lesson.
@@ -55,7 +55,7 @@ impl LessonDraft {
         let content = run.scene.take().unwrap_or_default();
         // The draft is a new lesson, so drop the built-in lesson's id and the reader's position.
         run.view.retain(|name, _| name != LESSON_ID && name != LESSON_STEP);
-        Self { run, content, shown: 0, recording: None, seen: None }
+        Self { run, content, shown: 0, capture: None, seen: None }
     }
 
     /// The lesson with its run, ready to be shared.
@@ -179,12 +179,12 @@ impl LessonDraft {
         }
     }
 
-    /// Sets the rule whose violation ends the run of step `at`. With `None`, any violation ends the
-    /// run.
-    pub(crate) fn set_end_rule(&mut self, at: usize, rule: Option<String>) {
+    /// Sets the invariant whose violation ends the run of step `at`. With `None`, any violation
+    /// ends the run.
+    pub(crate) fn set_end_rule(&mut self, at: usize, invariant: Option<String>) {
         let steps = self.content.steps.iter_mut().take(at + 1);
         let run = steps.filter_map(|step| step.scenario.as_deref_mut()).next_back();
-        run.unwrap_or(&mut self.run.scenario).end_rule = rule;
+        run.unwrap_or(&mut self.run.scenario).end_rule = invariant;
     }
 
     /// Returns true if no step between the start of the run and step `at` has commands or a task.

@@ -3,7 +3,7 @@
 //!
 //! A step with `play_us` is timed: time runs only as long as the step needs. The next step
 //! continues from the end of the timed step, and ignores what the reader has tried since.
-//! The comment on `raft_sim::lesson::Step` has the rules.
+//! The comment on `raft_sim::lesson::Step` has the details.
 //!
 //! | file | what it does |
 //! | --- | --- |

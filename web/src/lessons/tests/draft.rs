@@ -6,7 +6,7 @@ use raft_sim::{Command, Scenario, SharedRun};
 use super::reader::Reader;
 use crate::i18n::Lang;
 use crate::lessons::check_form;
-use crate::lessons::draft::{LessonDraft, LessonText, Recorded, labs_of_text, text_of_labs};
+use crate::lessons::draft::{CaptureTarget, LessonDraft, LessonText, labs_of_text, text_of_labs};
 use crate::lessons::{Lesson, LessonAction, LessonPlayer};
 use crate::model::simulation::Simulation;
 
@@ -137,28 +137,28 @@ fn in_common_form(mut shared: SharedRun) -> SharedRun {
     shared
 }
 
-/// A step whose task is to crash peer 3 and to start it again, with a recorded solution.
-fn recorded() -> LessonDraft {
+/// A step whose task is to crash peer 3 and to start it again, with a captured solution.
+fn captured() -> LessonDraft {
     let mut draft = LessonDraft::begin(&picture(&quiet_run(), 200_000));
     draft.write(LessonText::Title, None, "Mine".into());
     draft.write(LessonText::Step(0), None, "Peer 3 runs.".into());
     draft.step_mut(0).unwrap().check = Some(Check::Started { peer: 3, at_least: 2 });
-    let rehearsal = draft.rehearsal(0, Recorded::Solution);
+    let rehearsal = draft.rehearsal(0, CaptureTarget::Solution);
     let (mut player, mut simulation) = LessonPlayer::open_at(&rehearsal, 0).unwrap();
-    draft.start_recording(0, Recorded::Solution, &simulation);
+    draft.start_capture(0, CaptureTarget::Solution, &simulation);
     simulation.apply(Command::Crash { peer: 3 }).unwrap();
     player.watch(&mut simulation);
     assert!(simulation.is_running(), "time runs once the teacher acts");
     simulation.timeline_mut().run_until(700_000, || true);
     simulation.apply(Command::Restart { peer: 3 }).unwrap();
     assert!(player.watch(&mut simulation) && !simulation.is_running());
-    draft.keep_recording(&simulation);
+    draft.keep_capture(&simulation);
     draft
 }
 
 #[test]
-fn a_recorded_solution_is_what_the_teacher_did_and_does_the_task() {
-    let draft = recorded();
+fn a_captured_solution_is_what_the_teacher_did_and_does_the_task() {
+    let draft = captured();
     let solution = &draft.step(0).unwrap().solution;
     let crash = SolutionCommand { command: Command::Crash { peer: 3 }, wait_us: 500_000 };
     let restart = SolutionCommand { command: Command::Restart { peer: 3 }, wait_us: 0 };
@@ -174,7 +174,7 @@ fn a_recorded_solution_is_what_the_teacher_did_and_does_the_task() {
 
 #[test]
 fn what_the_teacher_did_for_a_task_does_not_happen_by_itself() {
-    let draft = recorded();
+    let draft = captured();
     assert!(draft.shared().scenario.commands.is_empty());
     let mut reader = Reader::open(&draft.shared());
     reader.simulation.timeline_mut().run_until(5_000_000, || true);
@@ -182,21 +182,21 @@ fn what_the_teacher_did_for_a_task_does_not_happen_by_itself() {
 }
 
 #[test]
-fn a_step_shows_what_was_recorded_as_its_beginning() {
-    let mut draft = recorded();
-    let rehearsal = draft.rehearsal(0, Recorded::Solution);
+fn a_step_shows_what_was_captured_as_its_beginning() {
+    let mut draft = captured();
+    let rehearsal = draft.rehearsal(0, CaptureTarget::Solution);
     let (_, simulation) = LessonPlayer::open_at(&rehearsal, 0).unwrap();
     draft.add_step(&simulation, None);
     draft.write(LessonText::Step(1), None, "Peer 1 is elected.".into());
-    let rehearsal = draft.rehearsal(1, Recorded::Beginning);
+    let rehearsal = draft.rehearsal(1, CaptureTarget::Beginning);
     let (_, mut simulation) = LessonPlayer::open_at(&rehearsal, 1).unwrap();
     let is_done = Check::Started { peer: 3, at_least: 2 }.holds(simulation.world());
     assert!(is_done, "the first task is done");
-    draft.start_recording(1, Recorded::Beginning, &simulation);
+    draft.start_capture(1, CaptureTarget::Beginning, &simulation);
     simulation.apply(Command::Campaign { peer: 1 }).unwrap();
     let until_us = simulation.world().now_us() + 300_000;
     simulation.timeline_mut().run_until(until_us, || true);
-    draft.keep_recording(&simulation);
+    draft.keep_capture(&simulation);
     let step = draft.step(1).unwrap();
     assert_eq!(step.commands, [Command::Campaign { peer: 1 }]);
     assert_eq!(step.play_us, Some(300_000));
@@ -205,26 +205,26 @@ fn a_step_shows_what_was_recorded_as_its_beginning() {
 }
 
 #[test]
-fn a_recording_without_any_action_changes_nothing() {
-    let mut draft = recorded();
+fn a_capture_without_any_action_changes_nothing() {
+    let mut draft = captured();
     let before = draft.shared();
     let (_, simulation) = LessonPlayer::open_at(&before, 0).unwrap();
-    for what in [Recorded::Beginning, Recorded::Solution] {
-        draft.start_recording(0, what, &simulation);
-        draft.keep_recording(&simulation);
+    for what in [CaptureTarget::Beginning, CaptureTarget::Solution] {
+        draft.start_capture(0, what, &simulation);
+        draft.keep_capture(&simulation);
         assert_eq!(draft.shared(), before);
     }
 }
 
 #[test]
 fn a_removed_command_leaves_the_others_at_their_times() {
-    let mut draft = recorded();
+    let mut draft = captured();
     let command = |peer, wait_us| SolutionCommand { command: Command::Crash { peer }, wait_us };
     let solution = vec![command(1, 10), command(2, 20), command(3, 0)];
     draft.step_mut(0).unwrap().solution = solution;
-    draft.remove_command(0, Recorded::Solution, 1);
+    draft.remove_command(0, CaptureTarget::Solution, 1);
     assert_eq!(draft.step(0).unwrap().solution, [command(1, 30), command(3, 0)]);
-    draft.remove_command(0, Recorded::Solution, 1);
+    draft.remove_command(0, CaptureTarget::Solution, 1);
     assert_eq!(draft.step(0).unwrap().solution, [command(1, 0)]);
 }
 
@@ -264,7 +264,7 @@ fn a_step_with_a_moment_keeps_its_run_when_steps_move() {
 
 #[test]
 fn only_some_answers_may_have_a_reason() {
-    let mut draft = recorded();
+    let mut draft = captured();
     draft.add_question(0);
     draft.add_answer(0);
     draft.write(LessonText::Question(0), None, "Why?".into());

@@ -51,7 +51,7 @@ pub enum NarrationEvent {
         holders: Vec<u64>,
         peers: usize,
         leader: u64,
-        /// True if no rule is broken, so the commit cannot be undone.
+        /// True if no invariant is broken, so the commit cannot be undone.
         safe: bool,
     },
     /// A leader has committed its first entry. This also commits the entries of earlier terms, up

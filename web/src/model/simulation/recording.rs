@@ -22,8 +22,9 @@ impl Simulation {
         Some(self.world().recording()?.end_us())
     }
 
-    /// Jumps to `moment`, or else to the first broken rule, and pauses there. If there is neither,
-    /// plays from the start. Call this after the simulation has reached the end of the recording.
+    /// Jumps to `moment`, or else to the first broken invariant, and pauses there. If there is
+    /// neither, plays from the start. Call this after the simulation has reached the end of the
+    /// recording.
     pub fn begin_recording_at(&mut self, moment: Option<Moment>) {
         let broken = || Some(self.world().recording()?.findings().first()?.moment());
         let moment = moment.or_else(broken);

@@ -137,7 +137,7 @@ impl PartialEq for MessageText {
 #[derive(Clone, Properties, PartialEq)]
 struct PictureProps {
     view: PtrEq<StageView>,
-    /// The peers that are involved in the violation of a rule.
+    /// The peers that are involved in the violation of an invariant.
     #[prop_or_default]
     marked: Vec<u64>,
     /// The peer that a lesson highlights.

@@ -20,7 +20,7 @@ pub(super) struct PeersProps {
     pub(super) names: PtrEq<Vec<String>>,
     pub(super) layout: Layout,
     pub(super) selected: Option<u64>,
-    /// The peers that are involved in the violation of a rule.
+    /// The peers that are involved in the violation of an invariant.
     pub(super) marked: Vec<u64>,
     /// The peer that a lesson highlights.
     pub(super) pointed: Option<u64>,
@@ -58,7 +58,7 @@ pub(super) struct PeerProps {
     pub(super) view: PeerView,
     pub(super) layout: Layout,
     pub(super) selected: bool,
-    /// True if the peer is involved in the violation of a rule.
+    /// True if the peer is involved in the violation of an invariant.
     pub(super) marked: bool,
     /// A lesson highlights the peer.
     pub(super) pointed: bool,

@@ -1,4 +1,4 @@
-//! Shows a broken rule as the two facts that contradict each other, side by side.
+//! Shows a broken invariant as the two facts that contradict each other, side by side.
 
 use raft_core::EntryId;
 use raft_sim::{Evidence, Violation, World};
@@ -20,7 +20,7 @@ struct Fact {
     peers: Vec<(u64, bool)>,
     /// True if the first peer in `peers` votes for the second.
     is_vote: bool,
-    /// The peer that broke the rule.
+    /// The peer that broke the invariant.
     culprit: u64,
     term: u64,
     entry: Option<EntryId>,
@@ -46,13 +46,13 @@ pub(super) fn Broken(panel: &PanelProps) -> Html {
             Some((lang.invariant(violation.invariant), facts, event))
         })
     });
-    let Some((rule, facts, event)) = &*view else { return Html::default() };
+    let Some((invariant, facts, event)) = &*view else { return Html::default() };
     let before = SessionAction::GoToEvent(event.saturating_sub(1));
     html! {
         <>
             <header class="disagree">
                 <h2>{ lang.facts_disagree() }</h2>
-                <p class="hint">{ format!("{}: {}", rule.id, rule.says) }</p>
+                <p class="hint">{ format!("{}: {}", invariant.id, invariant.says) }</p>
             </header>
             <div class="facts-two">{ for facts.iter().map(figure) }</div>
             <p class="acts">
@@ -87,7 +87,7 @@ fn fact(
     let goes_on = peers.is_empty() || matches!(evidence, Evidence::VotesFor { .. });
     if goes_on && violation.peer > 0 {
         // A sentence such as "It votes for …" does not name its subject. The subject is the peer
-        // that broke the rule.
+        // that broke the invariant.
         peers.insert(0, violation.peer);
     }
     let raft = |id: u64| Some(world.node(id)?.peer()?.raft());

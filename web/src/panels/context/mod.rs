@@ -1,5 +1,5 @@
 //! The context panel: the facts and actions of the selected object. If nothing is selected, the
-//! panel shows the verdict on a recording, a broken rule, or suggestions of what to try.
+//! panel shows the verdict on a recording, a broken invariant, or suggestions of what to try.
 
 mod about;
 mod about_model;
@@ -29,7 +29,7 @@ pub(crate) fn Context(panel: &PanelProps) -> Html {
         None if is_broken => html! { <Broken ..panel.clone() /> },
         None => html! { <TryThis ..panel.clone() /> },
     };
-    // Keep a selection or a broken rule visible while the diagram is open.
+    // Keep a selection or a broken invariant visible while the diagram is open.
     let wanted = (panel.selected.is_some() || is_broken).then_some("wanted");
     html! {
         <section class={classes!("context", wanted)} aria-label={panel.lang.panels()}>

@@ -1,5 +1,5 @@
-//! The verdict on a recording. It shows a broken rule with the two facts that contradict each
-//! other, and a debugging hint. If no rule is broken, it lists the latest important events.
+//! The verdict on a recording. It shows a broken invariant with the two facts that contradict each
+//! other, and a debugging hint. If no invariant is broken, it lists the latest important events.
 
 use std::sync::Arc;
 
@@ -186,12 +186,12 @@ fn report(recording: &Recording, lang: Lang) -> String {
     let (header, style) = (recording.header(), lang.into());
     let mut text = format!("{} {}\n", header.made_by, header.test);
     for finding in recording.findings() {
-        let rule = lang.invariant(finding.violation.invariant);
+        let invariant = lang.invariant(finding.violation.invariant);
         text += &format!(
             "\n## {}\n\n{} {}\n\n",
             recording.headline(finding, style),
-            rule.id,
-            rule.says
+            invariant.id,
+            invariant.says
         );
         for (seen, fact) in finding.sightings.iter().zip(lang.facts_of(recording, finding)) {
             text += &format!("- {}: {fact}\n", recording.time(seen.moment.at_us, style));

@@ -375,14 +375,14 @@ mod tests {
     #[test]
     fn a_filter_tells_what_is_left_of_it() {
         let mut world = world();
-        let rule = MessageFilter {
+        let filter = MessageFilter {
             on: Links::All,
             kinds: Vec::new(),
             what: FilterAction::Hold,
             for_us: Some(900_000),
             count: Some(7),
         };
-        world.apply(Command::Rule { rule }).unwrap();
+        world.apply(Command::Rule { rule: filter }).unwrap();
         world.run_until(world.now_us() + 300_000);
         let [broken] = &broken_now(&world, Lang::En)[..] else { panic!() };
         assert_eq!(broken.text, "All messages are held");

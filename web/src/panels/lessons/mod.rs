@@ -29,9 +29,9 @@ struct LessonView {
     text: String,
     task: Option<TaskView>,
     question: Option<QuestionView>,
-    /// `Some` only in the last step. It holds the id under which the lesson is recorded as
+    /// `Some` only in the last step. It holds the id under which the lesson is stored as
     /// finished. The id is `None` for a lesson that a user wrote, because such a lesson is not
-    /// recorded.
+    /// stored.
     ends: Option<Option<&'static str>>,
 }
 
@@ -41,7 +41,7 @@ struct TaskView {
     text: String,
     done: bool,
     can_show: bool,
-    /// The headline of the violation, if the task was to break a rule.
+    /// The headline of the violation, if the task was to break an invariant.
     broken: Option<String>,
 }
 
@@ -192,7 +192,7 @@ fn task_card(task: &TaskView, panel: &PanelProps) -> Html {
     }
 }
 
-/// Draws a question. The reader may answer again, and sees the explanation of each given answer.
+/// Draws a question. The reader may answer again, and sees the reason for each given answer.
 fn question(asked: &QuestionView, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let answer = |(number, text): (usize, &String)| {

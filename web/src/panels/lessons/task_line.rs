@@ -12,8 +12,8 @@ use crate::widgets::icon::{Icon, icon};
 struct LineView {
     text: String,
     is_done: bool,
-    /// True while the author of a lesson records commands.
-    records: bool,
+    /// True while the author of a lesson captures commands.
+    is_capturing: bool,
 }
 
 /// One line with the task and a link back to the lesson. The line is hidden if there is no lesson.
@@ -21,10 +21,10 @@ struct LineView {
 pub(crate) fn TaskLine(panel: &PanelProps) -> Html {
     let (lang, session) = (panel.lang, &panel.session);
     let view = use_view(|| {
-        let recording = session.draft().and_then(|draft| draft.recording());
-        if let Some(recording) = recording {
-            let text = lang.recording_for(recording.step + 1);
-            return Some(LineView { text, is_done: false, records: true });
+        let capture = session.draft().and_then(|draft| draft.capture());
+        if let Some(capture) = capture {
+            let text = lang.recording_for(capture.step + 1);
+            return Some(LineView { text, is_done: false, is_capturing: true });
         }
         let of_player = |player: &LessonPlayer| {
             let check = player.check().map(|check: Check| lang.check(&check));
@@ -34,7 +34,7 @@ pub(crate) fn TaskLine(panel: &PanelProps) -> Html {
                 ("", None) => player.title(lang).into(),
                 (task, _) => task.into(),
             };
-            LineView { text, is_done: player.is_done(), records: false }
+            LineView { text, is_done: player.is_done(), is_capturing: false }
         };
         session.read_lesson(of_player).filter(|_| !session.writes_lesson())
     });
@@ -43,10 +43,10 @@ pub(crate) fn TaskLine(panel: &PanelProps) -> Html {
         // replaced, Yew cannot insert a node before it.
         return html! { <aside class="task-line" hidden=true /> };
     };
-    let back = if view.records { lang.back_to_writing() } else { lang.back_to_lesson() };
+    let back = if view.is_capturing { lang.back_to_writing() } else { lang.back_to_lesson() };
     html! {
         <aside class={classes!("task-line", view.is_done.then_some("done"))} aria-label={lang.task_text()}>
-            if view.records {
+            if view.is_capturing {
                 <i class="record" />
             } else {
                 <i class="tick">if view.is_done { { icon(Icon::Check) } }</i>

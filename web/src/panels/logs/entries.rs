@@ -31,7 +31,7 @@ struct EntryLook {
     /// True if this is the peer's last committed entry.
     ends: bool,
     selected: bool,
-    /// True if a rule is broken and the violation is about this entry.
+    /// True if an invariant is broken and the violation is about this entry.
     marked: bool,
     /// True for the grid's only tab stop. The arrow keys reach the other entries.
     is_entrance: bool,

@@ -41,7 +41,7 @@ pub(crate) struct LogRow {
     pub(crate) peer: u64,
     /// The peer number that is shown. A recording uses the numbers of the user's program.
     pub(crate) number: u64,
-    /// True if a rule is broken and this peer is involved in the violation.
+    /// True if an invariant is broken and this peer is involved in the violation.
     pub(crate) marked: bool,
     /// False if the peer is down. Then the row shows the log on the peer's disk.
     pub(crate) up: bool,
@@ -86,7 +86,7 @@ pub(crate) struct LogView {
     /// How many peers have the leader's newest entry on disk. `None` if all peers have it, or if
     /// there is no leader.
     pub(crate) copies: Option<Copies>,
-    /// The log index that the broken rule is about.
+    /// The log index that the broken invariant is about.
     pub(crate) disputed: Option<u64>,
     pub(crate) is_recorded: bool,
 }
@@ -353,7 +353,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_rule_marks_its_peers_and_its_entry() {
+    fn a_broken_invariant_marks_its_peers_and_its_entry() {
         let broken = raft_sim::bugs::BUGS.iter().find_map(|bug| {
             let scenario = raft_sim::bugs::MinimalScenario::of(bug.id)?.scenario();
             let mut world = World::new(&scenario).ok()?;

@@ -1,5 +1,5 @@
-//! The signs (small icons) above the history strip. They mark new leaders, crashes, broken rules,
-//! and commands to the cluster.
+//! The signs (small icons) above the history strip. They mark new leaders, crashes, broken
+//! invariants, and commands to the cluster.
 
 use raft_sim::timeline::MarkKind;
 use raft_sim::{
@@ -26,9 +26,9 @@ impl Sign {
     }
 }
 
-/// Returns the sign for a mark of the timeline: a broken rule, a new leader or a crash. Network
-/// changes get their signs from `of_commands`, because a command has more details than its mark. A
-/// recording has no commands, so for a recording this function returns those signs, too.
+/// Returns the sign for a mark of the timeline: a broken invariant, a new leader or a crash.
+/// Network changes get their signs from `of_commands`, because a command has more details than its
+/// mark. A recording has no commands, so for a recording this function returns those signs, too.
 pub(super) fn of_mark(kind: MarkKind, is_recorded: bool) -> Option<Sign> {
     Some(match kind {
         MarkKind::Violation => Sign::of(Icon::Alert, 5),

@@ -1,5 +1,5 @@
-//! The list of known bugs, each of which breaks a rule. The user can open a short run that shows a
-//! bug, or restart the current run with the bug.
+//! The list of known bugs, each of which breaks an invariant. The user can open a short run that
+//! shows a bug, or restart the current run with the bug.
 
 use std::rc::Rc;
 
@@ -116,7 +116,7 @@ fn lens(row: &BugRow, running: Option<u32>, problem: &super::Problem, panel: &Pa
         Callback::from(move |_: MouseEvent| {
             let Some(minimal) = MinimalScenario::of(id) else { return };
             match background_jobs::open_bug_demo(&session, &minimal.scenario()) {
-                // Close the tool, so that the user sees the logs and the broken rule.
+                // Close the tool, so that the user sees the logs and the broken invariant.
                 Ok(()) => on.emit(UiAction::LeaveTools),
                 Err(error) => problem.set(Some(lang.reason(&error))),
             }
@@ -133,14 +133,15 @@ fn lens(row: &BugRow, running: Option<u32>, problem: &super::Problem, panel: &Pa
         None if row.other_settings => Some(lang.bug_settings().into()),
         None => None,
     };
-    let rules: Vec<_> = row.expected.iter().map(|rule| rule.id().to_owned()).collect();
+    let invariants: Vec<_> =
+        row.expected.iter().map(|invariant| invariant.id().to_owned()).collect();
     let is_missing = row.missing.is_some();
     html! {
         <div class="lens">
             <h3>{ capital(lang.bug(id).unwrap_or_default().into()) }</h3>
             <p>{ lang.bug_story(id) }</p>
             <p class="source">
-                { lang.bug_facts(id, &lang.list(&rules)) }
+                { lang.bug_facts(id, &lang.list(&invariants)) }
                 if let Some(note) = note { { " · " }{ note } }
             </p>
             <p class="acts">

@@ -1,5 +1,5 @@
-//! The tools about rules: the state of each rule, the known bugs that break rules, and the search
-//! for runs that break a rule.
+//! The tools about invariants, which the page calls rules: the state of each invariant, the known
+//! bugs that break invariants, and the search for runs that break an invariant.
 
 mod bugs;
 mod list;

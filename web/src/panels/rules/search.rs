@@ -1,4 +1,4 @@
-//! The search for a run that breaks a rule, in the background.
+//! The search for a run that breaks an invariant, in the background.
 
 use std::rc::Rc;
 
@@ -156,7 +156,7 @@ fn bug_choice(props: &SearchSentenceProps) -> Html {
     })
 }
 
-/// Draws a dot for each run. The dot of a run that breaks a rule is red.
+/// Draws a dot for each run. The dot of a run that breaks an invariant is red.
 fn runs(progress: Option<&SearchProgress>, settings: &BugSearchSettings, lang: Lang) -> Html {
     let dots = Dots::of(progress, settings);
     let place = |at: u64| (at % COLUMNS * GAP + 7, at / COLUMNS * GAP + 8);
@@ -344,12 +344,12 @@ fn found_run(
     }
 }
 
-/// Draws the heading that names the rule that the found run breaks.
+/// Draws the heading that names the invariant that the found run breaks.
 fn headline(found: &FailingRun, lang: Lang) -> Html {
-    let rule = lang.invariant(found.finding.invariant);
+    let invariant = lang.invariant(found.finding.invariant);
     html! {
         <>
-            <h3>{ lang.rule_is_broken_in_words(rule.name) }</h3>
+            <h3>{ lang.rule_is_broken_in_words(invariant.name) }</h3>
             if !found.alone { <p>{ lang.judge_only() }</p> }
         </>
     }

@@ -93,9 +93,9 @@ pub(super) fn usual_settings() -> BugSearchSettings {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Dots {
     pub(super) count: u64,
-    /// The number of shown runs that broke no rule.
+    /// The number of shown runs that broke no invariant.
     pub(super) held: u64,
-    /// The index of the dot whose run broke a rule.
+    /// The index of the dot whose run broke an invariant.
     pub(super) failed: Option<u64>,
 }
 
@@ -113,7 +113,7 @@ impl Dots {
     }
 }
 
-/// Returns the number of runs that broke no rule.
+/// Returns the number of runs that broke no invariant.
 pub(super) fn held_runs(progress: &SearchProgress) -> u64 {
     match failing_run(progress) {
         Some(run) => run - 1,
@@ -121,8 +121,8 @@ pub(super) fn held_runs(progress: &SearchProgress) -> u64 {
     }
 }
 
-/// Returns the number of the run that broke a rule, counted from 1. Returns `None` if the search
-/// has found no such run.
+/// Returns the number of the run that broke an invariant, counted from 1. Returns `None` if the
+/// search has found no such run.
 pub(super) fn failing_run(progress: &SearchProgress) -> Option<u64> {
     let (SearchStage::Shrinking { found, .. } | SearchStage::Found { found, .. }) = &progress.stage
     else {

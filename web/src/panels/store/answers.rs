@@ -41,7 +41,7 @@ pub(crate) fn Answers(panel: &PanelProps) -> Html {
     // `None` until the user chooses a key. `Some(None)` means all keys.
     let chosen = use_state_eq(|| None::<Option<Rc<str>>>);
     let until = use_state_eq(Until::default);
-    // The request whose explanation the user has closed.
+    // The request whose details the user has closed.
     let closed = use_state_eq(|| None::<u64>);
     let selected = match panel.selected {
         Some(Selection::Request(id)) => Some(id),
@@ -81,7 +81,7 @@ pub(crate) fn Answers(panel: &PanelProps) -> Html {
         _ => String::new(),
     };
     let aside = html! { <span class="wide-only">{ summary }</span> };
-    // A click on a request reopens its explanation if the user has closed it.
+    // A click on a request reopens its details if the user has closed them.
     let on = {
         let (on, closed) = (panel.on.clone(), closed.clone());
         Callback::from(move |action: UiAction| {

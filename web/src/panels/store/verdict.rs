@@ -17,7 +17,7 @@ const PAUSE_FACTOR: f64 = 100.0;
 struct Checked {
     /// The session's `run_id`, the seed and the branch id. Together they identify the run.
     run: (u64, u64, u64),
-    /// The number of requests, how many of them have ended, and whether a rule is broken.
+    /// The number of requests, how many of them have ended, and whether an invariant is broken.
     state: (u64, usize, bool),
     now_us: u64,
     /// The earliest real time for the next check while the run plays.

@@ -1,4 +1,4 @@
-//! The toolbar at the top: a description of the run, the state of the rules, and the menu.
+//! The toolbar at the top: a description of the run, the state of the invariants, and the menu.
 
 mod menu;
 
@@ -36,11 +36,11 @@ pub(crate) struct ToolbarProps {
 #[derive(Clone, Debug, PartialEq)]
 struct ToolbarView {
     saved: bool,
-    /// The number of broken rules. For a recording, this counts over the whole recording. For a
-    /// simulated run, it is 0 or 1.
+    /// The number of broken invariants. For a recording, this counts over the whole recording. For
+    /// a simulated run, it is 0 or 1.
     broken: usize,
     /// True if a command wiped, rolled back or damaged a disk, or made it lie about syncs. The
-    /// badge then no longer claims that all rules hold.
+    /// badge then no longer claims that all invariants hold.
     lost_data: bool,
     seed: u64,
     peers: usize,
@@ -60,7 +60,7 @@ impl ToolbarView {
         Self {
             saved: simulation.is_saved(),
             broken: match world.recording() {
-                Some(recording) => count_rules(recording.violations()),
+                Some(recording) => count_invariants(recording.violations()),
                 None => world.violations().len().min(1),
             },
             lost_data: has_lost_data(simulation.timeline()),
@@ -73,8 +73,8 @@ impl ToolbarView {
     }
 }
 
-/// Counts the distinct rules in `violations`. Several violations may break the same rule.
-fn count_rules(violations: &[Violation]) -> usize {
+/// Counts the distinct invariants in `violations`. Several violations may break the same invariant.
+fn count_invariants(violations: &[Violation]) -> usize {
     let is_first = |&at: &usize| {
         violations[..at].iter().all(|earlier| earlier.invariant != violations[at].invariant)
     };
@@ -103,7 +103,7 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
                 }
             }
             <span class="grow" />
-            { rules(&view, panel) }
+            { invariants_badge(&view, panel) }
             if embedded {
                 { whole_page(panel) }
             } else {
@@ -169,7 +169,7 @@ fn run(view: &ToolbarView, panel: &PanelProps) -> Html {
     }
 }
 
-fn rules(view: &ToolbarView, panel: &PanelProps) -> Html {
+fn invariants_badge(view: &ToolbarView, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let (sound, sound_hint) = match panel.session.shows_recording() {
         true => (lang.no_rule_broken(), lang.no_rule_broken_hint()),

@@ -8,16 +8,16 @@
 //! | `step.rs` | one step: its text, and how it begins |
 //! | `task.rs` | the task of a step, with its solution |
 //! | `conditions.rs` | when a task is done |
-//! | `recording.rs` | commands that are recorded on the picture |
+//! | `capture.rs` | commands that are captured on the picture |
 //! | `question.rs` | the question of a step |
 //! | `hand_on.rs` | trying the lesson out, links and files |
 
 mod about;
+mod capture;
 mod conditions;
 mod form;
 mod hand_on;
 mod question;
-mod recording;
 mod step;
 mod task;
 

@@ -1,4 +1,4 @@
-//! The form for a step's question: the answers, the right answer, and the explanations.
+//! The form for a step's question: the answers, the right answer, and the reason for each.
 
 use raft_sim::lesson::{Question, Step};
 use yew::prelude::*;

@@ -6,10 +6,10 @@ use raft_sim::lesson::{Highlight, Step};
 use yew::prelude::*;
 
 use super::form::{LessonForm, select};
-use super::{question, recording, task};
+use super::{capture, question, task};
 use crate::i18n::Ms;
 use crate::lessons::check_form::{self, highlight};
-use crate::lessons::draft::{LessonText, Recorded};
+use crate::lessons::draft::{CaptureTarget, LessonText};
 use crate::session::DraftAction;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::number_input::number_field;
@@ -82,7 +82,7 @@ fn highlight_row(at: usize, step: &Step, form: &LessonForm) -> Html {
 fn beginning(at: usize, step: &Step, form: &LessonForm) -> Html {
     let lang = form.lang();
     let moment = form.draft.moment_of(at);
-    let records = recording::is_for(at, Recorded::Beginning, form);
+    let is_capturing = capture::is_for(at, CaptureTarget::Beginning, form);
     let comma = lang.pick(", ", "，");
     let starts = match moment.map(|moment| Ms(moment.at_us).to_string()) {
         None => lang.goes_on_from_last().into(),
@@ -106,7 +106,7 @@ fn beginning(at: usize, step: &Step, form: &LessonForm) -> Html {
         now.read(|simulation| draft.go_on_at(at, simulation));
     });
     html! {
-        <details open={records}>
+        <details open={is_capturing}>
             <summary>{ sentence.join(comma) }</summary>
             <div class="acts">
                 { take }
@@ -115,7 +115,7 @@ fn beginning(at: usize, step: &Step, form: &LessonForm) -> Html {
                     { form.button(lang.drop_moment(), move |draft| draft.go_on_from_last(at)) }
                 }
             </div>
-            { recording::commands(at, Recorded::Beginning, form) }
+            { capture::commands(at, CaptureTarget::Beginning, form) }
             <div class="pair">
                 { time_choice(at, step.play_us, form) }
                 { end_rule(at, form) }
@@ -154,18 +154,19 @@ fn time_choice(at: usize, play_us: Option<u64>, form: &LessonForm) -> Html {
     }
 }
 
-/// The drop-down list that selects the *end rule*: the rule whose violation ends the run. The list
-/// is hidden if the run has neither a bug nor an end rule, because a correct cluster breaks no
-/// rule.
+/// The drop-down list that selects `end_rule`: the invariant whose violation ends the run. The list
+/// is hidden if the run has neither a bug nor an `end_rule`, because a correct cluster breaks no
+/// invariant.
 fn end_rule(at: usize, form: &LessonForm) -> Html {
     let run = form.draft.run_of(at);
     if run.bug.is_none() && run.end_rule.is_none() {
         return Html::default();
     }
-    let (rules, names): (Vec<_>, Vec<_>) = check_form::rules(form.lang()).into_iter().unzip();
-    let chosen = rules.iter().position(|rule| *rule == run.end_rule);
+    let (invariants, names): (Vec<_>, Vec<_>) =
+        check_form::invariants(form.lang()).into_iter().unzip();
+    let chosen = invariants.iter().position(|invariant| *invariant == run.end_rule);
     let choose = form.edit(move |draft, chosen: usize| {
-        draft.set_end_rule(at, rules.get(chosen).cloned().flatten());
+        draft.set_end_rule(at, invariants.get(chosen).cloned().flatten());
     });
     select(form.lang().end_rule(), &names, chosen, &choose)
 }

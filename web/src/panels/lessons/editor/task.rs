@@ -6,9 +6,9 @@ use raft_sim::lesson::Step;
 use yew::prelude::*;
 
 use super::form::LessonForm;
-use super::{conditions, recording};
+use super::{capture, conditions};
 use crate::lessons::check_form::kinds;
-use crate::lessons::draft::{LessonText, Recorded};
+use crate::lessons::draft::{CaptureTarget, LessonText};
 use crate::platform::window::focus_after_render;
 
 pub(super) fn task_form(at: usize, step: &Step, form: &LessonForm) -> Html {
@@ -39,10 +39,10 @@ pub(super) fn task_form(at: usize, step: &Step, form: &LessonForm) -> Html {
             { words() }
             { conditions::conditions(at, step, form) }
             <h4>{ lang.solution_title() }</h4>
-            if step.solution.is_empty() && !recording::is_for(at, Recorded::Solution, form) {
+            if step.solution.is_empty() && !capture::is_for(at, CaptureTarget::Solution, form) {
                 <p class="hint">{ lang.no_solution() }</p>
             }
-            { recording::commands(at, Recorded::Solution, form) }
+            { capture::commands(at, CaptureTarget::Solution, form) }
             <div class="acts">
                 { form.button(lang.remove_task(), move |draft| draft.remove_task(at)) }
             </div>

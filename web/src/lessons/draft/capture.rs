@@ -1,4 +1,4 @@
-//! Records the commands that the user gives in the picture, and stores them in a step.
+//! Captures the commands that the user gives in the picture, and stores them in a step.
 
 use raft_sim::lesson::SolutionCommand;
 use raft_sim::{Moment, SharedRun, TimedCommand};
@@ -6,56 +6,61 @@ use raft_sim::{Moment, SharedRun, TimedCommand};
 use super::LessonDraft;
 use crate::model::simulation::Simulation;
 
-/// The part of a step that a recording fills.
+/// The part of a step that a capture fills.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Recorded {
+pub(crate) enum CaptureTarget {
     /// The commands at the start of the step, and the time that passes after them.
     Beginning,
     /// The commands that solve the step's task.
     Solution,
 }
 
-/// A recording in progress.
+/// A capture in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Recording {
+pub(crate) struct Capture {
     pub(crate) step: usize,
-    pub(crate) what: Recorded,
+    pub(crate) what: CaptureTarget,
     from: Moment,
 }
 
 impl LessonDraft {
-    /// Returns the lesson to play while the user records. For `Beginning`, the step has no commands
+    /// Returns the lesson to play during a capture. For `Beginning`, the step has no commands
     /// and no check, and time is paused. For `Solution`, the step gets a `play_us` of 0 if it has
     /// none.
-    pub(crate) fn rehearsal(&self, step: usize, what: Recorded) -> SharedRun {
+    pub(crate) fn rehearsal(&self, step: usize, what: CaptureTarget) -> SharedRun {
         let mut shared = self.shared();
         let steps = shared.scene.as_mut().map(|content| &mut content.steps);
         if let Some(step) = steps.and_then(|steps| steps.get_mut(step)) {
             match what {
-                Recorded::Beginning => {
+                CaptureTarget::Beginning => {
                     step.commands.clear();
                     (step.play_us, step.check) = (Some(0), None);
                 }
-                Recorded::Solution => drop(step.play_us.get_or_insert(0)),
+                CaptureTarget::Solution => drop(step.play_us.get_or_insert(0)),
             }
         }
         shared
     }
 
-    pub(crate) fn recording(&self) -> Option<Recording> {
-        self.recording
+    pub(crate) fn capture(&self) -> Option<Capture> {
+        self.capture
     }
 
-    /// Starts to record. The commands that the user gives from now on are collected for `step`.
-    pub(crate) fn start_recording(&mut self, step: usize, what: Recorded, simulation: &Simulation) {
+    /// Starts a capture. The commands that the user gives from now on are collected for `step`.
+    pub(crate) fn start_capture(
+        &mut self,
+        step: usize,
+        what: CaptureTarget,
+        simulation: &Simulation,
+    ) {
         let from = simulation.timeline().moment();
-        self.recording = Some(Recording { step, what, from });
+        self.capture = Some(Capture { step, what, from });
         self.note_picture(simulation);
     }
 
-    /// The commands recorded so far, each with the delay until the next command.
-    pub(crate) fn recorded(&self, simulation: &Simulation) -> Vec<SolutionCommand> {
-        let Some(Recording { from, .. }) = self.recording else { return Vec::new() };
+    /// The commands captured so far, each with the delay until the next command.
+    pub(crate) fn captured(&self, simulation: &Simulation) -> Vec<SolutionCommand> {
+        let Some(Capture { from, .. }) = self.capture else { return Vec::new() };
         let timeline = simulation.timeline();
         let so_far = from.events + 1..=timeline.moment().events;
         let commands = timeline.branch().commands();
@@ -63,21 +68,21 @@ impl LessonDraft {
         with_waits(&commands.map(|(_, command)| command).collect::<Vec<_>>())
     }
 
-    /// Ends the recording and stores it in its step. If nothing has happened, the step is
+    /// Ends the capture and stores it in its step. If nothing has happened, the step is
     /// unchanged.
-    pub(crate) fn keep_recording(&mut self, simulation: &Simulation) {
-        let recorded = self.recorded(simulation);
-        let Some(Recording { step, what, from }) = self.recording.take() else { return };
+    pub(crate) fn keep_capture(&mut self, simulation: &Simulation) {
+        let captured = self.captured(simulation);
+        let Some(Capture { step, what, from }) = self.capture.take() else { return };
         let now = simulation.timeline().moment();
         let Some(step) = self.step_mut(step).filter(|_| now != from) else { return };
         match what {
-            Recorded::Beginning => {
-                step.commands = recorded.into_iter().map(|recorded| recorded.command).collect();
+            CaptureTarget::Beginning => {
+                step.commands = captured.into_iter().map(|captured| captured.command).collect();
                 step.play_us = Some(now.at_us.saturating_sub(from.at_us));
             }
-            Recorded::Solution if recorded.is_empty() => {}
-            Recorded::Solution => {
-                step.solution = recorded;
+            CaptureTarget::Solution if captured.is_empty() => {}
+            CaptureTarget::Solution => {
+                step.solution = captured;
                 // Give the step a `play_us`. The player keeps time paused until the reader acts
                 // only in such a step.
                 step.play_us.get_or_insert(0);
@@ -85,16 +90,16 @@ impl LessonDraft {
         }
     }
 
-    pub(crate) fn drop_recording(&mut self) {
-        self.recording = None;
+    pub(crate) fn drop_capture(&mut self) {
+        self.capture = None;
     }
 
     /// Removes a command from a step. In a solution, the later commands keep their times.
-    pub(crate) fn remove_command(&mut self, step: usize, what: Recorded, at: usize) {
+    pub(crate) fn remove_command(&mut self, step: usize, what: CaptureTarget, at: usize) {
         let Some(step) = self.step_mut(step) else { return };
         match what {
-            Recorded::Beginning if at < step.commands.len() => drop(step.commands.remove(at)),
-            Recorded::Solution if at < step.solution.len() => {
+            CaptureTarget::Beginning if at < step.commands.len() => drop(step.commands.remove(at)),
+            CaptureTarget::Solution if at < step.solution.len() => {
                 let removed = step.solution.remove(at);
                 let is_last = at == step.solution.len();
                 if let Some(before) = at.checked_sub(1).and_then(|at| step.solution.get_mut(at)) {

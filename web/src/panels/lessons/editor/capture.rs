@@ -1,4 +1,4 @@
-//! Lists the commands of a step. It also records new commands: the author acts in the cluster
+//! Lists the commands of a step. It also captures new commands: the author acts in the cluster
 //! picture, and each action becomes a command of the step.
 
 use raft_sim::lesson::SolutionCommand;
@@ -7,28 +7,28 @@ use yew::prelude::*;
 use super::form::LessonForm;
 use crate::i18n::{Lang, Ms};
 use crate::lessons::LessonPlayer;
-use crate::lessons::draft::Recorded;
+use crate::lessons::draft::CaptureTarget;
 use crate::session::DraftAction;
 use crate::widgets::icon::{Icon, icon};
 
-/// Returns true if the author is now recording `what` for step `at`.
-pub(super) fn is_for(at: usize, what: Recorded, form: &LessonForm) -> bool {
-    form.draft.recording().is_some_and(|now| (now.step, now.what) == (at, what))
+/// Returns true if the author is now capturing `what` for step `at`.
+pub(super) fn is_for(at: usize, what: CaptureTarget, form: &LessonForm) -> bool {
+    form.draft.capture().is_some_and(|now| (now.step, now.what) == (at, what))
 }
 
-/// Lists the commands of a step, each with a remove button, and a button that starts a recording.
-pub(super) fn commands(at: usize, what: Recorded, form: &LessonForm) -> Html {
+/// Lists the commands of a step, each with a remove button, and a button that starts a capture.
+pub(super) fn commands(at: usize, what: CaptureTarget, form: &LessonForm) -> Html {
     if is_for(at, what, form) {
         return under_way(what, form);
     }
     let lang = form.lang();
     let Some(step) = form.draft.step(at) else { return Html::default() };
     let commands = match what {
-        Recorded::Beginning => {
+        CaptureTarget::Beginning => {
             let at_once = |command| SolutionCommand { command, wait_us: 0 };
             step.commands.iter().cloned().map(at_once).collect()
         }
-        Recorded::Solution => step.solution.clone(),
+        CaptureTarget::Solution => step.solution.clone(),
     };
     let row = |(place, words): (usize, String)| {
         let label = lang.remove_command(&words);
@@ -43,8 +43,8 @@ pub(super) fn commands(at: usize, what: Recorded, form: &LessonForm) -> Html {
         }
     };
     let label = match what {
-        Recorded::Beginning => lang.record_beginning(),
-        Recorded::Solution => lang.record_solution(),
+        CaptureTarget::Beginning => lang.record_beginning(),
+        CaptureTarget::Solution => lang.record_solution(),
     };
     html! {
         <>
@@ -52,7 +52,7 @@ pub(super) fn commands(at: usize, what: Recorded, form: &LessonForm) -> Html {
                 <ol class="commands">{ for in_words(&commands, lang).into_iter().enumerate().map(row) }</ol>
             }
             <div class="acts">
-                <button class="soft" onclick={form.act(DraftAction::Record(at, what))}>
+                <button class="soft" onclick={form.act(DraftAction::StartCapture(at, what))}>
                     <i class="record" />{ label }
                 </button>
             </div>
@@ -63,8 +63,8 @@ pub(super) fn commands(at: usize, what: Recorded, form: &LessonForm) -> Html {
 /// Describes each command, with the time since the previous command.
 fn in_words(commands: &[SolutionCommand], lang: Lang) -> Vec<String> {
     let waits = [0].into_iter().chain(commands.iter().map(|command| command.wait_us));
-    let words = commands.iter().zip(waits).map(|(recorded, wait_us)| {
-        let words = lang.command(&recorded.command);
+    let words = commands.iter().zip(waits).map(|(captured, wait_us)| {
+        let words = lang.command(&captured.command);
         match wait_us {
             0 => words,
             wait_us => format!("{}: {words}", lang.later_by(&Ms(wait_us).to_string())),
@@ -73,29 +73,29 @@ fn in_words(commands: &[SolutionCommand], lang: Lang) -> Vec<String> {
     words.collect()
 }
 
-fn under_way(what: Recorded, form: &LessonForm) -> Html {
+fn under_way(what: CaptureTarget, form: &LessonForm) -> Html {
     let lang = form.lang();
     let session = &form.panel.session;
-    let recorded = session.read(|simulation| form.draft.recorded(simulation));
+    let captured = session.read(|simulation| form.draft.captured(simulation));
     let is_done =
-        what == Recorded::Solution && session.read_lesson(LessonPlayer::is_done) == Some(true);
+        what == CaptureTarget::Solution && session.read_lesson(LessonPlayer::is_done) == Some(true);
     let hint = match what {
-        Recorded::Beginning => lang.recording_beginning(),
-        Recorded::Solution => lang.recording_solution(),
+        CaptureTarget::Beginning => lang.recording_beginning(),
+        CaptureTarget::Solution => lang.recording_solution(),
     };
     html! {
         <div class="recording">
             <p><i class="record" />{ hint }</p>
             <ol class="commands" role="status">
-                { for in_words(&recorded, lang).into_iter().map(|words| html! { <li>{ words }</li> }) }
-                if recorded.is_empty() { <li>{ lang.recorded_nothing() }</li> }
+                { for in_words(&captured, lang).into_iter().map(|words| html! { <li>{ words }</li> }) }
+                if captured.is_empty() { <li>{ lang.recorded_nothing() }</li> }
                 if is_done { <li><strong>{ lang.recorded_done() }</strong></li> }
             </ol>
             <div class="acts">
-                <button class="main" onclick={form.act(DraftAction::KeepRecording)}>
+                <button class="main" onclick={form.act(DraftAction::KeepCapture)}>
                     { lang.keep_recording() }
                 </button>
-                <button class="soft" onclick={form.act(DraftAction::DropRecording)}>
+                <button class="soft" onclick={form.act(DraftAction::DropCapture)}>
                     { lang.drop_recording() }
                 </button>
             </div>
