@@ -23,7 +23,7 @@ pub(crate) struct RecordMap {
     blocks: Vec<Vec<Record>>,
     len: usize,
     /// The place behind the last record that was added or removed.
-    cursor: Place,
+    cursor: RecordLocation,
     /// The places of overwritten records, by [`Key::small_hash`]. Empty until a record is
     /// overwritten. A place is stored as `block * BLOCK_MAX + position`, if that fits. Like
     /// `cursor`, it may be outdated, so each use compares the key.
@@ -31,7 +31,7 @@ pub(crate) struct RecordMap {
 }
 
 /// The number of a block, and a position in that block.
-type Place = (usize, usize);
+type RecordLocation = (usize, usize);
 
 impl RecordMap {
     pub(crate) fn len(&self) -> usize {
@@ -108,20 +108,20 @@ impl RecordMap {
         Some(value)
     }
 
-    fn key_at(&self, (block, position): Place) -> Option<&Key> {
+    fn key_at(&self, (block, position): RecordLocation) -> Option<&Key> {
         Some(&self.blocks.get(block)?.get(position)?.0)
     }
 
     /// The remembered place of `key`, if it is still right.
     #[inline]
-    fn hint(&self, key: &Key) -> Option<Place> {
+    fn hint(&self, key: &Key) -> Option<RecordLocation> {
         let hint = usize::from(*self.hints.get(key.small_hash())?);
         let place = (hint / BLOCK_MAX, hint % BLOCK_MAX);
         (self.key_at(place)? == key).then_some(place)
     }
 
     /// Returns `Ok` with the place of `key`, or `Err` with the place at which to insert it.
-    fn find(&self, key: &Key) -> Result<Place, Place> {
+    fn find(&self, key: &Key) -> Result<RecordLocation, RecordLocation> {
         if let Some(next) = self.key_at(self.cursor) {
             let (block, position) = self.cursor;
             if key == next {
@@ -137,7 +137,7 @@ impl RecordMap {
 
     /// The place of the first record whose key is not less than `key`, or the end of the last
     /// block.
-    fn lower_bound(&self, key: &Key) -> Place {
+    fn lower_bound(&self, key: &Key) -> RecordLocation {
         let Some((_, earlier)) = self.blocks.split_last() else { return (0, 0) };
         let is_before = |record: &Record| record.0 < *key;
         let block = earlier.partition_point(|records| records.last().is_some_and(is_before));
@@ -146,7 +146,7 @@ impl RecordMap {
 
     /// Splits the block of a place if the block is full. Returns where that place is after the
     /// split.
-    fn make_room(&mut self, (block, position): Place) -> Place {
+    fn make_room(&mut self, (block, position): RecordLocation) -> RecordLocation {
         let Some(records) = self.blocks.get_mut(block) else {
             self.blocks.push(Vec::new());
             return (0, 0);

@@ -109,7 +109,7 @@ impl Unstable {
 
     /// The entries `low..high`, as far as this part contains them.
     pub(crate) fn slice(&self, low: u64, high: u64) -> &[Entry] {
-        // A position may have only 32 bits. An index that is too high for it lies after the end.
+        // `usize` has 32 bits in wasm. Treat an index that does not fit as past the end.
         let clamp = |index: u64| {
             let position = usize::try_from(index.saturating_sub(self.offset));
             position.unwrap_or(usize::MAX).min(self.entries.len())

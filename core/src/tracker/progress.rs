@@ -353,9 +353,8 @@ impl Progress {
         }
     }
 
-    /// Handles the result of a snapshot transfer. After the next message from the follower the
-    /// leader starts a probe, either after the snapshot or after the entries that are known to be
-    /// equal.
+    /// Handles the result of a snapshot transfer. The leader waits for the follower's next
+    /// message, then probes: behind the snapshot if it arrived, else behind `matched`.
     pub(crate) fn on_snapshot_status(&mut self, arrived: bool) {
         if !arrived {
             self.pending_snapshot = 0;

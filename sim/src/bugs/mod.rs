@@ -1,7 +1,7 @@
 //! The bug zoo: clusters with one deliberate bug each, to prove that the invariants notice it.
 //!
-//! A bug is a [`ClusterVariant`]: a core or a store with one rule replaced, or a driver that makes a
-//! mistake. A scenario names its bug by number, so [`Scenario::variant`] is defined here.
+//! A bug is a [`ClusterVariant`]: a core or a store with one rule replaced, or a driver that makes
+//! a mistake. A scenario names its bug by number, so [`Scenario::variant`] is defined here.
 //! `docs/extending.md` shows how to add a bug.
 //!
 //! | file | what it holds |
@@ -106,10 +106,10 @@ impl Scenario {
     /// Returns the first problem in the scenario.
     pub fn validate(&self) -> Result<(), ScenarioError> {
         self.validate_limits()?;
-        if let Some(rule) = &self.end_rule
+        if let Some(id) = &self.end_rule
             && self.end_invariant().is_none()
         {
-            return Err(ScenarioError::NoEndRule(rule.clone()));
+            return Err(ScenarioError::NoEndRule(id.clone()));
         }
         self.variant().map(drop)
     }

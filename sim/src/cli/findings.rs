@@ -8,8 +8,8 @@ use crate::output::{Colour, Output};
 
 const STYLE: TextStyle = TextStyle::English;
 
-/// Prints the first broken rule in full, and each later one in a single line. Also prints which
-/// parts of the file were left out or not judged.
+/// Prints the first broken invariant in full, and each later one in a single line. Also prints
+/// which parts of the file were left out or not judged.
 pub(crate) fn say(recording: &Recording, out: &Output) {
     match recording.findings() {
         [] => out.say(&out.paint(Colour::Green, "no rule that can be judged is broken")),
@@ -42,18 +42,18 @@ pub(crate) fn summary(recording: &Recording, finding: &Finding) -> String {
     format!("{} ({}, at {time})", recording.headline(finding, STYLE), finding.violation.invariant)
 }
 
-/// Prints the rules that were not judged, and why.
+/// Prints the invariants that were not judged, and why.
 pub(crate) fn say_unjudged(recording: &Recording, out: &Output) {
     let mut groups: Vec<(Content, Vec<&str>)> = Vec::new();
-    for rule in Invariant::ALL {
-        let Some(missing) = recording.missing_for(rule) else { continue };
+    for invariant in Invariant::ALL {
+        let Some(missing) = recording.missing_for(invariant) else { continue };
         match groups.iter_mut().find(|(content, _)| *content == missing) {
-            Some((_, rules)) => rules.push(rule.name()),
-            None => groups.push((missing, vec![rule.name()])),
+            Some((_, invariants)) => invariants.push(invariant.name()),
+            None => groups.push((missing, vec![invariant.name()])),
         }
     }
-    for (missing, rules) in groups {
-        out.say(&format!("not judged without {}: {}", missing.name(STYLE), rules.join(", ")));
+    for (missing, invariants) in groups {
+        out.say(&format!("not judged without {}: {}", missing.name(STYLE), invariants.join(", ")));
     }
 }
 
@@ -75,7 +75,8 @@ pub(crate) fn json(recording: &Recording) -> Value {
             "now": now,
         })
     };
-    let unjudged = Invariant::ALL.into_iter().filter(|rule| recording.missing_for(*rule).is_some());
+    let unjudged =
+        Invariant::ALL.into_iter().filter(|invariant| recording.missing_for(*invariant).is_some());
     json!({
         "peers": recording.header().peers,
         "events": recording.events().len(),

@@ -9,7 +9,7 @@
 //! | `trace.rs` | `trace`, `verify`: one scenario, line by line |
 //! | `workload.rs`, `compare.rs` | one scenario with clients added, or with one setting changed |
 //! | `record.rs` | the tests of a lab, recorded |
-//! | `play.rs`, `findings.rs` | a recording, and the rules that it breaks |
+//! | `play.rs`, `findings.rs` | a recording, and the invariants that it breaks |
 //! | `peers/` | the search for a run that breaks the user's Raft |
 //! | `sweep.rs` | many seeds |
 //! | `merge.rs` | the parts of a sweep |

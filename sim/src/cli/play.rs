@@ -1,4 +1,4 @@
-//! The command `play`: judges a recording, and tells what led to the first broken rule.
+//! The command `play`: judges a recording, and tells what led to the first broken invariant.
 
 use std::collections::VecDeque;
 use std::io::Read as _;
@@ -78,8 +78,8 @@ fn read(path: &Path) -> Result<String, String> {
     text::decode_damaged(&bytes).map_err(|error| format!("{name}: {error}"))
 }
 
-/// Plays the recording, and prints the last events up to the first broken rule (all events with
-/// `--all`). Returns the world at the end of the recording.
+/// Plays the recording, and prints the last events up to the first broken invariant (all events
+/// with `--all`). Returns the world at the end of the recording.
 fn say_events(recording: &Arc<Recording>, args: &PlayArgs, out: &Output) -> World {
     let until = recording.findings().first().map_or(u64::MAX, |first| first.moment().events);
     let mut world = World::playing(Arc::clone(recording));

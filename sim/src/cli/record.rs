@@ -7,7 +7,8 @@
 //! | `TestX-broken.jsonl` | it passed, but a rule of Raft was broken |
 //! | `TestX-failed.log`, `TestX-broken.log` | the end of the test's output |
 //!
-//! The exit code is 1 if a test fails or a rule is broken, and 2 if the tests cannot be built.
+//! The exit code is 1 if a test fails or an invariant is broken, and 2 if the tests cannot be
+//! built.
 
 use std::fs::{self, File};
 use std::io::{self, Read as _, Seek as _, SeekFrom};
@@ -37,17 +38,17 @@ struct Outcome {
 }
 
 impl Outcome {
-    fn breaks_rule(&self) -> bool {
+    fn breaks_invariant(&self) -> bool {
         self.recording.as_ref().is_some_and(|recording| !recording.findings().is_empty())
     }
 
     fn is_clean(&self) -> bool {
-        self.run.failure.is_none() && !self.breaks_rule()
+        self.run.failure.is_none() && !self.breaks_invariant()
     }
 
     /// Ranks the outcome. The user should open the outcome with the highest rank.
     fn rank(&self) -> [bool; 3] {
-        [self.run.failure.is_some(), self.breaks_rule(), self.recording.is_some()]
+        [self.run.failure.is_some(), self.breaks_invariant(), self.recording.is_some()]
     }
 
     fn output(&self) -> Result<Vec<u8>, Error> {
@@ -163,8 +164,9 @@ fn say_test(test: &Test, outcome: &Outcome, out: &Output) {
     };
     let without_file = format!("{} (no Raft took a step)", test.name);
     out.say(&format!("{result}  {}", file.as_ref().unwrap_or(&without_file)));
-    let rule = recording.and_then(|it| Some(findings::summary(it, it.findings().first()?)));
-    for line in failure.and_then(|text| text.lines().next()).into_iter().chain(rule.as_deref()) {
+    let invariant = recording.and_then(|it| Some(findings::summary(it, it.findings().first()?)));
+    for line in failure.and_then(|text| text.lines().next()).into_iter().chain(invariant.as_deref())
+    {
         out.say(&format!("      {}", findings::printable(line)));
     }
     let mut line = recording.map_or_else(|| json!({ "passed": failure.is_none() }), findings::json);
@@ -177,7 +179,7 @@ fn say_what_to_open(outcome: &Outcome, out: &Output) {
     if let Some(failure) = &outcome.run.failure {
         out.say(&format!("from {}:", outcome.file("log").display()));
         failure.lines().for_each(|line| out.say(&format!("  {}", findings::printable(line))));
-    } else if outcome.breaks_rule() {
+    } else if outcome.breaks_invariant() {
         out.say("The tests pass, but a rule of Raft is broken:");
     }
     let Some(recording) = &outcome.recording else { return };

@@ -112,7 +112,7 @@ impl<'a> BugResult<'a> {
 
     /// Returns true if the minimal scenario breaks the invariant that it names.
     fn shows_bug(&self) -> bool {
-        self.minimal.is_some_and(|(minimal, rule)| rule == Some(minimal.invariant))
+        self.minimal.is_some_and(|(minimal, invariant)| invariant == Some(minimal.invariant))
     }
 
     /// Sorts the searches by the number of seeds that they needed, and returns the detection of the
@@ -151,12 +151,12 @@ impl<'a> BugResult<'a> {
             (Some(reason), _) => out.paint(Colour::Yellow, &format!("cannot be made: {reason}")),
             (None, None) => out.paint(Colour::Red, "not caught"),
             (None, Some(Detection { violation, seeds, seed, .. })) => {
-                let rule = violation.invariant;
-                let as_expected = expected.contains(&rule);
+                let invariant = violation.invariant;
+                let as_expected = expected.contains(&invariant);
                 let colour = if as_expected { Colour::Green } else { Colour::Yellow };
                 let odd = if as_expected { "" } else { ", not as expected" };
                 let seeds = counted(*seeds, "seed");
-                let text = format!("{rule} after {seeds} (seed {seed}){odd}");
+                let text = format!("{invariant} after {seeds} (seed {seed}){odd}");
                 out.paint(colour, &text)
             }
         };
@@ -181,14 +181,14 @@ impl<'a> BugResult<'a> {
     /// Formats this result as a row of the table that `--markdown` prints.
     fn row(&self) -> String {
         let Bug { id, name, .. } = self.bug;
-        let (rule, seeds) = match (self.missing, self.median()) {
+        let (invariant, seeds) = match (self.missing, self.median()) {
             (Some(reason), _) => (format!("cannot be made: {reason}"), String::new()),
             (None, None) => ("not caught".into(), format!("> {}", self.tried)),
             (None, Some(detection)) => {
                 (detection.violation.invariant.to_string(), detection.seeds.to_string())
             }
         };
-        let [explanation, its_rule, commands] = match self.minimal {
+        let [explanation, its_invariant, commands] = match self.minimal {
             None => [String::new(), String::new(), String::new()],
             Some((minimal, caught)) => {
                 let caught = caught.map_or("none", Invariant::id);
@@ -196,7 +196,9 @@ impl<'a> BugResult<'a> {
                 [minimal.story.into(), caught.into(), commands.to_string()]
             }
         };
-        format!("| {id} | {name} | {rule} | {seeds} | {explanation} | {its_rule} | {commands} |")
+        format!(
+            "| {id} | {name} | {invariant} | {seeds} | {explanation} | {its_rule} | {commands} |"
+        )
     }
 
     fn json(&self) -> Value {
@@ -216,9 +218,9 @@ impl<'a> BugResult<'a> {
             "events": median.map(|detection| detection.events),
             "seed": median.map(|detection| detection.seed),
             "starts": starts.collect::<Vec<_>>(),
-            "expected": expected.iter().map(|rule| rule.id()).collect::<Vec<_>>(),
+            "expected": expected.iter().map(|invariant| invariant.id()).collect::<Vec<_>>(),
             "honest": self.honest,
-            "as_expected": invariant.is_some_and(|rule| expected.contains(&rule)),
+            "as_expected": invariant.is_some_and(|invariant| expected.contains(&invariant)),
             "missing": self.missing,
             "directed": self.shows_bug(),
             "story": self.minimal.map(|(minimal, _)| minimal.story),

@@ -32,7 +32,7 @@ pub(super) fn heal_and_expect(cluster: &mut Cluster<'_>, seed: u64) -> Result<()
 }
 
 /// Runs until these peers have a leader and have applied a new command, or until the time limit.
-/// Records an `Expect` line, which the rules use to judge the progress.
+/// Records an `Expect` line, which the invariants use to judge the progress.
 pub(super) fn expect_progress(cluster: &mut Cluster<'_>, peers: &[u64]) -> Result<(), ChildError> {
     let (since_us, command) = (cluster.now_us, cluster.new_command());
     let end_us = since_us + RECOVERY_US + cluster.proposals * RECOVERY_PER_ENTRY_US;

@@ -13,7 +13,7 @@ use crate::recording::{Action, Event, Header, Recording, Symptom};
 use crate::scenario::shrink::shrink;
 use crate::world::digest::fingerprint;
 
-/// The recording keeps the events of this period after a rule is broken, to show the first
+/// The recording keeps the events of this period after an invariant is broken, to show the first
 /// consequences.
 const AFTERMATH_US: u64 = 100_000;
 
@@ -163,7 +163,7 @@ fn header(history: &History, plan: &Plan) -> Header {
     Header { peers, made_by, test: plan.to_string(), ..Header::default() }
 }
 
-/// Judges the events so far. Returns the symptom and the time of the first broken rule.
+/// Judges the events so far. Returns the symptom and the time of the first broken invariant.
 fn first_violation(history: &History, plan: &Plan) -> Option<(Symptom, u64)> {
     let recording = Recording::new(header(history, plan), history.events.clone());
     recording.findings().first().map(|first| (first.symptom, first.violation.at_us))

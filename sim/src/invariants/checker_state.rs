@@ -86,7 +86,7 @@ pub(crate) struct CheckerState {
     pub(crate) clients: Clients,
     pub(crate) pending_answers: PendingAnswers,
     pub(crate) messages_sent: u64,
-    /// The rules that were broken. Each is reported once.
+    /// The invariants that were broken. Each is reported once.
     pub(super) broken: Vec<Invariant>,
     /// The checker has dropped its records of all log indices up to this index.
     floor: u64,
@@ -168,7 +168,7 @@ impl CheckerState {
         }
     }
 
-    /// Returns true if a rule was not broken so far.
+    /// Returns true if an invariant was not broken so far.
     pub(super) fn unbroken(&self, invariant: Invariant) -> bool {
         !self.broken.contains(&invariant)
     }

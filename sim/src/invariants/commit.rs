@@ -1,5 +1,5 @@
-//! The invariants of committed entries: state machine safety (I6), commit durability (I7) and the commit
-//! rule (I8).
+//! The invariants of committed entries: state machine safety (I6), commit durability (I7) and the
+//! commit rule (I8).
 
 use raft_core::{EntryId, StateRole};
 
@@ -58,7 +58,7 @@ fn undurable(seen: &CheckerState, id: u64, entry: EntryId) -> Option<BrokenInvar
     }
     // If only one half has a quorum, the leader ignored the other half.
     let one_half = members.is_joint() && lacking == 1;
-    let rule = if one_half { Invariant::Membership } else { Invariant::CommitDurability };
+    let invariant = if one_half { Invariant::Membership } else { Invariant::CommitDurability };
     let with_holders =
         |half: &[u64]| (Peers(half.to_vec()), Peers(seen.holders(half, entry).collect()));
     let (voters, holders) = with_holders(&members.incoming);
@@ -68,7 +68,7 @@ fn undurable(seen: &CheckerState, id: u64, entry: EntryId) -> Option<BrokenInvar
     } else {
         Evidence::OnDisks { voters, holders }
     };
-    BrokenInvariant::of_entry(rule, entry, before, Evidence::Commits { peer: Peer(id), entry })
+    BrokenInvariant::of_entry(invariant, entry, before, Evidence::Commits { peer: Peer(id), entry })
 }
 
 /// I6: a peer applies committed entries in order and once, and the state machine is then the same

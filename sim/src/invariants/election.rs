@@ -4,7 +4,7 @@ use raft_core::StateRole;
 
 use super::checker_state::CheckerState;
 use super::evidence::{Evidence, Peer, PeerNumber};
-use super::fact::{DurableNumbers, Sent, State};
+use super::fact::{DurableNumbers, SentMessage, State};
 use super::{BrokenInvariant, Invariant};
 
 /// I1: a term has at most one leader in the whole run. I5: a new leader has every entry that was
@@ -83,7 +83,7 @@ pub(super) fn check_vote_after_restart(
 pub(super) fn check_sent_vote(
     seen: &CheckerState,
     id: u64,
-    message: &Sent,
+    message: &SentMessage,
 ) -> Option<BrokenInvariant> {
     let (term, candidate) = (message.term, message.vote(id)?);
     let peer = seen.peer(id);

@@ -17,7 +17,7 @@ use crate::scenario::outcome::Outcome;
 /// Makes the enum from lines `Name { value: Type } "A sentence with its {value}"`.
 macro_rules! evidence {
     ($($name:ident { $($value:ident : $type:ty),* } $sentence:literal)+) => {
-        /// One of the two facts that disagree when a rule is broken.
+        /// One of the two facts that disagree when an invariant is broken.
         #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
         #[allow(missing_docs, reason = "the sentence of a variant says what its values are")]
         pub enum Evidence {
@@ -233,7 +233,7 @@ evidence! {
     // Histories: I16.
     NoOrder { reason: Reason } "{reason}"
 
-    // Rules for a healed cluster: L1 to L4, and I6 at the end of a run.
+    // A healed cluster: liveness, and I6 at the end of a run.
     HealedMustAgree { limit_us: u64 } "{limit_us} us after healing all must agree"
     OthersMustAgree { limit_us: u64, dead: Peers }
         "{limit_us} us after healing all but {dead} must agree"

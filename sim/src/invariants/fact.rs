@@ -37,7 +37,7 @@ pub(crate) enum Fact<'a> {
     /// A peer has no writes that wait to become durable.
     AtRest { peer: u64 },
     /// A message left a peer.
-    Sent { peer: u64, message: Sent },
+    Sent { peer: u64, message: SentMessage },
     /// A peer applied an entry. `state` is a hash of the state machine after it, if known.
     Applied { peer: u64, entry: Logged, state: Option<u64> },
     /// A peer made a snapshot of its state machine.
@@ -112,9 +112,9 @@ pub(crate) struct DurableNumbers {
     pub(crate) last: u64,
 }
 
-/// The fields of a message between peers that the rules use.
+/// The fields of a message between peers that the invariants use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Sent {
+pub(crate) struct SentMessage {
     pub(crate) kind: MessageType,
     pub(crate) to: u64,
     /// 0 if the message belongs to no term.
@@ -191,7 +191,7 @@ impl Members {
     }
 }
 
-impl Sent {
+impl SentMessage {
     /// The peer that `sender` votes for with this message, if it is a vote. A candidate votes for
     /// itself.
     pub(crate) fn vote(&self, sender: u64) -> Option<u64> {

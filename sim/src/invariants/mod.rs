@@ -5,8 +5,9 @@
 //! The function itself remembers nothing. Then the fact is added to the [`CheckerState`].
 //!
 //! Normally the first violation ends the run, because later violations may be only its
-//! consequences. To show these consequences, a scenario can name one rule. The run then continues
-//! until that rule is broken, and the checker keeps the first violation of each rule.
+//! consequences. To show these consequences, a scenario can name one invariant. The run then
+//! continues until that invariant is broken, and the checker keeps the first violation of each
+//! invariant.
 //!
 //! | file | invariants |
 //! | --- | --- |
@@ -60,8 +61,8 @@ use raft_core::EntryId;
 use self::checker_state::CheckerState;
 pub use self::evidence::Evidence;
 pub(crate) use self::fact::{
-    Answer, DurableNumbers, Executed, Fact, FollowerProgress, Logged, Members, Sent, Snapshot,
-    State,
+    Answer, DurableNumbers, Executed, Fact, FollowerProgress, Logged, Members, SentMessage,
+    Snapshot, State,
 };
 pub(crate) use self::hash::{Hash, last_word};
 pub use self::table::Invariant;
@@ -91,30 +92,30 @@ impl BrokenInvariant {
     }
 }
 
-/// Checks all rules and remembers the facts so far.
+/// Checks all invariants and remembers the facts so far.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Checker {
     seen: CheckerState,
-    /// The first violation of each broken rule.
+    /// The first violation of each broken invariant.
     violations: Vec<Violation>,
-    /// The only rule whose violation ends the run. None means any rule.
-    end_rule: Option<Invariant>,
+    /// The only invariant whose violation ends the run. None means any invariant.
+    end_invariant: Option<Invariant>,
     /// True if the last item of `violations` has ended the run.
     ended: bool,
     disabled: bool,
 }
 
 impl Checker {
-    /// Creates a checker that ends the run when `end_rule` is broken. With `None`, any violation
-    /// ends the run.
-    pub(crate) fn with_end_rule(end_rule: Option<Invariant>) -> Self {
-        Self { end_rule, ..Self::default() }
+    /// Creates a checker that ends the run when `end_invariant` is broken. With `None`, any
+    /// violation ends the run.
+    pub(crate) fn with_end_invariant(end_invariant: Option<Invariant>) -> Self {
+        Self { end_invariant, ..Self::default() }
     }
 
-    /// Ends the run at the first violation of any rule. If a rule is already broken, the run ends
-    /// now.
+    /// Ends the run at the first violation of any invariant. If an invariant is already broken, the
+    /// run ends now.
     pub(crate) fn end_at_first_violation(&mut self) {
-        self.end_rule = None;
+        self.end_invariant = None;
         self.ended = !self.violations.is_empty();
     }
 
@@ -123,7 +124,7 @@ impl Checker {
         if self.ended { self.violations.last() } else { None }
     }
 
-    /// The first violation of each rule that was broken so far, in the order of time.
+    /// The first violation of each invariant that was broken so far, in the order of time.
     pub(crate) fn violations(&self) -> &[Violation] {
         &self.violations
     }
@@ -195,7 +196,7 @@ impl Checker {
             debug_assert!(find_violation(&self.seen, fact).is_none(), "{fact:?}");
             return self.seen.add_repeat(fact);
         }
-        // One fact may break several rules. Each rule is reported once, so the loop ends.
+        // One fact may break several invariants. Each invariant is reported once, so the loop ends.
         while let Some(broken) = find_violation(&self.seen, fact) {
             self.report(at_us, fact.peer(), broken);
             if self.ended {
@@ -205,8 +206,8 @@ impl Checker {
         self.seen.add(fact);
     }
 
-    /// Records a violation, unless this rule was broken before. `peer` is 0 if no single peer broke
-    /// the rule.
+    /// Records a violation, unless this invariant was broken before. `peer` is 0 if no single peer
+    /// broke the invariant.
     #[cold]
     pub(crate) fn report(&mut self, at_us: u64, peer: u64, broken: BrokenInvariant) {
         let BrokenInvariant { invariant, entry, evidence } = broken;
@@ -215,12 +216,12 @@ impl Checker {
         }
         self.violations.push(Violation::new(invariant, at_us, peer, entry, evidence));
         self.seen.broken.push(invariant);
-        self.ended = self.end_rule.is_none_or(|end_rule| end_rule == invariant);
+        self.ended = self.end_invariant.is_none_or(|end_invariant| end_invariant == invariant);
     }
 }
 
-/// Chains checks: `a.or_check(seen, b)` runs `b` unless `a` found a violation of a rule that was
-/// not broken before.
+/// Chains checks: `a.or_check(seen, b)` runs `b` unless `a` found a violation of an invariant that
+/// was not broken before.
 trait OrCheck {
     fn or_check(self, seen: &CheckerState, next: impl FnOnce() -> Self) -> Self;
 }
@@ -235,9 +236,9 @@ impl OrCheck for Option<BrokenInvariant> {
     }
 }
 
-/// Returns the first rule that `fact` breaks, and skips rules that are already broken. The order of
-/// the checks matters: if a violation of rule A can cause a violation of rule B, A is checked
-/// first, so that the report names the cause.
+/// Returns the first invariant that `fact` breaks, and skips invariants that are already broken.
+/// The order of the checks matters: if a violation of invariant A can cause a violation of
+/// invariant B, A is checked first, so that the report names the cause.
 #[cfg_attr(not(any(debug_assertions, target_arch = "wasm32")), inline(always))]
 fn find_violation(seen: &CheckerState, fact: &Fact<'_>) -> Option<BrokenInvariant> {
     let broken = match *fact {

@@ -5,12 +5,16 @@ use raft_core::eraftpb::MessageType;
 
 use super::checker_state::CheckerState;
 use super::evidence::{Evidence, Peer};
-use super::fact::Sent;
+use super::fact::SentMessage;
 use super::{BrokenInvariant, Invariant};
 
 /// A message may leave only when its term is durable, and an acknowledgement only when the entries
 /// are durable, too. A leader may send entries before it has written them itself.
-pub(super) fn check_sent(seen: &CheckerState, id: u64, message: &Sent) -> Option<BrokenInvariant> {
+pub(super) fn check_sent(
+    seen: &CheckerState,
+    id: u64,
+    message: &SentMessage,
+) -> Option<BrokenInvariant> {
     let peer = seen.peer(id);
     if peer.gone {
         return None;
@@ -48,7 +52,7 @@ pub(super) fn check_sent(seen: &CheckerState, id: u64, message: &Sent) -> Option
     )
 }
 
-impl Sent {
+impl SentMessage {
     /// The last index that the message acknowledges.
     fn acknowledges(&self) -> Option<u64> {
         match self.kind {

@@ -1,4 +1,4 @@
-//! Recognizes facts that cannot break a rule, because another peer has reported the same.
+//! Recognizes facts that cannot break an invariant, because another peer has reported the same.
 //!
 //! Every peer appends, stores and executes each entry. The first report is checked in full. For the
 //! other peers it is enough to see that their report is equal.

@@ -1,4 +1,4 @@
-//! A log, reduced to the term at each index. That is all that the rules compare.
+//! A log, reduced to the term at each index. That is all that the invariants compare.
 //!
 //! The checker verifies log matching, so index and term identify an entry and everything before it.
 //! Terms never decrease along a log. So a log of a million entries takes only as many numbers as it

@@ -123,12 +123,12 @@ pub fn watch(
 struct StopCondition {
     time_us: u64,
     /// The only invariant that matters, if there is one.
-    rule: Option<Invariant>,
+    invariant: Option<Invariant>,
 }
 
 impl Default for StopCondition {
     fn default() -> Self {
-        Self { time_us: u64::MAX, rule: None }
+        Self { time_us: u64::MAX, invariant: None }
     }
 }
 
@@ -226,21 +226,21 @@ fn check_recovery(
     // Only the judge may disturb the cluster now.
     world.start_regular_client(0);
     liveness::converges(world)?;
-    if until.rule == Some(Invariant::Convergence) && until.time_us <= quiet_us {
+    if until.invariant == Some(Invariant::Convergence) && until.time_us <= quiet_us {
         return Ok(());
     }
     observer.run_until(world, quiet_us);
     liveness::stays_quiet(world, QUIET_HEARTBEATS)?;
     observer.report(world);
-    if until.rule == Some(Invariant::Quiet) {
+    if until.invariant == Some(Invariant::Quiet) {
         return Ok(());
     }
     check_leader_change_with_cut_links(world)?;
-    if until.rule == Some(Invariant::Convergence) {
+    if until.invariant == Some(Invariant::Convergence) {
         return Ok(());
     }
     check_linearizability(world, true)?;
-    if matches!(until.rule, Some(Invariant::Linearizability | Invariant::AcknowledgedWrites)) {
+    if matches!(until.invariant, Some(Invariant::Linearizability | Invariant::AcknowledgedWrites)) {
         return Ok(());
     }
     if world.scenario().settings.pre_vote {
@@ -387,8 +387,8 @@ impl RunConfig {
                 events,
             };
             let evidence = Box::new([run(&verdict), run(&again)]);
-            let (rule, at_us) = (Invariant::Determinism, verdict.virtual_us);
-            verdict.violation = Some(Violation::new(rule, at_us, 0, None, evidence));
+            let (invariant, at_us) = (Invariant::Determinism, verdict.virtual_us);
+            verdict.violation = Some(Violation::new(invariant, at_us, 0, None, evidence));
         }
         Ok(verdict)
     }
@@ -455,16 +455,17 @@ impl RunConfig {
     /// Returns true if `scenario` breaks the same invariant no later than `violation`. Also returns
     /// the number of events of the run.
     fn breaks_again(&self, scenario: &Scenario, violation: &Violation) -> (bool, u64) {
-        let rule = violation.invariant;
-        // Only a healed cluster can break a liveness rule, so a scenario without a heal need not be
-        // run.
+        let invariant = violation.invariant;
+        // Only a healed cluster can break a liveness invariant, so a scenario without a heal need
+        // not be run.
         let world = new_world(scenario, self.variant);
-        let Some(world) = world.ok().filter(|_| is_healed(scenario) || !rule.is_liveness()) else {
+        let Some(world) = world.ok().filter(|_| is_healed(scenario) || !invariant.is_liveness())
+        else {
             return (false, 0);
         };
-        let until = StopCondition { time_us: violation.at_us, rule: Some(rule) };
+        let until = StopCondition { time_us: violation.at_us, invariant: Some(invariant) };
         let verdict = run_and_check(world, scenario.clone(), ListenedRun::new(None), &until);
-        if rule == Invariant::Determinism {
+        if invariant == Invariant::Determinism {
             let again = new_world(scenario, self.variant.on_other_word_size());
             let again = again.map(|world| {
                 run_and_check(world, scenario.clone(), ListenedRun::new(None), &until)
@@ -473,7 +474,7 @@ impl RunConfig {
                 (!verdict.is_same_run(&again), verdict.events + again.events)
             });
         }
-        let again = verdict.violation.is_some_and(|again| again.invariant == rule);
+        let again = verdict.violation.is_some_and(|again| again.invariant == invariant);
         (again, verdict.events)
     }
 }
@@ -519,8 +520,9 @@ mod tests {
             let flaws = DriverBugs { order, ..DriverBugs::default() };
             let variant = ClusterVariant { flaws, ..ClusterVariant::default() };
             let trial = RunConfig { variant, ..RunConfig::honest(short()) };
-            let rule = trial.run_twice(1).unwrap().violation.map(|violation| violation.invariant);
-            assert_eq!(rule, Some(Invariant::Determinism), "{order:?}");
+            let invariant =
+                trial.run_twice(1).unwrap().violation.map(|violation| violation.invariant);
+            assert_eq!(invariant, Some(Invariant::Determinism), "{order:?}");
         }
     }
 

@@ -13,7 +13,7 @@ use super::compiled::{Compiled, Impossible, Task, WrongAnswer};
 use super::describe::text;
 use super::history::{Call, History, Operation, Outcome};
 use super::key_effects::{Key, KeyEffect, NEVER};
-use super::partition::Part;
+use super::partition::KeyGroup;
 use super::possible_states::Budget;
 use super::reason::Reason;
 use super::search::{Ending, search};
@@ -139,7 +139,7 @@ impl Core<'_> {
         let mut attempt =
             Budget { left: self.budget.left.min(ATTEMPT_MAX + 20 * tasks.len() as u64) };
         let before = attempt.left;
-        let part = Part::new(tasks, keys, self.moment, NEVER, self.texts);
+        let part = KeyGroup::new(tasks, keys, self.moment, NEVER, self.texts);
         let ending = search(&part, &mut attempt);
         self.budget.left -= before - attempt.left;
         matches!(ending, Ending::Refuted { .. })

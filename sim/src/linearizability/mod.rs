@@ -73,7 +73,7 @@ pub use replay::{ReplayError, Store, replay};
 
 use compiled::Compiled;
 use key_effects::{Key, NEVER};
-use partition::{Job, Part, components};
+use partition::{Job, KeyGroup, components};
 use possible_states::Budget;
 use search::{Ending, search};
 
@@ -158,7 +158,7 @@ pub fn check_within(history: &History, states_max: u64) -> Verdict {
 /// that caused the failure by their index in the whole history, not by their index in `keys`.
 fn decide(compiled: &Compiled<'_>, keys: &[Key], budget: &mut Budget) -> Ending {
     let texts = &compiled.texts;
-    let part = Part::new(&compiled.tasks, keys, NEVER, NEVER, texts);
+    let part = KeyGroup::new(&compiled.tasks, keys, NEVER, NEVER, texts);
     // Search with a small budget first, because that is enough for most histories.
     let effects: usize = part.jobs.iter().map(|job| job.effects.len()).sum();
     let little = 20 * effects as u64 + 10_000;
@@ -167,7 +167,7 @@ fn decide(compiled: &Compiled<'_>, keys: &[Key], budget: &mut Budget) -> Ending 
     // assume that each of them takes effect soon or never. This leaves fewer states to examine.
     for horizon in HORIZONS {
         if matches!(ending, Ending::GaveUp) && part.jobs.iter().any(Job::is_open) {
-            let part = Part::new(&compiled.tasks, keys, NEVER, horizon, texts);
+            let part = KeyGroup::new(&compiled.tasks, keys, NEVER, horizon, texts);
             if let found @ Ending::Found(_) = spend(&part, budget, 5 * little) {
                 return found;
             }
@@ -176,7 +176,7 @@ fn decide(compiled: &Compiled<'_>, keys: &[Key], budget: &mut Budget) -> Ending 
     // Check each key alone first. This may find a violation before the rest of the budget is spent.
     if matches!(ending, Ending::GaveUp) && keys.len() > 1 {
         for key in keys {
-            let part = Part::new(&compiled.tasks, &[*key], NEVER, NEVER, texts);
+            let part = KeyGroup::new(&compiled.tasks, &[*key], NEVER, NEVER, texts);
             if let Ending::Refuted { moment, operation, .. } = search(&part, budget) {
                 return Ending::Refuted { moment, operation, keys: vec![*key as usize] };
             }
@@ -194,7 +194,7 @@ fn decide(compiled: &Compiled<'_>, keys: &[Key], budget: &mut Budget) -> Ending 
 }
 
 /// Limits this search to `states` states, so that later searches can use the rest of `budget`.
-fn spend(part: &Part, budget: &mut Budget, states: u64) -> Ending {
+fn spend(part: &KeyGroup, budget: &mut Budget, states: u64) -> Ending {
     let mut share = Budget { left: budget.left.min(states) };
     budget.left -= share.left;
     let ending = search(part, &mut share);

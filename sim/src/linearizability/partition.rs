@@ -84,7 +84,7 @@ impl Job {
 
 /// A part of a history.
 #[derive(Debug)]
-pub(super) struct Part {
+pub(super) struct KeyGroup {
     /// The number of keys.
     pub(super) keys: usize,
     /// The jobs, in the order in which they were sent.
@@ -94,7 +94,7 @@ pub(super) struct Part {
     pub(super) slots: u32,
 }
 
-impl Part {
+impl KeyGroup {
     /// Selects everything that concerns `keys` up to the moment `until`. `keys` must be sorted. An
     /// operation without an answer is assumed to take effect within `horizon` moments, or never.
     /// Unless `horizon` is [`NEVER`], this may exclude valid orders.

@@ -90,7 +90,7 @@ impl Log {
 pub(super) struct Target<'a> {
     pub(super) job: u32,
     pub(super) effect: &'a KeyEffect,
-    /// The job's slot. None if the job concerns several keys.
+    /// This operation's bit in the key's bit sets. None for an operation on several keys.
     pub(super) slot: Option<u32>,
 }
 

@@ -19,7 +19,7 @@ use std::rc::Rc;
 
 use super::bitset::GrowingSet;
 use super::key_effects::{KeyEffect, NOTHING, UNSEEN};
-use super::partition::{Event, Job, Kind, Part, Role};
+use super::partition::{Event, Job, KeyGroup, Kind, Role};
 use super::possible_states::{Budget, Link, Log, PossibleStates, State, Target};
 use crate::sorting;
 
@@ -43,7 +43,7 @@ pub(super) enum Ending {
 }
 
 /// Searches for an order of the operations of `part`.
-pub(super) fn search(part: &Part, budget: &mut Budget) -> Ending {
+pub(super) fn search(part: &KeyGroup, budget: &mut Budget) -> Ending {
     match part.slots {
         0..=64 => run::<1>(part, budget),
         65..=256 => run::<4>(part, budget),
@@ -53,7 +53,7 @@ pub(super) fn search(part: &Part, budget: &mut Budget) -> Ending {
     }
 }
 
-fn run<const W: usize>(part: &Part, budget: &mut Budget) -> Ending {
+fn run<const W: usize>(part: &KeyGroup, budget: &mut Budget) -> Ending {
     let mut search = Search::<W>::new(part, *budget);
     let ending = search.run();
     *budget = search.log.budget;
@@ -126,7 +126,7 @@ enum StepPart {
 const DEAD_ENDS_MAX: usize = 64;
 
 struct Search<'a, const W: usize> {
-    part: &'a Part,
+    part: &'a KeyGroup,
     possible_states: Vec<PossibleStates<W>>,
     /// Operations on several keys that were sent and have not returned.
     several: Vec<u32>,
@@ -145,7 +145,7 @@ struct Search<'a, const W: usize> {
 type Step = Result<(), BlamedKeys>;
 
 impl<'a, const W: usize> Search<'a, W> {
-    fn new(part: &'a Part, budget: Budget) -> Self {
+    fn new(part: &'a KeyGroup, budget: Budget) -> Self {
         Self {
             part,
             possible_states: (0..part.keys).map(|_| PossibleStates::new()).collect(),

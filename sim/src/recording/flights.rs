@@ -36,7 +36,7 @@ impl Flights {
         make_ids_unique(events);
         let usual_delay_us = mark_losses(events);
         let mut flights = Self { all: Vec::new(), ended_by: vec![0; events.len()], usual_delay_us };
-        for Sent { send, request, ends } in match_lines(events) {
+        for MessageLines { send, request, ends } in match_lines(events) {
             if ends.is_empty() {
                 flights.all.push(Flight { send, end: None, request });
             }
@@ -61,7 +61,7 @@ impl Flights {
 }
 
 /// The lines about one message.
-struct Sent {
+struct MessageLines {
     send: usize,
     request: Option<usize>,
     ends: Vec<usize>,
@@ -69,8 +69,8 @@ struct Sent {
 
 /// Groups the lines by the message that they are about. If several messages have the same id, a
 /// line refers to the latest of them. If the line names a peer, only messages to that peer count.
-fn match_lines(events: &[Event]) -> Vec<Sent> {
-    let mut all: Vec<Sent> = Vec::new();
+fn match_lines(events: &[Event]) -> Vec<MessageLines> {
+    let mut all: Vec<MessageLines> = Vec::new();
     let mut by_id: BTreeMap<(u64, Option<u64>), usize> = BTreeMap::new();
     for (line, event) in events.iter().enumerate() {
         match &event.action {
@@ -79,7 +79,7 @@ fn match_lines(events: &[Event]) -> Vec<Sent> {
                     .answers
                     .and_then(|id| Some(all[*by_id.get(&(id, event.action.peer()))?].send));
                 by_id.extend([None, Some(message.to)].map(|receiver| ((*id, receiver), all.len())));
-                all.push(Sent { send: line, request, ends: Vec::new() });
+                all.push(MessageLines { send: line, request, ends: Vec::new() });
             }
             Action::Receive { id, .. } | Action::Lost { id } | Action::Reply { id, .. } => {
                 if let Some(&sent) = by_id.get(&(*id, event.action.peer())) {
@@ -99,7 +99,7 @@ fn expand_replies(events: &mut Vec<Event>) {
     }
     let ids = events.iter().filter_map(|event| event.action.sent().map(|(_, id, _)| id));
     let mut id = ids.max().unwrap_or(0);
-    for Sent { send, ends, .. } in match_lines(events) {
+    for MessageLines { send, ends, .. } in match_lines(events) {
         let Some((caller, call, request)) = events[send].action.sent() else { continue };
         let (peer, kind) = (request.to, request.kind.response());
         let mut arrival = None;
@@ -148,7 +148,7 @@ fn make_ids_unique(events: &mut [Event]) {
     if ids.windows(2).all(|pair| pair[0] != pair[1]) {
         return;
     }
-    for Sent { send, request, ends } in match_lines(events) {
+    for MessageLines { send, request, ends } in match_lines(events) {
         for line in ends.into_iter().chain([send]) {
             match &mut events[line].action {
                 Action::Send { id, message, .. } => {
@@ -167,7 +167,7 @@ fn make_ids_unique(events: &mut [Event]) {
 fn mark_losses(events: &mut Vec<Event>) -> u64 {
     let is_loss = |event: &Event| matches!(event.action, Action::Lost { .. });
     let (mut delays, mut missing) = (Vec::new(), Vec::new());
-    for Sent { send, ends, .. } in match_lines(events) {
+    for MessageLines { send, ends, .. } in match_lines(events) {
         match ends.iter().map(|&end| &events[end]).find(|end| !is_loss(end)) {
             Some(arrival) => delays.push(arrival.at_us - events[send].at_us),
             None => missing.push((&events[send], !ends.is_empty())),

@@ -195,18 +195,22 @@ pub(crate) struct ActiveFilters {
 impl ActiveFilters {
     /// Adds a filter. Returns its number, and the oldest filter if that filter was removed to make
     /// room.
-    pub(crate) fn add(&mut self, rule: &MessageFilter, now_us: u64) -> (u64, Option<ActiveFilter>) {
+    pub(crate) fn add(
+        &mut self,
+        filter: &MessageFilter,
+        now_us: u64,
+    ) -> (u64, Option<ActiveFilter>) {
         self.made += 1;
         let oldest = (self.active.len() == RULES_MAX).then(|| self.active.remove(0));
-        let until_us = rule.for_us.map(|for_us| now_us + for_us);
-        let (id, left, held) = (self.made, rule.count, Vec::new());
-        self.active.push(ActiveFilter { id, rule: rule.clone(), until_us, left, held });
+        let until_us = filter.for_us.map(|for_us| now_us + for_us);
+        let (id, left, held) = (self.made, filter.count, Vec::new());
+        self.active.push(ActiveFilter { id, rule: filter.clone(), until_us, left, held });
         (id, oldest)
     }
 
     /// Removes a filter.
     pub(crate) fn remove(&mut self, id: u64) -> Option<ActiveFilter> {
-        let position = self.active.iter().position(|rule| rule.id == id)?;
+        let position = self.active.iter().position(|active| active.id == id)?;
         Some(self.active.remove(position))
     }
 
@@ -233,13 +237,14 @@ impl ActiveFilters {
         message: &Message,
     ) -> Option<FilterAction> {
         let kind = MessageKind::of(message);
-        let mut rules = self.active.iter_mut();
-        let rule = rules.find(|rule| rule.left != Some(0) && rule.rule.fits(from, to, kind))?;
-        rule.left = rule.left.map(|left| left - 1);
-        match rule.rule.what {
-            FilterAction::Hold if rule.held.len() == HELD_MAX => Some(FilterAction::Drop),
+        let mut all = self.active.iter_mut();
+        let active =
+            all.find(|active| active.left != Some(0) && active.rule.fits(from, to, kind))?;
+        active.left = active.left.map(|left| left - 1);
+        match active.rule.what {
+            FilterAction::Hold if active.held.len() == HELD_MAX => Some(FilterAction::Drop),
             FilterAction::Hold => {
-                rule.held.push(id);
+                active.held.push(id);
                 Some(FilterAction::Hold)
             }
             what => Some(what),

@@ -66,9 +66,9 @@ pub struct Scenario {
     /// The number of the cluster's bug in the zoo. None for a correct cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bug: Option<u32>,
-    /// The id of the rule that ends the run when it is broken, such as `I6`. Rules that are broken
-    /// earlier are only reported. None means that every broken rule ends the run. `raft-sim run`
-    /// always ends at the first broken rule.
+    /// The id of the invariant that ends the run when it is broken, such as `I6`. Invariants that
+    /// are broken earlier are only reported. None means that every broken invariant ends the run.
+    /// `raft-sim run` always ends at the first broken invariant.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub end_rule: Option<String>,
     /// The disks that an earlier run left, from which this run starts. None for new disks.

@@ -56,7 +56,8 @@ pub struct FailingRun {
     pub scenario: Scenario,
     /// The broken invariant, with its evidence.
     pub finding: Violation,
-    /// True if replaying the scenario breaks the invariant; false if only the judge's extra checks do.
+    /// True if replaying the scenario breaks the invariant; false if only the judge's extra checks
+    /// do.
     pub alone: bool,
 }
 
@@ -217,14 +218,14 @@ mod tests {
         let mut search = BugSearch::new(&settings(Some(4))).unwrap();
         let found = first(&mut search);
         assert_eq!(found.seed + 1, search.searched().seeds);
-        let rule = found.finding.invariant;
-        assert!(Bug::by_id(4).unwrap().expected.contains(&rule), "{rule}");
+        let invariant = found.finding.invariant;
+        assert!(Bug::by_id(4).unwrap().expected.contains(&invariant), "{invariant}");
         let mut reports = 0;
         let shrunk = search.shrink(&found, |_| reports += 1);
         let (small, large) = (&shrunk.found.scenario, &found.scenario);
         assert!(small.commands.len() * 10 < large.commands.len(), "{}", small.commands.len());
         assert_eq!(small.bug, Some(4));
-        assert_eq!(shrunk.found.finding.invariant, rule);
+        assert_eq!(shrunk.found.finding.invariant, invariant);
         assert_eq!(shrunk.sizes.first(), Some(&large.commands.len()));
         assert_eq!(shrunk.sizes.last(), Some(&small.commands.len()));
         assert!(shrunk.sizes.is_sorted_by(|before, after| before > after), "{:?}", shrunk.sizes);
@@ -233,7 +234,7 @@ mod tests {
 
     /// The judge alone can trigger bug 5, because it crashes peers of a healed cluster.
     #[test]
-    fn a_shrunk_run_breaks_its_rule_when_it_is_only_played() {
+    fn a_shrunk_run_breaks_its_invariant_when_it_is_only_played() {
         let settings = BugSearchSettings { faults_ms: Some(20_000), ..settings(Some(5)) };
         let mut search = BugSearch::new(&settings).unwrap();
         let found = first(&mut search);

@@ -160,10 +160,10 @@ impl SharedRun {
             in_range(Quantity::LengthOfViewName, name.len() as u64, 1, VIEW_NAME_BYTES_MAX as u64)?;
             in_range(Quantity::LengthOfView, text.len() as u64, 0, VIEW_TEXT_BYTES_MAX as u64)?;
         }
-        let Some(scene) = &self.scene else { return Ok(()) };
-        scene.validate(self.scenario.stores())?;
+        let Some(lesson) = &self.scene else { return Ok(()) };
+        lesson.validate(self.scenario.stores())?;
         let mut scenario = &self.scenario;
-        for step in &scene.steps {
+        for step in &lesson.steps {
             scenario = step.scenario.as_deref().unwrap_or(scenario);
             step.moment.map_or(Ok(()), |moment| validate_moment(moment, scenario))?;
         }

@@ -49,7 +49,7 @@ fn line(text: &mut String, line: &str) {
 
 fn head(text: &mut String, shared: &SharedRun) {
     let Scenario { seed, peers, spares, bug, start, .. } = &shared.scenario;
-    let title = shared.scene.as_ref().map(|scene| plain(&scene.title));
+    let title = shared.scene.as_ref().map(|lesson| plain(&lesson.title));
     line(text, &format!("# {}", title.unwrap_or_else(|| format!("A Raft cluster, seed {seed}"))));
     let spare = match spares {
         0 => String::new(),
@@ -148,13 +148,13 @@ fn outcome(text: &mut String, world: &World, violation: Option<&Violation>) {
     match violation {
         None => line(text, &format!("\nNo rule is broken by {at}.")),
         Some(violation) => {
-            let (rule, what) = (violation.invariant, violation.invariant.statement());
+            let (invariant, what) = (violation.invariant, violation.invariant.statement());
             let by = match violation.peer {
                 0 => String::new(),
                 peer => format!(" by n{peer}"),
             };
             let when = seconds(violation.at_us);
-            line(text, &format!("\n**{rule} is broken{by} at {when}.** {what}\n"));
+            line(text, &format!("\n**{invariant} is broken{by} at {when}.** {what}\n"));
             line(text, &format!("- before: {}", plain(&violation.before)));
             line(text, &format!("- now: {}", plain(&violation.now)));
         }
@@ -230,9 +230,9 @@ fn test(
     let (name, expected) = match violation {
         None => (format!("seed_{seed}_breaks_no_rule"), "None".into()),
         Some(violation) => {
-            let (rule, at_us) = (violation.invariant.id(), violation.at_us);
-            let expected = format!("Some((\"{rule}\", {at_us}))");
-            (format!("seed_{seed}_breaks_{}", rule.to_ascii_lowercase()), expected)
+            let (invariant, at_us) = (violation.invariant.id(), violation.at_us);
+            let expected = format!("Some((\"{invariant}\", {at_us}))");
+            (format!("seed_{seed}_breaks_{}", invariant.to_ascii_lowercase()), expected)
         }
     };
     let fence = fence(&json);

@@ -17,7 +17,7 @@ const AGE_PER_EVENT: u64 = 32;
 
 /// A part of a branch's history: the id of the branch that owns the part, and the last moment of
 /// the part.
-pub(super) type Part = (u64, Moment);
+pub(super) type BranchSegment = (u64, Moment);
 
 /// A copy of the world.
 #[derive(Clone, Debug)]
@@ -33,7 +33,7 @@ pub(super) struct Checkpoint {
 /// worth keeping.
 pub(super) struct View<'a> {
     /// The history of the current branch, latest part first.
-    pub(super) path: &'a [Part],
+    pub(super) path: &'a [BranchSegment],
     /// For each branch: its id, and the numbers of the events at its fork and at its head.
     pub(super) spans: &'a [(u64, u64, u64)],
     /// The event of the cursor.
@@ -64,7 +64,7 @@ impl Checkpoints {
     }
 
     /// Returns the latest checkpoint on `path` that is not after `moment`.
-    pub(super) fn before(&self, path: &[Part], moment: Moment) -> Option<&Checkpoint> {
+    pub(super) fn before(&self, path: &[BranchSegment], moment: Moment) -> Option<&Checkpoint> {
         let usable = self.all.iter().filter(|copy| {
             let part = path.iter().find(|(branch, _)| *branch == copy.branch);
             let is_before = |end: &Moment| copy.moment.is_before(*end);

@@ -38,7 +38,7 @@ use raft_kv::Batches;
 
 pub use self::branch::Branch;
 pub use self::branching::{BRANCHES_MAX, TimelineError};
-use self::checkpoints::{Checkpoint, Checkpoints, Part, View, gap, spacing};
+use self::checkpoints::{BranchSegment, Checkpoint, Checkpoints, View, gap, spacing};
 pub use self::records::{EventRow, Fate, FlightRow, Leadership, Mark, MarkKind, TermRow};
 // `Reign` is the name of `Leadership` in version 0.1.0. Programs for that version import it from
 // this module.
@@ -406,11 +406,11 @@ impl Timeline {
 
     /// Returns the current branch and its ancestors, latest first. Each comes with the last of its
     /// moments that the current branch shares.
-    fn path(&self) -> Vec<Part> {
+    fn path(&self) -> Vec<BranchSegment> {
         self.path_of(self.branch())
     }
 
-    fn path_of(&self, branch: &Branch) -> Vec<Part> {
+    fn path_of(&self, branch: &Branch) -> Vec<BranchSegment> {
         let mut end = Moment { events: u64::MAX, at_us: u64::MAX };
         let mut path = vec![(branch.id, end)];
         let mut fork = branch.fork;
@@ -467,7 +467,7 @@ impl Timeline {
 }
 
 /// Returns the id of the oldest branch on `path` that contains `moment`.
-fn owner(path: &[Part], moment: Moment) -> u64 {
+fn owner(path: &[BranchSegment], moment: Moment) -> u64 {
     let parts = path.iter().take_while(|(_, end)| moment.is_before(*end));
     parts.last().map_or(0, |(branch, _)| *branch)
 }

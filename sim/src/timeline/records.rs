@@ -118,9 +118,9 @@ pub enum MarkKind {
     Links,
     /// Links work again.
     Heal,
-    /// A client sent a request; the index is its number.
+    /// A client sent a request. [`Mark::index`] holds the request's number.
     Asked,
-    /// A request was answered; the index is its number.
+    /// A request was answered. [`Mark::index`] holds the request's number.
     Done,
     /// A request was refused; the index is its number.
     Refused,
@@ -134,7 +134,7 @@ pub enum MarkKind {
     AnswerLost,
     /// A command came from outside.
     Command,
-    /// A rule was broken.
+    /// An invariant was broken.
     Violation,
 }
 

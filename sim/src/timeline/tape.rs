@@ -127,7 +127,7 @@ impl Tape {
     }
 
     /// Rare events between two times: elections, faults, crashes, starts, partitions and the broken
-    /// rule.
+    /// invariant.
     pub fn marks_between(&self, from_us: u64, to_us: u64) -> impl Iterator<Item = &Mark> {
         between(&self.marks, from_us, to_us)
     }

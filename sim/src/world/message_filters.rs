@@ -8,15 +8,15 @@ use crate::world::events::HappeningKind;
 use crate::world::hardware::network::MessageInFlight;
 
 impl World {
-    pub(super) fn add_filter(&mut self, rule: &MessageFilter) {
-        let (id, ended) = self.message_filters.add(rule, self.now_us);
+    pub(super) fn add_filter(&mut self, filter: &MessageFilter) {
+        let (id, ended) = self.message_filters.add(filter, self.now_us);
         if let Some(ended) = ended {
             self.release_held(&ended);
         }
-        if let Some(for_us) = rule.for_us {
+        if let Some(for_us) = filter.for_us {
             self.queue.push(self.now_us + for_us, ScheduledEvent::FilterEnd { filter: id });
         }
-        self.note(HappeningKind::RuleSet { id, rule: Arc::new(rule.clone()) });
+        self.note(HappeningKind::RuleSet { id, rule: Arc::new(filter.clone()) });
     }
 
     /// Ends a filter. Does nothing if it has ended already.

@@ -285,7 +285,7 @@ impl World {
             message_filters: ActiveFilters::default(),
             clients: Clients::starting_after(resume.last_request),
             regular_client: RegularClient::default(),
-            checker: Checker::with_end_rule(scenario.end_invariant()),
+            checker: Checker::with_end_invariant(scenario.end_invariant()),
             watch: LastObserved::default(),
             happenings: Some(LatestHappenings::default()),
             happened: 0,

@@ -6,7 +6,7 @@ use raft_core::proto::metapb::{Peer, Region};
 use raft_core::proto::raft_cmdpb::RaftCmdResponse;
 use raft_kv::{Accepted, Answer, Token};
 
-use super::checks::history::Places;
+use super::checks::history::LogPositions;
 use super::{Fifo, ScheduledEvent, World};
 use crate::scenario::Op;
 use crate::scenario::faults::ClientFault;
@@ -293,11 +293,11 @@ impl World {
         open.give_up(self.now_us);
         self.because = open.asked_by;
         self.observe_gave_up(request);
-        self.ended(request, Places::default(), false);
+        self.ended(request, LogPositions::default(), false);
     }
 
     /// Ends a request, so that the client can send its next one.
-    fn ended(&mut self, request: u64, places: Places, expired: bool) {
+    fn ended(&mut self, request: u64, places: LogPositions, expired: bool) {
         self.remember(request, places);
         self.note_ended(request);
         if let Some(client) = self.clients.ended(request, expired) {

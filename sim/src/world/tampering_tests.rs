@@ -16,7 +16,8 @@ use crate::world::hardware::node::{NodeState, REGION, Writing};
 /// Changes the work that a disk is writing. Returns true if there was work to change.
 type Tamper = fn(&mut World, u64) -> bool;
 
-/// Runs a cluster under writes, crashes and campaigns, tampering all the time, until a rule breaks.
+/// Runs a cluster under writes, crashes and campaigns, tampering all the time, until an invariant
+/// breaks.
 fn caught(tamper: Tamper) -> Violation {
     for seed in 0..200 {
         let mut world = World::new(&Scenario::new(seed)).unwrap();
@@ -222,11 +223,11 @@ fn after_all_disks_lost(key: &str, value: Option<&'static str>) -> Option<Violat
 /// No client reads the changed key, so only the check of the final state detects the change.
 #[test]
 fn a_write_that_all_lose_and_a_value_that_nobody_wrote_are_noticed_at_the_end() {
-    let rule = |lost: Option<Violation>| lost.map(|violation| violation.invariant);
-    assert_eq!(rule(after_all_disks_lost("k1", Some("1"))), None, "it held that before");
+    let invariant = |lost: Option<Violation>| lost.map(|violation| violation.invariant);
+    assert_eq!(invariant(after_all_disks_lost("k1", Some("1"))), None, "it held that before");
     for (key, value) in [("k1", None), ("k1", Some("2")), ("k9", Some("1"))] {
-        let rule = rule(after_all_disks_lost(key, value));
-        assert_eq!(rule, Some(Invariant::AcknowledgedWrites), "{key} {value:?}");
+        let invariant = invariant(after_all_disks_lost(key, value));
+        assert_eq!(invariant, Some(Invariant::AcknowledgedWrites), "{key} {value:?}");
     }
 }
 
@@ -289,8 +290,8 @@ fn a_crash_between_two_transactions_is_noticed_at_the_next_start() {
     world.apply(Command::Crash { peer: id }).unwrap();
     world.apply(Command::Restart { peer: id }).unwrap();
     let refused = world.node(id).unwrap().failure().is_some();
-    let rule = world.violation().map(|violation| violation.invariant);
-    assert!(refused || rule == Some(Invariant::DiskMirror), "{rule:?}");
+    let invariant = world.violation().map(|violation| violation.invariant);
+    assert!(refused || invariant == Some(Invariant::DiskMirror), "{invariant:?}");
 }
 
 /// This is outside of Raft's model. No peer can survive it, but the checker must notice it.
@@ -307,8 +308,11 @@ fn a_disk_that_goes_back_to_an_older_image_is_noticed_at_the_next_start() {
     world.apply(Command::Crash { peer: id }).unwrap();
     world.nodes.get_mut(id).unwrap().disk.replace(old);
     world.apply(Command::Restart { peer: id }).unwrap();
-    let rule = world.violation().map(|violation| violation.invariant);
-    assert!(matches!(rule, Some(Invariant::Monotonicity | Invariant::DiskMirror)), "{rule:?}");
+    let invariant = world.violation().map(|violation| violation.invariant);
+    assert!(
+        matches!(invariant, Some(Invariant::Monotonicity | Invariant::DiskMirror)),
+        "{invariant:?}"
+    );
 }
 
 #[test]

@@ -6,7 +6,7 @@ use crate::confchange::Memberships;
 use crate::diff;
 use crate::env::Env;
 use crate::quorum;
-use crate::script::{Call, Part, Script, Step};
+use crate::script::{Call, Script, ScriptItem, Step};
 use crate::{Result, Trouble};
 
 /// The way in which output is compared.
@@ -62,11 +62,11 @@ pub fn play(name: &str, text: &str, mode: Mode) -> Result<Played, Unplayable> {
     };
     for part in &script.parts {
         match part {
-            Part::Prose(line) => {
+            ScriptItem::Prose(line) => {
                 played.rewritten.push_str(line);
                 played.rewritten.push('\n');
             }
-            Part::Step(step) => {
+            ScriptItem::Step(step) => {
                 let output = runner.run(step);
                 let output = output.map_err(|reason| runner.explain(name, step, &reason))?;
                 let output: Vec<_> = output.lines().map(str::to_owned).collect();

@@ -111,8 +111,8 @@ impl Cluster<'_> {
 
     /// Lets the chosen held messages arrive.
     pub(in crate::foreign) fn release(&mut self, chosen: impl Fn(&Flight) -> bool) {
-        // Each message arrives at a different time, so that the rules check the state after each
-        // arrival.
+        // Each message arrives at a different time, so that the invariants check the state after
+        // each arrival.
         for (delay_us, (id, peer)) in (1..).zip(self.take_held(chosen)) {
             let input = Input::Message { id };
             self.schedule(self.now_us + delay_us, Task::Input { peer, input });

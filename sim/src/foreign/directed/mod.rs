@@ -1,7 +1,7 @@
 //! Short scenarios that lead any Raft into the situation in which a classic mistake shows.
 //!
 //! The scenarios cannot choose which peer's timer expires, so they watch the peers and hold or drop
-//! messages. They use only faults that Raft must survive. The rules then judge the run.
+//! messages. They use only faults that Raft must survive. The invariants then judge the run.
 
 mod elections;
 mod logs;

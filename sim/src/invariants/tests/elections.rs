@@ -184,7 +184,7 @@ fn i12_refuses_an_acknowledgement_of_what_is_not_durable() {
     let mut trace = cluster(3);
     trace.term(2, 6).save(2).append(2, &[entry(6, 6)]);
     let (kind, holds) = (MessageType::MsgAppendResponse, Some(EntryId::new(6, 6)));
-    let message = Sent { kind, to: 1, term: 6, index: 5, reject: true, holds };
+    let message = SentMessage { kind, to: 1, term: 6, index: 5, reject: true, holds };
     trace.see(&Fact::Sent { peer: 2, message }).breaks(Invariant::Outbox);
 }
 

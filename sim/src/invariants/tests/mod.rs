@@ -1,5 +1,5 @@
-//! Hand-written traces. For each rule, some traces break the rule. Other traces are unusual but
-//! legal, and a careless checker would refuse them.
+//! Hand-written traces. For each invariant, some traces break the invariant. Other traces are
+//! unusual but legal, and a careless checker would refuse them.
 //!
 //! Peers start as TinyKV bootstraps them, with an empty log after entry 5 of term 5.
 
@@ -11,7 +11,7 @@ use raft_core::eraftpb::MessageType;
 use raft_core::{EntryId, StateRole};
 
 use super::fact::{
-    DurableNumbers, Executed, Fact, FollowerProgress, Logged, Members, Sent, Snapshot, State,
+    DurableNumbers, Executed, Fact, FollowerProgress, Logged, Members, SentMessage, Snapshot, State,
 };
 use super::{Checker, Invariant};
 
@@ -173,13 +173,13 @@ impl Trace {
     }
 
     pub(super) fn send(&mut self, peer: u64, to: u64, kind: MessageType, term: u64) -> &mut Self {
-        let message = Sent { kind, to, term, index: 0, reject: false, holds: None };
+        let message = SentMessage { kind, to, term, index: 0, reject: false, holds: None };
         self.see(&Fact::Sent { peer, message })
     }
 
     pub(super) fn acknowledge(&mut self, peer: u64, term: u64, index: u64) -> &mut Self {
         let kind = MessageType::MsgAppendResponse;
-        let message = Sent { kind, to: 1, term, index, reject: false, holds: None };
+        let message = SentMessage { kind, to: 1, term, index, reject: false, holds: None };
         self.see(&Fact::Sent { peer, message })
     }
 
@@ -210,13 +210,13 @@ impl Trace {
         })
     }
 
-    /// Asserts that no rule was broken so far.
+    /// Asserts that no invariant was broken so far.
     pub(super) fn is_legal(&mut self) -> &mut Self {
         assert_eq!(self.checker.violation(), None);
         self
     }
 
-    /// Asserts that this rule was broken.
+    /// Asserts that this invariant was broken.
     pub(super) fn breaks(&mut self, invariant: Invariant) {
         let violation = self.checker.violation().expect("a broken rule is noticed");
         assert_eq!(violation.invariant, invariant, "{violation}");

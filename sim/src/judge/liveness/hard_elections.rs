@@ -29,26 +29,26 @@ use crate::world::hardware::node::EventBuffer;
 pub(in crate::judge) fn campaigns_despite_stale_candidate(
     world: &mut World,
 ) -> Result<(), Violation> {
-    let rule = Invariant::MajorityProgress;
+    let invariant = Invariant::MajorityProgress;
     let mut others = voters(world);
     others.retain(|&voter| Some(voter) != world.leader());
     let Some(stale) = others.pop() else { return Ok(()) };
     let link = |on, fault| Command::Link { on, fault };
-    apply(world, rule, link(Links::Of { peer: stale }, LinkFault::Cut))?;
+    apply(world, invariant, link(Links::Of { peer: stale }, LinkFault::Cut))?;
     let value = format!("{} us", world.now_us());
     let leader = world.leader();
-    let written = check_write(world, rule, &value).is_ok();
+    let written = check_write(world, invariant, &value).is_ok();
     // Without the write or after an election, it is not known which voters have the newer log.
     let Some(leader) = leader.filter(|_| written && world.leader() == leader) else {
         return check_safety(world);
     };
-    apply(world, rule, link(Links::From { peer: stale }, LinkFault::Mend))?;
-    apply(world, rule, link(Links::Of { peer: leader }, LinkFault::Cut))?;
+    apply(world, invariant, link(Links::From { peer: stale }, LinkFault::Mend))?;
+    apply(world, invariant, link(Links::Of { peer: leader }, LinkFault::Cut))?;
     let campaigns = |world: &World| {
         others.iter().any(|&id| world.role(id).is_some_and(|role| role != StateRole::Follower))
     };
     for _ in 0..4 * TIMEOUTS {
-        apply(world, rule, Command::Campaign { peer: stale })?;
+        apply(world, invariant, Command::Campaign { peer: stale })?;
         let end_us = world.now_us() + timeout_us(world) / 4;
         // The next vote request turns a candidate into a follower again, so check after each event.
         while world.now_us() < end_us && world.step() {
@@ -59,7 +59,7 @@ pub(in crate::judge) fn campaigns_despite_stale_candidate(
     }
     check_safety(world)?;
     let owed = Evidence::OthersMustCampaign { peer: EvidencePeer(stale) };
-    Err(violation(world, rule, stale, owed, Evidence::NobodyElseCampaigns {}))
+    Err(violation(world, invariant, stale, owed, Evidence::NobodyElseCampaigns {}))
 }
 
 /// L2 in the state that the faults have left: the voters with the best logs stay down.

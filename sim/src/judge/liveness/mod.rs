@@ -96,7 +96,7 @@ const QUIET_TRIES: u32 = 10;
 /// Lets this number of heartbeats pass. Returns a violation if the peers sent more messages than
 /// they need.
 fn count_messages(world: &mut World, heartbeats: u32) -> Result<Option<Violation>, Violation> {
-    let rule = Invariant::Quiet;
+    let invariant = Invariant::Quiet;
     let before = terms(world);
     let sent = world.messages_sent();
     let settings = world.scenario().settings;
@@ -104,14 +104,15 @@ fn count_messages(world: &mut World, heartbeats: u32) -> Result<Option<Violation
     run_for(world, u64::from(heartbeats) * heartbeat_us)?;
     let now = terms(world);
     if let Some((was, is)) = before.iter().zip(&now).find(|(was, is)| was != is) {
-        return Err(violation(world, rule, is.0, term_evidence(was), term_evidence(is)));
+        return Err(violation(world, invariant, is.0, term_evidence(was), term_evidence(is)));
     }
     let sent = world.messages_sent() - sent;
     let followers = world.scenario().stores().saturating_sub(1);
     let limit = (u64::from(heartbeats) + 1) * followers * MESSAGES_PER_HEARTBEAT;
     let heartbeats = heartbeats.into();
     let needed = Evidence::NeedMessages { heartbeats, followers, messages: limit };
-    let too_many = || violation(world, rule, 0, needed, Evidence::MessagesSent { messages: sent });
+    let too_many =
+        || violation(world, invariant, 0, needed, Evidence::MessagesSent { messages: sent });
     Ok((sent > limit).then(too_many))
 }
 
@@ -122,26 +123,30 @@ fn count_messages(world: &mut World, heartbeats: u32) -> Result<Option<Violation
 /// # Errors
 /// Returns the new term or the new leader. See also [`converges`].
 pub fn returns_quietly(world: &mut World, timeouts: u64) -> Result<(), Violation> {
-    let rule = Invariant::Undisturbed;
+    let invariant = Invariant::Undisturbed;
     let before = converges(world)?;
     let voters = voters(world);
     let follower = voters.iter().copied().find(|id| *id != before.leader);
     // Without the follower, the other voters must still be a majority.
     let Some(follower) = follower.filter(|_| voters.len() > 2) else { return Ok(()) };
     let link = |on, fault| Command::Link { on, fault };
-    apply(world, rule, link(Links::Of { peer: follower }, LinkFault::Cut))?;
+    apply(world, invariant, link(Links::Of { peer: follower }, LinkFault::Cut))?;
     // The follower misses this write. So its log is older than the others', and it cannot win an
     // election.
     let value = format!("{} us", world.now_us());
-    check_write(world, rule, &value)?;
+    check_write(world, invariant, &value)?;
     run_for(world, timeouts * timeout_us(world))?;
     // Only the link from the leader stays cut, so that the follower campaigns before it hears from
     // the leader.
-    apply(world, rule, link(Links::Of { peer: follower }, LinkFault::Mend))?;
-    apply(world, rule, link(Links::One { from: before.leader, to: follower }, LinkFault::Cut))?;
-    apply(world, rule, Command::Campaign { peer: follower })?;
+    apply(world, invariant, link(Links::Of { peer: follower }, LinkFault::Mend))?;
+    apply(
+        world,
+        invariant,
+        link(Links::One { from: before.leader, to: follower }, LinkFault::Cut),
+    )?;
+    apply(world, invariant, Command::Campaign { peer: follower })?;
     run_for(world, 2 * round_us(world))?;
-    apply(world, rule, Command::Heal)?;
+    apply(world, invariant, Command::Heal)?;
     let now = converges(world)?;
     if (now.leader, now.term) == (before.leader, before.term) {
         return Ok(());
@@ -149,7 +154,7 @@ pub fn returns_quietly(world: &mut World, timeouts: u64) -> Result<(), Violation
     let (leader, term) = (EvidencePeer(before.leader), before.term);
     let before = Evidence::LedBefore { leader, term, follower: EvidencePeer(follower) };
     let (leader, term) = (EvidencePeer(now.leader), now.term);
-    Err(violation(world, rule, follower, before, Evidence::LeadsAfterReturn { leader, term }))
+    Err(violation(world, invariant, follower, before, Evidence::LeadsAfterReturn { leader, term }))
 }
 
 /// L1 while links stay cut: the leader receives no messages, but the others still receive its
@@ -160,20 +165,20 @@ pub fn returns_quietly(world: &mut World, timeouts: u64) -> Result<(), Violation
 /// # Errors
 /// See [`converges`].
 pub fn serves_while_cut(world: &mut World) -> Result<(), Violation> {
-    let rule = Invariant::Convergence;
+    let invariant = Invariant::Convergence;
     let leads = |peer: &Peer<EventBuffer>| peer.raft().role() == StateRole::Leader;
     let leader = peers(world, &members(world)).find(|(_, peer)| leads(peer)).map(|(id, _)| id);
     let Some(leader) = leader else { return Ok(()) };
     let stores = world.scenario().stores();
     let ways = (1..=stores).flat_map(|from| (1..=stores).map(move |to| (from, to)));
     let ways = ways.filter(|&(from, to)| from != to && to != leader).collect();
-    apply(world, rule, Command::OnlyLinks { ways })?;
+    apply(world, invariant, Command::OnlyLinks { ways })?;
     // A removed peer that does not know of its removal would send clients to the old leader.
     let members = members(world);
     for peer in (1..=stores).filter(|store| !members.contains(store)) {
-        apply(world, rule, Command::Crash { peer })?;
+        apply(world, invariant, Command::Crash { peer })?;
     }
-    agrees_and_serves(world, &[leader], rule).map(drop)
+    agrees_and_serves(world, &[leader], invariant).map(drop)
 }
 
 /// The longest election time-out that a peer may draw.
@@ -193,8 +198,8 @@ fn lowest_applied(world: &World, alive: &[u64]) -> u64 {
     peers(world, alive).map(|(_, peer)| peer.raft().log().applied()).min().unwrap_or(0)
 }
 
-/// The time limit for a cluster to agree. `lowest_applied` is the lowest applied index at the start of the
-/// check. Requests of waiting clients may make the log longer during the check.
+/// The time limit for a cluster to agree. `lowest_applied` is the lowest applied index at the start
+/// of the check. Requests of waiting clients may make the log longer during the check.
 fn limit_us(world: &World, alive: &[u64], lowest_applied: u64) -> u64 {
     let logs = peers(world, alive).map(|(_, peer)| peer.raft().log());
     let longest = logs.map(RaftLog::last_index).max().unwrap_or(0);
@@ -249,7 +254,7 @@ fn alive(world: &World, dead: &[u64]) -> Vec<u64> {
 fn agrees_and_serves(
     world: &mut World,
     dead: &[u64],
-    rule: Invariant,
+    invariant: Invariant,
 ) -> Result<Converged, Violation> {
     // A membership change may still be in progress, so the members are read again in each step.
     let lowest_applied = lowest_applied(world, &alive(world, dead));
@@ -265,7 +270,7 @@ fn agrees_and_serves(
             } else {
                 Evidence::OthersMustAgree { limit_us, dead: Peers(dead.to_vec()) }
             };
-            return Err(violation(world, rule, peer, owed, missing));
+            return Err(violation(world, invariant, peer, owed, missing));
         }
         run_for(world, tick_us)?;
     }
@@ -275,7 +280,7 @@ fn agrees_and_serves(
     check_open_requests(world)?;
     let leader = peers(world, alive).find(|(_, peer)| peer.raft().role() == StateRole::Leader);
     let (leader, term) = leader.map_or((0, 0), |(id, peer)| (id, peer.raft().term()));
-    check_requests_succeed(world, alive, rule)?;
+    check_requests_succeed(world, alive, invariant)?;
     Ok(Converged { leader, term, took_us, limit_us })
 }
 
@@ -359,15 +364,15 @@ fn disagreement(world: &World, alive: &[u64]) -> Option<(u64, Evidence)> {
 fn check_requests_succeed(
     world: &mut World,
     alive: &[u64],
-    rule: Invariant,
+    invariant: Invariant,
 ) -> Result<(), Violation> {
     let value = format!("{} us", world.now_us());
-    check_write(world, rule, &value)?;
+    check_write(world, invariant, &value)?;
     let expected = Some(Outcome::Done(Reply::Value(Some(value.clone()))));
     let get = || Op::Get { key: KEY.into() };
     for to in std::iter::once(None).chain(alive.iter().copied().map(Some)) {
         let before = may_redirect(world, to);
-        let read = ask(world, rule, get(), to)?;
+        let read = ask(world, invariant, get(), to)?;
         // An earlier membership change may end only now, and a late copy of an earlier request may
         // transfer the leadership.
         let gone = to.is_some_and(|to| !members(world).contains(&to));
@@ -381,7 +386,7 @@ fn check_requests_succeed(
                 Evidence::ReadEnds { outcome: read }
             };
             let written = Evidence::WasWritten { value };
-            return Err(violation(world, rule, to.unwrap_or(0), written, now));
+            return Err(violation(world, invariant, to.unwrap_or(0), written, now));
         }
     }
     let start_us = world.now_us();
@@ -393,7 +398,7 @@ fn check_requests_succeed(
         let Some((id, _)) = lacking else { return Ok(()) };
         if world.now_us() >= start_us + TIMEOUTS * timeout_us(world) {
             let now = Evidence::LacksIt { peer: EvidencePeer(id) };
-            return Err(violation(world, rule, id, Evidence::WasWritten { value }, now));
+            return Err(violation(world, invariant, id, Evidence::WasWritten { value }, now));
         }
         run_for(world, world.scenario().settings.tick_us)?;
     }
@@ -420,13 +425,13 @@ fn is_without_leader(outcome: Option<&Outcome>) -> bool {
 }
 
 /// Checks that a write of [`KEY`] succeeds.
-fn check_write(world: &mut World, rule: Invariant, value: &str) -> Result<(), Violation> {
+fn check_write(world: &mut World, invariant: Invariant, value: &str) -> Result<(), Violation> {
     let put = Op::Put { key: KEY.into(), value: value.into() };
     // A client with a short deadline may wait for a dead peer until the deadline, so the write is
     // repeated.
     let give_up_us = world.now_us() + TIMEOUTS * timeout_us(world);
     loop {
-        let written = ask(world, rule, put.clone(), None)?;
+        let written = ask(world, invariant, put.clone(), None)?;
         if written == Some(Outcome::Done(Reply::Written)) {
             return Ok(());
         }
@@ -436,18 +441,18 @@ fn check_write(world: &mut World, rule: Invariant, value: &str) -> Result<(), Vi
             } else {
                 Evidence::WriteEnds { outcome: written }
             };
-            return Err(violation(world, rule, 0, Evidence::AllAgree {}, now));
+            return Err(violation(world, invariant, 0, Evidence::AllAgree {}, now));
         }
     }
 }
 
 fn ask(
     world: &mut World,
-    rule: Invariant,
+    invariant: Invariant,
     op: Op,
     to: Option<u64>,
 ) -> Result<Option<Outcome>, Violation> {
-    apply(world, rule, Command::Request { client: 0, op, to })?;
+    apply(world, invariant, Command::Request { client: 0, op, to })?;
     let (id, tick_us) = (world.last_request(), world.scenario().settings.tick_us);
     let end_us = world.now_us() + world.scenario().settings.client_deadline_us + tick_us;
     let outcome = |world: &World| world.request(id).and_then(|request| request.outcome.clone());
@@ -457,7 +462,7 @@ fn ask(
     Ok(outcome(world))
 }
 
-fn apply(world: &mut World, rule: Invariant, command: Command) -> Result<(), Violation> {
+fn apply(world: &mut World, invariant: Invariant, command: Command) -> Result<(), Violation> {
     if let Err(error) = world.apply(command) {
         let now = match error {
             ScenarioError::NoPeer(id) => Evidence::NoSuchPeer { peer: PeerNumber(id) },
@@ -465,7 +470,7 @@ fn apply(world: &mut World, rule: Invariant, command: Command) -> Result<(), Vio
             // The judge's own commands are otherwise always valid.
             _ => Evidence::CommandRefused {},
         };
-        return Err(violation(world, rule, 0, Evidence::QuestionAsked {}, now));
+        return Err(violation(world, invariant, 0, Evidence::QuestionAsked {}, now));
     }
     check_safety(world)
 }
@@ -495,12 +500,12 @@ fn term_evidence(&(id, term, leader): &(u64, u64, u64)) -> Evidence {
 
 fn violation(
     world: &World,
-    rule: Invariant,
+    invariant: Invariant,
     peer: u64,
     before: Evidence,
     now: Evidence,
 ) -> Violation {
-    Violation::new(rule, world.now_us(), peer, None, Box::new([before, now]))
+    Violation::new(invariant, world.now_us(), peer, None, Box::new([before, now]))
 }
 
 #[cfg(test)]

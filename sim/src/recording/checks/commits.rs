@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use raft_core::EntryId;
 
-use super::{Change, Findings, Place};
+use super::{Change, EventAtPeer, Findings};
 use crate::invariants::Evidence;
 use crate::invariants::evidence::{Peer, Peers};
 use crate::recording::{Content, Observation, Symptom};
@@ -15,7 +15,7 @@ pub(super) struct Commits(BTreeMap<u64, Commit>);
 
 #[derive(Clone, Copy)]
 struct Commit {
-    place: Place,
+    place: EventAtPeer,
     entry: EntryId,
     /// The term of the peer that committed the entry. Only leaders of this or a later term must
     /// have the entry.
@@ -23,7 +23,7 @@ struct Commit {
 }
 
 impl Commit {
-    fn fact(self) -> (Place, Evidence) {
+    fn fact(self) -> (EventAtPeer, Evidence) {
         (self.place, Evidence::Commits { peer: self.place.peer(), entry: self.entry })
     }
 }
@@ -112,7 +112,11 @@ fn check_decision(change: &Change<'_>, commit: Commit, findings: &mut Findings<'
             false => Symptom::FollowerCommitsAlone,
         };
         let before = Evidence::MissingOn { entry, peers: Peers(lacking) };
-        findings.add(symptom, Some(entry.index), [(Place { id, ..place }, before), commit.fact()]);
+        findings.add(
+            symptom,
+            Some(entry.index),
+            [(EventAtPeer { id, ..place }, before), commit.fact()],
+        );
     } else if let Some(term) = in_term.filter(|term| change.peer.leads() && *term != entry.term)
         && change.before.commit.is_some()
     {

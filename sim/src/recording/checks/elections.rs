@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use raft_core::StateRole;
 
-use super::{Change, Findings, Place, Sent};
+use super::{Change, EventAtPeer, Findings, OutgoingMessage};
 use crate::invariants::Evidence;
 use crate::invariants::evidence::Peer;
 use crate::recording::{Content, MessageType, Symptom, Vote};
@@ -13,7 +13,7 @@ use crate::recording::{Content, MessageType, Symptom, Vote};
 #[derive(Default)]
 pub(super) struct Elections {
     /// The first leader of each term.
-    leaders: BTreeMap<u64, Place>,
+    leaders: BTreeMap<u64, EventAtPeer>,
     /// The first vote of each peer in each term.
     votes: BTreeMap<(u64, u64), Ballot>,
 }
@@ -21,14 +21,14 @@ pub(super) struct Elections {
 /// A vote for the peer with the id `candidate`.
 #[derive(Clone, Copy)]
 pub(super) struct Ballot {
-    pub(super) place: Place,
+    pub(super) place: EventAtPeer,
     pub(super) term: u64,
     pub(super) candidate: u64,
 }
 
 impl Ballot {
     /// The vote that a message gives. A candidate's request shows its vote for itself.
-    pub(super) fn in_message(change: &Change<'_>, sent: &Sent<'_>) -> Option<Self> {
+    pub(super) fn in_message(change: &Change<'_>, sent: &OutgoingMessage<'_>) -> Option<Self> {
         let (place, state, message) = (change.place, change.peer.state, sent.message);
         let term = sent.term()?;
         let campaigns = state.role == Some(StateRole::Candidate) && state.term == Some(term);
@@ -42,7 +42,7 @@ impl Ballot {
         Some(Self { place, term, candidate })
     }
 
-    pub(super) fn fact(self) -> (Place, Evidence) {
+    pub(super) fn fact(self) -> (EventAtPeer, Evidence) {
         let Self { place, term, candidate } = self;
         (place, Evidence::Voted { peer: place.peer(), candidate: Peer(candidate), term })
     }
@@ -75,7 +75,8 @@ impl Elections {
         if let Some(term) = change.won_term() {
             let first = *self.leaders.entry(term).or_insert(place);
             if first.id != place.id {
-                let leads = |place: Place| (place, Evidence::Leads { peer: place.peer(), term });
+                let leads =
+                    |place: EventAtPeer| (place, Evidence::Leads { peer: place.peer(), term });
                 findings.add(Symptom::TwoLeaders, None, [leads(first), leads(place)]);
             }
         }

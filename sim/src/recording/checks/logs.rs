@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use raft_core::EntryId;
 
-use super::{Change, Findings, Place};
+use super::{Change, EventAtPeer, Findings};
 use crate::invariants::Evidence;
 use crate::recording::{Entry, Observation, Symptom};
 
@@ -14,7 +14,7 @@ pub(super) struct Logs(BTreeMap<(u64, u64), Stored>);
 
 #[derive(Clone)]
 struct Stored {
-    place: Place,
+    place: EventAtPeer,
     entry: Entry,
     previous_term: Option<u64>,
 }
@@ -67,7 +67,7 @@ impl Logs {
         }
         let Some(term) = new.previous_term else { return };
         if let Some(other) = first.previous_term.filter(|other| *other != term) {
-            let fact = |place: Place, term| {
+            let fact = |place: EventAtPeer, term| {
                 (place, Evidence::HasAfterTerm { peer: place.peer(), entry, term })
             };
             findings.add(

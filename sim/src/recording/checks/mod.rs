@@ -4,7 +4,7 @@
 //! checks here see only some facts, and must accept every correct Raft. So a check fails only if
 //! two recorded facts contradict each other, never because a fact is unknown.
 //!
-//! | rule | broken if |
+//! | invariant | broken if |
 //! | --- | --- |
 //! | election safety | two peers lead one term |
 //! | one vote a term | a peer sends two votes, or restarts without the one that it sent |
@@ -20,8 +20,8 @@
 //! | outbox | a peer restarts without an entry that it acknowledged |
 //! | majority progress, convergence | an `expect` line does not hold |
 //!
-//! Each rule is reported once. The page and `raft-sim play` name the rules for which a recording
-//! has too few facts.
+//! Each invariant is reported once. The page and `raft-sim play` name the invariants for which a
+//! recording has too few facts.
 
 mod commits;
 mod elections;
@@ -41,12 +41,12 @@ use crate::scenario::moment::Moment;
 
 /// The event and the id of the peer that a fact is about.
 #[derive(Clone, Copy, Debug, Default)]
-struct Place {
+struct EventAtPeer {
     event: u64,
     id: u64,
 }
 
-impl Place {
+impl EventAtPeer {
     fn peer(self) -> Peer {
         Peer(self.id)
     }
@@ -55,7 +55,7 @@ impl Place {
 /// One change of a peer, and the cluster after it.
 struct Change<'a> {
     recording: &'a Recording,
-    place: Place,
+    place: EventAtPeer,
     before: State,
     peer: &'a RecordedPeer,
     peers: &'a [RecordedPeer],
@@ -63,13 +63,13 @@ struct Change<'a> {
 }
 
 /// A message that a change has sent.
-struct Sent<'a> {
+struct OutgoingMessage<'a> {
     message: &'a Message,
     request: Option<&'a Message>,
     is_lost: bool,
 }
 
-impl Sent<'_> {
+impl OutgoingMessage<'_> {
     /// The term of the message. Many Rafts leave the term of a positive response unset or stale, so
     /// the result is at least the request's term.
     fn term(&self) -> Option<u64> {
@@ -80,8 +80,8 @@ impl Sent<'_> {
 
 impl Change<'_> {
     /// Returns the place of this peer at the event just before the change.
-    fn earlier(&self) -> Place {
-        Place { event: self.place.event - 1, ..self.place }
+    fn earlier(&self) -> EventAtPeer {
+        EventAtPeer { event: self.place.event - 1, ..self.place }
     }
 
     /// Returns true if the peer led this term before the change, and still does.
@@ -99,14 +99,14 @@ impl Change<'_> {
         matches!(self.seen.first(), Some(Observation::Started { .. }))
     }
 
-    fn sent(&self) -> impl Iterator<Item = Sent<'_>> {
+    fn sent(&self) -> impl Iterator<Item = OutgoingMessage<'_>> {
         let Recording { events, flights, .. } = self.recording;
         self.recording.lines_of(self.place.event).filter_map(|line| {
             let (_, _, message) = events[line].action.sent()?;
             let flight = flights.all.get(flights.begun_by(line).start)?;
             let is_lost =
                 flight.end.is_some_and(|end| matches!(events[end].action, Action::Lost { .. }));
-            Some(Sent { message, request: self.recording.request_of(flight), is_lost })
+            Some(OutgoingMessage { message, request: self.recording.request_of(flight), is_lost })
         })
     }
 }
@@ -118,7 +118,7 @@ struct Findings<'a> {
 }
 
 impl Findings<'_> {
-    fn add(&mut self, symptom: Symptom, index: Option<u64>, facts: [(Place, Evidence); 2]) {
+    fn add(&mut self, symptom: Symptom, index: Option<u64>, facts: [(EventAtPeer, Evidence); 2]) {
         if self.all.iter().any(|found| found.violation.invariant == symptom.invariant()) {
             return;
         }
@@ -136,7 +136,7 @@ impl Findings<'_> {
 
 /// Rebuilds the state of peer `id` at `event` by replaying its lines. The checks keep no earlier
 /// states, because only a finding needs one and findings are rare.
-fn sighting(recording: &Recording, Place { event, id }: Place) -> Sighting {
+fn sighting(recording: &Recording, EventAtPeer { event, id }: EventAtPeer) -> Sighting {
     let end = if event == 0 { 0 } else { recording.lines_of(event).end };
     let (mut peer, mut seen) = (RecordedPeer::default(), Vec::new());
     let number = (id != 0).then(|| recording.number_of(id));
@@ -178,7 +178,7 @@ impl Checks {
 }
 
 /// Returns true if the test impersonates a peer in the case that begins with these events. Such a
-/// test also invents logs and states, so the test itself may break the rules.
+/// test also invents logs and states, so the test itself may break the invariants.
 pub(super) fn is_staged(events: &[Event]) -> bool {
     let mut case = events.iter().take_while(|event| event.action != Action::Case);
     case.any(|event| event.action.sent().is_some_and(|(_, _, message)| message.by_test))
@@ -206,7 +206,7 @@ pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, bool) {
             }
             continue;
         };
-        let place = Place { event, id: recording.id_of(number) };
+        let place = EventAtPeer { event, id: recording.id_of(number) };
         let peer = &mut peers[position(place.id)];
         let starts = matches!(lines[0].action, Action::Start { .. });
         let before = if starts { State::default() } else { peer.state };

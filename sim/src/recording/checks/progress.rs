@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::{Change, Findings, Place};
+use super::{Change, EventAtPeer, Findings};
 use crate::invariants::Evidence;
 use crate::invariants::evidence::{Peer, Peers};
 use crate::recording::{Action, Content, Observation, PEERS_MAX, RecordedPeer, Symptom, position};
@@ -13,12 +13,12 @@ use crate::recording::{Action, Content, Observation, PEERS_MAX, RecordedPeer, Sy
 #[derive(Default)]
 pub(super) struct Applies {
     /// The first apply of each index.
-    first: BTreeMap<u64, (Place, Option<Arc<str>>)>,
+    first: BTreeMap<u64, (EventAtPeer, Option<Arc<str>>)>,
     /// The latest apply of each peer; none after a start or a snapshot.
-    latest: [Option<(Place, u64)>; PEERS_MAX],
+    latest: [Option<(EventAtPeer, u64)>; PEERS_MAX],
     /// The applies before and after each skipped index. A skipped index may be an empty entry,
     /// unless another peer applies that index.
-    skipped: BTreeMap<u64, [(Place, u64); 2]>,
+    skipped: BTreeMap<u64, [(EventAtPeer, u64); 2]>,
 }
 
 impl Applies {
@@ -58,14 +58,14 @@ impl Applies {
 
     fn check_command(
         &mut self,
-        place: Place,
+        place: EventAtPeer,
         index: u64,
         command: Option<&Arc<str>>,
         findings: &mut Findings<'_>,
     ) {
         let (earlier, first) = self.first.entry(index).or_insert_with(|| (place, command.cloned()));
         if let Some((first, command)) = first.as_ref().zip(command).filter(|(a, b)| a != b) {
-            let fact = |place: Place, command: &str| {
+            let fact = |place: EventAtPeer, command: &str| {
                 (
                     place,
                     Evidence::AppliesCommand { peer: place.peer(), index, command: command.into() },
@@ -80,7 +80,7 @@ impl Applies {
     }
 }
 
-fn out_of_order(steps: [(Place, u64); 2], findings: &mut Findings<'_>) {
+fn out_of_order(steps: [(EventAtPeer, u64); 2], findings: &mut Findings<'_>) {
     let facts =
         steps.map(|(place, index)| (place, Evidence::AppliesIndex { peer: place.peer(), index }));
     findings.add(Symptom::AppliesOutOfOrder, Some(steps[1].1), facts);
@@ -104,7 +104,7 @@ pub(super) fn check_deadline(
     let healed =
         recording.changes.partition_point(|line| recording.events[*line].at_us <= *since_us);
     let before = (
-        Place { event: event.min(healed as u64), id: 0 },
+        EventAtPeer { event: event.min(healed as u64), id: 0 },
         Evidence::Healthy { peers: Peers(ids.clone()) },
     );
     let peer = |id: &u64| &cluster[position(*id)];
@@ -112,7 +112,7 @@ pub(super) fn check_deadline(
         return findings.add(
             Symptom::NoLeader,
             None,
-            [before, (Place { event, id: 0 }, Evidence::NoneOfThemLeads {})],
+            [before, (EventAtPeer { event, id: 0 }, Evidence::NoneOfThemLeads {})],
         );
     }
     let Some(command) = command else { return };
@@ -124,6 +124,6 @@ pub(super) fn check_deadline(
     let reached = |peer: &RecordedPeer| peer.applied.unwrap_or(0).max(peer.log.snapshot_index());
     if let Some(&id) = ids.iter().find(|id| index.is_none_or(|index| reached(peer(id)) < index)) {
         let now = Evidence::HasNotApplied { peer: Peer(id), command: command.to_string() };
-        findings.add(Symptom::NoAgreement, index, [before, (Place { event, id }, now)]);
+        findings.add(Symptom::NoAgreement, index, [before, (EventAtPeer { event, id }, now)]);
     }
 }

@@ -4,19 +4,20 @@
 use raft_core::EntryId;
 
 use super::elections::Ballot;
-use super::{Change, Findings, Place, Sent};
+use super::{Change, EventAtPeer, Findings, OutgoingMessage};
 use crate::invariants::Evidence;
 use crate::recording::{MessageType, Observation, PEERS_MAX, Symptom, Vote, position};
 
 #[derive(Default)]
 pub(super) struct Restarts([Promises; PEERS_MAX]);
 
-/// The term, vote and entry that a peer has confirmed in messages. Anything else may be lost in a crash.
+/// The term, vote and entry that a peer has confirmed in messages. Anything else may be lost in a
+/// crash.
 #[derive(Default)]
 struct Promises {
-    term: Option<(Place, u64)>,
+    term: Option<(EventAtPeer, u64)>,
     vote: Option<Ballot>,
-    entry: Option<(Place, EntryId)>,
+    entry: Option<(EventAtPeer, EntryId)>,
     /// True from a start of the peer until the next line that shows its log.
     awaits_log: bool,
 }
@@ -32,7 +33,8 @@ impl Restarts {
             promises.awaits_log = false;
             promises.check_log(change, findings);
         }
-        // Stop tracking a vote or entry that a running peer removes. Other checks judge the removal.
+        // Stop tracking a vote or entry that a running peer removes. Other checks judge the
+        // removal.
         if change.peer.state.vote == Some(Vote::Nobody) {
             promises.vote = None;
         }
@@ -78,7 +80,7 @@ impl Promises {
         }
     }
 
-    fn add(&mut self, change: &Change<'_>, sent: &Sent<'_>) {
+    fn add(&mut self, change: &Change<'_>, sent: &OutgoingMessage<'_>) {
         let (place, message) = (change.place, sent.message);
         // A message of another term is a pre-vote, or it was queued before the peer changed its
         // term.

@@ -44,7 +44,7 @@ pub(super) fn field(name: &str) -> Option<(&'static str, Shape)> {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-enum Part {
+enum TemplateToken {
     Character(char),
     /// One or more blanks.
     Blank,
@@ -68,16 +68,16 @@ impl<'a> Captures<'a> {
 
 /// A template matches anywhere in a line, so its first part is always `{*}`.
 #[derive(Clone, Debug)]
-pub(super) struct Template(Vec<Part>);
+pub(super) struct Template(Vec<TemplateToken>);
 
 impl Template {
     pub(super) fn read(mut text: &str) -> Result<Self, PatternProblem> {
-        let mut parts = vec![Part::Field("*", Shape::Text)];
+        let mut parts = vec![TemplateToken::Field("*", Shape::Text)];
         while let Some(first) = text.chars().next() {
             let (part, rest) = match placeholder(text) {
-                Some((name, rest)) => (Part::named(name)?, rest),
-                None if first.is_whitespace() => (Part::Blank, text.trim_start()),
-                None => (Part::Character(first), &text[first.len_utf8()..]),
+                Some((name, rest)) => (TemplateToken::named(name)?, rest),
+                None if first.is_whitespace() => (TemplateToken::Blank, text.trim_start()),
+                None => (TemplateToken::Character(first), &text[first.len_utf8()..]),
             };
             parts.push(part);
             text = rest;
@@ -86,7 +86,7 @@ impl Template {
     }
 
     pub(super) fn has(&self, name: &str) -> bool {
-        self.0.iter().any(|part| matches!(part, Part::Field(other, _) if *other == name))
+        self.0.iter().any(|part| matches!(part, TemplateToken::Field(other, _) if *other == name))
     }
 
     /// Matches a line. Each free text ends at the first place where the following parts match.
@@ -94,9 +94,10 @@ impl Template {
     /// ways to divide the line.
     pub(super) fn find<'a>(&self, mut line: &'a str) -> Option<Captures<'a>> {
         let (mut captures, mut parts) = (Captures::default(), &self.0[..]);
-        while let [Part::Field(name, Shape::Text), behind @ ..] = parts {
-            let fixed =
-                behind.iter().take_while(|part| !matches!(part, Part::Field(_, Shape::Text)));
+        while let [TemplateToken::Field(name, Shape::Text), behind @ ..] = parts {
+            let fixed = behind
+                .iter()
+                .take_while(|part| !matches!(part, TemplateToken::Field(_, Shape::Text)));
             let (fixed, later) = behind.split_at(fixed.count());
             let (text, rest) =
                 if behind.is_empty() { (line, "") } else { search(fixed, line, &mut captures)? };
@@ -118,7 +119,7 @@ fn placeholder(text: &str) -> Option<(&str, &str)> {
 
 /// The text before and after the first place where the parts match.
 fn search<'a>(
-    parts: &[Part],
+    parts: &[TemplateToken],
     line: &'a str,
     captures: &mut Captures<'a>,
 ) -> Option<(&'a str, &'a str)> {
@@ -139,7 +140,7 @@ fn search<'a>(
     None
 }
 
-impl Part {
+impl TemplateToken {
     fn named(name: &str) -> Result<Self, PatternProblem> {
         let part = match name.strip_prefix("time:") {
             Some(unit) => {

@@ -171,7 +171,7 @@ fn compare_logged(
     let (entry, expected) = (id, reference.expected(id));
     let by_log =
         |responses: &[Response]| Evidence::AnswerByLog { entry, answer: replies(responses) };
-    let (rule, before) = match (expected, error_of(response)) {
+    let (invariant, before) = match (expected, error_of(response)) {
         (Some(Expected::Executed(responses)), None) if *responses != response.responses => {
             (Invariant::Linearizability, by_log(responses))
         }
@@ -197,7 +197,7 @@ fn compare_logged(
     let store = Peer(store);
     let refusal = error_of(response).and_then(|error| refused(store, error));
     let answer = || Evidence::Answers { store, answer: replies(&response.responses) };
-    BrokenInvariant::of_entry(rule, id, before, refusal.unwrap_or_else(answer))
+    BrokenInvariant::of_entry(invariant, id, before, refusal.unwrap_or_else(answer))
 }
 
 /// The evidence if a store refused a command because of its session.

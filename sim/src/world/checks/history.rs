@@ -17,16 +17,16 @@ use crate::world::client::{Next, Request, read_result};
 
 /// A position in the log: `(index, 0)` is the entry at `index`, and `(index, 1)` is the state after
 /// that entry.
-type Place = (u64, u8);
+type LogPosition = (u64, u8);
 
 /// The positions in the log at which a request may have taken effect.
 #[derive(Clone, Debug, Default)]
-pub(in crate::world) struct Places {
+pub(in crate::world) struct LogPositions {
     /// The position at which the attempt that answered the client took effect.
-    pub(in crate::world) answered: Option<Place>,
+    pub(in crate::world) answered: Option<LogPosition>,
     /// The positions of the other attempts and copies of the request. The answer to a read may come
     /// from any of them.
-    pub(in crate::world) others: Vec<Place>,
+    pub(in crate::world) others: Vec<LogPosition>,
 }
 
 /// An operation, with the data that only the simulator knows.
@@ -35,7 +35,7 @@ struct KeptOperation {
     operation: Operation,
     /// The session id and the sequence number.
     session: Option<(u64, u64)>,
-    places: Places,
+    places: LogPositions,
 }
 
 /// The first execution of a command of a session.
@@ -87,7 +87,7 @@ impl KeptHistory {
 }
 
 impl KeptOperation {
-    fn of(request: &Request, places: Places) -> Option<Self> {
+    fn of(request: &Request, places: LogPositions) -> Option<Self> {
         Some(Self { operation: operation(request)?, session: request.session, places })
     }
 }
@@ -189,7 +189,7 @@ impl World {
     }
 
     /// Remembers a request that has ended.
-    pub(in crate::world) fn remember(&mut self, request: u64, places: Places) {
+    pub(in crate::world) fn remember(&mut self, request: u64, places: LogPositions) {
         let Some(past) = &mut self.past else { return };
         let request = self.clients.get(request);
         let request = request.filter(|request| past.make_room(request.value_bytes()));
@@ -248,7 +248,8 @@ impl World {
         let (ended, mut has_copies) = (self.ended_operations(), false);
         let mut witness = Vec::with_capacity(history.operations().len());
         for (position, operation) in history.operations().iter().enumerate() {
-            let mut add = |place: Place| witness.push((place, operation.invoked, operation.id));
+            let mut add =
+                |place: LogPosition| witness.push((place, operation.invoked, operation.id));
             let Some(KeptOperation { session, places, .. }) = ended.get(position) else {
                 // An id above all request ids belongs to one of the final reads that `judge_end`
                 // adds. These reads come last in the order.

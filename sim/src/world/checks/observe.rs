@@ -14,10 +14,10 @@ use raft_core::{EntryId, Raft, StateRole, Storage as _};
 use raft_kv::{Accepted, Batches, DriverWork, Key, PeerStorage, key_layout};
 use rustc_hash::FxHashMap;
 
-use super::history::Places;
+use super::history::LogPositions;
 use crate::invariants::{
-    Answer, Checker, DurableNumbers, Executed, Fact, FollowerProgress, Hash, Logged, Members, Sent,
-    Snapshot, State,
+    Answer, Checker, DurableNumbers, Executed, Fact, FollowerProgress, Hash, Logged, Members,
+    SentMessage, Snapshot, State,
 };
 use crate::scenario::outcome::Outcome;
 use crate::world::World;
@@ -270,7 +270,7 @@ impl World {
         let (index, reject) = (message.index, message.reject);
         let asks = message.request_snapshot > 0;
         let holds = asks.then(|| EntryId::new(message.log_term, message.reject_hint));
-        let message = Sent { kind, to, term: message.term, index, reject, holds };
+        let message = SentMessage { kind, to, term: message.term, index, reject, holds };
         self.checker.check(self.now_us, &Fact::Sent { peer: id, message });
     }
 
@@ -366,7 +366,7 @@ impl World {
         request: u64,
         attempt: u32,
         outcome: &Outcome,
-    ) -> Places {
+    ) -> LogPositions {
         let heard = self.watch.asked.remove(&request).unwrap_or_default();
         let of_attempt =
             || heard.iter().filter(|(of, _)| *of == attempt).map(|(_, answer)| *answer);
@@ -398,7 +398,7 @@ impl World {
             _ => Fact::GaveUp { request },
         };
         self.checker.check(self.now_us, &fact);
-        Places { answered: place, others }
+        LogPositions { answered: place, others }
     }
 
     /// A client has given up.

@@ -14,12 +14,12 @@ const RULE: &str = "----";
 /// A scene file.
 #[derive(Debug)]
 pub(crate) struct Script {
-    pub(crate) parts: Vec<Part>,
+    pub(crate) parts: Vec<ScriptItem>,
 }
 
 /// A part of a scene file.
 #[derive(Debug)]
-pub(crate) enum Part {
+pub(crate) enum ScriptItem {
     /// A comment or a blank line, unchanged.
     Prose(String),
     Step(Step),
@@ -74,11 +74,11 @@ impl Script {
         while let Some(line) = lines.next() {
             let is_prose = line.trim().is_empty() || line.trim_start().starts_with('#');
             parts.push(match is_prose {
-                true => Part::Prose(line.to_owned()),
-                false => Part::Step(Step::parse(line, &mut lines)?),
+                true => ScriptItem::Prose(line.to_owned()),
+                false => ScriptItem::Step(Step::parse(line, &mut lines)?),
             });
         }
-        if !parts.iter().any(|part| matches!(part, Part::Step(_))) {
+        if !parts.iter().any(|part| matches!(part, ScriptItem::Step(_))) {
             return Err((1, "the scene expects nothing: it has no step".to_owned()));
         }
         Ok(Self { parts })
@@ -86,9 +86,9 @@ impl Script {
 
     /// The comment at the start, which explains the scene.
     pub(crate) fn heading(&self) -> String {
-        let comment = |part: &Part| match part {
-            Part::Prose(line) => line.strip_prefix('#').map(|text| text.trim().to_owned()),
-            Part::Step(_) => None,
+        let comment = |part: &ScriptItem| match part {
+            ScriptItem::Prose(line) => line.strip_prefix('#').map(|text| text.trim().to_owned()),
+            ScriptItem::Step(_) => None,
         };
         let lines: Vec<_> = self.parts.iter().map_while(comment).collect();
         lines.join(" ")

@@ -5,17 +5,17 @@ use super::*;
 fn steps(text: &str) -> Vec<Step> {
     let parts = Script::parse(text).unwrap().parts;
     let step = |part| match part {
-        Part::Step(step) => Some(step),
-        Part::Prose(_) => None,
+        ScriptItem::Step(step) => Some(step),
+        ScriptItem::Prose(_) => None,
     };
     parts.into_iter().filter_map(step).collect()
 }
 
 fn rewritten(text: &str) -> String {
     let parts = Script::parse(text).unwrap().parts;
-    let write = |part: &Part| match part {
-        Part::Prose(line) => format!("{line}\n"),
-        Part::Step(step) => step.with_output(&step.expected),
+    let write = |part: &ScriptItem| match part {
+        ScriptItem::Prose(line) => format!("{line}\n"),
+        ScriptItem::Step(step) => step.with_output(&step.expected),
     };
     parts.iter().map(write).collect()
 }

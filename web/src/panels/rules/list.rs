@@ -1,4 +1,5 @@
-//! The list of all rules, in groups. A broken rule is shown with the two conflicting facts.
+//! The list of all invariants, in groups. A broken invariant is shown with the two conflicting
+//! facts.
 
 use std::rc::Rc;
 
@@ -8,7 +9,7 @@ use raft_sim::search::{RunVerdict, with_final_heal};
 use raft_sim::{Invariant, Violation, World};
 use yew::prelude::*;
 
-use super::model::{ChecksView, RuleLine, RuleState, ViolationView, group_name};
+use super::model::{ChecksView, InvariantLine, InvariantState, ViolationView, group_name};
 use super::{does, refusal};
 use crate::i18n::{Lang, ViolationWords, capital, grouped};
 use crate::model::simulation::Simulation;
@@ -33,41 +34,42 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
         use_view(|| panel.session.read(|simulation| ChecksView::of(simulation.timeline(), judged)));
     let problem = use_state(|| None::<String>);
     let group = use_state_eq(InvariantGroup::default);
-    // The rule that is explained in the box below the list.
+    // The invariant that is explained in the box below the list.
     let chosen = use_state_eq(|| None::<Invariant>);
     let broken = view.broken.first().map(|broken| broken.violation.invariant);
     {
-        // When a rule breaks, select the rule and its group.
+        // When an invariant breaks, select the invariant and its group.
         let (group, chosen) = (group.clone(), chosen.clone());
         use_effect_with(broken, move |broken| {
             chosen.set(*broken);
-            if let Some(rule) = *broken {
-                group.set(InvariantRow::of(rule).group);
+            if let Some(invariant) = *broken {
+                group.set(InvariantRow::of(invariant).group);
             }
         });
     }
-    let on_group = {
-        let (group, chosen) = (group.clone(), chosen.clone());
-        Callback::from(move |at: usize| {
-            group.set(InvariantGroup::ALL[at]);
-            chosen.set(
-                broken.filter(|rule| InvariantRow::of(*rule).group == InvariantGroup::ALL[at]),
-            );
-        })
-    };
+    let on_group =
+        {
+            let (group, chosen) = (group.clone(), chosen.clone());
+            Callback::from(move |at: usize| {
+                group.set(InvariantGroup::ALL[at]);
+                chosen.set(broken.filter(|invariant| {
+                    InvariantRow::of(*invariant).group == InvariantGroup::ALL[at]
+                }));
+            })
+        };
     let on_choose = {
         let (now, chosen) = (*chosen, chosen.clone());
-        use_callback(now, move |rule: Invariant, now| {
-            chosen.set(Some(rule).filter(|rule| Some(*rule) != *now));
+        use_callback(now, move |invariant: Invariant, now| {
+            chosen.set(Some(invariant).filter(|invariant| Some(*invariant) != *now));
         })
     };
     let honest = does(panel, &problem, |session| background_jobs::restart_with_bug(session, None));
-    let explained = view.rules.iter().find(|line| Some(line.rule) == *chosen);
+    let explained = view.invariants.iter().find(|line| Some(line.invariant) == *chosen);
     let violation = view.broken.iter().find(|broken| Some(broken.violation.invariant) == *chosen);
     let is_own = !panel.session.read(Simulation::is_recording);
     let lens = match (violation, explained) {
-        (Some(violation), _) => Some(broken_rule(violation, panel)),
-        (None, Some(line)) => Some(about_rule(line, lang)),
+        (Some(violation), _) => Some(broken_invariant(violation, panel)),
+        (None, Some(line)) => Some(about_invariant(line, lang)),
         (None, None) => {
             (is_own && *group == InvariantGroup::AtTheEnd).then(|| judge(verdict.as_ref(), panel))
         }
@@ -89,8 +91,8 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
             }
             if view.lost { <p class="on-purpose">{ lang.disk_lost() }</p> }
             { refusal(&problem) }
-            <RuleRows
-                rules={view.rules.iter().filter(|line| InvariantRow::of(line.rule).group == *group).copied().collect::<Vec<_>>()}
+            <InvariantRows
+                invariants={view.invariants.iter().filter(|line| InvariantRow::of(line.invariant).group == *group).copied().collect::<Vec<_>>()}
                 chosen={*chosen} {on_choose} {lang}
             />
             { lens.unwrap_or_default() }
@@ -99,36 +101,37 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
     }
 }
 
-/// Shows the number of rules that hold.
+/// Shows the number of invariants that hold.
 fn summary(view: &ChecksView, lang: Lang) -> Html {
     let events = grouped(view.events);
     if !view.broken.is_empty() {
         let text = lang.rules_hold_but(view.broken.len(), events);
         return html! { <span class="some-broken">{ text }</span> };
     }
-    let holding = view.rules.iter().filter(|line| line.state == RuleState::Holds).count();
+    let holding = view.invariants.iter().filter(|line| line.state == InvariantState::Holds).count();
     html! { <span class="tabular">{ lang.rules_hold(holding, events) }</span> }
 }
 
 #[derive(Properties, PartialEq)]
-struct RuleRowsProps {
-    rules: Vec<RuleLine>,
+struct InvariantRowsProps {
+    invariants: Vec<InvariantLine>,
     chosen: Option<Invariant>,
     on_choose: Callback<Invariant>,
     lang: Lang,
 }
 
-/// The rules of a group. They are redrawn only if a rule has changed, and not after every event.
+/// The invariants of a group. They are redrawn only if an invariant has changed, and not after
+/// every event.
 #[component]
-fn RuleRows(props: &RuleRowsProps) -> Html {
-    let RuleRowsProps { rules, chosen, on_choose, lang } = props;
-    let any_chosen = rules.iter().any(|line| Some(line.rule) == *chosen);
-    let row = |(at, line): (usize, &RuleLine)| {
-        let (rule, words) = (line.rule, lang.invariant(line.rule));
-        let is_chosen = Some(rule) == *chosen;
+fn InvariantRows(props: &InvariantRowsProps) -> Html {
+    let InvariantRowsProps { invariants, chosen, on_choose, lang } = props;
+    let any_chosen = invariants.iter().any(|line| Some(line.invariant) == *chosen);
+    let row = |(at, line): (usize, &InvariantLine)| {
+        let (invariant, words) = (line.invariant, lang.invariant(line.invariant));
+        let is_chosen = Some(invariant) == *chosen;
         let (class, sign) = match line.state {
-            RuleState::Holds => ("holds", icon(Icon::Check)),
-            RuleState::Broken => ("broken", icon(Icon::Alert)),
+            InvariantState::Holds => ("holds", icon(Icon::Check)),
+            InvariantState::Broken => ("broken", icon(Icon::Alert)),
             _ => ("open", html! { <span class="sign" aria-hidden="true">{ "–" }</span> }),
         };
         html! {
@@ -136,14 +139,14 @@ fn RuleRows(props: &RuleRowsProps) -> Html {
                 <button
                     type="button" data-row="" aria-pressed={is_chosen.to_string()}
                     tabindex={reached(is_chosen, at == 0, any_chosen)}
-                    onclick={on_choose.reform(move |_: MouseEvent| rule)}
+                    onclick={on_choose.reform(move |_: MouseEvent| invariant)}
                 >
                     { sign }
                     <span>
                         <b>{ capital(words.name.into()) }</b>
                         <small>{ lang.if_broken() }{ words.broken }</small>
                     </span>
-                    <small class={(line.state == RuleState::Holds).then_some("sr-only")}>
+                    <small class={(line.state == InvariantState::Holds).then_some("sr-only")}>
                         { state(line.state, *lang) }
                     </small>
                 </button>
@@ -155,26 +158,26 @@ fn RuleRows(props: &RuleRowsProps) -> Html {
             class="rows rule-rows" aria-label={lang.rules_heading()}
             onkeydown={Callback::from(|event: KeyboardEvent| move_along(&event))}
         >
-            { for rules.iter().enumerate().map(row) }
+            { for invariants.iter().enumerate().map(row) }
         </ul>
     }
 }
 
-fn state(state: RuleState, lang: Lang) -> &'static str {
+fn state(state: InvariantState, lang: Lang) -> &'static str {
     match state {
-        RuleState::Holds => lang.rule_holds(),
-        RuleState::Broken => lang.rule_broken(),
-        RuleState::NotJudged => lang.rule_unjudged(),
-        RuleState::NotPromised => lang.rule_not_owed(),
-        RuleState::Stopped => lang.rule_stopped(),
-        RuleState::NotRecorded(_) => lang.rule_not_recorded(),
+        InvariantState::Holds => lang.rule_holds(),
+        InvariantState::Broken => lang.rule_broken(),
+        InvariantState::NotJudged => lang.rule_unjudged(),
+        InvariantState::NotPromised => lang.rule_not_owed(),
+        InvariantState::Stopped => lang.rule_stopped(),
+        InvariantState::NotRecorded(_) => lang.rule_not_recorded(),
     }
 }
 
-/// Shows the full text of a rule, its source, and when it is checked.
-fn about_rule(line: &RuleLine, lang: Lang) -> Html {
-    let words = lang.invariant(line.rule);
-    let checked = match InvariantRow::of(line.rule).timing {
+/// Shows the full text of an invariant, its source, and when it is checked.
+fn about_invariant(line: &InvariantLine, lang: Lang) -> Html {
+    let words = lang.invariant(line.invariant);
+    let checked = match InvariantRow::of(line.invariant).timing {
         CheckTiming::EveryEvent => lang.rule_every_event(),
         CheckTiming::EveryEventAndAtTheEnd => lang.rule_both(),
         CheckTiming::AgainstAllAnswers | CheckTiming::BySecondRun | CheckTiming::AfterTheHeal => {
@@ -182,7 +185,7 @@ fn about_rule(line: &RuleLine, lang: Lang) -> Html {
         }
     };
     let checked = match line.state {
-        RuleState::NotRecorded(content) => lang.rule_needs(content.name(lang.into())),
+        InvariantState::NotRecorded(content) => lang.rule_needs(content.name(lang.into())),
         _ => checked.into(),
     };
     html! {
@@ -196,7 +199,7 @@ fn about_rule(line: &RuleLine, lang: Lang) -> Html {
 }
 
 /// Shows a violation: the two conflicting facts, and buttons that go to the violation.
-fn broken_rule(broken: &ViolationView, panel: &PanelProps) -> Html {
+fn broken_invariant(broken: &ViolationView, panel: &PanelProps) -> Html {
     let (lang, violation) = (panel.lang, &broken.violation);
     let (words, time) = panel.session.read(|simulation| {
         let world = simulation.world();
@@ -262,8 +265,8 @@ fn words_of(world: &World, violation: &Violation, lang: Lang) -> ViolationWords 
     words
 }
 
-/// Shows the verdict of the judge, and the button that starts the judge. The judge checks the rules
-/// that can be checked only at the end of a run.
+/// Shows the verdict of the judge, and the button that starts the judge. The judge checks the
+/// invariants that can be checked only at the end of a run.
 fn judge(verdict: Option<&VerdictState>, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let ask = {

@@ -1,5 +1,5 @@
-//! The state of each rule: it holds, it is broken, or it is not checked yet. Some rules are checked
-//! only by the *judge*, which runs the scenario to its end in the background.
+//! The state of each invariant: it holds, it is broken, or it is not checked yet. Some invariants
+//! are checked only by the *judge*, which runs the scenario to its end in the background.
 
 use raft_sim::bugs::{self, Bug, Implementation};
 use raft_sim::internal::{CheckTiming, InvariantGroup, InvariantRow};
@@ -26,30 +26,30 @@ fn needs_judge(invariant: Invariant) -> bool {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum RuleState {
+pub(super) enum InvariantState {
     Holds,
     Broken,
-    /// Only the judge checks this rule, and it has given no verdict yet.
+    /// Only the judge checks this invariant, and it has given no verdict yet.
     NotJudged,
-    /// Raft does not promise the rule in this run, for example because a disk lost data or the
+    /// Raft does not promise the invariant in this run, for example because a disk lost data or the
     /// faults were not healed.
     NotPromised,
-    /// The rule was not checked, because the run stopped when another rule was broken.
+    /// The invariant was not checked, because the run stopped when another invariant was broken.
     Stopped,
-    /// The recording lacks this content, which is needed to check the rule.
+    /// The recording lacks this content, which is needed to check the invariant.
     NotRecorded(Content),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct RuleLine {
-    pub rule: Invariant,
-    pub state: RuleState,
+pub(super) struct InvariantLine {
+    pub invariant: Invariant,
+    pub state: InvariantState,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ViolationView {
     pub violation: Violation,
-    /// The event that broke the rule. `None` if only the judge found the violation.
+    /// The event that broke the invariant. `None` if only the judge found the violation.
     pub event: Option<u64>,
     /// The peers that the evidence names.
     pub peers: Vec<u64>,
@@ -59,7 +59,7 @@ pub(super) struct ViolationView {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ChecksView {
-    pub rules: Vec<RuleLine>,
+    pub invariants: Vec<InvariantLine>,
     pub broken: Vec<ViolationView>,
     /// True if a disk lost durable data. Unbroken invariants then show as `NotPromised`.
     pub lost: bool,
@@ -70,8 +70,8 @@ pub(super) struct ChecksView {
 }
 
 impl ChecksView {
-    /// Returns the states of the rules on the current branch. `judged` is the judge's verdict on
-    /// that branch, if there is one.
+    /// Returns the states of the invariants on the current branch. `judged` is the judge's verdict
+    /// on that branch, if there is one.
     pub(super) fn of(timeline: &Timeline, judged: Option<&RunVerdict>) -> Self {
         let (world, head) = (timeline.world(), timeline.head_world());
         if let Some(recording) = world.recording() {
@@ -95,21 +95,21 @@ impl ChecksView {
         let broken: Vec<_> = noticed.chain(found).collect();
         let stopped = head.violation().is_some();
         let lost = has_lost_data(timeline);
-        let state = |rule| {
-            let is_broken = broken.iter().any(|broken| broken.violation.invariant == rule);
+        let state = |invariant| {
+            let is_broken = broken.iter().any(|broken| broken.violation.invariant == invariant);
             match (is_broken, lost) {
-                (true, _) => RuleState::Broken,
-                (false, true) => RuleState::NotPromised,
-                (false, false) => unbroken_state(rule, judged, stopped),
+                (true, _) => InvariantState::Broken,
+                (false, true) => InvariantState::NotPromised,
+                (false, false) => unbroken_state(invariant, judged, stopped),
             }
         };
-        let line = |rule| RuleLine { rule, state: state(rule) };
-        let rules = Invariant::ALL.into_iter().map(line).collect();
-        Self { rules, broken, lost, events: timeline.head().events, bug: world.scenario().bug }
+        let line = |invariant| InvariantLine { invariant, state: state(invariant) };
+        let invariants = Invariant::ALL.into_iter().map(line).collect();
+        Self { invariants, broken, lost, events: timeline.head().events, bug: world.scenario().bug }
     }
 
-    /// Returns the states of the rules over a whole recording. `now` is the number of the event
-    /// that the page currently shows.
+    /// Returns the states of the invariants over a whole recording. `now` is the number of the
+    /// event that the page currently shows.
     fn of_recording(recording: &Recording, now: u64) -> Self {
         let found = recording.findings().iter().map(|finding| ViolationView {
             violation: finding.violation.clone(),
@@ -117,33 +117,45 @@ impl ChecksView {
             peers: finding.violation.peers(),
             is_other_moment: finding.moment().events != now,
         });
-        let line = |rule| {
-            let is_broken = recording.violations().iter().any(|broken| broken.invariant == rule);
-            let state =
-                recording.missing_for(rule).map_or(RuleState::Holds, RuleState::NotRecorded);
-            RuleLine { rule, state: if is_broken { RuleState::Broken } else { state } }
+        let line = |invariant| {
+            let is_broken =
+                recording.violations().iter().any(|broken| broken.invariant == invariant);
+            let state = recording
+                .missing_for(invariant)
+                .map_or(InvariantState::Holds, InvariantState::NotRecorded);
+            InvariantLine {
+                invariant,
+                state: if is_broken { InvariantState::Broken } else { state },
+            }
         };
-        let (rules, events) = (Invariant::ALL.map(line).to_vec(), recording.events().len() as u64);
-        Self { rules, broken: found.collect(), lost: false, events, bug: None }
+        let (invariants, events) =
+            (Invariant::ALL.map(line).to_vec(), recording.events().len() as u64);
+        Self { invariants, broken: found.collect(), lost: false, events, bug: None }
     }
 }
 
 /// The state of an invariant that is not reported as broken.
-fn unbroken_state(rule: Invariant, judged: Option<&RunVerdict>, stopped: bool) -> RuleState {
-    let is_promised: fn(&RunVerdict) -> bool = match InvariantRow::of(rule).timing {
-        CheckTiming::EveryEvent | CheckTiming::EveryEventAndAtTheEnd => return RuleState::Holds,
+fn unbroken_state(
+    invariant: Invariant,
+    judged: Option<&RunVerdict>,
+    stopped: bool,
+) -> InvariantState {
+    let is_promised: fn(&RunVerdict) -> bool = match InvariantRow::of(invariant).timing {
+        CheckTiming::EveryEvent | CheckTiming::EveryEventAndAtTheEnd => {
+            return InvariantState::Holds;
+        }
         CheckTiming::AgainstAllAnswers => |judged| judged.ordered,
         CheckTiming::BySecondRun => |judged| judged.twice,
         CheckTiming::AfterTheHeal => |judged| judged.healed,
     };
     let Some(judged) = judged else {
-        return if stopped { RuleState::Stopped } else { RuleState::NotJudged };
+        return if stopped { InvariantState::Stopped } else { InvariantState::NotJudged };
     };
     match (is_promised(judged), judged.finding.is_some()) {
-        (false, _) => RuleState::NotPromised,
+        (false, _) => InvariantState::NotPromised,
         // The judge stops at the first violation.
-        (true, true) => RuleState::Stopped,
-        (true, false) => RuleState::Holds,
+        (true, true) => InvariantState::Stopped,
+        (true, false) => InvariantState::Holds,
     }
 }
 
@@ -151,17 +163,17 @@ fn unbroken_state(rule: Invariant, judged: Option<&RunVerdict>, stopped: bool) -
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct BugRow {
     pub id: u32,
-    /// The rule that the bug's minimal scenario breaks. If there is no such scenario, this is the
-    /// first rule in `expected`.
+    /// The invariant that the bug's minimal scenario breaks. If there is no such scenario, this is
+    /// the first invariant in `expected`.
     pub breaks: Invariant,
-    /// The rules that may catch the bug.
+    /// The invariants that may catch the bug.
     pub expected: &'static [Invariant],
     /// Why the bug is not implemented. None if it is.
     pub missing: Option<&'static str>,
     /// True if a minimal scenario shows the bug.
     pub has_scenario: bool,
-    /// True if at least one rule in `expected` is checked after every event. Otherwise only the
-    /// judge can catch the bug.
+    /// True if at least one invariant in `expected` is checked after every event. Otherwise only
+    /// the judge can catch the bug.
     pub checked_by_page: bool,
     /// True if the bug needs settings that differ from those of the current run.
     pub other_settings: bool,
@@ -169,8 +181,8 @@ pub(super) struct BugRow {
 
 impl BugRow {
     /// Returns true if `words` occurs in the bug's name, in its description, or in the name of the
-    /// rule that it breaks. Also returns true if `words` is the bug's number or the id of a rule in
-    /// `expected`. `words` must be in lower case.
+    /// invariant that it breaks. Also returns true if `words` is the bug's number or the id of an
+    /// invariant in `expected`. `words` must be in lower case.
     pub(super) fn has(&self, words: &str, lang: Lang) -> bool {
         let words = words.trim();
         let texts = [
@@ -178,7 +190,7 @@ impl BugRow {
             lang.bug_story(self.id).unwrap_or_default(),
             lang.invariant(self.breaks).name,
         ];
-        let is_id = |rule: &Invariant| rule.id().eq_ignore_ascii_case(words);
+        let is_id = |invariant: &Invariant| invariant.id().eq_ignore_ascii_case(words);
         texts.iter().any(|text| text.to_ascii_lowercase().contains(words))
             || self.id.to_string() == words
             || self.expected.iter().any(is_id)
@@ -203,7 +215,7 @@ pub(super) fn bugs(settings: Settings) -> Vec<BugRow> {
             expected: bug.expected,
             missing,
             has_scenario: minimal.is_some(),
-            checked_by_page: bug.expected.iter().any(|&rule| !needs_judge(rule)),
+            checked_by_page: bug.expected.iter().any(|&invariant| !needs_judge(invariant)),
             other_settings,
         }
     };
@@ -220,47 +232,54 @@ mod tests {
         Timeline::new(World::new(scenario).unwrap())
     }
 
-    fn state(view: &ChecksView, rule: Invariant) -> RuleState {
-        view.rules.iter().find(|line| line.rule == rule).unwrap().state
+    fn state(view: &ChecksView, invariant: Invariant) -> InvariantState {
+        view.invariants.iter().find(|line| line.invariant == invariant).unwrap().state
     }
 
     #[test]
-    fn in_a_correct_run_all_rules_hold_that_the_page_checks() {
+    fn in_a_correct_run_all_invariants_hold_that_the_page_checks() {
         let mut timeline = timeline(&Scenario::new(1));
         timeline.run_until(2_000_000, || true);
         let view = ChecksView::of(&timeline, None);
-        assert_eq!((view.rules.len(), view.broken.len()), (Invariant::ALL.len(), 0));
-        for line in &view.rules {
-            let holds = !needs_judge(line.rule);
-            let expected = if holds { RuleState::Holds } else { RuleState::NotJudged };
-            assert_eq!(line.state, expected, "{}", line.rule);
+        assert_eq!((view.invariants.len(), view.broken.len()), (Invariant::ALL.len(), 0));
+        for line in &view.invariants {
+            let holds = !needs_judge(line.invariant);
+            let expected = if holds { InvariantState::Holds } else { InvariantState::NotJudged };
+            assert_eq!(line.state, expected, "{}", line.invariant);
         }
         let judged = judge_run(&timeline.scenario()).unwrap();
         let view = ChecksView::of(&timeline, Some(&judged));
-        assert_eq!(state(&view, Invariant::Linearizability), RuleState::NotPromised, "no sessions");
-        assert_eq!(state(&view, Invariant::Convergence), RuleState::NotPromised, "not healed");
+        assert_eq!(
+            state(&view, Invariant::Linearizability),
+            InvariantState::NotPromised,
+            "no sessions"
+        );
+        assert_eq!(state(&view, Invariant::Convergence), InvariantState::NotPromised, "not healed");
     }
 
     #[test]
-    fn after_a_wiped_disk_no_rule_is_promised() {
+    fn after_a_wiped_disk_no_invariant_is_promised() {
         let mut timeline = timeline(&Scenario::new(1));
         timeline.run_until(2_000_000, || true);
         assert!(!ChecksView::of(&timeline, None).lost);
         let wipe = Command::Disk { peer: 1, fault: DiskFault::Wipe };
         timeline.apply(wipe).unwrap();
         let view = ChecksView::of(&timeline, None);
-        assert!(view.lost && view.rules.iter().all(|line| line.state == RuleState::NotPromised));
+        assert!(
+            view.lost
+                && view.invariants.iter().all(|line| line.state == InvariantState::NotPromised)
+        );
     }
 
     #[test]
-    fn a_rule_that_breaks_before_the_one_that_ends_the_run_is_shown_at_once() {
+    fn an_invariant_that_breaks_before_the_one_that_ends_the_run_is_shown_at_once() {
         let scenario = bugs::MinimalScenario::of(39).unwrap().scenario();
         let scenario = Scenario { end_rule: Some("I6".into()), ..scenario };
         let mut timeline = timeline(&scenario);
         timeline.run_until(2_500_000, || true);
         let view = ChecksView::of(&timeline, None);
-        assert_eq!(state(&view, Invariant::SnapshotFidelity), RuleState::Broken);
-        assert_eq!(state(&view, Invariant::StateMachineSafety), RuleState::Holds);
+        assert_eq!(state(&view, Invariant::SnapshotFidelity), InvariantState::Broken);
+        assert_eq!(state(&view, Invariant::StateMachineSafety), InvariantState::Holds);
         assert!(view.broken[0].is_other_moment);
         timeline.run_until(10_000_000, || true);
         let view = ChecksView::of(&timeline, None);
@@ -269,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_rule_is_shown_with_its_facts_and_peers_also_from_the_past() {
+    fn a_broken_invariant_is_shown_with_its_facts_and_peers_also_from_the_past() {
         let minimal = bugs::MinimalScenario::of(4).unwrap();
         let mut timeline = timeline(&minimal.scenario());
         timeline.run_until(u64::MAX / 2, || true);
@@ -277,8 +296,8 @@ mod tests {
         let broken = &view.broken[0];
         assert_eq!(broken.violation.invariant, minimal.invariant);
         assert!(!broken.is_other_moment && !broken.peers.is_empty());
-        assert_eq!(state(&view, minimal.invariant), RuleState::Broken);
-        assert_eq!(state(&view, Invariant::Convergence), RuleState::Stopped);
+        assert_eq!(state(&view, minimal.invariant), InvariantState::Broken);
+        assert_eq!(state(&view, Invariant::Convergence), InvariantState::Stopped);
         timeline.step_back();
         let past = ChecksView::of(&timeline, None);
         assert!(past.broken[0].is_other_moment);
@@ -295,7 +314,7 @@ mod tests {
         timeline.run_until(scenario.commands.last().unwrap().at_us, || true);
         let judged = judge_run(&scenario).unwrap();
         let view = ChecksView::of(&timeline, Some(&judged));
-        assert_eq!(state(&view, minimal.invariant), RuleState::Broken);
+        assert_eq!(state(&view, minimal.invariant), InvariantState::Broken);
         assert_eq!(view.broken[0].event, None);
     }
 
@@ -314,7 +333,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bug_is_found_by_its_words_its_number_and_its_rule() {
+    fn a_bug_is_found_by_its_words_its_number_and_its_invariant() {
         let all = bugs(Settings::default());
         let found = |words: &str| {
             let has = |row: &&BugRow| row.has(words, Lang::En);

@@ -9,7 +9,7 @@
 //! - It has no commands, applies or pre-votes.
 //! - A crash is drawn just before the restart. The lines between a node's last `Ready` and its
 //!   restart are left out.
-//! - If members change, rules that count a majority are not judged.
+//! - If members change, invariants that count a majority are not judged.
 
 mod line;
 mod peer;

@@ -1,7 +1,7 @@
 //! Follows the lines of one node, and derives its log.
 //!
-//! A trace has only the length of a log. The terms follow from Raft: a leader appends entries of its
-//! own term, and a follower that accepts an append has the sender's entries.
+//! A trace has only the length of a log. The terms follow from Raft: a leader appends entries of
+//! its own term, and a follower that accepts an append has the sender's entries.
 
 use raft_core::StateRole;
 
@@ -14,7 +14,7 @@ const ENTRIES_MAX: u64 = 1_024;
 
 /// A message on its way.
 #[derive(Clone)]
-pub(super) struct Sent {
+pub(super) struct PendingMessage {
     from: u64,
     message: Box<Message>,
     /// The known entries at the end of an append, or the last entry of a snapshot.
@@ -28,7 +28,7 @@ pub(super) struct Peer {
     log: RecordedLog,
     is_starting: bool,
     /// The message that the node handles, with its id.
-    request: Option<(u64, Sent)>,
+    request: Option<(u64, PendingMessage)>,
     actions: Vec<Action>,
 }
 
@@ -38,7 +38,11 @@ impl Peer {
     }
 
     /// Converts a line of this node into events.
-    pub(super) fn follow(&mut self, line: &Line, in_flight: &mut InFlight<Sent>) -> Vec<Action> {
+    pub(super) fn follow(
+        &mut self,
+        line: &Line,
+        in_flight: &mut InFlight<PendingMessage>,
+    ) -> Vec<Action> {
         let peer = self.number;
         match line.kind {
             Kind::Init => {
@@ -84,15 +88,15 @@ impl Peer {
         self.end_log_with(last_index, self.known_entries(0, last_index));
     }
 
-    fn send(&mut self, message: &Message, in_flight: &mut InFlight<Sent>) {
+    fn send(&mut self, message: &Message, in_flight: &mut InFlight<PendingMessage>) {
         let (peer, index) = (self.number, message.index.unwrap_or(0));
         let entries = match message.kind {
             MessageType::Snapshot => self.known_entries(index.saturating_sub(1), index),
             _ => self.known_entries(index, message.last_index().unwrap_or(0)),
         };
         let mut message = Box::new(message.clone());
-        let id = in_flight.send(Sent { from: peer, message: message.clone(), entries });
-        let is_answered = |(_, request): &mut (u64, Sent)| {
+        let id = in_flight.send(PendingMessage { from: peer, message: message.clone(), entries });
+        let is_answered = |(_, request): &mut (u64, PendingMessage)| {
             request.from == message.to && request.message.kind.response() == message.kind
         };
         message.answers = self.request.take_if(is_answered).map(|(id, _)| id);
@@ -120,7 +124,11 @@ impl Peer {
     }
 
     /// Takes the entries or the snapshot of the request, if the line shows that the node has them.
-    fn follow_request(&mut self, line: &Line, Sent { message, entries, .. }: &Sent) {
+    fn follow_request(
+        &mut self,
+        line: &Line,
+        PendingMessage { message, entries, .. }: &PendingMessage,
+    ) {
         let (last, term) = (line.last_index, entries.last().map(|entry| entry.term));
         let has_them =
             self.log.last_index() == Some(last) && (term.is_none() || self.log.term(last) == term);

@@ -59,9 +59,9 @@ pub(crate) struct Reference {
     /// The lowest index for which the reference store still knows the state after that entry.
     first: u64,
     applied: u64,
-    /// The value that `first` gets when old states are dropped next. `bytes` is the size of the
-    /// commands and answers after that index.
-    next_first: u64,
+    /// The next pruning drops all states before this index.
+    prune_to: u64,
+    /// The size of the commands and answers after `prune_to`.
     bytes: usize,
 }
 
@@ -74,7 +74,7 @@ impl Reference {
             sessions: Sessions::of_engine(peer.kv()),
             expected: FxHashMap::default(),
             first: applied,
-            next_first: applied,
+            prune_to: applied,
             bytes: 0,
             applied,
         }
@@ -127,7 +127,7 @@ impl Reference {
     }
 
     fn forget_old_states(&mut self) {
-        let first = std::mem::replace(&mut self.next_first, self.applied);
+        let first = std::mem::replace(&mut self.prune_to, self.applied);
         (self.first, self.bytes) = (first, 0);
         self.expected.retain(|&index, _| index > first);
         self.values.forget_before(first);
