@@ -4,10 +4,8 @@
 use std::fmt;
 
 use raft_core::EntryId;
-use serde::Serialize;
-use serde::de::{Error, MapAccess};
+use serde::{Deserialize, Serialize};
 
-use super::read_evidence::fill;
 pub use super::values::{
     Fingerprint, Peer, PeerNumber, Peers, Plain, Replies, Standing, Value, Wording,
 };
@@ -18,29 +16,13 @@ use crate::scenario::outcome::Outcome;
 macro_rules! evidence {
     ($($name:ident { $($value:ident : $type:ty),* } $sentence:literal)+) => {
         /// One of the two facts that disagree when an invariant is broken.
-        #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+        #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
         #[allow(missing_docs, reason = "the sentence of a variant says what its values are")]
         pub enum Evidence {
             $(#[doc = concat!("“", $sentence, "”.")] $name { $($value: $type),* },)+
         }
 
         impl Evidence {
-            /// Reads the variant with this name.
-            #[allow(irrefutable_let_patterns, reason = "some variants have no values")]
-            pub(super) fn from_fields<'de, A>(name: &str, from: &mut A) -> Result<Self, A::Error>
-            where
-                A: MapAccess<'de>,
-            {
-                $(if name == stringify!($name) {
-                    $(let mut $value = None::<$type>;)*
-                    fill(from, &[$(stringify!($value)),*], &mut [$(&mut $value),*])?;
-                    if let ($(Some($value),)*) = ($($value,)*) {
-                        return Ok(Self::$name { $($value),* });
-                    }
-                })+
-                Err(Error::unknown_variant(name, &[]))
-            }
-
             /// Returns the English sentence. `wording` decides how peers, entries and other values
             /// are written.
             pub fn in_english(&self, wording: &dyn Wording) -> String {

@@ -44,7 +44,6 @@ mod membership;
 mod mirror;
 mod monotonicity;
 mod outbox;
-mod read_evidence;
 mod repeats;
 pub(crate) mod row;
 mod slots;

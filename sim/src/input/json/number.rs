@@ -59,19 +59,6 @@ impl Decimal {
     }
 }
 
-/// Parses a floating-point number. In the page, the result is exact only for up to 15 digits; this
-/// saves 10 KB of tables in the download. No run depends on such a number.
-#[expect(clippy::cast_precision_loss, reason = "only beyond 15 digits")]
-pub(crate) fn float(text: &str) -> Option<f64> {
-    if !cfg!(target_arch = "wasm32") {
-        return text.parse().ok();
-    }
-    let Decimal { is_negative, digits, exponent } = Decimal::parse(text)?;
-    let scale = 10_f64.powi(exponent.saturating_abs());
-    let size = if exponent < 0 { digits as f64 / scale } else { digits as f64 * scale };
-    Some(if is_negative { -size } else { size })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
