@@ -50,6 +50,19 @@ const replicate = () => {
   while (raft.state().now_us < sent_us + 12_000) raft.step();
 };
 
+/**
+ * Runs in the page of a first visit: only lets time pass, until the third write of the page's own client
+ * is on its way to the followers.
+ *
+ * @returns {void}
+ */
+const watch = () => {
+  const { raft } = window;
+  while (raft.state().peers.every((peer) => peer.last_index < 4)) raft.step();
+  const sent_us = raft.state().now_us;
+  while (raft.state().now_us < sent_us + 15_000) raft.step();
+};
+
 /** Runs in the page: the leader crashes, and another peer asks for votes. */
 const crash = () => {
   const { raft } = window;
@@ -114,9 +127,12 @@ const verdict = async (page) => {
   await page.getByText("These two facts disagree").waitFor();
 };
 
+/** No seed and no lesson: the cluster that a visitor with an empty profile gets. */
+const FIRST_VISIT = "paused=1";
+
 /** The pictures: what to do in the page, what to click then, how to show it. */
 const PICTURES = [
-  { name: "first-sight", act: [elect, write, replicate] },
+  { name: "first-sight", query: FIRST_VISIT, act: [watch] },
   { name: "replication", theme: "dark", act: [elect, write, replicate], then: [entry("y=8")] },
   { name: "leader-crash", act: [elect, write, crash] },
   { name: "cut-network", act: [elect, write, cut] },
@@ -127,7 +143,7 @@ const PICTURES = [
   { name: "your-raft", query: "paused=1#recording=example", then: [verdict] },
   { name: "clients", act: [elect, share], then: [answers] },
   { name: "chinese", locale: "zh-CN", act: [elect, write, replicate] },
-  { name: "phone", size: [375, 812], act: [elect, write, replicate] },
+  { name: "phone", size: [375, 812], query: FIRST_VISIT, act: [watch] },
 ];
 
 /** A first visit: an election and some writes, then the leader crashes. */
