@@ -1,4 +1,4 @@
-//! Checks that `docs/conformance.md` matches the sources.
+//! Checks that `tests/conformance.md` matches the sources.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -27,7 +27,7 @@ fn root() -> &'static Path {
 
 /// The rows with a path in backticks in the second column. The page also has other tables.
 fn rows() -> io::Result<Vec<Row>> {
-    let page = fs::read_to_string(root().join("docs/conformance.md"))?;
+    let page = fs::read_to_string(root().join("tests/conformance.md"))?;
     let row = |line: &str| {
         let line = line.strip_prefix("| ")?.strip_suffix(" |")?;
         let [origin, path, passing] = line.split(" | ").collect::<Vec<_>>().try_into().ok()?;

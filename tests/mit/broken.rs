@@ -1,4 +1,4 @@
-//! These tests break a rule or a disk. Some seed must then fail. `docs/conformance.md` shows which
+//! These tests break a rule or a disk. Some seed must then fail. `tests/conformance.md` shows which
 //! test notices which rule.
 
 use std::panic::catch_unwind;

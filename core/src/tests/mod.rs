@@ -1,7 +1,7 @@
 //! Tests of the protocol with access to internal state.
 //!
 //! `paper`, `raft`, `rawnode` and `removed` reproduce the tests of TinyKV. `direct` contains
-//! additional tests. `docs/conformance.md` lists all of them. The tests of the log and of the
+//! additional tests. `tests/conformance.md` lists all of them. The tests of the log and of the
 //! storage are next to their code.
 //!
 //! Miri looks for undefined behaviour in the core's unit tests. This takes six minutes, and without
