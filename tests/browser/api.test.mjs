@@ -1,6 +1,7 @@
 // What `window.raft` takes, gives back and refuses.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 
 import { launch } from "./lib/browser.mjs";
@@ -133,5 +134,41 @@ test("a write with sessions resolves to its own answer, not to that of the sessi
   await until(page, ({ peers }) => peers.some(({ role }) => role === "leader"));
   assert.equal(await page.evaluate(() => window.raft.put("k", "v")), "ok");
   assert.deepEqual(await page.evaluate(() => window.raft.get("k")), { value: "v" });
+  await assertSound(page, browser);
+});
+
+/**
+ * The names in the first column of the manual's tables, from a heading to the next one. Of a call such as
+ * `raft.step(n = 1)`, only `step`.
+ *
+ * @param {string} manual
+ * @param {string} heading
+ * @returns {string[]}
+ */
+function listed(manual, heading) {
+  const section = manual.split(`\n${heading}\n`)[1].split("\n#")[0];
+  const cells = section.match(/^\| `[^|]*/gm) ?? [];
+  return cells.flatMap((cell) => [...cell.matchAll(/`(?:raft\.)?(\w+)[^`]*`/g)].map(([, name]) => name));
+}
+
+test("the manual lists every call, and every field of the results", async (t) => {
+  const manual = await readFile(new URL("../../docs/api.md", import.meta.url), "utf8");
+  const { browser, page } = await paused(t);
+  const sections = await page.evaluate(async () => {
+    const { raft } = window;
+    raft.step(100);
+    const { judged } = await raft.background({ judge: raft.scenario() });
+    return {
+      "## Calls": Object.keys(raft),
+      "## The state": Object.keys(raft.state()),
+      "### A peer": Object.keys(raft.state().peers[0]),
+      "## An event": Object.keys(raft.events()[0]),
+      "## Frame times": Object.keys(raft.frames()),
+      "### A verdict": Object.keys(judged),
+    };
+  });
+  for (const [heading, names] of Object.entries(sections)) {
+    assert.deepEqual(listed(manual, heading).sort(), names.sort(), heading);
+  }
   await assertSound(page, browser);
 });
