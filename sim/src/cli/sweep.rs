@@ -1,34 +1,5 @@
-//! The command `sweep`: runs many seeds.
-//!
-//! A sweep that proves little ends with code 3:
-//!
-//! - Too little was tested. From 1,000 seeds on, each class of faults, type of message, answer of a
-//!   rule and effect of a fault must occur 100 times (`--least`), and each seed must commit, elect
-//!   and read a little. With `--faults` only those classes count, and what each seed does.
-//! - More than one history of 200 was undecided.
-//! - No seed was begun within `--time`.
-//!
-//! `--json` prints one object:
-//!
-//! - `range`, `options`, `search`, `classes`, `least_hits`: the whole sweep, by which `merge` knows
-//!   its parts. `search` is `aimed` or `plain`.
-//! - `seeds`, `seeds_planned`, `shard`: the seeds that were run, the seeds asked for, and the part.
-//! - `virtual_seconds`, `wall_seconds`, `events`: time in the simulated clusters, real time,
-//!   events.
-//! - `violations`, `undecided`: how many seeds break a rule, and how many histories were too hard
-//!   to judge.
-//! - `failures`: for each, `seed`, `violation`, `scenario`, `commands`, `digest`, `link` and, with
-//!   `--out`, `file`. `command_line`, `commands_drawn` and `digest_drawn` are those of the run
-//!   before it was shrunk.
-//! - `coverage`: how often each fault, effect, message and answer of a rule occurred.
-//! - `least`: the runs with the fewest commits, elections and reads, as `seed`, `style` and
-//!   `count`.
-//! - `shortfall`: the reasons for code 3.
-//!
-//! In an aimed sweep, a move that is a fault needs its class in `--faults`: `partitions`,
-//! `campaigns`, `clogs`, `crashes`, `crash_points`, `drift`, `duplicates`, `slow_disks`, `members`
-//! or `transfers`. Other moves send requests to a peer that believes that it leads; `--requests`
-//! turns them off.
+//! The command `sweep`: runs many seeds. `docs/sweeping.md` says when a sweep has tested too
+//! little, and lists the fields of `--json`.
 
 use std::collections::BTreeMap;
 use std::io::{Write as _, stderr};

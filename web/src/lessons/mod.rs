@@ -12,8 +12,8 @@
 //!
 //! # How to write a lesson
 //!
-//! `gallery/returning-peer.json` has an example of everything. `docs/link.md` describes the fields,
-//! `docs/scenario.md` the run and its settings, `docs/faults.md` the commands.
+//! `gallery/returning-peer.json` has an example of everything. `docs/lessons.md` describes the
+//! fields, `docs/scenario.md` the run and its settings, `docs/faults.md` the commands.
 //!
 //! **Write `gallery/<id>.json`**, and add the id to the list in `gallery.rs`.
 //!
