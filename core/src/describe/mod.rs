@@ -1,8 +1,7 @@
 //! Text forms of messages and states, as in etcd raft.
 //!
-//! People who have debugged etcd, CockroachDB or TiKV know this format. The
-//! [scenes](https://github.com/raft-playground/raft-playground/blob/main/docs/scenes.md) compare it
-//! byte by byte. Example of a message:
+//! People who have debugged etcd, CockroachDB or TiKV know this format. The scripts of
+//! `docs/scenes.md` compare it byte by byte. Example of a message:
 //!
 //! ```text
 //! 1->2 MsgApp Term:3 Log:2/4 Commit:4 Entries:[3/5 EntryNormal "x"]

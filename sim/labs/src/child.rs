@@ -5,13 +5,6 @@
 //!
 //! The build uses locks that let virtual time pass, so a Raft may hold a lock over an RPC or a
 //! sleep.
-//!
-//! # Student Rafts
-//!
-//! Of 18 public student Rafts (13 of 6.824 and 6.5840, 5 of TinyKV), all ran unchanged. With
-//! `raft-sim peers --snapshots` and 6 to 143 runs each, 12 showed mistakes (8 and 4), which a model
-//! traced in their code: votes and terms that are not saved, two votes, late votes, falling terms,
-//! logs cut by a late message, timers reset by an old leader, and endless log repair.
 
 mod mit;
 mod sources;

@@ -1,33 +1,4 @@
 //! Histories as JSON lines. The format is documented in `docs/histories.md`.
-//!
-//! These details are not on that page:
-//!
-//! - `process` is a number. `time` is a number from 0 in any unit. With times, the lines may have
-//!   any order in which each end follows its beginning. Equal times count as overlapping.
-//! - Reads without an answer may be left out.
-//! - Unknown fields and events of the process `nemesis` are skipped.
-//! - Keys and values are compared byte by byte. Other data must be encoded as text.
-//! - Null is a missing key also in `expected`, `found` and `new`. In `new` it removes the key.
-//!   `--empty-is-missing` is for a store that answers a missing key with the empty text, as in MIT
-//!   6.824.
-//! - `append` adds its value at the end. A missing key counts as empty.
-//! - Without `end`, or with an empty one, a range ends at the end of the store. A `limit` of 0 is
-//!   no limit. `pairs` are in the order of their keys.
-//! - `found` is the old value, if the store returns it. Jepsen writes `fail` for a compare-and-swap
-//!   that found another value. An `ok` with `swapped` false lets the check find more.
-//! - The calls of a `batch` are executed in order as one step, and none of them is a batch. If a
-//!   `cas` among them fails, the other calls still take effect.
-//! - The events may also form a JSON list. Encodings and accepted variants of JSON are those of
-//!   scenario files.
-//! - An event has at most 32 MiB, a file 256 MiB and 1,000,000 operations.
-//!
-//! The histories of porcupine are in its folder `test_data/kv`. Logs of Jepsen, as in its folder
-//! `test_data/jepsen`, must first be converted:
-//!
-//! ```text
-//! sed -nE 's/^INFO +jepsen.util - ([0-9]+)\s+:(\w+)\s+:(\w+)\s+(.*)$/'\
-//! '{:process \1, :type :\2, :f :\3, :value \4}/p' etcd_000.log | raft-sim check-history -
-//! ```
 
 use serde::Serialize;
 use thiserror::Error;

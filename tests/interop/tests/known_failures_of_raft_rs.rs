@@ -3,26 +3,6 @@
 //!
 //! Most of them come from its issues. The mixed cluster of this crate found the others. If a test
 //! fails because the other implementation has improved, correct `docs/raft-rs.md`, too.
-//!
-//! That page gives advice for a mixed cluster. These are its reasons, all about raft-rs 0.7:
-//!
-//! - Pre-vote and check-quorum are settings of each node. A node with neither gives older terms
-//!   no answer.
-//! - Priorities yield to longer logs, not to newer ones. Different priorities may block an election
-//!   for ever.
-//! - A voter learns the end of a joint configuration only from some refused votes, so it needs
-//!   `Config::share_commit` on our nodes.
-//! - A leader that applies its own removal still leads, may answer reads alone, and panics at the
-//!   next commit.
-//! - A new leader may wait for a member that has left.
-//! - A change that a snapshot has overtaken is applied again.
-//! - `campaign` makes a learner a candidate.
-//! - The only voter of a cluster with learners sends entries before its term is on disk. A cluster
-//!   with two voters does not have this problem.
-//! - A leader waits for the report of a snapshot for ever. Follower and leader also wait for a
-//!   requested snapshot for ever.
-//! - With `advance_append_async`, a campaign before `advance_apply_to` panics.
-//! - A read that is repeated with the same context may return old data.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test may panic")]
 
