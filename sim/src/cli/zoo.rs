@@ -197,7 +197,7 @@ impl<'a> BugResult<'a> {
             }
         };
         format!(
-            "| {id} | {name} | {invariant} | {seeds} | {explanation} | {its_rule} | {commands} |"
+            "| {id} | {name} | {invariant} | {seeds} | {explanation} | {its_invariant} | {commands} |"
         )
     }
 

@@ -138,9 +138,7 @@ impl<'de> Deserializer<'de> for Node<'de> {
             Value::Null => visitor.visit_unit(),
             Value::Bool(is) => visitor.visit_bool(is),
             Value::Number(_) if self.integer().is_some() => return self.read_integer(visitor),
-            Value::Number(word) => {
-                visitor.visit_f64(word.parse().unwrap_or(f64::NAN))
-            }
+            Value::Number(word) => visitor.visit_f64(word.parse().unwrap_or(f64::NAN)),
             Value::Text(_) => return self.read_text(visitor),
             Value::List(_) => return self.read_list(visitor),
             Value::Object(_) => return self.read_object(visitor),
