@@ -1,25 +1,31 @@
 //! The command `merge`: adds up the parts of a sweep that ran on many machines.
 //!
 //! With `--json`, `parts_lost` and `parts_unfinished` name the parts to run again, and `causes`
-//! groups the failures.
+//! groups the failures. `programs` has the parts that each version of `raft-sim` ran.
+//!
+//! Parts of different versions are added up, too, with a warning: versions may run the same seed
+//! differently.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
-use raft_sim::judge::Least;
+use raft_sim::judge::{CoveredItem, Least};
 use raft_sim::linearizability::too_many_undecided;
-use raft_sim::{FaultClass, Scenario, text};
+use raft_sim::{FaultClass, PROGRAM_VERSION, Scenario, text};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::args::MergeArgs;
 use crate::output::{Colour, Output, counted, too_hard};
-use crate::{BROKEN, CLEAN, TOO_LITTLE, files};
+use crate::{BROKEN, CLEAN, TOO_LITTLE, files, findings};
 
 /// The result of one part, as `sweep --json` prints it.
 #[derive(Clone, Debug, Deserialize)]
 struct Part {
+    /// The version of `raft-sim` that ran the part.
+    #[serde(default = "unnamed_program")]
+    program: String,
     /// The seeds of the whole sweep.
     range: String,
     options: String,
@@ -38,6 +44,11 @@ struct Part {
     coverage: BTreeMap<String, Value>,
     least: Option<LeastSeeds>,
     undecided: u64,
+}
+
+/// The only version that wrote parts without naming itself.
+fn unnamed_program() -> String {
+    "0.2.0".into()
 }
 
 fn plain() -> String {
@@ -127,6 +138,7 @@ pub(crate) fn merge(args: &MergeArgs, out: &Output) -> Result<u8, String> {
         "range": sweep.range,
         "options": sweep.options,
         "search": sweep.search,
+        "programs": total.programs,
         "parts": count,
         "parts_lost": lost,
         "parts_unfinished": total.unfinished,
@@ -192,6 +204,8 @@ struct Total {
     coverage: Value,
     least: Option<LeastSeeds>,
     causes: Vec<Cause>,
+    /// The parts that each version of `raft-sim` ran.
+    programs: BTreeMap<String, Vec<String>>,
     /// Parts that ran only some of their seeds.
     unfinished: Vec<String>,
     shortfall: Vec<String>,
@@ -202,6 +216,7 @@ impl Total {
         let mut total = Self { coverage: json!({}), ..Self::default() };
         let mut failures = Vec::new();
         for part in parts {
+            total.programs.entry(part.program.clone()).or_default().push(part.shard.clone());
             total.seeds += part.seeds;
             total.virtual_s += part.virtual_seconds;
             total.wall_s += part.wall_seconds;
@@ -223,7 +238,10 @@ impl Total {
         let least = Least { hits: sweep.least_hits, ..Least::default() };
         if least.hits > 0 && total.causes.is_empty() {
             total.shortfall = least.missing(&sweep.classes, |item| {
-                total.coverage[item.group()][item.name()].as_u64().unwrap_or(0)
+                // A part lists every item that its version knows, except messages that did not
+                // occur. An item that none of the versions could count is not demanded.
+                let unlisted = if matches!(item, CoveredItem::Message(_)) { 0 } else { u64::MAX };
+                total.coverage[item.group()][item.name()].as_u64().unwrap_or(unlisted)
             });
             let seeds = total.least.map(LeastSeeds::seeds);
             total.shortfall.extend(seeds.into_iter().flat_map(|seeds| least.idle_seeds(seeds)));
@@ -311,6 +329,13 @@ fn say(total: &Total, lost: &[u64], parts: u64, sweep: &Part, out: &Output) {
         too_hard(total.undecided)
     ));
     let warn = |line: &str| out.say(&out.paint(Colour::Yellow, line));
+    for (program, parts) in total.programs.iter().filter(|(program, _)| *program != PROGRAM_VERSION)
+    {
+        warn(&findings::printable(&format!(
+            "version {program} ran {}; version {PROGRAM_VERSION} may run these seeds another way",
+            parts.join(", ")
+        )));
+    }
     for number in lost {
         warn(&format!("lost: run it again with --shard {number}/{parts}"));
     }

@@ -60,6 +60,7 @@ pub(crate) fn sweep(args: &SweepArgs, out: &Output) -> Result<u8, String> {
     }
     let told = failures.iter().map(|failure| failure_json(failure, args.out.as_deref(), out));
     out.tell(&json!({
+        "program": raft_sim::PROGRAM_VERSION,
         "range": format!("{}..{}", range.start, range.end),
         "options": args.drawn.words().trim(),
         "search": if args.plain { "plain" } else { "aimed" },
