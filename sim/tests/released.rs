@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use raft_sim::linearizability::{Verdict, check, read_history, write_history};
+use raft_sim::recording::Recording;
 use raft_sim::sharing::trace::{TraceError, verify};
 use raft_sim::{PROGRAM_VERSION, SharedRun};
 use serde_json::{Value, json};
@@ -21,6 +22,33 @@ fn samples(ending: &str) -> Vec<(PathBuf, String)> {
         ours.map(|path| (path.clone(), fs::read_to_string(path).unwrap())).collect();
     assert!(!samples.is_empty(), "there is no *{ending}");
     samples
+}
+
+/// The version that wrote a sample is the name of its folder.
+fn version(path: &Path) -> &str {
+    path.parent().unwrap().file_name().unwrap().to_str().unwrap()
+}
+
+/// The content of a sample of version 0.2.0.
+fn sample_0_2_0(name: &str) -> String {
+    fs::read_to_string(folder_0_2_0().join(name)).unwrap()
+}
+
+fn folder_0_2_0() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/samples/0.2.0")
+}
+
+/// Runs `raft-sim` among the samples of 0.2.0, checks its exit code, and returns its output.
+#[track_caller]
+fn output(args: &[&str], code: i32) -> String {
+    let mut program = Command::new(env!("CARGO_BIN_EXE_raft-sim"));
+    let output = program.current_dir(folder_0_2_0()).args(args).output().unwrap();
+    assert_eq!(output.status.code(), Some(code), "{output:?}");
+    String::from_utf8(output.stdout).unwrap()
+}
+
+fn parsed(text: &str) -> Value {
+    serde_json::from_str(text).unwrap()
 }
 
 /// Asserts that all written values are still there. A later version may add fields.
@@ -66,7 +94,7 @@ fn every_link_opens_with_all_that_it_holds_and_runs() {
             SharedRun::from_link(&link).unwrap_or_else(|error| panic!("{path:?}: {error}"));
         let now = serde_json::to_value(&shared).unwrap();
         assert_holds(&now, &inflated(&link), &path.display().to_string());
-        assert_eq!(shared.clone().signed_by_somebody().origin().program.unwrap(), "0.1.0");
+        assert_eq!(shared.clone().signed_by_somebody().origin().program.unwrap(), version(&path));
         let world = shared.play().unwrap();
         assert!(world.events_handled() > 0 || shared.moment.is_some_and(|at| at.events == 0));
     }
@@ -98,7 +126,7 @@ fn every_trace_is_the_same_run_or_said_to_be_another_versions() {
             Err(TraceError::OtherRun { program, line, was, is, .. }) => {
                 let number = usize::try_from(line).unwrap();
                 assert_eq!(text.lines().nth(number - 1).unwrap(), was, "{path:?}");
-                assert!(program == "0.1.0" && was != is);
+                assert!(program == version(&path) && was != is);
             }
             Err(error) => panic!("{path:?}: {error}"),
         }
@@ -121,6 +149,122 @@ fn every_history_is_read_whole_and_judged_as_it_was() {
     }
 }
 
+#[test]
+fn a_recording_is_read_whole_and_breaks_the_same_rules() {
+    for (name, events) in [("voter-restarts-0.jsonl", 53), ("plain.recording.jsonl", 10)] {
+        let text = sample_0_2_0(name);
+        let recording = Recording::read(&text).unwrap();
+        assert_eq!((recording.events().len(), recording.problems()), (events, &[][..]), "{name}");
+        let lines = |text: &str| text.lines().map(parsed).collect::<Value>();
+        assert_holds(&lines(&recording.to_string()), &lines(&text), name);
+    }
+    let now = parsed(&output(&["play", "voter-restarts-0.jsonl", "--json"], 1));
+    let then = parsed(&sample_0_2_0("voter-restarts-0.findings.json"));
+    // The wording may change, and so may the list of rules that are not judged.
+    let facts = |verdict: &Value| {
+        let place = |it: &Value| json!([it["invariant"], it["peer"], it["at_us"]]);
+        let places: Value = verdict["violations"].as_array().unwrap().iter().map(place).collect();
+        json!([places, verdict["peers"], verdict["events"], verdict["passed"]])
+    };
+    assert_eq!(facts(&now), facts(&then));
+    assert_eq!(facts(&now)[0], json!([["I2", 2, 870_548], ["I1", 1, 874_791]]));
+}
+
+#[test]
+fn patterns_make_the_same_recording_of_their_log() {
+    let play = ["play", "plain.log", "--patterns", "raft.patterns"];
+    assert!(output(&play, 1).contains("understands 9 of 10 lines"));
+    let now = parsed(&output(&[&play[..], &["--json"]].concat(), 1));
+    assert_eq!(now, parsed(&output(&["play", "plain.recording.jsonl", "--json"], 1)));
+    let first = &now["violations"][0];
+    assert_eq!(
+        json!([now["events"], first["invariant"], first["peer"], first["at_us"]]),
+        json!([10, "I1", 2, 200_000])
+    );
+}
+
+#[test]
+fn parts_of_a_sweep_add_up_as_they_did_and_their_version_is_named() {
+    for (sweep, code, seeds, violations) in [("bug", 1, 12, 8), ("honest", 3, 4, 0)] {
+        let [first, second] = [0, 1].map(|part| format!("{sweep}.part-{part}.json"));
+        let now = parsed(&output(&["merge", &first, &second, "--json"], code));
+        let mut then = parsed(&sample_0_2_0(&format!("{sweep}.merged.json")));
+        // The shortfall is in words, and depends on what this version demands of a sweep.
+        let short = |merged: &Value| !merged["shortfall"].as_array().unwrap().is_empty();
+        assert_eq!(short(&now), short(&then));
+        then.as_object_mut().unwrap().remove("shortfall");
+        assert_holds(&now, &then, sweep);
+        assert_eq!(json!([now["seeds"], now["violations"]]), json!([seeds, violations]));
+        assert_eq!(now["programs"], json!({ "0.2.0": ["0/2", "1/2"] }));
+        assert!(output(&["merge", &first, &second], code).contains("version 0.2.0 ran 0/2, 1/2;"));
+    }
+}
+
+/// Writes a part of a sweep into a temporary file, and returns its path.
+fn write_part(name: &str, part: &str) -> String {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    fs::write(&path, part).unwrap();
+    path.display().to_string()
+}
+
+#[test]
+fn a_lost_part_is_run_by_this_version_and_added_with_a_warning() {
+    let sweep = "sweep --seeds 0..4 --shard 1/2 --faults-for 2s --least 1 --json";
+    let sweep: Vec<_> = sweep.split(' ').collect();
+    let new = write_part("released-new-part.json", &output(&sweep, 3));
+    let merged = parsed(&output(&["merge", "honest.part-0.json", &new, "--json"], 3));
+    assert_eq!(merged["programs"], json!({ "0.2.0": ["0/2"], PROGRAM_VERSION: ["1/2"] }));
+    assert_eq!(json!([merged["seeds"], merged["parts_lost"]]), json!([4, []]));
+    assert!(output(&["merge", "honest.part-0.json", &new], 3).contains("version 0.2.0 ran 0/2;"));
+    assert!(!output(&["merge", &new], 3).contains("version"));
+}
+
+#[test]
+fn parts_need_not_cover_what_their_version_did_not_count() {
+    let shortfall = |file: &str| parsed(&output(&["merge", file, "--json"], 3))["shortfall"].take();
+    let mut part = parsed(&sample_0_2_0("honest.part-0.json"));
+    assert_eq!(part["coverage"]["effects"].as_object_mut().unwrap().remove("failed").unwrap(), 0);
+    let older = write_part("released-older-part.json", &part.to_string());
+    let [counted, unknown] = ["honest.part-0.json", &older].map(shortfall);
+    assert_eq!(counted.as_array().unwrap().len(), unknown.as_array().unwrap().len() + 1);
+}
+
+/// Plays a lesson with its solutions. Returns the number of its tasks.
+fn solve(shared: &SharedRun) -> usize {
+    const TASK_US_MAX: u64 = 10_000_000;
+    let (mut world, mut tasks) = (shared.play().unwrap(), 0);
+    for (number, step) in (1..).zip(&shared.scene.as_ref().unwrap().steps) {
+        if let Some(scenario) = &step.scenario {
+            let scenario = (**scenario).clone();
+            world = SharedRun { scenario, moment: step.moment, ..shared.clone() }.play().unwrap();
+        }
+        for command in &step.commands {
+            world.apply(command.clone()).unwrap();
+        }
+        world.run_until(world.now_us() + step.play_us.unwrap());
+        let Some(check) = &step.check else { continue };
+        assert!(!check.holds(&world), "the task of step {number} is done before its solution");
+        for action in &step.solution {
+            world.apply(action.command.clone()).unwrap();
+            world.run_until(world.now_us() + action.wait_us);
+        }
+        let end_us = world.now_us() + TASK_US_MAX;
+        while !check.holds(&world) {
+            assert!(world.now_us() < end_us && world.step(), "step {number} is not solved");
+        }
+        tasks += 1;
+    }
+    tasks
+}
+
+#[test]
+fn the_solutions_of_a_lesson_solve_its_tasks() {
+    let from_file = |name| SharedRun::from_file(sample_0_2_0(name).as_bytes()).unwrap();
+    let written = SharedRun::from_link(&sample_0_2_0("task.link")).unwrap();
+    assert_eq!(written, from_file("task.lesson.json"));
+    assert_eq!([solve(&written), solve(&from_file("late-vote.lesson.json"))], [1, 3]);
+}
+
 /// Returns true if the program accepts the arguments. It checks all of them before it prints the
 /// help.
 fn parses(line: &str) -> bool {
@@ -141,5 +285,7 @@ fn every_command_and_option_is_still_there() {
 
 #[test]
 fn the_present_version_is_not_a_released_one() {
-    assert!(!PROGRAM_VERSION.starts_with("0.1."), "{PROGRAM_VERSION}");
+    for (path, _) in samples("commands.txt") {
+        assert_ne!(PROGRAM_VERSION, version(&path));
+    }
 }

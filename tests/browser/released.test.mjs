@@ -1,7 +1,7 @@
 // What released versions of the page stored, handed out and promised to scripts: tests/samples has it.
 
 import assert from "node:assert/strict";
-import { readFileSync, readdirSync } from "node:fs";
+import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { test } from "node:test";
 
 import { launch } from "./lib/browser.mjs";
@@ -28,6 +28,18 @@ for (const { name: version } of VERSIONS) {
   const read = (name) => readFileSync(new URL(`${version}/${name}`, SAMPLES));
   const json = (name) => JSON.parse(read(name));
   const link = (name) => read(name).toString();
+
+  test(`scripts written for window.raft of ${version} find every function, argument and answer`, async (t) => {
+    const browser = await launch(t);
+    const kept = json("window.raft.json");
+    const now = await answers(browser, await serve(t), open, kept.map(({ call }) => call));
+    const changed = kept.map(({ call, answer }, at) => lost(answer, now[at].answer, call[0]));
+    assert.deepEqual(changed.filter(Boolean), []);
+    assert.deepEqual(browser.errors, []);
+  });
+
+  // A version has samples only of the formats that are new in it.
+  if (version !== "0.1.0" && !existsSync(new URL(`${version}/clusters.json`, SAMPLES))) continue;
 
   /** A browser that has what the page of that version stored. */
   const returning = async (t) => {
@@ -162,14 +174,5 @@ for (const { name: version } of VERSIONS) {
     await choose("run.json");
     await until(page, ({ seed, peers }) => seed === "42" && !peers[1].up);
     await assertSound(page, browser);
-  });
-
-  test(`scripts written for window.raft of ${version} find every function, argument and answer`, async (t) => {
-    const browser = await launch(t);
-    const kept = json("window.raft.json");
-    const now = await answers(browser, await serve(t), open, kept.map(({ call }) => call));
-    const changed = kept.map(({ call, answer }, at) => lost(answer, now[at].answer, call[0]));
-    assert.deepEqual(changed.filter(Boolean), []);
-    assert.deepEqual(browser.errors, []);
   });
 }

@@ -9,9 +9,13 @@ use std::path::{Path, PathBuf};
 use raft_web::storage::ExportFile;
 use serde_json::Value;
 
-fn samples() -> impl Iterator<Item = PathBuf> {
+/// The folders of the versions that have an exported cluster.
+fn samples() -> Vec<PathBuf> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/samples");
-    fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).filter(|path| path.is_dir())
+    let versions = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    let folders: Vec<_> = versions.filter(|path| path.join("cluster.raft").exists()).collect();
+    assert!(!folders.is_empty());
+    folders
 }
 
 fn bytes(of: &Value) -> Vec<u8> {

@@ -114,6 +114,15 @@ mod tests {
     }
 
     #[test]
+    fn the_steps_of_version_0_2_0_are_still_there() {
+        let kept = include_str!("../../tests/samples/0.2.0/commands.txt");
+        let line = kept.lines().find_map(|line| line.strip_prefix("cargo xtask test --all "));
+        for name in line.unwrap().split_whitespace() {
+            assert!(selected(&[name.to_owned()], false).is_ok(), "{name}");
+        }
+    }
+
+    #[test]
     fn an_unknown_step_is_an_error() {
         assert!(selected(&["fmt".to_owned(), "formt".to_owned()], false).is_err());
     }

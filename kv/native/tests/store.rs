@@ -154,6 +154,24 @@ fn a_store_of_version_0_1_0_opens_whole_and_goes_on() {
     assert_eq!(NativeStore::open(dir.file()).unwrap().1, engines);
 }
 
+/// Its first ten commits are in their final places. The other ten are still in the journal, where
+/// they overwrite and delete keys of the first ten.
+#[test]
+fn a_store_of_version_0_2_0_opens_with_its_journal_and_goes_on() {
+    let dir = Dir::new("released_journal");
+    let sample = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/samples/0.2.0/store.redb");
+    fs::copy(sample, dir.file()).unwrap();
+    let (mut store, mut engines) = NativeStore::open(dir.file()).unwrap();
+    assert_eq!((engines.raft.len(), engines.kv.len()), (20, 11));
+    assert_eq!(engines.raft.get(b"entry 19").unwrap(), "write 19");
+    assert_eq!(engines.kv.get(b"key 9").unwrap(), "value 9");
+    assert_eq!(engines.kv.get(b"key 7").unwrap(), "value 19");
+    assert_eq!(engines.kv.get(b"key 8"), None);
+    commit(&mut store, &mut engines, &batches("new", "1"), true);
+    drop(store);
+    assert_eq!(NativeStore::open(dir.file()).unwrap().1, engines);
+}
+
 /// The store has 40,000 records, and each commit writes 100 keys that are far apart. Without the
 /// journal each of them would need one page.
 #[test]

@@ -1,13 +1,19 @@
 // Everything that a page keeps, as JSON, and back. Both functions run in the page.
 
-/** All databases and texts of this origin; bytes become `{ bytes: "0aff" }`. */
+/** All databases and texts of this origin; bytes become `{ bytes: "0aff" }`, blobs `{ blob: "text", type }`. */
 export async function dump() {
   const settled = (request) =>
     new Promise((resolve, reject) => {
       request.onsuccess = () => resolve(request.result);
       request.onerror = () => reject(request.error);
     });
+  const blobs = [];
   const plain = (value) => {
+    if (value instanceof Blob) {
+      const read = { blob: "", type: value.type };
+      blobs.push(value.text().then((text) => (read.blob = text)));
+      return read;
+    }
     if (value instanceof ArrayBuffer) return plain(new Uint8Array(value));
     const hex = (byte) => byte.toString(16).padStart(2, "0");
     if (value instanceof Uint8Array) return { bytes: Array.from(value, hex).join("") };
@@ -27,6 +33,7 @@ export async function dump() {
     database.close();
     databases.push({ name, version, stores });
   }
+  await Promise.all(blobs);
   databases.sort((a, b) => (a.name < b.name ? -1 : 1));
   return { databases, localStorage: { ...localStorage } };
 }
@@ -36,6 +43,7 @@ export async function restore({ databases, localStorage: texts }) {
   const back = (value) => {
     if (Array.isArray(value)) return value.map(back);
     if (value === null || typeof value !== "object") return value;
+    if (typeof value.blob === "string") return new Blob([value.blob], { type: value.type });
     if (typeof value.bytes === "string") {
       return Uint8Array.from(value.bytes.match(/../g) ?? [], (byte) => parseInt(byte, 16));
     }
