@@ -7,7 +7,7 @@
 //! | --- | --- |
 //! | `protocol.rs` | questions and answers |
 //! | `process.rs`, `prints.rs` | the child process, its watchdog and its own output |
-//! | `stored.rs` | the answers of a run, which replay it without the child |
+//! | `stored.rs`, `replay.rs` | the answers of a run, which replay it without the child |
 //! | `cluster/` | virtual time, network, disks and crashes around the child's peers |
 //! | `plan.rs`, `directed/` | the faults of a run: random, or aimed at a classic mistake |
 //! | `recovery.rs` | the end of each run: a healed majority must elect and commit |
@@ -23,6 +23,7 @@ mod prints;
 mod process;
 mod protocol;
 mod recovery;
+mod replay;
 mod run;
 mod stored;
 
@@ -31,5 +32,6 @@ pub use self::directed::Directed;
 pub use self::error::ChildError;
 pub use self::plan::{Faults, Plan};
 pub use self::process::Program;
+pub use self::replay::ReplayDifference;
 pub use self::run::{Defect, Run};
 pub use self::stored::StoredRun;

@@ -8,7 +8,8 @@ use super::plan::{Faults, Plan};
 use super::process::Program;
 use super::protocol::Child;
 use super::recovery::heal_and_expect;
-use super::stored::{Replay, StoredRun};
+use super::replay::Replay;
+use super::stored::{PROGRAM, StoredRun};
 use crate::recording::{Action, Event, Header, Recording, Symptom};
 use crate::scenario::shrink::shrink;
 use crate::world::digest::fingerprint;
@@ -73,6 +74,7 @@ impl Run {
     }
 
     /// Replays a run from its stored answers, so it does not need the user's Raft program.
+    /// [`StoredRun::verify`] also checks that the result is the stored run.
     ///
     /// # Errors
     /// The plan is not valid, or leads to other questions than the stored ones.
@@ -80,7 +82,7 @@ impl Run {
         Self::with(&mut Replay::new(stored), &stored.plan)
     }
 
-    fn with(child: &mut dyn Child, plan: &Plan) -> Result<Self, ChildError> {
+    pub(super) fn with(child: &mut dyn Child, plan: &Plan) -> Result<Self, ChildError> {
         let mut cluster = Cluster::new(child, &plan.scenario()?);
         let mut result = cluster.begin().and_then(|()| plan.execute(&mut cluster));
         let is_complete = result == Ok(true);
@@ -115,7 +117,13 @@ impl Run {
         let at_us = events.last().map_or(0, |last| last.at_us);
         events.push(Event { at_us, action: Action::End { passed: defect.is_none(), text } });
         let digest = digest(&events);
-        let stored = StoredRun { plan: plan.clone(), digest, exchanges, unanswered };
+        let stored = StoredRun {
+            plan: plan.clone(),
+            digest,
+            program: PROGRAM.into(),
+            exchanges,
+            unanswered,
+        };
         let recording = Recording::new(header, events);
         Self { recording, defect, stored, is_complete, has_begun, unknown_receiver }
     }

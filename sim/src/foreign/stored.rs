@@ -1,4 +1,7 @@
 //! The questions and answers of a run. A child cannot be cloned, but its answers can be replayed.
+//!
+//! The text form is the `.answers` file, a released format. Its first line is a header in JSON, to
+//! which later versions may only add fields. Then each question and each answer has one line.
 
 use std::fmt;
 
@@ -6,10 +9,15 @@ use serde::{Deserialize, Serialize};
 
 use super::error::ChildError;
 use super::plan::Plan;
-use super::protocol::Child;
-use crate::input::json::from_json;
+use super::prints::shortened;
+use crate::input::json::{self, from_json};
 
+/// The version of the format.
 const VERSION: u32 = 1;
+/// The version of this program.
+pub(super) const PROGRAM: &str = env!("CARGO_PKG_VERSION");
+/// The only version that wrote `.answers` files without naming itself.
+const UNNAMED_PROGRAM: &str = "0.2.0";
 
 /// A question and its answer, as the lines that went through the pipes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,14 +34,22 @@ pub struct StoredRun {
     pub plan: Plan,
     /// The digest of the run's recording.
     pub digest: u64,
+    pub(super) program: String,
     pub(super) exchanges: Vec<Exchange>,
     /// The reason why the last question has no answer.
     pub(super) unanswered: Option<ChildError>,
 }
 
+/// The part of the header that every version of the format has.
+#[derive(Deserialize)]
+struct Format {
+    answers: u32,
+}
+
 #[derive(Serialize, Deserialize)]
 struct Header {
     answers: u32,
+    program: Option<String>,
     digest: String,
     questions: usize,
     plan: Plan,
@@ -48,20 +64,25 @@ impl StoredRun {
     pub fn read(text: &str) -> Result<Self, String> {
         let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
         let first = lines.next().ok_or("it is empty")?;
-        let Header { answers, digest, questions, plan, unanswered } =
-            from_json(first).map_err(|error| error.to_string())?;
+        let invalid = |error: &dyn fmt::Display| format!("its first line is no header: {error}");
+        let Format { answers } = from_json(first).map_err(|error| invalid(&error))?;
         if answers != VERSION {
-            return Err(format!("it has version {answers}, and this program knows {VERSION}"));
+            return Err(format!(
+                "its format has version {answers}, and raft-sim {PROGRAM} reads version {VERSION}"
+            ));
         }
+        let Header { program, digest, questions, plan, unanswered, .. } =
+            from_json(first).map_err(|error| invalid(&error))?;
+        let program = program.unwrap_or_else(|| UNNAMED_PROGRAM.into());
         let digest = u64::from_str_radix(&digest, 16).map_err(|_| "its digest is damaged")?;
-        let mut exchanges = Vec::new();
-        while let Some((question, answer)) = lines.next().zip(lines.next()) {
-            exchanges.push(Exchange { question: question.into(), answer: answer.into() });
-        }
-        if exchanges.len() != questions {
-            return Err(format!("it has {} answers instead of {questions}", exchanges.len()));
-        }
-        Ok(Self { plan, digest, exchanges, unanswered })
+        let lines: Vec<_> = lines.collect();
+        let exchanges = read_exchanges(&lines, questions, !text.ends_with('\n'))?;
+        Ok(Self { plan, digest, program, exchanges, unanswered })
+    }
+
+    /// The version of `raft-sim` that made the run. It comes from a file, so it can be any text.
+    pub fn program(&self) -> &str {
+        &self.program
     }
 
     /// Compares two runs. Returns a text with the first question that they answer differently, and
@@ -71,7 +92,7 @@ impl StoredRun {
         let mut pairs = (0..count).map(|at| (self.exchanges.get(at), other.exchanges.get(at)));
         let (first, second) = pairs.find(|(first, second)| first != second)?;
         let answer = |exchange: Option<&Exchange>| {
-            super::prints::shortened(exchange.map_or("no answer", |exchange| &exchange.answer))
+            shortened(exchange.map_or("no answer", |exchange| &exchange.answer))
         };
         let (question, first, second) =
             (&first.or(second)?.question, answer(first), answer(second));
@@ -83,6 +104,7 @@ impl fmt::Display for StoredRun {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let header = Header {
             answers: VERSION,
+            program: Some(self.program.clone()),
             digest: format!("{:016x}", self.digest),
             questions: self.exchanges.len(),
             plan: self.plan.clone(),
@@ -94,27 +116,31 @@ impl fmt::Display for StoredRun {
     }
 }
 
-/// Takes the place of the child in a replay. It returns the stored answers as long as the questions
-/// match the stored questions.
-pub(super) struct Replay<'a> {
-    stored: &'a StoredRun,
-    asked: usize,
-}
-
-impl<'a> Replay<'a> {
-    pub(super) fn new(stored: &'a StoredRun) -> Self {
-        Self { stored, asked: 0 }
+/// Checks that the lines behind the header are complete, and that questions and answers alternate.
+/// `is_cut` says that the last line has no line break.
+fn read_exchanges(lines: &[&str], expected: usize, is_cut: bool) -> Result<Vec<Exchange>, String> {
+    #[derive(Deserialize)]
+    struct Question {
+        ask: usize,
     }
-}
-
-impl Child for Replay<'_> {
-    fn ask(&mut self, question: &str) -> Result<String, ChildError> {
-        let next = self.stored.exchanges.get(self.asked);
-        self.asked += 1;
-        match (next, &self.stored.unanswered) {
-            (Some(next), _) if next.question == question => Ok(next.answer.clone()),
-            (None, Some(error)) => Err(error.clone()),
-            _ => Err(ChildError::NotStored(self.asked as u64)),
+    let (pairs, rest) = lines.as_chunks::<2>();
+    let mut exchanges = Vec::new();
+    for (number, &[question, answer]) in (1..).zip(pairs) {
+        if !from_json(question).is_ok_and(|Question { ask }| ask == number) {
+            let found = shortened(question);
+            return Err(format!("question {number} is missing or damaged; the line is {found}"));
         }
+        exchanges.push(Exchange { question: question.into(), answer: answer.into() });
+    }
+    if exchanges.len() != expected {
+        return Err(format!("it has {} answers instead of {expected}", exchanges.len()));
+    }
+    match (rest, pairs.last()) {
+        ([line], _) => Err(format!("it goes on behind the last answer: {}", shortened(line))),
+        // A last answer that is no JSON is not damage by itself: a child may have given it.
+        (_, Some([_, answer])) if is_cut && json::parse(answer).is_err() => {
+            Err("it ends in the middle of the last answer".into())
+        }
+        _ => Ok(exchanges),
     }
 }

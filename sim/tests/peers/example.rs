@@ -66,7 +66,7 @@ fn stored_answers_survive_an_editor_but_no_change() {
         (format!("\u{feff}{}", good.replace('\n', "\r\n\r\n")), 1, "same digest"),
         (good[..good.len() / 2].into(), 2, "answers instead of"),
         (good.replacen("\"log_term\": 0", "\"log_term\": 7", 1), 2, "but the replay has"),
-        (good.replacen("\"seed\":0", "\"seed\":1", 1), 2, "from question 1 on"),
+        (good.replacen("\"seed\":0", "\"seed\":1", 1), 2, "difference is question 1"),
         (good.replacen("voter-restarts", "other", 1), 2, "no scenario \"other\""),
         (String::new(), 2, "empty"),
     ] {

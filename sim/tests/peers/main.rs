@@ -8,6 +8,7 @@ mod bad_children;
 mod copy;
 mod example;
 mod mistakes;
+mod released;
 
 use std::fs;
 use std::path::PathBuf;

@@ -32,7 +32,7 @@ pub(crate) struct PeersArgs {
     /// Run the faults of this .answers file again, with your Raft as it is now
     #[arg(long, value_name = "FILE")]
     pub(crate) repeat: Option<PathBuf>,
-    /// Replay this .answers file without your Raft, and compare the digest
+    /// Replay this .answers file without your Raft, or name the first difference from its run
     #[arg(long, value_name = "FILE")]
     pub(crate) replay: Option<PathBuf>,
     /// Let peers take snapshots in random runs (lab 3D, project 2C)

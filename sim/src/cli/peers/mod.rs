@@ -1,7 +1,8 @@
 //! The command `peers`: finds the run that breaks the user's own Raft.
 //!
 //! The exit code is 0 if nothing was found, 1 for a failure, 2 if the Raft could not be built or
-//! started, and 3 if the search was interrupted before it found anything.
+//! started or a file is damaged, and 3 if there is no verdict: the search was interrupted before it
+//! found anything, or the stored answers of another version do not give their run again.
 
 mod report;
 mod search;
@@ -11,14 +12,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use raft_labs::{ChildProgram, Lab};
-use raft_sim::foreign::{Check, Program, Run, StoredRun, check_protocol};
-use raft_sim::text;
+use raft_sim::foreign::{Check, Program, ReplayDifference, Run, StoredRun, check_protocol};
+use raft_sim::{PROGRAM_VERSION, text};
 use serde_json::json;
 
-use self::report::{Report, say_lines};
+use self::report::{Report, printable_lines, say_lines};
 use crate::args::PeersArgs;
 use crate::output::{Colour, Output};
-use crate::{BROKEN, CLEAN};
+use crate::{BROKEN, CLEAN, TOO_LITTLE};
 
 pub(crate) fn peers(args: &PeersArgs, out: &Output) -> Result<u8, String> {
     if let Some(path) = &args.replay {
@@ -74,34 +75,68 @@ fn repeat(
 ) -> Result<u8, String> {
     let run = Run::new(program, &stored.plan).map_err(|error| error.to_string())?;
     let is_same = stored.first_difference(&run.stored).is_none();
-    out.say(match is_same {
-        true => "your Raft gives the stored answers again",
-        false => {
-            "your Raft gives other answers now: it has changed, or it does not repeat its runs"
+    // If the stored answers lead to other questions, the user's Raft is not the reason.
+    let difference = if is_same { None } else { stored.verify().ok().and_then(Result::err) };
+    match &difference {
+        Some(difference @ ReplayDifference::Question { .. }) => {
+            say_lines(out, Colour::Yellow, &explain(path, stored, difference));
+            out.say("your Raft gets the faults of the file, but this is not the stored run");
         }
-    });
+        _ if is_same => out.say("your Raft gives the stored answers again"),
+        _ => out.say(
+            "your Raft gives other answers now: it has changed, or it does not repeat its runs",
+        ),
+    }
     let mut json = Report::write(&run, &name(path, "again"), args)?.say(out);
     if run.defect.is_none() {
         out.say("one run proves little: search again without --repeat");
     }
     json["repeats"] = is_same.into();
+    json["difference"] = json!(difference);
     out.tell(&json);
     Ok(code(&run))
 }
 
 fn replay(path: &Path, args: &PeersArgs, out: &Output) -> Result<u8, String> {
     let stored = read(path)?;
-    let refuse = |reason: String| {
-        format!("{}: {reason}. Was it changed, or written by another version?", path.display())
-    };
-    let run = Run::replay(&stored).map_err(|error| refuse(error.to_string()))?;
-    let (old, new) = (stored.digest, run.stored.digest);
-    if old != new {
-        return Err(refuse(format!("its digest is {old:016x}, but the replay has {new:016x}")));
+    let invalid = |error| printable_lines(&format!("{}: {error}", path.display()));
+    match stored.verify().map_err(invalid)? {
+        Ok(run) => {
+            out.say("the stored answers give the same run, with the same digest");
+            let mut json = Report::write(&run, &name(path, "replayed"), args)?.say(out);
+            json["same"] = true.into();
+            out.tell(&json);
+            Ok(code(&run))
+        }
+        Err(difference) if stored.program() == PROGRAM_VERSION => {
+            Err(printable_lines(&explain(path, &stored, &difference)))
+        }
+        Err(difference) => {
+            say_lines(out, Colour::Yellow, &explain(path, &stored, &difference));
+            out.say(&format!(
+                "{}, which was written with it, still shows the run; --repeat gives its faults to \
+                 your Raft",
+                path.with_extension("jsonl").display()
+            ));
+            let program = stored.program();
+            out.tell(&json!({ "same": false, "program": program, "difference": difference }));
+            Ok(TOO_LITTLE)
+        }
     }
-    out.say("the stored answers give the same run, with the same digest");
-    out.tell(&Report::write(&run, &name(path, "replayed"), args)?.say(out));
-    Ok(code(&run))
+}
+
+/// Says why the stored answers do not give their run again, and where it begins to differ.
+fn explain(path: &Path, stored: &StoredRun, difference: &ReplayDifference) -> String {
+    let why = match stored.program() {
+        PROGRAM_VERSION => {
+            format!("it was changed, or another build of {PROGRAM_VERSION} wrote it")
+        }
+        program => format!(
+            "version {program} wrote it, and version {PROGRAM_VERSION} runs it another way, or it \
+             was changed"
+        ),
+    };
+    format!("{}: {why}\n{difference}", path.display())
 }
 
 /// The base name for the files of a second run. These files must not replace the first run's files.
@@ -117,6 +152,6 @@ fn read(path: &Path) -> Result<StoredRun, String> {
     let name = path.display();
     let bytes = std::fs::read(path).map_err(|error| format!("{name}: {error}"))?;
     let text = text::decode(&bytes).map_err(|error| format!("{name}: {error}"))?;
-    StoredRun::read(&text)
-        .map_err(|reason| format!("{name} is no complete .answers file: {reason}"))
+    let refuse = |reason| printable_lines(&format!("{name} cannot be read as answers: {reason}"));
+    StoredRun::read(&text).map_err(refuse)
 }

@@ -1,0 +1,129 @@
+//! Replays a stored run without the child, and finds the first difference from it.
+//!
+//! A replay executes the stored plan again, and gives each question its stored answer. That works
+//! only while the simulator asks the stored questions. Another version may draw other delays or
+//! direct a scenario differently, and no answer exists for a question that was never asked.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use super::error::ChildError;
+use super::prints::shortened;
+use super::protocol::Child;
+use super::run::{Defect, Run};
+use super::stored::StoredRun;
+
+/// The first difference between a stored run and its replay.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(tag = "in", rename_all = "snake_case")]
+pub enum ReplayDifference {
+    /// The replay asks another question, or one of the two runs ends before the other.
+    Question {
+        /// The number of the question, from 1.
+        number: usize,
+        /// The stored question. None if the stored run has ended.
+        was: Option<String>,
+        /// The question of the replay. None if the replay has ended.
+        is: Option<String>,
+    },
+    /// The replay refuses an answer that the stored run accepted.
+    Answer {
+        /// The number of the question, from 1.
+        number: usize,
+        /// The stored answer.
+        was: String,
+        /// What is wrong with it.
+        reason: String,
+    },
+    /// All questions are the same, but the answers result in other events.
+    Digest {
+        /// The stored digest, in hexadecimal.
+        was: String,
+        /// The digest of the replay.
+        is: String,
+    },
+}
+
+impl StoredRun {
+    /// Replays the run. The inner result is the stored run, or the first difference from it.
+    ///
+    /// # Errors
+    /// The plan is not valid.
+    pub fn verify(&self) -> Result<Result<Run, ReplayDifference>, ChildError> {
+        let mut replay = Replay::new(self);
+        let result = Run::with(&mut replay, &self.plan);
+        let Replay { answered, unexpected, .. } = replay;
+        let was = self.exchanges.get(answered).map(|next| next.question.clone());
+        let number = answered + 1;
+        if unexpected.is_some() {
+            return Ok(Err(ReplayDifference::Question { number, was, is: unexpected }));
+        }
+        let run = result?;
+        if was.is_none() && run.stored.digest == self.digest {
+            return Ok(Ok(run));
+        }
+        Ok(Err(match run.defect {
+            Some(Defect::Child(ChildError::Protocol { reason, answer, .. })) if was.is_some() => {
+                ReplayDifference::Answer { number: answered, was: answer, reason }
+            }
+            _ if was.is_some() => ReplayDifference::Question { number, was, is: None },
+            _ => {
+                let [was, is] = [self.digest, run.stored.digest].map(|it| format!("{it:016x}"));
+                ReplayDifference::Digest { was, is }
+            }
+        }))
+    }
+}
+
+impl fmt::Display for ReplayDifference {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Question { number, was, is } => {
+                let [was, is] = [was, is]
+                    .map(|line| shortened(line.as_deref().unwrap_or("none: the run has ended")));
+                write!(f, "the first difference is question {number}\n  was: {was}\n  is:  {is}")
+            }
+            Self::Answer { number, was, reason } => write!(
+                f,
+                "the first difference is answer {number}, which is now refused: {reason}\n  {was}"
+            ),
+            Self::Digest { was, is } => write!(
+                f,
+                "all questions are the same, but the answers give other events: the digest was \
+                 {was}, but the replay has {is}"
+            ),
+        }
+    }
+}
+
+/// Takes the place of the child in a replay. It returns the stored answers as long as the questions
+/// match the stored questions.
+pub(super) struct Replay<'a> {
+    stored: &'a StoredRun,
+    answered: usize,
+    /// The question that has no stored answer.
+    unexpected: Option<String>,
+}
+
+impl<'a> Replay<'a> {
+    pub(super) fn new(stored: &'a StoredRun) -> Self {
+        Self { stored, answered: 0, unexpected: None }
+    }
+}
+
+impl Child for Replay<'_> {
+    fn ask(&mut self, question: &str) -> Result<String, ChildError> {
+        match (self.stored.exchanges.get(self.answered), &self.stored.unanswered) {
+            (Some(next), _) if next.question == question => {
+                self.answered += 1;
+                Ok(next.answer.clone())
+            }
+            (None, Some(error)) => Err(error.clone()),
+            _ => {
+                self.unexpected = Some(question.into());
+                Err(ChildError::NotStored(self.answered as u64 + 1))
+            }
+        }
+    }
+}
