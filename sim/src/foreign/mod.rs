@@ -23,7 +23,7 @@ mod prints;
 mod process;
 mod protocol;
 mod recovery;
-mod replay;
+pub(crate) mod replay;
 mod run;
 mod stored;
 
@@ -32,6 +32,5 @@ pub use self::directed::Directed;
 pub use self::error::ChildError;
 pub use self::plan::{Faults, Plan};
 pub use self::process::Program;
-pub use self::replay::ReplayDifference;
 pub use self::run::{Defect, Run};
 pub use self::stored::StoredRun;

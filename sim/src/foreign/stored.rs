@@ -80,11 +80,6 @@ impl StoredRun {
         Ok(Self { plan, digest, program, exchanges, unanswered })
     }
 
-    /// The version of `raft-sim` that made the run. It comes from a file, so it can be any text.
-    pub fn program(&self) -> &str {
-        &self.program
-    }
-
     /// Compares two runs. Returns a text with the first question that they answer differently, and
     /// with both answers. Returns none if all questions and answers are equal.
     pub fn first_difference(&self, other: &Self) -> Option<String> {

@@ -12,7 +12,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use raft_labs::{ChildProgram, Lab};
-use raft_sim::foreign::{Check, Program, ReplayDifference, Run, StoredRun, check_protocol};
+use raft_sim::foreign::{Check, Program, Run, StoredRun, check_protocol};
+use raft_sim::internal::{ReplayDifference, program_of, verify_answers};
 use raft_sim::{PROGRAM_VERSION, text};
 use serde_json::json;
 
@@ -76,7 +77,7 @@ fn repeat(
     let run = Run::new(program, &stored.plan).map_err(|error| error.to_string())?;
     let is_same = stored.first_difference(&run.stored).is_none();
     // If the stored answers lead to other questions, the user's Raft is not the reason.
-    let difference = if is_same { None } else { stored.verify().ok().and_then(Result::err) };
+    let difference = if is_same { None } else { verify_answers(stored).ok().and_then(Result::err) };
     match &difference {
         Some(difference @ ReplayDifference::Question { .. }) => {
             say_lines(out, Colour::Yellow, &explain(path, stored, difference));
@@ -100,7 +101,7 @@ fn repeat(
 fn replay(path: &Path, args: &PeersArgs, out: &Output) -> Result<u8, String> {
     let stored = read(path)?;
     let invalid = |error| printable_lines(&format!("{}: {error}", path.display()));
-    match stored.verify().map_err(invalid)? {
+    match verify_answers(&stored).map_err(invalid)? {
         Ok(run) => {
             out.say("the stored answers give the same run, with the same digest");
             let mut json = Report::write(&run, &name(path, "replayed"), args)?.say(out);
@@ -108,7 +109,7 @@ fn replay(path: &Path, args: &PeersArgs, out: &Output) -> Result<u8, String> {
             out.tell(&json);
             Ok(code(&run))
         }
-        Err(difference) if stored.program() == PROGRAM_VERSION => {
+        Err(difference) if program_of(&stored) == PROGRAM_VERSION => {
             Err(printable_lines(&explain(path, &stored, &difference)))
         }
         Err(difference) => {
@@ -118,7 +119,7 @@ fn replay(path: &Path, args: &PeersArgs, out: &Output) -> Result<u8, String> {
                  your Raft",
                 path.with_extension("jsonl").display()
             ));
-            let program = stored.program();
+            let program = program_of(&stored);
             out.tell(&json!({ "same": false, "program": program, "difference": difference }));
             Ok(TOO_LITTLE)
         }
@@ -127,7 +128,7 @@ fn replay(path: &Path, args: &PeersArgs, out: &Output) -> Result<u8, String> {
 
 /// Says why the stored answers do not give their run again, and where it begins to differ.
 fn explain(path: &Path, stored: &StoredRun, difference: &ReplayDifference) -> String {
-    let why = match stored.program() {
+    let why = match program_of(stored) {
         PROGRAM_VERSION => {
             format!("it was changed, or another build of {PROGRAM_VERSION} wrote it")
         }
