@@ -1,17 +1,17 @@
 //! These tests break one rule at a time. The search must then find a violation.
 
+use raft_core::MemStorage;
 use raft_core::eraftpb::HardState;
-use raft_core::rules::{self, TermCheck, TermVerdict, VoteVerdict};
-use raft_core::{MemStorage, Rules};
+use raft_test_support::BrokenRule;
 
 use crate::peer::Setup;
 use crate::world::Bounds;
 use crate::{change_of_all, disk, empty, figure_8, search, small, sound};
 
-/// Searches with these rules, and expects a violation of `property`.
-fn notices(name: &str, rules: Rules, bounds: Bounds, disks: [MemStorage; 3], property: &str) {
-    let setup = Setup { rules, ..sound() };
-    finds(name, setup, bounds, disks, property);
+/// Searches with the broken rule, and expects a violation of `property`.
+fn notices(broken: BrokenRule, bounds: Bounds, disks: [MemStorage; 3], property: &str) {
+    let setup = Setup { rules: broken.rules(), ..sound() };
+    finds(&format!("{broken:?}"), setup, bounds, disks, property);
 }
 
 fn finds(name: &str, setup: Setup, bounds: Bounds, disks: [MemStorage; 3], property: &str) {
@@ -22,81 +22,61 @@ fn finds(name: &str, setup: Setup, bounds: Bounds, disks: [MemStorage; 3], prope
 
 #[test]
 fn it_notices_a_vote_for_everybody_who_asks() {
-    let rules = Rules { grant_vote: |_| VoteVerdict::Grant, ..Rules::default() };
-    notices("votes for all", rules, small(), empty(), "went backwards");
+    notices(BrokenRule::VoteForAll, small(), empty(), "went backwards");
 }
 
 #[test]
 fn it_notices_a_vote_that_is_forgotten_within_the_term() {
-    let rules = Rules { vote_in_term: |_, _, _| 0, ..Rules::default() };
-    notices("forgotten votes", rules, small(), empty(), "went backwards");
+    notices(BrokenRule::ForgetVotes, small(), empty(), "went backwards");
 }
 
 #[test]
 fn it_notices_a_vote_for_an_older_log() {
-    let grant_vote = |request: &rules::VoteRequest| match rules::grant_vote(request) {
-        VoteVerdict::LogBehind { .. } => VoteVerdict::Grant,
-        verdict => verdict,
-    };
-    let rules = Rules { grant_vote, ..Rules::default() };
-    notices("older logs win", rules, small(), empty(), "leader completeness");
+    notices(BrokenRule::VoteForOlderLog, small(), empty(), "leader completeness");
 }
 
 #[test]
 fn it_notices_a_quorum_that_is_no_majority() {
-    let rules = Rules { quorum: |voters| voters / 2, ..Rules::default() };
-    notices("half is enough", rules, small(), empty(), "election safety");
+    notices(BrokenRule::HalfIsEnough, small(), empty(), "election safety");
 }
 
 #[test]
 fn it_notices_entries_of_older_terms_that_commit_by_counting() {
-    let leader_commit = |question: &rules::CommitCheck| question.quorum_index;
-    let rules = Rules { leader_commit, ..Rules::default() };
     let (disks, bounds) = figure_8();
-    notices("counting old terms", rules, bounds, disks, "leader completeness");
+    notices(BrokenRule::CommitQuorumIndex, bounds, disks, "leader completeness");
 }
 
 #[test]
 fn it_notices_an_append_without_the_consistency_check() {
-    let log_matches = |_, own_term: Option<u64>| own_term.is_some();
-    let rules = Rules { log_matches, ..Rules::default() };
     let disks = [disk(&[1, 1], 2), disk(&[1, 2], 2), disk(&[1, 2, 2], 2)];
     let bounds = Bounds { max_term: 3, proposals: 0, ..small() };
-    notices("no check", rules, bounds, disks, "log matching");
+    notices(BrokenRule::AppendByIndex, bounds, disks, "log matching");
 }
 
 #[test]
 fn it_notices_a_follower_that_keeps_what_conflicts() {
-    let rules = Rules { conflicts: |_, _| false, ..Rules::default() };
     let (disks, bounds) = figure_8();
-    notices("conflicts stay", rules, bounds, disks, "state machine safety");
+    notices(BrokenRule::KeepConflicts, bounds, disks, "state machine safety");
 }
 
 #[test]
 fn it_notices_a_heartbeat_that_commits_what_was_not_checked() {
-    let rules = Rules { heartbeat_commit: |committed, _| committed, ..Rules::default() };
     // The new leader commits its first entry at index 3. The third peer has another entry there,
     // which it must not commit.
     let disks = [disk(&[1, 2], 2), disk(&[1, 2], 2), disk(&[1, 1, 1], 2)];
     let bounds = Bounds { max_term: 3, proposals: 0, beats: 1, ..small() };
-    notices("heartbeats", rules, bounds, disks, "state machine safety");
+    notices(BrokenRule::RashHeartbeats, bounds, disks, "state machine safety");
 }
 
 #[test]
 fn it_notices_a_leader_that_does_not_hear_of_newer_terms() {
-    let compare_terms = |question: &TermCheck| match question.theirs > question.own {
-        true => TermVerdict::StepDown,
-        false => TermVerdict::Current,
-    };
-    let rules = Rules { compare_terms, ..Rules::default() };
-    notices("old terms", rules, small(), empty(), "election safety");
+    notices(BrokenRule::ObeyOldTerms, small(), empty(), "election safety");
 }
 
 #[test]
 fn it_notices_new_members_that_decide_alone() {
     let (disks, bounds, change) = change_of_all();
-    let rules = Rules { joint_tally: |incoming, _| incoming, ..Rules::default() };
-    let setup = Setup { rules, change, ..sound() };
+    let setup = Setup { rules: BrokenRule::NewVotersElect.rules(), change, ..sound() };
     // The violation is 18 steps away.
     let bounds = Bounds { max_states: 400_000.max(bounds.max_states), ..bounds };
     finds("new voters alone", setup, bounds, disks, "leader completeness");
@@ -104,18 +84,16 @@ fn it_notices_new_members_that_decide_alone() {
 
 #[test]
 fn it_notices_reads_that_an_older_answer_confirms() {
-    let rules = Rules { reads_confirmed: |_, sent, _| sent, ..Rules::default() };
     let bounds = Bounds { led: true, reads: 2, proposals: 0, ..small() };
-    notices("older answers", rules, bounds, empty(), "stale read");
+    notices(BrokenRule::ReadUnconfirmed, bounds, empty(), "stale read");
 }
 
 #[test]
 fn it_notices_reads_before_a_leader_knows_what_is_committed() {
-    let rules = Rules { may_read: |_, _| true, ..Rules::default() };
     let mut disks = [disk(&[1], 1), disk(&[1], 1), disk(&[1], 1)];
     disks[0].set_hard_state(HardState { term: 1, vote: 0, commit: 1 });
     let bounds = Bounds { reads: 1, beats: 1, proposals: 0, ..small() };
-    notices("early reads", rules, bounds, disks, "stale read");
+    notices(BrokenRule::ReadAtOnce, bounds, disks, "stale read");
 }
 
 /// Here the rules are correct, but the driver is not.

@@ -3,8 +3,7 @@
 
 use std::panic::catch_unwind;
 
-use raft_core::Rules;
-use raft_core::rules::{self, Rejection, VoteVerdict};
+use raft_test_support::BrokenRule;
 
 use crate::persistence::{figure_8, figure_8_unreliable, persist_one};
 use crate::server::Fault;
@@ -22,21 +21,13 @@ fn notices<F: Future<Output = ()> + 'static>(setup: Setup, test: fn(Tester) -> F
 
 #[test]
 fn figure_8_notices_votes_that_are_given_twice() {
-    let grant_vote = |request: &rules::VoteRequest| match rules::grant_vote(request) {
-        VoteVerdict::AlreadyVoted(_) => VoteVerdict::Grant,
-        verdict => verdict,
-    };
-    let rules = Rules { grant_vote, ..Rules::default() };
+    let rules = BrokenRule::VoteTwice.rules();
     notices(Setup { rules, ..Setup::of(5) }, figure_8);
 }
 
 #[test]
 fn figure_8_unreliable_notices_a_leader_that_steps_back_entry_by_entry() {
-    let next_after_rejection = |rejection: &Rejection| {
-        let &Rejection { rejected, matched, .. } = rejection;
-        rules::next_after_rejection(rejection).map(|_| rejected.max(matched + 1))
-    };
-    let rules = Rules { next_after_rejection, ..Rules::default() };
+    let rules = BrokenRule::StepBackByOne.rules();
     notices(Setup { rules, ..Setup::of(5).unreliable() }, figure_8_unreliable);
 }
 

@@ -25,7 +25,6 @@ mod diff;
 mod env;
 mod files;
 mod quorum;
-mod rules;
 mod runner;
 mod safety;
 mod script;

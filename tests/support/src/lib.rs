@@ -1,16 +1,19 @@
 //! The environment of the peers in a test: disks, a network and random numbers.
 //!
 //! A test connects them to peers of `raft-core`, decides what happens next, and checks the results.
+//! With a [`BrokenRule`], it shows that its checks notice a wrong Raft.
 
 #![allow(missing_docs, reason = "nobody publishes this crate")]
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod app;
+mod broken_rules;
 mod disk;
 mod network;
 mod rng;
 
 pub use app::{App, hash};
+pub use broken_rules::BrokenRule;
 pub use disk::{Disk, Snapshots, Write, persist};
 pub use network::Network;
 pub use rng::{Rng, mix};

@@ -2,11 +2,10 @@
 
 use raft_core::eraftpb::{ConfState, Entry, HardState};
 use raft_core::{Appends, Config, RawNode, ReadOnly, Ready, Rules, SelfAck};
-use raft_test_support::{App, Disk, Snapshots, Write};
+use raft_test_support::{App, BrokenRule, Disk, Snapshots, Write};
 
 use super::node::{AppendWork, Node};
 use super::{Env, refused};
-use crate::rules::Breach;
 use crate::script::{Call, Flag};
 use crate::{Result, Trouble, nonsense};
 
@@ -30,9 +29,9 @@ impl Env {
         template.applied = preload.index.max(preload.commit());
         behaviour(call, &mut template)?;
         limits(call, &mut template)?;
-        for breach in call.list::<Breach>("rules")?.unwrap_or_default() {
+        for broken in call.list::<BrokenRule>("rules")?.unwrap_or_default() {
             let mut rules = Rules::clone(&template.rules);
-            breach.apply(&mut rules);
+            broken.apply(&mut rules);
             template.rules = rules.into();
             self.lawless = true;
         }
