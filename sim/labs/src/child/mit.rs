@@ -23,6 +23,12 @@ const FILES: &[(&str, &str)] = embed![
     "sync/sync.go",
 ];
 
+/// The child finds the student's fields with the recorder's code.
+const RECORDER: &[(&str, &str)] = &[
+    ("recorder/export.go", include_str!("../../go/recorder/mit/export.go")),
+    ("recorder/recorder.go", include_str!("../../go/recorder/mit/recorder.go")),
+];
+
 const SAVES_NOTHING: &str = "persist() is empty (lab 3C), so expect findings after each crash.";
 const NO_SNAPSHOTS: &str =
     "Snapshots are not tried, because Snapshot(index, snapshot) is missing or empty.";
@@ -37,6 +43,7 @@ pub(super) fn prepare(overlay: &mut Overlay) -> Result<Prepared> {
         return Err(Error::Unwritten("RequestVote"));
     }
     sources::add(overlay, FILES);
+    sources::add(overlay, RECORDER);
     redirect_calls(overlay)?;
     sources::replace_import(overlay, &files, "sync", "sync")?;
     recover_in_goroutines(overlay, &files, &code)?;

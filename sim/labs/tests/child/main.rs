@@ -9,6 +9,7 @@ mod run;
 mod student;
 
 mod with_go {
+    mod field_names;
     mod mit;
     mod tinykv;
 }

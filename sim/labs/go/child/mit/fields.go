@@ -2,33 +2,21 @@
 
 package main
 
-// Finds fields in the student's structs by name and type.
+// Reads fields of the student's structs. The recorder has the table of their names, and the search.
 
 import (
 	"reflect"
-	"regexp"
-	"slices"
-	"strings"
 	"sync"
+
+	recorder "raftsim/recorder"
 )
 
-// maxNesting reaches a field such as rf.state.log.entries.
-const maxNesting = 2
-
 type field struct {
-	fits  func(reflect.Type) bool
-	names []*regexp.Regexp
+	names recorder.Names
 	paths sync.Map // from a struct's type to the field's indexes, which are nil if it has none
 }
 
-// newField takes patterns for the name in lower case without underscores, the likeliest first.
-func newField(fits func(reflect.Type) bool, names ...string) *field {
-	f := &field{fits: fits}
-	for _, name := range names {
-		f.names = append(f.names, regexp.MustCompile("^(?:"+name+")$"))
-	}
-	return f
-}
+func newField(names recorder.Names) *field { return &field{names: names} }
 
 // in returns the field of a struct or of a pointer to one. The result is not valid if there is none.
 func (f *field) in(value reflect.Value) reflect.Value {
@@ -43,54 +31,28 @@ func (f *field) in(value reflect.Value) reflect.Value {
 	if path == nil || err != nil {
 		return reflect.Value{}
 	}
-	return found
+	if isNumber(found.Type()) {
+		return found // a nil *int is a field too: it can mean "no vote"
+	}
+	return reflect.Indirect(found)
 }
 
-func (f *field) path(t reflect.Type) (path []int) {
+func (f *field) path(t reflect.Type) []int {
 	if known, ok := f.paths.Load(t); ok {
 		return known.([]int)
 	}
-	for depth := 0; depth <= maxNesting && path == nil; depth++ {
-		for i := 0; i < len(f.names) && path == nil; i++ {
-			path = f.search(t, f.names[i], depth)
-		}
-	}
+	path := f.names.Path(t)
 	f.paths.Store(t, path)
 	return path
 }
 
-func (f *field) search(t reflect.Type, name *regexp.Regexp, depth int) []int {
-	for i := range t.NumField() {
-		member := t.Field(i)
-		if depth == 0 && name.MatchString(strings.ToLower(strings.ReplaceAll(member.Name, "_", ""))) && f.fits(member.Type) {
-			return []int{i}
-		}
-		if inner := pointee(member.Type); depth > 0 && inner.Kind() == reflect.Struct && inner.PkgPath() == t.PkgPath() {
-			if path := f.search(inner, name, depth-1); path != nil {
-				return slices.Insert(path, 0, i)
-			}
-		}
-	}
-	return nil
-}
+func isBool(t reflect.Type) bool { return t.Kind() == reflect.Bool }
 
-func pointee(t reflect.Type) reflect.Type {
-	if t.Kind() == reflect.Pointer {
-		return t.Elem()
-	}
-	return t
-}
-
-func isBool(t reflect.Type) bool      { return t.Kind() == reflect.Bool }
-func isInterface(t reflect.Type) bool { return t.Kind() == reflect.Interface }
 func isBytes(t reflect.Type) bool {
 	return t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8
 }
 
-func isNumber(t reflect.Type) bool {
-	_, ok := number(reflect.Zero(pointee(t)))
-	return ok
-}
+func isNumber(t reflect.Type) bool { return recorder.IsNumber(recorder.Pointee(t)) }
 
 // number reads any integer, also an atomic one or one behind a pointer.
 func number(value reflect.Value) (int64, bool) {

@@ -9,28 +9,27 @@ import (
 	"reflect"
 
 	"raftsim/protocol"
+	recorder "raftsim/recorder"
 )
 
 const nobody = int64(-1)
 
 var (
-	voteField   = newField(isNumber, `voted?(for|to)(id)?`)
-	roleField   = newField(isRole, `(cur|curr|current|my|raft|server|node|peer)?(role|state|status|identity)`)
-	commitField = newField(isNumber, `(last)?commit(t?ed)?(index|idx|id)?`)
-	logField    = newField(isLog, `(raft|rf)?logs?(entries|entry|entrys|list)?`, `entries|entrys|ents|taillog`)
+	voteField   = newField(recorder.Vote)
+	roleField   = newField(recorder.Role)
+	commitField = newField(recorder.Commit)
+	logField    = newField(recorder.Log)
 
-	entryTermField    = newField(isNumber, `term`, `(log|entry|command|received?|leader|current)term|term(id|num|number|received)`)
-	entryCommandField = newField(isInterface, `command|cmd`, `.*`)
+	entryTermField    = newField(recorder.EntryTerm)
+	entryCommandField = newField(recorder.EntryCommand)
 )
 
-func isRole(t reflect.Type) bool { return isNumber(t) || t.Kind() == reflect.String }
-
-func isLog(t reflect.Type) bool {
-	if t.Kind() != reflect.Slice {
-		return false
+// logOf returns the log if its entries have commands, which locate needs to find their indexes.
+func logOf(raft reflect.Value) reflect.Value {
+	if log := logField.in(raft); log.IsValid() && entryCommandField.path(log.Type().Elem()) != nil {
+		return log
 	}
-	entry := pointee(t.Elem())
-	return entry.Kind() == reflect.Struct && entryTermField.path(entry) != nil && entryCommandField.path(entry) != nil
+	return reflect.Value{}
 }
 
 // A layout says what the values in the student's fields mean.
@@ -59,7 +58,7 @@ func learnLayout(raft reflect.Value, peers int) *layout {
 	}
 	require(l.hasVote, "vote", "`votedFor int` that begins as -1")
 	require(hasCommit, "commit index", "`commitIndex int`")
-	require(logField.in(raft).IsValid(), "log", "`log []Entry` with Term and Command")
+	require(logOf(raft).IsValid(), "log", "`log []Entry` with Term and Command")
 	return l
 }
 
@@ -68,6 +67,7 @@ func roleOf(raft reflect.Value) any {
 	if value, ok := number(role); ok {
 		return value
 	}
+	// A flag such as isLeader always gives the same text, as it cannot show a candidate.
 	return role.String()
 }
 
@@ -93,7 +93,7 @@ func (l *layout) observe(p *peer, a *protocol.Answer) {
 	if commit, ok := number(commitField.in(raft)); ok {
 		state["commit"] = max(commit+l.shift, 0)
 	}
-	if slice := logField.in(raft); slice.IsValid() {
+	if slice := logOf(raft); slice.IsValid() {
 		// A Raft may shorten its log now and save the snapshot later.
 		p.raiseSnapshot(findSnapshot(p.persister, raft))
 		log := l.locate(readEntries(slice), p.snapshot, p.cluster.proposals)
@@ -107,7 +107,7 @@ func (l *layout) observe(p *peer, a *protocol.Answer) {
 }
 
 func readEntries(slice reflect.Value) []protocol.Entry {
-	entryType := pointee(slice.Type().Elem())
+	entryType := slice.Type().Elem()
 	termPath, commandPath := entryTermField.path(entryType), entryCommandField.path(entryType)
 	entries := make([]protocol.Entry, slice.Len())
 	for i := range entries {

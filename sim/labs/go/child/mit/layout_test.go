@@ -63,3 +63,38 @@ func TestFieldsAreFoundBehindPointersAndInGroups(t *testing.T) {
 		t.Errorf("log: got %s", got)
 	}
 }
+
+func TestASimilarFieldDoesNotHideTheRightOne(t *testing.T) {
+	type entry struct {
+		Term int
+		Msg  any
+	}
+	type log struct{ entries []entry }
+	type Raft struct {
+		voteTotal, votedFor int
+		status              bool
+		state               int
+		pendingLog, queue   []entry
+		saved               log
+	}
+	type request struct {
+		LastEntry           entry
+		LogTerm, LeaderTerm int
+	}
+	for _, test := range []struct {
+		field *field
+		in    any
+		want  string
+	}{
+		{voteField, Raft{}, "votedFor"},
+		{roleField, Raft{}, "state"},
+		{logField, Raft{}, "entries"},
+		{entryCommandField, entry{}, "Msg"},
+		{termField, request{}, "LeaderTerm"},
+	} {
+		owner := reflect.TypeOf(test.in)
+		if got := owner.FieldByIndex(test.field.path(owner)).Name; got != test.want {
+			t.Errorf("got %q, want %q", got, test.want)
+		}
+	}
+}

@@ -6,33 +6,24 @@ package main
 
 import (
 	"reflect"
-	"strings"
 
 	"raftsim/protocol"
+	recorder "raftsim/recorder"
 )
 
 var (
-	termField     = newField(isNumber, `term`, `(cur|curr|current|leader|candidate|follower|reply|my|sender)s?term`)
-	indexField    = newField(isNumber, `(candidate|leader)?(pre|prev|previous|last)(log|entry|included?)?(index|idx)`)
-	logTermField  = newField(isNumber, `(candidate|leader)?(pre|prev|previous|last)(log|entry|included?)?term`)
-	commitOfField = newField(isNumber, `(leader)?commit(ted)?(index|idx)?`)
-	entriesField  = newField(isLog, `.*`)
-	successField  = newField(isBool, `(is)?(vote)?grant(ed)?`, `(is)?(succ|success|succeed|succeeded|accept|accepted)`)
-	preVoteField  = newField(isBool, `(is)?pre(vote|election)?`)
+	termField     = newField(recorder.MessageTerm)
+	indexField    = newField(recorder.MessageIndex)
+	logTermField  = newField(recorder.MessageLogTerm)
+	commitOfField = newField(recorder.MessageCommit)
+	entriesField  = newField(recorder.MessageEntries)
+	successField  = newField(recorder.MessageYes)
+	preVoteField  = newField(recorder.MessagePreVote)
 )
 
-// kind returns the type of a call in the words of a recording, or else the student's name.
 func (c *call) kind() string {
-	name, flag := strings.ToLower(c.method), preVoteField.in(c.request.body)
-	if strings.Contains(name, "prevote") || strings.HasPrefix(name, "pre") || flag.IsValid() && flag.Bool() {
-		return "pre_vote"
-	}
-	for _, kind := range []string{"vote", "snapshot", "append", "heartbeat"} {
-		if strings.Contains(name, kind) {
-			return kind
-		}
-	}
-	return c.method
+	flag := preVoteField.in(c.request.body)
+	return recorder.CallType(c.method, flag.IsValid() && flag.Bool())
 }
 
 // describe returns the line `send` of a message.

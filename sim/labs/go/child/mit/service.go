@@ -10,6 +10,7 @@ import (
 	"reflect"
 
 	"raftsim/protocol"
+	recorder "raftsim/recorder"
 )
 
 // snapshotMark begins each snapshot, so that it is found even inside the student's own encoding.
@@ -17,12 +18,12 @@ const snapshotMark = "raft-sim snapshot"
 
 // The fields of ApplyMsg. Until 2017 it has Index, and no CommandValid.
 var (
-	commandValidField  = newField(isBool, `commandvalid`)
-	commandIndexField  = newField(isNumber, `commandindex`, `index`)
-	snapshotValidField = newField(isBool, `snapshotvalid`, `usesnapshot`)
-	snapshotDataField  = newField(isBytes, `snapshot`, `.*`)
-	snapshotIndexField = newField(isNumber, `snapshotindex`)
-	snapshotTermField  = newField(isNumber, `snapshotterm`)
+	commandValidField  = newField(recorder.Named(isBool, `commandvalid`))
+	commandIndexField  = newField(recorder.Named(isNumber, `commandindex`, `index`))
+	snapshotValidField = newField(recorder.Named(isBool, `snapshotvalid`, `usesnapshot`))
+	snapshotDataField  = newField(recorder.Named(isBytes, `snapshot`, `.*`))
+	snapshotIndexField = newField(recorder.Named(isNumber, `snapshotindex`))
+	snapshotTermField  = newField(recorder.Named(isNumber, `snapshotterm`))
 )
 
 // conditionalInstaller is a Raft of 2021 or 2022, which lets the service ask before it installs.

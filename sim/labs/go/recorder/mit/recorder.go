@@ -304,59 +304,122 @@ type recField []int
 const (
 	recIndexName    = `(index|idx|ind|id)`
 	recSnapshotName = `.*(include|snap|compact).*`
+	recOwnerName    = `(cur.*|raft|server|node|peer|my)`
+)
+
+// The names that students give their fields, in lower case and without `_`, the likeliest first.
+// If the recorder misses a field of yours, add its name here. `raft-sim peers` uses this table too.
+var (
+	// In Raft.
+	recTermNames = recNamed(recIsNumber, `cur.*term.*`, `(my|now)?term(id)?`)
+	recVoteNames = recNamed(recIsNumber, `voted?(for|to)(id)?`, `voted?(for|to).*`, `voted?`)
+	recRoleNames = append(
+		recNamed(recIsConstant, `.*role`, `stat(e|us) `+recOwnerName+`(stat(e|us)|type|identity) identity`, `mode|isleader`),
+		recNamed(recIs(reflect.Bool), `.*role`, recOwnerName+`?(stat(e|us)|type)|identity|mode|isleader`)...)
+	recCommitNames        = recNamed(recIsNumber, `(last)?commit(t?ed)?(log)?`+recIndexName+`?`, `(cur|high|max|last|log).*commit.*`+recIndexName)
+	recLogNames           = recNamed(recIsLog, `logs? (raft|rf)?logs?(entries|entrys?|list)? entries|entrys|ents|taillog`, `.*(log|entr).*`, `.*`)
+	recSnapshotIndexNames = recNamed(recIsNumber, `lastincluded?`+recIndexName, recSnapshotName+recIndexName)
+	recSnapshotTermNames  = recNamed(recIsNumber, recSnapshotName+`term`)
+	recLogOffsetNames     = recNamed(recIsNumber, `(log)?(offset|base|start|first)(log)?`+recIndexName+`?`, `index0`)
+
+	// In an entry.
+	recEntryTermNames    = recNamed(recIsNumber, `term (log|entry|command|received?|leader|cur.*)s?term|term(id|num|number|received)`, `.*term.*`)
+	recEntryIndexNames   = recNamed(recIsNumber, `(log|entry)?(index|idx)`, `commandindex`)
+	recEntryCommandNames = recNamed(recIs(reflect.Interface), `command|cmd`, `.*`)
+
+	// In a request or a reply.
+	recMessageTermNames    = recNamed(recIsNumber, `term (cur.*|leader|candidate|follower|reply|my|sender)s?term|term(id|num|number)`, `.*term.*`)
+	recMessageIndexNames   = recNamed(recIsNumber, `(candidate|leader)?pre.*`+recIndexName, `.*last.*log`+recIndexName, `.*(last|snap).*`+recIndexName, `.*index.*before.*`)
+	recMessageLogTermNames = recNamed(recIsNumber, `(candidate|leader)?pre.*term`, `.*(last|snap).*term`, `.*term.*before.*`)
+	recMessageEntriesNames = recNamed(recIsLog, `.*`)
+	recMessageCommitNames  = recNamed(recIsNumber, `(leader)?commit(ted)?(index|idx)?`, `.*commit.*`)
+	recMessagePreVoteNames = recNamed(recIs(reflect.Bool), `(is)?pre(vote|election)?`)
+	recMessageYesNames     = recNamed(recIs(reflect.Bool), `(is)?((vote)?grant(ed)?|succ|success|succeed(ed)?|accept(ed)?)`, `.*(succ|grant|accept|agree).*`, `ok|voted?|result`)
 )
 
 var recRaftType = reflect.TypeOf((*Raft)(nil)).Elem()
 
-// If the recorder misses a field of yours, add its name here, in lower case and without `_`.
 var recRaft = struct {
 	lock, peers, me, dead, persister, applyChannel recField
 	term, vote, role, commit                       recField
 	log, snapshotIndex, snapshotTerm, logOffset    recField
 }{
-	lock:          recFind(recRaftType, recIsLock, `mu`, `.*`),
-	peers:         recFind(recRaftType, recIs(reflect.Slice), `peers`),
-	me:            recFind(recRaftType, recIsNumber, `me`),
-	dead:          recFind(recRaftType, recIs(reflect.Int32), `dead`),
-	persister:     recFind(recRaftType, recIs(reflect.Struct), `persister`),
-	applyChannel:  recFind(recRaftType, recIsApplyChannel, `.*`),
-	term:          recFind(recRaftType, recIsNumber, `cur.*term.*`, `(my|now)?term(id)?`),
-	vote:          recFind(recRaftType, recIsNumber, `voted?(for|to).*`, `voted?`),
-	role:          recFind(recRaftType, recIsRole, `.*role`, `stat(e|us)`, `(cur.*|raft|server|node|peer|my)(stat(e|us)|type)`, `identity|mode|isleader`),
-	commit:        recFind(recRaftType, recIsNumber, `(last)?commit(t?ed)?(log)?`+recIndexName+`?`, `(cur|high|max|last|log).*commit.*`+recIndexName),
-	log:           recFind(recRaftType, recIsLog, `logs?`, `.*(log|entr).*`, `.*`),
-	snapshotIndex: recFind(recRaftType, recIsNumber, `lastincluded?`+recIndexName, recSnapshotName+recIndexName),
-	snapshotTerm:  recFind(recRaftType, recIsNumber, recSnapshotName+`term`),
-	logOffset:     recFind(recRaftType, recIsNumber, `(log)?(offset|base|start|first)(log)?`+recIndexName+`?`, `index0`),
+	lock:          recNamed(recIsLock, `mu`, `.*`).find(recRaftType),
+	peers:         recNamed(recIs(reflect.Slice), `peers`).find(recRaftType),
+	me:            recNamed(recIsNumber, `me`).find(recRaftType),
+	dead:          recNamed(recIs(reflect.Int32), `dead`).find(recRaftType),
+	persister:     recNamed(recIs(reflect.Struct), `persister`).find(recRaftType),
+	applyChannel:  recNamed(recIsApplyChannel, `.*`).find(recRaftType),
+	term:          recTermNames.find(recRaftType),
+	vote:          recVoteNames.find(recRaftType),
+	role:          recRoleNames.find(recRaftType),
+	commit:        recCommitNames.find(recRaftType),
+	log:           recLogNames.find(recRaftType),
+	snapshotIndex: recSnapshotIndexNames.find(recRaftType),
+	snapshotTerm:  recSnapshotTermNames.find(recRaftType),
+	logOffset:     recLogOffsetNames.find(recRaftType),
 }
 
-// recForeignField matches fields of a Raft that do not hold its present state.
-var recForeignField = regexp.MustCompile(`pending|waiting|args?$|msg$|^rf$|^raft$`)
+// recNames describes one field by guesses, which are tried in their order.
+type recNames []recGuess
 
-// recFind returns the field whose type fits and whose name matches the earliest pattern.
-// A nested field has two names: `snapshot.Index` is `index` and `snapshotindex`.
-func recFind(t reflect.Type, fits func(reflect.Type) bool, patterns ...string) recField {
-	for _, pattern := range patterns {
-		name := regexp.MustCompile(`^(` + pattern + `)$`)
-		for depth := 0; depth < 3; depth++ {
-			if field := recFindAt(recPointee(t), depth, "", fits, name); field != nil {
-				return field
+type recGuess struct {
+	fits     func(reflect.Type) bool
+	patterns []*regexp.Regexp
+}
+
+// recNamed makes a guess of each text. A text has one or more patterns with spaces between them.
+func recNamed(fits func(reflect.Type) bool, texts ...string) (names recNames) {
+	for _, text := range texts {
+		guess := recGuess{fits: fits}
+		for _, pattern := range strings.Fields(text) {
+			guess.patterns = append(guess.patterns, regexp.MustCompile(`^(?:`+pattern+`)$`))
+		}
+		names = append(names, guess)
+	}
+	return names
+}
+
+// recNestingMax reaches a field such as rf.state.log.entries.
+const recNestingMax = 2
+
+// find returns the field of the first guess that has one. Within a guess the outermost field wins,
+// and then the earliest pattern. So a message's term is `LeaderTerm`, and not `LastEntry.Term`.
+func (names recNames) find(t reflect.Type) recField {
+	for _, guess := range names {
+		for depth := 0; depth <= recNestingMax; depth++ {
+			for _, pattern := range guess.patterns {
+				search := recSearch{recPointee(t), guess.fits, pattern}
+				if field := search.at(search.root, depth, ""); field != nil {
+					return field
+				}
 			}
 		}
 	}
 	return nil
 }
 
-func recFindAt(t reflect.Type, depth int, outer string, fits func(reflect.Type) bool, pattern *regexp.Regexp) recField {
+type recSearch struct {
+	root    reflect.Type
+	fits    func(reflect.Type) bool
+	pattern *regexp.Regexp
+}
+
+// recForeignField matches fields of a Raft that do not hold its present state.
+var recForeignField = regexp.MustCompile(`pending|waiting|args?$|msg$`)
+
+// at searches the structs that are `depth` levels inside t, which is the type of the field `outer`.
+// A nested field has two names: `snapshot.Index` is `index` and `snapshotindex`.
+func (s recSearch) at(t reflect.Type, depth int, outer string) recField {
 	for i := 0; t.Kind() == reflect.Struct && i < t.NumField(); i++ {
 		name := strings.ToLower(strings.Replace(t.Field(i).Name, "_", "", -1))
 		inner := recPointee(t.Field(i).Type)
 		switch {
-		case inner.Kind() != reflect.Chan && recForeignField.MatchString(name):
-		case depth == 0 && fits(inner) && (pattern.MatchString(name) || pattern.MatchString(outer+name)):
+		case s.root.Name() == "Raft" && inner.Kind() != reflect.Chan && recForeignField.MatchString(name):
+		case depth == 0 && (s.pattern.MatchString(name) || s.pattern.MatchString(outer+name)) && s.fits(inner):
 			return recField{i}
-		case depth > 0 && name != "persister" && strings.HasPrefix(inner.PkgPath(), recRaftType.PkgPath()):
-			if rest := recFindAt(inner, depth-1, name, fits, pattern); rest != nil {
+		case depth > 0 && inner != s.root && name != "persister" && strings.HasPrefix(inner.PkgPath(), s.root.PkgPath()):
+			if rest := s.at(inner, depth-1, name); rest != nil {
 				return append(recField{i}, rest...)
 			}
 		}
@@ -378,16 +441,14 @@ func recIs(kind reflect.Kind) func(reflect.Type) bool {
 func recIsLock(t reflect.Type) bool { return t.Name() == "recMutex" }
 
 func recIsNumber(t reflect.Type) bool {
-	isAtomic := t.PkgPath() == "sync/atomic" && strings.Contains(strings.ToLower(t.Name()), "int")
+	isAtomic := t.PkgPath() == "sync/atomic" && (strings.HasPrefix(t.Name(), "Int") || strings.HasPrefix(t.Name(), "Uint"))
 	return isAtomic || t.Kind() >= reflect.Int && t.Kind() <= reflect.Uint64
 }
 
-func recIsRole(t reflect.Type) bool {
-	return recIsNumber(t) || t.Kind() == reflect.String || t.Kind() == reflect.Bool
-}
+func recIsConstant(t reflect.Type) bool { return recIsNumber(t) || t.Kind() == reflect.String }
 
 func recIsLog(t reflect.Type) bool {
-	return t.Kind() == reflect.Slice && recFind(t.Elem(), recIsNumber, `.*term.*`) != nil
+	return t.Kind() == reflect.Slice && recEntryTermNames.find(t.Elem()) != nil
 }
 
 func recIsApplyChannel(t reflect.Type) bool {
@@ -623,7 +684,7 @@ func (p *recPeer) logEvents(isLeader bool) (events []string) {
 	if snapshot > p.snapshot {
 		term := recRaft.snapshotTerm.number(p.raft)
 		if term <= 0 && first == snapshot && log.Len() > 0 {
-			term = fields.term.number(log.Index(0))
+			term = fields.entryTerm.number(log.Index(0))
 		}
 		events = append(events, p.compact(snapshot, term))
 	}
@@ -708,14 +769,14 @@ func (p *recPeer) entryEvents(log reflect.Value, fields *recFields, isLeader boo
 	same := 0
 	// Most calls find a long log unchanged, or longer.
 	last := len(p.entries) - 1
-	if p.handlers == 0 && 0 <= last && last < log.Len() && fields.term.number(log.Index(last)) == p.entries[last].term {
+	if p.handlers == 0 && 0 <= last && last < log.Len() && fields.entryTerm.number(log.Index(last)) == p.entries[last].term {
 		same = len(p.entries)
 	}
 	for ; same < log.Len() && same < len(p.entries); same++ {
 		entry, known := log.Index(same), p.entries[same]
 		// Comparing commands is slow. Only a handler replaces entries, and mostly near the end.
 		isAtRisk := p.handlers > 0 && log.Len()-same <= 64
-		if fields.term.number(entry) != known.term || isAtRisk && !reflect.DeepEqual(fields.command.value(entry), known.command) {
+		if fields.entryTerm.number(entry) != known.term || isAtRisk && !reflect.DeepEqual(fields.command.value(entry), known.command) {
 			break
 		}
 	}
@@ -725,7 +786,7 @@ func (p *recPeer) entryEvents(log reflect.Value, fields *recFields, isLeader boo
 	p.entries, p.hasLog = p.entries[:same], true
 	var texts []string
 	for i := same; i < log.Len(); i++ {
-		entry := recEntry{fields.term.number(log.Index(i)), fields.command.value(log.Index(i))}
+		entry := recEntry{fields.entryTerm.number(log.Index(i)), fields.command.value(log.Index(i))}
 		p.entries = append(p.entries, entry)
 		texts = append(texts, fmt.Sprintf("[%d,%s]", entry.term, recCommand(entry.command)))
 		if isLeader && entry.command != nil {
@@ -739,8 +800,8 @@ func (p *recPeer) entryEvents(log reflect.Value, fields *recFields, isLeader boo
 
 // recFields are the fields of an entry, a request or a reply.
 type recFields struct {
-	term, entryIndex, command                     recField
-	index, logTerm, entries, commit, preVote, yes recField
+	entryTerm, entryIndex, command                      recField
+	term, index, logTerm, entries, commit, preVote, yes recField
 }
 
 var recFieldsByType = map[reflect.Type]*recFields{} // under recGuard
@@ -748,15 +809,16 @@ var recFieldsByType = map[reflect.Type]*recFields{} // under recGuard
 func recFieldsOf(t reflect.Type) *recFields {
 	if recFieldsByType[t] == nil {
 		recFieldsByType[t] = &recFields{
-			term:       recFind(t, recIsNumber, `term`, `(cur.*|leader|candidate|follower|reply|log|entry|command)s?term`, `.*term.*`),
-			entryIndex: recFind(t, recIsNumber, `(log|entry)?(index|idx)`, `commandindex`),
-			command:    recFind(t, recIs(reflect.Interface), `command|cmd`, `.*`),
-			index:      recFind(t, recIsNumber, `pre.*`+recIndexName, `.*last.*log`+recIndexName, `.*(last|snap).*`+recIndexName, `.*index.*before.*`),
-			logTerm:    recFind(t, recIsNumber, `pre.*term`, `.*(last|snap).*term`, `.*term.*before.*`),
-			entries:    recFind(t, recIsLog, `.*`),
-			commit:     recFind(t, recIsNumber, `.*commit.*`),
-			preVote:    recFind(t, recIs(reflect.Bool), `(is)?pre(vote)?`),
-			yes:        recFind(t, recIs(reflect.Bool), `.*(succ|grant|accept|agree).*`, `ok|voted?|result`),
+			entryTerm:  recEntryTermNames.find(t),
+			entryIndex: recEntryIndexNames.find(t),
+			command:    recEntryCommandNames.find(t),
+			term:       recMessageTermNames.find(t),
+			index:      recMessageIndexNames.find(t),
+			logTerm:    recMessageLogTermNames.find(t),
+			entries:    recMessageEntriesNames.find(t),
+			commit:     recMessageCommitNames.find(t),
+			preVote:    recMessagePreVoteNames.find(t),
+			yes:        recMessageYesNames.find(t),
 		}
 	}
 	return recFieldsByType[t]
@@ -764,12 +826,17 @@ func recFieldsOf(t reflect.Type) *recFields {
 
 // isPlaceholder returns true for the unused entry at index 0.
 func (f *recFields) isPlaceholder(entry reflect.Value) bool {
-	return f.term.number(entry) <= 0 || f.entryIndex.index(entry) == 0 && f.command.value(entry) == nil
+	return f.entryTerm.number(entry) <= 0 || f.entryIndex.index(entry) == 0 && f.command.value(entry) == nil
 }
 
 func recMessageType(method string, args reflect.Value) string {
+	return recCallType(method, recFieldsOf(args.Type()).preVote.value(args) == true)
+}
+
+// recCallType returns the type of a call in the words of a recording, or else the student's name.
+func recCallType(method string, hasPreVoteFlag bool) string {
 	name := strings.ToLower(method)
-	if strings.Contains(name, "prevote") || recFieldsOf(args.Type()).preVote.value(args) == true {
+	if hasPreVoteFlag || strings.Contains(name, "prevote") || strings.HasPrefix(name, "pre") {
 		return "pre_vote"
 	}
 	for _, known := range []string{"vote", "snapshot", "append", "heartbeat"} {
