@@ -24,6 +24,29 @@ pub enum Course {
     TinyKv,
 }
 
+impl Course {
+    /// All courses, in the order in which a folder is tried. A lab of 2025 imports `labrpc` too, so
+    /// it comes before the older ones.
+    const ALL: [Self; 3] = [Self::TinyKv, Self::Mit2025, Self::Mit];
+
+    /// The end of an import path by which the course's Raft is recognised.
+    fn typical_import(self) -> &'static str {
+        match self {
+            Self::Mit => "labrpc",
+            Self::Mit2025 => "raftapi",
+            Self::TinyKv => "eraftpb",
+        }
+    }
+
+    /// True if the skeleton may have imports from the time of `GOPATH`, such as `"../labrpc"`.
+    pub(crate) fn may_predate_modules(self) -> bool {
+        match self {
+            Self::Mit => true,
+            Self::Mit2025 | Self::TinyKv => false,
+        }
+    }
+}
+
 /// A student's Raft. Its packages are named relative to [`Lab::root`], with `/`.
 #[derive(Clone, Debug)]
 pub struct Lab {
@@ -146,7 +169,6 @@ fn course_of(folder: &Path) -> Result<Option<Course>> {
     if !text.contains("Raft") || !Regex::new(r"(?m)^(type)?\s+Raft\s+struct")?.is_match(&text) {
         return Ok(None);
     }
-    let courses =
-        [("eraftpb\"", Course::TinyKv), ("raftapi\"", Course::Mit2025), ("labrpc\"", Course::Mit)];
-    Ok(courses.into_iter().find(|(import, _)| text.contains(import)).map(|(_, course)| course))
+    let is_imported = |course: &Course| text.contains(&format!("{}\"", course.typical_import()));
+    Ok(Course::ALL.into_iter().find(is_imported))
 }

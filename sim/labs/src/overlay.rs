@@ -10,7 +10,7 @@ use tempfile::TempDir;
 
 use crate::error::{Error, Result};
 use crate::go::Go;
-use crate::lab::{Course, Lab, read_source};
+use crate::lab::{Lab, read_source};
 
 /// A changed view of a lab. Files are named relative to [`Lab::root`], with `/`.
 ///
@@ -35,7 +35,7 @@ impl Overlay {
             // Go compiles code outside of a module as this version, too.
             overlay.put("go.mod", format!("module {}\n\ngo 1.21\n", lab.module));
         }
-        if lab.course == Course::Mit {
+        if lab.course.may_predate_modules() {
             overlay.modernise_imports()?;
         }
         Ok(overlay)

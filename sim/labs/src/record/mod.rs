@@ -71,6 +71,33 @@ pub struct TestRun {
     _folder: TempDir,
 }
 
+impl Course {
+    /// Adds the course's recorder to the lab, and returns the packages with tests.
+    fn add_recorder(self, overlay: &mut Overlay) -> Result<Vec<String>> {
+        match self {
+            Self::Mit | Self::Mit2025 => mit::add_recorder(overlay),
+            Self::TinyKv => tinykv::add_recorder(overlay),
+        }
+    }
+
+    /// False for a test that a recording cannot describe.
+    fn can_record(self, test: &str) -> bool {
+        match self {
+            Self::Mit | Self::Mit2025 => true,
+            Self::TinyKv => tinykv::is_recordable(test),
+        }
+    }
+
+    /// True if the tests leave files in the temporary folder, such as TinyKV's databases. Each test
+    /// then gets a folder that is removed after it.
+    fn needs_own_temp_folder(self) -> bool {
+        match self {
+            Self::Mit | Self::Mit2025 => false,
+            Self::TinyKv => true,
+        }
+    }
+}
+
 impl Recorder {
     /// Builds the tests that `options` selects.
     ///
@@ -123,10 +150,7 @@ impl Recorder {
                 overlay.put(&file, "package raft\n");
             }
         }
-        let packages = match lab.course {
-            Course::Mit | Course::Mit2025 => mit::add_recorder(&mut overlay)?,
-            Course::TinyKv => tinykv::add_recorder(&mut overlay)?,
-        };
+        let packages = lab.course.add_recorder(&mut overlay)?;
         Ok((overlay, packages))
     }
 
@@ -187,7 +211,7 @@ impl Recorder {
         }
         let mut command = Command::new(program);
         command.current_dir(src.join(package)).stdin(Stdio::null());
-        if lab.course == Course::TinyKv {
+        if lab.course.needs_own_temp_folder() {
             command.env("TMPDIR", folder).env("TMP", folder);
         }
         Ok(command)
@@ -200,7 +224,7 @@ fn declared_tests(overlay: &Overlay, package: &str) -> Result<Vec<String>> {
     for file in overlay.lab().go_files(package) {
         names.extend(test.captures_iter(&overlay.read(&file)?).map(|found| found[1].to_owned()));
     }
-    names.retain(|name| overlay.lab().course != Course::TinyKv || tinykv::is_recordable(name));
+    names.retain(|name| overlay.lab().course.can_record(name));
     Ok(names)
 }
 
