@@ -11,7 +11,7 @@ use crate::values::Message;
 /// The recorder remembers about this many sent messages, to match each arrival with its sending.
 const WINDOW: usize = 10_000;
 
-struct Sent {
+struct SentMessage {
     id: u64,
     message: Message,
     has_arrived: bool,
@@ -26,7 +26,7 @@ pub(crate) struct Output {
     virtual_us: Option<u64>,
     last_us: u64,
     /// The newest comes first.
-    sent: VecDeque<Sent>,
+    sent: VecDeque<SentMessage>,
 }
 
 impl Output {
@@ -63,7 +63,7 @@ impl Output {
     pub(crate) fn send(&mut self, message: Message) -> u64 {
         let id = self.sent.front().map_or(1, |last| last.id + 1);
         self.sent.truncate(WINDOW);
-        self.sent.push_front(Sent { id, message, has_arrived: false });
+        self.sent.push_front(SentMessage { id, message, has_arrived: false });
         id
     }
 
