@@ -552,7 +552,7 @@ fn the_zoo_reports_each_bug() {
     assert!(bugs[2]["missing"].is_string());
     assert_eq!((&bugs[0]["honest"], &bugs[2]["honest"]), (&true.into(), &Value::Null));
     assert_eq!((&bugs[0]["directed"], &bugs[2]["directed"]), (&true.into(), &false.into()));
-    assert!(bugs[0]["story"].as_str().unwrap().contains("n1 and n2 campaign"));
+    assert!(bugs[0]["story"].as_str().unwrap().contains("Peers 1 and 2 ask for votes"));
     let alive = run("zoo --id 4 --seeds 0 --json");
     assert_eq!(alive.code, 1, "{alive:?}");
     let table = run("zoo --id 4 --seeds 20 --markdown");

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::input::bounded;
 use crate::scenario::faults::{Links, Millis};
-use crate::scenario::wording::{TextStyle, describe, display_sentences};
+use crate::scenario::wording::{TextStyle, describe, display_sentences, say};
 use crate::scenario::{HOUR_US, Quantity, ScenarioError, in_range};
 
 /// Maximum number of active filters. Adding another filter ends the oldest.
@@ -75,16 +75,15 @@ impl MessageKind {
 
     /// The name of the kind, for use in the middle of a sentence.
     pub fn name(self, style: TextStyle) -> &'static str {
-        let (english, chinese) = match self {
-            Self::Appends => ("appends", "追加消息"),
-            Self::Answers => ("answers to appends", "追加的回答"),
-            Self::Heartbeats => ("heartbeats", "心跳"),
-            Self::Votes => ("votes", "投票消息"),
-            Self::Snapshots => ("snapshots", "快照"),
-            Self::Reads => ("read indexes", "读索引消息"),
-            Self::Others => ("other messages", "其他消息"),
-        };
-        if style == TextStyle::Chinese { chinese } else { english }
+        match self {
+            Self::Appends => say!(style, &"appends", &"追加消息"),
+            Self::Answers => say!(style, &"answers to appends", &"追加的回答"),
+            Self::Heartbeats => say!(style, &"heartbeats", &"心跳"),
+            Self::Votes => say!(style, &"votes", &"投票消息"),
+            Self::Snapshots => say!(style, &"snapshots", &"快照"),
+            Self::Reads => say!(style, &"read indexes", &"读索引消息"),
+            Self::Others => say!(style, &"other messages", &"其他消息"),
+        }
     }
 }
 

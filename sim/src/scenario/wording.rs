@@ -14,6 +14,14 @@ pub enum TextStyle {
     Chinese,
 }
 
+impl TextStyle {
+    /// Returns `self`. The page's `Lang` has a method of the same name, so `say!` accepts both.
+    #[doc(hidden)]
+    pub const fn text_style(self) -> Self {
+        self
+    }
+}
+
 /// Formatting of values. The tables of faults name these functions as units of their fields.
 impl TextStyle {
     pub(crate) fn peer(self, id: u64) -> String {
@@ -22,10 +30,6 @@ impl TextStyle {
             Self::English => format!("peer {id}"),
             Self::Chinese => format!("节点 {id}"),
         }
-    }
-
-    pub(crate) fn pick(self, english: &'static str, chinese: &'static str) -> &'static str {
-        if self == Self::Chinese { chinese } else { english }
     }
 
     pub(crate) fn number<N>(self, number: N) -> N {
@@ -47,7 +51,7 @@ impl TextStyle {
             Self::English | Self::Chinese if us % 1_000 == tenths * 100 && tenths > 0 => {
                 format!("{ms}.{tenths} ms")
             }
-            _ => Millis(us).to_string(),
+            Self::Terminal | Self::English | Self::Chinese => Millis(us).to_string(),
         }
     }
 
@@ -61,10 +65,26 @@ impl TextStyle {
     }
 }
 
-/// Formats a text in the language of a [`TextStyle`]. Values in scope are named in braces.
+/// Writes one text in every language, and returns it in the language of the first argument: a
+/// [`TextStyle`] or the page's `Lang`.
+///
+/// - `say!(style, "peer {id}", "节点 {id}")` is a `String`. Braces name variables in scope, as in
+///   `format!`.
+/// - `say!(style, &"nobody", &"没有节点")` is a `&'static str`. Nothing is formatted or allocated.
+///
+/// The `match` has no fallback on purpose: with a new language, no text compiles until it is
+/// translated. The macro is exported only for the page.
+#[doc(hidden)]
+#[macro_export]
 macro_rules! say {
-    ($style:expr, $english:literal, $chinese:literal) => {
-        match $style {
+    ($style:expr, &$english:expr, &$chinese:expr $(,)?) => {
+        match $style.text_style() {
+            $crate::TextStyle::Terminal | $crate::TextStyle::English => $english,
+            $crate::TextStyle::Chinese => $chinese,
+        }
+    };
+    ($style:expr, $english:literal, $chinese:literal $(,)?) => {
+        match $style.text_style() {
             $crate::TextStyle::Terminal | $crate::TextStyle::English => format!($english),
             $crate::TextStyle::Chinese => format!($chinese),
         }
@@ -114,7 +134,7 @@ macro_rules! describe {
             pub fn short_verb(self, style: $crate::TextStyle) -> Option<&'static str> {
                 match self {$(
                     Self::$variant $({ $($field $(: $field @ $exact)?),+ })? => {
-                        None $(.or(Some(style.pick($short, $short_zh))))?
+                        None $(.or(Some($crate::scenario::wording::say!(style, &$short, &$short_zh))))?
                     }
                 )+}
             }

@@ -14,7 +14,7 @@ use crate::scenario::faults::{
 };
 use crate::scenario::message_filter::MessageFilter;
 use crate::scenario::outcome::{Outcome, Refusal};
-use crate::scenario::wording::TextStyle;
+use crate::scenario::wording::{TextStyle, say};
 use crate::world::describe::peer_event;
 use crate::world::hardware::disk::DiskError;
 use crate::world::hardware::network::MessageInFlight;
@@ -406,8 +406,7 @@ impl HappeningKind {
         match self {
             Self::Recorded { observation, .. } => observation.sentence(style),
             Self::Delivered(flight) => message(flight),
-            Self::Lost(flight) if style == TextStyle::Chinese => message(flight) + " ✗ 无人收到",
-            Self::Lost(flight) => message(flight) + " ✗ not received",
+            Self::Lost(flight) => message(flight) + say!(style, &" ✗ not received", &" ✗ 无人收到"),
             other => other.to_string(),
         }
     }
@@ -430,6 +429,9 @@ impl HappeningKind {
     }
 }
 
+/// These sentences are a stored format. A trace holds them, and `raft-sim verify` compares it byte
+/// for byte with a new run, so a changed word makes older traces differ. That is why the page has
+/// its own sentences, in `web/src/i18n/events.rs`.
 impl fmt::Display for HappeningKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -2,8 +2,7 @@
 
 use raft_sim::{Command, Op, ProcessFault};
 
-use super::format::say;
-use super::{Lang, texts};
+use super::{Lang, say, texts};
 
 texts! {
     write_a_key { "Write a key" "写入一个键" }
@@ -27,7 +26,7 @@ impl Lang {
     /// Describes the writes that a client sends automatically from now on.
     pub(super) fn regular_writes(self, every_us: u64) -> String {
         match every_us {
-            0 => self.pick("a client stops writing all the time", "客户端停止持续写入").into(),
+            0 => say!(self, "a client stops writing all the time", "客户端停止持续写入"),
             _ => {
                 let ms = every_us / 1_000;
                 say!(self, "a client writes every {ms} ms", "客户端每 {ms} 毫秒写入一次")
@@ -46,10 +45,10 @@ impl Lang {
             Command::Resume { .. } => of_process(ProcessFault::Resume),
             Command::Campaign { .. } => of_process(ProcessFault::Campaign),
             Command::Partition { .. } => {
-                Some(self.pick("Cut off from the others", "与其他节点隔离"))
+                Some(say!(self, &"Cut off from the others", &"与其他节点隔离"))
             }
             Command::Request { op: Op::TransferLeader { .. }, .. } => {
-                Some(self.pick("Hand leadership to it", "把领导权交给它"))
+                Some(say!(self, &"Hand leadership to it", &"把领导权交给它"))
             }
             _ => None,
         }

@@ -2,8 +2,8 @@
 
 pub use raft_sim::internal::Citation;
 
-use super::Lang;
-use super::format::{capital, say};
+use super::format::capital;
+use super::{Lang, say};
 
 impl Lang {
     /// Formats citations as one list, for example "Paper §5.3, figure 2, thesis 4.2.3, 6.4.1".
@@ -20,7 +20,7 @@ impl Lang {
             }
             (Citation::File(path), _) => path.into(),
         });
-        let list = parts.collect::<Vec<_>>().join(self.pick(", ", "，"));
+        let list = parts.collect::<Vec<_>>().join(say!(self, &", ", &"，"));
         match citations.first() {
             Some(Citation::Paper(_) | Citation::Figure(_)) => {
                 say!(self, "Paper {list}", "论文 {list}")

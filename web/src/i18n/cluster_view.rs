@@ -1,6 +1,6 @@
 //! Texts of the cluster's picture, the logs and the table of peers.
 
-use super::{Lang, texts};
+use super::{Lang, say, texts};
 
 texts! {
     stage_label { "Stage: the peers and the messages between them" "舞台：节点以及它们之间的消息" }
@@ -97,55 +97,50 @@ texts! {
 impl Lang {
     /// The names and meanings of the shapes, in the order of the legend.
     pub(crate) fn shapes(self) -> [(&'static str, &'static str); 22] {
-        match self {
-            Self::En => [
-                ("Leader", "takes every write"),
-                ("Follower", "copies the leader"),
-                ("Candidate", "a dot for each vote"),
-                ("Learner", "has no vote yet"),
-                ("Down", "its disk stays"),
-                ("In trouble", "paused, disk, clock"),
-                ("Grey ring", "when it is empty: votes"),
-                ("Request", "from the client"),
-                ("Entry", "a copy on its way"),
-                ("Answer", "this peer has it"),
-                ("Heartbeat", "the leader is alive"),
-                ("Vote", "dashed: only asks"),
-                ("Snapshot", "all so far, at once"),
-                ("Lost", "it never arrives"),
-                ("Stored", "may still be lost"),
-                ("Committed", "never lost again"),
-                ("In conflict", "will be replaced"),
-                ("In memory", "not on disk yet"),
-                ("Crown", "a new leader’s first entry"),
-                ("Cut", "nothing gets through"),
-                ("One way", "the other is cut"),
-                ("Dotted", "loses or repeats some"),
-            ],
-            Self::Zh => [
-                ("领导者", "接受所有写入"),
-                ("跟随者", "复制领导者的日志"),
-                ("候选人", "每张选票一个点"),
-                ("学习者", "还没有投票权"),
-                ("停机", "磁盘内容保留"),
-                ("有故障", "暂停、磁盘、时钟"),
-                ("灰色圆环", "耗尽后请求投票"),
-                ("请求", "来自客户端"),
-                ("条目", "途中的副本"),
-                ("响应", "该节点已保存"),
-                ("心跳", "领导者还在"),
-                ("投票", "虚线：只是询问"),
-                ("快照", "一次发送全部状态"),
-                ("丢失", "永远不会到达"),
-                ("已保存", "仍可能丢失"),
-                ("已提交", "不会再丢失"),
-                ("有冲突", "将被替换"),
-                ("在内存中", "尚未落盘"),
-                ("皇冠", "新领导者的第一个条目"),
-                ("切断", "什么也无法通过"),
-                ("单向", "另一个方向被切断"),
-                ("虚线", "丢失或重复部分消息"),
-            ],
-        }
+        [
+            (say!(self, &"Leader", &"领导者"), say!(self, &"takes every write", &"接受所有写入")),
+            (
+                say!(self, &"Follower", &"跟随者"),
+                say!(self, &"copies the leader", &"复制领导者的日志"),
+            ),
+            (
+                say!(self, &"Candidate", &"候选人"),
+                say!(self, &"a dot for each vote", &"每张选票一个点"),
+            ),
+            (say!(self, &"Learner", &"学习者"), say!(self, &"has no vote yet", &"还没有投票权")),
+            (say!(self, &"Down", &"停机"), say!(self, &"its disk stays", &"磁盘内容保留")),
+            (
+                say!(self, &"In trouble", &"有故障"),
+                say!(self, &"paused, disk, clock", &"暂停、磁盘、时钟"),
+            ),
+            (
+                say!(self, &"Grey ring", &"灰色圆环"),
+                say!(self, &"when it is empty: votes", &"耗尽后请求投票"),
+            ),
+            (say!(self, &"Request", &"请求"), say!(self, &"from the client", &"来自客户端")),
+            (say!(self, &"Entry", &"条目"), say!(self, &"a copy on its way", &"途中的副本")),
+            (say!(self, &"Answer", &"响应"), say!(self, &"this peer has it", &"该节点已保存")),
+            (say!(self, &"Heartbeat", &"心跳"), say!(self, &"the leader is alive", &"领导者还在")),
+            (say!(self, &"Vote", &"投票"), say!(self, &"dashed: only asks", &"虚线：只是询问")),
+            (
+                say!(self, &"Snapshot", &"快照"),
+                say!(self, &"all so far, at once", &"一次发送全部状态"),
+            ),
+            (say!(self, &"Lost", &"丢失"), say!(self, &"it never arrives", &"永远不会到达")),
+            (say!(self, &"Stored", &"已保存"), say!(self, &"may still be lost", &"仍可能丢失")),
+            (say!(self, &"Committed", &"已提交"), say!(self, &"never lost again", &"不会再丢失")),
+            (say!(self, &"In conflict", &"有冲突"), say!(self, &"will be replaced", &"将被替换")),
+            (say!(self, &"In memory", &"在内存中"), say!(self, &"not on disk yet", &"尚未落盘")),
+            (
+                say!(self, &"Crown", &"皇冠"),
+                say!(self, &"a new leader’s first entry", &"新领导者的第一个条目"),
+            ),
+            (say!(self, &"Cut", &"切断"), say!(self, &"nothing gets through", &"什么也无法通过")),
+            (say!(self, &"One way", &"单向"), say!(self, &"the other is cut", &"另一个方向被切断")),
+            (
+                say!(self, &"Dotted", &"虚线"),
+                say!(self, &"loses or repeats some", &"丢失或重复部分消息"),
+            ),
+        ]
     }
 }

@@ -2,8 +2,7 @@
 
 use raft_sim::{ClientFault, Command, Links, MemberChange, Op, ProcessFault, Role};
 
-use super::Lang;
-use super::format::say;
+use super::{Lang, say};
 
 impl Lang {
     /// A command in the imperative: `Crash peer 3`.
@@ -28,8 +27,8 @@ impl Lang {
             Command::Restart { peer } => ProcessFault::Restart.verb(style, *peer),
             Command::Partition { groups } => self.partition(groups),
             Command::OnlyLinks { ways } => self.only_links(ways),
-            Command::Heal => self.pick("Mend all links", "修复所有链路").into(),
-            Command::HealAll => self.pick("Take every fault away", "消除所有故障").into(),
+            Command::Heal => say!(self, "Mend all links", "修复所有链路"),
+            Command::HealAll => say!(self, "Take every fault away", "消除所有故障"),
             Command::Campaign { peer } => ProcessFault::Campaign.verb(style, *peer),
             Command::SetLoss { permille } => {
                 say!(self, "Lose {permille}‰ of the messages", "丢失 {permille}‰ 的消息")
@@ -44,7 +43,7 @@ impl Lang {
             }
             Command::Rule { rule } => self.filter_in_words(rule),
             Command::ClearRules { id: None } => {
-                self.pick("End all filters", "结束所有过滤器").into()
+                say!(self, "End all filters", "结束所有过滤器")
             }
             Command::ClearRules { id: Some(id) } => {
                 say!(self, "End filter {id}", "结束过滤器 {id}")
@@ -76,7 +75,7 @@ impl Lang {
             Op::TransferLeader { to } => {
                 say!(self, "transfer leadership to peer {to}", "把领导权移交给节点 {to}")
             }
-            Op::OpenSession => self.pick("open a session", "打开会话").into(),
+            Op::OpenSession => say!(self, "open a session", "打开会话"),
             Op::Batch { ops } => {
                 let ops: Vec<_> = ops.iter().map(|op| self.op(op)).collect();
                 let ops = self.list(&ops);
@@ -116,7 +115,7 @@ impl Lang {
         };
         let open: Vec<_> = ways.iter().filter_map(way).collect();
         if open.is_empty() {
-            return self.pick("Cut all links", "切断所有链路").into();
+            return say!(self, "Cut all links", "切断所有链路");
         }
         let open = self.list(&open);
         say!(self, "Cut all links but {open}", "切断除 {open} 以外的所有链路")
@@ -124,7 +123,7 @@ impl Lang {
 
     pub(super) fn the_links(self, links: Links) -> String {
         match links {
-            Links::All => self.pick("All links", "所有链路").into(),
+            Links::All => say!(self, "All links", "所有链路"),
             Links::One { from, to } => say!(self, "The link {from}→{to}", "链路 {from}→{to}"),
             Links::Between { a, b } => say!(self, "The links {a}⇄{b}", "链路 {a}⇄{b}"),
             Links::From { peer } => {

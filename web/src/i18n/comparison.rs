@@ -4,8 +4,7 @@ use raft_core::eraftpb::MessageType;
 use raft_sim::comparison::{EventSummary, SettingChange};
 use raft_sim::{EventKind, Reads};
 
-use super::format::say;
-use super::{Lang, texts};
+use super::{Lang, say, texts};
 
 texts! {
     compare_hint {
@@ -38,42 +37,47 @@ texts! {
 impl Lang {
     /// Describes the change, as a continuation of "The same, but".
     pub fn change_in_words(self, change: SettingChange) -> String {
-        let words = |en: &str, zh: &str| self.pick(en, zh).to_owned();
         match change {
-            SettingChange::PreVote(true) => words("peers ask first", "节点先询问再竞选"),
-            SettingChange::PreVote(false) => words("peers campaign at once", "节点直接竞选"),
+            SettingChange::PreVote(true) => say!(self, "peers ask first", "节点先询问再竞选"),
+            SettingChange::PreVote(false) => say!(self, "peers campaign at once", "节点直接竞选"),
             SettingChange::CheckQuorum(true) => {
-                words("leaders without a majority step down", "失去多数派的领导者退位")
+                say!(self, "leaders without a majority step down", "失去多数派的领导者退位")
             }
             SettingChange::CheckQuorum(false) => {
-                words("leaders without a majority stay", "失去多数派的领导者不退位")
+                say!(self, "leaders without a majority stay", "失去多数派的领导者不退位")
             }
-            SettingChange::Reads(Reads::Index) => words("reads ask a majority", "读取先询问多数派"),
-            SettingChange::Reads(Reads::Lease) => words("reads trust the clock", "读取信任时钟"),
-            SettingChange::Reads(Reads::Log) => words("reads go into the log", "读取经过日志"),
+            SettingChange::Reads(Reads::Index) => {
+                say!(self, "reads ask a majority", "读取先询问多数派")
+            }
+            SettingChange::Reads(Reads::Lease) => {
+                say!(self, "reads trust the clock", "读取信任时钟")
+            }
+            SettingChange::Reads(Reads::Log) => say!(self, "reads go into the log", "读取经过日志"),
             SettingChange::FollowerReads(true) => {
-                words("followers answer reads", "跟随者也回答读取")
+                say!(self, "followers answer reads", "跟随者也回答读取")
             }
             SettingChange::FollowerReads(false) => {
-                words("only leaders answer reads", "只有领导者回答读取")
+                say!(self, "only leaders answer reads", "只有领导者回答读取")
             }
-            SettingChange::Fifo(true) => words("no message overtakes another", "消息按顺序到达"),
+            SettingChange::Fifo(true) => {
+                say!(self, "no message overtakes another", "消息按顺序到达")
+            }
             SettingChange::Fifo(false) => {
-                words("messages may overtake each other", "消息可能乱序到达")
+                say!(self, "messages may overtake each other", "消息可能乱序到达")
             }
             SettingChange::Sessions(true) => {
-                words("repeated writes count once", "重复的写入只生效一次")
+                say!(self, "repeated writes count once", "重复的写入只生效一次")
             }
             SettingChange::Sessions(false) => {
-                words("repeated writes count again", "重复的写入会再次生效")
+                say!(self, "repeated writes count again", "重复的写入会再次生效")
             }
             SettingChange::BroadcastCommit(true) => {
-                words("commits are told at once", "提交立即通知")
+                say!(self, "commits are told at once", "提交立即通知")
             }
             SettingChange::BroadcastCommit(false) => {
-                words("commits are told later", "提交稍后通知")
+                say!(self, "commits are told later", "提交稍后通知")
             }
-            SettingChange::Loss(0) => words("nothing is lost", "消息不丢失"),
+            SettingChange::Loss(0) => say!(self, "nothing is lost", "消息不丢失"),
             SettingChange::Loss(permille) => {
                 let percent = permille / 10;
                 say!(self, "{percent} % of messages are lost", "丢失 {percent}% 的消息")
@@ -82,7 +86,7 @@ impl Lang {
                 let (min, max) = (span.min_us / 1_000, span.max_us / 1_000);
                 say!(self, "messages take {min}–{max} ms", "消息需要 {min}–{max} 毫秒")
             }
-            SettingChange::Bug(None) => words("without the bug", "没有缺陷"),
+            SettingChange::Bug(None) => say!(self, "without the bug", "没有缺陷"),
             SettingChange::Bug(Some(id)) => {
                 let bug = self.bug(id).unwrap_or_default();
                 say!(self, "with bug {id}: {bug}", "带有缺陷 {id}：{bug}")
@@ -145,26 +149,26 @@ impl Lang {
             EventKind::Asked => {
                 say!(self, "a client's request reaches peer {peer}", "客户端请求到达节点 {peer}")
             }
-            EventKind::Answered => self.pick("an answer reaches a client", "回答到达客户端").into(),
+            EventKind::Answered => say!(self, "an answer reaches a client", "回答到达客户端"),
             EventKind::Impatience => {
-                self.pick("a client has waited long enough", "客户端等待已久").into()
+                say!(self, "a client has waited long enough", "客户端等待已久")
             }
-            EventKind::Deadline => self.pick("a client gives up", "客户端放弃").into(),
-            EventKind::Recorded => self.pick("a recorded change", "运行记录的变化").into(),
-            EventKind::RegularWrite => self.pick("a client writes", "客户端写入").into(),
-            EventKind::Retry => self.pick("a client asks again", "客户端再次请求").into(),
+            EventKind::Deadline => say!(self, "a client gives up", "客户端放弃"),
+            EventKind::Recorded => say!(self, "a recorded change", "运行记录的变化"),
+            EventKind::RegularWrite => say!(self, "a client writes", "客户端写入"),
+            EventKind::Retry => say!(self, "a client asks again", "客户端再次请求"),
             EventKind::Command => {
-                self.pick("something is done from outside", "外部执行了操作").into()
+                say!(self, "something is done from outside", "外部执行了操作")
             }
-            EventKind::RuleEnd => self.pick("a message filter ends", "消息过滤器到期").into(),
+            EventKind::RuleEnd => say!(self, "a message filter ends", "消息过滤器到期"),
         };
         for (kind, to) in sent {
-            let what = kind.map_or(self.pick("a piece of a snapshot", "快照片段"), message_name);
+            let what = kind.map_or(say!(self, &"a piece of a snapshot", &"快照片段"), message_name);
             let to = self.peers(to);
             text += &say!(self, "; {what} goes to {to}", "；{what} 发往{to}");
         }
         if sent.is_empty() {
-            text += self.pick("; nothing is sent", "；没有发送消息");
+            text += say!(self, &"; nothing is sent", &"；没有发送消息");
         }
         text
     }

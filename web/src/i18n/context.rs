@@ -1,7 +1,6 @@
 //! Texts for the selected object (name, next step, facts) and for suggestions.
 
-use super::format::say;
-use super::{Lang, texts};
+use super::{Lang, say, texts};
 use crate::model::suggestions::Suggestion;
 
 texts! {
@@ -104,46 +103,42 @@ texts! {
 impl Lang {
     /// Returns the text of a suggestion and the effect to watch for.
     pub fn suggestion(self, suggestion: &Suggestion) -> (String, &'static str) {
-        let pair = |en: &str, zh: &str, watch: &'static str| (self.pick(en, zh).to_owned(), watch);
         match suggestion {
-            Suggestion::CrashLeader(_) => pair(
-                "Crash the leader",
-                "让领导者崩溃",
-                self.pick("Watch who takes over.", "看谁来接任。"),
+            Suggestion::CrashLeader(_) => (
+                say!(self, "Crash the leader", "让领导者崩溃"),
+                say!(self, &"Watch who takes over.", &"看谁来接任。"),
             ),
             Suggestion::CrashAnother(id) => (
                 say!(self, "Crash peer {id} too", "让节点 {id} 也崩溃"),
-                self.pick("Are the others enough?", "剩下的节点还够吗？"),
+                say!(self, &"Are the others enough?", &"剩下的节点还够吗？"),
             ),
             Suggestion::Restart(id) => (
                 say!(self, "Restart peer {id}", "重启节点 {id}"),
-                self.pick("Does it lead, or follow?", "它会领导还是跟随？"),
+                say!(self, &"Does it lead, or follow?", &"它会领导还是跟随？"),
             ),
-            Suggestion::Cut { .. } => pair(
-                "Cut the network",
-                "切断网络",
-                self.pick("Which side can write?", "哪一侧还能写入？"),
+            Suggestion::Cut { .. } => (
+                say!(self, "Cut the network", "切断网络"),
+                say!(self, &"Which side can write?", &"哪一侧还能写入？"),
             ),
-            Suggestion::Heal => {
-                (self.heal_network().into(), self.pick("Which side gives way?", "哪一侧会让步？"))
-            }
+            Suggestion::Heal => (
+                self.heal_network().into(),
+                say!(self, &"Which side gives way?", &"哪一侧会让步？"),
+            ),
             Suggestion::AskOldLeader(id) => (
                 say!(self, "Write to peer {id}", "向节点 {id} 写入"),
-                self.pick("Does an answer come?", "会有回答吗？"),
+                say!(self, &"Does an answer come?", &"会有回答吗？"),
             ),
             Suggestion::Write => (
                 self.write_a_key().into(),
-                self.pick("Follow it into every log.", "跟着它进入每份日志。"),
+                say!(self, &"Follow it into every log.", &"跟着它进入每份日志。"),
             ),
-            Suggestion::KeepWriting => pair(
-                "Let a client write",
-                "让客户端持续写入",
-                self.pick("One key after the other.", "一个键接一个键。"),
+            Suggestion::KeepWriting => (
+                say!(self, "Let a client write", "让客户端持续写入"),
+                say!(self, &"One key after the other.", &"一个键接一个键。"),
             ),
-            Suggestion::Lesson(_) => pair(
-                "Take the lesson",
-                "学习这一课",
-                self.pick("It takes a few minutes.", "只需几分钟。"),
+            Suggestion::Lesson(_) => (
+                say!(self, "Take the lesson", "学习这一课"),
+                say!(self, &"It takes a few minutes.", &"只需几分钟。"),
             ),
         }
     }

@@ -1,4 +1,5 @@
-//! Errors of runs, commands, links and files, in both languages.
+//! Errors of runs, commands, links and files, in both languages. Where the English text is
+//! `"{self}"`, it is the error's `Display`, which the terminal prints too.
 
 use raft_sim::sharing::trace::TraceError;
 use raft_sim::text::TextError;
@@ -8,8 +9,7 @@ use raft_sim::{
     ScenarioError, VERSION,
 };
 
-use super::Lang;
-use super::format::say;
+use super::{Lang, say};
 use crate::model::simulation::LoadError;
 use crate::model::worker_tasks::JobFailure;
 use crate::platform::files::ReadError;
@@ -59,16 +59,15 @@ impl InWords for TimelineError {
     fn in_words(&self, lang: Lang) -> String {
         match self {
             Self::Command(error) => error.in_words(lang),
-            _ if lang == Lang::En => self.to_string(),
-            Self::Broken => "有规则被破坏：不再发生任何事情".into(),
-            Self::Branches => format!("已有 {BRANCHES_MAX} 个分支：请先删除一个"),
-            Self::Commands => "命令太多：请重新开始".into(),
-            Self::NoBranch(id) => format!("没有分支 {id}"),
-            Self::First => "第一个分支不能删除".into(),
-            Self::Grown(id) => format!("有其他分支从分支 {id} 长出"),
-            Self::Name => "名称为空或太长".into(),
-            Self::ReadOnly => "此运行只能旁观".into(),
-            Self::OnTheWay => "运行仍在前往目标时刻的途中".into(),
+            Self::Broken => say!(lang, "{self}", "有规则被破坏：不再发生任何事情"),
+            Self::Branches => say!(lang, "{self}", "已有 {BRANCHES_MAX} 个分支：请先删除一个"),
+            Self::Commands => say!(lang, "{self}", "命令太多：请重新开始"),
+            Self::NoBranch(id) => say!(lang, "{self}", "没有分支 {id}"),
+            Self::First => say!(lang, "{self}", "第一个分支不能删除"),
+            Self::Grown(id) => say!(lang, "{self}", "有其他分支从分支 {id} 长出"),
+            Self::Name => say!(lang, "{self}", "名称为空或太长"),
+            Self::ReadOnly => say!(lang, "{self}", "此运行只能旁观"),
+            Self::OnTheWay => say!(lang, "{self}", "运行仍在前往目标时刻的途中"),
         }
     }
 }
@@ -84,24 +83,32 @@ impl InWords for ScenarioError {
                 let reason = reason.in_words(lang);
                 say!(lang, "peer {peer} cannot start: {reason}", "节点 {peer} 无法启动：{reason}")
             }
-            _ if lang == Lang::En => self.to_string(),
-            Self::Version(version) => format!("场景的版本是 {version}，本程序只读版本 {VERSION}"),
-            Self::NoPeer(id) => format!("没有节点 {id}"),
-            Self::TwoGroups(id) => format!("节点 {id} 在两个分组里"),
-            Self::LeaseWithoutQuorum => "租约读需要 check_quorum".into(),
-            Self::Batch => "批量为空、太大，或含有键操作以外的操作".into(),
-            Self::NoBug(id) => format!("没有缺陷 {id}"),
-            Self::UnmadeBug { bug, .. } => format!("缺陷 {bug} 无法制造"),
+            Self::Version(version) => {
+                say!(lang, "{self}", "场景的版本是 {version}，本程序只读版本 {VERSION}")
+            }
+            Self::NoPeer(id) => say!(lang, "{self}", "没有节点 {id}"),
+            Self::TwoGroups(id) => say!(lang, "{self}", "节点 {id} 在两个分组里"),
+            Self::LeaseWithoutQuorum => say!(lang, "{self}", "租约读需要 check_quorum"),
+            Self::Batch => say!(lang, "{self}", "批量为空、太大，或含有键操作以外的操作"),
+            Self::NoBug(id) => say!(lang, "{self}", "没有缺陷 {id}"),
+            Self::UnmadeBug { bug, .. } => say!(lang, "{self}", "缺陷 {bug} 无法制造"),
             Self::NoPlainText(what) => {
-                format!("{} 不是纯文本", self.quantity().map_or(*what, |it| lang.quantity(it)))
+                let what = self.quantity().map_or(*what, |it| lang.quantity(it));
+                say!(lang, "{self}", "{what} 不是纯文本")
             }
             Self::NoEndRule(name) => {
-                format!("规则 {name:?} 不能结束运行：请指定运行期间就会检查的规则，例如 I6")
+                say!(
+                    lang,
+                    "{self}",
+                    "规则 {name:?} 不能结束运行：请指定运行期间就会检查的规则，例如 I6"
+                )
             }
-            Self::NoRule(name) => format!("没有规则 {name:?}：规则的编号形如 I7 或 L1"),
-            Self::Recorded => "已记录的内容无法更改".into(),
-            Self::DeepCheck => "检查嵌套过多".into(),
-            Self::Order(position) => format!("第 {position} 个命令早于前一个"),
+            Self::NoRule(name) => {
+                say!(lang, "{self}", "没有规则 {name:?}：规则的编号形如 I7 或 L1")
+            }
+            Self::Recorded => say!(lang, "{self}", "已记录的内容无法更改"),
+            Self::DeepCheck => say!(lang, "{self}", "检查嵌套过多"),
+            Self::Order(position) => say!(lang, "{self}", "第 {position} 个命令早于前一个"),
         }
     }
 }
@@ -113,67 +120,74 @@ impl InWords for LinkError {
                 let why = error.in_words(lang);
                 say!(lang, "this cannot be run: {why}", "无法运行：{why}")
             }
-            _ if lang == Lang::En => self.to_string(),
-            Self::Content(error) => format!("这不是本程序的运行：{}", error.in_words(lang)),
-            Self::Empty => "链接为空".into(),
-            Self::TooLong { what, bytes, max } => {
-                let what = if *what == Self::FILE { "文件" } else { "链接" };
-                format!("{what}有 {bytes} 字节，超过 {max}")
+            Self::Content(error) => {
+                let why = error.in_words(lang);
+                say!(lang, "{self}", "这不是本程序的运行：{why}")
+            }
+            Self::Empty => say!(lang, "{self}", "链接为空"),
+            Self::TooLong { what, bytes, max } if *what == Self::FILE => {
+                say!(lang, "{self}", "文件有 {bytes} 字节，超过 {max}")
+            }
+            Self::TooLong { bytes, max, .. } => {
+                say!(lang, "{self}", "链接有 {bytes} 字节，超过 {max}")
             }
             Self::Version(first) => {
-                format!("链接以 {first:?} 开头，而本程序只读版本 {LINK_VERSION}")
+                say!(lang, "{self}", "链接以 {first:?} 开头，而本程序只读版本 {LINK_VERSION}")
             }
-            Self::Letters => "链接已损坏：不是 base64".into(),
-            Self::Checksum => "链接已损坏：有字符错误或缺失".into(),
-            Self::Deflate => "链接已损坏：内容无法解压".into(),
-            Self::Bomb => format!("链接的内容超过 {INFLATED_BYTES_MAX} 字节"),
-            Self::Format(why) => format!("这不是本程序的运行：{why}"),
+            Self::Letters => say!(lang, "{self}", "链接已损坏：不是 base64"),
+            Self::Checksum => say!(lang, "{self}", "链接已损坏：有字符错误或缺失"),
+            Self::Deflate => say!(lang, "{self}", "链接已损坏：内容无法解压"),
+            Self::Bomb => say!(lang, "{self}", "链接的内容超过 {INFLATED_BYTES_MAX} 字节"),
+            Self::Format(why) => say!(lang, "{self}", "这不是本程序的运行：{why}"),
         }
     }
 }
 
 impl InWords for ContentError {
     fn in_words(&self, lang: Lang) -> String {
-        match (self, lang) {
-            (_, Lang::En) => self.to_string(),
-            (Self::Text(error), _) => error.in_words(lang),
-            (Self::Json(error), _) => error.in_words(lang),
-            (Self::List(items), _) => format!("它不是 JSON 对象，而是 {items} 项的列表"),
-            (Self::NoObject, _) => "它不是 JSON 对象".into(),
+        match self {
+            Self::Text(error) => error.in_words(lang),
+            Self::Json(error) => error.in_words(lang),
+            Self::List(items) => say!(lang, "{self}", "它不是 JSON 对象，而是 {items} 项的列表"),
+            Self::NoObject => say!(lang, "{self}", "它不是 JSON 对象"),
         }
     }
 }
 
 impl InWords for TextError {
     fn in_words(&self, lang: Lang) -> String {
-        match (self, lang) {
-            (_, Lang::En) => self.to_string(),
-            (Self::Utf8 { line, byte }, _) => {
-                format!("它不是文本：第 {line} 行有字节 {byte:#04x}；请另存为 UTF-8")
+        match self {
+            Self::Utf8 { line, byte } => {
+                say!(lang, "{self}", "它不是文本：第 {line} 行有字节 {byte:#04x}；请另存为 UTF-8")
             }
-            (Self::Utf16, _) => "它不是文本：有 UTF-16 字符不完整；请另存为 UTF-8".into(),
-            (Self::Utf32, _) => "这里不读 UTF-32 文本；请另存为 UTF-8".into(),
+            Self::Utf16 => say!(lang, "{self}", "它不是文本：有 UTF-16 字符不完整；请另存为 UTF-8"),
+            Self::Utf32 => say!(lang, "{self}", "这里不读 UTF-32 文本；请另存为 UTF-8"),
         }
     }
 }
 
 impl InWords for JsonError {
     fn in_words(&self, lang: Lang) -> String {
-        if lang == Lang::En {
-            return self.to_string();
+        // The languages differ in where they name the field, so each builds its own sentence.
+        match lang {
+            Lang::En => self.to_string(),
+            Lang::Zh => json_error_in_chinese(self),
         }
-        let (line, field) = (self.line(), self.field());
-        let place = match self.problem() {
-            _ if !field.is_empty() => format!("{field} 处"),
-            JsonProblem::Unexpected { .. } => "这里".into(),
-            _ => String::new(),
-        };
-        let problem = json_in_chinese(self.problem());
-        format!("第 {line} 行：{place}{problem}")
     }
 }
 
-fn json_in_chinese(problem: &JsonProblem) -> String {
+fn json_error_in_chinese(error: &JsonError) -> String {
+    let (line, field) = (error.line(), error.field());
+    let place = match error.problem() {
+        _ if !field.is_empty() => format!("{field} 处"),
+        JsonProblem::Unexpected { .. } => "这里".into(),
+        _ => String::new(),
+    };
+    let problem = json_problem_in_chinese(error.problem());
+    format!("第 {line} 行：{place}{problem}")
+}
+
+fn json_problem_in_chinese(problem: &JsonProblem) -> String {
     let found = |letter: &Option<char>| match letter {
         None => "结尾".into(),
         Some(letter) => format!("{letter:?}"),
@@ -215,23 +229,24 @@ fn json_in_chinese(problem: &JsonProblem) -> String {
 
 impl InWords for TraceError {
     fn in_words(&self, lang: Lang) -> String {
-        match (self, lang) {
-            (Self::Scenario(error), Lang::Zh) => {
-                format!("轨迹的场景无法运行：{}", error.in_words(lang))
+        match self {
+            Self::Scenario(error) => {
+                let why = error.in_words(lang);
+                say!(lang, "{self}", "轨迹的场景无法运行：{why}")
             }
-            (Self::Header(why), Lang::Zh) => format!("第 1 行不是轨迹的开头：{why}"),
-            (Self::Version(version), Lang::Zh) => format!("轨迹的版本是 {version}，本程序不能读"),
-            (Self::Long(line), Lang::Zh) => format!("第 {line} 行太长，不是本程序写的"),
-            (Self::Differs { line, read, run }, Lang::Zh) => {
-                format!("第 {line} 行不同\n  轨迹：{read}\n  运行：{run}")
+            Self::Header(why) => say!(lang, "{self}", "第 1 行不是轨迹的开头：{why}"),
+            Self::Version(version) => say!(lang, "{self}", "轨迹的版本是 {version}，本程序不能读"),
+            Self::Long(line) => say!(lang, "{self}", "第 {line} 行太长，不是本程序写的"),
+            Self::Differs { line, read, run } => {
+                say!(lang, "{self}", "第 {line} 行不同\n  轨迹：{read}\n  运行：{run}")
             }
-            (Self::Short { line, run }, Lang::Zh) => {
-                format!("轨迹在第 {line} 行之前就结束了\n  运行：{run}")
+            Self::Short { line, run } => {
+                say!(lang, "{self}", "轨迹在第 {line} 行之前就结束了\n  运行：{run}")
             }
-            (Self::Beyond { line, read }, Lang::Zh) => {
-                format!("运行在第 {line} 行之前就结束了\n  轨迹：{read}")
+            Self::Beyond { line, read } => {
+                say!(lang, "{self}", "运行在第 {line} 行之前就结束了\n  轨迹：{read}")
             }
-            (Self::OtherRun { .. } | Self::Read(_), Lang::Zh) | (_, Lang::En) => self.to_string(),
+            Self::OtherRun { .. } | Self::Read(_) => self.to_string(),
         }
     }
 }

@@ -4,8 +4,8 @@ use raft_core::proto::errorpb;
 use raft_core::{CommitBasis, StateRole};
 use raft_sim::{HappeningKind, Outcome, Refusal, Reply, abridged};
 
-use super::Lang;
-use super::format::{Ms, say};
+use super::format::Ms;
+use super::{Lang, say};
 
 impl Lang {
     pub fn happening(self, what: &HappeningKind) -> String {
@@ -211,9 +211,9 @@ impl Lang {
                 "过滤器 {id} 结束，放行 {released} 条消息"
             ),
             HappeningKind::Healed => {
-                self.pick("All links are whole again", "所有链路已修复").into()
+                say!(self, "All links are whole again", "所有链路已修复")
             }
-            HappeningKind::HealedAll => self.pick("All faults are healed", "所有故障已消除").into(),
+            HappeningKind::HealedAll => say!(self, "All faults are healed", "所有故障已消除"),
             HappeningKind::LinkSet { on, fault } => {
                 let (on, fault) = (self.the_links(*on), fault.sentence(self.into()));
                 say!(self, "{on}: {fault}", "{on}：{fault}")
@@ -288,19 +288,18 @@ impl Lang {
                 let reason = refusal.map_or_else(|| reason.clone(), |why| self.reason(why));
                 say!(self, "refused, {reason}", "被拒绝，{reason}")
             }
-            Outcome::Unknown => self
-                .pick(
-                    "no answer: it may or may not have taken effect",
-                    "没有回答：可能已生效，也可能没有",
-                )
-                .into(),
+            Outcome::Unknown => say!(
+                self,
+                "no answer: it may or may not have taken effect",
+                "没有回答：可能已生效，也可能没有"
+            ),
         }
     }
 
     pub fn reply(self, reply: &Reply) -> String {
         match reply {
-            Reply::Written => self.pick("ok", "成功").into(),
-            Reply::Value(None) => self.pick("not found", "不存在").into(),
+            Reply::Written => say!(self, "ok", "成功"),
+            Reply::Value(None) => say!(self, "not found", "不存在"),
             Reply::Value(Some(value)) => format!("= {}", abridged(Reply::visible(value))),
             Reply::Pairs(pairs) => {
                 let count = pairs.len();
@@ -311,9 +310,9 @@ impl Lang {
                 let ids = self.peers(ids);
                 say!(self, "members: {ids}", "成员：{ids}")
             }
-            Reply::Swapped { done: true, .. } => self.pick("swapped", "已交换").into(),
+            Reply::Swapped { done: true, .. } => say!(self, "swapped", "已交换"),
             Reply::Swapped { previous: None, .. } => {
-                self.pick("not swapped, no such key", "未交换，键不存在").into()
+                say!(self, "not swapped, no such key", "未交换，键不存在")
             }
             Reply::Swapped { previous: Some(value), .. } => {
                 let value = abridged(Reply::visible(value));
@@ -338,12 +337,11 @@ impl Lang {
                         "它不是领导者（NotLeader），据它所知是节点 {leader}"
                     )
                 }
-                None => self
-                    .pick(
-                        "it does not lead (NotLeader) and knows no leader",
-                        "它不是领导者（NotLeader），也不知道谁是",
-                    )
-                    .into(),
+                None => say!(
+                    self,
+                    "it does not lead (NotLeader) and knows no leader",
+                    "它不是领导者（NotLeader），也不知道谁是"
+                ),
             },
             None => self.reason(error),
         }

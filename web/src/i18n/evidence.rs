@@ -1,17 +1,14 @@
 //! The two facts that disagree when an invariant is broken, as sentences.
 //!
-//! This file has all Chinese sentences. It also has simpler English versions of the sentences that
-//! newcomers see most often. `sim/src/invariants/evidence.rs` has all English sentences, next to
-//! the values. `invariants.rs` in this folder has the headline and the meaning of a broken
-//! invariant.
+//! The table at the end has a row for each variant of [`Evidence`]. `invariants.rs` in this folder
+//! has the headline and the meaning of a broken invariant.
 
 use raft_core::EntryId;
 use raft_sim::evidence::{Value, Wording};
 use raft_sim::linearizability::{self, Operation, Reason};
 use raft_sim::{Evidence, Outcome, Reply};
 
-use super::Lang;
-use super::format::say;
+use super::{Lang, say};
 
 impl Wording for Lang {
     fn peer(&self, id: u64) -> String {
@@ -23,7 +20,7 @@ impl Wording for Lang {
     }
 
     fn nothing(&self) -> String {
-        self.pick("nothing", "空").into()
+        say!(self, "nothing", "空")
     }
 
     fn reply(&self, reply: &Reply) -> String {
@@ -31,7 +28,7 @@ impl Wording for Lang {
     }
 
     fn outcome(&self, outcome: Option<&Outcome>) -> String {
-        let none = || self.pick("no answer", "没有回答").into();
+        let none = || say!(self, "no answer", "没有回答");
         outcome.map_or_else(none, |outcome| Self::outcome(*self, outcome, None))
     }
 
@@ -40,44 +37,32 @@ impl Wording for Lang {
     }
 }
 
-/// Makes the Chinese sentences from lines `Name { value } "A sentence with its {value}"`.
-macro_rules! chinese {
-    ($($name:ident { $($value:ident),* } $sentence:literal)+) => {
-        fn in_chinese(evidence: &Evidence) -> String {
-            match evidence {
-                $(Evidence::$name { $($value),* } => {
-                    $(let $value = $value.show(&Lang::Zh);)*
-                    format!($sentence)
-                })+
+/// Makes [`Lang::evidence`] from rows `Name { value } "English with its {value}" "中文 {value}"`.
+///
+/// `_` in place of the English takes the sentence of the terminal, which stands in
+/// `sim/src/invariants/evidence.rs`. Rows that newcomers see often have a plainer one of their own.
+macro_rules! evidence {
+    ($($name:ident { $($value:ident),* } $en:tt $zh:literal)+) => {
+        impl Lang {
+            /// One of the two facts of a broken rule.
+            pub fn evidence(self, evidence: &Evidence) -> String {
+                match evidence {
+                    $(Evidence::$name { $($value),* } => {
+                        $(let $value = $value.show(&self);)*
+                        match self {
+                            Self::En => evidence!(@english $en, evidence.in_english(&self)),
+                            Self::Zh => format!($zh),
+                        }
+                    })+
+                }
             }
         }
     };
-}
-
-/// Makes English sentences for some kinds of evidence. The syntax is the same as in `chinese!`.
-macro_rules! plain_english {
-    ($($name:ident { $($value:ident),* } $sentence:literal)+) => {
-        fn in_plain_english(evidence: &Evidence) -> Option<String> {
-            Some(match evidence {
-                $(Evidence::$name { $($value),* } => {
-                    $(let $value = $value.show(&Lang::En);)*
-                    format!($sentence)
-                })+
-                _ => return None,
-            })
-        }
-    };
+    (@english _, $terminal:expr) => { $terminal };
+    (@english $plainer:literal, $terminal:expr) => { format!($plainer) };
 }
 
 impl Lang {
-    /// One of the two facts of a broken rule.
-    pub fn evidence(self, evidence: &Evidence) -> String {
-        match self {
-            Self::En => in_plain_english(evidence).unwrap_or_else(|| evidence.in_english(&self)),
-            Self::Zh => in_chinese(evidence),
-        }
-    }
-
     /// One of the two facts that show why a history has no valid order.
     pub fn no_order_because(self, reason: &Reason) -> String {
         let tell = |operation: &Operation| self.seen_operation(operation);
@@ -166,233 +151,222 @@ fn reason_in_chinese(reason: &Reason, tell: &dyn Fn(&Operation) -> String) -> St
     }
 }
 
-chinese! {
-    Leads { peer, term } "{peer} 是任期 {term} 的领导者"
-    LeadsToo { peer } "{peer} 也是这一任期的领导者"
-    Follows { peer, leader } "{peer} 跟随{leader}"
-    CommittedEarlier { entry } "条目 {entry} 在更早的任期已提交"
-    LeaderLacksIt { term, last } "任期 {term} 的领导者没有它：日志末尾是 {last}"
-    DiskHasVote { peer, term, vote } "{peer} 的磁盘上任期是 {term}，选票给了 {vote}"
-    SendsVote { peer, term, candidate } "{peer} 把任期 {term} 的选票发给{candidate}"
-    Voted { peer, candidate, term } "{peer} 在任期 {term} 投给了{candidate}"
-    VoteForgotten {} "它忘记了这一点"
-    VotesFor { candidate } "它又投给{candidate}"
+evidence! {
+    Leads { peer, term } _ "{peer} 是任期 {term} 的领导者"
+    LeadsToo { peer } _ "{peer} 也是这一任期的领导者"
+    Follows { peer, leader } _ "{peer} 跟随{leader}"
+    CommittedEarlier { entry } _ "条目 {entry} 在更早的任期已提交"
+    LeaderLacksIt { term, last }
+        "the leader of term {term} lacks it: its log ends at {last}"
+        "任期 {term} 的领导者没有它：日志末尾是 {last}"
+    DiskHasVote { peer, term, vote }
+        "the disk of {peer} has term {term}, vote {vote}"
+        "{peer} 的磁盘上任期是 {term}，选票给了 {vote}"
+    SendsVote { peer, term, candidate } _ "{peer} 把任期 {term} 的选票发给{candidate}"
+    Voted { peer, candidate, term } _ "{peer} 在任期 {term} 投给了{candidate}"
+    VoteForgotten {} "it has forgotten this vote" "它忘记了这一点"
+    VotesFor { candidate } "it also votes for {candidate}" "它又投给{candidate}"
 
-    LeadsWithLog { peer, term, last } "{peer} 是任期 {term} 的领导者，日志到 {last}"
-    ReplacesOwnEntries { from } "它从 {from} 起替换自己的条目"
-    MustNotDecrease {} "它们必须依次不减"
-    LogNumbers { peer, term, base, applied, commit, last }
-        "{peer} 在任期 {term}：快照到 {base}，已应用 {applied}，已提交 {commit}，末尾 {last}"
-    KnowsCommitted { peer, commit } "{peer} 知道到 {commit} 为止的条目都已提交"
-    CutsMemory { from } "它从 {from} 起截断内存中的日志"
-    CutsStorage { from } "它从 {from} 起截断磁盘上的日志"
-    SnapshotReplacesLog { last } "到 {last} 为止的快照取代了它的日志"
-    HasTermAt { peer, term, index } "{peer} 在 {index} 处有任期 {term} 的条目"
-    LogEnds { peer, last } "{peer} 的日志末尾是 {last}"
-    Appends { entry } "它追加 {entry}"
-    LogHas { entry, data, previous_term } "有日志在任期 {previous_term} 之后是 {entry}（数据 {data}）"
-    PeerHas { peer, entry, data, previous_term }
-        "{peer} 在任期 {previous_term} 之后是 {entry}（数据 {data}）"
-
-    HadTerm { peer, value } "{peer} 原来的任期是 {value}"
-    HadCommit { peer, value } "{peer} 原来的提交索引是 {value}"
-    HadApplied { peer, value } "{peer} 原来的应用索引是 {value}"
-    HadDurableTerm { peer, value } "{peer} 已落盘的任期是 {value}"
-    HadDurableCommit { peer, value } "{peer} 已落盘的提交索引是 {value}"
-    HadDurableApplied { peer, value } "{peer} 已落盘的应用索引是 {value}"
-    HadMatch { peer, of, value } "{peer} 原来记录的{of} 的匹配索引是 {value}"
-    HasNow { value } "现在却是 {value}"
-    KnowsMatch { peer, of, index } "{peer} 知道{of} 持有到 {index} 为止的全部条目"
-    WouldSendNext { index } "它接下来要发送 {index}"
-
-    DiskHasTerm { peer, term } "{peer} 的磁盘上任期是 {term}"
-    Sends { peer, message, term } "{peer} 发送任期 {term} 的 {message}"
-    DiskLogEnds { peer, last } "{peer} 磁盘上的日志末尾是 {last}"
-    Acknowledges { peer, entry } "{peer} 确认到 {entry} 为止的全部条目"
-    DurableUpTo { peer, index } "{peer} 已落盘：条目到 {index}"
-    StateSaysUpTo { index } "状态记录却说到 {index}"
-    DurableState { peer, base, last, term, vote, applied }
-        "{peer} 已落盘：{base} 之后到 {last} 的日志，任期 {term}，选票 {vote}，已应用 {applied}"
-    StartsWithState { base, last, term, vote, applied }
-        "它启动时是：{base} 之后到 {last} 的日志，任期 {term}，选票 {vote}，已应用 {applied}"
-    DurableEntry { peer, entry } "{peer} 已落盘：条目 {entry}"
-    StartsWithEntry { entry } "它启动时是：{entry}"
-    DurableLog { peer, last, term, vote } "{peer} 已落盘：日志到 {last}，任期 {term}，选票 {vote}"
-    LogInMemory { last, term, vote }
-        "它没有要写的，而内存中是：日志到 {last}，任期 {term}，选票 {vote}"
-
-    CommitsOtherTerm { entry } "它提交 {entry}，而那是别的任期的条目"
-    WasCommitted { entry } "条目 {entry} 已提交"
-    HoldsForCommitted { peer, entry } "{peer} 认为 {entry} 已提交"
-    OnDisks { voters, holders } "投票者 {voters} 中磁盘上有它的是 {holders}"
-    OnDisksOfBoth { voters, holders, outgoing, outgoing_holders }
-        "投票者 {voters} 中磁盘上有它的是 {holders}，投票者 {outgoing} 中是 {outgoing_holders}"
-    Commits { peer, entry } "{peer} 提交 {entry}"
-    HadAppliedUpTo { peer, index } "{peer} 已应用到 {index} 为止的全部条目"
-    ItApplies { entry } "它应用 {entry}"
-    NobodyCommittedAfter { last } "{last} 之后还没有任何条目已提交"
-    Applies { peer, entry } "{peer} 应用 {entry}"
-    LoggedWith { entry, data } "条目 {entry} 记录的数据是 {data}"
-    AppliesWith { peer, data } "{peer} 应用它时数据是 {data}"
-    StateAfter { state, entry } "{entry} 之后有状态机是 {state}"
-    StateOf { peer, state } "{peer} 的是 {state}"
-
-    HasAppliedUpTo { peer, index } "{peer} 已应用到 {index} 为止的全部条目"
-    MakesSnapshot { last } "它生成到 {last} 为止的快照"
-    GoesBackToSnapshot { last } "它退回到 {last} 为止的快照"
-    LastCommitted { last } "那时最后已提交的条目是 {last}"
-    HasSnapshot { peer, last } "{peer} 有到 {last} 为止的快照"
-    StateWas { entry, state } "{entry} 之后状态机是 {state}"
-    ConfigurationWas { entry, members } "{entry} 之后成员配置是 {members}"
-    InSnapshot { peer, found } "在{peer} 的快照里却是 {found}"
-    ChangePending { peer, index } "{peer} 在 {index} 处有未提交的成员变更"
-    ProposesAnother { entry } "它又提议了另一个，作为 {entry}"
-    NothingOfOwnTerm { peer, term } "{peer} 在自己的任期 {term} 还没有提交过条目"
-    ProposesChange { entry } "它提议成员变更，作为 {entry}"
-    OtherMembers { index } "别的节点在 {index} 处的成员不同"
-    HasMembers { peer, incoming, outgoing } "{peer} 有 {incoming} 和 {outgoing}"
-    MembersFrom { peer, index } "{peer} 的成员来自 {index} 处的条目"
-    MembersKept { last } "那个条目已没有了，成员却保留着，日志末尾是 {last}"
-    NoMajority { voters, peer, term } "{voters} 的多数派没有在任期 {term} 投给{peer}"
-
-    CommittedBeforeRead { request, index } "在读 {request} 发出之前，条目 {index} 已提交"
-    KnownBeforeRead { request, version } "在读 {request} 发出之前，已有人知道版本 {version}"
-    ReadHadToWait { request, index } "读 {request} 必须等到 {index}"
-    CommittedUpTo { index } "{index} 之后没有已提交的条目"
-    ServedFrom { version } "它返回的却是条目 {version} 时的旧值"
-    NoEntryMade { request } "请求 {request} 没有成为日志条目"
-    AcknowledgedAsWritten {} "它却被确认为已写入"
-    CommittedUpToEntry { last } "{last} 之后没有已提交的条目"
-    AcknowledgedAs { request, entry } "请求 {request} 被确认为 {entry}"
-    TookEffect { sequence, client, index, reply }
-        "客户端 {client} 的第 {sequence} 个命令在 {index} 生效，回答 {reply}"
-    TakesEffectAgain { index, reply } "它在 {index} 再次生效，回答 {reply}"
-    IsAnswered { index, reply } "它在 {index} 得到的回答是 {reply}"
-    OwesNoAnswer { store, attempt, request } "{store} 不欠请求 {request} 第 {attempt} 次尝试的回答"
-    AnswersOnceMore {} "它又回答了一次"
-    OwesAnswers { store, answers, request } "{store} 欠 {answers} 个回答，第一个是请求 {request}"
-    WillGive { answers } "它只会给出 {answers} 个"
-
-    AnswerAfter { version, answer } "在条目 {version} 之后，回答是：{answer}"
-    AnswerByLog { entry, answer } "按日志，条目 {entry} 的回答是：{answer}"
-    SessionIsForgotten { entry } "按日志，条目 {entry} 的回答是：它的会话已被忘记"
-    SessionHasGoneOn { entry } "按日志，条目 {entry} 的回答是：它的会话已执行后来的命令"
-    EntryNotCommitted { entry } "按日志，条目 {entry} 没有提交"
-    Answers { store, answer } "{store} 却回答：{answer}"
-    AnswersNoSession { store, session } "{store} 却回答：会话 {session} 未知或已过期"
-    AnswersOlder { store, last, session }
-        "{store} 却回答：会话 {session} 的第 {last} 个命令已执行过，这个更旧"
-    AnswersForgotten { store, last, session }
-        "{store} 却回答：会话 {session} 的第 {last} 个命令已执行过，其结果已不再保留"
-    KeyShouldHold { version, key, value } "在条目 {version} 之后，键 {key} 的值是：{value}"
-    KeyHolds { store, value } "在{store} 上它的值却是：{value}"
-    RunEndedWith { digest, events } "{events} 个事件之后摘要是 {digest}"
-
-    NoOrder { reason } "{reason}"
-
-    HealedMustAgree { limit_us } "恢复后 {limit_us} 微秒内所有节点必须一致"
-    OthersMustAgree { limit_us, dead } "恢复后 {limit_us} 微秒内除 {dead} 外的节点必须一致"
-    OthersMustCampaign { peer } "{peer} 不断竞选却无法当选，必须有别的节点竞选"
-    NobodyElseCampaigns {} "没有别的节点竞选"
-    IsDown { peer } "{peer} 没有运行"
-    NobodyLeads {} "没有领导者"
-    SeveralLead { peers } "{peers} 都是领导者"
-    StandsElsewhere { peer, found, wanted }
-        "{peer} 的领导者、任期、提交、应用和末尾索引是 {found}，而不是 {wanted}"
-    HasSomethingPending { peer } "{peer} 还有未完成的事"
-    RequestIsOpen { request } "请求 {request} 还没有结束"
-    AppliedTheSame { first, second } "{first} 和{second} 应用了相同的条目"
-    OnlyOneHas { record } "却只有其中一个有 {record}"
-    WasWritten { value } "{value:?} 已写入"
-    ReadEnds { outcome } "一个读的结果：{outcome}"
-    ReadSentOn { region } "一个读的结果：被拒绝，区域（region）{region} 的领导者是别的节点"
-    ReadWithoutLeader {} "一个读的结果：被拒绝，未能及时找到领导者"
-    WriteWithoutLeader {} "一个写的结果：被拒绝，未能及时找到领导者"
-    LacksIt { peer } "{peer} 还没有它"
-    AllAgree {} "所有节点一致"
-    WriteEnds { outcome } "一个写的结果：{outcome}"
-    QuestionAsked {} "提出了问题"
-    NoSuchPeer { peer } "一个命令被拒绝：没有节点 {peer}"
-    OnlyRecorded {} "一个命令被拒绝：已录制的内容无法更改"
-    CommandRefused {} "一个命令被拒绝"
-    WasInTerm { peer, term, leader } "{peer} 在任期 {term}，领导者是 {leader}"
-    NeedMessages { heartbeats, followers, messages }
-        "{heartbeats} 次心跳、{followers} 个跟随者需要 {messages} 条消息"
-    MessagesSent { messages } "却发送了 {messages} 条"
-    LedBefore { leader, term, follower } "在{follower} 被切断之前，任期 {term} 的领导者是{leader}"
-    RestartsInTerm { peer, term } "{peer} 重启后处于任期 {term}"
-    RestartsWithoutVote { peer, term } "{peer} 在任期 {term} 重启，却没有投票记录"
-    RestartsWithout { peer, entry } "{peer} 重启后没有条目 {entry}"
-    HasCommand { peer, entry, command } "{peer} 的条目 {entry}是 {command:?}"
-    HasAfterTerm { peer, entry, term } "{peer} 的条目 {entry}接在任期 {term} 的条目之后"
-    Removes { peer, entry } "{peer} 删除条目 {entry}"
-    LeadsWithout { peer, term, entry } "{peer} 没有条目 {entry}，却赢得任期 {term}"
-    MissingOn { entry, peers } "节点 {peers} 没有条目 {entry}"
-    AppliesIndex { peer, index } "{peer} 应用条目 {index}"
-    AppliesCommand { peer, index, command } "{peer} 把 {command:?} 作为条目 {index} 应用"
-    Healthy { peers } "节点 {peers} 从此都在运行且互相连通"
-    NoneOfThemLeads {} "它们之中仍然没有领导者"
-    HasNotApplied { peer, command } "{peer} 仍未应用 {command:?}"
-    LeadsAfterReturn { leader, term } "它回来之后，任期 {term} 的领导者是{leader}"
-}
-
-plain_english! {
-    LeaderLacksIt { term, last } "the leader of term {term} lacks it: its log ends at {last}"
-    DiskHasVote { peer, term, vote } "the disk of {peer} has term {term}, vote {vote}"
-    VoteForgotten {} "it has forgotten this vote"
-    VotesFor { candidate } "it also votes for {candidate}"
+    LeadsWithLog { peer, term, last } _ "{peer} 是任期 {term} 的领导者，日志到 {last}"
+    ReplacesOwnEntries { from } _ "它从 {from} 起替换自己的条目"
+    MustNotDecrease {} _ "它们必须依次不减"
     LogNumbers { peer, term, base, applied, commit, last }
         "{peer} in term {term}: snapshot up to {base}, applied {applied}, committed {commit}, end of the log {last}"
-    HadTerm { peer, value } "{peer} was in term {value}"
-    HadCommit { peer, value } "{peer} had committed up to entry {value}"
-    HadApplied { peer, value } "{peer} had applied up to entry {value}"
-    HadDurableTerm { peer, value } "{peer} had saved term {value}"
-    HadDurableCommit { peer, value } "{peer} had saved that entry {value} is committed"
-    HadDurableApplied { peer, value } "{peer} had saved that entry {value} is applied"
-    HadMatch { peer, of, value } "{peer} knew that {of} has its log up to entry {value}"
-    HasNow { value } "now it says {value}"
-    KnowsMatch { peer, of, index } "{peer} knows that {of} has its log up to entry {index}"
-    WouldSendNext { index } "it would send entry {index} next"
-    Acknowledges { peer, entry } "{peer} says that it has stored all up to {entry}"
-    DurableUpTo { peer, index } "the disk of {peer} has entries up to {index}"
+        "{peer} 在任期 {term}：快照到 {base}，已应用 {applied}，已提交 {commit}，末尾 {last}"
+    KnowsCommitted { peer, commit } _ "{peer} 知道到 {commit} 为止的条目都已提交"
+    CutsMemory { from } _ "它从 {from} 起截断内存中的日志"
+    CutsStorage { from } _ "它从 {from} 起截断磁盘上的日志"
+    SnapshotReplacesLog { last } _ "到 {last} 为止的快照取代了它的日志"
+    HasTermAt { peer, term, index } _ "{peer} 在 {index} 处有任期 {term} 的条目"
+    LogEnds { peer, last } _ "{peer} 的日志末尾是 {last}"
+    Appends { entry } _ "它追加 {entry}"
+    LogHas { entry, data, previous_term }
+        _ "有日志在任期 {previous_term} 之后是 {entry}（数据 {data}）"
+    PeerHas { peer, entry, data, previous_term }
+        _ "{peer} 在任期 {previous_term} 之后是 {entry}（数据 {data}）"
+
+    HadTerm { peer, value } "{peer} was in term {value}" "{peer} 原来的任期是 {value}"
+    HadCommit { peer, value }
+        "{peer} had committed up to entry {value}" "{peer} 原来的提交索引是 {value}"
+    HadApplied { peer, value }
+        "{peer} had applied up to entry {value}" "{peer} 原来的应用索引是 {value}"
+    HadDurableTerm { peer, value } "{peer} had saved term {value}" "{peer} 已落盘的任期是 {value}"
+    HadDurableCommit { peer, value }
+        "{peer} had saved that entry {value} is committed" "{peer} 已落盘的提交索引是 {value}"
+    HadDurableApplied { peer, value }
+        "{peer} had saved that entry {value} is applied" "{peer} 已落盘的应用索引是 {value}"
+    HadMatch { peer, of, value }
+        "{peer} knew that {of} has its log up to entry {value}"
+        "{peer} 原来记录的{of} 的匹配索引是 {value}"
+    HasNow { value } "now it says {value}" "现在却是 {value}"
+    KnowsMatch { peer, of, index }
+        "{peer} knows that {of} has its log up to entry {index}"
+        "{peer} 知道{of} 持有到 {index} 为止的全部条目"
+    WouldSendNext { index } "it would send entry {index} next" "它接下来要发送 {index}"
+
+    DiskHasTerm { peer, term } _ "{peer} 的磁盘上任期是 {term}"
+    Sends { peer, message, term } _ "{peer} 发送任期 {term} 的 {message}"
+    DiskLogEnds { peer, last } _ "{peer} 磁盘上的日志末尾是 {last}"
+    Acknowledges { peer, entry }
+        "{peer} says that it has stored all up to {entry}" "{peer} 确认到 {entry} 为止的全部条目"
+    DurableUpTo { peer, index }
+        "the disk of {peer} has entries up to {index}" "{peer} 已落盘：条目到 {index}"
+    StateSaysUpTo { index } _ "状态记录却说到 {index}"
     DurableState { peer, base, last, term, vote, applied }
         "{peer} has saved: log after {base} up to {last}, term {term}, vote {vote}, applied {applied}"
+        "{peer} 已落盘：{base} 之后到 {last} 的日志，任期 {term}，选票 {vote}，已应用 {applied}"
     StartsWithState { base, last, term, vote, applied }
         "it starts with: log after {base} up to {last}, term {term}, vote {vote}, applied {applied}"
-    DurableEntry { peer, entry } "{peer} has saved entry {entry}"
-    DurableLog { peer, last, term, vote } "{peer} has saved: log up to {last}, term {term}, vote {vote}"
+        "它启动时是：{base} 之后到 {last} 的日志，任期 {term}，选票 {vote}，已应用 {applied}"
+    DurableEntry { peer, entry } "{peer} has saved entry {entry}" "{peer} 已落盘：条目 {entry}"
+    StartsWithEntry { entry } _ "它启动时是：{entry}"
+    DurableLog { peer, last, term, vote }
+        "{peer} has saved: log up to {last}, term {term}, vote {vote}"
+        "{peer} 已落盘：日志到 {last}，任期 {term}，选票 {vote}"
     LogInMemory { last, term, vote }
         "it has nothing more to save, but knows: log up to {last}, term {term}, vote {vote}"
-    CommitsOtherTerm { entry } "it commits entry {entry}, which is of another term than its own"
-    HoldsForCommitted { peer, entry } "{peer} takes entry {entry} for committed"
-    OnDisks { voters, holders } "of {voters}, only these have it on disk: {holders}"
-    Commits { peer, entry } "{peer} commits entry {entry}"
-    HadAppliedUpTo { peer, index } "{peer} had applied all up to entry {index}"
-    ItApplies { entry } "it applies entry {entry}"
-    NobodyCommittedAfter { last } "nothing after entry {last} was committed"
-    Applies { peer, entry } "{peer} applies entry {entry}"
-    StateAfter { state, entry } "after entry {entry} the store of another peer was {state}"
-    StateOf { peer, state } "the store of {peer} is {state}"
-    HasAppliedUpTo { peer, index } "{peer} has applied all up to entry {index}"
-    LastCommitted { last } "the last committed entry is {last}"
-    ProposesAnother { entry } "it begins another one, entry {entry}"
-    ProposesChange { entry } "it begins a change of members, entry {entry}"
-    CommittedBeforeRead { request, index } "entry {index} was committed before read {request} was asked"
+        "它没有要写的，而内存中是：日志到 {last}，任期 {term}，选票 {vote}"
+
+    CommitsOtherTerm { entry }
+        "it commits entry {entry}, which is of another term than its own"
+        "它提交 {entry}，而那是别的任期的条目"
+    WasCommitted { entry } _ "条目 {entry} 已提交"
+    HoldsForCommitted { peer, entry }
+        "{peer} takes entry {entry} for committed" "{peer} 认为 {entry} 已提交"
+    OnDisks { voters, holders }
+        "of {voters}, only these have it on disk: {holders}"
+        "投票者 {voters} 中磁盘上有它的是 {holders}"
+    OnDisksOfBoth { voters, holders, outgoing, outgoing_holders }
+        _ "投票者 {voters} 中磁盘上有它的是 {holders}，投票者 {outgoing} 中是 {outgoing_holders}"
+    Commits { peer, entry } "{peer} commits entry {entry}" "{peer} 提交 {entry}"
+    HadAppliedUpTo { peer, index }
+        "{peer} had applied all up to entry {index}" "{peer} 已应用到 {index} 为止的全部条目"
+    ItApplies { entry } "it applies entry {entry}" "它应用 {entry}"
+    NobodyCommittedAfter { last }
+        "nothing after entry {last} was committed" "{last} 之后还没有任何条目已提交"
+    Applies { peer, entry } "{peer} applies entry {entry}" "{peer} 应用 {entry}"
+    LoggedWith { entry, data } _ "条目 {entry} 记录的数据是 {data}"
+    AppliesWith { peer, data } _ "{peer} 应用它时数据是 {data}"
+    StateAfter { state, entry }
+        "after entry {entry} the store of another peer was {state}" "{entry} 之后有状态机是 {state}"
+    StateOf { peer, state } "the store of {peer} is {state}" "{peer} 的是 {state}"
+
+    HasAppliedUpTo { peer, index }
+        "{peer} has applied all up to entry {index}" "{peer} 已应用到 {index} 为止的全部条目"
+    MakesSnapshot { last } _ "它生成到 {last} 为止的快照"
+    GoesBackToSnapshot { last } _ "它退回到 {last} 为止的快照"
+    LastCommitted { last } "the last committed entry is {last}" "那时最后已提交的条目是 {last}"
+    HasSnapshot { peer, last } _ "{peer} 有到 {last} 为止的快照"
+    StateWas { entry, state } _ "{entry} 之后状态机是 {state}"
+    ConfigurationWas { entry, members } _ "{entry} 之后成员配置是 {members}"
+    InSnapshot { peer, found } _ "在{peer} 的快照里却是 {found}"
+    ChangePending { peer, index } _ "{peer} 在 {index} 处有未提交的成员变更"
+    ProposesAnother { entry }
+        "it begins another one, entry {entry}" "它又提议了另一个，作为 {entry}"
+    NothingOfOwnTerm { peer, term } _ "{peer} 在自己的任期 {term} 还没有提交过条目"
+    ProposesChange { entry }
+        "it begins a change of members, entry {entry}" "它提议成员变更，作为 {entry}"
+    OtherMembers { index } _ "别的节点在 {index} 处的成员不同"
+    HasMembers { peer, incoming, outgoing } _ "{peer} 有 {incoming} 和 {outgoing}"
+    MembersFrom { peer, index } _ "{peer} 的成员来自 {index} 处的条目"
+    MembersKept { last } _ "那个条目已没有了，成员却保留着，日志末尾是 {last}"
+    NoMajority { voters, peer, term } _ "{voters} 的多数派没有在任期 {term} 投给{peer}"
+
+    CommittedBeforeRead { request, index }
+        "entry {index} was committed before read {request} was asked"
+        "在读 {request} 发出之前，条目 {index} 已提交"
     KnownBeforeRead { request, version }
         "a client knew of entry {version} before read {request} was asked"
-    ReadHadToWait { request, index } "read {request} had to wait for entry {index}"
-    ServedFrom { version } "the answer is as old as entry {version}"
-    NoEntryMade { request } "request {request} is not in any log"
-    AcknowledgedAsWritten {} "its client is told that it is done"
-    CommittedUpTo { index } "nothing after entry {index} is committed"
-    CommittedUpToEntry { last } "nothing after entry {last} is committed"
-    AcknowledgedAs { request, entry } "the client of request {request} is told that it is done, as entry {entry}"
+        "在读 {request} 发出之前，已有人知道版本 {version}"
+    ReadHadToWait { request, index }
+        "read {request} had to wait for entry {index}" "读 {request} 必须等到 {index}"
+    CommittedUpTo { index }
+        "nothing after entry {index} is committed" "{index} 之后没有已提交的条目"
+    ServedFrom { version }
+        "the answer is as old as entry {version}" "它返回的却是条目 {version} 时的旧值"
+    NoEntryMade { request } "request {request} is not in any log" "请求 {request} 没有成为日志条目"
+    AcknowledgedAsWritten {} "its client is told that it is done" "它却被确认为已写入"
+    CommittedUpToEntry { last }
+        "nothing after entry {last} is committed" "{last} 之后没有已提交的条目"
+    AcknowledgedAs { request, entry }
+        "the client of request {request} is told that it is done, as entry {entry}"
+        "请求 {request} 被确认为 {entry}"
+    TookEffect { sequence, client, index, reply }
+        _ "客户端 {client} 的第 {sequence} 个命令在 {index} 生效，回答 {reply}"
+    TakesEffectAgain { index, reply } _ "它在 {index} 再次生效，回答 {reply}"
+    IsAnswered { index, reply } _ "它在 {index} 得到的回答是 {reply}"
     OwesNoAnswer { store, attempt, request }
         "{store} has no answer left to give to try {attempt} of request {request}"
-    AnswersOnceMore {} "it answers once more"
-    HealedMustAgree { limit_us } "{limit_us} µs after the last fault is gone all must agree"
+        "{store} 不欠请求 {request} 第 {attempt} 次尝试的回答"
+    AnswersOnceMore {} "it answers once more" "它又回答了一次"
+    OwesAnswers { store, answers, request } _ "{store} 欠 {answers} 个回答，第一个是请求 {request}"
+    WillGive { answers } _ "它只会给出 {answers} 个"
+
+    AnswerAfter { version, answer } _ "在条目 {version} 之后，回答是：{answer}"
+    AnswerByLog { entry, answer } _ "按日志，条目 {entry} 的回答是：{answer}"
+    SessionIsForgotten { entry } _ "按日志，条目 {entry} 的回答是：它的会话已被忘记"
+    SessionHasGoneOn { entry } _ "按日志，条目 {entry} 的回答是：它的会话已执行后来的命令"
+    EntryNotCommitted { entry } _ "按日志，条目 {entry} 没有提交"
+    Answers { store, answer } _ "{store} 却回答：{answer}"
+    AnswersNoSession { store, session } _ "{store} 却回答：会话 {session} 未知或已过期"
+    AnswersOlder { store, last, session }
+        _ "{store} 却回答：会话 {session} 的第 {last} 个命令已执行过，这个更旧"
+    AnswersForgotten { store, last, session }
+        _ "{store} 却回答：会话 {session} 的第 {last} 个命令已执行过，其结果已不再保留"
+    KeyShouldHold { version, key, value } _ "在条目 {version} 之后，键 {key} 的值是：{value}"
+    KeyHolds { store, value } _ "在{store} 上它的值却是：{value}"
+    RunEndedWith { digest, events } _ "{events} 个事件之后摘要是 {digest}"
+
+    NoOrder { reason } _ "{reason}"
+
+    HealedMustAgree { limit_us }
+        "{limit_us} µs after the last fault is gone all must agree"
+        "恢复后 {limit_us} 微秒内所有节点必须一致"
     OthersMustAgree { limit_us, dead }
         "{limit_us} µs after the last fault is gone all but {dead} must agree"
-    HasSomethingPending { peer } "{peer} has not finished its work"
-    LeadsAfterReturn { leader, term } "{leader} leads term {term} after that peer came back"
+        "恢复后 {limit_us} 微秒内除 {dead} 外的节点必须一致"
+    OthersMustCampaign { peer } _ "{peer} 不断竞选却无法当选，必须有别的节点竞选"
+    NobodyElseCampaigns {} _ "没有别的节点竞选"
+    IsDown { peer } _ "{peer} 没有运行"
+    NobodyLeads {} _ "没有领导者"
+    SeveralLead { peers } _ "{peers} 都是领导者"
+    StandsElsewhere { peer, found, wanted }
+        _ "{peer} 的领导者、任期、提交、应用和末尾索引是 {found}，而不是 {wanted}"
+    HasSomethingPending { peer } "{peer} has not finished its work" "{peer} 还有未完成的事"
+    RequestIsOpen { request } _ "请求 {request} 还没有结束"
+    AppliedTheSame { first, second } _ "{first} 和{second} 应用了相同的条目"
+    OnlyOneHas { record } _ "却只有其中一个有 {record}"
+    WasWritten { value } _ "{value:?} 已写入"
+    ReadEnds { outcome } _ "一个读的结果：{outcome}"
+    ReadSentOn { region } _ "一个读的结果：被拒绝，区域（region）{region} 的领导者是别的节点"
+    ReadWithoutLeader {} _ "一个读的结果：被拒绝，未能及时找到领导者"
+    WriteWithoutLeader {} _ "一个写的结果：被拒绝，未能及时找到领导者"
+    LacksIt { peer } _ "{peer} 还没有它"
+    AllAgree {} _ "所有节点一致"
+    WriteEnds { outcome } _ "一个写的结果：{outcome}"
+    QuestionAsked {} _ "提出了问题"
+    NoSuchPeer { peer } _ "一个命令被拒绝：没有节点 {peer}"
+    OnlyRecorded {} _ "一个命令被拒绝：已录制的内容无法更改"
+    CommandRefused {} _ "一个命令被拒绝"
+    WasInTerm { peer, term, leader } _ "{peer} 在任期 {term}，领导者是 {leader}"
+    NeedMessages { heartbeats, followers, messages }
+        _ "{heartbeats} 次心跳、{followers} 个跟随者需要 {messages} 条消息"
+    MessagesSent { messages } _ "却发送了 {messages} 条"
+    LedBefore { leader, term, follower } _ "在{follower} 被切断之前，任期 {term} 的领导者是{leader}"
+    RestartsInTerm { peer, term } _ "{peer} 重启后处于任期 {term}"
+    RestartsWithoutVote { peer, term } _ "{peer} 在任期 {term} 重启，却没有投票记录"
+    RestartsWithout { peer, entry } _ "{peer} 重启后没有条目 {entry}"
+    HasCommand { peer, entry, command } _ "{peer} 的条目 {entry}是 {command:?}"
+    HasAfterTerm { peer, entry, term } _ "{peer} 的条目 {entry}接在任期 {term} 的条目之后"
+    Removes { peer, entry } _ "{peer} 删除条目 {entry}"
+    LeadsWithout { peer, term, entry } _ "{peer} 没有条目 {entry}，却赢得任期 {term}"
+    MissingOn { entry, peers } _ "节点 {peers} 没有条目 {entry}"
+    AppliesIndex { peer, index } _ "{peer} 应用条目 {index}"
+    AppliesCommand { peer, index, command } _ "{peer} 把 {command:?} 作为条目 {index} 应用"
+    Healthy { peers } _ "节点 {peers} 从此都在运行且互相连通"
+    NoneOfThemLeads {} _ "它们之中仍然没有领导者"
+    HasNotApplied { peer, command } _ "{peer} 仍未应用 {command:?}"
+    LeadsAfterReturn { leader, term }
+        "{leader} leads term {term} after that peer came back"
+        "它回来之后，任期 {term} 的领导者是{leader}"
 }

@@ -5,8 +5,7 @@ use raft_core::{Event, StateRole};
 use raft_sim::timeline::Fate;
 use raft_sim::{HappeningKind, MessageInFlight};
 
-use super::format::say;
-use super::{Lang, texts};
+use super::{Lang, say, texts};
 
 impl Lang {
     pub(crate) fn fate(self, fate: Fate) -> &'static str {
@@ -103,10 +102,10 @@ impl Lang {
                 say!(self, "peer {peer} was paused", "节点 {peer} 被暂停")
             }
             HappeningKind::Partitioned { .. } if by_user => {
-                self.pick("you cut the network", "你切断了网络").into()
+                say!(self, "you cut the network", "你切断了网络")
             }
             HappeningKind::Partitioned { .. } => {
-                self.pick("the network was cut", "网络被切断").into()
+                say!(self, "the network was cut", "网络被切断")
             }
             HappeningKind::Started { peer } => {
                 say!(self, "peer {peer} started", "节点 {peer} 启动")
@@ -214,136 +213,143 @@ impl Lang {
     }
 
     /// A rule of `core/src/rules.rs` as a sentence. None if there is no rule with this name.
+    #[expect(clippy::too_many_lines, reason = "a table")]
     pub(crate) fn rule_of_core(self, rule: &str) -> Option<&'static str> {
-        let at = RULES.iter().position(|[name, ..]| *name == rule)?;
-        let [_, en, zh] = RULES[at];
-        Some(self.pick(en, zh))
+        Some(match rule {
+            "election_timeout" => say!(
+                self,
+                &"A peer that hears no leader for a while asks for votes. How long it waits is drawn by lot, so that two rarely ask at once.",
+                &"一段时间收不到领导者的消息，节点就请求投票。等待时间是随机的，因此很少有两个节点同时请求。"
+            ),
+            "may_campaign" => say!(
+                self,
+                &"Only a peer that has a vote, and knows the present members, may ask for votes.",
+                &"只有拥有投票权并知道当前成员的节点才能请求投票。"
+            ),
+            "grant_vote" => say!(
+                self,
+                &"A peer votes once in a term, and only for a log that is at least as new as its own.",
+                &"节点在一个任期只投一票，而且只投给日志不比自己旧的候选人。"
+            ),
+            "answer_counts" => say!(
+                self,
+                &"Only the first answer of each voter counts.",
+                &"每个投票者只有第一次回复有效。"
+            ),
+            "tally" => say!(
+                self,
+                &"With the votes of a majority a candidate leads.",
+                &"得到多数票的候选人成为领导者。"
+            ),
+            "compare_terms" => say!(
+                self,
+                &"A higher term makes everybody a follower. A message of an older term is not obeyed.",
+                &"节点一旦发现更高的任期就转为跟随者；旧任期的消息不会被执行。"
+            ),
+            "lease_in_force" => say!(
+                self,
+                &"With check quorum on, a peer that hears from a leader votes for nobody else.",
+                &"开启 check quorum 时，仍能收到领导者消息的节点不投票给别人。"
+            ),
+            "quorum" => say!(
+                self,
+                &"With check quorum on, a leader that hears from no majority steps down.",
+                &"开启 check quorum 时，收不到多数派消息的领导者会退位。"
+            ),
+            "log_matches" => say!(
+                self,
+                &"With each entry the leader says which one comes before it. A follower that has another one there says no.",
+                &"追加时会附带前一个条目的信息。跟随者在那里的条目不同就会拒绝。"
+            ),
+            "conflicts" => say!(
+                self,
+                &"Where the leader has another entry, the follower deletes its own and all after it.",
+                &"与领导者不同的条目，连同其后的全部条目，都会被跟随者删除。"
+            ),
+            "append_acknowledged" => say!(
+                self,
+                &"A follower confirms only what the leader has sent, not the end of its log.",
+                &"跟随者只确认领导者发来的条目，而不是自己日志的末尾。"
+            ),
+            "is_acknowledgement" => say!(
+                self,
+                &"Only a yes says that a follower has stored an entry.",
+                &"只有肯定的回复才说明跟随者已保存条目。"
+            ),
+            "next_after_rejection" => say!(
+                self,
+                &"After a no the leader tries an earlier entry, until both logs agree.",
+                &"被拒绝后，领导者改发更早的条目，直到双方日志一致。"
+            ),
+            "pause_lifted" => say!(
+                self,
+                &"An answered heartbeat allows one more try.",
+                &"心跳得到回应后可以再试一次。"
+            ),
+            "common_index" => say!(
+                self,
+                &"No entry is committed before a majority has stored it.",
+                &"条目在多数派保存之后才能提交。"
+            ),
+            "leader_commit" => say!(
+                self,
+                &"A leader counts only copies of entries of its own term. Older entries are committed along with them.",
+                &"领导者只统计当前任期条目的副本，更早的条目随之提交。"
+            ),
+            "follower_commit" => say!(
+                self,
+                &"A follower commits only entries that the leader has just confirmed to be the same.",
+                &"跟随者只提交领导者刚刚确认一致的条目。"
+            ),
+            "heartbeat_commit" => say!(
+                self,
+                &"A heartbeat compares no logs here, so it commits only what is known to be the same.",
+                &"这里的心跳不比较日志，因此只提交已知一致的条目。"
+            ),
+            "known_to_match" => say!(
+                self,
+                &"A follower checks for itself that its entries are the leader's, because its disk may have lost some.",
+                &"跟随者会自己核对条目是否与领导者一致，因为它的磁盘可能丢失过条目。"
+            ),
+            "answers_read" => say!(
+                self,
+                &"An answer confirms no read that was asked later.",
+                &"回复不能确认在它的请求之后才发起的读取。"
+            ),
+            "accept_snapshot" => say!(
+                self,
+                &"A snapshot is used only if it goes beyond what is committed.",
+                &"只有超过已提交位置的快照才会被使用。"
+            ),
+            "snapshot_in_log" => say!(
+                self,
+                &"A log stays after a snapshot only if it has the snapshot's last entry.",
+                &"只有日志中含有快照的最后一个条目，快照之后的日志才能保留。"
+            ),
+            "may_change_membership" => say!(
+                self,
+                &"A change of members waits until the one before it is applied.",
+                &"前一次成员变更应用之后，才能进行下一次。"
+            ),
+            "may_read" => say!(
+                self,
+                &"A leader answers reads only after it has committed an entry of its own term.",
+                &"领导者提交了自己任期的条目之后，才能回答读请求。"
+            ),
+            "read_position" => say!(
+                self,
+                &"Each read asks anew whether the leader still leads.",
+                &"每个读请求都要重新确认领导者仍在任。"
+            ),
+            "reads_confirmed" => say!(
+                self,
+                &"A read is answered only after a majority has said that this leader still leads.",
+                &"多数派确认领导者仍在任之后，才能回答读请求。"
+            ),
+            "vote_in_term" => {
+                say!(self, &"A vote holds until its term ends.", &"选票在其任期结束前一直有效。")
+            }
+            _ => return None,
+        })
     }
 }
-
-/// Each row has the name of a rule, then its description in English and in Chinese.
-const RULES: [[&str; 3]; 27] = [
-    [
-        "election_timeout",
-        "A peer that hears no leader for a while asks for votes. How long it waits is drawn by lot, so that two rarely ask at once.",
-        "一段时间收不到领导者的消息，节点就请求投票。等待时间是随机的，因此很少有两个节点同时请求。",
-    ],
-    [
-        "may_campaign",
-        "Only a peer that has a vote, and knows the present members, may ask for votes.",
-        "只有拥有投票权并知道当前成员的节点才能请求投票。",
-    ],
-    [
-        "grant_vote",
-        "A peer votes once in a term, and only for a log that is at least as new as its own.",
-        "节点在一个任期只投一票，而且只投给日志不比自己旧的候选人。",
-    ],
-    [
-        "answer_counts",
-        "Only the first answer of each voter counts.",
-        "每个投票者只有第一次回复有效。",
-    ],
-    ["tally", "With the votes of a majority a candidate leads.", "得到多数票的候选人成为领导者。"],
-    [
-        "compare_terms",
-        "A higher term makes everybody a follower. A message of an older term is not obeyed.",
-        "节点一旦发现更高的任期就转为跟随者；旧任期的消息不会被执行。",
-    ],
-    [
-        "lease_in_force",
-        "With check quorum on, a peer that hears from a leader votes for nobody else.",
-        "开启 check quorum 时，仍能收到领导者消息的节点不投票给别人。",
-    ],
-    [
-        "quorum",
-        "With check quorum on, a leader that hears from no majority steps down.",
-        "开启 check quorum 时，收不到多数派消息的领导者会退位。",
-    ],
-    [
-        "log_matches",
-        "With each entry the leader says which one comes before it. A follower that has another one there says no.",
-        "追加时会附带前一个条目的信息。跟随者在那里的条目不同就会拒绝。",
-    ],
-    [
-        "conflicts",
-        "Where the leader has another entry, the follower deletes its own and all after it.",
-        "与领导者不同的条目，连同其后的全部条目，都会被跟随者删除。",
-    ],
-    [
-        "append_acknowledged",
-        "A follower confirms only what the leader has sent, not the end of its log.",
-        "跟随者只确认领导者发来的条目，而不是自己日志的末尾。",
-    ],
-    [
-        "is_acknowledgement",
-        "Only a yes says that a follower has stored an entry.",
-        "只有肯定的回复才说明跟随者已保存条目。",
-    ],
-    [
-        "next_after_rejection",
-        "After a no the leader tries an earlier entry, until both logs agree.",
-        "被拒绝后，领导者改发更早的条目，直到双方日志一致。",
-    ],
-    ["pause_lifted", "An answered heartbeat allows one more try.", "心跳得到回应后可以再试一次。"],
-    [
-        "common_index",
-        "No entry is committed before a majority has stored it.",
-        "条目在多数派保存之后才能提交。",
-    ],
-    [
-        "leader_commit",
-        "A leader counts only copies of entries of its own term. Older entries are committed along with them.",
-        "领导者只统计当前任期条目的副本，更早的条目随之提交。",
-    ],
-    [
-        "follower_commit",
-        "A follower commits only entries that the leader has just confirmed to be the same.",
-        "跟随者只提交领导者刚刚确认一致的条目。",
-    ],
-    [
-        "heartbeat_commit",
-        "A heartbeat compares no logs here, so it commits only what is known to be the same.",
-        "这里的心跳不比较日志，因此只提交已知一致的条目。",
-    ],
-    [
-        "known_to_match",
-        "A follower checks for itself that its entries are the leader's, because its disk may have lost some.",
-        "跟随者会自己核对条目是否与领导者一致，因为它的磁盘可能丢失过条目。",
-    ],
-    [
-        "answers_read",
-        "An answer confirms no read that was asked later.",
-        "回复不能确认在它的请求之后才发起的读取。",
-    ],
-    [
-        "accept_snapshot",
-        "A snapshot is used only if it goes beyond what is committed.",
-        "只有超过已提交位置的快照才会被使用。",
-    ],
-    [
-        "snapshot_in_log",
-        "A log stays after a snapshot only if it has the snapshot's last entry.",
-        "只有日志中含有快照的最后一个条目，快照之后的日志才能保留。",
-    ],
-    [
-        "may_change_membership",
-        "A change of members waits until the one before it is applied.",
-        "前一次成员变更应用之后，才能进行下一次。",
-    ],
-    [
-        "may_read",
-        "A leader answers reads only after it has committed an entry of its own term.",
-        "领导者提交了自己任期的条目之后，才能回答读请求。",
-    ],
-    [
-        "read_position",
-        "Each read asks anew whether the leader still leads.",
-        "每个读请求都要重新确认领导者仍在任。",
-    ],
-    [
-        "reads_confirmed",
-        "A read is answered only after a majority has said that this leader still leads.",
-        "多数派确认领导者仍在任之后，才能回答读请求。",
-    ],
-    ["vote_in_term", "A vote holds until its term ends.", "选票在其任期结束前一直有效。"],
-];

@@ -2,8 +2,8 @@
 
 use raft_sim::{Command, LinkFault, Links};
 
-use super::format::{capital, percent, say};
-use super::{Lang, texts};
+use super::format::{capital, percent};
+use super::{Lang, say, texts};
 
 texts! {
     transfer_to(id: u64) { "Transfer leadership to {id}" "把领导权移交给 {id}" }
@@ -94,7 +94,7 @@ impl Lang {
     pub(crate) fn parts_do_not_reach(self, parts: &[Vec<u64>]) -> String {
         match parts {
             _ if parts.iter().all(|part| part.len() == 1) => {
-                self.pick("No peer reaches another", "所有节点互不相通").into()
+                say!(self, "No peer reaches another", "所有节点互不相通")
             }
             [few, many] => {
                 let verb = if few.len() == 1 { "does" } else { "do" };
@@ -122,7 +122,7 @@ impl Lang {
 
     pub(crate) fn messages_are_held(self, count: usize) -> String {
         match count {
-            1 => self.pick("1 message is held back", "1 条消息被扣住").into(),
+            1 => say!(self, "1 message is held back", "1 条消息被扣住"),
             _ => say!(self, "{count} messages are held back", "{count} 条消息被扣住"),
         }
     }

@@ -4,19 +4,15 @@ use std::fmt;
 
 use raft_core::EntryId;
 
-use super::Lang;
+use super::{Lang, say, texts};
 
-/// Formats a sentence in the language `$lang`. Braces capture variables, as in `format!`.
-macro_rules! say {
-    ($lang:expr, $en:literal, $zh:literal) => {
-        match $lang {
-            $crate::i18n::Lang::En => format!($en),
-            $crate::i18n::Lang::Zh => format!($zh),
-        }
-    };
+texts! {
+    comma { ", " "，" }
+    semicolon { "; " "；" }
+    full_stop { "." "。" }
+    /// What stands between two words.
+    word_gap { " " "" }
 }
-
-pub(super) use say;
 
 /// A log entry as `(term,index)`, for lists of messages and fields. Sentences use [`Lang::at`].
 pub(crate) struct At(pub(crate) EntryId);
@@ -58,14 +54,6 @@ pub(crate) fn percent(permille: u32) -> String {
 }
 
 impl Lang {
-    /// Returns `en` or `zh`, depending on the language.
-    pub(crate) fn pick<'a>(self, en: &'a str, zh: &'a str) -> &'a str {
-        match self {
-            Self::En => en,
-            Self::Zh => zh,
-        }
-    }
-
     /// Names a peer in the middle of a sentence: `peer 3`.
     pub fn peer(self, id: u64) -> String {
         say!(self, "peer {id}", "节点 {id}")
@@ -74,10 +62,10 @@ impl Lang {
     /// Names several peers in the middle of a sentence: `peers 1, 2 and 3`.
     pub(crate) fn peers(self, ids: &[u64]) -> String {
         match ids {
-            [] => self.pick("nobody", "没有节点").into(),
+            [] => say!(self, "nobody", "没有节点"),
             [one] => self.peer(*one),
             [most @ .., last] => {
-                let comma = self.pick(", ", "、");
+                let comma = say!(self, &", ", &"、");
                 let most = most.iter().map(u64::to_string).collect::<Vec<_>>().join(comma);
                 say!(self, "peers {most} and {last}", "节点 {most}、{last}")
             }
@@ -91,7 +79,7 @@ impl Lang {
 
     /// Joins the parts of a list.
     pub(crate) fn list(self, parts: &[String]) -> String {
-        parts.join(self.pick(", ", "，"))
+        parts.join(self.comma())
     }
 }
 

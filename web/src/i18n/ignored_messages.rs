@@ -2,8 +2,7 @@
 
 use raft_core::Ignored;
 
-use super::Lang;
-use super::format::say;
+use super::{Lang, say};
 
 impl Lang {
     /// The reason as a clause.
@@ -11,7 +10,7 @@ impl Lang {
         self.ignored_for_terms_and_votes(reason)
             .or_else(|| self.ignored_in_replication(reason))
             .or_else(|| self.ignored_for_leadership_and_reads(reason))
-            .unwrap_or_else(|| self.pick("there is no use for it", "没有用处").into())
+            .unwrap_or_else(|| say!(self, "there is no use for it", "没有用处"))
     }
 
     fn ignored_for_terms_and_votes(self, reason: &Ignored) -> Option<String> {
@@ -37,12 +36,11 @@ impl Lang {
                     "领导者节点 {leader} 仍在任，{remaining} 个 tick 内不给出{what}"
                 )
             }
-            Ignored::MembersUnknown => self
-                .pick(
-                    "it does not know the members yet, and asks for them",
-                    "它还不知道成员有哪些，正在询问",
-                )
-                .into(),
+            Ignored::MembersUnknown => say!(
+                self,
+                "it does not know the members yet, and asks for them",
+                "它还不知道成员有哪些，正在询问"
+            ),
             Ignored::NotMember(id) => say!(self, "peer {id} is no member", "节点 {id} 不是成员"),
             Ignored::NotVoter(id) => say!(self, "peer {id} has no vote", "节点 {id} 没有投票权"),
             Ignored::RepeatedVote { from, granted: true, .. } => {
@@ -55,12 +53,11 @@ impl Lang {
                 let (kind, role) = (kind.as_str_name(), self.role(*role));
                 say!(self, "it is a {role} and has no use for {kind}", "它是{role}，不需要 {kind}")
             }
-            Ignored::NotPromotable => self
-                .pick(
-                    "it has no vote, or a snapshot waits to be saved",
-                    "它不是投票者，或有快照等待落盘",
-                )
-                .into(),
+            Ignored::NotPromotable => say!(
+                self,
+                "it has no vote, or a snapshot waits to be saved",
+                "它不是投票者，或有快照等待落盘"
+            ),
             Ignored::UnappliedConfChange { applied, committed } => say!(
                 self,
                 "a change of members between entries {applied} and {committed} is not applied yet",
@@ -69,7 +66,7 @@ impl Lang {
             Ignored::NoTermLeft(term) => {
                 say!(self, "there is no term after {term}", "任期 {term} 之后再无任期")
             }
-            Ignored::AlreadyLeader => self.pick("it leads already", "它已是领导者").into(),
+            Ignored::AlreadyLeader => say!(self, "it leads already", "它已是领导者"),
             Ignored::NoLeaderToForget(role) => {
                 let role = self.role(*role);
                 say!(
@@ -177,14 +174,13 @@ impl Lang {
                 say!(self, "it hands over to peer {id} already", "已在向节点 {id} 移交")
             }
             Ignored::TransferToSelf => {
-                self.pick("the target leads already", "目标已是领导者").into()
+                say!(self, "the target leads already", "目标已是领导者")
             }
-            Ignored::LeaseBased => self
-                .pick(
-                    "reads rely on followers that remember their leader",
-                    "租约读依赖跟随者记住领导者",
-                )
-                .into(),
+            Ignored::LeaseBased => say!(
+                self,
+                "reads rely on followers that remember their leader",
+                "租约读依赖跟随者记住领导者"
+            ),
             Ignored::UnknownRead { position, sent } => say!(
                 self,
                 "it confirms round {position} of reads, and only {sent} were asked",

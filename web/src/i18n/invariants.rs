@@ -4,8 +4,8 @@
 use raft_sim::internal::{Citation, InvariantRow};
 use raft_sim::{Invariant, Violation};
 
-use super::Lang;
-use super::format::{Ms, say};
+use super::format::Ms;
+use super::{Lang, say};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct InvariantWords {

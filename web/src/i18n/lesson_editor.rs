@@ -2,7 +2,7 @@
 
 use raft_sim::lesson::Check;
 
-use super::{Lang, texts};
+use super::{Lang, say, texts};
 
 texts! {
     lesson_title { "Title" "标题" }
@@ -109,38 +109,40 @@ impl Lang {
     /// The kind of a condition, for the menu of all kinds.
     pub fn kind_of_check(self, check: &Check) -> &'static str {
         match check {
-            Check::Leader => self.pick("a leader is followed", "有被承认的领导者"),
-            Check::Leads { .. } => self.pick("a peer leads", "某节点领导"),
-            Check::Leaders { .. } => self.pick("the number of leaders", "领导者个数"),
-            Check::Role { .. } => self.pick("a peer has a role", "某节点的角色"),
-            Check::SplitVote { .. } => self.pick("a split vote", "选票瓜分"),
-            Check::Term { .. } => self.pick("the term is at least", "任期至少为"),
-            Check::Value { .. } => self.pick("a key has a value", "键有某个值"),
-            Check::Committed { .. } => self.pick("a peer has committed up to", "某节点提交到"),
+            Check::Leader => say!(self, &"a leader is followed", &"有被承认的领导者"),
+            Check::Leads { .. } => say!(self, &"a peer leads", &"某节点领导"),
+            Check::Leaders { .. } => say!(self, &"the number of leaders", &"领导者个数"),
+            Check::Role { .. } => say!(self, &"a peer has a role", &"某节点的角色"),
+            Check::SplitVote { .. } => say!(self, &"a split vote", &"选票瓜分"),
+            Check::Term { .. } => say!(self, &"the term is at least", &"任期至少为"),
+            Check::Value { .. } => say!(self, &"a key has a value", &"键有某个值"),
+            Check::Committed { .. } => say!(self, &"a peer has committed up to", &"某节点提交到"),
             Check::Uncommitted { .. } => {
-                self.pick("a peer has entries that are not committed", "某节点有未提交的条目")
+                say!(self, &"a peer has entries that are not committed", &"某节点有未提交的条目")
             }
-            Check::Behind { .. } => self.pick("a peer is behind by", "某节点落后"),
-            Check::Entry { .. } => self.pick("a log has an entry", "日志中有某条目"),
-            Check::LastEntry { .. } => self.pick("a log ends with an entry", "日志以某条目结尾"),
-            Check::Agree => self.pick("all logs agree", "所有日志一致"),
-            Check::Truncated { .. } => self.pick("a peer has dropped its log", "某节点截断了日志"),
-            Check::Sending { .. } => self.pick("how the leader sends", "领导者的发送方式"),
-            Check::Up { .. } => self.pick("a peer runs", "某节点在运行"),
-            Check::Down { .. } => self.pick("a peer is down", "某节点已停机"),
-            Check::Started { .. } => self.pick("a peer has started again", "某节点重新启动过"),
-            Check::Cut { .. } => self.pick("a link is cut", "某链路断开"),
-            Check::Member { .. } => self.pick("a peer is a member", "某节点的成员身份"),
-            Check::Joint => self.pick("the configuration is joint", "处于联合配置"),
-            Check::Read { .. } => self.pick("a read gave a value", "读到某个值"),
-            Check::Requests { .. } => self.pick("the number of requests", "请求个数"),
-            Check::Unanswered { .. } => self.pick("a read waits", "有读请求在等待"),
-            Check::Violation { .. } => self.pick("a rule is broken", "规则被打破"),
-            Check::Time { .. } => self.pick("time has passed", "时间已到"),
-            Check::Voted { .. } => self.pick("a peer has voted", "某节点投过票"),
-            Check::All { .. } => self.pick("all of these hold", "以下全部成立"),
-            Check::Any { .. } => self.pick("one of these holds", "以下之一成立"),
-            Check::Not { .. } => self.pick("this does not hold", "以下不成立"),
+            Check::Behind { .. } => say!(self, &"a peer is behind by", &"某节点落后"),
+            Check::Entry { .. } => say!(self, &"a log has an entry", &"日志中有某条目"),
+            Check::LastEntry { .. } => say!(self, &"a log ends with an entry", &"日志以某条目结尾"),
+            Check::Agree => say!(self, &"all logs agree", &"所有日志一致"),
+            Check::Truncated { .. } => {
+                say!(self, &"a peer has dropped its log", &"某节点截断了日志")
+            }
+            Check::Sending { .. } => say!(self, &"how the leader sends", &"领导者的发送方式"),
+            Check::Up { .. } => say!(self, &"a peer runs", &"某节点在运行"),
+            Check::Down { .. } => say!(self, &"a peer is down", &"某节点已停机"),
+            Check::Started { .. } => say!(self, &"a peer has started again", &"某节点重新启动过"),
+            Check::Cut { .. } => say!(self, &"a link is cut", &"某链路断开"),
+            Check::Member { .. } => say!(self, &"a peer is a member", &"某节点的成员身份"),
+            Check::Joint => say!(self, &"the configuration is joint", &"处于联合配置"),
+            Check::Read { .. } => say!(self, &"a read gave a value", &"读到某个值"),
+            Check::Requests { .. } => say!(self, &"the number of requests", &"请求个数"),
+            Check::Unanswered { .. } => say!(self, &"a read waits", &"有读请求在等待"),
+            Check::Violation { .. } => say!(self, &"a rule is broken", &"规则被打破"),
+            Check::Time { .. } => say!(self, &"time has passed", &"时间已到"),
+            Check::Voted { .. } => say!(self, &"a peer has voted", &"某节点投过票"),
+            Check::All { .. } => say!(self, &"all of these hold", &"以下全部成立"),
+            Check::Any { .. } => say!(self, &"one of these holds", &"以下之一成立"),
+            Check::Not { .. } => say!(self, &"this does not hold", &"以下不成立"),
         }
     }
 }

@@ -3,8 +3,7 @@
 use raft_sim::lesson::{Check, On, PeerRole, RequestState, Sending};
 use raft_sim::{Invariant, Role};
 
-use super::format::say;
-use super::{Lang, texts};
+use super::{Lang, say, texts};
 
 texts! {
     gallery { "Lessons" "课程" }
@@ -51,7 +50,7 @@ impl Lang {
     pub fn check(self, check: &Check) -> String {
         match check {
             Check::Leader => {
-                self.pick("a majority follows one leader", "多数派跟随同一领导者").into()
+                say!(self, "a majority follows one leader", "多数派跟随同一领导者")
             }
             Check::Leads { peer } => say!(self, "peer {peer} leads", "节点 {peer} 是领导者"),
             Check::Leaders { at_least, at_most } => {
@@ -79,8 +78,8 @@ impl Lang {
                 let (value, on) = (value.as_deref().unwrap_or("∅"), self.on(*on));
                 say!(self, "{key} = {value} {on}", "{on} {key} = {value}")
             }
-            Check::All { of } => self.joined(of, self.pick("; ", "；")),
-            Check::Any { of } => self.joined(of, self.pick(" or ", "，或 ")),
+            Check::All { of } => self.joined(of, say!(self, &"; ", &"；")),
+            Check::Any { of } => self.joined(of, say!(self, &" or ", &"，或 ")),
             Check::Not { check } => {
                 let check = self.check(check);
                 say!(self, "not: {check}", "并非：{check}")
@@ -126,7 +125,7 @@ impl Lang {
                 "peer {peer} has voted for peer {candidate}",
                 "节点 {peer} 投票给了节点 {candidate}"
             ),
-            Check::Agree => self.pick("all logs are the same", "所有日志一致").into(),
+            Check::Agree => say!(self, "all logs are the same", "所有日志一致"),
             Check::Truncated { peer, at_least } => say!(
                 self,
                 "peer {peer} has dropped its log up to {at_least} or further",
@@ -162,7 +161,7 @@ impl Lang {
                 let role = self.member_role(*role);
                 say!(self, "machine {store} is {role}", "机器 {store} 是{role}")
             }
-            Check::Joint => self.pick("the configuration is joint", "处于联合配置").into(),
+            Check::Joint => say!(self, "the configuration is joint", "处于联合配置"),
             Check::Read { key, value } => {
                 let value = value.as_deref().unwrap_or("∅");
                 say!(self, "the last read of {key} gave {value}", "最近一次读 {key} 得到 {value}")
@@ -180,7 +179,7 @@ impl Lang {
                     "有读请求等待节点 {peer} 回答至少 {ms} 毫秒"
                 )
             }
-            Check::Violation { rule: None } => self.pick("a rule is broken", "有规则被破坏").into(),
+            Check::Violation { rule: None } => say!(self, "a rule is broken", "有规则被破坏"),
             Check::Violation { rule: Some(rule) } => {
                 let known = Invariant::ALL.iter().find(|known| known.id() == rule);
                 let name = known.map_or("", |known| self.invariant(*known).name);
@@ -205,8 +204,8 @@ impl Lang {
 
     pub(crate) fn on(self, on: On) -> String {
         match on {
-            On::Majority => self.pick("on a majority", "多数派上").into(),
-            On::All => self.pick("on all peers that run", "所有运行的节点上").into(),
+            On::Majority => say!(self, "on a majority", "多数派上"),
+            On::All => say!(self, "on all peers that run", "所有运行的节点上"),
             On::Peer { peer } => say!(self, "on peer {peer}", "节点 {peer} 上"),
         }
     }
@@ -221,27 +220,27 @@ impl Lang {
 
     pub(crate) fn member_role(self, role: Role) -> &'static str {
         match role {
-            Role::Voter => self.pick("a voter", "投票成员"),
-            Role::Learner => self.pick("a learner", "学习者"),
-            Role::Gone => self.pick("no member", "非成员"),
+            Role::Voter => say!(self, &"a voter", &"投票成员"),
+            Role::Learner => say!(self, &"a learner", &"学习者"),
+            Role::Gone => say!(self, &"no member", &"非成员"),
         }
     }
 
     pub(crate) fn request_state(self, state: RequestState) -> &'static str {
         match state {
-            RequestState::Waiting => self.pick("that wait", "等待中"),
-            RequestState::Done => self.pick("that are done", "已完成"),
-            RequestState::Refused => self.pick("that were refused", "被拒绝"),
-            RequestState::Unknown => self.pick("whose outcome is unknown", "结果未知"),
+            RequestState::Waiting => say!(self, &"that wait", &"等待中"),
+            RequestState::Done => say!(self, &"that are done", &"已完成"),
+            RequestState::Refused => say!(self, &"that were refused", &"被拒绝"),
+            RequestState::Unknown => say!(self, &"whose outcome is unknown", &"结果未知"),
         }
     }
 
     pub(crate) fn peer_role(self, role: PeerRole) -> &'static str {
         match role {
-            PeerRole::Follower => self.pick("follower", "跟随者"),
-            PeerRole::PreCandidate => self.pick("pre-candidate", "预候选人"),
-            PeerRole::Candidate => self.pick("candidate", "候选人"),
-            PeerRole::Leader => self.pick("leader", "领导者"),
+            PeerRole::Follower => say!(self, &"follower", &"跟随者"),
+            PeerRole::PreCandidate => say!(self, &"pre-candidate", &"预候选人"),
+            PeerRole::Candidate => say!(self, &"candidate", &"候选人"),
+            PeerRole::Leader => say!(self, &"leader", &"领导者"),
         }
     }
 }

@@ -2,8 +2,8 @@
 
 use raft_sim::{Links, MessageFilter, MessageKind, TextStyle};
 
-use super::format::{Ms, capital, say};
-use super::{Lang, texts};
+use super::format::{Ms, capital};
+use super::{Lang, say, texts};
 
 texts! {
     group_messages { "Messages" "消息" }
@@ -50,32 +50,40 @@ texts! {
 
 impl Lang {
     pub(crate) fn any_message(self, is_one: bool) -> &'static str {
-        self.pick(if is_one { "message" } else { "messages" }, "消息")
+        match is_one {
+            true => say!(self, &"message", &"消息"),
+            false => say!(self, &"messages", &"消息"),
+        }
     }
 
     pub(crate) fn other_message(self, is_one: bool) -> &'static str {
-        self.pick(
-            if is_one { "message of another kind" } else { "messages of other kinds" },
-            "其他消息",
-        )
+        match is_one {
+            true => say!(self, &"message of another kind", &"其他消息"),
+            false => say!(self, &"messages of other kinds", &"其他消息"),
+        }
     }
 
     pub(crate) fn client_message(self, is_one: bool) -> &'static str {
-        self.pick(if is_one { "message of a client" } else { "messages of clients" }, "客户端消息")
+        match is_one {
+            true => say!(self, &"message of a client", &"客户端消息"),
+            false => say!(self, &"messages of clients", &"客户端消息"),
+        }
     }
 
     pub(crate) fn message_of_kind(self, kind: MessageKind, is_one: bool) -> &'static str {
-        if self == Self::Zh || !is_one {
-            return kind.name(self.into());
+        // Chinese nouns have no plural, so the name of the kind also serves for one message.
+        let name = kind.name(self.into());
+        if !is_one {
+            return name;
         }
         match kind {
-            MessageKind::Appends => "append",
-            MessageKind::Answers => "answer to an append",
-            MessageKind::Heartbeats => "heartbeat",
-            MessageKind::Votes => "vote",
-            MessageKind::Snapshots => "snapshot",
-            MessageKind::Reads => "read index",
-            MessageKind::Others => "other message",
+            MessageKind::Appends => say!(self, &"append", &name),
+            MessageKind::Answers => say!(self, &"answer to an append", &name),
+            MessageKind::Heartbeats => say!(self, &"heartbeat", &name),
+            MessageKind::Votes => say!(self, &"vote", &name),
+            MessageKind::Snapshots => say!(self, &"snapshot", &name),
+            MessageKind::Reads => say!(self, &"read index", &name),
+            MessageKind::Others => say!(self, &"other message", &name),
         }
     }
 
@@ -105,7 +113,7 @@ impl Lang {
 
     pub(crate) fn times(self, count: u64) -> String {
         match count {
-            1 => self.pick("once", " 1 次").into(),
+            1 => say!(self, "once", " 1 次"),
             _ => say!(self, "{count} times", " {count} 次"),
         }
     }
@@ -133,7 +141,7 @@ impl Lang {
         let style = TextStyle::from(self);
         let kinds: Vec<_> = rule.kinds.iter().map(|kind| kind.name(style).to_owned()).collect();
         let kinds = match kinds.is_empty() {
-            true => self.pick("all messages", "所有消息").to_owned(),
+            true => say!(self, "all messages", "所有消息"),
             false => self.list(&kinds),
         };
         let on = match rule.on {

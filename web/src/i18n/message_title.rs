@@ -3,8 +3,7 @@
 use raft_core::eraftpb::{Message, MessageType};
 use raft_sim::MessageInFlight;
 
-use super::Lang;
-use super::format::say;
+use super::{Lang, say};
 
 impl Lang {
     pub(crate) fn message_in_words(self, flight: &MessageInFlight) -> String {
@@ -85,49 +84,63 @@ impl Lang {
         let refuses = message.is_some_and(|message| message.reject);
         match (kind, refuses) {
             (Some(MsgAppend), _) if message.is_some_and(|message| !message.entries.is_empty()) => {
-                self.pick("A copy of what the leader has written down.", "领导者所写内容的副本。")
+                say!(
+                    self,
+                    &"A copy of what the leader has written down.",
+                    &"领导者所写内容的副本。"
+                )
             }
-            (Some(MsgAppend | MsgHeartbeat), _) => self.pick(
-                "It says that the leader is there, and up to where the log is committed.",
-                "它表示领导者还在，并告知日志已提交到哪里。",
+            (Some(MsgAppend | MsgHeartbeat), _) => say!(
+                self,
+                &"It says that the leader is there, and up to where the log is committed.",
+                &"它表示领导者还在，并告知日志已提交到哪里。"
             ),
-            (Some(MsgHeartbeatResponse), _) => self.pick(
-                "It says that the peer is there, and still follows this leader.",
-                "它表示该节点还在，并仍跟随这个领导者。",
+            (Some(MsgHeartbeatResponse), _) => say!(
+                self,
+                &"It says that the peer is there, and still follows this leader.",
+                &"它表示该节点还在，并仍跟随这个领导者。"
             ),
-            (Some(MsgAppendResponse), false) => self.pick(
-                "Once a majority has stored an entry of the leader's own term, the leader commits it.",
-                "多数派保存了当前任期的条目后，领导者就提交它。",
+            (Some(MsgAppendResponse), false) => say!(
+                self,
+                &"Once a majority has stored an entry of the leader's own term, the leader commits it.",
+                &"多数派保存了当前任期的条目后，领导者就提交它。"
             ),
-            (Some(MsgAppendResponse), true) => self.pick(
-                "The leader tries again with an earlier entry.",
-                "领导者会用更早的条目再试一次。",
+            (Some(MsgAppendResponse), true) => say!(
+                self,
+                &"The leader tries again with an earlier entry.",
+                &"领导者会用更早的条目再试一次。"
             ),
-            (Some(MsgRequestVote), _) => self.pick(
-                "A peer says yes once a term, and only to a log that is as new as its own.",
-                "每个节点在一个任期内只同意一次，而且对方的日志不能比自己的旧。",
+            (Some(MsgRequestVote), _) => say!(
+                self,
+                &"A peer says yes once a term, and only to a log that is as new as its own.",
+                &"每个节点在一个任期内只同意一次，而且对方的日志不能比自己的旧。"
             ),
-            (Some(MsgRequestPreVote), _) => self.pick(
-                "The answer binds nobody: only with a majority does a real election begin.",
-                "回答没有约束力：得到多数同意后才开始真正的选举。",
+            (Some(MsgRequestPreVote), _) => say!(
+                self,
+                &"The answer binds nobody: only with a majority does a real election begin.",
+                &"回答没有约束力：得到多数同意后才开始真正的选举。"
             ),
-            (Some(MsgRequestVoteResponse), false) => self.pick(
-                "With a majority of these the candidate leads.",
-                "得到多数同意后，候选人成为领导者。",
+            (Some(MsgRequestVoteResponse), false) => say!(
+                self,
+                &"With a majority of these the candidate leads.",
+                &"得到多数同意后，候选人成为领导者。"
             ),
-            (Some(MsgRequestVoteResponse), true) => self.pick(
-                "It has voted for another peer in this term, or its log is newer.",
-                "它在本任期已投给别的节点，或它的日志较新。",
+            (Some(MsgRequestVoteResponse), true) => say!(
+                self,
+                &"It has voted for another peer in this term, or its log is newer.",
+                &"它在本任期已投给别的节点，或它的日志较新。"
             ),
-            (Some(MsgRequestPreVoteResponse), _) => self.pick(
-                "With a majority of yeses a real election begins.",
-                "得到多数同意后，真正的选举才开始。",
+            (Some(MsgRequestPreVoteResponse), _) => say!(
+                self,
+                &"With a majority of yeses a real election begins.",
+                &"得到多数同意后，真正的选举才开始。"
             ),
-            (Some(MsgSnapshot), _) => self.pick(
-                "Everything up to an entry at once, for a peer that lacks too much.",
-                "把某个条目之前的全部状态一次发给落后太多的节点。",
+            (Some(MsgSnapshot), _) => say!(
+                self,
+                &"Everything up to an entry at once, for a peer that lacks too much.",
+                &"把某个条目之前的全部状态一次发给落后太多的节点。"
             ),
-            _ => self.pick("Messages between peers.", "节点之间的消息。"),
+            _ => say!(self, &"Messages between peers.", &"节点之间的消息。"),
         }
     }
 }

@@ -7,8 +7,8 @@ use raft_core::proto::raft_cmdpb::{AdminRequest, CmdType, RaftCmdRequest, Reques
 use raft_core::proto::raft_serverpb::{RaftMessage, SnapshotProgress};
 use raft_sim::MessageInFlight;
 
-use super::Lang;
-use super::format::{At, say};
+use super::format::At;
+use super::{Lang, say};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Field {
@@ -37,29 +37,32 @@ impl Lang {
         use MessageType::*;
         match kind {
             MsgAppend => "AppendEntries",
-            MsgAppendResponse => self.pick("AppendEntries reply", "AppendEntries 响应"),
-            MsgHeartbeat => self.pick(
-                "heartbeat (in the paper an empty AppendEntries, which also checks the log)",
-                "心跳（论文中是空的 AppendEntries，并会检查日志）",
+            MsgAppendResponse => say!(self, &"AppendEntries reply", &"AppendEntries 响应"),
+            MsgHeartbeat => say!(
+                self,
+                &"heartbeat (in the paper an empty AppendEntries, which also checks the log)",
+                &"心跳（论文中是空的 AppendEntries，并会检查日志）"
             ),
-            MsgHeartbeatResponse => self.pick("heartbeat reply", "心跳响应"),
+            MsgHeartbeatResponse => say!(self, &"heartbeat reply", &"心跳响应"),
             MsgRequestVote => "RequestVote",
-            MsgRequestVoteResponse => self.pick("RequestVote reply", "RequestVote 响应"),
+            MsgRequestVoteResponse => say!(self, &"RequestVote reply", &"RequestVote 响应"),
             MsgRequestPreVote => {
-                self.pick("Pre-Vote (thesis 9.6)", "预投票（Pre-Vote，博士论文 9.6）")
+                say!(self, &"Pre-Vote (thesis 9.6)", &"预投票（Pre-Vote，博士论文 9.6）")
             }
-            MsgRequestPreVoteResponse => self.pick("Pre-Vote reply", "预投票响应"),
+            MsgRequestPreVoteResponse => say!(self, &"Pre-Vote reply", &"预投票响应"),
             MsgSnapshot => "InstallSnapshot",
-            MsgTimeoutNow => self.pick("TimeoutNow (thesis 3.10)", "TimeoutNow（博士论文 3.10）"),
-            MsgTransferLeader => self.pick("leadership transfer", "领导权移交"),
-            MsgReadIndex => self.pick("read index", "读索引（read index）"),
-            MsgReadIndexResp => self.pick("read index reply", "读索引响应"),
-            MsgPropose => self.pick("proposal", "提议"),
-            MsgHup => self.pick("campaign (local)", "竞选（本地）"),
-            MsgBeat => self.pick("send heartbeats (local)", "发送心跳（本地）"),
-            MsgCheckQuorum => self.pick("check the quorum (local)", "检查多数派（本地）"),
-            MsgUnreachable => self.pick("unreachable (local)", "不可达（本地）"),
-            MsgSnapStatus => self.pick("snapshot status (local)", "快照状态（本地）"),
+            MsgTimeoutNow => {
+                say!(self, &"TimeoutNow (thesis 3.10)", &"TimeoutNow（博士论文 3.10）")
+            }
+            MsgTransferLeader => say!(self, &"leadership transfer", &"领导权移交"),
+            MsgReadIndex => say!(self, &"read index", &"读索引（read index）"),
+            MsgReadIndexResp => say!(self, &"read index reply", &"读索引响应"),
+            MsgPropose => say!(self, &"proposal", &"提议"),
+            MsgHup => say!(self, &"campaign (local)", &"竞选（本地）"),
+            MsgBeat => say!(self, &"send heartbeats (local)", &"发送心跳（本地）"),
+            MsgCheckQuorum => say!(self, &"check the quorum (local)", &"检查多数派（本地）"),
+            MsgUnreachable => say!(self, &"unreachable (local)", &"不可达（本地）"),
+            MsgSnapStatus => say!(self, &"snapshot status (local)", &"快照状态（本地）"),
         }
     }
 
@@ -112,8 +115,8 @@ impl Lang {
         if let Some(ack) = envelope.snapshot_ack.as_ref() {
             let next = ack.next + 1;
             let what = match SnapshotProgress::try_from(ack.progress) {
-                Ok(SnapshotProgress::Complete) => self.pick("it is complete", "已完整").into(),
-                Ok(SnapshotProgress::Refused) => self.pick("it is refused", "被拒绝").into(),
+                Ok(SnapshotProgress::Complete) => say!(self, "it is complete", "已完整"),
+                Ok(SnapshotProgress::Refused) => say!(self, "it is refused", "被拒绝"),
                 _ => say!(self, "piece {next} is next", "下一片是第 {next} 片"),
             };
             return say!(
@@ -173,7 +176,7 @@ impl Lang {
                 say!(self, "its log ends at {id}", "日志末尾 {id}")
             }
             (Ok(MsgRequestVoteResponse | MsgRequestPreVoteResponse), reject) => {
-                if reject { self.pick("no", "反对") } else { self.pick("yes", "赞成") }.into()
+                if reject { say!(self, &"no", &"反对") } else { say!(self, &"yes", &"赞成") }.into()
             }
             (Ok(MsgHeartbeat), true) => {
                 say!(self, "commit {commit}, no majority answers", "提交 {commit}，没有多数派应答")
@@ -202,8 +205,8 @@ impl Lang {
     }
 
     pub(super) fn entries(self, count: usize) -> String {
-        match (self, count) {
-            (Self::En, 1) => "1 entry".into(),
+        match count {
+            1 => say!(self, "1 entry", "1 个日志条目"),
             _ => say!(self, "{count} entries", "{count} 个日志条目"),
         }
     }
@@ -211,8 +214,9 @@ impl Lang {
     pub fn message(self, message: &Message) -> MessageWords {
         let kind = MessageType::try_from(message.msg_type);
         MessageWords {
-            paper: kind
-                .map_or(self.pick("unknown message", "未知消息"), |kind| self.paper_name(kind)),
+            paper: kind.map_or(say!(self, &"unknown message", &"未知消息"), |kind| {
+                self.paper_name(kind)
+            }),
             tinykv: name(message),
             etcd: kind.map_or("MsgUnknown", raft_core::describe::message_type),
             fields: self.fields(message),
@@ -221,71 +225,79 @@ impl Lang {
 
     fn fields(self, message: &Message) -> Vec<Field> {
         let mut fields = Vec::new();
-        let mut add = |en, zh, value: String| {
-            fields.push(Field { name: self.pick(en, zh), value });
-        };
-        add("term", "任期", message.term.to_string());
+        let mut add = |name, value: String| fields.push(Field { name, value });
+        add(say!(self, &"term", &"任期"), message.term.to_string());
         let number = |value: u64| (value != 0).then(|| value.to_string());
         let meaning = self.index_meaning(message);
-        if let Some((en, zh)) = meaning {
-            add(en, zh, message.index.to_string());
+        if let Some(name) = meaning {
+            add(name, message.index.to_string());
         }
         if meaning.is_some() && message.log_term != 0 {
-            add("log term", "日志任期", message.log_term.to_string());
+            add(say!(self, &"log term", &"日志任期"), message.log_term.to_string());
         }
         if let Some(commit) = number(message.commit) {
-            add("commit", "提交索引", commit);
+            add(say!(self, &"commit", &"提交索引"), commit);
         }
         if let Some(term) = number(message.commit_term) {
-            add("commit term", "提交条目的任期", term);
+            add(say!(self, &"commit term", &"提交条目的任期"), term);
         }
         if message.reject && message.msg_type == i32::from(MessageType::MsgHeartbeat) {
-            add("majority answers", "多数派应答", self.pick("no", "否").into());
+            add(say!(self, &"majority answers", &"多数派应答"), say!(self, "no", "否"));
         } else if message.reject {
-            add("reject", "拒绝", self.pick("yes", "是").into());
-            add("reject hint", "拒绝提示", message.reject_hint.to_string());
+            add(say!(self, &"reject", &"拒绝"), say!(self, "yes", "是"));
+            add(say!(self, &"reject hint", &"拒绝提示"), message.reject_hint.to_string());
         }
         if let Some(index) = number(message.request_snapshot) {
-            add("asks for a snapshot up to", "请求快照到", index);
+            add(say!(self, &"asks for a snapshot up to", &"请求快照到"), index);
         }
         for entry in &message.entries {
-            add("entry", "日志条目", self.entry(entry));
+            add(say!(self, &"entry", &"日志条目"), self.entry(entry));
         }
         if let Some(snapshot) = message.snapshot.as_deref() {
-            add("snapshot up to", "快照到", At(EntryId::of_snapshot(snapshot)).to_string());
+            add(
+                say!(self, &"snapshot up to", &"快照到"),
+                At(EntryId::of_snapshot(snapshot)).to_string(),
+            );
             let bytes = snapshot.data.len();
-            add("snapshot data", "快照数据", say!(self, "{bytes} bytes", "{bytes} 字节"));
+            add(
+                say!(self, &"snapshot data", &"快照数据"),
+                say!(self, "{bytes} bytes", "{bytes} 字节"),
+            );
         }
         if !message.context.is_empty() {
-            add("context", "上下文", self.context(message));
+            add(say!(self, &"context", &"上下文"), self.context(message));
         }
         let ticks = message.priority;
         if ticks != 0 && message.msg_type() == MessageType::MsgHeartbeatResponse {
-            add("promises to wait", "承诺等待", say!(self, "{ticks} ticks", "{ticks} 个 tick"));
+            add(
+                say!(self, &"promises to wait", &"承诺等待"),
+                say!(self, "{ticks} ticks", "{ticks} 个 tick"),
+            );
         } else if message.priority != 0 {
-            add("priority", "优先级", message.priority.to_string());
+            add(say!(self, &"priority", &"优先级"), message.priority.to_string());
         }
         fields
     }
 
-    /// Returns the English and the Chinese name of the message's field `index`. The meaning of that
-    /// field depends on the message type.
-    fn index_meaning(self, message: &Message) -> Option<(&'static str, &'static str)> {
+    /// Returns the name of the message's field `index`, whose meaning depends on the message type.
+    fn index_meaning(self, message: &Message) -> Option<&'static str> {
         use MessageType::*;
         match MessageType::try_from(message.msg_type).ok()? {
-            MsgAppend => Some(("previous index", "前一条索引")),
-            MsgAppendResponse if message.reject => Some(("rejected index", "被拒绝的索引")),
-            MsgAppendResponse => Some(("acknowledged index", "已确认索引")),
-            MsgRequestVote | MsgRequestPreVote => Some(("last index", "最后索引")),
-            MsgReadIndexResp => Some(("read index", "读索引")),
-            _ if message.index != 0 => Some(("index", "索引")),
+            MsgAppend => Some(say!(self, &"previous index", &"前一条索引")),
+            MsgAppendResponse if message.reject => {
+                Some(say!(self, &"rejected index", &"被拒绝的索引"))
+            }
+            MsgAppendResponse => Some(say!(self, &"acknowledged index", &"已确认索引")),
+            MsgRequestVote | MsgRequestPreVote => Some(say!(self, &"last index", &"最后索引")),
+            MsgReadIndexResp => Some(say!(self, &"read index", &"读索引")),
+            _ if message.index != 0 => Some(say!(self, &"index", &"索引")),
             _ => None,
         }
     }
 
     fn context(self, message: &Message) -> String {
         if &message.context[..] == b"CampaignTransfer" {
-            return self.pick("the leader asked for this campaign", "领导者要求这次竞选").into();
+            return say!(self, "the leader asked for this campaign", "领导者要求这次竞选");
         }
         match <[u8; 8]>::try_from(&message.context[..]) {
             Ok(round) => {
@@ -305,15 +317,15 @@ impl Lang {
     pub fn entry_command(self, entry: &Entry) -> String {
         match EntryType::try_from(entry.entry_type) {
             Ok(EntryType::EntryNormal) if entry.data.is_empty() => {
-                self.pick("no-op of a new leader", "新领导者的空条目（no-op）").into()
+                say!(self, "no-op of a new leader", "新领导者的空条目（no-op）")
             }
             Ok(EntryType::EntryNormal) => RaftCmdRequest::decode(entry.data.clone())
                 .map_or_else(|_| self.bytes(&entry.data), |command| self.proposed(&command)),
             Ok(_) if entry.data.is_empty() => {
-                self.pick("leave the joint configuration", "退出联合配置").into()
+                say!(self, "leave the joint configuration", "退出联合配置")
             }
-            Ok(_) => self.pick("membership change", "成员变更").into(),
-            Err(_) => self.pick("entry of an unknown type", "未知类型的条目").into(),
+            Ok(_) => say!(self, "membership change", "成员变更"),
+            Err(_) => say!(self, "entry of an unknown type", "未知类型的条目"),
         }
     }
 
@@ -363,9 +375,9 @@ impl Lang {
             );
         }
         match CmdType::try_from(request.cmd_type) {
-            Ok(CmdType::OpenSession) => self.pick("open a session", "打开会话").into(),
-            Ok(CmdType::Snap) => self.pick("take a read view", "获取读视图").into(),
-            _ => self.pick("empty request", "空请求").into(),
+            Ok(CmdType::OpenSession) => say!(self, "open a session", "打开会话"),
+            Ok(CmdType::Snap) => say!(self, "take a read view", "获取读视图"),
+            _ => say!(self, "empty request", "空请求"),
         }
     }
 
@@ -375,9 +387,9 @@ impl Lang {
             return say!(self, "drop the log up to {end}", "丢弃到 {end} 为止的日志");
         }
         if admin.change_peer.is_some() || admin.change_peer_v2.is_some() {
-            return self.pick("membership change", "成员变更").into();
+            return say!(self, "membership change", "成员变更");
         }
-        self.pick("administrative command", "管理命令").into()
+        say!(self, "administrative command", "管理命令")
     }
 
     /// Shows bytes as text if possible.

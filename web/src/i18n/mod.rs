@@ -1,18 +1,40 @@
-//! All texts of the page, in English and in Chinese.
-//!
-//! Each text is a method of [`Lang`]. The macro `texts!` makes it from a line with both languages,
-//! so that a missing translation does not compile. The terms are those of the Raft paper and of
+//! All texts of the page, in English and in Chinese. The terms are those of the Raft paper and of
 //! TinyKV.
+//!
+//! The rest of the page asks a [`Lang`] for a text: `lang.play()`, `lang.isolate_peer(3)`. A text
+//! is always written with its languages side by side, English first:
+//!
+//! ```text
+//! texts! {
+//!     play { "Play" "播放" }
+//!     isolate_peer(id: u64) { "Cut off peer {id}" "隔离节点 {id}" }
+//! }
+//! ```
+//!
+//! Each line becomes a method that returns a `&'static str`, or a `String` if it has arguments. If
+//! a method must first choose or compute something, write it by hand and use `say!`, of which
+//! `texts!` is made:
+//!
+//! ```text
+//! say!(self, "peer {id}", "节点 {id}")    // a String, formatted like format!
+//! say!(self, &"nobody", &"没有节点")      // a &'static str
+//! ```
+//!
+//! `say!` is a `match` on the language without a fallback. So a missing translation does not
+//! compile, and a new language is complete once the page compiles. The few sentences that each
+//! language builds differently use such a `match` directly. Never test `lang == …` or write `_` for
+//! a language: a new language would silently get the text of another.
+//!
+//! Three tables hold their texts in rows, under the same rule: the evidence of violations in
+//! `evidence.rs`, and the faults and the bugs in `raft-sim`, whose terminal prints them too.
 
 mod actions;
 mod bugs;
 mod charts;
-mod checks;
 mod citation;
 mod cluster_view;
 mod commands;
 mod comparison;
-mod console;
 mod context;
 mod errors;
 mod events;
@@ -20,9 +42,9 @@ mod evidence;
 mod explanations;
 mod facts;
 mod faults;
+mod fields;
 mod format;
 mod ignored_messages;
-mod inspector;
 mod invariants;
 pub(crate) mod language;
 mod lesson_editor;
@@ -30,25 +52,26 @@ mod lessons;
 mod message_filters;
 mod message_title;
 mod messages;
+mod narration;
+mod narration_of_faults;
 mod peer_events;
 mod quantities;
 mod recording;
+mod rules;
 mod settings;
 mod sharing;
 mod storage;
+mod store;
 mod store_details;
 mod store_errors;
 #[cfg(test)]
-#[path = "tests.rs"]
-mod stories;
-mod story;
-mod story_faults;
+mod tests;
 mod timeline;
 mod toolbar;
 mod versions;
 mod your_raft;
 
-use raft_sim::TextStyle;
+use raft_sim::{TextStyle, say};
 
 pub use citation::Citation;
 pub use errors::InWords;
@@ -94,14 +117,19 @@ impl Lang {
             Self::Zh => "中文",
         }
     }
+
+    /// The style in which `raft-sim` writes this language. `say!` calls this.
+    const fn text_style(self) -> TextStyle {
+        match self {
+            Self::En => TextStyle::English,
+            Self::Zh => TextStyle::Chinese,
+        }
+    }
 }
 
 impl From<Lang> for TextStyle {
     fn from(lang: Lang) -> Self {
-        match lang {
-            Lang::En => Self::English,
-            Lang::Zh => Self::Chinese,
-        }
+        lang.text_style()
     }
 }
 
@@ -121,43 +149,17 @@ macro_rules! text {
         $(#[$doc])*
         #[doc = concat!("`` ", $en, " ``")]
         pub fn $name(self) -> &'static str {
-            match self {
-                Self::En => $en,
-                Self::Zh => $zh,
-            }
+            $crate::i18n::say!(self, &$en, &$zh)
         }
     };
     ($(#[$doc:meta])* $name:ident ($($argument:ident : $type:ty),+) { $en:literal $zh:literal }) => {
         $(#[$doc])*
         #[doc = concat!("`` ", $en, " ``")]
         pub fn $name(self, $($argument: $type),+) -> String {
-            match self {
-                Self::En => format!($en),
-                Self::Zh => format!($zh),
-            }
+            $crate::i18n::say!(self, $en, $zh)
         }
     };
 }
 
 use text;
 use texts;
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_first_language_that_the_page_speaks_is_taken() {
-        assert_eq!(Lang::preferred(["fr", "zh-CN", "en"]), Lang::Zh);
-        assert_eq!(Lang::preferred(["EN-us", "zh"]), Lang::En);
-        assert_eq!(Lang::preferred(["fr", "", "é"]), Lang::En);
-        assert_eq!(Lang::of_tag("zh-Hans"), Some(Lang::Zh));
-    }
-
-    #[test]
-    fn texts_hold_their_arguments_in_both_languages() {
-        assert_eq!(Lang::En.isolate_peer(3), "Cut off peer 3");
-        assert_eq!(Lang::Zh.isolate_peer(3), "隔离节点 3");
-        assert_ne!(Lang::En.play(), Lang::Zh.play());
-    }
-}

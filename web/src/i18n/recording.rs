@@ -4,7 +4,7 @@
 use raft_sim::recording::{Content, Finding, Recording};
 use raft_sim::{HappeningKind, World};
 
-use super::{Lang, capital, format_ms, texts};
+use super::{Lang, capital, format_ms, say, texts};
 
 texts! {
     not_recorded { "not recorded" "未记录" }
@@ -79,13 +79,13 @@ impl Lang {
     pub(crate) fn exact_time_in(self, world: &World, at_us: u64) -> String {
         match world.recording() {
             Some(recording) => recording.time(at_us, self.into()),
-            None => format_ms(at_us) + self.pick(" s", " 秒"),
+            None => format_ms(at_us) + say!(self, &" s", &" 秒"),
         }
     }
 
     /// Returns `text` with exactly one full stop at the end.
     pub(crate) fn with_stop(self, text: &str) -> String {
-        text.trim_end_matches(['.', '。']).to_owned() + self.pick(".", "。")
+        text.trim_end_matches(['.', '。']).to_owned() + self.full_stop()
     }
 
     /// The two facts of a finding, without full stops.

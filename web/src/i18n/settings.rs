@@ -1,6 +1,6 @@
 //! The settings of a cluster, and the form of a new run.
 
-use super::{Lang, texts};
+use super::{Lang, say, texts};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SettingWords {
@@ -9,208 +9,264 @@ pub struct SettingWords {
     pub help: &'static str,
 }
 
-/// The label and the help text of a setting, each in English and in Chinese.
-type Row = [(&'static str, &'static str); 2];
+/// The label and the help text of a setting.
+type Row = (&'static str, &'static str);
 
 impl Lang {
     /// The texts for the field `name` of a scenario or of its settings.
     pub fn setting(self, name: &str) -> Option<SettingWords> {
-        let row = elections(name).or_else(|| network(name)).or_else(|| clients(name));
-        let [label, help] = row.or_else(|| logs(name))?;
-        let of = |(en, zh)| self.pick(en, zh);
-        Some(SettingWords { label: of(label), help: of(help) })
+        let groups = [elections, network, disks, clients, logs];
+        let (label, help) = groups.into_iter().find_map(|group| group(self, name))?;
+        Some(SettingWords { label, help })
     }
 
     pub fn reads(self, reads: raft_sim::Reads) -> &'static str {
         match reads {
             raft_sim::Reads::Index => {
-                self.pick("read index (ask a quorum)", "读索引（ReadIndex，询问多数派）")
+                say!(self, &"read index (ask a quorum)", &"读索引（ReadIndex，询问多数派）")
             }
             raft_sim::Reads::Lease => {
-                self.pick("lease (trust the clock)", "租约（lease，信任时钟）")
+                say!(self, &"lease (trust the clock)", &"租约（lease，信任时钟）")
             }
-            raft_sim::Reads::Log => self.pick("through the log", "经过日志"),
+            raft_sim::Reads::Log => say!(self, &"through the log", &"经过日志"),
         }
     }
 }
 
-fn elections(name: &str) -> Option<Row> {
+fn elections(lang: Lang, name: &str) -> Option<Row> {
     Some(match name {
-        "heartbeat_tick" => [
-            ("Heartbeat", "心跳间隔"),
-            ("How often the leader says that it is there", "领导者每隔多久表明自己还在"),
-        ],
-        "election_tick" => [
-            ("Election time-out", "选举超时"),
-            (
-                "How long a peer waits for a leader before it asks for votes",
-                "节点等待领导者多久之后开始请求投票",
+        "heartbeat_tick" => (
+            say!(lang, &"Heartbeat", &"心跳间隔"),
+            say!(
+                lang,
+                &"How often the leader says that it is there",
+                &"领导者每隔多久表明自己还在"
             ),
-        ],
-        "pre_vote" => [
-            ("Ask first", "预投票"),
-            (
-                "A peer first asks whether it would win, so one that returns disturbs nobody (pre-vote)",
-                "节点先询问能否当选，这样归来的节点不会干扰集群（pre-vote）",
+        ),
+        "election_tick" => (
+            say!(lang, &"Election time-out", &"选举超时"),
+            say!(
+                lang,
+                &"How long a peer waits for a leader before it asks for votes",
+                &"节点等待领导者多久之后开始请求投票"
             ),
-        ],
-        "check_quorum" => [
-            ("Give up without a majority", "失去多数派时退位"),
-            (
-                "A leader steps down if too few peers answer it (check quorum)",
-                "领导者得不到多数派的回应时主动退位（check quorum）",
+        ),
+        "pre_vote" => (
+            say!(lang, &"Ask first", &"预投票"),
+            say!(
+                lang,
+                &"A peer first asks whether it would win, so one that returns disturbs nobody (pre-vote)",
+                &"节点先询问能否当选，这样归来的节点不会干扰集群（pre-vote）"
             ),
-        ],
+        ),
+        "check_quorum" => (
+            say!(lang, &"Give up without a majority", &"失去多数派时退位"),
+            say!(
+                lang,
+                &"A leader steps down if too few peers answer it (check quorum)",
+                &"领导者得不到多数派的回应时主动退位（check quorum）"
+            ),
+        ),
         _ => return None,
     })
 }
 
-fn network(name: &str) -> Option<Row> {
+fn network(lang: Lang, name: &str) -> Option<Row> {
     Some(match name {
-        "latency" => [
-            ("Delay", "网络延迟"),
-            ("How long a message travels between two peers", "消息在两个节点之间传输的时间"),
-        ],
-        "far_stores" => [
-            ("Far peers", "远处的节点数"),
-            ("How many peers are farther away: the last ones", "编号最后的几个节点离得更远"),
-        ],
-        "far_latency" => [
-            ("Delay to far peers", "到远处节点的延迟"),
-            ("How long a message from or to them travels", "与远处节点之间的消息传输时间"),
-        ],
-        "loss_permille" => [
-            ("Lost messages", "丢包率"),
-            (
-                "How many of the messages between peers never arrive",
-                "节点间的消息有多少永远不会到达",
+        "latency" => (
+            say!(lang, &"Delay", &"网络延迟"),
+            say!(
+                lang,
+                &"How long a message travels between two peers",
+                &"消息在两个节点之间传输的时间"
             ),
-        ],
-        "fifo" => [
-            ("Keep the order", "保持顺序"),
-            ("No message overtakes an earlier one on its link", "同一链路上，后发的消息不会先到"),
-        ],
-        "tick_us" => [
-            ("Tick", "时钟精度（tick）"),
-            ("Peers count time in steps of this length", "节点以此为单位计时"),
-        ],
-        "sync" => [
-            ("Writing to disk", "落盘时间"),
-            ("How long a disk takes to make a write durable", "磁盘使一次写入持久化所需的时间"),
-        ],
-        "write_back_us" => [
-            ("Late writes", "延迟写回"),
-            (
-                "How long a write that is not urgent may wait; a crash loses it",
-                "不必立即持久化的写入最多等待多久；崩溃会丢失它们",
+        ),
+        "far_stores" => (
+            say!(lang, &"Far peers", &"远处的节点数"),
+            say!(
+                lang,
+                &"How many peers are farther away: the last ones",
+                &"编号最后的几个节点离得更远"
             ),
-        ],
-        "apply_bytes_max" => [
-            ("Applied at once", "单次应用上限"),
-            (
-                "At most this much of the log goes into the store with one write",
-                "一次写入最多把多少日志应用到状态机",
+        ),
+        "far_latency" => (
+            say!(lang, &"Delay to far peers", &"到远处节点的延迟"),
+            say!(
+                lang,
+                &"How long a message from or to them travels",
+                &"与远处节点之间的消息传输时间"
             ),
-        ],
+        ),
+        "loss_permille" => (
+            say!(lang, &"Lost messages", &"丢包率"),
+            say!(
+                lang,
+                &"How many of the messages between peers never arrive",
+                &"节点间的消息有多少永远不会到达"
+            ),
+        ),
+        "fifo" => (
+            say!(lang, &"Keep the order", &"保持顺序"),
+            say!(
+                lang,
+                &"No message overtakes an earlier one on its link",
+                &"同一链路上，后发的消息不会先到"
+            ),
+        ),
+        "tick_us" => (
+            say!(lang, &"Tick", &"时钟精度（tick）"),
+            say!(lang, &"Peers count time in steps of this length", &"节点以此为单位计时"),
+        ),
         _ => return None,
     })
 }
 
-fn clients(name: &str) -> Option<Row> {
+fn disks(lang: Lang, name: &str) -> Option<Row> {
     Some(match name {
-        "write_every_us" => [
-            ("A client writes every", "客户端写入间隔"),
-            (
-                "One key after the other; 0: only when you ask it to",
-                "逐个键写入；0：只在你要求时写入",
+        "sync" => (
+            say!(lang, &"Writing to disk", &"落盘时间"),
+            say!(
+                lang,
+                &"How long a disk takes to make a write durable",
+                &"磁盘使一次写入持久化所需的时间"
             ),
-        ],
-        "client_timeout_us" => [
-            ("Asks another peer after", "客户端超时"),
-            (
-                "How long a client waits for one answer",
-                "客户端等待一次回答的时间，之后换一个节点询问",
+        ),
+        "write_back_us" => (
+            say!(lang, &"Late writes", &"延迟写回"),
+            say!(
+                lang,
+                &"How long a write that is not urgent may wait; a crash loses it",
+                &"不必立即持久化的写入最多等待多久；崩溃会丢失它们"
             ),
-        ],
-        "client_deadline_us" => [
-            ("Gives up after", "客户端期限"),
-            ("How long a client tries in all", "客户端总共尝试多久"),
-        ],
-        "sessions" => [
-            ("Sessions", "会话"),
-            (
-                "A write that is sent again takes effect once (section 8)",
-                "重发的写入只生效一次（第 8 节）",
+        ),
+        "apply_bytes_max" => (
+            say!(lang, &"Applied at once", &"单次应用上限"),
+            say!(
+                lang,
+                &"At most this much of the log goes into the store with one write",
+                &"一次写入最多把多少日志应用到状态机"
             ),
-        ],
-        "reads" => [
-            ("Reads", "读方式"),
-            (
-                "How a leader makes sure that an answer is not too old",
-                "领导者如何保证读到的不是旧值",
-            ),
-        ],
-        "follower_reads" => [
-            ("Reads at followers", "跟随者读"),
-            (
-                "The peer that is asked answers, leader or not",
-                "被询问的节点自己回答，不论是否为领导者",
-            ),
-        ],
+        ),
         _ => return None,
     })
 }
 
-fn logs(name: &str) -> Option<Row> {
+fn clients(lang: Lang, name: &str) -> Option<Row> {
     Some(match name {
-        "peers" => [
-            ("Peers", "节点数"),
-            ("Any number from 1 to 9, also an even one", "1 到 9 之间的任意数目，也可以是偶数"),
-        ],
-        "spares" => [
-            ("Spare machines", "备用机器数"),
-            (
-                "They have no peer at first: members can be added there",
-                "起初没有节点，可在其上添加成员",
+        "write_every_us" => (
+            say!(lang, &"A client writes every", &"客户端写入间隔"),
+            say!(
+                lang,
+                &"One key after the other; 0: only when you ask it to",
+                &"逐个键写入；0：只在你要求时写入"
             ),
-        ],
-        "broadcast_commit" => [
-            ("Tell of commits at once", "立即通知提交"),
-            (
-                "Otherwise followers learn of them with the next message",
-                "否则跟随者随下一条消息得知提交",
+        ),
+        "client_timeout_us" => (
+            say!(lang, &"Asks another peer after", &"客户端超时"),
+            say!(
+                lang,
+                &"How long a client waits for one answer",
+                &"客户端等待一次回答的时间，之后换一个节点询问"
             ),
-        ],
-        "append_bytes_max" => [
-            ("Entries in one message", "单条消息的条目上限"),
-            (
-                "At most this much; one entry always fits",
-                "一条消息最多携带多少条目数据，至少一个条目",
+        ),
+        "client_deadline_us" => (
+            say!(lang, &"Gives up after", &"客户端期限"),
+            say!(lang, &"How long a client tries in all", &"客户端总共尝试多久"),
+        ),
+        "sessions" => (
+            say!(lang, &"Sessions", &"会话"),
+            say!(
+                lang,
+                &"A write that is sent again takes effect once (section 8)",
+                &"重发的写入只生效一次（第 8 节）"
             ),
-        ],
-        "appends_in_flight_max" => [
-            ("Messages ahead", "在途追加数"),
-            (
-                "How many a leader sends to one follower before an answer comes",
-                "得到回应之前，领导者最多向一个跟随者连续发送多少条消息",
+        ),
+        "reads" => (
+            say!(lang, &"Reads", &"读方式"),
+            say!(
+                lang,
+                &"How a leader makes sure that an answer is not too old",
+                &"领导者如何保证读到的不是旧值"
             ),
-        ],
-        "log_gc_ticks" => [
-            ("Shorten the log every", "日志回收间隔"),
-            ("How often a leader looks at the length of its log", "领导者每隔多久检查一次日志长度"),
-        ],
-        "log_gc_entries" => [
-            ("Entries that stay", "保留的条目数"),
-            ("A peer that lacks older ones gets a snapshot", "缺少更早条目的节点会收到快照"),
-        ],
-        "first_index" => [
-            ("The log begins at", "日志起始索引"),
-            ("Index 1 as in the paper, or 6 as in TinyKV", "论文中为 1，TinyKV 中为 6"),
-        ],
-        "bug" => [
-            ("Break a rule on purpose", "故意破坏规则"),
-            ("All peers make this mistake", "所有节点都犯这个错误"),
-        ],
+        ),
+        "follower_reads" => (
+            say!(lang, &"Reads at followers", &"跟随者读"),
+            say!(
+                lang,
+                &"The peer that is asked answers, leader or not",
+                &"被询问的节点自己回答，不论是否为领导者"
+            ),
+        ),
+        _ => return None,
+    })
+}
+
+fn logs(lang: Lang, name: &str) -> Option<Row> {
+    Some(match name {
+        "peers" => (
+            say!(lang, &"Peers", &"节点数"),
+            say!(
+                lang,
+                &"Any number from 1 to 9, also an even one",
+                &"1 到 9 之间的任意数目，也可以是偶数"
+            ),
+        ),
+        "spares" => (
+            say!(lang, &"Spare machines", &"备用机器数"),
+            say!(
+                lang,
+                &"They have no peer at first: members can be added there",
+                &"起初没有节点，可在其上添加成员"
+            ),
+        ),
+        "broadcast_commit" => (
+            say!(lang, &"Tell of commits at once", &"立即通知提交"),
+            say!(
+                lang,
+                &"Otherwise followers learn of them with the next message",
+                &"否则跟随者随下一条消息得知提交"
+            ),
+        ),
+        "append_bytes_max" => (
+            say!(lang, &"Entries in one message", &"单条消息的条目上限"),
+            say!(
+                lang,
+                &"At most this much; one entry always fits",
+                &"一条消息最多携带多少条目数据，至少一个条目"
+            ),
+        ),
+        "appends_in_flight_max" => (
+            say!(lang, &"Messages ahead", &"在途追加数"),
+            say!(
+                lang,
+                &"How many a leader sends to one follower before an answer comes",
+                &"得到回应之前，领导者最多向一个跟随者连续发送多少条消息"
+            ),
+        ),
+        "log_gc_ticks" => (
+            say!(lang, &"Shorten the log every", &"日志回收间隔"),
+            say!(
+                lang,
+                &"How often a leader looks at the length of its log",
+                &"领导者每隔多久检查一次日志长度"
+            ),
+        ),
+        "log_gc_entries" => (
+            say!(lang, &"Entries that stay", &"保留的条目数"),
+            say!(
+                lang,
+                &"A peer that lacks older ones gets a snapshot",
+                &"缺少更早条目的节点会收到快照"
+            ),
+        ),
+        "first_index" => (
+            say!(lang, &"The log begins at", &"日志起始索引"),
+            say!(lang, &"Index 1 as in the paper, or 6 as in TinyKV", &"论文中为 1，TinyKV 中为 6"),
+        ),
+        "bug" => (
+            say!(lang, &"Break a rule on purpose", &"故意破坏规则"),
+            say!(lang, &"All peers make this mistake", &"所有节点都犯这个错误"),
+        ),
         _ => return None,
     })
 }

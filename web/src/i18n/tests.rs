@@ -193,7 +193,7 @@ fn every_fault_has_texts() {
     assert_eq!(Lang::Zh.command(&Command::isolate(3)), "切断网络：节点 3 | 其余节点");
 }
 
-/// Returns true if the story shows only the command's effect: an election or a request.
+/// Returns true if the narration shows only the command's effect: an election or a request.
 fn is_told_by_its_effect(command: &Command) -> bool {
     matches!(command, Command::Campaign { .. } | Command::Request { .. })
 }
@@ -237,17 +237,17 @@ fn every_fault_is_told_with_what_follows_from_it() {
         let (before, happened) =
             (Narration::of(&timeline).lines.len(), timeline.world().happened());
         timeline.apply(command.clone()).unwrap();
-        let story = Narration::of(&timeline);
+        let narration = Narration::of(&timeline);
         // Skip a command that changed nothing, such as a repair while nothing is broken.
         if is_told_by_its_effect(&command) || timeline.world().happened() == happened {
             continue;
         }
-        assert!(story.lines.len() > before, "{command:?} is silent");
-        let (what, why) = Lang::En.told(&story.lines[0].what);
+        assert!(narration.lines.len() > before, "{command:?} is silent");
+        let (what, why) = Lang::En.told(&narration.lines[0].what);
         is_fine(&what);
         is_fine(&why);
         assert!(what.len() < 100 && why.len() < 130, "{what} {why}");
-        let (what, why) = Lang::Zh.told(&story.lines[0].what);
+        let (what, why) = Lang::Zh.told(&narration.lines[0].what);
         is_all_chinese(&what);
         is_all_chinese(&why);
     }
@@ -399,4 +399,19 @@ fn errors_of_the_other_crates_are_translated() {
         is_all_chinese(&Lang::Zh.reason(&error));
     }
     assert_eq!(Lang::Zh.reason("something new"), "something new");
+}
+
+#[test]
+fn the_first_language_that_the_page_speaks_is_taken() {
+    assert_eq!(Lang::preferred(["fr", "zh-CN", "en"]), Lang::Zh);
+    assert_eq!(Lang::preferred(["EN-us", "zh"]), Lang::En);
+    assert_eq!(Lang::preferred(["fr", "", "é"]), Lang::En);
+    assert_eq!(Lang::of_tag("zh-Hans"), Some(Lang::Zh));
+}
+
+#[test]
+fn texts_hold_their_arguments_in_both_languages() {
+    assert_eq!(Lang::En.isolate_peer(3), "Cut off peer 3");
+    assert_eq!(Lang::Zh.isolate_peer(3), "隔离节点 3");
+    assert_ne!(Lang::En.play(), Lang::Zh.play());
 }

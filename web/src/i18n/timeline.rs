@@ -1,6 +1,6 @@
 //! Texts for the time slider, the space-time diagram and the branches.
 
-use super::{Lang, texts};
+use super::{Lang, say, texts};
 
 texts! {
     moment { "Moment" "时刻" }
@@ -50,21 +50,17 @@ texts! {
 
 impl Lang {
     pub(crate) fn messages_decided(self, count: usize) -> String {
-        match self {
-            Self::En => format!("{} decided it.", messages(count)),
-            Self::Zh => format!("由 {count} 条消息决定。"),
-        }
+        let messages = messages(count);
+        say!(self, "{messages} decided it.", "由 {count} 条消息决定。")
     }
 
     pub(crate) fn messages_in(self, count: usize, ms: u64) -> String {
-        match self {
-            Self::En => format!("{} in {ms} ms.", messages(count)),
-            Self::Zh => format!("{ms} 毫秒内 {count} 条消息。"),
-        }
+        let messages = messages(count);
+        say!(self, "{messages} in {ms} ms.", "{ms} 毫秒内 {count} 条消息。")
     }
 }
 
-/// Writes a number of messages for the beginning of a sentence: `Six messages`.
+/// Writes a number of messages for the beginning of an English sentence: `Six messages`.
 fn messages(count: usize) -> String {
     const WORDS: [&str; 13] = [
         "No", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine", "Ten",

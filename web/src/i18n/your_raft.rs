@@ -3,7 +3,7 @@
 use raft_sim::recording::import::{PatternError, PatternProblem};
 use raft_sim::recording::{EVENTS_MAX, PEERS_MAX, Problem, RecordingError, VERSION};
 
-use super::{InWords, Lang, texts};
+use super::{InWords, Lang, say, texts};
 
 texts! {
     tool_your_raft { "Your Raft" "你的 Raft" }
@@ -156,17 +156,21 @@ texts! {
 impl InWords for Problem {
     fn in_words(&self, lang: Lang) -> String {
         match self {
-            _ if lang == Lang::En => self.to_string(),
             Self::Damaged { count, first } => {
-                format!("略去了 {count} 行损坏的内容，首处是{}", first.in_words(lang))
+                let first = first.in_words(lang);
+                say!(lang, "{self}", "略去了 {count} 行损坏的内容，首处是{first}")
             }
-            Self::Cut { line } => format!("文件在第 {line} 行被截断，之后的事件缺失"),
-            Self::TooLong => format!("只显示前 {EVENTS_MAX} 个事件"),
-            Self::TooManyPeers { peers } => format!("只显示 {peers} 个节点中的前 {PEERS_MAX} 个"),
+            Self::Cut { line } => say!(lang, "{self}", "文件在第 {line} 行被截断，之后的事件缺失"),
+            Self::TooLong => say!(lang, "{self}", "只显示前 {EVENTS_MAX} 个事件"),
+            Self::TooManyPeers { peers } => {
+                say!(lang, "{self}", "只显示 {peers} 个节点中的前 {PEERS_MAX} 个")
+            }
             Self::OutOfRange { count } => {
-                format!("略去了 {count} 个时间、任期或索引超出范围的事件")
+                say!(lang, "{self}", "略去了 {count} 个时间、任期或索引超出范围的事件")
             }
-            Self::NeverSent { count } => format!("略去了 {count} 条没有发送记录的消息"),
+            Self::NeverSent { count } => {
+                say!(lang, "{self}", "略去了 {count} 条没有发送记录的消息")
+            }
         }
     }
 }
@@ -174,13 +178,13 @@ impl InWords for Problem {
 impl InWords for RecordingError {
     fn in_words(&self, lang: Lang) -> String {
         match self {
-            _ if lang == Lang::En => self.to_string(),
-            Self::NoEvents(None) => "没有任何一行是节点的事件".into(),
+            Self::NoEvents(None) => say!(lang, "{self}", "没有任何一行是节点的事件"),
             Self::NoEvents(Some(first)) => {
-                format!("没有任何一行是节点的事件（{}）", first.in_words(lang))
+                let first = first.in_words(lang);
+                say!(lang, "{self}", "没有任何一行是节点的事件（{first}）")
             }
             Self::Version(version) => {
-                format!("运行记录的版本是 {version}，本程序只能读取版本 {VERSION}")
+                say!(lang, "{self}", "运行记录的版本是 {version}，本程序只能读取版本 {VERSION}")
             }
         }
     }
@@ -188,17 +192,32 @@ impl InWords for RecordingError {
 
 impl InWords for PatternError {
     fn in_words(&self, lang: Lang) -> String {
-        let problem = match &self.problem {
-            _ if lang == Lang::En => return self.to_string(),
-            PatternProblem::Incomplete => "请依次写出一行日志、=> 和事件（如 state）".into(),
+        let line = self.line;
+        match &self.problem {
+            PatternProblem::Incomplete => say!(
+                lang,
+                "{self}",
+                "模式的第 {line} 行：请依次写出一行日志、=> 和事件（如 state）"
+            ),
             PatternProblem::Placeholder(name) => {
-                format!("没有占位符 {{{name}}}；{{*}} 表示任意文本")
+                say!(
+                    lang,
+                    "{self}",
+                    "模式的第 {line} 行：没有占位符 {{{name}}}；{{*}} 表示任意文本"
+                )
             }
-            PatternProblem::Event(name) => format!("没有事件 {name}"),
-            PatternProblem::Field(word) => format!("{word} 没有设置此事件的任何字段"),
-            PatternProblem::Missing(name) => format!("此事件需要 {{{name}}}"),
-            PatternProblem::Value(name, value) => format!("{name} 不能是 {value}"),
-        };
-        format!("模式的第 {} 行：{problem}", self.line)
+            PatternProblem::Event(name) => {
+                say!(lang, "{self}", "模式的第 {line} 行：没有事件 {name}")
+            }
+            PatternProblem::Field(word) => {
+                say!(lang, "{self}", "模式的第 {line} 行：{word} 没有设置此事件的任何字段")
+            }
+            PatternProblem::Missing(name) => {
+                say!(lang, "{self}", "模式的第 {line} 行：此事件需要 {{{name}}}")
+            }
+            PatternProblem::Value(name, value) => {
+                say!(lang, "{self}", "模式的第 {line} 行：{name} 不能是 {value}")
+            }
+        }
     }
 }

@@ -7,77 +7,16 @@ use crate::scenario::Op;
 use crate::scenario::faults::ClientFault;
 
 pub(super) const SCENARIOS: &[MinimalScenario] = &[
-    minimal(
-        58,
-        Linearizability,
-        a_batch_is_read,
-        "A client writes two keys at once, and is told that both are written. Then it reads the \
-         second: it holds nothing.",
-    ),
-    minimal(
-        59,
-        Linearizability,
-        a_range_before_a_key,
-        "A client deletes the keys before x. The range ends without its end, so x stays and \
-         nothing is deleted. Who takes the end along deletes one key.",
-    ),
-    minimal(
-        60,
-        Linearizability,
-        nothing_is_deleted,
-        "A client deletes all keys of an empty store, and is told that there was one.",
-    ),
-    minimal(
-        61,
-        Linearizability,
-        a_short_scan,
-        "The store holds two keys, and a client asks for one pair. It gets both.",
-    ),
-    minimal(
-        62,
-        Linearizability,
-        an_empty_value,
-        "A client writes an empty value and reads it. An empty value is a value: to be told that \
-         there is no such key is another answer.",
-    ),
-    minimal(
-        63,
-        Linearizability,
-        a_comparison_fails,
-        "A client expects another value than x holds, so nothing is swapped. It is to be told what \
-         x holds, and is told that there is no x.",
-    ),
-    minimal(
-        64,
-        ExactlyOnce,
-        an_answer_is_repeated,
-        "The network brings a client's write twice. It is executed once, and both copies get the \
-         same answer. A store that did not keep it answers the second with nothing, and if the \
-         first answer is lost, the client never hears of its write.",
-    ),
-    minimal(
-        65,
-        AcknowledgedWrites,
-        a_write_is_replaced,
-        "n1 is cut off with a write that nobody else has, while n2 is elected and commits an entry \
-         in its place. Back among the others n1 sees that, and must not say that the write is \
-         done.",
-    ),
-    minimal(
-        66,
-        ExactlyOnce,
-        a_replaced_write_is_answered,
-        "n1 is cut off with a write that nobody else has, while n2 is elected and commits an entry \
-         in its place. Back among the others n1 knows that the write is lost, and owes its client \
-         an answer.",
-    ),
-    minimal(
-        67,
-        AcknowledgedWrites,
-        a_key_is_deleted,
-        "A client writes a key and deletes it. If the disk keeps it, the key is there again after \
-         the next start.",
-    ),
+    minimal(58, Linearizability, a_batch_is_read),
+    minimal(59, Linearizability, a_range_before_a_key),
+    minimal(60, Linearizability, nothing_is_deleted),
+    minimal(61, Linearizability, a_short_scan),
+    minimal(62, Linearizability, an_empty_value),
+    minimal(63, Linearizability, a_comparison_fails),
+    minimal(64, ExactlyOnce, an_answer_is_repeated),
+    minimal(65, AcknowledgedWrites, a_write_is_replaced),
+    minimal(66, ExactlyOnce, a_replaced_write_is_answered),
+    minimal(67, AcknowledgedWrites, a_key_is_deleted),
 ];
 
 /// n1 leads three peers.

@@ -7,109 +7,19 @@ use crate::scenario::faults::{ClientFault, ClockFault, DiskFault, LinkFault, Lin
 use crate::scenario::{Op, Reads};
 
 pub(super) const SCENARIOS: &[MinimalScenario] = &[
-    minimal(
-        11,
-        ReadFreshness,
-        a_new_leader_is_asked,
-        "n1 acknowledges a write and falls silent before the others hear that it is committed. n2 is \
-         elected: it has the write, but does not know so before an entry of its own is committed. A \
-         read that does not wait for that sees the state without the write.",
-    ),
-    minimal(
-        12,
-        ReadFreshness,
-        a_minority_is_asked,
-        "n1 and n2 are cut off from the others, who elect n3 and commit its first entry. n1 \
-         still believes that it leads. If one answer to a heartbeat is enough, it serves a read \
-         without that entry, and without any write that may follow.",
-    ),
-    minimal(
-        13,
-        ReadFreshness,
-        a_slow_clock,
-        "The clock of n1 runs ten times slower than the others'. n1 is cut off, and after an \
-         election time-out n2 is elected and commits its first entry; by the clock of n1 its \
-         lease has only begun, and it serves a read without that entry.",
-    ),
-    minimal(
-        22,
-        ExactlyOnce,
-        a_write_comes_twice,
-        "The network brings each of a client's requests twice. The second copy of a write carries \
-         the same number in its session; who executes it again writes twice.",
-    ),
-    minimal(
-        30,
-        ReadFreshness,
-        a_slow_state_machine,
-        "n1 knows that six writes are committed, and applies one at a time to a slow disk. It is \
-         confirmed that n1 leads, but a read that does not wait until the last write is applied \
-         misses it.",
-    ),
-    minimal(
-        31,
-        ReadFreshness,
-        a_second_read,
-        "n1 asks the others for a read whether it still leads, and the answers are held up. \
-         Meanwhile n2 is elected and commits its first entry. A second read comes to n1: if it \
-         takes the round of the first one, the late answers confirm it without that entry.",
-    ),
-    minimal(
-        72,
-        ReadFreshness,
-        an_answer_of_an_earlier_term,
-        "n2 confirms the first read of n1, and the answer is held up. n1 is deposed and elected \
-         again. Then n2 is elected, and n1 does not hear of it. Each term numbers its reads from \
-         1, so the late answer confirms the next read, without the entry of n2.",
-    ),
-    minimal(
-        73,
-        ReadFreshness,
-        voters_restart_in_a_lease,
-        "n1 is cut off with a lease: the others have promised not to vote for an election \
-         time-out. Both restart and know no leader, so they elect n2 at once. n2 commits its first \
-         entry, and n1 serves a read without it.",
-    ),
-    minimal(
-        77,
-        ExactlyOnce,
-        a_copy_after_the_next_write,
-        "A client writes twice, and a copy of the first write arrives after the second. A store \
-         that compares its number only with the last one takes it for new, and the first value \
-         returns.",
-    ),
-    minimal(
-        79,
-        ReadFreshness,
-        a_second_read,
-        "The answers that confirm a read of n1 are held up, while n2 is elected and commits its \
-         first entry. A second read comes to n1 and starts a round of its own. If the late \
-         answers release both reads, the second misses that entry.",
-    ),
-    minimal(
-        80,
-        ReadFreshness,
-        one_write_is_not_applied,
-        "n1 knows that its writes are committed, and applies one at a time to a slow disk. A read \
-         must wait until its index is applied. If it waits only until that index is the next to \
-         apply, it misses the last write.",
-    ),
-    minimal(
-        86,
-        ReadFreshness,
-        a_transfer_of_an_earlier_term,
-        "n1 tells n2 to take over, and the message is held up. n1 hands over to n3 instead, which \
-         is then cut off with a lease. The old message arrives. A transfer overrides leases, so \
-         n2 is elected at once, and n3 serves a read without the entry of n2.",
-    ),
-    minimal(
-        89,
-        AcknowledgedWrites,
-        a_write_after_a_lost_one,
-        "The second write of a session is lost, and its client gives up. The third write skips a \
-         number. A store that executes only the next number takes it for a repetition, and \
-         acknowledges it without effect.",
-    ),
+    minimal(11, ReadFreshness, a_new_leader_is_asked),
+    minimal(12, ReadFreshness, a_minority_is_asked),
+    minimal(13, ReadFreshness, a_slow_clock),
+    minimal(22, ExactlyOnce, a_write_comes_twice),
+    minimal(30, ReadFreshness, a_slow_state_machine),
+    minimal(31, ReadFreshness, a_second_read),
+    minimal(72, ReadFreshness, an_answer_of_an_earlier_term),
+    minimal(73, ReadFreshness, voters_restart_in_a_lease),
+    minimal(77, ExactlyOnce, a_copy_after_the_next_write),
+    minimal(79, ReadFreshness, a_second_read),
+    minimal(80, ReadFreshness, one_write_is_not_applied),
+    minimal(86, ReadFreshness, a_transfer_of_an_earlier_term),
+    minimal(89, AcknowledgedWrites, a_write_after_a_lost_one),
 ];
 
 fn a_new_leader_is_asked() -> ScenarioBuilder {

@@ -9,179 +9,29 @@ use crate::invariants::Invariant::{
 use crate::scenario::faults::{LinkFault, Links};
 
 pub(super) const SCENARIOS: &[MinimalScenario] = &[
-    minimal(
-        2,
-        DiskMirror,
-        a_campaign,
-        "n1 campaigns, and votes for itself first. If that vote is not on its disk when it asks the \
-         others for theirs, a crash makes it forget, and it may vote for another in the same term.",
-    ),
-    minimal(
-        3,
-        Outbox,
-        a_campaign,
-        "n1 campaigns in the next term. If the term is not on its disk when it asks for votes, a \
-         crash takes it back to the old one, and it may live through the same term twice.",
-    ),
-    minimal(
-        4,
-        VoteOnce,
-        two_candidates,
-        "n1 and n2 campaign at the same moment, and each asks the other, who has just voted for \
-         itself. A peer that forgets its vote grants a second one in the same term: both may win it.",
-    ),
-    minimal(
-        5,
-        LeaderCompleteness,
-        candidate_that_missed_a_write,
-        "n3 is cut off while a write is committed, then returns and campaigns. Whoever votes for it \
-         without a look at its log makes a leader that lacks an acknowledged write.",
-    ),
-    minimal(
-        6,
-        LeaderCompleteness,
-        longer_log_of_an_older_term,
-        "n1 stops with a write on its disk that nobody else has. n2 is elected and commits an entry \
-         of its own, then n1 returns and campaigns. The logs are equally long, but that of n1 ends in \
-         an older term. If only the length counts, n1 is elected and overwrites what is committed.",
-    ),
-    minimal(
-        7,
-        LeaderCompleteness,
-        candidate_that_missed_a_write,
-        "n3 is cut off while a write is committed, then returns and campaigns. Its log ends in the \
-         same term as the others', but earlier. If only the last term counts, it is elected without \
-         the write.",
-    ),
-    minimal(
-        19,
-        ElectionSafety,
-        late_votes,
-        "n1 campaigns, and the answers are held up. It campaigns once more in the next term, in which \
-         n2 votes for n3. Then the votes of the earlier term arrive: counted in this one, they make a \
-         second leader of it.",
-    ),
-    minimal(
-        20,
-        ElectionSafety,
-        a_vote_of_an_earlier_campaign,
-        "n1 campaigns and hears n2 alone. It campaigns once more, and hears n3 alone, while n2 votes \
-         for n4. If the vote of n2 from the earlier term still counts, both n1 and n4 lead this one.",
-    ),
-    minimal(
-        21,
-        CommitDurability,
-        a_campaign,
-        "n1 campaigns among three. If half of the peers, rounded down, is a quorum, its own vote \
-         elects it and its own disk commits its first entry: two others know nothing of either.",
-    ),
-    minimal(
-        26,
-        Convergence,
-        three_candidates,
-        "All three peers campaign at once and vote for themselves. If that vote outlives its term, \
-         nobody can ever vote for anybody else again.",
-    ),
-    minimal(
-        28,
-        Convergence,
-        slow_messages,
-        "A message travels for longer than the moments at which clocks tick differ. With equal \
-         time-outs every peer campaigns before it hears of the others, in each term anew.",
-    ),
-    minimal(
-        29,
-        MajorityProgress,
-        a_split_vote,
-        "Once all is well the judge stops one of three peers for good. The other two happen to campaign \
-         at the same time, and each has voted for itself. Who campaigns again in the same term gets \
-         the same answer for ever: only a new term brings new votes.",
-    ),
-    minimal(
-        33,
-        VoteOnce,
-        a_campaign,
-        "n1 campaigns in the next term. A voter that does not enter a later term than its own grants \
-         a vote in a term of which its disk knows nothing, and never counts it as given.",
-    ),
-    minimal(
-        34,
-        Convergence,
-        a_candidate_that_cannot_win,
-        "n3 missed a write and cannot win, but campaigns first, and messages travel for long. If each \
-         request that the others refuse makes them wait anew, n3 is first again and again, and nobody \
-         campaigns who could win.",
-    ),
-    minimal(
-        35,
-        ElectionSafety,
-        a_vote_comes_twice,
-        "n1 and n2 are cut off from the other three. The vote of n2 comes twice: counted twice, with \
-         that of n1 itself, it makes three of five, while the others elect n3 in the same term.",
-    ),
-    minimal(
-        50,
-        Undisturbed,
-        with_pre_vote,
-        "Once all is well the judge cuts off a follower, has something written, and lets it return. It \
-         asks whether it would win, for a term that nobody has entered. If the question alone raises \
-         the others' term, it deposes a leader that serves everybody.",
-    ),
-    minimal(
-        51,
-        Undisturbed,
-        with_pre_vote,
-        "Once all is well the judge cuts off a follower, has something written, and lets it return. It \
-         asks whether it would win, which it would not: its log is older. Told that it would, it \
-         campaigns, and deposes a leader that serves everybody.",
-    ),
-    minimal(
-        52,
-        Convergence,
-        a_leader_without_answers,
-        "Once all is well the judge cuts every way into the leader. Its heartbeats still arrive and \
-         keep the others from electing anybody, while nothing it sends is ever acknowledged. Only \
-         a leader that steps down when no quorum answers ends that.",
-    ),
-    minimal(
-        74,
-        LeaderCompleteness,
-        longer_log_of_an_older_term,
-        "n1 stops with a write on its disk that nobody else has. n2 is elected and commits an \
-         entry at the same index, then n1 returns and campaigns. The length may decide only \
-         between equal terms. If it is enough alone, n1 is elected without the entry.",
-    ),
-    minimal(
-        75,
-        CommitDurability,
-        two_of_four,
-        "Four peers are split in the middle. Half of the voters, rounded up, is a majority of \
-         three or five, but not of four: n1 is elected and commits with n2, and the other two \
-         could do the same.",
-    ),
-    minimal(
-        76,
-        ElectionSafety,
-        two_votes_of_three_answers,
-        "n1 and n3 campaign among five, and n1 reaches only n2 and n3. It has three answers, its \
-         own among them, and two are votes. If most of a quorum's answers are enough, n1 leads \
-         the term in which n4 and n5 elect n3.",
-    ),
-    minimal(
-        81,
-        VoteOnce,
-        a_campaign,
-        "n1 votes for itself and wins. If every change of role clears the vote, n1 forgets it \
-         within the term. A candidate that loses forgets it, too, and may vote a second time.",
-    ),
-    minimal(
-        82,
-        Convergence,
-        a_follower_one_term_ahead,
-        "n3 wins a pre-vote, enters the next term and is cut off while a write is committed. It \
-         cannot win any more, and refuses the appends of the older term. If n1 ignores the term \
-         in these answers, n3 never catches up.",
-    ),
+    minimal(2, DiskMirror, a_campaign),
+    minimal(3, Outbox, a_campaign),
+    minimal(4, VoteOnce, two_candidates),
+    minimal(5, LeaderCompleteness, candidate_that_missed_a_write),
+    minimal(6, LeaderCompleteness, longer_log_of_an_older_term),
+    minimal(7, LeaderCompleteness, candidate_that_missed_a_write),
+    minimal(19, ElectionSafety, late_votes),
+    minimal(20, ElectionSafety, a_vote_of_an_earlier_campaign),
+    minimal(21, CommitDurability, a_campaign),
+    minimal(26, Convergence, three_candidates),
+    minimal(28, Convergence, slow_messages),
+    minimal(29, MajorityProgress, a_split_vote),
+    minimal(33, VoteOnce, a_campaign),
+    minimal(34, Convergence, a_candidate_that_cannot_win),
+    minimal(35, ElectionSafety, a_vote_comes_twice),
+    minimal(50, Undisturbed, with_pre_vote),
+    minimal(51, Undisturbed, with_pre_vote),
+    minimal(52, Convergence, a_leader_without_answers),
+    minimal(74, LeaderCompleteness, longer_log_of_an_older_term),
+    minimal(75, CommitDurability, two_of_four),
+    minimal(76, ElectionSafety, two_votes_of_three_answers),
+    minimal(81, VoteOnce, a_campaign),
+    minimal(82, Convergence, a_follower_one_term_ahead),
 ];
 
 fn two_candidates() -> ScenarioBuilder {

@@ -9,150 +9,25 @@ use crate::invariants::Invariant::{
 use crate::scenario::faults::{CrashPoint, DiskFault, LinkFault, Links};
 
 pub(super) const SCENARIOS: &[MinimalScenario] = &[
-    minimal(
-        1,
-        CommitRule,
-        older_term,
-        "n1 stops with a write on its disk that nobody else has, and is elected once more. It sends one entry at a \
-         time, and counts: n2 holds the write, so a majority does. But the write is of an older \
-         term, and until an entry of the new one is as safe, another leader may still overwrite it, \
-         as figure 8 of the paper shows.",
-    ),
-    minimal(
-        8,
-        CommitDurability,
-        an_append_comes_twice,
-        "A copy of an append reaches n2 when it has acknowledged the next entry. Both entries are \
-         there already; who cuts off the log at every append loses the second, and n1 commits it.",
-    ),
-    minimal(
-        9,
-        StateMachineSafety,
-        a_tail_beyond_the_append,
-        "n1 has a write that nobody else has, while n2 and then n3 lead and commit. n3 finds where \
-         the logs agree and sends one entry that n1 holds already, with a commit index beyond it. \
-         Who commits as far as its own log goes, commits the stale write.",
-    ),
-    minimal(
-        10,
-        StateMachineSafety,
-        a_deposed_leader,
-        "n1 has a write that nobody else has, while n2 is elected and commits an entry at the same \
-         index. A heartbeat checks no entries: if it brings the whole commit index, n1 commits its \
-         stale write.",
-    ),
-    minimal(
-        14,
-        ElectionSafety,
-        a_leader_that_hears_nothing,
-        "n1 hears nothing any more, so it goes on to lead its term while n2 leads the next. If n3 \
-         takes an append of the older term, it follows both, and replaces what n2 has committed.",
-    ),
-    minimal(
-        15,
-        CommitDurability,
-        two_tails,
-        "n1 has two writes that nobody else has. n3 leads a later term and sends n1 an entry that it \
-         holds already. Who acknowledges its whole log vouches for entries that it does not have: \
-         n3 commits what only its own disk holds.",
-    ),
-    minimal(
-        16,
-        CommitDurability,
-        a_rejection,
-        "n2 misses an entry and rejects the empty append after it. A rejection names the entry that \
-         is missing; taken for an acknowledgement, it commits what n2 never had.",
-    ),
-    minimal(
-        18,
-        CommitDurability,
-        a_slow_disk,
-        "The disk of n1 takes its time. n2 acknowledges a write before n1 has written it: a leader \
-         that counts itself all the same commits what one disk of two holds.",
-    ),
-    minimal(
-        23,
-        StateMachineSafety,
-        a_deposed_leader,
-        "n1 has a write that nobody else has, while n2 is elected and commits an entry at the same \
-         index. If n1 keeps its own where the two are in conflict, it commits another entry there.",
-    ),
-    minimal(
-        24,
-        Outbox,
-        a_missed_entry,
-        "n3 misses an entry, and n1 asks with an empty append whether it arrived. Who does not look \
-         at what is before an append says yes, and vouches for an entry that it never got.",
-    ),
-    minimal(
-        25,
-        LogMatching,
-        another_term_at_the_same_index,
-        "n1 has a write that nobody else has, at the index of the first entry of n2. n3, elected \
-         later, sends what comes after that index. n1 has something there, only of another term: \
-         taken for the same, it makes two histories of one log.",
-    ),
-    minimal(
-        32,
-        CommitDurability,
-        an_acknowledgement_comes_late,
-        "n2 acknowledges two entries of n1 and stops; the answer is held up. n3 leads and replaces \
-         both, then n1 leads again with another entry in their place, which n3 alone holds beside \
-         it. The late answer is about the old ones: counted, it commits the new one.",
-    ),
-    minimal(
-        43,
-        CommitDurability,
-        the_second_of_three,
-        "n2 is elected. The entry that a majority of three has is the middle one of three numbers in \
-         order of size; in order of peers the middle one is that of n2 itself, which commits what \
-         nobody else has.",
-    ),
-    minimal(
-        54,
-        Convergence,
-        a_lost_append,
-        "The one append that may be under way to n3 is lost. If an answer to a heartbeat does not let \
-         n1 try again, n3 never gets another one.",
-    ),
-    minimal(
-        27,
-        Convergence,
-        peer_that_missed_two_terms,
-        "n1 is cut off while n2 and then n3 are elected. n3 sends what comes after the entry of n2, \
-         which n1 does not have, so n1 rejects it. A leader that tries the same again and again never \
-         brings n1 back.",
-    ),
-    minimal(
-        78,
-        LogMatching,
-        an_older_entry_wins,
-        "n1 and then n2 each stop with an entry that nobody else has, at the same index. n1 is \
-         elected again and sends its entry, which is of the older term. n2 must give up its own. \
-         If it keeps it, the logs differ before an entry that they share.",
-    ),
-    minimal(
-        83,
-        Monotonicity,
-        a_rejection_comes_twice,
-        "n2 misses an entry, rejects an append, and then gets the entry. A copy of the rejection \
-         arrives after the acknowledgement. If n1 follows it, n1 forgets what n2 is known to \
-         hold.",
-    ),
-    minimal(
-        84,
-        CommitDurability,
-        a_write_on_two_of_five,
-        "n1 and n2 are cut off from the other three, and only they hold a write. If a heartbeat \
-         carries the follower's match index in place of the commit index, n2 commits the write.",
-    ),
-    minimal(
-        85,
-        Convergence,
-        one_answer_for_several_writes,
-        "n2 acknowledges several writes with one answer. If n1 commits only one entry for each \
-         answer, the last entries stay uncommitted although both peers hold them.",
-    ),
+    minimal(1, CommitRule, older_term),
+    minimal(8, CommitDurability, an_append_comes_twice),
+    minimal(9, StateMachineSafety, a_tail_beyond_the_append),
+    minimal(10, StateMachineSafety, a_deposed_leader),
+    minimal(14, ElectionSafety, a_leader_that_hears_nothing),
+    minimal(15, CommitDurability, two_tails),
+    minimal(16, CommitDurability, a_rejection),
+    minimal(18, CommitDurability, a_slow_disk),
+    minimal(23, StateMachineSafety, a_deposed_leader),
+    minimal(24, Outbox, a_missed_entry),
+    minimal(25, LogMatching, another_term_at_the_same_index),
+    minimal(32, CommitDurability, an_acknowledgement_comes_late),
+    minimal(43, CommitDurability, the_second_of_three),
+    minimal(54, Convergence, a_lost_append),
+    minimal(27, Convergence, peer_that_missed_two_terms),
+    minimal(78, LogMatching, an_older_entry_wins),
+    minimal(83, Monotonicity, a_rejection_comes_twice),
+    minimal(84, CommitDurability, a_write_on_two_of_five),
+    minimal(85, Convergence, one_answer_for_several_writes),
 ];
 
 /// n1 is cut off with a write that no other peer has, and n2 leads the next term.

@@ -22,8 +22,10 @@ mod logs;
 mod stores;
 
 use self::builder::ScenarioBuilder;
+use super::table::explanation;
 use crate::invariants::Invariant;
 use crate::scenario::Scenario;
+use crate::scenario::wording::TextStyle;
 
 /// The smallest scenario that shows a bug, with its explanation.
 #[derive(Clone, Copy, Debug)]
@@ -32,7 +34,7 @@ pub struct MinimalScenario {
     pub bug: u32,
     /// The invariant that catches the bug.
     pub invariant: Invariant,
-    /// Explains what happens, and why it breaks the invariant.
+    /// The bug's [explanation](super::Bug::explanation) in English.
     pub story: &'static str,
     build: fn() -> ScenarioBuilder,
 }
@@ -61,11 +63,14 @@ impl MinimalScenario {
     }
 }
 
+#[allow(clippy::panic, reason = "only constants call this, so the panic is a compile error")]
 const fn minimal(
     bug: u32,
     invariant: Invariant,
     build: fn() -> ScenarioBuilder,
-    story: &'static str,
 ) -> MinimalScenario {
+    let Some(story) = explanation(bug, TextStyle::Terminal) else {
+        panic!("table.rs has no bug with this number");
+    };
     MinimalScenario { bug, invariant, story, build }
 }

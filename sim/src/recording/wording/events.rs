@@ -4,7 +4,7 @@ use raft_core::{EntryId, StateRole};
 
 use super::{known, listed};
 use crate::recording::{Action, Message, MessageType, Observation};
-use crate::scenario::wording::TextStyle;
+use crate::scenario::wording::{TextStyle, say};
 
 impl Observation {
     /// The observation as a sentence without a full stop.
@@ -167,27 +167,29 @@ impl Message {
     /// The kind of the message in a few words, for the start of a line.
     pub fn title(&self, style: TextStyle) -> String {
         use MessageType::*;
-        let (english, chinese) = match (&self.kind, self.reject) {
-            (Vote, _) => ("Request for a vote", "投票请求"),
-            (PreVote, _) => ("Request for a pre-vote", "预投票请求"),
-            (VoteResponse, Some(false)) => ("Vote granted", "同意投票"),
-            (VoteResponse, Some(true)) => ("Vote refused", "拒绝投票"),
-            (PreVoteResponse, Some(false)) => ("Pre-vote granted", "同意预投票"),
-            (PreVoteResponse, Some(true)) => ("Pre-vote refused", "拒绝预投票"),
-            (VoteResponse | PreVoteResponse, None) => ("Answer to a candidate", "给候选者的回答"),
-            (Append, _) if self.entries == Some(0) => ("Empty append", "空的追加"),
-            (Append, _) => ("Append", "追加"),
-            (AppendResponse, Some(false)) => ("Append accepted", "接受追加"),
-            (AppendResponse, Some(true)) => ("Append refused", "拒绝追加"),
-            (AppendResponse, None) => ("Answer to an append", "追加的回答"),
-            (Heartbeat, _) => ("Heartbeat", "心跳"),
-            (HeartbeatResponse, _) => ("Answer to a heartbeat", "心跳的回答"),
-            (Snapshot, _) => ("Snapshot", "快照"),
-            (SnapshotResponse, _) => ("Answer to a snapshot", "快照的回答"),
-            (TimeoutNow, _) => ("Order to campaign", "立即参选的指令"),
+        let title = match (&self.kind, self.reject) {
+            (Vote, _) => say!(style, &"Request for a vote", &"投票请求"),
+            (PreVote, _) => say!(style, &"Request for a pre-vote", &"预投票请求"),
+            (VoteResponse, Some(false)) => say!(style, &"Vote granted", &"同意投票"),
+            (VoteResponse, Some(true)) => say!(style, &"Vote refused", &"拒绝投票"),
+            (PreVoteResponse, Some(false)) => say!(style, &"Pre-vote granted", &"同意预投票"),
+            (PreVoteResponse, Some(true)) => say!(style, &"Pre-vote refused", &"拒绝预投票"),
+            (VoteResponse | PreVoteResponse, None) => {
+                say!(style, &"Answer to a candidate", &"给候选者的回答")
+            }
+            (Append, _) if self.entries == Some(0) => say!(style, &"Empty append", &"空的追加"),
+            (Append, _) => say!(style, &"Append", &"追加"),
+            (AppendResponse, Some(false)) => say!(style, &"Append accepted", &"接受追加"),
+            (AppendResponse, Some(true)) => say!(style, &"Append refused", &"拒绝追加"),
+            (AppendResponse, None) => say!(style, &"Answer to an append", &"追加的回答"),
+            (Heartbeat, _) => say!(style, &"Heartbeat", &"心跳"),
+            (HeartbeatResponse, _) => say!(style, &"Answer to a heartbeat", &"心跳的回答"),
+            (Snapshot, _) => say!(style, &"Snapshot", &"快照"),
+            (SnapshotResponse, _) => say!(style, &"Answer to a snapshot", &"快照的回答"),
+            (TimeoutNow, _) => say!(style, &"Order to campaign", &"立即参选的指令"),
             (Other(name), _) => return first_line(name),
         };
-        if style == TextStyle::Chinese { chinese } else { english }.into()
+        title.into()
     }
 
     /// The recorded numbers of the message, each with its meaning.

@@ -1,15 +1,5 @@
 //! Events and findings of a recording in both languages. Peers have the user's numbers.
 
-/// Formats a sentence in the language of the style. Braces name variables that are in scope.
-macro_rules! say {
-    ($style:expr, $english:literal, $chinese:literal) => {
-        match $style {
-            TextStyle::Chinese => format!($chinese),
-            _ => format!($english),
-        }
-    };
-}
-
 mod events;
 mod findings;
 
@@ -17,7 +7,7 @@ use raft_core::EntryId;
 
 use super::{Content, Recording, STEP_US};
 use crate::invariants::evidence::Wording;
-use crate::scenario::wording::TextStyle;
+use crate::scenario::wording::{TextStyle, say};
 
 /// A value, or a question mark if it was not recorded.
 fn known(value: Option<u64>) -> String {
@@ -57,24 +47,24 @@ impl Wording for Recording {
 impl Content {
     /// The noun that completes the sentence "the recording has no ...".
     pub fn name(self, style: TextStyle) -> &'static str {
-        let (english, chinese) = match self {
-            Self::Terms => ("terms", "任期"),
-            Self::Roles => ("roles", "角色"),
-            Self::Votes | Self::VoteResponses => ("votes", "投票"),
-            Self::Logs => ("log entries", "日志条目"),
-            Self::Commits => ("commit indexes", "提交索引"),
-            Self::Applies => ("applied commands", "已应用的命令"),
-            Self::Messages => ("messages", "消息"),
-            Self::Crashes => ("crashes", "崩溃"),
-            Self::OwnCluster => (
-                "clusters whose peers write all messages themselves",
-                "全部消息都由节点自己发出的集群",
+        match self {
+            Self::Terms => say!(style, &"terms", &"任期"),
+            Self::Roles => say!(style, &"roles", &"角色"),
+            Self::Votes | Self::VoteResponses => say!(style, &"votes", &"投票"),
+            Self::Logs => say!(style, &"log entries", &"日志条目"),
+            Self::Commits => say!(style, &"commit indexes", &"提交索引"),
+            Self::Applies => say!(style, &"applied commands", &"已应用的命令"),
+            Self::Messages => say!(style, &"messages", &"消息"),
+            Self::Crashes => say!(style, &"crashes", &"崩溃"),
+            Self::OwnCluster => say!(
+                style,
+                &"clusters whose peers write all messages themselves",
+                &"全部消息都由节点自己发出的集群"
             ),
-            Self::Members => ("fixed list of members", "固定的成员列表"),
-            Self::Deadlines => ("deadlines for healthy peers", "健康节点的期限"),
-            Self::Clients => ("answers to clients", "给客户端的回答"),
-            Self::Internals => ("disks, timers or settings", "磁盘、计时器和设置"),
-        };
-        if style == TextStyle::Chinese { chinese } else { english }
+            Self::Members => say!(style, &"fixed list of members", &"固定的成员列表"),
+            Self::Deadlines => say!(style, &"deadlines for healthy peers", &"健康节点的期限"),
+            Self::Clients => say!(style, &"answers to clients", &"给客户端的回答"),
+            Self::Internals => say!(style, &"disks, timers or settings", &"磁盘、计时器和设置"),
+        }
     }
 }

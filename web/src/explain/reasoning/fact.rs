@@ -96,7 +96,7 @@ impl Fact {
     pub(crate) fn sentence(&self, lang: Lang) -> String {
         let side = |side: &Side| lang.with_value(&side.name, &side.what.words(lang));
         let words = self.relation_in_words(lang);
-        let space = lang.pick(" ", "");
+        let space = lang.word_gap();
         capital(format!("{}{space}{words}{space}{}", side(&self.left), side(&self.right)))
     }
 

@@ -3,14 +3,13 @@
 use raft_core::rules::VoteVerdict;
 use raft_core::{Ballot, Event, VoteCount, VoteFacts};
 
-use crate::i18n::Lang;
-use crate::i18n::format::say;
+use crate::i18n::{Lang, say};
 
 impl Lang {
     pub(in crate::i18n) fn ballot(self, ballot: Ballot) -> &'static str {
         match ballot {
-            Ballot::PreVote => self.pick("pre-vote", "预投票"),
-            Ballot::Vote => self.pick("vote", "选票"),
+            Ballot::PreVote => say!(self, &"pre-vote", &"预投票"),
+            Ballot::Vote => say!(self, &"vote", &"选票"),
         }
     }
 
@@ -101,7 +100,7 @@ impl Lang {
             Event::VotesCounted { ballot, halves, .. } => {
                 let counts: Vec<String> =
                     halves.iter().map(|half| self.votes_of(*ballot, half)).collect();
-                counts.join(self.pick("; of the old members, ", "；原来的成员中，"))
+                counts.join(say!(self, &"; of the old members, ", &"；原来的成员中，"))
             }
             _ => return None,
         })
@@ -157,7 +156,7 @@ impl Lang {
     /// Why a vote was refused.
     pub(crate) fn verdict(self, verdict: VoteVerdict) -> String {
         match verdict {
-            VoteVerdict::Grant => self.pick("nothing speaks against it", "没有理由反对").into(),
+            VoteVerdict::Grant => say!(self, "nothing speaks against it", "没有理由反对"),
             VoteVerdict::AlreadyVoted(other) => {
                 say!(self, "it has voted for peer {other} in this term", "本任期已投给节点 {other}")
             }
@@ -165,10 +164,10 @@ impl Lang {
                 say!(self, "peer {leader} leads this term", "本任期的领导者是节点 {leader}")
             }
             VoteVerdict::LogBehind { .. } => {
-                self.pick("the log of the candidate is older", "候选人的日志更旧").into()
+                say!(self, "the log of the candidate is older", "候选人的日志更旧")
             }
             VoteVerdict::LowPriority { .. } => {
-                self.pick("the candidate has a lower priority", "候选人的优先级更低").into()
+                say!(self, "the candidate has a lower priority", "候选人的优先级更低")
             }
         }
     }

@@ -2,8 +2,7 @@
 
 use raft_core::{CommitBasis, EntryId, Event, ReadBasis};
 
-use crate::i18n::Lang;
-use crate::i18n::format::say;
+use crate::i18n::{Lang, say};
 
 impl Lang {
     pub(super) fn of_log(self, event: &Event) -> Option<String> {
@@ -118,12 +117,11 @@ impl Lang {
     /// Why the commit index changed.
     pub(crate) fn commit_basis(self, by: CommitBasis) -> String {
         match by {
-            CommitBasis::Counted => self
-                .pick(
-                    "a majority has stored it, and it is of the leader's own term",
-                    "多数派已保存它，且它属于当前任期",
-                )
-                .into(),
+            CommitBasis::Counted => say!(
+                self,
+                "a majority has stored it, and it is of the leader's own term",
+                "多数派已保存它，且它属于当前任期"
+            ),
             CommitBasis::Append { leader, confirmed } => say!(
                 self,
                 "the leader has committed up to {leader}, and both logs agree up to {confirmed}",
@@ -147,10 +145,10 @@ impl Lang {
                     "节点 {from} 告知条目 {id} 已提交，而它也有这一条目"
                 )
             }
-            CommitBasis::Read => self
-                .pick("the leader's answer to a read says so", "领导者的读响应表明了这一点")
-                .into(),
-            _ => self.pick("it was told so", "它被告知如此").into(),
+            CommitBasis::Read => {
+                say!(self, "the leader's answer to a read says so", "领导者的读响应表明了这一点")
+            }
+            _ => say!(self, "it was told so", "它被告知如此"),
         }
     }
 
@@ -162,16 +160,18 @@ impl Lang {
             }
             Event::ReadConfirmed { from, index, basis, .. } => {
                 let why = match basis {
-                    ReadBasis::Quorum => self
-                        .pick("a majority has answered a later heartbeat", "多数派回应了其后的心跳")
-                        .into(),
+                    ReadBasis::Quorum => say!(
+                        self,
+                        "a majority has answered a later heartbeat",
+                        "多数派回应了其后的心跳"
+                    ),
                     ReadBasis::Lease { age, length } => say!(
                         self,
                         "its lease is {age} ticks old and lasts {length}",
                         "租约已过 {age} 个 tick，有效期 {length} 个"
                     ),
                     ReadBasis::Alone => {
-                        self.pick("it is the only voter", "它是唯一的投票者").into()
+                        say!(self, "it is the only voter", "它是唯一的投票者")
                     }
                 };
                 say!(

@@ -2,18 +2,16 @@
 
 use raft_core::Event;
 
-use crate::i18n::Lang;
-use crate::i18n::format::say;
+use crate::i18n::{Lang, say};
 
 impl Lang {
     pub(super) fn of_members(self, event: &Event) -> Option<String> {
         Some(match event {
-            Event::PeersIgnored { .. } => self
-                .pick(
-                    "starts with the members on its disk, not with the configured ones",
-                    "以磁盘上的成员启动，而不是配置中的成员",
-                )
-                .into(),
+            Event::PeersIgnored { .. } => say!(
+                self,
+                "starts with the members on its disk, not with the configured ones",
+                "以磁盘上的成员启动，而不是配置中的成员"
+            ),
             Event::ConfChangeNotApplied { index } => say!(
                 self,
                 "has not applied the change of members in entry {index}, which is committed",
@@ -32,12 +30,11 @@ impl Lang {
                 let members = self.members(members);
                 say!(self, "has new members. {members}", "的成员已变更。{members}")
             }
-            Event::AutoLeave { refused: None, .. } => self
-                .pick(
-                    "begins to leave out the old members (end of the joint configuration)",
-                    "开始去掉原来的成员（退出联合配置，joint configuration）",
-                )
-                .into(),
+            Event::AutoLeave { refused: None, .. } => say!(
+                self,
+                "begins to leave out the old members (end of the joint configuration)",
+                "开始去掉原来的成员（退出联合配置，joint configuration）"
+            ),
             Event::AutoLeave { refused: Some(reason), .. } => {
                 let reason = self.reason(reason);
                 say!(
@@ -54,17 +51,17 @@ impl Lang {
     pub(crate) fn members(self, members: &raft_core::Configuration) -> String {
         let voters = self.peers(members.voters.incoming.as_slice());
         let mut text = say!(self, "Voters: {voters}", "投票者：{voters}");
-        let mut add = |en, zh, ids: &[u64]| {
+        let mut add = |group: &str, ids: &[u64]| {
             if !ids.is_empty() {
-                text += self.pick("; ", "；");
-                text += self.pick(en, zh);
+                text += self.semicolon();
+                text += group;
                 text += &self.peers(ids);
             }
         };
         let outgoing = members.voters.outgoing.as_slice();
-        add("together with the old voters: ", "连同旧的投票者：", outgoing);
-        add("learners: ", "学习者：", members.learners.as_slice());
-        add("learners next: ", "即将成为学习者：", members.learners_next.as_slice());
+        add(say!(self, &"together with the old voters: ", &"连同旧的投票者："), outgoing);
+        add(say!(self, &"learners: ", &"学习者："), members.learners.as_slice());
+        add(say!(self, &"learners next: ", &"即将成为学习者："), members.learners_next.as_slice());
         text
     }
 

@@ -10,8 +10,7 @@ mod progress;
 
 use raft_core::{Event, Ignored, Rejected, StateRole};
 
-use crate::i18n::Lang;
-use crate::i18n::format::say;
+use crate::i18n::{Lang, say};
 
 impl Lang {
     pub fn inside(self, peer: u64, event: &Event) -> String {
@@ -42,10 +41,10 @@ impl Lang {
 
     pub fn role(self, role: StateRole) -> &'static str {
         match role {
-            StateRole::Follower => self.pick("follower", "跟随者"),
-            StateRole::PreCandidate => self.pick("pre-candidate", "预候选人"),
-            StateRole::Candidate => self.pick("candidate", "候选人"),
-            StateRole::Leader => self.pick("leader", "领导者"),
+            StateRole::Follower => say!(self, &"follower", &"跟随者"),
+            StateRole::PreCandidate => say!(self, &"pre-candidate", &"预候选人"),
+            StateRole::Candidate => say!(self, &"candidate", &"候选人"),
+            StateRole::Leader => say!(self, &"leader", &"领导者"),
         }
     }
 

@@ -2,8 +2,7 @@
 
 use raft_core::Event;
 
-use crate::i18n::Lang;
-use crate::i18n::format::say;
+use crate::i18n::{Lang, say};
 
 impl Lang {
     pub(super) fn of_progress(self, event: &Event) -> Option<String> {
@@ -110,12 +109,11 @@ impl Lang {
                     "已有到 {id} 为止快照的全部条目，并提交它们：原先提交到 {committed}"
                 )
             }
-            Event::SnapshotForeign(_) => self
-                .pick(
-                    "does not use a snapshot: it names no members",
-                    "不使用一个快照：其中没有成员信息",
-                )
-                .into(),
+            Event::SnapshotForeign(_) => say!(
+                self,
+                "does not use a snapshot: it names no members",
+                "不使用一个快照：其中没有成员信息"
+            ),
             Event::SnapshotIgnored { id, committed } => {
                 let id = self.at(*id);
                 say!(

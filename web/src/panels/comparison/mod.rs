@@ -128,7 +128,7 @@ pub(crate) fn ComparedNarration(props: &ComparedNarrationProps) -> Html {
 
 fn difference(parts: &Divergence, other: bool, lang: Lang) -> String {
     match if other { &parts.there } else { &parts.here } {
-        Some(event) => capital(lang.event_summary(event)) + lang.pick(".", "。"),
+        Some(event) => capital(lang.event_summary(event)) + lang.full_stop(),
         None => lang.compare_ended().into(),
     }
 }

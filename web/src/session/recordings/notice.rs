@@ -45,7 +45,7 @@ impl RecordingNotice {
             Self::Refused(name, why) => lang.recording_refused(name, &why.text(lang)),
             Self::Damaged(problems) => {
                 let parts: Vec<String> = problems.iter().map(|it| lang.reason(it)).collect();
-                lang.recording_damaged(&parts.join(lang.pick("; ", "；")))
+                lang.recording_damaged(&parts.join(lang.semicolon()))
             }
             Self::NotSaved(OpenError::Full) => lang.recording_not_saved(lang.no_room_to_save()),
             Self::NotSaved(_) => lang.recording_not_saved(lang.saving_refused()),

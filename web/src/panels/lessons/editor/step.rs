@@ -83,7 +83,7 @@ fn beginning(at: usize, step: &Step, form: &LessonForm) -> Html {
     let lang = form.lang();
     let moment = form.draft.moment_of(at);
     let is_capturing = capture::is_for(at, CaptureTarget::Beginning, form);
-    let comma = lang.pick(", ", "，");
+    let comma = lang.comma();
     let starts = match moment.map(|moment| Ms(moment.at_us).to_string()) {
         None => lang.goes_on_from_last().into(),
         Some(time) if at > 0 && step.scenario.is_some() => lang.begins_other_run(&time),

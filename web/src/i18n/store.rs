@@ -3,8 +3,7 @@
 use raft_sim::workload::WorkloadKind;
 use raft_sim::{Outcome, Refusal, Reply, abridged};
 
-use super::format::say;
-use super::{Lang, texts};
+use super::{Lang, say, texts};
 
 texts! {
     asked_peer(peer: u64) { "asked peer {peer}" "询问节点 {peer}" }
@@ -170,7 +169,7 @@ impl Lang {
             },
             Outcome::Done(Reply::Value(Some(value))) => format!("\"{}\"", abridged(value)),
             Outcome::Done(Reply::Pairs(pairs)) if pairs.is_empty() => {
-                self.pick("no keys", "没有键").into()
+                say!(self, "no keys", "没有键")
             }
             Outcome::Done(Reply::Pairs(pairs)) => {
                 let pairs = pairs.iter().map(|(key, value)| format!("{key}={}", abridged(value)));
@@ -190,10 +189,10 @@ impl Lang {
 
     pub(crate) fn pattern(self, pattern: WorkloadKind) -> &'static str {
         match pattern {
-            WorkloadKind::Conflict => self.pick("read and write one key", "读写同一个键"),
-            WorkloadKind::Counter => self.pick("count one key up (cas)", "用 cas 递增同一个键"),
-            WorkloadKind::Readers => self.pick("read three keys", "读三个键"),
-            WorkloadKind::Writers => self.pick("write three keys", "写三个键"),
+            WorkloadKind::Conflict => say!(self, &"read and write one key", &"读写同一个键"),
+            WorkloadKind::Counter => say!(self, &"count one key up (cas)", &"用 cas 递增同一个键"),
+            WorkloadKind::Readers => say!(self, &"read three keys", &"读三个键"),
+            WorkloadKind::Writers => say!(self, &"write three keys", &"写三个键"),
         }
     }
 }

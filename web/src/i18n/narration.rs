@@ -1,8 +1,8 @@
-//! Texts for the sentence below the picture of the cluster, and for the list of past events ("The
-//! story so far").
+//! The narration: the sentence below the picture of the cluster, and the list of past events that
+//! the page calls "The story so far".
 
-use super::format::{capital, say};
-use super::{Lang, texts};
+use super::format::capital;
+use super::{Lang, say, texts};
 use crate::model::narration::{NarrationEvent, Reception};
 
 texts! {
@@ -36,9 +36,8 @@ impl Lang {
                 (self.with_stop(&seen.sentence(self.into())), String::new())
             }
             NarrationEvent::Begins { peers: 1 } => (
-                self.pick("One peer starts.", "一个节点启动。").into(),
-                self.pick("It will vote for itself and lead.", "它会投票给自己并成为领导者。")
-                    .into(),
+                say!(self, "One peer starts.", "一个节点启动。"),
+                say!(self, "It will vote for itself and lead.", "它会投票给自己并成为领导者。"),
             ),
             NarrationEvent::Begins { peers } => (
                 say!(
@@ -60,11 +59,11 @@ impl Lang {
                     "Peer {leader} commits the older entries up to {older}.",
                     "节点 {leader} 提交了直到 {older} 的旧条目。"
                 ),
-                self.pick(
+                say!(
+                    self,
                     "A majority has stored the new leader's first entry and all before it. Now the stores catch up.",
-                    "多数节点保存了新领导者的第一个条目，也就保存了之前的所有条目。现在各存储会跟上。",
-                )
-                .into(),
+                    "多数节点保存了新领导者的第一个条目，也就保存了之前的所有条目。现在各存储会跟上。"
+                ),
             ),
             NarrationEvent::Leads { peer, term, voters, peers } => {
                 let count = voters.len();
@@ -87,7 +86,7 @@ impl Lang {
             | NarrationEvent::Replaced { .. }
             | NarrationEvent::Unanswered { .. }
             | NarrationEvent::GaveUp { .. } => self.told_of_open_write(event),
-            _ => self.told_of_faults(event),
+            _ => self.told_of_roles(event),
         }
     }
 
@@ -168,7 +167,11 @@ impl Lang {
     fn told_of_failed_write(self, event: &NarrationEvent) -> (String, String) {
         match event {
             NarrationEvent::Unanswered { key, value, peer } => (
-                say!(self, "The client asks again for {key} = {value}.", "客户端再次请求 {key} = {value}。"),
+                say!(
+                    self,
+                    "The client asks again for {key} = {value}.",
+                    "客户端再次请求 {key} = {value}。"
+                ),
                 say!(
                     self,
                     "Peer {peer} is down and gave no answer. So the client tries the other peers.",
@@ -181,11 +184,11 @@ impl Lang {
                     "Peer {peer} refuses to set {key} to {value}.",
                     "节点 {peer} 拒绝把 {key} 设为 {value}。"
                 ),
-                self.pick(
+                say!(
+                    self,
                     "Only the leader takes writes. So nothing was written, and the client may ask the leader.",
-                    "只有领导者接受写入。所以什么也没有写入，客户端可以去问领导者。",
-                )
-                .into(),
+                    "只有领导者接受写入。所以什么也没有写入，客户端可以去问领导者。"
+                ),
             ),
             NarrationEvent::GaveUp { key, value, taken, .. } => (
                 say!(
@@ -194,13 +197,15 @@ impl Lang {
                     "客户端放弃了 {key} = {value}。"
                 ),
                 match taken {
-                    true => self.pick(
-                        "No answer came in time. So it cannot know whether the write took effect.",
-                        "没有及时得到回答，所以它无法知道写入是否生效。",
+                    true => say!(
+                        self,
+                        &"No answer came in time. So it cannot know whether the write took effect.",
+                        &"没有及时得到回答，所以它无法知道写入是否生效。"
                     ),
-                    false => self.pick(
-                        "It found no leader in time, so nothing was written.",
-                        "它没有及时找到领导者，所以什么也没有写入。",
+                    false => say!(
+                        self,
+                        &"It found no leader in time, so nothing was written.",
+                        &"它没有及时找到领导者，所以什么也没有写入。"
                     ),
                 }
                 .into(),
@@ -230,9 +235,10 @@ impl Lang {
             "{what} is committed: {count} of {peers} peers have it.",
             "{what} 已提交：{peers} 个节点中有 {count} 个保存了它。"
         );
-        let why = self.pick(
-            "But a rule of Raft is broken in this run, so it may still get lost.",
-            "但本次运行中有一条 Raft 规则被破坏，所以它仍可能丢失。",
+        let why = say!(
+            self,
+            &"But a rule of Raft is broken in this run, so it may still get lost.",
+            &"但本次运行中有一条 Raft 规则被破坏，所以它仍可能丢失。"
         );
         (headline, why.into())
     }
@@ -246,7 +252,7 @@ impl Lang {
     ) -> (String, String) {
         let what = self.written(index, written);
         if peers == 1 {
-            let only = self.pick("It is on the only disk there is.", "它已保存在唯一的磁盘上。");
+            let only = say!(self, &"It is on the only disk there is.", &"它已保存在唯一的磁盘上。");
             return (say!(self, "{what} is safe.", "{what} 已安全。"), only.into());
         }
         let count = holders.len();
@@ -306,75 +312,103 @@ impl Lang {
         }
     }
 
-    fn told_of_faults(self, event: &NarrationEvent) -> (String, String) {
-        let pair = |what: String, en: &str, zh: &str| (what, self.pick(en, zh).into());
+    fn told_of_roles(self, event: &NarrationEvent) -> (String, String) {
         match event {
-            NarrationEvent::Campaigns { peer, only_asks: true, .. } => pair(
+            NarrationEvent::Campaigns { peer, only_asks: true, .. } => (
                 say!(
                     self,
                     "Peer {peer} asks who would vote for it.",
                     "节点 {peer} 询问谁会投票给它。"
                 ),
-                "Only with a majority behind it does it start a new term.",
-                "只有得到多数支持，它才会开始新的任期。",
+                say!(
+                    self,
+                    "Only with a majority behind it does it start a new term.",
+                    "只有得到多数支持，它才会开始新的任期。"
+                ),
             ),
             NarrationEvent::Campaigns { peer, term, again, timed_out, reach, peers, .. } => (
                 say!(self, "Peer {peer} asks for votes.", "节点 {peer} 请求投票。"),
                 self.of_campaign(*term, (*again, *timed_out), (*reach, *peers)),
             ),
-            NarrationEvent::SteppedDown { peer, lost_majority: true, .. } => pair(
+            NarrationEvent::SteppedDown { peer, lost_majority: true, .. } => (
                 say!(self, "Peer {peer} no longer leads.", "节点 {peer} 不再是领导者。"),
-                "It has heard no majority for a while. So another peer may lead by now.",
-                "它有一段时间没有听到多数节点，所以可能已有别的领导者。",
+                say!(
+                    self,
+                    "It has heard no majority for a while. So another peer may lead by now.",
+                    "它有一段时间没有听到多数节点，所以可能已有别的领导者。"
+                ),
             ),
-            NarrationEvent::SteppedDown { peer, term, .. } => pair(
+            NarrationEvent::SteppedDown { peer, term, .. } => (
                 say!(self, "Peer {peer} no longer leads.", "节点 {peer} 不再是领导者。"),
-                &format!("It has heard of term {term}, which is newer than its own."),
-                &format!("它得知了任期 {term}，比自己的任期更新。"),
+                say!(
+                    self,
+                    "It has heard of term {term}, which is newer than its own.",
+                    "它得知了任期 {term}，比自己的任期更新。"
+                ),
             ),
+            _ => self.told_of_faults(event),
+        }
+    }
+
+    fn told_of_faults(self, event: &NarrationEvent) -> (String, String) {
+        match event {
             NarrationEvent::Links { on, fault, leader } => self.told_of_links(*on, *fault, *leader),
             NarrationEvent::Changed(what) => self.told_of_change(what),
-            NarrationEvent::Crashed { peer, led: true } => pair(
+            NarrationEvent::Crashed { peer, led: true } => (
                 say!(self, "The leader, peer {peer}, crashed.", "领导者节点 {peer} 崩溃了。"),
-                "No heartbeat comes any more. The first peer whose grey ring runs out asks for votes.",
-                "不再有心跳。灰色圆环最先耗尽的节点会请求投票。",
+                say!(
+                    self,
+                    "No heartbeat comes any more. The first peer whose grey ring runs out asks for votes.",
+                    "不再有心跳。灰色圆环最先耗尽的节点会请求投票。"
+                ),
             ),
-            NarrationEvent::Crashed { peer, .. } => pair(
+            NarrationEvent::Crashed { peer, .. } => (
                 say!(self, "Peer {peer} crashed.", "节点 {peer} 崩溃了。"),
-                "Its disk keeps what it stored. The others go on while they are a majority.",
-                "它的磁盘保留已保存的内容。其他节点只要是多数就能继续。",
+                say!(
+                    self,
+                    "Its disk keeps what it stored. The others go on while they are a majority.",
+                    "它的磁盘保留已保存的内容。其他节点只要是多数就能继续。"
+                ),
             ),
-            NarrationEvent::Restarted { peer } => pair(
+            NarrationEvent::Restarted { peer } => (
                 say!(self, "Peer {peer} is back.", "节点 {peer} 回来了。"),
-                "It starts from its disk and follows, whatever it was. What it missed, it gets from the leader.",
-                "它从磁盘启动，无论以前是什么，现在都是跟随者。缺少的条目由领导者补发。",
+                say!(
+                    self,
+                    "It starts from its disk and follows, whatever it was. What it missed, it gets from the leader.",
+                    "它从磁盘启动，无论以前是什么，现在都是跟随者。缺少的条目由领导者补发。"
+                ),
             ),
-            NarrationEvent::Paused { peer } => pair(
+            NarrationEvent::Paused { peer } => (
                 say!(self, "Peer {peer} is paused.", "节点 {peer} 暂停了。"),
-                "It hears and says nothing. To the others it looks like a crash.",
-                "它既不接收也不发送。在其他节点看来，这和崩溃一样。",
+                say!(
+                    self,
+                    "It hears and says nothing. To the others it looks like a crash.",
+                    "它既不接收也不发送。在其他节点看来，这和崩溃一样。"
+                ),
             ),
-            NarrationEvent::Resumed { peer } => pair(
+            NarrationEvent::Resumed { peer } => (
                 say!(self, "Peer {peer} goes on.", "节点 {peer} 继续运行。"),
-                "All that waited for it arrives now.",
-                "等待它的消息现在全部到达。",
+                say!(self, "All that waited for it arrives now.", "等待它的消息现在全部到达。"),
             ),
             NarrationEvent::Cut { groups } => {
                 let sides: Vec<String> = groups.iter().map(|group| self.peers(group)).collect();
-                let sides = sides.join(self.pick(" | ", " | "));
+                let sides = sides.join(" | ");
                 (
                     say!(self, "The network is cut: {sides}.", "网络被切断：{sides}。"),
-                    self.pick(
+                    say!(
+                        self,
                         "Only a side with a majority can elect a leader and commit. Clients reach both sides.",
-                        "只有占多数的一侧能选出领导者并提交条目。客户端能到达两侧。",
-                    )
-                    .into(),
+                        "只有占多数的一侧能选出领导者并提交条目。客户端能到达两侧。"
+                    ),
                 )
             }
-            _ => pair(
-                self.pick("The network is whole again.", "网络恢复了。").into(),
-                "If two peers lead, the one of the older term steps down. Logs that differ are repaired.",
-                "如果有两个领导者，旧任期的那个会退位。不一致的日志会得到修复。",
+            _ => (
+                say!(self, "The network is whole again.", "网络恢复了。"),
+                say!(
+                    self,
+                    "If two peers lead, the one of the older term steps down. Logs that differ are repaired.",
+                    "如果有两个领导者，旧任期的那个会退位。不一致的日志会得到修复。"
+                ),
             ),
         }
     }

@@ -1,4 +1,4 @@
-//! Texts of the inspector, which shows every field of the selected object.
+//! Texts of the panel that shows every field of the selected object.
 
 use super::{Lang, texts};
 use crate::model::selection::Selection;
