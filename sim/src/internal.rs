@@ -1,6 +1,7 @@
 //! Plumbing for the page and the command line. Nothing here is promised: it may change or go in
 //! any version.
 
+pub use crate::bugs::table::{bug_explanation, bug_mistake};
 #[cfg(all(feature = "cli", not(target_arch = "wasm32")))]
 pub use crate::foreign::replay::{ReplayDifference, program_of, verify_answers};
 pub use crate::invariants::row::{

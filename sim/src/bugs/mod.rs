@@ -12,12 +12,11 @@
 
 mod broken_rules;
 mod minimal_scenarios;
-mod table;
+pub(crate) mod table;
 
 use crate::invariants::Invariant;
 use crate::invariants::row::InvariantRow;
 use crate::scenario::nemesis::FaultClass;
-use crate::scenario::wording::TextStyle;
 use crate::scenario::{Reads, Scenario, ScenarioError, Settings};
 use crate::world::variant::ClusterVariant;
 
@@ -70,18 +69,6 @@ impl Bug {
     /// The bug with this number.
     pub fn by_id(id: u32) -> Option<&'static Self> {
         BUGS.iter().find(|bug| bug.id == id)
-    }
-
-    /// The mistake as a clause for newcomers: "a peer votes twice in a term". None if the zoo has
-    /// no bug with this [`id`](Self::id).
-    pub fn mistake(&self, style: TextStyle) -> Option<&'static str> {
-        table::mistake(self.id, style)
-    }
-
-    /// Explains in a few sentences what the bug leads to. If the bug has a [`MinimalScenario`], the
-    /// text describes that run. None if the zoo has no bug with this [`id`](Self::id).
-    pub fn explanation(&self, style: TextStyle) -> Option<&'static str> {
-        table::explanation(self.id, style)
     }
 
     /// Returns true if the bug shows only as a difference between two runs of one scenario.

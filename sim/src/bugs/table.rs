@@ -171,14 +171,17 @@ macro_rules! bugs {
         pub const BUGS: [Bug; [$($id),+].len()] =
             [$(Bug { id: $id, name: $name, expected: $expected, make: $make }),+];
 
-        pub(super) const fn mistake(id: u32, style: TextStyle) -> Option<&'static str> {
+        /// The mistake of a bug as a clause for newcomers: "a peer votes twice in a term".
+        pub const fn bug_mistake(id: u32, style: TextStyle) -> Option<&'static str> {
             match id {
                 $($id => Some(say!(style, &$mistake, &$mistake_zh)),)+
                 _ => None,
             }
         }
 
-        pub(super) const fn explanation(id: u32, style: TextStyle) -> Option<&'static str> {
+        /// What a bug leads to, in a few sentences. If the bug has a minimal scenario, the text
+        /// describes that run.
+        pub const fn bug_explanation(id: u32, style: TextStyle) -> Option<&'static str> {
             match id {
                 $($id => Some(say!(style, &$explanation, &$explanation_zh)),)+
                 _ => None,

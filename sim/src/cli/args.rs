@@ -98,7 +98,8 @@ pub(crate) enum Action {
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct PlayArgs {
-    /// A recording or a state trace of etcd raft, or one file for each peer; - is the standard input
+    /// A recording or a state trace of etcd raft, or one file for each peer; - is the standard
+    /// input
     #[arg(value_name = "FILE", required = true)]
     pub(crate) files: Vec<PathBuf>,
     /// Read plain logs by the patterns in this file (docs/other-rafts.md)
@@ -121,7 +122,8 @@ pub(crate) struct RunSelection {
     /// What this seed draws, as in a sweep with --plain
     #[arg(long, conflicts_with = "scenario")]
     pub(crate) seed: Option<u64>,
-    /// Aim the faults as a sweep does, in the style of this seed; a sweep prints it with each failure
+    /// Aim the faults as a sweep does, in the style of this seed; a sweep prints it with each
+    /// failure
     #[arg(long, value_name = "SEED", requires = "seed", conflicts_with = "scenario")]
     pub(crate) style: Option<u64>,
     /// An honest cluster, whatever bug of the zoo the scenario has
@@ -379,7 +381,7 @@ Examples:
   raft-sim zoo
   raft-sim zoo --id 4 --id 21
   raft-sim zoo --starts 5 --json
-  raft-sim zoo --starts 5 --markdown              a table of all bugs, with their stories
+  raft-sim zoo --starts 5 --markdown              a table of all bugs, with their explanations
   raft-sim zoo --out scenarios                    what is the least that shows each bug?")]
 pub(crate) struct ZooArgs {
     /// Only this bug; may be given again [default: all]
@@ -403,8 +405,8 @@ pub(crate) struct ZooArgs {
     /// Threads [default: one for each core]
     #[arg(long, short, value_name = "N", value_parser = threads)]
     pub(crate) jobs: Option<NonZeroUsize>,
-    /// Write to this folder, for each bug, its story as story-NN.json and what caught it, shrunk, as
-    /// bug-NN.json
+    /// Write to this folder, for each bug, its minimal scenario as story-NN.json and what caught
+    /// it, shrunk, as bug-NN.json
     #[arg(long, value_name = "DIR")]
     pub(crate) out: Option<PathBuf>,
     /// Runs to shrink a scenario at most

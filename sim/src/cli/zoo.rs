@@ -63,7 +63,7 @@ pub(crate) fn zoo(args: &ZooArgs, out: &Output) -> Result<u8, String> {
     if !args.markdown {
         out.say(&format!(
             "{caught} caught, {free} not caught, {missing} cannot be made yet; {shown} shown by \
-             their stories"
+             their minimal scenarios"
         ));
     }
     let fair = results.iter().all(|result| result.honest != Some(false));
@@ -90,7 +90,7 @@ struct BugResult<'a> {
 
 /// The head of the table that `--markdown` prints.
 const HEAD: &str = "\
-| # | bug | caught by | seeds | story | its rule | commands |
+| # | bug | caught by | seeds | explanation | its rule | commands |
 | --- | --- | --- | --- | --- | --- | --- |";
 
 impl<'a> BugResult<'a> {
@@ -162,9 +162,9 @@ impl<'a> BugResult<'a> {
         };
         let explanation = match self.minimal {
             Some((minimal, _)) if self.shows_bug() => {
-                format!("; its story: {}", minimal.invariant.id())
+                format!("; its minimal scenario: {}", minimal.invariant.id())
             }
-            Some(_) => out.paint(Colour::Red, "; its story does not show it"),
+            Some(_) => out.paint(Colour::Red, "; its minimal scenario does not show it"),
             None => String::new(),
         };
         let unfair = match self.honest {

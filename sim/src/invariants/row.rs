@@ -130,6 +130,7 @@ macro_rules! invariants {
             /// The row of this invariant.
             pub fn of(invariant: Invariant) -> &'static Self {
                 use super::row::{CheckTiming, InvariantGroup, InvariantKind, InvariantRow};
+                use crate::scenario::wording::say;
                 static ROWS: &[InvariantRow] = &[$(InvariantRow {
                     id: $id,
                     name: $name,
@@ -137,19 +138,12 @@ macro_rules! invariants {
                     timing: CheckTiming::$timing,
                     group: InvariantGroup::$group,
                     sections: &$sections,
-                    title: invariants!(@text $title $title_zh),
-                    statement: invariants!(@text $statement $statement_zh),
-                    if_broken: invariants!(@text $if_broken $if_broken_zh),
+                    title: |style| say!(style, &$title, &$title_zh),
+                    statement: |style| say!(style, &$statement, &$statement_zh),
+                    if_broken: |style| say!(style, &$if_broken, &$if_broken_zh),
                 }),+];
                 &ROWS[invariant as usize]
             }
-        }
-    };
-    (@text $english:literal $chinese:literal) => {
-        |style| match style {
-            crate::scenario::wording::TextStyle::Terminal
-            | crate::scenario::wording::TextStyle::English => $english,
-            crate::scenario::wording::TextStyle::Chinese => $chinese,
         }
     };
 }

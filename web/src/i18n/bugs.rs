@@ -1,17 +1,17 @@
 //! Texts for the deliberate bugs. They are written beside each bug, in `sim/src/bugs/table.rs`.
 
-use raft_sim::bugs::Bug;
+use raft_sim::internal::{bug_explanation, bug_mistake};
 
 use super::Lang;
 
 impl Lang {
     /// The mistake as a clause: "a peer votes twice in a term". None if no bug has this number.
     pub fn bug(self, id: u32) -> Option<&'static str> {
-        Bug::by_id(id)?.mistake(self.into())
+        bug_mistake(id, self.into())
     }
 
     /// The explanation of the failure that the bug causes. None if no bug has this number.
     pub fn bug_story(self, id: u32) -> Option<&'static str> {
-        Bug::by_id(id)?.explanation(self.into())
+        bug_explanation(id, self.into())
     }
 }

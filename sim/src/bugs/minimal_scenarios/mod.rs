@@ -22,7 +22,7 @@ mod logs;
 mod stores;
 
 use self::builder::ScenarioBuilder;
-use super::table::explanation;
+use super::table::bug_explanation;
 use crate::invariants::Invariant;
 use crate::scenario::Scenario;
 use crate::scenario::wording::TextStyle;
@@ -34,7 +34,7 @@ pub struct MinimalScenario {
     pub bug: u32,
     /// The invariant that catches the bug.
     pub invariant: Invariant,
-    /// The bug's [explanation](super::Bug::explanation) in English.
+    /// The bug's explanation in English: what happens, and why it breaks the invariant.
     pub story: &'static str,
     build: fn() -> ScenarioBuilder,
 }
@@ -69,7 +69,7 @@ const fn minimal(
     invariant: Invariant,
     build: fn() -> ScenarioBuilder,
 ) -> MinimalScenario {
-    let Some(story) = explanation(bug, TextStyle::Terminal) else {
+    let Some(story) = bug_explanation(bug, TextStyle::Terminal) else {
         panic!("table.rs has no bug with this number");
     };
     MinimalScenario { bug, invariant, story, build }
