@@ -37,6 +37,7 @@ Usage: cargo xtask <command> [options]
             --start S     the first one (default: 0)
             --jobs J      on so many threads (default: all)
             --trace       print every event instead
+  api     write the listings of the libraries' public items anew (xtask/api/listings)
   dist    build the release page into dist/ and print its size
   screenshots
           take the pictures of docs/playground.md anew, of the page in dist/
@@ -61,6 +62,8 @@ pub(crate) enum Command {
     Bench(Vec<String>),
     /// Run clusters of our nodes and raft-rs nodes, with these arguments.
     Interop(Vec<String>),
+    /// Write the listings of public items.
+    Api,
     /// Build the release page.
     Dist,
     /// The `profile` command of version 0.1.0. It now only prints that it is no longer needed.
@@ -126,6 +129,7 @@ pub(crate) fn parse(args: impl IntoIterator<Item = OsString>) -> Result<Command>
         "scenes" => Ok(Command::Scenes(scenes_options(&mut args)?)),
         "bench" => Ok(Command::Bench(remaining(&mut args)?)),
         "interop" => Ok(Command::Interop(remaining(&mut args)?)),
+        "api" => without_options(&mut args, Command::Api),
         "dist" => without_options(&mut args, Command::Dist),
         "profile" => without_options(&mut args, Command::Profile),
         "screenshots" => without_options(&mut args, Command::Screenshots),

@@ -55,6 +55,7 @@ fn run() -> Result<()> {
         Command::Scenes(options) => scenes::scenes(&project, &options),
         Command::Bench(args) => bench::bench(&project, &args),
         Command::Interop(args) => interop::interop(&project, &args),
+        Command::Api => api::write_listings(&project),
         Command::Dist => dist::dist(&project),
         Command::Profile => {
             println!("`profile` is not needed any more: the page's program is not split");

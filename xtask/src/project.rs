@@ -40,6 +40,18 @@ impl Project {
         sh::command(cargo, &self.root)
     }
 
+    /// Builds the program `name` of the workspace from the dependencies that the tests use, and
+    /// returns its path. Alone, it would get other features of them, and compile them again.
+    ///
+    /// # Errors
+    /// The program does not compile.
+    pub(crate) fn built_with_tests(&self, name: &str) -> Result<PathBuf> {
+        let mut cargo = self.cargo();
+        // An example makes cargo include the features that dev-dependencies ask for.
+        sh::run(cargo.args(["build", "--workspace", "--example", "cluster", "--bin", name]))?;
+        Ok(sh::executable(&self.target_dir().join("debug"), name))
+    }
+
     /// The version of `package` in `Cargo.lock`.
     ///
     /// # Errors

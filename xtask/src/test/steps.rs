@@ -37,7 +37,7 @@ pub(super) struct Step {
 
 /// All steps in the order in which they run. The fast ones come first, so that simple mistakes show
 /// early.
-pub(super) const STEPS: [Step; 22] = [
+pub(super) const STEPS: [Step; 23] = [
     step("fmt", "the code is formatted", fmt),
     step("imports", "the modules of each crate import one way", imports),
     step("clippy", "no lint fires, natively", clippy),
@@ -48,7 +48,7 @@ pub(super) const STEPS: [Step; 22] = [
         "the core builds for wasm, which imports nothing, and for a machine without an OS",
         no_std,
     ),
-    step("api", "the libraries offer all that the released versions did", api),
+    step("api", "the libraries have the listed items, and all of each release", api),
     step("native", "unit, black-box and documentation tests", native),
     step("labs", "the Go sources are clean; Rafts in Go are recorded and searched", labs),
     step("interop", "500 clusters of our nodes and raft-rs's keep every promise", interop),
@@ -64,6 +64,7 @@ pub(super) const STEPS: [Step; 22] = [
         .in_browser()
         .on_request(),
     step("deny", "licences, sources and advisories of the dependencies", deny).on_request(),
+    step("long-api", "cargo-semver-checks finds no break since a release", long_api).on_request(),
     step(
         "long-native",
         "the tests of TinyKV and MIT, fuzzed clusters, kills and power cuts with more seeds; full sizes; blind bugs",
@@ -148,11 +149,21 @@ fn no_std(project: &Project) -> Result<Outcome> {
 }
 
 fn api(project: &Project) -> Result<Outcome> {
-    if let Some(release) = api::missing_release(project) {
-        let why = "this clone is shallow: `git fetch --unshallow`";
-        return Ok(Outcome::left_out(&format!("the history has no {release} to compare; {why}")));
+    api::check(project)?;
+    Ok(without_releases(project).map_or(Outcome::Passed, |why| Outcome::passed_but(&why)))
+}
+
+fn long_api(project: &Project) -> Result<Outcome> {
+    match without_releases(project) {
+        Some(why) => Ok(Outcome::left_out(&why)),
+        None => api::check_semver(project).map(|()| Outcome::Passed),
     }
-    api::check(project).map(|()| Outcome::Passed)
+}
+
+/// Says why the libraries cannot be compared with the releases, if that is so.
+fn without_releases(project: &Project) -> Option<String> {
+    let why = "this clone is shallow: `git fetch --unshallow`";
+    api::missing_release(project).map(|it| format!("the history has no {it} to compare; {why}"))
 }
 
 /// Runs the native tests. Uses nextest if it is installed, because it runs all test binaries in
@@ -207,12 +218,8 @@ fn interop(project: &Project) -> Result<Outcome> {
     passes(built_program(project, "raft-interop")?.args(["--seeds", "500"]))
 }
 
-/// Returns a command for the workspace program `name`, from the same build as [`native`] uses. If
-/// cargo built the program alone, it would choose other features of the dependencies and compile
-/// them again.
 fn built_program(project: &Project, name: &str) -> Result<Command> {
-    sh::run(project.cargo().args(["test", "--quiet", "--workspace", "--no-run"]))?;
-    Ok(sh::command(sh::executable(&project.target_dir().join("debug"), name), &project.root))
+    Ok(sh::command(project.built_with_tests(name)?, &project.root))
 }
 
 fn long_interop(project: &Project) -> Result<Outcome> {

@@ -212,9 +212,7 @@ impl Node {
 
     /// The work whose write is in progress. Its messages and answers wait until the write is
     /// durable.
-    // `cargo xtask test api` compares signatures by name, so this signature keeps the old name of
-    // the type.
-    pub fn work(&self) -> Option<&raft_kv::Work> {
+    pub fn work(&self) -> Option<&DriverWork> {
         match &self.state {
             NodeState::Up { writing: Some(writing), .. } => Some(&writing.work),
             _ => None,
