@@ -35,9 +35,8 @@ pub(crate) fn scripts(project: &Project) -> PathBuf {
 /// There is no page, or what the script needs cannot be installed.
 pub(crate) fn script(project: &Project, name: &str) -> Result<Command> {
     let (browser, node, dist) = (browser::ensure()?, node::ensure()?, dir(project)?);
-    let npm = || sh::command(&node.npm, &scripts(project));
-    sh::run(npm().args(["ci", "--ignore-scripts", "--prefer-offline"]))?;
-    let mut script = npm();
+    node.install_packages(&scripts(project))?;
+    let mut script = sh::command(&node.npm, &scripts(project));
     script.args(["run", name, "--silent"]).env("CHROMIUM", browser.chromium).env("DIST", dist);
     Ok(script)
 }

@@ -53,11 +53,8 @@ pub(crate) fn lint(project: &Project) -> Result<()> {
 /// # Errors
 /// Go cannot be installed.
 pub(crate) fn tests(project: &Project, module: &str) -> Result<Command> {
-    let mut cargo = project.cargo();
+    let mut cargo = project.ignored_tests(module);
     sh::prefix_path(&mut cargo, &[tools::go().ensure(project)?])?;
-    // With the whole workspace, cargo reuses the build of the other tests.
-    cargo.args(["test", "--quiet", "--workspace", "--tests", "--", "--ignored"]);
-    cargo.arg(format!("{module}::"));
     Ok(cargo)
 }
 

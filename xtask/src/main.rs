@@ -29,6 +29,7 @@ mod project;
 mod rust;
 mod scenes;
 mod screenshots;
+mod scripts;
 mod serve;
 mod sh;
 mod test;

@@ -1,4 +1,4 @@
-//! Node.js. It runs the end-to-end tests, and its npm installs `wasm-opt`.
+//! Node.js. It runs the end-to-end tests and the linter, and its npm installs `wasm-opt`.
 
 use std::path::{Path, PathBuf};
 
@@ -26,6 +26,16 @@ const NODE: Package = Package {
 pub(crate) struct Node {
     pub(crate) node: PathBuf,
     pub(crate) npm: PathBuf,
+}
+
+impl Node {
+    /// Installs the packages that the lock file in `folder` names.
+    ///
+    /// # Errors
+    /// npm fails.
+    pub(crate) fn install_packages(&self, folder: &Path) -> Result<()> {
+        sh::run(sh::command(&self.npm, folder).args(["ci", "--ignore-scripts", "--prefer-offline"]))
+    }
 }
 
 /// Finds Node.js. Installs it first if it is missing and that is possible.

@@ -52,6 +52,15 @@ impl Project {
         Ok(sh::executable(&self.target_dir().join("debug"), name))
     }
 
+    /// The command that runs the ignored tests in all modules named `module`.
+    pub(crate) fn ignored_tests(&self, module: &str) -> Command {
+        let mut cargo = self.cargo();
+        // With the whole workspace, cargo reuses the build of the other tests.
+        cargo.args(["test", "--quiet", "--workspace", "--tests", "--", "--ignored"]);
+        cargo.arg(format!("{module}::"));
+        cargo
+    }
+
     /// The version of `package` in `Cargo.lock`.
     ///
     /// # Errors

@@ -16,6 +16,7 @@ use crate::labs;
 use crate::node;
 use crate::project::Project;
 use crate::rust;
+use crate::scripts;
 use crate::sh;
 use crate::tools;
 use crate::world;
@@ -37,11 +38,12 @@ pub(super) struct Step {
 
 /// All steps in the order in which they run. The fast ones come first, so that simple mistakes show
 /// early.
-pub(super) const STEPS: [Step; 23] = [
+pub(super) const STEPS: [Step; 24] = [
     step("fmt", "the code is formatted", fmt),
     step("imports", "the modules of each crate import one way", imports),
     step("clippy", "no lint fires, natively", clippy),
     step("clippy-wasm", "no lint fires, compiled for the browser", clippy_wasm),
+    step("scripts", "new JavaScript, TypeScript and Python pass linters and type checkers", scripts),
     step("docs", "the documentation builds without a warning", docs),
     step(
         "no-std",
@@ -132,6 +134,11 @@ fn clippy_wasm(project: &Project) -> Result<Outcome> {
     let mut cargo = project.cargo();
     cargo.args(["clippy", "--target", rust::WASM, "--all-targets"]).args(PAGE_CRATES);
     passes(cargo.args(["--", "-D", "warnings"]))
+}
+
+fn scripts(project: &Project) -> Result<Outcome> {
+    scripts::check(project)?;
+    passes(&mut project.ignored_tests("with_checkers"))
 }
 
 fn docs(project: &Project) -> Result<Outcome> {

@@ -63,7 +63,7 @@ impl Tool {
     fn fill(&self, project: &Project, stage: &Stage) -> Result<()> {
         match self.source {
             Source::Npm => sh::run(&mut self.npm_install(project, stage)?)?,
-            Source::GoWheel => sh::run(&mut self.pip_install(project, stage)?)?,
+            Source::Wheel | Source::GoWheel => sh::run(&mut self.pip_install(project, stage)?)?,
             Source::Crate { flags } => {
                 if self.binstall(project, stage) {
                     return Ok(());
