@@ -57,10 +57,8 @@ fn an_hour_under_load_takes_less_than_200_mb() {
 }
 
 /// The same test with twenty times as many requests.
-///
-/// `cargo test --release -p raft-sim --test memory -- --ignored --nocapture`
 #[test]
-#[ignore = "takes most of a minute"]
+#[ignore = "takes minutes; the step long-native runs it"]
 fn an_hour_under_full_load_takes_less_than_200_mb() {
     let mut before = 0;
     for minutes in [1, 5, 15, 60] {

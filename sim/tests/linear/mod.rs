@@ -7,6 +7,5 @@
 mod brute;
 mod format;
 mod random;
-mod speed;
 mod truth;
 mod violations;

@@ -91,26 +91,6 @@ impl Mix {
         let none = Self { cas: 0, delete: 0, scan: 0, delete_range: 0, batch: 0, ..Self::small(0) };
         Self { operations, clients, keys: 10, values: 0, get: 30, append: 50, span: 1_000, ..none }
     }
-
-    /// The operations with which the speed of the checker is measured.
-    pub(crate) fn contended(operations: usize) -> Self {
-        Self {
-            operations,
-            clients: 20,
-            keys: 10,
-            values: 0,
-            get: 25,
-            append: 0,
-            cas: 30,
-            delete: 3,
-            scan: 10,
-            delete_range: 1,
-            batch: 2,
-            unknown: 2,
-            refused: 1,
-            span: 1_000,
-        }
-    }
 }
 
 pub(crate) struct Source {

@@ -41,7 +41,7 @@ fn a_vote_for_an_older_log() {
 
 /// The events of figure 8 need three leaders in the right order.
 #[test]
-#[ignore = "one seed in thousands; add --profile interop"]
+#[ignore = "one seed in thousands; the step long-interop runs it"]
 fn a_commit_of_another_term_by_counting() {
     caught_within(40_000, BrokenRule::CommitOldTerms);
 }
@@ -70,7 +70,7 @@ fn reads_before_the_first_own_commit() {
 }
 
 #[test]
-#[ignore = "one seed in thousands; add --profile interop"]
+#[ignore = "one seed in thousands; the step long-interop runs it"]
 fn one_half_of_a_joint_configuration() {
     caught_within(40_000, BrokenRule::NewVotersElect);
     caught_within(40_000, BrokenRule::NewVotersCommit);

@@ -215,8 +215,8 @@ fn long_native(project: &Project) -> Result<Outcome> {
         cargo.args(["--test", suite]);
     }
     sh::run(cargo.envs(MORE_SEEDS))?;
-    let blind = ["--test", "suite", "--", "--ignored", "--nocapture", "blind::"];
-    passes(project.cargo().args(["test", "--workspace"]).args(blind))
+    sh::run(project.ignored_tests("blind").arg("--nocapture"))?;
+    passes(project.cargo().args(["test", "--workspace", "--test", "memory", "--", "--ignored"]))
 }
 
 /// Reuses the debug build of the tests. An optimised build would take longer to compile than it
@@ -231,7 +231,11 @@ fn built_program(project: &Project, name: &str) -> Result<Command> {
 
 fn long_interop(project: &Project) -> Result<Outcome> {
     let args = ["--seeds", "30000"].map(str::to_owned);
-    interop::interop(project, &args).map(|()| Outcome::Passed)
+    interop::interop(project, &args)?;
+    // These break a rule that only one seed in thousands needs.
+    let mut cargo = project.cargo();
+    cargo.args(["test", "--profile", "interop", "-p", "raft-interop", "--test", "checkers"]);
+    passes(cargo.args(["--", "--ignored"]))
 }
 
 /// Uses the build of the other tests, like [`interop()`].
