@@ -205,7 +205,8 @@ fn describe(project: &Project, source: &Path, items: Items, folder: &Path) -> Re
     cargo.current_dir(source).args(["doc", "--locked", "--no-deps", "--lib", "--target-dir"]);
     cargo.arg(&target).args(LIBRARIES.iter().flat_map(|(package, _)| ["-p", package]));
     cargo.env("RUSTC_BOOTSTRAP", "1").env("RUSTDOCFLAGS", format!("{RUSTDOC_FLAGS}{private}"));
-    sh::run(cargo.env("CARGO_INCREMENTAL", "0"))?;
+    // With the same profile, all versions share their compiled dependencies.
+    sh::run(cargo.env("CARGO_INCREMENTAL", "0").env("CARGO_PROFILE_DEV_DEBUG", "false"))?;
     fs::create_dir_all(folder).with_context(|| format!("cannot make {}", folder.display()))?;
     for (package, file) in LIBRARIES {
         let written = described(&target.join("doc"), file);

@@ -55,7 +55,7 @@ pub(crate) fn bench(project: &Project, args: &[String]) -> Result<()> {
     let wasm = args.iter().position(|arg| arg == "--wasm");
     if let Some(position) = wasm {
         node::ensure()?;
-        let pump = build_pump(project)?;
+        let pump = build_pump(project, "release")?;
         args.insert(position + 1, pump.display().to_string());
     }
     let run = |program: &str| {
@@ -70,12 +70,13 @@ pub(crate) fn bench(project: &Project, args: &[String]) -> Result<()> {
 }
 
 /// Builds a wasm module with the core and as little else as possible.
-fn build_pump(project: &Project) -> Result<PathBuf> {
+fn build_pump(project: &Project, profile: &str) -> Result<PathBuf> {
     rust::ensure_target(project, rust::WASM)?;
     let mut cargo = project.cargo();
-    cargo.args(["build", "--release", "--target", rust::WASM, "-p", "raft-bench"]);
+    cargo.args(["build", "--profile", profile, "--target", rust::WASM, "-p", "raft-bench"]);
     sh::run(cargo.args(["--bin", "pump"]))?;
-    Ok(project.target_dir().join(rust::WASM).join("release").join("pump.wasm"))
+    let folder = if profile == "dev" { "debug" } else { profile };
+    Ok(project.target_dir().join(rust::WASM).join(folder).join("pump.wasm"))
 }
 
 /// Checks that the core as wasm imports nothing: no clock, no random numbers, no I/O.
@@ -83,7 +84,7 @@ fn build_pump(project: &Project) -> Result<PathBuf> {
 /// # Errors
 /// It imports something, or cannot be built.
 pub(crate) fn check_imports(project: &Project) -> Result<()> {
-    let file = build_pump(project)?;
+    let file = build_pump(project, "dev")?;
     let wasm = fs::read(&file).with_context(|| format!("{} cannot be read", file.display()))?;
     let imports = imports(&wasm).with_context(|| format!("{} is no wasm", file.display()))?;
     if imports > 0 {

@@ -20,7 +20,7 @@ pub(crate) const SWEPT_SEEDS: &str = "0..5000";
 /// # Errors
 /// A tool is missing and cannot be installed, the build fails, or the page is far too large.
 pub(crate) fn dist(project: &Project) -> Result<()> {
-    build(project)?;
+    sh::run_quietly(&mut command(project, page::tool(project))?)?;
     sizes(project)
 }
 
@@ -45,21 +45,13 @@ pub(crate) fn dir(project: &Project) -> PathBuf {
     project.root.join("dist")
 }
 
-/// Builds the release page. The end-to-end tests use it, so that they test what is published.
-///
-/// # Errors
-/// A tool is missing and cannot be installed, or the build fails.
-pub(crate) fn build(project: &Project) -> Result<()> {
-    sh::run_quietly(&mut command(project)?)
-}
-
-/// The command that builds the release page.
+/// The command that makes the page's `tool` build the release page. The end-to-end tests use that
+/// page, so that they test what is published.
 ///
 /// # Errors
 /// A tool is missing and cannot be installed.
-pub(crate) fn command(project: &Project) -> Result<Command> {
+pub(crate) fn command(project: &Project, mut tool: Command) -> Result<Command> {
     rust::ensure_target(project, rust::WASM)?;
-    let mut tool = page::tool(project);
     sh::prefix_path(&mut tool, &[tools::wasm_opt().ensure(project)?])?;
     tool.arg("dist").arg(dir(project)).arg(SWEPT_SEEDS);
     Ok(tool)

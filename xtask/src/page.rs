@@ -10,7 +10,7 @@ use crate::project::Project;
 use crate::rust;
 use crate::sh;
 
-const TOOL: [&str; 4] = ["--package", "raft-page", "--profile", "page-tool"];
+const TOOL: [&str; 2] = ["--package", "raft-page"];
 
 /// The command that runs the tool. cargo compiles the tool first if necessary.
 pub(crate) fn tool(project: &Project) -> Command {
@@ -20,6 +20,14 @@ pub(crate) fn tool(project: &Project) -> Command {
     let mut cargo = project.cargo();
     cargo.args(["run", "--quiet"]).args(TOOL).arg("--");
     cargo
+}
+
+/// Like [`tool`], but compiles the tool now, from the dependencies that the tests use.
+///
+/// # Errors
+/// The tool does not compile.
+pub(crate) fn tool_with_tests(project: &Project) -> Result<Command> {
+    Ok(sh::command(project.built_with_tests("raft-page")?, &project.root))
 }
 
 /// If the tool is not compiled yet, compiles it and the page's wasm program in parallel. That is
@@ -45,5 +53,5 @@ pub(crate) fn prepare(project: &Project) -> Result<()> {
 }
 
 fn is_compiled(project: &Project) -> bool {
-    sh::executable(&project.target_dir().join("page-tool"), "raft-page").is_file()
+    sh::executable(&project.target_dir().join("debug"), "raft-page").is_file()
 }

@@ -9,7 +9,7 @@ use crate::project::Project;
 
 use page_build::PageBuild;
 use report::{Outcome, Report};
-use steps::{E2E, ENGINES, LONG_E2E, PAGE, SIZE, STEPS, Step};
+use steps::{E2E, ENGINES, LONG_E2E, NATIVE, PAGE, SIZE, STEPS, Step};
 
 mod page_build;
 mod report;
@@ -32,11 +32,16 @@ pub(crate) fn list_steps() -> String {
 pub(crate) fn test(project: &Project, options: &TestOptions) -> Result<()> {
     let steps = selected(&options.steps, options.all)?;
     let mut report = Report::default();
-    let builds_beside = !options.no_browser && steps.iter().skip(1).any(|step| step.name == PAGE);
-    let mut page = builds_beside.then(|| PageBuild::start(project));
+    let builds_page = !options.no_browser && steps.iter().any(|step| step.name == PAGE);
+    let first_beside = steps.iter().map(|step| step.name).find(|name| *name != NATIVE);
+    let first_beside = first_beside.filter(|name| builds_page && *name != PAGE);
+    let mut page = None;
     for (at, step) in steps.iter().enumerate() {
         println!("\n==> {}/{} {}: {}", at + 1, steps.len(), step.name, step.about);
         let start = Instant::now();
+        if first_beside == Some(step.name) && !(options.fail_fast && report.failures() > 0) {
+            page = Some(PageBuild::start(project));
+        }
         let page = if step.name == PAGE { page.take() } else { None };
         let outcome = outcome(project, options, step, page, &report);
         report.add(step.name, outcome, start.elapsed());

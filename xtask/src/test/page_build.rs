@@ -8,6 +8,7 @@ use std::process::Child;
 use anyhow::{Context as _, Result, ensure};
 
 use crate::dist;
+use crate::page;
 use crate::project::Project;
 
 /// A running build, and the file that receives its output.
@@ -22,12 +23,12 @@ impl PageBuild {
     /// # Errors
     /// A tool is missing and cannot be installed, or the output cannot be written.
     pub(super) fn start(project: &Project) -> Result<Self> {
-        let mut build = dist::command(project)?;
+        let mut build = dist::command(project, page::tool_with_tests(project)?)?;
         let output = project.target_dir().join("page-build.txt");
         let file =
             File::create(&output).with_context(|| format!("cannot write {}", output.display()))?;
         build.stdout(file.try_clone()?).stderr(file);
-        Ok(Self { process: build.spawn().context("cannot start cargo")?, output })
+        Ok(Self { process: build.spawn().context("cannot start raft-page")?, output })
     }
 
     /// Waits until the page is built, and prints the output of the build.

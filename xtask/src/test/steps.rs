@@ -14,6 +14,7 @@ use crate::engines;
 use crate::interop;
 use crate::labs;
 use crate::node;
+use crate::page;
 use crate::project::Project;
 use crate::rust;
 use crate::scripts;
@@ -36,9 +37,10 @@ pub(super) struct Step {
     pub(super) check: Check,
 }
 
-/// All steps in the order in which they run. The fast ones come first, so that simple mistakes show
-/// early.
+/// All steps in the order in which they run. The native tests come first: they say the most about a
+/// change, and later steps reuse their build.
 pub(super) const STEPS: [Step; 24] = [
+    step(NATIVE, "unit, black-box and documentation tests", native),
     step("fmt", "the code is formatted", fmt),
     step("imports", "the modules of each crate import one way", imports),
     step("clippy", "no lint fires, natively", clippy),
@@ -51,7 +53,6 @@ pub(super) const STEPS: [Step; 24] = [
         no_std,
     ),
     step("api", "the libraries have the listed items, and all of each release", api),
-    step("native", "unit, black-box and documentation tests", native),
     step("labs", "the Go sources are clean; Rafts in Go are recorded and searched", labs),
     step("interop", "500 clusters of our nodes and raft-rs's keep every promise", interop),
     step("sweep", "5,000 clusters under faults keep every rule, and met every kind of them", sweep),
@@ -83,6 +84,8 @@ pub(super) const STEPS: [Step; 24] = [
     .on_request(),
 ];
 
+/// Has the machine to itself: [`PAGE`] starts to build after it.
+pub(super) const NATIVE: &str = "native";
 /// Builds what [`E2E`] tests.
 pub(super) const PAGE: &str = "page";
 /// Needs [`PAGE`] to have passed.
@@ -177,14 +180,19 @@ fn without_releases(project: &Project) -> Option<String> {
 /// parallel. nextest cannot run doc tests, so `cargo test --doc` runs those.
 fn native(project: &Project) -> Result<Outcome> {
     labs::ensure_python()?;
+    if sh::is_on_path("cargo-nextest") {
+        sh::run(project.cargo().args(["nextest", "run", "--workspace"]))?;
+        sh::run(project.cargo().args(["test", "--workspace", "--doc"]))?;
+    } else {
+        sh::run(project.cargo().args(["test", "--workspace"]))?;
+    }
+    // With the whole workspace, cargo reuses the build of the tests.
+    sh::run(project.cargo().args(["build", "--workspace", "--examples"]))?;
+    let examples = project.target_dir().join("debug").join("examples");
     for example in ["cluster", "tcp"] {
-        sh::run(project.cargo().args(["run", "--quiet", "--example", example]))?;
+        sh::run(&mut sh::command(sh::executable(&examples, example), &project.root))?;
     }
-    if !sh::is_on_path("cargo-nextest") {
-        return passes(project.cargo().args(["test", "--workspace"]));
-    }
-    sh::run(project.cargo().args(["nextest", "run", "--workspace"]))?;
-    passes(project.cargo().args(["test", "--workspace", "--doc"]))
+    Ok(Outcome::Passed)
 }
 
 fn labs(project: &Project) -> Result<Outcome> {
@@ -271,17 +279,14 @@ fn deny(project: &Project) -> Result<Outcome> {
 
 /// Only the tests that are written for a browser. The others have run natively.
 fn wasm(project: &Project) -> Result<Outcome> {
-    for tests in [["-p", "raft-sim", "--test", "digest"], ["-p", "raft-web", "--lib", "--tests"]] {
-        let mut cargo = project.cargo();
-        cargo.args(["test", "--target", rust::WASM]).args(tests);
-        browser::drive(project, &mut cargo)?;
-        sh::run(&mut cargo)?;
-    }
-    Ok(Outcome::Passed)
+    let mut cargo = project.cargo();
+    cargo.args(["test", "--target", rust::WASM, "-p", "raft-web", "--tests"]);
+    browser::drive(project, &mut cargo)?;
+    passes(&mut cargo)
 }
 
 fn page(project: &Project) -> Result<Outcome> {
-    dist::build(project).map(|()| Outcome::Passed)
+    passes(&mut dist::command(project, page::tool_with_tests(project)?)?)
 }
 
 fn size(project: &Project) -> Result<Outcome> {
