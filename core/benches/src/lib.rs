@@ -15,12 +15,6 @@
 //! Each second writes to other groups: 256 B for the times, and 16 B for the counts. Memory is the
 //! sum of all live allocations.
 //!
-//! The figures of etcd in `docs/performance.md` come from a Go program that does the same work with
-//! the same settings. It uses `RawNode` and `MemoryStorage`, synchronous writes, a logger that
-//! discards, and a compaction every 1,024 entries. It has one thread for Go code and the garbage
-//! collector's defaults. Its memory is the live heap after a collection. etcd 3.7.0 allocates more
-//! than 3.6.0, because its messages have a pointer for each number.
-//!
 //! ```text
 //! cargo xtask bench --prost     # raft-rs with the codec that the core has
 //! cargo xtask bench --wasm      # the core as wasm (in node) next to native code
