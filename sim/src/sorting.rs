@@ -1,8 +1,9 @@
 //! One sort for all types, to keep the page's program small.
 //!
 //! The standard library compiles its sort again for each type and each key, also inside of
-//! `collect` into an ordered map. Each copy adds a kilobyte to the download. For `u64`, use
-//! `sort_unstable`, because the program already contains that sort.
+//! `collect` into an ordered map. With those copies the download is 33 KB larger after brotli,
+//! which is more than the 20 KB that such a detour must save. For `u64`, use `sort_unstable`,
+//! because the program already contains that sort.
 
 use std::cmp::Ordering;
 
