@@ -182,7 +182,7 @@ fn wrong_arguments_are_refused_by_name() {
         ("sweep --seeds 0..9 --jobs 0", "--jobs"),
         ("sweep --seeds 0..9 --peers 10", "--peers"),
         ("sweep --seeds 0..9 --bug 47", "cannot be made"),
-        ("zoo --id 91", "no bug"),
+        ("zoo --id 9999", "no bug"),
         ("run", "SCENARIO"),
         ("run file --seed 1", "cannot be used with"),
         ("run file --peers 3", "--peers is for --seed"),
