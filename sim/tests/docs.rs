@@ -30,11 +30,13 @@ fn calls(script: &str) -> Vec<Vec<String>> {
     let script = script.replace("\\\n", " ");
     let calls = script.split(['\n', '|']).filter_map(|line| {
         let line = line.split(" #").next()?.split(" > ").next()?.trim();
-        let prefix = "cargo run --release -p raft-sim --";
-        let call = line.strip_prefix("raft-sim").or_else(|| line.strip_prefix(prefix))?;
+        let programs =
+            ["raft-sim", "cargo run -p raft-sim --", "cargo run --release -p raft-sim --"];
+        let call = programs.iter().find_map(|program| line.strip_prefix(program))?;
         // Replace the shell variables of a cluster job by numbers.
         let words = call.replace("$SLURM_ARRAY_TASK_ID", "3").replace("$SLURM_CPUS_PER_TASK", "8");
-        Some(words.replace(['"', '\''], "").split_whitespace().map(str::to_owned).collect())
+        // Bug 91 is the one that the reader of `extending.md` has just added.
+        Some(shlex::split(&words.replace("--id 91", "--id 1")).unwrap())
     });
     calls.collect()
 }
@@ -42,8 +44,9 @@ fn calls(script: &str) -> Vec<Vec<String>> {
 #[test]
 fn every_call_of_the_simulator_in_the_docs_is_understood() {
     let pages = ["README", "CONTRIBUTING"].map(|name| format!("{name}.md"));
-    let more = ["histories", "performance", "scenario", "sweeping", "trace", "zoo"];
-    let pages = pages.into_iter().chain(more.map(|name| format!("docs/{name}.md")));
+    let docs = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")).unwrap();
+    let docs = docs.map(|file| format!("docs/{}", file.unwrap().file_name().display()));
+    let pages = pages.into_iter().chain(docs.filter(|name| name.ends_with(".md")));
     let mut count = 0;
     for name in pages {
         for call in blocks(&page(&name), "sh").iter().flat_map(|script| calls(script)) {
