@@ -11,12 +11,14 @@ use anyhow::{Context as _, Result};
 use crate::sh;
 
 /// The folders that every command needs.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Project {
     /// The root of the repository.
     pub(crate) root: PathBuf,
     /// The cache of this user, for all clones: built tools, and the build artefacts of CI.
     pub(crate) cache: PathBuf,
+    /// False if cargo must not compile incrementally.
+    incremental: bool,
 }
 
 impl Project {
@@ -25,7 +27,17 @@ impl Project {
     /// # Errors
     /// The environment names no home folder, or this file is not built inside the repository.
     pub(crate) fn find() -> Result<Self> {
-        Ok(Self { root: root()?, cache: cache(|name| env::var_os(name))? })
+        Ok(Self { root: root()?, cache: cache(|name| env::var_os(name))?, incremental: true })
+    }
+
+    /// The project for a run that compiles everything. Incremental compilation makes that a quarter
+    /// slower and twice as large on disk, and only pays back in later edits. So it stays off, unless
+    /// the simulator has been compiled incrementally here and that work can be reused.
+    pub(crate) fn for_whole_run(&self) -> Self {
+        let kept = fs::read_dir(self.target_dir().join("debug").join("incremental"));
+        let mut crates = kept.into_iter().flatten().flatten().map(|folder| folder.file_name());
+        let incremental = crates.any(|name| name.to_string_lossy().starts_with("raft_sim-"));
+        Self { incremental, ..self.clone() }
     }
 
     /// The folder for cargo's output.
@@ -37,7 +49,11 @@ impl Project {
     /// The cargo that started this command, so that both use one toolchain.
     pub(crate) fn cargo(&self) -> Command {
         let cargo = env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
-        sh::command(cargo, &self.root)
+        let mut cargo = sh::command(cargo, &self.root);
+        if !self.incremental && env::var_os("CARGO_INCREMENTAL").is_none() {
+            cargo.env("CARGO_INCREMENTAL", "0");
+        }
+        cargo
     }
 
     /// Builds the program `name` of the workspace from the dependencies that the tests use, and

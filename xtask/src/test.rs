@@ -31,6 +31,7 @@ pub(crate) fn list_steps() -> String {
 /// A step failed, or `options` names a step that does not exist.
 pub(crate) fn test(project: &Project, options: &TestOptions) -> Result<()> {
     let steps = selected(&options.steps, options.all)?;
+    let project = &if options.steps.is_empty() { project.for_whole_run() } else { project.clone() };
     let mut report = Report::default();
     let builds_page = !options.no_browser && steps.iter().any(|step| step.name == PAGE);
     let first_beside = steps.iter().map(|step| step.name).find(|name| *name != NATIVE);

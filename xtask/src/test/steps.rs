@@ -281,6 +281,8 @@ fn deny(project: &Project) -> Result<Outcome> {
 fn wasm(project: &Project) -> Result<Outcome> {
     let mut cargo = project.cargo();
     cargo.args(["test", "--target", rust::WASM, "-p", "raft-web", "--tests"]);
+    // These tests are short. Optimising the simulator for them takes longer than they run.
+    cargo.env("CARGO_PROFILE_DEV_OPT_LEVEL", "0");
     browser::drive(project, &mut cargo)?;
     passes(&mut cargo)
 }
