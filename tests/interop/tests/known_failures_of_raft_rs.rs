@@ -493,6 +493,28 @@ fn windows_are_allocated_for_what_they_may_hold_at_most() {
     assert_eq!([2, 3].map(in_flight), [1, 1], "ours grows with these, see its own tests");
 }
 
+/// A removed node may be the only one that knows that its removal is committed. With pre-vote it
+/// stays in its old term, so the other implementation ignores its refusals and never learns that.
+#[test]
+fn the_commit_index_in_a_refusal_from_an_older_term_is_ignored() {
+    fn scene<N: Node>(candidate: &mut N) -> u64 {
+        follow(candidate, 9, 6);
+        candidate.campaign();
+        candidate.work();
+        let refusal = Message {
+            term: candidate.term() - 1,
+            reject: true,
+            commit: 9,
+            commit_term: FIRST + 1,
+            ..message(MessageType::MsgRequestPreVoteResponse, 2, 1)
+        };
+        candidate.step(&refusal);
+        candidate.committed()
+    }
+    let (mut theirs, mut ours) = three();
+    assert_eq!((scene(&mut theirs), scene(&mut ours)), (6, 9));
+}
+
 /// A priority prevents the election of any leader: a newer log is preferred to a higher priority
 /// only if it is also longer.
 #[test]

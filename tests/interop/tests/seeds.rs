@@ -23,3 +23,10 @@ fn a_seed_always_gives_the_same_run() {
     assert!(trace.len() > 100, "{} lines", trace.len());
     assert_eq!(trace, trace_of(3));
 }
+
+/// In this run a voter of raft-rs does not learn from a removed node that the removal is committed.
+#[test]
+fn a_stalled_election_ends_once_the_removed_node_knows_the_term() {
+    let batch = Batch { start: 15_245, seeds: 1, jobs: 1, rules: RuleBook::default() };
+    assert_eq!(batch.run().failures, []);
+}

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use prost::Message as _;
+use raft_core::eraftpb::{Message, MessageType};
 use raft_test_support::Snapshots;
 
 use super::World;
@@ -48,6 +50,9 @@ impl World {
                 self.nudge()?;
             }
             let Some(leader) = self.leader() else {
+                if round > PATIENCE / 4 * timeout && self.plan.pre_vote {
+                    self.tell_terms_to_removed()?;
+                }
                 marker = None;
                 continue;
             };
@@ -99,6 +104,27 @@ impl World {
             self.start(best)?;
         }
         self.campaign_at(best)
+    }
+
+    /// A voter of the other implementation ignores a refused pre-vote from an older term. If that
+    /// comes from a removed node, the voter may never learn that the removal is committed, and need
+    /// this node's vote for ever. An operator would tell the removed node the voter's term.
+    fn tell_terms_to_removed(&mut self) -> Result<(), Fatal> {
+        let members = all_members(self.safety.members());
+        let (staying, removed): (Vec<_>, Vec<_>) =
+            self.up().into_iter().partition(|id| members.contains(id));
+        for from in staying {
+            for &to in &removed {
+                let term_of = |id| self.nodes.get(&id).map_or(0, |node| node.view.term);
+                let term = term_of(from);
+                if self.kind(from) == Kind::Theirs && term_of(to) < term {
+                    let msg_type = MessageType::MsgHeartbeatResponse.into();
+                    let message = Message { msg_type, from, to, term, ..Message::default() };
+                    self.send(from, vec![message.encode_to_vec().into()])?;
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Delivers all messages and completes all work.
