@@ -3,13 +3,13 @@
 use crate::support::*;
 use raft_core::Rules;
 use raft_core::rules::{Rejection, TermCheck, TermVerdict};
-use raft_sim::judge::judge;
 use raft_sim::judge::liveness::{
     converges, majority_suffices, returns_quietly, serves_while_cut, stays_quiet,
 };
+use raft_sim::judge::{RunConfig, judge};
 use raft_sim::{
-    ClientFault, ClusterVariant, Command, DriverBugs, Invariant, LinkFault, Links, Op, Scenario,
-    Span, TimedCommand, World,
+    ClientFault, ClusterVariant, Command, DriverBugs, Invariant, LinkFault, Links, NemesisSettings,
+    Op, Scenario, Span, TimedCommand, World,
 };
 
 fn world(seed: u64) -> World {
@@ -19,6 +19,14 @@ fn world(seed: u64) -> World {
 /// A cluster whose decisions differ from the paper.
 fn broken(seed: u64, rules: Rules) -> World {
     World::with_rules(&Scenario::new(seed), rules).unwrap()
+}
+
+/// After the heal, waiting requests remove the two voters that are up, and make the dead one a
+/// voter that is needed.
+#[test]
+fn l2_asks_nothing_of_a_majority_that_a_late_change_has_removed() {
+    let config = RunConfig::honest(NemesisSettings::default());
+    assert_eq!(config.run_aimed(81_374, 22_368).unwrap().verdict.violation, None);
 }
 
 #[test]

@@ -94,11 +94,13 @@ impl HealWithoutBest {
         let voters_before = voters(&world);
         world.start_regular_client(0);
         let Err(violation) = majority_suffices(&mut world, &dead) else { return Ok(()) };
-        // After a change of the members, the peers that are up may be no majority.
+        // After a change of the members, the peers that are up may be no majority. The change may
+        // have removed all earlier voters that were up, so other stores are asked, too.
         let has_changed =
             |&voter: &u64| peer(&world, voter).is_some_and(|peer| !is_at(peer, epoch));
+        let mut peers = world.nodes().filter_map(|(_, node)| node.peer());
         let is_excused = violation.invariant == Invariant::MajorityProgress
-            && voters_before.iter().any(has_changed);
+            && (voters_before.iter().any(has_changed) || peers.any(|it| self::epoch(it) > epoch));
         if is_excused { Ok(()) } else { Err(violation) }
     }
 }
