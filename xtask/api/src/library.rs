@@ -17,6 +17,10 @@ use serde_json::Value;
 /// The module that promises nothing. The listing leaves out what only this module exports.
 const INTERNAL: &str = "internal";
 
+/// The arrays that get an item with each new invariant or bug. Of every other array, the length is
+/// promised.
+const GROWING_TABLES: [&str; 2] = ["Invariant::ALL", "bugs::BUGS"];
+
 /// Traits that only the compiler uses. It implements them along with a `derive`.
 const COMPILER_TRAITS: [&str; 2] = ["::StructuralPartialEq for ", "::TrivialClone for "];
 
@@ -178,13 +182,11 @@ fn last_name(path: &str) -> &str {
     path.rsplit("::").next().unwrap_or(path)
 }
 
-/// Writes a constant array as `[Bug; _]`. Tables such as `BUGS` may grow, as enums may.
+/// Writes the type of a table that may grow as `[Invariant; _]`.
 fn without_table_length(line: String) -> String {
-    let is_constant = line.starts_with("pub const ") || line.starts_with("pub static ");
+    let may_grow = GROWING_TABLES.iter().any(|name| line.contains(&format!(" {name}: [")));
     match line.rsplit_once("; ") {
-        Some((start, _)) if is_constant && line.ends_with(']') && !line.contains(" fn ") => {
-            format!("{start}; _]")
-        }
+        Some((start, _)) if may_grow => format!("{start}; _]"),
         _ => line,
     }
 }

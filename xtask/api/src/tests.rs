@@ -48,9 +48,15 @@ fn a_hidden_item_and_a_derived_trait_are_promised_too() {
 
 #[test]
 fn growth_is_no_loss() {
-    assert_eq!(lost_after("[u16; 1] = [1]", "[u16; 2] = [1, 2]"), [""; 0]);
     assert_eq!(lost_after("pub to: u64", "pub to: u64, pub from: u64"), [""; 0]);
     assert_eq!(lost_after("pub fn size", "pub const fn size"), [""; 0]);
+}
+
+#[test]
+fn only_the_growing_tables_may_change_their_length() {
+    assert_eq!(lost_after("[u16; 1] = [1]", "[u16; 2] = [1, 2]"), ["pub const PORTS: [u16; 1]"]);
+    let zoo = |n| library(&format!("pub mod bugs {{ pub const BUGS: [u8; {n}] = [0; {n}]; }}"));
+    assert_eq!(zoo(2).lost_since(&zoo(1)), [""; 0]);
 }
 
 #[test]
