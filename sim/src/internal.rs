@@ -3,10 +3,21 @@
 
 pub use crate::bugs::table::{bug_explanation, bug_mistake};
 #[cfg(all(feature = "cli", not(target_arch = "wasm32")))]
-pub use crate::foreign::replay::{ReplayDifference, program_of, verify_answers};
+pub use crate::foreign::{
+    directed::{Feature, needs_of},
+    replay::{ReplayDifference, program_of, verify_answers},
+    run::features_of,
+};
 pub use crate::invariants::row::{
     CheckTiming, Citation, InvariantGroup, InvariantKind, InvariantRow,
 };
+pub use crate::recording::coverage::{Coverage, Met, coverage_of};
+pub use crate::recording::source::{Quote, add_quotes, quotes_of};
+pub use crate::recording::stall::{Diagnosis, Exchange, Refusal, RowStatus, Stall, StallRow};
+pub use crate::recording::verdict::{RecordingVerdict, package_of, verdict_on};
+pub use crate::recording::wording::advice::advice_on;
+pub use crate::recording::wording::coverage::caution_on;
+pub use crate::recording::wording::stall::{Explanation, quoted_action};
 use crate::scenario::Scenario;
 
 /// The time by which a run has settled after its last command.

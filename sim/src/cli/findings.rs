@@ -1,32 +1,34 @@
-//! Prints the verdict on a recording.
+//! Prints the verdict on a recording, and what it covers.
 
-use raft_sim::recording::{Content, Finding, Recording};
+use raft_sim::internal::{
+    Coverage, Quote, RecordingVerdict, RowStatus, Stall, StallRow, advice_on, caution_on,
+    coverage_of, package_of, quoted_action, quotes_of, verdict_on,
+};
+use raft_sim::recording::{Finding, Recording};
 use raft_sim::{Invariant, TextStyle};
 use serde_json::{Value, json};
 
 use crate::output::{Colour, Output};
 
 const STYLE: TextStyle = TextStyle::English;
+/// The width of the column with the times of facts.
+const INDENT: &str = "            ";
 
-/// Prints the first broken invariant in full, and each later one in a single line. Also prints
-/// which parts of the file were left out or not judged.
+/// Prints the first broken invariant in full and each later one in a single line, or else why the
+/// run stalled. Also prints which parts of the file were left out.
 pub(crate) fn say(recording: &Recording, out: &Output) {
-    match recording.findings() {
-        [] => out.say(&out.paint(Colour::Green, "no rule that can be judged is broken")),
-        [first, later @ ..] => {
-            out.say(&out.paint(Colour::Red, &summary(recording, first)));
-            for (seen, fact) in first.sightings.iter().zip(facts(recording, first)) {
-                out.say(&printable(&format!(
-                    "{:>10}  {fact}",
-                    recording.time(seen.moment.at_us, STYLE)
-                )));
-            }
-            out.say(&format!("The rule: {}", first.violation.invariant.statement()));
-            out.say(&format!("Where to look: {}", first.symptom.where_to_look(STYLE)));
-            for finding in later {
-                out.say(&format!("later: {}", summary(recording, finding)));
-            }
-        }
+    let findings = recording.findings();
+    match (verdict_on(recording), findings.first()) {
+        (RecordingVerdict::Stalled(stall), _) => say_stall(recording, stall, out),
+        (_, Some(first)) => say_finding(recording, first, out),
+        (RecordingVerdict::Failed, _) => out.say(&out.paint(Colour::Yellow, FAILED)),
+        _ => out.say(&out.paint(Colour::Green, "no rule that can be judged is broken")),
+    }
+    for finding in findings.iter().skip(1) {
+        out.say(&format!("later: {}", summary(recording, finding)));
+    }
+    if let Some(caution) = caution_on(recording, STYLE).filter(|_| !findings.is_empty()) {
+        out.say(&out.paint(Colour::Yellow, &caution));
     }
     if recording.is_staged() {
         out.say("not judged: clusters in which the test plays a peer's part itself");
@@ -36,25 +38,107 @@ pub(crate) fn say(recording: &Recording, out: &Output) {
     }
 }
 
+const FAILED: &str = "The test failed, but the recording shows neither a broken rule nor a stall. \
+                      Only the test's own message tells why.";
+
+fn say_finding(recording: &Recording, finding: &Finding, out: &Output) {
+    out.say(&out.paint(Colour::Red, &summary(recording, finding)));
+    let facts = finding.sightings.iter().zip(facts(recording, finding));
+    for ((seen, fact), quote) in facts.zip(quotes_of(recording, finding)) {
+        out.say(&printable(&format!("{:>10}  {fact}", recording.time(seen.moment.at_us, STYLE))));
+        quote.iter().for_each(|quote| say_quote(quote, out));
+    }
+    out.say(&format!("The rule: {}", finding.violation.invariant.statement()));
+    out.say(&format!("Where to look: {}", advice_on(recording, finding, STYLE)));
+}
+
+fn say_quote(quote: &Quote, out: &Output) {
+    let Quote { file, number, functions, .. } = quote;
+    let functions = match functions.is_empty() {
+        true => String::new(),
+        false => format!(", in {}", functions.join(", called from ")),
+    };
+    out.say(&printable(&format!("{INDENT}{file}:{number}{functions}")));
+    if let Some(text) = quote.text() {
+        out.say(&printable(&format!("{INDENT}| {text}")));
+    }
+}
+
+pub(crate) fn say_stall(recording: &Recording, stall: &Stall, out: &Output) {
+    if let Some(first) = recording.findings().first() {
+        out.say(&out.paint(Colour::Red, &summary(recording, first)));
+    }
+    out.say(&out.paint(Colour::Yellow, &stall.headline(STYLE)));
+    out.say(&stall.window(STYLE));
+    for row in &stall.rows {
+        let mark = match row.diagnosis.status() {
+            RowStatus::Fine => out.paint(Colour::Green, "ok"),
+            RowStatus::Trouble => out.paint(Colour::Yellow, "!!"),
+            RowStatus::Unknown => "--".into(),
+        };
+        out.say(&format!("  {mark}  {}", stall.title(row, STYLE)));
+    }
+    let row = &stall.rows[stall.chosen];
+    let Some(explanation) = row.explanation(recording, STYLE) else { return };
+    out.say(&format!("{} {}", explanation.headline, explanation.facts));
+    for (action, quote) in row.quoted(recording) {
+        out.say(&printable(&format!("  {}", quoted_action(action, STYLE))));
+        say_quote(&quote, out);
+    }
+    out.say(&format!("Where to look: {}", explanation.advice));
+}
+
 /// A finding in one line.
 pub(crate) fn summary(recording: &Recording, finding: &Finding) -> String {
     let time = recording.time(finding.moment().at_us, STYLE);
     format!("{} ({}, at {time})", recording.headline(finding, STYLE), finding.violation.invariant)
 }
 
-/// Prints the invariants that were not judged, and why.
+/// The verdict in one line. None if the recording shows nothing wrong.
+pub(crate) fn one_line(recording: &Recording) -> Option<String> {
+    match (recording.findings().first(), verdict_on(recording)) {
+        (Some(first), _) => Some(summary(recording, first)),
+        (None, RecordingVerdict::Stalled(stall)) => Some(stall.headline(STYLE)),
+        _ => None,
+    }
+}
+
+/// Prints what the verdict on one recording covers.
 pub(crate) fn say_unjudged(recording: &Recording, out: &Output) {
-    let mut groups: Vec<(Content, Vec<&str>)> = Vec::new();
-    for invariant in Invariant::ALL {
-        let Some(missing) = recording.missing_for(invariant) else { continue };
-        match groups.iter_mut().find(|(content, _)| *content == missing) {
-            Some((_, invariants)) => invariants.push(invariant.name()),
-            None => groups.push((missing, vec![invariant.name()])),
-        }
+    say_coverage(coverage_of(recording), package_of(recording), out);
+}
+
+/// Prints what was met, which invariants were not judged, and what would turn them on.
+pub(crate) fn say_coverage(coverage: &Coverage, package: &str, out: &Output) {
+    let package = if package.is_empty() { String::new() } else { format!("package {package}, ") };
+    let (judged, all) = (coverage.judged().len(), Invariant::ALL.len());
+    let met = coverage.met.sentence(STYLE);
+    out.say(&printable(&format!("checked: {package}{judged} of {all} rules, in {met}")));
+    for (missing, invariants) in coverage.unjudged() {
+        let names: Vec<_> = invariants.into_iter().map(Invariant::name).collect();
+        let remedy = coverage.remedy(missing, STYLE).map(|remedy| format!(" ({remedy})"));
+        let (missing, remedy) = (missing.name(STYLE), remedy.unwrap_or_default());
+        out.say(&format!("not judged without {missing}: {}{remedy}", names.join(", ")));
     }
-    for (missing, invariants) in groups {
-        out.say(&format!("not judged without {}: {}", missing.name(STYLE), invariants.join(", ")));
+    for note in &coverage.notes {
+        out.say(&out.paint(Colour::Yellow, &printable(&format!("Recorder: {note}"))));
     }
+}
+
+pub(crate) fn coverage_json(coverage: &Coverage, package: &str) -> Value {
+    let ids =
+        |invariants: Vec<Invariant>| invariants.into_iter().map(Invariant::id).collect::<Vec<_>>();
+    let unjudged = coverage.unjudged().into_iter().map(|(missing, invariants)| {
+        let remedy = coverage.remedy(missing, STYLE);
+        json!({ "rules": ids(invariants), "missing": missing.name(STYLE), "remedy": remedy })
+    });
+    json!({
+        "package": (!package.is_empty()).then_some(package),
+        "met": coverage.met,
+        "judged": ids(coverage.judged()),
+        "not_judged": unjudged.collect::<Vec<_>>(),
+        "notes": coverage.notes,
+    })
 }
 
 pub(crate) fn say_how_to_open(file: &str, out: &Output) {
@@ -73,11 +157,22 @@ pub(crate) fn json(recording: &Recording) -> Value {
             "headline": recording.headline(finding, STYLE),
             "before": before,
             "now": now,
+            "lines": quotes_of(recording, finding).map(|quote| quote.as_ref().map(quote_json)),
+            "where_to_look": advice_on(recording, finding, STYLE),
         })
     };
     let unjudged =
         Invariant::ALL.into_iter().filter(|invariant| recording.missing_for(*invariant).is_some());
+    let (verdict, stall) = match verdict_on(recording) {
+        RecordingVerdict::Broken => ("broken", None),
+        RecordingVerdict::Stalled(stall) => ("stalled", Some(stall_json(recording, stall))),
+        RecordingVerdict::Failed => ("failed", None),
+        RecordingVerdict::Clean => ("clean", None),
+    };
     json!({
+        "verdict": verdict,
+        "stall": stall,
+        "covered": coverage_json(coverage_of(recording), package_of(recording)),
         "peers": recording.header().peers,
         "events": recording.events().len(),
         "passed": recording.test_result().map(|(passed, _)| passed),
@@ -85,6 +180,39 @@ pub(crate) fn json(recording: &Recording) -> Value {
         "not_judged": unjudged.map(Invariant::id).collect::<Vec<_>>(),
         "problems": recording.problems().iter().map(ToString::to_string).collect::<Vec<_>>(),
     })
+}
+
+fn stall_json(recording: &Recording, stall: &Stall) -> Value {
+    let row = |(question, row): (&str, &StallRow)| {
+        let explanation = row.explanation(recording, STYLE);
+        let lines = row.quoted(recording);
+        json!({
+            "question": question,
+            "status": match row.diagnosis.status() {
+                RowStatus::Fine => "fine",
+                RowStatus::Trouble => "trouble",
+                RowStatus::Unknown => "unknown",
+            },
+            "answer": stall.title(row, STYLE),
+            "count": row.ticks.len(),
+            "explanation": explanation.as_ref().map(|it| format!("{} {}", it.headline, it.facts)),
+            "where_to_look": explanation.map(|it| it.advice),
+            "lines": lines.iter().map(|(_, quote)| quote_json(quote)).collect::<Vec<_>>(),
+        })
+    };
+    let rows = ["commands", "leaders", "appends", "applies"].into_iter().zip(&stall.rows);
+    json!({
+        "headline": stall.headline(STYLE),
+        "since_us": stall.since_us,
+        "until_us": stall.until_us,
+        "peers": stall.peers,
+        "rows": rows.map(row).collect::<Vec<_>>(),
+        "chosen": stall.chosen,
+    })
+}
+
+fn quote_json(quote: &Quote) -> Value {
+    json!({ "file": quote.file, "line": quote.number, "functions": quote.functions, "text": quote.text() })
 }
 
 fn facts(recording: &Recording, finding: &Finding) -> [String; 2] {

@@ -16,7 +16,7 @@
 
 mod check;
 mod cluster;
-mod directed;
+pub(crate) mod directed;
 mod error;
 mod plan;
 mod prints;
@@ -24,7 +24,7 @@ mod process;
 mod protocol;
 mod recovery;
 pub(crate) mod replay;
-mod run;
+pub(crate) mod run;
 mod stored;
 
 pub use self::check::{Check, check_protocol};

@@ -55,7 +55,7 @@ const CLASSES: [FaultClass; 16] = {
 pub struct Plan {
     /// The faults and the clients' commands.
     pub faults: Faults,
-    /// True if peers are asked to take snapshots.
+    /// True if peers are asked to take snapshots at random times.
     pub snapshots: bool,
 }
 
@@ -146,6 +146,7 @@ impl Plan {
         match &self.faults {
             Faults::Directed { name, .. } => Directed::named(name)?.execute(cluster),
             Faults::Timed(scenario) => {
+                cluster.draw_services()?;
                 for TimedCommand { at_us, command } in &scenario.commands {
                     cluster.run_for(at_us.saturating_sub(cluster.now_us))?;
                     cluster.apply(command)?;

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::error::ChildError;
 use crate::input::json::{self, Node, Value};
-use crate::recording::{Action, Event};
+use crate::recording::{Action, Line};
 
 const VERSION: u64 = 1;
 
@@ -31,6 +31,7 @@ pub(super) enum Question<'a> {
     Wait,
     Saved { peer: u64 },
     Compact { peer: u64 },
+    Service { peer: u64, delay_us: u64, snapshot_every: u64 },
 }
 
 impl Question<'_> {
@@ -59,7 +60,11 @@ impl Question<'_> {
             | Self::Tick { peer }
             | Self::Saved { peer }
             | Self::Compact { peer } => Some(peer),
-            Self::Hello { .. } | Self::Crash { .. } | Self::Lose { .. } | Self::Wait => None,
+            Self::Hello { .. }
+            | Self::Crash { .. }
+            | Self::Lose { .. }
+            | Self::Wait
+            | Self::Service { .. } => None,
         }
     }
 }
@@ -77,6 +82,8 @@ pub(super) struct Hello {
     pub(super) tick_us: Option<u64>,
     pub(super) calls: bool,
     pub(super) snapshots: bool,
+    /// True if each peer has a service in a thread of its own, which the question `service` sets.
+    pub(super) service: bool,
 }
 
 impl Hello {
@@ -101,7 +108,7 @@ impl Hello {
 #[derive(Debug)]
 pub(super) struct Answer {
     /// The events in the order of their times.
-    pub(super) events: Vec<Event>,
+    pub(super) events: Vec<Line>,
     pub(super) saving: bool,
     pub(super) stopped_us: Option<u64>,
     pub(super) error: Option<String>,
@@ -136,9 +143,9 @@ impl Answer {
     }
 }
 
-fn event(line: &Node<'_>, from_us: u64, to_us: u64) -> Result<Event, String> {
-    let action = Action::read(line).map_err(|error| error.reason())?;
-    match action {
+fn event(line: &Node<'_>, from_us: u64, to_us: u64) -> Result<Line, String> {
+    let read = Line::read(line).map_err(|error| error.reason())?;
+    match read.action {
         Action::State { .. }
         | Action::Log { .. }
         | Action::Snapshot { .. }
@@ -146,8 +153,11 @@ fn event(line: &Node<'_>, from_us: u64, to_us: u64) -> Result<Event, String> {
         | Action::Send { .. }
         | Action::Timeout { .. }
         | Action::Note { .. }
+        | Action::Members { .. }
+        | Action::SnapshotBytes { .. }
+        | Action::Blocked { .. }
         | Action::Crash { error: Some(_), .. } => {
-            Ok(Event { at_us: time(line, "at", from_us, to_us)?.unwrap_or(to_us), action })
+            Ok(Line { at_us: time(line, "at", from_us, to_us)?.unwrap_or(to_us), ..read })
         }
         _ => Err("only the simulator writes this kind of line".into()),
     }

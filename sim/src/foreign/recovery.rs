@@ -25,7 +25,7 @@ pub(super) fn heal_and_expect(cluster: &mut Cluster<'_>, seed: u64) -> Result<()
         minority.into_iter().try_for_each(|peer| cluster.crash(peer))?;
         peers.sort_unstable();
     }
-    cluster.end_faults();
+    cluster.end_faults()?;
     peers.iter().try_for_each(|&peer| cluster.start(peer))?;
     cluster.note("The faults are over. The running peers must elect a leader and apply a command.");
     expect_progress(cluster, &peers)
@@ -34,8 +34,17 @@ pub(super) fn heal_and_expect(cluster: &mut Cluster<'_>, seed: u64) -> Result<()
 /// Runs until these peers have a leader and have applied a new command, or until the time limit.
 /// Records an `Expect` line, which the invariants use to judge the progress.
 pub(super) fn expect_progress(cluster: &mut Cluster<'_>, peers: &[u64]) -> Result<(), ChildError> {
-    let (since_us, command) = (cluster.now_us, cluster.new_command());
-    let end_us = since_us + RECOVERY_US + cluster.proposals * RECOVERY_PER_ENTRY_US;
+    expect_progress_since(cluster, peers, cluster.now_us)
+}
+
+/// As [`expect_progress`], for peers that have been without faults since an earlier time.
+pub(super) fn expect_progress_since(
+    cluster: &mut Cluster<'_>,
+    peers: &[u64],
+    since_us: u64,
+) -> Result<(), ChildError> {
+    let command = cluster.new_command();
+    let end_us = cluster.now_us + RECOVERY_US + cluster.proposals * RECOVERY_PER_ENTRY_US;
     let leader = |cluster: &Cluster<'_>| cluster.leader_among(peers);
     let done = |cluster: &Cluster<'_>| {
         let is_applied = peers.iter().all(|&peer| cluster.peer(peer).applied.contains(&command));

@@ -3,6 +3,7 @@
 use std::mem::discriminant;
 
 use super::cluster::{Cluster, History};
+use super::directed::Feature;
 use super::error::ChildError;
 use super::plan::{Faults, Plan};
 use super::process::Program;
@@ -10,13 +11,15 @@ use super::protocol::Child;
 use super::recovery::heal_and_expect;
 use super::replay::Replay;
 use super::stored::{PROGRAM, StoredRun};
-use crate::recording::{Action, Event, Header, Recording, Symptom};
+use crate::recording::{Action, Event, Header, Line, Origin, Recording, Symptom};
 use crate::scenario::shrink::shrink;
 use crate::world::digest::fingerprint;
 
 /// The recording keeps the events of this period after an invariant is broken, to show the first
 /// consequences.
 const AFTERMATH_US: u64 = 100_000;
+/// The beginning of a flood shows its cause, and the rest would make the file huge.
+const FLOOD_EVENTS_MAX: usize = 50_000;
 
 /// The first thing that went wrong in a run.
 #[derive(Clone, Debug, PartialEq)]
@@ -60,6 +63,12 @@ pub struct Run {
     /// False if the program has not answered `hello`.
     pub has_begun: bool,
     pub(super) unknown_receiver: Option<u64>,
+    features: Vec<Feature>,
+}
+
+/// The optional parts of the protocol that the run's program has announced.
+pub fn features_of(run: &Run) -> &[Feature] {
+    &run.features
 }
 
 impl Run {
@@ -98,8 +107,10 @@ impl Run {
             result => result.err(),
         };
         let mut history = cluster.history;
-        if let Some((_, at_us)) = violation {
-            history.events.retain(|event| event.at_us <= at_us + AFTERMATH_US);
+        if let Some((symptom, at_us)) = violation {
+            cut_after(&mut history, plan, symptom, at_us + AFTERMATH_US);
+        } else if matches!(error, Some(ChildError::Flood(_))) {
+            history.events.truncate(FLOOD_EVENTS_MAX);
         }
         let defect =
             violation.map(|(symptom, _)| Defect::Rule(symptom)).or(error.map(Defect::Child));
@@ -109,13 +120,14 @@ impl Run {
     fn finish(history: History, plan: &Plan, defect: Option<Defect>, is_complete: bool) -> Self {
         let header = header(&history, plan);
         let has_begun = !header.peers.is_empty();
-        let History { mut events, exchanges, unanswered, unknown_receiver, .. } = history;
+        let History { mut events, exchanges, unanswered, unknown_receiver, hello } = history;
+        let features = Feature::ALL.into_iter().filter(|it| it.is_in(&hello)).collect();
         let text = match &defect {
             Some(Defect::Child(error)) => error.to_string(),
             _ => String::new(),
         };
         let at_us = events.last().map_or(0, |last| last.at_us);
-        events.push(Event { at_us, action: Action::End { passed: defect.is_none(), text } });
+        events.push(Line::new(at_us, Action::End { passed: defect.is_none(), text }));
         let digest = digest(&events);
         let stored = StoredRun {
             plan: plan.clone(),
@@ -124,15 +136,15 @@ impl Run {
             exchanges,
             unanswered,
         };
-        let recording = Recording::new(header, events);
-        Self { recording, defect, stored, is_complete, has_begun, unknown_receiver }
+        let recording = judged(header, events);
+        Self { recording, defect, stored, is_complete, has_begun, unknown_receiver, features }
     }
 
     /// Searches for a smaller run with the same defect, in at most `tries` runs. After each run,
     /// `progress` gets the number of remaining commands. If the search is interrupted, it returns
     /// the best run so far.
     ///
-    /// Directed scenarios and [slow](Defect::is_slow) defects stay as they are.
+    /// The result never has more events than this run. Directed scenarios and [slow](Defect::is_slow) defects stay as they are.
     pub fn shrink(self, program: &Program, tries: usize, mut progress: impl FnMut(usize)) -> Self {
         let Plan { faults: Faults::Timed(mut scenario), snapshots } = self.stored.plan.clone()
         else {
@@ -157,7 +169,11 @@ impl Run {
             let smaller = Self::new(program, &plan).ok().filter(fails);
             let is_kept = smaller.is_some();
             if let Some(run) = smaller {
-                (best, commands) = (run, candidate.commands.len());
+                commands = candidate.commands.len();
+                // Fewer faults can make a longer run, which is no easier to read.
+                if run.recording.events().len() <= best.recording.events().len() {
+                    best = run;
+                }
             }
             progress(commands);
             is_kept
@@ -171,16 +187,33 @@ fn header(history: &History, plan: &Plan) -> Header {
     Header { peers, made_by, test: plan.to_string(), ..Header::default() }
 }
 
+fn judged(header: Header, events: Vec<Line>) -> Recording {
+    let origin = Origin { hidden_faults: true, ..Origin::default() };
+    Recording::of_lines(header, origin, events, Vec::new())
+}
+
 /// Judges the events so far. Returns the symptom and the time of the first broken invariant.
 fn first_violation(history: &History, plan: &Plan) -> Option<(Symptom, u64)> {
-    let recording = Recording::new(header(history, plan), history.events.clone());
+    let recording = judged(header(history, plan), history.events.clone());
     recording.findings().first().map(|first| (first.symptom, first.violation.at_us))
 }
 
-/// Computes the digest of the events. It skips notes and the final text, so that new wording does
-/// not change the digest.
-fn digest(events: &[Event]) -> u64 {
-    let is_text = |event: &Event| matches!(event.action, Action::Note { .. } | Action::End { .. });
-    let lines = events.iter().filter(|event| !is_text(event)).map(Event::to_string);
-    fingerprint(lines.collect::<String>().as_bytes())
+/// Drops the events after a time, unless the symptom shows only with them. A check may depend on
+/// later lines, such as the apply that proves a gap.
+fn cut_after(history: &mut History, plan: &Plan, symptom: Symptom, end_us: u64) {
+    let kept = history.events.partition_point(|event| event.at_us <= end_us);
+    let later = history.events.split_off(kept);
+    if !later.is_empty() && first_violation(history, plan).is_none_or(|(it, _)| it != symptom) {
+        history.events.extend(later);
+    }
+}
+
+/// Computes the digest of the events. It skips notes, sources and the final text, so that new
+/// wording does not change the digest.
+fn digest(events: &[Line]) -> u64 {
+    let is_text = |line: &&Line| matches!(line.action, Action::Note { .. } | Action::End { .. });
+    let text = |line: &Line| Event { at_us: line.at_us, action: line.action.clone() }.to_string();
+    fingerprint(
+        events.iter().filter(|line| !is_text(line)).map(text).collect::<String>().as_bytes(),
+    )
 }

@@ -268,4 +268,17 @@ evidence! {
     Healthy { peers: Peers } "peers {peers} run and reach each other from now on"
     NoneOfThemLeads {} "still none of them leads"
     HasNotApplied { peer: Peer, command: String } "{peer} has still not applied {command:?}"
+    LeadsAfterOthers { peer: Peer, term: u64, others: u64 }
+        "{peer} wins term {term}, after {others} other elections without a fault"
+    AppliesSnapshot { peer: Peer, index: u64 } "{peer} applies a snapshot up to entry {index}"
+    RestartsWithSnapshot { peer: Peer, index: u64 }
+        "{peer} restarts with a saved snapshot up to entry {index}"
+    RestartsWithoutSnapshot { peer: Peer } "{peer} restarts with an empty snapshot"
+    KeepsBehindSnapshot { peer: Peer, entry: EntryId, replaced: EntryId }
+        "{peer} installs a snapshot over its {replaced}, but keeps {entry}"
+    HasSnapshotUpTo { peer: Peer, index: u64 } "{peer} has a snapshot up to entry {index}"
+    SendsSnapshot { peer: Peer, index: u64 } "{peer} sends a snapshot up to entry {index}"
+    SavesSnapshotBytes { peer: Peer, holds: u64 }
+        "{peer} saves snapshot bytes that hold {holds} entries"
+    GetsSnapshotBytes { peer: Peer, holds: u64 } "{peer} gets snapshot bytes that hold {holds} entries"
 }

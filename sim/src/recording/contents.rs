@@ -1,7 +1,7 @@
 //! Finds out which kinds of facts a recording contains. They decide which invariants can be judged.
 
 use super::checks::is_staged;
-use super::{Action, Event, MessageType, Recording};
+use super::{Action, Event, Header, MessageType, Recording};
 use crate::invariants::Invariant;
 
 /// A kind of facts that an invariant needs.
@@ -20,7 +20,7 @@ pub enum Content {
     Crashes,
     /// A cluster in which the test impersonates no peer.
     OwnCluster,
-    /// A list of members that holds for the whole run.
+    /// The members: all peers for the whole run, or those that `members` lines name.
     Members,
     /// Times by which a healthy cluster must have made progress.
     Deadlines,
@@ -28,6 +28,10 @@ pub enum Content {
     Clients,
     /// The data on disks and in snapshots. No recording contains it.
     Internals,
+    /// Snapshots that a state machine gets.
+    Snapshots,
+    /// Times that are no steps.
+    Clock,
 }
 
 /// A set of [`Content`]s.
@@ -35,10 +39,11 @@ pub enum Content {
 pub(super) struct Contents(u16);
 
 impl Contents {
-    pub(super) fn new(events: &[Event], members_change: bool) -> Self {
+    pub(super) fn new(events: &[Event], header: &Header) -> Self {
         let mut bits = 0;
         let mut add = |content: Content, has: bool| bits |= u16::from(has) << content as u16;
-        add(Content::Members, !members_change);
+        add(Content::Members, !header.members_change);
+        add(Content::Clock, !header.steps);
         let mut cases = events.split(|event| event.action == Action::Case);
         add(Content::OwnCluster, cases.any(|case| !case.is_empty() && !is_staged(case)));
         for event in events {
@@ -57,7 +62,9 @@ impl Contents {
                     add(Content::VoteResponses, grants);
                 }
                 Action::Log { .. } => add(Content::Logs, true),
+                Action::Apply { index, snapshot: true, .. } => add(Content::Snapshots, *index > 0),
                 Action::Apply { .. } => add(Content::Applies, true),
+                Action::Members { .. } => add(Content::Members, true),
                 Action::Crash { .. } => add(Content::Crashes, true),
                 Action::Expect { .. } => add(Content::Deadlines, true),
                 _ => {}
@@ -65,17 +72,16 @@ impl Contents {
         }
         Self(bits)
     }
-}
 
-impl Recording {
-    /// Returns true if some line has facts of this kind.
-    pub fn has(&self, content: Content) -> bool {
-        self.contents.0 & 1 << content as u16 != 0
+    pub(super) fn has(self, content: Content) -> bool {
+        self.0 & 1 << content as u16 != 0
     }
 
-    /// Returns a kind of facts that `invariant` needs and the recording lacks. None if the
-    /// invariant can be judged.
-    pub fn missing_for(&self, invariant: Invariant) -> Option<Content> {
+    pub(super) fn with(self, other: Self) -> Self {
+        Self(self.0 | other.0)
+    }
+
+    pub(super) fn missing_for(self, invariant: Invariant) -> Option<Content> {
         use Content::*;
         let needed: &[Content] = match invariant {
             Invariant::ElectionSafety => &[Terms, Roles],
@@ -94,13 +100,26 @@ impl Recording {
             | Invariant::Linearizability
             | Invariant::ExactlyOnce
             | Invariant::AcknowledgedWrites => &[Clients],
-            Invariant::SnapshotFidelity
-            | Invariant::Membership
+            Invariant::SnapshotFidelity => &[Snapshots],
+            Invariant::Quiet => &[Roles, Terms, Messages, Clock],
+            Invariant::Membership
             | Invariant::DiskMirror
             | Invariant::Determinism
-            | Invariant::Quiet
             | Invariant::Undisturbed => &[Internals],
         };
         [OwnCluster].iter().chain(needed).copied().find(|content| !self.has(*content))
+    }
+}
+
+impl Recording {
+    /// Returns true if some line has facts of this kind.
+    pub fn has(&self, content: Content) -> bool {
+        self.contents.has(content)
+    }
+
+    /// Returns a kind of facts that `invariant` needs and the recording lacks. None if the
+    /// invariant can be judged.
+    pub fn missing_for(&self, invariant: Invariant) -> Option<Content> {
+        self.contents.missing_for(invariant)
     }
 }

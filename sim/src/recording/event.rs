@@ -77,6 +77,46 @@ pub enum Action {
     Expect { since_us: u64, peers: Vec<u64>, command: Option<Arc<str>> },
     /// The test is over.
     End { passed: bool, text: String },
+    /// From now on, the peer counts these peers for a majority.
+    Members { peer: u64, voters: Vec<u64> },
+    /// The bytes of a snapshot should hold the state up to `index`, but hold it up to `holds`.
+    SnapshotBytes { peer: u64, index: u64, holds: u64, place: BytesIn },
+    /// A thread of the peer has been stuck for seconds, at the source of this line.
+    Blocked { peer: u64, how: Blockage },
+}
+
+/// The place where the bytes of a snapshot are wrong.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum BytesIn {
+    /// The peer has saved them.
+    Disk,
+    /// They came in the last snapshot that the peer received.
+    Message,
+    /// The peer has handed them to its service.
+    Service,
+}
+
+/// What a stuck thread did at a line.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Blockage {
+    /// It took the peer's lock there.
+    TookLock,
+    /// It waits there, and still holds the lock.
+    WaitsWithLock,
+    /// It waits there for the lock.
+    WaitsForLock,
+}
+
+impl BytesIn {
+    pub(super) const ALL: [Self; 3] = [Self::Disk, Self::Message, Self::Service];
+    /// The words of the format, in the order of `ALL`.
+    pub(super) const WORDS: &[&str] = &["disk", "message", "service"];
+}
+
+impl Blockage {
+    pub(super) const ALL: [Self; 3] = [Self::TookLock, Self::WaitsWithLock, Self::WaitsForLock];
+    /// The words of the format, in the order of `ALL`.
+    pub(super) const WORDS: &[&str] = &["took_lock", "waits_with_lock", "waits_for_lock"];
 }
 
 /// The state of a peer, without its log. None means unknown.
@@ -134,7 +174,10 @@ impl Action {
             | Self::Propose { peer, .. }
             | Self::Timeout { peer }
             | Self::Send { peer, .. }
-            | Self::Receive { peer, .. } => Some(peer),
+            | Self::Receive { peer, .. }
+            | Self::Members { peer, .. }
+            | Self::SnapshotBytes { peer, .. }
+            | Self::Blocked { peer, .. } => Some(peer),
             Self::Lost { .. }
             | Self::Reply { .. }
             | Self::Partition { .. }

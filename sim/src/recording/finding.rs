@@ -28,6 +28,16 @@ pub enum Symptom {
     AppliesOutOfOrder,
     NoLeader,
     NoAgreement,
+    OwnVoteGivenAway,
+    TailKept,
+    SnapshotGoesBack,
+    AppliesBehindSnapshot,
+    SnapshotNotApplied,
+    SnapshotNotSaved,
+    SnapshotErased,
+    WrongSnapshotSent,
+    WrongSnapshotApplied,
+    EndlessElections,
 }
 
 impl Symptom {
@@ -35,19 +45,27 @@ impl Symptom {
     pub fn invariant(self) -> Invariant {
         match self {
             Self::TwoLeaders => Invariant::ElectionSafety,
-            Self::TwoVotes | Self::VoteLost => Invariant::VoteOnce,
+            Self::TwoVotes | Self::VoteLost | Self::OwnVoteGivenAway => Invariant::VoteOnce,
             Self::TermLost | Self::TermFalls | Self::CommitFalls => Invariant::Monotonicity,
             Self::EntriesLost => Invariant::Outbox,
             Self::LeaderCutsLog => Invariant::LeaderAppendOnly,
             Self::CommittedEntryCut => Invariant::Truncation,
-            Self::LogsDiffer => Invariant::LogMatching,
+            Self::LogsDiffer | Self::TailKept => Invariant::LogMatching,
             Self::TermsOutOfOrder => Invariant::LogOrder,
             Self::LeaderLacksEntry => Invariant::LeaderCompleteness,
             Self::OldTermCommitted => Invariant::CommitRule,
             Self::CommitWithoutMajority | Self::FollowerCommitsAlone => Invariant::CommitDurability,
-            Self::CommitsDiffer | Self::AppliesDiffer | Self::AppliesOutOfOrder => {
-                Invariant::StateMachineSafety
-            }
+            Self::CommitsDiffer
+            | Self::AppliesDiffer
+            | Self::AppliesOutOfOrder
+            | Self::AppliesBehindSnapshot
+            | Self::SnapshotNotApplied => Invariant::StateMachineSafety,
+            Self::SnapshotGoesBack
+            | Self::SnapshotNotSaved
+            | Self::SnapshotErased
+            | Self::WrongSnapshotSent
+            | Self::WrongSnapshotApplied => Invariant::SnapshotFidelity,
+            Self::EndlessElections => Invariant::Quiet,
             Self::NoLeader => Invariant::MajorityProgress,
             Self::NoAgreement => Invariant::Convergence,
         }

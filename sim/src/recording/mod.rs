@@ -10,6 +10,9 @@
 //! | `order.rs`, `causality.rs`, `flights.rs` | sorts the lines, and matches sendings with arrivals |
 //! | `peer.rs`, `log.rs` | a peer whose state the lines set |
 //! | `checks/`, `finding.rs`, `contents.rs` | the invariants that can be judged from outside |
+//! | `stall/`, `connected.rs` | why a run without a broken safety invariant made no progress |
+//! | `verdict.rs`, `coverage.rs` | the result in one word, and what it covers |
+//! | `source.rs` | the user's lines behind a fact |
 //! | `import/` | traces of etcd raft, and plain logs |
 //! | `wording/` | events and findings in both languages, for the terminal and the page |
 //!
@@ -26,7 +29,9 @@
 
 mod causality;
 mod checks;
+mod connected;
 mod contents;
+pub(crate) mod coverage;
 mod event;
 mod finding;
 mod flights;
@@ -38,14 +43,18 @@ mod order;
 mod peer;
 mod problem;
 mod read;
-mod wording;
+pub(crate) mod source;
+pub(crate) mod stall;
+pub(crate) mod verdict;
+pub(crate) mod wording;
 mod write;
 
 use std::ops::Range;
 
 pub use self::contents::Content;
 use self::contents::Contents;
-pub use self::event::{Action, Entry, Event, Header, State, Vote};
+use self::coverage::{Course, Coverage};
+pub use self::event::{Action, Blockage, BytesIn, Entry, Event, Header, State, Vote};
 pub use self::finding::{Finding, Sighting, Symptom};
 pub(crate) use self::flights::Flight;
 use self::flights::Flights;
@@ -56,6 +65,9 @@ pub use self::message::{Message, MessageType};
 pub use self::peer::{Observation, RecordedPeer};
 pub use self::problem::{Problem, RecordingError};
 pub use self::read::Reader;
+use self::source::Source;
+pub(crate) use self::source::{Line, Origin};
+use self::stall::Stall;
 use crate::invariants::Violation;
 use crate::scenario::moment::Moment;
 
@@ -74,7 +86,10 @@ pub const PEERS_MAX: usize = crate::scenario::STORES_MAX;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Recording {
     header: Header,
+    origin: Origin,
     events: Vec<Event>,
+    /// The source of each event.
+    sources: Vec<Option<Source>>,
     /// The first line of each change. A world handles each change as one event.
     changes: Vec<usize>,
     pub(crate) flights: Flights,
@@ -83,6 +98,8 @@ pub struct Recording {
     findings: Vec<Finding>,
     violations: Vec<Violation>,
     is_staged: bool,
+    coverage: Coverage,
+    stall: Option<Stall>,
 }
 
 impl Recording {
@@ -104,31 +121,50 @@ impl Recording {
 
     /// As [`new`](Self::new), for events from a file that had these problems.
     #[doc(hidden)]
-    pub fn with_problems(
+    pub fn with_problems(header: Header, events: Vec<Event>, problems: Vec<Problem>) -> Self {
+        let lines = events.into_iter().map(Line::from).collect();
+        Self::of_lines(header, Origin::default(), lines, problems)
+    }
+
+    pub(crate) fn of_lines(
         mut header: Header,
-        mut events: Vec<Event>,
+        origin: Origin,
+        mut lines: Vec<Line>,
         mut problems: Vec<Problem>,
     ) -> Self {
-        problems.extend(order::keep_in_range(&mut events));
-        problems.extend(order::list_peers(&mut header, &mut events));
-        let (flights, unmatched) = Flights::new(&mut events);
+        problems.extend(order::keep_in_range(&mut lines));
+        problems.extend(order::list_peers(&mut header, &mut lines));
+        let (flights, unmatched) = Flights::new(&mut lines);
         problems.extend(unmatched);
         header.incomplete |= !problems.is_empty();
+        let changes = order::changes(&lines);
+        let split = |Line { at_us, action, source }| (Event { at_us, action }, source);
+        let (events, sources): (Vec<_>, _) = lines.into_iter().map(split).unzip();
         let mut recording = Self {
-            changes: order::changes(&events),
-            contents: Contents::new(&events, header.members_change),
+            changes,
+            contents: Contents::new(&events, &header),
             header,
+            origin,
             events,
+            sources,
             flights,
             problems,
             findings: Vec::new(),
             violations: Vec::new(),
             is_staged: false,
+            coverage: Coverage::default(),
+            stall: None,
         };
         (recording.findings, recording.is_staged) = checks::judge(&recording);
         recording.violations =
             recording.findings.iter().map(|found| found.violation.clone()).collect();
+        recording.coverage = Coverage::new(&recording);
+        recording.stall = Stall::find(&recording);
         recording
+    }
+
+    fn course(&self) -> Course {
+        Course::of(&self.header.made_by)
     }
 
     /// The header of the recording. It lists all peers, in ascending order.
@@ -232,6 +268,12 @@ impl Recording {
     #[doc(hidden)]
     pub fn events_of(&self, event: u64) -> &[Event] {
         &self.events[self.lines_of(event)]
+    }
+
+    /// The moment just after the event at this position.
+    fn moment_of(&self, line: usize) -> Moment {
+        let events = self.changes.partition_point(|first| *first <= line) as u64;
+        Moment { events, at_us: self.events[line].at_us }
     }
 
     pub(crate) fn lines_of(&self, event: u64) -> Range<usize> {

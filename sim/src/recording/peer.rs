@@ -22,6 +22,8 @@ pub struct RecordedPeer {
     pub error: Option<Arc<str>>,
     /// The answers to the peer's vote requests in this term, with the ids of their senders.
     pub votes: Vec<(u64, bool)>,
+    /// The numbers of the peers that it counts for a majority; none if no line names them.
+    pub(super) voters: Option<Arc<[u64]>>,
     has_run: bool,
 }
 
@@ -77,6 +79,7 @@ impl RecordedPeer {
             Action::Snapshot { index, .. } if index == self.log.snapshot_index() => return,
             Action::Snapshot { index, term, .. } => self.log.compact(index, term),
             Action::Apply { index, .. } => self.applied = Some(index),
+            Action::Members { ref voters, .. } => self.voters = Some(voters[..].into()),
             _ => {}
         }
         seen.push(Observation::Line(action.clone()));

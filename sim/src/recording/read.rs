@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use raft_core::StateRole;
 
+use super::source::{Origin, Source};
 use super::{
-    Action, EVENTS_MAX, Entry, Event, Header, Message, MessageType, Problem, Recording,
-    RecordingError, State, VERSION, Vote,
+    Action, Blockage, BytesIn, EVENTS_MAX, Entry, Header, Line, Message, MessageType, Problem,
+    Recording, RecordingError, State, VERSION, Vote,
 };
 use crate::input::json::{JsonError, JsonKind, JsonProblem, Node, Parser, Value};
 use crate::scenario::moment::Moment;
@@ -32,13 +33,19 @@ const ACTIONS: &[&str] = &[
     "case",
     "expect",
     "end",
+    "members",
+    "snapshot_bytes",
+    "blocked",
 ];
+/// A source names at most this many places.
+const PLACES_MAX: usize = 4;
 
 /// Reads a recording line by line, so that a page can pause in between.
 #[derive(Debug, Default)]
 pub struct Reader {
     header: Header,
-    events: Vec<Event>,
+    origin: Origin,
+    events: Vec<Line>,
     lines: usize,
     other_version: Option<u64>,
     damaged: u64,
@@ -77,8 +84,8 @@ impl Reader {
                 Some(other) => self.other_version = Some(other),
                 None if self.events.len() == EVENTS_MAX => self.too_long = true,
                 None => {
-                    let action = Action::read(&node)?;
-                    self.events.push(Event { at_us: required(&node, "at", time)?, action });
+                    let line = Line::read(&node)?;
+                    self.events.push(Line { at_us: required(&node, "at", time)?, ..line });
                 }
             }
         }
@@ -101,7 +108,7 @@ impl Reader {
             let events = required(moment, "events", number)?;
             header.open_at = Some(Moment { events, at_us: required(moment, "at_us", number)? });
         }
-        Ok(())
+        self.origin.read(node)
     }
 
     /// Orders and judges the events.
@@ -122,13 +129,48 @@ impl Reader {
             self.too_long.then_some(Problem::TooLong),
         ];
         let problems = problems.into_iter().flatten().collect();
-        Ok(Recording::with_problems(self.header, self.events, problems))
+        Ok(Recording::of_lines(self.header, self.origin, self.events, problems))
     }
 }
 
-impl Action {
-    /// Reads the action of a line. The caller reads the line's time, `at`.
+impl Origin {
+    fn read(&mut self, node: &Node<'_>) -> Result<()> {
+        self.package = optional(node, "package", text)?.unwrap_or(self.package.clone());
+        self.hidden_faults |= optional(node, "hidden_faults", flag)? == Some(true);
+        if let Some(&[understood, all]) = optional(node, "understood", numbers)?.as_deref() {
+            self.understood = Some([understood, all]);
+        }
+        if let Some(Value::Object(quotes)) = node.get("quotes").map(|quotes| &quotes.value) {
+            for (place, line) in quotes {
+                self.quotes.insert(place.to_string(), text(line)?);
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Line {
+    /// Reads a line without its time. The caller reads `at`.
     pub(crate) fn read(node: &Node<'_>) -> Result<Self> {
+        Ok(Self {
+            at_us: 0,
+            action: Action::read(node)?,
+            source: node.get("source").and_then(source),
+        })
+    }
+}
+
+/// Version 0.2.0 skipped this field, so a value of another form is no damage.
+fn source(node: &Node<'_>) -> Option<Source> {
+    let places = match &node.value {
+        Value::List(places) => &places[..places.len().min(PLACES_MAX)],
+        _ => std::slice::from_ref(node),
+    };
+    places.iter().map(|place| Some(place.text()?.into())).collect()
+}
+
+impl Action {
+    fn read(node: &Node<'_>) -> Result<Self> {
         let must = |name| required(node, name, number);
         let may = |name| optional(node, name, number);
         let peer = || must("peer");
@@ -181,6 +223,30 @@ impl Action {
                 let text = optional(node, "text", text)?.unwrap_or_default();
                 Self::End { passed: required(node, "passed", flag)?, text }
             }
+            other => Self::read_rare(node, other)?,
+        })
+    }
+
+    fn read_rare(node: &Node<'_>, name: &str) -> Result<Self> {
+        let must = |name| required(node, name, number);
+        let choice = |name, words: &'static [&'static str]| {
+            let given = required(node, name, word)?;
+            words.iter().position(|it| *it == given).ok_or_else(|| unknown(node, &given, words))
+        };
+        Ok(match name {
+            "members" => {
+                Self::Members { peer: must("peer")?, voters: required(node, "voters", numbers)? }
+            }
+            "snapshot_bytes" => Self::SnapshotBytes {
+                peer: must("peer")?,
+                index: must("index")?,
+                holds: must("holds")?,
+                place: BytesIn::ALL[choice("in", BytesIn::WORDS)?],
+            },
+            "blocked" => Self::Blocked {
+                peer: must("peer")?,
+                how: Blockage::ALL[choice("how", Blockage::WORDS)?],
+            },
             other => return Err(unknown(node, other, ACTIONS)),
         })
     }

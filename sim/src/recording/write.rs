@@ -4,7 +4,10 @@ use std::fmt::{self, Display};
 
 use raft_core::StateRole;
 
-use super::{Action, Entry, Event, Header, Message, Recording, State, VERSION, Vote};
+use super::source::Origin;
+use super::{
+    Action, Blockage, BytesIn, Entry, Event, Header, Message, Recording, State, VERSION, Vote,
+};
 
 /// The fields of a line after its first one.
 #[derive(Default)]
@@ -113,6 +116,16 @@ fn fields(action: &Action) -> Fields {
             .json("peers", &list(peers, u64::to_string))
             .text("command", command.as_deref()),
         Action::End { passed, text } => line("end").json("passed", passed).text("text", Some(text)),
+        Action::Members { voters, .. } => {
+            line("members").json("voters", &list(voters, u64::to_string))
+        }
+        Action::SnapshotBytes { index, holds, place, .. } => line("snapshot_bytes")
+            .json("index", index)
+            .json("holds", holds)
+            .text("in", Some(BytesIn::WORDS[*place as usize])),
+        Action::Blocked { how, .. } => {
+            line("blocked").text("how", Some(Blockage::WORDS[*how as usize]))
+        }
     }
 }
 
@@ -140,10 +153,32 @@ impl Display for Header {
     }
 }
 
+/// A further first line, without a line break.
+impl Display for Origin {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let quote =
+            |(place, text): (&String, &String)| format!("{}:{}", quoted(place), quoted(text));
+        let quotes = self.quotes.iter().map(quote).collect::<Vec<_>>().join(",");
+        let fields = Fields::default()
+            .text("package", Some(&*self.package).filter(|text| !text.is_empty()))
+            .flag("hidden_faults", self.hidden_faults)
+            .known("understood", self.understood.map(|counts| list(&counts, u64::to_string)))
+            .known("quotes", (!quotes.is_empty()).then(|| format!("{{{quotes}}}")));
+        write!(f, "{{\"recording\":{VERSION}{}}}", fields.0)
+    }
+}
+
 /// Writes the whole file. Reading the file gives the same recording, with the same moments.
 impl Display for Recording {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{}", self.header)?;
-        self.events.iter().try_for_each(|event| writeln!(f, "{event}"))
+        if self.origin != Origin::default() {
+            writeln!(f, "{}", self.origin)?;
+        }
+        self.events.iter().zip(&self.sources).try_for_each(|(event, source)| {
+            let source = source.as_deref().map(|places| list(places, |place| quoted(place)));
+            let fields = fields(&event.action).known("source", source);
+            writeln!(f, "{{\"at\":{}{}}}", event.at_us, fields.0)
+        })
     }
 }

@@ -38,7 +38,7 @@ pub(crate) fn lessons_for_symptom(symptom: Symptom) -> Vec<&'static Lesson> {
     use Symptom::*;
     let ids: &[&str] = match symptom {
         TwoLeaders => &["late-vote"],
-        TwoVotes | VoteLost | TermLost => &["lost-vote"],
+        TwoVotes | OwnVoteGivenAway | VoteLost | TermLost => &["lost-vote"],
         EntriesLost => &["power-cut"],
         CommittedEntryCut => &["shrinking-log"],
         LeaderLacksEntry => &["newer-log"],
@@ -47,6 +47,15 @@ pub(crate) fn lessons_for_symptom(symptom: Symptom) -> Vec<&'static Lesson> {
         FollowerCommitsAlone | CommitsDiffer => &["heartbeat-check"],
         LogsDiffer | TermsOutOfOrder | NoAgreement => &["log-repair"],
         NoLeader => &["timer-restart", "split-vote"],
+        EndlessElections => &["timer-restart"],
+        TailKept
+        | SnapshotGoesBack
+        | AppliesBehindSnapshot
+        | SnapshotNotApplied
+        | SnapshotNotSaved
+        | SnapshotErased
+        | WrongSnapshotSent
+        | WrongSnapshotApplied => &["snapshot"],
         TermFalls | CommitFalls | LeaderCutsLog | AppliesDiffer | AppliesOutOfOrder => &[],
     };
     ids.iter().filter_map(|id| Lesson::by_id(id)).collect()

@@ -7,7 +7,7 @@ use crate::foreign::error::ChildError;
 use crate::foreign::prints::shortened;
 use crate::foreign::protocol::{Answer, Hello, Question};
 use crate::foreign::stored::Exchange;
-use crate::recording::{Action, Event};
+use crate::recording::{Action, Line};
 
 /// The limit for the total size of a run's answers. A usual run needs less than 1 % of it.
 const ANSWER_BYTES_MAX: usize = 48 << 20;
@@ -37,7 +37,7 @@ impl Cluster<'_> {
             }
             _ => None,
         };
-        let own_line = own_line.map(|action| Event { at_us, action });
+        let own_line = own_line.map(|action| Line::new(at_us, action));
         // If the child dies, the recording should show its last input.
         let Answer { mut events, saving, stopped_us, error } = self
             .exchange(at_us, question)
@@ -79,7 +79,7 @@ impl Cluster<'_> {
     }
 
     /// Records an event and applies its effect to the cluster.
-    fn take(&mut self, event: Event) -> Result<(), ChildError> {
+    fn take(&mut self, event: Line) -> Result<(), ChildError> {
         let Some(number) = event.action.peer() else {
             self.history.events.push(event);
             return Ok(());
@@ -92,6 +92,7 @@ impl Cluster<'_> {
                 peer.term = state.term.unwrap_or(peer.term);
                 peer.role = state.role.or(peer.role);
             }
+            Action::Snapshot { index, .. } => self.peer_mut(id).snapshot = *index,
             Action::Apply { command, .. } => {
                 self.peer_mut(id).applied.extend(command.clone());
                 let compacts = self.compacts && self.history.hello.snapshots;
@@ -113,6 +114,7 @@ impl Cluster<'_> {
                     self.schedule(self.now_us + 1_000, Task::Lose { id: *message_id });
                     return Ok(());
                 };
+                self.refusals.count(number, *message_id, message)?;
                 self.send(*message_id, id, to, message);
             }
             Action::Crash { error, .. } => {

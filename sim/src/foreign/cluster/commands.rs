@@ -85,8 +85,8 @@ impl Cluster<'_> {
         self.record(Action::Heal);
     }
 
-    /// Ends all faults of the network, of disks and of clocks, and makes the network fast.
-    pub(in crate::foreign) fn end_faults(&mut self) {
+    /// Ends all faults of the network, of disks, clocks and services, and makes the network fast.
+    pub(in crate::foreign) fn end_faults(&mut self) -> Result<(), ChildError> {
         self.network.heal_all();
         self.network.set(Links::All, LinkFault::Delay { span: super::FAST_LATENCY });
         (self.gate, self.compacts) = (None, false);
@@ -96,5 +96,6 @@ impl Cluster<'_> {
         for peer in &mut self.peers {
             (peer.slow_sync, peer.clock_permille) = (None, None);
         }
+        self.end_service_delays()
     }
 }

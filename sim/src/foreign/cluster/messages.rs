@@ -81,6 +81,7 @@ impl Cluster<'_> {
         let keep = self.flights.get(&id).is_some_and(|flight| flight.copies > 1);
         let is_done = self.ask(at_us, Question::Deliver { peer, id, keep })?;
         if is_done {
+            self.refusals.arrive(id);
             self.end_copy(id, true);
         }
         Ok(is_done)

@@ -6,6 +6,8 @@
 mod answers;
 mod commands;
 mod messages;
+mod refusals;
+mod service;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -13,10 +15,12 @@ use std::sync::Arc;
 use raft_core::StateRole;
 
 pub(super) use self::messages::Flight;
+use self::refusals::Refusals;
+pub(super) use self::service::Service;
 use super::error::ChildError;
 use super::protocol::{Child, Hello, Question};
 use super::stored::Exchange;
-use crate::recording::{Action, Event};
+use crate::recording::{Action, Line};
 use crate::scenario::message_filter::{ActiveFilters, FilterAction};
 use crate::scenario::rng::WorldRng;
 use crate::scenario::{Scenario, Settings, Span};
@@ -74,6 +78,8 @@ pub(super) struct Peer {
     pub(super) role: Option<StateRole>,
     /// The commands that the peer has applied since its start.
     pub(super) applied: BTreeSet<Arc<str>>,
+    /// The index of the snapshot in its log.
+    pub(super) snapshot: u64,
     is_saving: bool,
     waiting: VecDeque<Input>,
     slow_sync: Option<Span>,
@@ -84,7 +90,7 @@ pub(super) struct Peer {
 #[derive(Debug, Default)]
 pub(super) struct History {
     pub(super) hello: Hello,
-    pub(super) events: Vec<Event>,
+    pub(super) events: Vec<Line>,
     pub(super) exchanges: Vec<Exchange>,
     pub(super) unanswered: Option<ChildError>,
     /// The first receiver that a message named and that is not a peer of the cluster.
@@ -112,6 +118,8 @@ pub(super) struct Cluster<'a> {
     queue: BTreeMap<(u64, u64), Task>,
     planned: u64,
     answer_bytes: usize,
+    refusals: Refusals,
+    services: Vec<Service>,
 }
 
 impl<'a> Cluster<'a> {
@@ -135,6 +143,8 @@ impl<'a> Cluster<'a> {
             queue: BTreeMap::new(),
             planned: 0,
             answer_bytes: 0,
+            refusals: Refusals::default(),
+            services: scenario.peer_ids().map(|_| Service::default()).collect(),
         }
     }
 
@@ -170,7 +180,7 @@ impl<'a> Cluster<'a> {
     }
 
     pub(super) fn record(&mut self, action: Action) {
-        self.history.events.push(Event { at_us: self.now_us, action });
+        self.history.events.push(Line::new(self.now_us, action));
     }
 
     /// Records a note from the simulator. In `text`, `n1` means the peer with id 1.

@@ -2,7 +2,7 @@
 
 use super::steps::{HEARTBEAT_US, ROUND_TRIP_US, Step};
 use crate::foreign::cluster::{Cluster, Flight};
-use crate::foreign::recovery::expect_progress;
+use crate::foreign::recovery::{expect_progress, expect_progress_since};
 use crate::recording::MessageType::{Append, Heartbeat, Vote, VoteResponse};
 use crate::scenario::message_filter::FilterAction;
 
@@ -100,4 +100,11 @@ pub(super) fn deaf_leader(cluster: &mut Cluster<'_>) -> Step {
     cluster.lose(move |it| it.to == old || (it.from == old && it.message.term != Some(old_term)));
     cluster.restart(leader)?;
     Ok(expect_progress(cluster, &[second, third])?)
+}
+
+pub(super) fn quiet(cluster: &mut Cluster<'_>) -> Step {
+    const QUIET_US: u64 = 20_000_000;
+    let since_us = cluster.now_us;
+    cluster.run_for(QUIET_US)?;
+    Ok(expect_progress_since(cluster, &[1, 2, 3], since_us)?)
 }

@@ -5,11 +5,39 @@
 
 mod elections;
 mod logs;
+mod snapshots;
 mod steps;
 
+use self::Feature::{Service, Snapshots};
 use self::steps::{Halt, Step};
 use super::cluster::Cluster;
 use super::error::ChildError;
+use super::protocol::Hello;
+
+/// An optional part of the protocol, which a program announces in its answer to `hello`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Feature {
+    /// Its peers take snapshots.
+    Snapshots,
+    /// Its peers have services that can be slow.
+    Service,
+}
+
+impl Feature {
+    pub(super) const ALL: [Self; 2] = [Snapshots, Service];
+
+    pub(super) fn is_in(self, hello: &Hello) -> bool {
+        match self {
+            Snapshots => hello.snapshots,
+            Service => hello.service,
+        }
+    }
+}
+
+/// What a program must announce for a scenario to run.
+pub fn needs_of(directed: &Directed) -> &'static [Feature] {
+    directed.needs
+}
 
 /// A directed scenario.
 #[derive(Clone, Copy, Debug)]
@@ -19,90 +47,202 @@ pub struct Directed {
     /// The situation in one sentence.
     pub about: &'static str,
     pub(super) peers: u64,
+    needs: &'static [Feature],
     script: fn(&mut Cluster<'_>) -> Step,
 }
 
 impl Directed {
     /// All directed scenarios. The simplest come first, because their recordings are the easiest to
     /// understand.
-    pub const ALL: [Self; 13] = [
+    pub const ALL: [Self; 27] = [
         Self {
             name: "two-candidates",
             about: "Two candidates of one term ask the same voter.",
             peers: 3,
+            needs: &[],
             script: elections::two_candidates,
         },
         Self {
             name: "voter-restarts",
             about: "A voter restarts between the requests of two candidates of one term.",
             peers: 3,
+            needs: &[],
             script: elections::voter_restarts,
         },
         Self {
             name: "late-candidate",
             about: "A voter hears from its leader, then from another candidate of that term.",
             peers: 3,
+            needs: &[],
             script: elections::late_candidate,
         },
         Self {
             name: "all-restart",
             about: "All peers restart after they have committed commands.",
             peers: 3,
+            needs: &[],
             script: logs::all_restart,
         },
         Self {
             name: "late-append",
             about: "An append arrives after a newer one.",
             peers: 3,
+            needs: &[],
             script: logs::late_append,
         },
         Self {
             name: "late-answer",
             about: "The answer to an append arrives when the leader's log has grown.",
             peers: 3,
+            needs: &[],
             script: logs::late_answer,
         },
         Self {
             name: "late-vote",
             about: "A vote arrives when its candidate is in a later term, which has a leader.",
             peers: 3,
+            needs: &[],
             script: elections::late_vote,
         },
         Self {
             name: "old-entries",
             about: "A new leader replicates entries of an older term, as in figure 8 of the paper.",
             peers: 3,
+            needs: &[],
             script: logs::old_entries,
         },
         Self {
             name: "stale-candidate",
             about: "A candidate has the longest log, but lacks a committed entry.",
             peers: 3,
+            needs: &[],
             script: logs::stale_candidate,
         },
         Self {
             name: "old-leader-returns",
             about: "An old leader returns with entries that must be replaced, then restarts.",
             peers: 3,
+            needs: &[],
             script: logs::old_leader_returns,
         },
         Self {
             name: "stale-tail",
             about: "A leader's only follower has a log that begins right and ends wrong.",
             peers: 3,
+            needs: &[],
             script: logs::stale_tail,
         },
         Self {
             name: "answer-of-old-term",
             about: "The answer to an append arrives when its leader leads again, with another log.",
             peers: 5,
+            needs: &[],
             script: logs::answer_of_old_term,
         },
         Self {
             name: "deaf-leader",
             about: "A majority must elect while an old leader, which hears nothing, keeps sending.",
             peers: 3,
+            needs: &[],
             script: elections::deaf_leader,
+        },
+        Self {
+            name: "quiet",
+            about: "No fault happens for 20 seconds.",
+            peers: 3,
+            needs: &[],
+            script: elections::quiet,
+        },
+        Self {
+            name: "snapshot-install",
+            about: "A follower misses entries, and gets a snapshot instead.",
+            peers: 3,
+            needs: &[Snapshots],
+            script: snapshots::install,
+        },
+        Self {
+            name: "snapshot-restart",
+            about: "All peers take a snapshot, go on, and restart.",
+            peers: 3,
+            needs: &[Snapshots],
+            script: snapshots::restart,
+        },
+        Self {
+            name: "install-restart",
+            about: "A follower restarts right after it has installed a snapshot.",
+            peers: 3,
+            needs: &[Snapshots],
+            script: snapshots::restart_after_install,
+        },
+        Self {
+            name: "snapshot-passed-on",
+            about: "A peer passes on a snapshot that it has installed, and one that it has loaded.",
+            peers: 3,
+            needs: &[Snapshots],
+            script: snapshots::passed_on,
+        },
+        Self {
+            name: "late-snapshot",
+            about: "A snapshot arrives when the follower has applied later entries.",
+            peers: 3,
+            needs: &[Snapshots],
+            script: snapshots::late,
+        },
+        Self {
+            name: "overtaken-snapshot",
+            about: "A snapshot arrives after a newer one.",
+            peers: 3,
+            needs: &[Snapshots],
+            script: snapshots::overtaken,
+        },
+        Self {
+            name: "late-snapshot-answer",
+            about: "The answer to a snapshot arrives when the leader has a newer one.",
+            peers: 3,
+            needs: &[Snapshots],
+            script: snapshots::late_answer,
+        },
+        Self {
+            name: "snapshot-over-tail",
+            about: "A snapshot ends in the middle of a deposed leader's entries.",
+            peers: 3,
+            needs: &[Snapshots],
+            script: snapshots::over_tail,
+        },
+        Self {
+            name: "snapshot-before-tail",
+            about: "A snapshot arrives when the follower has confirmed later entries.",
+            peers: 3,
+            needs: &[Snapshots],
+            script: snapshots::before_tail,
+        },
+        Self {
+            name: "append-below-snapshot",
+            about: "Appends begin below the follower's snapshot.",
+            peers: 3,
+            needs: &[Snapshots],
+            script: snapshots::append_below,
+        },
+        Self {
+            name: "snapshot-lost",
+            about: "A snapshot is lost, and then the answer to the next one.",
+            peers: 3,
+            needs: &[Snapshots],
+            script: snapshots::lost,
+        },
+        Self {
+            name: "slow-service",
+            about: "A slow service takes a snapshot while more entries wait for it.",
+            peers: 3,
+            needs: &[Snapshots, Service],
+            script: snapshots::slow_service,
+        },
+        Self {
+            name: "snapshot-in-batch",
+            about: "A snapshot arrives while earlier entries wait for the service.",
+            peers: 3,
+            needs: &[Snapshots, Service],
+            script: snapshots::in_batch,
         },
     ];
 
@@ -118,6 +258,9 @@ impl Directed {
     /// Runs the scenario's script. Returns false if the peers did not reach the situation that
     /// `about` describes.
     pub(super) fn execute(self, cluster: &mut Cluster<'_>) -> Result<bool, ChildError> {
+        if !self.needs.iter().all(|feature| feature.is_in(&cluster.history.hello)) {
+            return Ok(false);
+        }
         cluster.note(self.about);
         match (self.script)(cluster) {
             Ok(()) => cluster.run_for(steps::HEARTBEAT_US).map(|()| true),

@@ -7,7 +7,7 @@ use raft_core::EntryId;
 use super::{Change, EventAtPeer, Findings};
 use crate::invariants::Evidence;
 use crate::invariants::evidence::{Peer, Peers};
-use crate::recording::{Content, Observation, Symptom};
+use crate::recording::{Action, Observation, Symptom};
 
 /// The first commit of each index.
 #[derive(Default)]
@@ -29,6 +29,11 @@ impl Commit {
 }
 
 impl Commits {
+    /// The committed entry at this index, with the fact of its first commit.
+    pub(super) fn first_of(&self, index: u64) -> Option<(EntryId, (EventAtPeer, Evidence))> {
+        self.0.get(&index).map(|commit| (commit.entry, commit.fact()))
+    }
+
     pub(super) fn check(&mut self, change: &Change<'_>, findings: &mut Findings<'_>) {
         for seen in change.seen {
             if let Observation::Removed { first, .. } = *seen {
@@ -99,14 +104,25 @@ impl Commits {
     }
 }
 
+/// The peers that count for the change's majority. None if they are unknown, or if the change also
+/// changes them: then it may have counted the old or the new ones.
+fn voters<'a>(change: &'a Change<'_>) -> Option<&'a [u64]> {
+    let header = &change.recording.header;
+    let is_members = |seen: &Observation| matches!(seen, Observation::Line(Action::Members { .. }));
+    let fixed = (!header.members_change).then_some(&header.peers[..]);
+    change.peer.voters.as_deref().or(fixed).filter(|_| !change.seen.iter().any(is_members))
+}
+
 /// Checks a commit that no peer knew of before.
 fn check_decision(change: &Change<'_>, commit: Commit, findings: &mut Findings<'_>) {
     let Commit { place, entry, in_term } = commit;
-    let lacking = (1..).zip(change.peers).filter(|(_, peer)| peer.log.lacks(entry));
-    let lacking: Vec<u64> = lacking.map(|(id, _)| id).collect();
+    let voters = voters(change);
+    let all = (1..).zip(change.peers).filter(|(_, peer)| peer.log.lacks(entry)).map(|(id, _)| id);
+    let is_voter = |id: &u64| voters.is_none_or(|it| it.contains(&change.recording.number_of(*id)));
+    let lacking: Vec<u64> = all.filter(is_voter).collect();
     // An entry that all peers have is safe whatever its term (section 5.4.2).
     let Some(&id) = lacking.first() else { return };
-    if lacking.len() * 2 >= change.peers.len() && change.recording.has(Content::Members) {
+    if voters.is_some_and(|voters| lacking.len() * 2 >= voters.len()) {
         let symptom = match change.peer.leads() {
             true => Symptom::CommitWithoutMajority,
             false => Symptom::FollowerCommitsAlone,

@@ -69,7 +69,13 @@ impl Elections {
         for ballot in ballots.chain(self.ballot_in_state(change)) {
             let first = *self.votes.entry((place.id, ballot.term)).or_insert(ballot);
             if first.candidate != ballot.candidate {
-                findings.add(Symptom::TwoVotes, None, [first.fact(), ballot.fact()]);
+                let has_led = self.leaders.get(&ballot.term).is_some_and(|it| it.id == place.id);
+                let gave_up = first.candidate == place.id
+                    && !has_led
+                    && change.peer.state.role == Some(StateRole::Follower)
+                    && change.before.role == Some(StateRole::Follower);
+                let symptom = if gave_up { Symptom::OwnVoteGivenAway } else { Symptom::TwoVotes };
+                findings.add(symptom, None, [first.fact(), ballot.fact()]);
             }
         }
         if let Some(term) = change.won_term() {

@@ -4,30 +4,16 @@
 //! checks here see only some facts, and must accept every correct Raft. So a check fails only if
 //! two recorded facts contradict each other, never because a fact is unknown.
 //!
-//! | invariant | broken if |
-//! | --- | --- |
-//! | election safety | two peers lead one term |
-//! | one vote a term | a peer sends two votes, or restarts without the one that it sent |
-//! | leader append-only | a leader removes an entry |
-//! | truncation | a peer removes a committed entry |
-//! | log matching | entries of one index and term differ in their command or in the term before |
-//! | log order | terms fall along a log |
-//! | leader completeness | a new leader lacks a committed entry |
-//! | commit rule | a leader commits an entry of an older term while some peer lacks it |
-//! | commit durability | an entry is committed without a majority |
-//! | state machine safety | peers commit or apply two entries at one index, or apply out of order |
-//! | monotonicity | a term or a commit index falls; a peer restarts below a term that it sent |
-//! | outbox | a peer restarts without an entry that it acknowledged |
-//! | majority progress, convergence | an `expect` line does not hold |
-//!
-//! Each invariant is reported once. The page and `raft-sim play` name the invariants for which a
-//! recording has too few facts.
+//! `docs/recording.md` lists when each invariant counts as broken. Each is reported once.
 
+mod applies;
 mod commits;
 mod elections;
 mod logs;
 mod progress;
+mod quiet;
 mod restarts;
+mod snapshots;
 
 use raft_core::{EntryId, StateRole};
 
@@ -57,6 +43,8 @@ struct Change<'a> {
     recording: &'a Recording,
     place: EventAtPeer,
     before: State,
+    /// If the change takes a snapshot: the entries that the peer had at and after its index.
+    around_snapshot: Option<(EntryId, EntryId)>,
     peer: &'a RecordedPeer,
     peers: &'a [RecordedPeer],
     seen: &'a [Observation],
@@ -159,7 +147,7 @@ struct Checks {
     elections: elections::Elections,
     logs: logs::Logs,
     commits: commits::Commits,
-    applies: progress::Applies,
+    applies: applies::Applies,
 }
 
 impl Checks {
@@ -171,6 +159,7 @@ impl Checks {
         }
         self.restarts.check(change, findings);
         self.elections.check(change, findings);
+        snapshots::check(change, &self.commits, findings);
         self.logs.check(change, findings);
         self.commits.check(change, findings);
         self.applies.check(change, findings);
@@ -191,8 +180,9 @@ pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, bool) {
     let mut peers = vec![RecordedPeer::default(); recording.header.peers.len()];
     let (mut checks, mut seen) = (Checks::default(), Vec::new());
     let mut skips = is_staged(&recording.events);
-    let mut has_skipped = skips;
+    let (mut has_skipped, mut quiet) = (skips, quiet::Quiet::new(recording));
     for event in 1..=recording.end().events {
+        quiet.watch(recording, event);
         let lines = recording.events_of(event);
         let Some(number) = lines[0].action.peer() else {
             if lines[0].action == Action::Case {
@@ -210,14 +200,17 @@ pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, bool) {
         let peer = &mut peers[position(place.id)];
         let starts = matches!(lines[0].action, Action::Start { .. });
         let before = if starts { State::default() } else { peer.state };
+        let around_snapshot = snapshots::entries_around(lines, &peer.log).filter(|_| !starts);
         seen.clear();
         for line in lines {
             peer.follow(&line.action, &mut seen);
         }
         let peer = &peers[position(place.id)];
-        let change = Change { recording, place, before, peer, peers: &peers, seen: &seen };
+        let change =
+            Change { recording, place, before, around_snapshot, peer, peers: &peers, seen: &seen };
         if !skips {
             checks.check(&change, &mut findings);
+            quiet.check(&change, &mut findings);
         }
     }
     (findings.all, has_skipped)

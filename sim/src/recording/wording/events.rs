@@ -3,7 +3,7 @@
 use raft_core::{EntryId, StateRole};
 
 use super::{known, listed};
-use crate::recording::{Action, Message, MessageType, Observation};
+use crate::recording::{Action, Blockage, Message, MessageType, Observation};
 use crate::scenario::wording::{TextStyle, say};
 
 impl Observation {
@@ -87,6 +87,33 @@ fn role(
     }
 }
 
+impl Blockage {
+    pub(super) fn sentence(self, peer: u64, style: TextStyle) -> String {
+        match self {
+            Self::TookLock => {
+                say!(
+                    style,
+                    "A thread of peer {peer} took the lock",
+                    "节点 {peer} 的一个线程取得了锁"
+                )
+            }
+            Self::WaitsWithLock => say!(
+                style,
+                "A thread of peer {peer} waits while it holds the lock",
+                "节点 {peer} 的一个线程持有锁并在等待"
+            ),
+            Self::WaitsForLock => {
+                say!(
+                    style,
+                    "A thread of peer {peer} waits for the lock",
+                    "节点 {peer} 的一个线程在等锁"
+                )
+            }
+        }
+    }
+}
+
+#[expect(clippy::too_many_lines, reason = "a table")]
 fn line(action: &Action, style: TextStyle) -> String {
     match action {
         Action::Crash { peer, error: None } => {
@@ -100,6 +127,9 @@ fn line(action: &Action, style: TextStyle) -> String {
             "Peer {peer} has a snapshot up to entry {index}",
             "节点 {peer} 有了到条目 {index} 为止的快照"
         ),
+        Action::Apply { peer, index: 0, snapshot: true, .. } => {
+            say!(style, "Peer {peer} has no snapshot to load", "节点 {peer} 没有可加载的快照")
+        }
         Action::Apply { peer, index, snapshot: true, .. } => say!(
             style,
             "Peer {peer} applies a snapshot up to entry {index}",
@@ -132,6 +162,16 @@ fn line(action: &Action, style: TextStyle) -> String {
             let peers = listed(peers);
             say!(style, "Peers {peers} have had time to recover", "节点 {peers} 已有足够的时间恢复")
         }
+        Action::Members { peer, voters } => {
+            let voters = listed(voters);
+            say!(style, "Peer {peer} has the members {voters}", "节点 {peer} 的成员是 {voters}")
+        }
+        Action::SnapshotBytes { peer, index, holds, .. } => say!(
+            style,
+            "The snapshot of peer {peer} should hold {index} entries, but holds {holds}",
+            "节点 {peer} 的快照应包含 {index} 个条目，实际包含 {holds} 个"
+        ),
+        Action::Blocked { peer, how } => how.sentence(*peer, style),
         Action::End { passed: true, .. } => say!(style, "The test passes", "测试通过"),
         Action::End { text, .. } => {
             say!(style, "The test fails", "测试失败") + &after_colon(Some(text))

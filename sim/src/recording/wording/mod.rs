@@ -1,7 +1,10 @@
 //! Events and findings of a recording in both languages. Peers have the user's numbers.
 
+pub(crate) mod advice;
+pub(crate) mod coverage;
 mod events;
 mod findings;
+pub(crate) mod stall;
 
 use raft_core::EntryId;
 
@@ -61,9 +64,11 @@ impl Content {
                 &"clusters whose peers write all messages themselves",
                 &"全部消息都由节点自己发出的集群"
             ),
-            Self::Members => say!(style, &"fixed list of members", &"固定的成员列表"),
+            Self::Members => say!(style, &"list of members", &"成员列表"),
             Self::Deadlines => say!(style, &"deadlines for healthy peers", &"健康节点的期限"),
             Self::Clients => say!(style, &"answers to clients", &"给客户端的回答"),
+            Self::Snapshots => say!(style, &"snapshots", &"快照"),
+            Self::Clock => say!(style, &"clock", &"时钟"),
             Self::Internals => say!(style, &"disks, timers or settings", &"磁盘、计时器和设置"),
         }
     }

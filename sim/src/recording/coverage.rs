@@ -1,0 +1,177 @@
+//! What a verdict on recordings covers: what happened in them, and which invariants were judged.
+
+use super::contents::Contents;
+use super::{Action, Content, Event, PEERS_MAX, Recording, position};
+use crate::invariants::Invariant;
+
+/// A recorder begins a note with this if it cannot read a part of the Raft.
+const RECORDER_NOTE: &str = "Recorder: ";
+
+/// The course whose names the advice uses.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Course {
+    /// MIT 6.824 or 6.5840.
+    Mit,
+    /// TinyKV.
+    TinyKv,
+    /// Any other Raft.
+    #[default]
+    None,
+}
+
+impl Course {
+    pub(super) fn of(made_by: &str) -> Self {
+        match made_by {
+            "6.5840" | "6.824" => Self::Mit,
+            "TinyKV" => Self::TinyKv,
+            _ => Self::None,
+        }
+    }
+}
+
+/// How often something happened.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Met {
+    pub events: u64,
+    pub elections: u64,
+    pub applied_entries: u64,
+    pub partitions: u64,
+    pub crashes: u64,
+    pub snapshots_made: u64,
+    pub snapshots_installed: u64,
+    pub transfers: u64,
+    pub member_changes: u64,
+}
+
+/// What one recording covers, or several together.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Coverage {
+    /// What happened.
+    pub met: Met,
+    /// The recorder's sentences on what it could not read, in English.
+    pub notes: Vec<String>,
+    pub(super) course: Course,
+    contents: Contents,
+}
+
+/// What the count needs to know of a peer.
+#[derive(Clone, Default)]
+struct Seen {
+    leads: bool,
+    commit: Option<u64>,
+    snapshot: u64,
+    voters: usize,
+}
+
+impl Coverage {
+    pub(super) fn new(recording: &Recording) -> Self {
+        let (course, contents) = (recording.course(), recording.contents);
+        let mut coverage = Self { course, contents, ..Self::default() };
+        let mut peers = vec![Seen::default(); PEERS_MAX];
+        coverage.met.events = recording.events.len() as u64;
+        for Event { action, .. } in &recording.events {
+            match action {
+                Action::Partition { .. } => coverage.met.partitions += 1,
+                Action::Note { text } => coverage.add_note(text.strip_prefix(RECORDER_NOTE)),
+                _ => {}
+            }
+            if let Some(number) = action.peer() {
+                coverage.met.count(action, &mut peers[position(recording.id_of(number))]);
+            }
+        }
+        coverage
+    }
+
+    /// Adds another recording's coverage. An invariant counts as judged if either has judged it.
+    pub fn add(&mut self, other: &Self) {
+        let (sum, more) = (&mut self.met, other.met);
+        sum.events += more.events;
+        sum.elections += more.elections;
+        sum.applied_entries += more.applied_entries;
+        sum.partitions += more.partitions;
+        sum.crashes += more.crashes;
+        sum.snapshots_made += more.snapshots_made;
+        sum.snapshots_installed += more.snapshots_installed;
+        sum.transfers += more.transfers;
+        sum.member_changes += more.member_changes;
+        other.notes.iter().for_each(|note| self.add_note(Some(note)));
+        (self.course, self.contents) = (other.course, self.contents.with(other.contents));
+    }
+
+    fn add_note(&mut self, note: Option<&str>) {
+        /// A recorder has about this many things to say. A damaged file could have millions.
+        const NOTES_MAX: usize = 20;
+        let is_new = |note: &&str| !self.notes.iter().any(|known| known == note);
+        let note = note.filter(|_| self.notes.len() < NOTES_MAX).filter(is_new);
+        self.notes.extend(note.map(String::from));
+    }
+
+    /// Returns true if some line has facts of this kind.
+    pub fn has(&self, content: Content) -> bool {
+        self.contents.has(content)
+    }
+
+    /// The invariants that were judged.
+    pub fn judged(&self) -> Vec<Invariant> {
+        Invariant::ALL.into_iter().filter(|it| self.contents.missing_for(*it).is_none()).collect()
+    }
+
+    /// The other invariants, grouped by the kind of facts that is missing for them.
+    pub fn unjudged(&self) -> Vec<(Content, Vec<Invariant>)> {
+        let mut groups: Vec<(Content, Vec<Invariant>)> = Vec::new();
+        for invariant in Invariant::ALL {
+            let Some(missing) = self.contents.missing_for(invariant) else { continue };
+            match groups.iter_mut().find(|(content, _)| *content == missing) {
+                Some((_, invariants)) => invariants.push(invariant),
+                None => groups.push((missing, vec![invariant])),
+            }
+        }
+        groups
+    }
+
+    /// The parts of a peer's state that no line shows. Without any one of them, several safety
+    /// invariants are not judged.
+    pub fn unread_state(&self) -> Vec<Content> {
+        let state = [Content::Terms, Content::Roles, Content::Logs, Content::Commits];
+        state.into_iter().filter(|content| !self.has(*content)).collect()
+    }
+}
+
+impl Met {
+    fn count(&mut self, action: &Action, peer: &mut Seen) {
+        match action {
+            Action::Start { .. } => *peer = Seen::default(),
+            Action::Crash { .. } => self.crashes += 1,
+            Action::Apply { snapshot: false, .. } => self.applied_entries += 1,
+            Action::State { state, .. } => {
+                let leads = state.role.map_or(peer.leads, |it| it == raft_core::StateRole::Leader);
+                self.elections += u64::from(leads && !peer.leads);
+                (peer.leads, peer.commit) = (leads, state.commit.or(peer.commit));
+            }
+            Action::Snapshot { index, .. } if *index > peer.snapshot => {
+                peer.snapshot = *index;
+                // A peer that has no commit index yet is starting, and has loaded the snapshot.
+                match peer.commit {
+                    Some(commit) if *index <= commit => self.snapshots_made += 1,
+                    Some(_) => self.snapshots_installed += 1,
+                    None => {}
+                }
+            }
+            Action::Send { message, .. } if message.kind == super::MessageType::TimeoutNow => {
+                self.transfers += 1;
+            }
+            Action::Members { voters, .. } => {
+                let is_change = peer.voters > 0 && peer.voters != voters.len();
+                self.member_changes += u64::from(peer.leads && is_change);
+                peer.voters = voters.len();
+            }
+            _ => {}
+        }
+    }
+}
+
+/// What a recording covers.
+pub fn coverage_of(recording: &Recording) -> &Coverage {
+    &recording.coverage
+}

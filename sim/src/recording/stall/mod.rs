@@ -1,0 +1,194 @@
+//! Explains why a cluster made no progress although no safety invariant is broken.
+//!
+//! The explanation follows the way of a command in four rows: did commands arrive, did a leader
+//! last, were appends accepted, were entries applied? Each row looks at the *window*: the time from
+//! the last fault to the failure, and the largest group of peers that were connected in it.
+//!
+//! A row reports what was recorded. It decides no verdict: only a run that has failed gets rows.
+
+mod appends;
+mod applies;
+mod leaders;
+mod window;
+
+use self::window::Window;
+use super::coverage::Course;
+use super::source::Quote;
+use super::{Action, Content, Recording};
+use crate::scenario::moment::Moment;
+
+/// The lack of commands explains a failure only if the window is at least this long.
+const WITHOUT_COMMANDS_US: u64 = 3_000_000;
+/// So many equal refusals are a loop, even if hidden faults go on.
+const REFUSALS_IN_ANY_CASE: usize = 100;
+
+/// Why a run made no progress.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Stall {
+    /// The time of the last fault.
+    pub since_us: u64,
+    /// The time of the failure.
+    pub until_us: u64,
+    /// The numbers of the peers that ran and reached each other in between.
+    pub peers: Vec<u64>,
+    /// Commands, leaders, appends and applies.
+    pub rows: [StallRow; 4],
+    /// The row that explains the most.
+    pub chosen: usize,
+}
+
+/// The answer to one of the four questions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StallRow {
+    /// What the recording shows.
+    pub diagnosis: Diagnosis,
+    /// The events that the row counts, each with its term. The first shows the trouble best.
+    pub ticks: Vec<(Moment, u64)>,
+    /// The positions of the events whose sources explain the row.
+    lines: Vec<usize>,
+}
+
+/// What a row has found. Peers have the user's numbers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "`wording/stall.rs` has the sentences of each")]
+pub enum Diagnosis {
+    Unrecorded(Content),
+    NeedsLeader,
+
+    CommandsArrived,
+    NoCommands,
+
+    LeaderLasts { leader: u64 },
+    NoMajority,
+    TooShort,
+    NobodyCampaigns,
+    VotesUncounted { candidate: u64 },
+    VotesRefused,
+    VotesUnanswered,
+    WaitsForRemoved { peer: u64, removed: u64 },
+    LeaderCampaigns,
+    LeaderSilent { for_us: u64 },
+    FollowerImpatient { after_us: u64 },
+
+    LogsAgree,
+    Refused { exchange: Exchange, why: Refusal },
+    Unanswered { exchange: Exchange },
+    AcceptedInVain { exchange: Exchange },
+    NothingSent { leader: u64, follower: u64 },
+
+    EntriesApplied,
+    NotCommitted { leader: u64, index: u64 },
+    CommitNotLearned { follower: u64, index: u64 },
+    NotApplied { peer: u64, index: u64, last_us: Option<u64> },
+    Deadlock { peer: u64 },
+}
+
+/// A request that a leader sends again and again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Exchange {
+    pub(super) leader: u64,
+    pub(super) follower: u64,
+    pub(super) is_snapshot: bool,
+    /// The entry before those of an append, or the last one of a snapshot.
+    pub(super) index: Option<u64>,
+}
+
+/// What the follower's state says about a refusal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "`wording/stall.rs` has the sentences of each")]
+pub enum Refusal {
+    LogEnds { last: u64 },
+    OtherTerm,
+    BelowSnapshot { snapshot: u64 },
+    AtSnapshot,
+    NewerTerm,
+    HasTheEntry,
+    Unexplained,
+}
+
+/// Whether a row has found trouble.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RowStatus {
+    /// This step works.
+    Fine,
+    /// This step fails.
+    Trouble,
+    /// The recording cannot tell.
+    Unknown,
+}
+
+impl Diagnosis {
+    /// Whether this is trouble.
+    pub fn status(self) -> RowStatus {
+        use Diagnosis::*;
+        match self {
+            Unrecorded(_) | NeedsLeader | NoMajority | TooShort => RowStatus::Unknown,
+            CommandsArrived | LeaderLasts { .. } | LogsAgree | EntriesApplied => RowStatus::Fine,
+            _ => RowStatus::Trouble,
+        }
+    }
+}
+
+impl StallRow {
+    /// The user's lines that took part, each with the action that it did.
+    pub fn quoted<'a>(&self, recording: &'a Recording) -> Vec<(&'a Action, Quote)> {
+        let quote = |line: &usize| Some((&recording.events[*line].action, recording.quote(*line)?));
+        self.lines.iter().filter_map(quote).collect()
+    }
+
+    pub(super) fn quotes(&self, recording: &Recording) -> Vec<Quote> {
+        self.quoted(recording).into_iter().map(|(_, quote)| quote).collect()
+    }
+
+    /// The higher the rank, the more the row explains. A deadlock explains all other trouble.
+    /// Commands may be missing only because no leader took them.
+    fn rank(&self) -> Option<(u8, usize)> {
+        let class = match self.diagnosis {
+            _ if self.diagnosis.status() != RowStatus::Trouble => return None,
+            Diagnosis::Deadlock { .. } => 2,
+            Diagnosis::NoCommands => 0,
+            _ => 1,
+        };
+        Some((class, self.ticks.len()))
+    }
+}
+
+impl Stall {
+    /// Returns none if a safety invariant broke first, if nothing failed, or if no row has trouble.
+    pub(super) fn find(recording: &Recording) -> Option<Self> {
+        let window = Window::of(recording)?;
+        let rows = [
+            commands(&window),
+            leaders::row(&window),
+            appends::row(&window),
+            applies::row(&window),
+        ];
+        let chosen = (0..rows.len()).rev().max_by_key(|at| rows[*at].rank())?;
+        let row = &rows[chosen];
+        let explains = match row.diagnosis {
+            _ if row.rank().is_none() => false,
+            _ if !recording.findings.is_empty() => true,
+            Diagnosis::Refused { .. } if row.ticks.len() >= REFUSALS_IN_ANY_CASE => true,
+            _ if recording.origin.hidden_faults => false,
+            Diagnosis::NoCommands => window.until_us - window.since_us >= WITHOUT_COMMANDS_US,
+            _ => true,
+        };
+        let Window { since_us, until_us, peers, .. } = window;
+        explains.then_some(Self { since_us, until_us, peers, rows, chosen })
+    }
+}
+
+fn commands(window: &Window<'_>) -> StallRow {
+    let proposals = window.lines_with(|action| matches!(action, Action::Propose { .. }));
+    // The labs' recorders write each command. Other recordings may leave them out.
+    let recording = window.recording;
+    let writes_commands = recording.course() != Course::None
+        || recording.events.iter().any(|event| matches!(event.action, Action::Propose { .. }));
+    let diagnosis = match proposals.is_empty() {
+        false => Diagnosis::CommandsArrived,
+        true if window.leader.is_none() => Diagnosis::NeedsLeader,
+        true if writes_commands && recording.has(Content::Logs) => Diagnosis::NoCommands,
+        true => Diagnosis::Unrecorded(Content::Clients),
+    };
+    window.row(diagnosis, &proposals, &[])
+}

@@ -1,0 +1,41 @@
+//! The result of a recording in one word.
+
+use super::stall::Stall;
+use super::{Action, Recording};
+
+/// What the terminal and the page say first about a recording.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RecordingVerdict<'a> {
+    /// A safety invariant is broken. The recording's first finding says how.
+    Broken,
+    /// No safety invariant is broken, but the cluster made no progress.
+    Stalled(&'a Stall),
+    /// The test has failed, and the recording shows no reason in Raft's behaviour.
+    Failed,
+    /// Nothing went wrong, as far as the recording can be judged.
+    Clean,
+}
+
+/// The verdict on a recording.
+pub fn verdict_on(recording: &Recording) -> RecordingVerdict<'_> {
+    let has_failed = || recording.test_result().is_some_and(|(passed, _)| !passed);
+    match &recording.stall {
+        Some(stall) => RecordingVerdict::Stalled(stall),
+        None if !recording.findings.is_empty() => RecordingVerdict::Broken,
+        None if has_failed() => RecordingVerdict::Failed,
+        None => RecordingVerdict::Clean,
+    }
+}
+
+/// The name of the Go package that ran; empty if the recording does not say it.
+pub fn package_of(recording: &Recording) -> &str {
+    &recording.origin.package
+}
+
+/// Returns true if a peer has stopped by itself, as in a panic.
+pub(super) fn has_panic(recording: &Recording) -> bool {
+    recording
+        .events
+        .iter()
+        .any(|event| matches!(event.action, Action::Crash { error: Some(_), .. }))
+}
