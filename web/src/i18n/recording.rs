@@ -1,7 +1,7 @@
 //! Texts that the panels show for a recording. The sentences for a recording's events and findings
 //! are in `raft_sim::recording`, because the terminal prints them, too.
 
-use raft_sim::recording::{Content, Finding, Recording};
+use raft_sim::recording::{Finding, Recording};
 use raft_sim::{HappeningKind, World};
 
 use super::{Lang, capital, format_ms, say, texts};
@@ -23,8 +23,30 @@ texts! {
         "What was recorded cannot be changed, so there is nothing to crash or cut."
         "已记录的内容无法更改，所以不能让节点崩溃或切断链路。"
     }
-    missing_contents(list: &str) { "Not recorded: {list}. " "未记录：{list}。" }
-    timers_and_disks { "timers, disks" "计时器，磁盘" }
+    checked { "Checked" "已检查" }
+    not_checked { "Not checked" "未检查" }
+    of_package(name: &str) { "Package {name}. " "包 {name}。" }
+    rules_checked(judged: usize, all: usize, met: &str) {
+        "{judged} of {all} rules, in {met}." "{all} 条规则中的 {judged} 条，涉及 {met}。"
+    }
+    rules_lack(ids: &str, content: &str, remedy: &str) {
+        "{ids}: no {content}; {remedy}. " "{ids}：没有{content}，{remedy}。"
+    }
+    rules_never_recorded(ids: &str) {
+        "{ids}: no recording shows clients, disks or timers. " "{ids}：运行记录不包含客户端、磁盘和计时器。"
+    }
+    in_functions(names: &str) { "In {names}" "位于 {names}" }
+    stalled_badge { "Stalled" "停滞" }
+    test_failed_badge { "Test failed" "测试失败" }
+    why_stalled { "Why it stalled" "为什么停滞" }
+    step_works { "works" "正常" }
+    step_fails { "fails" "有问题" }
+    go_to_first { "Go to the first" "跳到第一次" }
+    show_first_in_diagram { "Show it in the diagram" "在时空图中查看" }
+    failed_without_rule {
+        "The test failed, but no rule that can be judged is broken"
+        "测试失败了，但能检查的规则都没有被破坏"
+    }
     counts_steps { "This test has no clock, so time counts steps. " "这个测试没有时钟，所以时间按步计算。" }
     staged_by_test {
         "Where the test plays a peer's part itself, no rule is judged. "
@@ -100,17 +122,10 @@ impl Lang {
         })
     }
 
-    /// Lists the data that a recording lacks, and says that a recording cannot be changed.
+    /// Says how a recording counts time and what it leaves unjudged, and that it cannot be changed.
     pub(crate) fn limits_of(self, recording: &Recording) -> String {
-        use Content::{Applies, Commits, Logs, Messages, Roles, Terms, Votes};
-        let all = [Terms, Roles, Votes, Logs, Commits, Applies, Messages].into_iter();
-        let missing =
-            all.filter(|content| !recording.has(*content)).map(|content| content.name(self.into()));
-        let missing: Vec<String> =
-            [self.timers_and_disks()].into_iter().chain(missing).map(String::from).collect();
         let steps = if recording.header().steps { self.counts_steps() } else { "" };
         let staged = if recording.is_staged() { self.staged_by_test() } else { "" };
-        [steps, staged, &self.missing_contents(&self.list(&missing)), self.cannot_be_changed()]
-            .concat()
+        [steps, staged, self.cannot_be_changed()].concat()
     }
 }

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use raft_core::StateRole;
+use raft_sim::internal::{RecordingVerdict, verdict_on};
 use raft_sim::recording::Observation;
 use raft_sim::timeline::Timeline;
 use raft_sim::{Happening, HappeningKind, Node, World};
@@ -32,6 +33,8 @@ pub(crate) struct NarrationView {
     pub(crate) why: String,
     /// An invariant is broken.
     pub(crate) broken: bool,
+    /// A recorded run has failed here without breaking a safety invariant.
+    pub(crate) stalled: bool,
     /// The progress of a long operation, in percent.
     pub(crate) done: Option<u64>,
 }
@@ -41,7 +44,23 @@ impl NarrationView {
     /// the link's moment. `done` is the progress in percent.
     pub(crate) fn of_opening(done: u64, lang: Lang) -> Self {
         let (what, why) = (lang.on_the_way().into(), lang.on_the_way_hint().into());
-        Self { what, why, broken: false, done: Some(done) }
+        Self { what, why, done: Some(done), ..Self::default() }
+    }
+
+    /// Describes the stall of a recording, at the moment of its failure.
+    fn of_stall(world: &World, lang: Lang) -> Option<Self> {
+        let recording = world.recording()?;
+        let RecordingVerdict::Stalled(stall) = verdict_on(recording) else { return None };
+        let style = lang.into();
+        let output = recording.test_result().and_then(|(_, text)| text.lines().next());
+        let why =
+            format!("{} {}", stall.window(style), shortened(output.unwrap_or_default(), WHAT_MAX));
+        (world.now_us() >= stall.until_us).then(|| Self {
+            what: stall.headline(style),
+            why,
+            stalled: true,
+            ..Self::default()
+        })
     }
 
     /// Describes the invariant that the current event of a recording breaks. Returns `None` if the
@@ -59,7 +78,12 @@ impl NarrationView {
             }
             None => format!("{before} {now}"),
         };
-        Some(Self { what: recording.headline(finding, lang.into()), why, broken: true, done: None })
+        Some(Self {
+            what: recording.headline(finding, lang.into()),
+            why,
+            broken: true,
+            ..Self::default()
+        })
     }
 
     /// Describes the last event of a recording: first its most important effect, then the others.
@@ -124,7 +148,8 @@ impl Narrator {
         if let Some(violation) = violation_of(world) {
             let words = lang.invariant(violation.invariant);
             let what = lang.rule_is_broken_in_words(words.name);
-            return NarrationView { what, why: words.broken.to_owned(), broken: true, done: None };
+            let why = words.broken.to_owned();
+            return NarrationView { what, why, broken: true, ..NarrationView::default() };
         }
         self.narration.follow(timeline, run_id);
         if world.recording().is_some() {
@@ -133,7 +158,9 @@ impl Narrator {
                 .choose(now_ms(), is_playing)
                 .or_else(|| self.line.clone())
                 .filter(|_| is_playing);
-            return NarrationView::of_finding(world, lang).unwrap_or_else(|| match line {
+            let failure = NarrationView::of_stall(world, lang)
+                .or_else(|| NarrationView::of_finding(world, lang));
+            return failure.unwrap_or_else(|| match line {
                 Some(line) => NarrationView {
                     what: shortened(&lang.told(&line.what).0, WHAT_MAX),
                     ..NarrationView::default()
@@ -149,7 +176,7 @@ impl Narrator {
             },
             (None, None) => (lang.nobody_leads().into(), lang.rings_run_out().into()),
         };
-        NarrationView { what, why, broken: false, done: None }
+        NarrationView { what, why, ..NarrationView::default() }
     }
 
     /// Chooses the line to show now. Returns `None` if nothing has happened recently.
@@ -213,10 +240,11 @@ fn deserted_leader(world: &World, leader: u64) -> Option<u64> {
 }
 
 pub(crate) fn narration(view: &NarrationView) -> Html {
-    let NarrationView { what, why, broken, done } = view;
+    let NarrationView { what, why, broken, stalled, done } = view;
     html! {
-        <div class={classes!("sentence", broken.then_some("broken"))} role="status">
+        <div class={classes!("sentence", broken.then_some("broken"), stalled.then_some("stalled"))} role="status">
             if *broken { { icon(Icon::Alert) } }
+            if *stalled { { icon(Icon::Clock) } }
             <div>
                 <p class="what">{ what }</p>
                 <p class="why">{ why }</p>

@@ -18,6 +18,7 @@ use super::returning_visitor;
 use super::tool::tool_panel;
 use crate::i18n::{Lang, language};
 use crate::lessons::LessonPlayer;
+use crate::model::simulation::Simulation;
 use crate::model::time_window::TimeWindow;
 use crate::panels::cluster::{Cluster, OtherCluster};
 use crate::panels::comparison::{ComparedNarration, OtherRun, Parting, this_run};
@@ -224,6 +225,8 @@ impl Component for App {
             true => self.diagram,
             false => self.front_tool() == Some(Tool::Diagram),
         };
+        // "Why it stalled" needs the whole side, so the logs move below the cluster.
+        let stalled = has_diagram && !diagram && props.session.read(Simulation::has_stalled);
         let class = classes!(
             "app",
             embedded.then_some("embedded"),
@@ -260,7 +263,7 @@ impl Component for App {
                     <Rail panel={part(PagePart::Words)} open={self.front_tool()} />
                 }
                 <main class="sheet">
-                    { self.stage(&props, part(PagePart::Words)) }
+                    { self.stage(&props, part(PagePart::Words), stalled.then(|| part(PagePart::Logs))) }
                     if embedded {
                         { self.embedded_side(&part(PagePart::Context)) }
                     } else if self.narrow {
@@ -271,7 +274,7 @@ impl Component for App {
                             tool={self.front_tool()}
                         />
                     } else {
-                        { self.side(&props, part(PagePart::Logs), part(PagePart::Context)) }
+                        { self.side(&props, (!stalled).then(|| part(PagePart::Logs)), part(PagePart::Context)) }
                     }
                     if compares { <Parting ..part(PagePart::Words) /> }
                     if has_diagram && diagram { <Diagram ..part(PagePart::Player) /> }
@@ -329,7 +332,7 @@ impl App {
         html! {
             <div class="app large">
                 <main class="sheet">
-                    { self.stage(props, part(PagePart::Words)) }
+                    { self.stage(props, part(PagePart::Words), None) }
                     <div class="side">
                         if props.session.jobs().is_comparing() {
                             { self.other_run(props) }
@@ -380,7 +383,7 @@ impl App {
     }
 
     /// Draws the stage: the picture of the cluster, and below it the narration.
-    fn stage(&self, props: &PanelProps, words: PanelProps) -> Html {
+    fn stage(&self, props: &PanelProps, words: PanelProps, logs: Option<PanelProps>) -> Html {
         let is_past = props.session.read(|now| now.is_in_the_past() && !now.is_recording());
         let shapes = props.does::<MouseEvent>(UiAction::Show(Tool::Shapes));
         let compares = props.session.jobs().is_comparing();
@@ -396,6 +399,7 @@ impl App {
                     show_fate={self.show_fate} reduced_motion={self.reduced_motion}
                     label_revision={words.revision}
                 />
+                if let Some(logs) = logs { <Logs ..logs /> }
                 if compares {
                     <ComparedNarration panel={words} other=false />
                 } else {
@@ -406,7 +410,7 @@ impl App {
     }
 
     /// Draws the logs, and below them the details of the selection. Some tools replace both.
-    fn side(&self, props: &PanelProps, logs: PanelProps, context: PanelProps) -> Html {
+    fn side(&self, props: &PanelProps, logs: Option<PanelProps>, context: PanelProps) -> Html {
         let tool = self.front_tool();
         let compares = props.session.jobs().is_comparing();
         let whole = tool.is_some_and(|tool| !tool.is_below_logs());
@@ -416,7 +420,7 @@ impl App {
         html! {
             <div class={classes!("side", whole.then_some("whole"))}>
                 if !whole {
-                    if compares { { self.other_run(props) } } else { <Logs ..logs /> }
+                    if compares { { self.other_run(props) } } else if let Some(logs) = logs { <Logs ..logs /> }
                 }
                 { self.problem() }
                 if !matches!(tool, Some(Tool::Lesson | Tool::Lessons)) {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use raft_sim::internal::{RecordingVerdict, verdict_on};
 use raft_sim::recording::Recording;
 use raft_sim::{Moment, World};
 
@@ -17,17 +18,24 @@ impl Simulation {
         self.world().recording().is_some()
     }
 
+    /// Returns true for the recording of a run that failed for lack of progress.
+    pub fn has_stalled(&self) -> bool {
+        let verdict = self.world().recording().map(|recording| verdict_on(recording));
+        matches!(verdict, Some(RecordingVerdict::Stalled(_)))
+    }
+
     /// The time at which a recording ends. Other runs have no end.
     pub(super) fn end_us(&self) -> Option<u64> {
         Some(self.world().recording()?.end_us())
     }
 
-    /// Jumps to `moment`, or else to the first broken invariant, and pauses there. If there is
-    /// neither, plays from the start. Call this after the simulation has reached the end of the
+    /// Jumps to `moment`, or else to the first broken invariant or to the end of a stall, and
+    /// pauses there. If there is none of them, plays from the start. Call this after the simulation has reached the end of the
     /// recording.
     pub fn begin_recording_at(&mut self, moment: Option<Moment>) {
         let broken = || Some(self.world().recording()?.findings().first()?.moment());
-        let moment = moment.or_else(broken);
+        let stalled = || self.world().recording().filter(|_| self.has_stalled()).map(|it| it.end());
+        let moment = moment.or_else(broken).or_else(stalled);
         self.playback.set_running(moment.is_none());
         self.timeline.go_to(moment.unwrap_or(self.timeline.start()));
     }

@@ -4,6 +4,7 @@ mod menu;
 
 use std::rc::Rc;
 
+use raft_sim::internal::{RecordingVerdict, verdict_on};
 use raft_sim::{Settings, Violation};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlAnchorElement;
@@ -42,6 +43,7 @@ struct ToolbarView {
     /// True if a command wiped, rolled back or damaged a disk, or made it lie about syncs. The
     /// badge then no longer claims that all invariants hold.
     lost_data: bool,
+    failure: Option<Failure>,
     seed: u64,
     peers: usize,
     /// The usual delay of a message.
@@ -51,6 +53,13 @@ struct ToolbarView {
     /// Virtual seconds per real second. `None` in slow motion, where the speed adapts to the
     /// events.
     speed: Option<f64>,
+}
+
+/// The result of a recorded run that has failed without breaking a safety invariant.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Failure {
+    Stalled,
+    TestFailed,
 }
 
 impl ToolbarView {
@@ -64,6 +73,11 @@ impl ToolbarView {
                 None => world.violations().len().min(1),
             },
             lost_data: has_lost_data(simulation.timeline()),
+            failure: world.recording().and_then(|recording| match verdict_on(recording) {
+                RecordingVerdict::Stalled(_) => Some(Failure::Stalled),
+                RecordingVerdict::Failed => Some(Failure::TestFailed),
+                RecordingVerdict::Broken | RecordingVerdict::Clean => None,
+            }),
             seed: world.scenario().seed,
             peers: world.nodes().count(),
             latency_us: u64::midpoint(latency.min_us, latency.max_us),
@@ -171,6 +185,14 @@ fn run(view: &ToolbarView, panel: &PanelProps) -> Html {
 
 fn invariants_badge(view: &ToolbarView, panel: &PanelProps) -> Html {
     let lang = panel.lang;
+    if let Some(failure) = view.failure {
+        let (sign, text) = match failure {
+            Failure::Stalled => (Icon::Clock, lang.stalled_badge()),
+            Failure::TestFailed => (Icon::Alert, lang.test_failed_badge()),
+        };
+        let onclick = panel.on.reform(|_: MouseEvent| UiAction::LeaveTools);
+        return html! { <button class="rules-badge stalled" {onclick}>{ icon(sign) }{ text }</button> };
+    }
     let (sound, sound_hint) = match panel.session.shows_recording() {
         true => (lang.no_rule_broken(), lang.no_rule_broken_hint()),
         false => (lang.all_rules_hold(), lang.rules_hold_hint()),

@@ -1,12 +1,21 @@
 //! The verdict on a recording. It shows a broken invariant with the two facts that contradict each
-//! other, and a debugging hint. If no invariant is broken, it lists the latest important events.
+//! other, or why the run stalled, or else the latest important events. What the verdict covers
+//! always stands below.
+
+mod covered;
+mod quote;
+mod stalled;
 
 use std::sync::Arc;
 
 use raft_core::{EntryId, StateRole};
+use raft_sim::internal::{RecordingVerdict, advice_on, caution_on, quotes_of, verdict_on};
 use raft_sim::recording::{Finding, Recording, Sighting};
 use yew::prelude::*;
 
+use self::covered::covered;
+use self::quote::quote;
+use self::stalled::Stalled;
 use super::narration::NarrationSoFar;
 use crate::explain::LogEnd;
 use crate::i18n::Lang;
@@ -39,21 +48,47 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
     let here = findings.iter().position(|finding| Some(finding.moment()) == now);
     let at = here.unwrap_or(if of_run == run_id { last } else { 0 });
     *shown.borrow_mut() = (run_id, at);
-    let limits = html! { <p class="hint limits">{ lang.limits_of(&recording) }</p> };
-    let Some(finding) = findings.get(at) else {
-        return html! {
-            <>
-                <header><h2>{ lang.no_judged_rule_broken() }</h2></header>
-                { test_result(&recording, panel) }
-                <NarrationSoFar ..panel.clone() />
-                { limits }
-            </>
-        };
+    let (style, verdict) = (lang.into(), verdict_on(&recording));
+    let content = match (verdict, findings.get(at)) {
+        (RecordingVerdict::Stalled(_), _) => {
+            html! { <Stalled key={run_id} panel={panel.clone()} /> }
+        }
+        (_, Some(finding)) => broken(&recording, finding, here.is_some(), &copied, panel),
+        (RecordingVerdict::Failed, _) => {
+            html! { <header><h2>{ lang.failed_without_rule() }</h2></header> }
+        }
+        _ => html! { <header><h2>{ lang.no_judged_rule_broken() }</h2></header> },
     };
-    let facts = finding.sightings.iter().zip(lang.facts_of(&recording, finding));
-    let copy_report = {
-        let (recording, copied) = (Arc::clone(&recording), copied.clone());
-        Callback::from(move |_: MouseEvent| copy(report(&recording, lang), lang, copied.clone()))
+    let caution = caution_on(&recording, style).filter(|_| !findings.is_empty());
+    html! {
+        <>
+            { content }
+            if let Some(caution) = caution { <p class="advice caution">{ caution }</p> }
+            { covered(&recording, lang) }
+            { test_result(&recording, panel) }
+            if matches!(verdict, RecordingVerdict::Clean | RecordingVerdict::Failed) {
+                <NarrationSoFar ..panel.clone() />
+            }
+        </>
+    }
+}
+
+fn broken(
+    recording: &Arc<Recording>,
+    finding: &Finding,
+    is_here: bool,
+    copied: &UseStateHandle<Html>,
+    panel: &PanelProps,
+) -> Html {
+    let lang = panel.lang;
+    let facts = finding.sightings.iter().zip(lang.facts_of(recording, finding));
+    let fact = |((seen, fact), line): ((&Sighting, String), Option<_>)| {
+        html! {
+            <div>
+                { figure(recording, finding, seen, &fact, panel) }
+                { line.map(|line| quote(&line, None, lang)) }
+            </div>
+        }
     };
     html! {
         <>
@@ -61,20 +96,28 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
                 <h2>{ lang.facts_disagree() }</h2>
                 <p class="hint">{ lang.invariant(finding.violation.invariant).says }</p>
             </header>
-            <div class="sightings">
-                { for facts.map(|(seen, fact)| figure(&recording, finding, seen, &fact, panel)) }
-            </div>
+            <div class="sightings">{ for facts.zip(quotes_of(recording, finding)).map(fact) }</div>
             if let Some(note) = recording.note_before(finding.moment().events) {
                 <p class="advice"><b>{ lang.latest_note() }</b>{ shortened(note, OUTPUT_MAX) }</p>
             }
-            <p class="advice"><b>{ lang.where_to_look() }</b>{ finding.symptom.where_to_look(lang.into()) }</p>
+            <p class="advice"><b>{ lang.where_to_look() }</b>{ advice_on(recording, finding, lang.into()) }</p>
             <p class="acts">
-                { ways(findings, finding, here.is_some(), panel) }
-                <button class="soft" onclick={copy_report}>{ lang.copy_a_report() }</button>
-                <span role="status">{ (*copied).clone() }</span>
+                { ways(recording.findings(), finding, is_here, panel) }
+                { copy_button(recording, copied, lang) }
             </p>
-            { test_result(&recording, panel) }
-            { limits }
+        </>
+    }
+}
+
+fn copy_button(recording: &Arc<Recording>, copied: &UseStateHandle<Html>, lang: Lang) -> Html {
+    let onclick = {
+        let (recording, copied) = (Arc::clone(recording), copied.clone());
+        Callback::from(move |_: MouseEvent| copy(report(&recording, lang), lang, copied.clone()))
+    };
+    html! {
+        <>
+            <button class="soft" {onclick}>{ lang.copy_a_report() }</button>
+            <span role="status">{ (**copied).clone() }</span>
         </>
     }
 }
@@ -185,6 +228,18 @@ fn test_result(recording: &Recording, panel: &PanelProps) -> Html {
 fn report(recording: &Recording, lang: Lang) -> String {
     let (header, style) = (recording.header(), lang.into());
     let mut text = format!("{} {}\n", header.made_by, header.test);
+    if let RecordingVerdict::Stalled(stall) = verdict_on(recording) {
+        text += &format!("\n## {}\n\n{}\n\n", stall.headline(style), stall.window(style));
+        stall.rows.iter().for_each(|row| text += &format!("- {}\n", stall.title(row, style)));
+        let row = &stall.rows[stall.chosen];
+        if let Some(it) = row.explanation(recording, style) {
+            text += &format!("\n{} {}\n\n", it.headline, it.facts);
+            row.quoted(recording)
+                .iter()
+                .for_each(|(_, it)| text += &format!("- {}\n", quote::as_text(it)));
+            text += &format!("\n{}{}\n", lang.where_to_look(), it.advice);
+        }
+    }
     for finding in recording.findings() {
         let invariant = lang.invariant(finding.violation.invariant);
         text += &format!(
@@ -193,10 +248,13 @@ fn report(recording: &Recording, lang: Lang) -> String {
             invariant.id,
             invariant.says
         );
-        for (seen, fact) in finding.sightings.iter().zip(lang.facts_of(recording, finding)) {
-            text += &format!("- {}: {fact}\n", recording.time(seen.moment.at_us, style));
+        let facts = finding.sightings.iter().zip(lang.facts_of(recording, finding));
+        for ((seen, fact), line) in facts.zip(quotes_of(recording, finding)) {
+            let line = line.map(|line| format!(" ({})", quote::as_text(&line))).unwrap_or_default();
+            text += &format!("- {}: {fact}{line}\n", recording.time(seen.moment.at_us, style));
         }
-        text += &format!("\n{}{}\n", lang.where_to_look(), finding.symptom.where_to_look(style));
+        text += &format!("\n{}{}\n", lang.where_to_look(), advice_on(recording, finding, style));
     }
+    text += &format!("\n{}: {}\n", lang.checked(), covered::checked(recording, lang));
     text.trim_start().into()
 }

@@ -1,0 +1,45 @@
+//! What the verdict covers, and what it does not.
+
+use raft_sim::Invariant;
+use raft_sim::internal::{coverage_of, package_of};
+use raft_sim::recording::Recording;
+use yew::prelude::*;
+
+use crate::i18n::Lang;
+
+pub(super) fn covered(recording: &Recording, lang: Lang) -> Html {
+    html! {
+        <dl class="covered">
+            <dt>{ lang.checked() }</dt><dd>{ checked(recording, lang) }</dd>
+            <dt>{ lang.not_checked() }</dt><dd>{ not_checked(recording, lang) }</dd>
+        </dl>
+    }
+}
+
+pub(super) fn checked(recording: &Recording, lang: Lang) -> String {
+    let coverage = coverage_of(recording);
+    let package = match package_of(recording) {
+        "" => String::new(),
+        name => lang.of_package(name),
+    };
+    let met = coverage.met.sentence(lang.into());
+    package + &lang.rules_checked(coverage.judged().len(), Invariant::ALL.len(), &met)
+}
+
+pub(super) fn not_checked(recording: &Recording, lang: Lang) -> String {
+    let (coverage, style) = (coverage_of(recording), lang.into());
+    let (mut text, mut never) = (String::new(), Vec::new());
+    for (missing, invariants) in coverage.unjudged() {
+        let ids = invariants.iter().map(|invariant| invariant.id().to_owned());
+        match coverage.remedy(missing, style) {
+            Some(remedy) => {
+                let ids = lang.list(&ids.collect::<Vec<_>>());
+                text += &lang.rules_lack(&ids, missing.name(style), &remedy.replace('`', ""));
+            }
+            None => never.extend(ids),
+        }
+    }
+    text += &lang.rules_never_recorded(&lang.list(&never));
+    coverage.notes.iter().for_each(|note| text += &format!("{note} "));
+    text + &lang.limits_of(recording)
+}

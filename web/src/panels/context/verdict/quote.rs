@@ -1,0 +1,34 @@
+//! A line of the user's program or log. A click shows the lines around it.
+
+use raft_sim::internal::Quote;
+use yew::prelude::*;
+
+use crate::i18n::Lang;
+
+/// `did` says what the line did, if the place on the page does not say it already.
+pub(super) fn quote(quote: &Quote, did: Option<&str>, lang: Lang) -> Html {
+    let Quote { file, number, functions, around } = quote;
+    let line = |(at, text): &(u64, String)| {
+        html! {
+            <span class={classes!((at == number).then_some("here"))}>
+                <small>{ at }</small>{ text.replace('\t', "  ") }{ "\n" }
+            </span>
+        }
+    };
+    html! {
+        <details class="quote">
+            <summary>
+                <span class="place">{ format!("{file}:{number}") }</span>
+                <code>{ quote.text().unwrap_or_default() }</code>
+                if let Some(did) = did { <small>{ did }</small> }
+            </summary>
+            if !around.is_empty() { <pre tabindex="0">{ for around.iter().map(line) }</pre> }
+            if !functions.is_empty() { <p class="hint">{ lang.in_functions(&functions.join(" ← ")) }</p> }
+        </details>
+    }
+}
+
+/// The quote as Markdown.
+pub(super) fn as_text(quote: &Quote) -> String {
+    format!("{}:{} `{}`", quote.file, quote.number, quote.text().unwrap_or_default())
+}
