@@ -14,8 +14,10 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use crate::error::Result;
+use crate::fields::{FieldName, FieldNames};
 use crate::go::Go;
 use crate::lab::{Course, Lab};
+use crate::marks::{self, Marks};
 use crate::overlay::Overlay;
 
 /// The first Go without the setting `asynctimerchan`.
@@ -28,6 +30,8 @@ pub struct ChildProgram {
     go: Go,
     program: PathBuf,
     prepared: sources::Prepared,
+    fields: FieldNames,
+    marks: Marks,
 }
 
 impl ChildProgram {
@@ -36,16 +40,26 @@ impl ChildProgram {
     /// # Errors
     /// Go is missing or too old, the lab lacks a part of its skeleton, or it does not compile.
     pub fn build(lab: &Lab) -> Result<Self> {
-        let mut overlay = Overlay::new(lab)?;
-        sources::prepare_any_course(&mut overlay)?;
-        let (go, prepared) = match lab.course {
-            Course::Mit | Course::Mit2025 => (Go::find(mit::GO)?, mit::prepare(&mut overlay)?),
-            Course::TinyKv => (Go::find(tinykv::GO)?, tinykv::prepare(&mut overlay)?),
-        };
-        // Stack traces need no debug information, and the linker is much faster without it.
-        let flags = ["-buildvcs=false", "-ldflags=-s -w"].map(String::from);
-        let program = overlay.build(&go, prepared.main_package, &flags)?;
-        Ok(Self { overlay, go, program, prepared })
+        let fields = FieldNames::of(lab)?;
+        let needed = if lab.course == Course::TinyKv { tinykv::GO } else { mit::GO };
+        let go = Go::find_in(&lab.root, needed)?;
+        marks::with_or_without(|marks| {
+            let mut overlay = Overlay::new(lab)?;
+            sources::prepare_any_course(&mut overlay)?;
+            let prepared = match lab.course {
+                Course::Mit | Course::Mit2025 => mit::prepare(&mut overlay, marks)?,
+                Course::TinyKv => tinykv::prepare(&mut overlay)?,
+            };
+            // Stack traces need no debug information, and the linker is much faster without it.
+            let flags = ["-buildvcs=false", "-ldflags=-s -w"].map(String::from);
+            let program = overlay.build(&go, prepared.main_package, &flags)?;
+            Ok(Self { overlay, go, program, prepared, fields: fields.clone(), marks })
+        })
+    }
+
+    /// Names fields of the Raft, in addition to those in its file `raft-sim.fields`.
+    pub fn name_fields(&mut self, names: &[FieldName]) {
+        self.fields.0.extend_from_slice(names);
     }
 
     /// The command for one run. The caller sets `RAFT_SIM_SEED`.
@@ -61,6 +75,7 @@ impl ChildProgram {
         // With one thread and few collections, goroutines run in nearly the same order each time.
         command.env("GOMAXPROCS", "1").env("GOGC", "800");
         command.env("RAFT_SIM_SNAPSHOTS", self.prepared.snapshots.to_string());
+        command.envs([self.fields.variable(), self.marks.variable(&self.overlay)]);
         command
     }
 

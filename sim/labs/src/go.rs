@@ -1,5 +1,6 @@
 //! Finds the Go toolchain.
 
+use std::path::Path;
 use std::process::{Command, Stdio};
 
 use crate::error::{Error, Result};
@@ -17,7 +18,13 @@ impl Go {
     /// # Errors
     /// Go is missing or too old. The message says how to get it.
     pub fn find(needed: u32) -> Result<Self> {
-        let output = Command::new("go").arg("version").stdin(Stdio::null()).output();
+        Self::find_in(Path::new("."), needed)
+    }
+
+    /// Finds the Go that builds in `folder`, whose `go.mod` may name another toolchain.
+    pub(crate) fn find_in(folder: &Path, needed: u32) -> Result<Self> {
+        let output =
+            Command::new("go").arg("version").current_dir(folder).stdin(Stdio::null()).output();
         let output = output.map_err(|error| Error::NoGo(error.to_string()))?;
         let text = if output.status.success() { output.stdout } else { output.stderr };
         Self::from_version(&String::from_utf8_lossy(&text), needed)

@@ -1,7 +1,7 @@
 //! Recognises the folder of a course by the content of its files.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
 use regex_lite::Regex;
 
@@ -12,6 +12,10 @@ const ADDED_MODULE: &str = "lab";
 /// Deep enough for `repository/labs/6.824/src/raft`.
 const SEARCH_DEPTH: usize = 4;
 const SKIPPED_FOLDERS: [&str; 3] = ["vendor", "node_modules", "target"];
+/// Parts of the names of 6.824's other labs.
+const SERVICES: [&str; 3] = ["kv", "shard", "rsm"];
+/// Packages that have tests, and that the Raft's tests use.
+const SUPPORT: [&str; 4] = ["labrpc", "labgob", "tester1", "test_raftstore"];
 
 /// The skeleton that a Raft is written in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,7 +65,7 @@ pub struct Lab {
 }
 
 impl Lab {
-    /// Finds the Raft in `path`, below it, or elsewhere in the module that `path` belongs to.
+    /// Finds the Raft in `path`, below it, or elsewhere in the module or repository of `path`.
     ///
     /// # Errors
     /// `path` cannot be read, or it has no Raft or several.
@@ -71,8 +75,10 @@ impl Lab {
             start.pop();
         }
         let mut found = search(&start, SEARCH_DEPTH)?;
-        if let (true, Some(root)) = (found.is_empty(), module_root(&start)) {
-            found = search(root, 1)?;
+        for outer in enclosing(&start) {
+            if found.is_empty() {
+                found = search(outer, SEARCH_DEPTH)?;
+            }
         }
         // A backup of raft.go has no tests beside it.
         let has_tests = |(folder, _): &(PathBuf, Course)| {
@@ -86,6 +92,29 @@ impl Lab {
             [(folder, course)] => Self::at(folder, *course),
             _ => Err(Error::SeveralLabs(found.into_iter().map(|(folder, _)| folder).collect())),
         }
+    }
+
+    /// The package that `path` names, if it is another lab than the Raft, such as `kvraft`. Its
+    /// code and its tests never run, so a verdict on the Raft would be a wrong answer.
+    pub fn other_lab(&self, path: &Path) -> Option<String> {
+        let path = absolute(path).ok()?;
+        let folder = if path.is_file() { path.parent()? } else { &path };
+        let raft = self.root.join(&self.package);
+        if raft.starts_with(folder) || folder.starts_with(&raft) {
+            return None;
+        }
+        let name = folder.strip_prefix(&self.root).ok()?.to_string_lossy().replace('\\', "/");
+        let is_service =
+            self.course != Course::TinyKv && SERVICES.iter().any(|it| name.contains(it));
+        let has_tests = go_file_names(folder).any(|file| file.ends_with("_test.go"));
+        let is_support = SUPPORT.iter().any(|support| name.ends_with(support));
+        (is_service || has_tests && !is_support).then_some(name)
+    }
+
+    /// The text of a file in the Raft's package. None if `name` leads out of it.
+    pub fn source(&self, name: &str) -> Option<String> {
+        let is_inside = Path::new(name).components().all(|it| matches!(it, Component::Normal(_)));
+        read_source(&self.root.join(&self.package).join(is_inside.then_some(name)?)).ok()
     }
 
     /// The package `name` beside the Raft, such as `labrpc` or `proto/pkg/eraftpb`.
@@ -122,7 +151,15 @@ impl Lab {
 /// Reads a source file, without a byte order mark and with Unix line ends.
 pub(crate) fn read_source(path: &Path) -> Result<String> {
     let bytes = fs::read(path).map_err(Error::at(path))?;
-    Ok(String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}').replace("\r\n", "\n"))
+    // PowerShell's `>` writes UTF-16.
+    let text = match bytes.strip_prefix(b"\xff\xfe") {
+        Some(wide) => {
+            let units = wide.as_chunks().0.iter().map(|pair| u16::from_le_bytes(*pair));
+            String::from_utf16_lossy(&units.collect::<Vec<_>>())
+        }
+        None => String::from_utf8_lossy(&bytes).into_owned(),
+    };
+    Ok(text.trim_start_matches('\u{feff}').replace("\r\n", "\n"))
 }
 
 /// Go compares the paths of an overlay as text, so links must be resolved.
@@ -130,6 +167,15 @@ fn absolute(path: &Path) -> Result<PathBuf> {
     let resolved = fs::canonicalize(path).map_err(Error::at(path))?;
     // Windows resolves to `\\?\C:\…`, which cannot be a program's current folder.
     if cfg!(windows) { std::path::absolute(path).map_err(Error::at(path)) } else { Ok(resolved) }
+}
+
+/// The folders around `start` in which the rest of a lab may be, the innermost first.
+fn enclosing(start: &Path) -> impl Iterator<Item = &Path> {
+    let named = |name: &str| start.ancestors().find(|folder| folder.ends_with(name));
+    let repository = start.ancestors().find(|folder| folder.join(".git").exists());
+    // Before modules, all labs were in `src`.
+    let src = named("src").filter(|src| src.join("labrpc").is_dir());
+    [module_root(start), src, repository].into_iter().flatten()
 }
 
 fn module_root(folder: &Path) -> Option<&Path> {

@@ -5,13 +5,17 @@
 
 mod child;
 mod error;
+mod fields;
 mod go;
+mod go_text;
 mod lab;
+mod marks;
 mod overlay;
 pub mod record;
 
 pub use child::ChildProgram;
 pub use error::{Error, Result};
+pub use fields::FieldName;
 pub use go::Go;
 pub use lab::{Course, Lab};
 pub use overlay::Overlay;

@@ -102,7 +102,27 @@ impl Overlay {
         self.compile(go, &["test", "-c", "-vet=off"], package, flags)
     }
 
+    /// Builds, and says whose fault a failure is. The student must never read an error in our files.
     fn compile(&self, go: &Go, verb: &[&str], package: &str, flags: &[String]) -> Result<PathBuf> {
+        let reasons = match self.try_compile(go, verb, package, flags) {
+            Err(Error::Build(reasons)) if !reasons.is_empty() => reasons,
+            result => return result,
+        };
+        let own = if self.lab.root.join(package).exists() { package } else { &self.lab.package };
+        Self::new(&self.lab)?.try_compile(go, verb, own, flags)?;
+        let ours = Regex::new(r"^(#.*|.*\b(raftsim[/\\_]|raft_sim_)\S*\.go:[\d:]+ *)")?;
+        let reasons =
+            reasons.lines().map(|line| ours.replace(line, "")).filter(|it| !it.is_empty());
+        Err(Error::DoesNotFit(reasons.collect::<Vec<_>>().join("\n")))
+    }
+
+    fn try_compile(
+        &self,
+        go: &Go,
+        verb: &[&str],
+        package: &str,
+        flags: &[String],
+    ) -> Result<PathBuf> {
         let name = package.replace(['/', '.'], "-");
         let program = self.folder().join(format!("lab-{name}{EXE_SUFFIX}"));
         let mut command = go.command();
@@ -117,11 +137,13 @@ impl Overlay {
         Err(Error::Build(self.with_lab_paths(text.trim_end())?))
     }
 
-    /// The compiler names our copies, but the student must edit the originals.
+    /// The compiler names our copies, but the student must edit the originals. The path of the
+    /// temporary folder may have blanks, and may be relative.
     fn with_lab_paths(&self, text: &str) -> Result<String> {
         let name = self.folder().file_name().unwrap_or_default().to_string_lossy();
         let copies = regex_lite::escape(&format!("{name}{MAIN_SEPARATOR}files{MAIN_SEPARATOR}"));
-        Ok(Regex::new(&format!(r"\S*{copies}"))?.replace_all(text, "").into_owned())
+        let path = Regex::new(&format!(r"(?m)(^\s*| )(?:[./\\]|\w:)(?:[^:\n]*?){copies}"))?;
+        Ok(path.replace_all(text, "${1}").into_owned())
     }
 
     /// Writes the files and returns the list for `-overlay`.

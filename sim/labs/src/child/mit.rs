@@ -4,6 +4,8 @@ use regex_lite::Regex;
 
 use super::sources::{self, Prepared, embed};
 use crate::error::{Error, Result};
+use crate::go_text::{self, raft_code, raft_files};
+use crate::marks::{self, Marks};
 use crate::overlay::Overlay;
 
 /// The first Go with `testing/synctest`.
@@ -12,19 +14,20 @@ pub(super) const GO: u32 = 25;
 const FILES: &[(&str, &str)] = embed![
     "life/life.go",
     "mit/cluster.go",
-    "mit/fields.go",
-    "mit/layout.go",
-    "mit/main.go",
-    "mit/messages.go",
     "mit/network.go",
     "mit/peer.go",
-    "mit/proposals.go",
+    "mit/persister.go",
     "mit/service.go",
     "sync/sync.go",
 ];
 
-/// The child finds the student's fields with the recorder's code.
+const MAIN: &str = include_str!("../../go/child/mit/main.go");
+
+/// The child reads the student's Raft with the recorder's code.
 const RECORDER: &[(&str, &str)] = &[
+    ("recorder/blocked.go", include_str!("../../go/recorder/mit/blocked.go")),
+    ("recorder/lines.go", include_str!("../../go/recorder/mit/lines.go")),
+    ("recorder/marks.go", marks::GO),
     ("recorder/export.go", include_str!("../../go/recorder/mit/export.go")),
     ("recorder/recorder.go", include_str!("../../go/recorder/mit/recorder.go")),
 ];
@@ -33,25 +36,29 @@ const SAVES_NOTHING: &str = "persist() is empty (lab 3C), so expect findings aft
 const NO_SNAPSHOTS: &str =
     "Snapshots are not tried, because Snapshot(index, snapshot) is missing or empty.";
 
-/// The parameters and results of a function, with the brace that opens its body.
-const SIGNATURE: &str = r"\((?:[^{}]|\{\})*?\)(?:[^{}\n]|\{\})*\{";
-
-pub(super) fn prepare(overlay: &mut Overlay) -> Result<Prepared> {
-    let (files, code) = (sources::raft_files(overlay), sources::raft_code(overlay)?);
+pub(super) fn prepare(overlay: &mut Overlay, marks: Marks) -> Result<Prepared> {
+    let (files, code) = (raft_files(overlay), raft_code(overlay)?);
     let has = |pattern: &str| Regex::new(pattern).map(|pattern| pattern.is_match(&code));
     if has(r"RequestVoteArgs struct \{\s*\}")? && code.matches(".Call(").count() <= 1 {
         return Err(Error::Unwritten("RequestVote"));
     }
     sources::add(overlay, FILES);
     sources::add(overlay, RECORDER);
+    sources::add(overlay, &[("mit/main.go", &MAIN.replace("raft.Make)", "raft.RaftSimMake)"))]);
+    add_exports(overlay)?;
+    if marks == Marks::With {
+        marks::mark_assignments(overlay)?;
+        marks::mark_applies(overlay)?;
+        marks::mark_saves(overlay, "raftsimLife.Saving")?;
+    }
     redirect_calls(overlay)?;
     sources::replace_import(overlay, &files, "sync", "sync")?;
-    recover_in_goroutines(overlay, &files, &code)?;
+    go_text::begin_goroutines_with(overlay, "defer raftsimLife.Recover()")?;
     overlay.replace(&files, r"\btime\.Sleep\(", "raftsimLife.Late(time.Sleep)(")?;
     import_life(overlay, &files)?;
 
     // Until 2020 each student invented an interface for snapshots, which we cannot call.
-    let snapshots = has(r"\*Raft\)\s*Snapshot\(\w+ int,\s*\w+ \[\]byte\)\s*\{\s*[^\s}]")?;
+    let snapshots = has(r"\*Raft\)\s*Snapshot\(\w+ \w+,\s*\w+ \[\]byte\)[^{]*\{\s*[^\s}]")?;
     let saves = !has(r"\) persist\(\)\s*\{\s*\}")?;
     let notes = [(saves, SAVES_NOTHING), (snapshots, NO_SNAPSHOTS)];
     let notes =
@@ -73,14 +80,19 @@ fn redirect_calls(overlay: &mut Overlay) -> Result<()> {
     Ok(())
 }
 
-/// Defers `life.Recover` in each function that a `go` statement starts.
-fn recover_in_goroutines(overlay: &mut Overlay, files: &[String], code: &str) -> Result<()> {
-    let statement = Regex::new(r"\bgo\s+(?:[\w\[\]]+\.)*(\w+)\(")?;
-    let names: Vec<_> = statement.captures_iter(code).map(|found| found[1].to_owned()).collect();
-    let names = names.join("|");
-    let heads = format!(r"\bgo func ?|^func (?:\([^)]*\) *)?(?:{names})|\b(?:{names}) :?= func");
-    let pattern = format!(r"(?m)^([^/\n]*?(?:{heads}){SIGNATURE})(\s)");
-    overlay.replace(files, &pattern, "${1} defer raftsimLife.Recover();${2}").map(drop)
+/// Adds a file to the Raft's package that exports its constructor, and imports the marks.
+fn add_exports(overlay: &mut Overlay) -> Result<()> {
+    let clause = Regex::new(r"(?m)^package \w+")?;
+    let code = raft_code(overlay)?;
+    let text = format!(
+        "{}\nimport raftsimRecorder \"{}\"\nvar RaftSimMake = {}\n\
+         var recMark, recApplying = raftsimRecorder.Mark, raftsimRecorder.Applying\n",
+        clause.find(&code).map_or("package raft", |found| found.as_str()),
+        sources::import_path(overlay, "recorder"),
+        go_text::constructor(overlay)?,
+    );
+    overlay.put(&format!("{}/raft_sim_exports.go", overlay.lab().package), text);
+    Ok(())
 }
 
 /// Imports package `life` on the line of the `package` clause.

@@ -1,8 +1,9 @@
-//! Adds our Go packages to an overlay, and reads and edits the student's sources.
+//! Adds our Go packages to an overlay, and makes the student's files import them.
 
 use regex_lite::Regex;
 
 use crate::error::Result;
+use crate::go_text::{raft_code, raft_files};
 use crate::overlay::Overlay;
 
 /// The folder of our packages in the student's module, and their own module in `go/child`.
@@ -81,19 +82,4 @@ pub(super) fn replace_import(
         format!(r#"(?m)^([ \t]*(?:import[ \t(]+)?(?:[\w.]+[ \t]+)?)"(?:{pattern})"([\s;)/])"#);
     let ours = format!("${{1}}\"{}\"${{2}}", import_path(overlay, package));
     overlay.replace(files, &import, &ours).map(drop)
-}
-
-/// The files of the student's Raft, without its tests.
-pub(super) fn raft_files(overlay: &Overlay) -> Vec<String> {
-    let mut files = overlay.lab().go_files(&overlay.lab().package);
-    files.retain(|file| !file.ends_with("_test.go"));
-    files
-}
-
-/// The text of all [`raft_files`], without comments and literals.
-pub(super) fn raft_code(overlay: &Overlay) -> Result<String> {
-    let texts: Result<Vec<_>> = raft_files(overlay).iter().map(|file| overlay.read(file)).collect();
-    let no_code =
-        Regex::new(r#"//.*|(?s:/\*.*?\*/)|"(?:\\.|[^"\\\n])*"|`[^`]*`|'(?:\\.|[^'\\\n])+'"#)?;
-    Ok(no_code.replace_all(&texts?.join("\n"), "").into_owned())
 }

@@ -4,6 +4,7 @@ use regex_lite::Regex;
 
 use super::sources::{self, Prepared, embed};
 use crate::error::{Error, Result};
+use crate::go_text::{raft_code, raft_files};
 use crate::overlay::Overlay;
 
 /// The first Go in which a file can ask for a newer language than its `go.mod`.
@@ -22,7 +23,7 @@ const UNWRITTEN_RAW_NODE: [&str; 4] = [
 ];
 
 pub(super) fn prepare(overlay: &mut Overlay) -> Result<Prepared> {
-    let code = sources::raft_code(overlay)?;
+    let code = raft_code(overlay)?;
     let has = |pattern: &str| Regex::new(pattern).map(|pattern| pattern.is_match(&code));
     if has(r"(?m)^func newRaft\(.*\n(?:[ \t].*\n|\n)*?\treturn nil\s*\}")? {
         return Err(Error::Unwritten("newRaft"));
@@ -42,7 +43,7 @@ pub(super) fn prepare(overlay: &mut Overlay) -> Result<Prepared> {
 
 fn replace_raw_node(overlay: &mut Overlay) -> Result<()> {
     let functions = r"(?m)^(func NewRawNode|func \(\w+ \*RawNode\) (?:HasReady|Ready|Advance))\(";
-    overlay.replace(&sources::raft_files(overlay), functions, "${1}Unfinished(")?;
+    overlay.replace(&raft_files(overlay), functions, "${1}Unfinished(")?;
     let file = format!("{}/raftsim_rawnode.go", overlay.lab().package);
     overlay.put(&file, sources::with_lab_imports(overlay, RAW_NODE));
     Ok(())

@@ -6,32 +6,53 @@ const LINES_MAX: usize = 24;
 const LINE_CHARS_MAX: usize = 300;
 
 /// Go begins a report with one of these. A stack follows.
-const CRASHES: [&str; 3] = ["panic: ", "fatal error: ", "WARNING: DATA RACE"];
+const CRASHES: [&str; 2] = ["panic: ", "fatal error: "];
+const RACE: &str = "WARNING: DATA RACE";
 
-/// Returns the reports of the tester and of Go. Without any, the last line: that of `log.Fatalf`.
-pub(super) fn excerpt(output: impl BufRead) -> io::Result<String> {
-    let (mut kept, mut last) = (Vec::new(), String::new());
-    let (mut in_report, mut in_stack) = (false, false);
+/// What a test has printed.
+#[derive(Debug, Default)]
+pub(super) struct Printed {
+    /// The reports of the tester and of Go. Without any, the last line: that of `log.Fatalf`.
+    pub(super) excerpt: String,
+    pub(super) has_race: bool,
+    pub(super) is_skipped: bool,
+}
+
+pub(super) fn read(output: impl BufRead, test: &str) -> io::Result<Printed> {
+    let (mut printed, mut reports, mut stack) = (Printed::default(), Vec::new(), Vec::new());
+    let (mut in_report, mut in_stack, mut last) = (false, false, String::new());
     for line in output.split(b'\n') {
         let line: String = String::from_utf8_lossy(&line?).chars().take(LINE_CHARS_MAX).collect();
-        let is_title = line.starts_with("--- FAIL");
-        in_stack |= CRASHES.iter().any(|start| line.starts_with(start));
+        printed.is_skipped |= line.starts_with(&format!("--- SKIP: {test} "));
+        let is_first_race = line.contains(RACE) && !std::mem::replace(&mut printed.has_race, true);
+        if is_first_race {
+            stack.clear();
+        }
+        in_stack |= is_first_race || CRASHES.iter().any(|start| line.starts_with(start));
+        let (is_indented, is_title) = (line.starts_with([' ', '\t']), line.starts_with("--- FAIL"));
+        let is_message =
+            is_indented && line.split_whitespace().next().is_some_and(|it| it.contains(".go:"));
         in_report =
-            is_title || line.starts_with("Fatal: ") || in_report && line.starts_with([' ', '\t']);
-        if is_title || ["", "FAIL"].contains(&line.trim()) {
+            is_title || is_message || line.starts_with("Fatal: ") || in_report && is_indented;
+        if is_title || line.starts_with("===") || ["", "FAIL", "PASS"].contains(&line.trim()) {
             continue;
         }
-        if let Some(at) = line.find("apply error:") {
-            kept.push(line[at..].trim_end().to_owned());
-        } else if in_report || in_stack {
-            kept.push(line.trim().to_owned());
-        }
-        if kept.len() == LINES_MAX {
-            break;
+        match line.find("apply error:") {
+            _ if in_stack && stack.len() < LINES_MAX => stack.push(line.trim().to_owned()),
+            _ if in_stack || reports.len() == LINES_MAX / 2 => {}
+            Some(at) => reports.push(line[at..].trim_end().to_owned()),
+            None if in_report => reports.push(line.trim().to_owned()),
+            None => {}
         }
         last = line;
     }
-    Ok(if kept.is_empty() { last.trim().to_owned() } else { kept.join("\n") })
+    // The stacks after a timeout begin with those of Go's own package `testing`.
+    if stack.first().is_some_and(|first| first.contains("test timed out")) {
+        stack.truncate(1);
+    }
+    let lines = if printed.has_race { [stack, reports] } else { [reports, stack] }.concat();
+    printed.excerpt = if lines.is_empty() { last.trim().to_owned() } else { lines.join("\n") };
+    Ok(printed)
 }
 
 #[cfg(test)]
@@ -51,16 +72,32 @@ mod tests {
                 "Fatal: one(1) failed\ntest.go:9",
             ),
             ("panic: boom\n\nraft.tick()\n\traft.go:7\n", "panic: boom\nraft.tick()\nraft.go:7"),
+            (
+                "=== RUN   TestA\n    config.go:5: no leader\n--- FAIL: TestA\n",
+                "config.go:5: no leader",
+            ),
+            (
+                "panic: test timed out after 2s\n\ntesting.alarm()\n",
+                "panic: test timed out after 2s",
+            ),
             ("snapshot decode error\n", "snapshot decode error"),
         ] {
             let output = [b"S0 votes \xff\n  indented\n", printed.as_bytes()].concat();
-            assert_eq!(excerpt(&output[..]).unwrap(), reason);
+            assert_eq!(read(&output[..], "TestA").unwrap().excerpt, reason);
         }
     }
 
     #[test]
     fn a_long_stack_is_cut() {
-        let output = format!("panic: test timed out\n{}", "frame\n".repeat(1000));
-        assert_eq!(excerpt(output.as_bytes()).unwrap().lines().count(), LINES_MAX);
+        let output = format!("panic: boom\n{}", "frame\n".repeat(1000));
+        assert_eq!(read(output.as_bytes(), "TestA").unwrap().excerpt.lines().count(), LINES_MAX);
+    }
+
+    #[test]
+    fn a_race_is_reported_whatever_came_before_it() {
+        let noise = "    a.go:1: noise\n".repeat(100) + &"panic: boom\n".repeat(100);
+        let printed =
+            read(format!("{noise}S1 {RACE}\nWrite at 0x1\nPASS\n").as_bytes(), "TestA").unwrap();
+        assert!(printed.has_race && printed.excerpt.starts_with("S1 WARNING: DATA RACE\nWrite at"));
     }
 }

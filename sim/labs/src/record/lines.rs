@@ -48,10 +48,17 @@ pub(super) fn finish(raw: &str, test: &str, failure: Option<&str>) -> Option<Str
     let mut raw = raw.lines();
     let Header { peers, made_by, steps } = serde_json::from_str(raw.next()?).ok()?;
     let mut cluster = Cluster { peers, ..Cluster::default() };
+    // A recorder sees that a peer panics, but only Go's output has the reason.
+    let panic = failure.and_then(|text| text.lines().find(|line| line.starts_with("panic: ")));
+    let panic = format!(r#""error":{}"#, json!(panic.unwrap_or("panic")));
     for text in raw {
         // A process that is killed may leave half a line.
-        if let (Ok(line), Some((_, rest))) = (serde_json::from_str(text), text.split_once(',')) {
-            cluster.add(&line, rest);
+        let line = serde_json::from_str::<Line<'_>>(text);
+        if let (Ok(line), Some((_, rest))) = (line, text.split_once(',')) {
+            match line.action {
+                "crash" => cluster.add(&line, &rest.replace(r#""error":"panic""#, &panic)),
+                _ => cluster.add(&line, rest),
+            }
         }
         // Other processes write on, but their lines alone would seem to break rules.
         if text.contains("Recorder: the recording is full") {

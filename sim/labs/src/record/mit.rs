@@ -5,11 +5,19 @@
 //! recording of 2.6 MB), and 36 to 37 s without it (3 s of CPU).
 
 use crate::error::{Error, Result};
+use crate::go_text;
 use crate::lab::{Course, Lab};
+use crate::marks::{self, Marks};
 use crate::overlay::Overlay;
 
-const RECORDER: &str = include_str!("../../go/recorder/mit/recorder.go");
-const HOOKS: &str = include_str!("../../go/recorder/mit/hooks.go");
+/// The files for the Raft's package.
+const FILES: [(&str, &str); 5] = [
+    ("blocked", include_str!("../../go/recorder/mit/blocked.go")),
+    ("hooks", include_str!("../../go/recorder/mit/hooks.go")),
+    ("lines", include_str!("../../go/recorder/mit/lines.go")),
+    ("marks", marks::GO),
+    ("recorder", include_str!("../../go/recorder/mit/recorder.go")),
+];
 const TESTER: &str = include_str!("../../go/recorder/mit/tester.go");
 
 /// Since 2026, the tester starts this program for each peer.
@@ -27,15 +35,22 @@ const TESTER_HOOKS: [(&str, &str); 3] = [
 ];
 
 /// Returns the packages with tests.
-pub(super) fn add_recorder(overlay: &mut Overlay) -> Result<Vec<String>> {
+pub(super) fn add_recorder(overlay: &mut Overlay, marks: Marks) -> Result<Vec<String>> {
     let lab = overlay.lab().clone();
     let files = lab.go_files(&lab.package);
+    if marks == Marks::With {
+        marks::mark_assignments(overlay)?;
+        marks::mark_calls(overlay)?;
+        marks::mark_applies(overlay)?;
+        go_text::begin_goroutines_with(overlay, "defer recPanics()")?;
+    }
     hook_make(overlay, &files)?;
     replace_locks(overlay, &files)?;
     let applier = r"for (\w+) := range (applyCh) \{";
     overlay.replace(&files, applier, "${0} recApplied(${2}, ${1});")?;
-    overlay.put(&format!("{}/raft_sim_recorder.go", lab.package), RECORDER);
-    overlay.put(&format!("{}/raft_sim_hooks.go", lab.package), HOOKS);
+    for (name, text) in FILES {
+        overlay.put(&format!("{}/raft_sim_{name}.go", lab.package), text);
+    }
 
     let (tester, clause) = match lab.course {
         Course::Mit2025 => (lab.sibling("tester1"), "package tester"),
@@ -55,7 +70,9 @@ pub(super) fn daemon_source(lab: &Lab) -> Option<String> {
 
 /// Gives the result of `Make` a name, so that a deferred call can read it.
 fn hook_make(overlay: &mut Overlay, files: &[String]) -> Result<()> {
-    let head = r"(?m)^(func Make\(\s*(\w+) [^,]+,\s*(\w+) [^{]*?(\w+) +chan\b[^{]*?\))";
+    let name = go_text::constructor(overlay)?;
+    let head =
+        format!(r"(?m)^(func {name}\(\s*(\w+) [^,]+,\s*(\w+) [^{{]*?(\w+) +chan\b[^{{]*?\))");
     overlay.replace(files, &format!(r"{head} *([\w.*]+) *\{{"), "${1} (recMade ${5}) {")?;
     let hook = "${0} defer recMake(${2}, int64(${3}), ${4}, &${5})();";
     if overlay.replace(files, &format!(r"{head} *\((\w+) [\w.*]+\) *\{{"), hook)? == 0 {

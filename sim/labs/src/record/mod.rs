@@ -8,6 +8,7 @@ mod lines;
 mod mit;
 mod tinykv;
 
+use std::env::consts::EXE_SUFFIX;
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -20,8 +21,10 @@ use regex_lite::Regex;
 use tempfile::TempDir;
 
 use crate::error::{Error, Result};
+use crate::fields::{FieldName, FieldNames};
 use crate::go::Go;
 use crate::lab::{Course, Lab};
+use crate::marks::{self, Marks};
 use crate::overlay::Overlay;
 
 /// Go 1.16 has brought `-overlay`.
@@ -48,6 +51,9 @@ pub struct Recorder {
     tests: Vec<Test>,
     /// The program of one peer, in the labs since 2026.
     daemon: Option<PathBuf>,
+    fields: FieldNames,
+    marks: Marks,
+    left_out: Vec<(String, &'static str)>,
 }
 
 /// A test of the lab.
@@ -64,6 +70,10 @@ pub struct Test {
 pub struct TestRun {
     /// The lines of the output that say why the test has failed. None if it has passed.
     pub failure: Option<String>,
+    /// True if the test has skipped itself.
+    pub is_skipped: bool,
+    /// True if the user has stopped the test. It then has a `failure`, too.
+    pub is_interrupted: bool,
     /// The JSON lines. None if the test has not run a Raft.
     pub recording: Option<String>,
     /// The file with all that the test has printed. It is removed with this value.
@@ -71,20 +81,27 @@ pub struct TestRun {
     _folder: TempDir,
 }
 
+impl Test {
+    /// The package that has the test.
+    pub fn package(&self) -> &str {
+        &self.package
+    }
+}
+
 impl Course {
     /// Adds the course's recorder to the lab, and returns the packages with tests.
-    fn add_recorder(self, overlay: &mut Overlay) -> Result<Vec<String>> {
+    fn add_recorder(self, overlay: &mut Overlay, marks: Marks) -> Result<Vec<String>> {
         match self {
-            Self::Mit | Self::Mit2025 => mit::add_recorder(overlay),
+            Self::Mit | Self::Mit2025 => mit::add_recorder(overlay, marks),
             Self::TinyKv => tinykv::add_recorder(overlay),
         }
     }
 
-    /// False for a test that a recording cannot describe.
-    fn can_record(self, test: &str) -> bool {
+    /// Says why a recording cannot describe a test, if it cannot.
+    fn refusal(self, test: &str) -> Option<&'static str> {
         match self {
-            Self::Mit | Self::Mit2025 => true,
-            Self::TinyKv => tinykv::is_recordable(test),
+            Self::Mit | Self::Mit2025 => None,
+            Self::TinyKv => tinykv::refusal(test),
         }
     }
 
@@ -104,26 +121,43 @@ impl Recorder {
     /// # Errors
     /// Go is missing, the lab does not compile, or no test matches.
     pub fn build(lab: &Lab, options: TestOptions) -> Result<Self> {
-        let go = Go::find(OLDEST_GO)?;
+        let go = Go::find_in(&lab.root, OLDEST_GO)?;
+        // The marks take a lock, which would hide races.
+        match options.build_flags.iter().any(|flag| flag == "-race") {
+            true => Self::build_with(lab, &go, options, Marks::Without),
+            false => marks::with_or_without(|it| Self::build_with(lab, &go, options.clone(), it)),
+        }
+    }
+
+    fn build_with(lab: &Lab, go: &Go, options: TestOptions, marks: Marks) -> Result<Self> {
         let wanted = Regex::new(options.run.split('/').next().unwrap_or_default())
             .map_err(|error| Error::RunPattern(error.to_string()))?;
-        let (overlay, packages) = Self::overlay(lab)?;
-        let mut recorder = Self { overlay, options, tests: Vec::new(), daemon: None };
-        let mut all = Vec::new();
+        let (fields, (overlay, packages)) = (FieldNames::of(lab)?, Self::overlay(lab, marks)?);
+        let (tests, left_out, mut all) = (Vec::new(), Vec::new(), Vec::new());
+        let mut recorder = Self { overlay, options, tests, daemon: None, fields, marks, left_out };
         for package in packages {
-            let mut names = declared_tests(&recorder.overlay, &package)?;
-            all.extend(names.iter().cloned());
-            names.retain(|name| wanted.is_match(name));
+            let mut names = Vec::new();
+            for name in declared_tests(&recorder.overlay, &package)? {
+                match (wanted.is_match(&name), lab.course.refusal(&name)) {
+                    (true, Some(reason)) => recorder.left_out.push((name, reason)),
+                    (true, None) => names.push(name),
+                    (false, None) => all.push(name),
+                    (false, Some(_)) => {}
+                }
+            }
             if !names.is_empty() {
-                recorder.add_tests(&go, &package, &names)?;
+                recorder.add_tests(go, &package, &names)?;
             }
         }
         if recorder.tests.is_empty() {
-            return Err(Error::NoTest { run: recorder.options.run, all });
+            return Err(match recorder.left_out.first() {
+                Some((_, reason)) => Error::NotRecordable(reason),
+                None => Error::NoTest { run: recorder.options.run, all },
+            });
         }
         if let Some(main) = mit::daemon_source(lab) {
             let flags = &recorder.options.build_flags;
-            recorder.daemon = Some(recorder.overlay.build(&go, &main, flags)?);
+            recorder.daemon = Some(recorder.overlay.build(go, &main, flags)?);
         }
         Ok(recorder)
     }
@@ -131,6 +165,28 @@ impl Recorder {
     /// The selected tests, in Go's order.
     pub fn tests(&self) -> &[Test] {
         &self.tests
+    }
+
+    /// The selected tests without those that match the regular expression of `-skip`.
+    ///
+    /// # Errors
+    /// `skip` is no regular expression, or it leaves no test.
+    pub fn tests_without(&self, skip: Option<&str>) -> Result<Vec<&Test>> {
+        let skipped = skip.filter(|skip| !skip.is_empty()).map(Regex::new).transpose();
+        let skipped = skipped.map_err(|error| Error::RunPattern(error.to_string()))?;
+        let is_kept = |test: &&Test| skipped.as_ref().is_none_or(|it| !it.is_match(&test.name));
+        let tests: Vec<_> = self.tests.iter().filter(is_kept).collect();
+        if tests.is_empty() { Err(Error::NotRecordable("-skip leaves no test")) } else { Ok(tests) }
+    }
+
+    /// The tests that were selected but cannot be recorded, each with the reason.
+    pub fn left_out(&self) -> &[(String, &'static str)] {
+        &self.left_out
+    }
+
+    /// Names fields of the Raft, in addition to those in its file `raft-sim.fields`.
+    pub fn name_fields(&mut self, names: &[FieldName]) {
+        self.fields.0.extend_from_slice(names);
     }
 
     /// Runs one test. If `interrupted` becomes true, the test is stopped and counts as failed.
@@ -142,7 +198,7 @@ impl Recorder {
     }
 
     /// Returns the lab with the recorder, and its packages with tests.
-    fn overlay(lab: &Lab) -> Result<(Overlay, Vec<String>)> {
+    fn overlay(lab: &Lab, marks: Marks) -> Result<(Overlay, Vec<String>)> {
         let mut overlay = Overlay::new(lab)?;
         // The student may have added the recorder already.
         for file in lab.go_files(&lab.package) {
@@ -150,7 +206,7 @@ impl Recorder {
                 overlay.put(&file, "package raft\n");
             }
         }
-        let packages = lab.course.add_recorder(&mut overlay)?;
+        let packages = lab.course.add_recorder(&mut overlay, marks)?;
         Ok((overlay, packages))
     }
 
@@ -182,22 +238,34 @@ impl Recorder {
         let subtests = self.options.run.find('/').map_or("", |at| &self.options.run[at..]);
         let mut command = self.command(&test.program, &test.package, folder.path())?;
         command.arg(format!("-test.run=^{}${subtests}", test.name)).args(&self.options.test_flags);
+        // Only with `v` does a test say that it has skipped itself. `go test` fails one that exits.
+        command.args(["-test.v", "-test.paniconexit0"]);
+        command.envs([self.fields.variable(), self.marks.variable(&self.overlay)]);
         let file = File::create(&output)?;
         command.env("RAFT_RECORDING", &raw).stdout(file.try_clone()?).stderr(file);
-        let failure = match wait(&mut command, interrupted)? {
+        let status = wait(&mut command, interrupted)?;
+        let printed = failure::read(io::BufReader::new(File::open(&output)?), &test.name)?;
+        // The terminal's Ctrl-C reaches the test, too, and may end it first.
+        let is_interrupted =
+            status.is_none_or(|it| !it.success() && interrupted.load(Ordering::Relaxed));
+        let failure = match status {
+            // A race in a peer's own process does not fail the test.
+            _ if printed.has_race => Some(printed.excerpt),
             Some(status) if status.success() => None,
-            Some(status) => {
-                let text = failure::excerpt(io::BufReader::new(File::open(&output)?))?;
-                Some(if text.is_empty() { format!("The test ended with {status}.") } else { text })
+            Some(status) if !is_interrupted && printed.excerpt.is_empty() => {
+                Some(format!("The test ended with {status}."))
             }
-            None => Some("The test was interrupted.".to_owned()),
+            _ if is_interrupted => Some("The test was interrupted.".to_owned()),
+            _ => Some(printed.excerpt),
         };
+        let (is_skipped, is_interrupted) =
+            (printed.is_skipped, is_interrupted && !printed.has_race);
         let root = format!("{}/", self.overlay.lab().root.display()).replace('\\', "/");
         let failure = failure.map(|text| text.replace(&root, ""));
         let raw = if raw.exists() { fs::read(raw)? } else { Vec::new() };
         let recording =
             lines::finish(&String::from_utf8_lossy(&raw), &test.name, failure.as_deref());
-        Ok(TestRun { failure, recording, output, _folder: folder })
+        Ok(TestRun { failure, is_skipped, is_interrupted, recording, output, _folder: folder })
     }
 
     /// Tests write logs and databases, so they run in a copy of their package inside `folder`.
@@ -207,7 +275,7 @@ impl Recorder {
         if let Some(daemon) = &self.daemon {
             // The tester looks for it there.
             fs::create_dir_all(src.join("main"))?;
-            fs::hard_link(daemon, src.join("main").join(mit::DAEMON))?;
+            fs::hard_link(daemon, src.join("main").join(format!("{}{EXE_SUFFIX}", mit::DAEMON)))?;
         }
         let mut command = Command::new(program);
         command.current_dir(src.join(package)).stdin(Stdio::null());
@@ -224,7 +292,6 @@ fn declared_tests(overlay: &Overlay, package: &str) -> Result<Vec<String>> {
     for file in overlay.lab().go_files(package) {
         names.extend(test.captures_iter(&overlay.read(&file)?).map(|found| found[1].to_owned()));
     }
-    names.retain(|name| overlay.lab().course.can_record(name));
     Ok(names)
 }
 

@@ -59,7 +59,10 @@ pub(super) fn add_recorder(overlay: &mut Overlay) -> Result<Vec<String>> {
     Ok(vec![raft, store])
 }
 
-/// The tests of project 3 change members and split regions, but a recording has one fixed group.
-pub(super) fn is_recordable(test: &str) -> bool {
-    !test.ends_with("3A") && !test.ends_with("3B")
+/// Says why a test cannot be recorded, if it cannot.
+pub(super) fn refusal(test: &str) -> Option<&'static str> {
+    (test.ends_with("3A") || test.ends_with("3B")).then_some(
+        "the tests of project 3B cannot be recorded: they split regions, and a recording shows one \
+         Raft group",
+    )
 }

@@ -1,11 +1,12 @@
 //go:build go1.25
 
-// Package life knows to which peer a goroutine belongs. The overlay adds calls of Recover and Late
-// to the student's files.
+// Package life knows to which peer a goroutine belongs. The overlay adds calls of Recover, Late and
+// Saving to the student's files.
 package life
 
 import (
 	"context"
+	"reflect"
 	"runtime/pprof"
 	"sync"
 	"sync/atomic"
@@ -13,12 +14,13 @@ import (
 	"unsafe"
 
 	"raftsim/protocol"
+	recorder "raftsim/recorder"
 )
 
 // A Life is the goroutines of a peer between one start and the next crash.
 type Life struct {
 	OnPanic    func(text string)
-	OnLongWait func(place string)
+	OnLongLock func(takenBy recorder.Callers)
 	// IgnoresLocks is for an observer that runs only while all other goroutines rest.
 	IgnoresLocks bool
 
@@ -85,4 +87,21 @@ func Late(sleep func(time.Duration)) func(time.Duration) {
 		sleep(max(duration, 0) + time.Microsecond)
 		Current()
 	}
+}
+
+// saves has the callers of the latest save to each persister.
+var saves sync.Map
+
+// Saving runs before the student saves to a persister.
+func Saving(persister any) {
+	if reflect.ValueOf(persister).Kind() == reflect.Pointer {
+		saves.Store(persister, recorder.Here())
+	}
+}
+
+// SourceOfSave returns the source of the latest save, as the field of an event.
+func SourceOfSave(persister any) string {
+	value, _ := saves.Load(persister)
+	callers, _ := value.(recorder.Callers)
+	return callers.Source()
 }

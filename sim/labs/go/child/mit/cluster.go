@@ -7,22 +7,28 @@ package main
 
 import (
 	"fmt"
+	"reflect"
 	"sync"
 	"testing/synctest"
 	"time"
 
+	raft "6.5840/raft"
+
 	"raftsim/protocol"
+	recorder "raftsim/recorder"
 )
 
 type cluster struct {
-	began     time.Time
-	peers     []*peer // the latest life of each; nil before the first start
-	inFlight  map[int64]*message
-	lastID    int64
-	layout    *layout // nil until the first Make has returned
-	noted     map[string]bool
-	codec     codec
-	proposals proposals
+	began    time.Time
+	peers    []*peer // the latest life of each; nil before the first start
+	inFlight map[int64]*message
+	lastID   int64
+	codec    codec
+	readers  *recorder.Cluster
+
+	services      []serviceSettings
+	applyFields   applyFields
+	asksToInstall bool
 
 	mu      sync.Mutex
 	updates []func()
@@ -30,10 +36,7 @@ type cluster struct {
 }
 
 func newCluster() *cluster {
-	return &cluster{
-		began: time.Now(), inFlight: map[int64]*message{}, proposals: proposals{},
-		noted: map[string]bool{}, wake: make(chan struct{}, 1),
-	}
+	return &cluster{began: time.Now(), inFlight: map[int64]*message{}, wake: make(chan struct{}, 1)}
 }
 
 func (c *cluster) nowUs() int64 { return time.Since(c.began).Microseconds() }
@@ -80,14 +83,18 @@ func (c *cluster) handle(q protocol.Question, a *protocol.Answer) {
 }
 
 func (c *cluster) hello(peers int, a *protocol.Answer) {
-	a.Hello = &protocol.Hello{Protocol: protocol.Version, MadeBy: "6.5840", Calls: true, Snapshots: protocol.HasSnapshots()}
+	a.Hello = &protocol.Hello{Protocol: protocol.Version, MadeBy: "6.5840", Calls: true, Snapshots: protocol.HasSnapshots(), Service: true}
 	for id := range peers {
 		c.peers, a.Peers = append(c.peers, nil), append(a.Peers, id)
 	}
 	if !hasSkeletonParameters(makeRaft.Type()) {
 		a.Error = fmt.Sprintf("Make (%s) must keep the skeleton's parameters: peers, me, persister, applyCh.",
 			protocol.PlaceOf(makeRaft.Interface()))
+		return
 	}
+	c.readers, c.services = recorder.NewCluster(peers), make([]serviceSettings, peers)
+	c.applyFields = findApplyFields(makeRaft.Type().In(3).Elem())
+	c.asksToInstall = reflect.TypeFor[*raft.Raft]().Implements(reflect.TypeFor[conditionalInstaller]())
 }
 
 // advance lets the time pass until a moment, or until a peer sends or panics.
@@ -119,6 +126,12 @@ func (c *cluster) execute(q protocol.Question) error {
 		c.peers[q.Peer] = c.start(q.Peer, p)
 	case q.Do == "lose" || q.Do == "deliver":
 		return c.arrive(q.ID, q.Do == "lose")
+	case q.Do == "service":
+		c.services[q.Peer].delayUs.Store(q.DelayUs)
+		c.services[q.Peer].snapshotEvery.Store(q.SnapshotEvery)
+		if p.isUp() {
+			p.service.notify()
+		}
 	case !p.isUp():
 		return fmt.Errorf("peer %d is down", q.Peer)
 	case q.Do == "crash":
@@ -126,7 +139,8 @@ func (c *cluster) execute(q protocol.Question) error {
 	case q.Do == "propose":
 		p.propose(q.Command)
 	case q.Do == "compact":
-		p.compact()
+		p.service.wantsSnapshot.Store(true)
+		p.service.notify()
 	default:
 		return fmt.Errorf("the question %q is unknown", q.Do)
 	}
@@ -148,6 +162,9 @@ func (c *cluster) report(a *protocol.Answer) {
 			p.report(a)
 			crashed = crashed || !p.isUp()
 		}
+	}
+	for _, note := range c.readers.TakeNotes() {
+		a.AddNote(note)
 	}
 	if crashed {
 		// The calls that the peer was handling have failed, and their callers go on.

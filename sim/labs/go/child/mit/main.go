@@ -2,8 +2,8 @@
 
 // This program runs the Raft of 6.824/6.5840 under virtual time, as a child of the simulator.
 //
-// It names nothing of the lab but Make. All types come from that function by reflection, so one
-// program fits all years.
+// It names nothing of the lab but Raft and Make. All other types come from that function by
+// reflection, so one program fits all years.
 package main
 
 import (
@@ -18,6 +18,7 @@ import (
 	_ "raftsim/rand"
 )
 
+// The build puts the name of the student's constructor here.
 var makeRaft = reflect.ValueOf(raft.Make)
 
 func main() {

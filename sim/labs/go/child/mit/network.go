@@ -15,6 +15,7 @@ import (
 	"sync"
 
 	"raftsim/protocol"
+	recorder "raftsim/recorder"
 )
 
 // A link is the name of a ClientEnd. The overlay makes labrpc pass each Call on to it.
@@ -38,6 +39,8 @@ type message struct {
 	call *call
 	to   int
 	body reflect.Value
+	// source is the student's line that has sent it, as the field of an event.
+	source string
 }
 
 func (m *message) isRequest() bool { return m == m.call.request }
@@ -46,7 +49,7 @@ func (p *peer) clientEnds(sliceType reflect.Type) reflect.Value {
 	ends := reflect.Zero(sliceType)
 	for to := range p.cluster.peers {
 		end := reflect.New(sliceType.Elem().Elem())
-		exported(end.Elem().FieldByName("endname")).Set(reflect.ValueOf(link{p, to}))
+		recorder.Exported(end.Elem().FieldByName("endname")).Set(reflect.ValueOf(link{p, to}))
 		ends = reflect.Append(ends, end)
 	}
 	return ends
@@ -56,7 +59,7 @@ func (p *peer) clientEnds(sliceType reflect.Type) reflect.Value {
 func (l link) Call(method string, args, reply any) bool {
 	codec := &l.from.cluster.codec
 	c := &call{link: l, method: method[strings.LastIndex(method, ".")+1:], result: make(chan reflect.Value, 1)}
-	c.request = &message{call: c, to: l.to, body: codec.clone(reflect.ValueOf(args))}
+	c.request = &message{call: c, to: l.to, body: codec.clone(reflect.ValueOf(args)), source: recorder.Here().Source()}
 	l.from.send(c.request)
 	body, ok := <-c.result
 	if !l.from.isUp() {
@@ -87,20 +90,29 @@ func (p *peer) finishHandling(m *message) {
 
 // flushOutbox numbers the messages in an order that does not depend on Go's scheduler.
 func (p *peer) flushOutbox(a *protocol.Answer) {
+	described := make(map[*message]string, len(p.outbox))
+	for _, m := range p.outbox {
+		described[m] = p.describe(m)
+	}
 	slices.SortStableFunc(p.outbox, func(x, y *message) int {
-		if x.to != y.to {
-			return cmp.Compare(x.to, y.to)
-		}
-		return cmp.Compare(fmt.Sprint(p.describe(x)), fmt.Sprint(p.describe(y)))
+		return cmp.Or(cmp.Compare(x.to, y.to), cmp.Compare(described[x], described[y]))
 	})
 	for _, m := range p.outbox {
 		p.cluster.lastID++
 		m.id = p.cluster.lastID
 		p.cluster.inFlight[m.id] = m
 		p.finishHandling(m)
-		a.Add(p.id, "send", p.describe(m))
+		a.AddText(p.id, fmt.Sprintf(`"send","id":%d,"to":%d,%s%s`, m.id, m.to, described[m], m.source))
 	}
 	p.outbox = nil
+}
+
+func (p *peer) describe(m *message) string {
+	request := m.call.request
+	if m.isRequest() {
+		return p.reader.Request(m.call.method, m.body)
+	}
+	return fmt.Sprintf(`%s,"answers":%d`, p.reader.Reply(m.call.method, request.body, m.body), request.id)
 }
 
 func (c *cluster) arrive(id int64, lost bool) error {
@@ -123,14 +135,18 @@ func (p *peer) receive(m *message) {
 		return
 	}
 	p.handling = append(p.handling, m.call)
+	if strings.Contains(strings.ToLower(m.call.method), "snapshot") {
+		p.receivedSnapshot, p.receivedNoBytes = snapshotIn(m.body), hasNoBytes(m.body)
+	}
 	p.life.Go(func() {
 		handler := p.method(m.call.method)
 		if !handler.IsValid() || handler.Type().NumIn() != 2 {
 			panic(fmt.Sprintf("a peer calls %q, but Raft has no such exported method with args and reply", m.call.method))
 		}
 		reply := reflect.New(handler.Type().In(1).Elem())
+		source := p.reader.FollowReply(reply)
 		handler.Call([]reflect.Value{m.body, reply})
-		p.send(&message{call: m.call, to: m.call.from.id, body: p.cluster.codec.clone(reply)})
+		p.send(&message{call: m.call, to: m.call.from.id, body: p.cluster.codec.clone(reply), source: source()})
 	})
 }
 

@@ -2,15 +2,16 @@
 
 package main
 
-// One life of a peer: its start, its disk, its crash and its reports.
+// One life of a peer: its start, its crash and its reports.
 
 import (
-	"bytes"
 	"fmt"
 	"reflect"
+	"strings"
 
 	"raftsim/life"
 	"raftsim/protocol"
+	recorder "raftsim/recorder"
 )
 
 // labRaft has the methods that all years share.
@@ -24,49 +25,51 @@ type peer struct {
 	life      life.Life
 	observer  life.Life
 	persister reflect.Value // a pointer to the lab's Persister
-	made      chan struct{} // closed when Make has returned
+	made      chan struct{} // closed when the constructor has returned
 	raft      labRaft
 	service   *service
 	handling  []*call
 
-	reporter protocol.Reporter
-	snapshot protocol.Snapshot
-	asking   bool // GetState has not returned yet
-	term     int
-	leads    bool
+	reader recorder.Reader
+	asking bool // GetState has not returned yet
+	term   int
+	leads  bool
+
+	// The indexes that the bytes of snapshots hold: on the disk, and in the latest request.
+	savedSnapshot, receivedSnapshot int64
+	receivedNoBytes                 bool
 
 	// These wait for the next report.
 	outbox   []*message
-	applied  []protocol.Event
-	notes    []string
+	events   []string
 	panicked string
 }
 
 func hasSkeletonParameters(make reflect.Type) bool {
-	return make.NumIn() == 4 && make.In(0).Kind() == reflect.Slice && isNumber(make.In(1)) &&
+	return make.NumIn() == 4 && make.In(0).Kind() == reflect.Slice && recorder.IsNumber(make.In(1)) &&
 		make.In(2).Kind() == reflect.Pointer && make.In(3).Kind() == reflect.Chan
 }
 
 func (c *cluster) start(id int, earlier *peer) *peer {
 	parameter := makeRaft.Type().In
-	p := &peer{cluster: c, id: id, made: make(chan struct{}), reporter: protocol.Reporter{Peer: id}}
-	p.life.OnPanic, p.life.OnLongWait = p.onPanic, p.onLongWait
+	p := &peer{cluster: c, id: id, made: make(chan struct{}), receivedSnapshot: -1}
+	p.life.OnPanic, p.life.OnLongLock = p.onPanic, p.onLongLock
 	p.observer.OnPanic, p.observer.IgnoresLocks = p.onPanic, true
 	p.persister = reflect.New(parameter(2).Elem())
 	if earlier != nil {
-		p.persister = earlier.persister
+		p.persister, p.savedSnapshot = earlier.persister, savedSnapshot(earlier.persister)
+		p.events = append(p.events, fmt.Sprintf(`"apply","snapshot":true,"index":%d`, p.savedSnapshot))
 	}
-	p.service = startService(p, parameter(3).Elem())
+	p.service = newService(p, parameter(3).Elem())
+	p.reader = c.readers.NewReader(id, p.service.applyCh)
+	p.life.Go(p.service.run)
 	me := reflect.ValueOf(id).Convert(parameter(1))
 	args := []reflect.Value{p.clientEnds(parameter(0)), me, p.persister, p.service.applyCh}
 	p.life.Go(func() {
 		raft := makeRaft.Call(args)[0].Interface().(labRaft)
-		// The Raft's goroutines have not run yet. Some start an election at once.
-		layout := learnLayout(reflect.ValueOf(raft), len(c.peers))
+		p.reader.Watch(raft)
 		c.post(func() {
-			if p.raft = raft; c.layout == nil {
-				c.layout, p.notes = layout, append(p.notes, layout.missing...)
-			}
+			p.raft = raft
 			close(p.made)
 		})
 	})
@@ -75,7 +78,7 @@ func (c *cluster) start(id int, earlier *peer) *peer {
 
 func (p *peer) isUp() bool { return p != nil && !p.life.Ended() }
 
-// method waits for Make. Its result is not valid if the Raft has no such method.
+// method waits for the constructor. Its result is not valid if the Raft has no such method.
 func (p *peer) method(name string) reflect.Value {
 	<-p.made
 	return reflect.ValueOf(p.raft).MethodByName(name)
@@ -84,25 +87,20 @@ func (p *peer) method(name string) reflect.Value {
 func (p *peer) crash() {
 	p.life.End()
 	// The old goroutines keep the old persister, so their late writes are lost.
-	// The copy goes by fields, because the methods differ from year to year.
-	saved := byteFields(p.persister)
-	p.persister = reflect.New(p.persister.Type().Elem())
-	for i, field := range byteFields(p.persister) {
-		field.SetBytes(bytes.Clone(saved[i].Bytes()))
-	}
+	p.persister = copyPersister(p.persister)
+	p.service.notify()
 	for _, call := range p.handling {
 		call.fail()
 	}
 }
 
 func (p *peer) propose(command string) {
-	command = p.cluster.proposals.add(command)
-	p.life.Go(func() {
-		// Start returns the index, the term, and true if the peer leads.
-		if results := invoke(p.method("Start"), command); results[2].Bool() {
-			p.cluster.post(func() { p.cluster.proposals[command] = entryID{results[0].Int(), results[1].Int()} })
-		}
-	})
+	p.life.Go(func() { invoke(p.method("Start"), command) })
+}
+
+// post adds events to the next report. Any goroutine may call it.
+func (p *peer) post(events ...string) {
+	p.cluster.post(func() { p.events = append(p.events, events...) })
 }
 
 func (p *peer) onPanic(text string) {
@@ -113,16 +111,8 @@ func (p *peer) onPanic(text string) {
 	})
 }
 
-func (p *peer) onLongWait(place string) {
-	p.cluster.post(func() { p.note("Peer %d has waited seconds for a lock at %s.", p.id, place) })
-}
-
-// note reports a sentence once in a run.
-func (p *peer) note(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !p.cluster.noted[text] {
-		p.cluster.noted[text] = true
-		p.notes = append(p.notes, text)
-	}
+func (p *peer) onLongLock(takenBy recorder.Callers) {
+	p.cluster.post(func() { p.events = append(p.events, recorder.Blocked(takenBy)...) })
 }
 
 func (p *peer) askState() {
@@ -132,7 +122,7 @@ func (p *peer) askState() {
 	p.asking = true
 	p.observer.Go(func() {
 		term, leads := p.raft.GetState()
-		p.cluster.post(func() { p.term, p.leads, p.asking = term, leads, false })
+		p.cluster.post(func() { p.term, p.leads, p.asking = max(term, 0), leads, false })
 	})
 }
 
@@ -143,16 +133,40 @@ func (p *peer) report(a *protocol.Answer) {
 		p.crash()
 		return
 	}
-	if p.raft != nil && !p.asking {
-		p.cluster.layout.observe(p, a)
+	if snapshot := p.reader.SnapshotIndex(); p.raft != nil && !p.asking {
+		for _, event := range p.reader.Changes(p.term, p.leads) {
+			// The simulator knows its own commands.
+			if !strings.HasPrefix(event, `"propose"`) {
+				a.AddText(p.id, event)
+			}
+		}
+		if index := p.reader.SnapshotIndex(); index > snapshot && p.receivedNoBytes {
+			p.wrongSnapshot("message", index, 0, "")
+		}
+		p.receivedNoBytes = false
 	}
-	for _, event := range p.applied {
-		a.Add(p.id, "apply", event)
+	saved := savedSnapshot(p.persister)
+	if saved < p.savedSnapshot {
+		p.wrongSnapshot("disk", p.savedSnapshot, saved, life.SourceOfSave(p.persister.Interface()))
 	}
-	p.applied = nil
+	p.savedSnapshot = saved
+	for _, event := range p.events {
+		a.AddText(p.id, event)
+	}
+	p.events = nil
 	p.flushOutbox(a)
-	for _, text := range p.notes {
-		a.Events = append(a.Events, protocol.Event{"do": "note", "text": text})
+}
+
+func (p *peer) wrongSnapshot(place string, index, holds int64, source string) {
+	event := fmt.Sprintf(`"snapshot_bytes","index":%d,"holds":%d,"in":%q`, index, holds, place)
+	p.events = append(p.events, event+source)
+}
+
+// wrongSnapshotApplied blames the sender if the bytes were wrong already when they arrived.
+func (p *peer) wrongSnapshotApplied(index, holds int64, source string) {
+	if holds == p.receivedSnapshot {
+		p.wrongSnapshot("message", index, holds, source)
+	} else {
+		p.wrongSnapshot("service", index, holds, source)
 	}
-	p.notes = nil
 }

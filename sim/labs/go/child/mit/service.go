@@ -2,157 +2,171 @@
 
 package main
 
-// The service above a Raft. It reads applyCh and makes snapshots, as the course's tester does.
+// The service above a Raft. Like the course's tester, it reads applyCh in one goroutine, and calls
+// Snapshot between two reads.
 
 import (
-	"bytes"
-	"encoding/binary"
+	"fmt"
 	"reflect"
+	"sync/atomic"
+	"time"
 
-	"raftsim/protocol"
 	recorder "raftsim/recorder"
 )
 
-// snapshotMark begins each snapshot, so that it is found even inside the student's own encoding.
-const snapshotMark = "raft-sim snapshot"
-
-// The fields of ApplyMsg. Until 2017 it has Index, and no CommandValid.
-var (
-	commandValidField  = newField(recorder.Named(isBool, `commandvalid`))
-	commandIndexField  = newField(recorder.Named(isNumber, `commandindex`, `index`))
-	snapshotValidField = newField(recorder.Named(isBool, `snapshotvalid`, `usesnapshot`))
-	snapshotDataField  = newField(recorder.Named(isBytes, `snapshot`, `.*`))
-	snapshotIndexField = newField(recorder.Named(isNumber, `snapshotindex`))
-	snapshotTermField  = newField(recorder.Named(isNumber, `snapshotterm`))
-)
+// firstSnapshotIndex is low, but no Raft can mistake it for the start of its log.
+const firstSnapshotIndex = 2
 
 // conditionalInstaller is a Raft of 2021 or 2022, which lets the service ask before it installs.
 type conditionalInstaller interface {
 	CondInstallSnapshot(term, index int, snapshot []byte) bool
 }
 
+// applyFields are the fields of ApplyMsg. Until 2017 it has Index, and no CommandValid.
+type applyFields struct {
+	commandValid, commandIndex, command                      recorder.Field
+	snapshotValid, snapshotData, snapshotIndex, snapshotTerm recorder.Field
+}
+
+func findApplyFields(applyMsg reflect.Type) applyFields {
+	find := func(fits func(reflect.Type) bool, names ...string) recorder.Field {
+		return recorder.Named(fits, names...).Find(applyMsg)
+	}
+	isBool := recorder.Is(reflect.Bool)
+	return applyFields{
+		commandValid:  find(isBool, `commandvalid`),
+		commandIndex:  find(recorder.IsNumber, `commandindex`, `index`),
+		command:       find(recorder.Is(reflect.Interface), `command`, `.*`),
+		snapshotValid: find(isBool, `snapshotvalid`, `usesnapshot`),
+		snapshotData:  find(isBytes, `snapshot`, `.*`),
+		snapshotIndex: find(recorder.IsNumber, `snapshotindex`),
+		snapshotTerm:  find(recorder.IsNumber, `snapshotterm`),
+	}
+}
+
+// serviceSettings are the values of the question `service`. They outlast the peer's crashes.
+type serviceSettings struct{ delayUs, snapshotEvery atomic.Int64 }
+
 type service struct {
-	peer      *peer
-	applyCh   reflect.Value
-	compactCh chan protocol.Snapshot
+	peer     *peer
+	applyCh  reflect.Value
+	settings *serviceSettings
+	// wake tells the service of new settings, or of a wish for a snapshot.
+	wake          chan struct{}
+	wantsSnapshot atomic.Bool
 
-	// The main goroutine owns these.
-	installed   int64
-	lastIndex   int64
-	lastCommand string
+	// The service's goroutine owns these.
+	applied, snapshot int64
 }
 
-func encodeSnapshot(snapshot protocol.Snapshot) []byte {
-	data := binary.BigEndian.AppendUint64([]byte(snapshotMark), uint64(snapshot.Index))
-	return binary.BigEndian.AppendUint64(data, uint64(snapshot.Term))
-}
-
-// decodeSnapshot returns index 0 if the data has no snapshot.
-func decodeSnapshot(data []byte) (snapshot protocol.Snapshot) {
-	if _, rest, _ := bytes.Cut(data, []byte(snapshotMark)); len(rest) >= 16 {
-		snapshot.Index, snapshot.Term = int64(binary.BigEndian.Uint64(rest)), int64(binary.BigEndian.Uint64(rest[8:]))
-	}
-	return snapshot
-}
-
-// findSnapshot returns the newest snapshot in the fields of these structs.
-func findSnapshot(holders ...reflect.Value) (newest protocol.Snapshot) {
-	for _, holder := range holders {
-		for _, field := range byteFields(holder) {
-			if found := decodeSnapshot(field.Bytes()); found.Index > newest.Index {
-				newest = found
-			}
-		}
-	}
-	return newest
-}
-
-func (p *peer) raiseSnapshot(snapshot protocol.Snapshot) {
-	if snapshot.Index >= p.snapshot.Index {
-		p.snapshot = snapshot
-	}
-}
-
-func startService(p *peer, applyMsg reflect.Type) *service {
+func newService(p *peer, applyMsg reflect.Type) *service {
 	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, applyMsg), 0)
-	s := &service{peer: p, applyCh: applyCh, compactCh: make(chan protocol.Snapshot)}
-	s.noteSnapshot(findSnapshot(p.persister))
-	p.life.Go(s.run)
+	s := &service{peer: p, applyCh: applyCh, settings: &p.cluster.services[p.id], wake: make(chan struct{}, 1)}
+	s.applied, s.snapshot = p.savedSnapshot, p.savedSnapshot
 	return s
+}
+
+func (s *service) notify() {
+	select {
+	case s.wake <- struct{}{}:
+	default:
+	}
 }
 
 func (s *service) run() {
 	cases := []reflect.SelectCase{
 		{Dir: reflect.SelectRecv, Chan: s.applyCh},
-		{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(s.compactCh)},
+		{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(s.wake)},
 	}
 	for {
-		_, value, open := reflect.Select(cases)
-		if !open || !s.peer.isUp() {
+		chosen, received, open := reflect.Select(cases)
+		if !open {
 			return
 		}
-		if snapshot, ok := value.Interface().(protocol.Snapshot); ok {
-			invoke(s.peer.method("Snapshot"), snapshot.Index, encodeSnapshot(snapshot))
-			s.peer.cluster.post(func() { s.peer.raiseSnapshot(snapshot) })
-		} else if valid := snapshotValidField.in(value); valid.IsValid() && valid.Bool() {
-			s.install(value)
-		} else if valid := commandValidField.in(value); !valid.IsValid() || valid.Bool() {
-			index, _ := number(commandIndexField.in(value))
-			command := commandText(entryCommandField.in(value))
-			s.peer.cluster.post(func() { s.noteCommand(index, command) })
+		// The service of a crashed peer reads on, so that no goroutine of that peer seems blocked.
+		if chosen == 0 && s.peer.isUp() {
+			message := reflect.New(received.Type()).Elem()
+			message.Set(received)
+			s.take(message)
+			s.work()
+		}
+		if s.wantsSnapshot.Swap(false) {
+			s.takeSnapshot()
 		}
 	}
+}
+
+func (s *service) take(message reflect.Value) {
+	fields := &s.peer.cluster.applyFields
+	if fields.snapshotValid.Value(message) == true {
+		s.install(message)
+		return
+	}
+	index := fields.commandIndex.Number(message)
+	// The testers accept the placeholder at index 0. That of 2021 skips commands behind a snapshot.
+	if fields.commandValid.Value(message) == false || index <= 0 || index <= s.snapshot && s.peer.cluster.asksToInstall {
+		return
+	}
+	event := fmt.Sprintf(`"apply","index":%d,"command":%s`, index, recorder.Command(fields.command.Value(message)))
+	s.peer.post(event + s.peer.reader.SourceOfApply(false, index))
+	s.applied = index
+	if every := s.settings.snapshotEvery.Load(); every > 0 && index%every == 0 {
+		s.wantsSnapshot.Store(true)
+	}
+}
+
+// work takes the service's delay, which may change meanwhile.
+func (s *service) work() {
+	for began := time.Now(); s.peer.isUp(); {
+		left := time.Duration(s.settings.delayUs.Load())*time.Microsecond - time.Since(began)
+		if left <= 0 {
+			return
+		}
+		select {
+		case <-time.After(left):
+		case <-s.wake:
+		}
+	}
+}
+
+func (s *service) takeSnapshot() {
+	if s.applied <= s.snapshot || s.applied < firstSnapshotIndex || !s.peer.isUp() {
+		return
+	}
+	// Let the simulator see the log before the snapshot shortens it.
+	time.Sleep(time.Microsecond)
+	s.snapshot = s.applied
+	invoke(s.peer.method("Snapshot"), s.applied, encodeSnapshot(s.applied))
+	s.peer.cluster.post(s.peer.reader.Compacted)
 }
 
 func (s *service) install(message reflect.Value) {
-	data := snapshotDataField.in(message)
-	if !data.IsValid() || data.Len() == 0 {
+	p, fields := s.peer, &s.peer.cluster.applyFields
+	data, _ := fields.snapshotData.Value(message).([]byte)
+	index, holds := fields.snapshotIndex.Number(message), decodeSnapshot(data)
+	// Some Rafts hand over their snapshot at each start, even if they have none.
+	if index <= 0 && holds == 0 {
 		return
 	}
-	<-s.peer.made
-	index, _ := number(snapshotIndexField.in(message))
-	term, _ := number(snapshotTermField.in(message))
-	if raft, asks := s.peer.raft.(conditionalInstaller); !asks || raft.CondInstallSnapshot(int(term), int(index), data.Bytes()) {
-		snapshot := decodeSnapshot(data.Bytes())
-		s.peer.cluster.post(func() { s.noteSnapshot(snapshot) })
+	if p.cluster.asksToInstall {
+		<-p.made
+		if !p.raft.(conditionalInstaller).CondInstallSnapshot(int(fields.snapshotTerm.Number(message)), int(index), data) {
+			return
+		}
 	}
+	source := p.reader.SourceOfApply(true, index)
+	if index > 0 && holds != index {
+		p.cluster.post(func() { p.wrongSnapshotApplied(index, holds, source) })
+	}
+	p.post(fmt.Sprintf(`"apply","snapshot":true,"index":%d`, holds) + source)
+	s.applied, s.snapshot = holds, holds
 }
 
-func (s *service) noteSnapshot(snapshot protocol.Snapshot) {
-	s.peer.raiseSnapshot(snapshot)
-	index := snapshot.Index
-	if index != s.lastIndex {
-		s.peer.applied = append(s.peer.applied, protocol.Event{"index": index, "snapshot": true})
+// invoke calls a method whose parameters may have the student's own named types.
+func invoke(method reflect.Value, args ...any) []reflect.Value {
+	values := make([]reflect.Value, len(args))
+	for i, arg := range args {
+		values[i] = reflect.ValueOf(arg).Convert(method.Type().In(i))
 	}
-	s.installed, s.lastIndex, s.lastCommand = index, index, ""
-}
-
-func (s *service) noteCommand(index int64, command string) {
-	// The testers accept the placeholder at index 0. That of 2021 skips commands behind a snapshot.
-	if _, skips := s.peer.raft.(conditionalInstaller); index <= 0 || skips && index <= s.installed {
-		return
-	}
-	s.lastIndex, s.lastCommand = index, command
-	s.peer.applied = append(s.peer.applied, protocol.Event{"index": index, "command": asProposed(command)})
-}
-
-// compact makes a snapshot at the command that was applied last, unless the service is busy.
-func (p *peer) compact() {
-	s, l := p.service, p.cluster.layout
-	if l == nil || s.lastIndex <= p.snapshot.Index {
-		return
-	}
-	if l.ownIndexes {
-		p.note("No snapshots are made, because Start returns other indexes than the log has.")
-		return
-	}
-	last := p.cluster.proposals[s.lastCommand]
-	if last.index != s.lastIndex {
-		return
-	}
-	select {
-	case s.compactCh <- protocol.Snapshot{Index: last.index, Term: last.term}:
-		l.compacted, s.lastCommand = true, ""
-	default:
-	}
+	return method.Call(values)
 }

@@ -26,7 +26,7 @@ func inLab(place string) (string, bool) {
 	_, thisFile, _, _ := runtime.Caller(0)
 	ours := path.Dir(path.Dir(thisFile))
 	relative, inside := strings.CutPrefix(place, path.Dir(ours)+"/")
-	return relative, inside && !strings.HasPrefix(place, ours+"/") && !strings.Contains(relative, "labrpc/")
+	return relative, inside && !strings.HasPrefix(place, ours+"/") && !strings.Contains(relative, "labrpc/") && !strings.Contains(relative, "raft_sim_")
 }
 
 // places lists the student's lines in the trace of one goroutine, the innermost first.
@@ -70,8 +70,9 @@ func describeStuck() string {
 		switch running := strings.Contains(status, "[runn") || strings.Contains(status, "[syscall"); {
 		case place == "" || strings.Contains(status, "(durable)"):
 		case running && virtual:
-			return "a loop runs without sleeping at " + place +
-				". Virtual time passes only while all goroutines wait, so add time.Sleep(10 * time.Millisecond) to it."
+			return "a loop neither ends nor waits at " + place + ". If it should end, its condition stays true: " +
+				"check the indexes that it compares, also after a restart or a snapshot. If it is meant to poll, " +
+				"it needs a time.Sleep, because virtual time passes only while all goroutines wait."
 		case running:
 			return "a loop does not end at " + place + "."
 		case virtual:

@@ -27,6 +27,9 @@ type Question struct {
 	Do, Command string
 	Peer, Peers int
 	Keep        bool
+
+	DelayUs       int64 `json:"delay_us"`
+	SnapshotEvery int64 `json:"snapshot_every"`
 }
 
 type Answer struct {
@@ -45,6 +48,7 @@ type Hello struct {
 	TickUs    int    `json:"tick_us,omitempty"`
 	Calls     bool   `json:"calls"`
 	Snapshots bool   `json:"snapshots"`
+	Service   bool   `json:"service,omitempty"`
 }
 
 // An Event is a line of a recording.
@@ -54,6 +58,26 @@ type Event map[string]any
 func (a *Answer) Add(peer int, do string, event Event) {
 	event["peer"], event["do"] = peer, do
 	a.Events = append(a.Events, event)
+}
+
+// AddText appends an event of a peer as a recorder writes it: from the value of `do` on.
+func (a *Answer) AddText(peer int, text string) {
+	a.Events = append(a.Events, a.parse(fmt.Sprintf(`{"peer":%d,"do":%s}`, peer, text)))
+}
+
+// AddNote appends a whole line of a recorder, without its time.
+func (a *Answer) AddNote(line string) {
+	event := a.parse(line)
+	delete(event, "at")
+	a.Events = append(a.Events, event)
+}
+
+func (a *Answer) parse(line string) Event {
+	event := Event{}
+	if err := json.Unmarshal([]byte(line), &event); err != nil {
+		a.Error = fmt.Sprintf("the recorder has written %s: %v", line, err)
+	}
+	return event
 }
 
 // HasSnapshots returns true if the builder has found code for snapshots in the lab.

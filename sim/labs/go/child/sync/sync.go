@@ -10,11 +10,8 @@ import (
 	"time"
 
 	"raftsim/life"
-	"raftsim/protocol"
+	recorder "raftsim/recorder"
 )
-
-// A wait of this virtual time is reported, because it is probably a deadlock.
-const longWait = 3 * time.Second
 
 type (
 	Cond      = sync.Cond
@@ -47,6 +44,7 @@ const (
 type waiter struct {
 	mode    mode
 	granted chan struct{}
+	callers recorder.Callers
 }
 
 // RWMutex serves waiters in order, so a loop that sleeps with the lock starves nobody.
@@ -54,6 +52,10 @@ type RWMutex struct {
 	mu      sync.Mutex
 	holders mode // the number of readers, or -1 for a writer
 	queue   []waiter
+
+	takenBy    recorder.Callers
+	takenAt    time.Time
+	isReported bool
 }
 
 func (m *RWMutex) Lock()           { m.acquire(writing) }
@@ -80,13 +82,14 @@ func (m *RWMutex) try(wanted mode) bool {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return len(m.queue) == 0 && m.take(wanted)
+	return len(m.queue) == 0 && m.take(wanted, recorder.Here())
 }
 
-func (m *RWMutex) take(wanted mode) bool {
+func (m *RWMutex) take(wanted mode, callers recorder.Callers) bool {
 	free := m.holders == 0 || m.holders > 0 && wanted == reading
 	if free {
 		m.holders += wanted
+		m.takenBy, m.takenAt, m.isReported = callers, time.Now(), false
 	}
 	return free
 }
@@ -97,17 +100,30 @@ func (m *RWMutex) acquire(wanted mode) {
 	}
 	granted := make(chan struct{})
 	m.mu.Lock()
-	m.queue = append(m.queue, waiter{wanted, granted})
+	m.queue = append(m.queue, waiter{wanted, granted, recorder.Here()})
 	m.serveQueue()
 	m.mu.Unlock()
-	select {
-	case <-granted:
-	case <-time.After(longWait):
-		if l := life.Current(); l != nil {
-			l.OnLongWait(protocol.Here())
+	for isReported := false; !isReported; {
+		select {
+		case <-granted:
+			return
+		case <-time.After(recorder.LongLock):
+			isReported = m.reportIfStuck()
 		}
-		<-granted
 	}
+	<-granted
+}
+
+// reportIfStuck tells the peer once of a holder that keeps the lock for seconds.
+func (m *RWMutex) reportIfStuck() bool {
+	l := life.Current()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if l != nil && !m.isReported && time.Since(m.takenAt) >= recorder.LongLock {
+		m.isReported = true
+		l.OnLongLock(m.takenBy)
+	}
+	return m.isReported
 }
 
 func (m *RWMutex) release(held mode) {
@@ -124,7 +140,7 @@ func (m *RWMutex) release(held mode) {
 }
 
 func (m *RWMutex) serveQueue() {
-	for len(m.queue) > 0 && m.take(m.queue[0].mode) {
+	for len(m.queue) > 0 && m.take(m.queue[0].mode, m.queue[0].callers) {
 		close(m.queue[0].granted)
 		m.queue = m.queue[1:]
 	}

@@ -1,39 +1,131 @@
-// This file makes recorder.go a package of its own, so that the child of `raft-sim peers` finds a
-// student's fields with the same names and the same search. The shared code lives in recorder.go
-// because students copy that file alone. This file is never added to a student's package.
+// This file makes the recorder a package of its own, so that the child of `raft-sim peers` reads a
+// student's Raft with the same code. The shared code lives in recorder.go because students copy
+// that file alone. This file is never added to a student's package.
 
 package raft
 
-import "reflect"
+import (
+	"bytes"
+	"reflect"
+	"strings"
+)
 
 // Raft takes the place of the student's type, without which recorder.go does not compile.
 type Raft struct{}
 
-// Names describes one field of a student's struct.
-type Names = recNames
-
-// Path returns the field's indexes for reflect.Value.FieldByIndex, or nil if t has no such field.
-func (names recNames) Path(t reflect.Type) []int { return names.find(t) }
+type (
+	// A Field is the path to a field of the student's.
+	Field = recField
+	// Callers is the stack of a goroutine.
+	Callers = recCallers
+)
 
 var (
-	Named    = recNamed
-	IsNumber = recIsNumber
-	Pointee  = recPointee
-	CallType = recCallType
+	Named, Is, IsNumber = recNamed, recIs, recIsNumber
+	Exported, Command   = recExport, recCommand
 
-	Vote   = recVoteNames
-	Role   = recRoleNames
-	Commit = recCommitNames
-	Log    = recLogNames
+	// The student's files call these.
+	Mark, Applying = recMark, recApplying
 
-	EntryTerm    = recEntryTermNames
-	EntryCommand = recEntryCommandNames
-
-	MessageTerm    = recMessageTermNames
-	MessageIndex   = recMessageIndexNames
-	MessageLogTerm = recMessageLogTermNames
-	MessageEntries = recMessageEntriesNames
-	MessageCommit  = recMessageCommitNames
-	MessagePreVote = recMessagePreVoteNames
-	MessageYes     = recMessageYesNames
+	Here, Blocked = recHere, recBlocked
 )
+
+// LongLock is the time after which a lock that is still held counts as stuck.
+const LongLock = recLongLock
+
+// Find returns the field of a struct, or nil.
+func (names recNames) Find(t reflect.Type) Field { return names.find(t) }
+
+// Number returns the field of v, or -1.
+func (f recField) Number(v reflect.Value) int64 { return f.number(v) }
+
+// Value returns the field of v, or nil.
+func (f recField) Value(v reflect.Value) interface{} { return f.value(v) }
+
+// Source returns the field `source` of an event, or nothing.
+func (callers recCallers) Source() string { return callers.source() }
+
+// A Cluster makes the readers of one run. Its results are parts of events, as in a recording.
+type Cluster struct {
+	cluster *recCluster
+	written bytes.Buffer
+}
+
+func NewCluster(peers int) *Cluster {
+	c := &Cluster{}
+	c.cluster = recNewCluster(&c.written, peers)
+	return c
+}
+
+// TakeNotes returns the lines with the new notes on what cannot be read.
+func (c *Cluster) TakeNotes() (notes []string) {
+	recGuard.Lock()
+	defer recGuard.Unlock()
+	for _, line := range strings.Split(c.written.String(), "\n") {
+		if strings.Contains(line, `"do":"note"`) {
+			notes = append(notes, line)
+		}
+	}
+	c.written.Reset()
+	return notes
+}
+
+// A Reader reads one life of a peer.
+type Reader struct{ peer *recPeer }
+
+// NewReader must be called before the peer starts.
+func (c *Cluster) NewReader(me int, applyChannel reflect.Value) Reader {
+	recGuard.Lock()
+	defer recGuard.Unlock()
+	p := c.cluster.addPeer(int64(me))
+	p.handlers = 1 // any entry may have changed between two readings
+	if lines, ok := p.lines.(*recMarkedLines); ok {
+		lines.applyChannel = applyChannel.Pointer()
+	}
+	return Reader{p}
+}
+
+// Watch must be called when the constructor returns, before the Raft's goroutines run.
+func (r Reader) Watch(raft interface{}) {
+	recGuard.Lock()
+	defer recGuard.Unlock()
+	r.peer.read(reflect.ValueOf(raft))
+	if r.peer.isFirstLife {
+		r.peer.readState()
+	}
+}
+
+// Changes returns the events since the last call. It gets the result of GetState. All goroutines
+// must rest.
+func (r Reader) Changes(term int, leads bool) []string {
+	r.peer.told = &recState{term: int64(term), role: "follower"}
+	if leads {
+		r.peer.told.role = "leader"
+	}
+	return r.peer.changes()
+}
+
+// SnapshotIndex returns the last index that the log's snapshot replaces.
+func (r Reader) SnapshotIndex() int64 { return r.peer.snapshot }
+
+// Compacted tells the reader that the service has called Snapshot.
+func (r Reader) Compacted() { r.peer.hasCompacted = true }
+
+func (r Reader) Request(method string, args reflect.Value) string {
+	return r.peer.request(method, args)
+}
+
+func (r Reader) Reply(method string, args, reply reflect.Value) string {
+	return recReply(method, args, reply)
+}
+
+// FollowReply returns a function that gives the source of the reply once a handler has filled it.
+func (r Reader) FollowReply(reply reflect.Value) func() string {
+	recGuard.Lock()
+	defer recGuard.Unlock()
+	return r.peer.lines.followReply(reply)
+}
+
+func (r Reader) SourceOfApply(isSnapshot bool, index int64) string {
+	return r.peer.lines.ofApply(isSnapshot, index)
+}

@@ -11,6 +11,8 @@ import (
 
 var recPeersByApplyChannel sync.Map
 
+func init() { recOnHandlerEnd = recPanics }
+
 // recMake runs at the start of Make, and its result at the end. `made` points to Make's result.
 func recMake(ends interface{}, me int64, applyChannel, made interface{}) func() {
 	p := recNewPeer(reflect.ValueOf(ends), me)
@@ -21,6 +23,10 @@ func recMake(ends interface{}, me int64, applyChannel, made interface{}) func() 
 		go recExitWithTester(os.Getppid())
 	}
 	recPeersByApplyChannel.Store(reflect.ValueOf(applyChannel).Pointer(), p)
+	if lines, ok := p.lines.(*recMarkedLines); ok {
+		lines.applyChannel = reflect.ValueOf(applyChannel).Pointer()
+		go lines.watchLock()
+	}
 	return func() {
 		if rf, ok := reflect.ValueOf(made).Elem().Interface().(*Raft); ok && rf != nil {
 			p.watch(rf)
@@ -61,4 +67,21 @@ func recExitWithTester(tester int) {
 		time.Sleep(100 * time.Millisecond)
 	}
 	os.Exit(1)
+}
+
+// recPanics is deferred at the top of goroutines. If one panics in a process that runs a single
+// peer, as in the labs since 2026, it records the crash. The tester would not notice it.
+func recPanics() {
+	if !recIsPanicking() {
+		return
+	}
+	recGuard.Lock()
+	defer recGuard.Unlock()
+	for _, cluster := range recClusters {
+		for _, p := range cluster.peers {
+			if len(cluster.peers) == 1 && cluster.count > 1 {
+				p.write(recNow(), `"crash","error":"panic"`+recHere().source())
+			}
+		}
+	}
 }

@@ -20,6 +20,9 @@
 // The recorder finds the fields of your Raft by their names, also in nested structs. The log is a
 // slice of structs with a `Term`. After a snapshot it needs a field like `lastIncludedIndex` or
 // `snapshotIndex`, or an `Index` in each entry. The role may be called `role`, `state` or `status`.
+// If it misses a field, the recording says so, and you can name it:
+//
+//	RAFT_SIM_FIELDS=vote=favourite,entry.term=Epoch go test -run 3B
 //
 // This is one file so that it is easy to add. Its parts are the lock, the file, fields, the state,
 // the log, messages and applied commands. It is written in Go 1.15, as the older labs are.
@@ -32,6 +35,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"hash/crc32"
+	"io"
 	"io/ioutil"
 	"os"
 	"path/filepath"
@@ -61,12 +65,14 @@ func (m *recMutex) Lock() {
 	}
 	if m.peer != nil {
 		atomic.StoreInt64(&m.peer.changedAt, recNow())
+		m.peer.lines.locked()
 	}
 }
 
 func (m *recMutex) Unlock() {
 	if m.peer != nil {
 		m.peer.look()
+		m.peer.lines.unlocked()
 	}
 	m.RWMutex.Unlock()
 }
@@ -104,9 +110,11 @@ var (
 )
 
 type recCluster struct {
-	file     *os.File
+	file     io.Writer
+	path     string
 	peers    map[int64]*recPeer // the latest life of each
 	notes    map[string]bool
+	count    int64 // of its peers
 	isDaemon bool
 	size     int // in bytes
 }
@@ -120,10 +128,14 @@ type recPeer struct {
 	started, crashed bool
 	isFirstLife      bool // false also if that is unknown
 	madeAt           int64
+	lines            recLines
 
 	state        recState
-	askedInTerm  int64 // the term of its latest request for a vote
-	handlers     int   // the number of running RPC handlers
+	hasState     bool      // false until the first reading
+	told         *recState // the result of GetState, if someone can ask it without a deadlock
+	hasCompacted bool      // true if the service is known to have called Snapshot
+	askedInTerm  int64     // the term of its latest request for a vote
+	handlers     int       // the number of running RPC handlers
 	snapshot     int64
 	entries      []recEntry // after the snapshot
 	hasLog       bool       // false until its first `log` line
@@ -131,6 +143,30 @@ type recPeer struct {
 	lastApplied  int64
 	offered      map[int64]bool // snapshots that CondInstallSnapshot may have refused
 }
+
+// recLines finds the student's lines that did something. The results are the field `source` of an
+// event, or empty. It needs marks in the student's files, which only `raft-sim` can add.
+type recLines interface {
+	locked()
+	unlocked()
+	follow()
+	ofField(field *recField, wantsFirst bool) string
+	ofCall(method string) string
+	followReply(reply reflect.Value) (sourceWhenFilled func() string)
+	ofApply(isSnapshot bool, index int64) string
+}
+
+type recNoLines struct{}
+
+func (recNoLines) locked()                                 {}
+func (recNoLines) unlocked()                               {}
+func (recNoLines) follow()                                 {}
+func (recNoLines) ofField(*recField, bool) string          { return "" }
+func (recNoLines) ofCall(string) string                    { return "" }
+func (recNoLines) followReply(reflect.Value) func() string { return func() string { return "" } }
+func (recNoLines) ofApply(bool, int64) string              { return "" }
+
+var recNewLines = func(*recPeer) recLines { return recNoLines{} }
 
 // recNow returns µs of the wall clock, which all processes share, and never the same value twice.
 func recNow() int64 {
@@ -168,23 +204,40 @@ func recNewPeer(ends reflect.Value, me int64) *recPeer {
 	recGuard.Lock()
 	defer recGuard.Unlock()
 	first := ends.Index(0).Elem()
-	network := recExport(first.FieldByName("ch")).Interface()
+	var network interface{}
+	if channel := first.FieldByName("ch"); channel.IsValid() {
+		network = recExport(channel).Interface()
+	}
 	if recClusters[network] == nil {
 		file := recOpenFile(ends.Len(), recIsDaemon(first))
-		recClusters[network] = &recCluster{file, map[int64]*recPeer{}, map[string]bool{}, recIsDaemon(first), 0}
+		recClusters[network] = recNewCluster(file, ends.Len())
+		recClusters[network].path, recClusters[network].isDaemon = file.Name(), recIsDaemon(first)
 	}
-	p := &recPeer{me: me, cluster: recClusters[network], changedAt: recNow(), offered: map[int64]bool{}}
-	p.madeAt, p.isFirstLife = p.changedAt, p.cluster.peers[me] == nil && !p.cluster.isDaemon
-	if old := p.cluster.peers[me]; old != nil {
-		old.crash(p.changedAt - 1)
+	p := recClusters[network].addPeer(me)
+	if network == nil && !p.cluster.isDaemon {
+		p.cluster.note("messages are not recorded, because labrpc.ClientEnd lacks the course's field ch.")
+		return p
 	}
-	p.cluster.peers[me] = p
-	p.cluster.loadLayout()
 	for to := 0; to < ends.Len(); to++ {
 		if end := ends.Index(to); !end.IsNil() {
 			p.tapEnd(to, end.Elem())
 		}
 	}
+	return p
+}
+
+func recNewCluster(file io.Writer, peers int) *recCluster {
+	return &recCluster{file: file, peers: map[int64]*recPeer{}, notes: map[string]bool{}, count: int64(peers)}
+}
+
+func (c *recCluster) addPeer(me int64) *recPeer {
+	p := &recPeer{me: me, cluster: c, changedAt: recNow(), offered: map[int64]bool{}}
+	p.madeAt, p.isFirstLife, p.lines = p.changedAt, c.peers[me] == nil && !c.isDaemon, recNewLines(p)
+	if old := c.peers[me]; old != nil {
+		old.crash(p.changedAt - 1)
+	}
+	c.peers[me] = p
+	c.loadLayout()
 	return p
 }
 
@@ -223,13 +276,34 @@ func recOpenFile(peers int, isDaemon bool) *os.File {
 func (p *recPeer) watch(rf *Raft) {
 	recGuard.Lock()
 	defer recGuard.Unlock()
-	p.raft, recPeers[rf] = reflect.ValueOf(rf), p
-	for name, field := range map[string]recField{
-		"currentTerm": recRaft.term, "votedFor": recRaft.vote, "role": recRaft.role,
-		"commitIndex": recRaft.commit, "log": recRaft.log,
+	recPeers[rf] = p
+	p.read(reflect.ValueOf(rf))
+}
+
+// read makes the peer read this Raft, and notes the fields that it cannot find.
+func (p *recPeer) read(raft reflect.Value) {
+	p.raft = raft
+	recFindState.Do(func() { recRaft.findState(raft) })
+	for _, part := range []struct {
+		field              recField
+		key, like, without string
+	}{
+		{recRaft.term, "term", "currentTerm", "terms"},
+		{recRaft.vote, "vote", "votedFor", "votes"},
+		{recRaft.role, "role", "role", "roles"},
+		{recRaft.commit, "commit", "commitIndex", "commit indexes"},
+		{recRaft.log, "log", "log, whose entries have a Term", "logs"},
+		{recRaft.snapshotIndex, "snapshot.index", "", ""},
+		{recRaft.snapshotTerm, "snapshot.term", "", ""},
 	} {
-		if field == nil {
-			p.cluster.note("Raft has no field with a name like " + name + ", so that is not recorded.")
+		if name := recGivenNames[part.key]; part.field == nil && name != "" {
+			p.cluster.note(fmt.Sprintf("the named field is missing: Raft has no `%s` of a type that fits `%s`.", name, part.key))
+		} else if part.field == nil && part.like != "" {
+			lines := "`" + part.key + " = NAME`"
+			if part.key == "log" {
+				lines += " and `entry.term = NAME`"
+			}
+			p.cluster.note(fmt.Sprintf("%s are not read, because Raft has no field like %s. %s %s.", part.without, part.like, recHowToName, lines))
 		}
 	}
 }
@@ -289,6 +363,9 @@ func recCommand(command interface{}) []byte {
 	if command == nil {
 		return recJSON("")
 	}
+	if pointer := reflect.ValueOf(command); pointer.Kind() == reflect.Ptr && !pointer.IsNil() {
+		command = pointer.Elem() // the address differs from peer to peer
+	}
 	text := fmt.Sprint(command)
 	if len(text) > 32 {
 		text = fmt.Sprintf("%.20s… %08x", text, crc32.ChecksumIEEE([]byte(text)))
@@ -307,57 +384,75 @@ const (
 	recOwnerName    = `(cur.*|raft|server|node|peer|my)`
 )
 
+// recHowToName begins the advice for a field that was not found.
+const recHowToName = "Name it in the file raft-sim.fields beside your raft.go:"
+
+// recGivenNames has the fields that the student has named, such as vote=favourite.
+var recGivenNames = func() map[string]string {
+	names := map[string]string{}
+	for _, pair := range strings.Split(os.Getenv("RAFT_SIM_FIELDS"), ",") {
+		if parts := strings.SplitN(pair, "=", 2); len(parts) == 2 {
+			names[strings.TrimSpace(parts[0])] = strings.TrimSpace(parts[1])
+		}
+	}
+	return names
+}()
+
 // The names that students give their fields, in lower case and without `_`, the likeliest first.
-// If the recorder misses a field of yours, add its name here. `raft-sim peers` uses this table too.
 var (
 	// In Raft.
-	recTermNames = recNamed(recIsNumber, `cur.*term.*`, `(my|now)?term(id)?`)
-	recVoteNames = recNamed(recIsNumber, `voted?(for|to)(id)?`, `voted?(for|to).*`, `voted?`)
+	recTermNames = recNamed(recIsNumber, `cur.*term.*`, `(my|now)?term(id)?`).orGiven("term")
+	recVoteNames = recNamed(recIsNumber, `voted?(for|to)(id)?`, `voted?(for|to).*`, `voted?`,
+		`voted(candidate|peer|server|node|leader|who|id).* (my|cur.*)vote candidateid`).orGiven("vote")
 	recRoleNames = append(
 		recNamed(recIsConstant, `.*role`, `stat(e|us) `+recOwnerName+`(stat(e|us)|type|identity) identity`, `mode|isleader`),
-		recNamed(recIs(reflect.Bool), `.*role`, recOwnerName+`?(stat(e|us)|type)|identity|mode|isleader`)...)
-	recCommitNames        = recNamed(recIsNumber, `(last)?commit(t?ed)?(log)?`+recIndexName+`?`, `(cur|high|max|last|log).*commit.*`+recIndexName)
-	recLogNames           = recNamed(recIsLog, `logs? (raft|rf)?logs?(entries|entrys?|list)? entries|entrys|ents|taillog`, `.*(log|entr).*`, `.*`)
-	recSnapshotIndexNames = recNamed(recIsNumber, `lastincluded?`+recIndexName, recSnapshotName+recIndexName)
-	recSnapshotTermNames  = recNamed(recIsNumber, recSnapshotName+`term`)
+		recNamed(recIs(reflect.Bool), `.*role`, recOwnerName+`?(stat(e|us)|type)|identity|mode|isleader`)...).orGiven("role")
+	recCommitNames        = recNamed(recIsNumber, `(last)?commit(t?ed)?(log)?`+recIndexName+`?`, `(cur|high|max|last|log).*commit.*`+recIndexName).orGiven("commit")
+	recLogNames           = recNamed(recIsLog, `logs? (raft|rf)?logs?(entries|entrys?|list)? entries|entrys|ents|taillog`, `.*(log|entr).*`, `.*`).orGiven("log")
+	recSnapshotIndexNames = recNamed(recIsNumber, `lastincluded?`+recIndexName, recSnapshotName+recIndexName).orGiven("snapshot.index")
+	recSnapshotTermNames  = recNamed(recIsNumber, recSnapshotName+`term`).orGiven("snapshot.term")
 	recLogOffsetNames     = recNamed(recIsNumber, `(log)?(offset|base|start|first)(log)?`+recIndexName+`?`, `index0`)
 
 	// In an entry.
-	recEntryTermNames    = recNamed(recIsNumber, `term (log|entry|command|received?|leader|cur.*)s?term|term(id|num|number|received)`, `.*term.*`)
-	recEntryIndexNames   = recNamed(recIsNumber, `(log|entry)?(index|idx)`, `commandindex`)
-	recEntryCommandNames = recNamed(recIs(reflect.Interface), `command|cmd`, `.*`)
+	recEntryTermNames    = recNamed(recIsNumber, `term (log|entry|command|received?|leader|cur.*)s?term|term(id|num|number|received)`, `.*term.*`).orGiven("entry.term")
+	recEntryIndexNames   = recNamed(recIsNumber, `(log|entry)?(index|idx)`, `commandindex`).orGiven("entry.index")
+	recEntryCommandNames = recNamed(recIs(reflect.Interface), `command|cmd`, `.*`).orGiven("entry.command")
 
 	// In a request or a reply.
-	recMessageTermNames    = recNamed(recIsNumber, `term (cur.*|leader|candidate|follower|reply|my|sender)s?term|term(id|num|number)`, `.*term.*`)
-	recMessageIndexNames   = recNamed(recIsNumber, `(candidate|leader)?pre.*`+recIndexName, `.*last.*log`+recIndexName, `.*(last|snap).*`+recIndexName, `.*index.*before.*`)
-	recMessageLogTermNames = recNamed(recIsNumber, `(candidate|leader)?pre.*term`, `.*(last|snap).*term`, `.*term.*before.*`)
+	recMessageTermNames    = recNamed(recIsNumber, `term (cur.*|leader|candidate|follower|reply|my|sender)s?term|term(id|num|number)`, `.*term.*`).afterGiven("message.term")
+	recMessageIndexNames   = recNamed(recIsNumber, `(candidate|leader)?pre.*`+recIndexName, `.*last.*log`+recIndexName, `.*(last|snap).*`+recIndexName, `.*index.*before.*`).afterGiven("message.index")
+	recMessageLogTermNames = recNamed(recIsNumber, `(candidate|leader)?pre.*term`, `.*(last|snap).*term`, `.*term.*before.*`).afterGiven("message.log-term")
 	recMessageEntriesNames = recNamed(recIsLog, `.*`)
-	recMessageCommitNames  = recNamed(recIsNumber, `(leader)?commit(ted)?(index|idx)?`, `.*commit.*`)
+	recMessageCommitNames  = recNamed(recIsNumber, `(leader)?commit(ted)?(index|idx)?`, `.*commit.*`).afterGiven("message.commit")
 	recMessagePreVoteNames = recNamed(recIs(reflect.Bool), `(is)?pre(vote|election)?`)
-	recMessageYesNames     = recNamed(recIs(reflect.Bool), `(is)?((vote)?grant(ed)?|succ|success|succeed(ed)?|accept(ed)?)`, `.*(succ|grant|accept|agree).*`, `ok|voted?|result`)
+	recMessageYesNames     = recNamed(recIs(reflect.Bool), `(is)?((vote)?grant(ed)?|succ|success|succeed(ed)?|accept(ed)?)`, `.*(succ|grant|accept|agree).*`, `ok|voted?|result`).afterGiven("message.success")
 )
 
 var recRaftType = reflect.TypeOf((*Raft)(nil)).Elem()
 
-var recRaft = struct {
+type recRaftFields struct {
 	lock, peers, me, dead, persister, applyChannel recField
 	term, vote, role, commit                       recField
 	log, snapshotIndex, snapshotTerm, logOffset    recField
-}{
-	lock:          recNamed(recIsLock, `mu`, `.*`).find(recRaftType),
-	peers:         recNamed(recIs(reflect.Slice), `peers`).find(recRaftType),
-	me:            recNamed(recIsNumber, `me`).find(recRaftType),
-	dead:          recNamed(recIs(reflect.Int32), `dead`).find(recRaftType),
-	persister:     recNamed(recIs(reflect.Struct), `persister`).find(recRaftType),
-	applyChannel:  recNamed(recIsApplyChannel, `.*`).find(recRaftType),
-	term:          recTermNames.find(recRaftType),
-	vote:          recVoteNames.find(recRaftType),
-	role:          recRoleNames.find(recRaftType),
-	commit:        recCommitNames.find(recRaftType),
-	log:           recLogNames.find(recRaftType),
-	snapshotIndex: recSnapshotIndexNames.find(recRaftType),
-	snapshotTerm:  recSnapshotTermNames.find(recRaftType),
-	logOffset:     recLogOffsetNames.find(recRaftType),
+}
+
+var recRaft = recRaftFields{
+	lock:         recNamed(recIsLock, `mu`, `.*`).find(recRaftType),
+	peers:        recNamed(recIs(reflect.Slice), `peers`).find(recRaftType),
+	me:           recNamed(recIsNumber, `me`).find(recRaftType),
+	dead:         recNamed(recIs(reflect.Int32), `dead`).find(recRaftType),
+	applyChannel: recNamed(recIsApplyChannel, `.*`).find(recRaftType),
+}
+
+var recFindState sync.Once
+
+// findState needs a Raft and not only its type, because the log may be behind an interface.
+func (r *recRaftFields) findState(raft reflect.Value) {
+	r.persister = recNamed(func(t reflect.Type) bool { return t.Name() == "Persister" }, `.*`).findIn(raft)
+	r.term, r.vote = recTermNames.findIn(raft), recVoteNames.findIn(raft)
+	r.role, r.commit = recRoleNames.findIn(raft), recCommitNames.findIn(raft)
+	r.log, r.logOffset = recLogNames.findIn(raft), recLogOffsetNames.findIn(raft)
+	r.snapshotIndex, r.snapshotTerm = recSnapshotIndexNames.findIn(raft), recSnapshotTermNames.findIn(raft)
 }
 
 // recNames describes one field by guesses, which are tried in their order.
@@ -366,6 +461,7 @@ type recNames []recGuess
 type recGuess struct {
 	fits     func(reflect.Type) bool
 	patterns []*regexp.Regexp
+	isGiven  bool
 }
 
 // recNamed makes a guess of each text. A text has one or more patterns with spaces between them.
@@ -380,18 +476,53 @@ func recNamed(fits func(reflect.Type) bool, texts ...string) (names recNames) {
 	return names
 }
 
+// given returns the guesses for the student's own names, or none. Several names stand apart by `|`.
+func (names recNames) given(key string) (given recNames) {
+	for _, name := range strings.FieldsFunc(recGivenNames[key], func(c rune) bool { return c == '|' }) {
+		parts := strings.Split(recPlainName(strings.TrimSpace(name)), ".")
+		if len(parts) > 2 {
+			parts = parts[len(parts)-2:]
+		}
+		for _, guess := range []recGuess{names[0], names[len(names)-1]} {
+			own := recNamed(guess.fits, regexp.QuoteMeta(strings.Join(parts, "")))[0]
+			own.isGiven = true
+			given = append(given, own)
+		}
+	}
+	return given
+}
+
+func (names recNames) orGiven(key string) recNames {
+	if given := names.given(key); given != nil {
+		return given
+	}
+	return names
+}
+
+// afterGiven keeps the guesses, because each kind of message has its own type.
+func (names recNames) afterGiven(key string) recNames { return append(names.given(key), names...) }
+
+func recPlainName(name string) string { return strings.ToLower(strings.Replace(name, "_", "", -1)) }
+
 // recNestingMax reaches a field such as rf.state.log.entries.
 const recNestingMax = 2
 
 // find returns the field of the first guess that has one. Within a guess the outermost field wins,
 // and then the earliest pattern. So a message's term is `LeaderTerm`, and not `LastEntry.Term`.
 func (names recNames) find(t reflect.Type) recField {
+	return names.findIn(reflect.New(recPointee(t)))
+}
+
+func (names recNames) findIn(pointer reflect.Value) recField {
+	fields := recFieldsIn(pointer)
 	for _, guess := range names {
 		for depth := 0; depth <= recNestingMax; depth++ {
 			for _, pattern := range guess.patterns {
-				search := recSearch{recPointee(t), guess.fits, pattern}
-				if field := search.at(search.root, depth, ""); field != nil {
-					return field
+				for _, field := range fields {
+					isNamed := pattern.MatchString(field.name) || pattern.MatchString(field.outer+field.name)
+					if len(field.path) == depth+1 && (guess.isGiven || !field.isForeign) && isNamed && guess.fits(field.of) {
+						return field.path
+					}
 				}
 			}
 		}
@@ -399,32 +530,60 @@ func (names recNames) find(t reflect.Type) recField {
 	return nil
 }
 
-type recSearch struct {
-	root    reflect.Type
-	fits    func(reflect.Type) bool
-	pattern *regexp.Regexp
+// recFound is a field of a struct. A nested one has two names: `snapshot.Index` is `index` and
+// `snapshotindex`.
+type recFound struct {
+	path        recField
+	outer, name string
+	of          reflect.Type
+	isForeign   bool
 }
 
 // recForeignField matches fields of a Raft that do not hold its present state.
 var recForeignField = regexp.MustCompile(`pending|waiting|args?$|msg$`)
 
-// at searches the structs that are `depth` levels inside t, which is the type of the field `outer`.
-// A nested field has two names: `snapshot.Index` is `index` and `snapshotindex`.
-func (s recSearch) at(t reflect.Type, depth int, outer string) recField {
-	for i := 0; t.Kind() == reflect.Struct && i < t.NumField(); i++ {
-		name := strings.ToLower(strings.Replace(t.Field(i).Name, "_", "", -1))
-		inner := recPointee(t.Field(i).Type)
-		switch {
-		case s.root.Name() == "Raft" && inner.Kind() != reflect.Chan && recForeignField.MatchString(name):
-		case depth == 0 && (s.pattern.MatchString(name) || s.pattern.MatchString(outer+name)) && s.fits(inner):
-			return recField{i}
-		case depth > 0 && inner != s.root && name != "persister" && strings.HasPrefix(inner.PkgPath(), s.root.PkgPath()):
-			if rest := s.at(inner, depth-1, name); rest != nil {
-				return append(recField{i}, rest...)
+// recFieldsIn lists the fields of a struct, and those of the student's structs within it.
+func recFieldsIn(pointer reflect.Value) (all []recFound) {
+	root := pointer.Type().Elem()
+	module := strings.SplitAfter(root.PkgPath(), "/")[0]
+	var visit func(reflect.Value, recFound)
+	visit = func(v reflect.Value, outer recFound) {
+		for i := 0; v.Kind() == reflect.Struct && i < v.NumField(); i++ {
+			name, inner := recPlainName(v.Type().Field(i).Name), v.Field(i)
+			field := recFound{append(append(recField{}, outer.path...), i), outer.name, name, recPointee(inner.Type()), outer.isForeign}
+			field.isForeign = field.isForeign || root.Name() == "Raft" && inner.Kind() != reflect.Chan && recForeignField.MatchString(name)
+			all = append(all, field)
+			if inner.Kind() == reflect.Interface && inner.Type().NumMethod() > 0 {
+				inner = recIndirect(inner)
+			} else {
+				inner = recOrZero(inner)
+			}
+			if inner.IsValid() && len(field.path) <= recNestingMax && inner.Type() != root && inner.Type().Name() != "Persister" &&
+				(inner.Type().Name() == "" || strings.HasPrefix(inner.Type().PkgPath(), module)) {
+				visit(inner, field)
 			}
 		}
 	}
-	return nil
+	visit(pointer.Elem(), recFound{})
+	return all
+}
+
+// recOrZero returns the value behind a pointer, and a zero value for nil.
+func recOrZero(v reflect.Value) reflect.Value {
+	if v.Kind() == reflect.Ptr && v.IsNil() {
+		return reflect.New(v.Type().Elem()).Elem()
+	}
+	return reflect.Indirect(v)
+}
+
+// recIndirect returns the struct or value behind a pointer or an interface.
+func recIndirect(v reflect.Value) reflect.Value {
+	if v.Kind() == reflect.Interface && !v.IsNil() {
+		v = recCopy(recExport(v).Elem())
+	} else if v.Kind() == reflect.Interface {
+		return reflect.Value{}
+	}
+	return reflect.Indirect(v)
 }
 
 func recPointee(t reflect.Type) reflect.Type {
@@ -461,8 +620,10 @@ func (f recField) in(v reflect.Value) reflect.Value {
 		return reflect.Value{}
 	}
 	for _, i := range f {
-		if v = reflect.Indirect(v); v.IsValid() {
+		if v = recIndirect(v); v.Kind() == reflect.Struct && i < v.NumField() {
 			v = v.Field(i)
+		} else {
+			return reflect.Value{}
 		}
 	}
 	return reflect.Indirect(v)
@@ -521,39 +682,94 @@ func (p *recPeer) look() {
 				p.cluster.note("the log changes without the Raft's lock, so changes may appear late.")
 			}
 		}()
-		old, now := p.state, p.readState()
-		var events []string
-		if old.role != "" && now.role == "candidate" && now.term == old.term+1 && now.vote == p.me {
-			events = append(events, `"timeout"`)
-		}
-		events = append(events, p.logEvents(old.role == "leader" && now.role == "leader")...)
-		now.commit = p.absoluteCommit(now.commit)
-		if p.state = now; now != old {
-			events = append(events, now.event())
-		}
-		p.write(atomic.LoadInt64(&p.changedAt), events...)
+		p.write(atomic.LoadInt64(&p.changedAt), p.changes()...)
 	})
 }
 
-func (p *recPeer) readState() recState {
-	term := recRaft.term.number(p.raft)
-	if !p.hasLog && term == 0 && recRaft.commit != nil {
-		commit, log := recRaft.commit.number(p.raft), recRaft.log.in(p.raft)
-		if commit == -1 && log.IsValid() && log.Len() == 0 {
-			recLayout.Bias = 1
-			p.cluster.saveLayout()
-		} else if commit == 1 {
-			recLayout.CommitIsNext = true
-			p.cluster.saveLayout()
-		}
+// changes reads the Raft, and returns the events that lead from the last reading to this one.
+func (p *recPeer) changes() (events []string) {
+	old, now := p.state, p.readState()
+	if old.role != "" && now.role == "candidate" && now.term == old.term+1 && now.vote == p.me {
+		events = append(events, `"timeout"`)
 	}
-	return recState{term, recRaft.vote.number(p.raft), recRaft.commit.commitIndex(p.raft), p.readRole(term)}
+	events = append(events, p.logEvents(old.role == "leader" && now.role == "leader")...)
+	now.commit = p.absoluteCommit(now.commit)
+	p.state = now
+	// The commit index gets an event of its own, because another line has set it.
+	first := recState{now.term, now.vote, old.commit, now.role}
+	if !p.hasState {
+		events = append(events, now.event())
+	} else if first != old {
+		events = append(events, first.event()+p.lines.ofField(first.mainChange(old), false))
+	}
+	if p.hasState && now != first {
+		events = append(events, now.event()+p.lines.ofField(&recRaft.commit, false))
+	}
+	p.hasState = true
+	p.lines.follow()
+	return events
+}
+
+// mainChange returns the field that says the most about a change of the state.
+func (s recState) mainChange(old recState) *recField {
+	switch {
+	case s.role == "leader" && old.role != "leader":
+		return &recRaft.role
+	case s.vote >= 0 && s.role == "follower" && (s.vote != old.vote || s.term > old.term):
+		return &recRaft.vote
+	case s.term != old.term:
+		return &recRaft.term
+	case s.vote != old.vote:
+		return &recRaft.vote
+	}
+	return &recRaft.role
+}
+
+func (p *recPeer) readState() recState {
+	term, vote := recRaft.term.number(p.raft), recRaft.vote.number(p.raft)
+	if p.told != nil {
+		term = p.told.term
+	}
+	// A few Rafts begin in term 1.
+	isNew := !p.hasState && (term == 0 || p.isFirstLife && term == 1 && vote != p.me)
+	if isNew {
+		p.learnFromNewPeer(vote)
+	}
+	role := p.readRole(term, isNew)
+	if role == "candidate" && recLayout.NoVoteIsZero && !recLayout.VoteIsNext && vote == p.me+1 {
+		recLayout.VoteIsNext = true
+		p.cluster.saveLayout()
+	}
+	if recLayout.VoteIsNext {
+		vote--
+	}
+	if vote < 0 || vote >= p.cluster.count || term == 0 {
+		vote = -1
+	}
+	return recState{term, vote, recRaft.commit.commitIndex(p.raft), role}
+}
+
+// learnFromNewPeer sees how the student counts by the values of a peer that has done nothing.
+func (p *recPeer) learnFromNewPeer(vote int64) {
+	commit, log := recRaft.commit.number(p.raft), recRaft.log.in(p.raft)
+	if recRaft.commit != nil && commit == -1 && log.IsValid() && log.Len() == 0 {
+		recLayout.Bias = 1
+	}
+	recLayout.CommitIsNext = recLayout.CommitIsNext || commit == 1
+	recLayout.NoVoteIsZero = vote == 0
+	recLayout.OffsetIsFirst = recRaft.snapshotIndex == nil && recRaft.logOffset.index(p.raft) == 1
+	if recRaft.snapshotIndex == nil && recRaft.logOffset == nil && recLayout.Offsets == nil {
+		recLayout.Offsets = p.possibleOffsets()
+	}
+	p.cluster.saveLayout()
 }
 
 // absoluteCommit allows for a Raft whose commit index counts from its snapshot.
 func (p *recPeer) absoluteCommit(commit int64) int64 {
-	if p.logIsUnknown || commit < 0 {
+	if p.logIsUnknown || recRaft.commit == nil {
 		return -1
+	} else if commit < 0 {
+		return 0
 	}
 	if p.snapshot > 0 && recLayout.CommitIsRelative == nil {
 		p.cluster.loadLayout()
@@ -571,9 +787,11 @@ func (p *recPeer) absoluteCommit(commit int64) int64 {
 
 // readRole learns the student's constants from the first election: a peer starts as a follower,
 // and a candidate that has asked for votes can only get a third role in that term by winning.
-func (p *recPeer) readRole(term int64) string {
+func (p *recPeer) readRole(term int64, isNew bool) string {
 	field := recRaft.role.in(p.raft)
-	if !field.IsValid() {
+	if p.told != nil && (p.told.role == "leader" || !field.IsValid()) {
+		return p.told.role
+	} else if !field.IsValid() {
 		return ""
 	}
 	constant := strconv.FormatInt(recRaft.role.number(p.raft), 10)
@@ -582,14 +800,14 @@ func (p *recPeer) readRole(term int64) string {
 	}
 	hasAsked := p.state.role == "candidate" && p.state.term == term && p.askedInTerm == term
 	// A goroutine may start an election before Make returns, and so before the first look.
-	campaignsAtOnce := p.state.role == "" && term > 0 && (p.isFirstLife || p.askedInTerm == term)
+	campaignsAtOnce := p.state.role == "" && term > 0 && !isNew && (p.isFirstLife || p.askedInTerm == term)
 	switch {
 	case recRoles[constant] != "":
 	case campaignsAtOnce && field.Kind() != reflect.Bool:
 		recRoles[constant] = "candidate"
 	case constant == "follower" || !hasAsked && !recKnowsFollower():
 		recRoles[constant] = "follower"
-	case hasAsked || constant == "leader" || constant == "true":
+	case p.told == nil && (hasAsked || constant == "leader" || constant == "true"):
 		recRoles[constant] = "leader"
 	default:
 		recRoles[constant] = "candidate"
@@ -611,10 +829,8 @@ func (s recState) event() string {
 	if s.role != "" {
 		event += `,"role":"` + s.role + `"`
 	}
-	if recRaft.vote != nil && (s.vote < 0 || s.term == 0) {
-		event += `,"vote":-1`
-	} else {
-		event += recKnown("vote", s.vote)
+	if recRaft.vote != nil {
+		event += `,"vote":` + strconv.FormatInt(s.vote, 10)
 	}
 	return event + recKnown("commit", s.commit)
 }
@@ -633,11 +849,18 @@ var recLayout struct {
 
 	CommitIsNext     bool  // commitIndex is the first entry that is not committed
 	CommitIsRelative *bool // commitIndex counts from the snapshot
+
+	NoVoteIsZero bool
+	VoteIsNext   bool // a vote is the candidate's number plus 1
+
+	OffsetIsFirst bool       // the log's offset begins as the index of the first entry
+	Offsets       []recField // the fields that may be the log's offset, if no name tells it
+	FoundOffset   recField
 }
 
 // A restarted daemon cannot learn the layout again, so it reads this file.
 func (c *recCluster) layoutFile() string {
-	folder, name := filepath.Split(c.file.Name())
+	folder, name := filepath.Split(c.path)
 	return filepath.Join(folder, "."+name+".layout")
 }
 
@@ -648,6 +871,9 @@ func (c *recCluster) saveLayout() {
 }
 
 func (c *recCluster) loadLayout() {
+	if !c.isDaemon {
+		return
+	}
 	if text, err := ioutil.ReadFile(c.layoutFile()); err == nil {
 		json.Unmarshal(text, &recLayout)
 	}
@@ -675,30 +901,46 @@ func (p *recPeer) logEvents(isLeader bool) (events []string) {
 		return nil
 	}
 	fields := recFieldsOf(log.Type().Elem())
+	// Some Rafts allocate their log in advance.
+	for log.Len() > 1 && fields.entryTerm.number(log.Index(log.Len()-1)) <= 0 && fields.command.value(log.Index(log.Len()-1)) == nil {
+		log = log.Slice(0, log.Len()-1)
+	}
 	first, snapshot, ok := p.locate(log, fields)
 	if !ok {
 		p.logIsUnknown = true
-		p.cluster.note("logs are not recorded after a snapshot. Give your entries a field Index, or Raft a field lastIncludedIndex.")
+		p.cluster.note("logs are not read after a snapshot, because no field of Raft is known to have the index of its last entry. " +
+			recHowToName + " `snapshot.index = NAME`.")
 		return nil
 	}
-	if snapshot > p.snapshot {
+	if snapshot < p.snapshot && first <= p.snapshot && p.hasLog {
+		// An older snapshot has replaced a newer one. The next event gives the whole log again.
+		p.snapshot, p.entries, p.hasLog = snapshot, nil, false
+	} else if snapshot > p.snapshot {
 		term := recRaft.snapshotTerm.number(p.raft)
 		if term <= 0 && first == snapshot && log.Len() > 0 {
 			term = fields.entryTerm.number(log.Index(0))
 		}
-		events = append(events, p.compact(snapshot, term))
+		source := p.lines.ofField(&recRaft.log, false)
+		if source == "" {
+			source = p.lines.ofField(&recRaft.snapshotIndex, false)
+		}
+		events = append(events, p.compact(snapshot, term)+source)
 	}
 	covered := int(p.snapshot + 1 - first)
 	if covered > log.Len() {
 		covered = log.Len()
+	} else if covered < 0 {
+		covered = 0
 	}
 	return append(events, p.entryEvents(log.Slice(covered, log.Len()), fields, isLeader)...)
 }
 
 // locate returns the index of log[0] and that of the snapshot.
 func (p *recPeer) locate(log reflect.Value, fields *recFields) (first, snapshot int64, ok bool) {
-	if snapshot = recRaft.snapshotIndex.index(p.raft); recRaft.snapshotIndex == nil {
-		snapshot = recRaft.logOffset.index(p.raft)
+	for _, field := range []recField{recLayout.FoundOffset, recRaft.logOffset, recRaft.snapshotIndex} {
+		if field != nil {
+			snapshot = field.index(p.raft)
+		}
 	}
 	first, hasIndexes := recFirstIndex(log, fields)
 	switch {
@@ -708,6 +950,9 @@ func (p *recPeer) locate(log reflect.Value, fields *recFields) (first, snapshot 
 		return first, snapshot, true
 	case snapshot > 1:
 		shift := p.shift(snapshot, log.Len())
+		if shift == 0 && recLayout.OffsetIsFirst {
+			return snapshot, snapshot - 1, true
+		}
 		return snapshot + shift, snapshot, shift == 0 || shift == 1
 	case log.Len() > 0 && fields.isPlaceholder(log.Index(0)):
 		first = 0
@@ -715,7 +960,40 @@ func (p *recPeer) locate(log reflect.Value, fields *recFields) (first, snapshot 
 		first = 1
 	}
 	mayBeCut := !p.hasLog || int(first)+log.Len() <= len(p.entries) || p.handlers > 0
-	return first, 0, hasIndexes || recRaft.snapshotIndex != nil || !mayBeCut || !p.hasSavedSnapshot()
+	hasOffset := recRaft.snapshotIndex != nil || recLayout.FoundOffset != nil
+	if hasIndexes || hasOffset || !mayBeCut || !p.hasSnapshot() {
+		return first, 0, true
+	}
+	if p.findOffset(log.Len()) {
+		return p.locate(log, fields)
+	}
+	return first, 0, false
+}
+
+// recNoOffset matches the numbers of a Raft that have another job than to be the offset of its log.
+var recNoOffset = regexp.MustCompile(`term|appl|commit|next|match|leader|vote|time|^me$|role|stat|dead|^last(log)?(index|idx)$`)
+
+// possibleOffsets lists the numbers that begin as an offset would.
+func (p *recPeer) possibleOffsets() (fields []recField) {
+	for _, field := range recFieldsIn(p.raft) {
+		if value := field.path.number(p.raft); recIsNumber(field.of) && !recNoOffset.MatchString(field.name) && -1 <= value && value <= 1 {
+			fields = append(fields, field.path)
+		}
+	}
+	return fields
+}
+
+// findOffset looks at the first snapshot for the number that has risen by the dropped entries.
+func (p *recPeer) findOffset(length int) bool {
+	p.cluster.loadLayout()
+	dropped := int64(len(p.entries) - length)
+	for _, field := range recLayout.Offsets {
+		if value := field.index(p.raft); recLayout.FoundOffset == nil && value > 1 && (value == dropped || value == dropped+1) {
+			recLayout.FoundOffset = field
+			p.cluster.saveLayout()
+		}
+	}
+	return recLayout.FoundOffset != nil
 }
 
 // recFirstIndex counts back from the last entry, because log[0] may be an empty placeholder.
@@ -744,10 +1022,10 @@ func (p *recPeer) shift(snapshot int64, length int) int64 {
 	return *recLayout.Shift
 }
 
-func (p *recPeer) hasSavedSnapshot() bool {
+func (p *recPeer) hasSnapshot() bool {
 	field := recRaft.persister.in(p.raft)
-	if !field.IsValid() {
-		return false
+	if p.hasCompacted || !field.IsValid() {
+		return p.hasCompacted
 	}
 	persister, ok := recExport(field).Addr().Interface().(interface{ ReadSnapshot() []byte })
 	return ok && len(persister.ReadSnapshot()) > 0
@@ -783,6 +1061,7 @@ func (p *recPeer) entryEvents(log reflect.Value, fields *recFields, isLeader boo
 	if same == log.Len() && same == len(p.entries) && p.hasLog {
 		return nil
 	}
+	source := p.lines.ofField(&recRaft.log, same < len(p.entries))
 	p.entries, p.hasLog = p.entries[:same], true
 	var texts []string
 	for i := same; i < log.Len(); i++ {
@@ -793,7 +1072,7 @@ func (p *recPeer) entryEvents(log reflect.Value, fields *recFields, isLeader boo
 			events = append(events, fmt.Sprintf(`"propose","command":%s`, recCommand(entry.command)))
 		}
 	}
-	return append(events, fmt.Sprintf(`"log","after":%d,"entries":[%s]`, p.snapshot+int64(same), strings.Join(texts, ",")))
+	return append(events, fmt.Sprintf(`"log","after":%d,"entries":[%s]`, p.snapshot+int64(same), strings.Join(texts, ","))+source)
 }
 
 // Messages
@@ -829,14 +1108,10 @@ func (f *recFields) isPlaceholder(entry reflect.Value) bool {
 	return f.entryTerm.number(entry) <= 0 || f.entryIndex.index(entry) == 0 && f.command.value(entry) == nil
 }
 
+// recMessageType returns the type of a call in the words of a recording, or else the student's name.
 func recMessageType(method string, args reflect.Value) string {
-	return recCallType(method, recFieldsOf(args.Type()).preVote.value(args) == true)
-}
-
-// recCallType returns the type of a call in the words of a recording, or else the student's name.
-func recCallType(method string, hasPreVoteFlag bool) string {
 	name := strings.ToLower(method)
-	if hasPreVoteFlag || strings.Contains(name, "prevote") || strings.HasPrefix(name, "pre") {
+	if recFieldsOf(args.Type()).preVote.value(args) == true || strings.Contains(name, "prevote") || strings.HasPrefix(name, "pre") {
 		return "pre_vote"
 	}
 	for _, known := range []string{"vote", "snapshot", "append", "heartbeat"} {
@@ -940,18 +1215,8 @@ func (p *recPeer) send(to int, method string, encoded []byte) (id int64, wrapped
 	args := recDecodeArgs(handler, encoded)
 	isRecorded := false
 	p.ifAlive(func() {
-		fields, kind := recFieldsOf(args.Type()), recMessageType(handler.Name, args)
-		event := fmt.Sprintf(`"send","id":%d,"to":%d,"type":"%s"`, id, to, kind) + recKnown("term", fields.term.number(args))
-		event += recKnown("index", fields.index.index(args)) + recKnown("log_term", fields.logTerm.number(args))
-		if entries := fields.entries.in(args); entries.IsValid() {
-			event += recKnown("entries", int64(entries.Len()))
-		}
-		p.write(recNow(), event+recKnown("commit", fields.commit.commitIndex(args)))
-		if isRecorded = true; kind == "vote" {
-			p.askedInTerm = fields.term.number(args)
-		} else if kind == "append" && p.state.term == 0 && fields.term.number(args) > 0 {
-			p.cluster.note("Raft changes its state without its lock, so states and logs may appear late or never.")
-		}
+		p.write(recNow(), fmt.Sprintf(`"send","id":%d,"to":%d,`, id, to)+p.request(handler.Name, args)+p.lines.ofCall(method))
+		isRecorded = true
 	})
 	if !isRecorded {
 		return 0, nil
@@ -959,7 +1224,27 @@ func (p *recPeer) send(to int, method string, encoded []byte) (id int64, wrapped
 	return id, recEncode(append([]byte(fmt.Sprintln(id, p.me, handler.Index)), encoded...))
 }
 
+// request returns the fields that describe a request of this peer.
+func (p *recPeer) request(method string, args reflect.Value) string {
+	fields, kind := recFieldsOf(args.Type()), recMessageType(method, args)
+	term := fields.term.number(args)
+	if kind == "vote" {
+		p.askedInTerm = term
+	} else if kind == "append" && p.hasState && p.state.term == 0 && term > 0 {
+		p.cluster.note("Raft changes its state without its lock, so states and logs may appear late or never.")
+	}
+	event := `"type":` + string(recJSON(kind)) + recKnown("term", term)
+	event += recKnown("index", fields.index.index(args)) + recKnown("log_term", fields.logTerm.number(args))
+	if entries := fields.entries.in(args); entries.IsValid() {
+		event += recKnown("entries", int64(entries.Len()))
+	}
+	return event + recKnown("commit", fields.commit.commitIndex(args))
+}
+
 const recHandler = "Raft.RecordedCall"
+
+// recOnHandlerEnd lets `raft-sim record` see a handler's panic.
+var recOnHandlerEnd = func() {}
 
 // RecordedCall receives every request together with its number, and calls the student's handler.
 func (rf *Raft) RecordedCall(wrapped []byte, encodedReply *[]byte) {
@@ -972,16 +1257,20 @@ func (rf *Raft) RecordedCall(wrapped []byte, encodedReply *[]byte) {
 		args = args.Elem()
 	}
 	if p := recPeerOf(rf); p != nil {
+		source := func() string { return "" }
 		p.ifAlive(func() {
 			p.handlers++
+			source = p.lines.followReply(reply)
 			p.write(recNow(), `"receive"`+recKnown("id", id))
 		})
 		defer p.ifAlive(func() {
 			if p.handlers--; *encodedReply != nil { // a handler that panics sends nothing
-				p.write(recNow(), recReplyEvent(id, from, recMessageType(handler.Name, args), args, reply))
+				head := fmt.Sprintf(`"send","id":%d,"to":%d,"answers":%d,`, id+1, from, id)
+				p.write(recNow(), head+recReply(handler.Name, args, reply)+source())
 			}
 		})
 	}
+	defer recOnHandlerEnd()
 	handler.Func.Call([]reflect.Value{reflect.ValueOf(rf), args, reply})
 	*encodedReply = recEncode(reply.Interface())
 }
@@ -1005,10 +1294,11 @@ func recLockOf(rf *Raft) *recMutex {
 	return nil
 }
 
-func recReplyEvent(id, to int64, kind string, args, reply reflect.Value) string {
-	fields := recFieldsOf(reply.Type())
+// recReply returns the fields that describe a reply.
+func recReply(method string, args, reply reflect.Value) string {
+	fields, kind := recFieldsOf(reply.Type()), recMessageType(method, args)
 	term := fields.term.number(reply)
-	event := fmt.Sprintf(`"send","id":%d,"to":%d,"type":"%s_response","answers":%d`, id+1, to, kind, id) + recKnown("term", term)
+	event := `"type":` + string(recJSON(kind+"_response")) + recKnown("term", term)
 	if yes := fields.yes.in(reply); yes.IsValid() {
 		return fmt.Sprintf(`%s,"reject":%t`, event, !yes.Bool())
 	}
@@ -1049,7 +1339,9 @@ func (p *recPeer) tapApplyChannel() {
 func (p *recPeer) applied(message reflect.Value) {
 	field := message.FieldByName
 	isSet := func(name string) bool { return field(name).Kind() == reflect.Bool && field(name).Bool() }
-	snapshot := func(index int64) { p.write(recNow(), `"apply","snapshot":true`+recKnown("index", index)) }
+	snapshot := func(index int64) {
+		p.write(recNow(), `"apply","snapshot":true`+recKnown("index", index)+p.lines.ofApply(true, index))
+	}
 	index, isCommand := field("CommandIndex"), isSet("CommandValid")
 	if !index.IsValid() { // until 2017
 		index, isCommand = field("Index"), !isSet("UseSnapshot")
@@ -1062,10 +1354,18 @@ func (p *recPeer) applied(message reflect.Value) {
 			snapshot(field("SnapshotIndex").Int())
 		}
 	case isCommand && index.Kind() == reflect.Int:
-		if before := index.Int() - 1; p.offered[before] && before != p.lastApplied {
-			snapshot(before)
+		// The service has taken the newest offer that lies between the last command and this one.
+		taken := int64(0)
+		for offer := range p.offered {
+			if p.lastApplied < offer && offer < index.Int() && offer > taken {
+				taken = offer
+			}
+		}
+		if taken > 0 {
+			snapshot(taken)
 		}
 		p.lastApplied = index.Int()
-		p.write(recNow(), fmt.Sprintf(`"apply","index":%d,"command":%s`, index.Int(), recCommand(field("Command").Interface())))
+		event := fmt.Sprintf(`"apply","index":%d,"command":%s`, index.Int(), recCommand(field("Command").Interface()))
+		p.write(recNow(), event+p.lines.ofApply(false, index.Int()))
 	}
 }

@@ -1,0 +1,135 @@
+package raft
+
+import (
+	"io/ioutil"
+	"reflect"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+)
+
+type entry struct {
+	Term    int
+	Command interface{}
+}
+
+// readerOf forgets all that was learnt, and reads this Raft as it is after its constructor.
+func readerOf(raft interface{}) *recPeer {
+	recFindState, recRoles = sync.Once{}, map[string]string{}
+	reflect.ValueOf(&recLayout).Elem().Set(reflect.Zero(reflect.TypeOf(recLayout)))
+	p := recNewCluster(ioutil.Discard, 3).addPeer(0)
+	p.handlers = 1
+	p.read(reflect.ValueOf(raft))
+	p.changes()
+	return p
+}
+
+func expect(t *testing.T, p *recPeer, want string) {
+	t.Helper()
+	if got := strings.Join(p.changes(), " "); !strings.Contains(got, want) {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestALogIsLocatedHoweverItIsKept(t *testing.T) {
+	a, b, c := entry{1, "a"}, entry{1, "b"}, entry{2, "c"}
+	type named struct {
+		currentTerm, lastIncludedIndex int
+		log                            []entry
+	}
+	type first struct {
+		currentTerm, firstIndex int
+		log                     []entry
+	}
+	type unnamed struct {
+		currentTerm, rounds, gone int
+		log                       []entry
+	}
+	for name, test := range map[string]struct{ start, full, compacted interface{} }{
+		"placeholder":      {named{0, 0, []entry{{}}}, named{2, 0, []entry{{}, a, b, c}}, named{2, 2, []entry{{Term: 1}, c}}},
+		"no placeholder":   {named{0, 0, nil}, named{2, 0, []entry{a, b, c}}, named{2, 2, []entry{c}}},
+		"last entry stays": {named{0, 0, []entry{{}}}, named{2, 0, []entry{{}, a, b, c}}, named{2, 2, []entry{b, c}}},
+		"allocated early":  {named{0, 0, make([]entry, 9)}, named{2, 0, []entry{{}, a, b, c, {}}}, named{2, 2, []entry{b, c, {}}}},
+		"first index":      {first{0, 1, nil}, first{2, 1, []entry{a, b, c}}, first{2, 3, []entry{c}}},
+		"unknown name":     {unnamed{0, 0, 0, []entry{{}}}, unnamed{2, 7, 0, []entry{{}, a, b, c}}, unnamed{2, 8, 2, []entry{b, c}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			raft := reflect.New(reflect.TypeOf(test.start))
+			raft.Elem().Set(reflect.ValueOf(test.start))
+			p := readerOf(raft.Interface())
+			raft.Elem().Set(reflect.ValueOf(test.full))
+			expect(t, p, `"log","after":0,"entries":[[1,"a"],[1,"b"],[2,"c"]]`)
+			raft.Elem().Set(reflect.ValueOf(test.compacted))
+			p.hasCompacted = true
+			if got := p.changes(); len(got) != 1 || !strings.HasPrefix(got[0], `"snapshot","index":2`) {
+				t.Errorf("got %s, want only a snapshot up to 2", got)
+			}
+		})
+	}
+}
+
+type store interface{ size() int }
+
+type memoryStore struct{ items []*entry }
+
+func (s *memoryStore) size() int { return len(s.items) }
+
+func TestFieldsAreFoundBehindPointersAndInterfaces(t *testing.T) {
+	type saved struct {
+		voted_for *int
+		cur_term  uint32
+	}
+	type Raft struct {
+		saved
+		commitIdx atomic.Int32
+		store     store
+	}
+	log, candidate := &memoryStore{[]*entry{nil}}, 2
+	raft := &Raft{store: log}
+	p := readerOf(raft)
+	raft.saved, log.items = saved{&candidate, 3}, append(log.items, &entry{3, "x"})
+	raft.commitIdx.Store(1)
+	expect(t, p, `"entries":[[3,"x"]] "state","term":3,"vote":2,"commit":0 "state","term":3,"vote":2,"commit":1`)
+}
+
+func TestNumbersThatCountFromOneAreShifted(t *testing.T) {
+	raft := &struct{ currentTerm, votedFor, role, commitIndex int }{commitIndex: 1}
+	p := readerOf(raft)
+	raft.currentTerm, raft.votedFor, raft.role, raft.commitIndex = 1, 1, 1, 3
+	expect(t, p, `"term":1,"role":"candidate","vote":0,"commit":2`)
+}
+
+func TestASimilarFieldDoesNotHideTheRightOne(t *testing.T) {
+	type log struct{ entries []entry }
+	type Raft struct {
+		voteTotal, votedFor int
+		status              bool
+		state               int
+		pendingLog, queue   []entry
+		saved               log
+	}
+	type request struct {
+		LastEntry           entry
+		LogTerm, LeaderTerm int
+	}
+	recGivenNames = map[string]string{"log": "pendingLog", "vote": "vote_total"}
+	defer func() { recGivenNames = nil }()
+	for _, test := range []struct {
+		names recNames
+		in    interface{}
+		want  string
+	}{
+		{recVoteNames, Raft{}, "votedFor"},
+		{recRoleNames, Raft{}, "state"},
+		{recLogNames, Raft{}, "entries"},
+		{recMessageTermNames, request{}, "LeaderTerm"},
+		{recLogNames.orGiven("log"), Raft{}, "pendingLog"},
+		{recVoteNames.orGiven("vote"), Raft{}, "voteTotal"},
+	} {
+		owner := reflect.TypeOf(test.in)
+		if got := owner.FieldByIndex(test.names.find(owner)).Name; got != test.want {
+			t.Errorf("got %q, want %q", got, test.want)
+		}
+	}
+}
