@@ -9,6 +9,7 @@
 //! | `trace.rs` | `trace`, `verify`: one scenario, line by line |
 //! | `workload.rs`, `compare.rs` | one scenario with clients added, or with one setting changed |
 //! | `record.rs` | the tests of a lab, recorded |
+//! | `lab.rs`, `interrupt.rs` | what `record` and `peers` share: finding the lab, and Ctrl-C |
 //! | `play.rs`, `findings.rs` | a recording, and the invariants that it breaks |
 //! | `peers/` | the search for a run that breaks the user's Raft |
 //! | `sweep.rs` | many seeds |
@@ -34,6 +35,10 @@ mod files;
 mod findings;
 #[cfg(not(target_arch = "wasm32"))]
 mod history;
+#[cfg(not(target_arch = "wasm32"))]
+mod interrupt;
+#[cfg(not(target_arch = "wasm32"))]
+mod lab;
 #[cfg(not(target_arch = "wasm32"))]
 mod merge;
 #[cfg(not(target_arch = "wasm32"))]

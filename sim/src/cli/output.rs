@@ -175,7 +175,10 @@ pub(crate) fn print(line: &str) {
     if error.kind() != io::ErrorKind::BrokenPipe {
         let _ = writeln!(io::stderr(), "error: the output cannot be written: {error}");
     }
-    std::process::exit(USAGE.into());
+    // An exit would leave the temporary folders of `record` and `peers` behind.
+    if !crate::interrupt::raise() {
+        std::process::exit(USAGE.into());
+    }
 }
 
 /// A line on the terminal that shows the progress.

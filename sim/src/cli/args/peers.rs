@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use clap::ArgGroup;
 use clap::builder::{PossibleValue, PossibleValuesParser};
+use raft_labs::FieldName;
 use raft_sim::foreign::Directed;
 
 use super::{duration, seeds, threads};
@@ -35,9 +36,15 @@ pub(crate) struct PeersArgs {
     /// Replay this .answers file without your Raft, or name the first difference from its run
     #[arg(long, value_name = "FILE")]
     pub(crate) replay: Option<PathBuf>,
-    /// Let peers take snapshots in random runs (lab 3D, project 2C)
+    /// Insist on snapshots (lab 3D, project 2C) [default: they are on if your Raft has them]
     #[arg(long)]
     pub(crate) snapshots: bool,
+    /// Let no peer take a snapshot
+    #[arg(long, conflicts_with = "snapshots")]
+    pub(crate) no_snapshots: bool,
+    /// Name a field of your Raft that is not found, such as vote=favourite
+    #[arg(long = "field", value_name = "PART=NAME", requires = "folder")]
+    pub(crate) fields: Vec<FieldName>,
     /// Go on after a failure, and report the first run of each kind of failure
     #[arg(long)]
     pub(crate) keep_going: bool,

@@ -4,8 +4,11 @@ use std::ffi::OsString;
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
+use raft_labs::FieldName;
+
 const EXAMPLES: &str = "\
-The flags of `go test` work with one dash, too. No file of the lab changes.
+The usual flags of `go test` work, with one dash or two. -p, -parallel, -shuffle, -vet and -cover
+are accepted and have no effect. No file of the lab changes.
 
 Examples:
   raft-sim record ./src/raft -run 3B                 6.824 or 6.5840
@@ -21,6 +24,9 @@ pub(crate) struct RecordArgs {
     /// Only the tests whose names match
     #[arg(long, value_name = "REGEX")]
     pub(crate) run: Option<String>,
+    /// Leave out the tests whose names match
+    #[arg(long, value_name = "REGEX")]
+    pub(crate) skip: Option<String>,
     /// Repeat each test until it fails or breaks a rule, at most so often
     #[arg(long, value_name = "N", default_value = "1")]
     pub(crate) count: NonZeroUsize,
@@ -39,18 +45,56 @@ pub(crate) struct RecordArgs {
     /// Show all that a test has printed
     #[arg(long, short)]
     pub(crate) verbose: bool,
+    /// Tell long tests to shorten their run
+    #[arg(long)]
+    pub(crate) short: bool,
+    /// Run each test with so many processors
+    #[arg(long, value_name = "N")]
+    pub(crate) cpu: Option<NonZeroUsize>,
+    /// Name a field of your Raft that is not found, such as vote=favourite
+    #[arg(long = "field", value_name = "PART=NAME")]
+    pub(crate) fields: Vec<FieldName>,
+    #[command(flatten)]
+    pub(crate) ignored: IgnoredFlags,
     /// The folder for the recordings; other files that a test writes are removed
     #[arg(long, value_name = "FOLDER", default_value = "recordings")]
     pub(crate) out: PathBuf,
 }
 
-/// Gives long flags after `record` a second dash, because Go's users type `-run`.
+/// Flags of `go test` that have no effect here: tests run one after the other, in Go's order, and
+/// coverage would count our additions.
+#[derive(Debug, clap::Args)]
+pub(crate) struct IgnoredFlags {
+    #[arg(long, hide = true)]
+    parallel: Option<String>,
+    #[arg(long, short, hide = true)]
+    p: Option<String>,
+    #[arg(long, hide = true)]
+    shuffle: Option<String>,
+    #[arg(long, hide = true)]
+    vet: Option<String>,
+    #[arg(long, hide = true)]
+    pub(crate) cover: bool,
+    #[arg(long, hide = true, aliases = ["covermode", "coverpkg"], overrides_with = "coverprofile")]
+    pub(crate) coverprofile: Option<String>,
+}
+
+/// Translates the words after `record` from the way in which Go's users type them: `-run`,
+/// `-test.run`, `-v=true`, and `./...` for a folder with all that is below it.
 pub(crate) fn with_go_flags(words: impl Iterator<Item = OsString>) -> Vec<OsString> {
     let mut words: Vec<_> = words.collect();
+    let mut is_value = false;
     for word in words.iter_mut().skip_while(|word| *word != "record") {
-        let flag = word.to_str().and_then(|word| word.strip_prefix('-'));
-        if let Some(flag) = flag.filter(|flag| flag.len() > 2 && !flag.starts_with('-')) {
-            *word = format!("--{flag}").into();
+        let Some(text) = word.to_str().map(str::to_owned) else { continue };
+        let flag =
+            text.strip_prefix('-').map(|it| it.trim_start_matches('-').trim_start_matches("test."));
+        let is_pattern = std::mem::replace(&mut is_value, matches!(flag, Some("run" | "skip")));
+        match (flag.map(|flag| flag.trim_end_matches("=true")), text.strip_suffix("/...")) {
+            _ if is_pattern => {}
+            (Some(flag), _) if flag.len() > 2 => *word = format!("--{flag}").into(),
+            (Some(flag), _) if !flag.is_empty() => *word = format!("-{flag}").into(),
+            (None, Some(folder)) => *word = folder.into(),
+            _ => {}
         }
     }
     words

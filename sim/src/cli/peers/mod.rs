@@ -1,15 +1,16 @@
 //! The command `peers`: finds the run that breaks the user's own Raft.
 //!
 //! The exit code is 0 if nothing was found, 1 for a failure, 2 if the Raft could not be built or
-//! started or a file is damaged, and 3 if there is no verdict: the search was interrupted before it
-//! found anything, or the stored answers of another version do not give their run again.
+//! started or a file is damaged, and 3 if there is no verdict: the search was interrupted or did
+//! not do what the user asked for, or the stored answers of another version do not give their run
+//! again.
 
+mod gaps;
 mod report;
 mod search;
 
 use std::path::Path;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 
 use raft_labs::{ChildProgram, Lab};
 use raft_sim::foreign::{Check, Program, Run, StoredRun, check_protocol};
@@ -20,39 +21,53 @@ use serde_json::json;
 use self::report::{Report, printable_lines, say_lines};
 use crate::args::PeersArgs;
 use crate::output::{Colour, Output};
-use crate::{BROKEN, CLEAN, TOO_LITTLE};
+use crate::{BROKEN, CLEAN, TOO_LITTLE, interrupt, lab};
+
+/// The user's Raft.
+struct Subject {
+    program: Program,
+    /// None for a program of `--exec`.
+    lab: Option<Lab>,
+}
 
 pub(crate) fn peers(args: &PeersArgs, out: &Output) -> Result<u8, String> {
     if let Some(path) = &args.replay {
         return replay(path, args, out);
     }
     let repeated = args.repeat.as_deref().map(read).transpose()?;
-    let program = program(args, out)?;
+    let Some(subject) = build(args, out)? else { return Ok(TOO_LITTLE) };
     match args.repeat.as_deref().zip(repeated) {
-        Some((path, stored)) => repeat(&program, path, &stored, args, out),
-        None if args.check => check(&program, out),
-        None => search::search(&program, args, out),
+        Some((path, stored)) => repeat(&subject, path, &stored, args, out),
+        None if args.check => check(&subject.program, out),
+        None => search::search(&subject, args, out),
     }
 }
 
-fn program(args: &PeersArgs, out: &Output) -> Result<Program, String> {
+/// Returns none, and says why, if there is nothing to judge.
+fn build(args: &PeersArgs, out: &Output) -> Result<Option<Subject>, String> {
     // Children have their own process groups, so the terminal's Ctrl-C does not reach them.
-    let interrupted = Arc::new(AtomicBool::new(false));
-    let flag = Arc::clone(&interrupted);
-    ctrlc::set_handler(move || flag.store(true, Ordering::Relaxed))
-        .map_err(|error| error.to_string())?;
-    let mut program = match &args.folder {
-        None => Program::shell(args.exec.as_deref().unwrap_or_default()),
+    let interrupted = interrupt::catch()?;
+    let (mut program, lab) = match &args.folder {
+        None => (Program::shell(args.exec.as_deref().unwrap_or_default()), None),
         Some(folder) => {
-            let lab = Lab::find(folder).map_err(|error| error.to_string())?;
-            out.say(&format!("building {}; the first build can take a minute", folder.display()));
-            let built = ChildProgram::build(&lab).map_err(|error| error.to_string())?;
+            let Some(lab) = lab::find(folder, out)? else { return Ok(None) };
+            out.say(&format!(
+                "building package {}; the first build can take a minute",
+                lab.package
+            ));
+            let built = ChildProgram::build(&lab);
+            if interrupted.load(Ordering::Relaxed) {
+                lab::give_up("interrupted during the build", out);
+                return Ok(None);
+            }
+            let mut built = built.map_err(|error| printable_lines(&error.to_string()))?;
+            built.name_fields(&args.fields);
             built.notes().iter().for_each(|note| say_lines(out, Colour::Yellow, note));
-            Program::new(move || built.command())
+            (Program::new(move || built.command()), Some(lab))
         }
     };
     (program.timeout, program.interrupted) = (args.timeout, interrupted);
-    Ok(program)
+    Ok(Some(Subject { program, lab }))
 }
 
 fn check(program: &Program, out: &Output) -> Result<u8, String> {
@@ -68,13 +83,13 @@ fn check(program: &Program, out: &Output) -> Result<u8, String> {
 }
 
 fn repeat(
-    program: &Program,
+    Subject { program, lab }: &Subject,
     path: &Path,
     stored: &StoredRun,
     args: &PeersArgs,
     out: &Output,
 ) -> Result<u8, String> {
-    let run = Run::new(program, &stored.plan).map_err(|error| error.to_string())?;
+    let mut run = Run::new(program, &stored.plan).map_err(|error| error.to_string())?;
     let is_same = stored.first_difference(&run.stored).is_none();
     // If the stored answers lead to other questions, the user's Raft is not the reason.
     let difference = if is_same { None } else { verify_answers(stored).ok().and_then(Result::err) };
@@ -88,7 +103,7 @@ fn repeat(
             "your Raft gives other answers now: it has changed, or it does not repeat its runs",
         ),
     }
-    let mut json = Report::write(&run, &name(path, "again"), args)?.say(out);
+    let mut json = Report::write(&mut run, lab.as_ref(), &name(path, "again"), args)?.say(out);
     if run.defect.is_none() {
         out.say("one run proves little: search again without --repeat");
     }
@@ -102,9 +117,9 @@ fn replay(path: &Path, args: &PeersArgs, out: &Output) -> Result<u8, String> {
     let stored = read(path)?;
     let invalid = |error| printable_lines(&format!("{}: {error}", path.display()));
     match verify_answers(&stored).map_err(invalid)? {
-        Ok(run) => {
+        Ok(mut run) => {
             out.say("the stored answers give the same run, with the same digest");
-            let mut json = Report::write(&run, &name(path, "replayed"), args)?.say(out);
+            let mut json = Report::write(&mut run, None, &name(path, "replayed"), args)?.say(out);
             json["same"] = true.into();
             out.tell(&json);
             Ok(code(&run))

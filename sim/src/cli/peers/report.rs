@@ -2,7 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use raft_labs::Lab;
 use raft_sim::foreign::{Defect, Run};
+use raft_sim::internal::{RecordingVerdict, add_quotes, verdict_on};
 use serde_json::Value;
 
 use crate::args::PeersArgs;
@@ -19,7 +21,15 @@ pub(super) struct Report<'a> {
 }
 
 impl<'a> Report<'a> {
-    pub(super) fn write(run: &'a Run, name: &str, args: &PeersArgs) -> Result<Self, String> {
+    pub(super) fn write(
+        run: &'a mut Run,
+        lab: Option<&Lab>,
+        name: &str,
+        args: &PeersArgs,
+    ) -> Result<Self, String> {
+        if let Some(lab) = lab {
+            add_quotes(&mut run.recording, &lab.package, &|file| lab.source(file));
+        }
         files::prepare(Some(&args.out))?;
         let write = |extension: &str, text: String| {
             let path = args.out.join(format!("{name}.{extension}"));
@@ -30,7 +40,14 @@ impl<'a> Report<'a> {
         let answers = write("answers", run.stored.to_string())?;
         let path = |path: &Path| quoted(&path.to_string_lossy());
         let options = match (&args.folder, &args.exec) {
-            (Some(folder), _) => format!("{} --repeat", path(folder)),
+            (Some(folder), _) => {
+                let field = |field| format!(" --field {}", quoted(&format!("{field}")));
+                format!(
+                    "{}{} --repeat",
+                    path(folder),
+                    args.fields.iter().map(field).collect::<String>()
+                )
+            }
             (None, Some(line)) => format!("--exec {} --repeat", quoted(line)),
             (None, None) => "--replay".into(),
         };
@@ -46,8 +63,14 @@ impl<'a> Report<'a> {
         if let Some(Defect::Child(error)) = defect {
             say_lines(out, Colour::Red, &error.to_string());
             json["error"] = error.to_string().into();
+            if let RecordingVerdict::Stalled(stall) = verdict_on(recording) {
+                findings::say_stall(recording, stall, out);
+            }
         } else {
             findings::say(recording, out);
+        }
+        if defect.is_none() {
+            findings::say_unjudged(recording, out);
         }
         let (file, digest) = (self.recording.to_string_lossy(), format!("{:016x}", stored.digest));
         out.say("");

@@ -1,17 +1,19 @@
 //! Runs directed scenarios and random seeds on all cores. Then shrinks and reports the failing
 //! runs.
 
-use std::collections::BTreeMap;
 use std::ops::{ControlFlow, Range};
 use std::time::Instant;
 
 use raft_sim::foreign::{ChildError, Defect, Directed, Faults, Plan, Program, Run};
+use raft_sim::internal::{Feature, coverage_of, features_of, needs_of};
 use serde_json::{Value, json};
 
+use super::Subject;
+use super::gaps::Covered;
 use super::report::{Report, printable_lines, say_lines};
 use crate::args::PeersArgs;
 use crate::output::{Colour, Output, Progress, counted};
-use crate::{BROKEN, CLEAN, TOO_LITTLE, files, findings, parallel};
+use crate::{BROKEN, CLEAN, TOO_LITTLE, files, findings, lab, parallel};
 
 const SEEDS: Range<u64> = 0..200;
 /// The number of seeds for each directed scenario. One seed is not enough: the peers' random timers
@@ -25,58 +27,74 @@ struct Results {
     virtual_us: u64,
     /// The first run of each kind of defect.
     failures: Vec<Run>,
-    /// A run that passed. It shows which rules can be judged.
-    passed: Option<Run>,
-    /// For each directed scenario: true if a run has reached the scenario's target situation.
-    reached: BTreeMap<String, bool>,
+    covered: Covered,
     error: Option<ChildError>,
 }
 
-pub(super) fn search(program: &Program, args: &PeersArgs, out: &Output) -> Result<u8, String> {
+pub(super) fn search(subject: &Subject, args: &PeersArgs, out: &Output) -> Result<u8, String> {
     files::prepare(Some(&args.out))?;
+    let program = &subject.program;
     let results = run_all(program, args, out);
     if let Some(error) = results.error.as_ref().filter(|_| !program.is_interrupted()) {
         return Err(printable_lines(&error.to_string()));
     }
-    let Results { runs, failed, virtual_us, failures, passed, reached, .. } = results;
+    let Results { runs, failed, virtual_us, failures, covered, .. } = results;
     let is_cut_short = program.is_interrupted() || runs == 0;
     let end = if is_cut_short { ", interrupted" } else { "" };
     let seconds = virtual_us / 1_000_000;
     out.say(&format!("{}, {seconds} virtual s, {failed} failed{end}", counted(runs, "run")));
-    let missed: Vec<_> = reached.into_iter().filter(|(_, is)| !is).map(|(name, _)| name).collect();
-    if let Some(passed) = passed.filter(|_| failed == 0) {
-        findings::say(&passed.recording, out);
-        findings::say_unjudged(&passed.recording, out);
+    let gaps = match (failed, is_cut_short) {
+        (0, true) => vec!["the search was interrupted".to_owned()],
+        (0, false) => covered.gaps(args),
+        _ => Vec::new(),
+    };
+    if failed == 0 && gaps.is_empty() {
+        out.say(&out.paint(Colour::Green, "no rule that can be judged is broken"));
+    }
+    let package = subject.lab.as_ref().map_or("", |lab| &lab.package);
+    findings::say_coverage(&covered.coverage, package, out);
+    let missed = covered.not_reached();
+    if failed == 0 {
         if !missed.is_empty() {
             out.say(&format!("your Raft never got into the situation of: {}", missed.join(", ")));
         }
-        let snapshots = if args.snapshots { "" } else { ", --snapshots adds snapshots" };
-        out.say(&format!("other runs may still fail: --time searches longer{snapshots}"));
+        lab::say_gaps(&gaps, out);
+        out.say("other runs may still fail: --time searches longer");
     }
-    let failures = failures.into_iter().map(|run| follow_up(run, program, args, out));
+    let failures = failures.into_iter().map(|run| follow_up(run, subject, args, out));
     let failures = failures.collect::<Result<Vec<_>, _>>()?;
+    let (code, verdict) = match failed {
+        0 if gaps.is_empty() => (CLEAN, "clean"),
+        0 => (TOO_LITTLE, "none"),
+        _ => (BROKEN, "broken"),
+    };
     out.tell(&json!({
+        "verdict": verdict,
         "runs": runs,
         "failed": failed,
         "virtual_seconds": seconds,
+        "covered": findings::coverage_json(&covered.coverage, package),
         "not_reached": missed,
+        "gaps": gaps,
         "failures": failures,
     }));
-    Ok(match failed {
-        0 if is_cut_short => TOO_LITTLE,
-        0 => CLEAN,
-        _ => BROKEN,
-    })
+    Ok(code)
 }
 
 /// The directed runs and the seeds that the options select.
 fn selection(args: &PeersArgs) -> (Vec<Plan>, Range<u64>) {
     let plans = |name| (0..DIRECTED_SEEDS).map(move |seed| Plan::directed(name, seed));
+    let is_wanted =
+        |it: &&Directed| !(args.no_snapshots && needs_of(it).contains(&Feature::Snapshots));
     match (&args.seeds, &args.scenario) {
         (Some(seeds), _) => (Vec::new(), seeds.clone()),
         (None, Some(name)) => (plans(name).collect(), 0..0),
         (None, None) => (
-            Directed::ALL.iter().flat_map(|directed| plans(directed.name)).collect(),
+            Directed::ALL
+                .iter()
+                .filter(is_wanted)
+                .flat_map(|directed| plans(directed.name))
+                .collect(),
             if args.time.is_some() { 0..u64::MAX } else { SEEDS },
         ),
     }
@@ -89,7 +107,9 @@ fn run_all(program: &Program, args: &PeersArgs, out: &Output) -> Results {
         Some(time) => Progress::new(out, "seconds of search", time.as_secs()),
         None => Progress::new(out, "runs", count),
     };
-    let random = seeds.map(|seed| Plan { snapshots: args.snapshots, ..Plan::random(seed) });
+    // By default every fourth run has no snapshots, whose short logs hide some mistakes.
+    let snapshots = |seed| !args.no_snapshots && (args.snapshots || seed % 4 != 3);
+    let random = seeds.map(|seed| Plan { snapshots: snapshots(seed), ..Plan::random(seed) });
     let (mut results, start) = (Results::default(), Instant::now());
     let deadline = args.time.and_then(|time| start.checked_add(time));
     let run = |plan| Run::new(program, &plan);
@@ -110,13 +130,18 @@ impl Results {
     /// Adds a run to the results. Returns the run's error if the program has not even answered
     /// `hello` and no earlier run has failed.
     fn add(&mut self, run: Run) -> Result<(), ChildError> {
+        self.covered.features = features_of(&run).into();
+        if let Faults::Directed { name, .. } = &run.stored.plan.faults {
+            // Without the features that it needs, a scenario only lets a healthy cluster run.
+            if Directed::named(name).is_ok_and(|it| self.covered.can_run(&it)) {
+                *self.covered.reached.entry(name.clone()).or_default() |= run.is_complete;
+            }
+        }
         self.runs += 1;
         self.virtual_us += run.recording.end_us();
-        if let Faults::Directed { name, .. } = &run.stored.plan.faults {
-            *self.reached.entry(name.clone()).or_default() |= run.is_complete;
-        }
+        self.covered.coverage.add(coverage_of(&run.recording));
         match &run.defect {
-            None => self.passed = Some(run),
+            None => {}
             Some(Defect::Child(error)) if !run.has_begun && self.failures.is_empty() => {
                 return Err(error.clone());
             }
@@ -136,17 +161,19 @@ fn is_slow(run: &Run) -> bool {
 }
 
 /// Shrinks a failing run, writes its files, and checks whether the failure is reproducible.
-fn follow_up(run: Run, program: &Program, args: &PeersArgs, out: &Output) -> Result<Value, String> {
+fn follow_up(run: Run, subject: &Subject, args: &PeersArgs, out: &Output) -> Result<Value, String> {
+    let Subject { program, lab } = subject;
     let (name, before) = (run.stored.plan.to_string(), size(&run));
     let mut progress = Progress::new(out, "tries to make it smaller", args.tries as u64);
-    let run = run.shrink(program, args.tries, |left| progress.step(&format!(", {left} commands")));
+    let mut run =
+        run.shrink(program, args.tries, |left| progress.step(&format!(", {left} commands")));
     progress.clear();
-    let report = Report::write(&run, &name, args)?;
     let about = match &run.stored.plan.faults {
         Faults::Directed { name, .. } => Directed::named(name).map_or("", |it| it.about).into(),
         Faults::Timed(_) if size(&run) == before => before,
         Faults::Timed(_) => format!("{before}, made smaller to {}", size(&run)),
     };
+    let report = Report::write(&mut run, lab.as_ref(), &name, args)?;
     out.say(&format!("\n{name}: {about}"));
     let mut json = report.say(out);
     let again = if is_slow(&run) { None } else { Run::new(program, &run.stored.plan).ok() };

@@ -1,0 +1,57 @@
+//! Decides whether a search without a finding has done what the user asked for.
+
+use std::collections::BTreeMap;
+
+use raft_sim::foreign::Directed;
+use raft_sim::internal::{Coverage, Feature, needs_of};
+
+use crate::args::PeersArgs;
+use crate::lab;
+
+/// What all runs of a search have covered.
+#[derive(Default)]
+pub(super) struct Covered {
+    pub(super) coverage: Coverage,
+    /// The optional parts of the protocol that the program has.
+    pub(super) features: Vec<Feature>,
+    /// For each directed scenario that was run: true if a run has reached its situation.
+    pub(super) reached: BTreeMap<String, bool>,
+}
+
+impl Covered {
+    pub(super) fn not_reached(&self) -> Vec<&str> {
+        self.reached.iter().filter(|(_, is)| !**is).map(|(name, _)| name.as_str()).collect()
+    }
+
+    /// Returns true if the program has what the scenario needs.
+    pub(super) fn can_run(&self, directed: &Directed) -> bool {
+        needs_of(directed).iter().all(|feature| self.features.contains(feature))
+    }
+
+    /// The reasons why the search is not green although it has found nothing.
+    pub(super) fn gaps(&self, args: &PeersArgs) -> Vec<String> {
+        let has_snapshots = self.features.contains(&Feature::Snapshots);
+        let is_whole_search = args.seeds.is_none() && args.scenario.is_none();
+        let expects_snapshots =
+            args.snapshots || has_snapshots && is_whole_search && !args.no_snapshots;
+        let met = self.coverage.met;
+        let snapshots = match (met.snapshots_made, met.snapshots_installed) {
+            _ if !expects_snapshots => None,
+            _ if !has_snapshots => {
+                Some("--snapshots made none, because your Raft has no code for them")
+            }
+            (0, _) => Some(
+                "no snapshot was made: the log never got shorter when a peer was asked for one",
+            ),
+            (_, 0) if is_whole_search => Some("snapshots were made, but no peer has installed one"),
+            _ => None,
+        };
+        let scenario = args.scenario.as_ref().filter(|name| self.reached.get(*name) != Some(&true));
+        let gaps = [
+            lab::unread(&self.coverage),
+            snapshots.map(String::from),
+            scenario.map(|name| format!("your Raft never got into the situation of {name}")),
+        ];
+        gaps.into_iter().flatten().collect()
+    }
+}
