@@ -14,7 +14,7 @@ pub use crate::invariants::row::{
 pub use crate::recording::coverage::{Coverage, Met, coverage_of};
 pub use crate::recording::source::{Quote, add_quotes, quotes_of};
 pub use crate::recording::stall::{Diagnosis, Exchange, Refusal, RowStatus, Stall, StallRow};
-pub use crate::recording::verdict::{RecordingVerdict, package_of, verdict_on};
+pub use crate::recording::verdict::{Panic, RecordingVerdict, package_of, panic_in, verdict_on};
 pub use crate::recording::wording::advice::advice_on;
 pub use crate::recording::wording::coverage::caution_on;
 pub use crate::recording::wording::stall::{Explanation, quoted_action};

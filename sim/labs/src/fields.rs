@@ -69,8 +69,7 @@ impl FieldNames {
     pub(crate) fn of(lab: &Lab) -> Result<Self> {
         let path = lab.root.join(&lab.package).join(FILE);
         let text = if path.exists() { read_source(&path)? } else { String::new() };
-        let lines = (1..)
-            .zip(text.split(['\n', '\r']).map(|line| line.split(['#', '/']).next().unwrap_or("")));
+        let lines = (1..).zip(text.lines().map(|line| line.split(['#', '/']).next().unwrap_or("")));
         let read = |(line, text): (usize, &str)| {
             text.parse().map_err(|reason| Error::FieldName { path: path.clone(), line, reason })
         };

@@ -1,8 +1,8 @@
 //! Prints the verdict on a recording, and what it covers.
 
 use raft_sim::internal::{
-    Coverage, Quote, RecordingVerdict, RowStatus, Stall, StallRow, advice_on, caution_on,
-    coverage_of, package_of, quoted_action, quotes_of, verdict_on,
+    Coverage, Panic, Quote, RecordingVerdict, RowStatus, Stall, StallRow, advice_on, caution_on,
+    coverage_of, package_of, panic_in, quoted_action, quotes_of, verdict_on,
 };
 use raft_sim::recording::{Finding, Recording};
 use raft_sim::{Invariant, TextStyle};
@@ -21,6 +21,7 @@ pub(crate) fn say(recording: &Recording, out: &Output) {
     match (verdict_on(recording), findings.first()) {
         (RecordingVerdict::Stalled(stall), _) => say_stall(recording, stall, out),
         (_, Some(first)) => say_finding(recording, first, out),
+        _ if panic_in(recording).is_some() => say_panic(recording, out),
         (RecordingVerdict::Failed, _) => out.say(&out.paint(Colour::Yellow, FAILED)),
         _ => out.say(&out.paint(Colour::Green, "no rule that can be judged is broken")),
     }
@@ -40,6 +41,15 @@ pub(crate) fn say(recording: &Recording, out: &Output) {
 
 const FAILED: &str = "The test failed, but the recording shows neither a broken rule nor a stall. \
                       Only the test's own message tells why.";
+
+/// Prints which peer has stopped by itself, if one has, and the line.
+pub(crate) fn say_panic(recording: &Recording, out: &Output) {
+    if let Some(Panic { peer, error, quote }) = panic_in(recording) {
+        let text = printable(&format!("peer {peer} stopped by itself: {error}"));
+        out.say(&out.paint(Colour::Red, &text));
+        quote.iter().for_each(|quote| say_quote(quote, out));
+    }
+}
 
 fn say_finding(recording: &Recording, finding: &Finding, out: &Output) {
     out.say(&out.paint(Colour::Red, &summary(recording, finding)));
@@ -172,6 +182,9 @@ pub(crate) fn json(recording: &Recording) -> Value {
     json!({
         "verdict": verdict,
         "stall": stall,
+        "panic": panic_in(recording).map(|Panic { peer, error, quote }| {
+            json!({ "peer": peer, "error": error, "line": quote.as_ref().map(quote_json) })
+        }),
         "covered": coverage_json(coverage_of(recording), package_of(recording)),
         "peers": recording.header().peers,
         "events": recording.events().len(),

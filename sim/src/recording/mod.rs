@@ -100,6 +100,8 @@ pub struct Recording {
     is_staged: bool,
     coverage: Coverage,
     stall: Option<Stall>,
+    /// The position of the first `Crash` with an error.
+    first_panic: Option<usize>,
 }
 
 impl Recording {
@@ -142,6 +144,9 @@ impl Recording {
         let (events, sources): (Vec<_>, _) = lines.into_iter().map(split).unzip();
         let mut recording = Self {
             changes,
+            first_panic: events
+                .iter()
+                .position(|it| matches!(it.action, Action::Crash { error: Some(_), .. })),
             contents: Contents::new(&events, &header),
             header,
             origin,

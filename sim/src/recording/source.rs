@@ -218,7 +218,8 @@ pub fn add_quotes(
     let rows = recording.stall.iter().flat_map(|stall| &stall.rows);
     let quotes: Vec<Quote> =
         of_findings.chain(rows.flat_map(|row| row.quotes(recording))).collect();
-    for quote in quotes {
+    for quote in quotes.into_iter().chain(recording.first_panic.and_then(|it| recording.quote(it)))
+    {
         let text = read(&quote.file).unwrap_or_default();
         let wanted = |(number, _): &(u64, &str)| quote.numbers().any(|it| it == *number);
         for (number, line) in (1..).zip(text.lines()).filter(wanted) {

@@ -1,5 +1,6 @@
 //! The result of a recording in one word.
 
+use super::source::Quote;
 use super::stall::Stall;
 use super::{Action, Recording};
 
@@ -22,7 +23,7 @@ pub fn verdict_on(recording: &Recording) -> RecordingVerdict<'_> {
     match &recording.stall {
         Some(stall) => RecordingVerdict::Stalled(stall),
         None if !recording.findings.is_empty() => RecordingVerdict::Broken,
-        None if has_failed() => RecordingVerdict::Failed,
+        None if has_failed() || recording.first_panic.is_some() => RecordingVerdict::Failed,
         None => RecordingVerdict::Clean,
     }
 }
@@ -32,10 +33,20 @@ pub fn package_of(recording: &Recording) -> &str {
     &recording.origin.package
 }
 
-/// Returns true if a peer has stopped by itself, as in a panic.
-pub(super) fn has_panic(recording: &Recording) -> bool {
-    recording
-        .events
-        .iter()
-        .any(|event| matches!(event.action, Action::Crash { error: Some(_), .. }))
+/// A peer that has stopped by itself, as in a panic.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Panic<'a> {
+    /// The user's number of the peer.
+    pub peer: u64,
+    /// What the program has said.
+    pub error: &'a str,
+    /// The line at which it stopped.
+    pub quote: Option<Quote>,
+}
+
+/// The first peer that has stopped by itself.
+pub fn panic_in(recording: &Recording) -> Option<Panic<'_>> {
+    let line = recording.first_panic?;
+    let Action::Crash { peer, error } = &recording.events[line].action else { return None };
+    Some(Panic { peer: *peer, error: error.as_deref()?, quote: recording.quote(line) })
 }

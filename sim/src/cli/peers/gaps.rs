@@ -18,9 +18,22 @@ pub(super) struct Covered {
     pub(super) reached: BTreeMap<String, bool>,
 }
 
+/// Returns false for a scenario that the options leave out.
+pub(super) fn is_wanted(directed: &Directed, args: &PeersArgs) -> bool {
+    !(args.no_snapshots && needs_of(directed).contains(&Feature::Snapshots))
+}
+
 impl Covered {
     pub(super) fn not_reached(&self) -> Vec<&str> {
         self.reached.iter().filter(|(_, is)| !**is).map(|(name, _)| name.as_str()).collect()
+    }
+
+    /// The scenarios of a whole search that it has ended before.
+    pub(super) fn not_run(&self, args: &PeersArgs) -> Vec<&'static str> {
+        let is_whole_search = args.seeds.is_none() && args.scenario.is_none();
+        let is_due = |it: &Directed| is_whole_search && is_wanted(it, args) && self.can_run(it);
+        let due = Directed::ALL.into_iter().filter(is_due).map(|directed| directed.name);
+        due.filter(|name| !self.reached.contains_key(*name)).collect()
     }
 
     /// Returns true if the program has what the scenario needs.

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use raft_labs::Lab;
-use raft_sim::foreign::{Defect, Run};
+use raft_sim::foreign::{ChildError, Defect, Run};
 use raft_sim::internal::{RecordingVerdict, add_quotes, verdict_on};
 use serde_json::Value;
 
@@ -61,7 +61,12 @@ impl<'a> Report<'a> {
         let Run { recording, defect, stored, .. } = self.run;
         let mut json = findings::json(recording);
         if let Some(Defect::Child(error)) = defect {
-            say_lines(out, Colour::Red, &error.to_string());
+            match error {
+                ChildError::Panic { error, .. } if !error.contains('\n') => {
+                    findings::say_panic(recording, out)
+                }
+                _ => say_lines(out, Colour::Red, &error.to_string()),
+            }
             json["error"] = error.to_string().into();
             if let RecordingVerdict::Stalled(stall) = verdict_on(recording) {
                 findings::say_stall(recording, stall, out);

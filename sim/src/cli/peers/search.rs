@@ -5,11 +5,11 @@ use std::ops::{ControlFlow, Range};
 use std::time::Instant;
 
 use raft_sim::foreign::{ChildError, Defect, Directed, Faults, Plan, Program, Run};
-use raft_sim::internal::{Feature, coverage_of, features_of, needs_of};
+use raft_sim::internal::{coverage_of, features_of};
 use serde_json::{Value, json};
 
 use super::Subject;
-use super::gaps::Covered;
+use super::gaps::{Covered, is_wanted};
 use super::report::{Report, printable_lines, say_lines};
 use crate::args::PeersArgs;
 use crate::output::{Colour, Output, Progress, counted};
@@ -53,10 +53,13 @@ pub(super) fn search(subject: &Subject, args: &PeersArgs, out: &Output) -> Resul
     }
     let package = subject.lab.as_ref().map_or("", |lab| &lab.package);
     findings::say_coverage(&covered.coverage, package, out);
-    let missed = covered.not_reached();
+    let (missed, not_run) = (covered.not_reached(), covered.not_run(args));
     if failed == 0 {
         if !missed.is_empty() {
             out.say(&format!("your Raft never got into the situation of: {}", missed.join(", ")));
+        }
+        if !not_run.is_empty() {
+            out.say(&format!("the time was too short for: {}", not_run.join(", ")));
         }
         lab::say_gaps(&gaps, out);
         out.say("other runs may still fail: --time searches longer");
@@ -75,6 +78,7 @@ pub(super) fn search(subject: &Subject, args: &PeersArgs, out: &Output) -> Resul
         "virtual_seconds": seconds,
         "covered": findings::coverage_json(&covered.coverage, package),
         "not_reached": missed,
+        "not_run": not_run,
         "gaps": gaps,
         "failures": failures,
     }));
@@ -83,18 +87,22 @@ pub(super) fn search(subject: &Subject, args: &PeersArgs, out: &Output) -> Resul
 
 /// The directed runs and the seeds that the options select.
 fn selection(args: &PeersArgs) -> (Vec<Plan>, Range<u64>) {
-    let plans = |name| (0..DIRECTED_SEEDS).map(move |seed| Plan::directed(name, seed));
-    let is_wanted =
-        |it: &&Directed| !(args.no_snapshots && needs_of(it).contains(&Feature::Snapshots));
+    // Each scenario runs once before any runs again, so that a short search meets all of them.
+    let plans = |names: Vec<&str>| {
+        let plans = |seed| names.iter().map(move |name| Plan::directed(name, seed));
+        (0..DIRECTED_SEEDS).flat_map(plans).collect()
+    };
     match (&args.seeds, &args.scenario) {
         (Some(seeds), _) => (Vec::new(), seeds.clone()),
-        (None, Some(name)) => (plans(name).collect(), 0..0),
+        (None, Some(name)) => (plans(vec![name]), 0..0),
         (None, None) => (
-            Directed::ALL
-                .iter()
-                .filter(is_wanted)
-                .flat_map(|directed| plans(directed.name))
-                .collect(),
+            plans(
+                Directed::ALL
+                    .iter()
+                    .filter(|it| is_wanted(it, args))
+                    .map(|directed| directed.name)
+                    .collect(),
+            ),
             if args.time.is_some() { 0..u64::MAX } else { SEEDS },
         ),
     }

@@ -19,6 +19,11 @@ pub(in crate::foreign) struct Service {
     pub(in crate::foreign) snapshot_every: u64,
 }
 
+impl Service {
+    /// A delay that lasts until a scenario ends it.
+    pub(in crate::foreign) const PAUSED: Self = Self { delay_us: 60_000_000, snapshot_every: 0 };
+}
+
 impl Cluster<'_> {
     pub(in crate::foreign) fn set_service(
         &mut self,

@@ -1,7 +1,8 @@
 //! Scenarios about appends, commits and saved logs.
 
-use super::steps::{HEARTBEAT_US, ROUND_TRIP_US, Step};
-use crate::foreign::cluster::{Cluster, Flight};
+use super::steps::{HEARTBEAT_US, Halt, ROUND_TRIP_US, Step};
+use crate::foreign::cluster::{Cluster, Flight, Service};
+use crate::recording::Action;
 use crate::recording::MessageType::AppendResponse;
 
 /// A number of entries that needs more than one append if a Raft keeps its appends small.
@@ -130,5 +131,30 @@ pub(super) fn answer_of_old_term(cluster: &mut Cluster<'_>) -> Step {
     cluster.run_for(HEARTBEAT_US)?;
     cluster.note(&format!("The answers of n{slow} from the old term arrive only now."));
     cluster.release(|_| true);
+    Ok(())
+}
+
+/// Every other scenario repeats its last command, which would wake a Raft that has lost a signal.
+pub(super) fn last_command(cluster: &mut Cluster<'_>) -> Step {
+    let peers @ [leader, ..] = cluster.await_leader([1, 2, 3])?;
+    let (since_us, term) = (cluster.now_us, cluster.peer(leader).term);
+    peers.into_iter().try_for_each(|peer| cluster.set_service(peer, Service::PAUSED))?;
+    for _ in 0..2 {
+        cluster.write(leader, 1)?;
+        cluster.run_for(2 * HEARTBEAT_US)?;
+    }
+    let command = cluster.new_command();
+    cluster.propose(leader, &command)?;
+    cluster.run_for(2 * HEARTBEAT_US)?;
+    peers.into_iter().try_for_each(|peer| cluster.set_service(peer, Service::default()))?;
+    let is_applied =
+        |it: &Cluster<'_>| peers.iter().all(|id| it.peer(*id).applied.contains(&command));
+    cluster.run_until(ELECTIONS_US, |it| is_applied(it).then_some(()))?;
+    // Another leader may rightly have dropped the command.
+    if !cluster.leads(leader) || peers.iter().any(|peer| cluster.peer(*peer).term != term) {
+        return Err(Halt::NotReached);
+    }
+    let peers = peers.map(|peer| cluster.number(peer)).into();
+    cluster.record(Action::Expect { since_us, peers, command: Some(command) });
     Ok(())
 }

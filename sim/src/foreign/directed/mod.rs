@@ -54,7 +54,7 @@ pub struct Directed {
 impl Directed {
     /// All directed scenarios. The simplest come first, because their recordings are the easiest to
     /// understand.
-    pub const ALL: [Self; 27] = [
+    pub const ALL: [Self; 29] = [
         Self {
             name: "two-candidates",
             about: "Two candidates of one term ask the same voter.",
@@ -154,6 +154,13 @@ impl Directed {
             script: elections::quiet,
         },
         Self {
+            name: "last-command",
+            about: "Commands are committed while the services are busy, and no further one comes.",
+            peers: 3,
+            needs: &[],
+            script: logs::last_command,
+        },
+        Self {
             name: "snapshot-install",
             about: "A follower misses entries, and gets a snapshot instead.",
             peers: 3,
@@ -243,6 +250,13 @@ impl Directed {
             peers: 3,
             needs: &[Snapshots, Service],
             script: snapshots::in_batch,
+        },
+        Self {
+            name: "snapshots-wait",
+            about: "A second snapshot arrives while the first still waits for the service.",
+            peers: 3,
+            needs: &[Snapshots, Service],
+            script: snapshots::two_waiting,
         },
     ];
 

@@ -5,9 +5,6 @@ use crate::foreign::cluster::{Cluster, Flight, Service};
 use crate::foreign::recovery::expect_progress;
 use crate::recording::MessageType::{AppendResponse, Snapshot, SnapshotResponse};
 
-/// A delay that lasts until the scenario ends it.
-const PAUSED: Service = Service { delay_us: 60_000_000, snapshot_every: 0 };
-
 impl Flight {
     /// TinyKV answers a snapshot as it answers an append.
     fn is_answer(&self) -> bool {
@@ -43,6 +40,20 @@ impl Cluster<'_> {
         self.crash(follower)?;
         self.commit_several([leader, other])?;
         self.take_snapshot(leader)
+    }
+
+    /// As `leave_behind`, but `follower` keeps running, and then gets some time for the snapshot.
+    fn send_snapshot_after_cut(&mut self, [leader, follower, other]: [u64; 3]) -> Step {
+        self.isolate(follower);
+        self.commit_several([leader, other])?;
+        // The follower may campaign meanwhile, so either of the others may lead next.
+        [leader, other].into_iter().try_for_each(|peer| self.take_snapshot(peer))?;
+        self.run_for(ROUND_TRIP_US)?;
+        self.reconnect();
+        // Some Rafts install a snapshot only after the service has read it.
+        let index = self.peer(leader).snapshot;
+        self.run_until(8 * HEARTBEAT_US, |it| (it.peer(follower).snapshot >= index).then_some(()))?;
+        Ok(())
     }
 
     fn await_install(&mut self, leader: u64, follower: u64) -> Step {
@@ -265,7 +276,7 @@ pub(super) fn lost(cluster: &mut Cluster<'_>) -> Step {
 pub(super) fn slow_service(cluster: &mut Cluster<'_>) -> Step {
     let peers @ [leader, ..] = cluster.begin_with_entries()?;
     cluster.note("The services are busy while entries are committed.");
-    peers.into_iter().try_for_each(|peer| cluster.set_service(peer, PAUSED))?;
+    peers.into_iter().try_for_each(|peer| cluster.set_service(peer, Service::PAUSED))?;
     cluster.write(leader, 8)?;
     cluster.run_for(2 * HEARTBEAT_US)?;
     cluster.note("The services go on, and take a snapshot at every second entry.");
@@ -277,7 +288,7 @@ pub(super) fn slow_service(cluster: &mut Cluster<'_>) -> Step {
 pub(super) fn in_batch(cluster: &mut Cluster<'_>) -> Step {
     let [leader, follower, other] = cluster.begin_with_entries()?;
     cluster.note(&format!("The service of n{follower} is busy while entries are committed."));
-    cluster.set_service(follower, PAUSED)?;
+    cluster.set_service(follower, Service::PAUSED)?;
     // The service holds the first entry. The Raft learns of the others at once, so that it may
     // collect them for its service.
     cluster.commit([leader, other])?;
@@ -286,21 +297,27 @@ pub(super) fn in_batch(cluster: &mut Cluster<'_>) -> Step {
     cluster.write(leader, 4)?;
     cluster.gate = None;
     cluster.run_for(2 * HEARTBEAT_US)?;
-    // The follower may campaign now, so both others take a snapshot: either may lead next.
-    cluster.isolate(follower);
-    cluster.commit_several([leader, other])?;
-    [leader, other].into_iter().try_for_each(|peer| cluster.take_snapshot(peer))?;
-    cluster.run_for(ROUND_TRIP_US)?;
-    cluster.reconnect();
-    // Some Rafts install a snapshot only after the service has read it.
-    let index = cluster.peer(leader).snapshot;
-    cluster
-        .run_until(8 * HEARTBEAT_US, |it| (it.peer(follower).snapshot >= index).then_some(()))?;
+    cluster.send_snapshot_after_cut([leader, follower, other])?;
     if let Some(leader) = cluster.leader_among(&[leader, other]) {
         cluster.write(leader, 2)?;
     }
     cluster.run_for(2 * HEARTBEAT_US)?;
     cluster.note(&format!("The service of n{follower} goes on."));
     cluster.set_service(follower, Service { delay_us: 1_000, snapshot_every: 3 })?;
+    cluster.expect_all()
+}
+
+pub(super) fn two_waiting(cluster: &mut Cluster<'_>) -> Step {
+    let [leader, follower, other] = cluster.begin_with_entries()?;
+    cluster.note(&format!("The service of n{follower} is busy."));
+    cluster.set_service(follower, Service::PAUSED)?;
+    cluster.commit([leader, other])?;
+    cluster.run_for(HEARTBEAT_US)?;
+    for _ in 0..2 {
+        let [leader, other] = cluster.await_leader([leader, other])?;
+        cluster.send_snapshot_after_cut([leader, follower, other])?;
+    }
+    cluster.note(&format!("The service of n{follower} goes on."));
+    cluster.set_service(follower, Service::default())?;
     cluster.expect_all()
 }

@@ -85,11 +85,10 @@ fn trouble_of(window: &Window<'_>, leader: u64, follower: u64) -> Option<StallRo
             |call: &&Call<'_>| window.time_of(call.sent) + 3 * GRACE_US > window.until_us;
         calls.len() >= REPEATS_MIN && calls.last().is_some_and(is_recent)
     });
-    let is_refusal = |outcome: &Outcome| *outcome == Outcome::Refused;
-    let most = groups.iter().max_by_key(|((outcome, _), calls)| (is_refusal(outcome), calls.len()));
-    let loops = most.is_some_and(|((outcome, _), calls)| {
-        is_refusal(outcome) && calls.len() >= REFUSALS_IN_ANY_CASE
-    });
+    // A leader may go round several refused appends. The lowest shows where it gets no further.
+    let refused = groups.iter().find(|((outcome, _), _)| *outcome == Outcome::Refused);
+    let most = refused.or_else(|| groups.iter().max_by_key(|(_, calls)| calls.len()));
+    let loops = refused.is_some_and(|(_, calls)| calls.len() >= REFUSALS_IN_ANY_CASE);
     if !loops && !lags(window, leader, follower) {
         return None;
     }
@@ -122,8 +121,13 @@ fn why_refused(window: &Window<'_>, call: &Call<'_>) -> Refusal {
     else {
         return Refusal::Unexplained;
     };
+    let is_at_own_snapshot = index > 0 && window.peer(call.from).log.snapshot_index() == index;
     let own = if index == 0 { request.log_term } else { log.term(index) };
     match own.zip(request.log_term) {
+        _ if index > last && has_confirmed_snapshot(window, call, last) => {
+            Refusal::AfterOlderSnapshot { snapshot: last }
+        }
+        _ if index > last && is_at_own_snapshot => Refusal::NeedsSnapshot,
         _ if index > last => Refusal::LogEnds { last },
         _ if index < log.snapshot_index() => {
             Refusal::BelowSnapshot { snapshot: log.snapshot_index() }
@@ -131,13 +135,26 @@ fn why_refused(window: &Window<'_>, call: &Call<'_>) -> Refusal {
         Some((own, asked)) if own == asked => Refusal::HasTheEntry,
         // Every log has the same committed entry there, so one side has the wrong term for it.
         _ if index == log.snapshot_index() => Refusal::AtSnapshot,
-        Some(_)
-            if window.peer(call.from).log.snapshot_index() == index
-                && window.peer(request.to).state.commit >= Some(index) =>
-        {
+        Some(_) if is_at_own_snapshot && window.peer(request.to).state.commit >= Some(index) => {
             Refusal::AtSnapshot
         }
+        Some(_) if is_at_own_snapshot => Refusal::NeedsSnapshot,
         Some(_) => Refusal::OtherTerm,
         None => Refusal::Unexplained,
     }
+}
+
+/// Returns true if the leader of this call has got, in the same term, the follower's answer to a
+/// snapshot up to this index.
+fn has_confirmed_snapshot(window: &Window<'_>, call: &Call<'_>, index: u64) -> bool {
+    let recording = window.recording;
+    recording.flights.all.iter().any(|flight| {
+        let has_arrived =
+            flight.end.is_some_and(|end| recording.events[end].action.peer() == Some(call.from));
+        has_arrived
+            && recording.request_of(flight).is_some_and(|it| {
+                (&it.kind, it.to, it.term, it.index)
+                    == (&MessageType::Snapshot, call.request.to, call.request.term, Some(index))
+            })
+    })
 }

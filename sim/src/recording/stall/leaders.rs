@@ -8,6 +8,8 @@ use crate::recording::{Content, MessageType};
 
 /// Peers that return with high terms can depose a leader or two, but not more.
 const WINS_MAX: usize = 3;
+/// A longer time than any election timeout. Only the campaigns of this last part of a window count.
+const CAMPAIGNS_US: u64 = 8_000_000;
 /// No Raft should campaign this soon after it has heard from its leader.
 const TIMEOUT_US_MIN: u64 = 100_000;
 
@@ -80,6 +82,7 @@ fn why_leaderless(window: &Window<'_>) -> (Diagnosis, Option<usize>) {
     if window.until_us - since_us < 2 * GRACE_US {
         return (Diagnosis::TooShort, None);
     }
+    let since_us = since_us.max(window.until_us.saturating_sub(CAMPAIGNS_US));
     let is_due =
         |line: usize| (since_us..window.until_us - GRACE_US).contains(&window.time_of(line));
     let campaigns = window.roles.iter().filter(|it| it.to == Some(Candidate) && is_due(it.line));
@@ -106,7 +109,12 @@ fn why_leaderless(window: &Window<'_>) -> (Diagnosis, Option<usize>) {
     }
     match (answered(true).next_back(), campaigns.clone().next()) {
         (Some(call), _) => (Diagnosis::VotesRefused, call.answer.map(|(line, _)| line)),
-        (None, None) if requests.is_empty() => (Diagnosis::NobodyCampaigns, None),
+        (None, None) if requests.is_empty() => {
+            let is_candidate = |peer: &&u64| window.peer(**peer).state.role == Some(Candidate);
+            let waits = window.peers.iter().find(is_candidate);
+            let waits = waits.map(|&candidate| Diagnosis::CandidateWaits { candidate });
+            (waits.unwrap_or(Diagnosis::NobodyCampaigns), None)
+        }
         (None, _) if !window.recording.has(Content::Messages) => {
             (Diagnosis::Unrecorded(Content::Messages), None)
         }

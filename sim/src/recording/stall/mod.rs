@@ -62,6 +62,7 @@ pub enum Diagnosis {
     NoMajority,
     TooShort,
     NobodyCampaigns,
+    CandidateWaits { candidate: u64 },
     VotesUncounted { candidate: u64 },
     VotesRefused,
     VotesUnanswered,
@@ -99,6 +100,8 @@ pub struct Exchange {
 pub enum Refusal {
     LogEnds { last: u64 },
     OtherTerm,
+    NeedsSnapshot,
+    AfterOlderSnapshot { snapshot: u64 },
     BelowSnapshot { snapshot: u64 },
     AtSnapshot,
     NewerTerm,

@@ -8,7 +8,6 @@ use raft_core::StateRole;
 use super::{Diagnosis, StallRow};
 use crate::invariants::Evidence;
 use crate::recording::connected::Connected;
-use crate::recording::verdict::has_panic;
 use crate::recording::{Action, Message, Observation, RecordedPeer, Recording, position};
 
 /// Work that began this long before the failure should be done. Later work may be under way.
@@ -191,7 +190,7 @@ fn bounds(recording: &Recording) -> Option<(Range<usize>, Vec<u64>)> {
     }
     let (passed, text) = recording.test_result()?;
     let is_other = OTHER_FAILURES.iter().any(|other| text.contains(other));
-    if passed || is_other || recording.header.steps || has_panic(recording) {
+    if passed || is_other || recording.header.steps || recording.first_panic.is_some() {
         return None;
     }
     let (mut connected, mut start) = (Connected::new(&recording.header.peers), 0);

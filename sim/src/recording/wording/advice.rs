@@ -3,7 +3,7 @@
 
 use crate::invariants::Evidence;
 use crate::recording::coverage::Course;
-use crate::recording::{Action, Finding, Recording, Symptom};
+use crate::recording::{Action, Event, Finding, Recording, Sighting, Symptom};
 use crate::scenario::wording::{TextStyle, say};
 
 /// The paper's names, and those of TinyKV's skeleton.
@@ -56,6 +56,20 @@ fn restarts_between(recording: &Recording, finding: &Finding) -> bool {
     actions_between(recording, finding).any(|action| *action == start)
 }
 
+/// Returns true if the peer's latest snapshot is the one with which it has started.
+fn has_loaded_snapshot(recording: &Recording, seen: &Sighting) -> bool {
+    let number = recording.number_of(seen.id);
+    let has_snapshot = |change: &&[Event]| {
+        change
+            .iter()
+            .any(|line| matches!(line.action, Action::Snapshot { peer, .. } if peer == number))
+    };
+    let mut changes = (1..=seen.moment.events).rev().map(|event| recording.events_of(event));
+    changes
+        .find(has_snapshot)
+        .is_some_and(|change| matches!(change[0].action, Action::Start { .. }))
+}
+
 fn for_situation(
     recording: &Recording,
     finding: &Finding,
@@ -82,6 +96,15 @@ fn for_situation(
             &"where your leader moves commitIndex. After an election matchIndex begins at 0, so a majority may seem to have less than is committed: only ever raise it.",
             &"领导者推进 commitIndex 的地方。当选后 matchIndex 从 0 开始，多数派的进度可能低于已提交的位置：它只能变大。"
         ),
+        SnapshotErased | WrongSnapshotSent
+            if has_loaded_snapshot(recording, &finding.sightings[0]) =>
+        {
+            say!(
+                style,
+                &"where a peer starts. This peer has restarted since its last snapshot: it must load the snapshot's bytes, too (ReadSnapshot), so that it can save and send them again.",
+                &"节点启动的地方。该节点在上一次快照之后重启过：它还必须读回快照数据（ReadSnapshot），才能再次保存和发送。"
+            )
+        }
         AppliesBehindSnapshot if has_restarted => say!(
             style,
             &"where a peer starts. The service has loaded the saved snapshot, so lastApplied and commitIndex must begin at lastIncludedIndex, and that index must be saved, too.",
@@ -242,8 +265,8 @@ impl Symptom {
             ),
             SnapshotNotApplied => say!(
                 style,
-                &"where a follower installs a snapshot. The service must get it before any later entry, also if the snapshot arrives while earlier entries wait for the service.",
-                &"跟随者安装快照的地方。服务必须先得到快照，再得到后面的条目；快照到达时还有条目在等待交付，也是如此。"
+                &"where you hand snapshots to the service. It must get the newest installed snapshot before any later entry, also if that snapshot arrives while entries or an older snapshot wait for the service.",
+                &"把快照交给服务的地方。服务必须先得到最新安装的快照，再得到后面的条目；即使快照到达时还有条目或更旧的快照在等待交付，也是如此。"
             ),
             SnapshotNotSaved => say!(
                 style,

@@ -98,7 +98,9 @@ impl Stall {
             NoCommands => say!(style, "No command reached Raft", "没有命令到达 Raft"),
             LeaderLasts { leader } => say!(style, "Peer {leader} led", "节点 {leader} 是领导者"),
             NoMajority => say!(style, "No majority was connected", "没有连通的多数派"),
-            NobodyCampaigns => say!(style, "Nobody campaigned", "没有节点参选"),
+            NobodyCampaigns | CandidateWaits { .. } => {
+                say!(style, "Nobody campaigns any more", "不再有节点参选")
+            }
             VotesUncounted { .. } | VotesRefused | VotesUnanswered | WaitsForRemoved { .. } => {
                 say!(style, "Campaigns without a winner: {count}", "{count} 次参选，无人当选")
             }
@@ -220,6 +222,19 @@ fn of_leaders(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
                 style,
                 "where you restart the election timer: only for the leader of the current term, a granted vote and an own campaign. The timer must also run for a candidate.",
                 "重置选举计时器的地方：只在收到当前任期领导者的消息、同意投票和自己参选时重置。候选者的计时器也必须运行。"
+            ),
+        ],
+        CandidateWaits { candidate } => [
+            say!(style, "A candidate never tries again.", "候选者从不重试。"),
+            say!(
+                style,
+                "Peer {candidate} has not won its election, and begins no new one.",
+                "节点 {candidate} 没有赢得选举，也不发起新的选举。"
+            ),
+            say!(
+                style,
+                "where the election timer runs out. It must start a new election for a candidate, too, without waiting for the answers of the last one.",
+                "选举计时器超时的地方。候选者超时后也必须发起新的选举，不能等待上一次选举的回答。"
             ),
         ],
         VotesUncounted { candidate } => [
@@ -361,8 +376,7 @@ fn request(
 #[expect(clippy::too_many_lines, reason = "a table")]
 fn refused(exchange: Exchange, why: Refusal, style: TextStyle) -> [String; 3] {
     let (request, follower) = (request(exchange, style), exchange.follower);
-    let earlier =
-        say!(style, "The leader never tries an earlier entry.", "领导者从不尝试更早的条目。");
+    let earlier = say!(style, "The leader does not go back far enough.", "领导者回退得不够远。");
     let back_up = say!(
         style,
         "where your leader handles a refusal, and the hint that the follower puts into it. nextIndex must fall, below the leader's snapshot if need be, and matchIndex must not hold it up: take matchIndex only from what a request brought.",
@@ -386,6 +400,36 @@ fn refused(exchange: Exchange, why: Refusal, style: TextStyle) -> [String; 3] {
                 "{request}节点 {follower} 在该位置的条目任期不同，所以它拒绝是对的。"
             ),
             back_up,
+        ],
+        Refusal::NeedsSnapshot => [
+            say!(style, "The leader does not send its snapshot.", "领导者不发送快照。"),
+            say!(
+                style,
+                "{request} The leader's snapshot ends there, and peer {follower} lacks that entry.",
+                "{request}领导者的快照正好止于该处，而节点 {follower} 没有这个条目。"
+            ),
+            say!(
+                style,
+                "where your leader lowers nextIndex after a refusal. It must be able to fall to lastIncludedIndex, and then the leader must send the snapshot.",
+                "领导者被拒绝后降低 nextIndex 的地方。它必须能降到 lastIncludedIndex，此时领导者必须发送快照。"
+            ),
+        ],
+        Refusal::AfterOlderSnapshot { snapshot } => [
+            say!(
+                style,
+                "The leader counts on more than its snapshot brought.",
+                "领导者以为快照带去了更多的条目。"
+            ),
+            say!(
+                style,
+                "{request} Peer {follower} has only confirmed a snapshot up to entry {snapshot}.",
+                "{request}节点 {follower} 只确认过到条目 {snapshot} 为止的快照。"
+            ),
+            say!(
+                style,
+                "where your leader handles the answer to a snapshot. Take matchIndex from the request that is answered: the leader may have a newer snapshot by then.",
+                "领导者处理快照回答的地方。matchIndex 要取自被回答的那个请求：此时领导者可能已经有了更新的快照。"
+            ),
         ],
         Refusal::BelowSnapshot { snapshot } => [
             say!(

@@ -19,7 +19,7 @@ import (
 
 // A Life is the goroutines of a peer between one start and the next crash.
 type Life struct {
-	OnPanic    func(text string)
+	OnPanic    func(text, source string)
 	OnLongLock func(takenBy recorder.Callers)
 	// IgnoresLocks is for an observer that runs only while all other goroutines rest.
 	IgnoresLocks bool
@@ -76,7 +76,7 @@ func Recover() {
 	if l == nil {
 		panic(value)
 	}
-	l.OnPanic(protocol.DescribePanic(value))
+	l.OnPanic(protocol.DescribePanic(value), recorder.Here().Source())
 	select {}
 }
 

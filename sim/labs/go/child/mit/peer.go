@@ -5,6 +5,7 @@ package main
 // One life of a peer: its start, its crash and its reports.
 
 import (
+	"encoding/json"
 	"fmt"
 	"reflect"
 	"strings"
@@ -42,7 +43,7 @@ type peer struct {
 	// These wait for the next report.
 	outbox   []*message
 	events   []string
-	panicked string
+	panicked string // the event of the crash
 }
 
 func hasSkeletonParameters(make reflect.Type) bool {
@@ -103,10 +104,11 @@ func (p *peer) post(events ...string) {
 	p.cluster.post(func() { p.events = append(p.events, events...) })
 }
 
-func (p *peer) onPanic(text string) {
+func (p *peer) onPanic(text, source string) {
+	quoted, _ := json.Marshal(text) // cannot fail for a string
 	p.cluster.post(func() {
 		if p.panicked == "" {
-			p.panicked = text
+			p.panicked = `"crash","error":` + string(quoted) + source
 		}
 	})
 }
@@ -129,7 +131,7 @@ func (p *peer) askState() {
 func (p *peer) report(a *protocol.Answer) {
 	// A panic leaves the state half changed, so the rules must not see it.
 	if p.panicked != "" {
-		a.Add(p.id, "crash", protocol.Event{"error": p.panicked})
+		a.AddText(p.id, p.panicked)
 		p.crash()
 		return
 	}

@@ -9,7 +9,9 @@ mod stalled;
 use std::sync::Arc;
 
 use raft_core::{EntryId, StateRole};
-use raft_sim::internal::{RecordingVerdict, advice_on, caution_on, quotes_of, verdict_on};
+use raft_sim::internal::{
+    Panic, RecordingVerdict, advice_on, caution_on, panic_in, quotes_of, verdict_on,
+};
 use raft_sim::recording::{Finding, Recording, Sighting};
 use yew::prelude::*;
 
@@ -54,6 +56,7 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
             html! { <Stalled key={run_id} panel={panel.clone()} /> }
         }
         (_, Some(finding)) => broken(&recording, finding, here.is_some(), &copied, panel),
+        _ if panic_in(&recording).is_some() => stopped(&recording, lang),
         (RecordingVerdict::Failed, _) => {
             html! { <header><h2>{ lang.failed_without_rule() }</h2></header> }
         }
@@ -69,6 +72,20 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
             if matches!(verdict, RecordingVerdict::Clean | RecordingVerdict::Failed) {
                 <NarrationSoFar ..panel.clone() />
             }
+        </>
+    }
+}
+
+/// Renders the peer that has stopped by itself.
+fn stopped(recording: &Recording, lang: Lang) -> Html {
+    let Some(Panic { peer, error, quote: line }) = panic_in(recording) else {
+        return Html::default();
+    };
+    html! {
+        <>
+            <header><h2>{ lang.peer_stopped_itself(peer) }</h2></header>
+            <p class="advice"><samp>{ shortened(error, OUTPUT_MAX) }</samp></p>
+            { line.map(|line| quote(&line, None, lang)) }
         </>
     }
 }
