@@ -9,6 +9,7 @@ mod copy;
 mod example;
 mod mistakes;
 mod released;
+mod verdicts;
 
 use std::fs;
 use std::path::PathBuf;

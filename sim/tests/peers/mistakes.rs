@@ -2,6 +2,7 @@
 
 use raft_labs::{ChildProgram, Lab};
 use raft_sim::foreign::{Defect, Directed, Plan, Program, Run};
+use raft_sim::internal::{features_of, needs_of};
 use raft_sim::recording::Symptom;
 
 use crate::Folder;
@@ -64,7 +65,10 @@ mod with_go {
     fn the_correct_rafts_reach_and_survive_each_scenario() {
         for lab in LABS {
             let program = build(lab, None);
-            for Directed { name, .. } in Directed::ALL {
+            let first = Run::new(&program, &Plan::random(0)).unwrap();
+            let can_run =
+                |it: &Directed| needs_of(it).iter().all(|it| features_of(&first).contains(it));
+            for Directed { name, .. } in Directed::ALL.into_iter().filter(can_run) {
                 let is_reached = (0..3).any(|seed| {
                     let run = Run::new(&program, &Plan::directed(name, seed)).unwrap();
                     assert_eq!(run.defect, None, "{lab}, {name}, seed {seed}");

@@ -20,6 +20,9 @@ fn a_lab_is_found_from_its_repository_its_package_a_file_and_a_neighbour() {
         let lab = Lab::find(&student.raft.join(path)).unwrap();
         assert_eq!((lab.course, &*lab.module, &*lab.package), (Course::Mit, "6.5840", "raft"));
     }
+    student.write("../../notes/deep/todo.txt", "");
+    student.write("../../.git/HEAD", "");
+    assert_eq!(Lab::find(&student.raft.join("../../notes/deep")).unwrap().package, "raft");
     student.write("../../backup/raft_test.go", "package raft");
     let error = refusal(&mut student.command(""));
     assert!(error.contains("several Rafts") && error.contains("backup"), "{error}");

@@ -5,14 +5,24 @@
 mod checks;
 mod files;
 mod playing;
+mod snapshots;
+mod sources;
+mod stalls;
 
 use raft_sim::recording::Recording;
 
 /// A file of three peers from lines such as `0 state term=1 role='leader'`. Each line is a
 /// millisecond later than the one before; `;` joins the lines of one change, and `-` is no peer.
+/// A line such as `@500` lets the time pass to that millisecond.
 fn file(script: &str) -> String {
     let mut text = String::from("{\"recording\":1,\"peers\":[0,1,2]}\n");
-    for (step, line) in (1..).zip(script.lines().map(str::trim).filter(|line| !line.is_empty())) {
+    let mut step = 0;
+    for line in script.lines().map(str::trim).filter(|line| !line.is_empty()) {
+        if let Some(ms) = line.strip_prefix('@') {
+            step = ms.parse().unwrap();
+            continue;
+        }
+        step += 1;
         let (peer, actions) = line.split_once(' ').unwrap();
         for action in actions.split(';') {
             let mut words = action.split_whitespace();
@@ -28,6 +38,13 @@ fn file(script: &str) -> String {
 
 fn recorded(script: &str) -> Recording {
     let recording = Recording::read(&file(script)).unwrap();
+    assert_eq!(recording.problems(), []);
+    recording
+}
+
+fn made_by(course: &str, script: &str) -> Recording {
+    let header = format!("{{\"recording\":1,\"made_by\":\"{course}\"}}\n");
+    let recording = Recording::read(&(header + &file(script))).unwrap();
     assert_eq!(recording.problems(), []);
     recording
 }

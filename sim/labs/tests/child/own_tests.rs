@@ -1,4 +1,4 @@
-//! Runs the tests that are written in Go: those of the child, and those of our small Rafts.
+//! Runs the tests that are written in Go: those of the reader of a student's state, and those of our small Rafts.
 
 use std::fs;
 use std::path::Path;
@@ -34,8 +34,11 @@ mod with_go {
 
     #[test]
     #[ignore = "needs Go"]
-    fn the_child_passes_its_unit_tests() {
-        assert_eq!(failure(&Path::new(env!("CARGO_MANIFEST_DIR")).join("go/child/mit"), "."), None);
+    fn the_reader_passes_its_unit_tests() {
+        assert_eq!(
+            failure(&Path::new(env!("CARGO_MANIFEST_DIR")).join("go/recorder/mit"), "."),
+            None
+        );
     }
 }
 

@@ -104,8 +104,12 @@ fn panics_deadlocks_and_loops_are_named_with_file_and_line() {
             assert_ne!(run.leader(), leader, "the other peers go on");
         }
         let (run, _) = after("deadlock");
-        let notes: String = run.events.iter().filter_map(|event| event["text"].as_str()).collect();
-        student.assert_names(&notes, "traps.go", "rf.mu.Lock()");
+        let place = &run.expect(&json!({"do": "blocked", "how": "waits_with_lock"}))["source"][0];
+        student.assert_names(
+            &format!("raft/{}", place.as_str().unwrap()),
+            "traps.go",
+            "rf.mu.Lock()",
+        );
     });
 }
 
@@ -126,7 +130,7 @@ fn a_lab_of_2017_has_no_module_and_another_apply_message() {
     let mut run = Run::new(&program, 1);
     run.catch_up();
     assert!(run.events.iter().all(|event| event["vote"].is_null()));
-    assert!(run.expect(&json!({"do": "note"}))["text"].to_string().contains("vote is not shown"));
+    assert!(run.expect(&json!({"do": "note"}))["text"].to_string().contains("`vote = NAME`"));
 }
 
 #[test]
@@ -193,11 +197,11 @@ fn an_election_right_after_make_and_a_repeated_command_are_read_rightly() {
     let mut run = Run::new(&program, 1);
     run.expect(&json!({"peer": 0, "term": 1, "role": "candidate", "vote": 0}));
     run.propose("x=1");
+    run.propose("x=2");
     run.tell(run.leader(), json!({"do": "compact"}));
     run.propose("x=2");
-    run.propose("x=2");
     run.assert_applied("x=2");
-    assert_eq!(run.expect(&json!({"do": "snapshot"}))["index"], 1);
+    assert_eq!(run.expect(&json!({"do": "snapshot"}))["index"], 2);
 }
 
 #[test]

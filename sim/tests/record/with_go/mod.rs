@@ -1,5 +1,7 @@
 //! The tests that need Go: `cargo xtask test labs`.
 
+mod go_test;
+
 use raft_sim::recording::Recording;
 
 use crate::student::{Student, assert_clean};
@@ -18,7 +20,7 @@ const SNAPSHOT_TEST: [&str; 8] = [
 
 macro_rules! go_file {
     ($name:literal) => {
-        include_str!(concat!("../../labs/go/recorder/", $name))
+        include_str!(concat!("../../../labs/go/recorder/", $name))
     };
 }
 
@@ -41,6 +43,7 @@ fn a_test_that_dies_of_an_apply_error_is_named_with_its_rule() {
     let output = student.record("-run=Figure8 -count 10", 1);
     assert!(output.lines().last().unwrap().contains("TestFigure83C-failed.jsonl"), "{output}");
     let recording = Recording::read(&student.recording("TestFigure83C-failed")).unwrap();
+    assert!(output.contains("in commitTo, called from advanceCommit"), "{output}");
     assert!(recording.test_result().unwrap().1.starts_with("apply error: commit index="));
     assert_eq!(recording.findings()[0].symptom, raft_sim::recording::Symptom::OldTermCommitted);
 }
@@ -101,10 +104,14 @@ fn a_commit_index_that_counts_from_the_snapshot_and_from_1_raises_no_alarm() {
 
 #[test]
 #[ignore = "needs Go"]
-fn a_log_whose_indexes_cannot_be_read_raises_no_alarm() {
+fn an_offset_of_any_name_is_found_and_a_hidden_one_is_asked_for() {
     let student = Student::new("mit", None);
     student.replace_everywhere("lastIncludedIndex", "x");
-    assert!(student.record("-run 3D", 0).contains("logs are not recorded after a snapshot"));
+    student.record("-run 3D", 0);
+    assert_clean(&student.recording("TestSnapshotInstall3D"), &SNAPSHOT_TEST);
+    student.replace_everywhere("rf.x", "rf.x[0]");
+    student.replace("raft.go", "\tx int", "\tx [1]int");
+    assert!(student.record("-run 3D", 3).contains("`snapshot.index = NAME`"));
 }
 
 #[test]
@@ -118,7 +125,10 @@ fn one_file_and_one_word_record_a_lab_without_the_program() {
     assert_clean(&student.read("recordings/TestSnapshotInstall3D.jsonl"), &SNAPSHOT_TEST);
     student.record("-run Basic", 0);
 
+    student.write("blocked.go", go_file!("mit/blocked.go"));
     student.write("hooks.go", go_file!("mit/hooks.go"));
+    student.write("lines.go", go_file!("mit/lines.go"));
+    student.write("marks.go", go_file!("mit/marks.go"));
     student.write("tester.go", go_file!("mit/tester.go"));
     student.go("vet");
 }

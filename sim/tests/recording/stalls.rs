@@ -1,0 +1,136 @@
+//! Why a run stalled, and elections without end.
+
+use raft_sim::TextStyle::{Chinese, English};
+use raft_sim::internal::{RecordingVerdict, verdict_on};
+use raft_sim::recording::{Recording, Symptom};
+
+use crate::{HEALTHY, made_by};
+
+/// All three peers have applied entry 1, and the network is whole.
+const CAUGHT_UP: &str = "
+    2 log after=0 entries=[[1,'a']]; state term=1 commit=1; apply index=1 command='a'
+    1 state commit=1; apply index=1 command='a'
+    - heal
+";
+/// Peer 0 commits entry 2 with peer 1.
+const WITHOUT_PEER_2: &str = "
+    0 propose command='b'; log after=1 entries=[[1,'b']]
+    1 log after=1 entries=[[1,'b']]
+    0 state commit=2; apply index=2 command='b'
+    1 state commit=2; apply index=2 command='b'
+";
+
+/// A test that fails after ten seconds. `round` happens once a second; `#` is its number.
+fn run(start: &str, round: &str, passed: bool) -> Recording {
+    let rounds: String =
+        (2..10).map(|at| format!("@{at}000\n{}\n", round.replace('#', &at.to_string()))).collect();
+    let script = format!("{HEALTHY}{CAUGHT_UP}{start}\n{rounds}@10000\n- end passed={passed}");
+    made_by("6.5840", &script.replace('|', "\n"))
+}
+
+/// All that is said about the chosen row.
+#[track_caller]
+fn assert_says(recording: &Recording, parts: &[&str]) {
+    let RecordingVerdict::Stalled(stall) = verdict_on(recording) else { panic!("no stall") };
+    let row = &stall.rows[stall.chosen];
+    let [english, chinese] = [English, Chinese].map(|style| {
+        let it = row.explanation(recording, style).unwrap();
+        [stall.headline(style), stall.title(row, style), it.headline, it.facts, it.advice].join(" ")
+    });
+    for part in parts {
+        assert!(english.contains(part), "{part:?} is missing in {english}");
+    }
+    assert!(!chinese.contains("the "), "{chinese}");
+}
+
+fn exchange(request: &str, answer: &str) -> String {
+    format!("0 send id=#1 to=2 term=1 {request} | 2 receive id=#1{answer}")
+}
+
+const REFUSAL: &str =
+    "; send id=#2 to=0 type='append_response' term=1 reject=true | 0 receive id=#2";
+
+#[test]
+fn the_exchange_that_repeats_is_named_with_the_side_that_errs() {
+    let append = |fields| format!("type='append' entries=1 {fields}");
+    let too_high = run(WITHOUT_PEER_2, &exchange(&append("index=2 log_term=1"), REFUSAL), false);
+    assert_says(
+        &too_high,
+        &["peer 2 never caught up", "refused 8 times", "ends at entry 1", "nextIndex"],
+    );
+    let fits = run(WITHOUT_PEER_2, &exchange(&append("index=1 log_term=1"), REFUSAL), false);
+    assert_says(&fits, &["refuses an append that fits"]);
+    let ignored = run(WITHOUT_PEER_2, &exchange("type='snapshot' index=2", ""), false);
+    assert_says(&ignored, &["snapshot got no answer 8 times", "where a follower"]);
+    let silent = run(WITHOUT_PEER_2, &exchange("type='heartbeat'", ""), false);
+    assert_says(&silent, &["Peer 2 got no entries"]);
+}
+
+#[test]
+fn of_two_refused_appends_the_lower_one_is_named() {
+    let both = format!(
+        "{} | {}",
+        exchange("type='append' index=2 log_term=1", REFUSAL),
+        exchange("type='append' index=1 log_term=1", REFUSAL).replace("id=#", "id=#0")
+    );
+    assert_says(&run(WITHOUT_PEER_2, &both, false), &["after entry 1"]);
+}
+
+#[test]
+fn a_command_may_stop_before_the_log_before_the_commit_or_before_the_service() {
+    let beat = exchange("type='heartbeat'", "");
+    assert_says(&run("", &beat, false), &["No command reached Raft"]);
+    let stored = "0 propose command='b'; log after=1 entries=[[1,'b']] \
+        | 1 log after=1 entries=[[1,'b']] | 2 log after=1 entries=[[1,'b']]";
+    assert_says(&run(stored, &beat, false), &["Entry 2 was not committed"]);
+    let committed = format!("{stored} | 0 state commit=2; apply index=2 command='b'");
+    assert_says(&run(&committed, &beat, false), &["Peer 1 did not commit entry 2"]);
+    assert_says(
+        &run(&format!("{committed} | 1 state commit=2"), &beat, false),
+        &["Peer 1 applied nothing after"],
+    );
+}
+
+#[test]
+fn elections_without_a_winner_have_their_causes() {
+    let asks =
+        "1 state term=# role='candidate'; send id=#1 to=2 type='vote' term=# | 2 receive id=#1";
+    let answer =
+        |reject| format!("{asks}; send id=#2 to=1 type='vote_response' term=# reject={reject}");
+    assert_says(&run("0 crash", &answer(true), false), &["voters refuse"]);
+    assert_says(&run("0 crash", &answer(false), false), &["with a majority does not lead"]);
+    assert_says(&run("0 crash", asks, false), &["get no answers"]);
+    assert_says(&run("0 crash", "- note text='x'", false), &["No election timer runs out"]);
+    let once = "0 crash | 1 state term=2 role='candidate'";
+    assert_says(&run(once, "- note text='x'", false), &["never tries again"]);
+}
+
+#[test]
+fn a_lock_that_is_never_released_explains_all_else() {
+    let stuck = format!("{WITHOUT_PEER_2}2 blocked how='took_lock' source='raft.go:7'");
+    let unanswered = exchange("type='append' index=1 entries=1", "");
+    assert_says(&run(&stuck, &unanswered, false), &["peer 2 is in a deadlock"]);
+    assert_says(&run(&format!("{stuck} | 2 state vote=0"), &unanswered, false), &["got no answer"]);
+}
+
+#[test]
+fn a_failed_test_is_never_clean_and_a_passed_one_never_stalled() {
+    let command = "0 propose command='b'";
+    assert_eq!(verdict_on(&run("", command, false)), RecordingVerdict::Failed);
+    assert_eq!(verdict_on(&run(WITHOUT_PEER_2, command, true)), RecordingVerdict::Clean);
+    assert_eq!(
+        verdict_on(&run("0 crash | 1 crash", "- note text='x'", false)),
+        RecordingVerdict::Failed
+    );
+}
+
+#[test]
+fn elections_without_end_are_a_finding_only_on_a_healthy_network() {
+    let again = "0 state term=# role='candidate'; send id=#1 to=1 type='vote' term=# ? | 0 state role='leader'";
+    let recording = run("", &again.replace('?', "| 1 receive id=#1"), true);
+    assert_eq!(recording.findings()[0].symptom, Symptom::EndlessElections);
+    assert_says(&recording, &["The leader ends its own term"]);
+    for fault in ["| - lost id=#1", "| @#200 | 1 receive id=#1", "| 1 receive id=#1 | - heal"] {
+        assert_eq!(run("", &again.replace('?', fault), true).findings(), [], "{fault}");
+    }
+}
