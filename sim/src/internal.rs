@@ -8,10 +8,24 @@ pub use crate::foreign::{
     replay::{ReplayDifference, program_of, verify_answers},
     run::features_of,
 };
+pub use crate::input::colour::without_colours;
 pub use crate::invariants::row::{
     CheckTiming, Citation, InvariantGroup, InvariantKind, InvariantRow,
 };
+pub use crate::judge::late_moment::{
+    is_late_moment, moment_after, shrink_to_moment, watch_to_moment,
+};
 pub use crate::recording::coverage::{Coverage, Met, coverage_of};
+pub use crate::recording::import::doubts::{
+    doubts_about, is_arrival_assumed, lines_understood, log_lines_of,
+};
+pub use crate::recording::import::pattern::event_names;
+pub use crate::recording::import::plain_log::translate as translate_logs;
+pub use crate::recording::import::proposal::{
+    draft_pattern, is_proposal_comment, propose_patterns,
+};
+pub use crate::recording::import::runs::{Run, runs_in};
+pub use crate::recording::import::template::placeholder_names;
 pub use crate::recording::source::{Quote, add_quotes, quotes_of};
 pub use crate::recording::stall::{Diagnosis, Exchange, Refusal, RowStatus, Stall, StallRow};
 pub use crate::recording::verdict::{Panic, RecordingVerdict, package_of, panic_in, verdict_on};

@@ -779,3 +779,46 @@ fn parts_of_different_sweeps_are_not_added_up() {
         assert!(refused.err.contains(reason), "{}", refused.err);
     }
 }
+
+/// A vote is given twice at 45.6 s, long after the usual end of the run.
+const LATE: &str = r#"{"scenario":{"version":1,"seed":5,"peers":5,"bug":4,
+    "settings":{"loss_permille":500}},"moment":{"at_us":60000000}}"#;
+
+#[test]
+fn a_run_goes_on_to_its_moment() {
+    for command in ["run", "replay", "trace", "compare", "shrink"] {
+        let late = run_with(&[command, "-"], LATE);
+        assert_eq!(late.code, 1, "{command}: {}", late.err);
+    }
+    assert!(run_with(&["report", "-"], LATE).out.contains("I2"));
+    assert!(run_with(&["report", "-", "--rust"], LATE).out.contains("breaks_i2"));
+    let early = LATE.replace("60000000", "1000");
+    assert!(run_with(&["run", "-"], &early).out.contains("5.000 virtual s"));
+}
+
+#[test]
+fn links_and_files_keep_the_moment_that_their_run_needs() {
+    let file = folder("late").join("late.json");
+    let file = file.to_str().unwrap();
+    for command in ["run", "shrink"] {
+        let late = run_with(&[command, "-", "--out", file, "--json"], LATE).json();
+        for again in [file, late["link"].as_str().unwrap()] {
+            let again = run_with(&["run", again, "--json"], "").json();
+            assert_eq!(again["violation"], late["violation"], "{command}");
+        }
+    }
+}
+
+#[test]
+fn a_file_cannot_control_the_terminal() {
+    let name = r"\u001b]0;title\u0007\u001b[2J\u009b\u202e";
+    let refused = format!(r#"{{"version":1,"seed":1,"peers":3,"at":1,"do":"{name}","{name}":1}}"#);
+    let played = format!(r#"{{"at":1,"peer":0,"do":"propose","command":"{name}"}}"#);
+    for (command, file) in [("run", &refused), ("play", &refused), ("play", &played)] {
+        for options in [&[][..], &["--json"]] {
+            let Run { out, err, .. } = run_with(&[&[command, "-"], options].concat(), file);
+            let all = out + &err;
+            assert!(!all.contains(['\x1b', '\x07', '\u{9b}', '\u{202e}']), "{all:?}");
+        }
+    }
+}

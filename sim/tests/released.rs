@@ -175,7 +175,11 @@ fn patterns_make_the_same_recording_of_their_log() {
     let play = ["play", "plain.log", "--patterns", "raft.patterns"];
     assert!(output(&play, 1).contains("understands 9 of 10 lines"));
     let now = parsed(&output(&[&play[..], &["--json"]].concat(), 1));
-    assert_eq!(now, parsed(&output(&["play", "plain.recording.jsonl", "--json"], 1)));
+    let then = parsed(&output(&["play", "plain.recording.jsonl", "--json"], 1));
+    // Only the log itself can tell its lines, and how many of them no pattern matches.
+    for field in ["digest", "peers", "events", "not_judged"] {
+        assert_eq!(now[field], then[field], "{field}");
+    }
     let first = &now["violations"][0];
     assert_eq!(
         json!([now["events"], first["invariant"], first["peer"], first["at_us"]]),

@@ -98,11 +98,11 @@ pub(crate) enum Action {
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct PlayArgs {
-    /// A recording or a state trace of etcd raft, or one file for each peer; - is the standard
-    /// input
+    /// Recordings, state traces of etcd raft or plain logs; - is the standard input. Files of
+    /// different peers are one run
     #[arg(value_name = "FILE", required = true)]
     pub(crate) files: Vec<PathBuf>,
-    /// Read plain logs by the patterns in this file (docs/other-rafts.md)
+    /// Read plain logs by the patterns in this file, not by guessed ones (docs/other-rafts.md)
     #[arg(long, value_name = "FILE")]
     pub(crate) patterns: Option<PathBuf>,
     /// How many events to show before the first broken rule, or before the end

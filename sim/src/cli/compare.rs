@@ -6,6 +6,7 @@ use raft_sim::{EventKind, Reads, Scenario, ScenarioError, SharedRun, Timeline, W
 use serde_json::{Value, json};
 
 use crate::args::{CompareArgs, SeedOptions, written};
+use crate::files::SelectedRun;
 use crate::output::{Output, code, seconds};
 use crate::run::judged;
 use crate::{BROKEN, files};
@@ -15,25 +16,29 @@ use crate::{BROKEN, files};
 const STEP_US: u64 = 100_000;
 
 pub(crate) fn compare(args: &CompareArgs, out: &Output) -> Result<u8, String> {
-    let (scenario, trial) = files::scenario(&args.which)?;
+    let SelectedRun { scenario, trial, moment_us } = files::selected_run(&args.which)?;
+    let out = &out.with_moment(moment_us);
     let changes =
         if args.with.is_empty() { SettingChange::all(&scenario) } else { args.with.clone() };
     let refuse = |change, error: ScenarioError| format!("{}: {error}", written(change));
     for &change in &changes {
         change.apply_to(&scenario).validate().map_err(|error| refuse(change, error))?;
     }
-    let first = judged(&scenario, &trial)?;
+    let first = judged(&scenario, &trial, moment_us)?;
     out.say_verdict(&first, &args.which.words());
     let mut codes = vec![code(&first)];
     let mut others = Vec::new();
     // Compare only up to the end of the scenario. The judge runs on after that time, but only to
     // check the recovery.
-    let end_us = SharedRun::from(scenario.clone()).end_us();
+    let end_us = SharedRun::from(scenario.clone()).end_us().max(moment_us.unwrap_or(0));
     for change in changes {
         let changed = change.apply_to(&scenario);
         let bug = changed.bug.and_then(raft_sim::bugs::Bug::by_id);
-        let verdict =
-            judged(&changed, &files::trial(&SeedOptions { bug, ..args.which.drawn.clone() })?)?;
+        let verdict = judged(
+            &changed,
+            &files::trial(&SeedOptions { bug, ..args.which.drawn.clone() })?,
+            moment_us,
+        )?;
         let found = divergence(&scenario, change, end_us).map_err(|error| refuse(change, error))?;
         out.say(&format!("\nwith {}:", written(change)));
         say_divergence(found.as_ref(), end_us, out);

@@ -5,6 +5,7 @@ use std::io::{self, BufRead, BufReader, Read as _};
 use std::path::Path;
 
 use raft_sim::bugs::Bug;
+use raft_sim::internal::{is_late_moment, moment_after};
 use raft_sim::judge::RunConfig;
 use raft_sim::{
     LINK_BYTES_MAX, LinkError, NemesisSettings, Scenario, SharedRun, looks_like_link, text,
@@ -29,27 +30,37 @@ pub(crate) fn trial(drawn: &SeedOptions) -> Result<RunConfig, String> {
     Ok(trial)
 }
 
-/// The selected scenario and its configuration.
+/// The run that the command line names.
+pub(crate) struct SelectedRun {
+    pub(crate) scenario: Scenario,
+    pub(crate) trial: RunConfig,
+    /// The moment of the link or the file, if the run must go on behind its usual end to reach it.
+    pub(crate) moment_us: Option<u64>,
+}
+
+/// Reads or draws the selected run.
 ///
 /// # Errors
 /// The file cannot be read or is not a scenario, or there are options that are only valid for
 /// seeds.
-pub(crate) fn scenario(which: &RunSelection) -> Result<(Scenario, RunConfig), String> {
+pub(crate) fn selected_run(which: &RunSelection) -> Result<SelectedRun, String> {
     if let (Some(_), Some(option)) = (&which.scenario, which.drawn.first_of_seeds()) {
         return Err(format!("{option} is for --seed: a file says all there is to say"));
     }
     let Some(path) = &which.scenario else {
         let trial = trial(&which.drawn)?;
         let seed = which.seed.unwrap_or(0);
-        let Some(style) = which.style else { return Ok((trial.scenario(seed), trial)) };
         // An aimed run chooses its faults while it runs, so the scenario is known only afterwards.
-        let run = trial.run_aimed(seed, style).map_err(|error| error.to_string())?;
-        return Ok((run.verdict.scenario, trial));
+        let aimed = which.style.map(|style| trial.run_aimed(seed, style)).transpose();
+        let aimed = aimed.map_err(|error| error.to_string())?;
+        let scenario = aimed.map_or_else(|| trial.scenario(seed), |run| run.verdict.scenario);
+        return Ok(SelectedRun { scenario, trial, moment_us: None });
     };
-    let mut scenario = read(path)?;
+    let SharedRun { mut scenario, moment, .. } = read(path)?;
     scenario.bug = bug(&scenario, which)?;
     let drawn = SeedOptions { bug: scenario.bug.and_then(Bug::by_id), ..which.drawn.clone() };
-    Ok((scenario, trial(&drawn)?))
+    let moment_us = moment.map(|it| it.at_us).filter(|at_us| is_late_moment(&scenario, *at_us));
+    Ok(SelectedRun { scenario, trial: trial(&drawn)?, moment_us })
 }
 
 /// Returns the bug for a scenario from a file. The file or the command line may name the bug. If
@@ -81,11 +92,10 @@ pub(crate) fn open(path: &Path) -> io::Result<Box<dyn BufRead>> {
     Ok(Box::new(BufReader::new(File::open(path)?)))
 }
 
-fn read(path: &Path) -> Result<Scenario, String> {
+fn read(path: &Path) -> Result<SharedRun, String> {
     // The argument may be a link, unless a file has this name.
     if let Some(link) = path.to_str().filter(|text| looks_like_link(text) && !path.exists()) {
-        let shared = SharedRun::from_link(link).map_err(|error| refused("the link", &error))?;
-        return Ok(shared.scenario);
+        return SharedRun::from_link(link).map_err(|error| refused("the link", &error));
     }
     let name = name(path);
     let mut bytes = Vec::new();
@@ -95,8 +105,7 @@ fn read(path: &Path) -> Result<Scenario, String> {
         return Err(format!("{name} is no scenario of this program: it has more than 32 MiB"));
     }
     let text = text::decode(&bytes).map_err(|error| format!("{name}: {error}"))?;
-    let shared = SharedRun::from_text(&text).map_err(|error| refused(&name, &error))?;
-    Ok(shared.scenario)
+    SharedRun::from_text(&text).map_err(|error| refused(&name, &error))
 }
 
 fn refused(name: &str, error: &LinkError) -> String {
@@ -126,11 +135,26 @@ pub(crate) fn prepare(folder: Option<&Path>) -> Result<(), String> {
 /// # Errors
 /// The file cannot be written.
 pub(crate) fn write(path: &Path, scenario: &Scenario) -> Result<(), String> {
+    write_line(path, json(scenario))
+}
+
+/// Writes a scenario to a file, with the moment that its run must reach.
+///
+/// # Errors
+/// The file cannot be written.
+pub(crate) fn write_run(
+    path: &Path,
+    scenario: &Scenario,
+    moment_us: Option<u64>,
+) -> Result<(), String> {
+    write_line(path, json_of_run(scenario, moment_us))
+}
+
+fn write_line(path: &Path, line: String) -> Result<(), String> {
     let name = path.display();
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
     let made = folder.map_or(Ok(()), fs::create_dir_all);
-    made.and_then(|()| fs::write(path, json(scenario) + "\n"))
-        .map_err(|error| format!("{name}: {error}"))
+    made.and_then(|()| fs::write(path, line + "\n")).map_err(|error| format!("{name}: {error}"))
 }
 
 /// A scenario as one line of JSON.
@@ -139,9 +163,22 @@ pub(crate) fn json(scenario: &Scenario) -> String {
     serde_json::to_string(scenario).unwrap_or_default()
 }
 
-/// The URL that opens a scenario in the page. None if the scenario is too long for a link.
-pub(crate) fn link(scenario: &Scenario, page: &str) -> Option<String> {
-    let text = SharedRun::from(scenario.clone()).to_link().ok()?;
+/// As [`json`], but with a moment it is the object of a link.
+pub(crate) fn json_of_run(scenario: &Scenario, moment_us: Option<u64>) -> String {
+    match moment_us {
+        Some(at_us) => format!(r#"{{"scenario":{},"moment":{{"at_us":{at_us}}}}}"#, json(scenario)),
+        None => json(scenario),
+    }
+}
+
+/// A run that opens after all events up to `moment_us`.
+pub(crate) fn shared(scenario: &Scenario, moment_us: Option<u64>) -> SharedRun {
+    SharedRun { moment: moment_us.map(moment_after), ..SharedRun::from(scenario.clone()) }
+}
+
+/// The URL that opens a run in the page. None if the run is too long for a link.
+pub(crate) fn link(shared: &SharedRun, page: &str) -> Option<String> {
+    let text = shared.to_link().ok()?;
     let link = format!("{page}#{text}");
     (link.len() <= LINK_BYTES_MAX).then_some(link)
 }

@@ -1,5 +1,7 @@
 //! Prints the results of all commands as coloured text or as JSON, and shows a progress bar.
 
+mod printable;
+
 use std::io::{self, IsTerminal as _, Write as _};
 use std::time::{Duration, Instant};
 
@@ -7,16 +9,19 @@ use raft_sim::judge::Verdict;
 use raft_sim::{Scenario, Violation};
 use serde_json::{Value, json};
 
+use self::printable::{printable, printable_with_colours};
 use crate::args::Args;
 use crate::{BROKEN, CLEAN, TOO_LITTLE, USAGE, files};
 
 /// The output of the program: text or JSON.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Output {
     pub(crate) json: bool,
     progress: bool,
     colour: bool,
     page: String,
+    /// The moment that links carry, if their runs go on behind their usual end.
+    moment_us: Option<u64>,
 }
 
 /// Colours of a terminal.
@@ -36,12 +41,20 @@ impl Output {
             progress: io::stderr().is_terminal() && !args.quiet,
             colour: io::stdout().is_terminal() && !no_colour && !args.json,
             page: args.page.clone(),
+            moment_us: None,
         }
+    }
+
+    /// The same output, with this moment in its links.
+    pub(crate) fn with_moment(&self, moment_us: Option<u64>) -> Self {
+        Self { moment_us, ..self.clone() }
     }
 
     /// Prints a line of text, unless the output is JSON.
     pub(crate) fn say(&self, line: &str) {
-        if !self.json {
+        if self.colour {
+            print_exactly(&printable_with_colours(line));
+        } else if !self.json {
             print(line);
         }
     }
@@ -56,7 +69,7 @@ impl Output {
     pub(crate) fn error(&self, reason: &str) {
         self.tell(&json!({ "error": reason }));
         // Ignore a failed write to stderr, because there is no other place to report it.
-        let _ = writeln!(io::stderr(), "error: {reason}");
+        let _ = writeln!(io::stderr(), "error: {}", printable(reason));
     }
 
     pub(crate) fn paint(&self, colour: Colour, text: &str) -> String {
@@ -70,7 +83,7 @@ impl Output {
 
     /// The URL that opens a scenario in the page.
     pub(crate) fn link(&self, scenario: &Scenario) -> Option<String> {
-        files::link(scenario, &self.page)
+        files::link(&files::shared(scenario, self.moment_us), &self.page)
     }
 
     pub(crate) fn violation(&self, violation: &Violation) -> String {
@@ -168,9 +181,19 @@ pub(crate) fn code(verdict: &Verdict) -> u8 {
     }
 }
 
+/// Prints a line without the characters that would control a terminal.
+pub(crate) fn print(line: &str) {
+    print_exactly(&printable(line));
+}
+
+/// Prints a line of a file that is compared byte by byte. Only a terminal gets it changed.
+pub(crate) fn print_file_line(line: &str) {
+    if io::stdout().is_terminal() { print(line) } else { print_exactly(line) }
+}
+
 /// Prints a line. Ends the program if the pipe is closed, as after `| head`, or if the disk is
 /// full.
-pub(crate) fn print(line: &str) {
+fn print_exactly(line: &str) {
     let Err(error) = writeln!(io::stdout(), "{line}") else { return };
     if error.kind() != io::ErrorKind::BrokenPipe {
         let _ = writeln!(io::stderr(), "error: the output cannot be written: {error}");

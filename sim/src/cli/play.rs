@@ -5,30 +5,84 @@ use std::io::Read as _;
 use std::path::Path;
 use std::sync::Arc;
 
+use raft_sim::internal::{
+    RecordingVerdict, Run, coverage_of, doubts_about, lines_understood, propose_patterns, runs_in,
+    translate_logs, verdict_on,
+};
 use raft_sim::recording::Recording;
 use raft_sim::recording::import::{self, LineMeaning, Patterns};
 use raft_sim::{Happening, HappeningKind, MessageKind, TextStyle, World, text};
+use serde_json::{Value, json};
 
 use crate::args::PlayArgs;
-use crate::output::{Output, counted};
-use crate::{BROKEN, CLEAN, files, findings};
+use crate::output::{Colour, Output, counted};
+use crate::{BROKEN, CLEAN, TOO_LITTLE, USAGE, files, findings};
 
 /// The maximum size of a file in bytes.
 const FILE_BYTES_MAX: u64 = 512 << 20;
 
+/// A file's name and text.
+type TextFile<'a> = (&'a str, &'a str);
+
+/// Judges each run in the files on its own.
 pub(crate) fn play(args: &PlayArgs, out: &Output) -> Result<u8, String> {
     let texts: Vec<String> = args.files.iter().map(|path| read(path)).collect::<Result<_, _>>()?;
-    let name = args.files.iter().map(|path| files::name(path)).collect::<Vec<_>>().join(", ");
-    let mut text = texts.join("\n");
-    if let Some(patterns) = &args.patterns {
-        text = translate(&text, patterns, out)?;
+    let names: Vec<String> = args.files.iter().map(|path| files::name(path)).collect();
+    let files = names.iter().zip(&texts).map(|(name, text)| (name.as_str(), text.as_str()));
+    let (logs, recordings): (Vec<_>, Vec<_>) =
+        files.partition(|(_, text)| args.patterns.is_some() || is_plain_log(text));
+    let mut runs = runs_in(&recordings);
+    let patterns = (!logs.is_empty()).then(|| patterns_for(&logs, args, out)).transpose()?;
+    runs.extend(patterns.iter().flat_map(|it| translate_logs(&it.patterns, &logs)));
+    let judge = |run: &Run| play_run(run, patterns.as_ref(), runs.len() > 1, args, out);
+    if let [only] = &runs[..] {
+        return judge(only);
     }
-    let recording = import::read(&text);
-    let recording =
-        Arc::new(recording.map_err(|error| format!("{name} is no recording: {error}"))?);
+    let mut codes = Vec::new();
+    for (number, run) in (1..).zip(&runs) {
+        out.say(&format!("run {number} of {}: {}", runs.len(), run.files.join(", ")));
+        codes.push(judge(run).inspect_err(|reason| out.error(reason)).unwrap_or(USAGE));
+        out.say("");
+    }
+    let failed = codes.iter().filter(|code| **code == BROKEN).count();
+    out.say(&format!("{} separate runs, each judged on its own: {failed} failed", runs.len()));
+    Ok(if failed > 0 { BROKEN } else { codes.into_iter().max().unwrap_or(CLEAN) })
+}
+
+fn is_plain_log(text: &str) -> bool {
+    !(text.trim().is_empty() || import::is_recording(text) || import::read(text).is_ok())
+}
+
+fn play_run(
+    run: &Run,
+    patterns: Option<&LogPatterns>,
+    is_one_of_many: bool,
+    args: &PlayArgs,
+    out: &Output,
+) -> Result<u8, String> {
+    let name = run.files.join(", ");
+    let recording = Arc::new(import::read(&run.text).map_err(|error| match patterns {
+        Some(patterns) => format!(
+            "{} understands no line of {name} that is about a peer{}",
+            patterns.name, patterns.invalid
+        ),
+        None => format!("{name} is no recording: {error}"),
+    })?);
+    let understood = lines_understood(&recording);
+    let summary = patterns.zip(understood).map(|(patterns, counts)| patterns.summary(counts));
+    summary.iter().for_each(|summary| out.say(summary));
     let digest = format!("{:016x}", say_events(&recording, args, out).digest());
     out.say("");
-    findings::say(&recording, out);
+    let proves_nothing = patterns.is_some_and(|patterns| patterns.proposal.is_some())
+        && understood.is_some()
+        && coverage_of(&recording).judged().is_empty();
+    if proves_nothing {
+        out.say(&out.paint(Colour::Yellow, "the guessed patterns find too little to judge a rule"));
+    } else {
+        findings::say(&recording, out);
+    }
+    let doubts = doubts_about(&recording, TextStyle::English);
+    doubts.iter().for_each(|doubt| out.say(&out.paint(Colour::Yellow, doubt)));
     findings::say_unjudged(&recording, out);
     out.say(&format!(
         "{}, {} until {}, digest {digest}",
@@ -39,32 +93,93 @@ pub(crate) fn play(args: &PlayArgs, out: &Output) -> Result<u8, String> {
     findings::say_how_to_open(&name, out);
     let mut json = findings::json(&recording);
     json["digest"] = digest.into();
-    out.tell(&json);
-    Ok(if recording.findings().is_empty() { CLEAN } else { BROKEN })
-}
-
-/// Converts a plain log into a recording, and prints how many lines match the patterns.
-fn translate(log: &str, path: &Path, out: &Output) -> Result<String, String> {
-    let (name, patterns) = (files::name(path), Patterns::read(&read(path)?));
-    if let Some(error) = patterns.errors().first() {
-        return Err(findings::printable(&format!("{name}: {error}")));
+    if is_one_of_many {
+        json["files"] = json!(run.files);
     }
-    let (mut all, mut understood, mut invalid) = (0, 0, None);
-    for line in log.lines().filter(|line| !line.trim().is_empty()) {
-        all += 1;
-        match patterns.meaning(line) {
-            LineMeaning::Events(_) => understood += 1,
-            LineMeaning::Invalid(error) => invalid = invalid.or(Some(format!("; {error}"))),
-            LineMeaning::Unknown => {}
+    if let Some([understood, all]) = understood {
+        let unmatched = all.saturating_sub(understood);
+        json["log"] = json!({
+            "lines": all,
+            "understood": understood,
+            "unmatched": unmatched,
+            "proposed_patterns": patterns.and_then(|patterns| patterns.proposal.as_ref()),
+        });
+        let more = summary.filter(|_| unmatched > 0).into_iter().chain(doubts);
+        if let Some(problems) = json["problems"].as_array_mut() {
+            problems.extend(more.map(Value::from));
         }
     }
-    let invalid = findings::printable(&invalid.unwrap_or_default());
-    let summary = format!("{name} understands {understood} of {}{invalid}", counted(all, "line"));
-    if understood == 0 {
-        return Err(summary);
+    out.tell(&json);
+    Ok(match verdict_on(&recording) {
+        RecordingVerdict::Broken | RecordingVerdict::Stalled(_) => BROKEN,
+        _ if proves_nothing => TOO_LITTLE,
+        _ => CLEAN,
+    })
+}
+
+/// The patterns for the plain logs among the files.
+struct LogPatterns {
+    patterns: Patterns,
+    /// The name for messages.
+    name: String,
+    /// The text of the patterns, if they were guessed.
+    proposal: Option<String>,
+    /// The first value that does not fit its field, as the end of a message; or empty.
+    invalid: String,
+}
+
+impl LogPatterns {
+    fn summary(&self, [understood, all]: [u64; 2]) -> String {
+        format!(
+            "{} understands {understood} of {}{}",
+            self.name,
+            counted(all, "line"),
+            self.invalid
+        )
     }
-    out.say(&summary);
-    Ok(patterns.translate(log))
+}
+
+/// Reads the file of `--patterns`, or else proposes patterns and prints them.
+fn patterns_for(
+    logs: &[TextFile<'_>],
+    args: &PlayArgs,
+    out: &Output,
+) -> Result<LogPatterns, String> {
+    let Some(path) = &args.patterns else {
+        let proposal = propose_patterns(logs).ok_or_else(|| not_understood(logs[0]))?;
+        out.say(&format!(
+            "{} is a plain log. It is read by these guessed patterns; to correct them, save them \
+             in a file and pass it with --patterns:\n\n{proposal}",
+            logs[0].0
+        ));
+        let (patterns, name) = (Patterns::read(&proposal), "the proposal".into());
+        return Ok(LogPatterns {
+            patterns,
+            name,
+            proposal: Some(proposal),
+            invalid: String::new(),
+        });
+    };
+    let (name, patterns) = (files::name(path), Patterns::read(&read(path)?));
+    if let Some(error) = patterns.errors().first() {
+        return Err(format!("{name}: {error}"));
+    }
+    let mut lines = logs.iter().flat_map(|(_, log)| log.lines());
+    let invalid = lines.find_map(|line| match patterns.meaning(line) {
+        LineMeaning::Invalid(error) => Some(format!("; {error}")),
+        _ => None,
+    });
+    Ok(LogPatterns { patterns, name, proposal: None, invalid: invalid.unwrap_or_default() })
+}
+
+fn not_understood((name, text): TextFile<'_>) -> String {
+    let is_json = text.trim_start().starts_with("{\"");
+    let error = import::read(text).err().filter(|_| is_json);
+    format!(
+        "{name} is no recording{}. If it is a plain log, no patterns can be guessed from it: \
+         say what its lines mean with --patterns (docs/other-rafts.md)",
+        error.map(|error| format!(": {error}")).unwrap_or_default()
+    )
 }
 
 fn read(path: &Path) -> Result<String, String> {

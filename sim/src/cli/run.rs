@@ -3,29 +3,40 @@
 use std::collections::VecDeque;
 
 use raft_sim::bugs::Bug;
-use raft_sim::judge::{RunConfig, Verdict, judge, watch};
+use raft_sim::internal::{is_late_moment, shrink_to_moment, watch_to_moment};
+use raft_sim::judge::{RunConfig, Verdict, judge};
 use raft_sim::sharing::report;
-use raft_sim::{Happening, Scenario, ScenarioError, SharedRun};
+use raft_sim::{Happening, Scenario, ScenarioError};
 use serde_json::json;
 
 use crate::args::{ReplayArgs, ReportArgs, RunArgs, ShrinkArgs};
+use crate::files::SelectedRun;
 use crate::output::{Output, Progress, code, counted, print, violation_json};
 use crate::{BROKEN, CLEAN, files};
 
-/// Runs a scenario. Runs it twice if its bug shows only in the difference between two runs.
-pub(crate) fn judged(scenario: &Scenario, trial: &RunConfig) -> Result<Verdict, String> {
+/// Runs a scenario, at least until `moment_us`. Runs it twice if its bug shows only in the
+/// difference between two runs.
+pub(crate) fn judged(
+    scenario: &Scenario,
+    trial: &RunConfig,
+    moment_us: Option<u64>,
+) -> Result<Verdict, String> {
     let refuse = |error: ScenarioError| error.to_string();
+    if let Some(moment_us) = moment_us.filter(|at_us| is_late_moment(scenario, *at_us)) {
+        return watch_to_moment(scenario, trial.variant, moment_us, false, None).map_err(refuse);
+    }
     let verdict = judge(scenario, trial.variant).map_err(refuse)?;
     let twice = scenario.bug.and_then(Bug::by_id).is_some_and(Bug::shows_twice);
     if twice { trial.again(verdict).map_err(refuse) } else { Ok(verdict) }
 }
 
 pub(crate) fn run(args: &RunArgs, out: &Output) -> Result<u8, String> {
-    let (scenario, trial) = files::scenario(&args.which)?;
-    let verdict = judged(&scenario, &trial)?;
+    let SelectedRun { scenario, trial, moment_us } = files::selected_run(&args.which)?;
+    let out = &out.with_moment(moment_us);
+    let verdict = judged(&scenario, &trial, moment_us)?;
     out.say_verdict(&verdict, &args.which.words());
     if let Some(path) = &args.out {
-        files::write(path, &scenario)?;
+        files::write_run(path, &scenario, moment_us)?;
         out.say(&format!("written to {}", path.display()));
     }
     out.tell(&out.verdict(&verdict));
@@ -33,7 +44,8 @@ pub(crate) fn run(args: &RunArgs, out: &Output) -> Result<u8, String> {
 }
 
 pub(crate) fn replay(args: &ReplayArgs, out: &Output) -> Result<u8, String> {
-    let (scenario, trial) = files::scenario(&args.which)?;
+    let SelectedRun { scenario, trial, moment_us } = files::selected_run(&args.which)?;
+    let out = &out.with_moment(moment_us);
     let (inside, keep) = (args.inside, args.last);
     let mut last = VecDeque::new();
     let mut listener = |happening: &Happening| {
@@ -49,7 +61,13 @@ pub(crate) fn replay(args: &ReplayArgs, out: &Output) -> Result<u8, String> {
         }
         last.push_back(line);
     };
-    let verdict = watch(&scenario, trial.variant, inside, &mut listener);
+    let verdict = watch_to_moment(
+        &scenario,
+        trial.variant,
+        moment_us.unwrap_or(0),
+        inside,
+        Some(&mut listener),
+    );
     let verdict = verdict.map_err(|error| error.to_string())?;
     last.iter().for_each(|line| print(line));
     out.say_verdict(&verdict, &args.which.words());
@@ -62,15 +80,15 @@ pub(crate) fn replay(args: &ReplayArgs, out: &Output) -> Result<u8, String> {
 }
 
 pub(crate) fn report(args: &ReportArgs, out: &Output) -> Result<u8, String> {
-    let (scenario, trial) = files::scenario(&args.which)?;
-    let verdict = judged(&scenario, &trial)?;
-    let (kind, text) = if args.rust {
-        ("rust", report::rust_test_of_verdict(&verdict))
-    } else {
-        let shared = SharedRun::from(scenario);
-        let world = shared.play().map_err(|error| error.to_string())?;
-        let violation = verdict.violation.as_ref();
-        ("markdown", report::markdown(&shared, &world, violation, out.page()))
+    let SelectedRun { scenario, trial, moment_us } = files::selected_run(&args.which)?;
+    let verdict = judged(&scenario, &trial, moment_us)?;
+    let shared = files::shared(&scenario, moment_us);
+    let world = || shared.play().map_err(|error| error.to_string());
+    let violation = verdict.violation.as_ref();
+    let (kind, text) = match (args.rust, moment_us) {
+        (true, None) => ("rust", report::rust_test_of_verdict(&verdict)),
+        (true, Some(_)) => ("rust", report::rust_test(&shared, &world()?)),
+        (false, _) => ("markdown", report::markdown(&shared, &world()?, violation, out.page())),
     };
     out.say(text.trim_end());
     out.tell(&json!({ kind: text }));
@@ -92,17 +110,20 @@ fn told(happening: &Happening, out: &Output) -> String {
 }
 
 pub(crate) fn shrink(args: &ShrinkArgs, out: &Output) -> Result<u8, String> {
-    let (scenario, trial) = files::scenario(&args.which)?;
-    let verdict = judged(&scenario, &trial)?;
+    let SelectedRun { scenario, trial, moment_us } = files::selected_run(&args.which)?;
+    let verdict = judged(&scenario, &trial, moment_us)?;
     let Some(violation) = &verdict.violation else {
         return Err("no rule is broken: there is nothing to shrink".into());
     };
     let mut progress = Progress::new(out, "runs", args.tries as u64);
-    let shrunk = trial.shrink(&scenario, violation, args.tries, || progress.step(""));
+    let (until_us, tried) = (moment_us.unwrap_or(0), || progress.step(""));
+    let shrunk = shrink_to_moment(&trial, &scenario, until_us, violation, args.tries, tried);
     progress.clear();
-    let small = judged(&shrunk.scenario, &trial)?;
+    let moment_us = moment_us.filter(|at_us| is_late_moment(&shrunk.scenario, *at_us));
+    let out = &out.with_moment(moment_us);
+    let small = judged(&shrunk.scenario, &trial, moment_us)?;
     if let Some(path) = &args.out {
-        files::write(path, &shrunk.scenario)?;
+        files::write_run(path, &shrunk.scenario, moment_us)?;
     }
     let (before, after) = (scenario.commands.len(), shrunk.scenario.commands.len());
     let runs = counted(shrunk.tries as u64, "run");
@@ -111,7 +132,7 @@ pub(crate) fn shrink(args: &ShrinkArgs, out: &Output) -> Result<u8, String> {
     out.say(&format!("{} to {after} in {runs}{unfinished}", counted(before as u64, "command")));
     match &args.out {
         Some(path) => out.say(&format!("written to {}", path.display())),
-        None => out.say(&files::json(&shrunk.scenario)),
+        None => out.say(&files::json_of_run(&shrunk.scenario, moment_us)),
     }
     out.tell(&json!({
         "violations": 1,
@@ -122,6 +143,7 @@ pub(crate) fn shrink(args: &ShrinkArgs, out: &Output) -> Result<u8, String> {
         "tries": shrunk.tries,
         "finished": shrunk.finished,
         "scenario": shrunk.scenario,
+        "moment": moment_us.map(|at_us| json!({ "at_us": at_us })),
         "link": out.link(&shrunk.scenario),
     }));
     Ok(BROKEN)

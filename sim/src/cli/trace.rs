@@ -8,15 +8,18 @@ use raft_sim::text::TextReader;
 use serde_json::{Value, json};
 
 use crate::args::{TraceArgs, VerifyArgs};
-use crate::output::{Colour, Output, print};
+use crate::files::SelectedRun;
+use crate::output::{Colour, Output, print_file_line};
 use crate::{BROKEN, CLEAN, files};
 
 pub(crate) fn trace(args: &TraceArgs, out: &Output) -> Result<u8, String> {
-    let (scenario, _) = files::scenario(&args.which)?;
-    let header = Header { inside: args.inside, digest_every: args.every, ..Header::new(&scenario) };
+    let SelectedRun { scenario, moment_us, .. } = files::selected_run(&args.which)?;
+    let usual = Header::new(&scenario);
+    let until_us = usual.until_us.max(moment_us.unwrap_or(0));
+    let header = Header { inside: args.inside, digest_every: args.every, until_us, ..usual };
     let mut trace = Trace::new(header).map_err(|error| error.to_string())?;
     let Some(path) = &args.out else {
-        trace.by_ref().for_each(|line| print(&line));
+        trace.by_ref().for_each(|line| print_file_line(&line));
         return Ok(code(&trace));
     };
     let refuse = |error: io::Error| format!("{}: {error}", path.display());

@@ -5,20 +5,21 @@ use raft_sim::{COMMANDS_MAX, Command, Scenario, ScenarioError, Timeline, World};
 use serde_json::json;
 
 use crate::args::WorkloadArgs;
-use crate::files;
+use crate::files::{self, SelectedRun};
 use crate::output::{Output, code, counted};
 use crate::run::judged;
 
 pub(crate) fn workload(args: &WorkloadArgs, out: &Output) -> Result<u8, String> {
-    let (scenario, trial) = files::scenario(&args.which)?;
+    let SelectedRun { scenario, trial, moment_us } = files::selected_run(&args.which)?;
+    let out = &out.with_moment(moment_us);
     let loaded = with_clients(&scenario, args.settings()).map_err(|error| error.to_string())?;
     let requests = loaded.commands.len().saturating_sub(scenario.commands.len()) as u64;
-    let verdict = judged(&loaded, &trial)?;
+    let verdict = judged(&loaded, &trial, moment_us)?;
     out.say(&format!("the clients sent {}", counted(requests, "request")));
     let path = args.out.as_ref().map(|path| path.display().to_string());
     out.say_verdict(&verdict, path.as_deref().unwrap_or_default());
     if let Some(path) = &args.out {
-        files::write(path, &loaded)?;
+        files::write_run(path, &loaded, moment_us)?;
         out.say(&format!("written to {}", path.display()));
     }
     let mut told = out.verdict(&verdict);

@@ -21,6 +21,8 @@ pub enum TextError {
     Utf16,
     /// The file is in UTF-32.
     Utf32,
+    /// The file is packed in the format with this name, such as `gzip`.
+    Packed(&'static str),
 }
 
 impl fmt::Display for TextError {
@@ -31,12 +33,26 @@ impl fmt::Display for TextError {
             }
             Self::Utf16 => f.write_str("it is no text: a character of UTF-16 is cut"),
             Self::Utf32 => f.write_str("it is no text that is read here: it is in UTF-32"),
+            Self::Packed(format) => {
+                return write!(f, "it is compressed ({format}); unpack it first");
+            }
         }?;
         f.write_str("; save it in UTF-8")
     }
 }
 
 impl std::error::Error for TextError {}
+
+/// Formats of packed files, each with its first bytes.
+const PACKED: [(&str, &[u8]); 7] = [
+    ("gzip", b"\x1f\x8b"),
+    ("zip", b"PK\x03\x04"),
+    ("zstd", b"\x28\xb5\x2f\xfd"),
+    ("xz", b"\xfd7zX"),
+    ("bzip2", b"BZh9"),
+    ("7z", b"7z\xbc\xaf"),
+    ("rar", b"Rar!"),
+];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Encoding {
@@ -48,6 +64,9 @@ impl Encoding {
     /// Detects the encoding, and returns it with the length of the byte-order mark. Without a mark,
     /// a zero byte indicates UTF-16, because all supported files begin with an ASCII character.
     fn of(start: &[u8]) -> Result<(Self, usize), TextError> {
+        if let Some((format, _)) = PACKED.iter().find(|(_, mark)| start.starts_with(mark)) {
+            return Err(TextError::Packed(format));
+        }
         Ok(match start {
             [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => return Err(TextError::Utf32),
             [0xef, 0xbb, 0xbf, ..] => (Self::Utf8, 3),
@@ -247,6 +266,8 @@ mod tests {
         assert!(refused(b"\xff\xfe{").contains("UTF-16 is cut"));
         assert!(refused(b"\xff\xfe\x00\xd8a\x00").contains("UTF-16 is cut"));
         assert!(refused(b"\xff\xfe\0\0{\0\0\0").contains("UTF-32"));
+        assert_eq!(refused(b"\x1f\x8b\x08\0"), "it is compressed (gzip); unpack it first");
+        assert_eq!(decode_damaged(b"PK\x03\x04"), Err(TextError::Packed("zip")));
         let read = io::read_to_string(TextReader::new(&b"\xff\xfe{"[..])).unwrap_err();
         assert!(read.to_string().contains("UTF-16 is cut"), "{read}");
     }

@@ -8,6 +8,7 @@ mod benchmark;
 mod bugs;
 mod coverage;
 mod covered_item;
+pub(crate) mod late_moment;
 mod listener;
 pub mod liveness;
 mod recent_history;
@@ -107,28 +108,21 @@ pub fn watch(
     inside: bool,
     listener: &mut dyn FnMut(&Happening),
 ) -> Result<Verdict, ScenarioError> {
-    let mut world = new_world(scenario, variant)?;
-    if inside {
-        world.listen();
-    }
-    Ok(run_and_check(
-        world,
-        scenario.clone(),
-        ListenedRun::new(Some(listener)),
-        &StopCondition::default(),
-    ))
+    late_moment::watch_to_moment(scenario, variant, 0, inside, Some(listener))
 }
 
-/// When to stop early.
+/// When to stop.
 struct StopCondition {
     time_us: u64,
     /// The only invariant that matters, if there is one.
     invariant: Option<Invariant>,
+    /// The scenario goes on at least until this time, unless `time_us` is earlier.
+    moment_us: u64,
 }
 
 impl Default for StopCondition {
     fn default() -> Self {
-        Self { time_us: u64::MAX, invariant: None }
+        Self { time_us: u64::MAX, invariant: None, moment_us: 0 }
     }
 }
 
@@ -167,7 +161,7 @@ fn finish_and_check(
     mut observer: ListenedRun<'_>,
     until: &StopCondition,
 ) -> Verdict {
-    let end_of_scenario_us = end_of_scenario_us(&scenario);
+    let end_of_scenario_us = end_of_scenario_us(&scenario).max(until.moment_us);
     observer.run_until(&mut world, scenario.last_command_us().min(until.time_us));
     let is_at_heal =
         is_healed(&scenario) && world.violation().is_none() && world.now_us() < until.time_us;
@@ -396,16 +390,21 @@ impl RunConfig {
     /// Returns true if replaying the scenario alone, without the judge's extra steps, breaks the
     /// same invariant in time.
     pub fn reproduces_by_replay(&self, scenario: &Scenario, violation: &Violation) -> bool {
-        self.count_replay(scenario, violation).0
+        self.count_replay(scenario, 0, violation).0
     }
 
     /// As [`reproduces_by_replay`](Self::reproduces_by_replay), with the number of events of the
     /// run.
-    fn count_replay(&self, scenario: &Scenario, violation: &Violation) -> (bool, u64) {
+    fn count_replay(
+        &self,
+        scenario: &Scenario,
+        moment_us: u64,
+        violation: &Violation,
+    ) -> (bool, u64) {
         let Ok(mut world) = World::with_variant(scenario, self.variant) else { return (false, 0) };
         world.end_at_first_violation();
         world.remember_nothing();
-        world.run_until(end_of_scenario_us(scenario).min(violation.at_us));
+        world.run_until(end_of_scenario_us(scenario).max(moment_us).min(violation.at_us));
         let broken = world.violation().is_some_and(|v| v.invariant == violation.invariant);
         (broken, world.events_handled())
     }
@@ -421,28 +420,29 @@ impl RunConfig {
         tries: usize,
         mut tried: impl FnMut(),
     ) -> Shrunk {
-        self.shrink_in_steps(scenario, violation, tries, |_| tried())
+        self.shrink_in_steps(scenario, 0, violation, tries, |_| tried())
     }
 
     /// Like [`shrink`](Self::shrink). `tried` also gets the number of commands of a run that breaks
-    /// the invariant again.
+    /// the invariant again. Each run goes on at least until `moment_us`.
     pub(crate) fn shrink_in_steps(
         &self,
         scenario: &Scenario,
+        moment_us: u64,
         violation: &Violation,
         tries: usize,
         mut tried: impl FnMut(Option<usize>),
     ) -> Shrunk {
-        let (alone, mut events) = self.count_replay(scenario, violation);
+        let (alone, mut events) = self.count_replay(scenario, moment_us, violation);
         let mut fails = |scenario: &Scenario| {
             if events > SHRINK_EVENTS_MAX {
                 tried(None);
                 return false;
             }
             let (fails, more) = if alone {
-                self.count_replay(scenario, violation)
+                self.count_replay(scenario, moment_us, violation)
             } else {
-                self.breaks_again(scenario, violation)
+                self.breaks_again(scenario, moment_us, violation)
             };
             events += more;
             tried(fails.then_some(scenario.commands.len()));
@@ -454,7 +454,12 @@ impl RunConfig {
 
     /// Returns true if `scenario` breaks the same invariant no later than `violation`. Also returns
     /// the number of events of the run.
-    fn breaks_again(&self, scenario: &Scenario, violation: &Violation) -> (bool, u64) {
+    fn breaks_again(
+        &self,
+        scenario: &Scenario,
+        moment_us: u64,
+        violation: &Violation,
+    ) -> (bool, u64) {
         let invariant = violation.invariant;
         // Only a healed cluster can break a liveness invariant, so a scenario without a heal need
         // not be run.
@@ -463,7 +468,8 @@ impl RunConfig {
         else {
             return (false, 0);
         };
-        let until = StopCondition { time_us: violation.at_us, invariant: Some(invariant) };
+        let until =
+            StopCondition { time_us: violation.at_us, invariant: Some(invariant), moment_us };
         let verdict = run_and_check(world, scenario.clone(), ListenedRun::new(None), &until);
         if invariant == Invariant::Determinism {
             let again = new_world(scenario, self.variant.on_other_word_size());

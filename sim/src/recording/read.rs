@@ -140,9 +140,11 @@ impl Origin {
         if let Some(&[understood, all]) = optional(node, "understood", numbers)?.as_deref() {
             self.understood = Some([understood, all]);
         }
-        if let Some(Value::Object(quotes)) = node.get("quotes").map(|quotes| &quotes.value) {
-            for (place, line) in quotes {
-                self.quotes.insert(place.to_string(), text(line)?);
+        for (name, texts) in [("doubts", &mut self.doubts), ("quotes", &mut self.quotes)] {
+            if let Some(Value::Object(members)) = node.get(name).map(|field| &field.value) {
+                for (key, value) in members {
+                    texts.insert(key.to_string(), text(value)?);
+                }
             }
         }
         Ok(())
@@ -342,8 +344,17 @@ pub(super) fn text(node: &Node<'_>) -> Result<String> {
     node.text().map(String::from).ok_or_else(|| unexpected(node, JsonKind::Text))
 }
 
+/// Reads a command. A long one keeps only its start, and a hash by which it can be compared.
 fn shared_text(node: &Node<'_>) -> Result<Arc<str>> {
-    text(node).map(Arc::from)
+    const BYTES_MAX: usize = 1_000;
+    const CHARS_KEPT: usize = 100;
+    let whole = text(node)?;
+    if whole.len() <= BYTES_MAX {
+        return Ok(whole.into());
+    }
+    let start: String = whole.chars().take(CHARS_KEPT).collect();
+    let hash = raft_kv::Crc32::of(whole.as_bytes());
+    Ok(format!("{start}… ({} bytes, CRC {hash:08x})", whole.len()).into())
 }
 
 fn word(node: &Node<'_>) -> Result<String> {

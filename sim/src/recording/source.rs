@@ -13,7 +13,7 @@ use crate::invariants::Evidence;
 /// The number of lines before and after a quoted line that are kept with it.
 const LINES_AROUND: u64 = 2;
 /// A quoted line is cut after this many characters.
-const QUOTED_CHARS_MAX: usize = 200;
+pub(super) const QUOTED_CHARS_MAX: usize = 200;
 
 /// A place and its callers, the innermost first.
 pub(crate) type Source = Arc<[Box<str>]>;
@@ -48,6 +48,8 @@ pub(crate) struct Origin {
     pub(crate) hidden_faults: bool,
     /// For a plain log: how many of its lines the patterns understood, and how many it has.
     pub(crate) understood: Option<[u64; 2]>,
+    /// For a plain log: what was guessed while it was read, each with its first `file:number`.
+    pub(crate) doubts: BTreeMap<String, String>,
     /// The texts of lines, by `file:number`.
     pub(crate) quotes: BTreeMap<String, String>,
 }

@@ -1,5 +1,6 @@
 //! Writes the lines of a recording.
 
+use std::collections::BTreeMap;
 use std::fmt::{self, Display};
 
 use raft_core::StateRole;
@@ -158,12 +159,16 @@ impl Display for Origin {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let quote =
             |(place, text): (&String, &String)| format!("{}:{}", quoted(place), quoted(text));
-        let quotes = self.quotes.iter().map(quote).collect::<Vec<_>>().join(",");
+        let object = |texts: &BTreeMap<String, String>| {
+            let members = texts.iter().map(quote).collect::<Vec<_>>().join(",");
+            (!members.is_empty()).then(|| format!("{{{members}}}"))
+        };
         let fields = Fields::default()
             .text("package", Some(&*self.package).filter(|text| !text.is_empty()))
             .flag("hidden_faults", self.hidden_faults)
             .known("understood", self.understood.map(|counts| list(&counts, u64::to_string)))
-            .known("quotes", (!quotes.is_empty()).then(|| format!("{{{quotes}}}")));
+            .known("doubts", object(&self.doubts))
+            .known("quotes", object(&self.quotes));
         write!(f, "{{\"recording\":{VERSION}{}}}", fields.0)
     }
 }

@@ -50,7 +50,7 @@ impl SeedRunner {
         tries: usize,
         tried: impl FnMut(Option<usize>),
     ) -> Result<(Verdict, Shrunk), ScenarioError> {
-        let shrunk = self.config.shrink_in_steps(scenario, violation, tries, tried);
+        let shrunk = self.config.shrink_in_steps(scenario, 0, violation, tries, tried);
         let verdict = judge(&shrunk.scenario, self.config.variant)?;
         let verdict = if self.twice { self.config.again(verdict)? } else { verdict };
         Ok((verdict, shrunk))

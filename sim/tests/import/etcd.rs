@@ -89,3 +89,43 @@ fn an_unknown_event_is_reported() {
     let recording = import::read(&TRACE.replacen("InitState", "Init", 1)).unwrap();
     assert!(matches!(recording.problems(), [Problem::Damaged { count: 1, .. }]));
 }
+
+fn line(name: &str, term: u64, log: u64) -> String {
+    let state = format!(r#""state":{{"term":{term},"vote":"0","commit":0}}"#);
+    format!("{{\"name\":\"{name}\",\"nid\":\"1\",{state},\"log\":{log}}}\n")
+}
+
+#[test]
+fn a_trace_may_begin_late_in_a_file() {
+    let late = "the application starts\n".repeat(1_500) + TRACE;
+    assert!(import::is_recording(&late));
+    assert_eq!(import::read(&late), import::read(TRACE));
+}
+
+#[test]
+fn a_log_that_jumps_derives_a_bounded_number_of_entries() {
+    let trace: String = (0..3_000).map(|at| line("Commit", 1, at * 1_024)).collect();
+    let entries = |event: &raft_sim::recording::Event| match &event.action {
+        Action::Log { entries, .. } => entries.len(),
+        _ => 0,
+    };
+    assert!(import::read(&trace).unwrap().events().iter().map(entries).sum::<usize>() < 600_000);
+}
+
+#[test]
+fn only_the_last_ready_before_a_crash_may_be_unwritten() {
+    let answer = r#","msg":{"type":"MsgHeartbeatResp","from":"1","to":"2","term":3}}"#;
+    let arrival = line("ReceiveAppendEntriesResponse", 3, 0).replace("}\n", answer) + "\n";
+    let trace = |readies: usize, arrives: bool| {
+        let arrival =
+            if arrives { arrival.replace(r#""nid":"1""#, r#""nid":"2""#) } else { String::new() };
+        let start = line("InitState", 0, 0) + &line("BecomeFollower", 2, 0);
+        let answer = line("SendAppendEntriesResponse", 3, 0).replace("}\n", answer) + "\n";
+        let life = line("Ready", 2, 0) + &answer + &line("Ready", 3, 0).repeat(readies);
+        import::read(&(start.clone() + &life + &arrival + &start)).unwrap()
+    };
+    let sends =
+        |recording: Recording| recording.events().iter().any(|it| it.action.sent().is_some());
+    assert!(!sends(trace(1, false)) && sends(trace(2, false)));
+    assert_eq!(trace(1, true).findings()[0].symptom, Symptom::TermLost);
+}

@@ -2,7 +2,10 @@
 #![allow(clippy::unwrap_used, reason = "these are helpers of tests")]
 
 mod etcd;
+mod logs;
 mod patterns;
+mod proposal;
+mod runs;
 
 use std::fs;
 use std::path::Path;

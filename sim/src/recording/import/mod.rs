@@ -3,20 +3,27 @@
 //! | file | what it does |
 //! | --- | --- |
 //! | `etcd/` | reads the state trace of etcd raft |
-//! | `plain_log.rs` | reads a plain log by a file of patterns |
-//! | `pattern.rs`, `template.rs`, `pattern_error.rs` | one pattern |
+//! | `runs.rs` | tells separate runs from the parts of one |
+//! | `plain_log/` | reads a plain log by a file of patterns |
+//! | `proposal/` | guesses that file from the log |
+//! | `doubts.rs` | says where the patterns may mislead |
+//! | `patterns.rs`, `pattern.rs`, `template.rs`, `pattern_error.rs` | the file, and one pattern |
 //! | `time.rs`, `in_flight.rs` | order the lines, and match arrivals with departures |
 
+pub(crate) mod doubts;
 mod etcd;
 mod in_flight;
-mod pattern;
+pub(crate) mod pattern;
 mod pattern_error;
-mod plain_log;
-mod template;
+mod patterns;
+pub(crate) mod plain_log;
+pub(crate) mod proposal;
+pub(crate) mod runs;
+pub(crate) mod template;
 mod time;
 
 pub use self::pattern_error::{PatternError, PatternProblem};
-pub use self::plain_log::{LineMeaning, Patterns};
+pub use self::patterns::{LineMeaning, Patterns};
 use super::{Recording, RecordingError};
 use crate::input::json;
 
@@ -28,19 +35,15 @@ const LINES_SNIFFED: usize = 1_000;
 /// # Errors
 /// The text has no events of peers, or has another version of the format.
 pub fn read(text: &str) -> Result<Recording, RecordingError> {
-    if text.lines().take(LINES_SNIFFED).any(etcd::is_line) {
-        etcd::read(text)
-    } else {
-        Recording::read(text)
-    }
+    if etcd::is_trace(text) { etcd::read(text) } else { Recording::read(text) }
 }
 
 /// Returns true if a text is meant for [`read`], even if it is damaged.
 pub fn is_recording(text: &str) -> bool {
     text.lines().take(LINES_SNIFFED).any(|line| {
         let has = |name| line.contains(name);
-        has("\"recording\":") || has("\"do\"") && has("\"at\"") || etcd::is_line(line)
-    })
+        has("\"recording\":") || has("\"do\"") && has("\"at\"")
+    }) || etcd::is_trace(text)
 }
 
 /// Returns true if the texts are parts of one run: each text has the events of a different peer.

@@ -6,21 +6,27 @@ use super::pattern_error::PatternProblem;
 use super::template::{self, Captures, Shape, Template};
 
 /// The kinds of events, each with its required fields and its optional fields.
-const KINDS: [(&str, &str, &str); 13] = [
+const KINDS: [(&str, &str, &str); 14] = [
     ("state", "peer", "term role vote commit"),
     ("log", "peer index term", "command"),
     ("truncate", "peer after", ""),
     ("snapshot", "peer index", "term"),
-    ("apply", "peer index", "command"),
+    ("apply", "peer index", "command snapshot"),
     ("propose", "peer command", ""),
     ("timeout", "peer", ""),
     ("start", "peer", ""),
     ("crash", "peer", "error"),
-    ("send", "peer to type", "id term index log_term entries commit reject success"),
-    ("receive", "peer from", "type id term index"),
+    ("send", "peer to type", "id term index log_term entries commit reject success granted"),
+    ("receive", "peer from", "type id term index reject success granted"),
+    ("reply", "peer from", "type id term reject success granted"),
     ("note", "text", ""),
     ("case", "", ""),
 ];
+
+/// The names of all events, for a message.
+pub fn event_names() -> String {
+    KINDS.map(|(name, ..)| name).join(", ")
+}
 
 const ROLES: [&str; 4] = ["follower", "candidate", "leader", "pre_candidate"];
 
@@ -43,7 +49,7 @@ enum Source {
 }
 
 /// An event of a log. The values of its fields are JSON.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct LogEvent {
     pub(super) kind: &'static str,
     pub(super) fields: Vec<(&'static str, String)>,
@@ -97,7 +103,12 @@ impl EventPattern {
             }
         }
         match settings.first() {
-            Some(&word) => Err(PatternProblem::Field(word.into())),
+            Some(&word) if needed.is_empty() => Err(PatternProblem::Field(word.into())),
+            Some(&word) => {
+                let names: Vec<_> =
+                    [needed, optional].map(str::split_whitespace).into_iter().flatten().collect();
+                Err(PatternProblem::OtherField { word: word.into(), fields: names.join(", ") })
+            }
             None => Ok(Self { kind, fields }),
         }
     }
@@ -118,11 +129,12 @@ impl Source {
 /// The name and the value of a field as a recording has them.
 fn json_field(name: &'static str, value: &str) -> Result<(&'static str, String), PatternProblem> {
     let word = value.to_ascii_lowercase();
+    let name = if name == "granted" { "success" } else { name };
     let json = match (name, word.as_str()) {
-        ("vote", "-1") => Some(word),
+        ("vote", "-1") | ("snapshot", "true" | "false") => Some(word),
         ("reject", "true" | "1") | ("success", "false" | "0") => Some("true".into()),
         ("reject", "false" | "0") | ("success", "true" | "1") => Some("false".into()),
-        ("reject" | "success", _) => None,
+        ("reject" | "success" | "snapshot", _) => None,
         ("role", word) => role(word).map(quoted),
         _ if template::field(name) == Some((name, Shape::Number)) => {
             value.parse::<u64>().ok().map(|number| number.to_string())
@@ -146,6 +158,19 @@ pub(super) fn quoted(text: &str) -> String {
 }
 
 impl LogEvent {
+    pub(super) fn new(kind: &'static str, numbers: &[(&'static str, u64)]) -> Self {
+        let fields = numbers.iter().map(|(name, number)| (*name, number.to_string())).collect();
+        Self { kind, fields }
+    }
+
+    pub(super) fn note(text: &str) -> Self {
+        Self { kind: "note", fields: vec![("text", quoted(text))] }
+    }
+
+    pub(super) fn number(&self, name: &str) -> Option<u64> {
+        self.get(name)?.parse().ok()
+    }
+
     pub(super) fn get(&self, name: &str) -> Option<&str> {
         self.fields.iter().find(|(other, _)| *other == name).map(|(_, value)| value.as_str())
     }

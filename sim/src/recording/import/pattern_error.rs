@@ -2,6 +2,9 @@
 
 use thiserror::Error;
 
+use super::pattern::event_names;
+use super::template::placeholder_names;
+
 /// A pattern that cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("line {line} of the patterns: {problem}")]
@@ -19,14 +22,25 @@ pub enum PatternProblem {
     #[error("write a line of the log, then =>, then an event such as state")]
     Incomplete,
     /// There is no placeholder with this name.
-    #[error("there is no placeholder {{{0}}}; {{*}} stands for any text")]
+    #[error(
+        "there is no placeholder {{{0}}}; there are {names} (any text)",
+        names = placeholder_names()
+    )]
     Placeholder(String),
     /// There is no event with this name.
-    #[error("there is no event {0}")]
+    #[error("there is no event {0}; there are {names}", names = event_names())]
     Event(String),
     /// This word after the name of an event does not set a field of the event.
     #[error("{0} does not set a field of this event")]
     Field(String),
+    /// As [`Field`](Self::Field), for an event that has other fields.
+    #[error("{word} does not set a field of this event; it has {fields}")]
+    OtherField {
+        /// The word after the name of the event.
+        word: String,
+        /// The names of the event's fields.
+        fields: String,
+    },
     /// The event needs this field.
     #[error("the event needs {{{0}}}")]
     Missing(&'static str),

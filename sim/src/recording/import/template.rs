@@ -13,7 +13,7 @@ pub(super) enum Shape {
 }
 
 /// The names of all placeholders except `time`. The fields of the events have the same names.
-const FIELDS: [(&str, Shape); 19] = [
+const FIELDS: [(&str, Shape); 21] = [
     ("peer", Shape::Number),
     ("to", Shape::Number),
     ("from", Shape::Number),
@@ -25,10 +25,12 @@ const FIELDS: [(&str, Shape); 19] = [
     ("log_term", Shape::Number),
     ("entries", Shape::Number),
     ("id", Shape::Number),
+    ("number", Shape::Number),
     ("role", Shape::Word),
     ("type", Shape::Word),
     ("reject", Shape::Word),
     ("success", Shape::Word),
+    ("granted", Shape::Word),
     ("command", Shape::Text),
     ("error", Shape::Text),
     ("text", Shape::Text),
@@ -37,7 +39,21 @@ const FIELDS: [(&str, Shape); 19] = [
 
 /// The units that a placeholder such as `{time:ms}` may name. With the number `n`, one unit is
 /// `10^n` microseconds.
-const UNITS: [(&str, i32); 5] = [("ns", -3), ("us", 0), ("100us", 2), ("ms", 3), ("s", 6)];
+const UNITS: [(&str, i32); 8] = [
+    ("ns", -3),
+    ("us", 0),
+    ("10us", 1),
+    ("100us", 2),
+    ("ms", 3),
+    ("10ms", 4),
+    ("100ms", 5),
+    ("s", 6),
+];
+
+/// The names of all placeholders, for a message.
+pub fn placeholder_names() -> String {
+    FIELDS.iter().fold("time".into(), |names, (name, _)| names + ", " + name)
+}
 
 pub(super) fn field(name: &str) -> Option<(&'static str, Shape)> {
     FIELDS.iter().find(|(known, _)| *known == name).copied()
@@ -58,6 +74,9 @@ enum TemplateToken {
 pub(super) struct Captures<'a> {
     pub(super) time_us: Option<u64>,
     values: Vec<(&'a str, &'a str)>,
+    /// True if the template itself must match what follows the digits of a time.
+    leaves_suffix: bool,
+    has_seen_suffix: bool,
 }
 
 impl<'a> Captures<'a> {
@@ -68,7 +87,11 @@ impl<'a> Captures<'a> {
 
 /// A template matches anywhere in a line, so its first part is always `{*}`.
 #[derive(Clone, Debug)]
-pub(super) struct Template(Vec<TemplateToken>);
+pub(super) struct Template {
+    parts: Vec<TemplateToken>,
+    /// The longest run of ordinary characters. Searching for it rules out most lines quickly.
+    longest_word: String,
+}
 
 impl Template {
     pub(super) fn read(mut text: &str) -> Result<Self, PatternProblem> {
@@ -82,35 +105,58 @@ impl Template {
             parts.push(part);
             text = rest;
         }
-        Ok(Self(parts))
+        let letter = |part: &TemplateToken| match part {
+            TemplateToken::Character(letter) => *letter,
+            _ => ' ',
+        };
+        let letters: String = parts.iter().map(letter).collect();
+        let longest_word = letters.split(' ').max_by_key(|word| word.len()).unwrap_or("").into();
+        Ok(Self { parts, longest_word })
     }
 
     pub(super) fn has(&self, name: &str) -> bool {
-        self.0.iter().any(|part| matches!(part, TemplateToken::Field(other, _) if *other == name))
+        self.parts
+            .iter()
+            .any(|part| matches!(part, TemplateToken::Field(other, _) if *other == name))
     }
 
-    /// Matches a line. Each free text ends at the first place where the following parts match.
+    /// Matches a line. A unit or PM after a time belongs to the time, unless the template matches
+    /// only without it, as `{time}ms` does.
+    pub(super) fn find<'a>(&self, line: &'a str) -> Option<Captures<'a>> {
+        if !line.contains(&self.longest_word) {
+            return None;
+        }
+        let mut captures = Captures::default();
+        if self.capture(line, &mut captures).is_none() {
+            captures.has_seen_suffix.then_some(())?;
+            captures = Captures { leaves_suffix: true, ..Captures::default() };
+            self.capture(line, &mut captures)?;
+        }
+        Some(captures)
+    }
+
+    /// Each free text ends at the first place where the following parts match.
     /// Without backtracking, the time depends only on the length of the line, not on the number of
     /// ways to divide the line.
-    pub(super) fn find<'a>(&self, mut line: &'a str) -> Option<Captures<'a>> {
-        let (mut captures, mut parts) = (Captures::default(), &self.0[..]);
+    fn capture<'a>(&self, mut line: &'a str, captures: &mut Captures<'a>) -> Option<()> {
+        let mut parts = &self.parts[..];
         while let [TemplateToken::Field(name, Shape::Text), behind @ ..] = parts {
             let fixed = behind
                 .iter()
                 .take_while(|part| !matches!(part, TemplateToken::Field(_, Shape::Text)));
             let (fixed, later) = behind.split_at(fixed.count());
             let (text, rest) =
-                if behind.is_empty() { (line, "") } else { search(fixed, line, &mut captures)? };
+                if behind.is_empty() { (line, "") } else { search(fixed, line, captures)? };
             captures.values.push((name, text.trim()));
             (line, parts) = (rest, later);
         }
-        Some(captures)
+        Some(())
     }
 }
 
 /// The name of a placeholder at the start of a text, and the rest. Other braces, such as those of
 /// Go's `{Term:3 Success:true}`, are ordinary text.
-fn placeholder(text: &str) -> Option<(&str, &str)> {
+pub(super) fn placeholder(text: &str) -> Option<(&str, &str)> {
     let (name, rest) = text.strip_prefix('{')?.split_once('}')?;
     let is_name =
         !name.is_empty() && name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'_' | b'*'));
@@ -159,12 +205,16 @@ impl TemplateToken {
             Self::Character(character) => return text.strip_prefix(character),
             Self::Blank => return Some(text.trim_start()).filter(|rest| rest.len() < text.len()),
             Self::Time(places) => {
-                let (time_us, rest) = time::read(text, places)?;
-                captures.time_us = Some(time_us);
-                return Some(rest);
+                let time = time::read(text, places)?;
+                captures.time_us = Some(time.us);
+                captures.has_seen_suffix |= time.after_suffix.len() < time.rest.len();
+                return Some(if captures.leaves_suffix { time.rest } else { time.after_suffix });
             }
             // Labs write -1 for no vote.
             Self::Field(name @ "vote", _) if text.starts_with("-1") => (name, 2),
+            Self::Field(name @ "number", _) if text.starts_with('-') => {
+                (name, 1 + time::digits(&text[1..]))
+            }
             Self::Field(name, Shape::Number) => (name, time::digits(text)),
             Self::Field(name, _) => {
                 let is_letter = |byte: &u8| byte.is_ascii_alphanumeric() || *byte == b'_';

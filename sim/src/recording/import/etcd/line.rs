@@ -70,9 +70,8 @@ impl Line {
             vote: Some(if vote == 0 { Vote::Nobody } else { Vote::For(vote) }),
             commit: Some(hard_state("commit")?),
         };
-        let time = line.get("ts").or_else(|| line.get("time")).and_then(Node::text);
         Ok(Self {
-            time_us: time.and_then(|time| time_us(&time)),
+            time_us: time_us(line),
             kind,
             peer: required(event, "nid", number)?,
             state,
@@ -82,16 +81,10 @@ impl Line {
     }
 }
 
-/// Loggers count seconds, milliseconds, microseconds or nanoseconds since 1970. The number of
-/// digits shows the unit.
-fn time_us(text: &str) -> Option<u64> {
-    let places = match time::digits(text) {
-        13 => 3,
-        16 => 0,
-        19 => -3,
-        _ => 6,
-    };
-    Some(time::read(text, Some(places))?.0)
+/// Reads a time whose number counts seconds, unless its digits show another unit.
+fn time_us(line: &Node<'_>) -> Option<u64> {
+    let text = line.get("ts").or_else(|| line.get("time"))?.text()?;
+    Some(time::read(&text, time::unix_places(&text).or(Some(6)))?.us)
 }
 
 /// Reads a message. The trace has all fields for every message type, so this keeps only the fields

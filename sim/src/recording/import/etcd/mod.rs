@@ -7,33 +7,50 @@
 //!   appends were accepted, so they are right only if the node stores what it accepts. Entries from
 //!   before the trace are unknown.
 //! - It has no commands, applies or pre-votes.
-//! - A crash is drawn just before the restart. The lines between a node's last `Ready` and its
-//!   restart are left out.
+//! - A crash is drawn just before the restart. The lines between a node's last written `Ready`
+//!   and its restart are left out.
 //! - If members change, invariants that count a majority are not judged.
 
 mod line;
 mod peer;
+mod runs;
+mod unwritten;
 
 pub(super) use self::line::event;
 use self::line::{Kind, Line};
 use self::peer::Peer;
+pub(super) use self::runs::{extent, starts_of_runs};
+use self::unwritten::drop_unwritten;
 use super::in_flight::InFlight;
 use super::time;
+use crate::input::colour::without_colours;
 use crate::input::json::{JsonError, Parser};
 use crate::recording::{EVENTS_MAX, Event, Header, Problem, Recording, RecordingError};
+
+/// A trace derives at most this many entries, and this many more for each line. Otherwise a small
+/// file could fill the memory. The entries beyond that stay unknown.
+const SPARE_ENTRIES: u64 = 500_000;
+const ENTRIES_PER_LINE: u64 = 16;
 
 /// Returns true for a line of a trace. The application's other lines may be in the same file.
 pub(super) fn is_line(line: &str) -> bool {
     line.contains("\"nid\"") && line.contains("\"name\"")
 }
 
+/// Returns true if some line is one of a trace. An application may print much before the first.
+pub(super) fn is_trace(text: &str) -> bool {
+    let is_event = |line: &str| line.contains("\"do\":") || line.contains("\"recording\":");
+    text.contains("\"nid\"") && text.lines().any(|line| is_line(line) && !is_event(line))
+}
+
 pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
     let (lines, mut problems) = read_lines(text)?;
     let times: Vec<Option<u64>> = lines.iter().map(|line| line.time_us).collect();
     let mut order = time::in_order(&times);
-    drop_unfinished(&mut order, &lines);
+    drop_unwritten(&mut order, &lines);
     let (mut peers, mut in_flight, mut events) =
         (Vec::<Peer>::new(), InFlight::default(), Vec::new());
+    let mut spare_entries = SPARE_ENTRIES;
     for (at_us, at) in order {
         let line = &lines[at];
         if events.len() >= EVENTS_MAX {
@@ -44,7 +61,8 @@ pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
         if at == peers.len() {
             peers.push(Peer::new(line.peer));
         }
-        let actions = peers[at].follow(line, &mut in_flight);
+        let actions = peers[at].follow(line, &mut in_flight, spare_entries);
+        spare_entries = (spare_entries + ENTRIES_PER_LINE).saturating_sub(peers[at].derived());
         events.extend(actions.into_iter().map(|action| Event { at_us, action }));
     }
     if events.is_empty() {
@@ -65,6 +83,14 @@ pub(super) fn read(text: &str) -> Result<Recording, RecordingError> {
     Ok(Recording::with_problems(header, events, problems))
 }
 
+fn read_line(text: &str, number: usize) -> Result<Line, JsonError> {
+    let text = without_colours(text);
+    // A logger for the console writes its time and its level before the object.
+    let (prefix, object) = text.split_at(text.find('{').unwrap_or(0));
+    let line = Line::read(&Parser::new(object, number).value()?)?;
+    Ok(Line { time_us: line.time_us.or_else(|| Some(time::read(prefix, None)?.us)), ..line })
+}
+
 fn read_lines(text: &str) -> Result<(Vec<Line>, Vec<Problem>), RecordingError> {
     let (mut lines, mut first_error, mut count, mut cut) = (Vec::new(), None::<JsonError>, 0, None);
     let mut numbered = (1..).zip(text.trim_end().lines()).peekable();
@@ -73,13 +99,8 @@ fn read_lines(text: &str) -> Result<(Vec<Line>, Vec<Problem>), RecordingError> {
         if !is_line(text) && !is_open {
             continue;
         }
-        // A logger for the console writes its time and its level before the object.
-        let (prefix, object) = text.split_at(text.find('{').unwrap_or(0));
-        match Parser::new(object, number).value().and_then(|node| Line::read(&node)) {
-            Ok(line) => {
-                let time_us = line.time_us.or_else(|| Some(time::read(prefix, None)?.0));
-                lines.push(Line { time_us, ..line });
-            }
+        match read_line(text, number) {
+            Ok(line) => lines.push(line),
             Err(_) if numbered.peek().is_none() && !lines.is_empty() => {
                 cut = Some(Problem::Cut { line: number });
             }
@@ -94,24 +115,4 @@ fn read_lines(text: &str) -> Result<(Vec<Line>, Vec<Problem>), RecordingError> {
     }
     let damaged = first_error.map(|first| Problem::Damaged { count, first });
     Ok((lines, damaged.into_iter().chain(cut).collect()))
-}
-
-/// Drops the lines between a node's last `Ready` and its restart. Their effects reached neither the
-/// disk nor the network, so the node may forget a vote from these lines.
-fn drop_unfinished(order: &mut Vec<(u64, usize)>, lines: &[Line]) {
-    if lines.iter().all(|line| line.kind != Kind::Ready) {
-        return;
-    }
-    let mut restarting = Vec::new();
-    order.reverse();
-    order.retain(|&(_, at)| {
-        let Line { kind, peer, .. } = &lines[at];
-        match kind {
-            Kind::Init => restarting.push(*peer),
-            Kind::Ready => restarting.retain(|other| other != peer),
-            _ => return !restarting.contains(peer),
-        }
-        true
-    });
-    order.reverse();
 }

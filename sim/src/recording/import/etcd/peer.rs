@@ -30,6 +30,10 @@ pub(super) struct Peer {
     /// The message that the node handles, with its id.
     request: Option<(u64, PendingMessage)>,
     actions: Vec<Action>,
+    /// The most entries that the present line may derive.
+    entries_max: u64,
+    /// The entries that the present line has derived.
+    derived: u64,
 }
 
 impl Peer {
@@ -37,13 +41,20 @@ impl Peer {
         Self { number, ..Self::default() }
     }
 
-    /// Converts a line of this node into events.
+    /// The number of entries that the latest line has derived.
+    pub(super) fn derived(&self) -> u64 {
+        self.derived
+    }
+
+    /// Converts a line of this node into events, which get about `spare_entries` entries at most.
     pub(super) fn follow(
         &mut self,
         line: &Line,
         in_flight: &mut InFlight<PendingMessage>,
+        spare_entries: u64,
     ) -> Vec<Action> {
         let peer = self.number;
+        (self.entries_max, self.derived) = (spare_entries.clamp(1, ENTRIES_MAX), 0);
         match line.kind {
             Kind::Init => {
                 (self.is_starting, self.request) = (true, None);
@@ -94,6 +105,7 @@ impl Peer {
             MessageType::Snapshot => self.known_entries(index.saturating_sub(1), index),
             _ => self.known_entries(index, message.last_index().unwrap_or(0)),
         };
+        self.derived += entries.len() as u64;
         let mut message = Box::new(message.clone());
         let id = in_flight.send(PendingMessage { from: peer, message: message.clone(), entries });
         let is_answered = |(_, request): &mut (u64, PendingMessage)| {
@@ -116,7 +128,7 @@ impl Peer {
         let is_own =
             self.state.role == Some(StateRole::Leader) && self.state.term == line.state.term;
         let term = line.state.term.filter(|&term| is_own || term == 1);
-        let added = 0..last.saturating_sub(known.unwrap_or(0)).min(ENTRIES_MAX);
+        let added = 0..last.saturating_sub(known.unwrap_or(0)).min(self.entries_max);
         self.end_log_with(
             last,
             added.filter_map(|_| Some(Entry { term: term?, command: None })).collect(),
@@ -150,13 +162,14 @@ impl Peer {
 
     fn end_log_with(&mut self, last_index: u64, entries: Vec<Entry>) {
         let after = last_index - entries.len() as u64;
+        self.derived += entries.len() as u64;
         self.log.replace(after, &entries);
         self.actions.push(Action::Log { peer: self.number, after, entries });
     }
 
     /// The known entries after index `after` that end at `last` and have no gap.
     fn known_entries(&self, after: u64, last: u64) -> Vec<Entry> {
-        let indexes = after.max(last.saturating_sub(ENTRIES_MAX)) + 1..=last;
+        let indexes = after.max(last.saturating_sub(self.entries_max)) + 1..=last;
         let mut entries: Vec<Entry> =
             indexes.rev().map_while(|index| self.log.entry(index).cloned()).collect();
         entries.reverse();
