@@ -80,7 +80,7 @@ flow("a trace of etcd opens, also from Share", async (page) => {
 
 flow("patterns are written beside the log, saved and loaded", async (page) => {
   await drop(page, { "test.log": PLAIN_LOG });
-  await page.getByText("0 of 3 lines understood").waitFor();
+  await page.getByText("2 of 3 lines understood").waitFor();
   const editor = page.getByRole("textbox", { name: "Patterns" });
   await editor.fill("S{server} => state");
   await page.getByText("there is no placeholder {server}").waitFor();
@@ -98,6 +98,35 @@ flow("patterns are written beside the log, saved and loaded", async (page) => {
   await page.reload();
   await button(await tool(page, "Your Raft"), "Open a plain log").click();
   assert.equal(await editor.inputValue(), `${PATTERN}\n# my draft`);
+});
+
+flow("a pasted log is drawn by guessed patterns, and its lines stay with the recording", async (page) => {
+  await button(await tool(page, "Your Raft"), "Open a plain log").click();
+  await page.getByRole("textbox", { name: "Paste a log here" }).fill(PLAIN_LOG);
+  await shown(page, "pasted.log");
+  await notice(page, "The patterns are guessed");
+  await button(page, "Add a pattern for this line").click();
+  await page.getByText("3 of 3 lines understood").waitFor();
+  await page.waitForURL(/recording=/);
+  await page.reload();
+  await notice(page, "The patterns are guessed");
+  await (await tool(page, "Events")).getByText("Peer 1 leads term 1").first().click();
+  await page.getByText("pasted.log:3 10:00:00.300 S1 becomes leader in term 1").waitFor();
+});
+
+flow("two tests in one file are two recordings", async (page) => {
+  await drop(page, { both: `${recording("TestOne")}\n${recording("TestTwo")}` });
+  await button(page, /^TestTwo/).waitFor();
+  await button(page, "No rule broken").waitFor();
+});
+
+flow("a long member id has a short label, and is whole when its peer is selected", async (page) => {
+  const id = "10276657743932975437";
+  await drop(page, { ids: `{"at":0,"peer":${id},"do":"state","term":1,"role":"leader"}` });
+  await shown(page, "ids");
+  await page.locator(".stage .number", { hasText: /^…437$/ }).waitFor();
+  await page.getByRole("rowheader", { name: "…437" }).click();
+  await page.getByRole("heading", { name: id }).waitFor();
 });
 
 flow("the output of a test leads to a lesson, recorded or pasted", async (page) => {

@@ -56,7 +56,7 @@ texts! {
     word_clock_stopped { "Clock stands" "时钟停走" }
     word_clock_slow { "Clock slow" "时钟偏慢" }
     word_clock_fast { "Clock fast" "时钟偏快" }
-    voted_for(id: u64) { "voted for {id}" "投给了 {id}" }
+    voted_for(id: &str) { "voted for {id}" "投给了 {id}" }
     last_write(text: &str) { "last: {text}" "最新：{text}" }
     client { "Client" "客户端" }
     messages_on_their_way { "Messages on their way" "在途消息" }

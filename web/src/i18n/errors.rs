@@ -162,6 +162,7 @@ impl InWords for TextError {
             }
             Self::Utf16 => say!(lang, "{self}", "它不是文本：有 UTF-16 字符不完整；请另存为 UTF-8"),
             Self::Utf32 => say!(lang, "{self}", "这里不读 UTF-32 文本；请另存为 UTF-8"),
+            Self::Packed(format) => say!(lang, "{self}", "它是压缩文件（{format}）；请先解压"),
         }
     }
 }

@@ -1,5 +1,6 @@
 //! The tool "Your Raft", and the notices about recordings. In the steps and hints, braces mark code.
 
+use raft_sim::internal::{event_names, placeholder_names};
 use raft_sim::recording::import::{PatternError, PatternProblem};
 use raft_sim::recording::{EVENTS_MAX, PEERS_MAX, Problem, RecordingError, VERSION};
 
@@ -95,6 +96,21 @@ texts! {
         "Copy a line of your log, and replace what changes by {time}, {peer}, {term} or {*}. After =>, say what it means: state, send, receive, log, apply, crash or start."
         "复制一行日志，把会变化的部分换成 {time}、{peer}、{term} 或 {*}。在 => 之后写出含义：state、send、receive、log、apply、crash 或 start。"
     }
+    proposal_lead {
+        "These patterns are guessed from your log. Each line below shows what it is taken to mean. Correct a pattern, or press + to add one."
+        "这些模式是根据你的日志猜测的。下面每一行都注明了它被理解成什么。可以修改模式，或按 + 添加模式。"
+    }
+    paste_log { "Paste a log here" "把日志粘贴到这里" }
+    paste_log_lead {
+        "Paste what your Raft prints, or choose the file. The page guesses what the lines mean, and draws the run."
+        "粘贴你的 Raft 打印的内容，或选择日志文件。页面会猜测各行的含义，并画出运行过程。"
+    }
+    propose_patterns { "Guess patterns" "猜测模式" }
+    nothing_proposed {
+        "No patterns can be guessed from this log. Press + beside a line, and say what it means."
+        "无法从这份日志猜出模式。请按某一行旁边的 +，并写出它的含义。"
+    }
+    add_pattern { "Add a pattern for this line" "为这一行添加模式" }
     choose_log { "Choose a log or patterns" "选择日志或模式文件" }
     save_patterns { "Save the patterns" "保存模式" }
     play_log { "Play the log" "播放日志" }
@@ -200,17 +216,22 @@ impl InWords for PatternError {
                 "模式的第 {line} 行：请依次写出一行日志、=> 和事件（如 state）"
             ),
             PatternProblem::Placeholder(name) => {
+                let names = placeholder_names();
                 say!(
                     lang,
                     "{self}",
-                    "模式的第 {line} 行：没有占位符 {{{name}}}；{{*}} 表示任意文本"
+                    "模式的第 {line} 行：没有占位符 {{{name}}}；可用的有 {names}（任意文本）"
                 )
             }
             PatternProblem::Event(name) => {
-                say!(lang, "{self}", "模式的第 {line} 行：没有事件 {name}")
+                let names = event_names();
+                say!(lang, "{self}", "模式的第 {line} 行：没有事件 {name}；可用的有 {names}")
             }
             PatternProblem::Field(word) => {
                 say!(lang, "{self}", "模式的第 {line} 行：{word} 没有设置此事件的任何字段")
+            }
+            PatternProblem::OtherField { word, fields } => {
+                say!(lang, "{self}", "模式的第 {line} 行：{word} 不是此事件的字段；它有 {fields}")
             }
             PatternProblem::Missing(name) => {
                 say!(lang, "{self}", "模式的第 {line} 行：此事件需要 {{{name}}}")

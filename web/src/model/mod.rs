@@ -4,6 +4,7 @@ pub mod entry_text;
 pub mod first_run;
 pub mod narration;
 pub mod peer_history;
+pub mod peer_label;
 pub mod playback;
 pub(crate) mod ptr_eq;
 pub mod request_keys;

@@ -2,6 +2,7 @@
 
 use yew::prelude::*;
 
+use crate::model::peer_label::peer_label;
 use crate::widgets::term_class;
 
 /// The SVG path of the heart that marks a heartbeat, centred on the origin.
@@ -48,6 +49,8 @@ pub(crate) fn small_peer(
     look: SmallPeer,
     (id, term, wrong): (Option<u64>, u64, bool),
 ) -> Html {
+    let label = id.map(peer_label);
+    let size = if id > Some(99) { radius * 3 / 5 } else { radius };
     html! {
         <g class={classes!("peer", look.class(), term_class(term))} transform={format!("translate({x} {y})")}>
             if wrong { <circle class="wrong" r={(radius + 5).to_string()} /> }
@@ -59,8 +62,10 @@ pub(crate) fn small_peer(
             } else {
                 <circle class="body" r={radius.to_string()} />
             }
-            if let Some(id) = id {
-                <text class="number" y={(radius / 3).to_string()} font-size={(radius + 1).to_string()}>{ id }</text>
+            if let Some(label) = label {
+                <text class="number" y={(size / 3).to_string()} font-size={(size + 1).to_string()}>
+                    { label }
+                </text>
             }
             if look == SmallPeer::Leader && radius > 8 {
                 <path

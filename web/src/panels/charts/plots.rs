@@ -10,6 +10,7 @@ use super::model::{COLUMNS, ChartsView, Rates, Series, to_f64};
 use super::numbers::message_kind_name;
 use crate::i18n::Lang;
 use crate::model::peer_history::TimeSpanKind;
+use crate::model::peer_label::peer_label;
 use crate::model::ptr_eq::PtrEq;
 use crate::widgets::canvas::hue_of;
 use crate::widgets::{TERM_CLASSES, term_class};
@@ -158,7 +159,9 @@ pub(super) fn Leaders(props: &PlotProps) -> Html {
         <>
             <svg class="scale peers-scale" aria-hidden="true">
                 { for view.lanes.iter().enumerate().map(|(at, peer)| html! {
-                    <text key={*peer} y={format!("{:.1}%", middle(at))} dy="4.2">{ peer }</text>
+                    <text key={*peer} y={format!("{:.1}%", middle(at))} dy="4.2">
+                        { peer_label(*peer) }
+                    </text>
                 }) }
             </svg>
             <svg class="plot" viewBox="0 0 1000 100" preserveAspectRatio="none" aria-hidden="true">

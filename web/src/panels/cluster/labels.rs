@@ -7,6 +7,7 @@ use super::geometry::{Layout, Point, tenths, text_width};
 use super::model::{DiskTrouble, LABELLED, PeerStatus, PeerView, Trouble};
 use super::peer::has_votes_below;
 use crate::i18n::{Lang, capital};
+use crate::model::peer_label::peer_label;
 
 pub(super) fn labels(peers: &[PeerView], layout: &Layout, lang: Lang) -> Html {
     html! { <g aria-hidden="true">{ for peers.iter().map(|peer| label(peer, layout, lang)) }</g> }
@@ -85,7 +86,7 @@ fn word(peer: &PeerView, lang: Lang) -> (String, bool) {
     let strong = peer.power != PeerStatus::Up || peer.leads() || peer.campaigns();
     if let Some(vote) = peer.vote.filter(|vote| !strong && peer.leader == 0 && *vote != peer.number)
     {
-        return (capital(lang.voted_for(vote)), false);
+        return (capital(lang.voted_for(&peer_label(vote))), false);
     }
     (peer.role_label(lang), strong)
 }

@@ -6,6 +6,7 @@ use super::geometry::{CLIENT, Layout, Point, tenths};
 use super::message_icon::CROWN;
 use super::model::{Member, PeerStatus, PeerView, Trouble};
 use crate::i18n::Lang;
+use crate::model::peer_label::peer_label;
 use crate::model::ptr_eq::PtrEq;
 use crate::ui::{Selection, UiAction};
 use crate::widgets::actions::press_or_click;
@@ -144,6 +145,8 @@ fn numbers(view: &PeerView, radius: f64, reduced_motion: bool, lang: Lang) -> Ht
         (false, true) => (0.56, -1.0, 13.0),
         (false, false) => (0.56, 3.0, 20.0),
     };
+    let label = peer_label(view.number);
+    let size = if label.len() > 2 { size * 0.8 } else { size };
     let under = match view.power {
         PeerStatus::Up if view.known_term().is_none() => {
             if tight { "t ?" } else { lang.term_unknown() }.into()
@@ -154,7 +157,7 @@ fn numbers(view: &PeerView, radius: f64, reduced_motion: bool, lang: Lang) -> Ht
     };
     html! {
         <>
-            <text class="number" y={tenths(up)} font-size={tenths(radius * size)}>{ view.number }</text>
+            <text class="number" y={tenths(up)} font-size={tenths(radius * size)}>{ label }</text>
             <text class="term-number" y={tenths(down)}>{ under }</text>
             if reduced_motion && view.power == PeerStatus::Up && !view.leads() && view.recorded.is_none() {
                 <text class="ticks" x={tenths(radius + 14.0)} y={tenths(-radius * 0.6)}>

@@ -2,6 +2,7 @@
 
 use raft_core::StateRole;
 use raft_sim::World;
+use raft_sim::internal::is_arrival_assumed;
 use raft_sim::recording::{RecordedPeer, Recording, Vote};
 use raft_sim::timeline::Timeline;
 
@@ -72,11 +73,16 @@ fn message(timeline: &Timeline, recording: &Recording, id: u64, lang: Lang) -> O
         line =
             if line.is_empty() { request } else { format!("{} {request}", lang.with_stop(&line)) };
     }
+    let arrival = match arrives {
+        _ if is_arrival_assumed(recording, id) => lang.not_recorded().into(),
+        Some(at_us) => time(at_us),
+        None => lang.never_received().into(),
+    };
     let facts = vec![
         (lang.fact_from(), lang.peer(from)),
         (lang.fact_to(), lang.peer(message.to)),
         (lang.fact_sent(), time(flight.sent_us)),
-        (lang.fact_arrives(), arrives.map_or_else(|| lang.never_received().into(), time)),
+        (lang.fact_arrives(), arrival),
     ];
     Some(AboutView {
         title: message.title(lang.into()),

@@ -10,6 +10,7 @@ use super::model::{Arrow, DiagramView, Interval};
 use super::way::{ClientMessage, Topic};
 use crate::i18n::Lang;
 use crate::model::peer_history::{TimeSpan, TimeSpanKind};
+use crate::model::peer_label::peer_label;
 use crate::widgets::icon::Icon;
 use crate::widgets::term_class;
 
@@ -70,10 +71,11 @@ pub(super) fn picture(view: &DiagramView, (width, height): (f64, f64), lang: Lan
             </g>
             { for view.numbers.iter().enumerate().map(|(at, peer)| html! {
                 <text
-                    key={format!("peer {peer}")} class="lane-name" x={f(layout.left * 0.4)}
+                    key={format!("peer {peer}")} x={f(layout.left * 0.4)}
                     y={f(layout.y(at) + 5.0)}
+                    class={classes!("lane-name", (*peer > 99).then_some("long"))}
                 >
-                    { peer }
+                    { peer_label(*peer) }
                 </text>
             }) }
             if view.has_clients { { client_sign(&layout) } }

@@ -12,6 +12,7 @@ use yew::prelude::*;
 use self::entries::Entries;
 use self::model::{Cell, Copies, LogRow, LogView};
 use crate::i18n::Lang;
+use crate::model::peer_label::{hidden_number, peer_label};
 use crate::model::ptr_eq::PtrEq;
 use crate::ui::{PanelProps, Selection, UiAction, use_view};
 use crate::widgets::canvas::{ElementSize, use_element_size};
@@ -263,14 +264,15 @@ struct RowHeaderProps {
 fn RowHeader(props: &RowHeaderProps) -> Html {
     let RowHeaderProps { peer, number, up, marked, selected, leads, is_recorded, lang, .. } =
         *props;
+    let long = (number > 99).then_some("long");
     let down_hint = if is_recorded { lang.state_before_crash() } else { lang.lane_down() };
     html! {
         <button
-            class={classes!("who", selected.then_some("selected"), marked.then_some("marked"))}
-            role="rowheader" tabindex="-1"
+            class={classes!("who", long, selected.then_some("selected"), marked.then_some("marked"))}
+            role="rowheader" tabindex="-1" title={hidden_number(number)}
             onclick={props.on.reform(move |_| UiAction::Select(Selection::Peer(peer)))}
         >
-            { number }
+            { peer_label(number) }
             if let Some(term) = leads {
                 <span class={term_class(term)} title={lang.leader()}>{ crown() }</span>
             }

@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use raft_sim::internal::{draft_pattern, without_colours};
 use raft_sim::recording::import::{LineMeaning, Patterns};
 use yew::prelude::*;
 
@@ -10,7 +11,8 @@ use super::{YourRaftContext, button, link, text_area};
 use crate::i18n::Lang;
 use crate::model::entry_text::shortened;
 use crate::platform::files;
-use crate::session::RecordingAction;
+use crate::session::{RecordingAction, Session};
+use crate::ui::UiAction;
 
 /// The preview is updated after each key press, so its size is limited. These are the limits for
 /// the lines that are matched, the lines that are shown, and the characters per line.
@@ -26,7 +28,7 @@ const SAMPLE_PATTERNS: &str = "\
 /// The result of matching the patterns. It is cached, because the tool is redrawn in every frame.
 #[derive(Default)]
 pub(super) struct Preview {
-    log: Rc<str>,
+    log: Rc<[(String, String)]>,
     /// The inputs for which this preview was made, besides `log`: the text of the patterns, the
     /// language, and whether matching lines are hidden.
     settings: Option<(String, Lang, bool)>,
@@ -37,7 +39,14 @@ pub(super) struct Preview {
 }
 
 impl Preview {
-    fn update(&mut self, log: &Rc<str>, patterns: &str, lang: Lang, hides_understood: bool) {
+    fn update(
+        &mut self,
+        session: &Rc<Session>,
+        patterns: &str,
+        lang: Lang,
+        hides_understood: bool,
+    ) {
+        let log = &session.plain_log().files;
         let settings = Some((patterns.to_owned(), lang, hides_understood));
         if Rc::ptr_eq(&self.log, log) && self.settings == settings {
             return;
@@ -47,36 +56,50 @@ impl Preview {
         for error in patterns.errors() {
             self.errors.push(html! { <p class="problem">{ lang.reason(error) }</p> });
         }
-        for line in log.lines().filter(|line| !line.trim().is_empty()).take(LINES_TRIED) {
+        let lines = log.iter().flat_map(|(_, text)| text.lines());
+        for line in lines.filter(|line| !line.trim().is_empty()).take(LINES_TRIED) {
             let meaning = patterns.meaning(line);
             let is_understood = matches!(meaning, LineMeaning::Events(_));
             self.tried += 1;
             self.understood += usize::from(is_understood);
             if self.rows.len() < LINES_SHOWN && !(is_understood && hides_understood) {
-                self.rows.push(row(line, &meaning, lang));
+                self.rows.push(row(&without_colours(line), &meaning, session, lang));
             }
         }
     }
 }
 
-fn row(line: &str, meaning: &LineMeaning, lang: Lang) -> Html {
+fn row(line: &str, meaning: &LineMeaning, session: &Rc<Session>, lang: Lang) -> Html {
+    let add = (*meaning == LineMeaning::Unknown).then(|| {
+        let (session, line) = (Rc::clone(session), line.to_owned());
+        let onclick = Callback::from(move |_| {
+            // The new pattern comes first, so that the editor shows it.
+            let patterns = session.plain_log().patterns.unwrap_or_default();
+            session.set_patterns(format!("{}\n{patterns}", draft_pattern(&line)));
+        });
+        let label = lang.add_pattern();
+        html! { <button class="add" title={label} aria-label={label} {onclick}>{ "+" }</button> }
+    });
     let (class, meaning) = match meaning {
         LineMeaning::Unknown => ("unmatched", String::new()),
         LineMeaning::Events(events) => ("understood", format!("✓ {events}")),
         LineMeaning::Invalid(error) => ("problem", lang.reason(error)),
     };
-    html! { <li {class}>{ shortened(line, CHARACTERS_SHOWN) }<b>{ shortened(&meaning, CHARACTERS_SHOWN) }</b></li> }
+    let [line, meaning] = [line, &meaning].map(|text| shortened(text, CHARACTERS_SHOWN));
+    html! { <li {class}>{ for add }{ line }<b>{ meaning }</b></li> }
 }
 
 impl YourRaftContext<'_> {
     /// Returns two parts of the page: the button that opens the log as a recording, and the editor
     /// of patterns.
     pub(super) fn patterns(&self, preview: &mut Preview) -> (Html, Html) {
-        let (lang, session) = (self.panel.lang, Rc::clone(&self.panel.session));
+        let (lang, session) = (self.panel.lang, &self.panel.session);
         let log = session.plain_log();
         let patterns = log.patterns.unwrap_or_default();
-        preview.update(&log.text, &patterns, lang, self.choices.hides_understood);
-        let typed = Callback::from(move |patterns| session.set_patterns(patterns));
+        preview.update(session, &patterns, lang, self.choices.hides_understood);
+        let has_log = !log.files.is_empty();
+        let (pasted, typed) = self.inputs(has_log);
+        let paste = text_area(lang.paste_log(), lang.paste_log(), String::new(), &pasted);
         let editor = text_area(lang.patterns_label(), SAMPLE_PATTERNS, patterns.clone(), &typed);
         let save = Callback::from(move |_| {
             files::save_bytes("raft.patterns", patterns.as_bytes());
@@ -88,20 +111,50 @@ impl YourRaftContext<'_> {
                 { lang.play_log() }
             </button>
         };
+        let propose = self.does(RecordingAction::ProposePatterns);
         let body = html! {
             <div class="patterns">
-                <p>{ lang.patterns_lead() }</p>
+                if !has_log { <p>{ lang.paste_log_lead() }</p> }
+                <div class={classes!("paste", has_log.then_some("another"))}>{ paste }</div>
+                <p>{ if log.is_proposal { lang.proposal_lead() } else { lang.patterns_lead() } }</p>
                 { editor }
                 <div role="status">{ for preview.errors.clone() }</div>
                 <div class="acts">
                     { self.file_button("soft", lang.choose_log()) }
                     { button("soft", lang.save_patterns(), save) }
+                    if has_log && !log.is_proposal {
+                        { button("soft", lang.propose_patterns(), propose) }
+                    }
                     { link("link", lang.read_manual(), "blob/main/docs/other-rafts.md#plain-logs") }
                 </div>
-                if preview.tried > 0 { { self.lines(&log.name, preview) } }
+                if let Some((name, _)) = log.files.first() { { self.lines(name, preview) } }
             </div>
         };
         (open, body)
+    }
+
+    /// The callbacks of the field for a log and of the editor. Without a log, the editor takes one,
+    /// too.
+    fn inputs(&self, has_log: bool) -> (Callback<String>, Callback<String>) {
+        let session = Rc::clone(&self.panel.session);
+        let pasted =
+            self.panel.on.reform(|text| UiAction::Recordings(RecordingAction::OpenPasted(text)));
+        let open_pasted = pasted.clone();
+        let typed = Callback::from(move |text: String| {
+            let is_log = !has_log && !text.contains("{peer}") && text.trim().lines().count() > 1;
+            if is_log && !text.starts_with('#') {
+                open_pasted.emit(text);
+            } else {
+                session.set_patterns(text);
+            }
+        });
+        // A key that is pressed in this field must not replace the log.
+        let pasted = Callback::from(move |text: String| {
+            if text.trim().contains(' ') {
+                pasted.emit(text);
+            }
+        });
+        (pasted, typed)
     }
 
     fn lines(&self, name: &str, preview: &Preview) -> Html {

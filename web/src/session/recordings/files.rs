@@ -1,14 +1,15 @@
 //! Reads recordings, etcd's traces, plain logs and their patterns from files.
 
 use std::collections::BTreeMap;
-use std::rc::Rc;
 
+use raft_sim::internal::{Run, runs_in, translate_logs};
 use raft_sim::recording::Recording;
 use raft_sim::recording::import::{self, Patterns};
 use raft_sim::{Moment, SharedRun, text};
 use web_sys::{Blob, File};
 
 use super::notice::{RecordingNotice, Refusal};
+use super::plain_log::PlainLog;
 use super::{EXAMPLE, Session};
 use crate::platform::files::{self, ReadError};
 use crate::platform::wait;
@@ -23,93 +24,65 @@ const LONG_BYTES: f64 = 2e6;
 const DRAW_MS: i32 = 50;
 /// The file of the example recording, beside `index.html`.
 const EXAMPLE_FILE: &str = "example-recording.jsonl";
-/// The key of the patterns in localStorage.
-const PATTERNS: &str = "raft-playground-patterns";
-
-/// A log that is not a recording, and the patterns that the user writes for it.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct PlainLog {
-    pub(crate) name: String,
-    pub(crate) text: Rc<str>,
-    /// None until the user has written or loaded patterns.
-    pub(crate) patterns: Option<String>,
-}
+/// The name of a text that was pasted.
+const PASTED: &str = "pasted.log";
 
 /// The name and the text of a file.
-type TextFile = (String, String);
+pub(super) type TextFile = (String, String);
 
 impl Session {
-    pub(crate) fn plain_log(&self) -> PlainLog {
-        let mut log = self.recordings.log.borrow_mut();
-        if log.patterns.is_none() {
-            log.patterns = local_storage().and_then(|storage| storage.get_item(PATTERNS).ok()?);
-        }
-        log.clone()
-    }
-
-    pub(crate) fn set_patterns(&self, patterns: String) {
-        if let Some(storage) = local_storage() {
-            // If saving fails, the patterns stay until the tab closes. The user can still save them
-            // as a file.
-            let _ = storage.set_item(PATTERNS, &patterns);
-        }
-        self.recordings.log.borrow_mut().patterns = Some(patterns);
-        self.mark_changed();
-    }
-
-    /// Replaces the patterns by `text`. Keeps the earlier patterns as comments, because the user
-    /// may have no other copy.
-    fn load_patterns(&self, mut text: String) {
-        for old in self.plain_log().patterns.unwrap_or_default().lines() {
-            let old = old.trim_start_matches("# ");
-            if !text.contains(old) {
-                text += &format!("\n# {old}");
-            }
-        }
-        self.set_patterns(text);
-    }
-
     pub(super) async fn open_files(&self, files: &[File]) {
-        let (mut recordings, mut logs) = (Vec::new(), Vec::new());
+        let mut texts = Vec::new();
         for file in files {
             match self.read_text(file).await {
-                Ok(text) if import::is_recording(&text) => recordings.push((file.name(), text)),
-                Ok(text) if Patterns::is_file(&text) => {
-                    self.load_patterns(text);
-                    self.show_tool("patterns");
-                }
-                Ok(text) if let Ok(shared) = SharedRun::from_file(text.as_bytes()) => {
-                    // The Share dialog saved this file, so open it as a run. Ignore the result,
-                    // because `from_file` has already checked the scenario.
-                    let _ = self.open_shared(&shared);
-                }
-                Ok(text) => logs.push((file.name(), text)),
+                Ok(text) => texts.push((file.name(), text)),
                 Err(why) => self.tell(RecordingNotice::Refused(file.name(), why)),
             }
         }
-        if let Some((name, text)) = joined(&logs) {
-            let patterns = self.plain_log().patterns;
-            self.recordings.log.replace(PlainLog { name, text: text.into(), patterns });
+        self.open_texts(texts).await;
+    }
+
+    pub(super) async fn open_pasted(&self, text: String) {
+        self.open_texts(vec![(PASTED.into(), text)]).await;
+    }
+
+    async fn open_texts(&self, texts: Vec<TextFile>) {
+        let (mut recordings, mut logs) = (Vec::new(), Vec::new());
+        for (name, text) in texts {
+            if import::is_recording(&text) {
+                recordings.push((name, text));
+            } else if Patterns::is_file(&text) {
+                self.load_patterns(text);
+                self.show_tool("patterns");
+            } else if let Ok(shared) = SharedRun::from_file(text.as_bytes()) {
+                // The Share dialog saved this file, so open it as a run. Ignore the result,
+                // because `from_file` has already checked the scenario.
+                let _ = self.open_shared(&shared);
+            } else {
+                logs.push((name, text));
+            }
+        }
+        if !logs.is_empty() {
+            if self.set_logs(logs) {
+                self.open_log().await;
+            }
             self.show_tool("patterns");
         }
-        let texts: Vec<&str> = recordings.iter().map(|(_, text)| text.as_str()).collect();
-        if import::are_parts(&texts) {
-            recordings = joined(&recordings).into_iter().collect();
-        }
-        self.add_recordings(recordings).await;
+        self.add_recordings(runs_in(&borrowed(&recordings))).await;
     }
 
     pub(super) async fn open_log(&self) {
-        let PlainLog { name, text, patterns } = self.plain_log();
-        let lines = Patterns::read(&patterns.unwrap_or_default()).translate(&text);
-        self.add_recordings(vec![(name, lines)]).await;
+        let PlainLog { files, patterns, .. } = self.plain_log();
+        let patterns = Patterns::read(&patterns.unwrap_or_default());
+        self.add_recordings(translate_logs(&patterns, &borrowed(&files))).await;
     }
 
     /// Stores all recordings. Shows the first failed recording, or else the first recording.
-    async fn add_recordings(&self, files: Vec<TextFile>) {
-        let (added_ms, are_several) = (unix_time_ms(), files.len() > 1);
+    async fn add_recordings(&self, runs: Vec<Run>) {
+        let (added_ms, are_several) = (unix_time_ms(), runs.len() > 1);
         let mut first: Option<(StoredRecording, Recording)> = None;
-        for (name, text) in files {
+        for Run { files, text } in runs {
+            let name = files.into_iter().next().unwrap_or_default();
             match parse(&name, &text, added_ms) {
                 Ok((stored, recording)) => {
                     self.keep_recording(&stored).await;
@@ -196,16 +169,6 @@ fn parse(name: &str, text: &str, added_ms: u64) -> Result<(StoredRecording, Reco
     Ok((stored, recording))
 }
 
-/// Concatenates the texts. The result has the name of the first file.
-fn joined(files: &[TextFile]) -> Option<TextFile> {
-    let mut all = String::new();
-    for (_, text) in files {
-        all += text.trim_end();
-        all.push('\n');
-    }
-    Some((files.first()?.0.clone(), all))
-}
-
-fn local_storage() -> Option<web_sys::Storage> {
-    web_sys::window()?.local_storage().ok()?
+pub(super) fn borrowed(files: &[TextFile]) -> Vec<(&str, &str)> {
+    files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect()
 }

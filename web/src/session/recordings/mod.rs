@@ -5,19 +5,21 @@
 
 mod files;
 mod notice;
+mod plain_log;
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use raft_sim::Moment;
+use raft_sim::internal::doubts_about;
 use raft_sim::recording::Recording;
+use raft_sim::{Moment, TextStyle};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
 
-use self::files::PlainLog;
 pub(crate) use self::notice::RecordingNotice;
+use self::plain_log::PlainLog;
 use super::{NoticeKind, OpenOptions, Session};
 use crate::model::first_run::first_run;
 use crate::model::simulation::Simulation;
@@ -35,10 +37,14 @@ pub(crate) enum RecordingAction {
     List,
     /// Open files that the user has chosen or dropped.
     OpenFiles(Vec<File>),
+    /// Open a log or a recording that the user has pasted.
+    OpenPasted(String),
     /// Open the recording with this id.
     Open(String, Option<Moment>),
     /// Convert the plain log with the user's patterns, and open the result.
     OpenLog,
+    /// Guess patterns for the plain log.
+    ProposePatterns,
     /// Download the recorder's source file from this path of the site.
     SaveRecorder(&'static str),
     Delete(String),
@@ -130,6 +136,9 @@ impl Session {
         match action {
             RecordingAction::List => self.load_recordings().await,
             RecordingAction::OpenFiles(files) => self.open_files(&files).await,
+            RecordingAction::OpenPasted(text) => self.open_pasted(text).await,
+            RecordingAction::ProposePatterns if self.propose_patterns() => {}
+            RecordingAction::ProposePatterns => self.tell(RecordingNotice::NothingProposed),
             RecordingAction::Open(id, moment) => self.open_recording(&id, moment).await,
             RecordingAction::OpenLog => self.open_log().await,
             RecordingAction::SaveRecorder(path) => self.save_recorder(path).await,
@@ -188,6 +197,8 @@ impl Session {
     /// whole run.
     fn show_recording(&self, stored: StoredRecording, recording: Recording, at: Option<Moment>) {
         let problems = recording.problems().to_vec();
+        let doubts =
+            [TextStyle::English, TextStyle::Chinese].map(|style| doubts_about(&recording, style));
         let end = recording.end();
         self.recordings.open_at.set(at.or(recording.header().open_at));
         self.saved_cluster.detach();
@@ -197,6 +208,9 @@ impl Session {
         self.notices.borrow_mut().retain(|notice| !notice.kind.is_about_run());
         if !problems.is_empty() {
             self.tell(RecordingNotice::Damaged(problems));
+        }
+        if !doubts[0].is_empty() {
+            self.tell(RecordingNotice::Doubts(doubts));
         }
         self.finish_seek();
     }

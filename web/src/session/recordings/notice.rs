@@ -15,6 +15,9 @@ pub(crate) enum RecordingNotice {
     Refused(String, Refusal),
     /// The problems of the recording that is shown.
     Damaged(Vec<Problem>),
+    /// Where the patterns of the shown plain log may mislead, in English and in Chinese.
+    Doubts([Vec<String>; 2]),
+    NothingProposed,
     NotSaved(OpenError),
     NotDeleted,
     /// The URL names a recording that this browser does not have.
@@ -36,7 +39,7 @@ impl RecordingNotice {
     /// Returns true if the notice is about the shown recording. Such a notice is removed when
     /// another run is shown.
     pub(super) fn is_about_shown(&self) -> bool {
-        matches!(self, Self::Damaged(..))
+        matches!(self, Self::Damaged(..) | Self::Doubts(..))
     }
 
     pub(crate) fn text(&self, lang: Lang) -> String {
@@ -47,6 +50,11 @@ impl RecordingNotice {
                 let parts: Vec<String> = problems.iter().map(|it| lang.reason(it)).collect();
                 lang.recording_damaged(&parts.join(lang.semicolon()))
             }
+            Self::Doubts([english, chinese]) => match lang {
+                Lang::En => english.join(" "),
+                Lang::Zh => chinese.concat(),
+            },
+            Self::NothingProposed => lang.nothing_proposed().into(),
             Self::NotSaved(OpenError::Full) => lang.recording_not_saved(lang.no_room_to_save()),
             Self::NotSaved(_) => lang.recording_not_saved(lang.saving_refused()),
             Self::NotDeleted => lang.recording_not_deleted().into(),

@@ -1,0 +1,99 @@
+//! The plain log that the user has opened, and its patterns.
+
+use std::rc::Rc;
+
+use raft_sim::internal::{is_proposal_comment, propose_patterns};
+use raft_sim::recording::import::{LineMeaning, Patterns};
+
+use super::Session;
+use super::files::{TextFile, borrowed};
+
+/// The key of the patterns in localStorage.
+const PATTERNS: &str = "raft-playground-patterns";
+/// The user's patterns fit a new log if they understand one of its first lines.
+const LINES_TRIED: usize = 3_000;
+
+/// Logs that are not recordings, and the patterns for them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct PlainLog {
+    pub(crate) files: Rc<[TextFile]>,
+    /// None until there are written, loaded or proposed patterns.
+    pub(crate) patterns: Option<String>,
+    /// True while the patterns are a proposal that the user has not changed.
+    pub(crate) is_proposal: bool,
+}
+
+impl Session {
+    pub(crate) fn plain_log(&self) -> PlainLog {
+        let mut log = self.recordings.log.borrow_mut();
+        if log.patterns.is_none() {
+            log.patterns = saved_patterns();
+        }
+        log.clone()
+    }
+
+    pub(crate) fn set_patterns(&self, patterns: String) {
+        if let Some(storage) = local_storage() {
+            // If saving fails, the patterns stay until the tab closes. The user can still save them
+            // as a file.
+            let _ = storage.set_item(PATTERNS, &patterns);
+        }
+        let mut log = self.recordings.log.borrow_mut();
+        (log.patterns, log.is_proposal) = (Some(patterns), false);
+        drop(log);
+        self.mark_changed();
+    }
+
+    pub(super) fn load_patterns(&self, text: String) {
+        self.set_patterns(with_comments(text, &self.own_patterns()));
+    }
+
+    /// Takes new logs. Returns true if the user has no patterns for them, and some were proposed.
+    pub(super) fn set_logs(&self, files: Vec<TextFile>) -> bool {
+        let own = self.own_patterns();
+        let patterns = Patterns::read(&own);
+        let mut lines = files.iter().flat_map(|(_, text)| text.lines()).take(LINES_TRIED);
+        let fit = lines.any(|line| match patterns.meaning(line) {
+            LineMeaning::Events(events) => events != "case",
+            _ => false,
+        });
+        let log = PlainLog { files: files.into(), patterns: Some(own), is_proposal: false };
+        self.recordings.log.replace(log);
+        !fit && self.propose_patterns()
+    }
+
+    /// Guesses patterns for the logs, and returns true if there are any. They are saved only when
+    /// the user changes them.
+    pub(super) fn propose_patterns(&self) -> bool {
+        let PlainLog { files, .. } = self.plain_log();
+        let Some(proposal) = propose_patterns(&borrowed(&files)) else { return false };
+        let patterns = Some(with_comments(proposal, &self.own_patterns()));
+        self.recordings.log.replace(PlainLog { files, patterns, is_proposal: true });
+        true
+    }
+
+    /// The patterns that the user has written or loaded.
+    fn own_patterns(&self) -> String {
+        let PlainLog { patterns, is_proposal, .. } = self.plain_log();
+        if is_proposal { saved_patterns() } else { patterns }.unwrap_or_default()
+    }
+}
+
+/// Keeps the earlier patterns as comments, because the user may have no other copy.
+fn with_comments(mut text: String, earlier: &str) -> String {
+    for old in earlier.lines().filter(|line| !is_proposal_comment(line)) {
+        let old = old.trim_start_matches("# ");
+        if !text.contains(old) {
+            text += &format!("\n# {old}");
+        }
+    }
+    text
+}
+
+fn saved_patterns() -> Option<String> {
+    local_storage()?.get_item(PATTERNS).ok()?
+}
+
+fn local_storage() -> Option<web_sys::Storage> {
+    web_sys::window()?.local_storage().ok()?
+}
