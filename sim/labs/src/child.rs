@@ -41,7 +41,10 @@ impl ChildProgram {
     /// Go is missing or too old, the lab lacks a part of its skeleton, or it does not compile.
     pub fn build(lab: &Lab) -> Result<Self> {
         let fields = FieldNames::of(lab)?;
-        let needed = if lab.course == Course::TinyKv { tinykv::GO } else { mit::GO };
+        let needed = match lab.course {
+            Course::Mit | Course::Mit2025 => mit::GO,
+            Course::TinyKv => tinykv::GO,
+        };
         let go = Go::find_in(&lab.root, needed)?;
         marks::with_or_without(|marks| {
             let mut overlay = Overlay::new(lab)?;

@@ -7,6 +7,8 @@ use raft_core::{EntryId, StateRole};
 
 use super::{Action, Entry, RecordedLog, State, Vote};
 
+const LOGS_UNREAD: &str = "Recorder: logs are not read after";
+
 /// A peer at one moment of a recording.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RecordedPeer {
@@ -56,6 +58,18 @@ impl RecordedPeer {
     /// Forgets everything for the next case of a test. A peer that was down will count as restarted.
     pub(crate) fn begin_case(&mut self) {
         *self = Self { has_run: self.is_down, ..Self::default() };
+    }
+
+    /// Follows a line without a peer. After a recorder has given up on the logs, the entries that
+    /// it has written may be outdated.
+    pub(super) fn follow_cluster(&mut self, action: &Action) {
+        match action {
+            Action::Case => *self = Self::default(),
+            Action::Note { text } if text.starts_with(LOGS_UNREAD) => {
+                (self.log, self.state.commit) = (RecordedLog::default(), None);
+            }
+            _ => {}
+        }
     }
 
     /// Follows one of the peer's lines, and adds its effects to `seen`.

@@ -140,7 +140,8 @@ impl Subject {
                 differs(state.vote, old.vote) || differs(state.term, old.term)
             }
             (Self::Vote, Action::Send { message, .. }) => {
-                message.kind == MessageType::VoteResponse && message.reject == Some(false)
+                message.kind == MessageType::Vote
+                    || message.kind == MessageType::VoteResponse && message.reject == Some(false)
             }
             (Self::Entry(index), Action::Log { after, .. }) => *after < index,
             (Self::Applied(wanted), Action::Apply { index, snapshot, .. }) => {
@@ -181,7 +182,7 @@ impl Recording {
             if action.peer() != Some(number) {
                 continue;
             }
-            // An answer without a source must not hide the line that set the vote.
+            // A message without a source must not hide the line that set the vote.
             let is_silent = matches!((subject, action), (Subject::Vote, Action::Send { .. }))
                 && self.sources[line].is_none();
             if subject.is_changed_by(action, state) && !is_silent {

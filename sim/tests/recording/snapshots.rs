@@ -94,3 +94,9 @@ fn snapshots_that_are_made_installed_and_loaded_count_apart() {
         (1, 1, 1, 1)
     );
 }
+
+#[test]
+fn logs_that_the_recorder_has_given_up_accuse_nobody() {
+    let note = r"- note text='Recorder:\u0020logs\u0020are\u0020not\u0020read\u0020after'";
+    tells_apart(LeaderLacksEntry, "? | 2 state term=2 role='leader'", "", note);
+}

@@ -189,8 +189,8 @@ pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, bool) {
                 checks = Checks::default();
                 skips = is_staged(&recording.events[recording.lines_of(event).end..]);
                 has_skipped |= skips;
-                peers.fill(RecordedPeer::default());
             }
+            peers.iter_mut().for_each(|peer| peer.follow_cluster(&lines[0].action));
             if !skips {
                 progress::check_deadline(event, &checks.applies, &peers, &mut findings);
             }

@@ -74,10 +74,10 @@ impl<'a> Window<'a> {
             if self.before_grace.is_empty() && event.at_us + GRACE_US > self.until_us {
                 self.before_grace = self.at_end.clone();
             }
-            if event.action == Action::Case {
-                self.at_end.fill(RecordedPeer::default());
-            }
-            let Some(peer) = event.action.peer() else { continue };
+            let Some(peer) = event.action.peer() else {
+                self.at_end.iter_mut().for_each(|peer| peer.follow_cluster(&event.action));
+                continue;
+            };
             let state = &mut self.at_end[position(recording.id_of(peer))];
             state.follow(&event.action, &mut seen);
             let counts = line >= self.lines.start && self.peers.contains(&peer);

@@ -54,6 +54,7 @@ type Cluster struct {
 func NewCluster(peers int) *Cluster {
 	c := &Cluster{}
 	c.cluster = recNewCluster(&c.written, peers)
+	c.cluster.asksState = true
 	return c
 }
 

@@ -110,13 +110,14 @@ var (
 )
 
 type recCluster struct {
-	file     io.Writer
-	path     string
-	peers    map[int64]*recPeer // the latest life of each
-	notes    map[string]bool
-	count    int64 // of its peers
-	isDaemon bool
-	size     int // in bytes
+	file      io.Writer
+	path      string
+	peers     map[int64]*recPeer // the latest life of each
+	notes     map[string]bool
+	count     int64 // of its peers
+	asksState bool  // true if GetState tells terms and leaders
+	isDaemon  bool
+	size      int // in bytes
 }
 
 // recPeer is one life of a peer, from Make to Kill.
@@ -139,7 +140,6 @@ type recPeer struct {
 	snapshot     int64
 	entries      []recEntry // after the snapshot
 	hasLog       bool       // false until its first `log` line
-	logIsUnknown bool
 	lastApplied  int64
 	offered      map[int64]bool // snapshots that CondInstallSnapshot may have refused
 }
@@ -298,7 +298,7 @@ func (p *recPeer) read(raft reflect.Value) {
 	} {
 		if name := recGivenNames[part.key]; part.field == nil && name != "" {
 			p.cluster.note(fmt.Sprintf("the named field is missing: Raft has no `%s` of a type that fits `%s`.", name, part.key))
-		} else if part.field == nil && part.like != "" {
+		} else if part.field == nil && part.like != "" && !(p.cluster.asksState && (part.key == "term" || part.key == "role")) {
 			lines := "`" + part.key + " = NAME`"
 			if part.key == "log" {
 				lines += " and `entry.term = NAME`"
@@ -766,7 +766,7 @@ func (p *recPeer) learnFromNewPeer(vote int64) {
 
 // absoluteCommit allows for a Raft whose commit index counts from its snapshot.
 func (p *recPeer) absoluteCommit(commit int64) int64 {
-	if p.logIsUnknown || recRaft.commit == nil {
+	if recLayout.LogIsUnknown || recRaft.commit == nil {
 		return -1
 	} else if commit < 0 {
 		return 0
@@ -856,6 +856,7 @@ var recLayout struct {
 	OffsetIsFirst bool       // the log's offset begins as the index of the first entry
 	Offsets       []recField // the fields that may be the log's offset, if no name tells it
 	FoundOffset   recField
+	LogIsUnknown  bool // for all peers: another may get its first snapshot in a way that hides it
 }
 
 // A restarted daemon cannot learn the layout again, so it reads this file.
@@ -897,7 +898,7 @@ func (f recField) commitIndex(v reflect.Value) int64 {
 // logEvents returns the changes of snapshot and log.
 func (p *recPeer) logEvents(isLeader bool) (events []string) {
 	log := recRaft.log.in(p.raft)
-	if !log.IsValid() || p.logIsUnknown {
+	if !log.IsValid() || recLayout.LogIsUnknown {
 		return nil
 	}
 	fields := recFieldsOf(log.Type().Elem())
@@ -907,7 +908,8 @@ func (p *recPeer) logEvents(isLeader bool) (events []string) {
 	}
 	first, snapshot, ok := p.locate(log, fields)
 	if !ok {
-		p.logIsUnknown = true
+		recLayout.LogIsUnknown = true
+		p.cluster.saveLayout()
 		p.cluster.note("logs are not read after a snapshot, because no field of Raft is known to have the index of its last entry. " +
 			recHowToName + " `snapshot.index = NAME`.")
 		return nil
@@ -961,7 +963,10 @@ func (p *recPeer) locate(log reflect.Value, fields *recFields) (first, snapshot 
 	}
 	mayBeCut := !p.hasLog || int(first)+log.Len() <= len(p.entries) || p.handlers > 0
 	hasOffset := recRaft.snapshotIndex != nil || recLayout.FoundOffset != nil
-	if hasIndexes || hasOffset || !mayBeCut || !p.hasSnapshot() {
+	if hasIndexes || hasOffset {
+		return first, 0, true
+	} else if !mayBeCut || !p.hasSnapshot() {
+		p.ruleOutOffsets(log.Len())
 		return first, 0, true
 	}
 	if p.findOffset(log.Len()) {
@@ -971,7 +976,7 @@ func (p *recPeer) locate(log reflect.Value, fields *recFields) (first, snapshot 
 }
 
 // recNoOffset matches the numbers of a Raft that have another job than to be the offset of its log.
-var recNoOffset = regexp.MustCompile(`term|appl|commit|next|match|leader|vote|time|^me$|role|stat|dead|^last(log)?(index|idx)$`)
+var recNoOffset = regexp.MustCompile(`term|appl|commit|next|match|leader|vote|time|^me$|role|stat|dead`)
 
 // possibleOffsets lists the numbers that begin as an offset would.
 func (p *recPeer) possibleOffsets() (fields []recField) {
@@ -981,6 +986,20 @@ func (p *recPeer) possibleOffsets() (fields []recField) {
 		}
 	}
 	return fields
+}
+
+// ruleOutOffsets forgets the numbers that rise while the log is whole, such as its last index.
+func (p *recPeer) ruleOutOffsets(length int) {
+	var left []recField
+	for _, field := range recLayout.Offsets {
+		if length < len(p.entries) || field.index(p.raft) <= 1 {
+			left = append(left, field)
+		}
+	}
+	if len(left) < len(recLayout.Offsets) {
+		recLayout.Offsets = left
+		p.cluster.saveLayout()
+	}
 }
 
 // findOffset looks at the first snapshot for the number that has risen by the dropped entries.

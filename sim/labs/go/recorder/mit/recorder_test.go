@@ -43,8 +43,8 @@ func TestALogIsLocatedHoweverItIsKept(t *testing.T) {
 		log                     []entry
 	}
 	type unnamed struct {
-		currentTerm, rounds, gone int
-		log                       []entry
+		currentTerm, last, gone int
+		log                     []entry
 	}
 	for name, test := range map[string]struct{ start, full, compacted interface{} }{
 		"placeholder":      {named{0, 0, []entry{{}}}, named{2, 0, []entry{{}, a, b, c}}, named{2, 2, []entry{{Term: 1}, c}}},
@@ -52,7 +52,7 @@ func TestALogIsLocatedHoweverItIsKept(t *testing.T) {
 		"last entry stays": {named{0, 0, []entry{{}}}, named{2, 0, []entry{{}, a, b, c}}, named{2, 2, []entry{b, c}}},
 		"allocated early":  {named{0, 0, make([]entry, 9)}, named{2, 0, []entry{{}, a, b, c, {}}}, named{2, 2, []entry{b, c, {}}}},
 		"first index":      {first{0, 1, nil}, first{2, 1, []entry{a, b, c}}, first{2, 3, []entry{c}}},
-		"unknown name":     {unnamed{0, 0, 0, []entry{{}}}, unnamed{2, 7, 0, []entry{{}, a, b, c}}, unnamed{2, 8, 2, []entry{b, c}}},
+		"unknown name":     {unnamed{0, 0, 0, []entry{{}}}, unnamed{2, 3, 0, []entry{{}, a, b, c}}, unnamed{2, 3, 2, []entry{b, c}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			raft := reflect.New(reflect.TypeOf(test.start))
