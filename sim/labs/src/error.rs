@@ -66,7 +66,7 @@ pub enum Error {
     #[error("-run and -skip need a regular expression, such as 3B: {0}")]
     RunPattern(String),
     /// The value of `-run` selects no test.
-    #[error("no test of your Raft matches `{run}`. Tests of services on top of it cannot be recorded. {}", choices(.all))]
+    #[error("no test of your Raft matches `{run}`. Only the tests of the Raft lab can be recorded. {}", choices(.all))]
     NoTest {
         /// The value of `-run`.
         run: String,

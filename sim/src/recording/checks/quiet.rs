@@ -4,6 +4,8 @@
 //! line. So the network counts as healthy only while each message among the connected peers
 //! arrives, and arrives quickly.
 
+use raft_core::StateRole::{Candidate, Leader};
+
 use super::{Change, EventAtPeer, Findings};
 use crate::invariants::Evidence;
 use crate::invariants::evidence::Peers;
@@ -11,7 +13,9 @@ use crate::recording::connected::Connected;
 use crate::recording::{Action, Content, MessageType, Recording, Symptom};
 
 /// Peers that return with high terms can depose a leader or two, but not more.
-const LEADERS_MAX: u64 = 4;
+const LEADERS_MAX: u64 = 3;
+/// A leader may campaign once, if its timer runs out just as it wins.
+const OWN_CAMPAIGNS_MAX: u64 = 1;
 /// No Raft has an election timeout that is shorter than twice this time.
 const DELAY_US_MAX: u64 = 50_000;
 
@@ -22,6 +26,8 @@ pub(super) struct Quiet {
     /// The event of the latest fault.
     since: u64,
     leaders: u64,
+    /// The campaigns that a leader has begun itself.
+    own_campaigns: u64,
     /// The spans of time in which the recording has no hidden faults.
     without_hidden_faults: Vec<(u64, u64)>,
 }
@@ -41,7 +47,7 @@ impl Quiet {
             true => vec![(0, u64::MAX)],
         };
         let connected = Connected::new(&recording.header.peers);
-        Self { group: connected.group(), connected, since: 0, leaders: 0, without_hidden_faults }
+        Self { group: connected.group(), connected, since: 0, leaders: 0, own_campaigns: 0, without_hidden_faults }
     }
 
     /// Starts the count again if the event has a fault.
@@ -55,7 +61,7 @@ impl Quiet {
             let mut spans = self.without_hidden_faults.iter();
             let is_known = spans.any(|(from_us, to_us)| (*from_us..=*to_us).contains(&at_us));
             if is_network || !is_known || self.is_disturbance(recording, line) {
-                (self.since, self.leaders) = (event, 0);
+                (self.since, self.leaders, self.own_campaigns) = (event, 0, 0);
             }
         }
     }
@@ -82,12 +88,14 @@ impl Quiet {
     pub(super) fn check(&mut self, change: &Change<'_>, findings: &mut Findings<'_>) {
         let (recording, place) = (change.recording, change.place);
         let is_in_group = self.group.contains(&recording.number_of(place.id));
+        let roles = [change.before.role, change.peer.state.role];
+        self.own_campaigns += u64::from(is_in_group && roles == [Some(Leader), Some(Candidate)]);
         let Some(term) = change.won_term().filter(|_| is_in_group) else { return };
         self.leaders += 1;
-        if self.leaders == LEADERS_MAX + 1 {
+        if self.leaders > LEADERS_MAX || self.leaders > 2 && self.own_campaigns > OWN_CAMPAIGNS_MAX {
             let peers = Peers(self.group.iter().map(|peer| recording.id_of(*peer)).collect());
             let before = (EventAtPeer { event: self.since, id: 0 }, Evidence::Healthy { peers });
-            let now = Evidence::LeadsAfterOthers { peer: place.peer(), term, others: LEADERS_MAX };
+            let now = Evidence::LeadsAfterOthers { peer: place.peer(), term, others: self.leaders - 1 };
             findings.add(Symptom::EndlessElections, None, [before, (place, now)]);
         }
     }

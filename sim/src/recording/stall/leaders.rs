@@ -20,7 +20,8 @@ pub(super) fn row(window: &Window<'_>) -> StallRow {
         return window.row(Diagnosis::Unrecorded(Content::Roles), &[], &[]);
     }
     let ends: Vec<_> = becomes(Leader).filter_map(|win| end_of_term(window, win)).collect();
-    if ends.len() >= WINS_MAX {
+    let own = ends.iter().filter(|(end, _)| *end == Diagnosis::LeaderCampaigns).count();
+    if ends.len() >= WINS_MAX || own > 1 {
         let like = |one: Diagnosis| {
             ends.iter()
                 .filter(|(it, _)| std::mem::discriminant(it) == std::mem::discriminant(&one))
