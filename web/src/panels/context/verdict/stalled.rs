@@ -35,7 +35,7 @@ pub(super) fn Stalled(StalledProps { panel }: &StalledProps) -> Html {
         let choose = Callback::from(move |()| chosen.set(Some(number)));
         html! {
             <li class={classes!((number == at).then_some("chosen"))}>
-                { title(stall, row, number == at, choose, panel) }
+                { title(stall, row, number == at, &choose, panel) }
                 { ticks(stall, row, panel) }
             </li>
         }
@@ -46,7 +46,7 @@ pub(super) fn Stalled(StalledProps { panel }: &StalledProps) -> Html {
                 <h2>{ lang.why_stalled() }</h2>
                 <small>{ "0" }</small><small>{ recording.time(stall.until_us, lang.into()) }</small>
             </header>
-            <ol class="stall" onkeydown={move_focus}>{ for stall.rows.iter().enumerate().map(row) }</ol>
+            <ol class="stall" onkeydown={|event| move_focus(&event)}>{ for stall.rows.iter().enumerate().map(row) }</ol>
             { lens(&recording, stall, &stall.rows[at], copy_button(&recording, &copied, lang), panel) }
         </>
     }
@@ -57,7 +57,7 @@ fn title(
     stall: &Stall,
     row: &StallRow,
     is_chosen: bool,
-    choose: Callback<()>,
+    choose: &Callback<()>,
     panel: &PanelProps,
 ) -> Html {
     let (class, sign, status) = match row.diagnosis.status() {
@@ -78,7 +78,7 @@ fn title(
     }
 }
 
-fn move_focus(event: KeyboardEvent) {
+fn move_focus(event: &KeyboardEvent) {
     let item = event.target_dyn_into::<HtmlElement>().and_then(|button| button.parent_element());
     let other = match event.key().as_str() {
         "ArrowDown" => item.and_then(|item| item.next_element_sibling()),
