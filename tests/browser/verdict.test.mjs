@@ -45,6 +45,9 @@ test("a stalled run says why, quotes a line, and leads to the first refusal", as
   await page.getByText('reply.Note = "<b>no</b>"').first().click();
   await page.locator(".quote pre").getByText("before()").waitFor();
 
+  const ticks = await page.locator(".stall .chosen rect").evaluateAll((all) => all.map((it) => it.getBoundingClientRect().x));
+  assert.equal(new Set(ticks).size, 8, "each refusal has its own place on the time axis");
+
   await refused.press("ArrowUp");
   await page.locator(".stall-lens").getByText("Peer 0 led").waitFor();
   await page.keyboard.press("ArrowDown");

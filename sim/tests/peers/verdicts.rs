@@ -50,8 +50,7 @@ mod with_go {
     #[ignore = "needs Go"]
     fn mistakes_in_installing_a_snapshot_are_found_at_their_lines() {
         let keeps = ("snapshot.go", "if rf.hasEntry(index, term) {", "if index < rf.lastIndex() {");
-        let parts =
-            ["behind a snapshot that contradicts it", "in compact, called from InstallSnapshot"];
+        let parts = ["keeps stale entry", "in compact, called from InstallSnapshot"];
         assert_finds("snapshot-over-tail", &[keeps], &parts);
         let drops =
             ("snapshot.go", "if rf.hasEntry(index, term) {", "if index <= rf.commitIndex {");
@@ -65,7 +64,7 @@ mod with_go {
         assert_finds(
             "late-snapshot",
             &late,
-            &["takes the service of peer", "| rf.applyCh <- message"],
+            &["An old snapshot takes peer", "| rf.applyCh <- message"],
         );
         let newer = (
             "snapshot.go",

@@ -47,7 +47,14 @@ impl Quiet {
             true => vec![(0, u64::MAX)],
         };
         let connected = Connected::new(&recording.header.peers);
-        Self { group: connected.group(), connected, since: 0, leaders: 0, own_campaigns: 0, without_hidden_faults }
+        Self {
+            group: connected.group(),
+            connected,
+            since: 0,
+            leaders: 0,
+            own_campaigns: 0,
+            without_hidden_faults,
+        }
     }
 
     /// Starts the count again if the event has a fault.
@@ -92,10 +99,12 @@ impl Quiet {
         self.own_campaigns += u64::from(is_in_group && roles == [Some(Leader), Some(Candidate)]);
         let Some(term) = change.won_term().filter(|_| is_in_group) else { return };
         self.leaders += 1;
-        if self.leaders > LEADERS_MAX || self.leaders > 2 && self.own_campaigns > OWN_CAMPAIGNS_MAX {
+        if self.leaders > LEADERS_MAX || self.leaders > 2 && self.own_campaigns > OWN_CAMPAIGNS_MAX
+        {
             let peers = Peers(self.group.iter().map(|peer| recording.id_of(*peer)).collect());
             let before = (EventAtPeer { event: self.since, id: 0 }, Evidence::Healthy { peers });
-            let now = Evidence::LeadsAfterOthers { peer: place.peer(), term, others: self.leaders - 1 };
+            let now =
+                Evidence::LeadsAfterOthers { peer: place.peer(), term, others: self.leaders - 1 };
             findings.add(Symptom::EndlessElections, None, [before, (place, now)]);
         }
     }

@@ -113,7 +113,6 @@ impl Blockage {
     }
 }
 
-#[expect(clippy::too_many_lines, reason = "a table")]
 fn line(action: &Action, style: TextStyle) -> String {
     match action {
         Action::Crash { peer, error: None } => {

@@ -28,12 +28,12 @@ fn empty_snapshot(finding: &Finding, [other, peer]: [u64; 2], style: TextStyle) 
     Some(match (finding.symptom, &*finding.violation.evidence) {
         (Symptom::SnapshotNotSaved, [RestartsWithoutSnapshot { .. }, _]) => say!(
             style,
-            "Peer {peer} restarts with a shortened log, but with an empty snapshot.",
+            "Peer {peer} restarts with an empty snapshot.",
             "节点 {peer} 重启时日志已截短，快照却是空的。"
         ),
         (_, [_, SavesSnapshotBytes { holds: 0, .. }]) => say!(
             style,
-            "Peer {peer} saves an empty snapshot over its snapshot.",
+            "Peer {peer} saves an empty snapshot.",
             "节点 {peer} 用空快照覆盖了已保存的快照。"
         ),
         (Symptom::WrongSnapshotSent, [_, GetsSnapshotBytes { holds: 0, .. }]) => {
@@ -141,52 +141,52 @@ fn headline(
         ),
         OwnVoteGivenAway => say!(
             style,
-            "Peer {peer} gives up its campaign, and votes again in that term.",
+            "Candidate {peer} gives up, and votes again.",
             "节点 {peer} 放弃参选后，在同一任期又投了票。"
         ),
         TailKept => say!(
             style,
-            "Peer {peer} keeps entry {index} behind a snapshot that contradicts it.",
+            "Peer {peer} keeps stale entry {index} behind a snapshot.",
             "节点 {peer} 在与之矛盾的快照后面保留了条目 {index}。"
         ),
         SnapshotGoesBack => say!(
             style,
-            "An old snapshot takes the service of peer {peer} back to entry {index}.",
+            "An old snapshot takes peer {peer} back to entry {index}.",
             "旧快照让节点 {peer} 的服务退回到条目 {index}。"
         ),
         AppliesBehindSnapshot => say!(
             style,
-            "Peer {peer} applies entry {index} after a snapshot that has it already.",
+            "Peer {peer} applies entry {index} after a newer snapshot.",
             "节点 {peer} 在已包含条目 {index} 的快照之后又应用了它。"
         ),
         SnapshotNotApplied => say!(
             style,
-            "Peer {peer} applies entry {index} without the snapshot before it.",
+            "Peer {peer} skips the snapshot before entry {index}.",
             "节点 {peer} 没有先应用快照，就应用了条目 {index}。"
         ),
         SnapshotNotSaved => say!(
             style,
-            "Peer {peer} restarts with a snapshot that ends before its log begins.",
+            "Peer {peer} restarts with too old a snapshot.",
             "节点 {peer} 重启时，快照和日志之间有空缺。"
         ),
         SnapshotErased => say!(
             style,
-            "Peer {peer} saves an older snapshot over its snapshot.",
+            "Peer {peer} replaces its snapshot by an older one.",
             "节点 {peer} 用更旧的快照覆盖了已保存的快照。"
         ),
         WrongSnapshotSent => say!(
             style,
-            "Peer {other} sends a snapshot whose bytes do not fit its index.",
+            "Peer {other} sends a snapshot with wrong bytes.",
             "节点 {other} 发出的快照，数据与索引不符。"
         ),
         WrongSnapshotApplied => say!(
             style,
-            "Peer {peer} hands its service a snapshot whose bytes do not fit its index.",
+            "Peer {peer} applies a snapshot with wrong bytes.",
             "节点 {peer} 交给服务的快照，数据与索引不符。"
         ),
         EndlessElections => say!(
             style,
-            "A healthy cluster elects one leader after the other.",
+            "A healthy cluster holds endless elections.",
             "健康的集群不断地选出新的领导者。"
         ),
         CommitWithoutMajority | FollowerCommitsAlone => say!(

@@ -225,8 +225,8 @@ impl Component for App {
             true => self.diagram,
             false => self.front_tool() == Some(Tool::Diagram),
         };
-        // "Why it stalled" needs the whole side, so the logs move below the cluster.
-        let stalled = has_diagram && !diagram && props.session.read(Simulation::has_stalled);
+        // "Why it stalled" needs the whole side, so a few logs move below the cluster.
+        let stalled = has_diagram && !diagram && props.session.read(has_room_for_stall);
         let class = classes!(
             "app",
             embedded.then_some("embedded"),
@@ -589,4 +589,10 @@ fn listen<E: wasm_bindgen::convert::FromWasmAbi + 'static>(event: &str, heard: C
     let function = listener.as_ref().unchecked_ref();
     let _ = window.add_event_listener_with_callback(event, function);
     listener.forget();
+}
+
+/// Returns true for a stalled recording whose logs leave the cluster enough room below it.
+fn has_room_for_stall(simulation: &Simulation) -> bool {
+    const PEERS_MAX: u64 = 3;
+    simulation.has_stalled() && simulation.world().scenario().peers <= PEERS_MAX
 }

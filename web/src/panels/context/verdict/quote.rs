@@ -15,15 +15,17 @@ pub(super) fn quote(quote: &Quote, did: Option<&str>, lang: Lang) -> Html {
             </span>
         }
     };
+    let function = functions.first().map(|name| lang.in_functions(name));
+    let below: Vec<&str> = [did, function.as_deref()].into_iter().flatten().collect();
     html! {
         <details class="quote">
             <summary>
                 <span class="place">{ format!("{file}:{number}") }</span>
                 <code>{ quote.text().unwrap_or_default() }</code>
-                if let Some(did) = did { <small>{ did }</small> }
+                if !below.is_empty() { <small>{ below.join(" · ") }</small> }
             </summary>
             if !around.is_empty() { <pre tabindex="0">{ for around.iter().map(line) }</pre> }
-            if !functions.is_empty() { <p class="hint">{ lang.in_functions(&functions.join(" ← ")) }</p> }
+            if functions.len() > 1 { <p class="hint">{ lang.in_functions(&functions.join(" ← ")) }</p> }
         </details>
     }
 }

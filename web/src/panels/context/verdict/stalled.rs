@@ -100,9 +100,9 @@ fn ticks(stall: &Stall, row: &StallRow, panel: &PanelProps) -> Html {
     ticks.dedup_by_key(|(place, ..)| *place);
     let tick = |(place, event, term): (u64, u64, u64)| {
         let class = (term > 0).then(|| term_class(term));
-        html! { <i {class} style={format!("left:{place}%")} onclick={go_to(event, panel)} /> }
+        html! { <rect {class} x={format!("{place}%")} width="1%" height="100%" onclick={go_to(event, panel)} /> }
     };
-    html! { <span class="ticks" aria-hidden="true">{ for ticks.into_iter().map(tick) }</span> }
+    html! { <svg class="ticks" aria-hidden="true">{ for ticks.into_iter().map(tick) }</svg> }
 }
 
 fn lens(
