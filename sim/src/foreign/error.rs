@@ -42,4 +42,7 @@ pub enum ChildError {
     Plan(String),
     #[error("interrupted")]
     Interrupted,
+    /// A healthy cluster has not carried out a transfer or a change of members as it should.
+    #[error("{0}")]
+    Ignored(String),
 }

@@ -140,6 +140,15 @@ impl Plan {
         }
     }
 
+    /// The number of members at the start, if the run changes them where the program can.
+    pub(super) fn first_members(&self) -> Option<u64> {
+        match &self.faults {
+            Faults::Directed { name, .. } => Directed::named(name).ok()?.first_members(),
+            // Seeds with the rest 1 have no transfers, and those with the rest 2 have some.
+            Faults::Timed(it) => (matches!(it.seed % 8, 1 | 2) && it.peers > 2).then_some(it.peers),
+        }
+    }
+
     /// Executes the faults. Returns false if a directed scenario has not reached its situation.
     pub(super) fn execute(&self, cluster: &mut Cluster<'_>) -> Result<bool, ChildError> {
         cluster.compacts = self.snapshots;
@@ -147,6 +156,7 @@ impl Plan {
             Faults::Directed { name, .. } => Directed::named(name)?.execute(cluster),
             Faults::Timed(scenario) => {
                 cluster.draw_services()?;
+                cluster.draw_orders(FAULTS_US);
                 for TimedCommand { at_us, command } in &scenario.commands {
                     cluster.run_for(at_us.saturating_sub(cluster.now_us))?;
                     cluster.apply(command)?;

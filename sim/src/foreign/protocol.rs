@@ -32,6 +32,10 @@ pub(super) enum Question<'a> {
     Saved { peer: u64 },
     Compact { peer: u64 },
     Service { peer: u64, delay_us: u64, snapshot_every: u64 },
+    Transfer { peer: u64, to: u64 },
+    Voters { voters: &'a [u64] },
+    Add { peer: u64, member: u64 },
+    Remove { peer: u64, member: u64 },
 }
 
 impl Question<'_> {
@@ -59,11 +63,15 @@ impl Question<'_> {
             | Self::Propose { peer, .. }
             | Self::Tick { peer }
             | Self::Saved { peer }
+            | Self::Transfer { peer, .. }
+            | Self::Add { peer, .. }
+            | Self::Remove { peer, .. }
             | Self::Compact { peer } => Some(peer),
             Self::Hello { .. }
             | Self::Crash { .. }
             | Self::Lose { .. }
             | Self::Wait
+            | Self::Voters { .. }
             | Self::Service { .. } => None,
         }
     }
@@ -84,6 +92,12 @@ pub(super) struct Hello {
     pub(super) snapshots: bool,
     /// True if each peer has a service in a thread of its own, which the question `service` sets.
     pub(super) service: bool,
+    /// True if the child knows the question `transfer`.
+    pub(super) transfers: bool,
+    /// True if the child knows the questions `voters`, `add` and `remove`.
+    pub(super) members: bool,
+    /// True if the leader of two members may be asked to remove itself.
+    pub(super) leader_of_two: bool,
 }
 
 impl Hello {

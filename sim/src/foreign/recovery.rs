@@ -15,10 +15,13 @@ const RECOVERY_PER_ENTRY_US: u64 = 400_000;
 /// changes.
 const RETRY_US: u64 = 2_000_000;
 
-/// Ends all faults and expects progress. With an odd seed, a minority stays down.
+/// Ends all faults and expects progress. With an odd seed, a minority stays down, unless the
+/// members may have changed.
 pub(super) fn heal_and_expect(cluster: &mut Cluster<'_>, seed: u64) -> Result<(), ChildError> {
-    let mut peers: Vec<_> = cluster.ids().collect();
-    if seed % 2 == 1 {
+    let mut peers: Vec<_> = cluster.sure_members();
+    if cluster.changes_members {
+        cluster.ids().filter(|id| !peers.contains(id)).try_for_each(|id| cluster.crash(id))?;
+    } else if seed % 2 == 1 {
         // Leaders go down first, so that the majority has to elect.
         peers.sort_by_key(|&peer| (cluster.leads(peer), !cluster.peer(peer).is_up));
         let minority = peers.split_off(peers.len() / 2 + 1);

@@ -93,7 +93,8 @@ impl Run {
 
     pub(super) fn with(child: &mut dyn Child, plan: &Plan) -> Result<Self, ChildError> {
         let mut cluster = Cluster::new(child, &plan.scenario()?);
-        let mut result = cluster.begin().and_then(|()| plan.execute(&mut cluster));
+        let mut result =
+            cluster.begin(plan.first_members()).and_then(|()| plan.execute(&mut cluster));
         let is_complete = result == Ok(true);
         let mut violation = first_violation(&cluster.history, plan);
         if result.is_ok() && violation.is_none() {
@@ -184,7 +185,8 @@ impl Run {
 
 fn header(history: &History, plan: &Plan) -> Header {
     let (peers, made_by) = (history.hello.peers.clone(), history.hello.made_by.clone());
-    Header { peers, made_by, test: plan.to_string(), ..Header::default() }
+    let members_change = history.hello.members && plan.first_members().is_some();
+    Header { peers, made_by, test: plan.to_string(), members_change, ..Header::default() }
 }
 
 fn judged(header: Header, events: Vec<Line>) -> Recording {

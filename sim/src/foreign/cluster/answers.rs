@@ -16,13 +16,16 @@ const FLIGHTS_MAX: usize = 50_000;
 const COMPACT_PERMILLE: u32 = 200;
 
 impl Cluster<'_> {
-    /// Says hello, and starts all peers.
-    pub(in crate::foreign) fn begin(&mut self) -> Result<(), ChildError> {
+    /// Says hello, and starts the members. `members` is their number if the run would change them.
+    pub(in crate::foreign) fn begin(&mut self, members: Option<u64>) -> Result<(), ChildError> {
         let peers = self.peers.len() as u64;
         self.ask(0, Question::hello(peers, self.seed))?;
         let line = self.history.exchanges.last().map_or("", |last| &last.answer);
         self.history.hello = Hello::read(line, peers).map_err(|reason| self.wrong(reason))?;
-        self.ids().try_for_each(|peer| self.start(peer))
+        if let Some(count) = members.filter(|_| self.history.hello.members) {
+            self.name_members(count)?;
+        }
+        self.sure_members().into_iter().try_for_each(|peer| self.start(peer))
     }
 
     /// Asks the child a question at time `at_us`, and records the events of the answer. Returns
@@ -54,6 +57,9 @@ impl Cluster<'_> {
             let peer = question.running_peer().filter(|_| stopped_us.is_none());
             let peer = peer.and_then(|number| self.id_of(number));
             self.begin_write(peer.ok_or_else(|| self.wrong("no peer can be `saving` now"))?);
+        }
+        if self.changes_members && !matches!(question, Question::Crash { .. }) {
+            self.ids().try_for_each(|id| self.stop_if_removed(id))?;
         }
         if self.answer_bytes > ANSWER_BYTES_MAX || self.flights.len() > FLIGHTS_MAX {
             return Err(self.flood());
@@ -90,7 +96,11 @@ impl Cluster<'_> {
             Action::State { state, .. } => {
                 let peer = self.peer_mut(id);
                 peer.term = state.term.unwrap_or(peer.term);
+                peer.commit = state.commit.unwrap_or(peer.commit);
                 peer.role = state.role.or(peer.role);
+            }
+            Action::Members { voters, .. } if self.changes_members => {
+                self.peer_mut(id).voters.clone_from(voters);
             }
             Action::Snapshot { index, .. } => self.peer_mut(id).snapshot = *index,
             Action::Apply { command, .. } => {

@@ -90,6 +90,7 @@ impl Cluster<'_> {
         self.network.heal_all();
         self.network.set(Links::All, LinkFault::Delay { span: super::FAST_LATENCY });
         (self.gate, self.compacts) = (None, false);
+        self.queue.retain(|_, task| !matches!(task, Task::Order(_)));
         self.end_filters(None);
         self.record(Action::Heal);
         self.release(|_| true);

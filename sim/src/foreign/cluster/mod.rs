@@ -5,6 +5,7 @@
 
 mod answers;
 mod commands;
+mod members;
 mod messages;
 mod refusals;
 mod service;
@@ -14,6 +15,7 @@ use std::sync::Arc;
 
 use raft_core::StateRole;
 
+pub(super) use self::members::Order;
 pub(super) use self::messages::Flight;
 use self::refusals::Refusals;
 pub(super) use self::service::Service;
@@ -59,6 +61,7 @@ enum Task {
     FilterEnd {
         id: u64,
     },
+    Order(Order),
 }
 
 /// Work for a peer. It waits while the peer's disk is busy.
@@ -68,6 +71,7 @@ enum Input {
     Message { id: u64 },
     Command(Arc<str>),
     Compact,
+    Order(Order),
 }
 
 /// A machine, and the state that its peer has reported.
@@ -75,11 +79,16 @@ enum Input {
 pub(super) struct Peer {
     pub(super) is_up: bool,
     pub(super) term: u64,
+    pub(super) commit: u64,
     pub(super) role: Option<StateRole>,
     /// The commands that the peer has applied since its start.
     pub(super) applied: BTreeSet<Arc<str>>,
     /// The index of the snapshot in its log.
     pub(super) snapshot: u64,
+    /// The numbers of the peers that it counts. Empty until it reports them.
+    voters: Vec<u64>,
+    /// True if it is no member yet, or may be none any more.
+    is_outside: bool,
     is_saving: bool,
     waiting: VecDeque<Input>,
     slow_sync: Option<Span>,
@@ -104,6 +113,8 @@ pub(super) struct Cluster<'a> {
     pub(super) gate: Option<Gate>,
     /// True if peers are asked to take snapshots.
     pub(super) compacts: bool,
+    /// True if the run may add or remove peers.
+    pub(super) changes_members: bool,
     pub(super) proposals: u64,
     seed: u64,
     settings: Settings,
@@ -131,6 +142,7 @@ impl<'a> Cluster<'a> {
             now_us: 0,
             gate: None,
             compacts: false,
+            changes_members: false,
             proposals: 0,
             seed: scenario.seed,
             settings: scenario.settings,
@@ -261,6 +273,8 @@ impl<'a> Cluster<'a> {
             Task::Saved { peer } => self.finish_write(peer)?,
             Task::Drop { id } => self.drop_copy(id),
             Task::FilterEnd { id } => self.end_filters(Some(id)),
+            Task::Order(order) if self.is_open(order) => self.order(order)?,
+            Task::Order(_) => {}
         }
         Ok(true)
     }
@@ -286,13 +300,14 @@ impl<'a> Cluster<'a> {
         Ok(())
     }
 
-    fn give(&mut self, at_us: u64, peer: u64, input: &Input) -> Result<bool, ChildError> {
-        let peer = self.number(peer);
+    fn give(&mut self, at_us: u64, id: u64, input: &Input) -> Result<bool, ChildError> {
+        let peer = self.number(id);
         match input {
             Input::Tick => self.ask(at_us, Question::Tick { peer }),
             Input::Message { id } => self.deliver(at_us, peer, *id),
             Input::Command(command) => self.ask(at_us, Question::Propose { peer, command }),
             Input::Compact => self.ask(at_us, Question::Compact { peer }),
+            Input::Order(order) => self.give_order(id, *order),
         }
     }
 
@@ -324,9 +339,9 @@ impl<'a> Cluster<'a> {
         Ok(())
     }
 
-    /// Starts a peer from its disk, unless it is up.
+    /// Starts a peer from its disk, unless it is up or removed.
     pub(super) fn start(&mut self, peer: u64) -> Result<(), ChildError> {
-        if !self.peer(peer).is_up {
+        if !self.peer(peer).is_up && !self.is_removed(peer) {
             self.run_for(START_GAP_US)?;
             self.peer_mut(peer).is_up = true;
             self.ask(self.now_us, Question::Start { peer: self.number(peer) })?;

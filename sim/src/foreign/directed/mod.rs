@@ -5,10 +5,11 @@
 
 mod elections;
 mod logs;
+mod members;
 mod snapshots;
 mod steps;
 
-use self::Feature::{Service, Snapshots};
+use self::Feature::{EmptyPeer, LeaderOfTwo, Members, Service, Snapshots, Transfers};
 use self::steps::{Halt, Step};
 use super::cluster::Cluster;
 use super::error::ChildError;
@@ -21,15 +22,27 @@ pub enum Feature {
     Snapshots,
     /// Its peers have services that can be slow.
     Service,
+    /// Its leaders transfer their leadership.
+    Transfers,
+    /// Its leaders add and remove members.
+    Members,
+    /// A peer can begin with an empty disk. In a scenario that needs this, the last peer does.
+    EmptyPeer,
+    /// The leader of two members may be asked to remove itself.
+    LeaderOfTwo,
 }
 
 impl Feature {
-    pub(super) const ALL: [Self; 2] = [Snapshots, Service];
+    pub(super) const ALL: [Self; 6] =
+        [Snapshots, Service, Transfers, Members, EmptyPeer, LeaderOfTwo];
 
     pub(super) fn is_in(self, hello: &Hello) -> bool {
         match self {
             Snapshots => hello.snapshots,
             Service => hello.service,
+            Transfers => hello.transfers,
+            Members | EmptyPeer => hello.members,
+            LeaderOfTwo => hello.leader_of_two,
         }
     }
 }
@@ -54,7 +67,7 @@ pub struct Directed {
 impl Directed {
     /// All directed scenarios. The simplest come first, because their recordings are the easiest to
     /// understand.
-    pub const ALL: [Self; 29] = [
+    pub const ALL: [Self; 37] = [
         Self {
             name: "two-candidates",
             about: "Two candidates of one term ask the same voter.",
@@ -258,6 +271,62 @@ impl Directed {
             needs: &[Snapshots, Service],
             script: snapshots::two_waiting,
         },
+        Self {
+            name: "transfer",
+            about: "The leadership is transferred to a follower that has the whole log.",
+            peers: 3,
+            needs: &[Transfers],
+            script: members::transfer,
+        },
+        Self {
+            name: "transfer-lagging",
+            about: "The leadership is transferred to a follower that lacks entries.",
+            peers: 3,
+            needs: &[Transfers],
+            script: members::transfer_to_lagging,
+        },
+        Self {
+            name: "transfer-unreachable",
+            about: "The leadership is to be transferred to a follower that is down.",
+            peers: 3,
+            needs: &[Transfers],
+            script: members::transfer_to_unreachable,
+        },
+        Self {
+            name: "remove-follower",
+            about: "One of four peers is removed, and then another fails.",
+            peers: 4,
+            needs: &[Members],
+            script: members::remove_follower,
+        },
+        Self {
+            name: "remove-leader",
+            about: "The leader of three peers is removed.",
+            peers: 3,
+            needs: &[Members],
+            script: members::remove_leader,
+        },
+        Self {
+            name: "add-peer",
+            about: "A peer with an empty disk is added, gets a snapshot, and leads.",
+            peers: 4,
+            needs: &[Snapshots, Members, EmptyPeer],
+            script: members::add_peer,
+        },
+        Self {
+            name: "add-peer-slowly",
+            about: "A new peer is cut off before it gets its first snapshot.",
+            peers: 4,
+            needs: &[Snapshots, Members, EmptyPeer],
+            script: members::add_peer_slowly,
+        },
+        Self {
+            name: "remove-leader-of-two",
+            about: "The leader of two peers is removed, and its last messages are lost.",
+            peers: 3,
+            needs: &[Members, LeaderOfTwo],
+            script: members::remove_leader_of_two,
+        },
     ];
 
     /// Finds a scenario by its name.
@@ -267,6 +336,12 @@ impl Directed {
     pub fn named(name: &str) -> Result<Self, ChildError> {
         let found = Self::ALL.into_iter().find(|directed| directed.name == name);
         found.ok_or_else(|| ChildError::Plan(format!("there is no scenario {name:?}")))
+    }
+
+    /// The number of members at the start, if the scenario changes them.
+    pub(super) fn first_members(self) -> Option<u64> {
+        let outside = u64::from(self.needs.contains(&EmptyPeer));
+        self.needs.contains(&Members).then_some(self.peers - outside)
     }
 
     /// Runs the scenario's script. Returns false if the peers did not reach the situation that

@@ -257,7 +257,7 @@ pub(super) fn append_below(cluster: &mut Cluster<'_>) -> Step {
 }
 
 pub(super) fn lost(cluster: &mut Cluster<'_>) -> Step {
-    let peers @ [leader, follower, _] = cluster.begin_with_entries()?;
+    let peers @ [leader, follower, other] = cluster.begin_with_entries()?;
     cluster.leave_behind(peers)?;
     cluster.hold(|flight| flight.is(&Snapshot));
     cluster.start(follower)?;
@@ -270,6 +270,11 @@ pub(super) fn lost(cluster: &mut Cluster<'_>) -> Step {
     cluster
         .run_until(8 * HEARTBEAT_US, |it| (it.peer(follower).snapshot >= index).then_some(()))?;
     cluster.run_for(ROUND_TRIP_US)?;
+    // Otherwise a TinyKV leader would commit more, and send a newer snapshot.
+    cluster.crash(other)?;
+    cluster.gate = None;
+    expect_progress(cluster, &[leader, follower])?;
+    cluster.start(other)?;
     cluster.expect_all()
 }
 
