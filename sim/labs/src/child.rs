@@ -51,7 +51,7 @@ impl ChildProgram {
             sources::prepare_any_course(&mut overlay)?;
             let prepared = match lab.course {
                 Course::Mit | Course::Mit2025 => mit::prepare(&mut overlay, marks)?,
-                Course::TinyKv => tinykv::prepare(&mut overlay)?,
+                Course::TinyKv => tinykv::prepare(&mut overlay, marks)?,
             };
             // Stack traces need no debug information, and the linker is much faster without it.
             let flags = ["-buildvcs=false", "-ldflags=-s -w"].map(String::from);

@@ -8,7 +8,7 @@ use crate::lab::{Lab, read_source};
 
 /// The file beside `raft.go` that has one [`FieldName`] a line.
 const FILE: &str = "raft-sim.fields";
-const KEYS: [&str; 15] = [
+const KEYS: [&str; 19] = [
     "term",
     "vote",
     "role",
@@ -24,6 +24,11 @@ const KEYS: [&str; 15] = [
     "message.log-term",
     "message.commit",
     "message.success",
+    // Only TinyKV has these.
+    "id",
+    "applied",
+    "outbox",
+    "members",
 ];
 
 /// A line such as `vote = favourite`, or `message.success = Fine | Agreed`.

@@ -12,6 +12,7 @@ mod lab;
 mod marks;
 mod overlay;
 pub mod record;
+mod tinykv_reader;
 
 pub use child::ChildProgram;
 pub use error::{Error, Result};

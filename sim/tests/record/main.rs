@@ -7,6 +7,7 @@
 #[path = "../../../tests/labs/copy.rs"]
 mod copy;
 mod student;
+mod tinykv;
 mod with_go;
 
 use raft_labs::{Course, Lab};

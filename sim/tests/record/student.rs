@@ -101,7 +101,9 @@ pub(crate) fn assert_clean(text: &str, parts: &[&str]) {
     for part in parts {
         assert!(text.contains(part), "{part} is not in\n{text}");
     }
-    for line in text.lines().filter(|line| line.contains("esponse")) {
+    // A source may name a function that handles a response.
+    let events = text.lines().filter_map(|line| line.split(r#""source""#).next());
+    for line in events.filter(|line| line.contains("esponse")) {
         assert!(line.contains(r#""reject":"#) && line.contains(r#""term":"#), "{line}");
     }
 }

@@ -18,7 +18,7 @@ macro_rules! embed {
 pub(super) use embed;
 
 const SHARED: &[(&str, &str)] =
-    embed!["protocol/places.go", "protocol/protocol.go", "protocol/report.go", "rand/rand.go"];
+    embed!["protocol/places.go", "protocol/protocol.go", "rand/rand.go"];
 
 /// The result of preparing an overlay for one course.
 #[derive(Debug)]

@@ -16,6 +16,8 @@ struct Header {
     made_by: String,
     #[serde(default)]
     steps: bool,
+    #[serde(default)]
+    members_change: bool,
 }
 
 #[derive(Deserialize)]
@@ -46,7 +48,8 @@ struct Cluster {
 /// Returns the recording, in the order of time from 0 and with its `end`. None if no Raft has run.
 pub(super) fn finish(raw: &str, test: &str, failure: Option<&str>) -> Option<String> {
     let mut raw = raw.lines();
-    let Header { peers, made_by, steps } = serde_json::from_str(raw.next()?).ok()?;
+    let Header { peers, made_by, steps, members_change } =
+        serde_json::from_str(raw.next()?).ok()?;
     let mut cluster = Cluster { peers, ..Cluster::default() };
     // A recorder sees that a peer panics, but only Go's output has the reason.
     let panic = failure.and_then(|text| text.lines().find(|line| line.starts_with("panic: ")));
@@ -73,9 +76,10 @@ pub(super) fn finish(raw: &str, test: &str, failure: Option<&str>) -> Option<Str
     cluster.lines.push((end_us, format!(r#""do":"end","passed":{result}}}"#)));
 
     let [peers, made_by, test]: [Value; 3] = [cluster.peers.into(), made_by.into(), test.into()];
-    let mut recording = format!(
-        r#"{{"recording":1,"peers":{peers},"made_by":{made_by},"test":{test},"steps":{steps}}}"#
-    );
+    let has_members = cluster.lines.iter().any(|(_, rest)| rest.contains(r#""do":"members""#));
+    let members = if members_change || has_members { r#","members_change":true"# } else { "" };
+    let fields = format!(r#""peers":{peers},"made_by":{made_by},"test":{test},"steps":{steps}"#);
+    let mut recording = format!(r#"{{"recording":1,{fields}{members}}}"#);
     for (at_us, rest) in cluster.lines {
         write!(recording, "\n{{\"at\":{},{rest}", at_us - start_us).ok()?;
     }

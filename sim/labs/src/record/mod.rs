@@ -93,15 +93,15 @@ impl Course {
     fn add_recorder(self, overlay: &mut Overlay, marks: Marks) -> Result<Vec<String>> {
         match self {
             Self::Mit | Self::Mit2025 => mit::add_recorder(overlay, marks),
-            Self::TinyKv => tinykv::add_recorder(overlay),
+            Self::TinyKv => tinykv::add_recorder(overlay, marks),
         }
     }
 
     /// Says why a recording cannot describe a test, if it cannot.
-    fn refusal(self, test: &str) -> Option<&'static str> {
+    fn refusal(self, package: &str, test: &str) -> Option<&'static str> {
         match self {
             Self::Mit | Self::Mit2025 => None,
-            Self::TinyKv => tinykv::refusal(test),
+            Self::TinyKv => tinykv::refusal(package, test),
         }
     }
 
@@ -138,7 +138,7 @@ impl Recorder {
         for package in packages {
             let mut names = Vec::new();
             for name in declared_tests(&recorder.overlay, &package)? {
-                match (wanted.is_match(&name), lab.course.refusal(&name)) {
+                match (wanted.is_match(&name), lab.course.refusal(&package, &name)) {
                     (true, Some(reason)) => recorder.left_out.push((name, reason)),
                     (true, None) => names.push(name),
                     (false, None) => all.push(name),
@@ -150,8 +150,10 @@ impl Recorder {
             }
         }
         if recorder.tests.is_empty() {
-            return Err(match recorder.left_out.first() {
-                Some((_, reason)) => Error::NotRecordable(reason),
+            // The pattern may name a project whose tests are in another package.
+            let reason = recorder.left_out.first().map(|(_, reason)| *reason);
+            return Err(match reason.or(lab.course.refusal("", &recorder.options.run)) {
+                Some(reason) => Error::NotRecordable(reason),
                 None => Error::NoTest { run: recorder.options.run, all },
             });
         }

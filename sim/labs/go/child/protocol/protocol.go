@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -30,6 +31,9 @@ type Question struct {
 
 	DelayUs       int64 `json:"delay_us"`
 	SnapshotEvery int64 `json:"snapshot_every"`
+
+	To, Member uint64
+	Voters     []uint64
 }
 
 type Answer struct {
@@ -49,6 +53,10 @@ type Hello struct {
 	Calls     bool   `json:"calls"`
 	Snapshots bool   `json:"snapshots"`
 	Service   bool   `json:"service,omitempty"`
+
+	Transfers   bool `json:"transfers,omitempty"`
+	Members     bool `json:"members,omitempty"`
+	LeaderOfTwo bool `json:"leader_of_two,omitempty"`
 }
 
 // An Event is a line of a recording.
@@ -74,7 +82,9 @@ func (a *Answer) AddNote(line string) {
 
 func (a *Answer) parse(line string) Event {
 	event := Event{}
-	if err := json.Unmarshal([]byte(line), &event); err != nil {
+	decoder := json.NewDecoder(strings.NewReader(line))
+	decoder.UseNumber() // a float would round an index that has wrapped around
+	if err := decoder.Decode(&event); err != nil {
 		a.Error = fmt.Sprintf("the recorder has written %s: %v", line, err)
 	}
 	return event

@@ -15,22 +15,22 @@ import (
 
 // A disk is a raft.Storage that outlives crashes. It behaves like the course's PeerStorage.
 type disk struct {
-	peers          int
+	voters         []uint64 // as of the applied entry; none on an empty disk
 	hard           pb.HardState
 	base, baseTerm uint64     // the last compacted entry
 	entries        []pb.Entry // after base; never changed in place
 	applied        uint64
 }
 
+// newDisk returns the disk of a first member. The raftstore begins its log at index 5 and term 5,
+// so that a peer with an empty disk always needs a snapshot.
+func newDisk(voters []uint64, start uint64) *disk {
+	return &disk{voters: voters, hard: pb.HardState{Term: start, Commit: start}, base: start, baseTerm: start, applied: start}
+}
+
 func (d *disk) last() uint64 { return d.base + uint64(len(d.entries)) }
 
-func (d *disk) members() *pb.ConfState {
-	members := &pb.ConfState{}
-	for id := 1; id <= d.peers; id++ {
-		members.Nodes = append(members.Nodes, uint64(id))
-	}
-	return members
-}
+func (d *disk) members() *pb.ConfState { return &pb.ConfState{Nodes: slices.Clone(d.voters)} }
 
 func (d *disk) InitialState() (pb.HardState, pb.ConfState, error) { return d.hard, *d.members(), nil }
 func (d *disk) FirstIndex() (uint64, error)                       { return d.base + 1, nil }
@@ -83,11 +83,15 @@ func (d disk) after(ready raft.Ready) (result disk, changed bool) {
 	if hasSnapshot(ready) {
 		last := ready.Snapshot.Metadata
 		d.base, d.baseTerm, d.applied, d.entries, changed = last.Index, last.Term, last.Index, nil, true
+		if last.ConfState != nil {
+			d.voters = slices.Clone(last.ConfState.Nodes)
+		}
 	}
 	if entries := entriesAfter(d.base, ready.Entries); len(entries) > 0 {
 		first := entries[0].Index
 		if first > d.last()+1 {
-			panic(fmt.Sprintf("Ready (%s) leaves a gap: its Entries begin at index %d, and the saved log ends at %d",
+			panic(fmt.Sprintf("Ready (%s) leaves a gap: its Entries begin at index %d, and the saved log ends at %d. "+
+				"Entries must have all that follows stabled, and Snapshot must have the pendingSnapshot that has replaced the log",
 				protocol.PlaceOf((*raft.RawNode).Ready), first, d.last()))
 		}
 		kept := first - d.base - 1

@@ -19,6 +19,7 @@ const (
 	tickUs         = 50_000
 	electionTicks  = 10
 	heartbeatTicks = 2
+	firstIndex     = 5
 )
 
 type cluster struct {
@@ -28,6 +29,9 @@ type cluster struct {
 	lastID   int64
 
 	peersFromStorage bool
+	logStart         uint64
+	// The index of the entry that has removed each former member. It is nil if members never change.
+	removedAt map[uint64]uint64
 }
 
 func main() {
@@ -45,7 +49,9 @@ func (c *cluster) handle(q protocol.Question, a *protocol.Answer) {
 	var err error
 	switch q.Do {
 	case "hello":
-		c.hello(q.Peers, a)
+		err = c.hello(q.Peers, a)
+	case "voters":
+		c.setFirstMembers(q.Voters)
 	case "lose":
 		delete(c.inFlight, q.ID)
 	case "crash":
@@ -60,13 +66,28 @@ func (c *cluster) handle(q protocol.Question, a *protocol.Answer) {
 	}
 }
 
-func (c *cluster) hello(peers int, a *protocol.Answer) {
-	a.Hello = &protocol.Hello{Protocol: protocol.Version, MadeBy: "TinyKV", TickUs: tickUs, Snapshots: protocol.HasSnapshots()}
-	c.peersFromStorage = takesPeersFromStorage()
-	for id := 1; id <= peers; id++ {
-		a.Peers = append(a.Peers, id)
-		c.disks[id] = &disk{peers: peers}
+func (c *cluster) hello(peers int, a *protocol.Answer) error {
+	notes, err := readerOf(new(raft.Raft), 0).Complaints()
+	for _, note := range notes {
+		a.Events = append(a.Events, protocol.Event{"do": "note", "text": "Recorder: " + note})
 	}
+	c.peersFromStorage = takesPeersFromStorage()
+	if protocol.HasSnapshots() || hasRaftstore && c.peersFromStorage {
+		c.logStart = firstIndex
+	}
+	changesMembers := hasMembers && c.peersFromStorage
+	a.Hello = &protocol.Hello{
+		Protocol: protocol.Version, MadeBy: "TinyKV", TickUs: tickUs, Snapshots: protocol.HasSnapshots(),
+		Transfers: hasTransfers, Members: changesMembers, LeaderOfTwo: changesMembers && removesLeaderOfTwo,
+	}
+	var voters []uint64
+	for id := 1; id <= peers; id++ {
+		a.Peers, voters = append(a.Peers, id), append(voters, uint64(id))
+	}
+	for _, id := range a.Peers {
+		c.disks[id] = newDisk(voters, c.logStart)
+	}
+	return err
 }
 
 // drive gives a running peer one input. Like the raftstore, it goes on if the Raft refuses that.
@@ -85,17 +106,26 @@ func (c *cluster) drive(q protocol.Question, a *protocol.Answer) error {
 		p.tick(a)
 	case q.Do == "compact":
 		p.disk.compact()
+		p.mustAdvance = true
 	case q.Do == "propose":
-		if p.node.Raft.State == raft.StateLeader {
+		if p.reader.Leads() {
 			_ = p.node.Propose([]byte(q.Command))
 		}
+	case q.Do == "transfer":
+		p.transfer(q.To)
+	case q.Do == "add":
+		p.proposeChange(pb.ConfChange{ChangeType: pb.ConfChangeType_AddNode, NodeId: q.Member})
+	case q.Do == "remove":
+		p.proposeChange(pb.ConfChange{ChangeType: pb.ConfChangeType_RemoveNode, NodeId: q.Member})
 	case q.Do == "deliver":
 		m, err := c.take(q.ID, q.Keep)
 		if err != nil {
 			return err
 		}
-		p.received, p.receivedID = m, q.ID
-		_ = p.node.Step(m)
+		if p.accepts(m) {
+			p.reader.Receive(m, q.ID)
+			_ = p.node.Step(m)
+		}
 	default:
 		return fmt.Errorf("the question %q is unknown", q.Do)
 	}
@@ -122,11 +152,6 @@ func (c *cluster) send(from *peer, m pb.Message, a *protocol.Answer) error {
 	}
 	c.lastID++
 	c.inFlight[c.lastID] = data
-	event := describe(c.lastID, m)
-	// Some Rafts answer with their term from before the request. The vote belongs to the request's term.
-	if from.receivedID != 0 && isResponseTo(from.received, m) {
-		event["answers"] = from.receivedID
-	}
-	a.Add(from.id, "send", event)
+	a.AddText(from.id, from.reader.Send(m, c.lastID))
 	return nil
 }

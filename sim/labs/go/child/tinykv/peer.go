@@ -6,6 +6,7 @@ package main
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"sort"
 
@@ -19,17 +20,16 @@ import (
 const maxRounds = 100
 
 type peer struct {
-	cluster  *cluster
-	id       int
-	node     *raft.RawNode
-	disk     *disk
-	saving   *write
-	rounds   int
-	reporter protocol.Reporter
+	cluster *cluster
+	id      int
+	node    *raft.RawNode
+	disk    *disk
+	saving  *write
+	rounds  int
+	reader  reader
 
-	// The message whose Readies are being handled, if the id is not 0.
-	received   pb.Message
-	receivedID int64
+	// The raftstore compacts while it handles a Ready, so a Raft may rely on an Advance after it.
+	mustAdvance bool
 }
 
 // A write is a Ready whose messages wait for the disk.
@@ -44,18 +44,20 @@ func (c *cluster) start(id int, a *protocol.Answer) error {
 		return fmt.Errorf("there is no peer %d", id)
 	}
 	config := newConfig(id, d)
-	if peers := privateField[[]uint64](config, "peers"); peers != nil && !c.peersFromStorage {
-		*peers = d.members().Nodes
+	if !c.peersFromStorage {
+		setPeers(config, d.members().Nodes)
 	}
 	node, err := raft.NewRawNode(config)
 	if err != nil {
 		return fmt.Errorf("NewRawNode (%s) fails: %w", protocol.PlaceOf(raft.NewRawNode), err)
 	}
-	if node == nil || node.Raft == nil || node.Raft.RaftLog == nil {
-		return fmt.Errorf("NewRawNode (%s) returns no Raft with a log", protocol.PlaceOf(raft.NewRawNode))
+	if node == nil || node.Raft == nil {
+		return fmt.Errorf("NewRawNode (%s) returns no Raft", protocol.PlaceOf(raft.NewRawNode))
 	}
-	p := &peer{cluster: c, id: id, node: node, disk: d, reporter: protocol.Reporter{Peer: id}}
+	p := &peer{cluster: c, id: id, node: node, disk: d, reader: readerOf(node.Raft, id)}
 	c.running[id] = p
+	p.observe(d, a)
+	p.reportMembers(a)
 	return p.handleReadies(a)
 }
 
@@ -63,24 +65,34 @@ func newConfig(id int, d *disk) *raft.Config {
 	return &raft.Config{ID: uint64(id), ElectionTick: electionTicks, HeartbeatTick: heartbeatTicks, Storage: d, Applied: d.applied}
 }
 
+// setPeers sets the private field by which the course's unit tests name the peers.
+func setPeers(config *raft.Config, ids []uint64) {
+	if field := reflect.ValueOf(config).Elem().FieldByName("peers"); field.IsValid() && field.Type() == reflect.TypeOf(ids) {
+		*(*[]uint64)(field.Addr().UnsafePointer()) = ids
+	}
+}
+
 // takesPeersFromStorage tries out a Raft. Before part 2B, it may know only Config.peers.
 func takesPeersFromStorage() bool {
 	// A panic means no. If it has another cause, the real start reports it.
 	defer func() { _ = recover() }()
-	node, err := raft.NewRawNode(newConfig(1, &disk{peers: 3}))
-	return err == nil && len(node.Raft.Prs) > 1
+	node, err := raft.NewRawNode(newConfig(1, newDisk([]uint64{1, 2, 3}, 0)))
+	return err == nil && node.Campaign() == nil && len(node.Ready().Messages) > 0
 }
 
 func (p *peer) tick(a *protocol.Answer) {
-	term := p.node.Raft.Term
-	if p.node.Tick(); p.node.Raft.Term > term {
+	term := p.reader.Term()
+	if p.node.Tick(); p.reader.Term() > term {
 		a.Add(p.id, "timeout", protocol.Event{})
 	}
 }
 
 // handleReadies goes on until the Raft has no work or the disk is busy.
 func (p *peer) handleReadies(a *protocol.Answer) error {
-	for p.node.HasReady() {
+	for !p.isRemoved() && (p.mustAdvance || p.node.HasReady()) {
+		p.mustAdvance = false
+		// Ready may take the messages and the snapshot away, so the reader looks before it, too.
+		p.observe(p.disk, a)
 		if p.rounds++; p.rounds > maxRounds {
 			return fmt.Errorf("HasReady stays true: Ready returns the same work again after Advance (%s). "+
 				"Advance must clear the messages and the snapshot, and move stabled and applied.",
@@ -101,16 +113,16 @@ func (p *peer) handleReadies(a *protocol.Answer) error {
 			break
 		}
 	}
-	p.rounds, p.receivedID = 0, 0
+	p.rounds = 0
+	p.reader.Receive(pb.Message{}, 0)
 	p.observe(p.disk, a)
 	return nil
 }
 
-// finishReady makes the write durable, then applies, sends and advances.
+// finishReady makes the write durable, then sends, applies and advances.
 func (p *peer) finishReady(a *protocol.Answer) error {
 	ready := p.saving.ready
 	*p.disk, p.saving = p.saving.result, nil
-	p.apply(ready, a)
 	// Most Rafts send in the order of a map, which Go shuffles.
 	messages := slices.Clone(ready.Messages)
 	sort.SliceStable(messages, func(i, j int) bool { return messages[i].To < messages[j].To })
@@ -124,6 +136,9 @@ func (p *peer) finishReady(a *protocol.Answer) error {
 			}
 		}
 	}
+	if p.apply(ready, a); p.isRemoved() {
+		return nil
+	}
 	p.node.Advance(ready)
 	for _, m := range toItself {
 		_ = p.node.Step(m)
@@ -133,14 +148,17 @@ func (p *peer) finishReady(a *protocol.Answer) error {
 
 func (p *peer) apply(ready raft.Ready, a *protocol.Answer) {
 	if hasSnapshot(ready) {
-		a.Add(p.id, "apply", protocol.Event{"index": ready.Snapshot.Metadata.Index, "snapshot": true})
+		a.AddText(p.id, p.reader.ApplySnapshot(ready.Snapshot.Metadata.Index))
+		p.reportMembers(a)
 	}
 	for _, entry := range ready.CommittedEntries {
-		if entry.Index > 0 {
-			a.Add(p.id, "apply", protocol.Event{"index": entry.Index, "command": string(entry.Data)})
+		if entry.Index == 0 || p.isRemoved() {
+			continue
 		}
+		a.AddText(p.id, p.reader.Apply(entry))
 		if entry.Index > p.disk.applied {
 			p.disk.applied, p.rounds = entry.Index, 0
+			p.applyChange(entry, a)
 		}
 	}
 }

@@ -2,10 +2,7 @@
 
 package raft
 
-import (
-	"encoding/json"
-	"reflect"
-)
+import "reflect"
 
 // RecTester records an action of the tester: the fields of a line, as for fmt.Sprintf.
 func RecTester(format string, values ...interface{}) {
@@ -18,8 +15,7 @@ func RecTester(format string, values ...interface{}) {
 
 // RecPartition records that only peers of one group reach each other.
 func RecPartition(groups ...[]uint64) {
-	text, _ := json.Marshal(groups) // cannot fail for numbers
-	RecTester(`"do":"partition","groups":%s`, text)
+	RecTester(`"do":"partition","groups":%s`, recJSON(groups))
 }
 
 // recNetwork records all Rafts of a test's network, also those that never get a message.
@@ -56,4 +52,13 @@ func recNote(network interface{}, action string, values ...interface{}) {
 func recRecover() {
 	rec.isolated = map[uint64]bool{}
 	RecTester(`"do":"heal"`)
+}
+
+// recChangeMembers is recCall for addNode and removeNode, which a test of any name may call.
+func recChangeMembers(r *Raft) func() {
+	recCall(r, nil)()
+	rec.Lock()
+	rec.hasMembers = true
+	rec.Unlock()
+	return recCall(r, nil)
 }

@@ -1,4 +1,4 @@
-// Records the tests of TinyKV's project 2 for the Raft playground. MIT or Apache-2.0.
+// Records the tests of TinyKV's projects 2 and 3A for the Raft playground. MIT or Apache-2.0.
 //
 // Put this file into the folder `raft`, and change one word in raft.go:
 //
@@ -9,6 +9,14 @@
 //
 // Such a recording shows less than one of `raft-sim record`. The test's result is missing, a
 // partition shows only as lost messages, and a crash shows only when the peer starts again.
+//
+// The recorder finds the skeleton's fields by their names, also in nested structs. If it misses
+// one, the recording says so, and you can name it:
+//
+//	RAFT_SIM_FIELDS=commit=RaftLog.agreed go test ./raft -run 2AB
+//
+// This is one file so that it is easy to add. Its parts are the file, the inputs of a peer, and
+// the reader of a Raft, which `raft-sim peers` uses, too. It is written in Go 1.13, as TinyKV is.
 
 package raft
 
@@ -22,6 +30,7 @@ import (
 	"reflect"
 	"regexp"
 	"runtime"
+	"sort"
 	"strings"
 	"sync"
 	"time"
@@ -46,6 +55,9 @@ const recBytesMax = 64 << 20
 // recGivenFile is set by `raft-sim record`, which runs one test and adds more hooks.
 var recGivenFile = os.Getenv("RAFT_RECORDING")
 
+// recIsDriven is true under `raft-sim peers`, which calls the reader itself and needs no file.
+var recIsDriven bool
+
 // rec is the recording of the running test.
 var rec struct {
 	sync.Mutex
@@ -53,6 +65,7 @@ var rec struct {
 	size       int // of the file, in bytes
 	test       string
 	hasClock   bool // true under raftstore; the unit tests count steps
+	hasMembers bool // true in a test that may change the members
 	start      time.Time
 	at, caseAt int64
 	lastID     int64
@@ -61,46 +74,24 @@ var rec struct {
 	isolated   map[uint64]bool
 }
 
-// recPeer is the recorded state of one Raft.
+// recPeer is one life of a Raft in a test.
 type recPeer struct {
-	raft              *Raft
-	id                uint64
-	started           bool
-	depth             int      // of nested calls
-	change            []string // events that are not written yet
-	state             recState
-	snapshot, applied uint64
-	entries           []pb.Entry // after the snapshot
-	sent              int        // the number of recorded messages in raft.msgs
-	lastSent          recMessage
-	request           recMessage // the message that it is handling
-	requestID         int64
+	*recReader
+	id        uint64
+	isWritten bool // false until the file has its start
+	depth     int  // of nested calls
+	applied   uint64
 }
-
-type recState struct {
-	term, vote, commit uint64
-	role               StateType
-}
-
-// recMessage is the content of a message, by which its arrival finds its departure.
-type recMessage struct {
-	kind                                   pb.MessageType
-	from, to, term, index, logTerm, commit uint64
-	entries                                int
-	reject                                 bool
-}
-
-var recRoles = map[StateType]string{StateFollower: "follower", StateCandidate: "candidate", StateLeader: "leader"}
 
 // recCall runs before a method of the student, and its result after it. m may be nil.
 func recCall(r *Raft, m *pb.Message) func() {
-	if r == nil || r.RaftLog == nil { // newRaft is not written yet
+	if recIsDriven || r == nil || recLog.path != nil && !recLog.in(r).IsValid() { // newRaft is not written yet
 		return func() {}
 	}
 	rec.Lock()
 	defer rec.Unlock()
 	p := recPeerOf(r)
-	if rec.size > recBytesMax {
+	if rec.size > recBytesMax || recID.path == nil {
 		return func() {}
 	}
 	if p.depth++; p.depth == 1 {
@@ -121,21 +112,22 @@ func recCall(r *Raft, m *pb.Message) func() {
 
 // recPeerOf notices new tests, new clusters within a test, and restarts.
 func recPeerOf(r *Raft) *recPeer {
-	if p := rec.peers[r.id]; p != nil && p.raft == r {
+	id := recID.number(r)
+	if p := rec.peers[id]; p != nil && (p.raft == r || recID.path == nil) {
 		return p
 	}
 	recOpenFile(r)
-	if old := rec.peers[r.id]; old != nil {
-		if rec.hasClock || old.raft.RaftLog.storage == r.RaftLog.storage {
-			recEvent(`"peer":%d,"do":"crash"`, r.id)
+	if old := rec.peers[id]; old != nil {
+		if rec.hasClock || recStorage.path != nil && recStorage.value(old.raft) == recStorage.value(r) {
+			recEvent(`"peer":%d,"do":"crash"`, id)
 		} else {
 			recEvent(`"do":"case"`)
 			recNewCase()
 		}
 		rec.caseAt = rec.at
 	}
-	rec.peers[r.id] = &recPeer{raft: r, id: r.id}
-	return rec.peers[r.id]
+	rec.peers[id] = &recPeer{recReader: recNewReader(r), id: id}
+	return rec.peers[id]
 }
 
 func recNewCase() {
@@ -158,7 +150,7 @@ func recRunningTest(inOtherGoroutine bool) string {
 
 // recOpenFile starts a recording, unless the running test has one.
 func recOpenFile(r *Raft) {
-	hasClock := strings.Contains(fmt.Sprintf("%T", r.RaftLog.storage), "raftstore.")
+	hasClock := strings.Contains(fmt.Sprintf("%T", recStorage.value(r)), "raftstore.")
 	path, test := recGivenFile, "test"
 	if path == "" {
 		test = recRunningTest(hasClock)
@@ -177,7 +169,19 @@ func recOpenFile(r *Raft) {
 	rec.file, rec.test, rec.hasClock = file, test, hasClock
 	rec.start, rec.at, rec.caseAt, rec.lastID, rec.size = time.Now(), 0, 0, 0, 0
 	recNewCase()
-	fmt.Fprintf(file, `{"recording":1,"made_by":"TinyKV","test":"%s","steps":%t}`+"\n", test, !hasClock)
+	// Before project 3, Prs need not name the members: it may lack the peer itself.
+	rec.hasMembers = strings.Contains(recRunningTest(hasClock), "3A")
+	header := `{"recording":1,"made_by":"TinyKV","test":"%s","steps":%t,"members_change":%t}` + "\n"
+	fmt.Fprintf(file, header, test, !hasClock, rec.hasMembers)
+	needed := []*recField{recID, recTerm, recVote, recRole, recCommit, recLog, recApplied, recOutbox}
+	if rec.hasMembers {
+		needed = append(needed, recMembers)
+	}
+	for _, field := range needed {
+		if field.path == nil {
+			recWrite(fmt.Sprintf(`{"at":0,"do":"note","text":%s}`+"\n", recJSON("Recorder: "+field.complaint())))
+		}
+	}
 }
 
 func recAdvanceTime() {
@@ -207,18 +211,13 @@ func recWrite(lines string) {
 	rec.file.WriteString(lines)
 }
 
-// add adds a line to the peer's present change.
-func (p *recPeer) add(format string, values ...interface{}) {
-	p.change = append(p.change, fmt.Sprintf(format, values...))
-}
-
 // flush writes the present change. The file has no buffer, because a failing test may panic.
 func (p *recPeer) flush() {
 	if len(p.change) == 0 {
 		return
 	}
 	at := rec.caseAt // a unit test has built all peers before their first step
-	if p.started || rec.hasClock {
+	if p.isWritten || rec.hasClock {
 		recAdvanceTime()
 		at = rec.at
 	}
@@ -227,22 +226,11 @@ func (p *recPeer) flush() {
 		fmt.Fprintf(&lines, `{"at":%d,"peer":%d,"do":%s}`+"\n", at, p.id, event)
 	}
 	recWrite(lines.String())
-	p.started, p.change = true, nil
-}
-
-// recCommand returns a short JSON text. Long and binary commands stay distinct by a checksum.
-func recCommand(data []byte) []byte {
-	text := RecDescribe(data)
-	if !utf8.ValidString(text) || strings.IndexFunc(text, func(c rune) bool { return c < ' ' }) >= 0 {
-		text = fmt.Sprintf("%08x", crc32.ChecksumIEEE(data))
-	} else if len(text) > 40 {
-		text = fmt.Sprintf("%.28s… %08x", text, crc32.ChecksumIEEE(data))
-	}
-	quoted, _ := json.Marshal(text) // cannot fail for a string
-	return quoted
+	p.isWritten, p.change = true, nil
 }
 
 func (p *recPeer) input(m *pb.Message) {
+	content := recContent(m, m.From, p.id)
 	switch {
 	case m.MsgType == pb.MessageType_MsgHup:
 		p.add(`"timeout"`)
@@ -250,11 +238,14 @@ func (p *recPeer) input(m *pb.Message) {
 	case m.MsgType == pb.MessageType_MsgPropose:
 		for _, entry := range m.Entries {
 			if entry != nil {
-				p.add(`"propose","command":%s`, recCommand(entry.Data))
+				p.add(`"propose","command":%s`, recCommand(*entry))
 			}
 		}
-	case m.From != None:
-		p.receive(recContent(m, m.From, p.id))
+	case m.MsgType == pb.MessageType_MsgTransferLeader && len(rec.inFlight[content]) == 0:
+		// This is a client's request. Its From is not a sender, but the next leader.
+		recEvent(`"do":"note","text":"Peer %d is asked to transfer the leadership to peer %d."`, p.id, m.From)
+	case m.From != 0:
+		p.receive(content)
 	}
 }
 
@@ -264,7 +255,7 @@ func (p *recPeer) receive(m recMessage) {
 		sender.look()
 	}
 	if len(rec.inFlight[m]) == 0 {
-		recEvent(`"peer":%d,"do":%s,"by_test":%t`, m.from, m.depart(), !rec.hasClock)
+		recEvent(`"peer":%d,"do":%s,"by_test":%t`, m.from, m.event(recDepart(m)), !rec.hasClock)
 	}
 	// Of equal messages, the older ones are the more likely to be lost.
 	ids := rec.inFlight[m]
@@ -275,113 +266,361 @@ func (p *recPeer) receive(m recMessage) {
 	p.add(`"receive","id":%d`, p.requestID)
 }
 
-func recContent(m *pb.Message, from, to uint64) recMessage {
-	content := recMessage{m.MsgType, from, to, m.Term, m.Index, m.LogTerm, m.Commit, len(m.Entries), m.Reject}
-	if m.Snapshot != nil && m.Snapshot.Metadata != nil {
-		content.index, content.logTerm = m.Snapshot.Metadata.Index, m.Snapshot.Metadata.Term
-	}
-	return content
-}
-
-func (m recMessage) isResponse() bool { return strings.HasSuffix(m.kind.String(), "Response") }
-
-// depart gives the message a number and returns its event.
-func (m recMessage) depart() string {
+// recDepart gives the message its number.
+func recDepart(m recMessage) int64 {
 	rec.lastID++
 	rec.inFlight[m] = append(rec.inFlight[m], rec.lastID)
-	event := fmt.Sprintf(`"send","id":%d,"to":%d,"type":"%s","term":%d`, rec.lastID, m.to, m.kind, m.term)
-	switch m.kind {
-	case pb.MessageType_MsgAppend:
-		event += fmt.Sprintf(`,"index":%d,"log_term":%d,"entries":%d,"commit":%d`, m.index, m.logTerm, m.entries, m.commit)
-	case pb.MessageType_MsgRequestVote, pb.MessageType_MsgSnapshot:
-		event += fmt.Sprintf(`,"index":%d,"log_term":%d`, m.index, m.logTerm)
-	case pb.MessageType_MsgAppendResponse:
-		event += fmt.Sprintf(`,"index":%d`, m.index)
-	case pb.MessageType_MsgHeartbeat:
-		event += fmt.Sprintf(`,"commit":%d`, m.commit)
-	}
-	if m.isResponse() {
-		event += fmt.Sprintf(`,"reject":%t`, m.reject)
-	}
-	return event
+	return rec.lastID
 }
 
 // look records all changes since the last call.
 func (p *recPeer) look() {
-	r := p.raft
 	if !p.started {
 		p.add(`"start"`)
-		p.applied = r.RaftLog.applied
+		p.applied = recApplied.number(p.raft)
 	}
-	p.lookAtSnapshot()
-	p.lookAtLog()
-	if now := (recState{r.Term, r.Vote, r.RaftLog.committed, r.State}); now != p.state || !p.started {
-		role, ok := recRoles[now.role]
-		if !ok {
-			role = "pre_candidate"
-		}
-		p.state = now
-		p.add(`"state","term":%d,"role":"%s","vote":%d,"commit":%d`, now.term, role, now.vote, now.commit)
+	storage, _ := recStorage.value(p.raft).(Storage)
+	p.read(storage)
+	if rec.hasMembers {
+		p.readMembers()
 	}
 	p.lookAtApplied()
-	p.lookAtMessages()
+	p.readOutbox(p.id, func(m recMessage, source string) {
+		p.add("%s%s", p.sendEvent(recDepart(m), m), source)
+	})
+	p.lines.follow()
 	p.flush()
 }
 
-func (p *recPeer) lookAtSnapshot() {
+func (p *recPeer) lookAtApplied() {
+	applied := recApplied.number(p.raft)
+	if p.applied >= applied {
+		return
+	}
+	apply := func(entries []pb.Entry) {
+		for _, entry := range recEntriesAfter(p.applied, entries) {
+			if entry.Index == p.applied+1 && entry.Index <= applied {
+				p.add("%s%s", recApplyEvent(entry), p.lines.of(recApplied, false))
+				p.applied++
+			}
+		}
+	}
+	// The raftstore compacts the log while it applies, which is before Advance raises applied.
+	apply(p.compacted)
+	if p.applied < p.snapshot && p.snapshot <= applied {
+		p.applied = p.snapshot
+		p.add("%s", p.applySnapshotEvent(p.snapshot))
+	}
+	apply(p.entries)
+}
+
+// Fields.
+
+// A recField is a field of the skeleton, wherever the student has moved it.
+type recField struct {
+	key, names, without string
+	isGiven             bool
+	path                []int // nil if it is missing
+}
+
+var (
+	recID      = recFind("id", "id|me", "peers", recIsNumber)
+	recTerm    = recFind("term", "Term|currentTerm", "terms", recIsNumber)
+	recVote    = recFind("vote", "Vote|votedFor", "votes", recIsNumber)
+	recRole    = recFind("role", "State|role", "roles", recIs(StateLeader))
+	recCommit  = recFind("commit", "committed|commitIndex", "commits", recIsNumber)
+	recApplied = recFind("applied", "applied|lastApplied", "applied entries", recIsNumber)
+	recLog     = recFind("log", "entries|ents|log|logs", "logs", recIs([]pb.Entry{}))
+	recOutbox  = recFind("outbox", "msgs|messages|outbox", "messages", recIs([]pb.Message{}))
+	recMembers = recFind("members", "Prs|peers", "members", func(reflect.Type) bool { return true })
+	recPending = recFind("", "pendingSnapshot", "", recIs(&pb.Snapshot{}))
+	recStorage = recFind("", "storage", "", func(t reflect.Type) bool { return t.Kind() == reflect.Interface })
+	recRaftLog = recFind("", "RaftLog", "", func(t reflect.Type) bool { return t.Kind() == reflect.Ptr })
+)
+
+func recIsNumber(t reflect.Type) bool { return t.Kind() >= reflect.Int && t.Kind() <= reflect.Uint64 }
+
+func recIs(example interface{}) func(reflect.Type) bool {
+	return func(t reflect.Type) bool { return t == reflect.TypeOf(example) }
+}
+
+// recCopyName matches the fields in which students keep an earlier state.
+var recCopyName = regexp.MustCompile(`(?i)^(pre|old|last|saved)`)
+
+// recFind returns the outermost field of Raft that fits and has one of the names.
+func recFind(key, names, without string, fits func(reflect.Type) bool) *recField {
+	found := &recField{key: key, names: names, without: without}
+	for _, pair := range strings.Split(os.Getenv("RAFT_SIM_FIELDS"), ",") {
+		if key != "" && strings.HasPrefix(pair, key+"=") {
+			found.names, found.isGiven = strings.TrimPrefix(pair[len(key)+1:], "r."), true
+		}
+	}
+	type place struct {
+		t    reflect.Type
+		name string
+		path []int
+	}
+	own := reflect.TypeOf((*Raft)(nil)).Elem()
+	for queue := []place{{t: own}}; len(queue) > 0; queue = queue[1:] {
+		for i, outer := 0, queue[0]; i < outer.t.NumField(); i++ {
+			field := outer.t.Field(i)
+			inner := place{field.Type, outer.name + "." + strings.ToLower(field.Name), append(append([]int{}, outer.path...), i)}
+			for _, name := range strings.Split(strings.ToLower(found.names), "|") {
+				if strings.HasSuffix(inner.name, "."+name) && fits(inner.t) {
+					found.path = inner.path
+					return found
+				}
+			}
+			if inner.t.Kind() == reflect.Ptr {
+				inner.t = inner.t.Elem()
+			}
+			isOwn := field.Anonymous || inner.t.PkgPath() == own.PkgPath() && !recCopyName.MatchString(field.Name)
+			if inner.t.Kind() == reflect.Struct && len(inner.path) < 3 && (isOwn || found.isGiven) {
+				queue = append(queue, inner)
+			}
+		}
+	}
+	return found
+}
+
+// complaint says that the field is missing.
+func (f *recField) complaint() string {
+	if f.isGiven {
+		return fmt.Sprintf("the named field is missing: Raft has no `%s` of a type that fits `%s`.", f.names, f.key)
+	}
+	return fmt.Sprintf("%s are not read, because Raft has no field like `%s`. Name it in the file "+
+		"raft-sim.fields beside your raft.go: `%s = NAME`.", f.without, strings.Split(f.names, "|")[0], f.key)
+}
+
+// in returns the field of a Raft. The result is invalid if the field is missing or behind nil.
+func (f *recField) in(r *Raft) reflect.Value {
+	v := reflect.ValueOf(r)
+	for _, i := range f.path {
+		if v = reflect.Indirect(v); !v.IsValid() {
+			return v
+		}
+		v = v.Field(i)
+	}
+	if f.path == nil {
+		return reflect.Value{}
+	}
+	return reflect.NewAt(v.Type(), unsafe.Pointer(v.UnsafeAddr())).Elem()
+}
+
+func (f *recField) value(r *Raft) interface{} {
+	if v := f.in(r); v.IsValid() {
+		return v.Interface()
+	}
+	return nil
+}
+
+func (f *recField) number(r *Raft) uint64 { return recNumber(f.in(r)) }
+
+// recNumber returns 0 for a negative number, which can only mean "nobody".
+func recNumber(v reflect.Value) uint64 {
+	switch {
+	case !v.IsValid():
+		return 0
+	case v.Kind() >= reflect.Uint:
+		return v.Uint()
+	case v.Int() > 0:
+		return uint64(v.Int())
+	}
+	return 0
+}
+
+// The reader.
+
+// recLines knows which of the student's lines have changed the fields since the last follow.
+// Its results are the field `source` of an event, or nothing.
+type recLines interface {
+	follow()
+	of(field *recField, wantsFirst bool) string
+	ofMessage(position int) string
+}
+
+// recNewLines is replaced by `raft-sim`, which adds marks to the student's files.
+var recNewLines = func(*Raft) recLines { return recNoLines{} }
+
+type recNoLines struct{}
+
+func (recNoLines) follow()                   {}
+func (recNoLines) of(*recField, bool) string { return "" }
+func (recNoLines) ofMessage(int) string      { return "" }
+
+// A recReader turns the states of one Raft into events, each from the value of `do` on.
+type recReader struct {
+	raft           *Raft
+	lines          recLines
+	started        bool
+	change         []string // events that are not written yet
+	state          recState
+	voters         string
+	snapshot       uint64
+	snapshotSource string     // the line that has set pendingSnapshot
+	entries        []pb.Entry // after the snapshot
+	compacted      []pb.Entry // the committed entries that the latest snapshot has replaced
+	sent           int        // the number of messages in the outbox that were read
+	lastSent       recMessage
+	request        recMessage // the message that the Raft is handling, if the id is not 0
+	requestID      int64
+}
+
+type recState struct {
+	term, vote, commit uint64
+	role               string
+}
+
+var recRoles = map[interface{}]string{StateFollower: "follower", StateCandidate: "candidate", StateLeader: "leader"}
+
+func recNewReader(r *Raft) *recReader { return &recReader{raft: r, lines: recNewLines(r)} }
+
+// add adds a line to the present change.
+func (r *recReader) add(format string, values ...interface{}) {
+	r.change = append(r.change, fmt.Sprintf(format, values...))
+}
+
+// read adds the changes of the snapshot, the log and the state. storage may be nil.
+func (r *recReader) read(storage Storage) {
+	r.readSnapshot(storage)
+	r.readLog(storage)
+	r.readState(storage)
+	r.started = true
+}
+
+func (r *recReader) readState(storage Storage) {
+	// The driver's storage has all that Ready has named, so it can stand in for a missing field.
+	var saved pb.HardState
+	hasSaved := recIsDriven && storage != nil
+	if hasSaved {
+		saved, _, _ = storage.InitialState()
+	}
+	number := func(field *recField, saved uint64) (uint64, string) {
+		if field.path != nil {
+			saved = field.number(r.raft)
+		} else if !hasSaved {
+			return 0, ""
+		}
+		return saved, fmt.Sprintf(`,"%s":%d`, field.key, saved)
+	}
+	old, now := r.state, recState{}
+	var term, role, vote, commit string
+	now.term, term = number(recTerm, saved.Term)
+	now.vote, vote = number(recVote, saved.Vote)
+	now.commit, commit = number(recCommit, saved.Commit)
+	if value := recRole.value(r.raft); value != nil {
+		if now.role = recRoles[value]; now.role == "" {
+			now.role = "pre_candidate"
+		}
+		role = `,"role":"` + now.role + `"`
+	}
+	r.state = now
+	switch {
+	case !r.started:
+		r.add(`"state"%s%s%s%s`, term, role, vote, commit)
+		return
+	case now.role != old.role && (now.role == "leader" || now.term == old.term):
+		r.add(`"state"%s%s%s%s`, term, role, vote, r.lines.of(recRole, false))
+	case now.term != old.term:
+		r.add(`"state"%s%s%s%s`, term, role, vote, r.lines.of(recTerm, false))
+	case now.vote != old.vote:
+		r.add(`"state"%s%s`, vote, r.lines.of(recVote, false))
+	}
+	if now.commit != old.commit {
+		r.add(`"state"%s%s`, commit, r.lines.of(recCommit, false))
+	}
+}
+
+func (r *recReader) readSnapshot(storage Storage) {
 	var index, term uint64
-	if storage := p.raft.RaftLog.storage; storage != nil {
-		if first, err := storage.FirstIndex(); err == nil && first > p.snapshot+1 {
+	source := ""
+	if storage != nil {
+		if first, err := storage.FirstIndex(); err == nil && first > r.snapshot+1 {
 			index = first - 1
 			term, _ = storage.Term(index) // a Storage keeps this term
 		}
 	}
-	pending, _ := p.logField("pendingSnapshot").(*pb.Snapshot)
-	if pending != nil && pending.Metadata != nil && pending.Metadata.Index > index {
-		index, term = pending.Metadata.Index, pending.Metadata.Term
+	if pending, _ := recPending.value(r.raft).(*pb.Snapshot); pending != nil && pending.Metadata != nil {
+		if line := r.lines.of(recPending, false); line != "" {
+			r.snapshotSource = line
+		}
+		if pending.Metadata.Index > index {
+			index, term, source = pending.Metadata.Index, pending.Metadata.Term, r.snapshotSource
+		}
 	}
-	if index > p.snapshot {
-		p.snapshot, p.entries = index, recEntriesAfter(index, p.entries)
-		p.add(`"snapshot","index":%d,"term":%d`, index, term)
-	}
+	r.compact(index, term, source)
 }
 
-// logField returns a field of the skeleton's RaftLog, or nil if the student has removed it.
-func (p *recPeer) logField(name string) interface{} {
-	field := reflect.ValueOf(p.raft.RaftLog).Elem().FieldByName(name)
-	if !field.IsValid() {
-		return nil
+// compact notes a snapshot, unless a later one is known. The term is 0 if it is unknown.
+func (r *recReader) compact(index, term uint64, source string) {
+	if index <= r.snapshot {
+		return
 	}
-	return reflect.NewAt(field.Type(), unsafe.Pointer(field.UnsafeAddr())).Elem().Interface()
+	rest := recEntriesAfter(index, r.entries)
+	if r.compacted = nil; index <= r.state.commit {
+		r.compacted = r.entries[:len(r.entries)-len(rest)]
+	}
+	if r.snapshot, r.entries = index, rest; term > 0 {
+		r.add(`"snapshot","index":%d,"term":%d%s`, index, term, source)
+	} else {
+		r.add(`"snapshot","index":%d%s`, index, source)
+	}
 }
 
 func recEntriesAfter(index uint64, entries []pb.Entry) []pb.Entry {
-	for len(entries) > 0 && entries[0].Index <= index {
-		entries = entries[1:]
-	}
-	return entries
+	return entries[sort.Search(len(entries), func(i int) bool { return entries[i].Index > index }):]
 }
 
-func (p *recPeer) lookAtLog() {
-	entries, ok := p.logField("entries").([]pb.Entry)
-	entries = recEntriesAfter(p.snapshot, entries)
-	isWhole := func() bool { return len(entries) == 0 || entries[0].Index == p.snapshot+1 }
-	if log, has := interface{}(p.raft.RaftLog).(interface{ allEntries() []pb.Entry }); has && !(ok && isWhole()) {
-		entries, ok = recEntriesAfter(p.snapshot, log.allEntries()), true
+// lastIndex asks the student's log. It returns 0 if that has no answer.
+func (r *recReader) lastIndex() uint64 {
+	defer func() { _ = recover() }() // the Raft's own call will show the panic
+	return recRaftLog.value(r.raft).(interface{ LastIndex() uint64 }).LastIndex()
+}
+
+// wholeLog returns the entries after the snapshot, and false if they cannot be read.
+func (r *recReader) wholeLog(storage Storage) ([]pb.Entry, bool) {
+	entries, isRead := recLog.value(r.raft).([]pb.Entry)
+	if !isRead && !recIsDriven {
+		return nil, false
 	}
-	if !ok || !isWhole() {
+	var first, lastSaved uint64
+	if entries = recEntriesAfter(r.snapshot, entries); len(entries) > 0 {
+		first = entries[0].Index
+	} else {
+		first = r.lastIndex() + 1
+	}
+	if first <= r.snapshot+1 && isRead || storage == nil {
+		return entries, first <= r.snapshot+1
+	}
+	if lastSaved, _ = storage.LastIndex(); !isRead {
+		first = lastSaved + 1
+	}
+	if first <= r.snapshot+1 {
+		return nil, true
+	}
+	if first > lastSaved+1 {
+		// Only a snapshot can have brought the log this far, although pendingSnapshot lacks it.
+		r.compact(first-1, 0, r.lines.of(recLog, true))
+		return entries, true
+	}
+	// The Raft keeps only the newest entries in memory.
+	saved, err := storage.Entries(r.snapshot+1, first)
+	return append(saved[:len(saved):len(saved)], entries...), err == nil
+}
+
+func (r *recReader) readLog(storage Storage) {
+	entries, isRead := r.wholeLog(storage)
+	same := recCommonPrefix(r.entries, entries)
+	if !isRead || same == len(entries) && same == len(r.entries) && r.started {
 		return
 	}
-	same := recCommonPrefix(p.entries, entries)
-	if same == len(entries) && same == len(p.entries) && p.started {
-		return
-	}
-	p.entries = append(p.entries[:same], entries[same:]...)
+	source := r.lines.of(recLog, same < len(r.entries))
+	r.entries = append(r.entries[:same], entries[same:]...)
 	var texts []string
 	for _, entry := range entries[same:] {
-		texts = append(texts, fmt.Sprintf("[%d,%s]", entry.Term, recCommand(entry.Data)))
+		texts = append(texts, fmt.Sprintf("[%d,%s]", entry.Term, recCommand(entry)))
 	}
-	p.add(`"log","after":%d,"entries":[%s]`, p.snapshot+uint64(same), strings.Join(texts, ","))
+	r.add(`"log","after":%d,"entries":[%s]%s`, r.snapshot+uint64(same), strings.Join(texts, ","), source)
 }
 
 // recCommonPrefix compares from the end and stops after 32 equal entries, because logs get long.
@@ -398,33 +637,127 @@ func recCommonPrefix(a, b []pb.Entry) int {
 	return same
 }
 
-func (p *recPeer) lookAtApplied() {
-	applied := p.raft.RaftLog.applied
-	if p.applied < p.snapshot && p.snapshot <= applied {
-		p.applied = p.snapshot
-		p.add(`"apply","index":%d,"snapshot":true`, p.snapshot)
-	}
-	for p.snapshot <= p.applied && p.applied < applied && p.applied-p.snapshot < uint64(len(p.entries)) {
-		p.add(`"apply","index":%d,"command":%s`, p.applied+1, recCommand(p.entries[p.applied-p.snapshot].Data))
-		p.applied++
+func (r *recReader) readMembers() {
+	ids := recIDsIn(recMembers.in(r.raft), 0)
+	sort.Slice(ids, func(i, j int) bool { return ids[i] < ids[j] })
+	if voters := recJSON(ids); ids != nil && voters != r.voters {
+		r.voters = voters
+		r.add(`"members","voters":%s`, voters)
 	}
 }
 
-func (p *recPeer) lookAtMessages() {
-	messages := p.raft.msgs
-	content := func(i int) recMessage { return recContent(&messages[i], p.id, messages[i].To) }
-	if p.sent > len(messages) || p.sent > 0 && content(p.sent-1) != p.lastSent {
-		p.sent = 0 // the recorded messages were taken away
-	}
-	for ; p.sent < len(messages); p.sent++ {
-		m := content(p.sent)
-		if p.lastSent = m; m.to == None {
-			continue
+// recIDsIn returns the keys of a map, the numbers of a slice, or the first such in a struct.
+func recIDsIn(v reflect.Value, depth int) (ids []uint64) {
+	switch v = reflect.Indirect(v); {
+	case v.Kind() == reflect.Map && recIsNumber(v.Type().Key()):
+		ids = []uint64{}
+		for _, key := range v.MapKeys() {
+			ids = append(ids, recNumber(key))
 		}
-		if p.requestID != 0 && m.isResponse() && m.to == p.request.from {
-			p.add(`%s,"answers":%d`, m.depart(), p.requestID)
-		} else {
-			p.add("%s", m.depart())
+	case v.Kind() == reflect.Slice && recIsNumber(v.Type().Elem()):
+		ids = []uint64{}
+		for i := 0; i < v.Len(); i++ {
+			ids = append(ids, recNumber(v.Index(i)))
+		}
+	case v.Kind() == reflect.Struct && depth < 2:
+		for i := 0; i < v.NumField() && ids == nil; i++ {
+			ids = recIDsIn(v.Field(i), depth+1)
+		}
+	}
+	return ids
+}
+
+func recJSON(value interface{}) string {
+	text, _ := json.Marshal(value) // cannot fail for texts and numbers
+	return string(text)
+}
+
+// recCommand returns a short JSON text. Long and binary commands stay distinct by a checksum.
+func recCommand(entry pb.Entry) string {
+	var change pb.ConfChange
+	if entry.EntryType == pb.EntryType_EntryConfChange && change.Unmarshal(entry.Data) == nil {
+		if change.ChangeType == pb.ConfChangeType_AddNode {
+			return fmt.Sprintf(`"add peer %d"`, change.NodeId)
+		}
+		return fmt.Sprintf(`"remove peer %d"`, change.NodeId)
+	}
+	text := RecDescribe(entry.Data)
+	if !utf8.ValidString(text) || strings.IndexFunc(text, func(c rune) bool { return c < ' ' }) >= 0 {
+		text = fmt.Sprintf("%08x", crc32.ChecksumIEEE(entry.Data))
+	} else if len(text) > 40 {
+		text = fmt.Sprintf("%.28s… %08x", text, crc32.ChecksumIEEE(entry.Data))
+	}
+	return recJSON(text)
+}
+
+func recApplyEvent(entry pb.Entry) string {
+	return fmt.Sprintf(`"apply","index":%d,"command":%s`, entry.Index, recCommand(entry))
+}
+
+func (r *recReader) applySnapshotEvent(index uint64) string {
+	return fmt.Sprintf(`"apply","index":%d,"snapshot":true%s`, index, r.snapshotSource)
+}
+
+// Messages.
+
+// recMessage is the content of a message, by which its arrival finds its departure.
+type recMessage struct {
+	kind                                   pb.MessageType
+	from, to, term, index, logTerm, commit uint64
+	entries                                int
+	reject                                 bool
+}
+
+func recContent(m *pb.Message, from, to uint64) recMessage {
+	content := recMessage{m.MsgType, from, to, m.Term, m.Index, m.LogTerm, m.Commit, len(m.Entries), m.Reject}
+	if m.Snapshot != nil && m.Snapshot.Metadata != nil {
+		content.index, content.logTerm = m.Snapshot.Metadata.Index, m.Snapshot.Metadata.Term
+	}
+	if m.MsgType == pb.MessageType_MsgTransferLeader {
+		content.from = m.From // a follower passes it on as it is
+	}
+	return content
+}
+
+func (m recMessage) isResponse() bool { return strings.HasSuffix(m.kind.String(), "Response") }
+
+// event names only the fields whose meaning the course's tests fix.
+func (m recMessage) event(id int64) string {
+	event := fmt.Sprintf(`"send","id":%d,"to":%d,"type":"%s","term":%d`, id, m.to, m.kind, m.term)
+	switch {
+	case m.kind == pb.MessageType_MsgAppend:
+		event += fmt.Sprintf(`,"index":%d,"log_term":%d,"entries":%d,"commit":%d`, m.index, m.logTerm, m.entries, m.commit)
+	case m.kind == pb.MessageType_MsgRequestVote, m.kind == pb.MessageType_MsgSnapshot:
+		event += fmt.Sprintf(`,"index":%d,"log_term":%d`, m.index, m.logTerm)
+	case m.kind == pb.MessageType_MsgAppendResponse && !m.reject:
+		event += fmt.Sprintf(`,"index":%d`, m.index)
+	case m.kind == pb.MessageType_MsgHeartbeat:
+		event += fmt.Sprintf(`,"commit":%d`, m.commit)
+	}
+	if m.isResponse() {
+		event += fmt.Sprintf(`,"reject":%t`, m.reject)
+	}
+	return event
+}
+
+// sendEvent names the request of a response, because some Rafts answer with their earlier term.
+func (r *recReader) sendEvent(id int64, m recMessage) string {
+	if r.requestID != 0 && m.isResponse() && m.to == r.request.from {
+		return fmt.Sprintf(`%s,"answers":%d`, m.event(id), r.requestID)
+	}
+	return m.event(id)
+}
+
+// readOutbox calls found for each message that is new in the outbox of the peer with this id.
+func (r *recReader) readOutbox(id uint64, found func(m recMessage, source string)) {
+	messages, _ := recOutbox.value(r.raft).([]pb.Message)
+	content := func(i int) recMessage { return recContent(&messages[i], id, messages[i].To) }
+	if r.sent > len(messages) || r.sent > 0 && content(r.sent-1) != r.lastSent {
+		r.sent = 0 // the messages that were read have been taken away
+	}
+	for ; r.sent < len(messages); r.sent++ {
+		if r.lastSent = content(r.sent); r.lastSent.to != 0 {
+			found(r.lastSent, r.lines.ofMessage(r.sent))
 		}
 	}
 }

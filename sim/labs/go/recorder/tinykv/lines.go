@@ -1,0 +1,71 @@
+// Finds the lines of a TinyKV Raft behind its events, by the marks that `raft-sim` adds to its files.
+
+package raft
+
+import (
+	"regexp"
+	"sync"
+)
+
+func init() {
+	if recPackage != "" {
+		recNewLines = func(r *Raft) recLines { return &recMarkedLines{r, map[*recField]*recWatch{}} }
+	}
+}
+
+type recMarkedLines struct {
+	raft    *Raft
+	watches map[*recField]*recWatch
+}
+
+func (l *recMarkedLines) follow() {
+	for _, field := range [...]*recField{recTerm, recVote, recRole, recCommit, recApplied, recLog, recPending, recOutbox} {
+		if v := field.in(l.raft); v.IsValid() {
+			if l.watches[field] == nil {
+				l.watches[field] = &recWatch{}
+			}
+			l.watches[field].restart(v, v.UnsafeAddr())
+		}
+	}
+}
+
+func (l *recMarkedLines) of(field *recField, wantsFirst bool) string {
+	if watch := l.watches[field]; watch != nil {
+		return watch.source(wantsFirst)
+	}
+	return ""
+}
+
+// ofMessage finds the assignment that has appended to an outbox of this length.
+func (l *recMarkedLines) ofMessage(position int) string {
+	recMarkGuard.Lock()
+	defer recMarkGuard.Unlock()
+	source := ""
+	if watch := l.watches[recOutbox]; watch != nil {
+		for _, mark := range watch.marks {
+			if mark.before.length == position {
+				source = recSourceOfSend(mark.callers)
+			}
+		}
+	}
+	return source
+}
+
+var (
+	recSendHelper  = regexp.MustCompile(`(?i)^(send|(send|add|append|push)(new|raft)?(msg|message)s?)$`)
+	recSendSources sync.Map
+)
+
+// recSourceOfSend leaves out a function through which all messages go, because its line says nothing.
+func recSourceOfSend(callers recCallers) string {
+	known, ok := recSendSources.Load(callers)
+	if !ok {
+		frames := callers.frames()
+		if len(frames) > 1 && recSendHelper.MatchString(frames[0].function) {
+			frames = frames[1:]
+		}
+		known = recSourceOf(frames)
+		recSendSources.Store(callers, known)
+	}
+	return known.(string)
+}
