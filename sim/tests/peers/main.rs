@@ -9,6 +9,7 @@ mod copy;
 mod example;
 mod mistakes;
 mod released;
+mod tinykv;
 mod verdicts;
 
 use std::fs;

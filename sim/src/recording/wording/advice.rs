@@ -3,7 +3,7 @@
 
 use crate::invariants::Evidence;
 use crate::recording::coverage::Course;
-use crate::recording::{Action, Event, Finding, Recording, Sighting, Symptom};
+use crate::recording::{Action, Entry, Event, Finding, Recording, Sighting, Symptom, Vote};
 use crate::scenario::wording::{TextStyle, say};
 
 /// The paper's names, and those of TinyKV's skeleton.
@@ -28,6 +28,7 @@ pub(super) fn in_names_of(course: Course, text: &str) -> String {
 
 /// The places in the user's code that usually cause a finding.
 pub fn advice_on(recording: &Recording, finding: &Finding, style: TextStyle) -> String {
+    use Symptom::{CommitWithoutMajority, LeaderLacksEntry, NoAgreement, NoLeader, TwoLeaders};
     let course = recording.course();
     let symptom = match finding.symptom {
         Symptom::TwoVotes | Symptom::OwnVoteGivenAway if restarts_between(recording, finding) => {
@@ -35,10 +36,17 @@ pub fn advice_on(recording: &Recording, finding: &Finding, style: TextStyle) -> 
         }
         symptom => symptom,
     };
-    let of_course = if course == Course::TinyKv { for_tinykv(symptom, style) } else { None };
-    match of_course.or_else(|| for_situation(recording, finding, style)) {
+    let of_tinykv = || for_dropped(recording, finding, style).or(for_tinykv(symptom, style));
+    let of_course = if course == Course::TinyKv { of_tinykv() } else { None };
+    let advice = match of_course.or_else(|| for_situation(recording, finding, style)) {
         Some(advice) => in_names_of(course, advice),
         None => in_names_of(course, &symptom.where_to_look(style)),
+    };
+    match symptom {
+        TwoLeaders | LeaderLacksEntry | CommitWithoutMajority | NoLeader | NoAgreement => {
+            advice + on_members(recording, style)
+        }
+        _ => advice,
     }
 }
 
@@ -81,7 +89,24 @@ fn for_situation(
     let takes_snapshot = change.any(|line| matches!(line.action, Action::Snapshot { .. }));
     let has_restarted =
         matches!(finding.violation.evidence[0], Evidence::RestartsWithSnapshot { .. });
+    let is_tinykv = recording.course() == Course::TinyKv;
     Some(match finding.symptom {
+        TwoVotes | OwnVoteGivenAway
+            if is_tinykv && finding.sightings[0].peer.state.vote == Some(Vote::Nobody) =>
+        {
+            say!(
+                style,
+                &"where you vote. Vote stayed empty at the first of these votes: a voter must set Vote, and a candidate must set Vote to itself.",
+                &"投票的地方。第一次投票时 Vote 仍为空：投票者必须设置 Vote，候选者必须把 Vote 设为自己。"
+            )
+        }
+        CommitFalls | CommittedEntryCut if is_tinykv && takes_snapshot => {
+            say!(
+                style,
+                &"handleSnapshot. A snapshot may be late: if it ends at or before RaftLog.committed, or if the log has its last entry, the follower must keep its log and only answer.",
+                &"handleSnapshot。快照可能迟到：如果它不超过 RaftLog.committed，或者日志里已有它的最后一个条目，跟随者必须保留日志，只作回答。"
+            )
+        }
         CommitFalls | CommittedEntryCut | LeaderCutsLog | LogsDiffer | TermsOutOfOrder
             if takes_snapshot =>
         {
@@ -114,6 +139,36 @@ fn for_situation(
     })
 }
 
+/// The advice for a command that has entered no log.
+fn for_dropped(recording: &Recording, finding: &Finding, style: TextStyle) -> Option<&'static str> {
+    let Evidence::HasNotApplied { command, .. } = &finding.violation.evidence[1] else {
+        return None;
+    };
+    let is_it = |entry: &Entry| entry.command.as_deref() == Some(command);
+    let mut actions = recording.events.iter().map(|event| &event.action);
+    let is_logged =
+        actions.any(|it| matches!(it, Action::Log { entries, .. } if entries.iter().any(is_it)));
+    (!is_logged).then(|| {
+        say!(
+            style,
+            &"where your leader takes a proposal: it has dropped each one. A transfer of leadership must end after an election timeout, and a new leader must begin without a leadTransferee.",
+            &"领导者接受提案的地方：它丢弃了每一个提案。领导权转移必须在一个选举超时后结束，新领导者上任时不能留有 leadTransferee。"
+        )
+    })
+}
+
+/// An addition to the advice on majorities. It is empty unless a TinyKV has changed its members.
+pub(super) fn on_members(recording: &Recording, style: TextStyle) -> &'static str {
+    if recording.course() != Course::TinyKv || recording.coverage.met.member_changes == 0 {
+        return "";
+    }
+    say!(
+        style,
+        &" The members have changed, so also look at addNode, removeNode and handleSnapshot. Each majority must be counted from Prs as it is now, a snapshot's ConfState must replace Prs, and a peer that is not in Prs must not campaign.",
+        &"成员变更过，所以也请检查 addNode、removeNode 和 handleSnapshot。每次都必须按当前的 Prs 计算多数派，快照的 ConfState 必须替换 Prs，不在 Prs 中的节点不能参选。"
+    )
+}
+
 /// A Raft of TinyKV has no threads and saves nothing itself: all goes through `Ready`.
 fn for_tinykv(symptom: Symptom, style: TextStyle) -> Option<&'static str> {
     use Symptom::*;
@@ -142,6 +197,21 @@ fn for_tinykv(symptom: Symptom, style: TextStyle) -> Option<&'static str> {
             style,
             &"handleSnapshot and Ready. A snapshot that replaces the log must become pendingSnapshot, and HasReady and Ready must report it.",
             &"handleSnapshot 和 Ready。替换日志的快照必须成为 pendingSnapshot，HasReady 和 Ready 必须报告它。"
+        ),
+        TermFalls => say!(
+            style,
+            &"where you take the term of a message. The message may be late, and a local one such as MsgTransferLeader has the term 0.",
+            &"采用消息中任期的地方。消息可能迟到，而 MsgTransferLeader 这样的本地消息任期为 0。"
+        ),
+        NoAgreement => say!(
+            style,
+            &"where your leader lowers nextIndex after a refusal, and sends again after a loss: the answer to a heartbeat must lead there. Each append and each snapshot needs an answer.",
+            &"领导者在被拒绝后降低 nextIndex、在消息丢失后重发的地方：心跳的回答必须触发重发。每个追加和快照都需要回答。"
+        ),
+        TailKept => say!(
+            style,
+            &"handleSnapshot. A snapshot that becomes pendingSnapshot must replace all of RaftLog.entries, because the raftstore deletes all saved entries, too.",
+            &"handleSnapshot。成为 pendingSnapshot 的快照必须替换整个 RaftLog.entries，因为 raftstore 也会删除所有已保存的条目。"
         ),
         _ => return None,
     })

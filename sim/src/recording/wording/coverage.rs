@@ -47,7 +47,12 @@ impl Coverage {
         let is_lab = self.course != Course::None;
         Some(match missing {
             Clients | Internals => return None,
-            Terms | Roles | Logs | Commits if self.course == Course::Mit => say!(
+            Members if self.course == Course::TinyKv => say!(
+                style,
+                &"name the field `members` in raft-sim.fields",
+                &"请在 raft-sim.fields 中写出 `members` 字段的名字"
+            ),
+            Terms | Roles | Logs | Commits if is_lab => say!(
                 style,
                 &"name the field in raft-sim.fields",
                 &"请在 raft-sim.fields 中写出该字段的名字"

@@ -1,7 +1,8 @@
 //! The rows of a stall as sentences.
 
-use super::advice::in_names_of;
+use super::advice::{in_names_of, on_members};
 use super::{known, listed};
+use crate::recording::coverage::Course;
 use crate::recording::stall::{Diagnosis, Exchange, Refusal, Stall, StallRow};
 use crate::recording::{Action, Content, Recording};
 use crate::scenario::wording::{TextStyle, say};
@@ -175,8 +176,50 @@ impl StallRow {
             other => of_leaders(other, style).or_else(|| of_entries(other, style))?,
         };
         let [headline, facts, advice] = texts.map(|text| in_names_of(recording.course(), &text));
+        let is_tinykv = recording.course() == Course::TinyKv;
+        let of_course = for_tinykv(self.diagnosis, style).filter(|_| is_tinykv);
+        let mut advice = of_course.map_or(advice, String::from);
+        if counts_members(self.diagnosis) {
+            advice += on_members(recording, style);
+        }
         Some(Explanation { headline, facts, advice })
     }
+}
+
+fn counts_members(diagnosis: Diagnosis) -> bool {
+    use Diagnosis::*;
+    matches!(
+        diagnosis,
+        NobodyCampaigns
+            | VotesUncounted { .. }
+            | VotesRefused
+            | VotesUnanswered
+            | NotCommitted { .. }
+            | NothingSent { .. }
+    )
+}
+
+/// Replaces the advice that speaks of threads and locks.
+fn for_tinykv(diagnosis: Diagnosis, style: TextStyle) -> Option<&'static str> {
+    use Diagnosis::*;
+    Some(match diagnosis {
+        VotesUnanswered => say!(
+            style,
+            &"where a candidate sends MsgRequestVote to all of Prs, and where Step handles it. A peer must answer in every role.",
+            &"候选者向 Prs 中所有节点发送 MsgRequestVote 的地方，以及 Step 处理它的地方。节点在任何角色下都必须回答。"
+        ),
+        Unanswered { .. } => say!(
+            style,
+            &"handleAppendEntries and handleSnapshot. Both must send a MsgAppendResponse on every path, also if the follower has the entries or the snapshot already.",
+            &"handleAppendEntries 和 handleSnapshot。两者在任何路径上都必须发送 MsgAppendResponse，即使跟随者已经有这些条目或快照。"
+        ),
+        NotApplied { .. } => say!(
+            style,
+            &"nextEnts, HasReady and Ready. They must report all entries after RaftLog.applied up to RaftLog.committed, also after a snapshot.",
+            &"nextEnts、HasReady 和 Ready。它们必须报告 RaftLog.applied 之后直到 RaftLog.committed 的所有条目，快照之后也是如此。"
+        ),
+        _ => return None,
+    })
 }
 
 /// What a quoted line of a stall did.

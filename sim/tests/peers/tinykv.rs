@@ -1,0 +1,218 @@
+//! What only TinyKV has: snapshots through `Ready`, transfers, changes of members, and its advice.
+
+use std::fs;
+use std::path::PathBuf;
+
+use crate::copy::{copy_lab, replace_once};
+use crate::{Folder, assert_has};
+
+/// A copy of our small Raft in a user's folder.
+struct Student {
+    folder: Folder,
+    raft: PathBuf,
+}
+
+impl Student {
+    fn new(mistake: Option<&str>) -> Self {
+        let folder = Folder::new();
+        let raft = copy_lab("tinykv", mistake, folder.0.path());
+        Self { folder, raft }
+    }
+
+    fn replace(&self, file: &str, old: &str, new: &str) {
+        replace_once(&self.raft.join(file), old, new);
+    }
+
+    fn replace_everywhere(&self, old: &str, new: &str) {
+        for file in fs::read_dir(&self.raft).unwrap().map(|entry| entry.unwrap().path()) {
+            fs::write(&file, fs::read_to_string(&file).unwrap().replace(old, new)).unwrap();
+        }
+    }
+
+    #[track_caller]
+    fn run(&self, options: &str, code: i32) -> String {
+        let options = ["./raft", "-j", "1", "--tries", "0"].into_iter().chain(options.split(' '));
+        self.folder.text(&options.collect::<Vec<_>>(), code)
+    }
+}
+
+#[track_caller]
+fn assert_found(mistakes: &[(&str, &str, &[&str])]) {
+    for (mistake, scenario, parts) in mistakes {
+        assert_has(&Student::new(Some(mistake)).run(&format!("--scenario {scenario}"), 1), parts);
+    }
+}
+
+mod with_go {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn each_mistake_with_snapshots_leads_to_its_function() {
+        assert_found(&[
+            (
+                "late-snapshot-installed",
+                "late-snapshot",
+                &["restore", "handleSnapshot. A snapshot may be late"],
+            ),
+            ("tail-kept", "snapshot-over-tail", &["restore", "handleSnapshot. A snapshot that"]),
+            ("old-snapshot-unanswered", "snapshot-lost", &["got no answer", "handleSnapshot"]),
+            ("snapshot-not-pending", "snapshot-install", &["pendingSnapshot"]),
+        ]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn each_mistake_with_transfers_leads_to_its_function() {
+        assert_found(&[
+            ("transfer-ignored", "transfer", &["it must campaign at once"]),
+            ("transfer-too-early", "transfer-lagging", &["lacks a committed entry"]),
+            ("transfer-forgotten", "transfer-lagging", &["handles MsgAppendResponse"]),
+            ("transfer-never-ends", "transfer-unreachable", &["leadTransferee"]),
+        ]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn each_mistake_with_members_leads_to_its_function() {
+        assert_found(&[
+            ("change-loses-type", "remove-follower", &["EntryType"]),
+            ("removed-still-counts", "remove-follower", &["removeNode"]),
+            ("half-is-majority", "add-peer", &["advanceCommit", "counted from Prs"]),
+            ("empty-peer-campaigns", "add-peer-slowly", &["must not campaign"]),
+            ("snapshot-without-members", "add-peer", &["ConfState"]),
+            ("leader-of-two-leaves", "remove-leader-of-two", &["waits for the vote of removed"]),
+        ]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn a_guard_in_the_raftstore_is_not_accused() {
+        let student = Student::new(Some("leader-of-two-leaves"));
+        let store = student.folder.file("kv/raftstore");
+        fs::create_dir_all(&store).unwrap();
+        for (code, note) in [
+            ("if len(d.Region().Peers) == 2 { return }; ProposeConfChange(c)", "seems to guard"),
+            ("// len(d.Region().Peers) == 2", "changes no members yet"),
+        ] {
+            let text = format!("package raftstore\nfunc propose() {{\n{code}\n}}\n");
+            fs::write(store.join("peer_msg_handler.go"), text).unwrap();
+            assert_has(&student.run("--scenario remove-leader-of-two", 3), &[note]);
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn random_runs_transfer_and_remove_only_if_that_is_written() {
+        let student = Student::new(None);
+        assert_has(&student.run("--seeds 0..4", 0), &["to campaign", "of members"]);
+        student.replace("transfer.go", "MsgType: pb.MessageType_MsgTimeoutNow, ", "");
+        student.replace(
+            "members.go",
+            "addNode(id uint64) {",
+            "addNode(uint64) {}\nfunc (r *Raft) x(id uint64) {",
+        );
+        student.replace("members.go", "r.addNode(id)", "r.x(id)");
+        let text = student.run("--seeds 0..4", 0);
+        assert_has(&text, &["leadership (3A) are not tried", "members (3A) are not tried"]);
+        assert!(!text.contains("to campaign"), "{text}");
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn changed_fields_of_the_skeleton_are_found_or_can_be_named() {
+        let student = Student::new(None);
+        student.replace_everywhere(".Prs", ".Prs.all");
+        student.replace_everywhere("committed", "agreed");
+        student.replace_everywhere("r.State", "r.job");
+        student.replace("raft.go", "State   StateType", "job StateType");
+        student.replace("raft.go", "Prs     map[uint64]*Progress", "Prs *tracker");
+        student.replace(
+            "raft.go",
+            "Prs: map[uint64]*Progress{}",
+            "Prs: &tracker{map[uint64]*Progress{}}",
+        );
+        student.replace(
+            "raft.go",
+            "type Config",
+            "type tracker struct{ all map[uint64]*Progress }\ntype Config",
+        );
+        student.replace_everywhere("].State", "].job");
+        assert_has(&student.run("--scenario add-peer", 2), &["raft-sim.fields", "`role = NAME`"]);
+        fs::write(student.raft.join("raft-sim.fields"), "role = job").unwrap();
+        student.run("--scenario add-peer", 0);
+        fs::write(student.raft.join("raft-sim.fields"), "role = job\ncommit = typo").unwrap();
+        assert_has(&student.run("--scenario add-peer", 3), &["has no `typo`"]);
+    }
+
+    /// Students get this with a log that begins at 0, but never from their raftstore.
+    #[test]
+    #[ignore = "needs Go"]
+    fn the_log_begins_at_5_so_that_term_0_matches_no_append() {
+        let student = Student::new(None);
+        student.replace(
+            "log.go",
+            "err == nil && own == term",
+            "own == term && err != ErrUnavailable",
+        );
+        student.run("--scenario append-below-snapshot", 0);
+        student.run("--seeds 0..4", 0);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn a_leader_that_campaigns_is_named_with_its_line() {
+        let student = Student::new(None);
+        let new = "None, 0; r.State = StateFollower; r.campaign()";
+        student.replace("transfer.go", "None, 0", new);
+        assert_has(
+            &student.run("--scenario quiet", 1),
+            &["The leader ends its own term", "becomeCandidate"],
+        );
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn a_candidate_that_leaves_its_vote_empty_gets_a_finding() {
+        let student = Student::new(None);
+        let new = "StateCandidate, None, None";
+        student.replace("election.go", "StateCandidate, r.id, None", new);
+        let text = student.run("--seeds 0..12 --keep-going", 1);
+        assert_has(&text, &["must set Vote to itself", "forgets its vote", "HardState"]);
+        assert!(!text.contains("no rule that can be judged is broken"), "{text}");
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn a_leader_that_lowers_its_commit_index_gets_advice_for_a_leader() {
+        let student = Student::new(None);
+        let new = "r.RaftLog.committed = r.RaftLog.snapshotIndex //";
+        student.replace("election.go", "// The empty entry", new);
+        assert_has(
+            &student.run("--scenario old-leader-returns", 1),
+            &["your leader moves RaftLog.committed", "election.go:", "becomeLeader"],
+        );
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn endless_refusals_are_shown_with_the_lines_of_both_sides() {
+        let student = Student::new(None);
+        let new = "if m.Reject { r.sendAppend(m.From); return }; if next := max";
+        student.replace("replication.go", "if next := max", new);
+        assert_has(
+            &student.run("--scenario old-leader-returns", 1),
+            &["Progress.Next must fall", "r.send(m)", "Reject: true"],
+        );
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn a_harmless_second_vote_is_called_harmless() {
+        let student = Student::new(None);
+        let new = "if r.handleVoteResponse(m); r.State == StateCandidate && m.Reject {\n\
+                   r.State, r.Vote = StateFollower, None }";
+        student.replace("raft.go", "r.handleVoteResponse(m)", new);
+        assert_has(&student.run("--seeds 0..40", 1), &["This second vote is harmless"]);
+    }
+}
