@@ -198,6 +198,11 @@ fn for_tinykv(symptom: Symptom, style: TextStyle) -> Option<&'static str> {
             &"handleSnapshot and Ready. A snapshot that replaces the log must become pendingSnapshot, and HasReady and Ready must report it.",
             &"handleSnapshot 和 Ready。替换日志的快照必须成为 pendingSnapshot，HasReady 和 Ready 必须报告它。"
         ),
+        CommitWithoutMajority => say!(
+            style,
+            &"where your leader sets and counts matchIndex: ignore answers of an older term, and reset it after an election. Or a follower confirms more than the append brought, or drops confirmed entries for a late append or in handleSnapshot.",
+            &"领导者设置和统计 matchIndex 的地方：忽略旧任期的回答，当选后重置。也可能是跟随者确认了超出本次追加的条目，或因迟到的追加、在 handleSnapshot 中丢掉了已确认的条目。"
+        ),
         TermFalls => say!(
             style,
             &"where you take the term of a message. The message may be late, and a local one such as MsgTransferLeader has the term 0.",

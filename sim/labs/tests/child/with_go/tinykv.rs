@@ -104,6 +104,14 @@ fn a_lab_at_part_2ab_runs_with_our_raw_node() {
 
 #[test]
 #[ignore = "needs Go"]
+fn the_log_begins_where_the_raftstore_begins_it() {
+    let run = Run::new(&Student::new("tinykv").build(), 1);
+    run.expect(&json!({"do": "snapshot", "index": 5, "term": 5}));
+    run.expect(&json!({"do": "apply", "index": 6}));
+}
+
+#[test]
+#[ignore = "needs Go"]
 fn a_bare_skeleton_is_refused() {
     let student = Student::new("tinykv");
     student.replace("raft.go", "\treturn r\n", "\treturn nil\n");
