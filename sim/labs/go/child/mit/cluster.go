@@ -88,7 +88,7 @@ func (c *cluster) hello(peers int, a *protocol.Answer) {
 		c.peers, a.Peers = append(c.peers, nil), append(a.Peers, id)
 	}
 	if !hasSkeletonParameters(makeRaft.Type()) {
-		a.Error = fmt.Sprintf("Make (%s) must keep the skeleton's parameters: peers, me, persister, applyCh.",
+		a.Error = fmt.Sprintf("Make (%s) must keep the skeleton's parameters: peers []*labrpc.ClientEnd, me, persister, applyCh.",
 			protocol.PlaceOf(makeRaft.Interface()))
 		return
 	}

@@ -46,9 +46,13 @@ type peer struct {
 	panicked string // the event of the crash
 }
 
+// hasSkeletonParameters allows options at the end, because they can be left out.
 func hasSkeletonParameters(make reflect.Type) bool {
-	return make.NumIn() == 4 && make.In(0).Kind() == reflect.Slice && recorder.IsNumber(make.In(1)) &&
-		make.In(2).Kind() == reflect.Pointer && make.In(3).Kind() == reflect.Chan
+	if make.NumIn() != 4 && (make.NumIn() != 5 || !make.IsVariadic()) {
+		return false
+	}
+	return strings.HasSuffix(make.In(0).String(), "ClientEnd") && strings.HasPrefix(make.In(0).String(), "[]*") &&
+		recorder.IsNumber(make.In(1)) && make.In(2).Kind() == reflect.Pointer && make.In(3).Kind() == reflect.Chan
 }
 
 func (c *cluster) start(id int, earlier *peer) *peer {

@@ -135,9 +135,10 @@ func (s *service) takeSnapshot() {
 	}
 	// Let the simulator see the log before the snapshot shortens it.
 	time.Sleep(time.Microsecond)
-	s.snapshot = s.applied
-	invoke(s.peer.method("Snapshot"), s.applied, encodeSnapshot(s.applied))
-	s.peer.cluster.post(s.peer.reader.Compacted)
+	index := s.applied
+	s.snapshot = index
+	s.peer.cluster.post(func() { s.peer.reader.Compacted(index) })
+	invoke(s.peer.method("Snapshot"), index, encodeSnapshot(index))
 }
 
 func (s *service) install(message reflect.Value) {

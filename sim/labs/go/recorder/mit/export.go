@@ -109,8 +109,8 @@ func (r Reader) Changes(term int, leads bool) []string {
 // SnapshotIndex returns the last index that the log's snapshot replaces.
 func (r Reader) SnapshotIndex() int64 { return r.peer.snapshot }
 
-// Compacted tells the reader that the service has called Snapshot.
-func (r Reader) Compacted() { r.peer.hasCompacted = true }
+// Compacted tells the reader that the service has called Snapshot with this index.
+func (r Reader) Compacted(index int64) { r.peer.hasCompacted, r.peer.lastApplied = true, index }
 
 func (r Reader) Request(method string, args reflect.Value) string {
 	return r.peer.request(method, args)

@@ -757,8 +757,7 @@ func (p *recPeer) learnFromNewPeer(vote int64) {
 	}
 	recLayout.CommitIsNext = recLayout.CommitIsNext || commit == 1
 	recLayout.NoVoteIsZero = vote == 0
-	recLayout.OffsetIsFirst = recRaft.snapshotIndex == nil && recRaft.logOffset.index(p.raft) == 1
-	if recRaft.snapshotIndex == nil && recRaft.logOffset == nil && recLayout.Offsets == nil {
+	if recGivenNames["snapshot.index"] == "" && recLayout.Offsets == nil {
 		recLayout.Offsets = p.possibleOffsets()
 	}
 	p.cluster.saveLayout()
@@ -853,7 +852,7 @@ var recLayout struct {
 	NoVoteIsZero bool
 	VoteIsNext   bool // a vote is the candidate's number plus 1
 
-	OffsetIsFirst bool       // the log's offset begins as the index of the first entry
+	OffsetIsFirst bool       // the log's offset is the index after the snapshot, not its last one
 	Offsets       []recField // the fields that may be the log's offset, if no name tells it
 	FoundOffset   recField
 	LogIsUnknown  bool // for all peers: another may get its first snapshot in a way that hides it
@@ -939,12 +938,11 @@ func (p *recPeer) logEvents(isLeader bool) (events []string) {
 
 // locate returns the index of log[0] and that of the snapshot.
 func (p *recPeer) locate(log reflect.Value, fields *recFields) (first, snapshot int64, ok bool) {
-	for _, field := range []recField{recLayout.FoundOffset, recRaft.logOffset, recRaft.snapshotIndex} {
-		if field != nil {
-			snapshot = field.index(p.raft)
-		}
-	}
 	first, hasIndexes := recFirstIndex(log, fields)
+	offset := p.offset(log.Len(), hasIndexes)
+	if offset != nil {
+		snapshot = offset.index(p.raft)
+	}
 	switch {
 	case hasIndexes && first > 1 && (recRaft.snapshotIndex == nil || snapshot < first-1):
 		return first, first, true // log[0] keeps the snapshot's index and term
@@ -962,17 +960,27 @@ func (p *recPeer) locate(log reflect.Value, fields *recFields) (first, snapshot 
 		first = 1
 	}
 	mayBeCut := !p.hasLog || int(first)+log.Len() <= len(p.entries) || p.handlers > 0
-	hasOffset := recRaft.snapshotIndex != nil || recLayout.FoundOffset != nil
-	if hasIndexes || hasOffset {
-		return first, 0, true
-	} else if !mayBeCut || !p.hasSnapshot() {
-		p.ruleOutOffsets(log.Len())
-		return first, 0, true
+	return first, 0, hasIndexes || recRaft.snapshotIndex != nil || recLayout.FoundOffset != nil || !mayBeCut || !p.hasSnapshot()
+}
+
+// offset returns the field that tells how many entries a snapshot has taken from the log. A name can
+// mislead, so the first snapshot decides: that field rises by the number of dropped entries.
+func (p *recPeer) offset(length int, hasIndexes bool) recField {
+	named := recRaft.snapshotIndex
+	if named == nil {
+		named = recRaft.logOffset
 	}
-	if p.findOffset(log.Len()) {
-		return p.locate(log, fields)
+	if recLayout.Shift == nil && recLayout.FoundOffset == nil && !hasIndexes {
+		if length < len(p.entries) && p.hasSnapshot() {
+			p.findOffset(named, int64(len(p.entries)-length))
+		} else if length >= len(p.entries) && !p.hasCompacted {
+			p.ruleOutOffsets()
+		}
 	}
-	return first, 0, false
+	if recLayout.FoundOffset != nil {
+		return recLayout.FoundOffset
+	}
+	return named
 }
 
 // recNoOffset matches the numbers of a Raft that have another job than to be the offset of its log.
@@ -989,10 +997,10 @@ func (p *recPeer) possibleOffsets() (fields []recField) {
 }
 
 // ruleOutOffsets forgets the numbers that rise while the log is whole, such as its last index.
-func (p *recPeer) ruleOutOffsets(length int) {
+func (p *recPeer) ruleOutOffsets() {
 	var left []recField
 	for _, field := range recLayout.Offsets {
-		if length < len(p.entries) || field.index(p.raft) <= 1 {
+		if field.index(p.raft) <= 1 {
 			left = append(left, field)
 		}
 	}
@@ -1002,17 +1010,14 @@ func (p *recPeer) ruleOutOffsets(length int) {
 	}
 }
 
-// findOffset looks at the first snapshot for the number that has risen by the dropped entries.
-func (p *recPeer) findOffset(length int) bool {
+func (p *recPeer) findOffset(named recField, dropped int64) {
 	p.cluster.loadLayout()
-	dropped := int64(len(p.entries) - length)
-	for _, field := range recLayout.Offsets {
+	for _, field := range append([]recField{named}, recLayout.Offsets...) {
 		if value := field.index(p.raft); recLayout.FoundOffset == nil && value > 1 && (value == dropped || value == dropped+1) {
 			recLayout.FoundOffset = field
 			p.cluster.saveLayout()
 		}
 	}
-	return recLayout.FoundOffset != nil
 }
 
 // recFirstIndex counts back from the last entry, because log[0] may be an empty placeholder.
@@ -1031,14 +1036,25 @@ func (p *recPeer) shift(snapshot int64, length int) int64 {
 	}
 	if recLayout.Shift == nil {
 		last := p.snapshot + int64(len(p.entries))
-		if last <= snapshot && length <= 1 {
-			last = snapshot
+		if last+1 < snapshot && length <= 1 {
+			last = snapshot // it was installed
 		}
 		shift := last - int64(length-1) - snapshot
 		recLayout.Shift = &shift
+		recLayout.OffsetIsFirst = shift == 0 && (length == 0 || snapshot == p.lastApplied+1 && !p.hasEmptyEntries())
 		p.cluster.saveLayout()
 	}
 	return *recLayout.Shift
+}
+
+// hasEmptyEntries returns true if the service may count the entries in another way than the log.
+func (p *recPeer) hasEmptyEntries() bool {
+	for _, entry := range p.entries {
+		if entry.command == nil {
+			return true
+		}
+	}
+	return false
 }
 
 func (p *recPeer) hasSnapshot() bool {

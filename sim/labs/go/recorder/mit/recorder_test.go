@@ -42,6 +42,10 @@ func TestALogIsLocatedHoweverItIsKept(t *testing.T) {
 		currentTerm, firstIndex int
 		log                     []entry
 	}
+	type misnamed struct {
+		currentTerm, wantedSnapshotIndex, gone int
+		log                                    []entry
+	}
 	type unnamed struct {
 		currentTerm, last, gone int
 		log                     []entry
@@ -52,6 +56,8 @@ func TestALogIsLocatedHoweverItIsKept(t *testing.T) {
 		"last entry stays": {named{0, 0, []entry{{}}}, named{2, 0, []entry{{}, a, b, c}}, named{2, 2, []entry{b, c}}},
 		"allocated early":  {named{0, 0, make([]entry, 9)}, named{2, 0, []entry{{}, a, b, c, {}}}, named{2, 2, []entry{b, c, {}}}},
 		"first index":      {first{0, 1, nil}, first{2, 1, []entry{a, b, c}}, first{2, 3, []entry{c}}},
+		"next index":       {first{0, 0, []entry{{}}}, first{2, 0, []entry{{}, a, b, c}}, first{2, 3, []entry{c}}},
+		"misleading name":  {misnamed{0, 0, 0, nil}, misnamed{2, 0, 0, []entry{a, b, c}}, misnamed{2, 9, 2, []entry{c}}},
 		"unknown name":     {unnamed{0, 0, 0, []entry{{}}}, unnamed{2, 3, 0, []entry{{}, a, b, c}}, unnamed{2, 3, 2, []entry{b, c}}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -61,12 +67,26 @@ func TestALogIsLocatedHoweverItIsKept(t *testing.T) {
 			raft.Elem().Set(reflect.ValueOf(test.full))
 			expect(t, p, `"log","after":0,"entries":[[1,"a"],[1,"b"],[2,"c"]]`)
 			raft.Elem().Set(reflect.ValueOf(test.compacted))
-			p.hasCompacted = true
+			Reader{p}.Compacted(2)
 			if got := p.changes(); len(got) != 1 || !strings.HasPrefix(got[0], `"snapshot","index":2`) {
 				t.Errorf("got %s, want only a snapshot up to 2", got)
 			}
 		})
 	}
+}
+
+func TestAnOffsetBehindAnEmptyLogIsTheNextIndex(t *testing.T) {
+	raft := &struct {
+		currentTerm, logOffset int
+		log                    []entry
+	}{log: []entry{{}}}
+	p := readerOf(raft)
+	raft.log = append(raft.log, entry{1, "a"}, entry{1, "b"})
+	p.changes()
+	raft.logOffset, raft.log = 3, nil
+	expect(t, p, `"snapshot","index":2`)
+	raft.log = []entry{{1, "c"}}
+	expect(t, p, `"log","after":2,"entries":[[1,"c"]]`)
 }
 
 type store interface{ size() int }
