@@ -203,7 +203,8 @@ async function start() {
   performance.mark("raft-started");
   dispatchEvent(new CustomEvent("TrunkApplicationStarted", { detail: { wasm } }));
   const embedded = new URLSearchParams(location.search).get("embed") === "1";
-  if (!release.wasmSha256 || embedded) return;
+  // `raft-sim open` needs no network. A cached page would only hide that of a newer `raft-sim`.
+  if (!release.wasmSha256 || embedded || release.raftSim !== undefined) return;
   // Some browsers cannot cache the page, for example in private mode. The page still works.
   if (container) await keep(container).catch((error) => tellKept(String(error)));
   else tellKept("no service workers");

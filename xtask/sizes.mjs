@@ -14,7 +14,7 @@ if (!folder) {
 // In bytes after brotli compression.
 const START_MAX = 1_400_000;
 // The files that the page does not need to start. They do not count towards `START_MAX`.
-const LATER = /^(worker.*\.js|sw\.js|.*\.png|.*\.webmanifest|.*\.go|.*\.jsonl)$/;
+const LATER = /^(manual[\\/].*|worker.*\.js|sw\.js|.*\.png|.*\.webmanifest|.*\.go|.*\.jsonl)$/;
 
 const files = readdirSync(folder, { recursive: true, withFileTypes: true })
   .filter((entry) => entry.isFile())
@@ -26,7 +26,7 @@ const rows = files.map((file) => {
   const sizes = [bytes, gzipSync(bytes, { level: 9 }), brotliCompressSync(bytes)];
   return [relative(folder, file), ...sizes.map(({ length }) => length)];
 });
-const total = [1, 2, 3].map((column) => rows.reduce((sum, row) => sum + row[column], 0));
+const sums = (rows) => [1, 2, 3].map((column) => rows.reduce((sum, row) => sum + row[column], 0));
 
 const width = Math.max(5, ...rows.map(([name]) => name.length));
 const kib = (bytes) => `${(bytes / 1024).toFixed(1)} KiB`.padStart(12);
@@ -34,8 +34,10 @@ const line = ([name, ...sizes]) => name.padEnd(width) + sizes.map(kib).join("");
 const title = (word) => word.padStart(12);
 
 console.log(" ".repeat(width) + ["raw", "gzip", "brotli"].map(title).join(""));
-rows.forEach((row) => console.log(line(row)));
-console.log(line(["total", ...total]));
+const isManual = ([name]) => name.startsWith("manual");
+rows.filter((row) => !isManual(row)).forEach((row) => console.log(line(row)));
+console.log(line(["manual", ...sums(rows.filter(isManual))]));
+console.log(line(["total", ...sums(rows)]));
 
 const first = rows.filter(([name]) => !LATER.test(name));
 const start = first.reduce((sum, [, , , size]) => sum + size, 0);

@@ -1,6 +1,8 @@
 //! The command line.
 
 mod compare;
+mod help;
+mod open;
 mod peers;
 mod record;
 mod workload;
@@ -10,31 +12,31 @@ use std::ops::Range;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use clap::{Parser, Subcommand};
+use clap::{ColorChoice, Parser, Subcommand};
 use raft_sim::bugs::Bug;
 use raft_sim::{FaultClass, NemesisSettings};
 
 pub(crate) use self::compare::{CompareArgs, written};
+pub(crate) use self::help::{CompletionsArgs, parse};
+pub(crate) use self::open::OpenArgs;
 pub(crate) use self::peers::PeersArgs;
 pub(crate) use self::record::{RecordArgs, with_go_flags};
 pub(crate) use self::workload::WorkloadArgs;
 
 const THREADS_MAX: usize = 1_024;
 
-/// A released program names the published page, any other that of `cargo xtask serve`.
-const PAGE: &str = match option_env!("RAFT_PLAYGROUND_PAGE") {
-    Some(url) => url,
-    None => "http://127.0.0.1:8080/",
-};
+/// The port of `open`: RAFT on the keys of a telephone. It is none that other servers like, such as
+/// 8080, because the browser keeps saved clusters by port.
+pub(crate) const PORT: u16 = 7238;
 
 const EXAMPLES: &str = "\
 Examples:
-  raft-sim sweep --seeds 0..10000                 run 10,000 seeds on all cores
-  raft-sim sweep --seeds 0..1000000 --shard 3/64  the fourth of 64 equal parts
-  raft-sim sweep --seeds 0..1000000 --time 60s    as many of them as a minute allows
-  raft-sim replay seed-17.json                    what happened in a run that failed
-  raft-sim shrink seed-17.json --out small.json   the same failure with less
-  raft-sim zoo                                    does it notice what is broken on purpose?
+  raft-sim open                               the playground, in your browser
+  raft-sim record ./src/raft -run 3B --open   what did your Raft do in the test that failed?
+  raft-sim peers ./src/raft --open            is there a run that breaks it?
+  raft-sim sweep --seeds 0..10000             run 10,000 simulated clusters on all cores
+  raft-sim help record                        the options of a command
+  raft-sim open --manual                      the manual, which the help calls docs/
 
 Exit codes:
   0  nothing is broken
@@ -43,7 +45,7 @@ Exit codes:
   3  nothing is broken, but that means little: a sweep met too little, or too many of its histories
      were too hard to judge; run, replay, check-history: this one was, or it has no answers";
 
-/// A Raft cluster, its network, its disks and its clients, in virtual time and from a seed
+/// See what a Raft cluster does and find its mistakes: in your own Raft, or in a simulated one
 #[derive(Debug, Parser)]
 #[command(name = "raft-sim", version, after_help = EXAMPLES)]
 pub(crate) struct Args {
@@ -55,13 +57,18 @@ pub(crate) struct Args {
     /// Show no progress
     #[arg(long, short, global = true)]
     pub(crate) quiet: bool,
-    /// Where the page is that links open
-    #[arg(long, global = true, value_name = "URL", default_value = PAGE)]
-    pub(crate) page: String,
+    /// Use colours; auto does on a terminal, unless NO_COLOR is set
+    #[arg(long, global = true, value_name = "WHEN", default_value_t)]
+    color: ColorChoice,
+    /// A hosted page for links to open, in place of `raft-sim open`
+    #[arg(long, global = true, value_name = "URL")]
+    pub(crate) page: Option<String>,
 }
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Action {
+    /// Show the playground, or a file at its broken rule, in a browser
+    Open(OpenArgs),
     /// Run the tests of your lab (6.824, 6.5840, TinyKV) and record each
     Record(RecordArgs),
     /// Judge a recording of your own Raft, and tell what happened
@@ -74,7 +81,7 @@ pub(crate) enum Action {
     Replay(ReplayArgs),
     /// Add clients to a scenario, and judge it
     Workload(WorkloadArgs),
-    /// Run a scenario again with one setting changed, and find the first event that differs
+    /// Run a scenario with one setting changed, and find what differs
     Compare(CompareArgs),
     /// Reduce a scenario that fails to the little that it takes
     Shrink(ShrinkArgs),
@@ -94,6 +101,8 @@ pub(crate) enum Action {
     Bench(BenchArgs),
     /// Say whether a history of clients is linearizable
     CheckHistory(HistoryArgs),
+    /// Print the script that completes commands in your shell
+    Completions(CompletionsArgs),
 }
 
 #[derive(Debug, clap::Args)]

@@ -152,7 +152,7 @@ pub(crate) fn coverage_json(coverage: &Coverage, package: &str) -> Value {
 }
 
 pub(crate) fn say_how_to_open(file: &str, out: &Output) {
-    out.say(&format!("see it: open {} and drop {file} on the page", out.page()));
+    out.say_how_to_open(&[file]);
 }
 
 /// The verdict as JSON. Peers have the user's numbers.

@@ -20,7 +20,7 @@ pub(crate) fn judge(args: &HistoryArgs, out: &Output) -> Result<u8, String> {
         out.tell(&json!({ "verdict": "no_answers", "operations": operations }));
         return Ok(TOO_LITTLE);
     }
-    Ok(match check(&history) {
+    Ok(match out.waiting("searching for an order", || check(&history)) {
         Verdict::Linearizable { witness } => {
             let text = format!("linearizable: {}", counted(operations as u64, "operation"));
             out.say(&out.paint(Colour::Green, &text));

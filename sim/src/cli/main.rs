@@ -1,10 +1,11 @@
-//! `raft-sim`: runs, sweeps, shrinks and replays scenarios, and hunts the bugs of the zoo.
+//! `raft-sim`: serves the page, judges other Rafts, and runs simulated clusters.
 //!
 //! | file | what it does |
 //! | --- | --- |
 //! | `args.rs` | the command line |
 //! | `output.rs` | lines, colours, progress, JSON |
 //! | `files.rs` | scenarios from files and links, and links to the page |
+//! | `open/` | the page and some files, for a browser |
 //! | `run.rs` | `run`, `replay`, `shrink`, `report`: one scenario |
 //! | `trace.rs` | `trace`, `verify`: one scenario, line by line |
 //! | `workload.rs`, `compare.rs` | one scenario with clients added, or with one setting changed |
@@ -41,6 +42,8 @@ mod interrupt;
 mod lab;
 #[cfg(not(target_arch = "wasm32"))]
 mod merge;
+#[cfg(not(target_arch = "wasm32"))]
+mod open;
 #[cfg(not(target_arch = "wasm32"))]
 mod output;
 #[cfg(not(target_arch = "wasm32"))]
@@ -86,11 +89,11 @@ const TOO_LITTLE: u8 = 3;
 #[cfg(not(target_arch = "wasm32"))]
 fn main() -> std::process::ExitCode {
     use args::Action;
-    use clap::Parser as _;
 
-    let args = args::Args::parse_from(args::with_go_flags(std::env::args_os()));
+    let args = args::parse(args::with_go_flags(std::env::args_os()));
     let out = output::Output::new(&args);
     let code = match args.action {
+        Action::Open(args) => open::open(&args, &out),
         Action::Record(args) => record::record(&args, &out),
         Action::Play(args) => play::play(&args, &out),
         Action::Peers(args) => peers::peers(&args, &out),
@@ -107,6 +110,10 @@ fn main() -> std::process::ExitCode {
         Action::Report(args) => run::report(&args, &out),
         Action::Bench(args) => bench::bench(&args, &out),
         Action::CheckHistory(args) => history::judge(&args, &out),
+        Action::Completions(args) => {
+            output::print(&args.script());
+            Ok(CLEAN)
+        }
     };
     match code {
         Ok(code) => code.into(),

@@ -1,17 +1,21 @@
 //! Prints the results of all commands as coloured text or as JSON, and shows a progress bar.
 
 mod printable;
+mod progress;
 
 use std::io::{self, IsTerminal as _, Write as _};
-use std::time::{Duration, Instant};
 
 use raft_sim::judge::Verdict;
 use raft_sim::{Scenario, Violation};
 use serde_json::{Value, json};
 
 use self::printable::{printable, printable_with_colours};
-use crate::args::Args;
+pub(crate) use self::progress::Progress;
+use crate::args::{Args, PORT};
 use crate::{BROKEN, CLEAN, TOO_LITTLE, USAGE, files};
+
+/// The page that the workflow of a release has found published. Other builds know none.
+const HOSTED_PAGE: Option<&str> = option_env!("RAFT_PLAYGROUND_PAGE");
 
 /// The output of the program: text or JSON.
 #[derive(Clone, Debug)]
@@ -19,9 +23,12 @@ pub(crate) struct Output {
     pub(crate) json: bool,
     progress: bool,
     colour: bool,
-    page: String,
     /// The moment that links carry, if their runs go on behind their usual end.
     moment_us: Option<u64>,
+    /// The value of `--page`.
+    named_page: Option<String>,
+    /// The URL of the page that `open` serves.
+    own_page: String,
 }
 
 /// Colours of a terminal.
@@ -34,14 +41,16 @@ pub(crate) enum Colour {
 
 impl Output {
     pub(crate) fn new(args: &Args) -> Self {
-        // https://no-color.org
-        let no_colour = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
+        // This follows `--color`, `NO_COLOR`, `CLICOLOR_FORCE` and `TERM=dumb`. On Windows, making
+        // the stream also switches the terminal's colours on.
+        let choice = anstream::AutoStream::auto(io::stdout()).current_choice();
         Self {
             json: args.json,
             progress: io::stderr().is_terminal() && !args.quiet,
-            colour: io::stdout().is_terminal() && !no_colour && !args.json,
-            page: args.page.clone(),
             moment_us: None,
+            colour: choice == anstream::ColorChoice::AlwaysAnsi && !args.json,
+            named_page: args.page.clone(),
+            own_page: raft_server::address(PORT),
         }
     }
 
@@ -76,14 +85,30 @@ impl Output {
         if self.colour { format!("\x1b[{}m{text}\x1b[0m", colour as u8) } else { text.into() }
     }
 
+    /// The URL of a page that is there without `raft-sim open`, if one is known.
+    pub(crate) fn hosted_page(&self) -> Option<&str> {
+        self.named_page.as_deref().or(HOSTED_PAGE).filter(|url| !url.is_empty())
+    }
+
     /// The URL of the page.
     pub(crate) fn page(&self) -> &str {
-        &self.page
+        self.hosted_page().unwrap_or(&self.own_page)
+    }
+
+    /// Prints the command that shows these files in the page.
+    pub(crate) fn say_how_to_open(&self, files: &[&str]) {
+        self.say(&match &self.named_page {
+            Some(page) => format!("see it: open {page} and drop {} on the page", files.join(", ")),
+            None => {
+                let words: Vec<_> = files.iter().map(|file| quoted(file)).collect();
+                format!("see it: raft-sim open {}", words.join(" "))
+            }
+        });
     }
 
     /// The URL that opens a scenario in the page.
     pub(crate) fn link(&self, scenario: &Scenario) -> Option<String> {
-        files::link(&files::shared(scenario, self.moment_us), &self.page)
+        files::link(&files::shared(scenario, self.moment_us), self.page())
     }
 
     pub(crate) fn violation(&self, violation: &Violation) -> String {
@@ -115,7 +140,11 @@ impl Output {
 
     pub(crate) fn say_link(&self, scenario: &Scenario, again: &str) {
         match self.link(scenario) {
-            Some(link) => self.say(&format!("open it: {link}")),
+            Some(link) if self.hosted_page().is_some() => self.say(&format!("open it: {link}")),
+            Some(link) => {
+                let (_, run) = link.split_once('#').unwrap_or_default();
+                self.say(&format!("open it: raft-sim open {run}"));
+            }
             None if again.is_empty() => self.say("too long for a link"),
             None => self.say(&format!(
                 "too long for a link: raft-sim shrink {again} --out FILE makes it shorter"
@@ -156,6 +185,15 @@ pub(crate) fn violation_json(violation: &Violation) -> Value {
 /// Formats a count and its noun, such as `1 seed` or `0 seeds`.
 pub(crate) fn counted(count: u64, name: &str) -> String {
     if count == 1 { format!("1 {name}") } else { format!("{count} {name}s") }
+}
+
+/// Quotes one argument for the system's shell.
+pub(crate) fn quoted(word: &str) -> String {
+    if cfg!(windows) {
+        return format!("\"{}\"", word.replace('"', "\\\""));
+    }
+    // This fails only for a NUL, which no argument contains.
+    shlex::try_quote(word).unwrap_or_default().into()
 }
 
 /// A warning about undecided histories.
@@ -201,58 +239,5 @@ fn print_exactly(line: &str) {
     // An exit would leave the temporary folders of `record` and `peers` behind.
     if !crate::interrupt::raise() {
         std::process::exit(USAGE.into());
-    }
-}
-
-/// A line on the terminal that shows the progress.
-#[derive(Debug)]
-pub(crate) struct Progress {
-    shown: bool,
-    what: &'static str,
-    all: u64,
-    done: u64,
-    start: Instant,
-    last: Option<Instant>,
-}
-
-impl Progress {
-    pub(crate) fn new(out: &Output, what: &'static str, all: u64) -> Self {
-        let start = Instant::now();
-        Self { shown: out.progress, what, all, done: 0, start, last: None }
-    }
-
-    /// Counts one more finished item.
-    pub(crate) fn step(&mut self, note: &str) {
-        self.done += 1;
-        self.show(note);
-    }
-
-    /// Sets the number of finished items.
-    pub(crate) fn at(&mut self, done: u64) {
-        self.done = done;
-        self.show("");
-    }
-
-    fn show(&mut self, note: &str) {
-        let fresh = self.last.is_some_and(|last| last.elapsed() < Duration::from_millis(100));
-        if !self.shown || fresh {
-            return;
-        }
-        self.last = Some(Instant::now());
-        let Self { what, all, done, start, .. } = self;
-        let filled = usize::try_from(*done * 24 / (*all).max(1)).unwrap_or(24).min(24);
-        let (bar, rest) = ("━".repeat(filled), " ".repeat(24 - filled));
-        let elapsed = start.elapsed().as_secs();
-        // Ignore the error: the work does not depend on this line.
-        let _ = write!(io::stderr(), "\r\x1b[K{bar}{rest} {done}/{all} {what}, {elapsed} s{note}");
-        let _ = io::stderr().flush();
-    }
-
-    /// Removes the line, so that other lines can be printed.
-    pub(crate) fn clear(&mut self) {
-        if self.shown && self.last.take().is_some() {
-            let _ = write!(io::stderr(), "\r\x1b[K");
-            let _ = io::stderr().flush();
-        }
     }
 }

@@ -114,7 +114,7 @@ fn run_seeds(
 ) -> Result<(Batch, Vec<Failure>, Styles), String> {
     let (part, parts) = args.shard;
     let deadline = args.time.map(|time| Instant::now() + time);
-    let mut progress = Progress::new(out, "seeds", planned);
+    let mut progress = Progress::new(out, "seeds", planned).at_most(args.time);
     let (mut batch, mut guide, mut failures) = (Batch::default(), Guide::default(), Vec::new());
     let (mut refused, mut enough, mut end, mut styles) = (None, false, 0, Styles::new());
     // If a round has fewer runs than seeds, the deadline has passed.

@@ -1,7 +1,7 @@
 //! The commands `trace` and `verify`.
 
 use std::fs::File;
-use std::io::{self, BufWriter, Write};
+use std::io::{self, BufReader, BufWriter, Write};
 
 use raft_sim::sharing::trace::{Header, Trace, TraceError};
 use raft_sim::text::TextReader;
@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::args::{TraceArgs, VerifyArgs};
 use crate::files::SelectedRun;
-use crate::output::{Colour, Output, print_file_line};
+use crate::output::{Colour, Output, Progress, print_file_line};
 use crate::{BROKEN, CLEAN, files};
 
 pub(crate) fn trace(args: &TraceArgs, out: &Output) -> Result<u8, String> {
@@ -24,9 +24,12 @@ pub(crate) fn trace(args: &TraceArgs, out: &Output) -> Result<u8, String> {
     };
     let refuse = |error: io::Error| format!("{}: {error}", path.display());
     let mut to = BufWriter::new(File::create(path).map_err(refuse)?);
-    for line in trace.by_ref() {
+    let mut progress = Progress::new(out, "virtual seconds", until_us / 1_000_000);
+    while let Some(line) = trace.next() {
         writeln!(to, "{line}").map_err(refuse)?;
+        progress.at(trace.world().now_us() / 1_000_000);
     }
+    progress.clear();
     to.flush().map_err(refuse)?;
     out.say(&format!("written to {}", path.display()));
     out.tell(&json!({ "file": path.display().to_string(), "end": trace.totals() }));
@@ -40,7 +43,11 @@ fn code(trace: &Trace) -> u8 {
 pub(crate) fn verify(args: &VerifyArgs, out: &Output) -> Result<u8, String> {
     let name = files::name(&args.file);
     let from = files::open(&args.file).map_err(|error| format!("{name}: {error}"))?;
-    match raft_sim::sharing::trace::verify(&mut TextReader::new(from)) {
+    let bytes = args.file.metadata().ok().map(|file| file.len()).filter(|bytes| *bytes > 0);
+    let verified = out.reading(from, bytes, |from| {
+        raft_sim::sharing::trace::verify(&mut TextReader::new(BufReader::new(from)))
+    });
+    match verified {
         Ok(totals) => {
             let raft_sim::sharing::trace::Totals { events, happenings, digest, .. } = &totals;
             let words = format!("the same run: {happenings} happenings, {events} events, ");

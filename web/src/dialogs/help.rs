@@ -3,6 +3,7 @@
 use yew::prelude::*;
 
 use super::DialogProps;
+use crate::platform::site;
 use crate::ui::shortcuts::{KeyGroup, SHORTCUTS};
 use crate::ui::{Dialog, PanelProps, Tool, UiAction};
 
@@ -72,6 +73,9 @@ pub(super) fn Help(props: &DialogProps) -> Html {
             </div>
             <footer class="window-foot">
                 <p class="note">{ lang.nothing_leaves() }</p>
+                <a class="soft" href={site::contents()} target="_blank" rel="noopener">
+                    { lang.read_manual() }
+                </a>
                 <button class="soft" onclick={panel.does::<MouseEvent>(UiAction::Open(Some(Dialog::About)))}>
                     { lang.about() }
                 </button>

@@ -32,6 +32,11 @@ texts! {
         "它记录你自己的 Raft，不改动你的任何文件。"
     }
     download { "Download" "下载" }
+    how_to_install { "How to install" "安装方法" }
+    has_program {
+        "You have it: it serves this page. It changes none of your files."
+        "你已安装：本页面就由它提供。它不改动你的任何文件。"
+    }
     use_one_file { "Or add one Go file" "或加入一个 Go 文件" }
     use_program { "Or use raft-sim" "或使用 raft-sim" }
     or_search_faults { "Or search for a run that fails:" "或搜索会出错的运行：" }
@@ -162,6 +167,10 @@ texts! {
     recording_missing {
         "This browser does not have the recording that the address names. Drop its file on the page."
         "此浏览器中没有地址所指的运行记录。请把它的文件拖入本页面。"
+    }
+    files_not_served {
+        "The files of this address are not served any more. Run raft-sim open with them again."
+        "此地址对应的文件已不再提供。请再次用 raft-sim open 打开它们。"
     }
     file_not_loaded(name: &str) {
         "{name} could not be loaded. Check the network, and try again."

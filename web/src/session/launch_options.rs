@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use raft_sim::{LinkError, SharedRun};
 
-use super::recordings::RECORDING;
+use super::recordings::RecordingAction;
 use crate::platform::url;
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -76,7 +76,8 @@ impl LaunchOptions {
     /// Returns true if the page starts with a run in memory, and does not open the saved cluster.
     pub(crate) fn in_memory(&self) -> bool {
         let runs_another = self.seed.is_some() || self.shared.is_some() || self.lesson.is_some();
-        self.memory || self.embed || runs_another || self.view.contains_key(RECORDING)
+        let opens_file = RecordingAction::of_view(&self.view).is_some();
+        self.memory || self.embed || runs_another || opens_file
     }
 }
 

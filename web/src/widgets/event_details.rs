@@ -5,14 +5,12 @@ use yew::prelude::*;
 
 use crate::explain::{Effect, EventDetails, Fact, LogEnd, Reasoning, Shown, Side};
 use crate::i18n::{Lang, capital};
+use crate::platform::site;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, Selection, UiAction};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::picture::crown;
 use crate::widgets::term_class;
-
-/// The URL of the repository. Links to source files start with it.
-const SOURCES: &str = env!("CARGO_PKG_REPOSITORY");
 
 /// The button that leads to the moment of an event.
 pub(crate) fn go_there(details: &EventDetails, panel: &PanelProps) -> Html {
@@ -173,9 +171,11 @@ fn causes(effect: &Effect, panel: &PanelProps) -> Html {
 fn source(why: &Reasoning, lang: Lang) -> Html {
     let Reasoning { section, rule, function, source, .. } = why;
     let name = rule.unwrap_or_else(|| lang.source());
-    let link = source.as_ref().map(|source| {
-        let href = format!("{SOURCES}/blob/main/{source}");
-        html! { <a {href} target="_blank" rel="noopener" title={lang.rule_hint()}>{ name }</a> }
+    let link = source.as_ref().map(|source| match site::source(source) {
+        Some(href) => {
+            html! { <a {href} target="_blank" rel="noopener" title={lang.rule_hint()}>{ name }</a> }
+        }
+        None => html! { <code>{ source }</code> },
     });
     let function = function.map(|name| {
         html! { <span title={lang.tinykv_hint()}>{ "TinyKV " }<code>{ name }</code></span> }

@@ -5,6 +5,8 @@
 //!   again when a file changes;
 //! - `raft-page dist FOLDER SEEDS` writes the release into `FOLDER`. `SEEDS` is the range of
 //!   simulator seeds that CI tests; the page shows it.
+//!
+//! `sim/build.rs` runs `raft-page install FOLDER`, which is like `dist` but needs only Rust.
 
 use std::env;
 use std::path::Path;
@@ -40,7 +42,8 @@ fn run() -> Result<()> {
             let profile = if has("--release") { Profile::Release } else { Profile::Development };
             serve::serve(port.parse()?, profile, has("--open"))
         }
-        ["dist", folder, seeds] => release::build(Path::new(folder), seeds),
+        ["dist", folder, seeds] => release::build(Path::new(folder), seeds, Profile::Release),
+        ["install", folder] => release::build(Path::new(folder), "", Profile::Installed),
         _ => bail!("use `cargo xtask serve` or `cargo xtask dist`"),
     }
 }

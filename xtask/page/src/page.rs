@@ -7,15 +7,13 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result, bail};
 use bytes::Bytes;
+pub(crate) use raft_server::INDEX;
 
 use crate::checksum::Checksum;
 use crate::program::Program;
 
 /// The files of a page by name.
 pub(crate) type Files = BTreeMap<String, Bytes>;
-
-/// The name of the page itself among its [`Files`].
-pub(crate) const INDEX: &str = "index.html";
 
 /// The page's Content Security Policy. It allows one Trusted Types policy, `raft`, which `start.js`
 /// creates. A page cannot set a policy for its workers, but browsers start them only from the
@@ -40,17 +38,27 @@ const POLICY: [&str; 12] = [
 const FORBIDDEN: [&str; 7] =
     ["<script>", "<style", " style=\"", " onclick=\"", " onload=\"", " onerror=\"", "javascript:"];
 
+/// Builds the page and its manual from the current folder, which is the repository.
+///
+/// # Errors
+/// As [`assemble`].
+pub(crate) fn with_manual(program: &Program, attributes: &[(&str, String)]) -> Result<Files> {
+    let repository = raft_manual::repository();
+    let manual = raft_manual::files(Path::new("."), repository.as_deref())?;
+    let mut attributes = attributes.to_vec();
+    attributes.extend(repository.map(|url| ("data-repository", url.replace('"', "%22"))));
+    let mut files = assemble(Path::new("www"), program, &attributes)?;
+    files.extend(manual.into_iter().map(|(name, bytes)| (name, bytes.into())));
+    Ok(files)
+}
+
 /// Builds all files of the page from the folder `www` and from `program`. `attributes` describe the
 /// build and are added to `<html>`.
 ///
 /// # Errors
 /// A file cannot be read, or `index.html` has something that this function or the policy does not
 /// allow.
-pub(crate) fn assemble(
-    www: &Path,
-    program: &Program,
-    attributes: &[(&str, String)],
-) -> Result<Files> {
+fn assemble(www: &Path, program: &Program, attributes: &[(&str, String)]) -> Result<Files> {
     let html = without_comments(&read_text(www, INDEX)?)?;
     if let Some(text) = FORBIDDEN.iter().find(|text| html.contains(**text)) {
         bail!("www/index.html has `{}`, which the page's policy forbids", text.trim());

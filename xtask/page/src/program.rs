@@ -21,6 +21,9 @@ pub(crate) enum Profile {
     Development,
     /// Small and fast.
     Release,
+    /// A release without `wasm-opt`, which needs Node.js. It is for `cargo install`: that page is
+    /// never downloaded, so its size matters little.
+    Installed,
 }
 
 /// The program as a browser loads it.
@@ -37,7 +40,7 @@ impl Profile {
     fn name(self) -> &'static str {
         match self {
             Self::Development => "page-dev",
-            Self::Release => "page",
+            Self::Release | Self::Installed => "page",
         }
     }
 }
@@ -50,7 +53,7 @@ pub(crate) fn compile(profile: Profile) -> Result<PathBuf> {
     let start = Instant::now();
     let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     cargo.args(["build", "--package", "raft-web", "--target", TARGET, "--profile", profile.name()]);
-    if profile == Profile::Release {
+    if profile != Profile::Development {
         cargo.arg("--locked");
     }
     let status = cargo.status().context("cannot start cargo")?;

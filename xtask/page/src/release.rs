@@ -7,7 +7,8 @@
 //! index.html ─ boot.js          checks the browser, shows errors
 //!      ├────── start.js ─ wasm  loads the program, checks its hash, shows progress
 //!      │           └───── worker.js  the same program in a worker, for background jobs
-//!      └────── sw.js            keeps the whole release for visits without a network
+//!      ├────── manual/          docs/ as HTML
+//!      └────── sw.js            keeps the release for visits without a network
 //! ```
 //!
 //! - **Content policy** (`page.rs`). The page may load only files of its own origin. The policy
@@ -34,6 +35,10 @@ use crate::program::{self, Profile, Program};
 /// under the same name.
 const WORKER: &str = "sw.js";
 
+/// The pictures of the manual. The service worker does not keep them, because they would double
+/// what each visitor downloads.
+const PICTURES: &str = "manual/pictures/";
+
 /// The placeholder in `sw.js`. `list_in_worker` replaces it by the list of files.
 const NO_RELEASE: &str = "{ version: \"\", files: {} }";
 
@@ -42,10 +47,10 @@ const NO_RELEASE: &str = "{ version: \"\", files: {} }";
 ///
 /// # Errors
 /// The program does not compile, or a file cannot be read or written.
-pub(crate) fn build(folder: &Path, seeds: &str) -> Result<()> {
-    let linked = program::compile(Profile::Release)?;
-    let program = program::join_to_javascript(&linked, Profile::Release)?;
-    let mut files = page::assemble(Path::new("www"), &program, &describe(&program, seeds))?;
+pub(crate) fn build(folder: &Path, seeds: &str, profile: Profile) -> Result<()> {
+    let linked = program::compile(profile)?;
+    let program = program::join_to_javascript(&linked, profile)?;
+    let mut files = page::with_manual(&program, &describe(&program, seeds))?;
     list_in_worker(&mut files)?;
     write(folder, &files).with_context(|| format!("cannot write into {}", folder.display()))
 }
@@ -81,7 +86,8 @@ fn list_in_worker(files: &mut Files) -> Result<()> {
     let script = str::from_utf8(worker)?;
     ensure!(script.matches(NO_RELEASE).count() == 1, "sw.js has no place for the list of files");
     let mut list = String::new();
-    for (name, bytes) in files.iter().filter(|(name, _)| *name != WORKER) {
+    let is_kept = |name: &str| name != WORKER && !name.starts_with(PICTURES);
+    for (name, bytes) in files.iter().filter(|(name, _)| is_kept(name)) {
         // List `index.html` as `./`. Visitors request that address, and some servers redirect
         // `index.html` to it.
         let address = if name == INDEX { "" } else { name };

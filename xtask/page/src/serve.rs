@@ -4,21 +4,12 @@
 //! The server keeps the page in memory, so that it never serves a half-written build. If the
 //! sources do not compile, it goes on serving the last good build.
 
-use std::convert::Infallible;
 use std::fs;
-use std::net::{Ipv4Addr, TcpListener};
-use std::path::Path;
 use std::thread;
 use std::time::{Duration, Instant, SystemTime};
 
 use anyhow::{Context as _, Result};
 use bytes::Bytes;
-use http_body_util::Full;
-use hyper::header::{CACHE_CONTROL, CONTENT_TYPE};
-use hyper::server::conn::http1;
-use hyper::service::service_fn;
-use hyper::{Request, Response, StatusCode};
-use hyper_util::rt::TokioIo;
 use tokio::sync::watch;
 
 use crate::checksum::Checksum;
@@ -50,23 +41,11 @@ struct Build {
 /// # Errors
 /// Another program listens on `port`.
 pub(crate) fn serve(port: u16, profile: Profile, open: bool) -> Result<()> {
-    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port));
+    let listener = raft_server::listen(port);
     let listener = listener.with_context(|| format!("cannot listen on port {port}"))?;
-    listener.set_nonblocking(true)?;
     let (sender, builds) = watch::channel(Build::default());
-    let address = format!("http://127.0.0.1:{port}/");
-    thread::spawn(move || build_for_ever(&sender, profile, &address, open));
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    runtime.block_on(async {
-        let listener = tokio::net::TcpListener::from_std(listener)?;
-        loop {
-            let (stream, _) = listener.accept().await?;
-            let builds = builds.clone();
-            let service = service_fn(move |request| answer(request, builds.clone()));
-            // Ignore the result, because a browser may close its connection at any time.
-            tokio::spawn(http1::Builder::new().serve_connection(TokioIo::new(stream), service));
-        }
-    })
+    thread::spawn(move || build_for_ever(&sender, profile, &raft_server::address(port), open));
+    match raft_server::serve(listener, move |name, query| find(name, query, builds.clone()))? {}
 }
 
 /// Builds the page now and after every change of a source.
@@ -122,34 +101,23 @@ impl Builder {
         };
         let attributes = [("data-wasm-bytes", program.wasm.len().to_string())];
         self.last = Some((written, program.clone()));
-        let files = page::assemble(Path::new("www"), &program, &attributes)?;
+        let files = page::with_manual(&program, &attributes)?;
         let checksums = files.values().map(|bytes| Checksum::new(bytes).hex());
         Ok(Build { id: Checksum::new(checksums.collect::<String>().as_bytes()).short(), files })
     }
 }
 
-async fn answer<B>(
-    request: Request<B>,
-    mut builds: watch::Receiver<Build>,
-) -> Result<Response<Full<Bytes>>, Infallible> {
-    let name = request.uri().path().trim_start_matches('/');
-    if name == "changed" {
-        let shown = request.uri().query().unwrap_or_default();
-        let is_another = |build: &Build| !build.id.is_empty() && build.id != shown;
-        // The wait fails only if the build thread has panicked. No new build will come then.
-        let changed = builds.wait_for(is_another).await.is_ok();
-        let status = if changed { StatusCode::OK } else { StatusCode::GONE };
-        return Ok(respond(status, "text/plain", Bytes::new()));
+async fn find(name: String, query: String, mut builds: watch::Receiver<Build>) -> Option<Bytes> {
+    match name.as_str() {
+        "changed" => {
+            let is_another = |build: &Build| !build.id.is_empty() && build.id != query;
+            // The wait fails only if the build thread has panicked. No new build will come then.
+            builds.wait_for(is_another).await.ok().map(|_| Bytes::new())
+        }
+        INDEX => Some(index(&builds.borrow())),
+        "reload.js" => Some(RELOAD.into()),
+        _ => builds.borrow().files.get(&name).cloned(),
     }
-    let build = builds.borrow();
-    Ok(match name {
-        "" | INDEX => respond(StatusCode::OK, content_type(INDEX), index(&build)),
-        "reload.js" => respond(StatusCode::OK, content_type(name), RELOAD.into()),
-        _ => match build.files.get(name) {
-            Some(bytes) => respond(StatusCode::OK, content_type(name), bytes.clone()),
-            None => respond(StatusCode::NOT_FOUND, "text/plain", "there is no such file".into()),
-        },
-    })
 }
 
 /// The page with the script that reloads it.
@@ -157,26 +125,4 @@ fn index(build: &Build) -> Bytes {
     let html = build.files.get(INDEX).map_or(NOT_BUILT.as_bytes(), |bytes| bytes);
     let script = format!("<script src=\"./reload.js\" data-page=\"{}\"></script></body>", build.id);
     String::from_utf8_lossy(html).replace("</body>", &script).into()
-}
-
-fn respond(status: StatusCode, content_type: &'static str, body: Bytes) -> Response<Full<Bytes>> {
-    let mut response = Response::new(Full::new(body));
-    *response.status_mut() = status;
-    let headers = response.headers_mut();
-    headers.insert(CONTENT_TYPE, hyper::header::HeaderValue::from_static(content_type));
-    headers.insert(CACHE_CONTROL, hyper::header::HeaderValue::from_static("no-cache"));
-    response
-}
-
-fn content_type(name: &str) -> &'static str {
-    match Path::new(name).extension().and_then(|extension| extension.to_str()) {
-        Some("css") => "text/css; charset=utf-8",
-        Some("html") => "text/html; charset=utf-8",
-        Some("js") => "text/javascript; charset=utf-8",
-        Some("png") => "image/png",
-        Some("svg") => "image/svg+xml",
-        Some("wasm") => "application/wasm",
-        Some("webmanifest") => "application/manifest+json",
-        _ => "application/octet-stream",
-    }
 }

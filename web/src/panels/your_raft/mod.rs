@@ -15,14 +15,12 @@ mod steps;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
-use crate::platform::files;
+use crate::platform::{files, site};
 use crate::session::RecordingAction;
 use crate::ui::{PanelProps, Tool, UiAction};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::phrase::phrase;
 use crate::widgets::tool_frame::ToolFrame;
-
-const REPOSITORY: &str = env!("CARGO_PKG_REPOSITORY");
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct YourRaftProps {
@@ -112,9 +110,14 @@ fn button(class: &'static str, label: &str, onclick: Callback<MouseEvent>) -> Ht
     html! { <button {class} {onclick}>{ label }</button> }
 }
 
-/// A link to a page of the repository.
-fn link(class: &'static str, label: &'static str, path: &str) -> Html {
-    html! { <a {class} href={format!("{REPOSITORY}/{path}")} target="_blank" rel="noopener">{ label }</a> }
+/// A link that opens in another tab.
+fn link(class: &'static str, label: &'static str, href: String) -> Html {
+    html! { <a {class} {href} target="_blank" rel="noopener">{ label }</a> }
+}
+
+/// A link to a page of the manual.
+fn manual_link(class: &'static str, label: &'static str, page: &str) -> Html {
+    link(class, label, site::manual(page))
 }
 
 /// Renders a paragraph in which `{parts in braces}` are shown as code. Use it only for the page's

@@ -7,7 +7,7 @@ use raft_sim::internal::{draft_pattern, without_colours};
 use raft_sim::recording::import::{LineMeaning, Patterns};
 use yew::prelude::*;
 
-use super::{YourRaftContext, button, link, text_area};
+use super::{YourRaftContext, button, manual_link, text_area};
 use crate::i18n::Lang;
 use crate::model::entry_text::shortened;
 use crate::platform::files;
@@ -125,7 +125,7 @@ impl YourRaftContext<'_> {
                     if has_log && !log.is_proposal {
                         { button("soft", lang.propose_patterns(), propose) }
                     }
-                    { link("link", lang.read_manual(), "blob/main/docs/other-rafts.md#plain-logs") }
+                    { manual_link("link", lang.read_manual(), "other-rafts.md#plain-logs") }
                 </div>
                 if let Some((name, _)) = log.files.first() { { self.lines(name, preview) } }
             </div>

@@ -2,7 +2,8 @@
 
 use yew::prelude::*;
 
-use super::{YourRaftContext, button, link, paragraph};
+use super::{YourRaftContext, button, link, manual_link, paragraph};
+use crate::platform::site;
 use crate::session::RecordingAction;
 use crate::ui::{Tool, UiAction};
 use crate::widgets::segments::Segments;
@@ -66,7 +67,7 @@ impl YourRaftContext<'_> {
                     if kept > 0 { { door(Tool::Recordings, &lang.kept_recordings(kept)) } }
                     { door(Tool::TestOutput, lang.tool_test_output()) }
                     { door(Tool::Patterns, lang.tool_patterns()) }
-                    { link("link", lang.read_manual(), "blob/main/docs/your-raft.md") }
+                    { manual_link("link", lang.read_manual(), "your-raft.md") }
                 </div>
             </>
         }
@@ -74,11 +75,16 @@ impl YourRaftContext<'_> {
 
     fn steps_with_program(&self, Course { folder, part, .. }: &Course) -> [Html; 2] {
         let lang = self.panel.lang;
-        let get = vec![
-            paragraph(lang.get_program()),
-            link("soft", lang.download(), "releases/latest"),
-            self.other_way(lang.use_one_file()),
-        ];
+        let mut get = if site::is_served_by_program() {
+            vec![paragraph(lang.has_program())]
+        } else {
+            let source = match site::download() {
+                Some(address) => link("soft", lang.download(), address),
+                None => manual_link("soft", lang.how_to_install(), "your-raft.md#1-get-raft-sim"),
+            };
+            vec![paragraph(lang.get_program()), source]
+        };
+        get.push(self.other_way(lang.use_one_file()));
         let run = vec![
             command(&format!("raft-sim record {folder} -run {part}")),
             paragraph(lang.or_search_faults()),
@@ -109,7 +115,7 @@ impl YourRaftContext<'_> {
         let lang = self.panel.lang;
         let get = vec![
             paragraph(lang.other_recorders()),
-            link("soft", lang.see_how(), "blob/main/docs/other-rafts.md"),
+            manual_link("soft", lang.see_how(), "other-rafts.md"),
         ];
         let run = vec![paragraph(lang.other_files())];
         [step(lang.step_add_recorder(), get), step(lang.step_run(), run)]

@@ -6,6 +6,7 @@
 mod files;
 mod notice;
 mod plain_log;
+mod served;
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -26,8 +27,10 @@ use crate::model::simulation::Simulation;
 use crate::storage::StoredRecording;
 
 /// View settings of a URL: the id of a recording, and the moment as `events-microseconds`.
-pub(super) const RECORDING: &str = "recording";
+const RECORDING: &str = "recording";
 const MOMENT: &str = "moment";
+/// A view setting of a URL: the key to the files that `raft-sim open` serves.
+const FILES: &str = "files";
 /// The id of the page's own example.
 const EXAMPLE: &str = "example";
 
@@ -39,6 +42,8 @@ pub(crate) enum RecordingAction {
     OpenFiles(Vec<File>),
     /// Open a log or a recording that the user has pasted.
     OpenPasted(String),
+    /// Open the files that `raft-sim open` serves under this key.
+    OpenServed(String),
     /// Open the recording with this id.
     Open(String, Option<Moment>),
     /// Convert the plain log with the user's patterns, and open the result.
@@ -57,8 +62,11 @@ impl RecordingAction {
         Self::Open(EXAMPLE.into(), None)
     }
 
-    /// Returns the action that opens the recording named in the view settings of a URL.
+    /// Returns the action that opens what the view settings of a URL name.
     pub(crate) fn of_view(view: &BTreeMap<String, String>) -> Option<Self> {
+        if let Some(key) = view.get(FILES) {
+            return Some(Self::OpenServed(key.clone()));
+        }
         let moment = view.get(MOMENT).and_then(|moment| {
             let (events, at_us) = moment.split_once('-')?;
             Some(Moment { events: events.parse().ok()?, at_us: at_us.parse().ok()? })
@@ -139,6 +147,7 @@ impl Session {
             RecordingAction::OpenPasted(text) => self.open_pasted(text).await,
             RecordingAction::ProposePatterns if self.propose_patterns() => {}
             RecordingAction::ProposePatterns => self.tell(RecordingNotice::NothingProposed),
+            RecordingAction::OpenServed(key) => self.open_served(&key).await,
             RecordingAction::Open(id, moment) => self.open_recording(&id, moment).await,
             RecordingAction::OpenLog => self.open_log().await,
             RecordingAction::SaveRecorder(path) => self.save_recorder(path).await,

@@ -24,6 +24,8 @@ pub(crate) enum RecordingNotice {
     Missing,
     /// This file of the site could not be downloaded.
     NotLoaded(&'static str),
+    /// The URL names files of a `raft-sim open` that has ended.
+    NotServed,
 }
 
 /// The reason why a file is not opened.
@@ -60,6 +62,7 @@ impl RecordingNotice {
             Self::NotDeleted => lang.recording_not_deleted().into(),
             Self::Missing => lang.recording_missing().into(),
             Self::NotLoaded(name) => lang.file_not_loaded(name),
+            Self::NotServed => lang.files_not_served().into(),
         }
     }
 }

@@ -1,0 +1,108 @@
+//! With the feature `page`, puts the page into the program. Without it, does nothing.
+//!
+//! `cargo xtask package` names a built page in `RAFT_PLAYGROUND_DIST`. `cargo install` has none, so
+//! this script builds one from the repository around it.
+
+use std::error::Error;
+use std::fmt::Write as _;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::{env, fs};
+
+type Result<T> = std::result::Result<T, Box<dyn Error>>;
+
+const DIST: &str = "RAFT_PLAYGROUND_DIST";
+const WASM: &str = "wasm32-unknown-unknown";
+
+fn main() {
+    println!("cargo::rerun-if-changed=build.rs");
+    if cfg!(feature = "page")
+        && let Err(error) = embed_page()
+    {
+        println!("cargo::error=cannot put the page into raft-sim: {error}");
+        // After a failure, cargo also shows what the build of the page has printed.
+        std::process::exit(1);
+    }
+}
+
+/// Writes `page.rs`, which lists the name and the content of each file of the page.
+fn embed_page() -> Result<()> {
+    println!("cargo::rerun-if-env-changed={DIST}");
+    let out = PathBuf::from(env::var("OUT_DIR")?);
+    let root = Path::new(&env::var("CARGO_MANIFEST_DIR")?).join("..");
+    let page = match env::var_os(DIST).filter(|folder| !folder.is_empty()) {
+        Some(folder) => {
+            let page = root.join(folder);
+            println!("cargo::rerun-if-changed={}", page.display());
+            page
+        }
+        None => build_page(&root, &out)?,
+    };
+    if !page.join("index.html").is_file() {
+        return Err(format!("{} has no index.html", page.display()).into());
+    }
+    let mut rows = String::new();
+    list_files(&page, "", &mut rows)?;
+    Ok(fs::write(out.join("page.rs"), format!("&[\n{rows}]"))?)
+}
+
+fn list_files(folder: &Path, prefix: &str, rows: &mut String) -> Result<()> {
+    let mut files = fs::read_dir(folder)?.collect::<std::io::Result<Vec<_>>>()?;
+    files.sort_by_key(fs::DirEntry::file_name);
+    for file in files {
+        let (name, path) = (format!("{prefix}{}", file.file_name().display()), file.path());
+        if path.is_dir() {
+            list_files(&path, &format!("{name}/"), rows)?;
+        } else {
+            writeln!(rows, "    ({name:?}, include_bytes!({path:?})),")?;
+        }
+    }
+    Ok(())
+}
+
+/// Builds the page in the folder `out`, and returns its folder.
+fn build_page(root: &Path, out: &Path) -> Result<PathBuf> {
+    if !root.join("web").is_dir() {
+        return Err("that needs the whole repository: install with --git or --path".into());
+    }
+    for source in ["Cargo.lock", "core", "docs", "kv", "sim", "web", "www", "xtask/page"] {
+        println!("cargo::rerun-if-changed=../{source}");
+    }
+    println!("cargo::rerun-if-env-changed=RAFT_PLAYGROUND_REPOSITORY");
+    ensure_wasm_target()?;
+    let (page, target) = (out.join("page"), out.join("target"));
+    let mut cargo = Command::new(env::var("CARGO")?);
+    cargo.args(["run", "--locked", "--package", "raft-page", "--", "install"]).arg(&page);
+    // The cargo that runs this script has locked its own folders.
+    cargo.env("CARGO_TARGET_DIR", &target).env("CARGO_BUILD_BUILD_DIR", &target);
+    cargo.env("CARGO_INCREMENTAL", "0").current_dir(root);
+    for (name, _) in env::vars_os() {
+        if name.to_str().is_some_and(is_not_for_page) {
+            cargo.env_remove(name);
+        }
+    }
+    if !cargo.stdout(std::io::stderr()).status()?.success() {
+        return Err("the page does not build".into());
+    }
+    Ok(page)
+}
+
+/// Returns true for a variable that describes the build of this program, and not that of the page.
+fn is_not_for_page(name: &str) -> bool {
+    // In a workflow that only installs `raft-sim`, `GITHUB_REPOSITORY` is somebody else's.
+    ["CARGO_FEATURE_", "CARGO_CFG_", "GITHUB_"].iter().any(|start| name.starts_with(start))
+        || ["CARGO_BUILD_TARGET", "CARGO_ENCODED_RUSTFLAGS", "RUSTFLAGS"].contains(&name)
+}
+
+/// Adds the standard library for wasm if the toolchain lacks it, as `cargo xtask` does.
+fn ensure_wasm_target() -> Result<()> {
+    let mut rustc = Command::new(env::var("RUSTC")?);
+    let folder = rustc.args(["--print", "target-libdir", "--target", WASM]).output()?.stdout;
+    let add = || Command::new("rustup").args(["target", "add", WASM]).output();
+    if Path::new(String::from_utf8(folder)?.trim()).is_dir()
+        || add().is_ok_and(|added| added.status.success())
+    {
+        return Ok(());
+    }
+    Err(format!("Rust's target {WASM} is missing; type: rustup target add {WASM}").into())
+}

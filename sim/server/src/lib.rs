@@ -1,0 +1,116 @@
+//! The web server of `raft-sim open` and `cargo xtask serve`. It is plumbing, and promises nothing
+//! to other users.
+//!
+//! It listens on loopback only, and never reads the disk: its caller has all files in memory.
+
+mod guard;
+
+use std::convert::Infallible;
+use std::io::{self, ErrorKind};
+use std::net::{Ipv4Addr, TcpListener};
+use std::path::Path;
+
+use bytes::Bytes;
+use http_body_util::Full;
+use hyper::header::HeaderValue;
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper::{Method, Request, Response, StatusCode};
+use hyper_util::rt::TokioIo;
+
+/// The name of the page itself. The path `/` asks for it.
+pub const INDEX: &str = "index.html";
+
+/// Listens on a port of loopback. With port 0, the system chooses a free one.
+///
+/// # Errors
+/// The port is in use or forbidden.
+pub fn listen(port: u16) -> io::Result<TcpListener> {
+    TcpListener::bind((Ipv4Addr::LOCALHOST, port))
+}
+
+/// The URL of the page on this port.
+pub fn address(port: u16) -> String {
+    format!("http://127.0.0.1:{port}/")
+}
+
+/// Serves files until the process ends. `find` gets the name of a file, without the first `/`, and
+/// the query. It returns the content, or `None` if there is no such file.
+///
+/// # Errors
+/// The system refuses to accept connections.
+pub fn serve<F, Found>(listener: TcpListener, find: F) -> io::Result<Infallible>
+where
+    F: Fn(String, String) -> Found + Clone + Send + 'static,
+    Found: Future<Output = Option<Bytes>> + Send + 'static,
+{
+    listener.set_nonblocking(true)?;
+    tokio::runtime::Builder::new_current_thread().enable_io().build()?.block_on(async {
+        let listener = tokio::net::TcpListener::from_std(listener)?;
+        loop {
+            let stream = match listener.accept().await {
+                Err(error) if error.kind() == ErrorKind::ConnectionAborted => continue,
+                accepted => accepted?.0,
+            };
+            let find = find.clone();
+            let service = service_fn(move |request| answer(request, find.clone()));
+            // Ignore the result, because a browser may close its connection at any time.
+            tokio::spawn(http1::Builder::new().serve_connection(TokioIo::new(stream), service));
+        }
+    })
+}
+
+async fn answer<B, Found: Future<Output = Option<Bytes>>>(
+    request: Request<B>,
+    find: impl Fn(String, String) -> Found,
+) -> Result<Response<Full<Bytes>>, Infallible> {
+    let refuse = |status, why: &'static str| Ok(response(status, TEXT, why.into()));
+    if !guard::is_local(request.headers()) {
+        return refuse(StatusCode::FORBIDDEN, "only the page at 127.0.0.1 or localhost may ask\n");
+    }
+    if ![Method::GET, Method::HEAD].contains(request.method()) {
+        return refuse(StatusCode::METHOD_NOT_ALLOWED, "files can only be read\n");
+    }
+    let name = match request.uri().path().trim_start_matches('/') {
+        "" => INDEX,
+        name => name,
+    };
+    let content_type = content_type(name);
+    let found = find(name.to_owned(), request.uri().query().unwrap_or_default().to_owned());
+    match found.await {
+        Some(bytes) => Ok(response(StatusCode::OK, content_type, bytes)),
+        None => refuse(StatusCode::NOT_FOUND, "there is no such file\n"),
+    }
+}
+
+fn response(status: StatusCode, content_type: &'static str, body: Bytes) -> Response<Full<Bytes>> {
+    let mut response = Response::new(Full::new(body));
+    *response.status_mut() = status;
+    for (name, value) in [
+        ("content-type", content_type),
+        ("cache-control", "no-cache"),
+        // A user's file must not be run as HTML or as a script, whatever it contains.
+        ("x-content-type-options", "nosniff"),
+        // Covers `<script>` and `<img>` of other sites, whose requests have no `Origin`.
+        ("cross-origin-resource-policy", "same-origin"),
+    ] {
+        response.headers_mut().insert(name, HeaderValue::from_static(value));
+    }
+    response
+}
+
+const TEXT: &str = "text/plain; charset=utf-8";
+
+fn content_type(name: &str) -> &'static str {
+    match Path::new(name).extension().and_then(|extension| extension.to_str()) {
+        Some("css") => "text/css; charset=utf-8",
+        Some("html") => "text/html; charset=utf-8",
+        Some("js") => "text/javascript; charset=utf-8",
+        Some("png") => "image/png",
+        Some("svg") => "image/svg+xml",
+        Some("txt") => TEXT,
+        Some("wasm") => "application/wasm",
+        Some("webmanifest") => "application/manifest+json",
+        _ => "application/octet-stream",
+    }
+}

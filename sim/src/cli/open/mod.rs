@@ -1,0 +1,61 @@
+//! The command `open`: serves the page and some files, and opens them in a browser.
+//!
+//! | file | content |
+//! | --- | --- |
+//! | `page.rs` | the files of the page |
+//! | `inputs.rs` | the user's files |
+//! | `simulated.rs` | the moment at which a scenario, a trace or a link opens |
+//! | `site.rs` | which file has which path |
+//! | `browser.rs` | starts a browser, or says how to reach the page |
+
+mod browser;
+mod inputs;
+mod page;
+mod simulated;
+mod site;
+
+use std::future::ready;
+use std::net::TcpListener;
+use std::sync::Arc;
+
+use serde_json::json;
+
+use self::site::Site;
+use crate::args::{OpenArgs, PORT};
+use crate::output::{Colour, Output};
+
+/// The number of ports to try if the user names none.
+const PORTS_TRIED: u16 = 20;
+
+/// Serves until the process ends.
+pub(crate) fn open(args: &OpenArgs, out: &Output) -> Result<u8, String> {
+    let page = page::files(out)?;
+    let site = Site::new(page, inputs::read(&args.files, out)?)?;
+    let listener = listen(args.port)?;
+    let port = listener.local_addr().map_err(|error| error.to_string())?.port();
+    let start = if args.manual { "manual/contents.html" } else { site.start() };
+    let url = raft_server::address(port) + start;
+    if args.port.is_none() && port != PORT {
+        let note = format!(
+            "port {PORT} is in use, perhaps by another raft-sim open. \
+             Clusters that you saved there do not show on port {port}."
+        );
+        out.say(&out.paint(Colour::Yellow, &note));
+    }
+    out.say(&format!("serving {url} until you press Ctrl-C"));
+    out.tell(&json!({ "url": url, "port": port }));
+    browser::show(&url, port, args.no_browser, out);
+    let site = Arc::new(site);
+    match raft_server::serve(listener, move |name, _| ready(site.find(&name))) {
+        Err(error) => Err(format!("cannot serve the page: {error}")),
+    }
+}
+
+fn listen(port: Option<u16>) -> Result<TcpListener, String> {
+    let Some(port) = port else {
+        let last = PORT + PORTS_TRIED - 1;
+        let free = (PORT..=last).find_map(|port| raft_server::listen(port).ok());
+        return free.ok_or(format!("ports {PORT} to {last} are in use; name another with --port"));
+    };
+    raft_server::listen(port).map_err(|error| format!("cannot listen on port {port}: {error}"))
+}

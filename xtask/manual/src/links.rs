@@ -1,0 +1,53 @@
+//! Where a link of the docs leads in the manual.
+
+/// The first page. It is not `index.html`, because some servers redirect that name.
+pub(crate) const CONTENTS: &str = "contents.html";
+
+/// The pages that are not in `docs/`.
+pub(crate) const OTHER_PAGES: [&str; 3] =
+    ["CHANGELOG.md", "CONTRIBUTING.md", "tests/conformance.md"];
+
+/// Files that readers are told to copy. The manual has them as text.
+const SAMPLES: [&str; 2] = ["docs/sweep-job.yaml", "sim/examples/raft.py"];
+
+/// The page has the recorders of this folder beside its `index.html`.
+const RECORDERS: &str = "sim/labs/go/recorder/";
+
+/// The name in the manual of the Markdown file `source`.
+pub(crate) fn page_name(source: &str) -> String {
+    source.rsplit('/').next().unwrap_or(source).to_lowercase().replace(".md", ".html")
+}
+
+/// The address in the manual for a `link` in the file `source`. `None` if its target is only in the
+/// repository, and that is unknown.
+pub(crate) fn address(source: &str, link: &str, repository: Option<&str>) -> Option<String> {
+    if link.starts_with('#') || link.contains("://") {
+        return Some(link.into());
+    }
+    let (path, fragment) = link.split_at(link.find('#').unwrap_or(link.len()));
+    let path = resolve(source, path);
+    let is_in_docs = path.starts_with("docs/") && path.ends_with(".md");
+    if is_in_docs || OTHER_PAGES.contains(&path.as_str()) {
+        Some(page_name(&path) + fragment)
+    } else if SAMPLES.contains(&path.as_str()) {
+        Some(format!("files/{path}.txt"))
+    } else if path.starts_with(RECORDERS) && path.ends_with("/recorder.go") {
+        Some(path.replace(RECORDERS, "../"))
+    } else {
+        Some(format!("{}/blob/HEAD/{path}{fragment}", repository?))
+    }
+}
+
+/// Turns a path that is relative to `source` into one from the root of the repository.
+fn resolve(source: &str, path: &str) -> String {
+    let mut parts: Vec<_> = source.split('/').collect();
+    parts.pop();
+    for part in path.split('/') {
+        match part {
+            ".." => drop(parts.pop()),
+            "." => {}
+            name => parts.push(name),
+        }
+    }
+    parts.join("/")
+}
