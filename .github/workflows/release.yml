@@ -1,7 +1,7 @@
 name: Release
 
-# Builds `raft-sim` for people without Rust. A tag such as v0.2.0 publishes the programs; a manual
-# run only builds and tries them.
+# Builds `raft-sim` for people without Rust. A tag such as v0.3.0 publishes the programs, if it is
+# the version of Cargo.toml and CI passes. A manual run only builds and tries them.
 on:
   push:
     tags: ["v*"]
@@ -15,7 +15,56 @@ defaults:
     shell: bash
 
 jobs:
+  version:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v7
+      - if: github.event_name == 'push'
+        run: |
+          version=$(sed -n 's/^version = "\(.*\)"$/\1/p' Cargo.toml)
+          if [ "$GITHUB_REF_NAME" != "v$version" ]; then
+            echo "::error::the tag is $GITHUB_REF_NAME, but Cargo.toml has the version $version"
+            exit 1
+          fi
+
+  ci:
+    if: github.event_name == 'push'
+    needs: version
+    uses: ./.github/workflows/ci.yml
+
+  # All programs carry this one page.
+  page:
+    needs: version
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    permissions:
+      contents: read
+      pages: read
+    outputs:
+      hosted: ${{ steps.hosted.outputs.url }}
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 22
+      - run: rustup which rustc || rustup toolchain install
+      - run: cargo xtask dist
+      - uses: actions/upload-artifact@v6
+        with:
+          name: page
+          path: dist
+          if-no-files-found: error
+      - id: hosted
+        name: Ask where pages.yml has published the page, if anywhere
+        run: |
+          url=$(gh api "repos/$GITHUB_REPOSITORY/pages" --jq .html_url) || url=
+          echo "url=$url" >> "$GITHUB_OUTPUT"
+        env:
+          GH_TOKEN: ${{ github.token }}
+
   build:
+    needs: page
     strategy:
       fail-fast: false
       matrix:
@@ -30,8 +79,8 @@ jobs:
     timeout-minutes: 45
     env:
       TARGET: ${{ matrix.target }}
-      ARCHIVE: raft-sim-${{ matrix.name }}
-      PROGRAM: raft-sim${{ contains(matrix.target, 'windows') && '.exe' || '' }}
+      # Links of the released program open this page.
+      RAFT_PLAYGROUND_PAGE: ${{ needs.page.outputs.hosted }}
       CC_aarch64_unknown_linux_musl: musl-gcc
       # Users need no Visual C++ runtime.
       CARGO_TARGET_X86_64_PC_WINDOWS_MSVC_RUSTFLAGS: -C target-feature=+crt-static
@@ -42,34 +91,35 @@ jobs:
         with:
           go-version: stable
           cache: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.13"
       - if: runner.os == 'Linux'
         run: sudo apt-get update && sudo apt-get install -y musl-tools
       - run: rustup which rustc || rustup toolchain install
-      - run: rustup target add "$TARGET"
-      - name: Build
-        run: |
-          # Links of the released program open the page that pages.yml publishes.
-          export RAFT_PLAYGROUND_PAGE="https://$GITHUB_REPOSITORY_OWNER.github.io/${GITHUB_REPOSITORY#*/}/"
-          cargo build --locked --release -p raft-sim --target "$TARGET"
-          cp "target/$TARGET/release/$PROGRAM" .
+      - uses: actions/download-artifact@v7
+        with:
+          name: page
+          path: dist
+      - run: cargo xtask package --page dist --target "$TARGET"
       - name: Try it as a student would
         run: |
-          "./$PROGRAM" record tests/labs/mit -run 3B
-          "./$PROGRAM" record tests/labs/tinykv -run 2AB
-          "./$PROGRAM" play recordings/TestRejoin3B.jsonl
-      - if: runner.os != 'Windows'
-        run: tar -czf "$ARCHIVE.tar.gz" "$PROGRAM" LICENSE-*
-      - if: runner.os == 'Windows'
-        run: 7z a "$ARCHIVE.zip" "$PROGRAM" LICENSE-*
+          pip install --no-index target/packages/*.whl
+          raft-sim record tests/labs/mit -run 3B
+          raft-sim record tests/labs/tinykv -run 2AB
+          raft-sim play recordings/TestRejoin3B.jsonl
+          raft-sim open --no-browser --port 7238 recordings/TestRejoin3B.jsonl &
+          curl --fail --retry 20 --retry-all-errors --output page.html http://127.0.0.1:7238/
+          kill $!
       - uses: actions/upload-artifact@v6
         with:
-          name: ${{ env.ARCHIVE }}
-          path: ${{ env.ARCHIVE }}.*
+          name: package-${{ matrix.name }}
+          path: target/packages
           if-no-files-found: error
 
   publish:
     if: github.event_name == 'push'
-    needs: build
+    needs: [ci, build]
     runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:
@@ -77,9 +127,10 @@ jobs:
     steps:
       - uses: actions/download-artifact@v7
         with:
+          pattern: package-*
           merge-multiple: true
-      - run: sha256sum raft-sim-* > SHA256SUMS
-      - run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes raft-sim-* SHA256SUMS
+      - run: sha256sum raft[-_]sim-* > SHA256SUMS
+      - run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes raft[-_]sim-* SHA256SUMS
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}

@@ -39,6 +39,9 @@ Usage: cargo xtask <command> [options]
             --trace       print every event instead
   api     write the listings of the libraries' public items anew (xtask/api/listings)
   dist    build the release page into dist/ and print its size
+  package build raft-sim with the page in it into target/packages: an archive and a wheel
+            --page DIR    take this page, instead of building dist/
+            --target T    for this target of the same system and processor, such as musl
   screenshots
           take the pictures of docs/playground.md anew, of the page in dist/
   help    print this
@@ -66,6 +69,8 @@ pub(crate) enum Command {
     Api,
     /// Build the release page.
     Dist,
+    /// Build the files of a release.
+    Package(PackageOptions),
     /// The `profile` command of version 0.1.0. It now only prints that it is no longer needed.
     Profile,
     /// Take the screenshots for `docs/playground.md`.
@@ -109,6 +114,15 @@ pub(crate) struct ScenesOptions {
     pub(crate) rewrite: bool,
 }
 
+/// Options of `package`.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct PackageOptions {
+    /// The folder of a built page.
+    pub(crate) page: Option<PathBuf>,
+    /// A target triple of Rust.
+    pub(crate) target: Option<String>,
+}
+
 /// Parses the arguments after `cargo xtask`.
 ///
 /// # Errors
@@ -131,6 +145,7 @@ pub(crate) fn parse(args: impl IntoIterator<Item = OsString>) -> Result<Command>
         "interop" => Ok(Command::Interop(remaining(&mut args)?)),
         "api" => without_options(&mut args, Command::Api),
         "dist" => without_options(&mut args, Command::Dist),
+        "package" => Ok(Command::Package(package_options(&mut args)?)),
         "profile" => without_options(&mut args, Command::Profile),
         "screenshots" => without_options(&mut args, Command::Screenshots),
         "help" => Ok(Command::Help),
@@ -188,6 +203,18 @@ fn test_options(args: &mut Parser) -> Result<TestOptions> {
             Long("no-browser") => options.no_browser = true,
             Long("fail-fast") => options.fail_fast = true,
             Value(step) => options.steps.push(step.string()?),
+            option => return Err(option.unexpected().into()),
+        }
+    }
+    Ok(options)
+}
+
+fn package_options(args: &mut Parser) -> Result<PackageOptions> {
+    let mut options = PackageOptions::default();
+    while let Some(arg) = args.next()? {
+        match arg {
+            Long("page") => options.page = Some(args.value()?.into()),
+            Long("target") => options.target = Some(args.value()?.string()?),
             option => return Err(option.unexpected().into()),
         }
     }
@@ -283,6 +310,7 @@ mod tests {
             "serve --fast",
             "test --browser",
             "dist --release",
+            "package --page",
             "scenes",
             "scenes tests/golden --lax",
         ] {

@@ -20,9 +20,11 @@ mod browser;
 mod built_page;
 mod dist;
 mod engines;
+mod installs;
 mod interop;
 mod labs;
 mod node;
+mod package;
 mod packages;
 mod page;
 mod project;
@@ -58,6 +60,7 @@ fn run() -> Result<()> {
         Command::Interop(args) => interop::interop(&project, &args),
         Command::Api => api::write_listings(&project),
         Command::Dist => dist::dist(&project),
+        Command::Package(options) => package::package(&project, &options).map(drop),
         Command::Profile => {
             println!("`profile` is not needed any more: the page's program is not split");
             Ok(())

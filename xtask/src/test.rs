@@ -9,7 +9,7 @@ use crate::project::Project;
 
 use page_build::PageBuild;
 use report::{Outcome, Report};
-use steps::{E2E, ENGINES, LONG_E2E, NATIVE, PAGE, SIZE, STEPS, Step};
+use steps::{E2E, ENGINES, LONG_E2E, LONG_INSTALL, NATIVE, PAGE, SIZE, STEPS, Step};
 
 mod page_build;
 mod report;
@@ -83,7 +83,9 @@ fn outcome(
         Outcome::left_out("an earlier step failed (--fail-fast)")
     } else if options.no_browser && step.needs_browser {
         Outcome::left_out("--no-browser")
-    } else if [SIZE, E2E, LONG_E2E, ENGINES].contains(&step.name) && so_far.has_failed(PAGE) {
+    } else if [SIZE, E2E, LONG_E2E, LONG_INSTALL, ENGINES].contains(&step.name)
+        && so_far.has_failed(PAGE)
+    {
         Outcome::left_out("there is no page to test: `page` failed")
     } else {
         let checked = match page {

@@ -11,6 +11,7 @@ use crate::browser;
 use crate::built_page;
 use crate::dist::{self, SWEPT_SEEDS};
 use crate::engines;
+use crate::installs;
 use crate::interop;
 use crate::labs;
 use crate::node;
@@ -39,7 +40,7 @@ pub(super) struct Step {
 
 /// All steps in the order in which they run. The native tests come first: they say the most about a
 /// change, and later steps reuse their build.
-pub(super) const STEPS: [Step; 24] = [
+pub(super) const STEPS: [Step; 25] = [
     step(NATIVE, "unit, black-box and documentation tests", native),
     step("fmt", "the code is formatted", fmt),
     step("imports", "the modules of each crate import one way", imports),
@@ -64,6 +65,9 @@ pub(super) const STEPS: [Step; 24] = [
         .in_browser()
         .on_request(),
     step(LONG_E2E, "all other flows, every size, theme and language, and how fast it is", long_e2e)
+        .in_browser()
+        .on_request(),
+    step(LONG_INSTALL, "the archive, the wheel and cargo install each show a finding", long_install)
         .in_browser()
         .on_request(),
     step("deny", "licences, sources and advisories of the dependencies", deny).on_request(),
@@ -97,6 +101,8 @@ pub(super) const ENGINES: &str = "engines";
 
 /// Needs [`PAGE`] to have passed.
 pub(super) const LONG_E2E: &str = "long-e2e";
+/// Needs [`PAGE`] to have passed.
+pub(super) const LONG_INSTALL: &str = "long-install";
 
 /// The crates that the page is made of.
 const PAGE_CRATES: [&str; 8] =
@@ -296,11 +302,16 @@ fn size(project: &Project) -> Result<Outcome> {
 }
 
 fn e2e(project: &Project) -> Result<Outcome> {
-    passes(&mut built_page::script(project, "test")?)
+    let program = project.built_with_tests("raft-sim")?;
+    passes(built_page::script(project, "test")?.env("RAFT_SIM", program))
 }
 
 fn long_e2e(project: &Project) -> Result<Outcome> {
     passes(&mut built_page::script(project, "nightly")?)
+}
+
+fn long_install(project: &Project) -> Result<Outcome> {
+    installs::check(project).map(|()| Outcome::Passed)
 }
 
 /// Runs the tests in Firefox and WebKitGTK. If a browser is missing and cannot be installed, the

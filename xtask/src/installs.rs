@@ -1,0 +1,45 @@
+//! Installs `raft-sim` in each way that the README names, outside the checkout, and follows each
+//! program from a lab with a mistake to its picture in Chromium.
+
+use std::path::{Path, PathBuf};
+use std::{env, fs, process};
+
+use anyhow::Result;
+
+use crate::args::PackageOptions;
+use crate::package::package;
+use crate::project::Project;
+use crate::{built_page, labs, sh, tools};
+
+/// # Errors
+/// A way to install fails, or its program does not show the finding.
+pub(crate) fn check(project: &Project) -> Result<()> {
+    let folder = env::temp_dir().join(format!("raft-sim-installs-{}", process::id()));
+    sh::empty_folder(&folder)?;
+    let checked = install(project, &folder).and_then(|programs| {
+        let mut script = built_page::script(project, "installed")?;
+        sh::prefix_path(&mut script, &[tools::go().ensure(project)?])?;
+        sh::run(script.env("PROGRAMS", env::join_paths(programs)?))
+    });
+    fs::remove_dir_all(&folder)?;
+    checked
+}
+
+/// Returns the paths of the installed programs.
+fn install(project: &Project, folder: &Path) -> Result<[PathBuf; 3]> {
+    let options = PackageOptions { page: Some(built_page::dir(project)?), target: None };
+    let package = package(project, &options)?;
+    sh::run(sh::command("tar", folder).arg("-xf").arg(&package.archive))?;
+
+    labs::ensure_python()?;
+    let mut pip = sh::command("pip3", folder);
+    sh::run(pip.args(["install", "--no-index", "--target", "wheel"]).arg(&package.wheel))?;
+
+    // This installs the last commit. It shares no build with the checkout, as on a user's machine.
+    let url = format!("file://{}", project.root.display());
+    let mut cargo = project.cargo();
+    cargo.args(["install", "--locked", "--git", &url, "raft-sim", "--features", "page"]);
+    sh::run(cargo.args(["--root", "cargo"]).current_dir(folder).env_remove("CARGO_TARGET_DIR"))?;
+
+    Ok(["", "wheel/bin", "cargo/bin"].map(|bin| sh::executable(&folder.join(bin), "raft-sim")))
+}
