@@ -22,6 +22,7 @@ mod link;
 mod listening;
 mod liveness;
 mod members;
+mod open;
 mod released;
 mod settings;
 mod shrink;

@@ -28,7 +28,7 @@ for (const program of process.env.PROGRAMS.split(delimiter)) {
     const browser = await launch(t);
     const page = await open(browser, url);
     await page.getByRole("button", { name: /rules? broken/ }).waitFor();
-    await page.getByText("one vote a term").first().waitFor();
+    await page.getByText("forgets its vote").first().waitFor();
     await page.goto(new URL("manual/your-raft.html", url).href);
     await page.getByRole("heading", { name: "Your Raft", exact: true }).waitFor();
     assert.deepEqual(browser.errors, []);

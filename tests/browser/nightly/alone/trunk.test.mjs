@@ -39,5 +39,6 @@ test("trunk builds and serves the page", async (t) => {
   const browser = await launch(t);
   const page = await open(browser, url);
   await leader(page);
+  assert.match(await (await fetch(`${url}manual/contents.html`)).text(), /<h1 id="manual">/);
   assert.deepEqual(browser.errors, []);
 });

@@ -1,0 +1,89 @@
+// `raft-sim open` shows each kind of file at its finding, and the page carries its manual.
+
+import assert from "node:assert/strict";
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { test } from "node:test";
+
+import { launch, temporaryProfile } from "./lib/browser.mjs";
+import { open, state, until } from "./lib/cluster.mjs";
+import { QUIET, tool } from "./lib/page.mjs";
+import { output, served, withBuiltPage } from "./lib/raft-sim.mjs";
+import { BROKEN_US, PATTERN, PLAIN_LOG, recording, shown } from "./lib/recordings.mjs";
+import { kept } from "./lib/release.mjs";
+import { serve } from "./lib/server.mjs";
+
+const OPEN = ["open", "--port", "0"];
+
+test("a recording and a plain log open at their broken rule", async (t) => {
+  const setup = withBuiltPage(await temporaryProfile(t));
+  const files = { "a b.jsonl": recording("TestTwoLeaders", { broken: true }), log: PLAIN_LOG, patterns: PATTERN };
+  for (const [name, text] of Object.entries(files)) await writeFile(join(setup.cwd, name), text);
+  const browser = await launch(t, { serviceWorkers: "allow" });
+
+  const page = await open(browser, await served(t, setup, [...OPEN, "a b.jsonl"]));
+  await shown(page, "TestTwoLeaders");
+  await until(page, (now, us) => now.now_us === us && !now.running, BROKEN_US);
+  await page.waitForURL(/recording=/);
+  await page.reload();
+  await shown(page, "TestTwoLeaders");
+  await (await tool(page, "Your Raft")).getByText("it serves this page").waitFor();
+  assert.equal(await page.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).length), 0);
+
+  const log = await open(browser, await served(t, setup, [...OPEN, "patterns", "log"]));
+  await log.getByRole("button", { name: /rules? broken/ }).waitFor();
+  assert.deepEqual(browser.errors, []);
+});
+
+test("a scenario, its trace and its link open at their broken rule", async (t) => {
+  const setup = withBuiltPage(await temporaryProfile(t));
+  const sweep = "sweep --seeds 0..100 --bug 4 --stop-after 1 --json --out .".split(" ");
+  const [{ seed, link, violation }] = JSON.parse(output(setup, sweep)).failures;
+  output(setup, ["trace", `seed-${seed}.json`, "--out", "trace.jsonl"]);
+  const browser = await launch(t);
+  for (const file of [`seed-${seed}.json`, "trace.jsonl", link]) {
+    const page = await open(browser, await served(t, setup, [...OPEN, file]));
+    await until(page, (now) => now.violation !== null && !now.running);
+    assert.equal((await state(page)).now_us, violation.at_us, file);
+    await page.close();
+  }
+  assert.deepEqual(browser.errors, []);
+});
+
+test("the address of a raft-sim that has ended says what to do", async (t) => {
+  const page = await open(await launch(t), await serve(t), "#files=0123");
+  await page.getByText("not served any more").waitFor();
+});
+
+test("the manual loads on first use, and then without a network", async (t) => {
+  const browser = await launch(t, { serviceWorkers: "allow" });
+  const url = await serve(t);
+  const page = await open(browser, url, `?${QUIET}&paused=1`);
+  const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
+  assert.deepEqual(loaded.filter((name) => name.includes("manual")), []);
+  await kept(page);
+
+  await browser.context.setOffline(true);
+  const link = (await tool(page, "Your Raft")).getByRole("link", { name: "Manual" });
+  const [manual] = await Promise.all([browser.context.waitForEvent("page"), link.click()]);
+  await manual.getByRole("heading", { name: "Your Raft", exact: true }).waitFor();
+  await manual.getByRole("link", { name: "Manual", exact: true }).click();
+  await manual.getByRole("link", { name: "glossary" }).click();
+  await manual.waitForURL(`${url}manual/architecture.html#glossary`);
+});
+
+test("the page links to a repository only if its build has named one", async (t) => {
+  const browser = await launch(t);
+  const links = async (attribute) => {
+    const html = (body) => String(body).replace(/ data-repository="[^"]*"/, "").replace("<html", `<html ${attribute}`);
+    const change = (path, answer) => (path === "" ? { ...answer, body: html(answer.body) } : answer);
+    const page = await open(browser, await serve(t, { change }), `?${QUIET}&paused=1`);
+    await (await tool(page, "Your Raft")).getByRole("link", { name: "Manual" }).waitFor();
+    return page.locator("#app a[href]").evaluateAll((links) => links.map((link) => link.getAttribute("href")));
+  };
+  assert.deepEqual(await links(""), ["manual/your-raft.html#1-get-raft-sim", "manual/your-raft.html"]);
+  assert.deepEqual(await links('data-repository="https://example.org/raft"'), [
+    "https://example.org/raft/releases/latest",
+    "manual/your-raft.html",
+  ]);
+});
