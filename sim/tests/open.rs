@@ -160,7 +160,7 @@ fn other_hosts_and_origins_are_refused() {
     assert!(server.get("/").1.contains("cross-origin-resource-policy: same-origin"));
 }
 
-/// No other test may use the default port.
+/// One test for all that uses the default port, because tests run at the same time.
 #[test]
 fn it_keeps_its_port_and_says_so_if_it_cannot() {
     let folder = Folder::new("port");
@@ -174,6 +174,22 @@ fn it_keeps_its_port_and_says_so_if_it_cannot() {
     assert_eq!(first.get("/").0, 200);
     drop(first);
     assert_eq!(folder.open("open").port, port);
+    if cfg!(unix) {
+        peers_opens_its_finding_until_ctrl_c(&folder, port);
+    }
+}
+
+fn peers_opens_its_finding_until_ctrl_c(folder: &Folder, port: u16) {
+    let raft = include_str!("../examples/raft.py");
+    let loses_vote = raft.replace("dumps([self.term, self.vote,", "dumps([self.term, -1,");
+    fs::write(folder.0.join("raft.py"), loses_vote).unwrap();
+    let mut command = folder.command("peers --open --scenario voter-restarts --exec");
+    let mut server = Server::start(command.arg("python3 raft.py").env("BROWSER", "true"));
+    assert!(server.notes.contains("see it: raft-sim open recordings/voter-restarts-0.jsonl"));
+    assert!(server.port == port && server.file("list").contains("voter-restarts-0.jsonl"));
+    let stop = format!("kill -INT {}", server.process.id());
+    assert!(Command::new("sh").args(["-c", &stop]).status().unwrap().success());
+    assert!(!server.process.wait().unwrap().success());
 }
 
 #[test]
@@ -225,6 +241,8 @@ fn a_build_without_the_page_says_how_to_get_it() {
     let folder = Folder::new("no-page");
     let error = refusal(folder.command("open run.jsonl").env_remove("RAFT_PLAYGROUND_DIST"));
     assert!(error.contains("cargo install --locked --path sim --features page"), "{error}");
+    let early = refusal(folder.command("record --open").env_remove("RAFT_PLAYGROUND_DIST"));
+    assert_eq!(early, error);
     let error = refusal(folder.command("open").env("RAFT_PLAYGROUND_DIST", "."));
     assert!(error.contains("has no index.html"), "{error}");
 }

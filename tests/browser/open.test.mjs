@@ -17,7 +17,8 @@ const OPEN = ["open", "--port", "0"];
 
 test("a recording and a plain log open at their broken rule", async (t) => {
   const setup = withBuiltPage(await temporaryProfile(t));
-  const files = { "a b.jsonl": recording("TestTwoLeaders", { broken: true }), log: PLAIN_LOG, patterns: PATTERN };
+  const broken = recording("TestTwoLeaders", { broken: true });
+  const files = { "a b.jsonl": broken, log: PLAIN_LOG, patterns: PATTERN };
   for (const [name, text] of Object.entries(files)) await writeFile(join(setup.cwd, name), text);
   const browser = await launch(t, { serviceWorkers: "allow" });
 
@@ -28,7 +29,7 @@ test("a recording and a plain log open at their broken rule", async (t) => {
   await page.reload();
   await shown(page, "TestTwoLeaders");
   await (await tool(page, "Your Raft")).getByText("it serves this page").waitFor();
-  assert.equal(await page.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).length), 0);
+  assert.deepEqual(await page.evaluate(() => navigator.serviceWorker.getRegistrations()), []);
 
   const log = await open(browser, await served(t, setup, [...OPEN, "patterns", "log"]));
   await log.getByRole("button", { name: /rules? broken/ }).waitFor();
@@ -59,8 +60,8 @@ test("the manual loads on first use, and then without a network", async (t) => {
   const browser = await launch(t, { serviceWorkers: "allow" });
   const url = await serve(t);
   const page = await open(browser, url, `?${QUIET}&paused=1`);
-  const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
-  assert.deepEqual(loaded.filter((name) => name.includes("manual")), []);
+  const loaded = await page.evaluate(() => JSON.stringify(performance.getEntries()));
+  assert.doesNotMatch(loaded, /manual/);
   await kept(page);
 
   await browser.context.setOffline(true);
@@ -75,15 +76,18 @@ test("the manual loads on first use, and then without a network", async (t) => {
 test("the page links to a repository only if its build has named one", async (t) => {
   const browser = await launch(t);
   const links = async (attribute) => {
-    const html = (body) => String(body).replace(/ data-repository="[^"]*"/, "").replace("<html", `<html ${attribute}`);
-    const change = (path, answer) => (path === "" ? { ...answer, body: html(answer.body) } : answer);
+    const html = (body) =>
+      `${body}`.replace(/ data-repository="[^"]*"/, "").replace("<html", `<html ${attribute}`);
+    const change = (path, answer) => (path ? answer : { ...answer, body: html(answer.body) });
     const page = await open(browser, await serve(t, { change }), `?${QUIET}&paused=1`);
     await (await tool(page, "Your Raft")).getByRole("link", { name: "Manual" }).waitFor();
-    return page.locator("#app a[href]").evaluateAll((links) => links.map((link) => link.getAttribute("href")));
+    const all = await page.locator("#app a[href]").all();
+    return Promise.all(all.map((link) => link.getAttribute("href")));
   };
-  assert.deepEqual(await links(""), ["manual/your-raft.html#1-get-raft-sim", "manual/your-raft.html"]);
+  const manual = "manual/your-raft.html";
+  assert.deepEqual(await links(""), [`${manual}#1-get-raft-sim`, manual]);
   assert.deepEqual(await links('data-repository="https://example.org/raft"'), [
     "https://example.org/raft/releases/latest",
-    "manual/your-raft.html",
+    manual,
   ]);
 });

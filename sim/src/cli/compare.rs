@@ -24,7 +24,7 @@ pub(crate) fn compare(args: &CompareArgs, out: &Output) -> Result<u8, String> {
     for &change in &changes {
         change.apply_to(&scenario).validate().map_err(|error| refuse(change, error))?;
     }
-    let first = judged(&scenario, &trial, moment_us)?;
+    let first = judged(&scenario, &trial, moment_us, out)?;
     out.say_verdict(&first, &args.which.words());
     let mut codes = vec![code(&first)];
     let mut others = Vec::new();
@@ -38,6 +38,7 @@ pub(crate) fn compare(args: &CompareArgs, out: &Output) -> Result<u8, String> {
             &changed,
             &files::trial(&SeedOptions { bug, ..args.which.drawn.clone() })?,
             moment_us,
+            out,
         )?;
         let found = divergence(&scenario, change, end_us).map_err(|error| refuse(change, error))?;
         out.say(&format!("\nwith {}:", written(change)));

@@ -151,10 +151,6 @@ pub(crate) fn coverage_json(coverage: &Coverage, package: &str) -> Value {
     })
 }
 
-pub(crate) fn say_how_to_open(file: &str, out: &Output) {
-    out.say_how_to_open(&[file]);
-}
-
 /// The verdict as JSON. Peers have the user's numbers.
 pub(crate) fn json(recording: &Recording) -> Value {
     let violation = |finding: &Finding| {

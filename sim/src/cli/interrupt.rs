@@ -16,6 +16,20 @@ pub(crate) fn catch() -> Result<Arc<AtomicBool>, String> {
     Ok(Arc::clone(flag))
 }
 
+/// Undoes [`catch`]: the signals end the program again.
+pub(crate) fn release() -> Result<(), String> {
+    for signal in [SIGINT, SIGTERM].into_iter().chain(hangup()) {
+        signal_hook::flag::register_conditional_default(signal, Arc::new(true.into()))
+            .map_err(|error| error.to_string())?;
+    }
+    Ok(())
+}
+
+/// Returns true if the command has been interrupted.
+pub(crate) fn has_happened() -> bool {
+    INTERRUPTED.get().is_some_and(|flag| flag.load(Ordering::Relaxed))
+}
+
 /// Interrupts the command as Ctrl-C does. Returns false if the command does not [`catch`] that.
 pub(crate) fn raise() -> bool {
     INTERRUPTED.get().map(|flag| flag.store(true, Ordering::Relaxed)).is_some()

@@ -94,8 +94,10 @@ fn main() -> std::process::ExitCode {
     let out = output::Output::new(&args);
     let code = match args.action {
         Action::Open(args) => open::open(&args, &out),
+        Action::Record(args) if args.open => open::after(|| record::record(&args, &out), &out),
         Action::Record(args) => record::record(&args, &out),
         Action::Play(args) => play::play(&args, &out),
+        Action::Peers(args) if args.open => open::after(|| peers::peers(&args, &out), &out),
         Action::Peers(args) => peers::peers(&args, &out),
         Action::Run(args) => run::run(&args, &out),
         Action::Replay(args) => run::replay(&args, &out),

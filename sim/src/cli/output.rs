@@ -4,6 +4,8 @@ mod printable;
 mod progress;
 
 use std::io::{self, IsTerminal as _, Write as _};
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use raft_sim::judge::Verdict;
 use raft_sim::{Scenario, Violation};
@@ -29,6 +31,8 @@ pub(crate) struct Output {
     named_page: Option<String>,
     /// The URL of the page that `open` serves.
     own_page: String,
+    /// The files that the user was told to open, for `--open`.
+    to_open: Arc<Mutex<Vec<PathBuf>>>,
 }
 
 /// Colours of a terminal.
@@ -51,6 +55,7 @@ impl Output {
             colour: choice == anstream::ColorChoice::AlwaysAnsi && !args.json,
             named_page: args.page.clone(),
             own_page: raft_server::address(PORT),
+            to_open: Arc::default(),
         }
     }
 
@@ -97,6 +102,8 @@ impl Output {
 
     /// Prints the command that shows these files in the page.
     pub(crate) fn say_how_to_open(&self, files: &[&str]) {
+        let to_open = files.iter().map(PathBuf::from);
+        self.to_open.lock().unwrap_or_else(PoisonError::into_inner).extend(to_open);
         self.say(&match &self.named_page {
             Some(page) => format!("see it: open {page} and drop {} on the page", files.join(", ")),
             None => {
@@ -104,6 +111,11 @@ impl Output {
                 format!("see it: raft-sim open {}", words.join(" "))
             }
         });
+    }
+
+    /// All files that [`say_how_to_open`](Self::say_how_to_open) has named.
+    pub(crate) fn files_to_open(&self) -> Vec<PathBuf> {
+        self.to_open.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// The URL that opens a scenario in the page.

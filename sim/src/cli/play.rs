@@ -61,7 +61,8 @@ fn play_run(
     out: &Output,
 ) -> Result<u8, String> {
     let name = run.files.join(", ");
-    let recording = Arc::new(import::read(&run.text).map_err(|error| match patterns {
+    let read = out.waiting("judging", || import::read(&run.text));
+    let recording = Arc::new(read.map_err(|error| match patterns {
         Some(patterns) => format!(
             "{} understands no line of {name} that is about a peer{}",
             patterns.name, patterns.invalid
@@ -90,7 +91,9 @@ fn play_run(
         counted(recording.events().len() as u64, "event"),
         recording.time(recording.end_us(), TextStyle::English),
     ));
-    findings::say_how_to_open(&name, out);
+    let patterns_file = args.patterns.as_deref().map(files::name);
+    let given: Vec<_> = patterns_file.iter().chain(&run.files).map(String::as_str).collect();
+    out.say_how_to_open(&given);
     let mut json = findings::json(&recording);
     json["digest"] = digest.into();
     if is_one_of_many {

@@ -90,7 +90,7 @@ pub(crate) fn record(args: &RecordArgs, out: &Output) -> Result<u8, String> {
     let interrupted = interrupt::catch()?;
     let Some(lab) = lab::find(&args.folder, out)? else { return Ok(TOO_LITTLE) };
     out.say(&format!("building package {}; the first build can take a minute", lab.package));
-    let built = Recorder::build(&lab, test_options(args));
+    let built = out.waiting("building", || Recorder::build(&lab, test_options(args)));
     if interrupted.load(Ordering::Relaxed) {
         return Ok(lab::give_up("interrupted during the build", out));
     }
@@ -131,8 +131,12 @@ impl Session<'_> {
         fs::create_dir_all(&args.out).map_err(Error::at(&args.out))?;
         let packages = self.say_plan(&tests);
         let (mut to_open, mut coverage, mut passes) = (None::<Outcome>, Coverage::default(), 0);
-        for test in tests {
-            let outcome = self.repeat(test, &mut coverage)?;
+        let count = args.count.get() as u64;
+        let mut progress = Progress::new(out, "runs", count.saturating_mul(tests.len() as u64));
+        for (position, test) in (0..).zip(tests) {
+            // A test that fails early leaves out the rest of its runs.
+            progress.at(count.saturating_mul(position));
+            let outcome = self.repeat(test, &mut coverage, &mut progress)?;
             save(&outcome)?;
             if args.verbose {
                 let output = outcome.output()?;
@@ -149,6 +153,7 @@ impl Session<'_> {
                 break;
             }
         }
+        progress.clear();
         let is_broken = to_open.as_ref().is_some_and(|it| it.has_failed() || it.breaks_invariant());
         let gaps = if is_broken { Vec::new() } else { self.gaps(&coverage, passes) };
         out.say("");
@@ -162,7 +167,7 @@ impl Session<'_> {
             out.tell(&json!({ "verdict": "none", "gaps": gaps }));
         }
         if let Some(outcome) = to_open.filter(|outcome| outcome.recording.is_some()) {
-            findings::say_how_to_open(&outcome.file("jsonl").display().to_string(), out);
+            out.say_how_to_open(&[&outcome.file("jsonl").to_string_lossy()]);
         }
         Ok(if is_broken {
             BROKEN
@@ -208,13 +213,15 @@ impl Session<'_> {
     }
 
     /// Runs the test until something goes wrong, `-count` times at most.
-    fn repeat(&self, test: &Test, coverage: &mut Coverage) -> Result<Outcome, Error> {
+    fn repeat(
+        &self,
+        test: &Test,
+        coverage: &mut Coverage,
+        progress: &mut Progress,
+    ) -> Result<Outcome, Error> {
         let count = self.args.count.get() as u64;
-        let (mut progress, mut passes) = (Progress::new(self.out, "runs", count), 0);
+        let mut passes = 0;
         loop {
-            if count > 1 {
-                progress.at(passes);
-            }
             let outcome = self.judge(self.recorder.run(test, self.interrupted)?, test, passes);
             outcome.recording.iter().for_each(|recording| coverage.add(coverage_of(recording)));
             passes += 1;
@@ -226,6 +233,7 @@ impl Session<'_> {
                 progress.clear();
                 return Ok(outcome);
             }
+            progress.step("");
         }
     }
 

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use raft_sim::bugs::Bug;
 use raft_sim::internal::{is_late_moment, shrink_to_moment, watch_to_moment};
-use raft_sim::judge::{RunConfig, Verdict, judge};
+use raft_sim::judge::{RunConfig, Verdict};
 use raft_sim::sharing::report;
 use raft_sim::{Happening, Scenario, ScenarioError};
 use serde_json::json;
@@ -20,12 +20,14 @@ pub(crate) fn judged(
     scenario: &Scenario,
     trial: &RunConfig,
     moment_us: Option<u64>,
+    out: &Output,
 ) -> Result<Verdict, String> {
     let refuse = |error: ScenarioError| error.to_string();
     if let Some(moment_us) = moment_us.filter(|at_us| is_late_moment(scenario, *at_us)) {
-        return watch_to_moment(scenario, trial.variant, moment_us, false, None).map_err(refuse);
+        let run = || watch_to_moment(scenario, trial.variant, moment_us, false, None);
+        return out.waiting("running", run).map_err(refuse);
     }
-    let verdict = judge(scenario, trial.variant).map_err(refuse)?;
+    let verdict = out.judge(scenario, trial.variant).map_err(refuse)?;
     let twice = scenario.bug.and_then(Bug::by_id).is_some_and(Bug::shows_twice);
     if twice { trial.again(verdict).map_err(refuse) } else { Ok(verdict) }
 }
@@ -33,7 +35,7 @@ pub(crate) fn judged(
 pub(crate) fn run(args: &RunArgs, out: &Output) -> Result<u8, String> {
     let SelectedRun { scenario, trial, moment_us } = files::selected_run(&args.which)?;
     let out = &out.with_moment(moment_us);
-    let verdict = judged(&scenario, &trial, moment_us)?;
+    let verdict = judged(&scenario, &trial, moment_us, out)?;
     out.say_verdict(&verdict, &args.which.words());
     if let Some(path) = &args.out {
         files::write_run(path, &scenario, moment_us)?;
@@ -61,13 +63,10 @@ pub(crate) fn replay(args: &ReplayArgs, out: &Output) -> Result<u8, String> {
         }
         last.push_back(line);
     };
-    let verdict = watch_to_moment(
-        &scenario,
-        trial.variant,
-        moment_us.unwrap_or(0),
-        inside,
-        Some(&mut listener),
-    );
+    let until_us = moment_us.unwrap_or(0);
+    let mut run =
+        || watch_to_moment(&scenario, trial.variant, until_us, inside, Some(&mut listener));
+    let verdict = if keep == 0 { run() } else { out.waiting("running", run) };
     let verdict = verdict.map_err(|error| error.to_string())?;
     last.iter().for_each(|line| print(line));
     out.say_verdict(&verdict, &args.which.words());
@@ -81,7 +80,7 @@ pub(crate) fn replay(args: &ReplayArgs, out: &Output) -> Result<u8, String> {
 
 pub(crate) fn report(args: &ReportArgs, out: &Output) -> Result<u8, String> {
     let SelectedRun { scenario, trial, moment_us } = files::selected_run(&args.which)?;
-    let verdict = judged(&scenario, &trial, moment_us)?;
+    let verdict = judged(&scenario, &trial, moment_us, out)?;
     let shared = files::shared(&scenario, moment_us);
     let world = || shared.play().map_err(|error| error.to_string());
     let violation = verdict.violation.as_ref();
@@ -111,7 +110,7 @@ fn told(happening: &Happening, out: &Output) -> String {
 
 pub(crate) fn shrink(args: &ShrinkArgs, out: &Output) -> Result<u8, String> {
     let SelectedRun { scenario, trial, moment_us } = files::selected_run(&args.which)?;
-    let verdict = judged(&scenario, &trial, moment_us)?;
+    let verdict = judged(&scenario, &trial, moment_us, out)?;
     let Some(violation) = &verdict.violation else {
         return Err("no rule is broken: there is nothing to shrink".into());
     };
@@ -121,7 +120,7 @@ pub(crate) fn shrink(args: &ShrinkArgs, out: &Output) -> Result<u8, String> {
     progress.clear();
     let moment_us = moment_us.filter(|at_us| is_late_moment(&shrunk.scenario, *at_us));
     let out = &out.with_moment(moment_us);
-    let small = judged(&shrunk.scenario, &trial, moment_us)?;
+    let small = judged(&shrunk.scenario, &trial, moment_us, out)?;
     if let Some(path) = &args.out {
         files::write_run(path, &shrunk.scenario, moment_us)?;
     }

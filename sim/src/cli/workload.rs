@@ -14,7 +14,7 @@ pub(crate) fn workload(args: &WorkloadArgs, out: &Output) -> Result<u8, String> 
     let out = &out.with_moment(moment_us);
     let loaded = with_clients(&scenario, args.settings()).map_err(|error| error.to_string())?;
     let requests = loaded.commands.len().saturating_sub(scenario.commands.len()) as u64;
-    let verdict = judged(&loaded, &trial, moment_us)?;
+    let verdict = judged(&loaded, &trial, moment_us, out)?;
     out.say(&format!("the clients sent {}", counted(requests, "request")));
     let path = args.out.as_ref().map(|path| path.display().to_string());
     out.say_verdict(&verdict, path.as_deref().unwrap_or_default());

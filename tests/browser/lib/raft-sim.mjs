@@ -31,7 +31,8 @@ export const withBuiltPage = (cwd) => ({
  * @param {string[]} args
  */
 export function output({ program, ...options }, args) {
-  const { stdout, stderr, status, error } = spawnSync(program, args, { ...options, encoding: "utf8" });
+  const ended = spawnSync(program, args, { ...options, encoding: "utf8" });
+  const { stdout, stderr, status, error } = ended;
   if (status !== 0 && status !== 1) throw new Error(`${program} ${args}: ${error ?? stderr}`);
   return stdout;
 }

@@ -60,6 +60,9 @@ pub(crate) struct PeersArgs {
     /// Runs at the same time [default: one for each core]
     #[arg(long, short, value_name = "N", value_parser = threads)]
     pub(crate) jobs: Option<NonZeroUsize>,
+    /// At the end, show the recording in a browser, as `raft-sim open` does
+    #[arg(long)]
+    pub(crate) open: bool,
     /// The folder for recordings and answers
     #[arg(long, value_name = "FOLDER", default_value = "recordings")]
     pub(crate) out: PathBuf,

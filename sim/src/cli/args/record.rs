@@ -56,6 +56,9 @@ pub(crate) struct RecordArgs {
     pub(crate) fields: Vec<FieldName>,
     #[command(flatten)]
     pub(crate) ignored: IgnoredFlags,
+    /// At the end, show the recording in a browser, as `raft-sim open` does
+    #[arg(long)]
+    pub(crate) open: bool,
     /// The folder for the recordings; other files that a test writes are removed
     #[arg(long, value_name = "FOLDER", default_value = "recordings")]
     pub(crate) out: PathBuf,

@@ -22,6 +22,7 @@ use serde_json::json;
 
 use self::site::Site;
 use crate::args::{OpenArgs, PORT};
+use crate::interrupt;
 use crate::output::{Colour, Output};
 
 /// The number of ports to try if the user names none.
@@ -29,7 +30,26 @@ const PORTS_TRIED: u16 = 20;
 
 /// Serves until the process ends.
 pub(crate) fn open(args: &OpenArgs, out: &Output) -> Result<u8, String> {
+    serve(page::files(out)?, args, out)
+}
+
+/// Runs a command with `--open`, and then opens the files that it has told the user to open.
+pub(crate) fn after(
+    command: impl FnOnce() -> Result<u8, String>,
+    out: &Output,
+) -> Result<u8, String> {
+    // Without a page, fail before the long work.
     let page = page::files(out)?;
+    let code = command()?;
+    let files = out.files_to_open();
+    if files.is_empty() || interrupt::has_happened() {
+        return Ok(code);
+    }
+    interrupt::release()?;
+    serve(page, &OpenArgs { files, ..OpenArgs::default() }, out)
+}
+
+fn serve(page: page::Files, args: &OpenArgs, out: &Output) -> Result<u8, String> {
     let site = Site::new(page, inputs::read(&args.files, out)?)?;
     let listener = listen(args.port)?;
     let port = listener.local_addr().map_err(|error| error.to_string())?.port();

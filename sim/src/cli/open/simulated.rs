@@ -1,7 +1,6 @@
 //! Prepares a scenario, a link or a trace, so that the page opens it at its first broken invariant.
 
 use raft_sim::bugs::Bug;
-use raft_sim::judge::judge;
 use raft_sim::sharing::trace::{TraceError, Verifier};
 use raft_sim::{Moment, Scenario, SharedRun, World};
 
@@ -42,7 +41,7 @@ pub(super) fn of_trace(text: &str, out: &Output) -> Result<String, String> {
 /// Judges a scenario as `raft-sim run` does.
 fn first_violation(scenario: &Scenario, out: &Output) -> Result<Option<Moment>, String> {
     let variant = scenario.bug.and_then(Bug::by_id).and_then(Bug::trial).map(|it| it.variant);
-    let verdict = out.waiting("judging", || judge(scenario, variant.unwrap_or_default()));
+    let verdict = out.judge(scenario, variant.unwrap_or_default());
     let Some(violation) = verdict.map_err(|error| error.to_string())?.violation else {
         return Ok(None);
     };

@@ -5,8 +5,14 @@ use std::io::Read;
 use std::time::{Duration, Instant};
 
 use indicatif::{HumanDuration, ProgressBar, ProgressState, ProgressStyle};
+use raft_sim::internal::settled_us;
+use raft_sim::judge::{Verdict, judge, watch};
+use raft_sim::{ClusterVariant, Scenario, ScenarioError};
 
 use super::Output;
+
+/// A scenario with fewer virtual seconds ends too soon for a bar.
+const LONG_SECONDS: u64 = 600;
 
 /// The line is redrawn this often even if no item finishes, so that slow work does not look dead.
 const TICK: Duration = Duration::from_millis(200);
@@ -51,8 +57,10 @@ impl Progress {
 
     /// Sets the number of finished items.
     pub(crate) fn at(&mut self, done: u64) {
-        self.done = done;
-        self.show("");
+        if self.done != done || self.bar.is_none() {
+            self.done = done;
+            self.show("");
+        }
     }
 
     fn show(&mut self, note: &str) {
@@ -120,12 +128,30 @@ fn style(template: &str) -> ProgressStyle {
 }
 
 impl Output {
-    /// Shows `what` and the elapsed time during work whose length is unknown. `work` must not print.
+    /// Shows `what` and the elapsed time during work of unknown length. `work` must not print.
     pub(crate) fn waiting<T>(&self, what: &str, work: impl FnOnce() -> T) -> T {
         let bar = self.bar(None, "{spinner} {msg}, {elapsed}").with_message(what.to_owned());
         let result = work();
         bar.finish_and_clear();
         result
+    }
+
+    /// Judges a scenario. A long one shows its virtual time as a bar.
+    ///
+    /// # Errors
+    /// The scenario cannot be run.
+    pub(crate) fn judge(
+        &self,
+        scenario: &Scenario,
+        variant: ClusterVariant,
+    ) -> Result<Verdict, ScenarioError> {
+        let seconds = settled_us(scenario) / 1_000_000;
+        // A run that is watched is slower.
+        if !self.progress || seconds < LONG_SECONDS {
+            return judge(scenario, variant);
+        }
+        let mut progress = Progress::new(self, "virtual seconds", seconds);
+        watch(scenario, variant, false, &mut |it| progress.at(seconds.min(it.at_us / 1_000_000)))
     }
 
     /// Shows how much of `from` has been read by `work`. `bytes` is its size, if that is known.

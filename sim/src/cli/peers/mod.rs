@@ -55,7 +55,7 @@ fn build(args: &PeersArgs, out: &Output) -> Result<Option<Subject>, String> {
                 "building package {}; the first build can take a minute",
                 lab.package
             ));
-            let built = ChildProgram::build(&lab);
+            let built = out.waiting("building", || ChildProgram::build(&lab));
             if interrupted.load(Ordering::Relaxed) {
                 lab::give_up("interrupted during the build", out);
                 return Ok(None);

@@ -8,7 +8,7 @@ use raft_sim::internal::{RecordingVerdict, add_quotes, verdict_on};
 use serde_json::Value;
 
 use crate::args::PeersArgs;
-use crate::output::{Colour, Output};
+use crate::output::{Colour, Output, quoted};
 use crate::{files, findings};
 
 /// A run whose files are written.
@@ -79,9 +79,9 @@ impl<'a> Report<'a> {
         }
         let (file, digest) = (self.recording.to_string_lossy(), format!("{:016x}", stored.digest));
         out.say("");
-        findings::say_how_to_open(&file, out);
         out.say(&format!("read it: raft-sim play {}", quoted(&file)));
         out.say(&format!("repeat it: {}", self.repeat));
+        out.say_how_to_open(&[&file]);
         json["recording"] = file.into();
         json["answers"] = self.answers.to_string_lossy().into();
         json["repeat"] = self.repeat.as_str().into();
@@ -99,13 +99,4 @@ pub(super) fn say_lines(out: &Output, colour: Colour, text: &str) {
 
 pub(super) fn printable_lines(text: &str) -> String {
     text.lines().map(findings::printable).collect::<Vec<_>>().join("\n")
-}
-
-/// Quotes one argument for the system's shell.
-fn quoted(word: &str) -> String {
-    if cfg!(windows) {
-        return format!("\"{}\"", word.replace('"', "\\\""));
-    }
-    // This fails only for a NUL, which no argument contains.
-    shlex::try_quote(word).unwrap_or_default().into()
 }
