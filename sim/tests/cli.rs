@@ -150,6 +150,19 @@ fn each_shell_gets_completions() {
 }
 
 #[test]
+#[cfg(unix)]
+fn bash_completes_the_options_of_a_command() {
+    let typed = r#"
+        read -ra words <<< "$(complete -p raft-sim)"
+        COMP_WORDS=(raft-sim open --no) COMP_CWORD=2
+        for word in "${words[@]}"; do [[ $word = _* ]] && $word raft-sim --no open; done
+        echo "${COMPREPLY[@]}""#;
+    let script = run("completions bash").out + typed;
+    let output = Command::new("bash").args(["-c", &script]).output().unwrap();
+    assert_eq!(String::from_utf8_lossy(&output.stdout), "--no-browser\n", "{output:?}");
+}
+
+#[test]
 fn the_option_decides_about_colours_before_the_environment() {
     let has_colours = |args: &str, variables: &[&str]| {
         let mut program = Command::new(env!("CARGO_BIN_EXE_raft-sim"));

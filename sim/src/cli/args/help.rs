@@ -33,7 +33,9 @@ impl CompletionsArgs {
     pub(crate) fn script(&self) -> String {
         let mut script = Vec::new();
         clap_complete::generate(self.shell, &mut Args::command(), "raft-sim", &mut script);
-        String::from_utf8_lossy(&script).trim_end().into()
+        // For bash, clap_complete 4.6 spells a name with a dash in two ways, and then finds no
+        // command's options.
+        String::from_utf8_lossy(&script).trim_end().replace("raft__subcmd__sim", "raft__sim")
     }
 }
 
