@@ -25,6 +25,7 @@ mod members;
 mod open;
 mod released;
 mod settings;
+mod shell;
 mod shrink;
 mod start;
 mod support;
