@@ -132,6 +132,7 @@ type recPeer struct {
 	lines            recLines
 
 	state        recState
+	stateAtCrash recState  // of the life before
 	hasState     bool      // false until the first reading
 	told         *recState // the result of GetState, if someone can ask it without a deadlock
 	hasCompacted bool      // true if the service is known to have called Snapshot
@@ -139,6 +140,7 @@ type recPeer struct {
 	handlers     int       // the number of running RPC handlers
 	snapshot     int64
 	entries      []recEntry // after the snapshot
+	lastSlot     int64      // the index of the slice's last element
 	hasLog       bool       // false until its first `log` line
 	lastApplied  int64
 	offered      map[int64]bool // snapshots that CondInstallSnapshot may have refused
@@ -235,6 +237,7 @@ func (c *recCluster) addPeer(me int64) *recPeer {
 	p.madeAt, p.isFirstLife, p.lines = p.changedAt, c.peers[me] == nil && !c.isDaemon, recNewLines(p)
 	if old := c.peers[me]; old != nil {
 		old.crash(p.changedAt - 1)
+		p.stateAtCrash = old.state
 	}
 	c.peers[me] = p
 	c.loadLayout()
@@ -412,6 +415,7 @@ var (
 	recSnapshotIndexNames = recNamed(recIsNumber, `lastincluded?`+recIndexName, recSnapshotName+recIndexName).orGiven("snapshot.index")
 	recSnapshotTermNames  = recNamed(recIsNumber, recSnapshotName+`term`).orGiven("snapshot.term")
 	recLogOffsetNames     = recNamed(recIsNumber, `(log)?(offset|base|start|first)(log)?`+recIndexName+`?`, `index0`)
+	recLogEndNames        = recNamed(recIsNumber, `(next|last)(log|entry)?`+recIndexName+`|logs?(len|length|size|end)`)
 
 	// In an entry.
 	recEntryTermNames    = recNamed(recIsNumber, `term (log|entry|command|received?|leader|cur.*)s?term|term(id|num|number|received)`, `.*term.*`).orGiven("entry.term")
@@ -433,7 +437,8 @@ var recRaftType = reflect.TypeOf((*Raft)(nil)).Elem()
 type recRaftFields struct {
 	lock, peers, me, dead, persister, applyChannel recField
 	term, vote, role, commit                       recField
-	log, snapshotIndex, snapshotTerm, logOffset    recField
+	log, logOffset, logEnd                         recField
+	snapshotIndex, snapshotTerm                    recField
 }
 
 var recRaft = recRaftFields{
@@ -451,7 +456,7 @@ func (r *recRaftFields) findState(raft reflect.Value) {
 	r.persister = recNamed(func(t reflect.Type) bool { return t.Name() == "Persister" }, `.*`).findIn(raft)
 	r.term, r.vote = recTermNames.findIn(raft), recVoteNames.findIn(raft)
 	r.role, r.commit = recRoleNames.findIn(raft), recCommitNames.findIn(raft)
-	r.log, r.logOffset = recLogNames.findIn(raft), recLogOffsetNames.findIn(raft)
+	r.log, r.logOffset, r.logEnd = recLogNames.findIn(raft), recLogOffsetNames.findIn(raft), recLogEndNames.findIn(raft)
 	r.snapshotIndex, r.snapshotTerm = recSnapshotIndexNames.findIn(raft), recSnapshotTermNames.findIn(raft)
 }
 
@@ -743,10 +748,28 @@ func (p *recPeer) readState() recState {
 	if recLayout.VoteIsNext {
 		vote--
 	}
+	if vote >= 0 && vote != p.me && p.holdsOwnVote(term, role) {
+		vote = p.me
+	}
 	if vote < 0 || vote >= p.cluster.count || term == 0 {
 		vote = -1
 	}
 	return recState{term, vote, recRaft.commit.commitIndex(p.raft), role}
+}
+
+// holdsOwnVote allows for a Raft whose candidates count their votes in the field of the vote. It
+// is called when that field names another peer. A real second vote still shows in an answer.
+func (p *recPeer) holdsOwnVote(term int64, role string) bool {
+	last := p.state
+	if !p.hasState {
+		last = p.stateAtCrash
+	}
+	hasCampaigned := last.term == term && last.vote == p.me
+	if !recLayout.VoteIsCount && (role == "candidate" && term > last.term || role == "leader" && hasCampaigned) {
+		recLayout.VoteIsCount = true
+		p.cluster.saveLayout()
+	}
+	return role == "candidate" || recLayout.VoteIsCount && hasCampaigned
 }
 
 // learnFromNewPeer sees how the student counts by the values of a peer that has done nothing.
@@ -756,7 +779,7 @@ func (p *recPeer) learnFromNewPeer(vote int64) {
 		recLayout.Bias = 1
 	}
 	recLayout.CommitIsNext = recLayout.CommitIsNext || commit == 1
-	recLayout.NoVoteIsZero = vote == 0
+	recLayout.NoVoteIsZero, recLayout.EmptyEnd = vote == 0, recRaft.logEnd.number(p.raft)
 	if recGivenNames["snapshot.index"] == "" && recLayout.Offsets == nil {
 		recLayout.Offsets = p.possibleOffsets()
 	}
@@ -851,6 +874,10 @@ var recLayout struct {
 
 	NoVoteIsZero bool
 	VoteIsNext   bool // a vote is the candidate's number plus 1
+	VoteIsCount  bool // a candidate counts its votes there
+
+	EmptyEnd                 int64 // the number that may end the log, when the log is empty
+	EndIsLimit, EndIsNoLimit bool  // both false until the log of a follower has grown
 
 	OffsetIsFirst bool       // the log's offset is the index after the snapshot, not its last one
 	Offsets       []recField // the fields that may be the log's offset, if no name tells it
@@ -906,7 +933,9 @@ func (p *recPeer) logEvents(isLeader bool) (events []string) {
 		log = log.Slice(0, log.Len()-1)
 	}
 	first, snapshot, ok := p.locate(log, fields)
-	if !ok {
+	if ok {
+		log = p.withoutSpareSlots(log, first)
+	} else {
 		recLayout.LogIsUnknown = true
 		p.cluster.saveLayout()
 		p.cluster.note("logs are not read after a snapshot, because no field of Raft is known to have the index of its last entry. " +
@@ -936,6 +965,24 @@ func (p *recPeer) logEvents(isLeader bool) (events []string) {
 	return append(events, p.entryEvents(log.Slice(covered, log.Len()), fields, isLeader)...)
 }
 
+// withoutSpareSlots allows for a Raft that cuts its log by lowering a number, and leaves the old
+// entries in the slice. That number counts only if it has followed each growth of the slice.
+func (p *recPeer) withoutSpareSlots(log reflect.Value, first int64) reflect.Value {
+	if recRaft.logEnd == nil || recLayout.EndIsNoLimit {
+		return log
+	}
+	end, lastSlot := recRaft.logEnd.number(p.raft)-recLayout.EmptyEnd, first+int64(log.Len())-1
+	if p.hasLog && lastSlot > p.lastSlot && lastSlot > p.snapshot+int64(len(p.entries)) && log.Len() > 1 {
+		recLayout.EndIsNoLimit = end != lastSlot
+		recLayout.EndIsLimit = end == lastSlot && (recLayout.EndIsLimit || p.state.role == "follower")
+		p.cluster.saveLayout()
+	}
+	if p.lastSlot = lastSlot; recLayout.EndIsLimit && first-1 <= end && end < lastSlot && p.state.commit <= end {
+		return log.Slice(0, int(end-first+1))
+	}
+	return log
+}
+
 // locate returns the index of log[0] and that of the snapshot.
 func (p *recPeer) locate(log reflect.Value, fields *recFields) (first, snapshot int64, ok bool) {
 	first, hasIndexes := recFirstIndex(log, fields)
@@ -947,6 +994,10 @@ func (p *recPeer) locate(log reflect.Value, fields *recFields) (first, snapshot 
 	case hasIndexes && first > 1 && (recRaft.snapshotIndex == nil || snapshot < first-1):
 		return first, first, true // log[0] keeps the snapshot's index and term
 	case snapshot > 1 && hasIndexes && first > 0:
+		// An empty log has no indexes, so the shift must be known by then.
+		if p.shift(snapshot, log.Len()) == 0 && recLayout.OffsetIsFirst {
+			snapshot--
+		}
 		return first, snapshot, true
 	case snapshot > 1:
 		shift := p.shift(snapshot, log.Len())

@@ -153,3 +153,49 @@ func TestASimilarFieldDoesNotHideTheRightOne(t *testing.T) {
 		}
 	}
 }
+
+func TestEntriesWithIndexesTeachWhatAnEmptyLogMeans(t *testing.T) {
+	type indexed struct{ Term, Index int }
+	raft := &struct {
+		currentTerm, lastIncludedIndex int
+		log                            []indexed
+	}{}
+	p := readerOf(raft)
+	raft.log = []indexed{{1, 1}, {1, 2}, {1, 3}}
+	p.changes()
+	raft.lastIncludedIndex, raft.log = 2, raft.log[2:]
+	expect(t, p, `"snapshot","index":2`)
+	raft.lastIncludedIndex, raft.log = 4, nil // installed, just behind the end of the log
+	expect(t, p, `"snapshot","index":4`)
+}
+
+func TestACountInTheFieldOfTheVoteIsNoVote(t *testing.T) {
+	raft := &struct {
+		currentTerm, votedFor int
+		role                  string
+	}{0, -1, "follower"}
+	p := readerOf(raft)
+	raft.currentTerm, raft.votedFor, raft.role = 1, 1, "candidate"
+	expect(t, p, `"term":1,"role":"candidate","vote":0`)
+	raft.votedFor, raft.role = 2, "leader"
+	expect(t, p, `"term":1,"role":"leader","vote":0`)
+	raft.currentTerm, raft.role = 2, "follower"
+	expect(t, p, `"term":2,"role":"follower","vote":2`)
+}
+
+func TestANumberEndsTheLogOnlyIfItFollowsTheLog(t *testing.T) {
+	for next, want := range map[int]string{4: `"log","after":1,"entries":[]`, 3: ``} {
+		raft := &struct {
+			currentTerm, nextIndex int
+			role                   string
+			log                    []entry
+		}{0, 1, "follower", []entry{{}}}
+		p := readerOf(raft)
+		raft.nextIndex, raft.log = next, append(raft.log, entry{1, "a"}, entry{1, "b"}, entry{1, "c"})
+		p.changes()
+		raft.nextIndex = 2
+		if got := strings.Join(p.changes(), " "); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
