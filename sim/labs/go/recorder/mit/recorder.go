@@ -778,6 +778,7 @@ func (p *recPeer) learnFromNewPeer(vote int64) {
 	if recRaft.commit != nil && commit == -1 && log.IsValid() && log.Len() == 0 {
 		recLayout.Bias = 1
 	}
+	recLayout.HasPlaceholder = log.IsValid() && log.Len() == 1
 	recLayout.CommitIsNext = recLayout.CommitIsNext || commit == 1
 	recLayout.NoVoteIsZero, recLayout.EmptyEnd = vote == 0, recRaft.logEnd.number(p.raft)
 	if recGivenNames["snapshot.index"] == "" && recLayout.Offsets == nil {
@@ -868,6 +869,8 @@ type recEntry struct {
 var recLayout struct {
 	Bias  int64  // 1 if the first entry has index 0
 	Shift *int64 // the index of log[0] minus that of the snapshot
+
+	HasPlaceholder bool // the log of a new peer has an entry, whatever its term
 
 	CommitIsNext     bool  // commitIndex is the first entry that is not committed
 	CommitIsRelative *bool // commitIndex counts from the snapshot
@@ -1005,7 +1008,7 @@ func (p *recPeer) locate(log reflect.Value, fields *recFields) (first, snapshot 
 			return snapshot, snapshot - 1, true
 		}
 		return snapshot + shift, snapshot, shift == 0 || shift == 1
-	case log.Len() > 0 && fields.isPlaceholder(log.Index(0)):
+	case log.Len() > 0 && (recLayout.HasPlaceholder || fields.isPlaceholder(log.Index(0))):
 		first = 0
 	default:
 		first = 1

@@ -53,6 +53,7 @@ func TestALogIsLocatedHoweverItIsKept(t *testing.T) {
 	for name, test := range map[string]struct{ start, full, compacted interface{} }{
 		"placeholder":      {named{0, 0, []entry{{}}}, named{2, 0, []entry{{}, a, b, c}}, named{2, 2, []entry{{Term: 1}, c}}},
 		"no placeholder":   {named{0, 0, nil}, named{2, 0, []entry{a, b, c}}, named{2, 2, []entry{c}}},
+		"with a term":      {named{0, -1, []entry{{Term: 1}}}, named{2, -1, []entry{{Term: 1}, a, b, c}}, named{2, 2, []entry{c}}},
 		"last entry stays": {named{0, 0, []entry{{}}}, named{2, 0, []entry{{}, a, b, c}}, named{2, 2, []entry{b, c}}},
 		"allocated early":  {named{0, 0, make([]entry, 9)}, named{2, 0, []entry{{}, a, b, c, {}}}, named{2, 2, []entry{b, c, {}}}},
 		"first index":      {first{0, 1, nil}, first{2, 1, []entry{a, b, c}}, first{2, 3, []entry{c}}},
