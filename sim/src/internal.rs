@@ -6,7 +6,7 @@ pub use crate::bugs::table::{bug_explanation, bug_mistake};
 pub use crate::foreign::{
     directed::{Feature, needs_of},
     replay::{ReplayDifference, program_of, verify_answers},
-    run::features_of,
+    run::{features_of, has_store},
 };
 pub use crate::input::colour::without_colours;
 pub use crate::invariants::row::{
@@ -14,6 +14,10 @@ pub use crate::invariants::row::{
 };
 pub use crate::judge::late_moment::{
     is_late_moment, moment_after, shrink_to_moment, watch_to_moment,
+};
+pub use crate::recording::clients::history::history_of;
+pub use crate::recording::clients::{
+    Cause, ClientFinding, RequestEntry, Server, TiedRequest, client_finding,
 };
 pub use crate::recording::coverage::{Coverage, Met, coverage_of};
 pub use crate::recording::import::doubts::{
@@ -30,6 +34,7 @@ pub use crate::recording::source::{Quote, add_quotes, quotes_of};
 pub use crate::recording::stall::{Diagnosis, Exchange, Refusal, RowStatus, Stall, StallRow};
 pub use crate::recording::verdict::{Panic, RecordingVerdict, package_of, panic_in, verdict_on};
 pub use crate::recording::wording::advice::advice_on;
+pub use crate::recording::wording::clients::blame_for;
 pub use crate::recording::wording::coverage::caution_on;
 pub use crate::recording::wording::stall::{Explanation, quoted_action};
 use crate::scenario::Scenario;

@@ -7,6 +7,7 @@
 //! sleep.
 
 mod mit;
+mod service;
 mod sources;
 mod tinykv;
 
@@ -19,6 +20,7 @@ use crate::go::Go;
 use crate::lab::{Course, Lab};
 use crate::marks::{self, Marks};
 use crate::overlay::Overlay;
+use crate::service::Service;
 
 /// The first Go without the setting `asynctimerchan`.
 const GO_WITHOUT_OLD_TIMERS: u32 = 27;
@@ -40,6 +42,14 @@ impl ChildProgram {
     /// # Errors
     /// Go is missing or too old, the lab lacks a part of its skeleton, or it does not compile.
     pub fn build(lab: &Lab) -> Result<Self> {
+        Self::build_with_service(lab, None)
+    }
+
+    /// As [`build`](Self::build), with the student's key-value lab above the Raft if one is given.
+    ///
+    /// # Errors
+    /// Go is missing or too old, the lab lacks a part of its skeleton, or it does not compile.
+    pub fn build_with_service(lab: &Lab, service: Option<&Service>) -> Result<Self> {
         let fields = FieldNames::of(lab)?;
         let needed = match lab.course {
             Course::Mit | Course::Mit2025 => mit::GO,
@@ -47,11 +57,15 @@ impl ChildProgram {
         };
         let go = Go::find_in(&lab.root, needed)?;
         marks::with_or_without(|marks| {
-            let mut overlay = Overlay::new(lab)?;
+            let mut overlay = Overlay::with_service(lab, service)?;
             sources::prepare_any_course(&mut overlay)?;
             let prepared = match lab.course {
                 Course::Mit | Course::Mit2025 => mit::prepare(&mut overlay, marks)?,
                 Course::TinyKv => tinykv::prepare(&mut overlay, marks)?,
+            };
+            let prepared = match service {
+                Some(service) => service::prepare(&mut overlay, service, marks, prepared)?,
+                None => prepared,
             };
             // Stack traces need no debug information, and the linker is much faster without it.
             let flags = ["-buildvcs=false", "-ldflags=-s -w"].map(String::from);
@@ -79,6 +93,7 @@ impl ChildProgram {
         command.env("GOMAXPROCS", "1").env("GOGC", "800");
         command.env("RAFT_SIM_SNAPSHOTS", self.prepared.snapshots.to_string());
         command.envs([self.fields.variable(), self.marks.variable(&self.overlay)]);
+        command.envs([self.overlay.service_variable()]);
         command
     }
 

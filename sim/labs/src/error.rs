@@ -43,6 +43,9 @@ pub enum Error {
     /// This function still has the body that the skeleton gives it.
     #[error("there is no Raft to run yet: `{0}` is not written")]
     Unwritten(&'static str),
+    /// The clerk in this package still has the body that the skeleton gives it.
+    #[error("there is no service to run yet: the clerk of package {0} calls no server")]
+    UnwrittenService(String),
     /// The Go compiler has failed with this output.
     #[error("Go cannot build the lab:\n{0}")]
     Build(String),
@@ -66,7 +69,7 @@ pub enum Error {
     #[error("-run and -skip need a regular expression, such as 3B: {0}")]
     RunPattern(String),
     /// The value of `-run` selects no test.
-    #[error("no test of your Raft matches `{run}`. Only the tests of the Raft lab can be recorded. {}", choices(.all))]
+    #[error("no test of your lab matches `{run}`. For the tests of the key-value lab, name its folder. {}", choices(.all))]
     NoTest {
         /// The value of `-run`.
         run: String,

@@ -94,8 +94,8 @@ impl Lab {
         }
     }
 
-    /// The package that `path` names, if it is another lab than the Raft, such as `kvraft`. Its
-    /// code and its tests never run, so a verdict on the Raft would be a wrong answer.
+    /// The package that `path` names, if it is another lab than the Raft, such as `kvraft`. A
+    /// verdict on the Raft alone would then be a wrong answer.
     pub fn other_lab(&self, path: &Path) -> Option<String> {
         let path = absolute(path).ok()?;
         let folder = if path.is_file() { path.parent()? } else { &path };
@@ -111,10 +111,13 @@ impl Lab {
         (is_service || has_tests && !is_support).then_some(name)
     }
 
-    /// The text of a file in the Raft's package. None if `name` leads out of it.
+    /// The text of a file in the Raft's package, or of one such as `kvraft/server.go` beside it.
+    /// None if `name` leads further out.
     pub fn source(&self, name: &str) -> Option<String> {
         let is_inside = Path::new(name).components().all(|it| matches!(it, Component::Normal(_)));
-        read_source(&self.root.join(&self.package).join(is_inside.then_some(name)?)).ok()
+        let in_raft = self.root.join(&self.package).join(is_inside.then_some(name)?);
+        let beside = || read_source(&self.root.join(self.sibling(name))).ok();
+        read_source(&in_raft).ok().or_else(|| name.ends_with(".go").then(beside)?)
     }
 
     /// The package `name` beside the Raft, such as `labrpc` or `proto/pkg/eraftpb`.

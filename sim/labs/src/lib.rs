@@ -12,6 +12,7 @@ mod lab;
 mod marks;
 mod overlay;
 pub mod record;
+mod service;
 mod tinykv_reader;
 
 pub use child::ChildProgram;
@@ -20,3 +21,4 @@ pub use fields::FieldName;
 pub use go::Go;
 pub use lab::{Course, Lab};
 pub use overlay::Overlay;
+pub use service::Service;

@@ -45,13 +45,21 @@ pub(crate) fn with_or_without<T>(build: impl Fn(Marks) -> Result<T>) -> Result<T
 type Insertions = Vec<(usize, String)>;
 
 fn edit(overlay: &mut Overlay, find: impl Fn(&str, &str) -> Insertions) -> Result<()> {
-    for file in raft_files(overlay) {
-        let mut text = overlay.read(&file)?;
+    edit_files(overlay, &raft_files(overlay), find)
+}
+
+fn edit_files(
+    overlay: &mut Overlay,
+    files: &[String],
+    find: impl Fn(&str, &str) -> Insertions,
+) -> Result<()> {
+    for file in files {
+        let mut text = overlay.read(file)?;
         let mut insertions = find(&text, &code_of(&text)?);
         insertions.sort_by_key(|(at, _)| *at);
         insertions.iter().rev().for_each(|(at, new)| text.insert_str(*at, new));
         if !insertions.is_empty() {
-            overlay.put(&file, text);
+            overlay.put(file, text);
         }
     }
     Ok(())
@@ -59,6 +67,10 @@ fn edit(overlay: &mut Overlay, find: impl Fn(&str, &str) -> Insertions) -> Resul
 
 /// Marks each statement that assigns to a field, or to an element of one.
 pub(crate) fn mark_assignments(overlay: &mut Overlay) -> Result<()> {
+    mark_assignments_in(overlay, &raft_files(overlay))
+}
+
+pub(crate) fn mark_assignments_in(overlay: &mut Overlay, files: &[String]) -> Result<()> {
     let start = r"(?m)(?:^|\{)[ \t]*(?:(?:case [^:\n{}]*|default):[ \t]*)?";
     let target = r"[a-zA-Z_][\w.]*(?:\[[^=\n]*?\][\w.]*)?";
     let assignment = format!(r"{start}({target}(?:, *{target})*) *(?:[-+]?=[^=]|\+\+|--)");
@@ -67,7 +79,7 @@ pub(crate) fn mark_assignments(overlay: &mut Overlay) -> Result<()> {
     );
     let (assignment, atomic) = (Regex::new(&assignment)?, Regex::new(&atomic)?);
     let field = Regex::new(r"(?:^|, *|&)([a-zA-Z_]\w*(?:\.\w+)+)")?;
-    edit(overlay, |_, code| {
+    edit_files(overlay, files, |_, code| {
         let statements = assignment.captures_iter(code).chain(atomic.captures_iter(code));
         let marks = statements.filter_map(|found| found.get(1)).flat_map(|targets| {
             let text = targets.as_str();

@@ -11,6 +11,7 @@ use tempfile::TempDir;
 use crate::error::{Error, Result};
 use crate::go::Go;
 use crate::lab::{Lab, read_source};
+use crate::service::Service;
 
 /// A changed view of a lab. Files are named relative to [`Lab::root`], with `/`.
 ///
@@ -21,6 +22,8 @@ pub struct Overlay {
     lab: Lab,
     folder: TempDir,
     files: BTreeMap<String, String>,
+    /// The key-value lab that runs above the Raft.
+    service: Option<Service>,
 }
 
 impl Overlay {
@@ -30,15 +33,34 @@ impl Overlay {
     /// The folder cannot be made, or the lab cannot be read.
     pub fn new(lab: &Lab) -> Result<Self> {
         let folder = TempDir::with_prefix("raft-sim-").map_err(Error::at(&std::env::temp_dir()))?;
-        let mut overlay = Self { lab: lab.clone(), folder, files: BTreeMap::new() };
+        let mut overlay = Self { lab: lab.clone(), folder, files: BTreeMap::new(), service: None };
         if !lab.root.join("go.mod").is_file() {
             // Go compiles code outside of a module as this version, too.
             overlay.put("go.mod", format!("module {}\n\ngo 1.21\n", lab.module));
         }
         if lab.course.may_predate_modules() {
-            overlay.modernise_imports()?;
+            overlay.modernise_imports(&lab.package)?;
         }
         Ok(overlay)
+    }
+
+    /// Starts an overlay of a Raft and, if one is given, of the key-value lab above it.
+    pub(crate) fn with_service(lab: &Lab, service: Option<&Service>) -> Result<Self> {
+        let mut overlay = Self { service: service.cloned(), ..Self::new(lab)? };
+        if let Some(service) = service.filter(|_| lab.course.may_predate_modules()) {
+            overlay.modernise_imports(service.package())?;
+        }
+        Ok(overlay)
+    }
+
+    pub(crate) fn service(&self) -> Option<&Service> {
+        self.service.as_ref()
+    }
+
+    /// The variable that tells the Go side which functions are the service's.
+    pub(crate) fn service_variable(&self) -> (&'static str, String) {
+        let path = self.service().map(|service| self.lab.import_path(service.package()));
+        ("RAFT_SIM_SERVICE", path.unwrap_or_default())
     }
 
     /// The lab below the overlay.
@@ -108,8 +130,9 @@ impl Overlay {
             Err(Error::Build(reasons)) if !reasons.is_empty() => reasons,
             result => return result,
         };
-        let own = if self.lab.root.join(package).exists() { package } else { &self.lab.package };
-        Self::new(&self.lab)?.try_compile(go, verb, own, flags)?;
+        let top = self.service().map_or(&*self.lab.package, Service::package);
+        let own = if self.lab.root.join(package).exists() { package } else { top };
+        Self::with_service(&self.lab, self.service())?.try_compile(go, verb, own, flags)?;
         let ours = Regex::new(r"^(#.*|.*\b(raftsim[/\\_]|raft_sim_)\S*\.go:[\d:]+ *)")?;
         let reasons =
             reasons.lines().map(|line| ours.replace(line, "")).filter(|it| !it.is_empty());
@@ -163,14 +186,14 @@ impl Overlay {
     }
 
     /// Turns `"labrpc"` (until 2018), `"../labrpc"` (2020) and `"name/src/labrpc"` into imports of
-    /// the module, in the Raft and in all packages that it needs.
-    fn modernise_imports(&mut self) -> Result<()> {
+    /// the module, in `package` and in all packages that it needs.
+    fn modernise_imports(&mut self, package: &str) -> Result<()> {
         let import = Regex::new(
             r#"(?m)^(\s*(?:import\s+)?(?:[\w.]+ +)?)"(?:\.\./|[\w./-]+/src/)?([\w/-]+)""#,
         )?;
         let declaration = Regex::new(r"(?m)^(func|type|var|const)\b")?;
-        let mut packages = BTreeSet::from([self.lab.package.clone()]);
-        let mut files = self.lab.go_files(&self.lab.package);
+        let mut packages = BTreeSet::from([package.to_owned()]);
+        let mut files = self.lab.go_files(package);
         while let Some(file) = files.pop() {
             let text = self.read(&file)?;
             let end = declaration.find(&text).map_or(text.len(), |found| found.start());

@@ -1,10 +1,11 @@
 //! Prints the verdict on a recording, and what it covers.
 
 use raft_sim::internal::{
-    Coverage, Panic, Quote, RecordingVerdict, RowStatus, Stall, StallRow, advice_on, caution_on,
-    coverage_of, package_of, panic_in, quoted_action, quotes_of, verdict_on,
+    ClientFinding, Coverage, Panic, Quote, RecordingVerdict, RowStatus, Stall, StallRow,
+    TiedRequest, advice_on, blame_for, caution_on, client_finding, coverage_of, package_of,
+    panic_in, quoted_action, quotes_of, verdict_on,
 };
-use raft_sim::recording::{Finding, Recording};
+use raft_sim::recording::{Finding, Recording, Symptom};
 use raft_sim::{Invariant, TextStyle};
 use serde_json::{Value, json};
 
@@ -58,8 +59,48 @@ fn say_finding(recording: &Recording, finding: &Finding, out: &Output) {
         out.say(&printable(&format!("{:>10}  {fact}", recording.time(seen.moment.at_us, STYLE))));
         quote.iter().for_each(|quote| say_quote(quote, out));
     }
+    if let Some(clients) =
+        client_finding(recording, finding).filter(|_| finding.symptom != Symptom::ClientWaits)
+    {
+        say_requests(recording, &clients, out);
+    }
+    blame_for(recording, finding, STYLE).into_iter().for_each(|blame| out.say(blame));
     out.say(&format!("The rule: {}", finding.violation.invariant.statement()));
     out.say(&format!("Where to look: {}", advice_on(recording, finding, STYLE)));
+}
+
+fn needed(clients: &ClientFinding) -> impl Iterator<Item = &TiedRequest> {
+    clients.requests.iter().filter(|tied| !tied.is_context)
+}
+
+fn say_requests(recording: &Recording, clients: &ClientFinding, out: &Output) {
+    out.say(&format!("The requests that show it, {} of {}:", needed(clients).count(), clients.all));
+    for tied in needed(clients) {
+        let (request, from) = (&tied.request, recording.time(tied.asked.at_us, STYLE));
+        let (to, answer) = match &tied.answer {
+            Some((at, answer)) => (recording.time(at.at_us, STYLE), answer.text(request)),
+            None => ("the end".into(), "no answer".into()),
+        };
+        let client = request.client;
+        out.say(&printable(&format!("{from:>10} to {to}  client {client}: {request} -> {answer}")));
+        let in_logs = tied.in_logs(STYLE);
+        if !in_logs.is_empty() {
+            out.say(&format!("{INDENT}{in_logs}"));
+        }
+    }
+}
+
+fn request_json(tied: &TiedRequest) -> Value {
+    json!({
+        "id": tied.request.id,
+        "client": tied.request.client,
+        "request": tied.request.to_string(),
+        "answer": tied.answer.as_ref().map(|(_, answer)| answer.text(&tied.request)),
+        "from_us": tied.asked.at_us,
+        "to_us": tied.answer.as_ref().map(|(at, _)| at.at_us),
+        "entries": tied.entries.iter().map(|entry| entry.index).collect::<Vec<_>>(),
+        "peer": tied.server.map(|server| server.peer),
+    })
 }
 
 fn say_quote(quote: &Quote, out: &Output) {
@@ -77,6 +118,7 @@ fn say_quote(quote: &Quote, out: &Output) {
 pub(crate) fn say_stall(recording: &Recording, stall: &Stall, out: &Output) {
     if let Some(first) = recording.findings().first() {
         out.say(&out.paint(Colour::Red, &summary(recording, first)));
+        blame_for(recording, first, STYLE).into_iter().for_each(|blame| out.say(blame));
     }
     out.say(&out.paint(Colour::Yellow, &stall.headline(STYLE)));
     out.say(&stall.window(STYLE));
@@ -165,6 +207,8 @@ pub(crate) fn json(recording: &Recording) -> Value {
             "now": now,
             "lines": quotes_of(recording, finding).map(|quote| quote.as_ref().map(quote_json)),
             "where_to_look": advice_on(recording, finding, STYLE),
+            "whose_fault": blame_for(recording, finding, STYLE),
+            "requests": client_finding(recording, finding).map(|it| needed(&it).map(request_json).collect::<Vec<_>>()),
         })
     };
     let unjudged =

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use raft_labs::Lab;
+use raft_labs::{Lab, Service};
 use raft_sim::TextStyle;
 use raft_sim::internal::Coverage;
 use raft_sim::recording::Content;
@@ -14,15 +14,36 @@ use crate::output::{Colour, Output};
 /// The recorder's notes on a part of the Raft that many rules need begin like this.
 const GRAVE_NOTES: [&str; 2] = ["the named field is missing", "logs are not read after"];
 
-/// Finds the Raft of `folder`. Returns none, and says why, if the folder is another lab.
-pub(crate) fn find(folder: &Path, out: &Output) -> Result<Option<Lab>, String> {
+/// The student's code that a command runs.
+pub(crate) struct Code {
+    pub(crate) lab: Lab,
+    /// The key-value lab above the Raft, if the user has named it.
+    pub(crate) service: Option<Service>,
+}
+
+impl Code {
+    /// The package that the user has named.
+    pub(crate) fn package(&self) -> &str {
+        self.service.as_ref().map_or(&self.lab.package, Service::package)
+    }
+}
+
+/// Finds the code of `folder`. Returns none, and says why, if the folder is a lab that cannot run.
+pub(crate) fn find(folder: &Path, out: &Output) -> Result<Option<Code>, String> {
     let lab = Lab::find(folder).map_err(|error| error.to_string())?;
-    let Some(other) = lab.other_lab(folder) else { return Ok(Some(lab)) };
+    let service = Service::find(&lab, folder);
+    let Some(other) = lab.other_lab(folder).filter(|_| service.is_none()) else {
+        return Ok(Some(Code { lab, service }));
+    };
     let raft = lab.root.join(&lab.package);
     let here = std::env::current_dir().unwrap_or_default();
+    let what = match other.contains("shard") {
+        true => "belongs to the sharded lab (shardkv), which has several groups",
+        false => "is neither your Raft nor your key-value lab on it",
+    };
     let reason = format!(
-        "package {other} is not your Raft, and raft-sim runs neither its code nor its tests. For \
-         the Raft, name the folder {}",
+        "package {other} {what}, and raft-sim runs neither its code nor its tests. For the Raft, \
+         name the folder {}",
         raft.strip_prefix(here).unwrap_or(&raft).display()
     );
     give_up(&reason, out);

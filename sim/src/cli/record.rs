@@ -89,14 +89,16 @@ pub(crate) fn record(args: &RecordArgs, out: &Output) -> Result<u8, String> {
     // After Ctrl-C, the test that hangs still gets its recording.
     let interrupted = interrupt::catch()?;
     let Some(lab) = lab::find(&args.folder, out)? else { return Ok(TOO_LITTLE) };
-    out.say(&format!("building package {}; the first build can take a minute", lab.package));
-    let built = out.waiting("building", || Recorder::build(&lab, test_options(args)));
+    out.say(&format!("building package {}; the first build can take a minute", lab.package()));
+    let built = out.waiting("building", || {
+        Recorder::build_with_service(&lab.lab, lab.service.as_ref(), test_options(args))
+    });
     if interrupted.load(Ordering::Relaxed) {
         return Ok(lab::give_up("interrupted during the build", out));
     }
     let mut recorder = built.map_err(|error| error.to_string())?;
     recorder.name_fields(&args.fields);
-    let session = Session { lab, recorder, args, interrupted: &interrupted, out };
+    let session = Session { lab: lab.lab, recorder, args, interrupted: &interrupted, out };
     session.record_tests().map_err(|error| error.to_string())
 }
 

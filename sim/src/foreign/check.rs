@@ -5,8 +5,8 @@ use raft_core::StateRole;
 use super::error::ChildError;
 use super::plan::Plan;
 use super::process::Program;
-use super::run::{Defect, Run};
-use crate::recording::{Action, Event, Message, MessageType};
+use super::run::{Defect, Run, has_store};
+use crate::recording::{Action, ClientAction, Event, Message, MessageType};
 
 /// The number of random runs in the check. They cause the questions that the directed run lacks:
 /// those about lost messages, duplicates and snapshots.
@@ -29,7 +29,7 @@ pub struct Check {
 pub fn check_protocol(program: &Program) -> Result<Vec<Check>, ChildError> {
     let check = |name, problem| Check { name, problem };
     let well_formed = |problem| check("each question gets a valid answer", problem);
-    let quiet = Plan::directed("all-restart", 0);
+    let quiet = Plan::directed(if has_store(program) { "store-restart" } else { "all-restart" }, 0);
     let random = (0..RANDOM_RUNS).map(|seed| Plan { snapshots: true, ..Plan::random(seed) });
     let mut runs = Vec::new();
     for plan in [quiet.clone(), quiet].into_iter().chain(random) {
@@ -106,7 +106,7 @@ fn no_progress(events: &[Event]) -> Option<String> {
     fn sends(action: &Action, kind: &MessageType) -> bool {
         matches!(action, Action::Send { message, .. } if message.kind == *kind)
     }
-    let way: [(&str, Test); 6] = [
+    let mut way: [(&str, Test); 6] = [
         ("`send` of type `vote`", |it| sends(it, &MessageType::Vote)),
         (
             "`state` with the role `leader`",
@@ -126,6 +126,13 @@ fn no_progress(events: &[Event]) -> Option<String> {
             |it| matches!(it, Action::Apply { command: Some(command), .. } if command.starts_with("x=")),
         ),
     ];
+    let has_clients = events.iter().any(|event| matches!(event.action, Action::Client(_)));
+    if has_clients {
+        way[5] = (
+            "`answer` to a client",
+            |it| matches!(it, Action::Client(line) if matches!(**line, ClientAction::Answer(_))),
+        );
+    }
     let (line, _) =
         way.into_iter().find(|(_, is)| !events.iter().any(|event| is(&event.action)))?;
     Some(format!("a run on a healthy network has no {line}"))

@@ -8,7 +8,7 @@
 //! | `protocol.rs` | questions and answers |
 //! | `process.rs`, `prints.rs` | the child process, its watchdog and its own output |
 //! | `stored.rs`, `replay.rs` | the answers of a run, which replay it without the child |
-//! | `cluster/` | virtual time, network, disks and crashes around the child's peers |
+//! | `cluster/` | virtual time, network, disks, crashes and clients around the child's peers |
 //! | `plan.rs`, `directed/` | the faults of a run: random, or aimed at a classic mistake |
 //! | `recovery.rs` | the end of each run: a healed majority must elect and commit |
 //! | `run.rs` | runs a plan, judges it and makes it smaller |

@@ -149,13 +149,24 @@ impl Plan {
         }
     }
 
+    /// Starts the peers.
+    pub(super) fn begin(&self, cluster: &mut Cluster<'_>) -> Result<(), ChildError> {
+        cluster.compacts = match &self.faults {
+            Faults::Directed { name, .. } => {
+                self.snapshots || Directed::named(name)?.has_store_snapshots()
+            }
+            Faults::Timed(_) => self.snapshots,
+        };
+        cluster.begin(self.first_members())
+    }
+
     /// Executes the faults. Returns false if a directed scenario has not reached its situation.
     pub(super) fn execute(&self, cluster: &mut Cluster<'_>) -> Result<bool, ChildError> {
-        cluster.compacts = self.snapshots;
         match &self.faults {
             Faults::Directed { name, .. } => Directed::named(name)?.execute(cluster),
             Faults::Timed(scenario) => {
                 cluster.draw_services()?;
+                cluster.draw_client_faults();
                 cluster.draw_orders(FAULTS_US);
                 for TimedCommand { at_us, command } in &scenario.commands {
                     cluster.run_for(at_us.saturating_sub(cluster.now_us))?;

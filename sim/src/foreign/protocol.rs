@@ -7,9 +7,10 @@ use serde::{Deserialize, Serialize};
 
 use super::error::ChildError;
 use crate::input::json::{self, Node, Value};
-use crate::recording::{Action, Line};
+use crate::recording::{Action, ClientAction, Line};
 
 const VERSION: u64 = 1;
+pub(super) const OWN_LINE: &str = "only the simulator writes this kind of line";
 
 /// The source of answers: a process, or the stored answers of an earlier run.
 pub(super) trait Child {
@@ -21,21 +22,91 @@ pub(super) trait Child {
 #[derive(Clone, Copy, Debug, Serialize)]
 #[serde(tag = "do", rename_all = "snake_case")]
 pub(super) enum Question<'a> {
-    Hello { protocol: u64, peers: u64, seed: u64 },
-    Start { peer: u64 },
-    Crash { peer: u64 },
-    Deliver { peer: u64, id: u64, keep: bool },
-    Lose { id: u64 },
-    Propose { peer: u64, command: &'a str },
-    Tick { peer: u64 },
+    Hello {
+        protocol: u64,
+        peers: u64,
+        seed: u64,
+    },
+    Start {
+        peer: u64,
+    },
+    Crash {
+        peer: u64,
+    },
+    Deliver {
+        peer: u64,
+        id: u64,
+        keep: bool,
+    },
+    Lose {
+        id: u64,
+    },
+    Propose {
+        peer: u64,
+        command: &'a str,
+    },
+    Tick {
+        peer: u64,
+    },
     Wait,
-    Saved { peer: u64 },
-    Compact { peer: u64 },
-    Service { peer: u64, delay_us: u64, snapshot_every: u64 },
-    Transfer { peer: u64, to: u64 },
-    Voters { voters: &'a [u64] },
-    Add { peer: u64, member: u64 },
-    Remove { peer: u64, member: u64 },
+    Saved {
+        peer: u64,
+    },
+    Compact {
+        peer: u64,
+    },
+    Service {
+        peer: u64,
+        delay_us: u64,
+        snapshot_every: u64,
+    },
+    Transfer {
+        peer: u64,
+        to: u64,
+    },
+    Voters {
+        voters: &'a [u64],
+    },
+    Add {
+        peer: u64,
+        member: u64,
+    },
+    Remove {
+        peer: u64,
+        member: u64,
+    },
+    Store {
+        snapshots: bool,
+    },
+    Request {
+        id: u64,
+        client: u64,
+        op: &'a str,
+        key: &'a str,
+        value: &'a str,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        version: Option<u64>,
+    },
+    Serve {
+        peer: u64,
+        id: u64,
+    },
+    Return {
+        id: u64,
+    },
+    Fail {
+        id: u64,
+    },
+}
+
+/// The writes that a program's key-value service knows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum StoreKind {
+    /// Put and append.
+    Append,
+    /// A put that names the version which the key must have.
+    Versions,
 }
 
 impl Question<'_> {
@@ -66,12 +137,17 @@ impl Question<'_> {
             | Self::Transfer { peer, .. }
             | Self::Add { peer, .. }
             | Self::Remove { peer, .. }
+            | Self::Serve { peer, .. }
             | Self::Compact { peer } => Some(peer),
             Self::Hello { .. }
             | Self::Crash { .. }
             | Self::Lose { .. }
             | Self::Wait
             | Self::Voters { .. }
+            | Self::Store { .. }
+            | Self::Request { .. }
+            | Self::Return { .. }
+            | Self::Fail { .. }
             | Self::Service { .. } => None,
         }
     }
@@ -98,6 +174,11 @@ pub(super) struct Hello {
     pub(super) members: bool,
     /// True if the leader of two members may be asked to remove itself.
     pub(super) leader_of_two: bool,
+    /// Set if each peer has a key-value service, whose clients take the place of `propose`.
+    pub(super) store: Option<StoreKind>,
+    /// The time after which a client's call fails. None if clients wait for ever, or keep the time
+    /// themselves.
+    pub(super) call_timeout_us: Option<u64>,
 }
 
 impl Hello {
@@ -113,6 +194,9 @@ impl Hello {
         }
         if hello.tick_us.is_some_and(|tick_us| !(1_000..=1_000_000).contains(&tick_us)) {
             return Err("`tick_us` must be between 1000 and 1000000".into());
+        }
+        if hello.call_timeout_us.is_some_and(|us| !(100_000..=5_000_000).contains(&us)) {
+            return Err("`call_timeout_us` must be between 100000 and 5000000".into());
         }
         Ok(hello)
     }
@@ -152,15 +236,23 @@ impl Answer {
                 .map_err(|reason| format!("events[{position}]: {reason}"))
         };
         let mut events = lines.iter().enumerate().map(read).collect::<Result<Vec<_>, _>>()?;
-        events.sort_by_key(|event| event.at_us);
+        // A line about a client must not split the change of a peer.
+        events.sort_by_key(|event| (event.at_us, matches!(event.action, Action::Client(_))));
         Ok(Self { events, saving: field(&node, "saving")?.unwrap_or(false), stopped_us, error })
     }
 }
 
 fn event(line: &Node<'_>, from_us: u64, to_us: u64) -> Result<Line, String> {
     let read = Line::read(line).map_err(|error| error.reason())?;
-    match read.action {
-        Action::State { .. }
+    match &read.action {
+        Action::Client(action)
+            if matches!(**action, ClientAction::Request(_) | ClientAction::CallFailed { .. }) =>
+        {
+            Err(OWN_LINE.into())
+        }
+        Action::Client(_)
+        | Action::Propose { .. }
+        | Action::State { .. }
         | Action::Log { .. }
         | Action::Snapshot { .. }
         | Action::Apply { .. }
@@ -173,7 +265,7 @@ fn event(line: &Node<'_>, from_us: u64, to_us: u64) -> Result<Line, String> {
         | Action::Crash { error: Some(_), .. } => {
             Ok(Line { at_us: time(line, "at", from_us, to_us)?.unwrap_or(to_us), ..read })
         }
-        _ => Err("only the simulator writes this kind of line".into()),
+        _ => Err(OWN_LINE.into()),
     }
 }
 

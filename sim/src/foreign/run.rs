@@ -71,6 +71,16 @@ pub fn features_of(run: &Run) -> &[Feature] {
     &run.features
 }
 
+/// Returns true if the program announces a key-value service. If it cannot even say hello, the
+/// first run reports that.
+pub fn has_store(program: &Program) -> bool {
+    let (Ok(mut process), Ok(scenario)) = (program.start(0), Plan::random(0).scenario()) else {
+        return false;
+    };
+    let mut cluster = Cluster::new(&mut process, &scenario);
+    cluster.say_hello().is_ok() && cluster.has_store()
+}
+
 impl Run {
     /// Starts the program, and runs the plan with it.
     ///
@@ -93,8 +103,7 @@ impl Run {
 
     pub(super) fn with(child: &mut dyn Child, plan: &Plan) -> Result<Self, ChildError> {
         let mut cluster = Cluster::new(child, &plan.scenario()?);
-        let mut result =
-            cluster.begin(plan.first_members()).and_then(|()| plan.execute(&mut cluster));
+        let mut result = plan.begin(&mut cluster).and_then(|()| plan.execute(&mut cluster));
         let is_complete = result == Ok(true);
         let mut violation = first_violation(&cluster.history, plan);
         if result.is_ok() && violation.is_none() {
@@ -185,7 +194,8 @@ impl Run {
 
 fn header(history: &History, plan: &Plan) -> Header {
     let (peers, made_by) = (history.hello.peers.clone(), history.hello.made_by.clone());
-    let members_change = history.hello.members && plan.first_members().is_some();
+    let members_change =
+        history.hello.members && history.hello.store.is_none() && plan.first_members().is_some();
     Header { peers, made_by, test: plan.to_string(), members_change, ..Header::default() }
 }
 

@@ -281,4 +281,7 @@ evidence! {
     SavesSnapshotBytes { peer: Peer, holds: u64 }
         "{peer} saves snapshot bytes that hold {holds} entries"
     GetsSnapshotBytes { peer: Peer, holds: u64 } "{peer} gets snapshot bytes that hold {holds} entries"
+    ClientCalls { client: u64, request: String } "client {client} calls {request}"
+    ClientGets { client: u64, request: String, answer: String } "{request} of client {client} returns {answer}"
+    ClientWaits { client: u64, request: String } "client {client} still waits for its {request}"
 }

@@ -1,7 +1,7 @@
 //! Finds out which kinds of facts a recording contains. They decide which invariants can be judged.
 
 use super::checks::is_staged;
-use super::{Action, Event, Header, MessageType, Recording};
+use super::{Action, ClientAction, Event, Header, MessageType, Recording};
 use crate::invariants::Invariant;
 
 /// A kind of facts that an invariant needs.
@@ -24,7 +24,7 @@ pub enum Content {
     Members,
     /// Times by which a healthy cluster must have made progress.
     Deadlines,
-    /// The requests of clients and their answers. No recording contains them.
+    /// The requests of clients and their answers.
     Clients,
     /// The data on disks and in snapshots. No recording contains it.
     Internals,
@@ -67,6 +67,9 @@ impl Contents {
                 Action::Members { .. } => add(Content::Members, true),
                 Action::Crash { .. } => add(Content::Crashes, true),
                 Action::Expect { .. } => add(Content::Deadlines, true),
+                Action::Client(action) => {
+                    add(Content::Clients, matches!(**action, ClientAction::Answer(_)))
+                }
                 _ => {}
             }
         }
@@ -75,6 +78,10 @@ impl Contents {
 
     pub(super) fn has(self, content: Content) -> bool {
         self.0 & 1 << content as u16 != 0
+    }
+
+    pub(super) fn remove(&mut self, content: Content) {
+        self.0 &= !(1 << content as u16);
     }
 
     pub(super) fn with(self, other: Self) -> Self {

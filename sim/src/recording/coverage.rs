@@ -1,7 +1,7 @@
 //! What a verdict on recordings covers: what happened in them, and which invariants were judged.
 
 use super::contents::Contents;
-use super::{Action, Content, Event, PEERS_MAX, Recording, position};
+use super::{Action, ClientAction, Content, Event, PEERS_MAX, Recording, position};
 use crate::invariants::Invariant;
 
 /// A recorder begins a note with this if it cannot read a part of the Raft.
@@ -42,6 +42,9 @@ pub struct Met {
     pub snapshots_installed: u64,
     pub transfers: u64,
     pub member_changes: u64,
+    pub answers: u64,
+    /// The recordings whose answers the checker could not judge.
+    pub undecided: u64,
 }
 
 /// What one recording covers, or several together.
@@ -70,9 +73,13 @@ impl Coverage {
         let mut coverage = Self { course, contents, ..Self::default() };
         let mut peers = vec![Seen::default(); PEERS_MAX];
         coverage.met.events = recording.events.len() as u64;
+        coverage.met.undecided = recording.clients.is_undecided.into();
         for Event { action, .. } in &recording.events {
             match action {
                 Action::Partition { .. } => coverage.met.partitions += 1,
+                Action::Client(action) => {
+                    coverage.met.answers += u64::from(matches!(**action, ClientAction::Answer(_)))
+                }
                 Action::Note { text } => coverage.add_note(text.strip_prefix(RECORDER_NOTE)),
                 _ => {}
             }
@@ -95,6 +102,8 @@ impl Coverage {
         sum.snapshots_installed += more.snapshots_installed;
         sum.transfers += more.transfers;
         sum.member_changes += more.member_changes;
+        sum.answers += more.answers;
+        sum.undecided += more.undecided;
         other.notes.iter().for_each(|note| self.add_note(Some(note)));
         (self.course, self.contents) = (other.course, self.contents.with(other.contents));
     }

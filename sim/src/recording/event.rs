@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use raft_core::StateRole;
 
+use super::client_action::ClientAction;
 use super::message::Message;
 use crate::scenario::moment::Moment;
 
@@ -83,6 +84,8 @@ pub enum Action {
     SnapshotBytes { peer: u64, index: u64, holds: u64, place: BytesIn },
     /// A thread of the peer has been stuck for seconds, at the source of this line.
     Blocked { peer: u64, how: Blockage },
+    /// A client of a key-value service does or learns something.
+    Client(Box<ClientAction>),
 }
 
 /// The place where the bytes of a snapshot are wrong.
@@ -105,6 +108,8 @@ pub enum Blockage {
     WaitsWithLock,
     /// It waits there for the lock.
     WaitsForLock,
+    /// It belongs to the service, which reads no more entries.
+    ServiceWaits,
 }
 
 impl BytesIn {
@@ -114,9 +119,11 @@ impl BytesIn {
 }
 
 impl Blockage {
-    pub(super) const ALL: [Self; 3] = [Self::TookLock, Self::WaitsWithLock, Self::WaitsForLock];
+    pub(super) const ALL: [Self; 4] =
+        [Self::TookLock, Self::WaitsWithLock, Self::WaitsForLock, Self::ServiceWaits];
     /// The words of the format, in the order of `ALL`.
-    pub(super) const WORDS: &[&str] = &["took_lock", "waits_with_lock", "waits_for_lock"];
+    pub(super) const WORDS: &[&str] =
+        &["took_lock", "waits_with_lock", "waits_for_lock", "service_waits"];
 }
 
 /// The state of a peer, without its log. None means unknown.
@@ -162,7 +169,7 @@ impl Action {
         Some((*peer, *id, message))
     }
 
-    /// The peer that acts; none for lines about the network or the test.
+    /// The peer that acts; none for lines about the network, clients or the test.
     pub fn peer(&self) -> Option<u64> {
         match *self {
             Self::Start { peer }
@@ -184,6 +191,7 @@ impl Action {
             | Self::Heal
             | Self::Note { .. }
             | Self::Case
+            | Self::Client(_)
             | Self::Expect { .. }
             | Self::End { .. } => None,
         }

@@ -38,6 +38,14 @@ pub enum Symptom {
     WrongSnapshotSent,
     WrongSnapshotApplied,
     EndlessElections,
+    WriteTwice,
+    WriteMissed,
+    WriteLost,
+    ValueNeverWritten,
+    RefusedPutTakesEffect,
+    AnswersContradict,
+    RequestFails,
+    ClientWaits,
 }
 
 impl Symptom {
@@ -66,7 +74,13 @@ impl Symptom {
             | Self::WrongSnapshotSent
             | Self::WrongSnapshotApplied => Invariant::SnapshotFidelity,
             Self::EndlessElections => Invariant::Quiet,
-            Self::NoLeader => Invariant::MajorityProgress,
+            Self::WriteTwice => Invariant::ExactlyOnce,
+            Self::WriteMissed => Invariant::ReadFreshness,
+            Self::WriteLost => Invariant::AcknowledgedWrites,
+            Self::ValueNeverWritten | Self::RefusedPutTakesEffect | Self::AnswersContradict => {
+                Invariant::Linearizability
+            }
+            Self::NoLeader | Self::RequestFails | Self::ClientWaits => Invariant::MajorityProgress,
             Self::NoAgreement => Invariant::Convergence,
         }
     }

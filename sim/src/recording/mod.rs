@@ -10,6 +10,7 @@
 //! | `order.rs`, `causality.rs`, `flights.rs` | sorts the lines, and matches sendings with arrivals |
 //! | `peer.rs`, `log.rs` | a peer whose state the lines set |
 //! | `checks/`, `finding.rs`, `contents.rs` | the invariants that can be judged from outside |
+//! | `client_action.rs`, `clients/` | the requests to a key-value service, and the verdict on their answers |
 //! | `stall/`, `connected.rs` | why a run without a broken safety invariant made no progress |
 //! | `verdict.rs`, `coverage.rs` | the result in one word, and what it covers |
 //! | `source.rs` | the user's lines behind a fact |
@@ -29,6 +30,8 @@
 
 mod causality;
 mod checks;
+pub(crate) mod client_action;
+pub(crate) mod clients;
 mod connected;
 mod contents;
 pub(crate) mod coverage;
@@ -51,6 +54,8 @@ mod write;
 
 use std::ops::Range;
 
+pub use self::client_action::{Answer, AnswerOutcome, ClientAction, Request, RequestOp};
+use self::clients::Clients;
 pub use self::contents::Content;
 use self::contents::Contents;
 use self::coverage::{Course, Coverage};
@@ -94,6 +99,7 @@ pub struct Recording {
     changes: Vec<usize>,
     pub(crate) flights: Flights,
     contents: Contents,
+    clients: Clients,
     problems: Vec<Problem>,
     findings: Vec<Finding>,
     violations: Vec<Violation>,
@@ -154,12 +160,17 @@ impl Recording {
             sources,
             flights,
             problems,
+            clients: Clients::default(),
             findings: Vec::new(),
             violations: Vec::new(),
             is_staged: false,
             coverage: Coverage::default(),
             stall: None,
         };
+        recording.clients = Clients::judge(&recording);
+        if recording.clients.is_undecided {
+            recording.contents.remove(Content::Clients);
+        }
         (recording.findings, recording.is_staged) = checks::judge(&recording);
         recording.violations =
             recording.findings.iter().map(|found| found.violation.clone()).collect();

@@ -6,8 +6,9 @@ use raft_core::StateRole;
 
 use super::source::{Origin, Source};
 use super::{
-    Action, Blockage, BytesIn, EVENTS_MAX, Entry, Header, Line, Message, MessageType, Problem,
-    Recording, RecordingError, State, VERSION, Vote,
+    Action, Answer, AnswerOutcome, Blockage, BytesIn, ClientAction, EVENTS_MAX, Entry, Header,
+    Line, Message, MessageType, Problem, Recording, RecordingError, Request, RequestOp, State,
+    VERSION, Vote,
 };
 use crate::input::json::{JsonError, JsonKind, JsonProblem, Node, Parser, Value};
 use crate::scenario::moment::Moment;
@@ -36,6 +37,11 @@ const ACTIONS: &[&str] = &[
     "members",
     "snapshot_bytes",
     "blocked",
+    "request",
+    "call",
+    "result",
+    "call_failed",
+    "answer",
 ];
 /// A source names at most this many places.
 const PLACES_MAX: usize = 4;
@@ -231,10 +237,6 @@ impl Action {
 
     fn read_rare(node: &Node<'_>, name: &str) -> Result<Self> {
         let must = |name| required(node, name, number);
-        let choice = |name, words: &'static [&'static str]| {
-            let given = required(node, name, word)?;
-            words.iter().position(|it| *it == given).ok_or_else(|| unknown(node, &given, words))
-        };
         Ok(match name {
             "members" => {
                 Self::Members { peer: must("peer")?, voters: required(node, "voters", numbers)? }
@@ -243,15 +245,57 @@ impl Action {
                 peer: must("peer")?,
                 index: must("index")?,
                 holds: must("holds")?,
-                place: BytesIn::ALL[choice("in", BytesIn::WORDS)?],
+                place: BytesIn::ALL[choice(node, "in", BytesIn::WORDS)?],
             },
             "blocked" => Self::Blocked {
                 peer: must("peer")?,
-                how: Blockage::ALL[choice("how", Blockage::WORDS)?],
+                how: Blockage::ALL[choice(node, "how", Blockage::WORDS)?],
             },
-            other => return Err(unknown(node, other, ACTIONS)),
+            other => Self::Client(client_action(node, other)?.into()),
         })
     }
+}
+
+fn client_action(node: &Node<'_>, name: &str) -> Result<ClientAction> {
+    let must = |name| required(node, name, number);
+    let or_empty = |name| Ok(optional(node, name, text)?.unwrap_or_default().into());
+    let version = || optional(node, "version", number);
+    Ok(match name {
+        "request" => ClientAction::Request(Request {
+            id: must("id")?,
+            client: must("client")?,
+            op: RequestOp::ALL[choice(node, "op", RequestOp::WORDS)?],
+            key: required(node, "key", text)?.into(),
+            value: or_empty("value")?,
+            version: version()?,
+        }),
+        "call" => {
+            ClientAction::Call { id: must("id")?, request: must("request")?, to: must("to")? }
+        }
+        "result" => {
+            ClientAction::Result { id: must("id")?, peer: must("peer")?, text: or_empty("text")? }
+        }
+        "call_failed" => ClientAction::CallFailed { id: must("id")? },
+        "answer" => {
+            let outcome =
+                node.get("outcome").map(|_| choice(node, "outcome", AnswerOutcome::WORDS));
+            let outcome =
+                outcome.transpose()?.map_or(AnswerOutcome::Ok, |at| AnswerOutcome::ALL[at]);
+            ClientAction::Answer(Answer {
+                id: must("id")?,
+                outcome,
+                value: or_empty("value")?,
+                version: version()?,
+            })
+        }
+        other => return Err(unknown(node, other, ACTIONS)),
+    })
+}
+
+/// Reads a field that must be one of `words`, and returns the position of that word.
+fn choice(node: &Node<'_>, name: &str, words: &'static [&'static str]) -> Result<usize> {
+    let given = required(node, name, word)?;
+    words.iter().position(|it| *it == given).ok_or_else(|| unknown(node, &given, words))
 }
 
 fn state(node: &Node<'_>) -> Result<State> {

@@ -205,7 +205,10 @@ impl Recording {
 
 /// The lines that did the two facts of a finding, where the recording knows them.
 pub fn quotes_of(recording: &Recording, finding: &Finding) -> [Option<Quote>; 2] {
-    [0, 1].map(|which| recording.quote(recording.line_of_fact(finding, which)?))
+    [0, 1].map(|which| match recording.fault_behind(finding) {
+        Some(fault) => recording.quote_of_fault(fault, which),
+        None => recording.quote(recording.line_of_fact(finding, which)?),
+    })
 }
 
 /// Names the package that ran, and quotes the lines that the verdict points to. `read` returns the

@@ -7,7 +7,8 @@ use raft_core::StateRole;
 
 use super::source::Origin;
 use super::{
-    Action, Blockage, BytesIn, Entry, Event, Header, Message, Recording, State, VERSION, Vote,
+    Action, AnswerOutcome, Blockage, BytesIn, ClientAction, Entry, Event, Header, Message,
+    Recording, RequestOp, State, VERSION, Vote,
 };
 
 /// The fields of a line after its first one.
@@ -127,6 +128,30 @@ fn fields(action: &Action) -> Fields {
         Action::Blocked { how, .. } => {
             line("blocked").text("how", Some(Blockage::WORDS[*how as usize]))
         }
+        Action::Client(action) => client_fields(action),
+    }
+}
+
+fn client_fields(action: &ClientAction) -> Fields {
+    let line = |name, id: &u64| Fields::default().text("do", Some(name)).json("id", id);
+    match action {
+        ClientAction::Request(request) => line("request", &request.id)
+            .json("client", &request.client)
+            .text("op", Some(RequestOp::WORDS[request.op as usize]))
+            .text("key", Some(&request.key))
+            .text("value", Some(&*request.value).filter(|text| !text.is_empty()))
+            .known("version", request.version),
+        ClientAction::Call { id, request, to } => {
+            line("call", id).json("request", request).json("to", to)
+        }
+        ClientAction::Result { id, peer, text } => {
+            line("result", id).json("peer", peer).text("text", Some(text))
+        }
+        ClientAction::CallFailed { id } => line("call_failed", id),
+        ClientAction::Answer(answer) => line("answer", &answer.id)
+            .text("outcome", Some(AnswerOutcome::WORDS[answer.outcome as usize]))
+            .text("value", Some(&*answer.value).filter(|text| !text.is_empty()))
+            .known("version", answer.version),
     }
 }
 

@@ -375,6 +375,9 @@ evidence! {
     SendsSnapshot { peer, index } _ "{peer} 发出到条目 {index} 为止的快照"
     SavesSnapshotBytes { peer, holds } _ "{peer} 保存的快照数据只包含 {holds} 个条目"
     GetsSnapshotBytes { peer, holds } _ "{peer} 得到的快照数据包含 {holds} 个条目"
+    ClientCalls { client, request } _ "客户端 {client} 调用 {request}"
+    ClientGets { client, request, answer } _ "客户端 {client} 的 {request} 返回 {answer}"
+    ClientWaits { client, request } _ "客户端 {client} 仍在等待它的 {request}"
     LeadsAfterReturn { leader, term }
         "{leader} leads term {term} after that peer came back"
         "它回来之后，任期 {term} 的领导者是{leader}"

@@ -13,11 +13,13 @@ pub(super) const GO: u32 = 25;
 
 const FILES: &[(&str, &str)] = embed![
     "life/life.go",
+    "mit/clerk.go",
     "mit/cluster.go",
     "mit/network.go",
     "mit/peer.go",
     "mit/persister.go",
     "mit/service.go",
+    "mit/store.go",
     "sync/sync.go",
 ];
 
@@ -26,6 +28,7 @@ const MAIN: &str = include_str!("../../go/child/mit/main.go");
 /// The child reads the student's Raft with the recorder's code.
 const RECORDER: &[(&str, &str)] = &[
     ("recorder/blocked.go", include_str!("../../go/recorder/mit/blocked.go")),
+    ("recorder/clients.go", include_str!("../../go/recorder/mit/clients.go")),
     ("recorder/lines.go", include_str!("../../go/recorder/mit/lines.go")),
     ("recorder/marks.go", marks::GO),
     ("recorder/export.go", include_str!("../../go/recorder/mit/export.go")),
@@ -52,10 +55,7 @@ pub(super) fn prepare(overlay: &mut Overlay, marks: Marks) -> Result<Prepared> {
         marks::mark_saves(overlay, "raftsimLife.Saving")?;
     }
     redirect_calls(overlay)?;
-    sources::replace_import(overlay, &files, "sync", "sync")?;
-    go_text::begin_goroutines_with(overlay, "defer raftsimLife.Recover()")?;
-    overlay.replace(&files, r"\btime\.Sleep\(", "raftsimLife.Late(time.Sleep)(")?;
-    import_life(overlay, &files)?;
+    run_in_lives(overlay, &files)?;
 
     // Until 2020 each student invented an interface for snapshots, which we cannot call.
     let snapshots = has(r"\*Raft\)\s*Snapshot\(\w+ \w+,\s*\w+ \[\]byte\)[^{]*\{\s*[^\s}]")?;
@@ -82,12 +82,12 @@ fn redirect_calls(overlay: &mut Overlay) -> Result<()> {
 
 /// Adds a file to the Raft's package that exports its constructor, and imports the marks.
 fn add_exports(overlay: &mut Overlay) -> Result<()> {
-    let clause = Regex::new(r"(?m)^package \w+")?;
-    let code = raft_code(overlay)?;
     let text = format!(
         "{}\nimport raftsimRecorder \"{}\"\nvar RaftSimMake = {}\n\
-         var recMark, recApplying = raftsimRecorder.Mark, raftsimRecorder.Applying\n",
-        clause.find(&code).map_or("package raft", |found| found.as_str()),
+         var recMark, recApplying = raftsimRecorder.Mark, raftsimRecorder.Applying\n\
+         func recMake(_ interface{{}}, me int64, applyCh, made interface{{}}) func() {{ \
+         return raftsimRecorder.OnMake(me, applyCh, made) }}\n",
+        go_text::package_clause(overlay, &overlay.lab().package)?,
         sources::import_path(overlay, "recorder"),
         go_text::constructor(overlay)?,
     );
@@ -95,8 +95,12 @@ fn add_exports(overlay: &mut Overlay) -> Result<()> {
     Ok(())
 }
 
-/// Imports package `life` on the line of the `package` clause.
-fn import_life(overlay: &mut Overlay, files: &[String]) -> Result<()> {
+/// Lets the goroutines of these files wait in virtual time, and end with their peer.
+pub(super) fn run_in_lives(overlay: &mut Overlay, files: &[String]) -> Result<()> {
+    sources::replace_import(overlay, files, "sync", "sync")?;
+    go_text::begin_goroutines_with(overlay, files, "defer raftsimLife.Recover()")?;
+    overlay.replace(files, r"\btime\.Sleep\(", "raftsimLife.Late(time.Sleep)(")?;
+    // The import stands on the line of the `package` clause.
     let import =
         format!("${{0}}; import raftsimLife \"{}\"", sources::import_path(overlay, "life"));
     overlay.replace(files, r"(?m)^package \w+", &import)?;

@@ -3,7 +3,7 @@
 use regex_lite::Regex;
 
 use crate::error::Result;
-use crate::go_text::{raft_code, raft_files};
+use crate::go_text::{code_in, raft_files};
 use crate::overlay::Overlay;
 
 /// The folder of our packages in the student's module, and their own module in `go/child`.
@@ -31,14 +31,18 @@ pub(super) struct Prepared {
 /// Adds the protocol, and makes the edits that both courses need.
 pub(super) fn prepare_any_course(overlay: &mut Overlay) -> Result<()> {
     add(overlay, SHARED);
-    let files = raft_files(overlay);
-    replace_import(overlay, &files, "math/rand|golang.org/x/exp/rand", "rand")?;
+    prepare_files(overlay, &raft_files(overlay))
+}
+
+/// Makes the random numbers of these files follow from the seed, and their exits panics.
+pub(super) fn prepare_files(overlay: &mut Overlay, files: &[String]) -> Result<()> {
+    replace_import(overlay, files, "math/rand|golang.org/x/exp/rand", "rand")?;
     // Our package has the functions of version 2, but not its generators.
-    if !Regex::new(r"\.New(PCG|ChaCha8)\(")?.is_match(&raft_code(overlay)?) {
-        replace_import(overlay, &files, "math/rand/v2", "rand")?;
+    if !Regex::new(r"\.New(PCG|ChaCha8)\(")?.is_match(&code_in(overlay, files)?) {
+        replace_import(overlay, files, "math/rand/v2", "rand")?;
     }
     // A panic stops one peer and names its line. An exit would end all peers without a trace.
-    overlay.replace(&files, r"([^.\w])log\.Fatal(f|ln)?\(", "${1}log.Panic${2}(")?;
+    overlay.replace(files, r"([^.\w])log\.Fatal(f|ln)?\(", "${1}log.Panic${2}(")?;
     Ok(())
 }
 

@@ -110,6 +110,8 @@ impl Cluster {
                 self.start(peer, line.at);
                 self.lines.push((line.at, rest.to_owned()));
             }
+            // The id of a request is not that of a message.
+            ("request" | "answer", _) => self.lines.push((line.at, rest.to_owned())),
             (action, Some(peer)) if self.down.contains(&peer) => {
                 self.dropped_messages.extend(line.id.filter(|_| action == "send"));
             }

@@ -4,9 +4,10 @@
 //! student's `TestFigure8Unreliable` took 36 to 40 s with the recorder (4 to 7 s of CPU, a
 //! recording of 2.6 MB), and 36 to 37 s without it (3 s of CPU).
 
-use crate::error::{Error, Result};
+use super::service;
+use crate::error::Result;
 use crate::go_text;
-use crate::lab::{Course, Lab};
+use crate::lab::Course;
 use crate::marks::{self, Marks};
 use crate::overlay::Overlay;
 
@@ -20,19 +21,17 @@ const FILES: [(&str, &str); 5] = [
 ];
 const TESTER: &str = include_str!("../../go/recorder/mit/tester.go");
 
-/// Since 2026, the tester starts this program for each peer.
-pub(super) const DAEMON: &str = "raft1d";
-
 /// Patterns in the tester, and their replacements. A hook that finds no place loses only its lines.
-const TESTER_HOOKS: [(&str, &str); 3] = [
-    (
-        r"(?m)^func \(\w+ \*(?:config|ServerGrp)\) (connect|disconnect)\((\w+) int[^{]*\{",
-        r#"${0} recTester("${1}", ${2});"#,
-    ),
+const TESTER_HOOKS: [(&str, &str); 2] = [
     // At this point the peer is cut off, and the tester has not yet taken its disk.
     (r"(?m)^\s*\w+\.net\.DeleteServer\((?:.*, )?(\w+)\)+", r#"${0}; recTester("crash", ${1})"#),
     (r"(?m)^func \(\w+ \*(?:config|Groups)\) cleanup\(\) \{", r#"${0} recTester("cleanup", 0);"#),
 ];
+
+const NETWORK_HOOKS: [(&str, &str); 1] = [(
+    r"(?m)^func \(\w+ \*(?:config|ServerGrp)\) (connect|disconnect)\((\w+) int[^{]*\{",
+    r#"${0} recTester("${1}", ${2});"#,
+)];
 
 /// Returns the packages with tests.
 pub(super) fn add_recorder(overlay: &mut Overlay, marks: Marks) -> Result<Vec<String>> {
@@ -42,9 +41,13 @@ pub(super) fn add_recorder(overlay: &mut Overlay, marks: Marks) -> Result<Vec<St
         marks::mark_assignments(overlay)?;
         marks::mark_calls(overlay)?;
         marks::mark_applies(overlay)?;
-        go_text::begin_goroutines_with(overlay, "defer recPanics()")?;
+        go_text::begin_goroutines_with(
+            overlay,
+            &go_text::raft_files(overlay),
+            "defer recPanics()",
+        )?;
     }
-    hook_make(overlay, &files)?;
+    go_text::hook_make(overlay)?;
     replace_locks(overlay, &files)?;
     let applier = r"for (\w+) := range (applyCh) \{";
     overlay.replace(&files, applier, "${0} recApplied(${2}, ${1});")?;
@@ -52,35 +55,32 @@ pub(super) fn add_recorder(overlay: &mut Overlay, marks: Marks) -> Result<Vec<St
         overlay.put(&format!("{}/raft_sim_{name}.go", lab.package), text);
     }
 
-    let (tester, clause) = match lab.course {
-        Course::Mit2025 => (lab.sibling("tester1"), "package tester"),
-        _ => (lab.package.clone(), "package raft"),
+    let (package, network_hooks) = match overlay.service().cloned() {
+        Some(own) => {
+            service::hook_clerk(overlay, &own)?;
+            (own.package().to_owned(), &service::NETWORK_HOOKS[..])
+        }
+        None => (lab.package.clone(), &NETWORK_HOOKS[..]),
     };
-    for (pattern, with) in TESTER_HOOKS {
+    let tester =
+        if lab.course == Course::Mit2025 { lab.sibling("tester1") } else { package.clone() };
+    for (pattern, with) in network_hooks.iter().chain(&TESTER_HOOKS) {
         overlay.replace(&lab.go_files(&tester), pattern, with)?;
     }
-    overlay.put(&format!("{tester}/raft_sim_tester.go"), TESTER.replace("package raft", clause));
-    Ok(vec![lab.package])
+    let clause = go_text::package_clause(overlay, &tester)?;
+    overlay.put(&format!("{tester}/raft_sim_tester.go"), TESTER.replace("package raft", &clause));
+    Ok(vec![package])
 }
 
-/// The source of [`DAEMON`], if the lab has one.
-pub(super) fn daemon_source(lab: &Lab) -> Option<String> {
-    Some(lab.sibling(&format!("main/{DAEMON}.go"))).filter(|file| lab.root.join(file).is_file())
+/// The name of the program that the tester starts for each peer, since 2026.
+pub(super) fn daemon_name(overlay: &Overlay) -> &'static str {
+    if overlay.service().is_some() { "kvraft1d" } else { "raft1d" }
 }
 
-/// Gives the result of `Make` a name, so that a deferred call can read it.
-fn hook_make(overlay: &mut Overlay, files: &[String]) -> Result<()> {
-    let name = go_text::constructor(overlay)?;
-    let head =
-        format!(r"(?m)^(func {name}\(\s*(\w+) [^,]+,\s*(\w+) [^{{]*?(\w+) +chan\b[^{{]*?\))");
-    overlay.replace(files, &format!(r"{head} *([\w.*]+) *\{{"), "${1} (recMade ${5}) {")?;
-    let hook = "${0} defer recMake(${2}, int64(${3}), ${4}, &${5})();";
-    if overlay.replace(files, &format!(r"{head} *\((\w+) [\w.*]+\) *\{{"), hook)? == 0 {
-        let folder = overlay.lab().root.join(&overlay.lab().package);
-        let what = "`func Make(peers, me, persister, applyCh)`".to_owned();
-        return Err(Error::Missing { what, folder });
-    }
-    Ok(())
+/// The source of that program, if the lab has one.
+pub(super) fn daemon_source(overlay: &Overlay) -> Option<String> {
+    let (lab, file) = (overlay.lab(), format!("main/{}.go", daemon_name(overlay)));
+    Some(lab.sibling(&file)).filter(|file| lab.root.join(file).is_file())
 }
 
 /// Replaces all locks of the package, so that literals and parameters still fit the Raft's lock.

@@ -6,6 +6,7 @@
 mod failure;
 mod lines;
 mod mit;
+mod service;
 mod tinykv;
 
 use std::env::consts::EXE_SUFFIX;
@@ -26,6 +27,7 @@ use crate::go::Go;
 use crate::lab::{Course, Lab};
 use crate::marks::{self, Marks};
 use crate::overlay::Overlay;
+use crate::service::Service;
 
 /// Go 1.16 has brought `-overlay`.
 const OLDEST_GO: u32 = 16;
@@ -121,18 +123,38 @@ impl Recorder {
     /// # Errors
     /// Go is missing, the lab does not compile, or no test matches.
     pub fn build(lab: &Lab, options: TestOptions) -> Result<Self> {
+        Self::build_with_service(lab, None, options)
+    }
+
+    /// As [`build`](Self::build), for the tests of the key-value lab if one is given.
+    ///
+    /// # Errors
+    /// Go is missing, the lab does not compile, or no test matches.
+    pub fn build_with_service(
+        lab: &Lab,
+        service: Option<&Service>,
+        options: TestOptions,
+    ) -> Result<Self> {
         let go = Go::find_in(&lab.root, OLDEST_GO)?;
+        let build = |marks| Self::build_with(lab, service, &go, options.clone(), marks);
         // The marks take a lock, which would hide races.
         match options.build_flags.iter().any(|flag| flag == "-race") {
-            true => Self::build_with(lab, &go, options, Marks::Without),
-            false => marks::with_or_without(|it| Self::build_with(lab, &go, options.clone(), it)),
+            true => build(Marks::Without),
+            false => marks::with_or_without(build),
         }
     }
 
-    fn build_with(lab: &Lab, go: &Go, options: TestOptions, marks: Marks) -> Result<Self> {
+    fn build_with(
+        lab: &Lab,
+        service: Option<&Service>,
+        go: &Go,
+        options: TestOptions,
+        marks: Marks,
+    ) -> Result<Self> {
         let wanted = Regex::new(options.run.split('/').next().unwrap_or_default())
             .map_err(|error| Error::RunPattern(error.to_string()))?;
-        let (fields, (overlay, packages)) = (FieldNames::of(lab)?, Self::overlay(lab, marks)?);
+        let (fields, (overlay, packages)) =
+            (FieldNames::of(lab)?, Self::overlay(lab, service, marks)?);
         let (tests, left_out, mut all) = (Vec::new(), Vec::new(), Vec::new());
         let mut recorder = Self { overlay, options, tests, daemon: None, fields, marks, left_out };
         for package in packages {
@@ -157,7 +179,7 @@ impl Recorder {
                 None => Error::NoTest { run: recorder.options.run, all },
             });
         }
-        if let Some(main) = mit::daemon_source(lab) {
+        if let Some(main) = mit::daemon_source(&recorder.overlay) {
             let flags = &recorder.options.build_flags;
             recorder.daemon = Some(recorder.overlay.build(go, &main, flags)?);
         }
@@ -200,8 +222,12 @@ impl Recorder {
     }
 
     /// Returns the lab with the recorder, and its packages with tests.
-    fn overlay(lab: &Lab, marks: Marks) -> Result<(Overlay, Vec<String>)> {
-        let mut overlay = Overlay::new(lab)?;
+    fn overlay(
+        lab: &Lab,
+        service: Option<&Service>,
+        marks: Marks,
+    ) -> Result<(Overlay, Vec<String>)> {
+        let mut overlay = Overlay::with_service(lab, service)?;
         // The student may have added the recorder already.
         for file in lab.go_files(&lab.package) {
             if overlay.read(&file)?.contains("var recGivenFile =") {
@@ -243,6 +269,7 @@ impl Recorder {
         // Only with `v` does a test say that it has skipped itself. `go test` fails one that exits.
         command.args(["-test.v", "-test.paniconexit0"]);
         command.envs([self.fields.variable(), self.marks.variable(&self.overlay)]);
+        command.envs([self.overlay.service_variable()]);
         let file = File::create(&output)?;
         command.env("RAFT_RECORDING", &raw).stdout(file.try_clone()?).stderr(file);
         let status = wait(&mut command, interrupted)?;
@@ -277,7 +304,10 @@ impl Recorder {
         if let Some(daemon) = &self.daemon {
             // The tester looks for it there.
             fs::create_dir_all(src.join("main"))?;
-            fs::hard_link(daemon, src.join("main").join(format!("{}{EXE_SUFFIX}", mit::DAEMON)))?;
+            fs::hard_link(
+                daemon,
+                src.join("main").join(format!("{}{EXE_SUFFIX}", mit::daemon_name(&self.overlay))),
+            )?;
         }
         let mut command = Command::new(program);
         command.current_dir(src.join(package)).stdin(Stdio::null());

@@ -16,7 +16,7 @@ use super::{duration, seeds, threads};
 #[command(group(ArgGroup::new("raft").required(true).args(["folder", "exec", "replay"])))]
 #[command(group(ArgGroup::new("task").args(["seeds", "scenario", "check", "repeat", "replay"])))]
 pub(crate) struct PeersArgs {
-    /// The folder of a Raft of 6.824, 6.5840 or TinyKV, such as ./src/raft
+    /// The folder of a Raft of 6.824, 6.5840 or TinyKV, such as ./src/raft, or of a key-value lab on it, such as ./src/kvraft
     pub(crate) folder: Option<PathBuf>,
     /// A shell command that speaks the peer protocol, such as "python3 raft.py"
     #[arg(long, value_name = "COMMAND")]

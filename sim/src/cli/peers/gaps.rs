@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use raft_sim::foreign::Directed;
 use raft_sim::internal::{Coverage, Feature, needs_of};
+use raft_sim::linearizability::too_many_undecided;
 
 use crate::args::PeersArgs;
 use crate::lab;
@@ -11,6 +12,7 @@ use crate::lab;
 /// What all runs of a search have covered.
 #[derive(Default)]
 pub(super) struct Covered {
+    pub(super) runs: u64,
     pub(super) coverage: Coverage,
     /// The optional parts of the protocol that the program has.
     pub(super) features: Vec<Feature>,
@@ -18,9 +20,10 @@ pub(super) struct Covered {
     pub(super) reached: BTreeMap<String, bool>,
 }
 
-/// Returns false for a scenario that the options leave out.
-pub(super) fn is_wanted(directed: &Directed, args: &PeersArgs) -> bool {
-    !(args.no_snapshots && needs_of(directed).contains(&Feature::Snapshots))
+/// Returns false for a scenario that the options leave out, or that is for the other kind of program.
+pub(super) fn is_wanted(directed: &Directed, args: &PeersArgs, has_store: bool) -> bool {
+    let needs = |feature| needs_of(directed).contains(&feature);
+    needs(Feature::Store) == has_store && !(args.no_snapshots && needs(Feature::Snapshots))
 }
 
 impl Covered {
@@ -31,7 +34,11 @@ impl Covered {
     /// The scenarios of a whole search that it has ended before.
     pub(super) fn not_run(&self, args: &PeersArgs) -> Vec<&'static str> {
         let is_whole_search = args.seeds.is_none() && args.scenario.is_none();
-        let is_due = |it: &Directed| is_whole_search && is_wanted(it, args) && self.can_run(it);
+        let is_due = |it: &Directed| {
+            is_whole_search
+                && is_wanted(it, args, self.features.contains(&Feature::Store))
+                && self.can_run(it)
+        };
         let due = Directed::ALL.into_iter().filter(is_due).map(|directed| directed.name);
         due.filter(|name| !self.reached.contains_key(*name)).collect()
     }
@@ -63,6 +70,7 @@ impl Covered {
         let gaps = [
             lab::unread(&self.coverage),
             snapshots.map(String::from),
+            too_many_undecided(met.undecided, self.runs),
             scenario.map(|name| format!("your Raft never got into the situation of {name}")),
         ];
         gaps.into_iter().flatten().collect()

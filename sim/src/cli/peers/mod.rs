@@ -12,7 +12,7 @@ mod search;
 use std::path::Path;
 use std::sync::atomic::Ordering;
 
-use raft_labs::{ChildProgram, Lab};
+use raft_labs::ChildProgram;
 use raft_sim::foreign::{Check, Program, Run, StoredRun, check_protocol};
 use raft_sim::internal::{ReplayDifference, program_of, verify_answers};
 use raft_sim::{PROGRAM_VERSION, text};
@@ -20,6 +20,7 @@ use serde_json::json;
 
 use self::report::{Report, printable_lines, say_lines};
 use crate::args::PeersArgs;
+use crate::lab::Code;
 use crate::output::{Colour, Output};
 use crate::{BROKEN, CLEAN, TOO_LITTLE, interrupt, lab};
 
@@ -27,7 +28,7 @@ use crate::{BROKEN, CLEAN, TOO_LITTLE, interrupt, lab};
 struct Subject {
     program: Program,
     /// None for a program of `--exec`.
-    lab: Option<Lab>,
+    lab: Option<Code>,
 }
 
 pub(crate) fn peers(args: &PeersArgs, out: &Output) -> Result<u8, String> {
@@ -53,9 +54,11 @@ fn build(args: &PeersArgs, out: &Output) -> Result<Option<Subject>, String> {
             let Some(lab) = lab::find(folder, out)? else { return Ok(None) };
             out.say(&format!(
                 "building package {}; the first build can take a minute",
-                lab.package
+                lab.package()
             ));
-            let built = out.waiting("building", || ChildProgram::build(&lab));
+            let built = out.waiting("building", || {
+                ChildProgram::build_with_service(&lab.lab, lab.service.as_ref())
+            });
             if interrupted.load(Ordering::Relaxed) {
                 lab::give_up("interrupted during the build", out);
                 return Ok(None);

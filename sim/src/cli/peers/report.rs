@@ -2,12 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use raft_labs::Lab;
 use raft_sim::foreign::{ChildError, Defect, Run};
 use raft_sim::internal::{RecordingVerdict, add_quotes, verdict_on};
 use serde_json::Value;
 
 use crate::args::PeersArgs;
+use crate::lab::Code;
 use crate::output::{Colour, Output, quoted};
 use crate::{files, findings};
 
@@ -23,12 +23,12 @@ pub(super) struct Report<'a> {
 impl<'a> Report<'a> {
     pub(super) fn write(
         run: &'a mut Run,
-        lab: Option<&Lab>,
+        lab: Option<&Code>,
         name: &str,
         args: &PeersArgs,
     ) -> Result<Self, String> {
-        if let Some(lab) = lab {
-            add_quotes(&mut run.recording, &lab.package, &|file| lab.source(file));
+        if let Some(code) = lab {
+            add_quotes(&mut run.recording, code.package(), &|file| code.lab.source(file));
         }
         files::prepare(Some(&args.out))?;
         let write = |extension: &str, text: String| {
@@ -63,7 +63,7 @@ impl<'a> Report<'a> {
         if let Some(Defect::Child(error)) = defect {
             match error {
                 ChildError::Panic { error, .. } if !error.contains('\n') => {
-                    findings::say_panic(recording, out)
+                    findings::say_panic(recording, out);
                 }
                 _ => say_lines(out, Colour::Red, &error.to_string()),
             }

@@ -5,13 +5,14 @@ use std::ops::{ControlFlow, Range};
 use std::time::Instant;
 
 use raft_sim::foreign::{ChildError, Defect, Directed, Faults, Plan, Program, Run};
-use raft_sim::internal::{coverage_of, features_of};
+use raft_sim::internal::{coverage_of, features_of, has_store};
 use serde_json::{Value, json};
 
 use super::Subject;
 use super::gaps::{Covered, is_wanted};
 use super::report::{Report, printable_lines, say_lines};
 use crate::args::PeersArgs;
+use crate::lab::Code;
 use crate::output::{Colour, Output, Progress, counted};
 use crate::{BROKEN, CLEAN, TOO_LITTLE, files, findings, lab, parallel};
 
@@ -22,7 +23,6 @@ const DIRECTED_SEEDS: u64 = 3;
 
 #[derive(Default)]
 struct Results {
-    runs: u64,
     failed: u64,
     virtual_us: u64,
     /// The first run of each kind of defect.
@@ -38,7 +38,8 @@ pub(super) fn search(subject: &Subject, args: &PeersArgs, out: &Output) -> Resul
     if let Some(error) = results.error.as_ref().filter(|_| !program.is_interrupted()) {
         return Err(printable_lines(&error.to_string()));
     }
-    let Results { runs, failed, virtual_us, failures, covered, .. } = results;
+    let Results { failed, virtual_us, failures, covered, .. } = results;
+    let runs = covered.runs;
     let is_cut_short = program.is_interrupted() || runs == 0;
     let end = if is_cut_short { ", interrupted" } else { "" };
     let seconds = virtual_us / 1_000_000;
@@ -51,7 +52,7 @@ pub(super) fn search(subject: &Subject, args: &PeersArgs, out: &Output) -> Resul
     if failed == 0 && gaps.is_empty() {
         out.say(&out.paint(Colour::Green, "no rule that can be judged is broken"));
     }
-    let package = subject.lab.as_ref().map_or("", |lab| &lab.package);
+    let package = subject.lab.as_ref().map_or("", Code::package);
     findings::say_coverage(&covered.coverage, package, out);
     let (missed, not_run) = (covered.not_reached(), covered.not_run(args));
     if failed == 0 {
@@ -86,7 +87,7 @@ pub(super) fn search(subject: &Subject, args: &PeersArgs, out: &Output) -> Resul
 }
 
 /// The directed runs and the seeds that the options select.
-fn selection(args: &PeersArgs) -> (Vec<Plan>, Range<u64>) {
+fn selection(args: &PeersArgs, has_store: bool) -> (Vec<Plan>, Range<u64>) {
     // Each scenario runs once before any runs again, so that a short search meets all of them.
     let plans = |names: Vec<&str>| {
         let plans = |seed| names.iter().map(move |name| Plan::directed(name, seed));
@@ -99,7 +100,7 @@ fn selection(args: &PeersArgs) -> (Vec<Plan>, Range<u64>) {
             plans(
                 Directed::ALL
                     .iter()
-                    .filter(|it| is_wanted(it, args))
+                    .filter(|it| is_wanted(it, args, has_store))
                     .map(|directed| directed.name)
                     .collect(),
             ),
@@ -109,7 +110,7 @@ fn selection(args: &PeersArgs) -> (Vec<Plan>, Range<u64>) {
 }
 
 fn run_all(program: &Program, args: &PeersArgs, out: &Output) -> Results {
-    let (directed, seeds) = selection(args);
+    let (directed, seeds) = selection(args, has_store(program));
     let count = (seeds.end - seeds.start).saturating_add(directed.len() as u64);
     let mut progress = match args.time {
         Some(time) => Progress::new(out, "seconds of search", time.as_secs()),
@@ -123,7 +124,11 @@ fn run_all(program: &Program, args: &PeersArgs, out: &Output) -> Results {
     let run = |plan| Run::new(program, &plan);
     parallel::in_order(directed.into_iter().chain(random), args.jobs, deadline, run, |run| {
         results.error = run.and_then(|run| results.add(run)).err();
-        progress.at(if args.time.is_some() { start.elapsed().as_secs() } else { results.runs });
+        progress.at(if args.time.is_some() {
+            start.elapsed().as_secs()
+        } else {
+            results.covered.runs
+        });
         let is_enough = results.failures.last().is_some_and(|run| !args.keep_going || is_slow(run));
         match is_enough || results.error.is_some() {
             true => ControlFlow::Break(()),
@@ -145,7 +150,7 @@ impl Results {
                 *self.covered.reached.entry(name.clone()).or_default() |= run.is_complete;
             }
         }
-        self.runs += 1;
+        self.covered.runs += 1;
         self.virtual_us += run.recording.end_us();
         self.covered.coverage.add(coverage_of(&run.recording));
         match &run.defect {

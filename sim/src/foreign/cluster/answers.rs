@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use super::{Cluster, Input, Task};
 use crate::foreign::error::ChildError;
 use crate::foreign::prints::shortened;
-use crate::foreign::protocol::{Answer, Hello, Question};
+use crate::foreign::protocol::{Answer, Hello, OWN_LINE, Question};
 use crate::foreign::stored::Exchange;
-use crate::recording::{Action, Line};
+use crate::recording::{Action, ClientAction, Line};
 
 /// The limit for the total size of a run's answers. A usual run needs less than 1 % of it.
 const ANSWER_BYTES_MAX: usize = 48 << 20;
@@ -18,14 +18,21 @@ const COMPACT_PERMILLE: u32 = 200;
 impl Cluster<'_> {
     /// Says hello, and starts the members. `members` is their number if the run would change them.
     pub(in crate::foreign) fn begin(&mut self, members: Option<u64>) -> Result<(), ChildError> {
+        self.say_hello()?;
+        if self.has_store() {
+            self.ask(0, Question::Store { snapshots: self.compacts })?;
+        } else if let Some(count) = members.filter(|_| self.history.hello.members) {
+            self.name_members(count)?;
+        }
+        self.sure_members().into_iter().try_for_each(|peer| self.start(peer))
+    }
+
+    pub(in crate::foreign) fn say_hello(&mut self) -> Result<(), ChildError> {
         let peers = self.peers.len() as u64;
         self.ask(0, Question::hello(peers, self.seed))?;
         let line = self.history.exchanges.last().map_or("", |last| &last.answer);
         self.history.hello = Hello::read(line, peers).map_err(|reason| self.wrong(reason))?;
-        if let Some(count) = members.filter(|_| self.history.hello.members) {
-            self.name_members(count)?;
-        }
-        self.sure_members().into_iter().try_for_each(|peer| self.start(peer))
+        Ok(())
     }
 
     /// Asks the child a question at time `at_us`, and records the events of the answer. Returns
@@ -38,6 +45,7 @@ impl Cluster<'_> {
             Question::Propose { peer, command } => {
                 Some(Action::Propose { peer, command: command.into() })
             }
+            Question::Fail { id } => Some(Action::Client(ClientAction::CallFailed { id }.into())),
             _ => None,
         };
         let own_line = own_line.map(|action| Line::new(at_us, action));
@@ -87,6 +95,9 @@ impl Cluster<'_> {
     /// Records an event and applies its effect to the cluster.
     fn take(&mut self, event: Line) -> Result<(), ChildError> {
         let Some(number) = event.action.peer() else {
+            if let Action::Client(action) = &event.action {
+                self.take_client_action(action, event.at_us)?;
+            }
             self.history.events.push(event);
             return Ok(());
         };
@@ -102,6 +113,7 @@ impl Cluster<'_> {
             Action::Members { voters, .. } if self.changes_members => {
                 self.peer_mut(id).voters.clone_from(voters);
             }
+            Action::Propose { .. } if !self.has_store() => return Err(self.wrong(OWN_LINE)),
             Action::Snapshot { index, .. } => self.peer_mut(id).snapshot = *index,
             Action::Apply { command, .. } => {
                 self.peer_mut(id).applied.extend(command.clone());
@@ -139,7 +151,7 @@ impl Cluster<'_> {
     }
 
     /// The error for a mistake in the last answer.
-    fn wrong(&self, reason: impl Into<String>) -> ChildError {
+    pub(super) fn wrong(&self, reason: impl Into<String>) -> ChildError {
         let last = self.history.exchanges.last();
         let lines = last.map(|last| (last.question.clone(), shortened(&last.answer)));
         let (question, answer) = lines.unwrap_or_default();

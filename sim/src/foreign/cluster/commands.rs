@@ -1,5 +1,6 @@
 //! Executes those commands of a scenario that need no access to a peer's internals.
 
+use super::calls::CALL_LATENCY;
 use super::{Cluster, Input, Task};
 use crate::foreign::error::ChildError;
 use crate::recording::Action;
@@ -18,6 +19,7 @@ impl Cluster<'_> {
                 self.reconnect();
                 self.release(|_| true);
             }
+            Command::Request { .. } if self.has_store() => self.draw_requests(),
             // Every peer that believes that it leads gets a command, even a deposed leader. The
             // labs' tests do the same.
             Command::Request { .. } => {
@@ -88,9 +90,12 @@ impl Cluster<'_> {
     /// Ends all faults of the network, of disks, clocks and services, and makes the network fast.
     pub(in crate::foreign) fn end_faults(&mut self) -> Result<(), ChildError> {
         self.network.heal_all();
-        self.network.set(Links::All, LinkFault::Delay { span: super::FAST_LATENCY });
+        // The course's network has no delay, so a server's patience may be very short.
+        let span = if self.has_store() { CALL_LATENCY } else { super::FAST_LATENCY };
+        self.network.set(Links::All, LinkFault::Delay { span });
+        self.end_client_faults();
         (self.gate, self.compacts) = (None, false);
-        self.queue.retain(|_, task| !matches!(task, Task::Order(_)));
+        self.queue.retain(|_, task| !matches!(task, Task::Order(_) | Task::Request(_)));
         self.end_filters(None);
         self.record(Action::Heal);
         self.release(|_| true);

@@ -4,6 +4,8 @@
 //! numbers.
 
 mod answers;
+mod calls;
+mod clients;
 mod commands;
 mod members;
 mod messages;
@@ -15,6 +17,9 @@ use std::sync::Arc;
 
 use raft_core::StateRole;
 
+use self::calls::CallTask;
+use self::clients::Clients;
+pub(super) use self::clients::{KEYS, Wish};
 pub(super) use self::members::Order;
 pub(super) use self::messages::Flight;
 use self::refusals::Refusals;
@@ -62,6 +67,9 @@ enum Task {
         id: u64,
     },
     Order(Order),
+    Call(CallTask),
+    /// A client that is free begins a request.
+    Request(Wish),
 }
 
 /// Work for a peer. It waits while the peer's disk is busy.
@@ -72,6 +80,7 @@ enum Input {
     Command(Arc<str>),
     Compact,
     Order(Order),
+    Call { id: u64 },
 }
 
 /// A machine, and the state that its peer has reported.
@@ -131,6 +140,7 @@ pub(super) struct Cluster<'a> {
     answer_bytes: usize,
     refusals: Refusals,
     services: Vec<Service>,
+    clients: Clients,
 }
 
 impl<'a> Cluster<'a> {
@@ -157,6 +167,7 @@ impl<'a> Cluster<'a> {
             answer_bytes: 0,
             refusals: Refusals::default(),
             services: scenario.peer_ids().map(|_| Service::default()).collect(),
+            clients: Clients::new(scenario.seed),
         }
     }
 
@@ -262,7 +273,8 @@ impl<'a> Cluster<'a> {
                 return self.give(at_us, peer, input);
             }
             Task::Lose { id } => return self.ask(at_us, Question::Lose { id }),
-            // The two arms above send a question that carries the new time. For all other tasks,
+            Task::Call(task) => return self.handle_call(at_us, task),
+            // The arms above send a question that carries the new time. For all other tasks,
             // advance the child's clock first.
             _ if !self.advance(at_us)? => return Ok(false),
             Task::Input { peer, ref input } => self.offer(peer, input.clone())?,
@@ -275,12 +287,17 @@ impl<'a> Cluster<'a> {
             Task::FilterEnd { id } => self.end_filters(Some(id)),
             Task::Order(order) if self.is_open(order) => self.order(order)?,
             Task::Order(_) => {}
+            Task::Request(wish) => self.request_by_free_client(wish)?,
         }
         Ok(true)
     }
 
     fn can_take(&self, peer: u64, input: &Input) -> bool {
-        let is_cut = matches!(*input, Input::Message { id } if !self.gets_through(id));
+        let is_cut = match *input {
+            Input::Message { id } => !self.gets_through(id),
+            Input::Call { id } => !self.call_gets_through(id),
+            _ => false,
+        };
         self.peer(peer).is_up && !self.peer(peer).is_saving && !is_cut
     }
 
@@ -296,6 +313,8 @@ impl<'a> Cluster<'a> {
             }
         } else if let Input::Message { id } = input {
             self.drop_copy(id);
+        } else if let Input::Call { id } = input {
+            self.fail_call_soon(id);
         }
         Ok(())
     }
@@ -307,6 +326,7 @@ impl<'a> Cluster<'a> {
             Input::Message { id } => self.deliver(at_us, peer, *id),
             Input::Command(command) => self.ask(at_us, Question::Propose { peer, command }),
             Input::Compact => self.ask(at_us, Question::Compact { peer }),
+            Input::Call { id } => self.serve(at_us, peer, *id),
             Input::Order(order) => self.give_order(id, *order),
         }
     }
@@ -363,6 +383,7 @@ impl<'a> Cluster<'a> {
         self.queue.retain(
             |_, task| !matches!(*task, Task::Timer { peer } | Task::Saved { peer } if peer == id),
         );
+        self.break_calls(|_, to| to == id);
         self.offer_waiting(id)
     }
 

@@ -8,8 +8,9 @@ mod logs;
 mod members;
 mod snapshots;
 mod steps;
+mod store;
 
-use self::Feature::{EmptyPeer, LeaderOfTwo, Members, Service, Snapshots, Transfers};
+use self::Feature::{EmptyPeer, LeaderOfTwo, Members, Service, Snapshots, Store, Transfers};
 use self::steps::{Halt, Step};
 use super::cluster::Cluster;
 use super::error::ChildError;
@@ -30,11 +31,13 @@ pub enum Feature {
     EmptyPeer,
     /// The leader of two members may be asked to remove itself.
     LeaderOfTwo,
+    /// Its peers have a key-value service. It then runs only the scenarios that need one.
+    Store,
 }
 
 impl Feature {
-    pub(super) const ALL: [Self; 6] =
-        [Snapshots, Service, Transfers, Members, EmptyPeer, LeaderOfTwo];
+    pub(super) const ALL: [Self; 7] =
+        [Snapshots, Service, Transfers, Members, EmptyPeer, LeaderOfTwo, Store];
 
     pub(super) fn is_in(self, hello: &Hello) -> bool {
         match self {
@@ -43,6 +46,7 @@ impl Feature {
             Transfers => hello.transfers,
             Members | EmptyPeer => hello.members,
             LeaderOfTwo => hello.leader_of_two,
+            Store => hello.store.is_some(),
         }
     }
 }
@@ -67,7 +71,7 @@ pub struct Directed {
 impl Directed {
     /// All directed scenarios. The simplest come first, because their recordings are the easiest to
     /// understand.
-    pub const ALL: [Self; 37] = [
+    pub const ALL: [Self; 50] = [
         Self {
             name: "two-candidates",
             about: "Two candidates of one term ask the same voter.",
@@ -327,6 +331,97 @@ impl Directed {
             needs: &[Members, LeaderOfTwo],
             script: members::remove_leader_of_two,
         },
+        Self {
+            name: "lost-answer",
+            about: "The answer to a request is lost, and its client tries again.",
+            peers: 3,
+            needs: &[Store],
+            script: store::lost_answer,
+        },
+        Self {
+            name: "retry-while-pending",
+            about: "A client tries again while its first entry is not committed yet.",
+            peers: 3,
+            needs: &[Store],
+            script: store::retry_while_pending,
+        },
+        Self {
+            name: "retry-at-new-leader",
+            about: "The answer to a write is lost, and its retry meets a new leader.",
+            peers: 3,
+            needs: &[Store],
+            script: store::retry_at_new_leader,
+        },
+        Self {
+            name: "deposed-read",
+            about: "Clients read at a deposed leader, and at a follower that is cut off.",
+            peers: 3,
+            needs: &[Store],
+            script: store::deposed_read,
+        },
+        Self {
+            name: "new-leader-read",
+            about: "A client reads at a new leader, which does not know of the last commit yet.",
+            peers: 3,
+            needs: &[Store],
+            script: store::new_leader_read,
+        },
+        Self {
+            name: "other-entry",
+            about: "Other entries take the indexes at which a deposed leader's handlers wait.",
+            peers: 3,
+            needs: &[Store],
+            script: store::other_entry,
+        },
+        Self {
+            name: "deposed-but-committed",
+            about: "A leader is deposed while its handler waits, and the next one commits the entry.",
+            peers: 3,
+            needs: &[Store],
+            script: store::deposed_but_committed,
+        },
+        Self {
+            name: "late-commit",
+            about: "Entries are committed long after their handlers began to wait.",
+            peers: 3,
+            needs: &[Store],
+            script: store::late_commit,
+        },
+        Self {
+            name: "busy-store",
+            about: "Several clients write and read at the same time.",
+            peers: 3,
+            needs: &[Store],
+            script: store::busy,
+        },
+        Self {
+            name: "store-restart",
+            about: "All servers restart between a write and its retry.",
+            peers: 3,
+            needs: &[Store],
+            script: store::restart,
+        },
+        Self {
+            name: "retry-after-snapshot",
+            about: "A retry meets servers that have restarted from a snapshot.",
+            peers: 3,
+            needs: &[Store, Snapshots],
+            script: store::retry_after_snapshot,
+        },
+        Self {
+            name: "retry-after-install",
+            about: "A retry meets a leader that got its state as a snapshot.",
+            peers: 3,
+            needs: &[Store, Snapshots],
+            script: store::retry_after_install,
+        },
+        Self {
+            name: "snapshot-over-wait",
+            about: "A snapshot covers the index at which a deposed leader's handler waits.",
+            peers: 3,
+            needs: &[Store, Snapshots],
+            script: store::snapshot_over_wait,
+        },
     ];
 
     /// Finds a scenario by its name.
@@ -344,10 +439,16 @@ impl Directed {
         self.needs.contains(&Members).then_some(self.peers - outside)
     }
 
+    /// Returns true if key-value services take their snapshots during the scenario.
+    pub(super) fn has_store_snapshots(self) -> bool {
+        self.needs.contains(&Store) && self.needs.contains(&Snapshots)
+    }
+
     /// Runs the scenario's script. Returns false if the peers did not reach the situation that
     /// `about` describes.
     pub(super) fn execute(self, cluster: &mut Cluster<'_>) -> Result<bool, ChildError> {
-        if !self.needs.iter().all(|feature| feature.is_in(&cluster.history.hello)) {
+        let fits = self.needs.iter().all(|feature| feature.is_in(&cluster.history.hello));
+        if !fits || cluster.has_store() && !self.needs.contains(&Store) {
             return Ok(false);
         }
         cluster.note(self.about);

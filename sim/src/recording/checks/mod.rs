@@ -7,6 +7,7 @@
 //! `docs/recording.md` lists when each invariant counts as broken. Each is reported once.
 
 mod applies;
+mod clients;
 mod commits;
 mod elections;
 mod logs;
@@ -213,5 +214,6 @@ pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, bool) {
             quiet.check(&change, &mut findings);
         }
     }
+    clients::report(&mut findings);
     (findings.all, has_skipped)
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::window::Window;
 use super::{Diagnosis, StallRow};
 use crate::recording::coverage::Course;
-use crate::recording::{Action, Content, Event};
+use crate::recording::{Action, Blockage, Content, Event};
 
 pub(super) fn row(window: &Window<'_>) -> StallRow {
     let applies = window.lines_with(|action| matches!(action, Action::Apply { .. }));
@@ -48,7 +48,7 @@ fn deadlock(window: &Window<'_>, peer: u64) -> Option<StallRow> {
     };
     let life = life_of(window, peer);
     let silent = life.iter().rev().take_while(|(_, action)| !is_alive(action));
-    let blocked = silent.filter(|(_, action)| matches!(action, Action::Blocked { .. }));
+    let blocked = silent.filter(|(_, action)| matches!(action, Action::Blocked { how, .. } if *how != Blockage::ServiceWaits));
     let mut lines: Vec<usize> = blocked.map(|(line, _)| *line).collect();
     lines.reverse();
     Some(window.row(Diagnosis::Deadlock { peer }, &[*lines.first()?], &lines))

@@ -169,7 +169,9 @@ impl Stall {
         let chosen = (0..rows.len()).rev().max_by_key(|at| rows[*at].rank())?;
         let row = &rows[chosen];
         let explains = match row.diagnosis {
-            _ if row.rank().is_none() => false,
+            _ if row.rank().is_none() || recording.is_service_stuck() => false,
+            // The finding on a waiting client says better why its command does not arrive.
+            Diagnosis::NoCommands if !recording.clients.is_empty() => false,
             _ if !recording.findings.is_empty() => true,
             Diagnosis::Refused { .. } if row.ticks.len() >= REFUSALS_IN_ANY_CASE => true,
             _ if recording.origin.hidden_faults => false,

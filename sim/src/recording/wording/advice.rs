@@ -29,6 +29,9 @@ pub(super) fn in_names_of(course: Course, text: &str) -> String {
 /// The places in the user's code that usually cause a finding.
 pub fn advice_on(recording: &Recording, finding: &Finding, style: TextStyle) -> String {
     use Symptom::{CommitWithoutMajority, LeaderLacksEntry, NoAgreement, NoLeader, TwoLeaders};
+    if let Some(advice) = recording.fault_behind(finding).and_then(|it| it.cause.advice(style)) {
+        return advice;
+    }
     let course = recording.course();
     let symptom = match finding.symptom {
         Symptom::TwoVotes | Symptom::OwnVoteGivenAway if restarts_between(recording, finding) => {
@@ -368,6 +371,14 @@ impl Symptom {
                 &"your timers. A leader must not campaign, must send heartbeats well within the election timeout, and each of them must restart the follower's timer.",
                 &"计时器。领导者不能参选，心跳间隔必须远小于选举超时，每次心跳都要重置跟随者的计时器。"
             ),
+            WriteTwice
+            | WriteMissed
+            | WriteLost
+            | ValueNeverWritten
+            | RefusedPutTakesEffect
+            | AnswersContradict
+            | RequestFails
+            | ClientWaits => self.advice_for_clients(style),
         };
         place.into()
     }

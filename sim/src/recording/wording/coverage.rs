@@ -36,6 +36,19 @@ impl Met {
                 "，{transfers} 次立即参选的指令，{member_changes} 次成员变更"
             );
         }
+        let Self { answers, undecided, .. } = self;
+        if *answers > 0 {
+            let answered = counted(answers, "answer", "answers");
+            text += &say!(style, ", {answered} to clients", "，给客户端的 {answers} 个回答");
+        }
+        if *undecided > 0 {
+            let histories = counted(undecided, "history", "histories");
+            text += &say!(
+                style,
+                " ({histories} damaged or too hard to judge)",
+                "（{undecided} 份历史已损坏或太难判断）"
+            );
+        }
         text
     }
 }
@@ -46,6 +59,9 @@ impl Coverage {
         use Content::*;
         let is_lab = self.course != Course::None;
         Some(match missing {
+            Clients if self.course == Course::Mit && self.met.answers == 0 => {
+                say!(style, &"name the folder of your key-value lab", &"请指定键值实验的文件夹")
+            }
             Clients | Internals => return None,
             Members if self.course == Course::TinyKv => say!(
                 style,

@@ -102,6 +102,11 @@ impl Blockage {
                 "A thread of peer {peer} waits while it holds the lock",
                 "节点 {peer} 的一个线程持有锁并在等待"
             ),
+            Self::ServiceWaits => say!(
+                style,
+                "The service of peer {peer} reads no more entries",
+                "节点 {peer} 的服务不再读取条目"
+            ),
             Self::WaitsForLock => {
                 say!(
                     style,
@@ -171,6 +176,7 @@ fn line(action: &Action, style: TextStyle) -> String {
             "节点 {peer} 的快照应包含 {index} 个条目，实际包含 {holds} 个"
         ),
         Action::Blocked { peer, how } => how.sentence(*peer, style),
+        Action::Client(action) => action.sentence(style),
         Action::End { passed: true, .. } => say!(style, "The test passes", "测试通过"),
         Action::End { text, .. } => {
             say!(style, "The test fails", "测试失败") + &after_colon(Some(text))
@@ -196,7 +202,7 @@ fn first_line(text: &str) -> String {
     }
 }
 
-fn after_colon(text: Option<&str>) -> String {
+pub(super) fn after_colon(text: Option<&str>) -> String {
     text.filter(|text| !text.is_empty())
         .map(|text| format!(": {}", first_line(text)))
         .unwrap_or_default()

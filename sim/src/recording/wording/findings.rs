@@ -8,6 +8,9 @@ use crate::scenario::wording::{TextStyle, say};
 impl Recording {
     /// The finding in one short sentence.
     pub fn headline(&self, finding: &Finding, style: TextStyle) -> String {
+        if let Some(headline) = super::clients::headline(self, finding, style) {
+            return headline;
+        }
         let [other, peer] = finding.sightings.each_ref().map(|seen| self.number_of(seen.id));
         let (term, index) = (known(finding.sightings[1].peer.state.term), known(finding.index));
         match finding.symptom {
@@ -189,6 +192,14 @@ fn headline(
             "A healthy cluster holds endless elections.",
             "健康的集群不断地选出新的领导者。"
         ),
+        WriteTwice
+        | WriteMissed
+        | WriteLost
+        | ValueNeverWritten
+        | RefusedPutTakesEffect
+        | AnswersContradict
+        | RequestFails
+        | ClientWaits => symptom.headline_for_clients(style).into(),
         CommitWithoutMajority | FollowerCommitsAlone => say!(
             style,
             "Peer {peer} commits entry {index} without a majority.",

@@ -1,6 +1,7 @@
 //! Events and findings of a recording in both languages. Peers have the user's numbers.
 
 pub(crate) mod advice;
+pub(crate) mod clients;
 pub(crate) mod coverage;
 mod events;
 mod findings;

@@ -6,6 +6,7 @@ package main
 // that code may wait, and time would then pass without the simulator.
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"sync"
@@ -29,6 +30,13 @@ type cluster struct {
 	services      []serviceSettings
 	applyFields   applyFields
 	asksToInstall bool
+
+	// These are for a key-value lab.
+	takesSnapshots bool
+	clerks         map[int64]*clerk
+	clerkCalls     map[int64]*clerkCall
+	clientEvents   []protocol.Event // wait for the next report
+	clerkError     string
 
 	mu      sync.Mutex
 	updates []func()
@@ -95,9 +103,12 @@ func (c *cluster) hello(peers int, a *protocol.Answer) {
 	c.readers, c.services = recorder.NewCluster(peers), make([]serviceSettings, peers)
 	c.applyFields = findApplyFields(makeRaft.Type().In(3).Elem())
 	c.asksToInstall = reflect.TypeFor[*raft.Raft]().Implements(reflect.TypeFor[conditionalInstaller]())
+	if hasStore() {
+		c.helloOfStore(a)
+	}
 }
 
-// advance lets the time pass until a moment, or until a peer sends or panics.
+// advance lets the time pass until a moment, or until the simulator must act on an event.
 func (c *cluster) advance(untilUs int64, a *protocol.Answer) {
 	for a.StoppedAt == nil && c.nowUs() < untilUs {
 		select {
@@ -109,7 +120,8 @@ func (c *cluster) advance(untilUs int64, a *protocol.Answer) {
 		c.report(a)
 		for _, event := range a.Events[reported:] {
 			event["at"] = at
-			if event["do"] == "send" || event["do"] == "crash" {
+			switch event["do"] {
+			case "send", "crash", "call", "result", "answer":
 				a.StoppedAt = &at
 			}
 		}
@@ -123,7 +135,13 @@ func (c *cluster) execute(q protocol.Question) error {
 	switch p := c.peers[q.Peer]; {
 	case q.Do == "wait":
 	case q.Do == "start":
-		c.peers[q.Peer] = c.start(q.Peer, p)
+		c.start(q.Peer, p)
+	case q.Do == "store":
+		c.takesSnapshots = q.Snapshots
+	case q.Do == "request":
+		c.request(q)
+	case q.Do == "serve" || q.Do == "return" || q.Do == "fail":
+		return c.handleCall(q)
 	case q.Do == "lose" || q.Do == "deliver":
 		return c.arrive(q.ID, q.Do == "lose")
 	case q.Do == "service":
@@ -166,6 +184,8 @@ func (c *cluster) report(a *protocol.Answer) {
 	for _, note := range c.readers.TakeNotes() {
 		a.AddNote(note)
 	}
+	a.Events, c.clientEvents = append(a.Events, c.clientEvents...), nil
+	a.Error = cmp.Or(a.Error, c.clerkError)
 	if crashed {
 		// The calls that the peer was handling have failed, and their callers go on.
 		c.report(a)

@@ -26,6 +26,7 @@ type link struct {
 
 type call struct {
 	link
+	name    string // such as Raft.RequestVote
 	method  string
 	request *message
 	result  chan reflect.Value // the reply; closed if the call fails
@@ -48,17 +49,21 @@ func (m *message) isRequest() bool { return m == m.call.request }
 func (p *peer) clientEnds(sliceType reflect.Type) reflect.Value {
 	ends := reflect.Zero(sliceType)
 	for to := range p.cluster.peers {
-		end := reflect.New(sliceType.Elem().Elem())
-		recorder.Exported(end.Elem().FieldByName("endname")).Set(reflect.ValueOf(link{p, to}))
-		ends = reflect.Append(ends, end)
+		ends = reflect.Append(ends, clientEnd(sliceType.Elem(), link{p, to}))
 	}
 	return ends
+}
+
+func clientEnd(pointerType reflect.Type, link any) reflect.Value {
+	end := reflect.New(pointerType.Elem())
+	recorder.Exported(end.Elem().FieldByName("endname")).Set(reflect.ValueOf(link))
+	return end
 }
 
 // Call runs in the student's goroutine. For a crashed peer it never returns, so no retry can spin.
 func (l link) Call(method string, args, reply any) bool {
 	codec := &l.from.cluster.codec
-	c := &call{link: l, method: method[strings.LastIndex(method, ".")+1:], result: make(chan reflect.Value, 1)}
+	c := &call{link: l, name: method, method: method[strings.LastIndex(method, ".")+1:], result: make(chan reflect.Value, 1)}
 	c.request = &message{call: c, to: l.to, body: codec.clone(reflect.ValueOf(args)), source: recorder.Here().Source()}
 	l.from.send(c.request)
 	body, ok := <-c.result
@@ -139,15 +144,24 @@ func (p *peer) receive(m *message) {
 		p.receivedSnapshot, p.receivedNoBytes = snapshotIn(m.body), hasNoBytes(m.body)
 	}
 	p.life.Go(func() {
-		handler := p.method(m.call.method)
-		if !handler.IsValid() || handler.Type().NumIn() != 2 {
-			panic(fmt.Sprintf("a peer calls %q, but Raft has no such exported method with args and reply", m.call.method))
+		handler := p.serverMethod(m.call.name)
+		if !handler.IsValid() {
+			handler = p.method(m.call.method)
 		}
-		reply := reflect.New(handler.Type().In(1).Elem())
-		source := p.reader.FollowReply(reply)
-		handler.Call([]reflect.Value{m.body, reply})
-		p.send(&message{call: m.call, to: m.call.from.id, body: p.cluster.codec.clone(reply), source: source()})
+		reply, source := p.handle(handler, m.call.name, m.body)
+		p.send(&message{call: m.call, to: m.call.from.id, body: reply, source: source})
 	})
+}
+
+// handle calls the student's handler. It returns a copy of the reply, and the line that filled it.
+func (p *peer) handle(handler reflect.Value, name string, args reflect.Value) (reflect.Value, string) {
+	if !handler.IsValid() || handler.Type().NumIn() != 2 {
+		panic(fmt.Sprintf("%q is called, but there is no such exported method with args and reply", name))
+	}
+	reply := reflect.New(handler.Type().In(1).Elem())
+	source := p.reader.FollowReply(reply)
+	handler.Call([]reflect.Value{args, reply})
+	return p.cluster.codec.clone(reply), source()
 }
 
 // A codec copies values by gob, as labrpc does: private fields get lost, and zeros overwrite nothing.

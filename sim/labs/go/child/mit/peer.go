@@ -29,6 +29,7 @@ type peer struct {
 	made      chan struct{} // closed when the constructor has returned
 	raft      labRaft
 	service   *service
+	servers   []reflect.Value // the student's, in a key-value lab
 	handling  []*call
 
 	reader recorder.Reader
@@ -55,20 +56,27 @@ func hasSkeletonParameters(make reflect.Type) bool {
 		recorder.IsNumber(make.In(1)) && make.In(2).Kind() == reflect.Pointer && make.In(3).Kind() == reflect.Chan
 }
 
-func (c *cluster) start(id int, earlier *peer) *peer {
+func (c *cluster) start(id int, earlier *peer) {
 	parameter := makeRaft.Type().In
 	p := &peer{cluster: c, id: id, made: make(chan struct{}), receivedSnapshot: -1}
 	p.life.OnPanic, p.life.OnLongLock = p.onPanic, p.onLongLock
 	p.observer.OnPanic, p.observer.IgnoresLocks = p.onPanic, true
 	p.persister = reflect.New(parameter(2).Elem())
-	if earlier != nil {
+	if c.peers[id] = p; earlier != nil {
 		p.persister, p.savedSnapshot = earlier.persister, savedSnapshot(earlier.persister)
+	}
+	// The snapshots of a student's server do not tell their index.
+	if earlier != nil && !hasStore() {
 		p.events = append(p.events, fmt.Sprintf(`"apply","snapshot":true,"index":%d`, p.savedSnapshot))
 	}
 	p.service = newService(p, parameter(3).Elem())
 	p.reader = c.readers.NewReader(id, p.service.applyCh)
 	p.life.Go(p.service.run)
 	me := reflect.ValueOf(id).Convert(parameter(1))
+	if hasStore() {
+		p.startWithServer(p.clientEnds(parameter(0)), me)
+		return
+	}
 	args := []reflect.Value{p.clientEnds(parameter(0)), me, p.persister, p.service.applyCh}
 	p.life.Go(func() {
 		raft := makeRaft.Call(args)[0].Interface().(labRaft)
@@ -78,7 +86,6 @@ func (c *cluster) start(id int, earlier *peer) *peer {
 			close(p.made)
 		})
 	})
-	return p
 }
 
 func (p *peer) isUp() bool { return p != nil && !p.life.Ended() }
@@ -142,7 +149,7 @@ func (p *peer) report(a *protocol.Answer) {
 	if snapshot := p.reader.SnapshotIndex(); p.raft != nil && !p.asking {
 		for _, event := range p.reader.Changes(p.term, p.leads) {
 			// The simulator knows its own commands.
-			if !strings.HasPrefix(event, `"propose"`) {
+			if hasStore() || !strings.HasPrefix(event, `"propose"`) {
 				a.AddText(p.id, event)
 			}
 		}

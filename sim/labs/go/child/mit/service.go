@@ -48,8 +48,10 @@ func findApplyFields(applyMsg reflect.Type) applyFields {
 type serviceSettings struct{ delayUs, snapshotEvery atomic.Int64 }
 
 type service struct {
-	peer     *peer
-	applyCh  reflect.Value
+	peer    *peer
+	applyCh reflect.Value
+	// serverCh leads to the student's server in a key-value lab, which then does the service's work.
+	serverCh reflect.Value
 	settings *serviceSettings
 	// wake tells the service of new settings, or of a wish for a snapshot.
 	wake          chan struct{}
@@ -98,6 +100,10 @@ func (s *service) run() {
 
 func (s *service) take(message reflect.Value) {
 	fields := &s.peer.cluster.applyFields
+	if hasStore() {
+		s.passOn(message)
+		return
+	}
 	if fields.snapshotValid.Value(message) == true {
 		s.install(message)
 		return

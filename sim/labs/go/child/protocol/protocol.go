@@ -34,6 +34,11 @@ type Question struct {
 
 	To, Member uint64
 	Voters     []uint64
+
+	Snapshots      bool
+	Client         int64
+	Op, Key, Value string
+	Version        uint64
 }
 
 type Answer struct {
@@ -53,6 +58,7 @@ type Hello struct {
 	Calls     bool   `json:"calls"`
 	Snapshots bool   `json:"snapshots"`
 	Service   bool   `json:"service,omitempty"`
+	Store     string `json:"store,omitempty"`
 
 	Transfers   bool `json:"transfers,omitempty"`
 	Members     bool `json:"members,omitempty"`
@@ -61,6 +67,14 @@ type Hello struct {
 
 // An Event is a line of a recording.
 type Event map[string]any
+
+// WithSource adds the field `source`, as a recorder writes it.
+func (e Event) WithSource(source string) Event {
+	if _, places, ok := strings.Cut(source, ":"); ok {
+		e["source"] = json.RawMessage(places)
+	}
+	return e
+}
 
 // Add appends an event of a peer.
 func (a *Answer) Add(peer int, do string, event Event) {

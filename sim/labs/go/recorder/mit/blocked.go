@@ -3,6 +3,7 @@
 package raft
 
 import (
+	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -22,6 +23,7 @@ var (
 
 // A recThread is a goroutine of the student that waits.
 type recThread struct {
+	id                  int
 	frames              []recFrame
 	sends, waitsForLock bool
 }
@@ -33,6 +35,7 @@ func recThreads() (threads []recThread) {
 			continue
 		}
 		thread := recThread{sends: strings.Contains(strings.Split(trace, "\n")[0], "chan send"), waitsForLock: recLockFrame.MatchString(trace)}
+		fmt.Sscanf(trace, "goroutine %d", &thread.id)
 		for _, match := range recTraceFrame.FindAllStringSubmatch(trace, -1) {
 			line, _ := strconv.Atoi(match[3]) // only digits
 			if frame, ok := recStudentsFrame(match[1], match[2], line); ok {
@@ -61,12 +64,41 @@ func (t recThread) holds(took []recFrame) bool {
 	return false
 }
 
+func recBlockedEvent(how string, frames []recFrame) string {
+	return `"blocked","how":"` + how + `"` + recSourceOf(frames)
+}
+
+// recServiceWaits returns the event for a service that has stopped reading applyCh. Of its threads
+// that wait to send, the oldest is most likely the one that reads.
+func recServiceWaits() string {
+	var oldest recThread
+	for _, thread := range recThreads() {
+		isServer := thread.frames[0].isInService && !strings.HasSuffix(thread.frames[0].file, "client.go")
+		if thread.sends && isServer && (oldest.frames == nil || thread.id < oldest.id) {
+			oldest = thread
+		}
+	}
+	return recBlockedEvent("service_waits", oldest.frames)
+}
+
+// recBlockedService returns the event for a lock of the service, unless its holder waits for Raft.
+func recBlockedService(took []recFrame, threads []recThread) []string {
+	for _, thread := range threads {
+		if thread.holds(took) && !thread.frames[0].isInService {
+			return nil
+		} else if thread.holds(took) {
+			return []string{recBlockedEvent("service_waits", thread.frames)}
+		}
+	}
+	return []string{recBlockedEvent("service_waits", took)}
+}
+
 // recBlocked returns the events for a lock that was taken at these callers and is still held.
 func recBlocked(takenBy recCallers) []string {
-	event := func(how string, frames []recFrame) string {
-		return `"blocked","how":"` + how + `"` + recSourceOf(frames)
+	event, took, threads := recBlockedEvent, takenBy.frames(), recThreads()
+	if len(took) > 0 && took[0].isInService {
+		return recBlockedService(took, threads)
 	}
-	took, threads := takenBy.frames(), recThreads()
 	events, seen := []string{event("took_lock", took)}, map[recFrame]bool{}
 	for _, thread := range threads {
 		if len(seen) == 0 && thread.holds(took) {

@@ -27,7 +27,13 @@ var (
 	// The student's files call these.
 	Mark, Applying = recMark, recApplying
 
-	Here, Blocked = recHere, recBlocked
+	Here, Blocked, ServiceWaits = recHere, recBlocked, recServiceWaits
+
+	AnswerOf, ReplyText, IsRefusal = recAnswerOf, recReplyText, recIsRefusal
+
+	// OnMake runs at the start of Make in a key-value lab, and its result at the end. It gets
+	// pointers to Make's channel and to Make's result.
+	OnMake func(me int64, applyChannel, made interface{}) func()
 )
 
 // LongLock is the time after which a lock that is still held counts as stuck.
@@ -111,6 +117,9 @@ func (r Reader) SnapshotIndex() int64 { return r.peer.snapshot }
 
 // Compacted tells the reader that the service has called Snapshot with this index.
 func (r Reader) Compacted(index int64) { r.peer.hasCompacted, r.peer.lastApplied = true, index }
+
+// Applied returns the events of a message that the student's own service gets.
+func (r Reader) Applied(message reflect.Value) []string { return r.peer.applied(message) }
 
 func (r Reader) Request(method string, args reflect.Value) string {
 	return r.peer.request(method, args)

@@ -13,7 +13,8 @@ var recPeersByApplyChannel sync.Map
 
 func init() { recOnHandlerEnd = recPanics }
 
-// recMake runs at the start of Make, and its result at the end. `made` points to Make's result.
+// recMake runs at the start of Make, and its result at the end. It gets pointers to Make's channel
+// and to Make's result.
 func recMake(ends interface{}, me int64, applyChannel, made interface{}) func() {
 	p := recNewPeer(reflect.ValueOf(ends), me)
 	if p == nil {
@@ -22,9 +23,14 @@ func recMake(ends interface{}, me int64, applyChannel, made interface{}) func() 
 	if p.cluster.isDaemon {
 		go recExitWithTester(os.Getppid())
 	}
-	recPeersByApplyChannel.Store(reflect.ValueOf(applyChannel).Pointer(), p)
+	channel := reflect.ValueOf(applyChannel).Elem()
+	if recService != "" {
+		// The student's server reads the channel in a way of its own, so no hook fits there.
+		p.tapApplyChannel(channel)
+	}
+	recPeersByApplyChannel.Store(channel.Pointer(), p)
 	if lines, ok := p.lines.(*recMarkedLines); ok {
-		lines.applyChannel = reflect.ValueOf(applyChannel).Pointer()
+		lines.applyChannel = channel.Pointer()
 		go lines.watchLock()
 	}
 	return func() {
@@ -57,7 +63,7 @@ func (p *recPeer) attachTo(lock *recMutex) {
 func recApplied(applyChannel, message interface{}) {
 	if found, ok := recPeersByApplyChannel.Load(reflect.ValueOf(applyChannel).Pointer()); ok {
 		p := found.(*recPeer)
-		p.ifAlive(func() { p.applied(reflect.ValueOf(message)) })
+		p.ifAlive(func() { p.write(recNow(), p.applied(reflect.ValueOf(message))...) })
 	}
 }
 

@@ -87,7 +87,7 @@ func (m *recMutex) attach() {
 	raft := reflect.ValueOf(rf)
 	if m.peer = recNewPeer(recRaft.peers.in(raft), recRaft.me.number(raft)); m.peer != nil {
 		m.peer.watch(rf)
-		m.peer.tapApplyChannel()
+		m.peer.tapApplyChannel(recRaft.applyChannel.in(raft))
 		m.peer.look()
 	}
 }
@@ -366,14 +366,51 @@ func recCommand(command interface{}) []byte {
 	if command == nil {
 		return recJSON("")
 	}
-	if pointer := reflect.ValueOf(command); pointer.Kind() == reflect.Ptr && !pointer.IsNil() {
-		command = pointer.Elem() // the address differs from peer to peer
+	value := reflect.ValueOf(command)
+	if value.Kind() == reflect.Ptr && !value.IsNil() {
+		value = value.Elem() // the address differs from peer to peer
 	}
-	text := fmt.Sprint(command)
+	if value.Kind() == reflect.Struct {
+		var words []string
+		sum := crc32.NewIEEE()
+		recDescribe(value, 0, sum, &words)
+		return recJSON(strings.Join(append(words, fmt.Sprintf("#%04x", sum.Sum32()>>16)), " "))
+	}
+	text := fmt.Sprint(value)
 	if len(text) > 32 {
 		text = fmt.Sprintf("%.20s… %08x", text, crc32.ChecksumIEEE([]byte(text)))
 	}
 	return recJSON(text)
+}
+
+// recDescribe writes what gob would send of a command, because only that is the same on all peers.
+// It collects the first short texts as words: those of a service are its operation, key and value.
+func recDescribe(v reflect.Value, depth int, all io.Writer, words *[]string) {
+	const depthMax, wordsMax, wordBytesMax = 8, 5, 24
+	switch kind := v.Kind(); {
+	case depth > depthMax || !v.IsValid() || v.IsZero() || kind == reflect.Chan || kind == reflect.Func || kind == reflect.Map:
+	case kind == reflect.Interface || kind == reflect.Ptr:
+		// Since 2025 only the type of the request names the operation.
+		if name := recPointee(v.Elem().Type()).Name(); kind == reflect.Interface && strings.HasSuffix(name, "Args") {
+			*words = append(*words, strings.TrimSuffix(name, "Args"))
+		}
+		recDescribe(v.Elem(), depth+1, all, words)
+	case kind == reflect.Struct:
+		for i := 0; i < v.NumField(); i++ {
+			if v.Type().Field(i).PkgPath == "" {
+				recDescribe(v.Field(i), depth+1, all, words)
+			}
+		}
+	case kind == reflect.Slice || kind == reflect.Array:
+		for i := 0; i < v.Len(); i++ {
+			recDescribe(v.Index(i), depth+1, all, words)
+		}
+	default:
+		fmt.Fprint(all, v, ",")
+		if kind == reflect.String && v.Len() <= wordBytesMax && len(*words) < wordsMax {
+			*words = append(*words, v.String())
+		}
+	}
 }
 
 // Fields
@@ -784,6 +821,10 @@ func (p *recPeer) learnFromNewPeer(vote int64) {
 	if recGivenNames["snapshot.index"] == "" && recLayout.Offsets == nil {
 		recLayout.Offsets = p.possibleOffsets()
 	}
+	recLayout.BeginsBelowOne = map[string]bool{}
+	for _, field := range append(p.possibleOffsets(), recRaft.snapshotIndex, recRaft.logOffset) {
+		recLayout.BeginsBelowOne[fmt.Sprint(field)] = field.index(p.raft) < 1
+	}
 	p.cluster.saveLayout()
 }
 
@@ -798,7 +839,7 @@ func (p *recPeer) absoluteCommit(commit int64) int64 {
 		p.cluster.loadLayout()
 	}
 	if p.snapshot > 0 && recLayout.CommitIsRelative == nil {
-		isRelative := commit == p.state.commit-p.snapshot
+		isRelative := commit == p.state.commit-p.snapshot || commit < p.state.commit && commit < p.snapshot
 		recLayout.CommitIsRelative = &isRelative
 		p.cluster.saveLayout()
 	}
@@ -882,10 +923,11 @@ var recLayout struct {
 	EmptyEnd                 int64 // the number that may end the log, when the log is empty
 	EndIsLimit, EndIsNoLimit bool  // both false until the log of a follower has grown
 
-	OffsetIsFirst bool       // the log's offset is the index after the snapshot, not its last one
-	Offsets       []recField // the fields that may be the log's offset, if no name tells it
-	FoundOffset   recField
-	LogIsUnknown  bool // for all peers: another may get its first snapshot in a way that hides it
+	OffsetIsFirst  bool            // the log's offset is the index after the snapshot, not its last one
+	Offsets        []recField      // the fields that may be the log's offset, if no name tells it
+	BeginsBelowOne map[string]bool // for each of these fields: true if 1 is a snapshot, and not its first value
+	FoundOffset    recField
+	LogIsUnknown   bool // for all peers: another may get its first snapshot in a way that hides it
 }
 
 // A restarted daemon cannot learn the layout again, so it reads this file.
@@ -993,16 +1035,17 @@ func (p *recPeer) locate(log reflect.Value, fields *recFields) (first, snapshot 
 	if offset != nil {
 		snapshot = offset.index(p.raft)
 	}
+	isCut := snapshot > 1 || snapshot == 1 && recLayout.BeginsBelowOne[fmt.Sprint(offset)]
 	switch {
-	case hasIndexes && first > 1 && (recRaft.snapshotIndex == nil || snapshot < first-1):
+	case hasIndexes && (first > 1 || first == 1 && recLayout.HasPlaceholder && !isCut) && (recRaft.snapshotIndex == nil || snapshot < first-1):
 		return first, first, true // log[0] keeps the snapshot's index and term
-	case snapshot > 1 && hasIndexes && first > 0:
+	case isCut && hasIndexes && first > 0:
 		// An empty log has no indexes, so the shift must be known by then.
 		if p.shift(snapshot, log.Len()) == 0 && recLayout.OffsetIsFirst {
 			snapshot--
 		}
 		return first, snapshot, true
-	case snapshot > 1:
+	case isCut:
 		shift := p.shift(snapshot, log.Len())
 		if shift == 0 && recLayout.OffsetIsFirst {
 			return snapshot, snapshot - 1, true
@@ -1409,40 +1452,42 @@ func (p *recPeer) receiveReply(id int64, wrapped []byte, ok bool) (reply []byte)
 
 // Applied commands
 
-func (p *recPeer) tapApplyChannel() {
-	field := recRaft.applyChannel.in(p.raft)
+// tapApplyChannel puts a channel into the field, and passes its messages on to the one that was there.
+func (p *recPeer) tapApplyChannel(field reflect.Value) {
 	if !field.IsValid() || field.IsNil() {
 		return
 	}
 	tester, tap := recSwapChannel(field)
 	go func() {
 		for message, ok := tap.Recv(); ok; message, ok = tap.Recv() {
-			p.ifAlive(func() { p.applied(message) })
+			p.ifAlive(func() { p.write(recNow(), p.applied(message)...) })
 			tester.Send(message)
 		}
 		tester.Close()
 	}()
 }
 
-// applied records an ApplyMsg.
-func (p *recPeer) applied(message reflect.Value) {
+// applied returns the events of an ApplyMsg.
+func (p *recPeer) applied(message reflect.Value) (events []string) {
 	field := message.FieldByName
 	isSet := func(name string) bool { return field(name).Kind() == reflect.Bool && field(name).Bool() }
-	snapshot := func(index int64) {
-		p.write(recNow(), `"apply","snapshot":true`+recKnown("index", index)+p.lines.ofApply(true, index))
+	snapshot := func(index int64) string {
+		return `"apply","snapshot":true` + recKnown("index", index) + p.lines.ofApply(true, index)
 	}
 	index, isCommand := field("CommandIndex"), isSet("CommandValid")
 	if !index.IsValid() { // until 2017
 		index, isCommand = field("Index"), !isSet("UseSnapshot")
 	}
-	switch {
-	case isSet("SnapshotValid") && field("SnapshotIndex").Kind() == reflect.Int:
-		if _, mayRefuse := reflect.PtrTo(recRaftType).MethodByName("CondInstallSnapshot"); mayRefuse {
-			p.offered[field("SnapshotIndex").Int()] = true
-		} else {
-			snapshot(field("SnapshotIndex").Int())
+	_, mayRefuse := p.raftType().MethodByName("CondInstallSnapshot")
+	_, hasCourseSnapshots := p.raftType().MethodByName("Snapshot")
+	switch at := field("SnapshotIndex"); {
+	case isSet("SnapshotValid") && at.Kind() == reflect.Int && mayRefuse:
+		p.offered[at.Int()] = true
+	case isSet("SnapshotValid") && at.Kind() == reflect.Int:
+		if at.Int() > 0 {
+			events = append(events, snapshot(at.Int()))
 		}
-	case isCommand && index.Kind() == reflect.Int:
+	case isCommand && index.Kind() == reflect.Int && index.Int() > 0:
 		// The service has taken the newest offer that lies between the last command and this one.
 		taken := int64(0)
 		for offer := range p.offered {
@@ -1450,11 +1495,24 @@ func (p *recPeer) applied(message reflect.Value) {
 				taken = offer
 			}
 		}
+		// Until 2020 each student had an own way to hand over a snapshot, which only the gap shows.
+		if isOwnWay := !hasCourseSnapshots || !at.IsValid(); isOwnWay && p.lastApplied+1 < index.Int() && p.hasSnapshot() {
+			taken = index.Int() - 1
+		}
 		if taken > 0 {
-			snapshot(taken)
+			events = append(events, snapshot(taken))
 		}
 		p.lastApplied = index.Int()
 		event := fmt.Sprintf(`"apply","index":%d,"command":%s`, index.Int(), recCommand(field("Command").Interface()))
-		p.write(recNow(), event+p.lines.ofApply(false, index.Int()))
+		events = append(events, event+p.lines.ofApply(false, index.Int()))
 	}
+	return events
+}
+
+// raftType returns the type of a pointer to the student's Raft, also while Make still runs.
+func (p *recPeer) raftType() reflect.Type {
+	if p.raft.IsValid() {
+		return p.raft.Type()
+	}
+	return reflect.PtrTo(recRaftType)
 }

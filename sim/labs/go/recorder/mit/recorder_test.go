@@ -200,3 +200,48 @@ func TestANumberEndsTheLogOnlyIfItFollowsTheLog(t *testing.T) {
 		}
 	}
 }
+
+func TestACommitIndexThatFallsBelowTheFirstSnapshotCountsFromIt(t *testing.T) {
+	raft := &struct {
+		currentTerm, commitIndex, lastIncludedIndex int
+		log                                         []entry
+	}{}
+	p := readerOf(raft)
+	raft.commitIndex, raft.log = 2, []entry{{1, "a"}, {1, "b"}, {1, nil}}
+	p.changes()
+	raft.commitIndex, raft.lastIncludedIndex, raft.log = 0, 3, nil
+	expect(t, p, `"commit":3`)
+}
+
+func TestACommandHasTheSameTextOnAllPeers(t *testing.T) {
+	type PutArgs struct{ Key, Value string }
+	type op struct {
+		Id   int
+		Req  interface{}
+		Done chan bool
+		own  *int
+	}
+	text := func(command interface{}) string { return string(recCommand(command)) }
+	atLeader := text(&op{7, &PutArgs{"k", "a"}, make(chan bool), new(int)})
+	if atFollower := text(op{Id: 7, Req: PutArgs{"k", "a"}}); atLeader != atFollower || !strings.HasPrefix(atLeader, `"Put k a #`) {
+		t.Errorf("got %s and %s", atLeader, atFollower)
+	}
+	if atLeader == text(op{Id: 8, Req: PutArgs{"k", "a"}}) {
+		t.Error("two commands have one text")
+	}
+}
+
+func TestASnapshotMayEndAtTheFirstEntry(t *testing.T) {
+	raft := &struct {
+		currentTerm, lastIncludedIndex int
+		log                            []entry
+	}{log: []entry{{}}}
+	p := readerOf(raft)
+	raft.log = append(raft.log, entry{1, "a"}, entry{1, "b"})
+	p.changes()
+	raft.lastIncludedIndex, raft.log = 1, []entry{{Term: 1}, {1, "b"}}
+	Reader{p}.Compacted(1)
+	if got := p.changes(); len(got) != 1 || got[0] != `"snapshot","index":1,"term":1` {
+		t.Errorf("got %s, want only a snapshot up to 1", got)
+	}
+}

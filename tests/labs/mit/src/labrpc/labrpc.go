@@ -5,6 +5,7 @@ package labrpc
 import (
 	"bytes"
 	"reflect"
+	"strings"
 	"sync"
 	"time"
 
@@ -132,15 +133,16 @@ func (rn *Network) processReq(req reqMsg) {
 	req.replyCh <- answer
 }
 
-// A Server has one service.
-type Server struct{ service *Service }
+// A Server has services by their names.
+type Server struct{ services map[string]*Service }
 
-func MakeServer() *Server { return &Server{} }
+func MakeServer() *Server { return &Server{map[string]*Service{}} }
 
-func (rs *Server) AddService(svc *Service) { rs.service = svc }
+func (rs *Server) AddService(svc *Service) { rs.services[svc.name] = svc }
 
 func (rs *Server) dispatch(req reqMsg) replyMsg {
-	return rs.service.dispatch(req.svcMeth[len(rs.service.name)+1:], req)
+	name, method, _ := strings.Cut(req.svcMeth, ".")
+	return rs.services[name].dispatch(method, req)
 }
 
 // A Service offers the methods of an object.

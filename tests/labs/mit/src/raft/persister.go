@@ -42,3 +42,5 @@ func (ps *Persister) read() (state, snapshot []byte) {
 	defer ps.mu.Unlock()
 	return slices.Clone(ps.raftstate), slices.Clone(ps.snapshot)
 }
+
+func (ps *Persister) RaftStateSize() int { return len(ps.ReadRaftState()) }
