@@ -32,7 +32,9 @@ pub(super) fn prepare(
     }
     if marks == Marks::With {
         marks::mark_assignments_in(overlay, &files)?;
-        add_mark_function(overlay, service)?;
+        for package in service.packages(&lab) {
+            import_from_recorder(overlay, &package, "Mark")?;
+        }
     }
     sources::prepare_files(overlay, &files)?;
     run_in_lives(overlay, &files)?;
@@ -46,30 +48,25 @@ pub(super) fn prepare(
     Ok(Prepared { snapshots, notes, ..raft })
 }
 
-/// Makes `Clnt.Call` call a new field, which `clerk.go` sets.
+/// Makes `Clnt.Call` call the function that `clerk.go` has left for its `Clnt`.
 fn redirect_clerk_calls(overlay: &mut Overlay) -> Result<()> {
     let tester = overlay.lab().sibling("tester1");
-    let files = overlay.lab().go_files(&tester);
-    let field = "${0} RaftSimCall func(string, string, interface{}, interface{}) bool;";
     let call = r"func \((\w+) \*Clnt\) Call\((\w+)[^,]*,\s*(\w+) string,\s*(\w+)[^,]*,\s*(\w+) [^)]*\) bool \{";
-    let redirected = "${0} return ${1}.RaftSimCall(${2}, ${3}, ${4}, ${5});";
-    if overlay.replace(&files, r"type Clnt struct \{", field)? == 0
-        || overlay.replace(&files, call, redirected)? == 0
-    {
+    let redirected = "${0} return recCallOf(${1})(${2}, ${3}, ${4}, ${5});";
+    if overlay.replace(&overlay.lab().go_files(&tester), call, redirected)? == 0 {
         let folder = overlay.lab().root.join(tester);
         return Err(Error::Missing { what: "`Clnt.Call`".to_owned(), folder });
     }
-    Ok(())
+    import_from_recorder(overlay, &tester, "CallOf")
 }
 
-fn add_mark_function(overlay: &mut Overlay, service: &Service) -> Result<()> {
-    for package in service.packages(overlay.lab()) {
-        let text = format!(
-            "{}\nimport raftsimRecorder \"{}\"\nvar recMark = raftsimRecorder.Mark\n",
-            go_text::package_clause(overlay, &package)?,
-            sources::import_path(overlay, "recorder"),
-        );
-        overlay.put(&format!("{package}/raft_sim_exports.go"), text);
-    }
+/// Gives `package` a function of the recorder, with `rec` before its name.
+fn import_from_recorder(overlay: &mut Overlay, package: &str, name: &str) -> Result<()> {
+    let text = format!(
+        "{}\nimport raftsimRecorder \"{}\"\nvar rec{name} = raftsimRecorder.{name}\n",
+        go_text::package_clause(overlay, package)?,
+        sources::import_path(overlay, "recorder"),
+    );
+    overlay.put(&format!("{package}/raft_sim_exports.go"), text);
     Ok(())
 }

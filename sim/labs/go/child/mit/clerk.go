@@ -78,14 +78,13 @@ func (k *clerk) make() reflect.Value {
 	for to := range count {
 		names = append(names, fmt.Sprint("server-0-", to))
 	}
-	// The overlay adds this field to the tester's Clnt, and makes each Call use it.
 	client := reflect.New(first.Elem())
-	client.Elem().FieldByName("RaftSimCall").Set(reflect.ValueOf(func(server, method string, args, reply any) bool {
+	recorder.ClerkCalls.Store(client.Interface(), func(server, method string, args, reply any) bool {
 		if !slices.Contains(names, server) {
 			panic(fmt.Sprintf("a clerk calls the server %q, which is none of %v", server, names))
 		}
 		return clerkLink{k, slices.Index(names, server)}.Call(method, args, reply)
-	}))
+	})
 	return makeClerk.Call([]reflect.Value{client, reflect.ValueOf(names)})[0]
 }
 

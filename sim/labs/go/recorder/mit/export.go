@@ -8,6 +8,7 @@ import (
 	"bytes"
 	"reflect"
 	"strings"
+	"sync"
 )
 
 // Raft takes the place of the student's type, without which recorder.go does not compile.
@@ -35,6 +36,17 @@ var (
 	// pointers to Make's channel and to Make's result.
 	OnMake func(me int64, applyChannel, made interface{}) func()
 )
+
+// A ClerkCall takes the place of Call of the tester's Clnt, in the labs since 2025.
+type ClerkCall = func(server, method string, args, reply interface{}) bool
+
+// ClerkCalls has the ClerkCall of each Clnt.
+var ClerkCalls sync.Map
+
+func CallOf(client interface{}) ClerkCall {
+	call, _ := ClerkCalls.Load(client)
+	return call.(ClerkCall)
+}
 
 // LongLock is the time after which a lock that is still held counts as stuck.
 const LongLock = recLongLock
