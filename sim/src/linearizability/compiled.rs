@@ -10,6 +10,10 @@ use super::replay::within;
 use super::texts::Texts;
 use crate::sorting;
 
+/// The maximum number of conditions and effects on single keys. A scan has one for each key in its
+/// range.
+const EFFECTS_MAX: u64 = 4_000_000;
+
 /// An operation of the history, translated into numbers. If it was answered, it must take effect in
 /// the order. If it was not answered, the order may leave it out.
 #[derive(Clone, Debug)]
@@ -64,32 +68,31 @@ pub(super) struct Compiled<'a> {
 }
 
 impl<'a> Compiled<'a> {
-    /// Returns none if the history has more than `effects_max` effects on keys.
-    pub(super) fn new(history: &'a History, effects_max: u64) -> Option<Self> {
-        let mut compiled = Self { effects_left: effects_max, ..Compiled::default() };
-        compiled.find_keys(history);
+    /// Translates the operations for which `is_included` is true. Returns none if they have more
+    /// than [`EFFECTS_MAX`] effects on keys.
+    pub(super) fn new(history: &'a History, is_included: &[bool]) -> Option<Self> {
+        let mut compiled = Self { effects_left: EFFECTS_MAX, ..Compiled::default() };
+        let included = history.operations().iter().enumerate().filter(|(at, operation)| {
+            is_included.get(*at) == Some(&true) && operation.outcome != Outcome::Refused
+        });
+        compiled.find_keys(included.clone().map(|(_, operation)| operation));
         let moments = moments(history);
-        for ((at, operation), (invoked, returned)) in
-            history.operations().iter().enumerate().zip(moments)
-        {
-            if operation.outcome != Outcome::Refused {
-                compiled.task(operation, at, invoked, returned)?;
-            }
+        for (at, operation) in included {
+            let (invoked, returned) = *moments.get(at)?;
+            compiled.task(operation, at, invoked, returned)?;
         }
         sorting::sort_by_key(&mut compiled.tasks, |task| task.invoked);
         Some(compiled)
     }
 
-    fn find_keys(&mut self, history: &'a History) {
+    fn find_keys(&mut self, operations: impl Iterator<Item = &'a Operation>) {
         let mut keys: BTreeMap<&str, bool> = BTreeMap::new();
-        for operation in history.operations() {
-            if operation.outcome != Outcome::Refused {
-                each_key(&operation.call, &mut |key, written| {
-                    *keys.entry(key).or_default() |= written;
-                });
-                if let Some(answer) = operation.answer() {
-                    each_key_read(answer, &mut |key| *keys.entry(key).or_default() |= false);
-                }
+        for operation in operations {
+            each_key(&operation.call, &mut |key, written| {
+                *keys.entry(key).or_default() |= written;
+            });
+            if let Some(answer) = operation.answer() {
+                each_key_read(answer, &mut |key| *keys.entry(key).or_default() |= false);
             }
         }
         self.exists = keys.values().copied().collect();

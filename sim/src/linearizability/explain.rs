@@ -56,7 +56,7 @@ impl fmt::Display for Explanation {
 }
 
 /// The maximum number of states that all searches for one explanation may examine together.
-const STATES_MAX: u64 = 10_000_000;
+pub(super) const STATES_MAX: u64 = 10_000_000;
 /// The number of states that one attempt to make the explanation smaller may examine. Each
 /// operation adds 20 states to this limit.
 const ATTEMPT_MAX: u64 = 100_000;
@@ -117,11 +117,86 @@ pub(super) fn explain<'a>(
     core.tell(history, compiled)
 }
 
+/// Returns true if one attempt of the search proves that `part` has no valid order.
+fn is_refuted(part: &KeyGroup, operations: usize, budget: &mut Budget) -> bool {
+    let mut attempt = Budget { left: budget.left.min(ATTEMPT_MAX + 20 * operations as u64) };
+    let before = attempt.left;
+    let ending = search(part, &mut attempt);
+    budget.left -= before - attempt.left;
+    matches!(ending, Ending::Refuted { .. })
+}
+
+/// Returns true if one attempt of the search proves that a history of one key has no valid order.
+pub(super) fn is_refuted_by_search(history: &History, budget: &mut Budget) -> bool {
+    let operations = history.operations().len();
+    Compiled::new(history, &vec![true; operations]).is_some_and(|compiled| {
+        let part = KeyGroup::new(&compiled.tasks, &[0], NEVER, NEVER, &compiled.texts);
+        is_refuted(&part, operations, budget)
+    })
+}
+
+/// Drops answers from `operations` as long as these stay wrong: first many at once, then one by
+/// one. `loosened` returns an operation without its answer, or none if it then does not matter.
+/// `is_wrong` returns none when its budget is used up.
+pub(super) fn drop_answers<T: Clone>(
+    operations: &mut Vec<T>,
+    may_drop: impl Fn(&T) -> bool,
+    loosened: impl Fn(&T) -> Option<T>,
+    mut is_wrong: impl FnMut(&[T]) -> Option<bool>,
+) {
+    let mut fewer = Vec::with_capacity(operations.len());
+    let mut size = operations.len().div_ceil(2);
+    while size > 0 {
+        let mut from = 0;
+        while from < operations.len() {
+            let (before, rest) = operations.split_at(from);
+            let (chosen, after) = rest.split_at(size.min(rest.len()));
+            from += chosen.len();
+            if !chosen.iter().any(&may_drop) {
+                continue;
+            }
+            fewer.clear();
+            fewer.extend_from_slice(before);
+            for one in chosen {
+                fewer.extend(if may_drop(one) { loosened(one) } else { Some(one.clone()) });
+            }
+            let next = fewer.len();
+            fewer.extend_from_slice(after);
+            let Some(is_still_wrong) = is_wrong(&fewer) else { return };
+            if is_still_wrong {
+                std::mem::swap(operations, &mut fewer);
+                from = next;
+            }
+        }
+        size = if size == 1 { 0 } else { size.div_ceil(2) };
+    }
+}
+
+/// Puts a contradiction into words. `core` has the positions of its operations in the order of
+/// their answers, and ends with the operation that has no place.
+pub(super) fn tell(history: &History, keys: Vec<String>, core: &[usize]) -> Explanation {
+    let mut operations: Vec<Operation> = core.iter().map(|at| operation_at(history, *at)).collect();
+    let core = operations.iter().map(|operation| operation.id).collect();
+    let failing = operations.pop().unwrap_or_else(|| operation_at(history, usize::MAX));
+    let last = operations.pop();
+    let others = operations.iter().rev().map(|operation| operation.id).collect();
+    let before = match last {
+        Some(operation) if operation.returned().is_some_and(|at| at < failing.invoked) => {
+            Reason::Returned { operation, others }
+        }
+        Some(operation) => Reason::SawOtherwise { operation, others },
+        None => Reason::NobodySent { keys: keys.iter().map(|key| text(key)).collect() },
+    };
+    Explanation::new(keys, core, [before, Reason::HasNoPlace { operation: failing }])
+}
+
+/// For each operation, the effects that it would have if its answer were unknown.
+type LooseEffects = BTreeMap<usize, Vec<(Key, KeyEffect)>>;
+
 /// A part of a history that has no valid order. The `drop_…` methods make it smaller.
 struct Core<'a> {
     tasks: Vec<Task>,
-    /// For each operation, the effects that it would have if its answer were unknown.
-    loose: BTreeMap<usize, Vec<(Key, KeyEffect)>>,
+    loose: LooseEffects,
     keys: Vec<Key>,
     moment: u32,
     operation: usize,
@@ -136,13 +211,8 @@ impl Core<'_> {
         if self.budget.spend(1 + tasks.len()).is_none() {
             return false;
         }
-        let mut attempt =
-            Budget { left: self.budget.left.min(ATTEMPT_MAX + 20 * tasks.len() as u64) };
-        let before = attempt.left;
         let part = KeyGroup::new(tasks, keys, self.moment, NEVER, self.texts);
-        let ending = search(&part, &mut attempt);
-        self.budget.left -= before - attempt.left;
-        matches!(ending, Ending::Refuted { .. })
+        is_refuted(&part, tasks.len(), &mut self.budget)
     }
 
     /// Finds the first moment at which the answers so far have no valid order, and drops all later
@@ -160,7 +230,7 @@ impl Core<'_> {
             let past = all.iter().filter(|task| task.invoked <= moment);
             let past = past.filter_map(|task| match task.returned {
                 returned if returned <= moment => Some(task.clone()),
-                _ => self.loosened(task),
+                _ => loosened(&self.loose, task),
             });
             let past: Vec<Task> = past.collect();
             if let Some(keys) = self.wrong_keys(&past) {
@@ -181,14 +251,6 @@ impl Core<'_> {
             None if keys.len() > 1 && self.is_wrong(tasks, &keys) => Some(keys),
             None => None,
         }
-    }
-
-    /// Returns `task` with its answer treated as unknown. Returns none if the task only reads,
-    /// because a read without an answer does not matter.
-    fn loosened(&self, task: &Task) -> Option<Task> {
-        let effects = self.loose.get(&task.operation)?;
-        let writes = effects.iter().any(|(_, effect)| !effect.keeps());
-        writes.then(|| Task { returned: NEVER, effects: effects.clone(), ..*task })
     }
 
     fn drop_keys(&mut self) {
@@ -212,68 +274,32 @@ impl Core<'_> {
     }
 
     fn drop_answers(&mut self) {
-        let mut size = self.tasks.len().div_ceil(2);
-        while size > 0 {
-            let mut from = 0;
-            while from < self.tasks.len() {
-                let until = (from + size).min(self.tasks.len());
-                let fewer = self.without_answers(from, until);
-                let withdrawn = self.answers().count() - answers(&fewer).count();
-                if withdrawn > 0 && self.is_wrong(&fewer, &self.keys.clone()) {
-                    from += fewer.len().saturating_sub(self.tasks.len() - (until - from));
-                    self.tasks = fewer;
-                } else {
-                    from = until;
-                }
-            }
-            size = if size == 1 { 0 } else { size.div_ceil(2) };
-        }
-    }
-
-    fn answers(&self) -> impl Iterator<Item = &Task> {
-        answers(&self.tasks)
-    }
-
-    /// The tasks, with the answers in `from..until` treated as unknown. Reads without an answer are
-    /// dropped.
-    fn without_answers(&self, from: usize, until: usize) -> Vec<Task> {
-        let mut fewer = Vec::with_capacity(self.tasks.len());
-        for (at, task) in self.tasks.iter().enumerate() {
-            if at < from || at >= until || task.operation == self.operation {
-                fewer.push(task.clone());
-            } else {
-                fewer.extend(self.loosened(task));
-            }
-        }
-        fewer
+        let (mut tasks, loose) = (std::mem::take(&mut self.tasks), std::mem::take(&mut self.loose));
+        let (keys, failing) = (self.keys.clone(), self.operation);
+        drop_answers(
+            &mut tasks,
+            |task| task.returned != NEVER && task.operation != failing,
+            |task| loosened(&loose, task),
+            |fewer| (self.budget.left > 0).then(|| self.is_wrong(fewer, &keys)),
+        );
+        (self.tasks, self.loose) = (tasks, loose);
     }
 
     fn tell(&self, history: &History, compiled: &Compiled<'_>) -> Explanation {
-        let operation = |at: usize| history.operations().get(at);
-        let mut others: Vec<&Task> =
-            self.answers().filter(|task| task.operation != self.operation).collect();
+        let is_other = |task: &&Task| task.returned != NEVER && task.operation != self.operation;
+        let mut others: Vec<&Task> = self.tasks.iter().filter(is_other).collect();
         sorting::sort_by_key(&mut others, |task| task.returned);
         let mut core: Vec<usize> = others.iter().map(|task| task.operation).collect();
         core.push(self.operation);
         let keys = self.keys.iter().filter_map(|key| compiled.keys.get(*key as usize));
-        let keys: Vec<String> = keys.map(|key| (*key).to_owned()).collect();
-        let sent = self.tasks.iter().find(|task| task.operation == self.operation);
-        let sent = sent.map_or(0, |task| task.invoked);
-        let last = others.pop().and_then(|task| Some((task.returned, operation(task.operation)?)));
-        let earlier = others.iter().rev().filter_map(|task| operation(task.operation));
-        let others = earlier.map(|operation| operation.id).collect();
-        let last = last.map(|(returned, other)| (returned < sent, other.clone()));
-        let before = match last {
-            Some((true, operation)) => Reason::Returned { operation, others },
-            Some((false, operation)) => Reason::SawOtherwise { operation, others },
-            None => Reason::NobodySent { keys: keys.iter().map(|key| text(key)).collect() },
-        };
-        let now = Reason::HasNoPlace { operation: operation_at(history, self.operation) };
-        let core = core.into_iter().filter_map(operation).map(|operation| operation.id).collect();
-        Explanation::new(keys, core, [before, now])
+        tell(history, keys.map(|key| (*key).to_owned()).collect(), &core)
     }
 }
 
-fn answers(tasks: &[Task]) -> impl Iterator<Item = &Task> {
-    tasks.iter().filter(|task| task.returned != NEVER)
+/// Returns `task` with its answer treated as unknown. Returns none if the task only reads, because
+/// a read without an answer does not matter.
+fn loosened(loose: &LooseEffects, task: &Task) -> Option<Task> {
+    let effects = loose.get(&task.operation)?;
+    let writes = effects.iter().any(|(_, effect)| !effect.keeps());
+    writes.then(|| Task { returned: NEVER, effects: effects.clone(), ..*task })
 }

@@ -7,9 +7,10 @@
 //! sound and complete: for every history it finds such an order, or the reason why there is none.
 //! Only its limits on time and memory can stop it.
 //!
-//! The check is faster and finds more violations if each value is written only once. The check
-//! reaches its limits only if thousands of operations use few values, and many of these operations
-//! have no answer.
+//! The check is faster and finds more violations if each value is written only once. It then needs
+//! no search for a key that no scan, range deletion or batch concerns. The search for the other
+//! keys can reach its limits if a dozen writes overlap with their reads, or if thousands of
+//! operations use few values and many of them have no answer.
 //!
 //! With `--json`, `raft-sim check-history` prints a `verdict`: `linearizable`, `not_linearizable`,
 //! `undecided`, or `no_answers` if no operation was answered. With `not_linearizable` it prints the
@@ -20,9 +21,11 @@
 //! | `history.rs` | operations and answers |
 //! | `format.rs`, `entries.rs`, `read.rs` | histories in files, see `docs/histories.md` |
 //! | `replay.rs` | a sequential store, which verifies a given order of operations |
+//! | `unique_values/` | decides the keys whose values are written only once, without a search |
 //! | `texts.rs`, `key_effects.rs`, `compiled.rs`, `appends.rs`, `partition.rs` | translate a history into numbers, and split it into independent parts |
 //! | `possible_states.rs` | computes the possible states of one key, without a search |
 //! | `search.rs` | searches for the positions of operations on several keys |
+//! | `witness.rs` | merges the orders of independent keys |
 //! | `explain.rs`, `reason.rs` | the smallest part of a history that is wrong, and the facts that disagree |
 //!
 //! ```
@@ -58,6 +61,8 @@ mod reason;
 mod replay;
 mod search;
 mod texts;
+mod unique_values;
+mod witness;
 
 use crate::sorting;
 
@@ -76,14 +81,12 @@ use key_effects::{Key, NEVER};
 use partition::{Job, KeyGroup, components};
 use possible_states::Budget;
 use search::{Ending, search};
+use witness::Witness;
 
 /// The maximum number of states that [`check`] examines before it gives up. This many take about
 /// ten seconds and less than a gigabyte. There must be a limit, because the problem is NP-complete
 /// (Gibbons and Korach, 1997).
 pub const STATES_MAX: u64 = 20_000_000;
-/// The maximum number of conditions and effects on single keys. A scan has one for each key in its
-/// range.
-const EFFECTS_MAX: u64 = 4_000_000;
 
 /// One history in this many may be [`Verdict::Undecided`] without a warning.
 const HISTORIES_FOR_ONE_UNDECIDED: u64 = 200;
@@ -124,8 +127,24 @@ pub fn check(history: &History) -> Verdict {
 
 /// Checks a history, and gives up after `states_max` states.
 pub fn check_within(history: &History, states_max: u64) -> Verdict {
-    let budget = &mut Budget { left: states_max };
-    let Some(mut compiled) = Compiled::new(history, EFFECTS_MAX) else { return Verdict::Undecided };
+    // Each method has the whole budget, so that the first cannot take a verdict from the second.
+    let budget = Budget { left: states_max };
+    let mut witness = Witness::new(history);
+    match unique_values::decide(history, budget, &mut witness) {
+        Err(explanation) => Verdict::NotLinearizable(explanation),
+        Ok(is_left) if is_left.contains(&true) => search_rest(history, &is_left, budget, witness),
+        Ok(_) => Verdict::Linearizable { witness: witness.ids(history) },
+    }
+}
+
+/// Searches for an order of the operations for which `is_left` is true. `witness` has the others.
+fn search_rest(
+    history: &History,
+    is_left: &[bool],
+    mut budget: Budget,
+    mut witness: Witness,
+) -> Verdict {
+    let Some(mut compiled) = Compiled::new(history, is_left) else { return Verdict::Undecided };
     if let Some(impossible) = &compiled.impossible {
         return Verdict::NotLinearizable(Box::new(explain::impossible(history, impossible)));
     }
@@ -136,7 +155,7 @@ pub fn check_within(history: &History, states_max: u64) -> Verdict {
     order.extend(idle.map(|task| (task.returned, task.operation)));
     let mut undecided = false;
     for keys in components(&compiled) {
-        match decide(&compiled, &keys, budget) {
+        match decide(&compiled, &keys, &mut budget) {
             Ending::Found(part) => order.extend(part),
             Ending::Refuted { moment, operation, keys } => {
                 let end = (moment, operation);
@@ -150,8 +169,8 @@ pub fn check_within(history: &History, states_max: u64) -> Verdict {
         return Verdict::Undecided;
     }
     sorting::sort_by_key(&mut order, |(moment, _)| *moment);
-    let id = |at: usize| history.operations().get(at).map(|operation| operation.id);
-    Verdict::Linearizable { witness: order.into_iter().filter_map(|(_, at)| id(at)).collect() }
+    witness.add_in_order(history, order.into_iter().map(|(_, operation)| operation));
+    Verdict::Linearizable { witness: witness.ids(history) }
 }
 
 /// Searches for an order of the operations on `keys`. If there is none, the result names the keys

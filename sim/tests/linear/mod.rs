@@ -8,4 +8,5 @@ mod brute;
 mod format;
 mod random;
 mod truth;
+mod unique_values;
 mod violations;

@@ -10,7 +10,7 @@ use super::brute;
 use super::random::{Dice, Mix, Source};
 
 /// Checks a history, and replays the order that the checker returns.
-fn verdict(history: &History) -> bool {
+pub(super) fn verdict(history: &History) -> bool {
     match check(history) {
         Verdict::Linearizable { witness } => {
             assert_eq!(replay(history, &witness), Ok(()), "{witness:?} for{}", told(history));
@@ -22,7 +22,7 @@ fn verdict(history: &History) -> bool {
 }
 
 /// The history as text, with one operation in each line.
-fn told(history: &History) -> String {
+pub(super) fn told(history: &History) -> String {
     history.operations().iter().map(|operation| format!("\n{operation}")).collect()
 }
 
@@ -186,7 +186,7 @@ fn an_explanation_is_a_smallest_one() {
     assert!(explained > 80, "{explained}");
 }
 
-fn without_answers(history: &History, which: impl Fn(u64) -> bool) -> History {
+pub(super) fn without_answers(history: &History, which: impl Fn(u64) -> bool) -> History {
     let mut fewer = History::new();
     for operation in history.operations() {
         let mut operation = operation.clone();
