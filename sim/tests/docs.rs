@@ -64,8 +64,8 @@ fn every_call_of_the_simulator_in_the_docs_is_understood() {
 #[test]
 fn every_history_in_the_docs_is_linearizable() {
     let page = page("docs/histories.md");
-    let histories = [blocks(&page, "json"), blocks(&page, "clojure")].concat();
-    assert_eq!(histories.len(), 3);
+    let histories = ["json", "clojure", "log"].map(|language| blocks(&page, language)).concat();
+    assert_eq!(histories.len(), 4);
     for text in histories {
         let history =
             load_history(text.as_bytes()).unwrap_or_else(|error| panic!("{error}: {text}"));

@@ -1,8 +1,16 @@
 //! Splits a file into the events of a history. An event may be on one line or on several, and all
-//! events may be in a list.
+//! events may be in a list. In Jepsen's log, each line is an event.
 
 use super::format::{BYTES_MAX, FormatError, LINE_BYTES_MAX, LineError};
+use super::jepsen_log;
 use crate::input::json::{JsonError, Node, Parser};
+
+/// How the events of a file are written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Syntax {
+    JsonOrEdn,
+    JepsenLog,
+}
 
 /// Splits a stream of bytes into JSON or EDN values, one for each event. It buffers only the
 /// current value, up to `LINE_BYTES_MAX` bytes.
@@ -21,6 +29,8 @@ pub(super) struct Entries {
     quote: Option<u8>,
     is_escaped: bool,
     in_comment: bool,
+    /// None until the first event shows it.
+    syntax: Option<Syntax>,
 }
 
 impl Default for Entries {
@@ -35,6 +45,7 @@ impl Default for Entries {
             quote: None,
             is_escaped: false,
             in_comment: false,
+            syntax: None,
         }
     }
 }
@@ -51,14 +62,24 @@ impl Entries {
     pub(super) fn feed(
         &mut self,
         bytes: &[u8],
-        each: &mut impl FnMut(Node<'_>) -> Result<(), FormatError>,
+        each: &mut impl FnMut(Node<'_>, Syntax) -> Result<(), FormatError>,
     ) -> Result<(), FormatError> {
         for &byte in bytes {
             self.bytes += 1;
             if self.bytes > BYTES_MAX {
                 return Err(self.too_much("bytes", BYTES_MAX));
             }
-            let has_ended = if self.text.is_empty() { self.begin(byte) } else { self.go_on(byte) };
+            if self.syntax.is_none()
+                && matches!(byte, b' ' | b'\t')
+                && jepsen_log::is_level(&self.text)
+            {
+                self.syntax = Some(Syntax::JepsenLog);
+            }
+            let has_ended = match self.syntax {
+                Some(Syntax::JepsenLog) => self.go_on_in_log(byte),
+                _ if self.text.is_empty() => self.begin(byte),
+                _ => self.go_on(byte),
+            };
             if has_ended {
                 self.end(each)?;
             }
@@ -73,7 +94,7 @@ impl Entries {
     /// Ends the stream. Reads the value that has begun, if there is one.
     pub(super) fn finish(
         &mut self,
-        each: &mut impl FnMut(Node<'_>) -> Result<(), FormatError>,
+        each: &mut impl FnMut(Node<'_>, Syntax) -> Result<(), FormatError>,
     ) -> Result<(), FormatError> {
         if self.text.is_empty() { Ok(()) } else { self.end(each) }
     }
@@ -91,6 +112,16 @@ impl Entries {
             Err(error) if self.depth > 0 && !parser.is_end() => FormatError::json(&error),
             _ => self.too_much("bytes in a line", LINE_BYTES_MAX),
         }
+    }
+
+    /// Handles a byte of Jepsen's log. Returns true if a line that is not empty ends here.
+    fn go_on_in_log(&mut self, byte: u8) -> bool {
+        if self.text.is_empty() && byte.is_ascii_whitespace() {
+            return false;
+        }
+        self.begun = self.line;
+        self.text.push(byte);
+        byte == b'\n'
     }
 
     /// Handles a byte between two values.
@@ -152,7 +183,7 @@ impl Entries {
 
     fn end(
         &mut self,
-        each: &mut impl FnMut(Node<'_>) -> Result<(), FormatError>,
+        each: &mut impl FnMut(Node<'_>, Syntax) -> Result<(), FormatError>,
     ) -> Result<(), FormatError> {
         let bytes = std::mem::take(&mut self.text);
         // An EDN tag and a comment both begin with `#`. Without a `{`, the text is a comment.
@@ -164,8 +195,14 @@ impl Entries {
             let why = format!("it is no text: it has the byte {byte:#04x}; save it in UTF-8");
             FormatError::json(&JsonError::new(self.begun, why))
         })?;
-        let node = Parser::new(text, self.begun).value();
-        each(node.map_err(|error| FormatError::json(&error))?)?;
+        let syntax = *self.syntax.get_or_insert(Syntax::JsonOrEdn);
+        let node = match syntax {
+            Syntax::JsonOrEdn => Parser::new(text, self.begun).value().map(Some),
+            Syntax::JepsenLog => jepsen_log::event(text, self.begun),
+        };
+        if let Some(node) = node.map_err(|error| FormatError::json(&error))? {
+            each(node, syntax)?;
+        }
         // Reuse the memory.
         self.text = bytes;
         self.text.clear();

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::io::BufRead;
 
-use super::entries::Entries;
+use super::entries::{Entries, Syntax};
 use super::format::{F, FormatError, LineError, OPERATIONS_MAX, Type};
 use super::history::{Answer, Call, History, Operation, Outcome};
 use crate::input::json::{Decimal, JsonError, Node, Value};
@@ -174,6 +174,20 @@ fn answer(call: &Call, node: &Node<'_>) -> Read<Answer> {
     })
 }
 
+/// Returns true if the end of an operation on a register names the call `begun`. Only an `ok` has
+/// the arguments.
+fn repeats(end: &Node<'_>, kind: Type, begun: &Call) -> Read<bool> {
+    if kind == Type::Ok {
+        return Ok(call(end)? == *begun);
+    }
+    Ok(matches!(
+        (operation(end)?, begun),
+        (Some(F::Get), Call::Get { .. })
+            | (Some(F::Put), Call::Put { .. })
+            | (Some(F::Cas), Call::Cas { .. })
+    ))
+}
+
 fn pair(node: &Node<'_>) -> Read<(String, String)> {
     let texts = match &node.value {
         Value::List(items) if items.len() == 2 => (items[0].text(), items[1].text()),
@@ -220,7 +234,7 @@ struct Reader {
 
 impl Reader {
     /// Reads one more event.
-    fn add(&mut self, node: Node<'_>) -> Read<()> {
+    fn add(&mut self, node: Node<'_>, syntax: Syntax) -> Read<()> {
         let line = node.line;
         self.name = line.max(self.name + 1);
         if !matches!(node.value, Value::Object(_)) {
@@ -255,6 +269,13 @@ impl Reader {
         let Some(begun) = self.begun.remove(&which) else {
             return refuse(&node, LineError::NotBegun(process));
         };
+        // A log repeats the operation at its end, so a difference shows a lost or damaged line.
+        if syntax == Syntax::JepsenLog && !repeats(&node, kind, &begun.call)? {
+            let began = begun.line;
+            let why =
+                format!("process {process} ends another operation than it began on line {began}");
+            return Err(FormatError::json(&JsonError::new(line, why)));
+        }
         let outcome = match kind {
             // `finish` sets `at`, because the time unit is known only after all events were read.
             Type::Ok => Outcome::Done { at: 0, answer: answer(&begun.call, &node)? },
@@ -329,7 +350,7 @@ pub fn read_history<S: AsRef<str>>(
     lines: impl IntoIterator<Item = S>,
 ) -> Result<History, FormatError> {
     let (mut entries, mut reader) = (Entries::default(), Reader::default());
-    let mut add = |node: Node<'_>| reader.add(node);
+    let mut add = |node: Node<'_>, syntax| reader.add(node, syntax);
     for line in lines {
         let line = line.as_ref();
         // Some editors put a byte order mark before the first line.
@@ -349,7 +370,7 @@ pub fn read_history<S: AsRef<str>>(
 pub fn load_history(from: impl BufRead) -> Result<History, FormatError> {
     let mut from = TextReader::new(from);
     let (mut entries, mut reader) = (Entries::default(), Reader::default());
-    let mut add = |node: Node<'_>| reader.add(node);
+    let mut add = |node: Node<'_>, syntax| reader.add(node, syntax);
     loop {
         let text = from.fill_buf();
         let text = text.map_err(|why| FormatError { line: entries.line, why: why.into() })?;

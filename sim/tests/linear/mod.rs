@@ -6,6 +6,7 @@
 
 mod brute;
 mod format;
+mod jepsen_log;
 mod random;
 mod truth;
 mod unique_values;

@@ -1,0 +1,110 @@
+//! Histories in the text form of Jepsen's log.
+
+use raft_sim::linearizability::{Verdict, check, load_history, read_history};
+
+/// Puts the prefix of Jepsen's logger before each line.
+fn log(events: &str) -> String {
+    events.lines().map(|event| format!("INFO  jepsen.util - {}\n", event.trim())).collect()
+}
+
+fn operations(text: &str) -> Vec<String> {
+    let history = load_history(text.as_bytes()).unwrap();
+    assert_eq!(history, read_history(text.lines()).unwrap());
+    history.operations().iter().map(ToString::to_string).collect()
+}
+
+fn refused(text: &str) -> String {
+    load_history(text.as_bytes()).unwrap_err().to_string()
+}
+
+#[test]
+fn a_log_means_the_same_as_its_events_in_edn() {
+    let events = [
+        ["0", ":invoke", ":read", "nil"],
+        ["1", ":invoke", ":write", "-4"],
+        ["0", ":ok", ":read", "nil"],
+        ["1", ":ok", ":write", "-4"],
+        [":nemesis", ":info", ":start", "\"Cut off [:n1\""],
+        ["2", ":invoke", ":cas", "[-4 0]"],
+        ["2", ":ok", ":cas", "[-4 0]"],
+        ["2", ":invoke", ":cas", "[1 2]"],
+        ["2", ":fail", ":cas", "[1 2]"],
+        ["3", ":invoke", ":cas", "[0 3]"],
+        ["3", ":info", ":cas", ":timed-out"],
+        ["4", ":invoke", ":read", "nil"],
+        ["4", ":fail", ":read", ":timed-out"],
+        ["5", ":invoke", ":cas", "[7 [nil 1]]"],
+        ["5", ":ok", ":cas", "[7 [nil 1]]"],
+        ["5", ":invoke", ":read", "[7 nil]"],
+        ["5", ":ok", ":read", "[7 1]"],
+        ["6", ":invoke", ":write", "2"],
+    ];
+    let edn =
+        events.map(|[p, t, f, v]| format!("{{:process {p}, :type {t}, :f {f}, :value {v}}}\n"));
+    let expected = operations(&edn.concat());
+    assert_eq!(expected.len(), 9);
+    for gap in ["\t", "   "] {
+        let text = log(&events.map(|event| event.join(gap)).join("\n"));
+        assert_eq!(operations(&text), expected);
+        assert_eq!(operations(text.replace('\n', "\r\n").trim_end()), expected);
+    }
+}
+
+#[test]
+fn a_write_that_timed_out_may_take_effect_and_one_that_failed_may_not() {
+    for (end, is_legal) in [(":info :write :timed-out", true), (":fail :write 1 :refused", false)] {
+        let text = log(&format!("0 :invoke :write 1\n0 {end}\n1 :invoke :read nil\n1 :ok :read 1"));
+        let verdict = check(&load_history(text.as_bytes()).unwrap());
+        assert_eq!(matches!(verdict, Verdict::Linearizable { .. }), is_legal, "{end}");
+    }
+}
+
+#[test]
+fn lines_of_other_loggers_are_skipped() {
+    let events = log("0 :invoke :write 1\n0 :ok :write 1");
+    let text = format!("WARN  jepsen.core - it's [late, {{\n\n{events}INFO  jepsen.core - Done\n");
+    assert_eq!(operations(&text), ["c0's put register=1 at [3, 4] (#3)"]);
+}
+
+#[test]
+fn a_damaged_event_is_refused_with_its_line_and_the_reason() {
+    for (event, why) in [
+        ("", "the line ends before the process"),
+        ("0", "the line ends before the type"),
+        ("0 :ok", "the line ends before the operation"),
+        ("0 :ok :read", "the line ends before the value"),
+        ("x :ok :read 1", "`x` stands where the number of a process is expected"),
+        ("0 :okay :read 1", "`:okay` stands where :invoke, :ok, :fail or :info is expected"),
+        ("1 :invoke :add 1", "`:add` stands where :read, :write or :cas is expected"),
+        ("0 :ok :read :timed-out", "`:timed-out` stands where a number, nil or [key value] is"),
+        ("0 :ok :read 1 2", "`1 2` stands where a number, nil or [key value] is expected"),
+        ("1 :invoke :write nil", "`nil` stands where a number or [key number] is expected"),
+        ("1 :invoke :cas [1 2", "`[1 2` stands where [old new] or [key [old new]] is expected"),
+        ("1 :invoke :cas 1", "`1` stands where [old new] or [key [old new]] is expected"),
+        ("0 :ok :write 1", "process 0 ends another operation than it began on line 1"),
+        ("1 :ok :read 1", "process 1 has begun nothing that this could end"),
+        ("0 :invoke :read nil", "process 0 has not ended what it began on line 1"),
+    ] {
+        let error = refused(&log(&format!("0 :invoke :read nil\n{event}\n")));
+        assert!(error.starts_with(&format!("line 2: {why}")), "{event}: {error}");
+    }
+    let other_value = refused(&log("0 :invoke :write 1\n0 :ok :write 2"));
+    assert_eq!(other_value, "line 2: process 0 ends another operation than it began on line 1");
+}
+
+#[test]
+fn a_damaged_prefix_does_not_hide_an_event() {
+    for line in [
+        "NFO jepsen.util - 0 :ok :read 1",
+        "INFO jepsen.utl - 0 :ok :read 1",
+        "INFO jepsen.util 0 :ok :read 1",
+        "INFO jepsen.core - DoneINFO jepsen.util - 0 :ok :read 1",
+        "INFO jeps",
+        "[1 2]",
+    ] {
+        let error = refused(&(log("0 :invoke :read nil") + line));
+        assert!(error.starts_with("line 2: a line of Jepsen's log looks like `INFO"), "{error}");
+    }
+    let joined = log("0 :invoke :read nil\n0 :fail :read nilINFO jepsen.util - 1 :invoke :write 1");
+    assert_eq!(refused(&joined), "line 2: the line holds two events");
+}
