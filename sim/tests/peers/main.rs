@@ -7,6 +7,7 @@ mod bad_children;
 #[path = "../../../tests/labs/copy.rs"]
 mod copy;
 mod example;
+mod key_value;
 mod mistakes;
 mod released;
 mod tinykv;

@@ -30,9 +30,12 @@ fn assert_finds(scenario: &str, edits: &[Edit<'_>], parts: &[&str]) {
 #[test]
 fn another_labs_folder_gets_no_verdict() {
     let folder = lab(&[]);
-    fs::create_dir(folder.file("src/kvraft")).unwrap();
-    assert_has(&folder.text(&["src/kvraft"], 3), &["package kvraft is not your Raft", "src/raft"]);
-    assert_eq!(folder.json(&["src/kvraft"], 3)["verdict"], "none");
+    for (package, reason) in [("shardkv", "the sharded lab"), ("kvsrv", "neither your Raft")] {
+        let path = format!("src/{package}");
+        fs::create_dir(folder.file(&path)).unwrap();
+        assert_has(&folder.text(&[&path], 3), &[package, reason, "src/raft"]);
+        assert_eq!(folder.json(&[&path], 3)["verdict"], "none");
+    }
 }
 
 #[test]

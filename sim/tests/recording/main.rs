@@ -3,6 +3,7 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod checks;
+mod clients;
 mod files;
 mod playing;
 mod snapshots;

@@ -19,8 +19,8 @@ fn failure(folder: &Path, tests: &str) -> Option<String> {
 #[test]
 fn all_ten_mistakes_fit_both_rafts() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/labs/mit/mistakes");
-    let patches: Vec<_> =
-        fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+    let paths = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    let patches: Vec<_> = paths.filter(|path| path.is_file()).collect();
     assert_eq!(patches.len(), 10);
     for patch in patches {
         for lab in ["mit", "tinykv"] {

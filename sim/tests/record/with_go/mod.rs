@@ -1,6 +1,7 @@
 //! The tests that need Go: `cargo xtask test labs`.
 
 mod go_test;
+mod key_value;
 
 use raft_sim::recording::Recording;
 
