@@ -118,8 +118,9 @@ mod with_go {
 
         let folder = Folder::new();
         copy_lab("mit", Some("log-not-saved"), folder.0.path());
-        let text = folder.text(&["src/kvraft", "--scenario", "store-restart"], 1);
-        assert_has(&text, &["The fault is in your Raft"]);
+        let mut inside = folder.command(&["--scenario", "store-restart"]);
+        let output = inside.current_dir(folder.file("src/kvraft")).output().unwrap();
+        assert_has(&String::from_utf8(output.stdout).unwrap(), &["The fault is in your Raft"]);
     }
 
     #[test]

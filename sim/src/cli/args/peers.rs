@@ -2,7 +2,7 @@
 
 use std::num::NonZeroUsize;
 use std::ops::Range;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::ArgGroup;
@@ -13,11 +13,11 @@ use raft_sim::foreign::Directed;
 use super::{duration, seeds, threads};
 
 #[derive(Debug, clap::Args)]
-#[command(group(ArgGroup::new("raft").required(true).args(["folder", "exec", "replay"])))]
+#[command(group(ArgGroup::new("raft").args(["folder", "exec", "replay"])))]
 #[command(group(ArgGroup::new("task").args(["seeds", "scenario", "check", "repeat", "replay"])))]
 pub(crate) struct PeersArgs {
-    /// The folder of a Raft of 6.824, 6.5840 or TinyKV, such as ./src/raft, or of a key-value lab on it, such as ./src/kvraft
-    pub(crate) folder: Option<PathBuf>,
+    /// The folder of a Raft of 6.824, 6.5840 or TinyKV, such as ./src/raft, or of a key-value lab on it, such as ./src/kvraft [default: .]
+    folder: Option<PathBuf>,
     /// A shell command that speaks the peer protocol, such as "python3 raft.py"
     #[arg(long, value_name = "COMMAND")]
     pub(crate) exec: Option<String>,
@@ -43,7 +43,7 @@ pub(crate) struct PeersArgs {
     #[arg(long, conflicts_with = "snapshots")]
     pub(crate) no_snapshots: bool,
     /// Name a field of your Raft that is not found, such as vote=favourite
-    #[arg(long = "field", value_name = "PART=NAME", requires = "folder")]
+    #[arg(long = "field", value_name = "PART=NAME", conflicts_with_all = ["exec", "replay"])]
     pub(crate) fields: Vec<FieldName>,
     /// Go on after a failure, and report the first run of each kind of failure
     #[arg(long)]
@@ -66,6 +66,14 @@ pub(crate) struct PeersArgs {
     /// The folder for recordings and answers
     #[arg(long, value_name = "FOLDER", default_value = "recordings")]
     pub(crate) out: PathBuf,
+}
+
+impl PeersArgs {
+    /// The folder of the lab. None if a program or a stored run takes its place.
+    pub(crate) fn lab_folder(&self) -> Option<&Path> {
+        let is_lab = self.exec.is_none() && self.replay.is_none();
+        is_lab.then(|| self.folder.as_deref().unwrap_or(Path::new(".")))
+    }
 }
 
 fn scenarios() -> PossibleValuesParser {

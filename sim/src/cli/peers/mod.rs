@@ -48,7 +48,7 @@ pub(crate) fn peers(args: &PeersArgs, out: &Output) -> Result<u8, String> {
 fn build(args: &PeersArgs, out: &Output) -> Result<Option<Subject>, String> {
     // Children have their own process groups, so the terminal's Ctrl-C does not reach them.
     let interrupted = interrupt::catch()?;
-    let (mut program, lab) = match &args.folder {
+    let (mut program, lab) = match args.lab_folder() {
         None => (Program::shell(args.exec.as_deref().unwrap_or_default()), None),
         Some(folder) => {
             let Some(lab) = lab::find(folder, out)? else { return Ok(None) };

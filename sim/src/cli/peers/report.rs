@@ -39,7 +39,7 @@ impl<'a> Report<'a> {
         let recording = write("jsonl", run.recording.to_string())?;
         let answers = write("answers", run.stored.to_string())?;
         let path = |path: &Path| quoted(&path.to_string_lossy());
-        let options = match (&args.folder, &args.exec) {
+        let options = match (args.lab_folder(), &args.exec) {
             (Some(folder), _) => {
                 let field = |field| format!(" --field {}", quoted(&format!("{field}")));
                 format!(

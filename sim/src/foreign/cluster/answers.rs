@@ -86,6 +86,11 @@ impl Cluster<'_> {
         self.answer_bytes += question.len() + answer.len();
         self.history.exchanges.push(Exchange { question, answer });
         let read = read.map_err(|reason| self.wrong(reason))?;
+        // Only a service makes its own commands.
+        let is_proposal = |event: &Line| matches!(event.action, Action::Propose { .. });
+        if !self.has_store() && read.events.iter().any(is_proposal) {
+            return Err(self.wrong(OWN_LINE));
+        }
         if is_hello && read.events.iter().any(|event| event.action.peer().is_some()) {
             return Err(self.wrong("no peer runs before `start`"));
         }
@@ -113,7 +118,6 @@ impl Cluster<'_> {
             Action::Members { voters, .. } if self.changes_members => {
                 self.peer_mut(id).voters.clone_from(voters);
             }
-            Action::Propose { .. } if !self.has_store() => return Err(self.wrong(OWN_LINE)),
             Action::Snapshot { index, .. } => self.peer_mut(id).snapshot = *index,
             Action::Apply { command, .. } => {
                 self.peer_mut(id).applied.extend(command.clone());
