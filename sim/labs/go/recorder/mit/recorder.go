@@ -815,7 +815,9 @@ func (p *recPeer) learnFromNewPeer(vote int64) {
 	if recRaft.commit != nil && commit == -1 && log.IsValid() && log.Len() == 0 {
 		recLayout.Bias = 1
 	}
-	recLayout.HasPlaceholder = log.IsValid() && log.Len() == 1
+	if log.IsValid() && log.Len() == 1 {
+		recLayout.Placeholder = recFieldsOf(log.Type().Elem()).describe(log.Index(0))
+	}
 	recLayout.CommitIsNext = recLayout.CommitIsNext || commit == 1
 	recLayout.NoVoteIsZero, recLayout.EmptyEnd = vote == 0, recRaft.logEnd.number(p.raft)
 	if recGivenNames["snapshot.index"] == "" && recLayout.Offsets == nil {
@@ -911,7 +913,7 @@ var recLayout struct {
 	Bias  int64  // 1 if the first entry has index 0
 	Shift *int64 // the index of log[0] minus that of the snapshot
 
-	HasPlaceholder bool // the log of a new peer has an entry, whatever its term
+	Placeholder string // the only entry of a new peer, if it has one
 
 	CommitIsNext     bool  // commitIndex is the first entry that is not committed
 	CommitIsRelative *bool // commitIndex counts from the snapshot
@@ -1037,7 +1039,7 @@ func (p *recPeer) locate(log reflect.Value, fields *recFields) (first, snapshot 
 	}
 	isCut := snapshot > 1 || snapshot == 1 && recLayout.BeginsBelowOne[fmt.Sprint(offset)]
 	switch {
-	case hasIndexes && (first > 1 || first == 1 && recLayout.HasPlaceholder && !isCut) && (recRaft.snapshotIndex == nil || snapshot < first-1):
+	case hasIndexes && (first > 1 || first == 1 && recLayout.Placeholder != "" && !isCut) && (recRaft.snapshotIndex == nil || snapshot < first-1):
 		return first, first, true // log[0] keeps the snapshot's index and term
 	case isCut && hasIndexes && first > 0:
 		// An empty log has no indexes, so the shift must be known by then.
@@ -1051,7 +1053,7 @@ func (p *recPeer) locate(log reflect.Value, fields *recFields) (first, snapshot 
 			return snapshot, snapshot - 1, true
 		}
 		return snapshot + shift, snapshot, shift == 0 || shift == 1
-	case log.Len() > 0 && (recLayout.HasPlaceholder || fields.isPlaceholder(log.Index(0))):
+	case log.Len() > 0 && fields.isPlaceholder(log.Index(0)):
 		first = 0
 	default:
 		first = 1
@@ -1237,7 +1239,12 @@ func recFieldsOf(t reflect.Type) *recFields {
 
 // isPlaceholder returns true for the unused entry at index 0.
 func (f *recFields) isPlaceholder(entry reflect.Value) bool {
-	return f.entryTerm.number(entry) <= 0 || f.entryIndex.index(entry) == 0 && f.command.value(entry) == nil
+	return f.entryTerm.number(entry) <= 0 || f.entryIndex.index(entry) == 0 && f.command.value(entry) == nil ||
+		recLayout.Placeholder != "" && f.describe(entry) == recLayout.Placeholder
+}
+
+func (f *recFields) describe(entry reflect.Value) string {
+	return fmt.Sprintf("[%d,%s]", f.entryTerm.number(entry), recCommand(f.command.value(entry)))
 }
 
 // recMessageType returns the type of a call in the words of a recording, or else the student's name.

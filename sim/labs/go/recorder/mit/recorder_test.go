@@ -245,3 +245,17 @@ func TestASnapshotMayEndAtTheFirstEntry(t *testing.T) {
 		t.Errorf("got %s, want only a snapshot up to 1", got)
 	}
 }
+
+func TestASnapshotOfThePlaceholderMovesNoEntry(t *testing.T) {
+	raft := &struct {
+		currentTerm, lastIncludedIndex int
+		log                            []entry
+	}{0, -1, []entry{{}}}
+	p := readerOf(raft)
+	raft.log = append(raft.log, entry{1, "a"}, entry{1, "b"})
+	p.changes()
+	raft.lastIncludedIndex, raft.log = 0, raft.log[1:]
+	if got := p.changes(); got != nil {
+		t.Errorf("got %s, want no change", got)
+	}
+}
