@@ -56,7 +56,10 @@ pub(crate) fn lessons_for_symptom(symptom: Symptom) -> Vec<&'static Lesson> {
         | SnapshotErased
         | WrongSnapshotSent
         | WrongSnapshotApplied => &["snapshot"],
-        TermFalls | CommitFalls | LeaderCutsLog | AppliesDiffer | AppliesOutOfOrder => &[],
+        WriteTwice | RefusedPutTakesEffect => &["lost-answer"],
+        WriteMissed => &["stale-read"],
+        WriteLost | ValueNeverWritten | AnswersContradict | RequestFails | ClientWaits
+        | TermFalls | CommitFalls | LeaderCutsLog | AppliesDiffer | AppliesOutOfOrder => &[],
     };
     ids.iter().filter_map(|id| Lesson::by_id(id)).collect()
 }
