@@ -15,6 +15,10 @@ pub use crate::invariants::row::{
 pub use crate::judge::late_moment::{
     is_late_moment, moment_after, shrink_to_moment, watch_to_moment,
 };
+pub use crate::recording::clients::browse::{
+    CallEnd, LogIndexes, RequestCall, calls_of, is_about_clients, peer_behind, requests_in,
+    tied_request,
+};
 pub use crate::recording::clients::history::history_of;
 pub use crate::recording::clients::{
     Cause, ClientFinding, RequestEntry, Server, TiedRequest, client_finding,

@@ -9,7 +9,9 @@
 //! | `wrong.rs` | names a wrong answer, and chooses the fewest requests that show it |
 //! | `waiting.rs` | says why a request has no answer although the faults are over |
 //! | `logs.rs` | finds the entries of a request, and the state of the peer that served it |
+//! | `browse.rs` | gives the page any request, its calls, and the place of its entries |
 
+pub(crate) mod browse;
 pub(crate) mod history;
 mod logs;
 mod waiting;
