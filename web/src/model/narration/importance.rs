@@ -31,7 +31,8 @@ impl Importance {
                 Action::Apply { snapshot: false, .. }
                 | Action::Timeout { .. }
                 | Action::Propose { .. }
-                | Action::Snapshot { .. },
+                | Action::Snapshot { .. }
+                | Action::Client(_),
             ) => None,
             Observation::Role { to: Some(StateRole::Leader), .. }
             | Observation::Removed { .. }

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use raft_core::eraftpb::MessageType;
 use raft_core::{Ballot, CommitBasis, Event, Rejected, StateRole};
-use raft_sim::recording::{Action, Observation};
+use raft_sim::recording::{Action, ClientAction, Observation};
 use raft_sim::timeline::{Mark, MarkKind, Timeline};
 use raft_sim::{Happening, HappeningKind, MessageInFlight, MessageKind, World, sorting};
 
@@ -302,6 +302,11 @@ fn recorded(observation: &Observation) -> (Prominence, Topic, Icon) {
             (Entries, Icon::Disk)
         }
         Observation::Line(Action::Propose { .. }) => (Entries, Icon::Request),
+        Observation::Line(Action::Client(action)) => match **action {
+            ClientAction::Request(_) | ClientAction::Answer(_) => (Entries, Icon::Request),
+            // A clerk may make thousands of calls for one request.
+            _ => return (Prominence::Detail, Entries, Icon::Right),
+        },
         Observation::Started { .. } => (Faults, Icon::Play),
         Observation::Line(Action::Crash { .. }) => (Faults, Icon::Crash),
         Observation::Line(Action::Partition { .. }) => (Faults, Icon::Wall),
