@@ -2,6 +2,7 @@
 
 use yew::prelude::*;
 
+use crate::model::simulation::Simulation;
 use crate::panels::charts::Charts;
 use crate::panels::cluster::Legend;
 use crate::panels::diagram::Diagram;
@@ -10,7 +11,7 @@ use crate::panels::faults::Faults;
 use crate::panels::fields::Fields;
 use crate::panels::lessons::{LessonList, LessonPanel};
 use crate::panels::rules::{Bugs, Rules, Search};
-use crate::panels::store::{Answers, Store};
+use crate::panels::store::{Answers, RecordedAnswers, Store};
 use crate::panels::your_raft::YourRaft;
 use crate::ui::{PanelProps, Tool};
 use crate::widgets::tool_frame::ToolFrame;
@@ -26,6 +27,9 @@ pub(super) fn tool_panel(tool: Tool, panel: &PanelProps) -> Html {
         }
     };
     match tool {
+        Tool::Store | Tool::Answers if panel.session.read(Simulation::has_recorded_requests) => {
+            html! { <RecordedAnswers key={run_id} ..panel.clone() /> }
+        }
         Tool::Store | Tool::Answers if is_recorded => {
             unavailable(panel.lang.recording_has_no_store())
         }

@@ -56,6 +56,7 @@ mod narration;
 mod narration_of_faults;
 mod peer_events;
 mod quantities;
+mod recorded_clients;
 mod recording;
 mod rules;
 mod settings;

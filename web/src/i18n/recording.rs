@@ -33,7 +33,7 @@ texts! {
         "{ids}: no {content}; {remedy}. " "{ids}：没有{content}，{remedy}。"
     }
     rules_never_recorded(ids: &str) {
-        "{ids}: no recording shows clients, disks or timers. " "{ids}：运行记录不包含客户端、磁盘和计时器。"
+        "{ids}: the recording shows no clients, disks or timers. " "{ids}：运行记录不包含客户端、磁盘和计时器。"
     }
     in_functions(names: &str) { "In {names}" "位于 {names}" }
     stalled_badge { "Stalled" "停滞" }

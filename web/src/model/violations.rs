@@ -1,5 +1,6 @@
 //! The broken invariant of a run, and the peers that are involved.
 
+use raft_sim::internal::peer_behind;
 use raft_sim::recording::Finding;
 use raft_sim::search::loses_durable_data;
 use raft_sim::timeline::Timeline;
@@ -18,7 +19,11 @@ pub(crate) fn finding_here(world: &World) -> Option<&Finding> {
 /// The peers that take part in the broken invariant, if one is broken.
 pub(crate) fn violation_peers(world: &World) -> Vec<u64> {
     if let Some(finding) = finding_here(world) {
-        return finding.violation.peers();
+        // The facts of a finding about clients name no peer.
+        let serving = world.recording().and_then(|recording| {
+            Some(recording.id_of(peer_behind(recording, finding)?)).filter(|id| *id != 0)
+        });
+        return serving.map_or_else(|| finding.violation.peers(), |id| vec![id]);
     }
     violation_of(world).map_or_else(Vec::new, |violation| peers_of(&violation, world))
 }

@@ -11,10 +11,12 @@ pub(crate) mod narration;
 pub(crate) mod number_input;
 pub(crate) mod phrase;
 pub(crate) mod picture;
+pub(crate) mod request_lanes;
 pub(crate) mod rows;
 pub(crate) mod segments;
 pub(crate) mod speed;
 pub(crate) mod term_strip;
+pub(crate) mod tied_requests;
 pub(crate) mod tool_frame;
 
 /// The CSS classes of terms, indexed by the term's hue.

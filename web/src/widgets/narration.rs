@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use raft_core::StateRole;
 use raft_sim::internal::{RecordingVerdict, verdict_on};
-use raft_sim::recording::Observation;
+use raft_sim::recording::{Observation, Symptom};
 use raft_sim::timeline::Timeline;
 use raft_sim::{Happening, HappeningKind, Node, World};
 use yew::prelude::*;
@@ -76,6 +76,8 @@ impl NarrationView {
             Some(arrival) => {
                 format!("{now} {}", lang.last_received(&lang.happening_in(world, arrival)))
             }
+            // This headline takes two lines, and tells the earlier fact.
+            None if finding.symptom == Symptom::ClientWaits => now,
             None => format!("{before} {now}"),
         };
         Some(Self {

@@ -8,6 +8,7 @@ use web_sys::{Element, KeyboardEvent};
 use super::{App, tool_that_shows};
 use crate::i18n::language;
 use crate::lessons::{LessonAction, LessonPlayer};
+use crate::model::simulation::Simulation;
 use crate::platform::build_info as release;
 use crate::platform::url;
 use crate::platform::window;
@@ -108,7 +109,17 @@ impl App {
                 self.selected = None;
                 self.sheet = DrawerState::Closed;
             }
+            // A recording has no console, so its requests take the place of the store.
+            UiAction::Show(Tool::Store) if session.read(Simulation::has_recorded_requests) => {
+                self.show(Tool::Answers);
+            }
             UiAction::Show(tool) => self.show(tool),
+            UiAction::CloseTool
+                if session.shows_recording() && self.front_tool() == Some(Tool::Answers) =>
+            {
+                self.leave_tools();
+                self.raise_sheet();
+            }
             UiAction::CloseTool => self.close_tool(),
             UiAction::LeaveTools => self.leave_tools(),
             UiAction::DropProblem => self.problem = None,

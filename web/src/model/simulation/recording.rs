@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use raft_sim::internal::{RecordingVerdict, verdict_on};
+use raft_sim::internal::{RecordingVerdict, requests_in, verdict_on};
 use raft_sim::recording::Recording;
 use raft_sim::{Moment, World};
 
@@ -16,6 +16,11 @@ impl Simulation {
 
     pub fn is_recording(&self) -> bool {
         self.world().recording().is_some()
+    }
+
+    /// Returns true for a recording of a key-value service with its clients.
+    pub fn has_recorded_requests(&self) -> bool {
+        self.world().recording().is_some_and(|recording| requests_in(recording).len() > 0)
     }
 
     /// Returns true for the recording of a run that failed for lack of progress.

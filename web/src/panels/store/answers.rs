@@ -19,14 +19,11 @@ use crate::ui::{PanelProps, Selection, UiAction, use_view};
 use crate::widgets::actions::press_or_click;
 use crate::widgets::canvas::use_element_size;
 use crate::widgets::icon::{Icon, icon};
+use crate::widgets::request_lanes::{Lanes, PILL, PillButton};
 use crate::widgets::rows::{move_along, reached};
 use crate::widgets::segments::Segments;
 use crate::widgets::tool_frame::ToolFrame;
 
-/// The height of a request's bar, and of an item in the linearization.
-const PILL: usize = 26;
-/// The margin above the first row. It enlarges the touch targets.
-const ABOVE: usize = 9;
 /// The height of the space between the last row and the linearization. The lines that connect them
 /// bend there.
 const THREADS: usize = 44;
@@ -156,31 +153,21 @@ fn window(panel: &PanelProps, view: &AnswersView, until: &UseStateHandle<Until>)
 }
 
 fn drawing(view: &AnswersView, width: u32, panel: &PanelProps, selected: Option<u64>) -> Html {
-    let row = match view.rows.len() {
+    let step = match view.rows.len() {
         ..=3 => 58,
         4 => 48,
         5 => 42,
         _ => 34,
     };
-    let order_top = (view.rows.len() - 1) * row + ABOVE + PILL + THREADS;
+    let lanes = Lanes { left: LEFT, right: width, top: 0, step };
+    let order_top = lanes.below(view.rows.len() - 1) + THREADS;
     let height = if view.order.is_empty() { order_top - THREADS + 8 } else { order_top + PILL + 2 };
     let any = view.pills.iter().any(|pill| Some(pill.id) == selected);
-    let lane = |(at, client): (usize, &Option<u64>)| {
-        let y = at * row + ABOVE + PILL / 2;
-        html! {
-            <>
-                <path class="lane" d={format!("M{LEFT} {y}H{width}")} />
-                if let Some(client) = client { <text class="client" x="4" y={(y + 5).to_string()}>{ client }</text> }
-            </>
-        }
-    };
     let last = view.pills.last().map(|pill| pill.id);
     let step = (width - LEFT) / u32::try_from(view.order.len().max(1)).unwrap_or(1);
     let center = |at: usize| LEFT + step * u32::try_from(at).unwrap_or_default() + step / 2;
     let thread = |(at, linearized): (usize, &LinearizedRequest)| {
-        let (x, to, y) = (linearized.effect, center(at), linearized.row * row + ABOVE + PILL);
-        let (bend, end) = (order_top - 30, order_top);
-        let path = format!("M{x} {y}V{bend}C{x} {} {to} {} {to} {end}", end - 8, bend + 8);
+        let path = lanes.thread((linearized.effect, linearized.row), (center(at), order_top));
         html! { <path class="thread" d={path} /> }
     };
     let order_box = |(at, linearized): (usize, &LinearizedRequest)| {
@@ -202,12 +189,12 @@ fn drawing(view: &AnswersView, width: u32, panel: &PanelProps, selected: Option<
             class="drawing" viewBox={format!("0 0 {width} {height}")} role="group" aria-label={panel.lang.requests_list()}
             onkeydown={|event| move_along(&event)}
         >
-            { for view.rows.iter().enumerate().map(lane) }
+            { lanes.lines(&view.rows, |client| client.to_string()) }
             { for view.order.iter().enumerate().map(thread) }
             { for view.pills.iter().map(|each| {
                 let is_selected = Some(each.id) == selected;
                 let tab = reached(is_selected, Some(each.id) == last, any);
-                pill(each, (row, is_selected, tab), panel)
+                pill(each, (lanes, is_selected, tab), panel)
             }) }
             { for view.order.iter().enumerate().map(order_box) }
         </svg>
@@ -216,13 +203,9 @@ fn drawing(view: &AnswersView, width: u32, panel: &PanelProps, selected: Option<
 
 fn pill(
     pill: &Pill,
-    (row, is_selected, tab): (usize, bool, &'static str),
+    (lanes, is_chosen, tabindex): (Lanes, bool, &'static str),
     panel: &PanelProps,
 ) -> Html {
-    let top = pill.row * row + ABOVE + 1;
-    // A minimum width keeps short requests readable.
-    let wide = (pill.to - pill.from).max(30);
-    let from = pill.from.min(pill.to.saturating_sub(30).max(LEFT));
     let what = UiAction::SelectInTool(Selection::Request(pill.id));
     let (onclick, onkeydown) = press_or_click(&panel.on, what);
     let name = panel.session.read(|simulation| {
@@ -235,29 +218,29 @@ fn pill(
             &result,
         ))
     });
-    let class = classes!(
-        "pill",
-        pill.state.class(),
-        pill.is_blamed.then_some("blamed"),
-        is_selected.then_some("chosen")
-    );
-    let (x, middle) = (from.to_string(), (from + wide / 2).to_string());
-    html! {
-        <g
-            key={pill.id} {class} role="button" tabindex={tab} data-row="" aria-label={name}
-            aria-pressed={is_selected.to_string()} {onclick} {onkeydown}
-        >
-            <rect
-                class="hit" x={x.clone()} y={(pill.row * row).to_string()} width={wide.to_string()}
-                height={row.min(44).to_string()}
+    let class = classes!(pill.state.class(), pill.is_blamed.then_some("blamed"));
+    let effect = html! {
+        if let Some(effect) = pill.effect {
+            <circle
+                class="effect" cx={effect.to_string()} cy={(lanes.below(pill.row) - 1).to_string()} r="4"
             />
-            <rect {x} y={top.to_string()} width={wide.to_string()} height="24" rx="12" />
-            <text x={middle} y={(top + 16).to_string()}>{ &pill.text }</text>
-            if let Some(effect) = pill.effect {
-                <circle class="effect" cx={effect.to_string()} cy={(top + 24).to_string()} r="4" />
-            }
-        </g>
-    }
+        }
+    };
+    let (&Pill { id: key, row, from, to, .. }, text) = (pill, pill.text.clone());
+    let button = PillButton {
+        key,
+        row,
+        from,
+        to,
+        text,
+        name,
+        class,
+        is_chosen,
+        tabindex,
+        onclick,
+        onkeydown,
+    };
+    lanes.pill(button, effect)
 }
 
 /// Explains the selected request. Without a selection, says whether the history is linearizable.

@@ -1,7 +1,7 @@
 //! The layout of the client history: each request from invocation to answer, and its linearization
 //! point (the time at which it took effect).
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use raft_sim::judge::Linearizability;
 use raft_sim::timeline::{MarkKind, Timeline};
@@ -10,21 +10,16 @@ use raft_sim::{Op, Outcome, Reply, Request, abridged};
 use super::requests_model::RequestState;
 use crate::model::entry_text::shortened;
 use crate::model::request_keys::keys_of;
+use crate::model::request_lanes::{Axis, Span, rows, signs_between};
 use crate::model::simulation::Simulation;
 
 /// The width that is reserved for each request, in units of the drawing. It limits how many
 /// requests are shown.
 const REQUEST_WIDTH: u32 = 78;
-/// The width of one character in a request's label.
-const SIGN_WIDTH: u32 = 8;
 /// The width of the left margin, which shows the numbers of the clients.
 pub(super) const LEFT: u32 = 30;
 /// The user can choose among at most this many keys. The most recently used keys are offered.
 const KEYS_MAX: usize = 6;
-/// The relative width of an interval on the time axis: `BUSY` if a request is pending during the
-/// interval, and `IDLE` if not.
-const BUSY: u32 = 5;
-const IDLE: u32 = 2;
 
 /// A request, drawn from its invocation to its answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -135,13 +130,13 @@ impl AnswersView {
         }
         let now_us = world.now_us();
         let ended_us = |request: &Request| request.ended_us.unwrap_or(now_us);
-        let axis = Axis::of(&shown, now_us, wanted.width);
-        let (rows, row_of) = rows(&shown);
+        let spans: Vec<Span> = shown.iter().map(|request| span(request)).collect();
+        let axis = Axis::of(&spans, &[], now_us, [LEFT, wanted.width.saturating_sub(4)]);
+        let (rows, row_of) = rows(&spans);
         let effects = effects(&shown, order, now_us);
         let mut pills = Vec::new();
         for (request, row) in shown.iter().zip(&row_of) {
             let (from, to) = (axis.at(request.invoked_us), axis.at(ended_us(request)));
-            let signs = (to.saturating_sub(from + 14) / SIGN_WIDTH).max(2) as usize;
             pills.push(Pill {
                 id: request.id,
                 row: *row,
@@ -151,7 +146,7 @@ impl AnswersView {
                     .iter()
                     .find(|(id, _)| *id == request.id)
                     .map(|(_, at)| axis.at(*at)),
-                text: shortened(&short_text(request), signs),
+                text: shortened(&short_text(request), signs_between(from, to)),
                 state: RequestState::of(simulation, request),
                 is_blamed: blamed.contains(&request.id),
             });
@@ -222,72 +217,8 @@ fn short_text(request: &Request) -> String {
     }
 }
 
-/// Maps times to x positions. Only the order of invocations and answers matters, so the distances
-/// do not depend on the elapsed time. A long pause therefore takes little space.
-struct Axis {
-    /// Pairs of a time and its x position, sorted by time.
-    places: Vec<(u64, u32)>,
-}
-
-impl Axis {
-    fn of(requests: &[&Request], now_us: u64, width: u32) -> Self {
-        // A pending request extends to the right edge.
-        let ended_us = |request: &Request| request.ended_us.unwrap_or(now_us);
-        let ends = requests.iter().map(|request| ended_us(request));
-        let mut moments: Vec<u64> =
-            requests.iter().map(|request| request.invoked_us).chain(ends).collect();
-        moments.sort_unstable();
-        moments.dedup();
-        let is_busy = |from: u64| {
-            requests.iter().any(|request| request.invoked_us <= from && from < ended_us(request))
-        };
-        let steps: Vec<u32> =
-            moments.iter().map(|&at| if is_busy(at) { BUSY } else { IDLE }).collect();
-        let all: u32 = steps.iter().rev().skip(1).sum();
-        let room = width.saturating_sub(LEFT + 4);
-        let (mut passed, mut places) = (0, Vec::new());
-        for (at, step) in moments.iter().zip(&steps) {
-            places.push((*at, LEFT + room * passed / all.max(1)));
-            passed += step;
-        }
-        Self { places }
-    }
-
-    fn at(&self, at_us: u64) -> u32 {
-        let next = self.places.partition_point(|(moment, _)| *moment < at_us);
-        let Some(&(to_us, to)) = self.places.get(next) else {
-            return self.places.last().map_or(LEFT, |(_, place)| *place);
-        };
-        let Some(&(from_us, from)) = next.checked_sub(1).and_then(|at| self.places.get(at)) else {
-            return to;
-        };
-        let (part, whole) = (at_us - from_us, (to_us - from_us).max(1));
-        from + u32::try_from(u64::from(to - from) * part / whole).unwrap_or_default()
-    }
-}
-
-/// Assigns the requests to rows. Returns the client of each row (see `AnswersView::rows`), and the
-/// row of each request.
-fn rows(requests: &[&Request]) -> (Vec<Option<u64>>, Vec<usize>) {
-    // For each client, the time until which each of its rows is occupied.
-    let mut taken: BTreeMap<u64, Vec<u64>> = BTreeMap::new();
-    let mut places = Vec::new();
-    for request in requests {
-        let rows = taken.entry(request.client).or_default();
-        let free = rows.iter().position(|&until| until <= request.invoked_us);
-        let row = free.unwrap_or(rows.len());
-        if row == rows.len() {
-            rows.push(0);
-        }
-        rows[row] = request.ended_us.unwrap_or(u64::MAX);
-        places.push((request.client, row));
-    }
-    let first_row = |client: u64| taken.range(..client).map(|(_, rows)| rows.len()).sum::<usize>();
-    let places = places.into_iter().map(|(client, row)| first_row(client) + row).collect();
-    let names = taken
-        .iter()
-        .flat_map(|(client, rows)| (0..rows.len()).map(|row| (row == 0).then_some(*client)));
-    (names.collect(), places)
+fn span(request: &Request) -> Span {
+    Span { client: request.client, from: request.invoked_us, to: request.ended_us }
 }
 
 /// Returns the id and the linearization point of each request, in the order of the linearization. A

@@ -1,8 +1,8 @@
 //! What the verdict covers, and what it does not.
 
 use raft_sim::Invariant;
-use raft_sim::internal::{coverage_of, package_of};
-use raft_sim::recording::Recording;
+use raft_sim::internal::{coverage_of, package_of, requests_in};
+use raft_sim::recording::{Content, Recording};
 use yew::prelude::*;
 
 use crate::i18n::Lang;
@@ -23,7 +23,8 @@ pub(super) fn checked(recording: &Recording, lang: Lang) -> String {
         name => lang.of_package(name),
     };
     let met = coverage.met.sentence(lang.into());
-    package + &lang.rules_checked(coverage.judged().len(), Invariant::ALL.len(), &met)
+    let answers = if recording.has(Content::Clients) { lang.answers_checked() } else { "" };
+    package + answers + &lang.rules_checked(coverage.judged().len(), Invariant::ALL.len(), &met)
 }
 
 pub(super) fn not_checked(recording: &Recording, lang: Lang) -> String {
@@ -39,7 +40,10 @@ pub(super) fn not_checked(recording: &Recording, lang: Lang) -> String {
             None => never.extend(ids),
         }
     }
-    text += &lang.rules_never_recorded(&lang.list(&never));
+    text += &match requests_in(recording).len() {
+        0 => lang.rules_never_recorded(&lang.list(&never)),
+        _ => lang.rules_without_internals(&lang.list(&never)),
+    };
     coverage.notes.iter().for_each(|note| text += &format!("{note} "));
     text + &lang.limits_of(recording)
 }

@@ -2,6 +2,7 @@
 //! other, or why the run stalled, or else the latest important events. What the verdict covers
 //! always stands below.
 
+mod clients;
 mod covered;
 mod quote;
 mod stalled;
@@ -10,11 +11,13 @@ use std::sync::Arc;
 
 use raft_core::{EntryId, StateRole};
 use raft_sim::internal::{
-    Panic, RecordingVerdict, advice_on, caution_on, panic_in, quotes_of, verdict_on,
+    Panic, RecordingVerdict, advice_on, blame_for, caution_on, is_about_clients, panic_in,
+    quotes_of, verdict_on,
 };
 use raft_sim::recording::{Finding, Recording, Sighting};
 use yew::prelude::*;
 
+use self::clients::{AboutClients, blame, way_to_requests};
 use self::covered::covered;
 use self::quote::quote;
 use self::stalled::Stalled;
@@ -51,7 +54,10 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
     let at = here.unwrap_or(if of_run == run_id { last } else { 0 });
     *shown.borrow_mut() = (run_id, at);
     let (style, verdict) = (lang.into(), verdict_on(&recording));
+    let is_stalled = matches!(verdict, RecordingVerdict::Stalled(_));
+    let of_clients = findings.get(at).filter(|it| !is_stalled && is_about_clients(&recording, it));
     let content = match (verdict, findings.get(at)) {
+        _ if of_clients.is_some() => html! { <AboutClients panel={panel.clone()} {at} /> },
         (RecordingVerdict::Stalled(_), _) => {
             html! { <Stalled key={run_id} panel={panel.clone()} /> }
         }
@@ -68,6 +74,11 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
             { content }
             if let Some(caution) = caution { <p class="advice caution">{ caution }</p> }
             { covered(&recording, lang) }
+            if let Some(finding) = of_clients {
+                { acts(&recording, finding, here.is_some(), &copied, panel) }
+            } else {
+                { way_to_requests(&recording, panel) }
+            }
             { test_result(&recording, panel) }
             if matches!(verdict, RecordingVerdict::Clean | RecordingVerdict::Failed) {
                 <NarrationSoFar ..panel.clone() />
@@ -118,11 +129,24 @@ fn broken(
                 <p class="advice"><b>{ lang.latest_note() }</b>{ shortened(note, OUTPUT_MAX) }</p>
             }
             <p class="advice"><b>{ lang.where_to_look() }</b>{ advice_on(recording, finding, lang.into()) }</p>
-            <p class="acts">
-                { ways(recording.findings(), finding, is_here, panel) }
-                { copy_button(recording, copied, lang) }
-            </p>
+            { blame(recording, finding, lang) }
+            { acts(recording, finding, is_here, copied, panel) }
         </>
+    }
+}
+
+fn acts(
+    recording: &Arc<Recording>,
+    finding: &Finding,
+    is_here: bool,
+    copied: &UseStateHandle<Html>,
+    panel: &PanelProps,
+) -> Html {
+    html! {
+        <p class="acts">
+            { ways(recording.findings(), finding, is_here, panel) }
+            { copy_button(recording, copied, panel.lang) }
+        </p>
     }
 }
 
@@ -271,6 +295,7 @@ fn report(recording: &Recording, lang: Lang) -> String {
             text += &format!("- {}: {fact}{line}\n", recording.time(seen.moment.at_us, style));
         }
         text += &format!("\n{}{}\n", lang.where_to_look(), advice_on(recording, finding, style));
+        text.extend(blame_for(recording, finding, style).map(|blame| format!("\n{blame}\n")));
     }
     text += &format!("\n{}: {}\n", lang.checked(), covered::checked(recording, lang));
     text.trim_start().into()

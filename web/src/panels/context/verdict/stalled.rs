@@ -2,12 +2,15 @@
 
 use std::sync::Arc;
 
-use raft_sim::internal::{RecordingVerdict, RowStatus, Stall, StallRow, quoted_action, verdict_on};
+use raft_sim::internal::{
+    RecordingVerdict, RowStatus, Stall, StallRow, is_about_clients, quoted_action, verdict_on,
+};
 use raft_sim::recording::Recording;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
+use super::clients::blame;
 use super::quote::quote;
 use super::{copy_button, go_to};
 use crate::session::SessionAction;
@@ -48,6 +51,12 @@ pub(super) fn Stalled(StalledProps { panel }: &StalledProps) -> Html {
             </header>
             <ol class="stall" onkeydown={|event| move_focus(&event)}>{ for stall.rows.iter().enumerate().map(row) }</ol>
             { lens(&recording, stall, &stall.rows[at], copy_button(&recording, &copied, lang), panel) }
+            if let Some(first) = recording.findings().first() {
+                if is_about_clients(&recording, first) {
+                    <p class="advice">{ recording.headline(first, lang.into()) }</p>
+                }
+                { blame(&recording, first, lang) }
+            }
         </>
     }
 }
