@@ -7,11 +7,7 @@ use std::path::{Path, PathBuf};
 ///
 /// `mistake` is the name of a patch in the lab's folder `mistakes`, which the copy does not contain.
 pub(crate) fn copy_lab(lab: &str, mistake: Option<&str>, to: &Path) -> PathBuf {
-    let from = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .ancestors()
-        .map(|folder| folder.join("tests/labs").join(lab))
-        .find(|folder| folder.is_dir())
-        .expect("the lab exists");
+    let from = lab_folder(lab);
     copy_folder(&from, to);
     if let Some(name) = mistake {
         let patch = fs::read_to_string(from.join(format!("mistakes/{name}.patch")))
@@ -21,6 +17,15 @@ pub(crate) fn copy_lab(lab: &str, mistake: Option<&str>, to: &Path) -> PathBuf {
     to.join(if lab == "mit" { "src/raft" } else { "raft" })
 }
 
+/// The folder with this name in `tests/labs`.
+pub(crate) fn lab_folder(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .ancestors()
+        .map(|folder| folder.join("tests/labs").join(name))
+        .find(|folder| folder.is_dir())
+        .expect("the lab exists")
+}
+
 /// Replaces a text that occurs exactly once in the file.
 pub(crate) fn replace_once(file: &Path, old: &str, new: &str) {
     let text = fs::read_to_string(file).expect("the file is readable").replace("\r\n", "\n");
@@ -28,7 +33,8 @@ pub(crate) fn replace_once(file: &Path, old: &str, new: &str) {
     fs::write(file, text.replace(old, new)).expect("the file is writable");
 }
 
-fn copy_folder(from: &Path, to: &Path) {
+/// Copies all but the mistakes, and replaces files that `to` has already.
+pub(crate) fn copy_folder(from: &Path, to: &Path) {
     fs::create_dir_all(to).expect("the folder is writable");
     for entry in fs::read_dir(from).expect("the lab is readable").flatten() {
         let target = to.join(entry.file_name());

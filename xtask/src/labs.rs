@@ -58,6 +58,17 @@ pub(crate) fn tests(project: &Project, module: &str) -> Result<Command> {
     Ok(cargo)
 }
 
+/// Returns the command that runs the long tests, which find several versions of Go in `GO_FOLDERS`.
+///
+/// # Errors
+/// One of them cannot be installed.
+pub(crate) fn long_tests(project: &Project) -> Result<Command> {
+    let folders: Result<Vec<_>> = tools::known_gos().map(|go| go.ensure(project)).collect();
+    let mut cargo = tests(project, "with_go_long")?;
+    cargo.env("GO_FOLDERS", std::env::join_paths(folders?)?);
+    Ok(cargo)
+}
+
 fn modules(project: &Project) -> Result<Vec<PathBuf>> {
     let mut git = sh::command("git", &project.root);
     let files = sh::read(git.args(["ls-files", "*/labs/*go.mod"]))?;

@@ -4,7 +4,7 @@
 //! watchdog name the lines that the student sees.
 //!
 //! The build uses locks that let virtual time pass, so a Raft may hold a lock over an RPC or a
-//! sleep.
+//! sleep. With the edits of Go's runtime that `stress` uses, too, a run repeats exactly.
 
 mod mit;
 mod service;
@@ -14,16 +14,14 @@ mod tinykv;
 use std::path::PathBuf;
 use std::process::Command;
 
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::fields::{FieldName, FieldNames};
 use crate::go::Go;
 use crate::lab::{Course, Lab};
 use crate::marks::{self, Marks};
 use crate::overlay::Overlay;
 use crate::service::Service;
-
-/// The first Go without the setting `asynctimerchan`.
-const GO_WITHOUT_OLD_TIMERS: u32 = 27;
+use crate::virtual_time::runtime;
 
 /// A built program that runs all peers of one run. Dropping it removes the program.
 #[derive(Debug)]
@@ -50,14 +48,31 @@ impl ChildProgram {
     /// # Errors
     /// Go is missing or too old, the lab lacks a part of its skeleton, or it does not compile.
     pub fn build_with_service(lab: &Lab, service: Option<&Service>) -> Result<Self> {
-        let fields = FieldNames::of(lab)?;
         let needed = match lab.course {
             Course::Mit | Course::Mit2025 => mit::GO,
             Course::TinyKv => tinykv::GO,
         };
         let go = Go::find_in(&lab.root, needed)?;
+        let reason = match Self::build_with(lab, service, go, runtime::add) {
+            Err(Error::NoVirtualTime(reason)) => reason,
+            Err(Error::DoesNotFit(_)) => "your Go does not compile with raft-sim's edits".into(),
+            result => return result,
+        };
+        let mut program = Self::build_with(lab, service, go, |_, _| Ok(()))?;
+        program.prepared.notes.push(format!("A run may not repeat exactly: {reason}."));
+        Ok(program)
+    }
+
+    fn build_with(
+        lab: &Lab,
+        service: Option<&Service>,
+        go: Go,
+        edit_go: fn(&mut Overlay, &Go) -> Result<()>,
+    ) -> Result<Self> {
+        let fields = FieldNames::of(lab)?;
         marks::with_or_without(|marks| {
             let mut overlay = Overlay::with_service(lab, service)?;
+            edit_go(&mut overlay, &go)?;
             sources::prepare_any_course(&mut overlay)?;
             let prepared = match lab.course {
                 Course::Mit | Course::Mit2025 => mit::prepare(&mut overlay, marks)?,
@@ -86,11 +101,7 @@ impl ChildProgram {
         let mut command = Command::new(&self.program);
         let folder = self.overlay.folder();
         command.current_dir(folder).envs(["TMPDIR", "TMP", "TEMP"].map(|name| (name, folder)));
-        // An old `go` line in go.mod selects timers that cannot run under virtual time.
-        let timers = if self.go.minor < GO_WITHOUT_OLD_TIMERS { ",asynctimerchan=0" } else { "" };
-        command.env("GODEBUG", format!("randseednop=0{timers}"));
-        // With one thread and few collections, goroutines run in nearly the same order each time.
-        command.env("GOMAXPROCS", "1").env("GOGC", "800");
+        runtime::set_variables(&mut command, &self.go);
         command.env("RAFT_SIM_SNAPSHOTS", self.prepared.snapshots.to_string());
         command.envs([self.fields.variable(), self.marks.variable(&self.overlay)]);
         command.envs([self.overlay.service_variable()]);

@@ -52,6 +52,9 @@ pub enum Error {
     /// The lab compiles, but not with our additions. These are the compiler's reasons.
     #[error("your lab compiles, but not with the code that raft-sim adds to it:\n{0}\n{hint}", hint = limit(.0))]
     DoesNotFit(String),
+    /// The edits for virtual time do not fit this Go or this lab, for the given reason.
+    #[error("{0}")]
+    NoVirtualTime(String),
     /// A line of the file `raft-sim.fields` is not valid.
     #[error("{}, line {line}: {reason}", .path.display())]
     FieldName {

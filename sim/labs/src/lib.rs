@@ -14,6 +14,7 @@ mod overlay;
 pub mod record;
 mod service;
 mod tinykv_reader;
+mod virtual_time;
 
 pub use child::ChildProgram;
 pub use error::{Error, Result};
@@ -22,3 +23,4 @@ pub use go::Go;
 pub use lab::{Course, Lab};
 pub use overlay::Overlay;
 pub use service::Service;
+pub use virtual_time::{Noise, is_of_tester};

@@ -24,6 +24,8 @@ pub struct Overlay {
     files: BTreeMap<String, String>,
     /// The key-value lab that runs above the Raft.
     service: Option<Service>,
+    /// Files of Go itself, by their absolute paths.
+    go_sources: BTreeMap<PathBuf, String>,
 }
 
 impl Overlay {
@@ -33,7 +35,8 @@ impl Overlay {
     /// The folder cannot be made, or the lab cannot be read.
     pub fn new(lab: &Lab) -> Result<Self> {
         let folder = TempDir::with_prefix("raft-sim-").map_err(Error::at(&std::env::temp_dir()))?;
-        let mut overlay = Self { lab: lab.clone(), folder, files: BTreeMap::new(), service: None };
+        let (files, go_sources) = Default::default();
+        let mut overlay = Self { lab: lab.clone(), folder, files, go_sources, service: None };
         if !lab.root.join("go.mod").is_file() {
             // Go compiles code outside of a module as this version, too.
             overlay.put("go.mod", format!("module {}\n\ngo 1.21\n", lab.module));
@@ -87,6 +90,16 @@ impl Overlay {
     /// Adds or replaces `file`. Its folder need not exist.
     pub fn put(&mut self, file: &str, text: impl Into<String>) {
         self.files.insert(file.to_owned(), text.into());
+    }
+
+    /// The text of one of Go's own files with all changes so far.
+    pub(crate) fn read_go_source(&self, path: &Path) -> Result<String> {
+        self.go_sources.get(path).cloned().map_or_else(|| read_source(path), Ok)
+    }
+
+    /// Adds or replaces one of Go's own files.
+    pub(crate) fn put_go_source(&mut self, path: PathBuf, text: String) {
+        self.go_sources.insert(path, text);
     }
 
     /// Replaces all matches of the regular expression `pattern` in `files` and counts them. `with`
@@ -172,8 +185,18 @@ impl Overlay {
     /// Writes the files and returns the list for `-overlay`.
     fn write(&self) -> Result<PathBuf> {
         let mut replace = BTreeMap::new();
-        for (file, text) in &self.files {
-            let copy = self.folder().join("files").join(file);
+        let of_lab = self
+            .files
+            .iter()
+            .map(|(file, text)| (file.clone(), self.folder().join("files").join(file), text));
+        let of_go = self.go_sources.iter().enumerate().map(|(number, (path, text))| {
+            (
+                path.to_string_lossy().into_owned(),
+                self.folder().join(format!("go/{number}.go")),
+                text,
+            )
+        });
+        for (file, copy, text) in of_lab.chain(of_go) {
             let parent = copy.parent().unwrap_or(&copy);
             fs::create_dir_all(parent).map_err(Error::at(parent))?;
             fs::write(&copy, text).map_err(Error::at(&copy))?;

@@ -78,7 +78,7 @@ pub(super) const STEPS: [Step; 25] = [
         long_native,
     )
     .on_request(),
-    step("long-labs", "the search finds classic mistakes of Rafts in Go", long_labs).on_request(),
+    step("long-labs", "the search finds classic mistakes of Rafts in Go; runs repeat with three versions of Go", long_labs).on_request(),
     step("long-interop", "30,000 clusters of our nodes and raft-rs's", long_interop).on_request(),
     step(
         "long-sweep",
@@ -207,7 +207,7 @@ fn labs(project: &Project) -> Result<Outcome> {
 }
 
 fn long_labs(project: &Project) -> Result<Outcome> {
-    passes(&mut labs::tests(project, "with_go_long")?)
+    passes(&mut labs::long_tests(project)?)
 }
 
 /// More seeds for the tests with random runs. Without these variables, each test uses a few.

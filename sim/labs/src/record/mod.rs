@@ -6,6 +6,7 @@
 mod failure;
 mod lines;
 mod mit;
+mod seeded;
 mod service;
 mod tinykv;
 
@@ -28,6 +29,7 @@ use crate::lab::{Course, Lab};
 use crate::marks::{self, Marks};
 use crate::overlay::Overlay;
 use crate::service::Service;
+use crate::virtual_time;
 
 /// Go 1.16 has brought `-overlay`.
 const OLDEST_GO: u32 = 16;
@@ -43,12 +45,15 @@ pub struct TestOptions {
     pub build_flags: Vec<String>,
     /// Flags for the tests' program, such as `-test.timeout=1m`.
     pub test_flags: Vec<String>,
+    /// Builds the tests for [`Recorder::run_seed`], which then runs them in virtual time.
+    pub in_virtual_time: bool,
 }
 
 /// A lab's tests, built with the recorder.
 #[derive(Debug)]
 pub struct Recorder {
     overlay: Overlay,
+    go: Go,
     options: TestOptions,
     tests: Vec<Test>,
     /// The program of one peer, in the labs since 2026.
@@ -153,10 +158,14 @@ impl Recorder {
     ) -> Result<Self> {
         let wanted = Regex::new(options.run.split('/').next().unwrap_or_default())
             .map_err(|error| Error::RunPattern(error.to_string()))?;
-        let (fields, (overlay, packages)) =
+        let (fields, (mut overlay, packages)) =
             (FieldNames::of(lab)?, Self::overlay(lab, service, marks)?);
+        if options.in_virtual_time {
+            virtual_time::add_to_tests(&mut overlay, go, &packages)?;
+        }
         let (tests, left_out, mut all) = (Vec::new(), Vec::new(), Vec::new());
-        let mut recorder = Self { overlay, options, tests, daemon: None, fields, marks, left_out };
+        let mut recorder =
+            Self { overlay, go: *go, options, tests, daemon: None, fields, marks, left_out };
         for package in packages {
             let mut names = Vec::new();
             for name in declared_tests(&recorder.overlay, &package)? {
@@ -179,7 +188,8 @@ impl Recorder {
                 None => Error::NoTest { run: recorder.options.run, all },
             });
         }
-        if let Some(main) = mit::daemon_source(&recorder.overlay) {
+        let daemon = mit::daemon_source(&recorder.overlay);
+        if let Some(main) = daemon.filter(|_| !recorder.options.in_virtual_time) {
             let flags = &recorder.options.build_flags;
             recorder.daemon = Some(recorder.overlay.build(go, &main, flags)?);
         }
@@ -218,7 +228,8 @@ impl Recorder {
     /// # Errors
     /// The temporary folder cannot be used.
     pub fn run(&self, test: &Test, interrupted: &AtomicBool) -> Result<TestRun> {
-        self.try_run(test, interrupted).map_err(Error::at(self.overlay.folder()))
+        self.try_run(test, |command, _| command, interrupted)
+            .map_err(Error::at(self.overlay.folder()))
     }
 
     /// Returns the lab with the recorder, and its packages with tests.
@@ -260,7 +271,13 @@ impl Recorder {
         Ok(())
     }
 
-    fn try_run(&self, test: &Test, interrupted: &AtomicBool) -> io::Result<TestRun> {
+    /// `adapt` may change the command. It also gets the run's own folder.
+    fn try_run(
+        &self,
+        test: &Test,
+        adapt: impl FnOnce(Command, &Path) -> Command,
+        interrupted: &AtomicBool,
+    ) -> io::Result<TestRun> {
         let folder = TempDir::new_in(self.overlay.folder())?;
         let (raw, output) = (folder.path().join("raw.jsonl"), folder.path().join("output.txt"));
         let subtests = self.options.run.find('/').map_or("", |at| &self.options.run[at..]);
@@ -272,7 +289,7 @@ impl Recorder {
         command.envs([self.overlay.service_variable()]);
         let file = File::create(&output)?;
         command.env("RAFT_RECORDING", &raw).stdout(file.try_clone()?).stderr(file);
-        let status = wait(&mut command, interrupted)?;
+        let status = wait(&mut adapt(command, folder.path()), interrupted)?;
         let printed = failure::read(io::BufReader::new(File::open(&output)?), &test.name)?;
         // The terminal's Ctrl-C reaches the test, too, and may end it first.
         let is_interrupted =

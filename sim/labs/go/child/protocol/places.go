@@ -68,7 +68,7 @@ func describeStuck() string {
 		status, _, _ := strings.Cut(trace, "\n")
 		place, virtual := places(trace), strings.Contains(status, "synctest")
 		switch running := strings.Contains(status, "[runn") || strings.Contains(status, "[syscall"); {
-		case place == "" || strings.Contains(status, "(durable)"):
+		case place == "" || strings.Contains(status, "(durable)") || strings.Contains(status, "waits for its turn"):
 		case running && virtual:
 			return "a loop neither ends nor waits at " + place + ". If it should end, its condition stays true: " +
 				"check the indexes that it compares, also after a restart or a snapshot. If it is meant to poll, " +

@@ -192,6 +192,9 @@ func recStacks(all bool) string {
 	}
 }
 
+// recDaemonsShareProcess is true under `raft-sim stress`, which runs them as goroutines.
+var recDaemonsShareProcess = os.Getenv("RAFT_SIM_NOISE") != ""
+
 // recIsDaemon returns true if the peer has a process of its own, as in the labs since 2026.
 func recIsDaemon(end reflect.Value) bool {
 	call := end.FieldByName("callf")
@@ -207,13 +210,16 @@ func recNewPeer(ends reflect.Value, me int64) *recPeer {
 	defer recGuard.Unlock()
 	first := ends.Index(0).Elem()
 	var network interface{}
-	if channel := first.FieldByName("ch"); channel.IsValid() {
+	isDaemon := recIsDaemon(first)
+	if isDaemon && recDaemonsShareProcess {
+		network, isDaemon = "of all daemons", false
+	} else if channel := first.FieldByName("ch"); channel.IsValid() {
 		network = recExport(channel).Interface()
 	}
 	if recClusters[network] == nil {
-		file := recOpenFile(ends.Len(), recIsDaemon(first))
+		file := recOpenFile(ends.Len(), isDaemon)
 		recClusters[network] = recNewCluster(file, ends.Len())
-		recClusters[network].path, recClusters[network].isDaemon = file.Name(), recIsDaemon(first)
+		recClusters[network].path, recClusters[network].isDaemon = file.Name(), isDaemon
 	}
 	p := recClusters[network].addPeer(me)
 	if network == nil && !p.cluster.isDaemon {

@@ -61,6 +61,20 @@ fn a_raft_that_prints_and_seeds_by_the_clock_repeats_its_run() {
 
 #[test]
 #[ignore = "needs Go"]
+fn a_raft_that_leaves_its_order_to_a_map_and_a_select_repeats_its_run() {
+    let student = Student::new("mit");
+    let by_chance = "ready := make(chan bool); close(ready)
+        for wait := range map[time.Duration]bool{1: true, 2: true, 3: true} {
+            select { case <-ready: time.Sleep(wait * time.Millisecond); case <-ready: }
+            break
+        }
+        rf.tick()";
+    student.replace("raft.go", "rf.tick()", by_chance);
+    assert_seed_decides(&student.build());
+}
+
+#[test]
+#[ignore = "needs Go"]
 fn a_lock_held_over_a_call_and_a_strict_comparison_after_a_sleep_work() {
     let student = Student::new("mit");
     let call =
