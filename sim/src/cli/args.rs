@@ -5,6 +5,7 @@ mod help;
 mod open;
 mod peers;
 mod record;
+mod stress;
 mod workload;
 
 use std::num::NonZeroUsize;
@@ -21,6 +22,7 @@ pub(crate) use self::help::{CompletionsArgs, parse};
 pub(crate) use self::open::OpenArgs;
 pub(crate) use self::peers::PeersArgs;
 pub(crate) use self::record::{RecordArgs, with_go_flags};
+pub(crate) use self::stress::StressArgs;
 pub(crate) use self::workload::WorkloadArgs;
 
 const THREADS_MAX: usize = 1_024;
@@ -33,6 +35,7 @@ const EXAMPLES: &str = "\
 Examples:
   raft-sim open                               the playground, in your browser
   raft-sim record ./src/raft -run 3B --open   what did your Raft do in the test that failed?
+  raft-sim stress ./src/raft -run 3C          which test fails once in fifty runs?
   raft-sim peers ./src/raft --open            is there a run that breaks it?
   raft-sim sweep --seeds 0..10000             run 10,000 simulated clusters on all cores
   raft-sim help record                        the options of a command
@@ -71,6 +74,8 @@ pub(crate) enum Action {
     Open(OpenArgs),
     /// Run the tests of your lab (6.824, 6.5840, TinyKV) and record each
     Record(RecordArgs),
+    /// Run those tests again and again in virtual time, and repeat a rare failure
+    Stress(StressArgs),
     /// Judge a recording of your own Raft, and tell what happened
     Play(PlayArgs),
     /// Find a run that breaks your own Raft

@@ -10,7 +10,8 @@
 //! | `trace.rs` | `trace`, `verify`: one scenario, line by line |
 //! | `workload.rs`, `compare.rs` | one scenario with clients added, or with one setting changed |
 //! | `record.rs` | the tests of a lab, recorded |
-//! | `lab.rs`, `interrupt.rs` | what `record` and `peers` share: finding the lab, and Ctrl-C |
+//! | `stress/` | the same tests again and again, in virtual time |
+//! | `lab.rs`, `interrupt.rs` | what `record`, `stress` and `peers` share: finding the lab, and Ctrl-C |
 //! | `play.rs`, `findings.rs` | a recording, and the invariants that it breaks |
 //! | `peers/` | the search for a run that breaks the user's Raft |
 //! | `sweep.rs` | many seeds |
@@ -57,6 +58,8 @@ mod record;
 #[cfg(not(target_arch = "wasm32"))]
 mod run;
 #[cfg(not(target_arch = "wasm32"))]
+mod stress;
+#[cfg(not(target_arch = "wasm32"))]
 mod sweep;
 #[cfg(not(target_arch = "wasm32"))]
 mod trace;
@@ -96,6 +99,8 @@ fn main() -> std::process::ExitCode {
         Action::Open(args) => open::open(&args, &out),
         Action::Record(args) if args.open => open::after(|| record::record(&args, &out), &out),
         Action::Record(args) => record::record(&args, &out),
+        Action::Stress(args) if args.open => open::after(|| stress::stress(&args, &out), &out),
+        Action::Stress(args) => stress::stress(&args, &out),
         Action::Play(args) => play::play(&args, &out),
         Action::Peers(args) if args.open => open::after(|| peers::peers(&args, &out), &out),
         Action::Peers(args) => peers::peers(&args, &out),

@@ -32,21 +32,31 @@ use crate::{BROKEN, CLEAN, TOO_LITTLE, findings, interrupt, lab};
 const OUTPUT_BYTES_MAX: u64 = 32 << 20;
 
 /// The result of one run of a test.
-struct Outcome {
-    run: TestRun,
-    recording: Option<Recording>,
+pub(crate) struct Outcome {
+    pub(crate) run: TestRun,
+    pub(crate) recording: Option<Recording>,
     /// The path of the test's files, without their extensions.
-    stem: PathBuf,
+    pub(crate) stem: PathBuf,
     /// The number of clean runs of the test before this one.
     earlier_passes: u64,
 }
 
 impl Outcome {
+    /// Judges the run. Its files will have the path `stem`, with their extensions.
+    pub(crate) fn new(lab: &Lab, test: &Test, mut run: TestRun, stem: PathBuf) -> Self {
+        let mut recording = run.recording.as_deref().and_then(|text| Recording::read(text).ok());
+        if let Some((text, recording)) = run.recording.as_mut().zip(recording.as_mut()) {
+            let quotes = add_quotes(recording, test.package(), &|file| lab.source(file));
+            text.insert_str(text.find('\n').unwrap_or(0), &format!("\n{quotes}"));
+        }
+        Self { run, recording, stem, earlier_passes: 0 }
+    }
+
     fn breaks_invariant(&self) -> bool {
         self.recording.as_ref().is_some_and(|recording| !recording.findings().is_empty())
     }
 
-    fn is_clean(&self) -> bool {
+    pub(crate) fn is_clean(&self) -> bool {
         self.run.failure.is_none() && !self.breaks_invariant()
     }
 
@@ -71,7 +81,7 @@ impl Outcome {
         ]
     }
 
-    fn output(&self) -> Result<Vec<u8>, Error> {
+    pub(crate) fn output(&self) -> Result<Vec<u8>, Error> {
         let read = || -> io::Result<Vec<u8>> {
             let (mut file, mut bytes) = (File::open(&self.run.output)?, Vec::new());
             file.seek(SeekFrom::Start(file.metadata()?.len().saturating_sub(OUTPUT_BYTES_MAX)))?;
@@ -80,7 +90,7 @@ impl Outcome {
         read().map_err(Error::at(&self.run.output))
     }
 
-    fn file(&self, ending: &str) -> PathBuf {
+    pub(crate) fn file(&self, ending: &str) -> PathBuf {
         self.stem.with_added_extension(ending)
     }
 }
@@ -114,6 +124,7 @@ fn test_options(args: &RecordArgs) -> TestOptions {
         run: args.run.clone().unwrap_or_default(),
         build_flags: race.into_iter().chain(tags).collect(),
         test_flags: test_flags.into_iter().flatten().collect(),
+        in_virtual_time: false,
     }
 }
 
@@ -239,14 +250,10 @@ impl Session<'_> {
         }
     }
 
-    fn judge(&self, mut run: TestRun, test: &Test, earlier_passes: u64) -> Outcome {
-        let mut recording = run.recording.as_deref().and_then(|text| Recording::read(text).ok());
-        if let Some((text, recording)) = run.recording.as_mut().zip(recording.as_mut()) {
-            let quotes = add_quotes(recording, test.package(), &|file| self.lab.source(file));
-            text.insert_str(text.find('\n').unwrap_or(0), &format!("\n{quotes}"));
-        }
+    fn judge(&self, run: TestRun, test: &Test, earlier_passes: u64) -> Outcome {
         let folder = &self.args.out;
-        let mut outcome = Outcome { run, recording, stem: folder.join(&test.name), earlier_passes };
+        let mut outcome = Outcome::new(&self.lab, test, run, folder.join(&test.name));
+        outcome.earlier_passes = earlier_passes;
         if !outcome.is_clean() {
             // A failure may be rare, so its files get a name that no later run overwrites.
             let word = match outcome.run.failure {
@@ -265,7 +272,7 @@ impl Session<'_> {
     }
 }
 
-fn save(outcome: &Outcome) -> Result<(), Error> {
+pub(crate) fn save(outcome: &Outcome) -> Result<(), Error> {
     let (recording, log) = (outcome.file("jsonl"), outcome.file("log"));
     if let Some(text) = &outcome.run.recording {
         fs::write(&recording, text).map_err(Error::at(&recording))?;
@@ -304,7 +311,7 @@ fn say_test(test: &Test, outcome: &Outcome, out: &Output) {
     out.tell(&line);
 }
 
-fn say_verdict(outcome: &Outcome, can_be_green: bool, out: &Output) {
+pub(crate) fn say_verdict(outcome: &Outcome, can_be_green: bool, out: &Output) {
     if let Some(failure) = outcome.run.failure.as_ref().filter(|_| outcome.has_failed()) {
         out.say(&format!("from {}:", outcome.file("log").display()));
         failure.lines().for_each(|line| out.say(&format!("  {}", findings::printable(line))));

@@ -1,4 +1,4 @@
-//! `raft-sim record` and the one-file recorders, on copies of the Rafts in `tests/labs`.
+//! `raft-sim record`, `raft-sim stress` and the one-file recorders, on copies of the Rafts in `tests/labs`.
 
 #![cfg(test)]
 #![cfg(not(target_arch = "wasm32"))]
@@ -6,6 +6,7 @@
 #[allow(unreachable_pub, reason = "several crates include this file")]
 #[path = "../../../tests/labs/copy.rs"]
 mod copy;
+mod stress;
 mod student;
 mod tinykv;
 mod with_go;

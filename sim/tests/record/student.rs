@@ -49,8 +49,21 @@ impl Student {
     }
 
     pub(crate) fn command(&self, flags: &str) -> Command {
+        self.subcommand("record", flags)
+    }
+
+    pub(crate) fn subcommand(&self, name: &str, flags: &str) -> Command {
+        self.subcommand_in(name, "", flags)
+    }
+
+    /// `folder` is relative to the student's repository.
+    pub(crate) fn subcommand_in(&self, name: &str, folder: &str, flags: &str) -> Command {
+        let folder = format!("my 实验/{folder}");
         let mut command = Command::new(env!("CARGO_BIN_EXE_raft-sim"));
-        command.current_dir(&self.home).args(["record", "my 实验"]).args(flags.split_whitespace());
+        command
+            .current_dir(&self.home)
+            .args([name, folder.trim_end_matches('/')])
+            .args(flags.split_whitespace());
         command
     }
 
@@ -82,7 +95,7 @@ fn files_in(path: &Path) -> BTreeMap<PathBuf, String> {
     }
 }
 
-fn output(command: &mut Command, code: i32) -> String {
+pub(crate) fn output(command: &mut Command, code: i32) -> String {
     let output = command.output().unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     assert_eq!(output.status.code(), Some(code), "{text}");

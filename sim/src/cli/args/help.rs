@@ -10,7 +10,7 @@ use super::Args;
 
 /// The commands under their headings. clap knows only one heading for all of them.
 const GROUPS: [(&str, &[&str]); 5] = [
-    ("Start here", &["open", "record", "peers"]),
+    ("Start here", &["open", "record", "stress", "peers"]),
     ("Judge what another program did", &["play", "check-history"]),
     ("Simulate one run", &["run", "replay", "shrink", "workload", "compare"]),
     ("Share a run", &["trace", "verify", "report"]),

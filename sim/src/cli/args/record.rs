@@ -82,12 +82,12 @@ pub(crate) struct IgnoredFlags {
     pub(crate) coverprofile: Option<String>,
 }
 
-/// Translates the words after `record` from the way in which Go's users type them: `-run`,
+/// Translates the words after `record` or `stress` from the way in which Go's users type them: `-run`,
 /// `-test.run`, `-v=true`, and `./...` for a folder with all that is below it.
 pub(crate) fn with_go_flags(words: impl Iterator<Item = OsString>) -> Vec<OsString> {
     let mut words: Vec<_> = words.collect();
     let mut is_value = false;
-    for word in words.iter_mut().skip_while(|word| *word != "record") {
+    for word in words.iter_mut().skip_while(|word| *word != "record" && *word != "stress") {
         let Some(text) = word.to_str().map(str::to_owned) else { continue };
         let flag =
             text.strip_prefix('-').map(|it| it.trim_start_matches('-').trim_start_matches("test."));

@@ -171,6 +171,11 @@ impl Output {
         result
     }
 
+    /// Shows the lines that are given to its `set_message`, each time in place of the last.
+    pub(crate) fn live_text(&self) -> ProgressBar {
+        self.bar(None, "{msg}\n{spinner} {elapsed}")
+    }
+
     fn bar(&self, all: Option<u64>, template: &str) -> ProgressBar {
         if !self.progress {
             return ProgressBar::hidden();

@@ -1,0 +1,121 @@
+//! A lab's tests, built once, and one run of one of them.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use raft_labs::record::{Recorder, Test, TestOptions};
+use raft_labs::{Error, Lab, Noise};
+
+use crate::args::StressArgs;
+use crate::lab::Code;
+use crate::output::quoted;
+use crate::record::Outcome;
+
+/// The time in which the tests run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Clock {
+    /// With noise. A seed decides the run.
+    Virtual,
+    /// As in `go test`. A seed only numbers the run.
+    Real,
+}
+
+pub(super) struct Suite<'a> {
+    pub(super) lab: &'a Lab,
+    pub(super) recorder: Recorder,
+    pub(super) clock: Clock,
+    pub(super) args: &'a StressArgs,
+    interrupted: &'a AtomicBool,
+}
+
+impl<'a> Suite<'a> {
+    pub(super) fn build(
+        Code { lab, service }: &'a Code,
+        clock: Clock,
+        args: &'a StressArgs,
+        interrupted: &'a AtomicBool,
+    ) -> Result<Self, Error> {
+        let build_flags = [
+            args.race.then(|| "-race".to_owned()),
+            args.tags.as_ref().map(|tags| format!("-tags={tags}")),
+            // A debugger cannot show a variable that the compiler has optimised away.
+            args.debug.as_ref().map(|_| format!("-gcflags={}/...=-N -l", lab.module)),
+            // Only a debugger needs debug information, and the linker is much faster without it.
+            args.debug.is_none().then(|| "-ldflags=-w".to_owned()),
+        ];
+        let options = TestOptions {
+            run: args.run.clone().unwrap_or_default(),
+            build_flags: build_flags.into_iter().flatten().collect(),
+            test_flags: vec![format!("-test.timeout={}ms", args.timeout.as_millis())],
+            in_virtual_time: clock == Clock::Virtual,
+        };
+        let mut recorder = Recorder::build_with_service(lab, service.as_ref(), options)?;
+        recorder.name_fields(&args.fields);
+        Ok(Self { lab, recorder, clock, args, interrupted })
+    }
+
+    pub(super) fn is_interrupted(&self) -> bool {
+        self.interrupted.load(Ordering::Relaxed)
+    }
+
+    /// None in real time.
+    pub(super) fn noise(&self, test: &Test, seed: u64) -> Option<Noise> {
+        (self.clock == Clock::Virtual).then(|| Noise::of(&test.name, seed))
+    }
+
+    /// Runs and judges a test, as `record` does.
+    pub(super) fn run(&self, test: &Test, seed: u64) -> Result<Outcome, Error> {
+        let run = self.recorder.run_seed(test, seed, self.interrupted)?;
+        let name = match self.clock {
+            Clock::Virtual if self.args.race => format!("{}-race-seed-{seed}", test.name),
+            Clock::Virtual => format!("{}-seed-{seed}", test.name),
+            // Such a run never comes again, so no later one may take its name.
+            Clock::Real => format!("{}-{:016x}", test.name, run.digest()),
+        };
+        let mut outcome = Outcome::new(self.lab, test, run, self.args.out.join(name));
+        // After a fix the seed passes, and its failure should still be there to compare.
+        if !outcome.is_clean() {
+            outcome.stem.as_mut_os_string().push("-failed");
+        }
+        Ok(outcome)
+    }
+
+    /// Returns the digest of the run, or none if it has not begun.
+    pub(super) fn debug(
+        &self,
+        tests: &[&Test],
+        seed: u64,
+        command: &str,
+    ) -> Result<Option<u64>, Error> {
+        let [test] = tests else {
+            return Err(Error::NotRecordable("--debug needs a -run that selects one test"));
+        };
+        let words = shlex::split(command).unwrap_or_default();
+        let Some((debugger, args)) = words.split_first() else {
+            return Err(Error::NotRecordable("--debug needs a command, such as \"dlv exec\""));
+        };
+        let run = self.recorder.debug_seed(test, seed, debugger, args)?;
+        Ok(run.recording.is_some().then(|| run.digest()))
+    }
+
+    /// The command line that gives the same run again.
+    pub(super) fn repeat_line(&self, test: &Test, seed: u64) -> String {
+        let args = self.args;
+        let subtests = args.run.as_deref().and_then(|run| run.find('/').map(|at| &run[at..]));
+        let run = format!("^{}${}", test.name, subtests.unwrap_or_default());
+        let folder = args.folder.to_string_lossy();
+        let mut line =
+            format!("raft-sim stress {} -run {} --seed {seed}", quoted(&folder), quoted(&run));
+        let options = [
+            args.race.then(|| "-race".to_owned()),
+            args.tags.as_ref().map(|tags| format!("-tags {}", quoted(tags))),
+            (args.timeout != StressArgs::TIMEOUT)
+                .then(|| format!("-timeout {}ms", args.timeout.as_millis())),
+        ];
+        let fields =
+            args.fields.iter().map(|field| format!("--field {}", quoted(&field.to_string())));
+        for option in options.into_iter().flatten().chain(fields) {
+            line = format!("{line} {option}");
+        }
+        line
+    }
+}

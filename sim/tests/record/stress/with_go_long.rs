@@ -1,0 +1,137 @@
+//! The tests that build Go's library again or wait in real time: `cargo xtask test long-labs`.
+
+use std::path::PathBuf;
+
+use serde_json::{Value, json};
+
+use super::{report, with_go_of};
+use crate::student::{Student, output};
+
+/// The folders of the programs of each Go that `stress` knows.
+fn known_gos() -> Vec<PathBuf> {
+    let folders = std::env::var_os("GO_FOLDERS").expect("`cargo xtask test long-labs` sets it");
+    std::env::split_paths(&folders).collect()
+}
+
+#[test]
+#[ignore = "needs three versions of Go"]
+fn each_known_go_repeats_the_labs_of_three_years_with_prints() {
+    assert_eq!(known_gos().len(), 3);
+    for (go, year) in known_gos().iter().flat_map(|go| [2024, 2025, 2026].map(|year| (go, year))) {
+        let student = Student::of_year(year);
+        let run = |flags: &str| report(with_go_of(go, student.stress(flags)), 0);
+        assert_eq!(run("-count 8")["virtual_time"], true, "{go:?}, {year}");
+        let digests = || {
+            let runs = run("--seed 5")["other_runs"].take();
+            runs.as_array().unwrap().iter().map(|run| run["digest"].clone()).collect::<Vec<_>>()
+        };
+        let before = digests();
+        assert!(before[0].is_string());
+        student.add_prints();
+        assert_eq!(digests(), before, "{go:?}, {year}");
+    }
+}
+
+#[test]
+#[ignore = "needs three versions of Go"]
+fn peers_repeats_its_runs_with_each_known_go() {
+    for go in known_gos() {
+        let student = Student::of_year(2024);
+        student.replace("raft.go", "\trf.advanceCommit()", "\tif rf.lastIndex() > 3 { panic(1) }");
+        let peers = student.subcommand("peers", "--seeds 0..4 --tries 0");
+        let text = output(with_go_of(&go, peers).arg("--json"), 1);
+        assert!(text.contains(r#""repeats":true"#), "{go:?}: {text}");
+    }
+}
+
+#[test]
+#[ignore = "needs Go and a C compiler"]
+fn a_race_is_found_only_with_its_flag_and_repeats_with_it() {
+    let student = Student::of_year(2026);
+    assert_eq!(report(student.stress("-race -count 8"), 0)["verdict"], "clean");
+    student.replace("raft.go", "type Raft struct {", "type Raft struct {\nstarts int");
+    let unlocked = "go func() { rf.starts++ }(); go func() { rf.starts++ }(); go rf.ticker()";
+    student.replace("raft.go", "go rf.ticker()", unlocked);
+    report(student.stress("-count 2"), 0);
+    let cause = &report(student.stress("-race -count 2"), 1)["causes"][0];
+    assert!(cause["failure"].as_str().unwrap().contains("DATA RACE"), "{cause}");
+    assert!(cause["repeat"].as_str().unwrap().ends_with(" -race"), "{cause}");
+    assert_eq!(cause["repeats"], true);
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn a_loop_that_stops_the_clock_is_named_and_the_tests_go_on_in_real_time() {
+    let student = Student::new("mit", None);
+    let wait =
+        "for start := time.Now(); time.Since(start) < time.Millisecond; {\n}\ngo rf.ticker()";
+    student.replace("raft.go", "go rf.ticker()", wait);
+    let line =
+        student.read("raft.go").lines().position(|line| line.contains("for start")).unwrap() + 1;
+    let text = output(&mut student.stress("-run Initial -count 1"), 0);
+    assert!(text.contains(&format!("raft/raft.go:{line} neither ends nor sleeps")), "{text}");
+    assert!(text.contains("in real time") && text.contains("no failure"), "{text}");
+}
+
+#[test]
+#[ignore = "needs Go"]
+fn tinykv_and_the_daemons_of_2026_run_in_real_time() {
+    for (student, flags) in
+        [(Student::new("tinykv", None), "-run 2AB"), (Student::of_year(2026), "--real-time")]
+    {
+        let found = report(student.stress(&format!("-count 2 {flags}")), 0);
+        assert_eq!(
+            (&found["virtual_time"], &found["tests"][0]["passed"]),
+            (&json!(false), &json!(2))
+        );
+    }
+}
+
+/// A `go` that answers one question wrongly, and leaves all others to the real one.
+#[cfg(unix)]
+fn lying_go(question: &str, answer: &str) -> tempfile::TempDir {
+    use std::os::unix::fs::PermissionsExt as _;
+
+    let folder = tempfile::TempDir::new().unwrap();
+    let script = format!(
+        "#!/bin/sh\nif [ \"$1\" = {question} ]; then printf '{answer}'; exit; fi\nPATH=${{PATH#*:}} exec go \"$@\"\n"
+    );
+    let go = folder.path().join("go");
+    std::fs::write(&go, script).unwrap();
+    std::fs::set_permissions(&go, std::fs::Permissions::from_mode(0o755)).unwrap();
+    folder
+}
+
+#[test]
+#[cfg(unix)]
+#[ignore = "needs Go"]
+fn an_unknown_go_is_named_and_both_commands_go_on_without_its_edits() {
+    let student = Student::new("mit", None);
+    for (question, answer, reason) in [
+        ("version", "go version go1.99.0 linux/amd64", "this is Go 1.99"),
+        ("env", "/no/go\\n/modules", "`main` in runtime/proc.go"),
+        ("env", "/modules/go\\n/modules", "a toolchain that it has fetched itself"),
+    ] {
+        let go = lying_go(question, answer);
+        let text = output(&mut with_go_of(go.path(), student.stress("-run Initial -count 2")), 0);
+        assert!(text.contains(reason) && text.contains("in real time"), "{text}");
+        let peers = student.subcommand("peers", "--check");
+        let text = output(&mut with_go_of(go.path(), peers), 0);
+        assert!(text.contains(reason) && text.contains("may not repeat exactly"), "{text}");
+    }
+}
+
+#[test]
+#[cfg(unix)]
+#[ignore = "needs Go"]
+fn a_debugger_gets_the_same_run() {
+    let student = Student::with_gap();
+    let cause: &Value = &report(student.stress("-run Concurrent -failfast"), 1)["causes"][0];
+    let mut command = student.stress(&format!("-run Concurrent --seed {}", cause["seed"]));
+    // As Delve does, it takes the program, `--` and the program's flags.
+    let text = output(command.arg(r#"--debug=sh -c 'shift; "$0" "$@"'"#), 0);
+    assert!(text.contains("two commands got index"), "{text}");
+    assert!(text.contains(cause["digest"].as_str().unwrap()), "{text}");
+    output(&mut student.stress("-run Concurrent --seed 1 --debug=false"), 3);
+    assert!(output(&mut student.stress("--seed 1 --debug"), 2).contains("selects one test"));
+}
