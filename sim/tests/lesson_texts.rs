@@ -60,3 +60,37 @@ fn a_moment_without_a_number_of_events_is_after_all_of_them() {
     assert!(world.next_event_us().unwrap() > 800_000);
     assert!(world.events_handled() > 0 && Moment::of(&world).events == world.events_handled());
 }
+
+/// The lesson with these further fields in its step.
+fn with_fields(fields: &str) -> Result<Lesson, String> {
+    let json = LESSON.replace(r#""task": "Crash it.","#, &format!("{fields},"));
+    SharedRun::from_json(&json).map(|run| run.scene.unwrap()).map_err(|error| error.to_string())
+}
+
+#[test]
+fn the_second_beat_of_a_step_has_translations_too() {
+    let fields = r#""act": "Crash it", "words": ["leads"], "reveal": { "text": "It is down." }"#;
+    let mut step = with_fields(fields).unwrap().steps.remove(0);
+    step.translations.get_mut("zh").unwrap().reveal = "它停机了。".into();
+    assert_eq!([step.reveal_in("zh"), step.reveal_in("en")], ["它停机了。", "It is down."]);
+    assert_eq!(step.act_in("zh"), "Crash it");
+    assert_eq!(step.words_in("zh"), ["leads"]);
+}
+
+#[test]
+fn a_step_past_a_limit_is_refused_with_the_name_of_the_field() {
+    let long = "a".repeat(121);
+    let cases = [
+        (format!(r#""chapter": "{long}""#), "chapter"),
+        (format!(r#""act": "{long}""#), "label of an act"),
+        (format!(r#""paper": "{long}""#), "source of a step"),
+        (r#""words": [""]"#.into(), "word"),
+        (format!(r#""words": {:?}"#, ["a"; 13]), "12"),
+        (r#""reveal": { "text": "" }"#.into(), "text"),
+        (r#""reveal": { "text": "a", "commands": [{ "crash": { "peer": 4 } }] }"#.into(), "peer 4"),
+    ];
+    for (fields, name) in cases {
+        let error = with_fields(&fields).unwrap_err();
+        assert!(error.contains(name), "{fields}: {error}");
+    }
+}

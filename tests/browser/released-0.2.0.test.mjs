@@ -9,6 +9,7 @@ import { PATIENCE_MS, open, state, until } from "./lib/cluster.mjs";
 import { restore } from "./lib/indexed-db.mjs";
 import { more, panel, tool } from "./lib/page.mjs";
 import { drop, shown } from "./lib/recordings.mjs";
+import { narrates } from "./lib/lessons.mjs";
 import { serve } from "./lib/server.mjs";
 
 const read = (name) => readFileSync(new URL(`../samples/0.2.0/${name}`, import.meta.url), "utf8");
@@ -56,13 +57,13 @@ test("recordings and patterns that 0.2.0 kept in the browser are still there", a
 test("a lesson that 0.2.0 shared has its task, its solution and its reasons", async (t) => {
   const browser = await launch(t);
   const page = await open(browser, await serve(t), `#${read("task.link")}`);
-  await panel(page).getByRole("heading", { name: "A peer rests" }).waitFor();
-  await panel(page).getByText("Let peer 2 stop.").waitFor();
+  await page.getByRole("heading", { name: "A peer rests" }).waitFor();
+  await page.getByText("Let peer 2 stop.").waitFor();
   await press(page, "Three of five");
-  await panel(page).getByText("Two are no majority.").waitFor();
+  await page.getByText("Two are no majority.").waitFor();
   assert.equal((await state(page)).peers[1].up, true);
   await press(page, "Show me");
-  await sees(page, "Done");
+  await narrates(page, "Done");
   assert.equal((await state(page)).peers[1].up, false);
   assert.deepEqual(browser.errors, []);
 });
@@ -73,9 +74,9 @@ test("a lesson that 0.2.0 saved as a file goes on after the reader has done its 
   await more(page, "Share");
   const file = { name: "lesson.json", mimeType: "", buffer: Buffer.from(read("late-vote.lesson.json")) };
   await page.getByLabel("Open a file").setInputFiles(file);
-  await panel(page).getByRole("heading", { name: "The late yes" }).waitFor();
+  await page.getByRole("heading", { name: "The late yes" }).waitFor();
   await page.evaluate(() => window.raft.apply({ campaign: { peer: 3 } }));
-  await sees(page, "Done");
+  await narrates(page, "Done");
   assert.equal((await state(page)).peers[2].role, "leader");
   await press(page, "Next");
   await page.getByRole("img", { name: "Step 2 of 5" }).waitFor();

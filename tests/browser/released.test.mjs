@@ -143,16 +143,16 @@ for (const { name: version } of VERSIONS) {
     const browser = await launch(t);
     const url = await serve(t);
     const lesson = await open(browser, url, `#${link("lesson.link")}`);
-    await panel(lesson).getByRole("heading", { name: "Wer führt? 谁是领导者" }).waitFor();
+    await lesson.getByRole("heading", { name: "Wer führt? 谁是领导者" }).waitFor();
     for (const text of ["<b>Peer 3</b> is about to stop.", "What happens next?", "An election", "Nothing"]) {
-      await panel(lesson).getByText(text).first().waitFor();
+      await lesson.getByText(text).first().waitFor();
     }
     await press(lesson, "Nothing");
-    await panel(lesson).getByText("Right.").waitFor();
+    await lesson.getByRole("button", { name: "Nothing right" }).waitFor();
     await press(lesson, "Next");
-    await panel(lesson).getByText("Crash it.").waitFor();
+    await lesson.getByText("Crash it.").waitFor();
     await lesson.evaluate(() => window.raft.crash(3));
-    await panel(lesson).getByText("Done", { exact: true }).waitFor();
+    await lesson.getByText("Done", { exact: true }).waitFor();
     const story = await open(browser, url, `#${link("story.link")}`);
     await story.getByRole("img", { name: /^Step \d of \d$/ }).waitFor();
     // It tells of a mistake that breaks a rule.

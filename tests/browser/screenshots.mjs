@@ -138,7 +138,7 @@ const PICTURES = [
   { name: "cut-network", act: [elect, write, cut] },
   { name: "selected-peer", act: [elect, write], then: [select(2)] },
   { name: "why", act: [elect], then: [open("Events"), line(/ leads term /)] },
-  { name: "scene", theme: "dark", query: "scene=commit-rule", then: [next, next, next] },
+  { name: "scene", theme: "dark", query: "scene=commit-rule", then: [next, next, next, next] },
   { name: "broken-rule", then: [breakRule] },
   { name: "your-raft", query: "paused=1#recording=example", then: [verdict] },
   { name: "clients", act: [elect, share], then: [answers] },

@@ -37,6 +37,7 @@ mod lessons;
 pub mod model;
 mod panels;
 pub mod platform;
+mod puzzles;
 mod session;
 pub mod storage;
 mod ui;

@@ -102,6 +102,11 @@ quantities! {
     VersionOfProgram "version of the program"
     WaitingTimeOfSolution "waiting time of a solution"
     WriteBackTime "write-back time"
+    Act "label of an act"
+    Chapter "chapter"
+    NumberOfWords "number of words"
+    SourceOfStep "source of a step"
+    Word "word"
 }
 
 #[cfg(test)]

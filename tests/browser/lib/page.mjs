@@ -11,7 +11,7 @@ export async function tool(page, name) {
   return panel(page);
 }
 
-/** The panel of the open tool, or of the lesson. */
+/** The panel of the open tool. */
 export const panel = (page) => page.locator("#tool");
 
 /** Presses something in the menu at the upper right. */

@@ -5,68 +5,35 @@ import { test } from "node:test";
 
 import { launch } from "../lib/browser.mjs";
 import { PATIENCE_MS, assertSound, leader, open, until } from "../lib/cluster.mjs";
-import { QUIET, context, panel, selectPeer, tool } from "../lib/page.mjs";
+import { button, isAtStep, narrates, press } from "../lib/lessons.mjs";
+import { QUIET, context, more, panel, selectPeer, tool } from "../lib/page.mjs";
 import { serve } from "../lib/server.mjs";
 
-const button = (page, name) => page.getByRole("button", { name, exact: true });
-const press = (page, name) => button(page, name).click();
 const sees = (page, text) => panel(page).getByText(text).first().waitFor({ timeout: PATIENCE_MS });
-const isAtStep = (page, step, of) => page.getByRole("img", { name: `Step ${step} of ${of}` }).waitFor();
 
-/** Chooses a lesson from the list, as a person would. */
-async function choose(page, title) {
-  await page.keyboard.press("g");
-  await press(page, title);
-  await press(page, "Begin");
-  await panel(page).getByRole("heading", { name: title }).waitFor();
-}
-
-test("a lesson is read to its end, with a task, a wrong answer and the right one", async (t) => {
+test("a lesson is chosen, read to its end, and counts as done", async (t) => {
   const browser = await launch(t);
   const page = await open(browser, await serve(t), "?memory=1&paused=1");
-  await choose(page, "The leader crashes");
-  await isAtStep(page, 1, 4);
-  await sees(page, "Not yet");
-  const first = await leader(page);
-  await selectPeer(page, first);
-  await press(page, `Crash peer ${first}`);
-  // Once it is done, the lesson is in front again.
-  await sees(page, "Done");
-  await press(page, "Next");
-  await press(page, "Next");
-  await selectPeer(page, first);
-  await press(page, `Restart peer ${first}`);
-  await sees(page, "Done");
-  await press(page, "Next");
-  await press(page, "The leader of its old term");
-  const wrong = await panel(page).locator(".question p").innerText();
-  assert.notEqual(wrong, "", "a wrong answer gets its reason");
-  await press(page, "A follower");
-  assert.notEqual(await panel(page).locator(".question p").innerText(), wrong);
-
-  // Back in steps is back in time.
-  for (let step = 3; step > 0; step -= 1) await press(page, "One step back");
-  await until(page, ({ peers }, id) => peers[id - 1].up && peers[id - 1].role === "leader", first);
-  for (let step = 0; step < 3; step += 1) await press(page, "Next");
-  await press(page, "Finish");
   await page.keyboard.press("g");
-  await sees(page, "1 of 25 done");
-  await assertSound(page, browser);
-});
-
-test("what is shown to somebody who cannot do it is done", async (t) => {
-  const browser = await launch(t);
-  const page = await open(browser, await serve(t), "?memory=1&scene=first-election");
-  while ((await button(page, "Show me").count()) === 0) await press(page, "Next");
-  await press(page, "Show me");
-  await sees(page, "Done");
+  await press(page, "The leader crashes");
+  await button(page, "Begin").press("Enter");
+  await page.locator("button:focus", { hasText: "Crash peer 2" }).press("Enter");
+  await narrates(page, "the heartbeats just stop");
+  await page.locator("button:focus", { hasText: "Next" }).press("Enter");
+  await press(page, "No");
+  await narrates(page, "A candidate needs a majority of the whole cluster");
+  await press(page, "Next");
+  await press(page, "A follower");
+  await press(page, "Finish");
+  await panel(page).locator("li.done", { hasText: "The leader crashes" }).waitFor();
+  await until(page, ({ saved }) => saved);
   await assertSound(page, browser);
 });
 
 test("the id of a lesson that is told by another one now leads there", async (t) => {
   const browser = await launch(t);
   const page = await open(browser, await serve(t), "?memory=1&scene=pre-vote");
-  await panel(page).getByRole("heading", { name: "The peer that comes back" }).waitFor();
+  await page.getByRole("heading", { name: "The peer that comes back" }).waitFor();
   await assertSound(page, browser);
 });
 
@@ -82,19 +49,19 @@ test("the key L opens the lesson of one write", async (t) => {
   const browser = await launch(t);
   const page = await open(browser, await serve(t), "?memory=1&paused=1");
   await page.keyboard.press("l");
-  await panel(page).getByRole("heading", { name: "One write, all the way" }).waitFor();
+  await page.getByRole("heading", { name: "One write, all the way" }).waitFor();
   await assertSound(page, browser);
 });
 
 test("at the first visit the cluster lives, and three cards say what to try", async (t) => {
   const browser = await launch(t);
   const page = await open(browser, await serve(t));
-  await context(page).getByRole("heading", { name: "Try this" }).waitFor();
+  await context(page).getByRole("heading", { name: "Or try this" }).waitFor();
   assert.equal(await context(page).locator(".tries").getByRole("button").count(), 3);
   assert.equal(await page.getByRole("dialog").count(), 0);
   await until(page, ({ now_us: now }) => now > 0);
   await tool(page, "Lessons");
-  await sees(page, "0 of 25 done");
+  await sees(page, "Raft in five minutes");
   await assertSound(page, browser);
 });
 
@@ -127,8 +94,9 @@ test("a lesson is written, shared as a link and opened from it", async (t) => {
   await page.getByLabel("Text of step 1").fill("<b>Peer 3</b> is about to stop.");
   await page.evaluate(() => document.activeElement.blur());
   await page.keyboard.press("3");
-  await press(page, "Take the selection");
-  await sees(page, "Points to peer 3");
+  await page.getByText("Picture, bold words, chapter and source").click();
+  await press(page, "Point at what is selected");
+  await sees(page, "Marks peer 3");
   await press(page, "Add a question");
   await page.getByLabel("Question").fill("What happens next?");
   await page.getByRole("textbox", { name: "Answer 1", exact: true }).fill("An election");
@@ -149,19 +117,15 @@ test("a lesson is written, shared as a link and opened from it", async (t) => {
   assert.equal(await page.getByLabel("Text of step 2").inputValue(), "Crash it.");
 
   const other = await openLink(browser, page);
-  await panel(other).getByRole("heading", { name: "My first lesson" }).waitFor();
+  await other.getByRole("heading", { name: "My first lesson" }).waitFor();
   // Text of a stranger is text.
-  await sees(other, "<b>Peer 3</b> is about to stop.");
+  await narrates(other, "<b>Peer 3</b> is about to stop.");
   await press(other, "An election");
-  await sees(other, "Not quite");
-  await press(other, "Nothing");
-  await sees(other, "Right.");
+  await button(other, "Nothing right").waitFor();
   await press(other, "Next");
-  await sees(other, "Not yet");
-  await other.evaluate(() => document.activeElement.blur());
-  await other.keyboard.press("3");
-  await other.keyboard.press("x");
-  await sees(other, "Done");
+  await selectPeer(other, 3);
+  await other.getByRole("menuitem", { name: "Crash peer 3" }).click();
+  await narrates(other, "Done");
   assert.deepEqual(browser.errors, []);
 });
 
@@ -188,18 +152,17 @@ test("a task with a recorded solution and a reason for a wrong answer is shared 
   await page.getByLabel("Why answer 2 is wrong").fill("Two are no majority.");
 
   const other = await openLink(browser, page);
-  await sees(other, "Let peer 2 stop.");
+  await narrates(other, "Let peer 2 stop.");
   await until(other, ({ peers }) => peers[1].up);
   // Another tool does not hide the task.
+  await press(other, "open all tools");
   await tool(other, "Store");
   await other.getByText("Let peer 2 stop.").waitFor();
   await press(other, "Back to the lesson");
   await press(other, "Three of five");
-  await sees(other, "Two are no majority.");
-  await press(other, "Two of five");
-  await sees(other, "Right.");
+  await narrates(other, "Two are no majority.");
   await press(other, "Show me");
-  await sees(other, "Done");
+  await narrates(other, "Done");
   await until(other, ({ peers }) => !peers[1].up);
   assert.deepEqual(browser.errors, []);
 });
@@ -211,12 +174,38 @@ test("a lesson of the page can be the beginning of one's own", async (t) => {
   await press(page, "The leader crashes");
   await press(page, "Write your own from this");
   assert.equal(await page.getByLabel("Title").inputValue(), "The leader crashes");
-  await press(page, "Step 2 of 4");
+  await press(page, "Step 2 of 3");
   await press(page, "Show step 2 in the picture");
   await until(page, ({ peers }) => peers.some((peer) => !peer.up));
   await press(page, "Try it out");
-  await isAtStep(page, 1, 4);
-  await press(page, "Go on writing");
+  await isAtStep(page, 1);
+  await more(page, "Go on writing");
   assert.equal(await page.getByLabel("Title").inputValue(), "The leader crashes");
+  assert.deepEqual(browser.errors, []);
+});
+
+test("a draft with a second beat survives a reload, and is previewed in four sizes", async (t) => {
+  const { browser, page } = await write(t);
+  await page.getByLabel("Text of step 1").fill("All peers run.");
+  await press(page, "Add what happens next");
+  await page.getByLabel("The reader presses a button").fill("Pull the plug");
+  await press(page, "Record what happens next");
+  await selectPeer(page, 2);
+  await press(page, "Crash peer 2");
+  await press(page, "Keep this");
+  await page.getByLabel("Text afterwards").fill("Peer 2 is gone.");
+  await page.reload();
+  await tool(page, "Lessons");
+  await press(page, "Go on writing");
+  assert.equal(await page.getByLabel("Text afterwards").inputValue(), "Peer 2 is gone.");
+  await press(page, "Preview step 1");
+  for (const [size, width] of Object.entries({ Laptop: 1280, Projector: 960, Embedded: 720, Phone: 375 })) {
+    await page.getByRole("radio", { name: size }).click();
+    await page.waitForFunction((width) => document.querySelector(".lesson").offsetWidth === width, width);
+    await narrates(page, "All peers run.");
+  }
+  await press(page, "Pull the plug");
+  await narrates(page, "Peer 2 is gone.");
+  await until(page, ({ peers }) => !peers[1].up);
   assert.deepEqual(browser.errors, []);
 });

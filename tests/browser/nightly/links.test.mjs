@@ -5,7 +5,8 @@ import { test } from "node:test";
 
 import { launch } from "../lib/browser.mjs";
 import { PATIENCE_MS, assertSound, open, state, until } from "../lib/cluster.mjs";
-import { more, panel, tool } from "../lib/page.mjs";
+import { goToStep, isAtStep } from "../lib/lessons.mjs";
+import { more, tool } from "../lib/page.mjs";
 import { button, get, keeps, memoryOnly, notice, press, saved } from "../lib/saved.mjs";
 import { serve } from "../lib/server.mjs";
 
@@ -106,7 +107,7 @@ test("links with garbage, too long ones and foreign files are refused in words, 
 test("a page in a page stands still, keeps nothing, and leads to the whole one", async (t) => {
   const browser = await launch(t);
   const url = await serve(t);
-  for (const query of ["?embed=1&seed=7", "?embed=1&scene=replication"]) {
+  for (const query of ["?embed=1&seed=7", "?embed=1&seed=8&large=1"]) {
     const page = await open(browser, url, query);
     assert.equal((await state(page)).saved, false);
     assert.equal((await state(page)).running, false);
@@ -157,24 +158,15 @@ test("where the browser refuses its clipboard, the text is shown to be copied by
 test("a reload in the middle of a lesson goes on with its step, and leads back in time", async (t) => {
   const browser = await launch(t);
   const page = await open(browser, await serve(t), "?scene=replication");
-  const step = (page, number) =>
-    page.getByRole("img", { name: `Step ${number} of` }).waitFor({ timeout: PATIENCE_MS });
-  const before = await state(page);
-  await page.getByRole("button", { name: "Next", exact: true }).click();
-  await page.getByRole("button", { name: "Next", exact: true }).click();
-  await step(page, 3);
-  await page.evaluate(() => window.raft.pause());
+  const atFirst = await settled(page, /./);
+  await goToStep(page, 3);
   const { now_us } = await state(page);
-  assert.ok(now_us > before.now_us);
-  await page.waitForTimeout(1_200);
+  await page.waitForURL((url) => url.href !== atFirst);
   await page.reload();
   await page.waitForFunction(() => window.raft !== undefined);
-  await step(page, 3);
-  await until(page, (state, at) => state.now_us === at, now_us);
-  await press(page, "One step back");
-  await press(page, "One step back");
-  await step(page, 1);
-  assert.ok((await state(page)).now_us <= before.now_us);
+  await isAtStep(page, 3);
+  await goToStep(page, 1);
+  assert.ok((await state(page)).now_us < now_us);
   await assertSound(page, browser);
 });
 

@@ -133,7 +133,7 @@ flow("the output of a test leads to a lesson, recorded or pasted", async (page) 
   await drop(page, { a: recording("TestBroken", { broken: true }) });
   await shown(page, "TestBroken");
   await button(await tool(page, "Your Raft"), "What did your test print?").click();
-  await button(page, "The late yes").waitFor();
+  await button(page, "The late vote").waitFor();
   await panel(page).getByRole("textbox").fill("apply error: commit index=6 server=0 1 != server=4 2");
   await button(page, "Counted too early").click();
   await page.getByRole("heading", { name: "Counted too early" }).waitFor();

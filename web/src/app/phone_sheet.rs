@@ -51,7 +51,7 @@ pub(super) fn PhoneSheet(props: &PhoneSheetProps) -> Html {
                 class="sheet-body" role="tabpanel" id="sheet-body" tabindex="-1"
                 aria-labelledby={format!("sheet-{}", tab.code())}
             >
-                if !matches!((tab, tool), (SheetTab::Context, Some(Tool::Lesson | Tool::Lessons))) {
+                if !matches!((tab, tool), (SheetTab::Context, Some(Tool::Editor | Tool::Puzzle))) {
                     <TaskLine ..panel.clone() />
                 }
                 { content }

@@ -9,7 +9,8 @@ use crate::panels::diagram::Diagram;
 use crate::panels::events::Events;
 use crate::panels::faults::Faults;
 use crate::panels::fields::Fields;
-use crate::panels::lessons::{LessonList, LessonPanel};
+use crate::panels::lessons::{Editor, LessonList};
+use crate::panels::puzzle::PuzzlePanel;
 use crate::panels::rules::{Bugs, Rules, Search};
 use crate::panels::store::{Answers, RecordedAnswers, Store};
 use crate::panels::your_raft::YourRaft;
@@ -21,6 +22,7 @@ pub(super) fn tool_panel(tool: Tool, panel: &PanelProps) -> Html {
     // to things that do not exist in another run.
     let run_id = panel.session.run_id();
     let is_recorded = panel.session.shows_recording();
+    let in_puzzle = panel.session.puzzle().is_some();
     let unavailable = |why: &'static str| {
         html! {
             <ToolFrame panel={panel.clone()} title={tool.name(panel.lang)}><p class="hint">{ why }</p></ToolFrame>
@@ -42,8 +44,10 @@ pub(super) fn tool_panel(tool: Tool, panel: &PanelProps) -> Html {
         Tool::YourRaft | Tool::Recordings | Tool::Example | Tool::TestOutput | Tool::Patterns => {
             html! { <YourRaft panel={panel.clone()} {tool} /> }
         }
-        Tool::Lessons => html! { <LessonList ..panel.clone() /> },
-        Tool::Lesson => html! { <LessonPanel ..panel.clone() /> },
+        Tool::Bugs | Tool::Search if in_puzzle => unavailable(panel.lang.puzzle_hides_bugs()),
+        Tool::Editor if panel.session.draft().is_some() => html! { <Editor ..panel.clone() /> },
+        Tool::Puzzle if in_puzzle => html! { <PuzzlePanel ..panel.clone() /> },
+        Tool::Lessons | Tool::Editor | Tool::Puzzle => html! { <LessonList ..panel.clone() /> },
         Tool::Store => html! { <Store ..panel.clone() /> },
         Tool::Answers => html! { <Answers key={run_id} ..panel.clone() /> },
         Tool::Faults => html! { <Faults key={run_id} ..panel.clone() /> },

@@ -5,7 +5,10 @@ mod clusters;
 mod compare;
 mod help;
 mod new_run;
+mod preview;
+mod results;
 mod share;
+mod why;
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlDialogElement, HtmlElement};
@@ -18,6 +21,9 @@ use help::Help;
 use new_run::NewRun;
 use share::{Share, share_recording};
 
+use self::preview::Preview;
+use self::results::Results;
+use self::why::Why;
 use crate::model::simulation::Simulation;
 use crate::ui::{Dialog, PanelProps, UiAction, ViewSettings};
 use crate::widgets::icon::{Icon, icon};
@@ -73,6 +79,13 @@ pub(crate) fn dialog(open: Dialog, panel: &PanelProps, view_settings: ViewSettin
         Dialog::Compare => {
             let form = html! { <CompareForm ..props /> };
             (lang.compare_with(), html! { <div class="window-body" tabindex="0">{ form }</div> })
+        }
+        Dialog::Why(subject) => (lang.ask_why(), html! { <Why dialog={props} {subject} /> }),
+        Dialog::Preview => (lang.preview(), html! { <Preview ..panel.clone() /> }),
+        Dialog::Results => {
+            let revision =
+                panel.session.read_results(crate::puzzles::results::ResultTable::revision);
+            (lang.check_results(), html! { <Results dialog={props} {revision} /> })
         }
         Dialog::About => (lang.about(), html! { <About ..props /> }),
         Dialog::Clusters => (lang.clusters(), html! { <Clusters ..props /> }),

@@ -5,6 +5,8 @@ pub(crate) mod available_actions;
 mod causes;
 mod event_details;
 mod reasoning;
+mod subject;
 
 pub(crate) use event_details::{Effect, EventDetails};
 pub(crate) use reasoning::{Fact, LogEnd, Reasoning, Shown, Side};
+pub(crate) use subject::{Subject, main_happening_since};

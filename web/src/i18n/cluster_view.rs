@@ -40,7 +40,6 @@ texts! {
         "In the space-time diagram each peer has a lane, thick while it leads and broken while it is down; a short stroke above it is a commit, a red cross a lost message, and a shaded stretch says that links were cut"
         "时空图中每个节点占一行：领导时变粗，停机时断开；上方的短线表示提交，红叉表示消息丢失，阴影时段表示有链路被切断"
     }
-    last_event { "Last event" "最近事件" }
 
     link_cut { "1 link cut" "1 条链路被切断" }
     links_cut(count: usize) { "{count} links cut" "{count} 条链路被切断" }
@@ -69,7 +68,7 @@ texts! {
     log_newest { "Follow the newest" "跟随最新" }
     log_older { "Older entries" "更早的条目" }
     log_newer { "Newer entries" "更新的条目" }
-    known_copies(count: usize, peers: usize) { "on {count} of {peers} disks" "{count} / {peers} 已落盘" }
+    known_copies(entry: &str, count: usize, peers: usize) { "{entry} on {count} of {peers}" "{entry}：{count} / {peers} 已落盘" }
     known_copies_hint { "How many peers have it on disk" "已有多少节点落盘" }
     legend_term { "term" "任期" }
     legend_stored { "stored" "已保存" }
@@ -132,7 +131,7 @@ impl Lang {
             (say!(self, &"In conflict", &"有冲突"), say!(self, &"will be replaced", &"将被替换")),
             (say!(self, &"In memory", &"在内存中"), say!(self, &"not on disk yet", &"尚未落盘")),
             (
-                say!(self, &"Crown", &"皇冠"),
+                say!(self, &"No-op", &"空条目"),
                 say!(self, &"a new leader’s first entry", &"新领导者的第一个条目"),
             ),
             (say!(self, &"Cut", &"切断"), say!(self, &"nothing gets through", &"什么也无法通过")),

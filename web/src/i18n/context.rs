@@ -136,6 +136,14 @@ impl Lang {
                 say!(self, "Let a client write", "让客户端持续写入"),
                 say!(self, &"One key after the other.", &"一个键接一个键。"),
             ),
+            Suggestion::CrashThree(_) => (
+                say!(self, "Crash three peers", "让三个节点崩溃"),
+                say!(self, &"Can two still elect a leader?", &"剩下两个还能选出领导者吗？"),
+            ),
+            Suggestion::Reload => (
+                self.reload_the_page().into(),
+                say!(self, &"Does your write survive?", &"你的写入还在吗？"),
+            ),
             Suggestion::Lesson(_) => (
                 say!(self, "Take the lesson", "学习这一课"),
                 say!(self, &"It takes a few minutes.", &"只需几分钟。"),

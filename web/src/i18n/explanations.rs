@@ -66,7 +66,6 @@ texts! {
     committed_in(event: u64) {
         "Go to where it was committed: event {event}" "前往它被提交之处：事件 {event}"
     }
-    both_facts { "The two facts that disagree" "互相矛盾的两个事实" }
     has_other_term(term: u64) { "has term {term} there" "此处是任期 {term} 的条目" }
     in_the_snapshot { "in the snapshot" "在快照中" }
     has_no_entry { "does not have it" "没有此条目" }

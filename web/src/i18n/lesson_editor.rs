@@ -3,6 +3,7 @@
 use raft_sim::lesson::Check;
 
 use super::{Lang, say, texts};
+use raft_sim::lesson::Picture;
 
 texts! {
     lesson_title { "Title" "标题" }
@@ -23,10 +24,10 @@ texts! {
     step_down(step: usize) { "Move step {step} down" "下移第 {step} 步" }
     show_step(step: usize) { "Show step {step} in the picture" "在图中显示第 {step} 步" }
     step_text(step: usize) { "Text of step {step}" "第 {step} 步的文字" }
-    take_selection { "Take the selection" "采用当前选择" }
+    take_selection { "Point at what is selected" "采用当前选择" }
     drop_selection { "Drop the highlight" "去掉标示" }
-    no_highlight { "Points to nothing" "没有标示" }
-    points_to(what: &str) { "Points to {what}" "标示{what}" }
+    no_highlight { "Nothing in the picture is marked" "没有标示" }
+    points_to(what: &str) { "Marks {what}" "标示{what}" }
     highlight_peer(peer: u64) { "peer {peer}" "节点 {peer}" }
     highlight_link(from: u64, to: u64) { "the link from {from} to {to}" "从 {from} 到 {to} 的链路" }
     highlight_entry(peer: u64, index: u64) { "entry {index} of peer {peer}" "节点 {peer} 的条目 {index}" }
@@ -36,7 +37,7 @@ texts! {
     begins_at(time: &str) { "Begins at {time}" "从 {time} 开始" }
     goes_on_at(time: &str) { "Goes on at {time}" "到 {time} 继续" }
     go_on_now { "Go on at this time" "到此刻继续" }
-    begins_other_run(time: &str) { "Begins at {time} of another run" "从另一次运行的 {time} 开始" }
+    begins_other_run(time: &str) { "Switches to another cluster, at {time}" "换到另一个集群，从 {time} 开始" }
     time_stands { "time stands still" "时间静止" }
     time_runs_for(time: &str) { "time runs for {time}" "时间运行 {time}" }
     time_runs_on { "time runs on" "时间一直运行" }
@@ -47,7 +48,7 @@ texts! {
     end_rule { "The run ends when this breaks" "打破此规则时运行结束" }
     any_rule { "any rule" "任何规则" }
     record_beginning { "Record what happens" "录制发生的事" }
-    recording_beginning { "Recording. Do it in the picture, then press play and let time run as long as the reader is to watch. All that you do happens at once when the step begins." "正在录制。先在图中操作，再按播放，让时间运行到读者该看到的地方。这些操作都在步骤开始时同时发生。" }
+    recording_beginning { "Recording. Do it in the picture, then press play and let time run as long as the reader is to watch. For the reader, all that you do happens at once." "正在录制。先在图中操作，再按播放，让时间运行到读者该看到的地方。对读者来说，这些操作同时发生。" }
 
     add_task { "Add a task" "添加任务" }
     remove_task { "Remove the task" "删除任务" }
@@ -68,6 +69,30 @@ texts! {
     later_by(time: &str) { "{time} later" "{time} 后" }
     remove_command(command: &str) { "Remove: {command}" "删除：{command}" }
 
+    add_reveal { "Add what happens next" "添加接下来发生的事" }
+    remove_reveal { "Remove what happens next" "删除接下来发生的事" }
+    act_label { "The reader presses a button that says" "读者按下的按钮上写着" }
+    record_reveal { "Record what happens next" "录制接下来发生的事" }
+    reveal_ms { "Milliseconds that then pass" "随后经过的毫秒数" }
+    reveal_text { "Text afterwards" "之后的文字" }
+    step_appearance { "Picture, bold words, chapter and source" "图、加粗的词语、章节和出处" }
+    chapter_name { "Begins the chapter" "从这一步开始的章节" }
+    bold_words { "Bold words, with commas" "加粗的词语，用逗号分隔" }
+    picture_of_step { "Picture" "图" }
+    paper_field { "In the Raft paper" "Raft 论文中的位置" }
+    thesis_field { "In Ongaro’s thesis" "博士论文中的位置" }
+    preview { "Preview" "预览" }
+    preview_step(step: usize) { "Preview step {step}" "预览第 {step} 步" }
+    preview_size { "Size" "尺寸" }
+    size_laptop { "Laptop" "笔记本" }
+    size_projector { "Projector" "投影仪" }
+    size_embed { "Embedded" "嵌入网页" }
+    size_phone { "Phone" "手机" }
+    draft_kept { "This browser keeps your draft." "此浏览器会保存你的草稿。" }
+    draft_not_kept {
+        "This browser cannot keep the draft as it is now. Save it as a file before you leave."
+        "此浏览器无法保存当前的草稿。离开之前请将它保存为文件。"
+    }
     add_question { "Add a question" "添加问题" }
     remove_question { "Remove the question" "删除问题" }
     question_text { "Question" "问题" }
@@ -106,6 +131,21 @@ texts! {
 }
 
 impl Lang {
+    pub(crate) fn picture(self, picture: Picture) -> &'static str {
+        match picture {
+            Picture::Both => {
+                say!(self, &"ring and logs; on a phone, the logs", &"圆环和日志；手机上显示日志")
+            }
+            Picture::BothOrRing => {
+                say!(self, &"ring and logs; on a phone, the ring", &"圆环和日志；手机上显示圆环")
+            }
+            Picture::Ring => say!(self, &"the ring", &"圆环"),
+            Picture::Logs => say!(self, &"the logs", &"日志"),
+            Picture::Disks => say!(self, &"the disks", &"磁盘"),
+            Picture::Plain => say!(self, &"plain servers, without Raft", &"普通服务器，没有 Raft"),
+        }
+    }
+
     /// The kind of a condition, for the menu of all kinds.
     pub fn kind_of_check(self, check: &Check) -> &'static str {
         match check {

@@ -6,46 +6,92 @@ use raft_sim::{Invariant, Role};
 use super::{Lang, say, texts};
 
 texts! {
-    gallery { "Lessons" "课程" }
-    gallery_hint { "Short guided stories. Each runs in memory on a cluster of its own; what is saved stays as it is" "简短的引导故事。每个都在内存中用自己的集群运行；已保存的内容不变" }
-    helps_with(labs: &str) { "Helps with: {labs}" "相关实验：{labs}" }
-    lesson_renewed { "This lesson is newer than the link. It begins with its first step" "此课程比链接更新，从第一步开始" }
-    open_lesson(title: &str) { "Open lesson: {title}" "打开课程：{title}" }
-    lesson_finished { "finished" "已完成" }
-    first_hint { "This is a Raft cluster, alive. Try this: select the leader (the one with the crown), crash it, and see who takes over." "这是一个正在运行的 Raft 集群。试一试：选中领导者（戴皇冠的那个），让它崩溃，看谁来接替。" }
-    choose_lesson { "Choose a lesson…" "选择课程…" }
+    lesson_renewed {
+        "This lesson is newer than the link, so it begins with its first step"
+        "此课程比链接更新，从第一步开始"
+    }
     write_lesson { "Write one of your own" "自己编写课程" }
     write_from_this { "Write your own from this" "以此为基础编写" }
     replace_draft { "Replace your draft?" "替换你的草稿？" }
     go_on_writing { "Go on writing" "继续编写" }
     step_of(step: usize, steps: usize) { "Step {step} of {steps}" "第 {step} 步，共 {steps} 步" }
+    step_count(step: usize, steps: usize) { "{step} of {steps}" "{step} / {steps}" }
     next_step { "Next" "下一步" }
-    back_step { "One step back" "上一步" }
-    restart_step { "This step again" "重做这一步" }
+    back_step { "Back" "上一步" }
+    step_again { "Again" "重来" }
+    start_again { "Start again" "重新开始" }
     finish_lesson { "Finish" "完成" }
-    next_lesson(title: &str) { "Next lesson: {title}" "下一个课程：{title}" }
-    lessons_done(done: usize, of: usize) { "{done} of {of} done" "已完成 {done}/{of}" }
+    open_playground { "Open the playground" "打开演练场" }
     begin_lesson { "Begin" "开始" }
-    go_on { "Go on" "继续" }
+    or_try_this { "Or try this" "或者试一试" }
+    explore_from_here { "Explore from here" "从这里自由探索" }
     back_to_mine { "Back to my cluster" "回到我的集群" }
     back_to_lesson { "Back to the lesson" "回到课程" }
     back_to_writing { "Back to the editor" "回到编辑器" }
     leave_lesson { "Leave the lesson" "离开课程" }
-    now_you_try { "Now you try" "轮到你了" }
+    lesson_keys {
+        "→ or PageDown goes on, ← or PageUp goes back. A to D answer, and V switches the large view."
+        "→ 或 PageDown 前进，← 或 PageUp 后退。A 到 D 作答，V 切换大屏视图。"
+    }
+    see_what_happens { "See what happens" "看看会发生什么" }
     show_me { "Show me" "做给我看" }
+    do_it_in_the_picture { "Click a peer or the client in the picture, or" "点击图中的节点或客户端，或者" }
+    open_all_tools { "open all tools" "打开全部工具" }
     task_done { "Done" "完成" }
-    task_open { "Not yet" "尚未完成" }
-    answer_right { "Right." "正确。" }
-    answer_wrong { "Not quite. Try another answer." "不对，再选一个。" }
-
+    answers_label { "Answers" "选项" }
+    your_guess { "your guess" "你的猜测" }
+    right_answer { "right" "正确" }
+    between_sentences { " " "" }
+    ask_why { "Why?" "为什么？" }
+    why_forgotten { "This event is too old to explain here." "这个事件太早了，无法在这里解释。" }
+    show_in_events { "Show it among all events" "在全部事件中查看" }
+    paused_after_command { "Paused: play on to see what follows" "已暂停：继续播放才能看到结果" }
+    share_step { "The link opens the lesson at this step." "链接会从这一步打开课程。" }
+    preview_of_embed { "How it looks in a web page" "在网页中的样子" }
+    the_server { "Server" "服务器" }
+    server(id: u64) { "Server {id}" "服务器 {id}" }
+    no_answer { "no answer" "没有回答" }
+    column_vote { "vote" "投给" }
+    on_the_disks { "On disk" "磁盘上" }
+    disks_in_indexed_db { "Five disks, in this browser’s IndexedDB" "五个磁盘，在此浏览器的 IndexedDB 中" }
+    story_disks {
+        "Every peer saves its term, vote and log before it answers. Here, the five disks are in your browser’s IndexedDB."
+        "每个节点都先保存任期、投票和日志，然后才回答。这里的五个磁盘就在你浏览器的 IndexedDB 中。"
+    }
+    story_reload { "Cut the power to all five: reload the page." "让五个节点同时断电：刷新页面。" }
+    story_restored {
+        "The five disks have come back from IndexedDB. No peer saves that it leads, so all five start as followers."
+        "五个磁盘从 IndexedDB 恢复了。没有节点会保存“我是领导者”，所以五个节点都以跟随者的身份启动。"
+    }
+    reload_the_page { "Reload the page" "刷新页面" }
+    own_reload_works { "Your browser’s own button works too." "用浏览器自己的刷新按钮也可以。" }
     group_elections { "Elections" "选举" }
     group_logs { "Logs" "日志" }
-    group_store { "Store and reads" "存储与读取" }
+    group_store { "Clients and reads" "客户端与读取" }
     group_members { "Members" "成员" }
-    group_mistakes { "Find the mistake" "找出错误" }
 }
 
 impl Lang {
+    /// Names sections of the Raft paper and of Ongaro's thesis. Either may be empty.
+    pub(crate) fn sources(self, paper: &str, thesis: &str) -> String {
+        let paper = paper.replace("Figure", say!(self, &"Figure", &"图"));
+        let parts = [
+            (!paper.is_empty()).then(|| say!(self, "Raft paper, {paper}", "Raft 论文 {paper}")),
+            (!thesis.is_empty())
+                .then(|| say!(self, "Ongaro’s thesis, {thesis}", "Ongaro 博士论文 {thesis}")),
+        ];
+        parts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
+    }
+
+    /// The last of the places that [`sources`](Self::sources) names, in few letters.
+    pub(crate) fn short_source(self, (paper, thesis): (&str, &str)) -> String {
+        match paper.rsplit(", ").next().filter(|last| !last.is_empty()) {
+            Some(last) => last.replace("Figure", say!(self, &"Fig.", &"图")),
+            None if thesis.is_empty() => String::new(),
+            None => say!(self, "thesis", "博士论文"),
+        }
+    }
+
     /// A check as a sentence.
     pub fn check(self, check: &Check) -> String {
         match check {

@@ -55,6 +55,7 @@ mod messages;
 mod narration;
 mod narration_of_faults;
 mod peer_events;
+mod puzzles;
 mod quantities;
 mod recorded_clients;
 mod recording;

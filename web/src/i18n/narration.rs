@@ -19,12 +19,12 @@ texts! {
     }
     nobody_leads { "Nobody leads." "现在没有领导者。" }
     rings_refill {
-        "Each heartbeat refills the grey rings. A peer whose ring runs out asks for votes."
-        "每次心跳都会重新填满灰色圆环。圆环耗尽的节点会请求投票。"
+        "Its heartbeats reset the followers' election timeouts (the grey rings)."
+        "它的心跳不断重置跟随者的选举超时（灰色圆环）。"
     }
     rings_run_out {
-        "The first peer whose grey ring runs out asks the others for their votes."
-        "灰色圆环最先耗尽的节点会向其他节点请求投票。"
+        "The first peer whose election timeout (the grey ring) runs out asks for votes."
+        "选举超时（灰色圆环）最先耗尽的节点会请求投票。"
     }
 }
 
@@ -34,6 +34,9 @@ impl Lang {
         match event {
             NarrationEvent::Recorded(seen) => {
                 (self.with_stop(&seen.sentence(self.into())), String::new())
+            }
+            NarrationEvent::Restored { .. } | NarrationEvent::Read { .. } => {
+                self.told_of_stored_data(event)
             }
             NarrationEvent::Begins { peers: 1 } => (
                 say!(self, "One peer starts.", "一个节点启动。"),
@@ -76,8 +79,8 @@ impl Lang {
                     ),
                     say!(
                         self,
-                        "{voters} voted for it: {count} of {peers} are a majority. A crown marks its first entry in the logs.",
-                        "{voters}投票给它：{peers} 个中的 {count} 个，是多数。日志里的皇冠是它的第一个条目。"
+                        "{voters} voted for it: {count} of {peers} is a majority. It begins its term with a no-op, an empty entry.",
+                        "{voters}投票给它：{peers} 个中的 {count} 个，是多数。它用一个空条目（no-op）开始自己的任期。"
                     ),
                 )
             }
@@ -87,6 +90,51 @@ impl Lang {
             | NarrationEvent::Unanswered { .. }
             | NarrationEvent::GaveUp { .. } => self.told_of_open_write(event),
             _ => self.told_of_roles(event),
+        }
+    }
+
+    /// Describes what has come back from the disks, or from a read.
+    fn told_of_stored_data(self, event: &NarrationEvent) -> (String, String) {
+        match event {
+            NarrationEvent::Restored { peers } => (
+                match peers {
+                    1 => say!(
+                        self,
+                        "Power cut: the disk is restored from IndexedDB.",
+                        "断电：磁盘已从 IndexedDB 恢复。"
+                    ),
+                    _ => say!(
+                        self,
+                        "Power cut: {peers} disks are restored from IndexedDB.",
+                        "断电：{peers} 个磁盘已从 IndexedDB 恢复。"
+                    ),
+                },
+                say!(
+                    self,
+                    "Terms, votes, logs and keys are back. Who led was not saved, so an election comes first.",
+                    "任期、投票、日志和键都回来了。谁是领导者没有保存，所以先要选举。"
+                ),
+            ),
+            NarrationEvent::Read { key, value, peer } => (
+                match value {
+                    Some(value) => say!(
+                        self,
+                        "The client reads {key} = {value}.",
+                        "客户端读到 {key} = {value}。"
+                    ),
+                    None => say!(
+                        self,
+                        "The client reads {key}: there is no such key.",
+                        "客户端读取 {key}：没有这个键。"
+                    ),
+                },
+                say!(
+                    self,
+                    "Peer {peer} answered from the entries that it has applied.",
+                    "节点 {peer} 根据已应用的条目作出了回答。"
+                ),
+            ),
+            _ => Default::default(),
         }
     }
 
@@ -113,19 +161,25 @@ impl Lang {
                     ),
                     say!(
                         self,
-                        "{holders} {verb} stored it, but nobody else can be reached. {count} of {peers} are no majority.",
+                        "{holders} {verb} stored it, but nobody else can be reached. {count} of {peers} is not a majority.",
                         "{holders} 已保存它，但到达不了其他节点。{peers} 个中的 {count} 个不是多数。"
                     ),
                 )
             }
             NarrationEvent::Replaced { peer, from, written } => {
-                let what = self.written(from.index, written.as_ref());
+                let (index, term) = (from.index, from.term);
+                let what = match written {
+                    Some(_) => self.written(index, written.as_ref()),
+                    None => {
+                        say!(self, "Entry {index} of term {term}", "任期 {term} 的条目 {index}")
+                    }
+                };
                 (
-                    say!(self, "{what} is gone.", "{what} 没有了。"),
+                    say!(self, "{what} was replaced.", "{what} 被替换了。"),
                     say!(
                         self,
-                        "No majority ever had it, and no client was told that it was safe. Peer {peer} takes over the new leader's log.",
-                        "它从未保存在多数节点上，也没有客户端被告知它已安全。节点 {peer} 改用新领导者的日志。"
+                        "It was never committed, so no client was promised it. The leader's entries overwrite it in peer {peer}'s log.",
+                        "它从未提交，所以没有向任何客户端作过承诺。在节点 {peer} 的日志里，领导者的条目覆盖了它。"
                     ),
                 )
             }
@@ -288,7 +342,7 @@ impl Lang {
         if reach * 2 <= peers {
             return say!(
                 self,
-                "It can reach only {reach} of {peers} peers, itself included. That is no majority, so it cannot win.",
+                "It can reach only {reach} of {peers} peers, itself included. That is not a majority, so it cannot win.",
                 "{peers} 个节点中，它只能联系到 {reach} 个（包括自己）。这不是多数，所以它无法当选。"
             );
         }
@@ -358,8 +412,8 @@ impl Lang {
                 say!(self, "The leader, peer {peer}, crashed.", "领导者节点 {peer} 崩溃了。"),
                 say!(
                     self,
-                    "No heartbeat comes any more. The first peer whose grey ring runs out asks for votes.",
-                    "不再有心跳。灰色圆环最先耗尽的节点会请求投票。"
+                    "The heartbeats stop. The first peer whose election timeout runs out asks for votes.",
+                    "不再有心跳。选举超时最先耗尽的节点会请求投票。"
                 ),
             ),
             NarrationEvent::Crashed { peer, .. } => (

@@ -134,5 +134,10 @@ fn words(lang: Lang, quantity: Quantity) -> (&'static str, Unit) {
         VersionOfProgram => (say!(lang, &"version of the program", &"程序的版本"), Letters),
         WaitingTimeOfSolution => (say!(lang, &"waiting time of a solution", &"解答的等待时间"), Time),
         WriteBackTime => (say!(lang, &"write-back time", &"写回时间"), Time),
+        Act => (say!(lang, &"label of a button", &"按钮的文字"), Letters),
+        Chapter => (say!(lang, &"name of a chapter", &"章节名称"), Letters),
+        NumberOfWords => (say!(lang, &"number of bold words", &"加粗词语的个数"), Number),
+        SourceOfStep => (say!(lang, &"source of a step", &"一步的出处"), Letters),
+        Word => (say!(lang, &"bold word", &"加粗的词语"), Letters),
     }
 }

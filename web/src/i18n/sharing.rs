@@ -42,8 +42,8 @@ texts! {
     copied { "Copied" "已复制" }
     copy_refused { "The browser lets this page copy nothing. Copy it by hand:" "浏览器不允许本页面复制内容。请手动复制：" }
     link_opened {
-        "This run came with the address. It is kept in memory only; what you saved is untouched"
-        "此运行来自地址中的链接，仅保存在内存中；你保存的内容没有改动"
+        "You opened a shared run. It is kept in memory only; what you saved is untouched"
+        "你打开了一个分享的运行，它仅保存在内存中；你保存的内容没有改动"
     }
     not_started(why: String) {
         "The saved cluster cannot be started: {why}. Nothing was deleted. This tab runs another cluster in memory. “Delete and start anew” gives you an empty disk"

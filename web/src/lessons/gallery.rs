@@ -1,4 +1,4 @@
-//! The built-in lessons, in the order in which the page lists them. `mod.rs` explains how to add a
+//! The built-in lessons, in the order in which the page lists them. `docs/lessons.md` explains how to add a
 //! lesson.
 
 use std::borrow::Cow;
@@ -6,21 +6,23 @@ use std::fs;
 use std::path::Path;
 use std::sync::OnceLock;
 
-use raft_sim::lesson::Lesson as LessonContent;
+use raft_sim::lesson::{Lesson as LessonContent, Picture};
 use raft_sim::{Scenario, SharedRun};
 
-use super::player::ReaderPosition;
-use super::{LESSON_ID, LESSON_STEP};
+use super::{LESSON_BEAT, LESSON_ID, LESSON_STEP};
 use crate::i18n::Lang;
 
 /// The groups of the list, in their order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Group {
+    /// "Raft in five minutes", which stands above the list.
+    Story,
     Elections,
     Logs,
     Store,
     Members,
-    /// Each lesson shows a mistake that students often make.
+    /// Each lesson explains why a lab's test has failed. "Your Raft" leads to them. The list leaves
+    /// them out, because they give away the causes of the puzzles.
     Mistakes,
 }
 
@@ -51,7 +53,8 @@ macro_rules! lessons {
     };
 }
 
-static LESSONS: [Lesson; 25] = lessons! {
+static LESSONS: [Lesson; 26] = lessons! {
+    Story { "five-minutes" }
     Elections { "first-election" "split-vote" "leader-crash" "returning-peer" }
     Logs {
         "replication" "partition" "newer-log" "log-repair" "commit-rule" "first-entry" "power-cut"
@@ -76,16 +79,15 @@ const MOVED: [(&str, &str); 6] = [
 ];
 
 impl Group {
-    pub(crate) const ALL: [Self; 5] =
-        [Self::Elections, Self::Logs, Self::Store, Self::Members, Self::Mistakes];
+    pub(crate) const LISTED: [Self; 4] = [Self::Elections, Self::Logs, Self::Store, Self::Members];
 
     pub(crate) fn name(self, lang: Lang) -> &'static str {
         match self {
+            Self::Story | Self::Mistakes => lang.tool_lessons(),
             Self::Elections => lang.group_elections(),
             Self::Logs => lang.group_logs(),
             Self::Store => lang.group_store(),
             Self::Members => lang.group_members(),
-            Self::Mistakes => lang.group_mistakes(),
         }
     }
 }
@@ -103,7 +105,17 @@ impl Lesson {
         now.flatten().map_or(Cow::Borrowed(self.json), Cow::Owned)
     }
 
-    /// The lessons of the list, group by group.
+    /// "Raft in five minutes".
+    pub(crate) fn story() -> &'static Self {
+        &LESSONS[0]
+    }
+
+    /// The story, and the lessons of the list.
+    pub(crate) fn listed() -> impl Iterator<Item = &'static Self> + Clone {
+        Self::all().filter(|lesson| lesson.group != Group::Mistakes)
+    }
+
+    /// All lessons, group by group.
     pub(crate) fn all() -> impl Iterator<Item = &'static Self> + Clone {
         LESSONS.iter()
     }
@@ -133,16 +145,8 @@ impl Lesson {
     }
 
     /// The lesson that a link names.
-    pub(super) fn of_link(shared: &SharedRun) -> Option<&'static Self> {
+    pub(crate) fn of_link(shared: &SharedRun) -> Option<&'static Self> {
         Self::by_id(shared.view.get(LESSON_ID)?)
-    }
-
-    /// The run in which a step takes place.
-    fn scenario_of(&self, step: usize) -> &Scenario {
-        let steps =
-            self.content().into_iter().flat_map(|content| content.steps.iter().take(step + 1));
-        let mut runs = steps.filter_map(|step| step.scenario.as_deref());
-        runs.next_back().unwrap_or(&self.run().scenario)
     }
 
     fn content(&self) -> Option<&LessonContent> {
@@ -156,6 +160,20 @@ impl Lesson {
     /// Returns the lesson's one-sentence summary.
     pub(crate) fn summary(&self, lang: Lang) -> &str {
         self.content().map_or("", |content| content.summary_in(lang.code()))
+    }
+
+    /// The main source of the lesson: the sections of the paper and of the thesis that its first
+    /// step with a source names.
+    pub(crate) fn source(&self) -> (&str, &str) {
+        let steps = self.content().into_iter().flat_map(|content| &content.steps);
+        let mut sources = steps.map(|step| (&*step.paper, &*step.thesis));
+        sources.find(|source| *source != ("", "")).unwrap_or_default()
+    }
+
+    /// The step in which the reader reloads the page. Only the story has one.
+    pub(crate) fn reload_step(&self) -> Option<usize> {
+        let steps = &self.content().filter(|_| self.group == Group::Story)?.steps;
+        steps.iter().position(|step| step.picture == Some(Picture::Disks))
     }
 
     /// The labs that the lesson helps with, as pairs of course and lab.
@@ -175,10 +193,11 @@ impl PartialEq for Lesson {
 /// current version. The reader's position in the old version is not valid in the current version.
 pub(crate) fn renewed(shared: &SharedRun) -> Option<SharedRun> {
     let lesson = Lesson::of_link(shared)?;
-    let step = shared.view.get(LESSON_STEP).map(|text| ReaderPosition::parse(text).step);
-    let without_commands =
-        |scenario: &Scenario| Scenario { commands: Vec::new(), ..scenario.clone() };
-    let own = without_commands(lesson.scenario_of(step.unwrap_or(0)));
-    let is_present = own == without_commands(&shared.scenario);
-    (!is_present).then(|| lesson.link())
+    let mut link = lesson.link();
+    let is_present = !shared.view.contains_key(LESSON_STEP)
+        && (&link.scenario, link.moment) == (&shared.scenario, shared.moment);
+    let is_position =
+        |name: &str| [LESSON_ID, LESSON_STEP, LESSON_BEAT, "tab", "selected"].contains(&name);
+    link.view.extend(shared.view.clone().into_iter().filter(|(name, _)| !is_position(name)));
+    (!is_present).then_some(link)
 }

@@ -1,19 +1,14 @@
 //! The lessons that the reader has finished, stored in localStorage.
 
-use web_sys::{Storage, window};
-
 use super::Lesson;
+use crate::platform::kept::Kept;
 
 /// The key in localStorage. The value is a comma-separated list of lesson ids, in the order in
 /// which the lessons were finished. It may contain old ids from released versions.
 const FINISHED: &str = "raft-playground-scenes";
 
-fn storage() -> Option<Storage> {
-    window()?.local_storage().ok().flatten()
-}
-
 fn stored() -> String {
-    storage().and_then(|storage| storage.get_item(FINISHED).ok().flatten()).unwrap_or_default()
+    Kept::ForAllTabs.get(FINISHED).unwrap_or_default()
 }
 
 /// The finished lessons, in the order in which they were finished.
@@ -26,10 +21,8 @@ fn lessons(ids: &str) -> Vec<&'static Lesson> {
 }
 
 pub(crate) fn add(id: &str) {
-    if let Some(storage) = storage() {
-        // Without storage nothing is remembered.
-        let _ = storage.set_item(FINISHED, &with(&stored(), id));
-    }
+    // Without storage nothing is remembered.
+    Kept::ForAllTabs.set(FINISHED, &with(&stored(), id));
 }
 
 fn with(ids: &str, id: &str) -> String {
@@ -45,8 +38,8 @@ pub(crate) fn next() -> Option<&'static Lesson> {
 
 fn after(finished: &[&'static Lesson]) -> Option<&'static Lesson> {
     let last = finished.last()?;
-    let from = Lesson::all().position(|lesson| lesson == *last)? + 1;
-    let mut others = Lesson::all().skip(from).chain(Lesson::all().take(from));
+    let from = Lesson::listed().position(|lesson| lesson == *last)? + 1;
+    let mut others = Lesson::listed().skip(from).chain(Lesson::listed().take(from));
     others.find(|lesson| !finished.contains(lesson))
 }
 
@@ -56,7 +49,7 @@ mod tests {
 
     #[test]
     fn the_next_lesson_is_the_next_unfinished_one() {
-        let ids: Vec<_> = Lesson::all().map(|lesson| lesson.id).collect();
+        let ids: Vec<_> = Lesson::listed().map(|lesson| lesson.id).collect();
         let next = |ids: &str| after(&lessons(ids)).map(|lesson| lesson.id);
         assert_eq!((next(""), next("gone")), (None, None));
         assert_eq!(next(ids[0]), Some(ids[1]));

@@ -8,14 +8,17 @@ use raft_sim::abridged;
 /// The number of characters that fit on a card.
 const CARD: usize = 9;
 
-/// `x=7` for a write. Empty for the first entry of a new leader, which is drawn as a crown.
+/// The text of the empty entry with which a leader begins its term.
+pub const NO_OP: &str = "no-op";
+
+/// `x=7` for a write.
 pub fn entry_text(entry: &Entry) -> String {
     if entry.entry_type != i32::from(EntryType::EntryNormal) {
         return "±1".into();
     }
     let Ok(command) = RaftCmdRequest::decode(entry.data.clone()) else { return "…".into() };
     let text = match &command.requests[..] {
-        [] if entry.data.is_empty() => return String::new(),
+        [] if entry.data.is_empty() => NO_OP.into(),
         [] => "⋯".into(),
         [one] => request_text(one),
         [first, rest @ ..] => format!("{}+{}", request_text(first), rest.len()),
@@ -103,7 +106,7 @@ mod tests {
         let leader = world.node(world.leader().unwrap()).unwrap().peer().unwrap();
         let entries = leader.raft().log().all_entries().unwrap();
         let texts: Vec<_> = entries.iter().map(entry_text).collect();
-        assert_eq!(texts, ["", "x=7", "colour=b…", "−x", "a=1+1"]);
+        assert_eq!(texts, ["no-op", "x=7", "colour=b…", "−x", "a=1+1"]);
         assert_eq!(written_pair(&entries[1]), Some(("x".into(), "7".into())));
         assert_eq!(written_pair(&entries[0]), None);
         assert_eq!(writes(&entries[3]), [("x".into(), None)]);

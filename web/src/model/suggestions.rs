@@ -13,6 +13,10 @@ pub enum Suggestion {
     CrashLeader(u64),
     /// Crash a second peer while another peer is already down.
     CrashAnother(u64),
+    /// Crash three of five peers, the leader among them.
+    CrashThree([u64; 3]),
+    /// Reload the page, which is a power cut for a saved cluster.
+    Reload,
     Restart(u64),
     /// Cut the leader and one follower off from the others.
     Cut {
@@ -68,7 +72,23 @@ impl Suggestion {
         [crash, Self::Cut { apart: [first, other] }, write]
     }
 
-    /// Returns the commands that carry out the suggestion. A lesson has none.
+    /// The question with which the story ends, while all five peers run.
+    pub fn after_story(world: &World) -> Option<Self> {
+        let is_whole = world.nodes().count() == 5 && world.nodes().all(|(_, node)| node.is_up());
+        let leader = world.leader().filter(|_| is_whole && !is_cut(world))?;
+        Some(Self::CrashThree([0, 1, 2].map(|step| (leader - 1 + step) % 5 + 1)))
+    }
+
+    /// Suggests a reload once the user has written something that can survive it.
+    pub fn after_own_write(world: &World) -> Option<Self> {
+        let is_own = |request: &raft_sim::Request| {
+            request.outcome.is_some()
+                && matches!(&request.op, Op::Put { key, .. } if key == OWN_KEY)
+        };
+        world.requests().rev().any(is_own).then_some(Self::Reload)
+    }
+
+    /// Returns the commands that carry out the suggestion. A lesson and a reload have none.
     pub fn commands(&self, world: &World) -> Vec<Command> {
         let one = |command| vec![command];
         match *self {
@@ -87,7 +107,8 @@ impl Suggestion {
                 other => one(other),
             },
             Self::KeepWriting => one(Command::WriteEvery { every_us: WRITE_EVERY_US }),
-            Self::Lesson(_) => Vec::new(),
+            Self::CrashThree(peers) => peers.map(|peer| Command::Crash { peer }).into(),
+            Self::Lesson(_) | Self::Reload => Vec::new(),
         }
     }
 }

@@ -17,5 +17,5 @@ pub(crate) fn NarrationPanel(panel: &PanelProps) -> Html {
             narrator.borrow_mut().follow(simulation.timeline(), run_id, is_playing, panel.lang)
         })
     });
-    narration(&view)
+    narration(&view, Some(&panel.on), panel.lang)
 }

@@ -20,7 +20,7 @@ pub(crate) struct RailProps {
 pub(crate) fn Rail(props: &RailProps) -> Html {
     let RailProps { panel, open, has_diagram } = props;
     let lang = panel.lang;
-    let learns = panel.session.read_lesson(|_| ()).is_some();
+    let in_puzzle = panel.session.puzzle().is_some();
     let tools = [
         (Tool::Lessons, Icon::Lessons),
         (Tool::Store, Icon::Store),
@@ -33,8 +33,9 @@ pub(crate) fn Rail(props: &RailProps) -> Html {
     let diagram = has_diagram.then_some((Tool::Diagram, Icon::Diagram));
     let tool = |(tool, sign): (Tool, Icon)| {
         let is_open = open.is_some_and(|open| open == tool || open.parent() == Some(tool));
-        // If a lesson is in progress, return to that lesson instead of the list.
-        let shown = if tool == Tool::Lessons && learns && !is_open { Tool::Lesson } else { tool };
+        // If a puzzle is open, return to it instead of the list.
+        let shown =
+            if tool == Tool::Lessons && in_puzzle && !is_open { Tool::Puzzle } else { tool };
         html! {
             <button
                 key={tool.code()} aria-current={is_open.then_some("true")}

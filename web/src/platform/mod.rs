@@ -5,6 +5,7 @@ pub mod build_info;
 pub(crate) mod clipboard;
 pub(crate) mod files;
 pub(crate) mod js_values;
+pub(crate) mod kept;
 pub(crate) mod site;
 pub(crate) mod theme;
 pub(crate) mod url;

@@ -133,3 +133,9 @@ fn watch_media(question: &str, changed: Callback<bool>) -> bool {
     listener.forget();
     query.matches()
 }
+
+pub(crate) fn reload() {
+    if let Some(window) = window() {
+        let _ = window.location().reload();
+    }
+}

@@ -6,6 +6,7 @@ use raft_sim::{Command, Moment, Reads, Scenario, ScenarioError, SharedRun};
 
 use super::Session;
 use super::draft::DraftAction;
+use super::puzzle::PuzzleAction;
 use crate::lessons::{Lesson, LessonAction};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -61,6 +62,7 @@ pub(crate) enum SessionAction {
     StartLesson(&'static Lesson),
     Lesson(LessonAction),
     Draft(DraftAction),
+    Puzzle(PuzzleAction),
 }
 
 impl SessionAction {
@@ -72,6 +74,7 @@ impl SessionAction {
             Self::NewRun(_)
                 | Self::Open(_)
                 | Self::StartLesson(_)
+                | Self::Puzzle(_)
                 | Self::Draft(_)
                 | Self::SetSpeed(_)
                 | Self::ChangeSpeed { .. }
@@ -96,7 +99,7 @@ impl SessionAction {
     fn waits_for_seek(&self) -> bool {
         match self {
             Self::Command(_) | Self::StartWorkload(_) | Self::ServeReads(..) => true,
-            Self::Lesson(what) => !matches!(what, LessonAction::Answer(_) | LessonAction::Leave),
+            Self::Lesson(what) => *what != LessonAction::Leave,
             _ => false,
         }
     }
@@ -117,7 +120,17 @@ impl Session {
         if action.waits_for_seek() && !self.finish_seek() {
             return Err(TimelineError::OnTheWay);
         }
+        if self.puzzle_refuses(&action) {
+            return Ok(());
+        }
+        let is_move = matches!(action, SessionAction::Command(_));
+        let changes_attempt =
+            is_move || matches!(action, SessionAction::Puzzle(_) | SessionAction::Undo);
         match action {
+            SessionAction::Puzzle(what) => self.act_in_puzzle(what)?,
+            SessionAction::Undo if self.puzzle().is_some() => {
+                self.act_in_puzzle(PuzzleAction::Undo)?;
+            }
             SessionAction::Reset => self.reset()?,
             SessionAction::NewRun(scenario) => {
                 self.start_in_memory(&SharedRun::from(*scenario), true)?;
@@ -162,6 +175,9 @@ impl Session {
         }
         self.read(|now| self.jobs.forget_old_verdict(now.timeline()));
         self.check_lesson_task();
+        if changes_attempt {
+            self.keep_attempt(is_move);
+        }
         self.save();
         self.mark_changed();
         Ok(())

@@ -1,7 +1,8 @@
 //! The options in the URL of the page.
 //!
-//! The query may hold `?seed=42&paused=1&memory=1&speed=0.5&embed=1&quiet=1&large=1` or `?scene=replication`. The
-//! fragment holds a shared run, or view settings of the saved cluster: `#tab=events`.
+//! The query may hold `?seed=42&paused=1&memory=1&speed=0.5&embed=1&quiet=1&large=1`
+//! or `?scene=replication`, or `?puzzle=figure-8`. The fragment
+//! holds a shared run, or view settings of the saved cluster: `#tab=events`.
 
 use std::collections::BTreeMap;
 
@@ -20,6 +21,8 @@ pub(crate) struct LaunchOptions {
     pub(crate) view: BTreeMap<String, String>,
     /// The id of a lesson.
     pub(crate) lesson: Option<String>,
+    /// The id of a puzzle.
+    pub(crate) puzzle: Option<String>,
     /// Run in memory.
     pub(crate) memory: bool,
     pub(crate) paused: bool,
@@ -39,6 +42,7 @@ impl LaunchOptions {
             let (name, value) = pair.split_once('=').unwrap_or((pair, "1"));
             match name {
                 "scene" => launch.lesson = Some(value.to_owned()),
+                "puzzle" => launch.puzzle = Some(value.to_owned()),
                 "seed" => launch.seed = value.parse().ok(),
                 "memory" => launch.memory = value == "1",
                 "paused" => launch.paused = value == "1",
@@ -75,7 +79,10 @@ impl LaunchOptions {
 
     /// Returns true if the page starts with a run in memory, and does not open the saved cluster.
     pub(crate) fn in_memory(&self) -> bool {
-        let runs_another = self.seed.is_some() || self.shared.is_some() || self.lesson.is_some();
+        let runs_another = self.seed.is_some()
+            || self.shared.is_some()
+            || self.lesson.is_some()
+            || self.puzzle.is_some();
         let opens_file = RecordingAction::of_view(&self.view).is_some();
         self.memory || self.embed || runs_another || opens_file
     }

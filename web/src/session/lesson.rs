@@ -1,20 +1,34 @@
 //! The lesson that the user follows.
 
+use std::rc::Rc;
+
 use raft_sim::SharedRun;
 use raft_sim::timeline::TimelineError;
+use wasm_bindgen_futures::spawn_local;
 
-use super::Session;
 use super::notices::NoticeKind;
-use crate::lessons::{Lesson, LessonAction, LessonPlayer, renewed};
+use super::{OpenOptions, Session};
+use crate::lessons::{LESSON_STEP, Lesson, LessonAction, LessonPlayer, renewed};
+use crate::model::first_run::first_run;
+use crate::model::simulation::Simulation;
 
 impl Session {
-    /// Starts a lesson, or ends the current lesson if `player` is `None`. If the first step starts
-    /// at another moment, the next frames seek to that moment.
-    pub(super) fn begin_lesson(&self, mut player: Option<LessonPlayer>) {
+    /// Starts the lesson of a link where the link says, or ends the current lesson if the link has
+    /// none. If the first step starts at another moment, the next frames seek to that moment.
+    pub(super) fn begin_lesson(&self, shared: &SharedRun) {
+        let mut player = LessonPlayer::of(shared);
         if let Some(player) = &mut player {
-            // A step without a moment starts at the present moment.
-            let begun = player.start(&mut self.simulation.borrow_mut(), self.seek_target.get());
-            if let Ok(Some(moment)) = begun {
+            self.remove_notices_about_run();
+            let beat = player.beat_of_link(shared);
+            let opened = beat
+                .and_then(|(step, is_reveal)| LessonPlayer::open_at(shared, step, is_reveal).ok());
+            let mut simulation = self.simulation.borrow_mut();
+            if let Some(opened) = opened {
+                (*player, *simulation) = opened;
+                self.seek_target.set(None);
+            } else if let Some(position) = shared.view.get(LESSON_STEP) {
+                player.resume(position, &mut simulation);
+            } else if let Ok(Some(moment)) = player.start(&mut simulation, self.seek_target.get()) {
                 self.seek_target.set(Some(moment));
             }
         }
@@ -31,6 +45,9 @@ impl Session {
 
     /// Opens a shared run in memory, and pauses it.
     pub(super) fn open_shared(&self, shared: &SharedRun) -> Result<(), TimelineError> {
+        if self.open_result(shared)? {
+            return Ok(());
+        }
         if let Some(lesson) = renewed(shared) {
             self.start_in_memory(&lesson, false)?;
             self.show_notice(NoticeKind::LessonRenewed);
@@ -66,13 +83,37 @@ impl Session {
         went.map(drop)
     }
 
+    /// Lets the lesson see the simulation. A reader who has done a task in the playground comes
+    /// back to the lesson.
     pub(super) fn check_lesson_task(&self) {
-        if let Some(player) = self.lesson.borrow_mut().as_mut() {
-            player.watch(&mut self.simulation.borrow_mut());
+        let is_done = self.lesson.borrow_mut().as_mut().is_some_and(|player| {
+            player.watch(&mut self.simulation.borrow_mut()) && player.explores()
+        });
+        if is_done && !self.shows_draft.get() {
+            // Returning to a task runs no command, so it cannot fail.
+            let _ = self.continue_lesson(LessonAction::Return);
         }
     }
 
     pub(crate) fn read_lesson<T>(&self, read: impl FnOnce(&LessonPlayer) -> T) -> Option<T> {
         self.lesson.borrow().as_ref().map(read)
+    }
+
+    /// Returns true if a lesson fills the page.
+    pub(crate) fn shows_lesson(&self) -> bool {
+        self.read_lesson(|player| !player.explores()) == Some(true)
+    }
+
+    /// Leaves a lesson or a puzzle for the user's saved cluster. A visitor who has none gets the
+    /// run of a first visit.
+    pub(crate) fn return_to_own_cluster(self: &Rc<Self>) {
+        if let Ok(first) = Simulation::new(&first_run(), true) {
+            self.replace_in_memory(first);
+            self.simulation.borrow_mut().playback_mut().start_slow_motion();
+            self.mark_changed();
+        }
+        let session = Rc::clone(self);
+        let opening = OpenOptions { unasked: true, keep_run: true, ..OpenOptions::default() };
+        spawn_local(async move { session.open_cluster(session.cluster(), opening).await });
     }
 }

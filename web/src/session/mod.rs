@@ -9,10 +9,12 @@ mod draft;
 pub(crate) mod launch_options;
 mod lesson;
 mod notices;
+mod puzzle;
 mod recordings;
 mod run_origin;
 mod saved_cluster;
 mod seek;
+mod story;
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -24,18 +26,23 @@ use raft_sim::{Command, Moment, Op, Origin, Scenario, ScenarioError, Settings, S
 pub(crate) use self::action::SessionAction;
 pub(crate) use self::draft::DraftAction;
 pub(crate) use self::notices::{Notice, NoticeAction, NoticeKind};
+pub(crate) use self::puzzle::PuzzleAction;
 pub(crate) use self::recordings::RecordingAction;
 pub(crate) use self::saved_cluster::{OpenOptions, unix_time_ms};
+pub(crate) use self::story::StoryDisks;
 
 use self::background_jobs::BackgroundJobs;
 use self::launch_options::LaunchOptions;
+use self::puzzle::OpenPuzzle;
 use self::recordings::Recordings;
 use self::saved_cluster::SavedCluster;
 use crate::lessons::draft::LessonDraft;
-use crate::lessons::{LESSON_ID, LESSON_STEP, Lesson, LessonPlayer, renewed};
+use crate::lessons::{Lesson, LessonPlayer, renewed};
 use crate::model::first_run::first_run;
 use crate::model::simulation::Simulation;
 use crate::platform::animation_frame::{FrameTimes, now_ms};
+use crate::puzzles::Puzzle;
+use crate::puzzles::results::ResultTable;
 use crate::storage::Batch;
 
 /// Time limit of the simulation in one frame, in milliseconds.
@@ -65,8 +72,13 @@ pub(crate) struct Session {
     lesson: RefCell<Option<LessonPlayer>>,
     /// The lesson that the user writes.
     draft: RefCell<Option<Rc<LessonDraft>>>,
-    /// True if the lesson editor is open.
-    writes_lesson: Cell<bool>,
+    is_draft_kept: Cell<bool>,
+    shows_draft: Cell<bool>,
+    story_disks: Cell<StoryDisks>,
+    comes_from_story: Cell<bool>,
+    puzzle: RefCell<Option<OpenPuzzle>>,
+    /// The table of "Check results". It stays while the user watches one of its runs.
+    results: RefCell<ResultTable>,
     /// View settings of a link, until the page has applied them.
     view: RefCell<Option<BTreeMap<String, String>>>,
     /// The page is in a frame of another page.
@@ -106,8 +118,13 @@ impl Session {
             seek_target: Cell::new(None),
             origin: RefCell::new(None),
             lesson: RefCell::new(None),
-            draft: RefCell::new(None),
-            writes_lesson: Cell::new(false),
+            draft: RefCell::new(LessonDraft::kept().map(Rc::new)),
+            is_draft_kept: Cell::new(true),
+            shows_draft: Cell::new(false),
+            story_disks: Cell::default(),
+            comes_from_story: Cell::new(false),
+            puzzle: RefCell::new(None),
+            results: RefCell::default(),
             view: RefCell::new(Some(launch.view.clone())),
             embedded: launch.embed,
             jobs: BackgroundJobs::default(),
@@ -116,29 +133,9 @@ impl Session {
         if launch.in_memory() {
             session.start_detached();
         }
-        match &launch.shared {
-            Some(Ok(_)) if let Some(lesson) = &lesson => {
-                session.show_shared(lesson);
-                session.show_notice(NoticeKind::LessonRenewed);
-            }
-            Some(Ok(shared)) => {
-                session.show_shared(shared);
-                session.remember_origin(shared);
-                if !launch.embed {
-                    session.show_notice(NoticeKind::LinkOpened);
-                }
-            }
-            Some(Err(error)) => session.show_notice(NoticeKind::LinkRefused(error.clone())),
-            None => {}
-        }
-        match launch.lesson.as_deref().map(|id| Lesson::by_id(id).ok_or(id)) {
-            // Tests start every lesson, so this does not fail.
-            Some(Ok(lesson)) => drop(session.start_lesson(lesson)),
-            Some(Err(id)) => {
-                let id: String = id.chars().take(40).collect();
-                session.show_notice(NoticeKind::NoLesson(id));
-            }
-            None => {}
+        session.open_launched(launch, lesson.as_ref());
+        if let Some(shared) = shared {
+            session.resume_story(shared).await;
         }
         if let Some(open) = RecordingAction::of_view(&launch.view) {
             session.finish_recording_action(open).await;
@@ -147,6 +144,44 @@ impl Session {
             session.open_saved().await;
         }
         Ok(session)
+    }
+
+    /// Opens the link, the lesson or the puzzle that the address names. `lesson` is the present
+    /// version of the link's lesson, if the link has an older one.
+    fn open_launched(&self, launch: &LaunchOptions, lesson: Option<&SharedRun>) {
+        match (&launch.shared, lesson) {
+            (_, Some(lesson)) => {
+                self.show_shared(lesson);
+                self.show_notice(NoticeKind::LessonRenewed);
+            }
+            (Some(Ok(shared)), _) if self.open_result(shared) == Ok(true) => {}
+            (Some(Ok(shared)), _) => {
+                self.show_shared(shared);
+                self.remember_origin(shared);
+                // The notice leads back to the user's own cluster, so it needs one.
+                if !launch.embed && self.can_go_back() && !self.shows_lesson() {
+                    self.show_notice(NoticeKind::LinkOpened);
+                }
+            }
+            (Some(Err(error)), _) => self.show_notice(NoticeKind::LinkRefused(error.clone())),
+            (None, _) => {}
+        }
+        let short = |id: &str| id.chars().take(40).collect();
+        // Tests start every lesson and every puzzle, so this does not fail.
+        match launch.lesson.as_deref().map(|id| Lesson::by_id(id).ok_or(id)) {
+            Some(Ok(lesson)) => {
+                let _ = self.start_lesson(lesson);
+                // The address may ask for the large view, which the lesson's file knows nothing of.
+                self.view.replace(Some(launch.view.clone()));
+            }
+            Some(Err(id)) => self.show_notice(NoticeKind::NoLesson(short(id))),
+            None => {}
+        }
+        match launch.puzzle.as_deref().map(|id| Puzzle::by_id(id).ok_or(id)) {
+            Some(Ok(puzzle)) => drop(self.act_in_puzzle(PuzzleAction::Start(puzzle))),
+            Some(Err(id)) => self.show_notice(NoticeKind::NoPuzzle(short(id))),
+            None => {}
+        }
     }
 
     pub(crate) fn notices(&self) -> Vec<Notice> {
@@ -210,7 +245,11 @@ impl Session {
         }
         self.read(|now| self.jobs.forget_old_verdict(now.timeline()));
         let follows = self.read(|simulation| self.jobs.update_comparison(simulation.timeline()));
-        if moved || follows {
+        self.follow_story();
+        if moved && self.read(|now| now.world().violation().is_some()) {
+            self.keep_attempt(false);
+        }
+        if self.check_results() || moved || follows {
             self.revision.set(self.revision.get() + 1);
         }
         self.save();
@@ -247,6 +286,9 @@ impl Session {
         }
         *self.simulation.borrow_mut() = next;
         *self.lesson.borrow_mut() = None;
+        *self.puzzle.borrow_mut() = None;
+        self.shows_draft.set(false);
+        self.comes_from_story.set(false);
         self.forget_run();
     }
 
@@ -271,28 +313,21 @@ impl Session {
             simulation.playback_mut().set_speed_text(speed);
             simulation.playback_mut().set_running(true);
         }
-        match (LessonPlayer::of(shared), shared.view.get(LESSON_STEP)) {
-            (Some(mut player), Some(position)) => {
-                player.resume(position, &mut self.simulation.borrow_mut());
-                *self.lesson.borrow_mut() = Some(player);
-            }
-            (player, _) => self.begin_lesson(player),
-        }
+        self.begin_lesson(shared);
     }
 
-    /// Returns the shown run for a link or a file. It includes `view` and the progress in the
-    /// lesson.
+    /// Returns the shown run for a link or a file. It includes `view`, and the progress in the
+    /// lesson or the puzzle.
     pub(crate) fn shared(&self, view: BTreeMap<String, String>) -> SharedRun {
-        let simulation = self.simulation.borrow();
-        let mut shared = simulation.shared(view);
-        if let Some(player) = &*self.lesson.borrow() {
-            if let Some(lesson) = player.lesson() {
-                shared.view.insert(LESSON_ID.into(), lesson.id.into());
-            }
-            shared.scene = player.shared_content();
-            shared.view.insert(LESSON_STEP.into(), player.position(&simulation));
+        if let Some(attempt) = self.attempt() {
+            return attempt.link(view);
         }
-        shared
+        let simulation = self.simulation.borrow();
+        // An unfinished draft is not a valid lesson, and the browser keeps it anyway.
+        match self.lesson.borrow().as_ref().filter(|_| !self.shows_draft()) {
+            Some(player) => player.link(&simulation, view),
+            None => simulation.shared(view),
+        }
     }
 
     /// View settings of a link that the page has not applied yet.

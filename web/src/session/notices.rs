@@ -6,6 +6,7 @@ use super::recordings::RecordingNotice;
 use super::run_origin::OtherVersionRun;
 use crate::i18n::Lang;
 use crate::model::simulation::LoadError;
+use crate::puzzles::{MOVES_MAX, ResultError};
 use crate::storage::{ClusterListError, DiskLost, OpenError, Warning};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -18,6 +19,12 @@ pub(crate) enum NoticeKind {
     LessonRenewed,
     /// The address names a lesson that does not exist.
     NoLesson(String),
+    /// The address names a puzzle that does not exist.
+    NoPuzzle(String),
+    /// The link names a puzzle, but is not a valid result.
+    ResultRefused(ResultError),
+    /// The user has tried something that a puzzle does not allow.
+    NotInPuzzle,
     /// A run in memory has replaced the saved cluster on the page.
     RunInMemory,
     /// The database was opened, but something is wrong.
@@ -73,6 +80,9 @@ impl NoticeKind {
             Self::OtherVersion(run) => run.text(lang),
             Self::LinkRefused(why) => lang.link_refused(lang.reason(why)),
             Self::NoLesson(id) => lang.link_refused(lang.no_lesson(id)),
+            Self::NoPuzzle(id) => lang.link_refused(lang.no_puzzle(id)),
+            Self::ResultRefused(why) => lang.link_refused(lang.reason(why)),
+            Self::NotInPuzzle => lang.not_in_puzzle(MOVES_MAX),
             Self::RunInMemory => lang.now_in_memory().into(),
             Self::Warning(warning) => warning.text(lang),
             Self::Opening => lang.still_opening().into(),
@@ -90,7 +100,14 @@ impl NoticeKind {
 
     /// Returns true if the notice describes the run that is shown.
     pub(super) fn is_about_run(&self) -> bool {
-        matches!(self, Self::LinkOpened | Self::LessonRenewed | Self::RunInMemory | Self::Observing)
+        matches!(
+            self,
+            Self::LinkOpened
+                | Self::LessonRenewed
+                | Self::RunInMemory
+                | Self::Observing
+                | Self::NotInPuzzle
+        )
     }
 
     /// Returns the buttons of the notice, the least harmful action first.
@@ -100,6 +117,8 @@ impl NoticeKind {
             | Self::LessonRenewed
             | Self::LinkRefused(_)
             | Self::NoLesson(_)
+            | Self::NoPuzzle(_)
+            | Self::ResultRefused(_)
             | Self::Recording(RecordingNotice::Missing)
             | Self::RunInMemory => &[NoticeAction::OpenSavedCluster],
             Self::Warning(Warning::Damaged { .. }) | Self::NotExported(_) => {
@@ -109,6 +128,7 @@ impl NoticeKind {
             | Self::Warning(_)
             | Self::OtherVersion(_)
             | Self::Recording(_)
+            | Self::NotInPuzzle
             | Self::Opening => &[],
             Self::SavedClusterFree => &[NoticeAction::OpenSavedCluster, NoticeAction::ShowClusters],
             Self::NotOpened(OpenError::Held) | Self::DiskLost(DiskLost::Fenced) => {

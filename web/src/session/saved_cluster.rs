@@ -454,6 +454,11 @@ impl Session {
         self.notices.borrow_mut().retain(|notice| notice.kind == NoticeKind::Update);
     }
 
+    /// Removes the notices that describe the run. A lesson or a puzzle has its own way back.
+    pub(super) fn remove_notices_about_run(&self) {
+        self.notices.borrow_mut().retain(|notice| !notice.kind.is_about_run());
+    }
+
     /// Removes the notices and the stored number of a deleted cluster.
     pub(crate) fn forget_cluster(&self, cluster: u64) {
         self.notices

@@ -55,6 +55,7 @@ mod recordings;
 mod rollback_detector;
 mod schema;
 mod stored_data;
+pub(crate) mod story_disks;
 mod write_queue;
 
 use std::rc::Rc;

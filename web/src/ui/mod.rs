@@ -61,6 +61,12 @@ pub(crate) enum Dialog {
     /// A second run with one setting changed.
     Compare,
     About,
+    /// The causes of a happening.
+    Why(crate::explain::Subject),
+    /// The results of puzzles that a teacher has pasted.
+    Results,
+    /// A step of the draft, in each size.
+    Preview,
 }
 
 /// Which messages are drawn.
@@ -98,6 +104,11 @@ pub(crate) enum UiAction {
     CloseTool,
     /// Close any open tool, and go back to the logs and the context panel.
     LeaveTools,
+    /// End the lesson. A finished lesson of the page counts as done.
+    LeaveLesson {
+        is_finished: bool,
+    },
+    LeavePuzzle,
     /// Hide the reason why the last action failed.
     DropProblem,
     /// Open a dialog. `None` closes the open dialog.

@@ -7,8 +7,10 @@ use crate::i18n::Lang;
 pub(crate) enum Tool {
     /// The list of the lessons.
     Lessons,
-    /// The running lesson, or the lesson that the user writes.
-    Lesson,
+    /// The lesson that the user writes.
+    Editor,
+    /// The goal, the moves and the hints of the open puzzle.
+    Puzzle,
     /// Requests to the store, and its keys.
     Store,
     /// The answers that clients got, and a sequential order that explains them.
@@ -46,9 +48,10 @@ pub(crate) enum Tool {
 }
 
 impl Tool {
-    const ALL: [Self; 19] = [
+    const ALL: [Self; 20] = [
         Self::Lessons,
-        Self::Lesson,
+        Self::Editor,
+        Self::Puzzle,
         Self::Store,
         Self::Answers,
         Self::Faults,
@@ -72,7 +75,8 @@ impl Tool {
     pub(crate) fn code(self) -> &'static str {
         match self {
             Self::Lessons => "lessons",
-            Self::Lesson => "scene",
+            Self::Editor => "editor",
+            Self::Puzzle => "puzzle",
             Self::Store => "console",
             Self::Answers => "answers",
             Self::Faults => "faults",
@@ -102,7 +106,7 @@ impl Tool {
 
     pub(crate) fn name(self, lang: Lang) -> &'static str {
         match self {
-            Self::Lessons | Self::Lesson => lang.tool_lessons(),
+            Self::Lessons | Self::Editor | Self::Puzzle => lang.tool_lessons(),
             Self::Store => lang.tool_store(),
             Self::Answers => lang.tool_answers(),
             Self::Faults => lang.tool_faults(),
@@ -126,7 +130,7 @@ impl Tool {
     /// The tool that the arrow beside the title leads back to.
     pub(crate) fn parent(self) -> Option<Self> {
         match self {
-            Self::Lesson => Some(Self::Lessons),
+            Self::Editor | Self::Puzzle => Some(Self::Lessons),
             Self::Answers => Some(Self::Store),
             Self::Bugs | Self::Search => Some(Self::Rules),
             Self::Recordings | Self::Example | Self::TestOutput | Self::Patterns => {
@@ -140,7 +144,8 @@ impl Tool {
     pub(crate) fn is_below_logs(self) -> bool {
         matches!(
             self,
-            Self::Lesson
+            Self::Editor
+                | Self::Puzzle
                 | Self::Store
                 | Self::YourRaft
                 | Self::Recordings
@@ -156,7 +161,9 @@ mod tests {
 
     #[test]
     fn links_of_released_versions_name_their_tools() {
-        let released = ["scene", "inspector", "console", "faults", "checks", "events", "charts"];
+        // `scene` named the panel of a lesson. A lesson now opens by itself.
+        assert_eq!(Tool::of_code("scene"), None);
+        let released = ["inspector", "console", "faults", "checks", "events", "charts"];
         let others = ["log", "peers", "time", "shapes"];
         assert!(released.iter().chain(&others).all(|code| Tool::of_code(code).is_some()));
         for tool in Tool::ALL {

@@ -138,7 +138,10 @@ impl UrlSync {
             return;
         }
         let revision = session.revision();
-        let stands = session.read(|simulation| !simulation.playback().is_running());
+        // The link of a lesson or a puzzle must follow the reader, also while time runs.
+        let stands = session.read(|simulation| !simulation.playback().is_running())
+            || session.shows_lesson()
+            || session.puzzle().is_some();
         let is_held = self.held.as_ref().is_some_and(|(held, seen)| {
             seen == view_settings && (*held == revision || !stands || !session.is_detached())
         });

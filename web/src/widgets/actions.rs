@@ -3,8 +3,10 @@
 use raft_sim::{ClientFault, Command, FlightFault, LinkFault, Op};
 use yew::prelude::*;
 
+use crate::explain::available_actions::of_selection;
 use crate::explain::available_actions::{ActionGroup, AvailableAction};
 use crate::i18n::Lang;
+use crate::ui::Selection;
 use crate::ui::shortcuts::{ShortcutAction, key_label};
 use crate::ui::{PanelProps, UiAction};
 use crate::widgets::icon::{Icon, icon};
@@ -30,6 +32,13 @@ pub(crate) fn group_name(group: ActionGroup, lang: Lang) -> &'static str {
         ActionGroup::Noise => lang.group_noise(),
         _ => lang.group_role(),
     }
+}
+
+/// The actions for `target`. A puzzle has no faults that break even a correct Raft.
+pub(crate) fn offered(target: &Selection, panel: &PanelProps) -> Vec<AvailableAction> {
+    let mut actions = panel.session.read(|now| of_selection(now.world(), target, panel.lang));
+    actions.retain(|action| !action.outside_model || panel.session.puzzle().is_none());
+    actions
 }
 
 /// A button for an action. A click calls `done` before the action. `role` is the button's ARIA role

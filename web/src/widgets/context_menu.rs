@@ -36,9 +36,7 @@ pub(crate) fn Menu(props: &MenuProps) -> Html {
     let (list, group_list) = (use_node_ref(), use_node_ref());
     // The group whose submenu is open, and the submenu's position in the window.
     let group = use_state_eq(|| None::<(ActionGroup, (i32, i32))>);
-    let now = panel
-        .session
-        .read(|simulation| available_actions::of_selection(simulation.world(), target, lang));
+    let now = super::actions::offered(target, panel);
     let offered = use_memo(open.clone(), |_| {
         now.iter().filter(|action| action.enabled).cloned().collect::<Vec<_>>()
     });

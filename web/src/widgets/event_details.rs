@@ -9,7 +9,7 @@ use crate::platform::site;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, Selection, UiAction};
 use crate::widgets::icon::{Icon, icon};
-use crate::widgets::picture::crown;
+
 use crate::widgets::term_class;
 
 /// The button that leads to the moment of an event.
@@ -140,7 +140,7 @@ pub(crate) fn log_end(end: &LogEnd) -> Html {
                 class={classes!("cell", look, term_class(id.term), starts.then_some("start"), ends.then_some("end"))}
             >
                 if starts { <b>{ id.term }</b> }
-                <span>{ if text.is_empty() { crown() } else { html! { text } } }</span>
+                <span>{ text }</span>
             </i>
         }
     };

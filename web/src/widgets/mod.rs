@@ -1,6 +1,7 @@
 //! Widgets that several panels share.
 
 pub(crate) mod actions;
+pub(crate) mod answers;
 pub(crate) mod canvas;
 pub(crate) mod context_menu;
 pub(crate) mod copy;
@@ -15,6 +16,7 @@ pub(crate) mod request_lanes;
 pub(crate) mod rows;
 pub(crate) mod segments;
 pub(crate) mod speed;
+pub(crate) mod story_offer;
 pub(crate) mod term_strip;
 pub(crate) mod tied_requests;
 pub(crate) mod tool_frame;

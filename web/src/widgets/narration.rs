@@ -9,12 +9,15 @@ use raft_sim::timeline::Timeline;
 use raft_sim::{Happening, HappeningKind, Node, World};
 use yew::prelude::*;
 
+use crate::explain::Subject;
 use crate::i18n::Lang;
 use crate::model::entry_text::shortened;
+use crate::model::narration::NarrationEvent;
 use crate::model::narration::{Importance, Narration, NarrationLine};
 use crate::model::stores::{hearing, voters};
 use crate::model::violations::{finding_here, violation_of};
 use crate::platform::animation_frame::now_ms;
+use crate::ui::{Dialog, UiAction};
 use crate::widgets::icon::{Icon, icon};
 
 /// The minimum display time of a sentence, in milliseconds, so that the user can read it.
@@ -37,6 +40,8 @@ pub(crate) struct NarrationView {
     pub(crate) stalled: bool,
     /// The progress of a long operation, in percent.
     pub(crate) done: Option<u64>,
+    /// What "Why?" explains.
+    pub(crate) subject: Option<Subject>,
 }
 
 impl NarrationView {
@@ -134,6 +139,8 @@ pub(crate) struct Narrator {
     /// True if nothing has happened for `QUIET_MS`. Then the sentence describes the current state
     /// of the cluster instead of `line`.
     is_quiet: bool,
+    /// True if `line` tells something unexpected, and so stays twice as long.
+    is_surprise: bool,
 }
 
 impl Narrator {
@@ -151,7 +158,8 @@ impl Narrator {
             let words = lang.invariant(violation.invariant);
             let what = lang.rule_is_broken_in_words(words.name);
             let why = words.broken.to_owned();
-            return NarrationView { what, why, broken: true, ..NarrationView::default() };
+            let subject = Some(Subject { event: world.events_handled(), happening: None });
+            return NarrationView { what, why, subject, broken: true, ..NarrationView::default() };
         }
         self.narration.follow(timeline, run_id);
         if world.recording().is_some() {
@@ -170,7 +178,32 @@ impl Narrator {
                 None => NarrationView::of_recorded_event(world, lang),
             });
         }
-        let (what, why) = match (self.choose(now_ms(), is_playing), world.leader()) {
+        let line = self.choose(now_ms(), is_playing);
+        // Without a line the sentence tells who leads, and the last change of roles explains that.
+        let is_of_roles = |line: &&NarrationLine| {
+            matches!(
+                line.what,
+                NarrationEvent::Leads { .. }
+                    | NarrationEvent::Campaigns { .. }
+                    | NarrationEvent::SteppedDown { .. }
+                    | NarrationEvent::Crashed { led: true, .. }
+            )
+        };
+        let subject = line
+            .as_ref()
+            .or_else(|| self.narration.lines.iter().find(is_of_roles))
+            .and_then(Subject::of_line);
+        // A leader beside an old one is a greater surprise than its election.
+        let has_rival = |line: &NarrationLine| match line.what {
+            NarrationEvent::Leads { peer, .. } => {
+                world.leader() == Some(peer) && deserted_leader(world, peer).is_some()
+            }
+            _ => false,
+        };
+        self.is_surprise = line.as_ref().is_some_and(|line| {
+            has_rival(line) || matches!(line.what, NarrationEvent::Restored { .. })
+        });
+        let (what, why) = match (line.filter(|line| !has_rival(line)), world.leader()) {
             (Some(line), _) => lang.told(&line.what),
             (None, Some(leader)) => match deserted_leader(world, leader) {
                 Some(old) => (lang.two_leaders(leader), lang.no_majority_behind(old)),
@@ -178,7 +211,7 @@ impl Narrator {
             },
             (None, None) => (lang.nobody_leads().into(), lang.rings_run_out().into()),
         };
-        NarrationView { what, why, ..NarrationView::default() }
+        NarrationView { what, why, subject, ..NarrationView::default() }
     }
 
     /// Chooses the line to show now. Returns `None` if nothing has happened recently.
@@ -203,7 +236,9 @@ impl Narrator {
         };
         let age_ms = now_ms - self.since_ms;
         let importance = |line: &NarrationLine| line.what.importance();
-        let waits = is_playing && is_in_run && age_ms < SHOWN_MS_MIN;
+        let waits = is_playing
+            && is_in_run
+            && age_ms < SHOWN_MS_MIN * if self.is_surprise { 2.0 } else { 1.0 };
         let may_replace = |next: &&NarrationLine| {
             !waits
                 || importance(next) == Importance::Fault
@@ -241,13 +276,20 @@ fn deserted_leader(world: &World, leader: u64) -> Option<u64> {
     others.find(|id| hearing(world, *id).len() * 2 <= voters(world, *id).len())
 }
 
-pub(crate) fn narration(view: &NarrationView) -> Html {
-    let NarrationView { what, why, broken, stalled, done } = view;
+/// Draws the narration. With `on`, it offers "Why?".
+pub(crate) fn narration(view: &NarrationView, on: Option<&Callback<UiAction>>, lang: Lang) -> Html {
+    let NarrationView { what, why, broken, stalled, done, subject } = view;
+    let ask = on.zip(*subject).map(|(on, subject)| {
+        on.reform(move |_: MouseEvent| UiAction::Open(Some(Dialog::Why(subject))))
+    });
     html! {
         <div class={classes!("sentence", broken.then_some("broken"), stalled.then_some("stalled"))} role="status">
             if *broken { { icon(Icon::Alert) } }
             if *stalled { { icon(Icon::Clock) } }
             <div>
+                if let Some(onclick) = ask {
+                    <button class="soft ask-why" {onclick} aria-haspopup="dialog">{ lang.ask_why() }</button>
+                }
                 <p class="what">{ what }</p>
                 <p class="why">{ why }</p>
                 if let Some(done) = done {

@@ -78,12 +78,15 @@ pub(crate) fn small_peer(
 }
 
 /// Returns the positions of five peers on a circle around `(x, y)`.
-pub(crate) fn five((x, y): (i32, i32), radius: f64) -> [(i32, i32); 5] {
-    std::array::from_fn(|at| {
-        #[expect(clippy::cast_precision_loss, reason = "five peers")]
-        let turn = (at as f64 / 5.0 - 0.25) * std::f64::consts::TAU;
-        #[expect(clippy::cast_possible_truncation, reason = "a small picture")]
-        let away = |part: f64| (part * radius).round() as i32;
-        (x + away(turn.cos()), y + away(turn.sin()))
-    })
+pub(crate) fn five(centre: (i32, i32), radius: f64) -> [(i32, i32); 5] {
+    std::array::from_fn(|at| around(centre, radius, (at, 5)))
+}
+
+/// Returns the position of peer number `at` of `count` on a circle around `(x, y)`.
+pub(crate) fn around((x, y): (i32, i32), radius: f64, (at, count): (usize, usize)) -> (i32, i32) {
+    #[expect(clippy::cast_precision_loss, reason = "a few peers")]
+    let turn = (at as f64 / count as f64 - 0.25) * std::f64::consts::TAU;
+    #[expect(clippy::cast_possible_truncation, reason = "a small picture")]
+    let away = |part: f64| (part * radius).round() as i32;
+    (x + away(turn.cos()), y + away(turn.sin()))
 }

@@ -3,6 +3,7 @@
 //! | file | what it holds |
 //! | --- | --- |
 //! | `mod.rs` | the lesson and its steps |
+//! | `reveal.rs` | the second beat of a step, and the pictures |
 //! | `question.rs` | questions with several answers |
 //! | `texts.rs` | translations, and the texts of one language |
 //! | `check.rs`, `holds.rs` | conditions on a world, and whether they hold |
@@ -13,6 +14,7 @@
 mod check;
 mod holds;
 mod question;
+mod reveal;
 mod texts;
 
 use std::collections::BTreeMap;
@@ -21,6 +23,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::check::{Check, On, PeerRole, RequestState, Sending};
 pub use self::question::Question;
+pub use self::reveal::{Picture, Reveal};
 use self::texts::{LANGUAGES_MAX, validate_languages};
 pub use self::texts::{LessonTexts, QuestionTexts, StepTexts};
 use crate::input::bounded;
@@ -34,6 +37,9 @@ const TEXT_BYTES_MAX: u64 = 4_000;
 const COMMANDS_MAX: usize = 32;
 const KEY_BYTES_MAX: u64 = 64;
 const LABS_MAX: usize = 8;
+const WORDS_MAX: usize = 12;
+/// The limit of a chapter, a source, a word and the label of an act.
+const LABEL_BYTES_MAX: u64 = 120;
 const LAB_BYTES_MAX: u64 = 40;
 /// The highest playback speed, in virtual milliseconds per real second.
 const PERMILLE_MAX: u64 = 1_024_000;
@@ -136,6 +142,31 @@ pub struct Step {
         deserialize_with = "bounded::list::<_, _, COMMANDS_MAX>"
     )]
     pub solution: Vec<SolutionCommand>,
+    /// The name of the chapter that begins with this step, of up to 120 bytes.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub chapter: String,
+    /// The picture above the text. None means [`Picture::Both`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub picture: Option<Picture>,
+    /// Up to 12 words of the texts that the page sets in bold, each of up to 120 bytes.
+    #[serde(
+        default,
+        skip_serializing_if = "Vec::is_empty",
+        deserialize_with = "bounded::list::<_, _, WORDS_MAX>"
+    )]
+    pub words: Vec<String>,
+    /// The sections and figures of the Raft paper that the step explains, such as `§5.4.2, Figure 8`.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub paper: String,
+    /// The sections of Ongaro's thesis that the step explains, such as `§9.6`.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub thesis: String,
+    /// The label of the button that starts the [`reveal`](Self::reveal), of up to 120 bytes.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub act: String,
+    /// What happens once the reader has acted or guessed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reveal: Option<Reveal>,
 }
 
 /// A command of a solution.
@@ -225,6 +256,10 @@ impl Step {
             command.validate(stores)?;
             in_range(Quantity::WaitingTimeOfSolution, *wait_us, 0, HOUR_US)?;
         }
+        validate_labels(&self.chapter, &self.act, &self.words)?;
+        text(Quantity::SourceOfStep, &self.paper, 0, LABEL_BYTES_MAX)?;
+        text(Quantity::SourceOfStep, &self.thesis, 0, LABEL_BYTES_MAX)?;
+        self.reveal.as_ref().map_or(Ok(()), |reveal| reveal.validate(stores))?;
         self.question.as_ref().map_or(Ok(()), Question::validate)?;
         self.check.as_ref().map_or(Ok(()), |check| check.validate(stores))
     }
@@ -247,6 +282,13 @@ fn is_zero(number: &u64) -> bool {
 
 fn store(id: u64, stores: u64) -> Result<(), ScenarioError> {
     if (1..=stores).contains(&id) { Ok(()) } else { Err(ScenarioError::NoPeer(id)) }
+}
+
+fn validate_labels(chapter: &str, act: &str, words: &[String]) -> Result<(), ScenarioError> {
+    text(Quantity::Chapter, chapter, 0, LABEL_BYTES_MAX)?;
+    text(Quantity::Act, act, 0, LABEL_BYTES_MAX)?;
+    in_range(Quantity::NumberOfWords, words.len() as u64, 0, WORDS_MAX as u64)?;
+    words.iter().try_for_each(|word| text(Quantity::Word, word, 1, LABEL_BYTES_MAX))
 }
 
 /// Checks that a text is plain and not too long.

@@ -8,7 +8,9 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use super::question::ANSWERS_MAX;
-use super::{Lesson, Question, Step, TEXT_BYTES_MAX, TITLE_BYTES_MAX, text};
+use super::{
+    Lesson, Question, Step, TEXT_BYTES_MAX, TITLE_BYTES_MAX, WORDS_MAX, text, validate_labels,
+};
 use crate::input::bounded;
 use crate::scenario::{Quantity, ScenarioError, in_range};
 
@@ -37,6 +39,22 @@ pub struct StepTexts {
     /// See [`Step::task`].
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub task: String,
+    /// See [`Step::chapter`].
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub chapter: String,
+    /// See [`Step::act`].
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub act: String,
+    /// The text of [`Step::reveal`].
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub reveal: String,
+    /// See [`Step::words`].
+    #[serde(
+        default,
+        skip_serializing_if = "Vec::is_empty",
+        deserialize_with = "bounded::list::<_, _, WORDS_MAX>"
+    )]
+    pub words: Vec<String>,
 }
 
 /// The texts of a question in another language. If a text is empty or missing, the author's text is
@@ -85,6 +103,29 @@ impl Step {
     pub fn task_in(&self, language: &str) -> &str {
         translated(self.translations.get(language).map(|texts| &texts.task), &self.task)
     }
+
+    /// Returns the chapter in `language`. Without a translation, returns the author's text.
+    pub fn chapter_in(&self, language: &str) -> &str {
+        translated(self.translations.get(language).map(|texts| &texts.chapter), &self.chapter)
+    }
+
+    /// Returns the label of the act in `language`. Without a translation, returns the author's.
+    pub fn act_in(&self, language: &str) -> &str {
+        translated(self.translations.get(language).map(|texts| &texts.act), &self.act)
+    }
+
+    /// Returns the text of the reveal in `language`. Without a translation, returns the author's
+    /// text. Empty if the step has no reveal.
+    pub fn reveal_in(&self, language: &str) -> &str {
+        let text = self.translations.get(language).map(|texts| &texts.reveal);
+        self.reveal.as_ref().map_or("", |reveal| translated(text, &reveal.text))
+    }
+
+    /// Returns the bold words in `language`. Without a translation, returns the author's words.
+    pub fn words_in(&self, language: &str) -> &[String] {
+        let words = self.translations.get(language).map(|texts| &texts.words);
+        words.filter(|words| !words.is_empty()).unwrap_or(&self.words)
+    }
 }
 
 impl Question {
@@ -124,6 +165,8 @@ impl LessonTexts {
 impl StepTexts {
     pub(super) fn validate(&self) -> Result<(), ScenarioError> {
         text(Quantity::TextOfStep, &self.text, 0, TEXT_BYTES_MAX)?;
+        text(Quantity::TextOfStep, &self.reveal, 0, TEXT_BYTES_MAX)?;
+        validate_labels(&self.chapter, &self.act, &self.words)?;
         text(Quantity::TaskOfStep, &self.task, 0, TEXT_BYTES_MAX)
     }
 }

@@ -7,15 +7,14 @@ use web_sys::{Element, KeyboardEvent};
 
 use super::{App, tool_that_shows};
 use crate::i18n::language;
-use crate::lessons::{LessonAction, LessonPlayer};
 use crate::model::simulation::Simulation;
 use crate::platform::build_info as release;
 use crate::platform::url;
 use crate::platform::window;
 use crate::session::launch_options::LaunchOptions;
 use crate::session::{
-    DraftAction, Notice, NoticeAction, NoticeKind, OpenOptions, RecordingAction, Session,
-    SessionAction,
+    DraftAction, Notice, NoticeAction, NoticeKind, OpenOptions, PuzzleAction, RecordingAction,
+    Session, SessionAction,
 };
 use crate::ui::shortcuts::{self, Problem, ShortcutAction};
 use crate::ui::{Dialog, DrawerState, Selection, SheetTab, Tool, UiAction, ViewSettings};
@@ -24,11 +23,16 @@ impl App {
     /// Applies the view settings of the opened link.
     pub(super) fn apply_view_of_link(&mut self, session: &Session) {
         if let Some(view) = session.take_view() {
-            self.look_as(ViewSettings::from_map(&view));
+            let view_settings = ViewSettings::from_map(&view);
+            self.follow_lesson(session);
+            if view_settings.tab.is_some() {
+                self.explore(session);
+            }
+            self.look_as(view_settings);
         }
     }
 
-    fn set_large(&mut self, large: bool) {
+    pub(super) fn set_large(&mut self, large: bool) {
         self.large = large;
         window::set_large(large);
     }
@@ -74,12 +78,7 @@ impl App {
                 });
             }
             NoticeAction::Update => return release::take_update(),
-            NoticeAction::Reload => {
-                if let Some(window) = web_sys::window() {
-                    let _ = window.location().reload();
-                }
-                return;
-            }
+            NoticeAction::Reload => return window::reload(),
             NoticeAction::OpenSavedCluster => OpenOptions::default(),
             NoticeAction::TakeOver => OpenOptions { take_over: true, ..OpenOptions::default() },
             NoticeAction::Erase => OpenOptions { erase: true, ..OpenOptions::default() },
@@ -95,9 +94,10 @@ impl App {
         match what {
             UiAction::Act(action) => self.act_in_session(session, action),
             UiAction::All(actions) => {
+                self.explore_unless_task(session);
                 let mut outcome = actions.into_iter().map(|action| session.act(action));
                 self.problem = outcome.find_map(Result::err).map(Problem::Refused);
-                self.return_to_lesson(session);
+                self.return_to_task();
             }
             UiAction::Recordings(action) => {
                 self.dialog = None;
@@ -113,13 +113,18 @@ impl App {
             UiAction::Show(Tool::Store) if session.read(Simulation::has_recorded_requests) => {
                 self.show(Tool::Answers);
             }
-            UiAction::Show(tool) => self.show(tool),
             UiAction::CloseTool
                 if session.shows_recording() && self.front_tool() == Some(Tool::Answers) =>
             {
                 self.leave_tools();
                 self.raise_sheet();
             }
+            UiAction::Show(tool) => {
+                self.explore(session);
+                self.show(tool);
+            }
+            UiAction::LeaveLesson { is_finished } => self.leave_lesson(session, is_finished),
+            UiAction::LeavePuzzle => self.return_to_list(session),
             UiAction::CloseTool => self.close_tool(),
             UiAction::LeaveTools => self.leave_tools(),
             UiAction::DropProblem => self.problem = None,
@@ -158,27 +163,31 @@ impl App {
     }
 
     fn act_in_session(&mut self, session: &Rc<Session>, action: SessionAction) {
-        let tells = matches!(
+        if self.reloads_story(session, &action) {
+            return;
+        }
+        let opens = matches!(
             action,
             SessionAction::StartLesson(_)
                 | SessionAction::Open(_)
-                | SessionAction::Lesson(
-                    LessonAction::Next | LessonAction::Back | LessonAction::Restart
-                )
+                | SessionAction::Puzzle(PuzzleAction::Start(_))
         );
         if action == SessionAction::Reset {
             self.selected = None;
         }
         let is_command = matches!(action, SessionAction::Command(_));
+        if is_command {
+            self.explore_unless_task(session);
+        }
         self.make_room_for_author(&action);
         let outcome = session.act(action);
         self.notice_opening(session);
         self.problem = outcome.err().map(Problem::Refused);
-        if tells {
-            self.follow_lesson(session);
-            self.apply_view_of_link(session);
+        self.follow_lesson(session);
+        if opens {
+            self.show_opened(session);
         } else if is_command {
-            self.return_to_lesson(session);
+            self.return_to_task();
         }
     }
 
@@ -196,7 +205,7 @@ impl App {
     fn select(&mut self, session: &Session, what: Selection) {
         let front = self.front_tool();
         let takes_it = matches!(front, Some(Tool::Fields | Tool::Diagram))
-            || front == Some(Tool::Lesson) && session.writes_lesson() && !session.is_capturing()
+            || front == Some(Tool::Editor) && !session.is_capturing()
             || front.is_some() && front == tool_that_shows(&what);
         self.tool_in_front = self.tool.is_some() && takes_it;
         self.selected = Some(what);
@@ -204,12 +213,14 @@ impl App {
         self.raise_sheet();
     }
 
-    fn show(&mut self, tool: Tool) {
+    pub(super) fn show(&mut self, tool: Tool) {
         // The large view has no place for a tool.
         self.set_large(false);
         (self.tool, self.tool_in_front, self.problem) = (Some(tool), true, None);
         self.sheet_tab = SheetTab::Context;
-        let fits_half = tool.is_below_logs() && !matches!(tool, Tool::YourRaft | Tool::TestOutput);
+        let fits_half = tool.is_below_logs()
+            && !matches!(tool, Tool::YourRaft | Tool::TestOutput)
+            && !(tool == Tool::Puzzle && self.is_broken);
         self.sheet = if fits_half { DrawerState::Half } else { DrawerState::Full };
         // On a small screen all tools share one scroll container.
         window::scroll_to_top("#sheet-body");
@@ -225,11 +236,16 @@ impl App {
         }
     }
 
-    /// Shows an open lesson again after an action, because the reader wants to know whether the
-    /// task is done.
-    fn return_to_lesson(&mut self, session: &Session) {
-        let learns = session.read_lesson(|_| ()).is_some();
-        self.tool_in_front |= learns && self.tool == Some(Tool::Lesson);
+    /// Shows the puzzle or the editor again after a command, because it lists the commands.
+    fn return_to_task(&mut self) {
+        self.tool_in_front |= matches!(self.tool, Some(Tool::Puzzle | Tool::Editor));
+    }
+
+    /// A command that the lesson has not asked for would belie its text, so the playground opens.
+    fn explore_unless_task(&mut self, session: &Session) {
+        if session.read_lesson(|player| player.check().is_none()) == Some(true) {
+            self.explore(session);
+        }
     }
 
     /// Goes back to the parent of the open tool, or to the context panel.
@@ -254,19 +270,6 @@ impl App {
         }
     }
 
-    /// Opens the lesson panel, and selects the object that the current step describes.
-    pub(super) fn follow_lesson(&mut self, session: &Session) {
-        let select = |player: &LessonPlayer| session.read(|simulation| player.selected(simulation));
-        if let Some(selected) = session.read_lesson(select) {
-            self.selected = selected;
-            self.task_done = false;
-            self.show(Tool::Lesson);
-            // Show the new text from its beginning.
-            window::scroll_to_top("#tool, #sheet-body, .embedded .side");
-            self.dialog = None;
-        }
-    }
-
     pub(super) fn key(&mut self, session: &Rc<Session>, event: &KeyboardEvent) -> bool {
         if event.alt_key() || event.is_composing() {
             return false;
@@ -280,6 +283,20 @@ impl App {
         let element = event.target().and_then(|target| target.dyn_into::<Element>().ok());
         let kept = element.is_some_and(|element| shortcuts::is_handled_by(&element, &key));
         let ctrl = event.ctrl_key() || event.meta_key();
+        if session.shows_lesson() && self.dialog.is_none()
+            || self.cause_key(session, &key).is_some()
+        {
+            let what = match session.shows_lesson() {
+                true => self.lesson_key(session, &key),
+                false => self.cause_key(session, &key),
+            };
+            let Some(what) = what.filter(|_| !kept && !ctrl && self.dialog.is_none()) else {
+                return false;
+            };
+            event.prevent_default();
+            self.act(session, what);
+            return true;
+        }
         let Some((action, peer)) =
             shortcuts::pressed(&key, event.shift_key(), ctrl).filter(|_| !kept)
         else {

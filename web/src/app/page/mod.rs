@@ -1,6 +1,7 @@
 //! The root component. It holds the user's view settings, and lays out the panels.
 
 mod actions;
+mod lesson;
 
 use std::rc::Rc;
 
@@ -17,14 +18,14 @@ use super::render_schedule::{PagePart, RenderSchedule};
 use super::returning_visitor;
 use super::tool::tool_panel;
 use crate::i18n::{Lang, language};
-use crate::lessons::LessonPlayer;
+
 use crate::model::simulation::Simulation;
 use crate::model::time_window::TimeWindow;
 use crate::panels::cluster::{Cluster, OtherCluster};
 use crate::panels::comparison::{ComparedNarration, OtherRun, Parting, this_run};
 use crate::panels::context::Context as ContextPanel;
 use crate::panels::diagram::Diagram;
-use crate::panels::lessons::{LessonPanel, TaskLine};
+use crate::panels::lessons::TaskLine;
 use crate::panels::logs::Logs;
 use crate::panels::narration::NarrationPanel;
 use crate::panels::player::Player;
@@ -34,7 +35,7 @@ use crate::platform::animation_frame;
 use crate::platform::build_info as release;
 use crate::platform::theme::Theme;
 use crate::platform::window;
-use crate::session::{Notice, NoticeAction, NoticeKind, RecordingAction, Session};
+use crate::session::{Notice, NoticeAction, NoticeKind, RecordingAction, Session, SessionAction};
 use crate::ui::shortcuts::Problem;
 use crate::ui::{
     Dialog, DrawerState, PanelProps, Selection, SheetTab, ShownMessages, Tool, UiAction, UrlSync,
@@ -98,8 +99,8 @@ pub(crate) struct App {
     tool: Option<Tool>,
     /// True if the tool covers the details of the selection.
     tool_in_front: bool,
-    /// True if the lesson's task was done at the last refresh.
-    task_done: bool,
+    /// True if a lesson filled the page at the last refresh.
+    shows_lesson: bool,
     /// True if an invariant was broken at the last refresh.
     is_broken: bool,
     /// True if the open tool needs the list of recordings, and the page has requested the list.
@@ -171,7 +172,7 @@ impl Component for App {
             selected: None,
             tool: None,
             tool_in_front: false,
-            task_done: false,
+            shows_lesson: false,
             is_broken: false,
             lists_recordings: false,
             dialog: None,
@@ -197,8 +198,7 @@ impl Component for App {
         if !session.is_embedded() {
             listen_for_files(&app.on);
         }
-        app.follow_lesson(session);
-        app.apply_view_of_link(session);
+        app.show_opened(session);
         if app.notices.iter().any(|notice| matches!(notice.kind, NoticeKind::LinkRefused(_))) {
             app.url_sync.keep(session, app.view_settings());
         }
@@ -217,14 +217,15 @@ impl Component for App {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let props = self.panel_props(ctx);
         let part = |part| PanelProps { revision: self.schedule.revision(part), ..props.clone() };
+        if props.session.shows_lesson() {
+            return self.lesson_view(&props);
+        }
         let embedded = props.session.is_embedded();
         let compares = props.session.jobs().is_comparing();
         let has_diagram = !embedded && !self.narrow;
         // On a small screen the diagram is a tool that fills the page.
-        let diagram = match has_diagram {
-            true => self.diagram,
-            false => self.front_tool() == Some(Tool::Diagram),
-        };
+        let is_tool = self.front_tool() == Some(Tool::Diagram);
+        let diagram = if has_diagram { self.diagram } else { is_tool };
         // "Why it stalled" needs the whole side, so a few logs move below the cluster.
         let stalled = has_diagram && !diagram && props.session.read(has_room_for_stall);
         let class = classes!(
@@ -390,7 +391,13 @@ impl App {
         html! {
             <section class="stage">
                 if compares { { this_run(self.lang) } }
-                if is_past { <p class="past-pill" role="status">{ self.lang.in_the_past() }</p> }
+                if is_past {
+                    <p class="past-pill" role="status">{ self.lang.in_the_past() }</p>
+                } else if props.session.read(Simulation::waits_for_play) {
+                    <button class="past-pill" onclick={props.does::<MouseEvent>(UiAction::Act(SessionAction::SetRunning(true)))}>
+                        { self.lang.paused_after_command() }
+                    </button>
+                }
                 <button class="quiet only-icon help" onclick={shapes} aria-label={self.lang.shapes_title()}>
                     { icon(Icon::Help) }
                 </button>
@@ -423,7 +430,7 @@ impl App {
                     if compares { { self.other_run(props) } } else if let Some(logs) = logs { <Logs ..logs /> }
                 }
                 { self.problem() }
-                if !matches!(tool, Some(Tool::Lesson | Tool::Lessons)) {
+                if !matches!(tool, Some(Tool::Editor | Tool::Puzzle)) {
                     <TaskLine ..context.clone() />
                 }
                 if let Some(tool) = tool {
@@ -480,11 +487,11 @@ impl App {
     }
 
     fn embedded_side(&self, props: &PanelProps) -> Html {
-        let tells = props.session.read_lesson(|_| ()).is_some();
+        let in_puzzle = props.session.puzzle().is_some();
         html! {
             <div class="side">
                 <Logs ..props.clone() />
-                if tells { <LessonPanel ..props.clone() /> }
+                if in_puzzle { { tool_panel(Tool::Puzzle, props) } } else { <TaskLine ..props.clone() /> }
             </div>
         }
     }
@@ -525,16 +532,16 @@ impl App {
     fn refresh(&mut self, session: &Session) -> bool {
         self.notice_opening(session);
         self.apply_view_of_link(session);
-        let task_done = session.read_lesson(LessonPlayer::is_done).unwrap_or(false);
-        if task_done && !std::mem::replace(&mut self.task_done, task_done) {
-            // The task is done, so show the lesson with its next text.
-            self.tool_in_front = true;
-        }
+        self.follow_lesson(session);
         let is_broken = session.read(|now| now.world().violation().is_some());
-        if !std::mem::replace(&mut self.is_broken, is_broken) && is_broken && self.narrow {
-            // Open the sheet, because its context panel explains the violation.
-            self.sheet_tab = SheetTab::Context;
-            self.raise_sheet();
+        if !std::mem::replace(&mut self.is_broken, is_broken) && is_broken {
+            if session.puzzle().is_some() {
+                self.show(Tool::Puzzle);
+            } else if self.narrow {
+                // Open the sheet, because its context panel explains the violation.
+                self.sheet_tab = SheetTab::Context;
+                self.raise_sheet();
+            }
         }
         let (revision, notices) = (session.revision(), session.notices());
         let changed = revision != self.revision || notices != self.notices;

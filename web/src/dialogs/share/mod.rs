@@ -2,6 +2,7 @@
 //! files from other users.
 
 mod files;
+mod puzzle;
 mod recording;
 
 use std::rc::Rc;
@@ -12,6 +13,7 @@ use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use self::files::{TRACE_BYTES_MAX, Unopened, breather, opened, trace};
+use self::puzzle::ShareAttempt;
 pub(super) use self::recording::share_recording;
 use super::DialogProps;
 use crate::i18n::format_ms;
@@ -34,6 +36,15 @@ pub(super) struct ShareProps {
 
 #[component]
 pub(super) fn Share(props: &ShareProps) -> Html {
+    let panel = &props.dialog.panel;
+    if let Some(puzzle) = panel.session.puzzle() {
+        return html! { <ShareAttempt panel={panel.clone()} id={puzzle.id} /> };
+    }
+    html! { <ShareRun dialog={props.dialog.clone()} view_settings={props.view_settings.clone()} /> }
+}
+
+#[component]
+fn ShareRun(props: &ShareProps) -> Html {
     let panel = &props.dialog.panel;
     let lang = panel.lang;
     let said = use_state(Html::default);
@@ -106,7 +117,7 @@ pub(super) fn Share(props: &ShareProps) -> Html {
                         </div>
                     },
                 } }
-                if let Some(moment) = shared.moment {
+                if let Some(moment) = shared.moment.filter(|_| earlier.is_some()) {
                     <p class="hint">{ lang.share_moment(&format_ms(moment.at_us)) }</p>
                 }
                 if earlier.is_some() && link.is_ok() {
@@ -115,17 +126,26 @@ pub(super) fn Share(props: &ShareProps) -> Html {
                         { lang.share_earlier() }
                     </label>
                 }
+                if panel.session.shows_lesson() { <p class="hint">{ lang.share_step() }</p> }
                 <h3>{ lang.share_otherwise() }</h3>
                 <div class="tiles">
                     { tile(Icon::Share, lang.share_file(), lang.share_file_hint(), save_run) }
+                    if earlier.is_some() {
                     { tile(Icon::Text, lang.share_report(), lang.share_report_hint(), made(report)) }
                     { tile(Icon::Code, lang.share_test(), lang.share_test_hint(), made(test)) }
                     { tile(Icon::Events, lang.share_trace(), lang.share_trace_hint(), save_trace(shared, &said, panel)) }
+                    }
                     if let Some(code) = embedded {
                         { tile(Icon::Link, lang.share_page(), lang.share_page_hint(), copies(code)) }
                     }
                 </div>
                 <div class="outcome" role="status">{ (*said).clone() }</div>
+                if panel.session.shows_lesson() {
+                    <details class="embed-preview">
+                        <summary>{ lang.preview_of_embed() }</summary>
+                        <div inert=true>{ super::preview::preview("embed", panel) }</div>
+                    </details>
+                }
             </div>
             <footer class="window-foot">
                 <p class="note">{ lang.share_open_hint() }</p>

@@ -13,6 +13,8 @@ pub(crate) enum CaptureTarget {
     Beginning,
     /// The commands that solve the step's task.
     Solution,
+    /// The commands of the step's reveal, and the time that passes after them.
+    Reveal,
 }
 
 /// A capture in progress.
@@ -25,7 +27,7 @@ pub(crate) struct Capture {
 
 impl LessonDraft {
     /// Returns the lesson to play during a capture. For `Beginning`, the step has no commands
-    /// and no check, and time is paused. For `Solution`, the step gets a `play_us` of 0 if it has
+    /// and no check, and time is paused. Otherwise the step gets a `play_us` of 0 if it has
     /// none.
     pub(crate) fn rehearsal(&self, step: usize, what: CaptureTarget) -> SharedRun {
         let mut shared = self.shared();
@@ -36,7 +38,9 @@ impl LessonDraft {
                     step.commands.clear();
                     (step.play_us, step.check) = (Some(0), None);
                 }
-                CaptureTarget::Solution => drop(step.play_us.get_or_insert(0)),
+                CaptureTarget::Solution | CaptureTarget::Reveal => {
+                    step.play_us.get_or_insert(0);
+                }
             }
         }
         shared
@@ -80,6 +84,11 @@ impl LessonDraft {
                 step.commands = captured.into_iter().map(|captured| captured.command).collect();
                 step.play_us = Some(now.at_us.saturating_sub(from.at_us));
             }
+            CaptureTarget::Reveal => {
+                let reveal = step.reveal.get_or_insert_default();
+                reveal.commands = captured.into_iter().map(|captured| captured.command).collect();
+                reveal.play_us = now.at_us.saturating_sub(from.at_us);
+            }
             CaptureTarget::Solution if captured.is_empty() => {}
             CaptureTarget::Solution => {
                 step.solution = captured;
@@ -99,6 +108,11 @@ impl LessonDraft {
         let Some(step) = self.step_mut(step) else { return };
         match what {
             CaptureTarget::Beginning if at < step.commands.len() => drop(step.commands.remove(at)),
+            CaptureTarget::Reveal => {
+                if let Some(reveal) = step.reveal.as_mut().filter(|it| at < it.commands.len()) {
+                    reveal.commands.remove(at);
+                }
+            }
             CaptureTarget::Solution if at < step.solution.len() => {
                 let removed = step.solution.remove(at);
                 let is_last = at == step.solution.len();

@@ -8,8 +8,10 @@
 //! | `mod.rs` | the steps, and where they begin |
 //! | `texts.rs` | all texts in all languages, and the answers of a question |
 //! | `capture.rs` | commands that the user gives on the picture |
+//! | `kept.rs` | keeps the draft in the browser |
 
 mod capture;
+mod kept;
 mod texts;
 
 use std::collections::BTreeMap;
@@ -19,7 +21,7 @@ use raft_sim::{Moment, Scenario, SharedRun};
 
 pub(crate) use self::capture::{Capture, CaptureTarget};
 pub(crate) use self::texts::{LessonText, labs_of_text, text_of_labs};
-use super::{LESSON_ID, LESSON_STEP};
+use super::{LESSON_BEAT, LESSON_ID, LESSON_STEP};
 use crate::model::simulation::Simulation;
 
 /// The event count of a `Moment` that is defined only by its time. It is large enough to include
@@ -54,7 +56,7 @@ impl LessonDraft {
     pub(crate) fn of(mut run: SharedRun) -> Self {
         let content = run.scene.take().unwrap_or_default();
         // The draft is a new lesson, so drop the built-in lesson's id and the reader's position.
-        run.view.retain(|name, _| name != LESSON_ID && name != LESSON_STEP);
+        run.view.retain(|name, _| ![LESSON_ID, LESSON_STEP, LESSON_BEAT].contains(&name.as_str()));
         Self { run, content, shown: 0, capture: None, seen: None }
     }
 
@@ -192,7 +194,7 @@ impl LessonDraft {
         let steps = self.content.steps[..at].iter().rev();
         let begins = steps.clone().position(|step| step.scenario.is_some());
         let mut steps = steps.take(begins.map_or(at, |begins| begins + 1));
-        steps.all(|step| step.commands.is_empty() && step.check.is_none())
+        steps.all(|step| step.commands.is_empty() && step.check.is_none() && step.reveal.is_none())
     }
 
     /// The moment at which step `at` begins, or else the moment of the nearest earlier step that

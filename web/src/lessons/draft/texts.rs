@@ -15,6 +15,10 @@ pub(crate) enum LessonText {
     Summary,
     Step(usize),
     Task(usize),
+    Chapter(usize),
+    /// The label of the button that starts the reveal.
+    Act(usize),
+    Reveal(usize),
     Question(usize),
     Answer(usize, usize),
     /// Why an answer is right or wrong.
@@ -36,6 +40,9 @@ impl LessonDraft {
                 LessonText::Summary => &content.summary,
                 LessonText::Step(step) => &self.step(step)?.text,
                 LessonText::Task(step) => &self.step(step)?.task,
+                LessonText::Chapter(step) => &self.step(step)?.chapter,
+                LessonText::Act(step) => &self.step(step)?.act,
+                LessonText::Reveal(step) => &self.step(step)?.reveal.as_ref()?.text,
                 LessonText::Question(step) => &question(step)?.text,
                 LessonText::Answer(step, answer) => question(step)?.answers.get(answer)?,
                 // No translation has the empty language code, so `reason_in` returns the author's
@@ -51,6 +58,9 @@ impl LessonDraft {
             LessonText::Summary => &texts?.summary,
             LessonText::Step(step) => &step_texts(step)?.text,
             LessonText::Task(step) => &step_texts(step)?.task,
+            LessonText::Chapter(step) => &step_texts(step)?.chapter,
+            LessonText::Act(step) => &step_texts(step)?.act,
+            LessonText::Reveal(step) => &step_texts(step)?.reveal,
             LessonText::Question(step) => &question_texts(step)?.text,
             LessonText::Answer(step, answer) => question_texts(step)?.answers.get(answer)?,
             LessonText::Reason(step, answer) => question_texts(step)?.reasons.get(answer)?,
@@ -71,6 +81,11 @@ impl LessonDraft {
             LessonText::Summary => Some(&mut content.summary),
             LessonText::Step(step) => self.step_mut(step).map(|step| &mut step.text),
             LessonText::Task(step) => self.step_mut(step).map(|step| &mut step.task),
+            LessonText::Chapter(step) => self.step_mut(step).map(|step| &mut step.chapter),
+            LessonText::Act(step) => self.step_mut(step).map(|step| &mut step.act),
+            LessonText::Reveal(step) => {
+                self.step_mut(step).and_then(|step| Some(&mut step.reveal.as_mut()?.text))
+            }
             LessonText::Question(step) => self.question_mut(step).map(|asked| &mut asked.text),
             LessonText::Answer(step, answer) => {
                 self.question_mut(step).and_then(|asked| asked.answers.get_mut(answer))
@@ -95,13 +110,19 @@ impl LessonDraft {
             LessonText::Summary => {
                 change(&mut self.content.translations, language, |texts| texts.summary = text);
             }
-            LessonText::Step(step) => {
+            LessonText::Step(step)
+            | LessonText::Task(step)
+            | LessonText::Chapter(step)
+            | LessonText::Act(step)
+            | LessonText::Reveal(step) => {
                 let Some(step) = self.step_mut(step) else { return };
-                change(&mut step.translations, language, |texts| texts.text = text);
-            }
-            LessonText::Task(step) => {
-                let Some(step) = self.step_mut(step) else { return };
-                change(&mut step.translations, language, |texts| texts.task = text);
+                change(&mut step.translations, language, |texts| match which {
+                    LessonText::Task(_) => texts.task = text,
+                    LessonText::Chapter(_) => texts.chapter = text,
+                    LessonText::Act(_) => texts.act = text,
+                    LessonText::Reveal(_) => texts.reveal = text,
+                    _ => texts.text = text,
+                });
             }
             LessonText::Question(step)
             | LessonText::Answer(step, _)
@@ -159,14 +180,48 @@ impl LessonDraft {
 
     /// Removes the task of a step with its condition and its solution.
     pub(crate) fn remove_task(&mut self, step: usize) {
-        let languages: Vec<_> =
-            self.step(step).map_or(Vec::new(), |step| step.translations.keys().cloned().collect());
-        for language in languages {
-            self.write(LessonText::Task(step), Some(&language), String::new());
-        }
+        self.clear(step, LessonText::Task(step));
         if let Some(step) = self.step_mut(step) {
             (step.check, step.solution) = (None, Vec::new());
-            step.task.clear();
+        }
+    }
+
+    /// Removes the reveal of a step, and the button that starts it.
+    pub(crate) fn remove_reveal(&mut self, step: usize) {
+        self.clear(step, LessonText::Act(step));
+        self.clear(step, LessonText::Reveal(step));
+        if let Some(step) = self.step_mut(step) {
+            step.reveal = None;
+        }
+    }
+
+    /// Removes a text of a step in all languages.
+    fn clear(&mut self, step: usize, which: LessonText) {
+        let languages: Vec<_> =
+            self.step(step).map_or(Vec::new(), |step| step.translations.keys().cloned().collect());
+        for language in languages.iter().map(|code| Some(code.as_str())).chain([None]) {
+            self.write(which, language, String::new());
+        }
+    }
+
+    /// The bold words of a step as one line, separated by commas.
+    pub(crate) fn words(&self, step: usize, language: Option<&str>) -> String {
+        let words = self.step(step).and_then(|step| match language {
+            None => Some(&step.words),
+            Some(language) => Some(&step.translations.get(language)?.words),
+        });
+        words.map(|words| words.join(", ")).unwrap_or_default()
+    }
+
+    pub(crate) fn write_words(&mut self, step: usize, language: Option<&str>, line: &str) {
+        let words = line.split([',', '，', '、']).map(str::trim).filter(|word| !word.is_empty());
+        let words = words.map(Into::into).collect();
+        match (self.step_mut(step), language) {
+            (Some(step), None) => step.words = words,
+            (Some(step), Some(language)) => {
+                change(&mut step.translations, language, |texts| texts.words = words);
+            }
+            (None, _) => {}
         }
     }
 

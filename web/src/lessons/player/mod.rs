@@ -1,18 +1,22 @@
-//! Plays a lesson step by step, forwards and backwards. Built-in lessons and users' lessons are
-//! played in the same way.
+//! Plays a lesson [beat](beats) by beat, forwards and backwards. Built-in lessons and users'
+//! lessons are played in the same way.
 //!
-//! A step with `play_us` is timed: time runs only as long as the step needs. The next step
-//! continues from the end of the timed step, and ignores what the reader has tried since.
+//! A beat with `play_us` is timed: time runs only as long as the beat needs. The next beat
+//! continues from the end of the timed beat, and ignores what the reader has tried since.
 //! The comment on `raft_sim::lesson::Step` has the details.
 //!
 //! | file | what it does |
 //! | --- | --- |
-//! | `mod.rs` | goes from step to step |
+//! | `mod.rs` | goes from beat to beat |
+//! | `beats.rs` | splits steps into beats |
+//! | `actions.rs` | what the reader's buttons and keys do |
 //! | `task.rs` | the task of a step |
-//! | `texts.rs` | what a panel shows |
-//! | `open_at.rs` | opens a lesson at one of its steps, for its author |
+//! | `texts.rs` | what the narrator says |
+//! | `open_at.rs` | opens a lesson at one of its beats |
 //! | `position.rs` | moments to which a lesson comes back, and the reader's position in a link |
 
+mod actions;
+mod beats;
 mod open_at;
 mod position;
 mod task;
@@ -21,40 +25,37 @@ mod texts;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use raft_sim::lesson::{Lesson as LessonContent, Speed, Step};
+use raft_sim::lesson::{Check, Lesson as LessonContent, Speed, Step};
 use raft_sim::timeline::TimelineError;
 use raft_sim::{Moment, Scenario, SharedRun};
 
+pub(crate) use self::actions::LessonAction;
+use self::beats::{Beat, beats_of, can_replay};
 use self::position::BranchMoment;
-pub(crate) use self::position::ReaderPosition;
-pub(crate) use self::texts::QuestionView;
-use super::Lesson;
+use self::position::ReaderPosition;
+pub(crate) use self::texts::{Prompt, QuestionView, StepView};
+use super::{LESSON_BEAT, LESSON_ID, LESSON_STEP, Lesson};
 use crate::model::simulation::Simulation;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum LessonAction {
-    Next,
-    /// Go back to the beginning of the previous step.
-    Back,
-    /// Go back to the moment when this step began.
-    Restart,
-    Answer(usize),
-    /// Do the task while the reader watches.
-    Show,
-    /// End the lesson, and keep the cluster.
-    Leave,
-}
-
 #[derive(Clone, Copy, Debug, Default)]
-struct StepProgress {
-    /// The branch and moment at which the step began, after its commands.
+struct BeatProgress {
+    /// The branch and moment at which the beat began, after its commands.
     began: Option<BranchMoment>,
-    /// The branch and moment at which the step finished playing and time paused, before the
+    /// The branch and moment at which the beat finished playing and time paused, before the
     /// reader's first action.
     played: Option<BranchMoment>,
-    /// The branch and moment at which the reader solved the step's task.
+    /// The branch and moment at which the reader solved the beat's task.
     done: Option<BranchMoment>,
+    /// True once the page has begun to show the solution of the task.
+    was_shown: bool,
+}
+
+/// The reader's guess at the question of a step.
+#[derive(Clone, Copy, Debug, Default)]
+struct Guess {
     given: Option<usize>,
+    /// True once the reader has guessed, or has asked for the answer.
+    is_closed: bool,
 }
 
 /// A lesson, with the progress of the reader.
@@ -64,19 +65,29 @@ pub(crate) struct LessonPlayer {
     content: Rc<LessonContent>,
     /// The run and the moment at which the lesson begins.
     first_run: (Scenario, Option<Moment>),
+    beats: Vec<Beat>,
+    /// The number of the present beat.
     at: usize,
-    progress: Vec<StepProgress>,
-    /// True while the step waits for the simulation to reach the step's starting moment.
+    progress: Vec<BeatProgress>,
+    /// One guess for each step.
+    guesses: Vec<Guess>,
+    /// See [`can_replay`].
+    can_replay: bool,
+    /// True while the reader is in the playground, from where a bar leads back to the lesson.
+    explores: bool,
+    /// A condition that ends the present beat early.
+    ends_when: Option<Check>,
+    /// True while the beat waits for the simulation to reach the beat's starting moment.
     arriving: bool,
-    /// True while a timed step plays. Time pauses automatically at the end of `play_us`.
+    /// True while a timed beat plays. Time pauses automatically at the end of `play_us`.
     plays: bool,
     /// True once the reader has started to work on the task.
     tries: bool,
     /// While the page shows the solution: the index of the next command, and the time when it is
     /// due.
     shows: Option<(usize, u64)>,
-    /// The number of the present run. It counts the steps that begin another run, up to and
-    /// including the present step.
+    /// The number of the present run. It counts the beats that begin another run, up to and
+    /// including the present beat.
     run: usize,
     /// The simulations of the runs that are not shown now, by run number.
     other_runs: BTreeMap<usize, Simulation>,
@@ -96,11 +107,17 @@ impl LessonPlayer {
             None => shared.scene.clone()?,
         };
         let first_run = gallery.map_or(shared, Lesson::run);
+        let beats = beats_of(&content);
         Some(Self {
             gallery,
             first_run: (first_run.scenario.clone(), first_run.moment),
             at: 0,
-            progress: vec![StepProgress::default(); content.steps.len()],
+            progress: vec![BeatProgress::default(); beats.len()],
+            guesses: vec![Guess::default(); content.steps.len()],
+            can_replay: can_replay(&beats, first_run),
+            beats,
+            explores: false,
+            ends_when: None,
             content: Rc::new(content),
             arriving: false,
             plays: false,
@@ -116,7 +133,7 @@ impl LessonPlayer {
     /// Continues the lesson at `position`, the reader's position from a link.
     pub(crate) fn resume(&mut self, position: &str, simulation: &mut Simulation) {
         self.set_speed(simulation);
-        self.is_resumed = true;
+        (self.is_resumed, self.can_replay) = (true, false);
         let branch = simulation.timeline().branch().id();
         let at = |moment: Moment| BranchMoment { branch, moment };
         let position = ReaderPosition::parse(position);
@@ -125,7 +142,7 @@ impl LessonPlayer {
         for (progress, began) in self.progress.iter_mut().zip(position.began) {
             progress.began = began.map(at);
         }
-        // A link does not store when the earlier tasks were solved. Use the start of the next step
+        // A link does not store when the earlier tasks were solved. Use the start of the next beat
         // instead.
         for step in 0..self.at {
             self.progress[step].done = self.progress[step + 1].began;
@@ -134,9 +151,30 @@ impl LessonPlayer {
         self.arriving = false;
     }
 
+    /// The link to what the reader sees. `view` holds the view settings of the page.
+    pub(crate) fn link(
+        &self,
+        simulation: &Simulation,
+        mut view: BTreeMap<String, String>,
+    ) -> SharedRun {
+        if self.can_replay && self.explores {
+            // The run has left the lesson's path, so the number of a beat cannot describe it.
+            return simulation.shared(view);
+        }
+        if self.can_replay {
+            view.insert(LESSON_BEAT.into(), self.at.to_string());
+            view.extend(self.gallery.map(|lesson| (LESSON_ID.into(), lesson.id.into())));
+            let (scenario, moment) = self.first_run.clone();
+            let scene = self.gallery.is_none().then(|| (*self.content).clone());
+            return SharedRun { scenario, moment, view, scene };
+        }
+        view.insert(LESSON_STEP.into(), self.position(simulation));
+        SharedRun { scene: Some(self.shared_content()), ..simulation.shared(view) }
+    }
+
     /// Encodes the reader's position for a link.
-    pub(crate) fn position(&self, simulation: &Simulation) -> String {
-        // The link holds only the present branch. The earlier steps of this run began on that
+    fn position(&self, simulation: &Simulation) -> String {
+        // The link holds only the present branch. The earlier beats of this run began on that
         // branch, so their moments need no branch id.
         let now = simulation.timeline().moment();
         let moment = |noted: Option<BranchMoment>| {
@@ -150,12 +188,9 @@ impl LessonPlayer {
         position.to_text()
     }
 
-    /// The content of a user's lesson, for a link to the present run. If the present run is not the
-    /// first run, the first step gets the first run's scenario. `None` for a built-in lesson.
-    pub(crate) fn shared_content(&self) -> Option<LessonContent> {
-        if self.gallery.is_some() {
-            return None;
-        }
+    /// The content of the lesson, for a link to the present run. If the present run is not the
+    /// first run, the first step gets the first run's scenario.
+    fn shared_content(&self) -> LessonContent {
         let mut content = (*self.content).clone();
         if let Some(first) = content.steps.first_mut().filter(|_| self.run > 0)
             && first.scenario.is_none()
@@ -163,25 +198,45 @@ impl LessonPlayer {
             first.scenario = Some(Box::new(self.first_run.0.clone()));
             first.moment = first.moment.or(self.first_run.1);
         }
-        Some(content)
+        content
     }
 
-    fn step(&self) -> Option<&Step> {
-        self.content.steps.get(self.at)
+    /// How the present beat plays.
+    fn beat(&self) -> Option<&Step> {
+        self.beats.get(self.at).map(|beat| &beat.play)
     }
 
-    fn now(&self) -> StepProgress {
+    /// The number of the present step, from 0.
+    pub(crate) fn step_number(&self) -> usize {
+        self.beats.get(self.at).map_or(0, |beat| beat.step)
+    }
+
+    /// Returns true in the second beat of a step.
+    pub(crate) fn is_reveal(&self) -> bool {
+        self.beats.get(self.at).is_some_and(|beat| beat.is_reveal)
+    }
+
+    /// Returns true in the first beat of a step that has two.
+    fn is_before_reveal(&self) -> bool {
+        self.beats.get(self.at + 1).is_some_and(|beat| beat.is_reveal)
+    }
+
+    pub(crate) fn explores(&self) -> bool {
+        self.explores
+    }
+
+    fn now(&self) -> BeatProgress {
         self.progress.get(self.at).copied().unwrap_or_default()
     }
 
-    fn note(&mut self, note: impl FnOnce(&mut StepProgress)) {
+    fn note(&mut self, note: impl FnOnce(&mut BeatProgress)) {
         if let Some(progress) = self.progress.get_mut(self.at) {
             note(progress);
         }
     }
 
-    pub(crate) fn is_last(&self) -> bool {
-        self.at + 1 >= self.content.steps.len()
+    fn is_last(&self) -> bool {
+        self.at + 1 >= self.beats.len()
     }
 
     /// Changes when the lesson shows another run.
@@ -198,12 +253,12 @@ impl LessonPlayer {
         }
     }
 
-    /// Starts the first step. If the step has no moment or run of its own, it starts at the moment
+    /// Starts the first beat. If the beat has no moment or run of its own, it starts at the moment
     /// in the argument `stands`. If this returns a moment, the caller must seek to that moment and
     /// then call `arrive`.
     ///
     /// # Errors
-    /// A command of the step has failed.
+    /// A command of the beat has failed.
     pub(crate) fn start(
         &mut self,
         simulation: &mut Simulation,
@@ -211,7 +266,7 @@ impl LessonPlayer {
     ) -> Result<Option<Moment>, TimelineError> {
         self.set_speed(simulation);
         let has_moment =
-            self.step().is_some_and(|step| step.moment.is_some() || step.scenario.is_some());
+            self.beat().is_some_and(|step| step.moment.is_some() || step.scenario.is_some());
         if let (false, Some(moment)) = (has_moment, stands) {
             self.arriving = true;
             return Ok(Some(moment));
@@ -219,41 +274,7 @@ impl LessonPlayer {
         self.enter(0, simulation)
     }
 
-    /// Performs an action of the reader. If it returns a moment, the caller must seek to that
-    /// moment and then call `arrive`.
-    ///
-    /// # Errors
-    /// A command of the step has failed.
-    pub(crate) fn act(
-        &mut self,
-        what: LessonAction,
-        simulation: &mut Simulation,
-    ) -> Result<Option<Moment>, TimelineError> {
-        match what {
-            LessonAction::Next => self.next(simulation),
-            LessonAction::Back => self.come_back(self.at.saturating_sub(1), simulation),
-            LessonAction::Restart => {
-                self.note(|progress| (progress.done, progress.given) = (None, None));
-                let moment = self.come_back(self.at, simulation)?;
-                // Start a new branch. Otherwise the reader's earlier commands would be replayed.
-                if self.step().is_some_and(|step| step.check.is_some()) {
-                    simulation.leave_future();
-                }
-                Ok(moment)
-            }
-            LessonAction::Answer(answer) => {
-                self.note(|progress| progress.given = Some(answer));
-                Ok(None)
-            }
-            LessonAction::Show => self.show(simulation).map(|()| None),
-            LessonAction::Leave => {
-                simulation.stop_at(None);
-                Ok(None)
-            }
-        }
-    }
-
-    /// Goes to the next step. If that step was played before and is still valid, returns to the
+    /// Goes to the next beat. If that beat was played before and is still valid, returns to the
     /// moment at which it began.
     fn next(&mut self, simulation: &mut Simulation) -> Result<Option<Moment>, TimelineError> {
         if self.is_last() {
@@ -261,7 +282,7 @@ impl LessonPlayer {
         }
         let next = self.at + 1;
         let is_known = self.progress[next].began.is_some();
-        let is_timed = self.step().is_some_and(|step| step.play_us.is_some());
+        let is_timed = self.beat().is_some_and(|step| step.play_us.is_some());
         let began = self.now().began.map(|began| began.branch);
         let is_unchanged =
             began.is_none_or(|branch| branch == BranchMoment::here(simulation).branch);
@@ -269,15 +290,15 @@ impl LessonPlayer {
             return self.come_back(next, simulation);
         }
         if is_timed {
-            self.finish_step(simulation)?;
+            self.finish_beat(simulation)?;
         }
         self.enter(next, simulation)
     }
 
-    /// Goes to the end of a timed step. Solves an unsolved task, because the next step's text
+    /// Goes to the end of a timed beat. Solves an unsolved task, because the next beat's text
     /// assumes that the task is solved.
-    fn finish_step(&mut self, simulation: &mut Simulation) -> Result<(), TimelineError> {
-        let open = self.step().is_some_and(|step| step.check.is_some()) && !self.is_done();
+    fn finish_beat(&mut self, simulation: &mut Simulation) -> Result<(), TimelineError> {
+        let open = self.beat().is_some_and(|step| step.check.is_some()) && !self.is_done();
         if open && !self.can_show() {
             return Ok(());
         }
@@ -294,7 +315,7 @@ impl LessonPlayer {
 
     /// Advances to the moment at which time pauses before the reader's first action.
     fn finish_play(&mut self, simulation: &mut Simulation) -> Result<(), TimelineError> {
-        let StepProgress { began, played, .. } = self.now();
+        let BeatProgress { began, played, .. } = self.now();
         if let Some(played) = played {
             return played.go(simulation);
         }
@@ -305,17 +326,24 @@ impl LessonPlayer {
             }
         }
         simulation.timeline_mut().run_until(self.end_us(), || true);
+        // After a reload, the election may take longer than the beat that it replaces.
+        if let (Some(check), Some(stop_us)) = (self.ends_when.take(), simulation.stop_us()) {
+            while !check.holds(simulation.world())
+                && simulation.world().now_us() < stop_us
+                && simulation.step(1) > 0
+            {}
+        }
         self.note(|progress| progress.played = Some(BranchMoment::here(simulation)));
         Ok(())
     }
 
-    /// The time until which the step plays.
+    /// The time until which the beat plays.
     fn end_us(&self) -> u64 {
-        let play_us = self.step().and_then(|step| step.play_us).unwrap_or(0);
+        let play_us = self.beat().and_then(|step| step.play_us).unwrap_or(0);
         self.now().began.map_or(0, |began| began.moment.at_us + play_us)
     }
 
-    /// Goes to the moment when a step began.
+    /// Goes to the moment when a beat began.
     fn come_back(
         &mut self,
         at: usize,
@@ -325,9 +353,14 @@ impl LessonPlayer {
         let is_there = run == self.run || self.other_runs.contains_key(&run);
         let Some(began) = self.progress.get(at).and_then(|step| step.began).filter(|_| is_there)
         else {
-            // The step cannot be restored, for example because a link does not hold the earlier
+            // The beat cannot be restored, for example because a link does not hold the earlier
             // runs.
-            return self.start_over(simulation);
+            let moment = self.start_over(simulation)?;
+            if !self.can_replay {
+                return Ok(moment);
+            }
+            self.go_to(moment, simulation)?;
+            return self.advance_to(at, simulation).map(|()| None);
         };
         if run != self.run {
             self.show_run(run, None, simulation)?;
@@ -340,7 +373,7 @@ impl LessonPlayer {
 
     /// Restarts the lesson.
     fn start_over(&mut self, simulation: &mut Simulation) -> Result<Option<Moment>, TimelineError> {
-        self.progress.fill(StepProgress::default());
+        self.progress.fill(BeatProgress::default());
         self.at = 0;
         let (scenario, moment) = self.first_run.clone();
         self.show_run(0, Some(&scenario), simulation)?;
@@ -352,7 +385,7 @@ impl LessonPlayer {
         at: usize,
         simulation: &mut Simulation,
     ) -> Result<Option<Moment>, TimelineError> {
-        let step = self.content.steps.get(at).cloned().unwrap_or_default();
+        let step = self.beats.get(at).map(|beat| beat.play.clone()).unwrap_or_default();
         if let Some(scenario) = &step.scenario {
             self.show_run(self.run_of(at), Some(scenario), simulation)?;
         }
@@ -365,9 +398,9 @@ impl LessonPlayer {
         self.begin(simulation).map(|()| None)
     }
 
-    /// The number of the run to which a step belongs.
+    /// The number of the run to which a beat belongs.
     fn run_of(&self, at: usize) -> usize {
-        self.content.steps.iter().take(at + 1).filter(|step| step.scenario.is_some()).count()
+        self.beats.iter().take(at + 1).filter(|beat| beat.play.scenario.is_some()).count()
     }
 
     /// Switches to run number `run`. Starts it from `scenario` if one is given, and otherwise
@@ -394,16 +427,16 @@ impl LessonPlayer {
         Ok(())
     }
 
-    /// Starts the step after the simulation has reached its moment.
+    /// Starts the beat after the simulation has reached its moment.
     ///
     /// # Errors
-    /// A command of the step has failed.
+    /// A command of the beat has failed.
     pub(crate) fn arrive(&mut self, simulation: &mut Simulation) -> Result<(), TimelineError> {
         if std::mem::take(&mut self.arriving) {
             return self.begin(simulation);
         }
-        // The lesson was opened from a link. If the link was made while the step was playing, the
-        // rest of the step still has to play.
+        // The lesson was opened from a link. If the link was made while the beat was playing, the
+        // rest of the beat still has to play.
         let end_us = self.end_us();
         self.plays = end_us > simulation.world().now_us();
         simulation.stop_at(self.plays.then_some(end_us));
@@ -414,27 +447,27 @@ impl LessonPlayer {
     }
 
     fn begin(&mut self, simulation: &mut Simulation) -> Result<(), TimelineError> {
-        let commands = self.step().map(|step| step.commands.clone()).unwrap_or_default();
+        let commands = self.beat().map(|step| step.commands.clone()).unwrap_or_default();
         let acts = !commands.is_empty();
         let done = commands.into_iter().try_for_each(|command| simulation.apply(command));
         let began = Some(BranchMoment::here(simulation));
-        self.forget_later_steps();
-        self.note(|progress| *progress = StepProgress { began, ..StepProgress::default() });
+        self.forget_later_beats();
+        self.note(|progress| *progress = BeatProgress { began, ..BeatProgress::default() });
         self.set_pace(simulation, acts);
         done
     }
 
-    /// Resets the progress of all later steps, because they now continue from another moment.
-    fn forget_later_steps(&mut self) {
+    /// Resets the progress of all later beats, because they now continue from another moment.
+    fn forget_later_beats(&mut self) {
         let later = self.progress.iter_mut().skip(self.at + 1);
-        later.for_each(|progress| *progress = StepProgress::default());
+        later.for_each(|progress| *progress = BeatProgress::default());
     }
 
-    /// Starts or pauses time for the present step. `acts` is true if the step has just executed
+    /// Starts or pauses time for the present beat. `acts` is true if the beat has just executed
     /// commands.
     fn set_pace(&mut self, simulation: &mut Simulation, acts: bool) {
-        (self.tries, self.shows) = (false, None);
-        let Some(step) = self.step() else { return };
+        (self.tries, self.shows, self.ends_when) = (false, None, None);
+        let Some(step) = self.beat() else { return };
         let lets_time_run = match step.play_us {
             Some(play_us) => play_us > 0,
             None => step.check.is_some() || acts,
@@ -445,14 +478,18 @@ impl LessonPlayer {
         self.stand_still(simulation);
     }
 
-    /// If a timed step has just finished playing, notes the moment at which time paused.
+    /// If a timed beat has just finished playing, notes the moment at which time paused.
     fn stand_still(&mut self, simulation: &mut Simulation) {
+        if self.ends_when.take_if(|check| check.holds(simulation.world())).is_some() {
+            simulation.stop_at(None);
+            simulation.playback_mut().set_running(false);
+        }
         let is_over = simulation.stop_us().is_none() || simulation.world().violation().is_some();
         if !is_over || !std::mem::take(&mut self.plays) {
             return;
         }
         match self.now().played {
-            // Go to the noted event, not only to its time. The next step's commands may have the
+            // Go to the noted event, not only to its time. The next beat's commands may have the
             // same time, and they must not be shown yet.
             Some(played) if simulation.is_in_the_past() => drop(played.go(simulation)),
             None if !self.has_acted(simulation, u64::MAX) => {

@@ -37,15 +37,15 @@ impl BranchMoment {
 /// The reader's position in a link: the present step, the moment at which each step so far began,
 /// and the moment at which the present task was solved.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct ReaderPosition {
-    pub(crate) step: usize,
-    pub(crate) began: Vec<Option<Moment>>,
-    pub(crate) done: Option<Moment>,
+pub(super) struct ReaderPosition {
+    pub(super) step: usize,
+    pub(super) began: Vec<Option<Moment>>,
+    pub(super) done: Option<Moment>,
 }
 
 impl ReaderPosition {
     /// Ignores invalid parts.
-    pub(crate) fn parse(text: &str) -> Self {
+    pub(super) fn parse(text: &str) -> Self {
         let moment = |word: &str| {
             let (events, at_us) = word.split_once('.')?;
             Some(Moment { events: events.parse().ok()?, at_us: at_us.parse().ok()? })
@@ -60,7 +60,7 @@ impl ReaderPosition {
         }
     }
 
-    pub(crate) fn to_text(&self) -> String {
+    pub(super) fn to_text(&self) -> String {
         let word = |moment: &Moment| format!("{}.{}", moment.events, moment.at_us);
         let mut text = self.step.to_string();
         let done = self.done.as_ref().map(|done| format!(" {DONE}{}", word(done)));

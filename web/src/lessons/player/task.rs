@@ -18,8 +18,8 @@ impl LessonPlayer {
     }
 
     /// Returns true if the lesson knows the solution.
-    pub(crate) fn can_show(&self) -> bool {
-        self.step().is_some_and(|step| !step.solution.is_empty())
+    pub(super) fn can_show(&self) -> bool {
+        self.beat().is_some_and(|step| !step.solution.is_empty())
     }
 
     /// Checks the task after the simulation has changed. Returns true if the task has just been
@@ -29,7 +29,7 @@ impl LessonPlayer {
             return false;
         }
         self.stand_still(simulation);
-        let Some(step) = self.step().filter(|_| !self.is_done()) else { return false };
+        let Some(step) = self.beat().filter(|_| !self.is_done()) else { return false };
         let (Some(check), is_timed) = (step.check.clone(), step.play_us.is_some()) else {
             return false;
         };
@@ -54,7 +54,7 @@ impl LessonPlayer {
         let done = Some(BranchMoment::here(simulation));
         self.note(|progress| progress.done = done);
         if is_timed {
-            self.forget_later_steps();
+            self.forget_later_beats();
             self.shows = None;
             simulation.stop_at(None);
             simulation.playback_mut().set_running(false);
@@ -69,15 +69,21 @@ impl LessonPlayer {
         commands.any(|(event, _)| began < event && event <= until)
     }
 
+    /// Returns true if Next shows the solution, instead of going on.
+    pub(super) fn waits_for_solution(&self) -> bool {
+        self.check().is_some() && self.can_show() && !self.is_done() && !self.now().was_shown
+    }
+
     /// Does the task while the reader watches.
     pub(super) fn show(&mut self, simulation: &mut Simulation) -> Result<(), TimelineError> {
         if self.is_done() || !self.can_show() {
             return Ok(());
         }
-        if self.step().is_some_and(|step| step.play_us.is_some()) {
+        if self.beat().is_some_and(|step| step.play_us.is_some()) {
             self.finish_play(simulation)?;
             self.plays = false;
         }
+        self.note(|progress| progress.was_shown = true);
         self.shows = Some((0, simulation.world().now_us()));
         self.show_on(simulation);
         self.watch(simulation);
@@ -90,7 +96,7 @@ impl LessonPlayer {
             if due_us > simulation.world().now_us() {
                 return;
             }
-            let solution = self.step().map_or(&[][..], |step| &step.solution);
+            let solution = self.beat().map_or(&[][..], |step| &step.solution);
             let is_last = next + 1 >= solution.len();
             let Some(SolutionCommand { command, wait_us }) = solution.get(next).cloned() else {
                 // All commands are executed. Now time only has to run until the check holds.
@@ -108,7 +114,7 @@ impl LessonPlayer {
 
     /// Solves the task at once.
     pub(super) fn solve(&mut self, simulation: &mut Simulation) -> Result<(), TimelineError> {
-        let Some(Step { solution, check: Some(check), .. }) = self.step().cloned() else {
+        let Some(Step { solution, check: Some(check), .. }) = self.beat().cloned() else {
             return Ok(());
         };
         for SolutionCommand { command, wait_us } in solution {

@@ -47,6 +47,12 @@ fn write_step(draft: &mut LessonDraft, at: usize, wanted: &Step) {
     let step = draft.step_mut(at).unwrap();
     step.highlight.clone_from(&wanted.highlight);
     step.play_us = wanted.play_us;
+    step.picture = wanted.picture;
+    (step.paper, step.thesis) = (wanted.paper.clone(), wanted.thesis.clone());
+    step.reveal = wanted
+        .reveal
+        .clone()
+        .map(|reveal| raft_sim::lesson::Reveal { text: String::new(), ..reveal });
     step.commands.clone_from(&wanted.commands);
     step.solution.clone_from(&wanted.solution);
     step.check = wanted.check.as_ref().map(|check| write_check(check, &simulation));
@@ -62,6 +68,8 @@ fn write_texts(draft: &mut LessonDraft, from: &LessonDraft, language: Option<&st
     let mut texts = vec![LessonText::Title, LessonText::Summary];
     for (at, step) in from.content().steps.iter().enumerate() {
         texts.extend([LessonText::Step(at), LessonText::Task(at), LessonText::Question(at)]);
+        texts.extend([LessonText::Chapter(at), LessonText::Act(at), LessonText::Reveal(at)]);
+        draft.write_words(at, language, &from.words(at, language));
         for answer in 0..step.question.as_ref().map_or(0, |asked| asked.answers.len()) {
             texts.extend([LessonText::Answer(at, answer), LessonText::Reason(at, answer)]);
         }
@@ -144,7 +152,7 @@ fn captured() -> LessonDraft {
     draft.write(LessonText::Step(0), None, "Peer 3 runs.".into());
     draft.step_mut(0).unwrap().check = Some(Check::Started { peer: 3, at_least: 2 });
     let rehearsal = draft.rehearsal(0, CaptureTarget::Solution);
-    let (mut player, mut simulation) = LessonPlayer::open_at(&rehearsal, 0).unwrap();
+    let (mut player, mut simulation) = LessonPlayer::open_at(&rehearsal, 0, false).unwrap();
     draft.start_capture(0, CaptureTarget::Solution, &simulation);
     simulation.apply(Command::Crash { peer: 3 }).unwrap();
     player.watch(&mut simulation);
@@ -185,11 +193,11 @@ fn what_the_teacher_did_for_a_task_does_not_happen_by_itself() {
 fn a_step_shows_what_was_captured_as_its_beginning() {
     let mut draft = captured();
     let rehearsal = draft.rehearsal(0, CaptureTarget::Solution);
-    let (_, simulation) = LessonPlayer::open_at(&rehearsal, 0).unwrap();
+    let (_, simulation) = LessonPlayer::open_at(&rehearsal, 0, false).unwrap();
     draft.add_step(&simulation, None);
     draft.write(LessonText::Step(1), None, "Peer 1 is elected.".into());
     let rehearsal = draft.rehearsal(1, CaptureTarget::Beginning);
-    let (_, mut simulation) = LessonPlayer::open_at(&rehearsal, 1).unwrap();
+    let (_, mut simulation) = LessonPlayer::open_at(&rehearsal, 1, false).unwrap();
     let is_done = Check::Started { peer: 3, at_least: 2 }.holds(simulation.world());
     assert!(is_done, "the first task is done");
     draft.start_capture(1, CaptureTarget::Beginning, &simulation);
@@ -200,7 +208,7 @@ fn a_step_shows_what_was_captured_as_its_beginning() {
     let step = draft.step(1).unwrap();
     assert_eq!(step.commands, [Command::Campaign { peer: 1 }]);
     assert_eq!(step.play_us, Some(300_000));
-    let (_, played) = LessonPlayer::open_at(&draft.shared(), 1).unwrap();
+    let (_, played) = LessonPlayer::open_at(&draft.shared(), 1, false).unwrap();
     assert!(Check::Leads { peer: 1 }.holds(played.world()));
 }
 
@@ -208,7 +216,7 @@ fn a_step_shows_what_was_captured_as_its_beginning() {
 fn a_capture_without_any_action_changes_nothing() {
     let mut draft = captured();
     let before = draft.shared();
-    let (_, simulation) = LessonPlayer::open_at(&before, 0).unwrap();
+    let (_, simulation) = LessonPlayer::open_at(&before, 0, false).unwrap();
     for what in [CaptureTarget::Beginning, CaptureTarget::Solution] {
         draft.start_capture(0, what, &simulation);
         draft.keep_capture(&simulation);
@@ -305,4 +313,29 @@ fn a_draft_offers_the_other_languages() {
     assert_eq!(draft.languages(Lang::En), ["zh", "fr"]);
     draft.write(LessonText::Title, Some("fr"), String::new());
     assert_eq!(draft.content().translations.len(), 0);
+}
+
+#[test]
+fn a_reveal_is_captured_from_the_end_of_the_first_beat() {
+    let mut draft = LessonDraft::begin(&picture(&quiet_run(), 200_000));
+    let (_, mut simulation) =
+        LessonPlayer::open_at(&draft.rehearsal(0, CaptureTarget::Reveal), 0, false).unwrap();
+    draft.start_capture(0, CaptureTarget::Reveal, &simulation);
+    simulation.apply(Command::Campaign { peer: 2 }).unwrap();
+    simulation.timeline_mut().run_until(500_000, || true);
+    draft.keep_capture(&simulation);
+    let leads = |is_reveal| {
+        Check::Leads { peer: 2 }
+            .holds(LessonPlayer::open_at(&draft.shared(), 0, is_reveal).unwrap().1.world())
+    };
+    assert_eq!([leads(false), leads(true)], [false, true]);
+}
+
+#[test]
+fn an_unfinished_draft_is_read_back() {
+    let mut draft = LessonDraft::begin(&picture(&quiet_run(), 0));
+    draft.add_question(0);
+    assert!(draft.shared().validate().is_err());
+    assert_eq!(LessonDraft::from_json(&draft.shared().to_json()).unwrap().shared(), draft.shared());
+    assert!(LessonDraft::from_json("{").is_none());
 }

@@ -1,153 +1,165 @@
-//! Plays every lesson of the page as different readers would, and checks its texts.
+//! Plays every beat of every lesson of the page, and compares what its text claims with the run.
 
 use std::fs;
-use std::path::Path;
 
-use raft_sim::lesson::{Check, SolutionCommand};
-use raft_sim::{Command, from_json};
+use raft_sim::lesson::Check;
+use raft_sim::{Command, Op, from_json};
 use serde::Deserialize;
 
 use super::reader::Reader;
+use crate::i18n::Lang;
+use crate::lessons::words::{Thing, pieces};
 use crate::lessons::{Lesson, LessonAction};
 
-/// The expectations for a lesson, from `gallery/<id>.test.json`.
-#[derive(Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Expected {
-    steps: Vec<ExpectedStep>,
-}
-
+/// What the two texts of a step claim, from `gallery/<id>.test.json`. A claim holds when its beat
+/// has played.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-struct ExpectedStep {
-    /// The claims of the step's text. They hold when time is paused, before the task.
-    expects: Vec<Check>,
-    /// Other commands with which a reader may do the task.
-    other_way: Vec<SolutionCommand>,
+struct Claims {
+    text: Vec<Check>,
+    reveal: Vec<Check>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum ReadingStyle {
-    /// Does each task as soon as the step begins.
-    Quick,
-    /// Thinks for ten minutes whenever time runs, and tries something else in between.
-    Slow,
-    /// Does each task in another way.
-    Own,
-    /// Lets the page do each task.
-    Shown,
-    /// Presses "Next step" at once.
-    Skips,
+/// The claims of each beat.
+fn claims(lesson: &Lesson) -> Vec<Vec<Check>> {
+    let text = fs::read_to_string(format!("src/lessons/gallery/{}.test.json", lesson.id)).unwrap();
+    let claims: Vec<Claims> =
+        from_json(&text).unwrap_or_else(|error| panic!("{}: {error}", lesson.id));
+    let steps = &lesson.run().scene.as_ref().unwrap().steps;
+    assert_eq!(steps.len(), claims.len(), "steps of {}.test.json", lesson.id);
+    let beats = steps.iter().zip(claims).flat_map(|(step, claims)| {
+        [Some(claims.text), step.reveal.as_ref().map(|_| claims.reveal)]
+    });
+    beats.flatten().collect()
 }
 
-fn expected(lesson: &Lesson) -> Expected {
-    let file = Path::new("src/lessons/gallery").join(format!("{}.test.json", lesson.id));
-    let text = fs::read_to_string(&file).unwrap_or_else(|_| panic!("there is no {file:?}"));
-    from_json(&text).unwrap_or_else(|error| panic!("{}: {error}", lesson.id))
+/// The claims that the English text makes in so many words, such as "peer 3 leads term 2".
+fn claims_in_words(text: &str) -> Vec<Check> {
+    let pieces = pieces(text, &[]);
+    let mut claims = Vec::new();
+    for (at, (_, thing)) in pieces.iter().enumerate() {
+        let (Some(Thing::Peers(peers)), Some((verb, _))) = (thing, pieces.get(at + 1)) else {
+            continue;
+        };
+        let verb = verb.replace(" still ", " ").replace(" now ", " ");
+        let peer = peers[0];
+        if verb.starts_with(" leads") || verb.starts_with(" wins") {
+            claims.push(Check::Leads { peer });
+        } else if verb.starts_with(" is down") || verb.starts_with(" has crashed") {
+            claims.push(Check::Down { peer });
+        }
+        if let (" leads " | " wins " | " is in ", Some((_, Some(Thing::Term(term))))) =
+            (&*verb, pieces.get(at + 2))
+        {
+            claims.push(Check::Term { peer: Some(peer), at_least: *term, at_most: Some(*term) });
+        }
+    }
+    claims
 }
 
-fn read(lesson: &Lesson, style: ReadingStyle) {
-    let (content, expected) = (lesson.run().scene.as_ref().unwrap(), expected(lesson));
-    assert_eq!(content.steps.len(), expected.steps.len(), "steps of {}.test.json", lesson.id);
-    let mut reader = Reader::open(lesson.run());
-    for (at, (step, expected)) in content.steps.iter().zip(&expected.steps).enumerate() {
-        let place = |reader: &Reader| format!("{} {style:?} {}", lesson.id, reader.state());
-        assert_eq!(reader.player.at(), at);
-        let has_task = step.check.is_some();
-        let is_last = at + 1 == content.steps.len();
-        if style == ReadingStyle::Quick && has_task {
-            reader.try_out(&step.solution, false);
-        } else if style != ReadingStyle::Skips || is_last {
+/// What is false in the beat that the reader sees.
+fn false_claims(reader: &Reader, listed: &[Check]) -> Option<String> {
+    let text = reader.player.view(Lang::En).text;
+    let claims = listed.iter().cloned().chain(claims_in_words(&text));
+    let mut wrong: Vec<String> =
+        claims.filter(|claim| !reader.holds(claim)).map(|claim| Lang::En.check(&claim)).collect();
+    if listed.is_empty() {
+        wrong.push("no claim is listed".into());
+    }
+    // A text that tells an outcome names only writes that a client has sent.
+    for (write, _) in
+        pieces(&text, &[]).into_iter().filter(|(_, thing)| matches!(thing, Some(Thing::Write(_))))
+    {
+        let is_it =
+            |op: &Op| matches!(op, Op::Put { key, value } if write == format!("{key}={value}"));
+        if reader.player.is_reveal()
+            && !reader.simulation.world().requests().any(|request| is_it(&request.op))
+        {
+            wrong.push(format!("{write} was sent"));
+        }
+    }
+    (!wrong.is_empty()).then(|| format!("{text}\nfalse: {wrong:?}\n{}", reader.state()))
+}
+
+#[test]
+fn every_text_is_true_when_its_beat_has_played() {
+    let mut faults = Vec::new();
+    for lesson in Lesson::all() {
+        let mut reader = Reader::open(&lesson.link());
+        for listed in claims(lesson) {
             reader.look_on();
-            for check in &expected.expects {
-                assert!(reader.holds(check), "{check:?} in {}", place(&reader));
-            }
-            assert!(!reader.player.is_done(), "done already: {}", place(&reader));
-        }
-        match style {
-            ReadingStyle::Slow if has_task => reader.try_out(&step.solution, true),
-            ReadingStyle::Slow => try_something_else(&mut reader),
-            ReadingStyle::Own if has_task => {
-                assert!(!expected.other_way.is_empty(), "no other way: {}", place(&reader));
-                reader.try_out(&expected.other_way, false);
-            }
-            ReadingStyle::Shown if has_task => {
-                reader.act(LessonAction::Show);
-                reader.look_on();
-            }
-            _ => {}
-        }
-        let is_done = !has_task || reader.player.is_done() || style == ReadingStyle::Skips;
-        assert!(is_done, "the task is not done: {}", place(&reader));
-        if !is_last {
+            faults.extend(
+                false_claims(&reader, &listed).map(|fault| format!("## {}: {fault}", lesson.id)),
+            );
             reader.act(LessonAction::Next);
         }
+        assert!(reader.player.is_over(), "{}", lesson.id);
     }
-    assert!(reader.player.is_last());
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
 }
 
-/// Lets time run and breaks something. The next step must not depend on it.
-fn try_something_else(reader: &mut Reader) {
-    reader.simulation.playback_mut().set_running(true);
-    reader.wait(5_000_000);
-    if reader.simulation.world().violation().is_none() {
-        reader.command(&Command::isolate(1));
-        reader.wait(5_000_000);
-    }
+/// What a reader sees when a beat has played.
+fn sight(reader: &Reader) -> (String, u64, u64) {
+    let world = reader.simulation.world();
+    (reader.player.view(Lang::En).text, world.now_us(), world.digest())
 }
 
-fn read_in_every_style(id: &str) {
-    let lesson = Lesson::by_id(id).unwrap();
-    let styles = [
-        ReadingStyle::Shown,
-        ReadingStyle::Quick,
-        ReadingStyle::Skips,
-        ReadingStyle::Own,
-        ReadingStyle::Slow,
-    ];
-    styles.into_iter().for_each(|style| read(lesson, style));
-}
-
-macro_rules! lessons {
-    ($($name:ident $id:literal)+) => {
-        $(#[test]
-        fn $name() {
-            read_in_every_style($id);
-        })+
-
-        #[test]
-        fn every_lesson_has_a_test() {
-            for lesson in Lesson::all() {
-                assert!([$($id),+].contains(&lesson.id), "{}", lesson.id);
+#[test]
+fn every_way_to_a_beat_shows_the_same() {
+    for lesson in Lesson::all() {
+        let (mut patient, mut sights) = (Reader::open(&lesson.link()), Vec::new());
+        for _ in claims(lesson) {
+            patient.look_on();
+            sights.push(sight(&patient));
+            let mut by_link = Reader::resume(&patient.link());
+            by_link.look_on();
+            assert_eq!(sight(&by_link), sight(&patient), "{} by a link", lesson.id);
+            // What the reader tries in the playground changes nothing in the lesson.
+            patient.act(LessonAction::Explore);
+            if patient.simulation.world().violation().is_none() {
+                patient.command(&Command::isolate(1));
+                patient.simulation.set_running(true);
+                patient.wait(2_000_000);
             }
+            patient.act(LessonAction::Return);
+            assert_eq!(Some(&sight(&patient)), sights.last(), "{} after exploring", lesson.id);
+            patient.act(LessonAction::Next);
         }
-    };
+        let mut hasty = Reader::open(&lesson.link());
+        for _ in 0..2 * sights.len() {
+            hasty.act(LessonAction::Next);
+        }
+        hasty.look_on();
+        for expected in sights.iter().rev() {
+            assert_eq!(&sight(&hasty), expected, "{} backwards", lesson.id);
+            hasty.act(LessonAction::Back);
+        }
+    }
 }
 
-lessons! {
-    first_election "first-election"
-    split_vote "split-vote"
-    leader_crash "leader-crash"
-    returning_peer "returning-peer"
-    replication "replication"
-    partition "partition"
-    newer_log "newer-log"
-    log_repair "log-repair"
-    commit_rule "commit-rule"
-    first_entry "first-entry"
-    power_cut "power-cut"
-    snapshot "snapshot"
-    lost_answer "lost-answer"
-    same_index "same-index"
-    stale_read "stale-read"
-    lease_drift "lease-drift"
-    leader_transfer "leader-transfer"
-    members "members"
-    timer_restart "timer-restart"
-    lost_vote "lost-vote"
-    late_vote "late-vote"
-    shrinking_log "shrinking-log"
-    heartbeat_check "heartbeat-check"
-    commit_rule_broken "commit-rule-broken"
-    match_index "match-index"
+#[test]
+fn the_story_goes_on_from_its_disks_after_a_reload() {
+    let story = Lesson::story();
+    let step = story.reload_step().unwrap();
+    let mut before = Reader::open(&story.link());
+    before.act(LessonAction::GoTo(step));
+    before.look_on();
+    for epoch in 0..20 {
+        let mut disks = before.simulation.stored_data();
+        disks.position.epoch = epoch;
+        let mut reader = Reader::open(&story.link());
+        reader.simulation =
+            crate::model::simulation::Simulation::load(&disks, true).unwrap().unwrap();
+        reader.player.reveal_after_reload(step, &mut reader.simulation);
+        assert!(!reader.holds(&Check::Leader));
+        if epoch % 2 == 0 {
+            reader.look_on();
+        } else {
+            reader.act(LessonAction::Next);
+        }
+        let listed = &claims(story)[2 * step + 1];
+        assert_eq!(false_claims(&reader, listed), None);
+        reader.act(LessonAction::Back);
+        assert_eq!(sight(&reader), sight(&before));
+    }
 }

@@ -1,6 +1,6 @@
 //! | file | what it tests |
 //! | --- | --- |
-//! | `gallery.rs` | every lesson, played by different readers |
+//! | `gallery.rs` | every lesson, and what its texts claim |
 //! | `texts.rs` | the texts of the lessons |
 //! | `player.rs` | the player, and links to lessons |
 //! | `checks.rs` | the conditions of tasks, and their form |

@@ -1,11 +1,9 @@
-use std::collections::BTreeMap;
-
 use raft_sim::lesson::Check;
 use raft_sim::{Command, SharedRun};
 
 use super::reader::Reader;
 use crate::i18n::Lang;
-use crate::lessons::{LESSON_STEP, Lesson, LessonAction, renewed};
+use crate::lessons::{Lesson, LessonAction, renewed};
 
 /// A lesson with two runs of three peers. The election time-out is so long that no peer starts an
 /// election by itself.
@@ -45,7 +43,7 @@ fn open() -> Reader {
 /// Returns a reader who has reached `step` and watched it until time paused.
 fn open_at(step: usize) -> Reader {
     let mut reader = open();
-    while reader.player.at() < step {
+    while reader.player.step_number() < step {
         reader.act(LessonAction::Next);
     }
     reader.look_on();
@@ -92,7 +90,7 @@ fn what_the_reader_tries_changes_no_later_step() {
 fn what_held_before_the_task_does_not_solve_it() {
     let mut reader = open_at(2);
     reader.act(LessonAction::Back);
-    reader.act(LessonAction::Restart);
+    reader.act(LessonAction::Again);
     reader.look_on();
     assert!(!reader.player.is_done());
     reader.simulation.timeline_mut().go_to_time(0);
@@ -104,10 +102,10 @@ fn going_back_in_steps_goes_back_in_time_and_forward_again_to_the_same_moment() 
     let mut reader = open_at(2);
     let (moment, branches_before) = (reader.simulation.timeline().moment(), branches(&reader));
     reader.act(LessonAction::Back);
-    assert!(reader.holds(&Check::Up { peer: 3 }) && reader.player.is_done());
+    assert!(reader.holds(&Check::Down { peer: 3 }) && reader.player.is_done());
     reader.act(LessonAction::Next);
     reader.look_on();
-    assert_eq!((reader.player.at(), reader.simulation.timeline().moment()), (2, moment));
+    assert_eq!((reader.player.step_number(), reader.simulation.timeline().moment()), (2, moment));
     assert_eq!(branches(&reader), branches_before);
 }
 
@@ -115,7 +113,7 @@ fn going_back_in_steps_goes_back_in_time_and_forward_again_to_the_same_moment() 
 fn a_task_that_is_done_again_begins_the_later_steps_again() {
     let mut reader = open_at(2);
     reader.act(LessonAction::Back);
-    reader.act(LessonAction::Restart);
+    reader.act(LessonAction::Again);
     reader.look_on();
     reader.command(&Command::Crash { peer: 2 });
     reader.command(&Command::Crash { peer: 3 });
@@ -128,13 +126,13 @@ fn a_skipped_task_is_solved_from_its_beginning() {
     let mut reader = open_at(1);
     reader.command(&Command::Crash { peer: 2 });
     reader.act(LessonAction::Next);
+    assert_eq!(reader.player.step_number(), 1, "Next first shows the solution");
     assert!(reader.holds(&Check::Down { peer: 3 }) && reader.holds(&Check::Up { peer: 2 }));
 }
 
 #[test]
 fn a_step_can_begin_another_run_and_the_first_one_comes_back() {
-    let mut reader = open_at(2);
-    reader.act(LessonAction::Next);
+    let mut reader = open_at(3);
     let seed = |reader: &Reader| reader.simulation.world().scenario().seed;
     assert_eq!((seed(&reader), now_us(&reader)), (2, 500_000));
     let changes = reader.player.run_changes();
@@ -146,26 +144,38 @@ fn a_step_can_begin_another_run_and_the_first_one_comes_back() {
 }
 
 #[test]
-fn an_answer_and_its_reason_stay_until_the_step_restarts() {
+fn a_guess_is_final_and_shows_the_reasons_until_the_step_is_played_again() {
     let mut reader = open_at(2);
-    let given = |reader: &Reader| {
-        let question = reader.player.question(Lang::En).unwrap();
-        (question.given, question.reason)
+    let seen = |reader: &Reader| {
+        let view = reader.player.view(Lang::En);
+        let question = view.question.unwrap();
+        (question.given, question.right, view.text)
     };
+    reader.act(LessonAction::Answer(7));
+    assert_eq!(seen(&reader), (None, None, "It is down.".into()));
     reader.act(LessonAction::Answer(0));
-    assert_eq!(given(&reader), (Some(0), "Two do.".into()));
     reader.act(LessonAction::Answer(1));
-    assert_eq!(given(&reader), (Some(1), "So.".into()));
-    reader.act(LessonAction::Restart);
-    assert_eq!(given(&reader), (None, String::new()));
+    assert_eq!(seen(&reader), (Some(0), Some(1), "Two do. So.".into()));
+    reader.act(LessonAction::Again);
+    assert_eq!(seen(&reader), (None, None, "It is down.".into()));
+    reader.act(LessonAction::Next);
+    assert_eq!(seen(&reader), (None, Some(1), "So.".into()), "Next reveals the answer");
 }
 
-/// Builds a link to the reader's position, as `Session::shared` does.
-fn link(reader: &Reader) -> SharedRun {
-    let mut shared = reader.simulation.shared(BTreeMap::new());
-    shared.view.insert(LESSON_STEP.into(), reader.player.position(&reader.simulation));
-    shared.scene = reader.player.shared_content();
-    SharedRun::from_link(&shared.to_link().unwrap()).unwrap()
+#[test]
+fn the_answer_of_a_step_with_two_beats_comes_after_its_reveal_has_played() {
+    let lesson = Lesson::by_id("newer-log").unwrap();
+    let mut reader = Reader::open(&lesson.link());
+    let asked = reader.player.view(Lang::En);
+    reader.act(LessonAction::Answer(0));
+    let playing = reader.player.view(Lang::En);
+    assert!(reader.simulation.is_running() && playing.text == asked.text);
+    assert_eq!(playing.question.map(|it| (it.given, it.right)), Some((Some(0), None)));
+    reader.look_on();
+    let told = reader.player.view(Lang::En);
+    assert!(told.is_told && told.text != asked.text && told.question.unwrap().right == Some(1));
+    reader.act(LessonAction::Back);
+    assert_eq!(reader.player.view(Lang::En), asked);
 }
 
 #[test]
@@ -175,15 +185,17 @@ fn a_link_opens_where_the_reader_was() {
         if step == 1 {
             reader.command(&Command::Crash { peer: 3 });
         }
-        let mut again = Reader::resume(&link(&reader));
-        let place = |reader: &Reader| (reader.player.at(), now_us(reader), reader.player.is_done());
+        let mut again = Reader::resume(&reader.link());
+        let place = |reader: &Reader| {
+            (reader.player.step_number(), now_us(reader), reader.player.is_done())
+        };
         assert_eq!(place(&again), place(&reader));
         again.act(LessonAction::Next);
         reader.act(LessonAction::Next);
         again.look_on();
         reader.look_on();
         assert_eq!(place(&again), place(&reader), "after step {step}");
-        while again.player.at() > 0 {
+        while again.player.step_number() > 0 {
             again.act(LessonAction::Back);
         }
         again.look_on();
@@ -195,7 +207,7 @@ fn a_link_opens_where_the_reader_was() {
 fn a_link_to_a_step_that_plays_lets_it_play_on() {
     let mut reader = open();
     reader.simulation.timeline_mut().run_until(50_000, || true);
-    let mut again = Reader::resume(&link(&reader));
+    let mut again = Reader::resume(&reader.link());
     again.simulation.playback_mut().set_running(true);
     again.look_on();
     assert_eq!(now_us(&again), 300_000);
@@ -226,7 +238,7 @@ fn a_lesson_of_a_released_version_is_played_as_it_was() {
     reader.act(LessonAction::Next);
     assert!(reader.holds(&Check::Down { peer: 1 }) && reader.simulation.is_running());
     reader.act(LessonAction::Answer(1));
-    assert_eq!(reader.player.question(Lang::En).unwrap().reason, "so");
+    assert_eq!(reader.player.view(Lang::En).text, "so");
     reader.command(&Command::Restart { peer: 1 });
     assert!(reader.player.is_done() && reader.simulation.is_running(), "time runs on");
     reader.simulation.timeline_mut().run_until(5_000_000, || true);
@@ -264,7 +276,7 @@ fn a_link_into_an_older_lesson_opens_the_present_one_from_its_beginning() {
         let shared = renewed(&released_link(id)).unwrap();
         let reader = Reader::open(&shared);
         assert_eq!(reader.player.lesson(), Lesson::by_id(id));
-        assert_eq!(reader.player.at(), 0);
+        assert_eq!(reader.player.step_number(), 0);
         assert!(renewed(&shared).is_none(), "it is the present one");
     }
     assert!(renewed(&released_link("no-such")).is_none(), "the run opens without a lesson");
@@ -273,16 +285,12 @@ fn a_link_into_an_older_lesson_opens_the_present_one_from_its_beginning() {
 #[test]
 fn a_link_into_a_lesson_of_the_page_opens_where_the_reader_was() {
     let lesson = Lesson::by_id("returning-peer").unwrap();
-    for step in [2, 5] {
-        let mut reader = Reader::open(&lesson.link());
-        while reader.player.at() < step {
-            reader.act(LessonAction::Next);
-        }
-        reader.look_on();
-        let mut shared = link(&reader);
-        shared.view.extend(lesson.link().view);
-        assert!(renewed(&shared).is_none());
-        let again = Reader::resume(&shared);
-        assert_eq!((again.player.lesson(), again.player.at()), (Some(lesson), step));
-    }
+    let mut reader = Reader::open(&lesson.link());
+    reader.act(LessonAction::GoTo(2));
+    let mut shared = reader.link();
+    assert!(renewed(&shared).is_none() && shared.scene.is_none());
+    let again = Reader::resume(&shared);
+    assert_eq!((again.player.lesson(), again.player.step_number()), (Some(lesson), 2));
+    shared.view.insert("beat".into(), "999".into());
+    assert_eq!(Reader::resume(&shared).player.step_number(), 0);
 }

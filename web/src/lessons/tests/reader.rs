@@ -1,16 +1,14 @@
 //! A simulated reader who plays a lesson as on the page, but without a browser.
 
-use raft_sim::lesson::{Check, SolutionCommand};
+use raft_sim::lesson::Check;
 use raft_sim::{Command, Moment, SharedRun};
 
 use crate::lessons::{LESSON_STEP, LessonAction, LessonPlayer};
 use crate::model::simulation::Simulation;
 
 const FRAME_MS: f64 = 50.0;
-/// The maximum real time for which a step may play.
-const PLAY_MS_MAX: f64 = 60_000.0;
-/// The thinking time of a slow reader, in virtual time.
-const THINKS_US: u64 = 600_000_000;
+/// The maximum real time for which a beat may play.
+const PLAY_MS_MAX: f64 = 15_000.0;
 /// The interval at which the task is checked while the reader waits.
 const THINK_STEP_US: u64 = 50_000;
 
@@ -33,12 +31,23 @@ impl Reader {
 
     /// Opens a link that holds a reader's position, as a session does.
     pub(super) fn resume(shared: &SharedRun) -> Self {
-        let mut simulation = Simulation::new(&shared.scenario, false).unwrap();
         let mut player = LessonPlayer::of(shared).unwrap();
-        player.resume(&shared.view[LESSON_STEP], &mut simulation);
+        if let Some((step, is_reveal)) = player.beat_of_link(shared) {
+            let (player, simulation) = LessonPlayer::open_at(shared, step, is_reveal).unwrap();
+            return Self { simulation, player, frame_ms: 0.0 };
+        }
+        let Some(position) = shared.view.get(LESSON_STEP) else { return Self::open(shared) };
+        let mut simulation = Simulation::new(&shared.scenario, false).unwrap();
+        player.resume(position, &mut simulation);
         let mut reader = Self { simulation, player, frame_ms: 0.0 };
         reader.arrive(shared.moment);
         reader
+    }
+
+    /// The link to what the reader sees.
+    pub(super) fn link(&self) -> SharedRun {
+        let shared = self.player.link(&self.simulation, std::collections::BTreeMap::new());
+        SharedRun::from_link(&shared.to_link().unwrap()).unwrap()
     }
 
     /// Goes to a moment that the lesson needs.
@@ -77,29 +86,8 @@ impl Reader {
         while self.simulation.is_running() {
             self.frame();
             let passed_ms = self.frame_ms - began_ms;
-            assert!(passed_ms < PLAY_MS_MAX, "time runs for more than a minute\n{}", self.state());
+            assert!(passed_ms < PLAY_MS_MAX, "the beat plays too long\n{}", self.state());
         }
-    }
-
-    /// Executes commands, then runs frames until time pauses. If `thinks` is true, the reader waits
-    /// a long time between two commands.
-    pub(super) fn try_out(&mut self, commands: &[SolutionCommand], thinks: bool) {
-        for (at, SolutionCommand { command, wait_us }) in commands.iter().enumerate() {
-            if thinks && at > 0 {
-                self.think();
-            }
-            self.command(command);
-            let until_us = self.simulation.world().now_us() + wait_us;
-            while self.simulation.is_running() && self.simulation.world().now_us() < until_us {
-                self.frame();
-            }
-        }
-        self.look_on();
-    }
-
-    /// Does nothing for a long time. Time passes only if the lesson lets it run.
-    fn think(&mut self) {
-        self.wait(THINKS_US);
     }
 
     /// Does nothing for a while.
@@ -119,7 +107,7 @@ impl Reader {
     /// The peers and their logs, for messages of failed tests.
     pub(super) fn state(&self) -> String {
         let world = self.simulation.world();
-        let mut text = format!("step {} at {} us", self.player.at() + 1, world.now_us());
+        let mut text = format!("step {} at {} us", self.player.step_number() + 1, world.now_us());
         for violation in world.violations() {
             text += &format!("\n{violation}");
         }

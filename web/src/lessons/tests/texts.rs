@@ -1,21 +1,14 @@
-//! Checks that the lessons' texts are complete in both languages, are short, and use the real
-//! button labels.
+//! Checks that the lessons' texts are complete in both languages, are short, and use the words of
+//! the Raft paper.
 
-use std::collections::BTreeSet;
+use raft_sim::lesson::Lesson as LessonContent;
 
-use raft_sim::lesson::{Lesson as LessonContent, Step};
-use raft_sim::{Scenario, World};
-
-use crate::explain::available_actions;
 use crate::i18n::Lang;
 use crate::lessons::Lesson;
-use crate::ui::Tool;
-use crate::widgets::actions::{group_name, is_folded};
+use crate::lessons::words::pieces;
 
-/// The longest text that a reader can take in while looking at the picture.
-const TEXT_MAX: usize = 220;
-const TASK_MAX: usize = 120;
-
+/// The longest text, with its question, that fits the narrator on a phone.
+const TEXT_MAX: usize = 230;
 /// Chinese words to avoid, each with the word that the page uses instead.
 const OTHER_WORDS: [(&str, &str); 7] = [
     ("候选者", "候选人"),
@@ -40,7 +33,12 @@ fn texts(lesson: &LessonContent, lang: Lang) -> Vec<&str> {
     let code = lang.code();
     let mut texts = vec![lesson.title_in(code), lesson.summary_in(code)];
     for step in &lesson.steps {
-        texts.extend([step.text_in(code), step.task_in(code)]);
+        texts.extend([
+            step.text_in(code),
+            step.reveal_in(code),
+            step.act_in(code),
+            step.chapter_in(code),
+        ]);
         let Some(question) = &step.question else { continue };
         texts.push(question.text_in(code));
         texts.extend(question.answers_in(code));
@@ -58,33 +56,88 @@ fn every_text_is_in_both_languages() {
         assert_eq!(en.len(), zh.len(), "{}", lesson.id);
         for (en, zh) in en.iter().zip(zh) {
             assert!(!is_chinese(en), "{}: {en}", lesson.id);
-            // A quoted number or value is the same in both languages.
-            assert!(is_chinese(zh) || zh.starts_with('“'), "{}: {en}: {zh}", lesson.id);
+            // A number or a formula is the same in both languages.
+            assert!(
+                is_chinese(zh) || zh == *en && !zh.contains(" the ") && zh.len() < 32,
+                "{}: {en}: {zh}",
+                lesson.id
+            );
         }
     }
 }
 
 #[test]
-fn a_lesson_has_short_texts_a_task_and_its_question_at_the_end() {
+fn a_lesson_has_short_texts_a_source_and_a_guess_before_each_answer() {
     for lesson in Lesson::all() {
         let content = content(lesson);
-        let is_task = |step: &&Step| step.check.is_some();
-        assert!(content.steps.iter().any(|step| is_task(&step)), "{}: a task", lesson.id);
-        assert!((3..=8).contains(&content.steps.len()), "{}: 3 to 8 steps", lesson.id);
-        assert!(!content.summary.is_empty(), "{}: a summary", lesson.id);
+        assert!(!content.summary.is_empty() && lesson.source() != ("", ""), "{}", lesson.id);
+        assert!(content.steps.iter().any(|step| step.question.is_some()), "{}: a guess", lesson.id);
         for (at, step) in content.steps.iter().enumerate() {
             let place = format!("{} step {}", lesson.id, at + 1);
-            assert!(step.text.chars().count() <= TEXT_MAX, "{place}: {}", step.text.len());
-            assert!(step.task.chars().count() <= TASK_MAX, "{place}: {}", step.task.len());
-            assert!(step.play_us.is_some(), "{place}: play_us, so that time stands still");
-            let has_task = step.check.is_some();
-            assert_eq!(has_task, !step.task.is_empty(), "{place}: a check and its words");
-            assert_eq!(has_task, !step.solution.is_empty(), "{place}: a check and its solution");
-            let is_last = at + 1 == content.steps.len();
-            assert_eq!(step.question.is_some(), is_last, "{place}: one question, at the end");
+            let question = step.question.as_ref().map_or("", |asked| &asked.text);
+            for text in [format!("{}{question}", step.text), step.reveal_in("en").into()] {
+                assert!(text.chars().count() <= TEXT_MAX, "{place}: {text}");
+            }
+            assert!(
+                step.play_us.is_some() && step.check.is_none(),
+                "{place}: the same for all readers"
+            );
+            let prompts = usize::from(step.question.is_some()) + usize::from(!step.act.is_empty());
+            assert_eq!(
+                prompts,
+                usize::from(step.reveal.is_some()),
+                "{place}: one act or one guess"
+            );
         }
-        let question = content.steps.iter().find_map(|step| step.question.as_ref()).unwrap();
-        assert_eq!(question.reasons.len(), question.answers.len(), "{}: reasons", lesson.id);
+    }
+}
+
+#[test]
+fn every_bold_word_occurs_in_its_step() {
+    for (lesson, code) in
+        Lesson::all().flat_map(|lesson| Lang::ALL.map(|lang| (lesson, lang.code())))
+    {
+        for step in &content(lesson).steps {
+            let question = step.question.as_ref().map_or("", |asked| asked.text_in(code));
+            let all = [step.text_in(code), question, step.reveal_in(code)].join(" ");
+            for word in step.words_in(code) {
+                let is_marked = |(piece, thing): &(&str, Option<_>)| {
+                    thing.is_some() && piece.eq_ignore_ascii_case(word)
+                };
+                assert!(
+                    pieces(&all, std::slice::from_ref(word)).iter().any(is_marked),
+                    "{}: {word} in {all}",
+                    lesson.id
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn the_lessons_teach_the_words_of_the_paper() {
+    let taught = |lesson: &Lesson, word: &str| {
+        content(lesson).steps.iter().any(|step| step.words.iter().any(|bold| bold == word))
+    };
+    for word in [
+        "consensus",
+        "election timeout",
+        "RequestVote",
+        "majority",
+        "AppendEntries",
+        "no-op",
+        "committed",
+        "up-to-date",
+    ] {
+        assert!(taught(Lesson::story(), word), "{word}");
+    }
+    for word in
+        ["nextIndex", "matchIndex", "PreVote", "joint consensus", "InstallSnapshot", "split vote"]
+    {
+        assert!(Lesson::listed().any(|lesson| taught(lesson, word)), "{word}");
+    }
+    for text in Lesson::all().flat_map(|lesson| texts(content(lesson), Lang::En)) {
+        assert!(!text.contains("hearts") && !text.contains("crown"), "{text}");
     }
 }
 
@@ -104,42 +157,6 @@ fn a_lesson_uses_the_words_of_the_page() {
         for text in texts(content(lesson), Lang::Zh) {
             for (other, word) in OTHER_WORDS {
                 assert!(!text.contains(other), "{}: {word}, not {other}: {text}", lesson.id);
-            }
-        }
-    }
-}
-
-/// The names of all buttons for a peer and for the client, and of all tools.
-fn labels(lang: Lang) -> BTreeSet<String> {
-    let mut world = World::new(&Scenario::new(1)).unwrap();
-    world.run_until(2_000_000);
-    let peers = (1..=5).flat_map(|peer| available_actions::of_peer(&world, peer, lang));
-    let actions = peers.chain(available_actions::of_client(&world, lang));
-    let mut labels = BTreeSet::new();
-    for action in actions {
-        let short = action.commands.first().and_then(|command| lang.short_action(command));
-        labels.extend(short.map(str::to_owned));
-        if is_folded(action.group) {
-            labels.insert(group_name(action.group, lang).to_owned());
-        }
-        labels.insert(action.label);
-    }
-    let tools = ["lessons", "console", "faults", "checks", "events", "charts", "inspector", "time"];
-    labels.extend(tools.map(|code| Tool::of_code(code).unwrap().name(lang).to_owned()));
-    labels
-}
-
-#[test]
-fn a_button_that_a_task_names_is_there() {
-    for lang in [Lang::En, Lang::Zh] {
-        let labels = labels(lang);
-        for lesson in Lesson::all() {
-            for step in &content(lesson).steps {
-                let task = step.task_in(lang.code());
-                for quoted in task.split('“').skip(1) {
-                    let label = quoted.split('”').next().unwrap();
-                    assert!(labels.contains(label), "{}: no button {label:?}", lesson.id);
-                }
             }
         }
     }

@@ -37,6 +37,16 @@ pub enum NarrationEvent {
     Begins {
         peers: usize,
     },
+    /// The peers start from disks that an earlier run has left.
+    Restored {
+        peers: usize,
+    },
+    /// The user's client has read `key` at `peer`.
+    Read {
+        key: String,
+        value: Option<String>,
+        peer: u64,
+    },
     /// A client asks `peer` to write `key`.
     Asked {
         key: String,
@@ -87,7 +97,7 @@ pub enum NarrationEvent {
         peers: usize,
     },
     /// Entries of a later term have overwritten the log of `peer`, starting at `from`. `written`
-    /// comes from an earlier `Stuck` line, because the log no longer has the entry.
+    /// comes from a message or an earlier `Stuck` line, because the log no longer has the entry.
     Replaced {
         peer: u64,
         from: EntryId,
@@ -159,7 +169,11 @@ impl NarrationEvent {
             | Self::GaveUp { .. }
             | Self::Changed(HappeningKind::RuleEnded { .. }) => Importance::Progress,
             Self::Campaigns { .. } | Self::SteppedDown { .. } => Importance::Election,
-            Self::Leads { .. } | Self::Stuck { .. } | Self::Replaced { .. } => Importance::Major,
+            Self::Restored { .. }
+            | Self::Read { .. }
+            | Self::Leads { .. }
+            | Self::Stuck { .. }
+            | Self::Replaced { .. } => Importance::Major,
             _ => Importance::Fault,
         }
     }
@@ -212,7 +226,8 @@ impl NarrationEvent {
                 Event::CommitCounted { .. } => return Self::of_stuck_entry(world, *peer, event),
                 Event::Conflict { index, existing, .. } => {
                     let from = EntryId { index: *index, term: *existing };
-                    Self::Replaced { peer: *peer, from, written: None }
+                    let written = sent_entry(world, from).and_then(written_pair);
+                    Self::Replaced { peer: *peer, from, written }
                 }
                 _ => return None,
             },
@@ -225,6 +240,12 @@ impl NarrationEvent {
             }
             HappeningKind::Ended { request, outcome, .. } => {
                 let request = world.request(*request)?;
+                if let (Op::Get { key }, Outcome::Done(raft_sim::Reply::Value(value)), 0) =
+                    (&request.op, &**outcome, request.client)
+                {
+                    let value = value.as_ref().map(|value| abridged(value).into());
+                    return Some(Self::Read { key: key.clone(), value, peer: request.target });
+                }
                 let Op::Put { key, value } = &request.op else { return None };
                 let taken = match &**outcome {
                     Outcome::Done(_) => return None,
@@ -420,6 +441,18 @@ fn entry(world: &World, EntryId { index, term }: EntryId) -> Option<Entry> {
     let logs = world.nodes().filter_map(|(_, node)| Some(node.peer()?.raft().log()));
     let mut logs = logs.filter(|log| log.term(index).ok() == Some(term));
     logs.find_map(|log| log.slice(index, index + 1, u64::MAX).ok()?.into_iter().next())
+}
+
+/// Finds an entry that no log has any more in the messages that carried it.
+fn sent_entry(world: &World, id: EntryId) -> Option<&Entry> {
+    world.happenings().rev().take(SEARCHED).find_map(|happening| {
+        let (HappeningKind::Delivered(flight) | HappeningKind::Lost(flight)) = &happening.what
+        else {
+            return None;
+        };
+        let entries = &flight.message.message.as_deref()?.entries;
+        entries.iter().find(|entry| (entry.index, entry.term) == (id.index, id.term))
+    })
 }
 
 /// Returns true if a running peer knows that the entry is committed.

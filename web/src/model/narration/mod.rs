@@ -48,7 +48,11 @@ impl Narration {
         let first = world.happenings().next();
         let is_whole = first.is_none_or(|first| first.number == 1);
         if self.lines.is_empty() && self.happened == 0 && is_whole && world.recording().is_none() {
-            let what = NarrationEvent::Begins { peers: world.nodes().count() };
+            let peers = world.nodes().count();
+            let what = match world.scenario().start {
+                Some(_) => NarrationEvent::Restored { peers },
+                None => NarrationEvent::Begins { peers },
+            };
             let at_us = first.map_or(world.now_us(), |first| first.at_us);
             self.lines.push(NarrationLine { number: 0, event: 0, at_us, what });
         }
@@ -111,13 +115,14 @@ impl Narration {
                 }
             }
             NarrationEvent::Replaced { peer, from, written } => {
-                *written = self.lines.iter().find_map(|line| match &line.what {
+                let stuck = self.lines.iter().find_map(|line| match &line.what {
                     NarrationEvent::Stuck { peer: at, entry, written, .. } => {
                         (at == peer && entry.term == from.term && entry.index >= from.index)
                             .then(|| written.clone())
                     }
                     _ => None,
                 })?;
+                *written = stuck.or(written.take());
             }
             _ => {}
         }

@@ -133,6 +133,14 @@ impl Simulation {
         !self.timeline.is_at_head()
     }
 
+    /// Returns true if the last thing that happened is a command, and time is paused, so that
+    /// nothing follows from it.
+    pub fn waits_for_play(&self) -> bool {
+        let last = self.timeline.branch().commands().next_back();
+        let is_now = last.is_some_and(|(_, timed)| timed.at_us == self.world().now_us());
+        is_now && !self.playback.is_running() && self.world().violation().is_none()
+    }
+
     /// If a past moment is shown, starts a new branch there, so that the later commands are not
     /// replayed. Does nothing if there are too many branches.
     pub fn leave_future(&mut self) {

@@ -60,7 +60,16 @@ pub(crate) struct Layout {
 }
 
 impl Layout {
-    pub(crate) fn new((width, height): (f64, f64), count: usize) -> Self {
+    pub(crate) fn new(size: (f64, f64), count: usize) -> Self {
+        Self::fitted(size, count, true)
+    }
+
+    /// A layout in which the ring takes the room of the labels.
+    pub(crate) fn without_labels(size: (f64, f64), count: usize) -> Self {
+        Self::fitted(size, count, false)
+    }
+
+    fn fitted((width, height): (f64, f64), count: usize, has_labels: bool) -> Self {
         let small = width < 480.0 || height < 330.0;
         let many = count > 5;
         let least = match (small, count) {
@@ -74,19 +83,23 @@ impl Layout {
             6.. => 0.93,
             _ => 1.0,
         };
-        let radius = (width.min(height) * 0.078 * share).max(least).min(46.0);
+        let share = share * if has_labels { 0.078 } else { 0.088 };
+        let radius = (width.min(height) * share).max(least).min(46.0);
         let angles = (0..count).map(|place| angle(place, count));
         let wide = angles.clone().map(|angle| angle.cos().abs()).fold(0.3, f64::max);
         let deep = angles.map(f64::sin).fold(-0.9, f64::max);
         // Reserve space for the labels below the lowest peers, and for a leader's crown above the
         // topmost peer.
         let (below, above) = match (small, many) {
+            _ if !has_labels => (16.0, 24.0),
             (true, true) => (12.0, 14.0),
             (true, false) => (22.0, 14.0),
             (false, true) => (30.0, 20.0),
             (false, false) => (46.0, 20.0),
         };
         let (beside, narrow) = if small { (30.0, 36.0) } else { (130.0, 90.0) };
+        // Without labels, the votes of a candidate are the outermost thing.
+        let beside: f64 = if has_labels { beside } else { 48.0 };
         let rest = width - 2.0 * radius;
         let high = ((height - 2.0 * radius - below - above - 12.0) / (1.0 + deep))
             .min((height - above - radius - 18.0) / 2.0)

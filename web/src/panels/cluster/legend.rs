@@ -4,9 +4,10 @@ use yew::prelude::*;
 
 use super::message_icon::{Look, Shape};
 use crate::i18n::Lang;
+use crate::model::entry_text::NO_OP;
 use crate::widgets::canvas::{surface, use_colours};
 use crate::widgets::icon::Icon;
-use crate::widgets::picture::{SmallPeer, crown, small_peer};
+use crate::widgets::picture::{SmallPeer, small_peer};
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct LegendProps {
@@ -53,7 +54,7 @@ pub(crate) fn Legend(props: &LegendProps) -> Html {
                     { item(cell("committed end", html! { entry })) }
                     { item(cell("stored doomed", html! { "y=2" })) }
                     { item(cell("stored unstable", html! { "y=2" })) }
-                    { item(cell("committed end", crown())) }
+                    { item(cell("committed end no-op", html! { NO_OP })) }
                     { item(link("off", "M4 15h18M38 15h18", "M22 8v14M38 8v14")) }
                     { item(link("off", "M4 10h44m-6-5 6 5-6 5M20 22h34", "M20 16v12")) }
                     { item(link("lossy", "M4 15h52", "")) }

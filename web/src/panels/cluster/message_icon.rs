@@ -119,6 +119,10 @@ impl Look {
         Self { shape, text, hue: 0, small, blank, lost: view.lost, held, pale, selected }
     }
 
+    pub(super) fn with_text(self, text: &str) -> Self {
+        Self { text: text.into(), blank: false, ..self }
+    }
+
     pub(super) fn is_beat(&self) -> bool {
         matches!(self.shape, Shape::Heartbeat | Shape::Beat)
     }
@@ -149,9 +153,6 @@ impl Look {
             Shape::Beat => (3.0, 3.0),
             Shape::Answer | Shape::Declined => (17.0, high),
             Shape::Entry if self.blank => BLANK_CARD,
-            // The empty entry of a new leader has no text. Leave space for the crown that is drawn
-            // instead.
-            Shape::Entry if self.text.is_empty() => (17.0, high),
             _ => {
                 let text = text_width(&self.text);
                 ((text + if self.small { 10.0 } else { 14.0 }) / 2.0, high)
@@ -258,15 +259,6 @@ impl Look {
     }
 
     fn write(&self, surface: &CanvasRenderingContext2d, colours: &Palette) -> Option<()> {
-        if self.shape == Shape::Entry && self.text.is_empty() {
-            surface.save();
-            surface.scale(0.55, 0.55).ok()?;
-            surface.translate(0.0, 1.0).ok()?;
-            surface.set_fill_style_str(&colours.ink);
-            surface.fill_with_path_2d(&Path2d::new_with_path_string(CROWN).ok()?);
-            surface.restore();
-            return Some(());
-        }
         let (weight, family) =
             if self.is_code() { ("500", &colours.mono) } else { ("650", &colours.sans) };
         surface.set_font(&format!("{weight} 12.5px {family}"));

@@ -18,13 +18,14 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use raft_sim::World;
-use raft_sim::lesson::Highlight;
+
 use yew::prelude::*;
 
 pub(crate) use self::legend::Legend;
 
 use self::geometry::Layout;
-use self::model::{FlightView, PeerView, StageView};
+use self::model::FlightView;
+pub(crate) use self::model::{ClientMessageView, PeerStatus, PeerView, StageView};
 #[cfg(all(test, target_arch = "wasm32"))]
 pub(crate) use self::moving::place_of_message;
 use self::moving::{is_drawn, moving};
@@ -33,7 +34,7 @@ use self::peer::{Client, Peers};
 use self::pointer::{PointerHandlers, use_pointer};
 use self::tooltip::{MessagePlaces, use_animation_layer};
 use crate::i18n::Lang;
-use crate::lessons::LessonPlayer;
+
 use crate::model::ptr_eq::PtrEq;
 use crate::model::violations::violation_peers;
 use crate::ui::{PanelProps, Selection, ShownMessages, UiAction, use_view};
@@ -52,6 +53,22 @@ pub(crate) struct ClusterProps {
     /// because a screen reader cannot speak sixty updates a second.
     #[prop_or_default]
     pub(crate) label_revision: Option<u64>,
+    #[prop_or_default]
+    pub(crate) lesson: Option<InLesson>,
+}
+
+/// How the picture differs in a lesson. It has no labels there, because the narrator speaks.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct InLesson {
+    /// The peers that the lesson points at.
+    pub(crate) pointed: Vec<u64>,
+    pub(crate) has_client: bool,
+    /// A lesson has no panel for a selection, so a click can open the menu instead.
+    pub(crate) click_opens_menu: bool,
+    /// True if one request for a vote reads "RequestVote".
+    pub(crate) names_votes: bool,
+    /// True if one message with entries reads "AppendEntries".
+    pub(crate) names_appends: bool,
 }
 
 /// Draws the cluster of the page's main run.
@@ -62,13 +79,13 @@ pub(crate) fn Cluster(props: &ClusterProps) -> Html {
     let view =
         use_view(|| panel.session.read(|now| view_of(now.world(), props.reduced_motion, &crowded)));
     let marked = use_view(|| panel.session.read(|simulation| violation_peers(simulation.world())));
-    let pointed = panel.session.read_lesson(LessonPlayer::highlight).flatten();
+
     let (session, lang) = (Rc::clone(&panel.session), panel.lang);
     let text =
         Rc::new(move |id| session.read(|simulation| message_text(simulation.world(), id, lang)));
     html! {
         <Picture
-            {view} marked={(*marked).clone()} pointed={pointed_peer(pointed)} panel={panel.clone()}
+            {view} marked={(*marked).clone()} lesson={props.lesson.clone()} panel={panel.clone()}
             shown_messages={props.shown_messages} show_fate={props.show_fate}
             reduced_motion={props.reduced_motion}
             label_revision={props.label_revision} text={MessageText(text)} is_own=true
@@ -90,14 +107,6 @@ fn view_of(world: &World, reduced_motion: bool, crowded: &Cell<bool>) -> StageVi
     let view = StageView::after(world, crowded.get());
     crowded.set(view.is_crowded);
     if reduced_motion { view.stepped() } else { view }
-}
-
-/// Returns the peer that a lesson highlights, if any.
-fn pointed_peer(highlight: Option<Highlight>) -> Option<u64> {
-    match highlight? {
-        Highlight::Peer { peer } | Highlight::Entry { peer, .. } => Some(peer),
-        _ => None,
-    }
 }
 
 /// Draws the cluster of the comparison run. This picture is read-only.
@@ -140,9 +149,8 @@ struct PictureProps {
     /// The peers that are involved in the violation of an invariant.
     #[prop_or_default]
     marked: Vec<u64>,
-    /// The peer that a lesson highlights.
     #[prop_or_default]
-    pointed: Option<u64>,
+    lesson: Option<InLesson>,
     panel: PanelProps,
     shown_messages: ShownMessages,
     show_fate: bool,
@@ -158,7 +166,12 @@ fn Picture(props: &PictureProps) -> Html {
     let PictureProps { view, panel, reduced_motion, text, .. } = props;
     let frame = use_node_ref();
     let size = use_element_size(&frame);
-    let layout = Layout::new(size.units(), view.peers.len());
+    let lesson = props.lesson.as_ref();
+    let layout = if lesson.is_some() { Layout::without_labels } else { Layout::new }(
+        size.units(),
+        view.peers.len(),
+    );
+    let has_client = !view.is_recorded && lesson.is_none_or(|lesson| lesson.has_client);
     let places = (*use_memo((), |()| MessagePlaces::default())).clone();
     let pointer = use_pointer(panel, &frame, size, layout, &places).allowed_in(view);
     let animation = {
@@ -186,6 +199,8 @@ fn Picture(props: &PictureProps) -> Html {
     let over = joined(&animation.over, &pointer.moved, props.is_own);
     let PointerHandlers { down, up, cancel, lifted, click, context, key, stroke, menu, .. } =
         if props.is_own { pointer } else { PointerHandlers::default() };
+    let click =
+        if lesson.is_some_and(|lesson| lesson.click_opens_menu) { context.clone() } else { click };
     html! {
         <div
             class="ring" ref={frame} role="group" aria-label={lang.stage_label()}
@@ -206,14 +221,14 @@ fn Picture(props: &PictureProps) -> Html {
                     </defs>
                     <Network
                         {layout} links={view.links.clone()} peers={steady.clone()}
-                        selected={link_of(panel.selected.as_ref())} asked={view.asked} {lang}
+                        selected={link_of(panel.selected.as_ref())} asked={view.asked.filter(|_| has_client)} has_labels={lesson.is_none()} {lang}
                     />
                 </svg>
             }
             { animation.canvas }
             if is_here {
                 <svg class="peers" viewBox={view_box}>
-                    if !view.is_recorded {
+                    if has_client {
                         <Client
                             {layout} selected={panel.is_selected(&Selection::Client)} {lang}
                             on={panel.on.clone()}
@@ -221,7 +236,7 @@ fn Picture(props: &PictureProps) -> Html {
                     }
                     <Peers
                         {steady} names={PtrEq::from(&names)} {layout} {selected}
-                        marked={props.marked.clone()} pointed={props.pointed}
+                        marked={props.marked.clone()} pointed={lesson.map(|lesson| lesson.pointed.clone()).unwrap_or_default()}
                         {reduced_motion} {lang}
                         on={panel.on.clone()}
                     />

@@ -18,6 +18,7 @@ pub(super) fn moving(props: &PictureProps, layout: &Layout) -> Moving {
     let PictureProps { view, panel, reduced_motion, .. } = props;
     let (small, blank) = (layout.small, view.is_crowded || layout.is_cramped());
     let words = words(panel.lang);
+    let named = named_message(props);
     let cleft = match Cut::of(&view.links, view.peers.len()) {
         Cut::Cleft(ends) => Some(ends),
         Cut::Links | Cut::Scattered(_) => None,
@@ -27,9 +28,18 @@ pub(super) fn moving(props: &PictureProps, layout: &Layout) -> Moving {
         let selected = panel.is_selected(&Selection::Flight(flight.id));
         let pale = props.show_fate && flight.will_be_lost;
         let marks = Marks { small, blank, lost: false, pale, selected };
-        place_flight(layout, Look::of_flight(flight, words, marks), flight, cleft)
+        let look = Look::of_flight(flight, words, marks);
+        let look = match named {
+            Some((id, name)) if id == flight.id => look.with_text(name),
+            _ => look,
+        };
+        place_flight(layout, look, flight, cleft)
     });
-    let losses = view.losses.iter().filter(shown).map(|flight| {
+    // In a lesson, heartbeats that pile up at a cut would hide what the step is about.
+    let is_told = |flight: &&FlightView| {
+        props.lesson.is_none() || cleft.is_none() || flight.kind != MessageKind::Heartbeats
+    };
+    let losses = view.losses.iter().filter(shown).filter(is_told).map(|flight| {
         let marks = Marks { small, blank, lost: true, ..Marks::default() };
         let lost = place_flight(layout, Look::of_flight(flight, words, marks), flight, cleft);
         MovingMessage { id: 0, tail: None, term: None, ..lost }
@@ -55,6 +65,26 @@ pub(super) fn moving(props: &PictureProps, layout: &Layout) -> Moving {
         losses.chain(flights).chain(client).partition(|message| message.look.is_beat());
     messages.extend(others);
     Moving { messages, timers: timers.collect(), is_crowded: view.is_crowded }
+}
+
+/// The message that a lesson labels with its name in the paper. The names are long, so only the
+/// message to the last peer gets one.
+fn named_message(props: &PictureProps) -> Option<(u64, &'static str)> {
+    let lesson = props.lesson.as_ref()?;
+    let name = |flight: &FlightView| match (flight.kind, flight.answer) {
+        (MessageKind::Votes, None) if lesson.names_votes && !flight.hollow => Some("RequestVote"),
+        (MessageKind::Appends, _) if lesson.names_appends && flight.count > 0 => {
+            Some("AppendEntries")
+        }
+        _ => None,
+    };
+    let last = props
+        .view
+        .flights
+        .iter()
+        .filter(|flight| name(flight).is_some())
+        .max_by_key(|flight| flight.to)?;
+    Some((last.id, name(last)?))
 }
 
 fn words(lang: Lang) -> Words {

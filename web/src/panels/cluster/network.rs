@@ -20,13 +20,14 @@ pub(super) struct NetworkProps {
     pub(super) selected: Option<(u64, u64)>,
     /// The peer that gets a line from the client. See `StageView::asked`.
     pub(super) asked: Option<u64>,
+    pub(super) has_labels: bool,
     pub(super) lang: Lang,
 }
 
 /// Draws the links and the labels, which seldom change.
 #[component]
 pub(super) fn Network(props: &NetworkProps) -> Html {
-    let NetworkProps { layout, links, peers, selected, asked, lang } = props;
+    let NetworkProps { layout, links, peers, selected, asked, has_labels, lang } = props;
     let cut = Cut::of(links, peers.len());
     let is_busy = |id| peers.iter().any(|peer| peer.id == id && (peer.leads() || peer.campaigns()));
     let first_cut = links.iter().find(|link| link.is_off());
@@ -53,7 +54,7 @@ pub(super) fn Network(props: &NetworkProps) -> Html {
             if let Some(peer) = asked {
                 <path class="path asks" d={line(client, layout.place(*peer))} />
             }
-            { labels(peers, layout, *lang) }
+            if *has_labels { { labels(peers, layout, *lang) } }
             if let Cut::Scattered(count) = cut {
                 <g class="whole-cut cut-count" data-target={subject}>
                     { tag(Point { x: 74.0, y: 26.0 }, &if count == 1 { lang.link_cut().into() } else { lang.links_cut(count) }) }

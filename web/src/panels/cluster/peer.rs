@@ -23,8 +23,8 @@ pub(super) struct PeersProps {
     pub(super) selected: Option<u64>,
     /// The peers that are involved in the violation of an invariant.
     pub(super) marked: Vec<u64>,
-    /// The peer that a lesson highlights.
-    pub(super) pointed: Option<u64>,
+    /// The peers that a lesson points at.
+    pub(super) pointed: Vec<u64>,
     /// True if the user prefers reduced motion. Then timers are shown as numbers.
     pub(super) reduced_motion: bool,
     pub(super) lang: Lang,
@@ -44,7 +44,7 @@ pub(super) fn Peers(props: &PeersProps) -> Html {
                 <Peer
                     view={peer.clone().without_label()} layout={*layout}
                     reduced_motion={*reduced_motion} {selected}
-                    lang={*lang} marked={marked.contains(&id)} pointed={*pointed == Some(id)}
+                    lang={*lang} marked={marked.contains(&id)} pointed={pointed.contains(&id)}
                 />
                 <PeerButton {id} radius={layout.radius} {selected} label={name.clone()} on={on.clone()} />
             </g>

@@ -120,9 +120,9 @@ pub(crate) fn ComparedNarration(props: &ComparedNarrationProps) -> Html {
                 why: latest.what.clone(),
                 ..latest.clone()
             };
-            narration(&parted)
+            narration(&parted, None, Lang::default())
         }
-        None => narration(latest),
+        None => narration(latest, None, Lang::default()),
     }
 }
 

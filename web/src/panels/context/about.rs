@@ -4,12 +4,12 @@ use raft_core::StateRole;
 use yew::prelude::*;
 
 use super::about_model::{AboutView, Stop};
-use crate::explain::available_actions::{self, ActionGroup, AvailableAction};
+use crate::explain::available_actions::{ActionGroup, AvailableAction};
 use crate::model::simulation::Simulation;
 use crate::ui::{PanelProps, Selection, Tool, UiAction, use_view};
 use crate::widgets::actions::{FOLDED, action_button, group_name, is_folded};
 use crate::widgets::icon::{Icon, icon};
-use crate::widgets::picture::{SmallPeer, crown, small_peer};
+use crate::widgets::picture::{SmallPeer, small_peer};
 use crate::widgets::term_class;
 
 #[derive(Properties, PartialEq)]
@@ -25,10 +25,7 @@ pub(super) fn About(props: &AboutProps) -> Html {
     let view = use_view(|| {
         panel.session.read(|simulation| AboutView::of(simulation.timeline(), selected, lang))
     });
-    let actions = use_view(|| {
-        let read = |world: &_| available_actions::of_selection(world, selected, lang);
-        panel.session.read(|simulation| read(simulation.world()))
-    });
+    let actions = use_view(|| crate::widgets::actions::offered(selected, panel));
     // The open action group. Its actions are shown instead of the top-level actions.
     let group = use_state_eq(|| None::<ActionGroup>);
     {
@@ -113,7 +110,7 @@ fn picture(view: &AboutView, selected: &Selection, panel: &PanelProps) -> Html {
                 class={classes!("cell", if view.is_committed { "committed" } else { "stored" }, term_class(view.term))}
                 aria-hidden="true"
             >
-                <span>{ if view.card.is_empty() { crown() } else { html! { &view.card } } }</span>
+                <span>{ &view.card }</span>
             </span>
         },
         Selection::Link(a, b) => html! {

@@ -5,11 +5,14 @@ use yew::prelude::*;
 
 use super::narration::NarrationSoFar;
 use crate::lessons::Lesson;
+use crate::lessons::progress;
+use crate::model::simulation::Simulation;
 use crate::model::suggestions::{Suggestion, next_write};
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction, use_view};
 use crate::widgets::icon::Icon;
 use crate::widgets::picture::{SmallPeer, five, small_peer};
+use crate::widgets::story_offer::story_offer;
 
 #[component]
 pub(super) fn TryThis(panel: &PanelProps) -> Html {
@@ -17,19 +20,35 @@ pub(super) fn TryThis(panel: &PanelProps) -> Html {
     let view = use_view(|| {
         panel.session.read(|simulation| {
             let world = simulation.world();
-            let suggestions = Suggestion::of(world).map(|each| (term(world, &each), each));
+            let mut suggestions = Suggestion::of(world);
+            if let Some(crash) =
+                Suggestion::after_story(world).filter(|_| panel.session.comes_from_story())
+            {
+                suggestions[0] = crash;
+            }
+            let has_written = simulation.is_saved() && suggestions[2] == Suggestion::Write;
+            if let Some(reload) = Suggestion::after_own_write(world).filter(|_| has_written) {
+                suggestions[2] = reload;
+            }
+            let suggestions = suggestions.map(|each| (term(world, &each), each));
             (suggestions, simulation.is_in_the_past(), next_text(world))
         })
     });
     let (suggestions, is_past, write) = &*view;
+    let knows_story = use_memo((), |()| progress::finished().contains(&Lesson::story()));
+    // The offer stays until the visitor acts. A cluster from an earlier visit has been acted on.
+    let is_untouched =
+        |now: &Simulation| now.world().writes_every_us() > 0 && !now.was_changed_by_user();
+    let offers = !*knows_story && !panel.session.is_detached() && panel.session.read(is_untouched);
     html! {
         <>
+            <div class="offer-place" hidden={!offers}>if offers { { story_offer(panel) } }</div>
             <header class="plain">
-                <h2>{ lang.try_this() }</h2>
+                <h2>{ if offers { lang.or_try_this() } else { lang.try_this() } }</h2>
                 if *is_past { <p>{ lang.begins_branch() }</p> }
             </header>
             <div class="tries">{ for suggestions.iter().enumerate().map(|(at, (term, each))| card((at, each), (*term, write), panel)) }</div>
-            <NarrationSoFar ..panel.clone() />
+            if !offers { <NarrationSoFar ..panel.clone() /> }
         </>
     }
 }
@@ -64,6 +83,7 @@ fn card(
             let action = match &suggestion {
                 Suggestion::Lesson(id) => Lesson::by_id(id)
                     .map(|lesson| UiAction::Act(SessionAction::StartLesson(lesson))),
+                Suggestion::Reload => return crate::platform::window::reload(),
                 // Build the commands from the current world, which may have changed since the
                 // render.
                 other => {
@@ -88,18 +108,23 @@ fn card(
 /// Draws a small picture of the suggested action.
 fn picture(suggestion: &Suggestion, term: u64, write: &str) -> Html {
     let drawing = match suggestion {
-        Suggestion::CrashLeader(_) | Suggestion::CrashAnother(_) => html! {
-            <>
-                { cluster(term, SmallPeer::Down, 0) }
-                <path class="bolt" d={Icon::Crash.path()} transform="translate(112 8)" />
-            </>
-        },
+        Suggestion::CrashLeader(_) | Suggestion::CrashAnother(_) | Suggestion::CrashThree(_) => {
+            html! {
+                <>
+                    { cluster(term, SmallPeer::Down, 0) }
+                    <path class="bolt" d={Icon::Crash.path()} transform="translate(112 8)" />
+                </>
+            }
+        }
         Suggestion::Cut { .. } => html! {
             <>
                 { cluster(term, SmallPeer::Leader, 6) }
                 <path class="cleft" d="M57 12 116 55" />
             </>
         },
+        Suggestion::Reload => {
+            html! { <path class="arrow" d={Icon::Heal.path()} transform="translate(56 18) scale(2)" vector-effect="non-scaling-stroke" /> }
+        }
         Suggestion::Heal => cluster(term, SmallPeer::Leader, 0),
         Suggestion::Restart(_) => html! {
             <>

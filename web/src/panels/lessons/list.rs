@@ -1,119 +1,159 @@
-//! The list of all lessons, grouped by subject. The chosen lesson's summary is below the list.
+//! The story, the lessons by subject, and the puzzles. The chosen lesson's summary is below the
+//! list.
 
 use std::rc::Rc;
 
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use crate::lessons::{Group, Lesson, LessonPlayer, progress};
-use crate::session::{DraftAction, OpenOptions, SessionAction};
-use crate::ui::{PanelProps, Tool, UiAction};
-use crate::widgets::icon::Icon;
-use crate::widgets::picture::{SmallPeer, five, small_peer};
+use super::thumbnail::thumbnail;
+use crate::lessons::{Group, Lesson, progress};
+use crate::puzzles::{Attempt, Puzzle};
+use crate::session::{DraftAction, OpenOptions, PuzzleAction, SessionAction};
+use crate::ui::{Dialog, PanelProps, Tool, UiAction};
 use crate::widgets::rows;
+use crate::widgets::segments::Segments;
+use crate::widgets::story_offer::story_offer;
 use crate::widgets::tool_frame::ToolFrame;
 
 #[component]
 pub(crate) fn LessonList(panel: &PanelProps) -> Html {
     let lang = panel.lang;
-    let under_way = panel.session.read_lesson(LessonPlayer::lesson).flatten();
+    let shows_puzzles = use_state_eq(|| panel.session.puzzle().is_some());
+    let choose = {
+        let shows_puzzles = shows_puzzles.clone();
+        Callback::from(move |at: usize| shows_puzzles.set(at == 1))
+    };
+    let names = vec![lang.tool_lessons().into(), lang.puzzles().into()];
+    let aside = html! { <Segments label={lang.lessons_or_puzzles()} {names} chosen={Some(usize::from(*shows_puzzles))} on_choose={choose} /> };
+    html! {
+        <ToolFrame panel={panel.clone()} title={lang.tool_lessons()} {aside}>
+            if *shows_puzzles { <Puzzles ..panel.clone() /> } else { <Lessons ..panel.clone() /> }
+        </ToolFrame>
+    }
+}
+
+#[component]
+fn Lessons(panel: &PanelProps) -> Html {
+    let lang = panel.lang;
     // Read the progress from the browser's storage once per run, and not in every frame.
     let finished = use_memo(panel.session.run_id(), |_| progress::finished());
     let chosen = use_state_eq(|| None::<&'static str>);
     let asks = use_state_eq(|| None::<&'static str>);
-    let first = || Lesson::all().find(|lesson| !finished.contains(lesson));
+    let is_listed = |lesson: &&Lesson| Group::LISTED.contains(&lesson.group);
+    let first = || Lesson::all().find(is_listed);
     let shown = (*chosen)
         .and_then(Lesson::by_id)
-        .or(under_way)
-        .or_else(progress::next)
-        .or_else(first)
-        .or_else(|| Lesson::all().next());
+        .or_else(|| progress::next().filter(is_listed))
+        .or_else(first);
+    let picture =
+        use_memo(shown.map(|lesson| lesson.id), |_| shown.map(thumbnail).unwrap_or_default());
     let row = |lesson: &'static Lesson| {
         let is_shown = shown == Some(lesson);
-        let class = classes!(
-            finished.contains(&lesson).then_some("done"),
-            (under_way == Some(lesson)).then_some("current"),
-        );
         let choose = {
             let chosen = chosen.clone();
             Callback::from(move |_: MouseEvent| chosen.set(Some(lesson.id)))
         };
         html! {
-            <li key={lesson.id} {class}>
+            <li key={lesson.id} class={finished.contains(&lesson).then_some("done")}>
                 <button
                     data-row="" aria-pressed={is_shown.to_string()} onclick={choose}
+                    ondblclick={panel.does::<MouseEvent>(UiAction::Act(SessionAction::StartLesson(lesson)))}
                     tabindex={rows::reached(is_shown, false, true)}
                 >
                     { lesson.title(lang) }
                 </button>
+                <small>{ lang.short_source(lesson.source()) }</small>
             </li>
         }
     };
-    let group = |group: Group| {
-        let lessons = Lesson::all().filter(move |lesson| lesson.group == group);
-        html! {
-            <section key={group.name(lang)}>
-                <h3>{ group.name(lang) }</h3>
-                <ol class="stops">{ for lessons.map(row) }</ol>
-            </section>
-        }
+    let group = |group: &Group| {
+        let lessons = Lesson::all().filter(|lesson| lesson.group == *group);
+        html! { <section><h3>{ group.name(lang) }</h3><ol class="stops">{ for lessons.map(row) }</ol></section> }
     };
     // Split the groups so that both columns have about the same height.
-    let (left, right) = Group::ALL.split_at(2);
-    let count = Lesson::all().count();
-    let write = {
-        let (session, on) = (Rc::clone(&panel.session), panel.on.clone());
-        Callback::from(move |_: MouseEvent| {
-            session.write_lesson(true);
-            on.emit(UiAction::Show(Tool::Lesson));
-        })
-    };
-    let write_label =
-        if panel.session.draft().is_some() { lang.go_on_writing() } else { lang.write_lesson() };
+    let (left, right) = Group::LISTED.split_at(2);
     html! {
-        <ToolFrame
-            panel={panel.clone()} title={lang.tool_lessons()} aside={lang.lessons_done(finished.len(), count)}
-        >
+        <>
+            { story_offer(panel) }
             <div class="lesson-list" role="group" onkeydown={|event: KeyboardEvent| rows::move_along(&event)}>
-                <div>
-                    { for left.iter().copied().map(group) }
-                    <button class="link" onclick={write}>{ write_label }</button>
-                    { back_to_mine(panel) }
-                </div>
-                <div>{ for right.iter().copied().map(group) }</div>
+                <div>{ for left.iter().map(group) }</div>
+                <div>{ for right.iter().map(group) }{ other_ways(panel) }</div>
             </div>
-            if let Some(lesson) = shown {
-                { lens(lesson, under_way == Some(lesson), &asks, panel) }
-            }
-        </ToolFrame>
+            if let Some(lesson) = shown { { lens(lesson, (*picture).clone(), &asks, panel) } }
+        </>
+    }
+}
+
+fn other_ways(panel: &PanelProps) -> Html {
+    let (lang, session) = (panel.lang, Rc::clone(&panel.session));
+    let label = if session.draft().is_some() { lang.go_on_writing() } else { lang.write_lesson() };
+    // A draft that began here would carry the puzzle's bug.
+    let can_write = session.draft().is_some() || session.puzzle().is_none();
+    let write = panel.on.reform(move |_: MouseEvent| {
+        session.begin_draft();
+        UiAction::Show(Tool::Editor)
+    });
+    html! {
+        <>
+            if can_write { <button class="link" onclick={write}>{ label }</button> }
+            <button class="link" onclick={panel.does::<MouseEvent>(UiAction::Open(Some(Dialog::Results)))}>{ lang.check_results() }</button>
+            { back_to_mine(panel) }
+        </>
+    }
+}
+
+#[component]
+fn Puzzles(panel: &PanelProps) -> Html {
+    let lang = panel.lang;
+    let is_solved = |puzzle| Attempt::kept(puzzle).is_some_and(|attempt| attempt.has_cause());
+    let solved =
+        use_memo(panel.session.run_id(), |_| Puzzle::all().map(is_solved).collect::<Vec<_>>());
+    let row = |(puzzle, is_solved): (&'static Puzzle, &bool)| {
+        let start = UiAction::Act(SessionAction::Puzzle(PuzzleAction::Start(puzzle)));
+        html! {
+            <li class={is_solved.then_some("done")}>
+                <button onclick={panel.does::<MouseEvent>(start)}>
+                    <b>{ format!("{}. {}", puzzle.number(), puzzle.texts(lang).title) }</b>
+                    <small>{ &puzzle.texts(lang).goal }</small>
+                </button>
+                if *is_solved { <span class="sr-only">{ lang.result_solved() }</span> }
+            </li>
+        }
+    };
+    html! {
+        <>
+            <p class="hint">{ lang.puzzles_hint() }</p>
+            <ol class="stops puzzle-list">{ for Puzzle::all().zip(solved.iter()).map(row) }</ol>
+            <p class="acts">
+                <button class="soft" onclick={panel.does::<MouseEvent>(UiAction::Open(Some(Dialog::Results)))}>{ lang.check_results() }</button>
+                { back_to_mine(panel) }
+            </p>
+        </>
     }
 }
 
 /// Shows the chosen lesson's summary and the controls that start it.
 fn lens(
     lesson: &'static Lesson,
-    is_under_way: bool,
+    picture: Html,
     asks: &UseStateHandle<Option<&'static str>>,
     panel: &PanelProps,
 ) -> Html {
     let lang = panel.lang;
     let labs: Vec<_> = lesson.labs().map(|(course, part)| format!("{course} {part}")).collect();
-    let labs = labs.join(", ");
-    let (label, begin) = if is_under_way {
-        (lang.go_on(), UiAction::Show(Tool::Lesson))
-    } else {
-        (lang.begin_lesson(), UiAction::Act(SessionAction::StartLesson(lesson)))
-    };
+    let (paper, thesis) = lesson.source();
+    let begin = UiAction::Act(SessionAction::StartLesson(lesson));
     html! {
         <div class="lens lesson-lens" aria-live="polite">
-            { picture() }
+            { picture }
             <div>
                 <h3>{ lesson.title(lang) }</h3>
                 <p>{ lesson.summary(lang) }</p>
-                if !labs.is_empty() { <small>{ lang.helps_with(&labs) }</small> }
+                <small>{ lang.sources(paper, thesis) }if !labs.is_empty() { { " · " }{ labs.join(", ") } }</small>
             </div>
             <div class="ways">
-                <button class="main" onclick={panel.does::<MouseEvent>(begin)}>{ label }</button>
+                <button class="main" onclick={panel.does::<MouseEvent>(begin)}>{ lang.begin_lesson() }</button>
                 { write_from(lesson, asks, panel) }
             </div>
         </div>
@@ -142,7 +182,7 @@ fn write_from(
     let onclick = Callback::from(move |_: MouseEvent| {
         session.write_from(lesson.run().clone());
         on.emit(UiAction::Act(SessionAction::Draft(DraftAction::ShowStep(0))));
-        on.emit(UiAction::Show(Tool::Lesson));
+        on.emit(UiAction::Show(Tool::Editor));
     });
     html! { <button class="link" {onclick}>{ label }</button> }
 }
@@ -160,21 +200,4 @@ fn back_to_mine(panel: &PanelProps) -> Html {
         });
     });
     html! { <button class="link" {onclick}>{ panel.lang.back_to_mine() }</button> }
-}
-
-/// Draws five peers, of which one has crashed.
-fn picture() -> Html {
-    let places = five((48, 42), 27.0);
-    let ring: Vec<String> = places.iter().map(|(x, y)| format!("{x} {y}")).collect();
-    let peer = |(at, &place): (usize, &(i32, i32))| {
-        let look = if at == 1 { SmallPeer::Down } else { SmallPeer::Follower };
-        small_peer(place, 8, look, (None, 1, false))
-    };
-    html! {
-        <svg viewBox="0 0 112 80" aria-hidden="true">
-            <path class="path" d={format!("M{}Z", ring.join("L"))} />
-            { for places.iter().enumerate().map(peer) }
-            <path class="bolt" d={Icon::Crash.path()} transform="translate(84 12) scale(.8)" />
-        </svg>
-    }
 }

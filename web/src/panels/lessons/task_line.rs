@@ -1,60 +1,62 @@
-//! Shows the lesson's task in one line while another tool is open or something is selected.
+//! One line that leads back to the lesson, the puzzle or the editor while the user is elsewhere in
+//! the playground.
 
-use raft_sim::lesson::Check;
 use yew::prelude::*;
 
-use crate::lessons::LessonPlayer;
+use crate::lessons::{LessonAction, LessonPlayer};
+use crate::session::SessionAction;
 use crate::ui::{PanelProps, Tool, UiAction, use_view};
-use crate::widgets::icon::{Icon, icon};
 
-/// The text of the task line and the state of the task.
 #[derive(Clone, Debug, PartialEq)]
 struct LineView {
     text: String,
-    is_done: bool,
+    /// The label and the action of the way back.
+    back: (&'static str, UiAction),
     /// True while the author of a lesson captures commands.
     is_capturing: bool,
 }
 
-/// One line with the task and a link back to the lesson. The line is hidden if there is no lesson.
+impl LineView {
+    fn of(panel: &PanelProps) -> Option<Self> {
+        let (lang, session) = (panel.lang, &panel.session);
+        let to_editor = (lang.back_to_writing(), UiAction::Show(Tool::Editor));
+        if let Some(capture) = session.draft().and_then(|draft| draft.capture()) {
+            return Some(Self {
+                text: lang.recording_for(capture.step + 1),
+                back: to_editor,
+                is_capturing: true,
+            });
+        }
+        let of_lesson =
+            |player: &LessonPlayer| player.task(lang).unwrap_or_else(|| player.title(lang).into());
+        let (text, back) = match session.puzzle() {
+            Some(puzzle) => (
+                puzzle.texts(lang).goal.clone(),
+                (lang.back_to_puzzle(), UiAction::Show(Tool::Puzzle)),
+            ),
+            None if session.shows_draft() => (session.read_lesson(of_lesson)?, to_editor),
+            None => {
+                let back = UiAction::Act(SessionAction::Lesson(LessonAction::Return));
+                (session.read_lesson(of_lesson)?, (lang.back_to_lesson(), back))
+            }
+        };
+        Some(Self { text, back, is_capturing: false })
+    }
+}
+
 #[component]
 pub(crate) fn TaskLine(panel: &PanelProps) -> Html {
-    let (lang, session) = (panel.lang, &panel.session);
-    let view = use_view(|| {
-        let capture = session.draft().and_then(|draft| draft.capture());
-        if let Some(capture) = capture {
-            let text = lang.recording_for(capture.step + 1);
-            return Some(LineView { text, is_done: false, is_capturing: true });
-        }
-        let of_player = |player: &LessonPlayer| {
-            let check = player.check().map(|check: Check| lang.check(&check));
-            let text = match (player.task(lang), check) {
-                ("", Some(check)) => check,
-                // The step has no task, so show the title of the lesson.
-                ("", None) => player.title(lang).into(),
-                (task, _) => task.into(),
-            };
-            LineView { text, is_done: player.is_done(), is_capturing: false }
-        };
-        session.read_lesson(of_player).filter(|_| !session.writes_lesson())
-    });
-    let Some(view) = &*view else {
+    let view = use_view(|| LineView::of(panel));
+    let Some(LineView { text, back: (label, back), is_capturing }) = &*view else {
         // Return a hidden element, not nothing. If this component is empty and its next sibling is
         // replaced, Yew cannot insert a node before it.
         return html! { <aside class="task-line" hidden=true /> };
     };
-    let back = if view.is_capturing { lang.back_to_writing() } else { lang.back_to_lesson() };
     html! {
-        <aside class={classes!("task-line", view.is_done.then_some("done"))} aria-label={lang.task_text()}>
-            if view.is_capturing {
-                <i class="record" />
-            } else {
-                <i class="tick">if view.is_done { { icon(Icon::Check) } }</i>
-            }
-            <span title={view.text.clone()}>{ &view.text }</span>
-            <button class="link" onclick={panel.does::<MouseEvent>(UiAction::Show(Tool::Lesson))}>
-                { back }
-            </button>
+        <aside class="task-line" aria-label={panel.lang.task_text()}>
+            if *is_capturing { <i class="record" /> }
+            <span title={text.clone()}>{ text }</span>
+            <button class="link" onclick={panel.does::<MouseEvent>(back.clone())}>{ *label }</button>
         </aside>
     }
 }

@@ -17,8 +17,8 @@ use web_sys::{Document, Element, HtmlElement};
 
 use super::model::{Cell, LogView};
 use crate::i18n::Lang;
+use crate::model::entry_text::NO_OP;
 use crate::ui::Selection;
-use crate::widgets::picture::CROWN_SIGN;
 use crate::widgets::term_class;
 
 /// All data that determines how an entry is drawn.
@@ -26,7 +26,8 @@ use crate::widgets::term_class;
 struct EntryLook {
     cell: Cell,
     row: usize,
-    /// True if this entry is the first of its term, or the first visible entry.
+    /// True if the entry shows its term: it is not committed, the first of its term, or the first
+    /// visible entry.
     starts: bool,
     /// True if this is the peer's last committed entry.
     ends: bool,
@@ -134,7 +135,8 @@ impl Entries {
                     },
                     is_blank,
                     row,
-                    starts: before.is_none_or(|before| before.term != cell.term),
+                    starts: !cell.committed && !is_blank
+                        || before.is_none_or(|before| before.term != cell.term),
                     ends: cell.index == lane.marks.committed,
                     selected: matches!(
                         selected, Some(Selection::Entry { index, term })
@@ -282,7 +284,7 @@ impl EntryLook {
     }
 
     /// Returns the entry's CSS classes, each with a leading space.
-    fn marks(&self) -> [Option<&'static str>; 8] {
+    fn marks(&self) -> [Option<&'static str>; 9] {
         let Self { cell, starts, ends, selected, marked, .. } = self;
         [
             Some(if cell.committed { " committed" } else { " stored" }),
@@ -291,6 +293,7 @@ impl EntryLook {
             (cell.stable == Some(false)).then_some(" unstable"),
             (cell.committed && !cell.applied).then_some(" waiting"),
             cell.conflict.map(|_| " doomed"),
+            (&*cell.text == NO_OP).then_some(" no-op"),
             selected.then_some(" chosen"),
             marked.then_some(" marked"),
         ]
@@ -300,15 +303,14 @@ impl EntryLook {
         self.starts.then_some(self.cell.term)
     }
 
-    /// Replaces the content of the button with the entry's text, or with a crown if the text is
-    /// empty.
+    /// Replaces the content of the button with the entry's text.
     fn write_text(&self, button: &Element, templates: &Templates) -> Result<(), JsValue> {
         let text = copy(&templates.text)?;
-        if self.cell.text.is_empty() {
-            text.append_child(&crown(&document()?)?.into())?;
+        text.set_text_content(Some(if self.cell.text.is_empty() {
+            NO_OP
         } else {
-            text.set_text_content(Some(&self.cell.text));
-        }
+            &self.cell.text
+        }));
         button.replace_children_with_node_1(&text);
         Ok(())
     }
@@ -320,21 +322,6 @@ impl EntryLook {
         number.set_text_content(Some(&term.to_string()));
         button.prepend_with_node_1(&number)
     }
-}
-
-/// Builds the icon of [`crate::widgets::picture::crown`] as a DOM element.
-fn crown(document: &Document) -> Result<Element, JsValue> {
-    const SVG: Option<&str> = Some("http://www.w3.org/2000/svg");
-    let sign = document.create_element_ns(SVG, "svg")?;
-    for (name, value) in
-        [("class", "crown-sign"), ("viewBox", "-17 -12 34 22"), ("aria-hidden", "true")]
-    {
-        sign.set_attribute(name, value)?;
-    }
-    let path = document.create_element_ns(SVG, "path")?;
-    path.set_attribute("d", CROWN_SIGN)?;
-    sign.append_child(&path)?;
-    Ok(sign)
 }
 
 fn document() -> Result<Document, JsValue> {

@@ -5,12 +5,14 @@ mod entries;
 mod model;
 mod recorded;
 
+pub(crate) use self::model::{Cell, LogRow, LogView, saved_term_and_vote};
+
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 use self::entries::Entries;
-use self::model::{Cell, Copies, LogRow, LogView};
+use self::model::Copies;
 use crate::i18n::Lang;
 use crate::model::peer_label::{hidden_number, peer_label};
 use crate::model::ptr_eq::PtrEq;
@@ -282,12 +284,12 @@ fn RowHeader(props: &RowHeaderProps) -> Html {
 }
 
 fn copies(view: &LogView, lang: Lang) -> Html {
-    let text = |Copies { count, peers, .. }: Copies| lang.known_copies(count, peers);
+    let text = |copies: &Copies| lang.known_copies(&copies.text, copies.count, copies.peers);
     html! {
         <div class="row copies" aria-hidden="true" title={lang.known_copies_hint()}>
             <span class="who" />
             { for (view.first..=view.last).map(|index| html! {
-                <span>{ view.copies.filter(|copies| copies.index == index).map(text) }</span>
+                <span>{ view.copies.as_ref().filter(|copies| copies.index == index).map(text) }</span>
             }) }
         </div>
     }

@@ -31,8 +31,8 @@ pub(crate) struct Cell {
     /// True if the entry is durable on this peer. `None` in a recording, because a recording does
     /// not say what is on disk.
     pub(crate) stable: Option<bool>,
-    /// The term of the leader's entry at this index, if that term differs. This entry will then be
-    /// overwritten.
+    /// The term of the entry that is committed at this index, if that is another one. Only then is it
+    /// certain that this entry will be overwritten: Figure 8 shows a leader's entry that loses.
     pub(crate) conflict: Option<u64>,
 }
 
@@ -65,9 +65,11 @@ pub(crate) struct LogProgress {
 }
 
 /// `count` of the `peers` members have the entry at `index` on disk.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Copies {
     pub(crate) index: u64,
+    /// The text of the entry, because logs may have different entries at this index.
+    pub(crate) text: String,
     pub(crate) count: usize,
     pub(crate) peers: usize,
 }
@@ -122,7 +124,10 @@ impl LogView {
             },
             marks,
         });
-        let lanes: Vec<LogRow> = lanes.collect();
+        let mut lanes: Vec<LogRow> = lanes.collect();
+        if world.recording().is_none() {
+            mark_conflicts(&mut lanes);
+        }
         let copies = leader.and_then(|leader| copies(world, leader));
         let disputed = match finding_here(world) {
             Some(finding) => finding.index,
@@ -193,6 +198,22 @@ fn marks(node: &Node) -> LogProgress {
     LogProgress { truncated, committed, applied: apply_state.applied_index, stabled: last, last }
 }
 
+/// The term and the vote on a peer's disk. A vote of 0 means none.
+pub(crate) fn saved_term_and_vote(node: &Node) -> (u64, u64) {
+    let raft_state = decoded::<RaftLocalState>(&node.disk().raft, &key_layout::raft_state(REGION));
+    raft_state.hard_state.map(|hard| (hard.term, hard.vote)).unwrap_or_default()
+}
+
+fn mark_conflicts(lanes: &mut [LogRow]) {
+    for column in 0..lanes.first().map_or(0, |lane| lane.cells.len()) {
+        let mut cells = lanes.iter().filter_map(|lane| lane.cells[column].as_ref());
+        let Some(term) = cells.find(|cell| cell.committed).map(|cell| cell.term) else { continue };
+        for cell in lanes.iter_mut().filter_map(|lane| lane.cells[column].as_mut()) {
+            cell.conflict = (!cell.committed && cell.term != term).then_some(term);
+        }
+    }
+}
+
 fn decoded<M: prost::Message + Default>(engine: &MemEngine, key: &raft_kv::Key) -> M {
     engine.get(key).and_then(|record| M::decode(record.clone()).ok()).unwrap_or_default()
 }
@@ -233,7 +254,7 @@ fn cell(entry: Entry, of_leader: Option<&(Entry, Rc<str>)>, marks: LogProgress) 
         committed: index <= marks.committed,
         applied: index <= marks.applied,
         stable: Some(index <= marks.stabled),
-        conflict: of_leader.map(|(theirs, _)| theirs.term).filter(|&theirs| theirs != term),
+        conflict: None,
     }
 }
 
@@ -248,7 +269,8 @@ fn copies(world: &World, leader: &Node) -> Option<Copies> {
         on_disk && entries(node, index, index).iter().any(|entry| entry.term == newest.term)
     };
     let (count, peers) = (world.nodes().filter(has).count(), raft.tracker().iter().count());
-    (count < peers).then_some(Copies { index, count, peers })
+    let text = entries(leader, index, index).first().map(entry_text)?;
+    (count < peers).then_some(Copies { index, text, count, peers })
 }
 
 fn cells(

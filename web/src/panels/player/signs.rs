@@ -12,17 +12,21 @@ use crate::widgets::icon::Icon;
 
 /// The minimum distance between two signs, on the strip's scale from 0 to `WIDTH`.
 const APART: u64 = 200;
+/// The same on a phone, whose strip is a quarter as wide.
+const APART_ON_PHONE: u64 = 900;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Sign {
     pub(super) icon: Icon,
     /// If two signs are too close, only the sign with the higher weight is drawn.
     weight: u8,
+    /// True if a phone has no room for the sign.
+    pub(super) is_wide_only: bool,
 }
 
 impl Sign {
     fn of(icon: Icon, weight: u8) -> Self {
-        Self { icon, weight }
+        Self { icon, weight, is_wide_only: false }
     }
 }
 
@@ -99,10 +103,19 @@ fn of_command(command: &Command) -> Option<Sign> {
 /// with the higher weight.
 pub(super) fn with_room(mut signs: Vec<(u64, Sign)>) -> Vec<(u64, Sign)> {
     sorting::sort_by_key(&mut signs, |(at, _)| *at);
+    let mut drawn = thinned(signs, APART);
+    let on_phone = thinned(drawn.clone(), APART_ON_PHONE);
+    for (at, sign) in &mut drawn {
+        sign.is_wide_only = on_phone.iter().all(|(kept, _)| kept != at);
+    }
+    drawn
+}
+
+fn thinned(signs: Vec<(u64, Sign)>, apart: u64) -> Vec<(u64, Sign)> {
     let mut drawn: Vec<(u64, Sign)> = Vec::new();
     for (at, sign) in signs {
         match drawn.last_mut() {
-            Some(last) if at < last.0 + APART => {
+            Some(last) if at < last.0 + apart => {
                 if sign.weight > last.1.weight {
                     *last = (at, sign);
                 }

@@ -188,14 +188,14 @@ fn band(band: &Band, (top, height): (u32, u32), words: Option<String>) -> Html {
     }
 }
 
-fn sign((at, Sign { icon, .. }): (u64, Sign)) -> Html {
+fn sign((at, Sign { icon, is_wide_only, .. }): (u64, Sign)) -> Html {
     let class = match icon {
         Icon::Alert => "broken",
         Icon::Crown | Icon::Crash | Icon::Play => "filled",
         _ => "",
     };
     html! {
-        <svg x={percent(at)} y="0" class={classes!("mark", class)}>
+        <svg x={percent(at)} y="0" class={classes!("mark", class, is_wide_only.then_some("wide-only"))}>
             <path d={icon.path()} transform="translate(-7.5 0) scale(.625)" />
         </svg>
     }

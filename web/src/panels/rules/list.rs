@@ -74,7 +74,8 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
             (is_own && *group == InvariantGroup::AtTheEnd).then(|| judge(verdict.as_ref(), panel))
         }
     };
-    let doors = is_own.then(|| doors(lens.is_some(), panel));
+    let hides_bug = panel.session.puzzle().is_some();
+    let doors = (is_own && !hides_bug).then(|| doors(lens.is_some(), panel));
     html! {
         <ToolFrame panel={panel.clone()} title={lang.rules_heading()} aside={summary(&view, lang)}>
             <Segments
@@ -83,7 +84,7 @@ pub(crate) fn Rules(panel: &PanelProps) -> Html {
                 chosen={InvariantGroup::ALL.iter().position(|each| *each == *group)}
                 on_choose={on_group}
             />
-            if let Some(bug) = view.bug {
+            if let Some(bug) = view.bug.filter(|_| !hides_bug) {
                 <p class="on-purpose">
                     { lang.running_bug(lang.bug(bug).unwrap_or_default()) }
                     <button class="link" onclick={honest}>{ lang.stop_bug() }</button>

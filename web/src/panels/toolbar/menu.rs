@@ -25,6 +25,8 @@ pub(super) struct MenuProps {
     pub(super) shown_messages: ShownMessages,
     pub(super) show_fate: bool,
     pub(super) shows_recording: bool,
+    /// The dialogs that start another run would show the hidden bug of a puzzle.
+    pub(super) in_puzzle: bool,
 }
 
 impl PartialEq for MenuProps {
@@ -36,6 +38,7 @@ impl PartialEq for MenuProps {
             && self.speed == other.speed
             && self.shown_messages == other.shown_messages
             && self.show_fate == other.show_fate
+            && self.in_puzzle == other.in_puzzle
             && self.shows_recording == other.shows_recording
     }
 }
@@ -67,17 +70,38 @@ pub(super) fn Menu(props: &MenuProps) -> Html {
         let page = page.clone();
         Callback::from(move |_: Event| page.set(Page::All))
     };
+    let entries = match *page {
+        Page::All => all(props, &show),
+        Page::Stage => stage(props, show(Page::All)),
+        Page::Reset => reset(props, show(Page::All)),
+    };
+    popup(entries, ontoggle, lang)
+}
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct LessonMenuProps {
+    pub(crate) panel: PanelProps,
+    pub(crate) theme: Theme,
+    pub(crate) children: Html,
+}
+
+/// The menu of a lesson: its own entries, the language and the theme.
+#[component]
+pub(crate) fn LessonMenu(props: &LessonMenuProps) -> Html {
+    let LessonMenuProps { panel, children, .. } = props;
+    let lang = panel.lang;
+    let entries = html! { <>{ children.clone() }<hr />{ language(lang, &panel.on) }{ theme(props.theme, panel) }</> };
+    popup(entries, Callback::noop(), lang)
+}
+
+fn popup(entries: Html, ontoggle: Callback<Event>, lang: Lang) -> Html {
     html! {
         <details class="more pops-up" onkeydown={|event: KeyboardEvent| leave(&event)} {ontoggle}>
             <summary class="quiet only-icon" aria-haspopup="true" aria-label={lang.more()} title={lang.more()}>
                 { icon(Icon::More) }
             </summary>
             <nav class="menu" aria-label={lang.more()} onkeydown={|event: KeyboardEvent| move_along(&event)}>
-                { match *page {
-                    Page::All => all(props, &show),
-                    Page::Stage => stage(props, show(Page::All)),
-                    Page::Reset => reset(props, show(Page::All)),
-                } }
+                { entries }
             </nav>
         </details>
     }
@@ -97,7 +121,12 @@ fn leave(event: &KeyboardEvent) {
     }
 }
 
-fn entry(sign: Icon, label: &'static str, onclick: Callback<MouseEvent>, aside: Html) -> Html {
+pub(crate) fn entry(
+    sign: Icon,
+    label: &'static str,
+    onclick: Callback<MouseEvent>,
+    aside: Html,
+) -> Html {
     html! {
         <button class="verb" data-row="" {onclick}>
             { icon(sign) }<span>{ label }</span>{ aside }
@@ -119,13 +148,13 @@ fn all(props: &MenuProps, show: &impl Fn(Page) -> Callback<MouseEvent>) -> Html 
             if let Some(run) = &props.narrow {
                 { run.clone() }
                 <SpeedChoice speed={props.speed} {lang} on={panel.on.clone()} />
-                { entry(Icon::Plus, lang.new_run(), opens(Dialog::NewRun), Html::default()) }
+                if !props.in_puzzle { { entry(Icon::Plus, lang.new_run(), opens(Dialog::NewRun), Html::default()) } }
             }
             { entry(Icon::Share, lang.share(), opens(Dialog::Share), Html::default()) }
             { entry(Icon::Clusters, lang.clusters(), opens(Dialog::Clusters), Html::default()) }
             if props.shows_recording {
                 { entry(Icon::Close, lang.close_recording(), does(UiAction::Recordings(RecordingAction::Close)), Html::default()) }
-            } else {
+            } else if !props.in_puzzle {
                 { entry(Icon::Compare, lang.compare_with(), opens(Dialog::Compare), Html::default()) }
                 { entry(Icon::Heal, lang.reset(), show(Page::Reset), Html::default()) }
             }
@@ -137,7 +166,7 @@ fn all(props: &MenuProps, show: &impl Fn(Page) -> Callback<MouseEvent>) -> Html 
             { entry(Icon::Help, lang.help_and_keys(), opens(Dialog::Help), key(ShortcutAction::Help)) }
             <hr />
             { language(lang, &panel.on) }
-            { theme(props) }
+            { theme(props.theme, panel) }
         </>
     }
 }
@@ -160,10 +189,9 @@ fn language(lang: Lang, on: &Callback<UiAction>) -> Html {
     }
 }
 
-fn theme(props: &MenuProps) -> Html {
-    let lang = props.panel.lang;
-    let choose =
-        props.panel.on.reform(|at: usize| UiAction::SetTheme(Theme::ALL[at % Theme::ALL.len()]));
+fn theme(chosen: Theme, panel: &PanelProps) -> Html {
+    let lang = panel.lang;
+    let choose = panel.on.reform(|at: usize| UiAction::SetTheme(Theme::ALL[at % Theme::ALL.len()]));
     let name = |theme| match theme {
         Theme::Light => lang.theme_light(),
         Theme::Dark => lang.theme_dark(),
@@ -174,7 +202,7 @@ fn theme(props: &MenuProps) -> Html {
             { icon(Icon::Theme) }
             <Segments
                 label={lang.theme()} names={Theme::ALL.map(|theme| AttrValue::from(name(theme))).to_vec()}
-                chosen={Theme::ALL.iter().position(|theme| *theme == props.theme)} on_choose={choose}
+                chosen={Theme::ALL.iter().position(|theme| *theme == chosen)} on_choose={choose}
             />
         </div>
     }

@@ -2,6 +2,8 @@
 
 mod menu;
 
+pub(crate) use self::menu::{LessonMenu, entry as menu_entry};
+
 use std::rc::Rc;
 
 use raft_sim::internal::{RecordingVerdict, verdict_on};
@@ -102,6 +104,7 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
     let view = use_view(|| panel.session.read(ToolbarView::of));
     let embedded = panel.session.is_embedded();
     let shows_recording = panel.session.shows_recording();
+    let in_puzzle = panel.session.puzzle().is_some();
     html! {
         <header class="toolbar">
             <h1 class="page-name">{ logo() }<span>{ lang.page_name() }</span></h1>
@@ -114,6 +117,13 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
                     >
                         { icon(Icon::Close) }
                     </button>
+                } else if in_puzzle {
+                    <button
+                        class="quiet only-icon" aria-label={lang.leave_puzzle()} title={lang.leave_puzzle()}
+                        onclick={panel.does::<MouseEvent>(UiAction::LeavePuzzle)}
+                    >
+                        { icon(Icon::Close) }
+                    </button>
                 }
             }
             <span class="grow" />
@@ -122,7 +132,13 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
                 { whole_page(panel) }
             } else {
                 <button
-                    class="quiet wide-only" aria-haspopup="dialog"
+                    class="quiet wide-only share-button" aria-haspopup="dialog" aria-label={lang.share()}
+                    onclick={panel.does::<MouseEvent>(UiAction::Open(Some(Dialog::Share)))}
+                >
+                    { icon(Icon::Share) }<span>{ lang.share() }</span>
+                </button>
+                <button
+                    class="quiet wide-only" aria-haspopup="dialog" hidden={in_puzzle}
                     onclick={panel.does::<MouseEvent>(UiAction::Open(Some(Dialog::NewRun)))}
                 >
                     { icon(Icon::Plus) }{ lang.new_run() }
@@ -130,7 +146,7 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
                 <Menu
                     panel={panel.clone()} theme={props.theme} narrow={props.narrow.then(|| run(&view, panel))}
                     speed={view.speed} shown_messages={props.shown_messages} show_fate={props.show_fate}
-                    {shows_recording}
+                    {shows_recording} {in_puzzle}
                 />
             }
         </header>
@@ -138,7 +154,7 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
 }
 
 /// Draws the page's logo: five peers on a ring.
-fn logo() -> Html {
+pub(crate) fn logo() -> Html {
     const PEERS: [(&str, &str); 5] =
         [("12", "4"), ("19.6", "9.5"), ("16.7", "18.5"), ("7.3", "18.5"), ("4.4", "9.5")];
     html! {
@@ -156,6 +172,9 @@ fn run(view: &ToolbarView, panel: &PanelProps) -> Html {
         return html! {
             <p class="run recorded"><b>{ lang.tool_your_raft() }</b>{ " " }{ lang.recorded_in(&shown.name) }</p>
         };
+    }
+    if let Some(puzzle) = panel.session.puzzle() {
+        return html! { <p class="run"><b>{ lang.puzzle_number(puzzle.number()) }</b>{ lang.with_hidden_bug() }</p> };
     }
     let place = match view.latency_us {
         _ if view.unreliable => lang.place_wifi(),
@@ -221,7 +240,7 @@ fn invariants_badge(view: &ToolbarView, panel: &PanelProps) -> Html {
 }
 
 /// A link from the embedded page to the full page, which opens with the same run and selection.
-fn whole_page(panel: &PanelProps) -> Html {
+pub(crate) fn whole_page(panel: &PanelProps) -> Html {
     let session = Rc::clone(&panel.session);
     let view_settings =
         ViewSettings { selected: panel.selected.clone(), ..ViewSettings::default() };

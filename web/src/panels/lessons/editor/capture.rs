@@ -23,10 +23,12 @@ pub(super) fn commands(at: usize, what: CaptureTarget, form: &LessonForm) -> Htm
     }
     let lang = form.lang();
     let Some(step) = form.draft.step(at) else { return Html::default() };
+    let at_once =
+        |command: &raft_sim::Command| SolutionCommand { command: command.clone(), wait_us: 0 };
     let commands = match what {
-        CaptureTarget::Beginning => {
-            let at_once = |command| SolutionCommand { command, wait_us: 0 };
-            step.commands.iter().cloned().map(at_once).collect()
+        CaptureTarget::Beginning => step.commands.iter().map(at_once).collect(),
+        CaptureTarget::Reveal => {
+            step.reveal.iter().flat_map(|it| &it.commands).map(at_once).collect()
         }
         CaptureTarget::Solution => step.solution.clone(),
     };
@@ -45,6 +47,7 @@ pub(super) fn commands(at: usize, what: CaptureTarget, form: &LessonForm) -> Htm
     let label = match what {
         CaptureTarget::Beginning => lang.record_beginning(),
         CaptureTarget::Solution => lang.record_solution(),
+        CaptureTarget::Reveal => lang.record_reveal(),
     };
     html! {
         <>
@@ -80,7 +83,7 @@ fn under_way(what: CaptureTarget, form: &LessonForm) -> Html {
     let is_done =
         what == CaptureTarget::Solution && session.read_lesson(LessonPlayer::is_done) == Some(true);
     let hint = match what {
-        CaptureTarget::Beginning => lang.recording_beginning(),
+        CaptureTarget::Beginning | CaptureTarget::Reveal => lang.recording_beginning(),
         CaptureTarget::Solution => lang.recording_solution(),
     };
     html! {

@@ -13,10 +13,7 @@ use crate::widgets::copy::copy;
 pub(super) fn hand_on(form: &LessonForm, status: &UseStateHandle<Html>) -> Html {
     let lang = form.lang();
     let session = &form.panel.session;
-    let close = {
-        let session = Rc::clone(session);
-        Callback::from(move |_: MouseEvent| session.write_lesson(false))
-    };
+    let close = form.panel.does::<MouseEvent>(UiAction::CloseTool);
     let throw = {
         let session = Rc::clone(session);
         Callback::from(move |_: MouseEvent| session.throw_draft())
@@ -24,6 +21,11 @@ pub(super) fn hand_on(form: &LessonForm, status: &UseStateHandle<Html>) -> Html 
     html! {
         <>
             { ways_on(form, status) }
+            if session.is_draft_kept() {
+                <p class="hint">{ lang.draft_kept() }</p>
+            } else {
+                <p class="problem" role="alert">{ lang.draft_not_kept() }</p>
+            }
             <div class="acts">
                 <button class="soft" onclick={close}>{ lang.close_draft() }</button>
                 <button class="soft danger" onclick={throw}>{ lang.throw_draft() }</button>
@@ -40,14 +42,9 @@ fn ways_on(form: &LessonForm, status: &UseStateHandle<Html>) -> Html {
         return html! { <p class="problem" role="status">{ lang.lesson_refused(&why) }</p> };
     }
     let shared = Rc::new(shared);
-    let attempt = {
-        let (session, shared) = (Rc::clone(&form.panel.session), Rc::clone(&shared));
-        form.panel.on.reform(move |_: MouseEvent| {
-            // Close the editor, so that the panel shows the lesson instead.
-            session.write_lesson(false);
-            UiAction::Act(SessionAction::Open(Box::new((*shared).clone())))
-        })
-    };
+    let attempt = form
+        .panel
+        .does::<MouseEvent>(UiAction::Act(SessionAction::Open(Box::new((*shared).clone()))));
     let link = {
         let (shared, status) = (Rc::clone(&shared), status.clone());
         Callback::from(move |_: MouseEvent| match shared.to_link() {

@@ -10,6 +10,7 @@
 //! | `conditions.rs` | when a task is done |
 //! | `capture.rs` | commands that are captured on the picture |
 //! | `question.rs` | the question of a step |
+//! | `reveal.rs` | the second beat of a step |
 //! | `hand_on.rs` | trying the lesson out, links and files |
 
 mod about;
@@ -18,6 +19,7 @@ mod conditions;
 mod form;
 mod hand_on;
 mod question;
+mod reveal;
 mod step;
 mod task;
 
@@ -32,8 +34,10 @@ use crate::widgets::icon::{Icon, icon};
 use crate::widgets::segments::Segments;
 use crate::widgets::tool_frame::ToolFrame;
 
+const STEPS_MAX: usize = 50;
+
 #[component]
-pub(super) fn Editor(panel: &PanelProps) -> Html {
+pub(crate) fn Editor(panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let status = use_state(Html::default);
     let language = use_state(|| None::<String>);
@@ -99,7 +103,7 @@ fn step_numbers(form: &LessonForm) -> Html {
     html! {
         <div class="step-numbers" role="group" aria-label={lang.steps()}>
             { for (0..steps).map(number) }
-            <button class="soft" onclick={add}>{ icon(Icon::Plus) }{ lang.add_step() }</button>
+            <button class="soft" onclick={add} disabled={steps >= STEPS_MAX}>{ icon(Icon::Plus) }{ lang.add_step() }</button>
         </div>
     }
 }

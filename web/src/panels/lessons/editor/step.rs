@@ -2,21 +2,23 @@
 
 use std::rc::Rc;
 
-use raft_sim::lesson::{Highlight, Step};
+use raft_sim::lesson::{Highlight, Picture, Step};
 use yew::prelude::*;
 
 use super::form::{LessonForm, select};
-use super::{capture, question, task};
+use super::{capture, question, reveal, task};
 use crate::i18n::Ms;
 use crate::lessons::check_form::{self, highlight};
 use crate::lessons::draft::{CaptureTarget, LessonText};
 use crate::session::DraftAction;
+use crate::session::SessionAction;
+use crate::ui::{Dialog, UiAction};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::number_input::number_field;
 
 /// The initial play time when the author chooses that a step plays for a fixed time.
 const USUAL_PLAY_US: u64 = 500_000;
-const PLAY_MS_MAX: u64 = 3_600_000;
+pub(super) const PLAY_MS_MAX: u64 = 3_600_000;
 
 pub(super) fn step_form(at: usize, form: &LessonForm) -> Html {
     let lang = form.lang();
@@ -29,18 +31,75 @@ pub(super) fn step_form(at: usize, form: &LessonForm) -> Html {
                 { text }
                 { task::task_form(at, step, form) }
                 { question::question_form(at, step, form) }
+            { reveal::reveal_form(at, step, form) }
+            { appearance(at, step, form) }
             </fieldset>
         };
     }
     html! {
         <fieldset key={at}>
             { text }
-            { highlight_row(at, step, form) }
+
             { beginning(at, step, form) }
             { task::task_form(at, step, form) }
             { question::question_form(at, step, form) }
+            { reveal::reveal_form(at, step, form) }
+            { appearance(at, step, form) }
             { order(at, form) }
         </fieldset>
+    }
+}
+
+/// The collapsible form for what the reader sees besides the texts.
+fn appearance(at: usize, step: &Step, form: &LessonForm) -> Html {
+    const PICTURES: [Picture; 6] = [
+        Picture::Both,
+        Picture::BothOrRing,
+        Picture::Ring,
+        Picture::Logs,
+        Picture::Disks,
+        Picture::Plain,
+    ];
+    let lang = form.lang();
+    let chosen = PICTURES.iter().position(|picture| *picture == step.picture.unwrap_or_default());
+    let choose = form.edit(move |draft, chosen: usize| {
+        if let Some(step) = draft.step_mut(at) {
+            step.picture = PICTURES.get(chosen).copied();
+        }
+    });
+    // Parse on `change` and not on each key press, because incomplete text would be reformatted.
+    let language = form.language.clone();
+    let words = form.edit(move |draft, event: Event| {
+        let input = event.target_dyn_into::<web_sys::HtmlInputElement>();
+        draft.write_words(at, language.as_deref(), &input.map(|it| it.value()).unwrap_or_default());
+    });
+    let source = |label: &'static str, value: &str, field: fn(&mut Step) -> &mut String| {
+        let oninput = form.edit(move |draft, event: InputEvent| {
+            if let Some(step) = draft.step_mut(at) {
+                *field(step) = super::form::typed(&event);
+            }
+        });
+        html! { <label><span>{ label }</span><input value={value.to_owned()} {oninput} /></label> }
+    };
+    html! {
+        <details>
+            <summary>{ lang.step_appearance() }</summary>
+            <div class="pair">
+                { form.text(LessonText::Chapter(at), lang.chapter_name()) }
+                <label>
+                    <span>{ lang.bold_words() }</span>
+                    <input value={form.draft.words(at, form.language.as_deref())} onchange={words} />
+                </label>
+            </div>
+            if form.language.is_none() {
+                <div class="pair">
+                    { select(lang.picture_of_step(), &PICTURES.map(|picture| lang.picture(picture).into()), chosen, &choose) }
+                    { source(lang.paper_field(), &step.paper, |step| &mut step.paper) }
+                    { source(lang.thesis_field(), &step.thesis, |step| &mut step.thesis) }
+                </div>
+                { highlight_row(at, step, form) }
+            }
+        </details>
     }
 }
 
@@ -188,11 +247,17 @@ fn order(at: usize, form: &LessonForm) -> Html {
     let up = form.edit(move |draft, _: MouseEvent| draft.swap_steps(at, at.saturating_sub(1)));
     let down = form.edit(move |draft, _: MouseEvent| draft.swap_steps(at, at + 1));
     let remove = form.edit(move |draft, _: MouseEvent| draft.remove_step(at));
+    let on = form.panel.on.clone();
+    let preview = Callback::from(move |_: MouseEvent| {
+        on.emit(UiAction::Act(SessionAction::Draft(DraftAction::ShowStep(at))));
+        on.emit(UiAction::Open(Some(Dialog::Preview)));
+    });
     html! {
         <div class="acts">
             <button class="soft" onclick={form.act(DraftAction::ShowStep(at))}>
                 { lang.show_step(number) }
             </button>
+            <button class="soft" onclick={preview} aria-haspopup="dialog">{ lang.preview_step(number) }</button>
             <span class="end">
                 { sign(Icon::Up, lang.step_up(number), at > 0, up) }
                 { sign(Icon::Down, lang.step_down(number), number < steps, down) }

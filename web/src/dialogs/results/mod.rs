@@ -1,0 +1,150 @@
+//! "Check results": replays the links that students have handed in, and shows them as a table.
+
+mod table;
+
+use std::rc::Rc;
+
+use raft_sim::SharedRun;
+use web_sys::{File, HtmlInputElement, HtmlTextAreaElement};
+use yew::prelude::*;
+
+use self::table::{Column, tables};
+use super::DialogProps;
+use crate::platform::files;
+use crate::puzzles::csv::csv;
+use crate::puzzles::results::{
+    PasteError, ROWS_MAX, ResultRow, ResultStatus, ResultTable, TEXT_BYTES_MAX,
+};
+use crate::session::SessionAction;
+use crate::ui::{PanelProps, UiAction};
+use crate::widgets::icon::{Icon, icon};
+
+#[derive(Properties, PartialEq)]
+pub(super) struct ResultsProps {
+    pub(super) dialog: DialogProps,
+    /// See `ResultTable::revision`.
+    pub(super) revision: u64,
+}
+
+#[component]
+pub(super) fn Results(props: &ResultsProps) -> Html {
+    let (panel, lang) = (&props.dialog.panel, props.dialog.panel.lang);
+    let problem = use_state_eq(|| None::<PasteError>);
+    let order = use_state_eq(|| Column::Pasted);
+    let chosen = use_state_eq(|| None::<usize>);
+    let rows = panel.session.read_results(|table| table.rows().to_vec());
+    let save = {
+        let session = Rc::clone(&panel.session);
+        Callback::from(move |_: MouseEvent| {
+            files::save(
+                "raft-results.csv",
+                "text/csv",
+                &session.read_results(|table| csv(table, lang)),
+            );
+        })
+    };
+    let clear = {
+        let session = Rc::clone(&panel.session);
+        Callback::from(move |_: MouseEvent| session.edit_results(ResultTable::clear))
+    };
+    let is_busy = rows.iter().any(|row| row.status() == ResultStatus::Replaying);
+    html! {
+        <>
+            <div class="window-body results-window" tabindex="0">
+                { paste_box(&problem, panel) }
+                if rows.is_empty() { <p class="hint">{ lang.results_empty() }</p> }
+                { tables(&rows, &order, &chosen, panel) }
+            </div>
+            if let Some(row) = chosen.and_then(|number| rows.get(number - 1)) { { lens(row, panel) } }
+            <footer class="window-foot">
+                <p class="note">{ lang.results_trust() }</p>
+                <button class="soft" onclick={clear} disabled={rows.is_empty()}>{ lang.clear_results() }</button>
+                <button class="main" onclick={save} disabled={rows.is_empty() || is_busy}>{ lang.save_as_csv() }</button>
+            </footer>
+        </>
+    }
+}
+
+/// Takes pasted text, and dropped or chosen files.
+fn paste_box(problem: &UseStateHandle<Option<PasteError>>, panel: &PanelProps) -> Html {
+    let lang = panel.lang;
+    let add = {
+        let (session, problem) = (Rc::clone(&panel.session), problem.clone());
+        Rc::new(move |text: Result<&str, PasteError>| {
+            let added = text.and_then(|text| session.edit_results(|table| table.add(text)));
+            problem.set(added.err());
+            added.is_ok()
+        })
+    };
+    let oninput = {
+        let add = Rc::clone(&add);
+        Callback::from(move |event: InputEvent| {
+            // A text that was refused stays in the box, so that nothing is lost.
+            if let Some(area) = event
+                .target_dyn_into::<HtmlTextAreaElement>()
+                .filter(|area| !area.value().trim().is_empty() && add(Ok(&area.value())))
+            {
+                area.set_value("");
+            }
+        })
+    };
+    let read = Callback::from(move |chosen: Vec<File>| {
+        let add = Rc::clone(&add);
+        wasm_bindgen_futures::spawn_local(async move {
+            for file in chosen {
+                let text = files::read(&file, TEXT_BYTES_MAX)
+                    .await
+                    .map(|bytes| String::from_utf8_lossy(&bytes).replace('\0', ""));
+                add(text.as_deref().map_err(|_| PasteError::TooLong));
+            }
+        });
+    });
+    let ondrop = read.reform(|event: DragEvent| {
+        event.prevent_default();
+        // The page would open the file as a recording.
+        event.stop_propagation();
+        files::listed(event.data_transfer().and_then(|data| data.files()))
+    });
+    let onchange = read.reform(|event: Event| {
+        files::listed(event.target_dyn_into::<HtmlInputElement>().and_then(|input| input.files()))
+    });
+    let refusal = problem.map(|problem| match problem {
+        PasteError::TooLong => lang.paste_too_long(TEXT_BYTES_MAX >> 20),
+        PasteError::TooManyLinks => lang.paste_too_many(ROWS_MAX),
+        PasteError::NoNewLink => lang.paste_without_link().into(),
+    });
+    html! {
+        <>
+            <div class="paste-box" {ondrop}>
+                <textarea class="field" rows="1" {oninput} placeholder={lang.paste_links()} aria-label={lang.paste_links()} />
+                <label class="soft file">{ icon(Icon::Text) }<span>{ lang.share_open_file() }</span><input type="file" multiple=true {onchange} /></label>
+            </div>
+            <p class="problem" role="alert">{ refusal }</p>
+        </>
+    }
+}
+
+/// Opens the run of a row in the place of the present one.
+fn watch(row: &ResultRow) -> Option<UiAction> {
+    let shared = SharedRun::from_link(&row.link).ok().filter(|_| row.attempt().is_some())?;
+    Some(UiAction::Act(SessionAction::Open(Box::new(shared))))
+}
+
+fn lens(row: &ResultRow, panel: &PanelProps) -> Html {
+    let lang = panel.lang;
+    let explanation = match row.status() {
+        ResultStatus::Solved => lang.row_solved().into(),
+        ResultStatus::CauseMissing => lang.row_without_cause().into(),
+        ResultStatus::NotSolved => lang.row_not_solved().into(),
+        ResultStatus::Unreadable => lang.row_unreadable(row.line),
+        ResultStatus::Replaying => String::new(),
+    };
+    html! {
+        <div class="lens result-lens">
+            <div><h3><bdi>{ row.name(lang) }</bdi>{ " · " }{ row.status_text(lang) }</h3><p>{ explanation }</p></div>
+            if let Some(watch) = watch(row) {
+                <button class="soft" onclick={panel.does::<MouseEvent>(watch)}>{ icon(Icon::Play) }{ lang.watch_this_run() }</button>
+            }
+        </div>
+    }
+}

@@ -1,0 +1,66 @@
+//! "Why?": what a peer compared, the rule that it applied, and the chain of causes before it.
+
+use yew::prelude::*;
+
+use crate::explain::{EventDetails, Subject};
+use crate::i18n::capital;
+use crate::ui::{PanelProps, Selection, UiAction};
+use crate::widgets::event_details;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct WhyProps {
+    pub(super) dialog: super::DialogProps,
+    pub(super) subject: Subject,
+}
+
+#[component]
+pub(super) fn Why(props: &WhyProps) -> Html {
+    let (panel, lang) = (&props.dialog.panel, props.dialog.panel.lang);
+    // The subjects that the user has gone through, the shown one last.
+    let trail = use_state(|| vec![props.subject]);
+    let subject = trail.last().copied().unwrap_or(props.subject);
+    // Keep the details, because a run that plays on forgets them.
+    let details = use_memo((subject, lang), |_| {
+        panel.session.read(|now| EventDetails::of(now.timeline(), subject.event, lang))
+    });
+    let named = details.effects.iter().find(|effect| Some(effect.number) == subject.happening);
+    let effect = named.or(details.effects.last());
+    let on = {
+        let trail = trail.clone();
+        Callback::from(move |what| {
+            if let UiAction::SelectInTool(Selection::Event(event)) = what {
+                trail.set([&trail[..], &[Subject { event, happening: None }]].concat());
+            }
+        })
+    };
+    let back = {
+        let trail = trail.clone();
+        Callback::from(move |_: MouseEvent| trail.set(trail[..trail.len() - 1].to_vec()))
+    };
+    let show_events = {
+        let on = panel.on.clone();
+        Callback::from(move |_: MouseEvent| {
+            on.emit(UiAction::Open(None));
+            on.emit(UiAction::Show(crate::ui::Tool::Events));
+            on.emit(UiAction::SelectInTool(Selection::Event(subject.event)));
+        })
+    };
+    html! {
+        <>
+            <div class="window-body why-window" tabindex="0">
+                if let Some(effect) = effect {
+                    <h3>{ capital(effect.text.clone()) }</h3>
+                    { event_details::why(effect, &PanelProps { on, ..panel.clone() }) }
+                } else {
+                    <p>{ lang.why_forgotten() }</p>
+                }
+            </div>
+            <footer class="window-foot">
+                if trail.len() > 1 { <button class="soft" onclick={back}>{ lang.back() }</button> }
+                if !panel.session.is_embedded() {
+                    <button class="soft" onclick={show_events}>{ lang.show_in_events() }</button>
+                }
+            </footer>
+        </>
+    }
+}

@@ -1,0 +1,45 @@
+//! Chooses the happening that "Why?" explains.
+
+use raft_core::Event;
+use raft_sim::timeline::Timeline;
+use raft_sim::{Happening, HappeningKind};
+
+use crate::model::narration::{Importance, NarrationEvent, NarrationLine};
+
+/// How many of the newest happenings are looked at.
+const SEARCHED: usize = 2_000;
+
+/// What "Why?" asks about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Subject {
+    pub(crate) event: u64,
+    /// The number of the happening. None means the last one of the event.
+    pub(crate) happening: Option<u64>,
+}
+
+impl Subject {
+    /// None for the line that says that the run begins, because that has no cause.
+    pub(crate) fn of_line(line: &NarrationLine) -> Option<Self> {
+        (line.event > 0).then_some(Self { event: line.event, happening: Some(line.number) })
+    }
+}
+
+/// The most important decision of a peer from event `first` on. Of equals, the latest.
+pub(crate) fn main_happening_since(timeline: &Timeline, first: u64) -> Option<Subject> {
+    let weight = |happening: &Happening| match &happening.what {
+        // A vote counts as much as the campaign that asked for it, and a refusal more.
+        HappeningKind::Inside { event, .. }
+            if matches!(**event, Event::VoteCast(_) | Event::VoteRefused(_)) =>
+        {
+            Some((Importance::Election, matches!(**event, Event::VoteRefused(_))))
+        }
+        _ => match NarrationEvent::of(timeline, happening)?.importance() {
+            Importance::Background | Importance::Request | Importance::Fault => None,
+            importance => Some((importance, false)),
+        },
+    };
+    let recent =
+        timeline.world().happenings().rev().take(SEARCHED).take_while(|it| it.event >= first);
+    let weighed = recent.filter_map(|it| Some((weight(it)?, it.number, it.event)));
+    weighed.max().map(|(_, number, event)| Subject { event, happening: Some(number) })
+}

@@ -1,0 +1,168 @@
+//! Texts of the puzzles and of their results. What belongs to one puzzle is in its file.
+
+use raft_sim::{Command, Op};
+
+use super::{Lang, say, texts};
+
+texts! {
+    puzzles { "Puzzles" "谜题" }
+    lessons_or_puzzles { "Lessons or puzzles" "课程或谜题" }
+    puzzles_hint {
+        "Each cluster has a hidden bug. Provoke it, then name it."
+        "每个集群都藏着一个缺陷。先让它暴露，再说出它是什么。"
+    }
+    puzzle_number(number: usize) { "Puzzle {number}" "谜题 {number}" }
+    puzzle_title(number: usize, title: &str) { "Puzzle {number}: {title}" "谜题 {number}：{title}" }
+    with_hidden_bug { "with a hidden bug" "藏着一个缺陷" }
+    leave_puzzle { "Leave the puzzle" "离开谜题" }
+    back_to_puzzle { "Back to the puzzle" "回到谜题" }
+    no_puzzle(id: &str) { "there is no puzzle {id}" "没有谜题 {id}" }
+    puzzle_hides_bugs { "The list of bugs is closed during a puzzle." "解谜期间不能查看缺陷列表。" }
+    not_in_puzzle(moves: usize) {
+        "A puzzle takes up to {moves} single moves in your own run, after its set-up, and no fault that breaks even a correct Raft."
+        "谜题只接受你在自己的运行中、在布置完成之后的单个操作，最多 {moves} 步，也不接受连正确的 Raft 都承受不了的故障。"
+    }
+    break_a_rule { "Break a rule" "破坏规则" }
+    name_the_cause { "Name the cause" "说出原因" }
+    how_to_play {
+        "A correct Raft never allows this. Click a peer, a link or a message to act. Here a peer asks for votes only when you tell it to. Pause to make several moves at once."
+        "正确的 Raft 绝不允许这种事。点击节点、链路或消息来操作。这里的节点只在你下令时才请求投票。暂停后可以同时走好几步。"
+    }
+    write_to_peer { "Write to peer" "写入节点" }
+    read_from_peer { "Read from peer" "读取节点" }
+    your_moves { "Your moves" "你的操作" }
+    undo_move { "Undo" "撤销" }
+    undo_last_move { "Undo the last move" "撤销最后一步" }
+    show_hint { "Show a hint" "显示一条提示" }
+    show_last_hint { "Show the last hint" "显示最后一条提示" }
+    what_is_the_bug { "The rule is broken. What is the bug?" "规则被破坏了。缺陷是什么？" }
+    cause_breaks_nothing(key: &str) {
+        "Not {key}: with that bug, your moves break no rule."
+        "不是 {key}：如果是那个缺陷，你的操作不会破坏任何规则。"
+    }
+    cause_breaks_other(key: &str, rule: &str) {
+        "Not {key}: with that bug, your moves break only another rule: {rule}."
+        "不是 {key}：如果是那个缺陷，你的操作只会破坏另一条规则：{rule}。"
+    }
+    cause_breaks_same(key: &str) {
+        "Not {key}, although your moves would expose that bug too. Fewer moves tell the two apart."
+        "不是 {key}，不过你的操作也会暴露那个缺陷。用更少的操作就能区分两者。"
+    }
+    watch_that_run { "Watch that run" "观看那次运行" }
+    watching_other_bug { "Your moves, on a Raft with this bug instead:" "你的操作，换到有这个缺陷的 Raft 上：" }
+    watching_correct_raft { "Your moves, on a correct Raft" "你的操作，在正确的 Raft 上" }
+    back_to_my_run { "Back to my run" "回到我的运行" }
+    play_on_correct_raft { "Play my moves on a correct Raft" "在正确的 Raft 上重放我的操作" }
+    solved_with(hints: usize, tries: usize) {
+        "Hints used: {hints}. Tries to name the cause: {tries}."
+        "用了 {hints} 条提示，第 {tries} 次说对了原因。"
+    }
+    hand_in { "Hand it in, or show a friend" "提交，或给朋友看看" }
+    hand_in_hint { "The link replays your moves, so it gives the solution away." "链接会重放你的操作，所以会泄露解法。" }
+    hand_out { "Hand out this puzzle" "布置这道谜题" }
+    hand_out_hint {
+        "The link has none of your moves. Paste the results that come back into Lessons, “Check results”."
+        "链接里没有你的操作。收到结果后，把它们粘贴到“课程”里的“检查结果”中。"
+    }
+    my_work { "My work so far" "我目前的进展" }
+    your_name { "Name or student number (optional)" "姓名或学号（可不填）" }
+    copy_my_result { "Copy my result" "复制我的结果" }
+    try_fewer_moves { "Try in fewer moves" "试试更少的步数" }
+    next_puzzle { "Next puzzle" "下一道谜题" }
+
+    check_results { "Check results" "检查结果" }
+    paste_links { "Paste links, or any text that contains them, or drop a file" "粘贴链接或含有链接的任何文字，或拖入文件" }
+    results_empty {
+        "Students get their link from “Copy my result” at the end of a puzzle. Nothing leaves this page."
+        "学生解完谜题后，用“复制我的结果”得到链接。任何内容都不会离开此页面。"
+    }
+    results_trust {
+        "Moves and causes are checked here. Names, hints and tries are what each link says: good for homework, not for an exam."
+        "操作和原因在这里检验。姓名、提示数和尝试次数以链接所写为准：适合作业，不适合考试。"
+    }
+    paste_too_long(mib: usize) { "Nothing was added: the text cannot be read, or has more than {mib} MiB." "没有添加任何内容：文字无法读取，或超过了 {mib} MiB。" }
+    paste_too_many(rows: usize) { "Nothing was added: the table holds at most {rows} results." "没有添加任何内容：表格最多容纳 {rows} 个结果。" }
+    paste_without_link { "This text has no new link." "这段文字里没有新的链接。" }
+    clear_results { "Clear" "清空" }
+    save_as_csv { "Save as CSV" "保存为 CSV" }
+    unreadable_links { "Links that cannot be checked" "无法检查的链接" }
+    solved_of(solved: usize, all: usize) { "{solved} of {all} solved" "{all} 个中有 {solved} 个已解出" }
+    still_replaying(count: usize) { "{count} still to replay" "还有 {count} 个待重放" }
+    nameless_result(number: usize) { "Result {number}" "结果 {number}" }
+    column_name { "Name" "姓名" }
+    column_puzzle { "Puzzle" "谜题" }
+    column_result { "Replayed here" "重放结果" }
+    column_tries { "Tries" "尝试次数" }
+    column_hints { "Hints" "提示" }
+    column_moves { "Moves" "步数" }
+    column_run { "Leaders’ terms" "领导者的任期" }
+    column_note { "Note" "备注" }
+    column_same_moves { "Same moves as" "操作相同者" }
+    column_line { "Line" "行" }
+    same_moves_as(other: &str) { "same moves as {other}" "与 {other} 的操作相同" }
+    line_of_paste(line: usize) { "line {line} of the pasted text" "所粘贴文字的第 {line} 行" }
+    result_solved { "Solved" "已解出" }
+    result_without_cause { "Rule broken, cause not named" "破坏了规则，未说出原因" }
+    result_not_solved { "Not solved" "未解出" }
+    result_replaying { "Replaying…" "正在重放…" }
+    result_cut_short { "the link is cut short or damaged" "链接不完整或已损坏" }
+    result_of_no_puzzle { "the link is not the result of a puzzle" "链接不是谜题的结果" }
+    result_of_unknown_puzzle { "this page does not have the link’s puzzle" "此页面没有链接中的谜题" }
+    result_with_forbidden_move { "the link has a move that the puzzle does not allow" "链接中有谜题不允许的操作" }
+    result_too_long(moves: usize, minutes: u64) {
+        "the run has more than {moves} moves or {minutes} minutes"
+        "运行超过了 {moves} 步或 {minutes} 分钟"
+    }
+    row_solved { "The moves break the puzzle’s rule, and the cause is right." "这些操作破坏了谜题指定的规则，原因也说对了。" }
+    row_without_cause { "The moves break the puzzle’s rule, but no guess names the bug." "这些操作破坏了谜题指定的规则，但没有说对缺陷。" }
+    row_not_solved { "Ten seconds after the last move, the puzzle’s rule still holds." "最后一步之后十秒，谜题指定的规则仍然成立。" }
+    row_unreadable(line: usize) { "It is in line {line} of the pasted text. Ask for the link again." "它在所粘贴文字的第 {line} 行。请对方重新发送链接。" }
+    watch_this_run { "Watch this run" "观看这次运行" }
+}
+
+impl Lang {
+    pub(crate) fn solved_in(self, moves: usize) -> String {
+        let noun = if moves == 1 { "move" } else { "moves" };
+        say!(self, "Solved, in {moves} {noun}.", "用 {moves} 步解出。")
+    }
+
+    /// A move, in fewer words than [`command`](Self::command) needs for the usual ones.
+    pub(crate) fn puzzle_move(self, command: &Command) -> String {
+        match command {
+            Command::Request { op: Op::Put { key, value }, to: Some(to), .. } => {
+                say!(self, "Write {key}={value} to peer {to}", "向节点 {to} 写入 {key}={value}")
+            }
+            Command::Request { op: Op::Get { key }, to: Some(to), .. } => {
+                say!(self, "Read {key} from peer {to}", "从节点 {to} 读取 {key}")
+            }
+            Command::Partition { groups } if let [group] = &groups[..] => {
+                let peers = self.peers(group);
+                say!(self, "Cut off {peers}", "隔离{peers}")
+            }
+            _ => self.command(command),
+        }
+    }
+
+    /// A bug of the zoo as the cause in a puzzle. Empty for a bug that no puzzle offers.
+    #[rustfmt::skip]
+    pub(crate) fn cause_of_puzzle(self, bug: u32) -> &'static str {
+        match bug {
+            1 => say!(self, &"A leader commits entries of earlier terms by counting replicas.", &"领导者靠数副本来提交之前任期的条目。"),
+            4 => say!(self, &"A peer can vote twice in one term.", &"节点可以在一个任期内投两次票。"),
+            5 => say!(self, &"Voters do not look at the candidate’s log.", &"投票者不看候选人的日志。"),
+            6 => say!(self, &"Voters compare only the lengths of two logs.", &"投票者只比较两份日志的长度。"),
+            7 => say!(self, &"Voters compare only the last terms of two logs.", &"投票者只比较两份日志最后的任期。"),
+            8 => say!(self, &"Each AppendEntries deletes the entries after its own.", &"每个 AppendEntries 都删除它所带条目之后的条目。"),
+            11 => say!(self, &"A new leader answers reads before its no-op is committed.", &"新领导者在空条目提交之前就回答读请求。"),
+            12 => say!(self, &"A leader answers reads without hearing from a majority.", &"领导者没有得到多数派的确认就回答读请求。"),
+            16 => say!(self, &"A leader counts a rejected AppendEntries as stored.", &"领导者把被拒绝的 AppendEntries 算作已保存。"),
+            19 => say!(self, &"A candidate counts a vote from an earlier term.", &"候选人把之前任期的选票也算上。"),
+            23 => say!(self, &"A follower keeps entries that conflict with the leader’s.", &"跟随者保留与领导者冲突的条目。"),
+            25 => say!(self, &"The consistency check ignores prevLogTerm.", &"一致性检查忽略 prevLogTerm。"),
+            30 => say!(self, &"A read is answered before earlier writes are applied.", &"之前的写入还没应用，读请求就得到了回答。"),
+            35 => say!(self, &"A vote that arrives twice is counted twice.", &"到达两次的选票被算了两次。"),
+            84 => say!(self, &"A heartbeat makes a follower commit all that it has.", &"心跳让跟随者提交它拥有的全部条目。"),
+            _ => "",
+        }
+    }
+}

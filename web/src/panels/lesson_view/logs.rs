@@ -1,0 +1,220 @@
+//! The logs of a lesson, as large as their room allows. Each begins with its peer, drawn as on the
+//! ring, and a cut of the network runs between the rows.
+
+use raft_core::StateRole;
+use raft_sim::World;
+use raft_sim::lesson::Highlight;
+use yew::prelude::*;
+
+use crate::i18n::Lang;
+use crate::lessons::words::Thing;
+use crate::model::entry_text::NO_OP;
+use crate::panels::logs::{Cell, LogRow, LogView, saved_term_and_vote};
+use crate::session::StoryDisks;
+use crate::ui::{PanelProps, use_view};
+use crate::widgets::canvas::use_element_size;
+use crate::widgets::icon::{Icon, icon};
+use crate::widgets::picture::crown;
+use crate::widgets::term_class;
+
+/// The fewest columns, so that the picture keeps its size while short logs grow.
+const COLUMNS_MIN: u64 = 4;
+/// The widths of the peer's sign and of the narrowest entry, in layout units.
+const PEER_WIDTH: f64 = 64.0;
+const ENTRY_WIDTH: f64 = 48.0;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct LessonLogsProps {
+    pub(super) panel: PanelProps,
+    /// Adds each peer's saved term and vote, and frames what survives a crash.
+    pub(super) is_disks: bool,
+    /// Marks in each follower's log where the leader will send next.
+    pub(super) shows_next_index: bool,
+    /// The peers to ring.
+    pub(super) peers: Vec<u64>,
+    pub(super) pointed: Option<Thing>,
+    pub(super) highlight: Option<Highlight>,
+}
+
+/// What stands in a row besides its entries.
+#[derive(Clone, Debug, PartialEq)]
+struct RowNotes {
+    role: &'static str,
+    /// The peer's answer to the candidate, once that has it.
+    vote: Option<bool>,
+    next_index: Option<u64>,
+    saved: (u64, u64),
+    /// True if the peer is cut off from the peer of the row above.
+    is_cut_off: bool,
+}
+
+#[component]
+pub(super) fn LessonLogs(props: &LessonLogsProps) -> Html {
+    let (panel, lang) = (&props.panel, props.panel.lang);
+    let frame = use_node_ref();
+    let size = use_element_size(&frame);
+    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a few columns")]
+    let fitting = (((size.units().0 - PEER_WIDTH) / ENTRY_WIDTH) as u64).clamp(COLUMNS_MIN, 9);
+    let view = use_view(|| {
+        panel.session.read(|now| {
+            let world = now.world();
+            let all = LogView::of(world, None, fitting);
+            let used = (all.newest + 1).saturating_sub(all.first).clamp(COLUMNS_MIN, fitting);
+            let logs = LogView::of(world, Some(all.first), used);
+            let notes: Vec<_> = logs.lanes.iter().map(|lane| notes(world, lane)).collect();
+            (logs, notes)
+        })
+    });
+    let (logs, notes) = &*view;
+    let is_real =
+        !matches!(panel.session.story_disks(), StoryDisks::Unused | StoryDisks::Unavailable);
+    let has_votes = !props.is_disks && notes.iter().any(|notes| notes.vote.is_some());
+    html! {
+        <div class={classes!("lesson-logs", props.is_disks.then_some("disks"))} ref={frame}>
+            <div class="log-table" role="table" aria-label={lang.log_label()}>
+                if props.is_disks {
+                    <div class="disk-frame" aria-hidden="true">
+                        <p>{ icon(Icon::Disk) }{ if is_real { lang.disks_in_indexed_db() } else { lang.on_the_disks() } }</p>
+                    </div>
+                }
+                <div class="log-row indices" role="row">
+                    <span class="log-peer" role="columnheader"><span class="sr-only">{ lang.column_peer() }</span></span>
+                    if props.is_disks {
+                        <span class="saved" role="columnheader">{ lang.legend_term() }</span>
+                        <span class="saved" role="columnheader">{ lang.column_vote() }</span>
+                    }
+                    { for (logs.first..=logs.last).map(|index| html! { <span class="slot" role="columnheader">{ index }</span> }) }
+                    if has_votes { <span class="answer" /> }
+                </div>
+                { for logs.lanes.iter().zip(notes).map(|(lane, notes)| row(logs, (lane, notes), has_votes, props)) }
+            </div>
+            if !props.is_disks { { caption(logs, props.shows_next_index, lang) } }
+        </div>
+    }
+}
+
+fn notes(world: &World, lane: &LogRow) -> RowNotes {
+    let raft = |id: u64| Some(world.node(id)?.peer()?.raft());
+    let rafts = || world.nodes().filter_map(|(id, _)| raft(id));
+    let mut candidates = rafts().filter(|raft| raft.role() == StateRole::Candidate);
+    let candidate = candidates.next().filter(|_| candidates.next().is_none());
+    let other = raft(lane.peer).map(raft_core::Raft::id);
+    let leader = world.leader().filter(|leader| *leader != lane.peer).and_then(raft);
+    RowNotes {
+        role: match world.role(lane.peer) {
+            _ if !lane.up => "down",
+            Some(StateRole::Leader) => "leader",
+            Some(StateRole::Candidate | StateRole::PreCandidate) => "candidate",
+            _ => "follower",
+        },
+        vote: candidate
+            .zip(other)
+            .filter(|(asks, id)| asks.id() != *id)
+            .and_then(|(asks, id)| asks.tracker().vote(id)),
+        next_index: leader.zip(other).and_then(|(leader, id)| Some(leader.tracker().get(id)?.next)),
+        saved: world.node(lane.peer).map(saved_term_and_vote).unwrap_or_default(),
+        is_cut_off: lane.peer > 1
+            && !world.is_connected(lane.peer - 1, lane.peer)
+            && !world.is_connected(lane.peer, lane.peer - 1),
+    }
+}
+
+fn row(
+    logs: &LogView,
+    (lane, notes): (&LogRow, &RowNotes),
+    has_votes: bool,
+    props: &LessonLogsProps,
+) -> Html {
+    let lang = props.panel.lang;
+    let slot = |(column, cell): (usize, &Option<Cell>)| {
+        let index = logs.first + column as u64;
+        let before = column.checked_sub(1).and_then(|at| lane.cells[at].as_ref());
+        let is_next = props.shows_next_index && notes.next_index == Some(index);
+        html! {
+            <span class={classes!("slot", cell.is_none().then(|| logs.gap(lane, index)), is_next.then_some("next-index"))} role="cell">
+                if let Some(cell) = cell { { entry(cell, before, lane, props) } }
+            </span>
+        }
+    };
+    let (term, vote) = notes.saved;
+    let is_ringed = props.peers.contains(&lane.peer);
+    html! {
+        <div class={classes!("log-row", (!lane.up).then_some("off"), notes.is_cut_off.then_some("cut-off"))} role="row">
+            <span class={classes!("log-peer", term_class(lane.term.unwrap_or(0)))} role="rowheader">
+                <i class={classes!(notes.role, is_ringed.then_some("ringed"))}>{ lane.number }</i>
+                if lane.leader { { crown() }<span class="sr-only">{ lang.leader() }</span> }
+            </span>
+            if props.is_disks {
+                <span class="saved" role="cell"><b class={term_class(term)}>{ term }</b></span>
+                <span class="saved" role="cell">{ if vote == 0 { "–".into() } else { vote.to_string() } }</span>
+            }
+            { for lane.cells.iter().enumerate().map(slot) }
+            if has_votes {
+                <span class="answer" role="cell">{ notes.vote.map(|yes| if yes { lang.card_yes() } else { lang.card_no() }) }</span>
+            }
+        </div>
+    }
+}
+
+fn entry(cell: &Cell, before: Option<&Cell>, lane: &LogRow, props: &LessonLogsProps) -> Html {
+    let starts = !cell.committed || before.is_none_or(|before| before.term != cell.term);
+    let is_ringed = match (&props.pointed, &props.highlight) {
+        (Some(Thing::Write(text)), _) => **text == *cell.text,
+        (Some(Thing::NoOp), _) => &*cell.text == NO_OP,
+        (Some(Thing::Term(term)), _) => *term == cell.term,
+        (None, Some(Highlight::Entry { peer, index })) => {
+            (*peer, *index) == (lane.peer, cell.index)
+        }
+        (None, Some(Highlight::Key { key })) => {
+            cell.text.split_once('=').is_some_and(|(own, _)| own == key)
+        }
+        _ => false,
+    };
+    let class = classes!(
+        "entry",
+        term_class(cell.term),
+        if cell.committed { "committed" } else { "stored" },
+        starts.then_some("start"),
+        (cell.index == lane.marks.committed).then_some("end"),
+        (cell.stable == Some(false)).then_some("unstable"),
+        cell.conflict.map(|_| "doomed"),
+        (&*cell.text == NO_OP).then_some("no-op"),
+        is_ringed.then_some("ringed"),
+    );
+    html! { <span {class}>if starts { <b>{ cell.term }</b> }<span>{ &*cell.text }</span></span> }
+}
+
+/// Counts the copies of the newest writes that some peer lacks. Without such writes, explains the
+/// shapes.
+fn caption(logs: &LogView, shows_next_index: bool, lang: Lang) -> Html {
+    let cells = || logs.lanes.iter().flat_map(|lane| lane.cells.iter().flatten());
+    let newest = logs
+        .lanes
+        .iter()
+        .filter_map(|lane| lane.cells.iter().flatten().rfind(|cell| cell.text.contains('=')));
+    let is_compacted = logs.lanes.iter().any(|lane| lane.marks.truncated >= logs.first);
+    let mut counts = Vec::new();
+    for write in newest.filter(|_| !is_compacted) {
+        let is_copy = |cell: &&Cell| {
+            (cell.index, cell.term) == (write.index, write.term) && cell.stable != Some(false)
+        };
+        let copies = cells().filter(is_copy).count();
+        let count = lang.known_copies(&write.text, copies, logs.lanes.len());
+        if (1..logs.lanes.len()).contains(&copies) && !counts.contains(&count) {
+            counts.push(count);
+        }
+    }
+    html! {
+        <p class="log-caption">
+            if shows_next_index {
+                <span><i class="next-index" />{ "nextIndex" }</span>
+            } else if counts.is_empty() {
+                <span><i class="term">{ 1 }</i>{ lang.legend_term() }</span>
+                <span><i class="stored" />{ lang.legend_stored() }</span>
+                <span><i class="committed" />{ lang.legend_committed() }</span>
+            } else {
+                { for counts.into_iter().take(2).map(|count| html! { <b>{ count }</b> }) }
+            }
+        </p>
+    }
+}

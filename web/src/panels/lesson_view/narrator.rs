@@ -1,0 +1,113 @@
+//! The narrator of a lesson: its text, and the act or the answers that the reader can choose.
+
+use yew::prelude::*;
+
+use super::words::marked_text;
+use super::{does, is_guessing};
+use crate::explain::main_happening_since;
+use crate::lessons::words::Thing;
+use crate::lessons::{LessonAction, LessonPlayer, Prompt, QuestionView, StepView};
+use crate::model::violations::violation_of;
+use crate::session::StoryDisks;
+use crate::ui::{Dialog, PanelProps, UiAction};
+use crate::widgets::answers::{Answer, answers};
+use crate::widgets::icon::{Icon, icon};
+
+/// A text with more characters than this gets smaller type.
+const LONG_TEXT: usize = 190;
+
+pub(super) fn narrator(
+    view: &StepView,
+    on_point: &Callback<Option<Thing>>,
+    panel: &PanelProps,
+) -> Html {
+    let lang = panel.lang;
+    let marked = |text: &str| {
+        panel.session.read(|now| marked_text(text, &view.words, now.world(), on_point))
+    };
+    // Three bytes of Chinese are about as wide as two letters.
+    let width = |text: &str| usize::midpoint(text.len(), text.chars().count());
+    let is_long = width(&view.text) + width(&view.asks) > LONG_TEXT;
+    let broken = panel.session.read(|now| violation_of(now.world()));
+    html! {
+        <section class="narrator">
+            <div class={classes!("narrator-text", is_long.then_some("long"))} tabindex="0">
+                <p role="status">
+                    { marked(&view.text) }
+                    if !view.asks.is_empty() { { lang.between_sentences() }<strong>{ marked(&view.asks) }</strong> }
+                </p>
+                <p class="narrator-notes">
+                    if let Some(broken) = broken {
+                        <span class="problem">{ icon(Icon::Alert) }{ lang.rule_is_broken_in_words(lang.invariant(broken.invariant).name) }</span>
+                    }
+                    { why(view, panel) }
+                    if !view.source.is_empty() { <cite>{ &view.source }</cite> }
+                </p>
+            </div>
+            <div class="narrator-choices" hidden={view.prompt.is_none() && view.question.is_none()}>
+                if let Some(asked) = &view.prompt { { prompt(asked, !is_guessing(view), panel) } }
+                if let Some(asked) = &view.question { { question(asked, panel) } }
+            </div>
+        </section>
+    }
+}
+
+/// Leads to the causes of the main thing that has happened in this beat.
+fn why(view: &StepView, panel: &PanelProps) -> Html {
+    let stands = view.is_told && !view.can_play && view.picture != raft_sim::lesson::Picture::Plain;
+    let first = panel.session.read_lesson(LessonPlayer::first_event).filter(|_| stands);
+    let found = first
+        .and_then(|first| panel.session.read(|now| main_happening_since(now.timeline(), first)));
+    let Some(subject) = found else { return Html::default() };
+    let onclick = panel.does::<MouseEvent>(UiAction::Open(Some(Dialog::Why(subject))));
+    html! { <button class="link" {onclick} aria-haspopup="dialog">{ panel.lang.ask_why() }</button> }
+}
+
+fn prompt(prompt: &Prompt, has_focus: bool, panel: &PanelProps) -> Html {
+    let lang = panel.lang;
+    let done = |label: &str| html! { <p class="act done">{ icon(Icon::Check) }{ label }</p> };
+    let disks = panel.session.story_disks();
+    let button = |label: &str, what| {
+        html! {
+            <button
+                class="act main" onclick={does::<MouseEvent>(what, panel)} data-focus={has_focus.then_some("")}
+                aria-disabled={(disks == StoryDisks::Saving).then_some("true")}
+            >
+                { label }
+            </button>
+        }
+    };
+    match prompt {
+        Prompt::Act { label, is_done: true } => done(label),
+        Prompt::Act { label, .. } => html! {
+            <>
+                { button(label, LessonAction::Next) }
+                if disks == StoryDisks::Saved { <small>{ lang.own_reload_works() }</small> }
+            </>
+        },
+        Prompt::Task { is_done: true, .. } => done(lang.task_done()),
+        Prompt::Task { can_show, .. } => html! {
+            <>
+                if *can_show { { button(lang.show_me(), LessonAction::Show) } }
+                <small>
+                    { lang.do_it_in_the_picture() }{ " " }
+                    <button class="link" onclick={does::<MouseEvent>(LessonAction::Explore, panel)}>{ lang.open_all_tools() }</button>
+                </small>
+            </>
+        },
+    }
+}
+
+fn question(asked: &QuestionView, panel: &PanelProps) -> Html {
+    let answer = |(at, text): (usize, &String)| Answer {
+        text: text.clone(),
+        is_open: asked.is_open,
+        is_guess: asked.given == Some(at),
+        is_right: asked.right == Some(at),
+    };
+    let all: Vec<Answer> = asked.answers.iter().enumerate().map(answer).collect();
+    let choose = panel.on.reform(|at| {
+        UiAction::Act(crate::session::SessionAction::Lesson(LessonAction::Answer(at)))
+    });
+    answers(&all, &choose, panel.lang)
+}

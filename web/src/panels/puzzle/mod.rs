@@ -1,0 +1,71 @@
+//! The panel of a puzzle, in its three stages: break a rule, name the cause, hand in the result.
+
+mod cause;
+mod goal;
+mod solved;
+
+use yew::prelude::*;
+
+use self::cause::Cause;
+use self::solved::Solved;
+use crate::i18n::capital;
+use crate::model::violations::violation_of;
+use crate::puzzles::Attempt;
+use crate::session::{PuzzleAction, SessionAction};
+use crate::ui::{PanelProps, UiAction};
+use crate::widgets::icon::{Icon, icon};
+use crate::widgets::tool_frame::ToolFrame;
+
+#[component]
+pub(crate) fn PuzzlePanel(panel: &PanelProps) -> Html {
+    let (lang, session) = (panel.lang, &panel.session);
+    let Some(attempt) = session.attempt() else { return Html::default() };
+    let is_broken = session.read_own_run(|own| own.timeline().head_world().violation().is_some());
+    let stages_done = usize::from(is_broken) + usize::from(is_broken && attempt.has_cause());
+    let stage = |at: usize, name: &'static str| {
+        html! {
+            <li class={(at <= stages_done).then_some("reached")} aria-current={(at == stages_done).then_some("step")}>
+                <i>if at < stages_done { { icon(Icon::Check) } } else { { at + 1 } }</i><span>{ name }</span>
+            </li>
+        }
+    };
+    let aside = html! { <ol class="puzzle-stages">{ stage(0, lang.break_a_rule()) }{ stage(1, lang.name_the_cause()) }</ol> };
+    let content = match (session.watched_bug(), stages_done) {
+        (Some(bug), _) => html! {
+            <>
+                <h3>{ if bug.is_some() { lang.watching_other_bug() } else { lang.watching_correct_raft() } }</h3>
+                if let Some(bug) = bug { <p>{ lang.cause_of_puzzle(bug) }</p> }
+                <p class="acts"><button class="main" onclick={does(PuzzleAction::StopWatching, panel)}>{ lang.back_to_my_run() }</button></p>
+            </>
+        },
+        (None, 0) => goal::goal(&attempt, panel),
+        (None, 1) => html! { <Cause panel={panel.clone()} attempt={attempt.clone()} /> },
+        (None, _) => html! { <Solved panel={panel.clone()} attempt={attempt.clone()} /> },
+    };
+    html! {
+        <ToolFrame panel={panel.clone()} title={attempt.puzzle.texts(lang).title.clone()} {aside}>
+            <div class="puzzle">{ content }</div>
+        </ToolFrame>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct StageProps {
+    panel: PanelProps,
+    attempt: Attempt,
+}
+
+fn does(what: PuzzleAction, panel: &PanelProps) -> Callback<MouseEvent> {
+    panel.does(UiAction::Act(SessionAction::Puzzle(what)))
+}
+
+/// The two facts that contradict each other, as sentences.
+fn facts(panel: &PanelProps) -> Html {
+    let lang = panel.lang;
+    let violation = panel.session.read_own_run(|own| violation_of(own.timeline().head_world()));
+    let Some(words) = violation.map(|violation| lang.violation(&violation)) else {
+        return Html::default();
+    };
+    let sentences = [words.before, words.now].map(|fact| lang.with_stop(&capital(fact)));
+    html! { <p class="hint">{ sentences.join(lang.between_sentences()) }</p> }
+}

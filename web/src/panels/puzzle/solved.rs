@@ -1,0 +1,62 @@
+//! The end of a puzzle: the cause, and the link to hand in.
+
+use std::collections::BTreeMap;
+
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use super::{StageProps, does, facts};
+use crate::platform::url;
+use crate::puzzles::NAME_MAX;
+use crate::session::{PuzzleAction, SessionAction};
+use crate::ui::UiAction;
+use crate::widgets::copy::copy;
+use crate::widgets::icon::{Icon, icon};
+
+#[component]
+pub(super) fn Solved(props: &StageProps) -> Html {
+    let StageProps { panel, attempt } = props;
+    let (lang, puzzle) = (panel.lang, attempt.puzzle);
+    let status = use_state(Html::default);
+    let oninput = panel.on.reform(|event: InputEvent| {
+        let name = event.target_dyn_into::<HtmlInputElement>().map(|input| input.value());
+        UiAction::Act(SessionAction::Puzzle(PuzzleAction::SetName(name.unwrap_or_default())))
+    });
+    let hand_in = {
+        let (attempt, status) = (attempt.clone(), status.clone());
+        Callback::from(move |_: MouseEvent| match attempt.link(BTreeMap::new()).to_link() {
+            Ok(link) => copy(format!("{}#{link}", url::page()), lang, status.clone()),
+            Err(error) => status.set(lang.reason(&error).into()),
+        })
+    };
+    html! {
+        <div class="solved">
+            <h3>{ lang.solved_in(attempt.moves.len()) }</h3>
+            <p class="hint">{ lang.solved_with(attempt.hints, attempt.guesses.len()) }</p>
+            <p>
+                <b>{ puzzle.bug().map(|bug| lang.cause_of_puzzle(bug)) }</b>{ lang.between_sentences() }
+                { &puzzle.texts(lang).rule }{ " " }<cite>{ lang.sources(puzzle.paper(), "") }</cite>
+            </p>
+            { facts(panel) }
+            <p><button class="soft" onclick={does(PuzzleAction::Watch(None), panel)}>{ icon(Icon::Play) }{ lang.play_on_correct_raft() }</button></p>
+            <div class="lens hand-in">
+                <h4>{ lang.hand_in() }</h4>
+                <p>{ lang.hand_in_hint() }</p>
+                <div>
+                    <input
+                        class="field" value={attempt.name.clone()} {oninput} maxlength={NAME_MAX.to_string()}
+                        placeholder={lang.your_name()} aria-label={lang.your_name()}
+                    />
+                    <button class="main" onclick={hand_in}>{ icon(Icon::Link) }{ lang.copy_my_result() }</button>
+                </div>
+                <div role="status">{ (*status).clone() }</div>
+            </div>
+            <p class="acts">
+                <button class="quiet" onclick={does(PuzzleAction::StartAgain, panel)}>{ icon(Icon::Heal) }{ lang.try_fewer_moves() }</button>
+                if let Some(next) = puzzle.next() {
+                    <button class="quiet" onclick={does(PuzzleAction::Start(next), panel)}>{ lang.next_puzzle() }{ icon(Icon::Right) }</button>
+                }
+            </p>
+        </div>
+    }
+}

@@ -1,0 +1,35 @@
+//! Short texts that the browser keeps: for all tabs in localStorage, or for one in sessionStorage.
+
+use web_sys::{Storage, window};
+
+#[derive(Clone, Copy)]
+pub(crate) enum Kept {
+    ForAllTabs,
+    /// The text survives a reload, but not the closing of the tab.
+    ForThisTab,
+}
+
+impl Kept {
+    fn storage(self) -> Option<Storage> {
+        match self {
+            Self::ForAllTabs => window()?.local_storage().ok()?,
+            Self::ForThisTab => window()?.session_storage().ok()?,
+        }
+    }
+
+    pub(crate) fn get(self, key: &str) -> Option<String> {
+        self.storage()?.get_item(key).ok()?
+    }
+
+    /// Returns false if the browser refuses to keep the text.
+    pub(crate) fn set(self, key: &str, text: &str) -> bool {
+        self.storage().is_some_and(|storage| storage.set_item(key, text).is_ok())
+    }
+
+    pub(crate) fn remove(self, key: &str) {
+        if let Some(storage) = self.storage() {
+            // This fails only where nothing can be kept.
+            let _ = storage.remove_item(key);
+        }
+    }
+}

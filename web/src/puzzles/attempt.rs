@@ -1,0 +1,197 @@
+//! What one reader has done in a puzzle, and the link that holds it.
+//!
+//! The link is a shared run whose commands are the moves. It has neither the puzzle's bug nor its
+//! set-up: the page takes those from its own copy of the puzzle.
+
+use std::collections::BTreeMap;
+
+use raft_sim::timeline::TimelineError;
+use raft_sim::{Command, LinkError, Moment, Scenario, SharedRun, TimedCommand};
+
+use super::{HINTS, Puzzle};
+use crate::i18n::{InWords, Lang};
+use crate::model::simulation::Simulation;
+use crate::platform::kept::Kept;
+
+/// The names of the view settings of a result.
+const PUZZLE: &str = "puzzle";
+const GUESSES: &str = "guesses";
+const HINTS_USED: &str = "hints";
+const NAME: &str = "name";
+
+/// The limits keep a result within a link, and its replay short.
+pub(crate) const MOVES_MAX: usize = 200;
+const MINUTES_MAX: u64 = 30;
+/// In characters.
+pub(crate) const NAME_MAX: usize = 60;
+/// Slow enough to act between two messages.
+const SPEED: f64 = 0.125;
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Attempt {
+    pub(crate) puzzle: &'static Puzzle,
+    pub(crate) moves: Vec<TimedCommand>,
+    /// The time that the run has reached.
+    pub(crate) end_us: u64,
+    /// The positions of the causes that the reader has named, in that order.
+    pub(crate) guesses: Vec<usize>,
+    /// The number of hints that the reader has opened.
+    pub(crate) hints: usize,
+    pub(crate) name: String,
+}
+
+/// Why a link is not the result of a puzzle.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum ResultError {
+    Link(LinkError),
+    /// The link holds another run.
+    NoResult,
+    UnknownPuzzle,
+    /// A move is outside Raft's model, or comes before the puzzle begins.
+    ForbiddenMove,
+    TooLong,
+}
+
+impl InWords for ResultError {
+    fn in_words(&self, lang: Lang) -> String {
+        match self {
+            Self::Link(LinkError::Checksum | LinkError::Letters | LinkError::Deflate) => {
+                lang.result_cut_short().into()
+            }
+            Self::Link(error) => lang.reason(error),
+            Self::NoResult => lang.result_of_no_puzzle().into(),
+            Self::UnknownPuzzle => lang.result_of_unknown_puzzle().into(),
+            Self::ForbiddenMove => lang.result_with_forbidden_move().into(),
+            Self::TooLong => lang.result_too_long(MOVES_MAX, MINUTES_MAX),
+        }
+    }
+}
+
+/// Returns false for a fault that breaks even a correct Raft.
+pub(crate) fn is_allowed(command: &Command) -> bool {
+    !matches!(command, Command::Disk { fault, .. } if !fault.is_survivable())
+}
+
+impl Attempt {
+    pub(crate) fn new(puzzle: &'static Puzzle) -> Self {
+        let (end_us, name) = (puzzle.start_us(), String::new());
+        Self { puzzle, moves: Vec::new(), end_us, guesses: Vec::new(), hints: 0, name }
+    }
+
+    /// Reads a result, and trusts nothing in it.
+    ///
+    /// # Errors
+    /// The run is not a result, or is not one that the page could have made.
+    pub(crate) fn of_link(shared: &SharedRun) -> Result<Self, ResultError> {
+        let get = |name: &str| shared.view.get(name).map_or("", String::as_str);
+        let id = shared.view.get(PUZZLE).ok_or(ResultError::NoResult)?;
+        let puzzle = Puzzle::by_id(id).ok_or(ResultError::UnknownPuzzle)?;
+        let moves = shared.scenario.commands.clone();
+        let times = moves.iter().map(|timed| timed.at_us).chain(shared.moment.map(|end| end.at_us));
+        let end_us = times.fold(puzzle.start_us(), u64::max);
+        if moves.len() > MOVES_MAX || end_us > MINUTES_MAX * 60_000_000 {
+            return Err(ResultError::TooLong);
+        }
+        let is_fair =
+            |timed: &TimedCommand| timed.at_us >= puzzle.start_us() && is_allowed(&timed.command);
+        let fits = || puzzle.scenario(None, &moves).validate().is_ok();
+        if !moves.iter().all(is_fair) || !moves.is_sorted_by_key(|timed| timed.at_us) || !fits() {
+            return Err(ResultError::ForbiddenMove);
+        }
+        let hints = get(HINTS_USED).parse().unwrap_or(0).min(HINTS);
+        let mut attempt = Self { moves, end_us, hints, ..Self::new(puzzle) };
+        attempt.set_name(get(NAME));
+        for cause in get(GUESSES).split(' ').filter_map(|cause| cause.parse().ok()) {
+            attempt.guess(cause);
+        }
+        Ok(attempt)
+    }
+
+    /// The result as a shared run. `view` holds the view settings of the page.
+    pub(crate) fn link(&self, mut view: BTreeMap<String, String>) -> SharedRun {
+        let guesses: Vec<String> = self.guesses.iter().map(usize::to_string).collect();
+        let own = [
+            (PUZZLE, self.puzzle.id.into()),
+            (GUESSES, guesses.join(" ")),
+            (HINTS_USED, self.hints.to_string()),
+            (NAME, self.name.trim().into()),
+        ];
+        view.extend(
+            own.into_iter()
+                .filter(|(_, text)| !text.is_empty())
+                .map(|(name, text)| (name.into(), text)),
+        );
+        let Scenario { seed, peers, .. } = self.puzzle.scenario(None, &[]);
+        let scenario = Scenario { peers, commands: self.moves.clone(), ..Scenario::new(seed) };
+        SharedRun {
+            scenario,
+            moment: Some(Moment { events: 0, at_us: self.end_us }),
+            view,
+            scene: None,
+        }
+    }
+
+    /// Leaves out characters that could disguise the name in a table.
+    pub(crate) fn set_name(&mut self, name: &str) {
+        let turns = |sign: char| matches!(sign, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+        self.name = name
+            .chars()
+            .filter(|sign| !sign.is_control() && !turns(*sign))
+            .take(NAME_MAX)
+            .collect();
+    }
+
+    /// Notes a guess, unless it was made before or the cause is already named.
+    pub(crate) fn guess(&mut self, cause: usize) {
+        if cause < self.puzzle.causes().len() && !self.guesses.contains(&cause) && !self.has_cause()
+        {
+            self.guesses.push(cause);
+        }
+    }
+
+    /// Returns true if the reader has named the hidden bug.
+    pub(crate) fn has_cause(&self) -> bool {
+        self.guesses.iter().any(|cause| self.puzzle.is_right(*cause))
+    }
+
+    /// Takes the moves and the time from the run that the reader plays.
+    pub(crate) fn follow(&mut self, simulation: &Simulation) {
+        let timeline = simulation.timeline();
+        self.moves = timeline.branch().commands().map(|(_, timed)| timed.clone()).collect();
+        self.end_us = timeline.head().at_us;
+    }
+
+    /// Plays the moves as the reader made them, and pauses at the end.
+    ///
+    /// # Errors
+    /// The puzzle's run cannot start.
+    pub(crate) fn play(&self) -> Result<Simulation, TimelineError> {
+        let mut simulation = Simulation::new(&self.puzzle.scenario(self.puzzle.bug(), &[]), false)?;
+        simulation.playback_mut().set_speed(SPEED);
+        for TimedCommand { at_us, command } in &self.moves {
+            simulation.timeline_mut().run_until(*at_us, || true);
+            // A move fails only if an earlier one has already reached the goal.
+            if simulation.apply(command.clone()).is_err() {
+                break;
+            }
+        }
+        simulation.timeline_mut().run_until(self.end_us, || true);
+        Ok(simulation)
+    }
+
+    /// The reader's attempt from an earlier visit.
+    pub(crate) fn kept(puzzle: &Puzzle) -> Option<Self> {
+        Self::of_link(&SharedRun::from_link(&Kept::ForAllTabs.get(&key_of(puzzle))?).ok()?).ok()
+    }
+
+    pub(crate) fn keep(&self) {
+        if let Ok(link) = self.link(BTreeMap::new()).to_link() {
+            // Without storage, the address of the page still holds the attempt.
+            Kept::ForAllTabs.set(&key_of(self.puzzle), &link);
+        }
+    }
+}
+
+fn key_of(puzzle: &Puzzle) -> String {
+    format!("raft-playground-puzzle-{}", puzzle.id)
+}

@@ -1,0 +1,147 @@
+//! The puzzles of the page, from the easiest to the hardest.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::fs;
+use std::sync::OnceLock;
+
+use raft_sim::{Invariant, Scenario, TimedCommand, from_json};
+use serde::Deserialize;
+
+use crate::i18n::Lang;
+
+/// The number of hints of a puzzle: where to look, what to ask, what to do.
+pub(crate) const HINTS: usize = 3;
+
+#[derive(Debug)]
+pub(crate) struct Puzzle {
+    /// The name in links. It must not give away the bug.
+    pub(crate) id: &'static str,
+    json: &'static str,
+    content: OnceLock<Content>,
+}
+
+/// The file of a puzzle.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Content {
+    /// The cluster. Its `bug` is the hidden one, and its `end_rule` is the goal.
+    scenario: Scenario,
+    /// The time at which the reader takes over.
+    start_us: u64,
+    /// The bugs that are offered as causes, the hidden one among them.
+    causes: Vec<u32>,
+    /// The sections of the Raft paper that have the correct rule.
+    paper: String,
+    /// By language code.
+    texts: BTreeMap<String, PuzzleTexts>,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct PuzzleTexts {
+    pub(crate) title: String,
+    pub(crate) goal: String,
+    pub(crate) hints: Vec<String>,
+    /// What a correct Raft does instead.
+    pub(crate) rule: String,
+}
+
+macro_rules! puzzles {
+    ($($id:literal)+) => {
+        [$(Puzzle {
+            id: $id,
+            json: include_str!(concat!("gallery/", $id, ".json")),
+            content: OnceLock::new(),
+        }),+]
+    };
+}
+
+static PUZZLES: [Puzzle; 12] = puzzles! {
+    "two-crowns" "small-circle" "newcomer" "yesterdays-news" "reunion" "lonely-copy"
+    "vanished-write" "five-seats" "slow-post" "one-step-back" "patchwork" "figure-8"
+};
+
+impl Puzzle {
+    pub(crate) fn all() -> impl Iterator<Item = &'static Self> + Clone {
+        PUZZLES.iter()
+    }
+
+    pub(crate) fn by_id(id: &str) -> Option<&'static Self> {
+        Self::all().find(|puzzle| puzzle.id == id)
+    }
+
+    /// The place in the list, from 1.
+    pub(crate) fn number(&self) -> usize {
+        Self::all().position(|puzzle| puzzle == self).unwrap_or_default() + 1
+    }
+
+    pub(crate) fn next(&self) -> Option<&'static Self> {
+        PUZZLES.get(self.number())
+    }
+
+    fn content(&self) -> &Content {
+        self.content.get_or_init(|| {
+            // Tests read the file from disk, so that an author need not compile after each edit.
+            let path = || format!("src/puzzles/gallery/{}.json", self.id);
+            let on_disk = cfg!(test).then(|| fs::read_to_string(path()).ok()).flatten();
+            let json = on_disk.map_or(Cow::Borrowed(self.json), Cow::Owned);
+            // The fallback is never used: the tests play every puzzle.
+            from_json(&json).unwrap_or_else(|_| Content {
+                scenario: Scenario::new(1),
+                start_us: 0,
+                causes: Vec::new(),
+                paper: String::new(),
+                texts: BTreeMap::new(),
+            })
+        })
+    }
+
+    pub(crate) fn texts(&self, lang: Lang) -> &PuzzleTexts {
+        static NONE: PuzzleTexts = PuzzleTexts {
+            title: String::new(),
+            goal: String::new(),
+            hints: Vec::new(),
+            rule: String::new(),
+        };
+        self.content().texts.get(lang.code()).unwrap_or(&NONE)
+    }
+
+    pub(crate) fn start_us(&self) -> u64 {
+        self.content().start_us
+    }
+
+    pub(crate) fn paper(&self) -> &str {
+        &self.content().paper
+    }
+
+    pub(crate) fn causes(&self) -> &[u32] {
+        &self.content().causes
+    }
+
+    pub(crate) fn bug(&self) -> Option<u32> {
+        self.content().scenario.bug
+    }
+
+    /// Returns true if the cause at this position is the hidden bug.
+    pub(crate) fn is_right(&self, cause: usize) -> bool {
+        self.causes().get(cause).copied() == self.bug()
+    }
+
+    pub(crate) fn is_goal(&self, invariant: Invariant) -> bool {
+        self.content().scenario.end_rule.as_deref() == Some(invariant.id())
+    }
+
+    /// The puzzle's cluster with `bug` in the place of its own, and with `moves` after its set-up.
+    pub(crate) fn scenario(&self, bug: Option<u32>, moves: &[TimedCommand]) -> Scenario {
+        let mut scenario = Scenario { bug, ..self.content().scenario.clone() };
+        scenario.commands.extend_from_slice(moves);
+        scenario
+    }
+}
+
+impl PartialEq for Puzzle {
+    fn eq(&self, other: &Self) -> bool {
+        self.id == other.id
+    }
+}

@@ -1,0 +1,26 @@
+//! Puzzles: a cluster with a hidden bug of the zoo.
+//!
+//! The reader first breaks one invariant, the *goal*, with commands of their own, the *moves*. Then
+//! they name the bug among four *causes*. A *result* is a link with the moves and the guesses. It
+//! holds no verdict, because whoever opens it replays the moves.
+//!
+//! | file | what it holds |
+//! | --- | --- |
+//! | `gallery/` | the puzzles, one JSON file each, with a solution beside it for the tests |
+//! | `gallery.rs` | the list of puzzles |
+//! | `attempt.rs` | what one reader has done, and its link |
+//! | `replay.rs` | plays moves on a puzzle, also with another bug or none |
+//! | `results.rs` | the table of many results |
+//! | `csv.rs` | that table as a file |
+
+mod attempt;
+pub(crate) mod csv;
+mod gallery;
+mod replay;
+pub(crate) mod results;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use self::attempt::{Attempt, MOVES_MAX, NAME_MAX, ResultError, is_allowed};
+pub(crate) use self::gallery::{HINTS, Puzzle};
+pub(crate) use self::replay::{Ending, ending_with};

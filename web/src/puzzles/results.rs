@@ -1,0 +1,202 @@
+//! The table of "Check results": finds links in pasted text, and replays them a little in each
+//! frame.
+
+use std::rc::Rc;
+
+use raft_sim::{SharedRun, TimedCommand};
+
+use super::replay::Replay;
+use super::{Attempt, Ending, Puzzle, ResultError};
+use crate::i18n::{Lang, capital};
+
+pub(crate) const TEXT_BYTES_MAX: usize = 4 << 20;
+pub(crate) const ROWS_MAX: usize = 1_000;
+/// A link without its address is longer than this, even if it was cut short.
+const BARE_LINK_MIN: usize = 80;
+/// After a `#`, this many characters are taken for a link, and not for a number.
+const FRAGMENT_MIN: usize = 12;
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct ResultRow {
+    /// The place in the order of pasting, from 1.
+    pub(crate) number: usize,
+    /// The line of the pasted text, from 1.
+    pub(crate) line: usize,
+    pub(crate) link: String,
+    /// None until the link has been read.
+    pub(crate) attempt: Option<Result<Attempt, ResultError>>,
+    /// None until the moves have been replayed.
+    pub(crate) ending: Option<Ending>,
+    /// The terms that had a leader, in the order of the elections.
+    pub(crate) terms: Vec<u64>,
+    /// The position of another row with the same moves at the same times.
+    pub(crate) same_as: Option<usize>,
+}
+
+/// What a row says, from the best to the worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum ResultStatus {
+    Solved,
+    /// The moves break the goal, but the cause is not named.
+    CauseMissing,
+    NotSolved,
+    Unreadable,
+    Replaying,
+}
+
+/// Why a text was not added to the table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PasteError {
+    TooLong,
+    TooManyLinks,
+    NoNewLink,
+}
+
+#[derive(Default)]
+pub(crate) struct ResultTable {
+    rows: Vec<Rc<ResultRow>>,
+    /// The number of rows that are finished. They are checked in their order.
+    checked: usize,
+    replay: Option<Replay>,
+    revision: u64,
+}
+
+impl ResultRow {
+    pub(crate) fn attempt(&self) -> Option<&Attempt> {
+        self.attempt.as_ref()?.as_ref().ok()
+    }
+
+    pub(crate) fn puzzle(&self) -> Option<&'static Puzzle> {
+        self.attempt().map(|attempt| attempt.puzzle)
+    }
+
+    pub(crate) fn status(&self) -> ResultStatus {
+        match (&self.attempt, self.ending) {
+            (Some(Err(_)), _) => ResultStatus::Unreadable,
+            (None, _) | (_, None) => ResultStatus::Replaying,
+            (Some(Ok(attempt)), Some(Ending::Goal)) if attempt.has_cause() => ResultStatus::Solved,
+            (_, Some(Ending::Goal)) => ResultStatus::CauseMissing,
+            _ => ResultStatus::NotSolved,
+        }
+    }
+
+    pub(crate) fn name(&self, lang: Lang) -> String {
+        let name =
+            self.attempt().map(|attempt| attempt.name.trim()).filter(|name| !name.is_empty());
+        name.map_or_else(|| lang.nameless_result(self.number), Into::into)
+    }
+
+    pub(crate) fn status_text(&self, lang: Lang) -> String {
+        match (self.status(), &self.attempt) {
+            (_, Some(Err(error))) => capital(lang.reason(error)),
+            (ResultStatus::Solved, _) => lang.result_solved().into(),
+            (ResultStatus::CauseMissing, _) => lang.result_without_cause().into(),
+            (ResultStatus::NotSolved, _) => lang.result_not_solved().into(),
+            (ResultStatus::Replaying | ResultStatus::Unreadable, _) => {
+                lang.result_replaying().into()
+            }
+        }
+    }
+
+    /// The number of guesses, if the goal is broken and the last guess is right.
+    pub(crate) fn tries(&self) -> Option<usize> {
+        let attempt = self.attempt().filter(|_| self.status() == ResultStatus::Solved)?;
+        Some(attempt.guesses.len())
+    }
+
+    fn moves(&self) -> Option<(&'static Puzzle, &[TimedCommand])> {
+        let attempt = self.attempt().filter(|attempt| !attempt.moves.is_empty())?;
+        Some((attempt.puzzle, &attempt.moves))
+    }
+}
+
+impl ResultTable {
+    pub(crate) fn rows(&self) -> &[Rc<ResultRow>] {
+        &self.rows
+    }
+
+    /// Changes whenever a row changes.
+    pub(crate) fn revision(&self) -> u64 {
+        self.revision
+    }
+
+    pub(crate) fn clear(&mut self) {
+        *self = Self { revision: self.revision + 1, ..Self::default() };
+    }
+
+    /// Adds a row for each link in `text` that an earlier text did not have.
+    ///
+    /// # Errors
+    /// Nothing was added.
+    pub(crate) fn add(&mut self, text: &str) -> Result<(), PasteError> {
+        if text.len() > TEXT_BYTES_MAX {
+            return Err(PasteError::TooLong);
+        }
+        let lines = text.lines().enumerate();
+        let links = lines.flat_map(|(at, line)| links_in(line).map(move |link| (at + 1, link)));
+        let is_new = |(_, link): &(usize, &str)| self.rows.iter().all(|row| row.link != *link);
+        let links: Vec<_> = links.filter(is_new).take(ROWS_MAX + 1).collect();
+        if links.is_empty() {
+            return Err(PasteError::NoNewLink);
+        }
+        if self.rows.len() + links.len() > ROWS_MAX {
+            return Err(PasteError::TooManyLinks);
+        }
+        for (line, link) in links {
+            self.rows.push(Rc::new(ResultRow {
+                number: self.rows.len() + 1,
+                line,
+                link: link.into(),
+                attempt: None,
+                ending: None,
+                terms: Vec::new(),
+                same_as: None,
+            }));
+        }
+        self.revision += 1;
+        Ok(())
+    }
+
+    /// Checks rows while `in_time` returns true. Returns true if a row has changed.
+    pub(crate) fn check(&mut self, in_time: impl Fn() -> bool) -> bool {
+        let before = self.revision;
+        while self.checked < self.rows.len() && in_time() {
+            let row = Rc::make_mut(&mut self.rows[self.checked]);
+            if row.attempt.is_none() {
+                let shared = SharedRun::from_link(&row.link).map_err(ResultError::Link);
+                row.attempt = Some(shared.and_then(|shared| Attempt::of_link(&shared)));
+                self.replay = row.attempt().and_then(|read| Replay::new(read, read.puzzle.bug()));
+                self.revision += 1;
+            }
+            if let Some(replay) = &mut self.replay {
+                let Some(ending) = replay.run(&in_time) else { break };
+                (row.ending, row.terms) = (Some(ending), replay.terms());
+            }
+            self.replay = None;
+            self.note_same_moves(self.checked);
+            self.checked += 1;
+            self.revision += 1;
+        }
+        self.revision != before
+    }
+
+    fn note_same_moves(&mut self, at: usize) {
+        let Some(moves) = self.rows[at].moves() else { return };
+        if let Some(first) = self.rows[..at].iter().position(|row| row.moves() == Some(moves)) {
+            Rc::make_mut(&mut self.rows[at]).same_as = Some(first);
+            Rc::make_mut(&mut self.rows[first]).same_as.get_or_insert(at);
+        }
+    }
+}
+
+/// Finds what looks like a link, with or without its address, and whether it is whole or not.
+fn links_in(line: &str) -> impl Iterator<Item = &str> {
+    let is_letter = |sign: char| sign.is_ascii_alphanumeric() || matches!(sign, '-' | '_' | '#');
+    line.split(move |sign| !is_letter(sign)).filter_map(|word| {
+        let (link, shortest) = match word.rsplit_once('#') {
+            Some((_, fragment)) => (fragment, FRAGMENT_MIN),
+            None => (word, BARE_LINK_MIN),
+        };
+        (link.starts_with(raft_sim::LINK_VERSION) && link.len() >= shortest).then_some(link)
+    })
+}

@@ -1,0 +1,201 @@
+//! Solves every puzzle, and checks results as a teacher would.
+
+use std::cell::Cell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+
+use raft_sim::{Command, DiskFault, Op, SharedRun, TimedCommand, from_json};
+
+use super::csv::csv;
+use super::results::{PasteError, ROWS_MAX, ResultStatus, ResultTable, TEXT_BYTES_MAX};
+use super::{Attempt, Ending, HINTS, MOVES_MAX, Puzzle, ResultError, ending_with};
+use crate::i18n::Lang;
+
+/// The moves of `gallery/<id>.test.json`, with the right cause.
+fn solved(puzzle: &'static Puzzle) -> Attempt {
+    let json = fs::read_to_string(format!("src/puzzles/gallery/{}.test.json", puzzle.id)).unwrap();
+    let moves: Vec<TimedCommand> = from_json(&json).unwrap();
+    let end_us = moves.last().unwrap().at_us + 2_000_000;
+    let right = (0..puzzle.causes().len()).filter(|&cause| puzzle.is_right(cause)).collect();
+    Attempt { moves, end_us, guesses: right, ..Attempt::new(puzzle) }
+}
+
+fn first() -> &'static Puzzle {
+    Puzzle::all().next().unwrap()
+}
+
+fn link(attempt: &Attempt) -> String {
+    format!("https://example.org/raft/#{}", attempt.link(BTreeMap::new()).to_link().unwrap())
+}
+
+fn checked(text: &str) -> ResultTable {
+    let mut table = ResultTable::default();
+    table.add(text).unwrap();
+    table.check(|| true);
+    table
+}
+
+/// Asserts that `fault` finds nothing in any puzzle, and names all that it finds.
+fn check_each(fault: impl Fn(&'static Puzzle) -> Option<String>) {
+    let faults: Vec<_> =
+        Puzzle::all().filter_map(|puzzle| Some((puzzle.id, fault(puzzle)?))).collect();
+    assert!(faults.is_empty(), "{faults:#?}");
+}
+
+#[test]
+fn every_puzzle_is_solved_by_its_moves_on_the_page_and_in_a_replay() {
+    check_each(|puzzle| {
+        let mut attempt = solved(puzzle);
+        let (played, moves) = (attempt.play().unwrap(), attempt.moves.clone());
+        attempt.follow(&played);
+        let broken = played.world().violation().map(|violation| violation.invariant);
+        let ending = ending_with(&attempt, puzzle.bug());
+        let is_solved =
+            broken.is_some_and(|broken| puzzle.is_goal(broken)) && ending == Ending::Goal;
+        (!is_solved || attempt.moves != moves)
+            .then(|| format!("{broken:?} {ending:?}, {} moves", attempt.moves.len()))
+    });
+}
+
+#[test]
+fn a_bug_stays_silent_in_elections_writes_and_reads_without_faults() {
+    check_each(|puzzle| {
+        let write =
+            |value: &str| Command::request(Op::Put { key: "x".into(), value: value.into() });
+        let read = || Command::request(Op::Get { key: "x".into() });
+        let usual = [
+            Command::Campaign { peer: 2 },
+            write("1"),
+            read(),
+            write("2"),
+            Command::Campaign { peer: 3 },
+            write("3"),
+            read(),
+        ];
+        let moves = (1..)
+            .zip(usual)
+            .map(|(second, command)| TimedCommand { at_us: second * 1_000_000, command });
+        let idle = Attempt { end_us: 120_000_000, ..Attempt::new(puzzle) };
+        let endings = [Attempt { moves: moves.collect(), ..idle.clone() }, idle]
+            .map(|it| ending_with(&it, puzzle.bug()));
+        (endings != [Ending::NoViolation; 2]).then(|| format!("{endings:?}"))
+    });
+}
+
+#[test]
+fn the_solution_breaks_nothing_with_a_wrong_cause_or_a_correct_raft() {
+    check_each(|puzzle| {
+        let others =
+            puzzle.causes().iter().map(|&bug| Some(bug)).filter(|bug| *bug != puzzle.bug());
+        let endings = others.chain([None]).map(|bug| (bug, ending_with(&solved(puzzle), bug)));
+        let broken: Vec<_> = endings.filter(|(_, ending)| *ending != Ending::NoViolation).collect();
+        (!broken.is_empty()).then(|| format!("{broken:?}"))
+    });
+}
+
+#[test]
+fn every_puzzle_has_its_own_bug_four_causes_and_all_texts() {
+    assert_eq!(Puzzle::all().map(Puzzle::bug).collect::<BTreeSet<_>>().len(), 12);
+    for puzzle in Puzzle::all() {
+        assert_eq!(puzzle.causes().iter().collect::<BTreeSet<_>>().len(), 4, "{}", puzzle.id);
+        assert_eq!(solved(puzzle).guesses.len(), 1, "{}", puzzle.id);
+        for lang in Lang::ALL {
+            let texts = puzzle.texts(lang);
+            assert_eq!(texts.hints.len(), HINTS, "{}", puzzle.id);
+            assert!([&texts.title, &texts.goal, &texts.rule].iter().all(|text| !text.is_empty()));
+            assert!(puzzle.causes().iter().all(|&bug| !lang.cause_of_puzzle(bug).is_empty()));
+        }
+    }
+}
+
+#[test]
+fn a_link_holds_the_attempt_and_not_the_bug() {
+    let attempt = Attempt { hints: 2, name: "李 <b>Ada</b>".into(), ..solved(first()) };
+    let shared = SharedRun::from_link(&link(&attempt)).unwrap();
+    assert_eq!(shared.scenario.bug, None);
+    assert_eq!(Attempt::of_link(&shared), Ok(attempt));
+}
+
+#[test]
+fn a_forged_link_is_not_believed() {
+    let puzzle = Puzzle::by_id("newcomer").unwrap();
+    let read = |attempt: &Attempt| Attempt::of_link(&attempt.link(BTreeMap::new()));
+    let with_moves = |at_us, command, count| Attempt {
+        moves: vec![TimedCommand { at_us, command }; count],
+        ..solved(puzzle)
+    };
+    let wipe = Command::Disk { peer: 1, fault: DiskFault::Wipe };
+    assert_eq!(read(&with_moves(900_000, wipe, 1)), Err(ResultError::ForbiddenMove));
+    assert_eq!(read(&with_moves(0, Command::Heal, 1)), Err(ResultError::ForbiddenMove));
+    assert_eq!(
+        read(&with_moves(900_000, Command::Crash { peer: 9 }, 1)),
+        Err(ResultError::ForbiddenMove)
+    );
+    assert_eq!(read(&with_moves(900_000, Command::Heal, MOVES_MAX + 1)), Err(ResultError::TooLong));
+    assert_eq!(read(&with_moves(3_600_000_000, Command::Heal, 1)), Err(ResultError::TooLong));
+    // The right cause without the moves, and a bug of one's own, solve nothing.
+    let mut shared = with_moves(900_000, Command::Campaign { peer: 2 }, 1).link(BTreeMap::new());
+    shared.scenario.bug = Some(21);
+    assert_eq!(checked(&shared.to_link().unwrap()).rows()[0].status(), ResultStatus::NotSolved);
+}
+
+#[test]
+fn links_are_found_in_any_text_and_a_damaged_one_keeps_its_row() {
+    let whole = link(&solved(first()));
+    let unnamed = link(&Attempt { guesses: Vec::new(), ..solved(first()) });
+    let other_run = SharedRun::from(raft_sim::Scenario::new(1)).to_link().unwrap();
+    let text = format!(
+        "Dear teacher, homework #1: <{whole}>.\n\n{}\n\"{unnamed}\",{other_run}",
+        &whole[..whole.len() - 9]
+    );
+    let mut table = checked(&text);
+    let rows: Vec<_> =
+        table.rows().iter().map(|row| (row.line, row.status(), row.same_as)).collect();
+    let expected = [
+        (1, ResultStatus::Solved, Some(2)),
+        (3, ResultStatus::Unreadable, None),
+        (4, ResultStatus::CauseMissing, Some(0)),
+        (4, ResultStatus::Unreadable, None),
+    ];
+    assert_eq!(rows, expected);
+    assert_eq!(table.rows()[1].name(Lang::En), "Result 2");
+    assert_eq!(table.add(&text), Err(PasteError::NoNewLink));
+    assert_eq!(table.add(&"x".repeat(TEXT_BYTES_MAX + 1)), Err(PasteError::TooLong));
+    assert_eq!(table.add(&"#1aaaaaaaaaaaaaaaa ".repeat(ROWS_MAX)), Err(PasteError::TooManyLinks));
+    assert_eq!(table.rows().len(), 4);
+}
+
+#[test]
+fn two_hundred_results_are_checked_in_small_slices() {
+    let puzzles = Puzzle::all().cycle().take(200).enumerate();
+    let links: Vec<_> = puzzles
+        .map(|(at, puzzle)| link(&Attempt { name: at.to_string(), ..solved(puzzle) }))
+        .collect();
+    let mut table = ResultTable::default();
+    table.add(&links.join("\n")).unwrap();
+    let solved = |table: &ResultTable| {
+        table.rows().iter().filter(|row| row.status() == ResultStatus::Solved).count()
+    };
+    for _ in 0..100_000 {
+        // A frame's time is over after it was asked for three times.
+        let (before, asked) = (solved(&table), Cell::new(0));
+        table.check(|| asked.replace(asked.get() + 1) < 3);
+        assert!(solved(&table) - before <= 3);
+        if solved(&table) == 200 {
+            return;
+        }
+    }
+    panic!("{} of 200 are solved", solved(&table));
+}
+
+#[test]
+fn a_name_stays_text_in_the_csv() {
+    let names = ["=1+1", " @SUM(A1)", "Lee, \"Ada\"", "two\nlines\u{202e}"];
+    let links = names.map(|name| link(&Attempt { name: name.into(), ..solved(first()) }));
+    let file = csv(&checked(&links.join(" ")), Lang::En);
+    let starts = ["\"'=1+1\",", "\"'@SUM(A1)\",", "\"Lee, \"\"Ada\"\"\",", "\"twolines\","];
+    assert_eq!(file.lines().count(), 5);
+    for (line, start) in file.lines().skip(1).zip(starts) {
+        assert!(line.starts_with(start) && line.contains("\"Solved\",1,0,2,"), "{line}");
+    }
+}
