@@ -17,7 +17,7 @@ use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use raft_labs::record::{Recorder, Test, TestOptions, TestRun};
+use raft_labs::record::{Clock, Recorder, Test, TestOptions, TestRun};
 use raft_labs::{Error, Lab};
 use raft_sim::internal::{Coverage, RecordingVerdict, add_quotes, coverage_of, verdict_on};
 use raft_sim::recording::Recording;
@@ -101,7 +101,7 @@ pub(crate) fn record(args: &RecordArgs, out: &Output) -> Result<u8, String> {
     let Some(lab) = lab::find(&args.folder, out)? else { return Ok(TOO_LITTLE) };
     out.say(&format!("building package {}; the first build can take a minute", lab.package()));
     let built = out.waiting("building", || {
-        Recorder::build_with_service(&lab.lab, lab.service.as_ref(), test_options(args))
+        Recorder::build_for(&lab.lab, lab.service.as_ref(), Clock::Real, &test_options(args))
     });
     if interrupted.load(Ordering::Relaxed) {
         return Ok(lab::give_up("interrupted during the build", out));
@@ -124,7 +124,6 @@ fn test_options(args: &RecordArgs) -> TestOptions {
         run: args.run.clone().unwrap_or_default(),
         build_flags: race.into_iter().chain(tags).collect(),
         test_flags: test_flags.into_iter().flatten().collect(),
-        in_virtual_time: false,
     }
 }
 

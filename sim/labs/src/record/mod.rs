@@ -45,8 +45,15 @@ pub struct TestOptions {
     pub build_flags: Vec<String>,
     /// Flags for the tests' program, such as `-test.timeout=1m`.
     pub test_flags: Vec<String>,
-    /// Builds the tests for [`Recorder::run_seed`], which then runs them in virtual time.
-    pub in_virtual_time: bool,
+}
+
+/// The time in which the tests run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Clock {
+    /// With noise. The seed of [`Recorder::run_seed`] decides the run.
+    Virtual,
+    /// As in `go test`. A seed only numbers the run.
+    Real,
 }
 
 /// A lab's tests, built with the recorder.
@@ -54,6 +61,7 @@ pub struct TestOptions {
 pub struct Recorder {
     overlay: Overlay,
     go: Go,
+    clock: Clock,
     options: TestOptions,
     tests: Vec<Test>,
     /// The program of one peer, in the labs since 2026.
@@ -127,21 +135,24 @@ impl Recorder {
     ///
     /// # Errors
     /// Go is missing, the lab does not compile, or no test matches.
+    #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
     pub fn build(lab: &Lab, options: TestOptions) -> Result<Self> {
-        Self::build_with_service(lab, None, options)
+        Self::build_for(lab, None, Clock::Real, &options)
     }
 
-    /// As [`build`](Self::build), for the tests of the key-value lab if one is given.
+    /// As [`build`](Self::build), for either clock, and for the tests of the key-value lab if one
+    /// is given.
     ///
     /// # Errors
     /// Go is missing, the lab does not compile, or no test matches.
-    pub fn build_with_service(
+    pub fn build_for(
         lab: &Lab,
         service: Option<&Service>,
-        options: TestOptions,
+        clock: Clock,
+        options: &TestOptions,
     ) -> Result<Self> {
         let go = Go::find_in(&lab.root, OLDEST_GO)?;
-        let build = |marks| Self::build_with(lab, service, &go, options.clone(), marks);
+        let build = |marks| Self::build_with(lab, service, &go, clock, options.clone(), marks);
         // The marks take a lock, which would hide races.
         match options.build_flags.iter().any(|flag| flag == "-race") {
             true => build(Marks::Without),
@@ -153,6 +164,7 @@ impl Recorder {
         lab: &Lab,
         service: Option<&Service>,
         go: &Go,
+        clock: Clock,
         options: TestOptions,
         marks: Marks,
     ) -> Result<Self> {
@@ -160,12 +172,12 @@ impl Recorder {
             .map_err(|error| Error::RunPattern(error.to_string()))?;
         let (fields, (mut overlay, packages)) =
             (FieldNames::of(lab)?, Self::overlay(lab, service, marks)?);
-        if options.in_virtual_time {
+        if clock == Clock::Virtual {
             virtual_time::add_to_tests(&mut overlay, go, &packages)?;
         }
         let (tests, left_out, mut all) = (Vec::new(), Vec::new(), Vec::new());
         let mut recorder =
-            Self { overlay, go: *go, options, tests, daemon: None, fields, marks, left_out };
+            Self { overlay, go: *go, clock, options, tests, daemon: None, fields, marks, left_out };
         for package in packages {
             let mut names = Vec::new();
             for name in declared_tests(&recorder.overlay, &package)? {
@@ -189,7 +201,7 @@ impl Recorder {
             });
         }
         let daemon = mit::daemon_source(&recorder.overlay);
-        if let Some(main) = daemon.filter(|_| !recorder.options.in_virtual_time) {
+        if let Some(main) = daemon.filter(|_| clock == Clock::Real) {
             let flags = &recorder.options.build_flags;
             recorder.daemon = Some(recorder.overlay.build(go, &main, flags)?);
         }

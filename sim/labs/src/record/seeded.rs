@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::Command;
 use std::sync::atomic::AtomicBool;
 
-use super::{Recorder, Test, TestRun};
+use super::{Clock, Recorder, Test, TestRun};
 use crate::error::{Error, Result};
 use crate::virtual_time::{Noise, runtime};
 
@@ -50,7 +50,7 @@ impl Recorder {
     fn seeded(&self, mut command: Command, folder: &Path, test: &Test, seed: u64) -> Command {
         // The tester leaves a web page there after each failure.
         command.envs(["TMPDIR", "TMP", "TEMP"].map(|name| (name, folder)));
-        if self.options.in_virtual_time {
+        if self.clock == Clock::Virtual {
             runtime::set_variables(&mut command, &self.go);
             command.env("RAFT_SIM_SEED", seed.to_string());
             command.envs([Noise::of(&test.name, seed).variable()]);

@@ -19,8 +19,9 @@ mod table;
 use std::sync::atomic::Ordering;
 
 use raft_labs::Error;
+use raft_labs::record::Clock;
 
-use self::suite::{Clock, Suite};
+use self::suite::Suite;
 use crate::args::StressArgs;
 use crate::output::{Colour, Output};
 use crate::{CLEAN, TOO_LITTLE, interrupt, lab};

@@ -3,11 +3,12 @@
 use std::fs;
 
 use raft_labs::Error;
+use raft_labs::record::Clock;
 use serde_json::{Value, json};
 
 use super::cause::{Cause, RunResult};
 use super::search::{Group, Results, Run};
-use super::suite::{Clock, Suite};
+use super::suite::Suite;
 use crate::output::{Colour, Output, counted};
 use crate::{BROKEN, CLEAN, TOO_LITTLE, findings, lab, record};
 

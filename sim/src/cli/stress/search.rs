@@ -6,12 +6,13 @@ use std::ops::{ControlFlow, Range};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
+use raft_labs::record::Clock;
 use raft_labs::record::Test;
 use raft_labs::{Error, Noise};
 use raft_sim::internal::{Coverage, coverage_of};
 
 use super::cause::{Cause, RunResult, first_own_line, result_of};
-use super::suite::{Clock, Suite};
+use super::suite::Suite;
 use super::table::Table;
 use crate::args::StressArgs;
 use crate::output::{Output, counted};

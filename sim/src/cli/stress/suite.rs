@@ -2,22 +2,13 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use raft_labs::record::{Recorder, Test, TestOptions};
+use raft_labs::record::{Clock, Recorder, Test, TestOptions};
 use raft_labs::{Error, Lab, Noise};
 
 use crate::args::StressArgs;
 use crate::lab::Code;
 use crate::output::quoted;
 use crate::record::Outcome;
-
-/// The time in which the tests run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Clock {
-    /// With noise. A seed decides the run.
-    Virtual,
-    /// As in `go test`. A seed only numbers the run.
-    Real,
-}
 
 pub(super) struct Suite<'a> {
     pub(super) lab: &'a Lab,
@@ -46,9 +37,8 @@ impl<'a> Suite<'a> {
             run: args.run.clone().unwrap_or_default(),
             build_flags: build_flags.into_iter().flatten().collect(),
             test_flags: vec![format!("-test.timeout={}ms", args.timeout.as_millis())],
-            in_virtual_time: clock == Clock::Virtual,
         };
-        let mut recorder = Recorder::build_with_service(lab, service.as_ref(), options)?;
+        let mut recorder = Recorder::build_for(lab, service.as_ref(), clock, &options)?;
         recorder.name_fields(&args.fields);
         Ok(Self { lab, recorder, clock, args, interrupted })
     }
