@@ -68,7 +68,7 @@ impl Contents {
                 Action::Crash { .. } => add(Content::Crashes, true),
                 Action::Expect { .. } => add(Content::Deadlines, true),
                 Action::Client(action) => {
-                    add(Content::Clients, matches!(**action, ClientAction::Answer(_)))
+                    add(Content::Clients, matches!(**action, ClientAction::Answer(_)));
                 }
                 _ => {}
             }

@@ -78,7 +78,7 @@ impl Coverage {
             match action {
                 Action::Partition { .. } => coverage.met.partitions += 1,
                 Action::Client(action) => {
-                    coverage.met.answers += u64::from(matches!(**action, ClientAction::Answer(_)))
+                    coverage.met.answers += u64::from(matches!(**action, ClientAction::Answer(_)));
                 }
                 Action::Note { text } => coverage.add_note(text.strip_prefix(RECORDER_NOTE)),
                 _ => {}

@@ -68,7 +68,7 @@ fn waiting_service(recording: &Recording, deadline: usize) -> Option<(Cause, Opt
         match event.action {
             Action::Blocked { peer, how: Blockage::ServiceWaits } => waiting.push((peer, line)),
             Action::Apply { peer, .. } | Action::Crash { peer, .. } => {
-                waiting.retain(|it| it.0 != peer)
+                waiting.retain(|it| it.0 != peer);
             }
             _ => {}
         }
