@@ -132,12 +132,14 @@ type recPeer struct {
 	lines            recLines
 
 	state        recState
-	stateAtCrash recState  // of the life before
-	hasState     bool      // false until the first reading
-	told         *recState // the result of GetState, if someone can ask it without a deadlock
-	hasCompacted bool      // true if the service is known to have called Snapshot
-	askedInTerm  int64     // the term of its latest request for a vote
-	handlers     int       // the number of running RPC handlers
+	stateAtCrash recState               // of the life before
+	hasState     bool                   // false until the first reading
+	told         *recState              // the result of GetState, if someone can ask it without a deadlock
+	hasCompacted bool                   // true if the service is known to have called Snapshot
+	askedInTerm  int64                  // the term of its latest request for a vote
+	votes        int64                  // the grants that it has got in that term
+	voteCalls    map[int64]reflect.Type // the types of the replies that it awaits in that term
+	handlers     int                    // the number of running RPC handlers
 	snapshot     int64
 	entries      []recEntry // after the snapshot
 	lastSlot     int64      // the index of the slice's last element
@@ -588,7 +590,7 @@ type recFound struct {
 }
 
 // recForeignField matches fields of a Raft that do not hold its present state.
-var recForeignField = regexp.MustCompile(`pending|waiting|args?$|msg$`)
+var recForeignField = regexp.MustCompile(`pending|waiting|cachedsnap|args?$|msg$`)
 
 // recFieldsIn lists the fields of a struct, and those of the student's structs within it.
 func recFieldsIn(pointer reflect.Value) (all []recFound) {
@@ -873,11 +875,13 @@ func (p *recPeer) readRole(term int64, isNew bool) string {
 	hasAsked := p.state.role == "candidate" && p.state.term == term && p.askedInTerm == term
 	// A goroutine may start an election before Make returns, and so before the first look.
 	campaignsAtOnce := p.state.role == "" && term > 0 && !isNew && (p.isFirstLife || p.askedInTerm == term)
+	// Then no follower has been seen yet, and only the votes tell winning from giving up.
+	mayHaveWon := hasAsked && (p.told != nil || p.votes+1 > p.cluster.count/2)
 	switch {
 	case recRoles[constant] != "":
 	case campaignsAtOnce && field.Kind() != reflect.Bool:
 		recRoles[constant] = "candidate"
-	case constant == "follower" || !hasAsked && !recKnowsFollower():
+	case constant == "follower" || !mayHaveWon && !recKnowsFollower() && constant != "leader":
 		recRoles[constant] = "follower"
 	case p.told == nil && (hasAsked || constant == "leader" || constant == "true"):
 		recRoles[constant] = "leader"
@@ -1117,7 +1121,14 @@ func (p *recPeer) ruleOutOffsets() {
 
 func (p *recPeer) findOffset(named recField, dropped int64) {
 	p.cluster.loadLayout()
-	for _, field := range append([]recField{named}, recLayout.Offsets...) {
+	// A number in the log's own struct changes with the log. Another may run ahead of it.
+	var beside []recField
+	for _, field := range recLayout.Offsets {
+		if outer := len(recRaft.log) - 1; outer > 0 && len(field) == outer+1 && reflect.DeepEqual(field[:outer], recRaft.log[:outer]) {
+			beside = append(beside, field)
+		}
+	}
+	for _, field := range append(append(beside, named), recLayout.Offsets...) {
 		if value := field.index(p.raft); recLayout.FoundOffset == nil && value > 1 && (value == dropped || value == dropped+1) {
 			recLayout.FoundOffset = field
 			p.cluster.saveLayout()
@@ -1361,6 +1372,9 @@ func (p *recPeer) send(to int, method string, encoded []byte) (id int64, wrapped
 	isRecorded := false
 	p.ifAlive(func() {
 		p.write(recNow(), fmt.Sprintf(`"send","id":%d,"to":%d,`, id, to)+p.request(handler.Name, args)+p.lines.ofCall(method))
+		if recMessageType(handler.Name, args) == "vote" {
+			p.awaitVote(id, handler.Type.In(2).Elem())
+		}
 		isRecorded = true
 	})
 	if !isRecorded {
@@ -1369,12 +1383,31 @@ func (p *recPeer) send(to int, method string, encoded []byte) (id int64, wrapped
 	return id, recEncode(append([]byte(fmt.Sprintln(id, p.me, handler.Index)), encoded...))
 }
 
+// awaitVote has the reply counted while readRole may need it.
+func (p *recPeer) awaitVote(id int64, reply reflect.Type) {
+	if !recKnowsFollower() {
+		p.voteCalls[id] = reply
+	}
+}
+
+func (p *recPeer) countVote(id int64, encoded []byte) {
+	if of := p.voteCalls[id]; of != nil {
+		reply := reflect.New(of)
+		gob.NewDecoder(bytes.NewReader(encoded)).DecodeValue(reply)
+		if recFieldsOf(of).yes.value(reply) != false {
+			p.votes++
+		}
+	}
+}
+
 // request returns the fields that describe a request of this peer.
 func (p *recPeer) request(method string, args reflect.Value) string {
 	fields, kind := recFieldsOf(args.Type()), recMessageType(method, args)
 	term := fields.term.number(args)
 	if kind == "vote" {
-		p.askedInTerm = term
+		if p.askedInTerm != term || p.voteCalls == nil {
+			p.askedInTerm, p.votes, p.voteCalls = term, 0, map[int64]reflect.Type{}
+		}
 	} else if kind == "append" && p.hasState && p.state.term == 0 && term > 0 {
 		p.cluster.note("Raft changes its state without its lock, so states and logs may appear late or never.")
 	}
@@ -1456,9 +1489,12 @@ func recReply(method string, args, reply reflect.Value) string {
 // receiveReply records and unwraps a reply of RecordedCall.
 func (p *recPeer) receiveReply(id int64, wrapped []byte, ok bool) (reply []byte) {
 	if ok {
-		p.ifAlive(func() { p.write(recNow(), `"receive"`+recKnown("id", id+1)) })
-		atomic.StoreInt64(&p.changedAt, recNow()) // the caller may hold the lock while it waits
 		gob.NewDecoder(bytes.NewReader(wrapped)).Decode(&reply)
+		p.ifAlive(func() {
+			p.write(recNow(), `"receive"`+recKnown("id", id+1))
+			p.countVote(id, reply)
+		})
+		atomic.StoreInt64(&p.changedAt, recNow()) // the caller may hold the lock while it waits
 	}
 	return reply
 }

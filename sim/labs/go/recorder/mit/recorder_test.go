@@ -259,3 +259,38 @@ func TestASnapshotOfThePlaceholderMovesNoEntry(t *testing.T) {
 		t.Errorf("got %s, want no change", got)
 	}
 }
+
+func TestTheOffsetBesideTheLogWinsOverOneThatRunsAhead(t *testing.T) {
+	type store struct {
+		last int
+		log  []entry
+	}
+	raft := &struct {
+		currentTerm, wantedSnapshotIndex int
+		saved                            store
+	}{}
+	p := readerOf(raft)
+	raft.saved.log = []entry{{1, "a"}, {1, "b"}, {1, "c"}, {1, "d"}}
+	p.changes()
+	raft.wantedSnapshotIndex, raft.saved = 2, store{2, raft.saved.log[2:]}
+	Reader{p}.Compacted(2)
+	expect(t, p, `"snapshot","index":2`)
+	raft.wantedSnapshotIndex = 3
+	if got := p.changes(); got != nil {
+		t.Errorf("got %s before the log is cut", got)
+	}
+}
+
+func TestAPeerThatCampaignsAtOnceLeadsOnlyWithVotes(t *testing.T) {
+	type voteArgs struct{ Term int }
+	type voteReply struct{ VoteGranted bool }
+	for granted, want := range map[bool]string{true: `"role":"leader"`, false: `"role":"follower"`} {
+		raft := &struct{ currentTerm, votedFor, role int }{1, 0, 1}
+		p := readerOf(raft)
+		p.request("RequestVote", reflect.ValueOf(&voteArgs{1}))
+		p.awaitVote(2, reflect.TypeOf(voteReply{}))
+		p.receiveReply(2, recEncode(recEncode(voteReply{granted})), true)
+		raft.role = 2
+		expect(t, p, want)
+	}
+}
