@@ -65,7 +65,9 @@ fn build_page(root: &Path, out: &Path) -> Result<PathBuf> {
     if !root.join("web").is_dir() {
         return Err("that needs the whole repository: install with --git or --path".into());
     }
-    for source in ["Cargo.lock", "core", "docs", "kv", "sim", "web", "www", "xtask/page"] {
+    let editor = ["editor/checks", "editor/package-lock.json", "editor/src"];
+    let page = ["Cargo.lock", "core", "docs", "kv", "sim", "web", "www", "xtask/page"];
+    for source in page.into_iter().chain(editor) {
         println!("cargo::rerun-if-changed=../{source}");
     }
     println!("cargo::rerun-if-env-changed=RAFT_PLAYGROUND_REPOSITORY");

@@ -20,8 +20,11 @@ class Failure extends Error {
 
 const failure = (cause) => new Failure(navigator.onLine ? "missing" : "offline", cause);
 
-// The Trusted Types policy allows only these two script URLs: the worker and the service worker.
-const scripts = [at(parts.worker), at("sw.js")];
+/** The folder of the editor. Only trunk leaves its name without a checksum. */
+const editorFolder = at(release.editor ?? "editor/");
+
+// The Trusted Types policy allows only these script URLs: the two workers and the service worker.
+const scripts = [at(parts.worker), `${editorFolder}worker.js`, at("sw.js")];
 const policy = globalThis.trustedTypes?.createPolicy("raft", {
   createScriptURL: (url) => {
     if (scripts.includes(url)) return url;
@@ -104,6 +107,24 @@ function worker(module) {
   const worker = new Worker(scriptUrl(at(parts.worker)), { type: "module", name: "raft" });
   worker.postMessage({ bindings: at(parts.module), module });
   return worker;
+}
+
+let editorFailures = 0;
+
+/**
+ * Loads the module `editor/src/index.js`, and asks the service worker to keep the editor's files.
+ */
+async function editor() {
+  // A browser remembers that an address has failed.
+  const again = editorFailures > 0 ? `?${editorFailures}` : "";
+  const module = await import(`${editorFolder}index.js${again}`).catch((error) => {
+    editorFailures += 1;
+    throw error;
+  });
+  serviceWorkers()
+    ?.ready.then(({ active }) => ask(active, "keep editor"))
+    .then((why) => (root.dataset.editorOffline = why));
+  return module;
 }
 
 const HOUR_MS = 3_600_000;
@@ -198,6 +219,9 @@ async function start() {
   const bindings = import(at(parts.module)).catch((cause) => Promise.reject(failure(cause)));
   const [{ default: init }, module] = await Promise.all([bindings, load()]);
   window.raftWorker = () => worker(module);
+  window.raftEditor = editor;
+  window.raftEditorWorker = () =>
+    new Worker(scriptUrl(`${editorFolder}worker.js`), { type: "module", name: "checks" });
   const container = serviceWorkers();
   const wasm = await init({ module_or_path: module });
   performance.mark("raft-started");

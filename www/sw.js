@@ -5,6 +5,8 @@
 // takes over when the page asks for it, or when no page is open. So a visit never mixes two
 // versions.
 //
+// The editor is large and not everybody uses it, so its files are cached from its first use on.
+//
 // The cache may be lost, damaged or unavailable at any time. After any failure this worker falls
 // back to the network, so the page always loads if the server answers.
 
@@ -21,6 +23,10 @@ const prefix = `raft-playground ${scope.pathname} `;
 const name = prefix + RELEASE.version;
 const at = (file) => new URL(file, scope).href;
 
+const isOfEditor = (address) => /\/editor-[0-9a-f]{16}\//.test(address);
+const pageFiles = Object.keys(RELEASE.files).filter((file) => !isOfEditor(file));
+const editorFiles = Object.keys(RELEASE.files).filter(isOfEditor);
+
 addEventListener("install", (event) => event.waitUntil(install()));
 addEventListener("activate", (event) => event.waitUntil(activate()));
 addEventListener("message", (event) => {
@@ -28,6 +34,9 @@ addEventListener("message", (event) => {
   if (event.data === "take over") self.skipWaiting();
   else if (event.data === "version") port.postMessage(RELEASE.version);
   else if (event.data === "mend") event.waitUntil(mend().then((why) => port.postMessage(why)));
+  else if (event.data === "keep editor") {
+    event.waitUntil(mendFiles(editorFiles).then((why) => port.postMessage(why)));
+  }
 });
 addEventListener("fetch", (event) => {
   const { request } = event;
@@ -54,7 +63,7 @@ function fileOf({ pathname }) {
  */
 async function install() {
   try {
-    const files = Object.keys(RELEASE.files);
+    const files = (await wasEditorUsed()) ? [...pageFiles, ...editorFiles] : pageFiles;
     const responses = await Promise.all(files.map(load));
     await Promise.all(files.map((file, i) => put(file, responses[i]))).catch(async (error) => {
       await caches.delete(name).catch(() => {});
@@ -64,6 +73,18 @@ async function install() {
     const pages = await self.clients.matchAll({ includeUncontrolled: true });
     for (const page of pages) page.postMessage({ notKept: reason(error) });
     throw error;
+  }
+}
+
+/** Resolves to true if any version of this page has cached a file of its editor. */
+async function wasEditorUsed() {
+  const hasEditor = async (other) =>
+    (await (await caches.open(other)).keys()).some(({ url }) => isOfEditor(url));
+  try {
+    const names = (await caches.keys()).filter((other) => other.startsWith(prefix));
+    return (await Promise.all(names.map(hasEditor))).includes(true);
+  } catch {
+    return false;
   }
 }
 
@@ -125,14 +146,17 @@ async function restore(file) {
 }
 
 /**
- * Downloads all lost or damaged files. Resolves to "" if the cache is now complete, or else to the
- * reason of the failure.
+ * Downloads those of `files` that are lost or damaged. Resolves to "" if the cache now has them all,
+ * or else to the reason of the failure.
  */
-function mend() {
+function mendFiles(files) {
   const mendFile = async (file) => (await find(file)) ?? put(file, await load(file));
-  mending ??= Promise.all(Object.keys(RELEASE.files).map(mendFile))
-    .then(() => "", reason)
-    .finally(() => (mending = null));
+  return Promise.all(files.map(mendFile)).then(() => "", reason);
+}
+
+/** Mends all files of the page but the editor's. */
+function mend() {
+  mending ??= mendFiles(pageFiles).finally(() => (mending = null));
   return mending;
 }
 let mending = null;

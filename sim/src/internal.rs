@@ -3,10 +3,11 @@
 
 pub use crate::bugs::table::{bug_explanation, bug_mistake};
 #[cfg(all(feature = "cli", not(target_arch = "wasm32")))]
+pub use crate::foreign::check::has_store;
 pub use crate::foreign::{
     directed::{Feature, needs_of},
     replay::{ReplayDifference, program_of, verify_answers},
-    run::{features_of, has_store},
+    run::features_of,
 };
 pub use crate::input::colour::without_colours;
 pub use crate::invariants::row::{
@@ -36,12 +37,29 @@ pub use crate::recording::import::runs::{Run, runs_in};
 pub use crate::recording::import::template::placeholder_names;
 pub use crate::recording::source::{Quote, add_quotes, quotes_of};
 pub use crate::recording::stall::{Diagnosis, Exchange, Refusal, RowStatus, Stall, StallRow};
-pub use crate::recording::verdict::{Panic, RecordingVerdict, package_of, panic_in, verdict_on};
+pub use crate::recording::verdict::{
+    Panic, RecordingVerdict, package_of, panic_in, stage_of, verdict_on,
+};
 pub use crate::recording::wording::advice::advice_on;
 pub use crate::recording::wording::clients::blame_for;
 pub use crate::recording::wording::coverage::caution_on;
 pub use crate::recording::wording::stall::{Explanation, quoted_action};
 use crate::scenario::Scenario;
+
+/// The stages in which a learner writes a Raft in JavaScript, and their checks.
+pub mod stages {
+    pub use crate::foreign::directed::for_stages::FOR_STAGES;
+    #[cfg(all(feature = "cli", not(target_arch = "wasm32")))]
+    pub use crate::foreign::javascript::quickjs::QuickJs;
+    pub use crate::foreign::javascript::{
+        CODE_BYTES_MAX, Engine, FILE, LIMITS, Limits, Script, StartEngine, runtime,
+    };
+    pub use crate::foreign::mistake::{Mistake, Text};
+    pub use crate::foreign::stages::job::{Answer, Job, do_job};
+    pub use crate::foreign::stages::live::{LIVE_PEERS, LIVE_US_MAX};
+    pub use crate::foreign::stages::tally::{Outcome, Tally};
+    pub use crate::foreign::stages::{STAGES, StageCheck};
+}
 
 /// The time by which a run has settled after its last command.
 pub fn settled_us(scenario: &Scenario) -> u64 {

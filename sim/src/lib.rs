@@ -15,7 +15,7 @@
 //! | `search/` | runs seeds until one breaks an invariant |
 //! | `bugs/` | the bug zoo: clusters with one deliberate bug each |
 //! | `recording/` | what another Raft did, and the invariants that it broke |
-//! | `foreign/` | runs another Raft as a child process, and records it |
+//! | `foreign/` | runs another Raft, as a child process or in a JavaScript engine, and records it |
 //! | `timeline/` | going back in time, branches, and a second run with one setting changed |
 //! | `sharing/` | links, files, lessons, traces and reports |
 //! | `input/` | reading files and links from strangers |
@@ -61,7 +61,6 @@ pub mod lesson {
 pub mod comparison {
     pub use crate::timeline::comparison::*;
 }
-#[cfg(all(feature = "cli", not(target_arch = "wasm32")))]
 #[doc(hidden)]
 pub mod foreign;
 #[doc(hidden)]

@@ -9,7 +9,16 @@ export default defineConfig(
   js.configs.recommended,
   { files: ["**/*.{ts,mts,cts,tsx}"], extends: [typescript.configs.recommended] },
   { files: ["**/*.jsx"], languageOptions: { parserOptions: { ecmaFeatures: { jsx: true } } } },
-  { files: ["www/**"], languageOptions: { globals: { ...globals.browser, ...globals.worker } } },
+  { files: ["www/**", "editor/src/**"], languageOptions: { globals: { ...globals.browser, ...globals.worker } } },
   // A test runs in Node.js, and hands functions to the page.
-  { ignores: ["www/**"], languageOptions: { globals: { ...globals.node, ...globals.browser } } },
+  {
+    ignores: ["www/**", "editor/src/**"],
+    languageOptions: { globals: { ...globals.node, ...globals.browser } },
+  },
+  // A learner's file leaves its class to the runtime, and its skeleton uses no parameter yet.
+  {
+    files: ["tests/labs/javascript/**", "**/skeleton.js"],
+    languageOptions: { sourceType: "script", globals: { Raft: "readonly" } },
+    rules: { "no-unused-vars": ["error", { varsIgnorePattern: "^Peer$", args: "none" }] },
+  },
 );

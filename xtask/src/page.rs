@@ -43,7 +43,8 @@ pub(crate) fn prepare(project: &Project) -> Result<()> {
     println!("compiling the page and the tool that builds it: about 4 minutes, this time only");
     let start = Instant::now();
     let mut page = project.cargo();
-    page.args(["build", "--package", "raft-web", "--target", rust::WASM, "--profile", "page-dev"]);
+    page.args(["build", "--package", "raft-web", "--package", "raft-checks"]);
+    page.args(["--target", rust::WASM, "--profile", "page-dev"]);
     let mut page = page.spawn().context("cannot start cargo")?;
     let tool = project.cargo().args(["build", "--quiet"]).args(TOOL).status()?;
     println!("compiled the tool in {} s", start.elapsed().as_secs());

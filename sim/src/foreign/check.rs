@@ -2,10 +2,11 @@
 
 use raft_core::StateRole;
 
+use super::cluster::Cluster;
 use super::error::ChildError;
 use super::plan::Plan;
 use super::process::Program;
-use super::run::{Defect, Run, has_store};
+use super::run::{Defect, Run};
 use crate::recording::{Action, ClientAction, Event, Message, MessageType};
 
 /// The number of random runs in the check. They cause the questions that the directed run lacks:
@@ -19,6 +20,16 @@ pub struct Check {
     pub name: &'static str,
     /// The mistake and how to fix it; none if the program meets the requirement.
     pub problem: Option<String>,
+}
+
+/// Returns true if the program announces a key-value service. If it cannot even say hello, the
+/// first run reports that.
+pub fn has_store(program: &Program) -> bool {
+    let (Ok(mut process), Ok(scenario)) = (program.start(0), Plan::random(0).scenario()) else {
+        return false;
+    };
+    let mut cluster = Cluster::new(&mut process, &scenario);
+    cluster.say_hello().is_ok() && cluster.has_store()
 }
 
 /// Checks a program's answers in a few runs. This does not check the rules of Raft; the search

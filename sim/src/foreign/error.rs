@@ -46,3 +46,12 @@ pub enum ChildError {
     #[error("{0}")]
     Ignored(String),
 }
+
+/// Truncates a line that is too long for an error message.
+pub(super) fn shortened(line: &str) -> String {
+    const SHOWN_CHARS: usize = 300;
+    match line.char_indices().nth(SHOWN_CHARS) {
+        Some((end, _)) => format!("{}…", &line[..end]),
+        None => line.into(),
+    }
+}

@@ -188,7 +188,7 @@ impl fmt::Display for Plan {
     }
 }
 
-fn empty_scenario(seed: u64, peers: u64, latency: Span) -> Scenario {
+pub(super) fn empty_scenario(seed: u64, peers: u64, latency: Span) -> Scenario {
     let settings = Settings { latency, ..Settings::default() };
     Scenario { peers, settings, ..Scenario::new(seed) }
 }

@@ -5,11 +5,12 @@ use std::collections::VecDeque;
 use std::io::{self, Write};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use super::error::shortened;
+
 /// The number of bytes of output that are kept. It is large because Go prints the stacks of all
 /// goroutines after a fatal error, and the first stack is the important one.
 const KEPT_BYTES: usize = 1 << 20;
 const SHOWN_LINES: usize = 14;
-const SHOWN_CHARS: usize = 300;
 
 /// A bounded buffer, shared by the readers of stdout and stderr.
 #[derive(Clone, Debug, Default)]
@@ -51,13 +52,5 @@ impl Write for Prints {
 
     fn flush(&mut self) -> io::Result<()> {
         Ok(())
-    }
-}
-
-/// Truncates a line that is too long for an error message.
-pub(super) fn shortened(line: &str) -> String {
-    match line.char_indices().nth(SHOWN_CHARS) {
-        Some((end, _)) => format!("{}…", &line[..end]),
-        None => line.into(),
     }
 }

@@ -16,8 +16,10 @@ use std::time::Duration;
 use tempfile::TempDir;
 
 use super::error::ChildError;
+use super::plan::Plan;
 use super::prints::Prints;
 use super::protocol::Child;
+use super::run::Run;
 
 const ANSWER_START: &str = "{\"answer\"";
 const LINE_BYTES_MAX: u64 = 8 << 20;
@@ -88,6 +90,31 @@ impl Program {
         let watching = Some((stop, thread::spawn(move || shared.watch(&stopped))));
         let (stdout, _folder) = (BufReader::new(stdout), folder);
         Ok(Process { child, stdin, stdout, prints, stderr_closed, watchdog, watching, _folder })
+    }
+}
+
+impl Run {
+    /// Starts the program, and runs the plan with it.
+    ///
+    /// # Errors
+    /// The program cannot be started, the plan is not valid, or the run was interrupted. All
+    /// other errors are the run's defect.
+    pub fn new(program: &Program, plan: &Plan) -> Result<Self, ChildError> {
+        let process = program.start(plan.seed());
+        Self::with(&mut process.map_err(|error| ChildError::Start(error.to_string()))?, plan)
+    }
+
+    /// Searches for a smaller run with the same defect, in at most `tries` runs. After each run,
+    /// `progress` gets the number of remaining commands. If the search is interrupted, it returns
+    /// the best run so far.
+    ///
+    /// The result never has more events than this run. Directed scenarios and [slow](Defect::is_slow) defects stay as they are.
+    pub fn shrink(self, program: &Program, tries: usize, progress: impl FnMut(usize)) -> Self {
+        let run_again = |plan: &Plan| match program.is_interrupted() {
+            true => None,
+            false => Self::new(program, plan).ok(),
+        };
+        self.shrink_with(run_again, tries, progress)
     }
 }
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::error::ChildError;
 use crate::input::json::{self, Node, Value};
-use crate::recording::{Action, ClientAction, Line};
+use crate::recording::{Action, ClientAction, Line, stage};
 
 const VERSION: u64 = 1;
 pub(super) const OWN_LINE: &str = "only the simulator writes this kind of line";
@@ -179,6 +179,8 @@ pub(super) struct Hello {
     /// The time after which a client's call fails. None if clients wait for ever, or keep the time
     /// themselves.
     pub(super) call_timeout_us: Option<u64>,
+    /// Set if the Raft is not finished. The run then asks only for what this stage teaches.
+    pub(super) stage: Option<u64>,
 }
 
 impl Hello {
@@ -198,7 +200,15 @@ impl Hello {
         if hello.call_timeout_us.is_some_and(|us| !(100_000..=5_000_000).contains(&us)) {
             return Err("`call_timeout_us` must be between 100000 and 5000000".into());
         }
+        if hello.stage.is_some_and(|stage| !(1..=stage::SNAPSHOTS).contains(&stage)) {
+            return Err(format!("`stage` must be between 1 and {}", stage::SNAPSHOTS));
+        }
         Ok(hello)
+    }
+
+    /// Returns true if the Raft is meant to do what this stage teaches.
+    pub(super) fn has_reached(&self, stage: u64) -> bool {
+        stage::is_reached(self.stage, stage)
     }
 }
 

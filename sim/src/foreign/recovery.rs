@@ -1,10 +1,11 @@
 //! Liveness: a healed majority elects a leader, and applies a new command.
 //!
-//! The majority has 20 virtual seconds to do so, plus 0.4 s for each command of the run.
+//! The majority has 20 virtual seconds to do so, plus 0.4 s for each command of the run. A Raft
+//! whose stage has no commands yet must only elect.
 
 use super::cluster::{Cluster, KEYS, Wish};
 use super::error::ChildError;
-use crate::recording::Action;
+use crate::recording::{Action, stage};
 
 /// Twice the time that the labs' tests allow for an agreement.
 const RECOVERY_US: u64 = 20_000_000;
@@ -20,12 +21,12 @@ const READ_GAP_US: u64 = 100_000;
 const LAST_READ_US: u64 = 3_000_000;
 
 /// Ends all faults and expects progress. With an odd seed, a minority stays down, unless the
-/// members may have changed.
+/// members may have changed, or the Raft has logs that it cannot repair yet.
 pub(super) fn heal_and_expect(cluster: &mut Cluster<'_>, seed: u64) -> Result<(), ChildError> {
     let mut peers: Vec<_> = cluster.sure_members();
     if cluster.changes_members {
         cluster.ids().filter(|id| !peers.contains(id)).try_for_each(|id| cluster.crash(id))?;
-    } else if seed % 2 == 1 {
+    } else if seed % 2 == 1 && (!cluster.takes_commands() || cluster.has_reached(stage::REPAIR)) {
         // Leaders go down first, so that the majority has to elect.
         peers.sort_by_key(|&peer| (cluster.leads(peer), !cluster.peer(peer).is_up));
         let minority = peers.split_off(peers.len() / 2 + 1);
@@ -38,7 +39,8 @@ pub(super) fn heal_and_expect(cluster: &mut Cluster<'_>, seed: u64) -> Result<()
         cluster.note("The faults are over. All clients must get their answers.");
         return expect_answers(cluster, &peers);
     }
-    cluster.note("The faults are over. The running peers must elect a leader and apply a command.");
+    let goal = if cluster.takes_commands() { " and apply a command" } else { "" };
+    cluster.note(&format!("The faults are over. The running peers must elect a leader{goal}."));
     expect_progress(cluster, &peers)
 }
 
@@ -81,6 +83,12 @@ pub(super) fn expect_progress_since(
     peers: &[u64],
     since_us: u64,
 ) -> Result<(), ChildError> {
+    if !cluster.takes_commands() {
+        cluster.run_until(RECOVERY_US, |it| it.leader_among(peers))?;
+        let peers = peers.iter().map(|&peer| cluster.number(peer)).collect();
+        cluster.record(Action::Expect { since_us, peers, command: None });
+        return Ok(());
+    }
     let command = cluster.new_command();
     let end_us = cluster.now_us + RECOVERY_US + cluster.proposals * RECOVERY_PER_ENTRY_US;
     let leader = |cluster: &Cluster<'_>| cluster.leader_among(peers);

@@ -8,8 +8,7 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::error::ChildError;
-use super::prints::shortened;
+use super::error::{ChildError, shortened};
 use super::protocol::Child;
 use super::run::{Defect, Run};
 use super::stored::StoredRun;

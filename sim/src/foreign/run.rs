@@ -2,11 +2,11 @@
 
 use std::mem::discriminant;
 
+use super::awaited::Awaited;
 use super::cluster::{Cluster, History};
 use super::directed::Feature;
 use super::error::ChildError;
 use super::plan::{Faults, Plan};
-use super::process::Program;
 use super::protocol::Child;
 use super::recovery::heal_and_expect;
 use super::replay::Replay;
@@ -62,7 +62,10 @@ pub struct Run {
     pub is_complete: bool,
     /// False if the program has not answered `hello`.
     pub has_begun: bool,
+    #[cfg_attr(any(not(feature = "cli"), target_arch = "wasm32"), expect(dead_code))]
     pub(super) unknown_receiver: Option<u64>,
+    /// What a directed scenario has waited for in vain.
+    pub(super) awaited: Option<Awaited>,
     features: Vec<Feature>,
 }
 
@@ -71,27 +74,7 @@ pub fn features_of(run: &Run) -> &[Feature] {
     &run.features
 }
 
-/// Returns true if the program announces a key-value service. If it cannot even say hello, the
-/// first run reports that.
-pub fn has_store(program: &Program) -> bool {
-    let (Ok(mut process), Ok(scenario)) = (program.start(0), Plan::random(0).scenario()) else {
-        return false;
-    };
-    let mut cluster = Cluster::new(&mut process, &scenario);
-    cluster.say_hello().is_ok() && cluster.has_store()
-}
-
 impl Run {
-    /// Starts the program, and runs the plan with it.
-    ///
-    /// # Errors
-    /// The program cannot be started, the plan is not valid, or the run was interrupted. All
-    /// other errors are the run's defect.
-    pub fn new(program: &Program, plan: &Plan) -> Result<Self, ChildError> {
-        let process = program.start(plan.seed());
-        Self::with(&mut process.map_err(|error| ChildError::Start(error.to_string()))?, plan)
-    }
-
     /// Replays a run from its stored answers, so it does not need the user's Raft program.
     /// [`StoredRun::verify`] also checks that the result is the stored run.
     ///
@@ -105,6 +88,7 @@ impl Run {
         let mut cluster = Cluster::new(child, &plan.scenario()?);
         let mut result = plan.begin(&mut cluster).and_then(|()| plan.execute(&mut cluster));
         let is_complete = result == Ok(true);
+        let events_of_faults = cluster.history.events.len();
         let mut violation = first_violation(&cluster.history, plan);
         if result.is_ok() && violation.is_none() {
             result = heal_and_expect(&mut cluster, plan.seed()).and(result);
@@ -121,16 +105,25 @@ impl Run {
             cut_after(&mut history, plan, symptom, at_us + AFTERMATH_US);
         } else if matches!(error, Some(ChildError::Flood(_))) {
             history.events.truncate(FLOOD_EVENTS_MAX);
+        } else if !is_complete && error.is_none() && history.hello.stage.is_some() {
+            // The check has failed where it gave up. The recovery would only hide that moment.
+            history.events.truncate(events_of_faults);
         }
         let defect =
             violation.map(|(symptom, _)| Defect::Rule(symptom)).or(error.map(Defect::Child));
         Ok(Self::finish(history, plan, defect, is_complete))
     }
 
-    fn finish(history: History, plan: &Plan, defect: Option<Defect>, is_complete: bool) -> Self {
+    pub(super) fn finish(
+        history: History,
+        plan: &Plan,
+        defect: Option<Defect>,
+        is_complete: bool,
+    ) -> Self {
         let header = header(&history, plan);
         let has_begun = !header.peers.is_empty();
-        let History { mut events, exchanges, unanswered, unknown_receiver, hello } = history;
+        let History { mut events, exchanges, unanswered, unknown_receiver, awaited, hello } =
+            history;
         let features = Feature::ALL.into_iter().filter(|it| it.is_in(&hello)).collect();
         let text = match &defect {
             Some(Defect::Child(error)) => error.to_string(),
@@ -146,16 +139,27 @@ impl Run {
             exchanges,
             unanswered,
         };
-        let recording = judged(header, events);
-        Self { recording, defect, stored, is_complete, has_begun, unknown_receiver, features }
+        let recording = judged(header, hello.stage, events);
+        Self {
+            recording,
+            defect,
+            stored,
+            is_complete,
+            has_begun,
+            unknown_receiver,
+            awaited,
+            features,
+        }
     }
 
-    /// Searches for a smaller run with the same defect, in at most `tries` runs. After each run,
-    /// `progress` gets the number of remaining commands. If the search is interrupted, it returns
-    /// the best run so far.
-    ///
-    /// The result never has more events than this run. Directed scenarios and [slow](Defect::is_slow) defects stay as they are.
-    pub fn shrink(self, program: &Program, tries: usize, mut progress: impl FnMut(usize)) -> Self {
+    /// Searches for a smaller run with the same defect. `run_again` is called at most `tries` times,
+    /// and `progress` after each call, with the number of remaining commands.
+    pub(super) fn shrink_with(
+        self,
+        run_again: impl Fn(&Plan) -> Option<Self>,
+        tries: usize,
+        mut progress: impl FnMut(usize),
+    ) -> Self {
         let Plan { faults: Faults::Timed(mut scenario), snapshots } = self.stored.plan.clone()
         else {
             return self;
@@ -171,12 +175,12 @@ impl Run {
         let (mut best, mut commands) = (self, scenario.commands.len());
         shrink(&scenario, tries, |candidate| {
             // The labs use at least three peers, so a correct solution may fail with fewer.
-            if candidate.peers < 3 || program.is_interrupted() {
+            if candidate.peers < 3 {
                 return false;
             }
             let plan = Plan { faults: Faults::Timed(Box::new(candidate.clone())), snapshots };
             let fails = |run: &Self| run.defect.as_ref().is_some_and(|it| it.is_like(&wanted));
-            let smaller = Self::new(program, &plan).ok().filter(fails);
+            let smaller = run_again(&plan).filter(fails);
             let is_kept = smaller.is_some();
             if let Some(run) = smaller {
                 commands = candidate.commands.len();
@@ -199,14 +203,14 @@ fn header(history: &History, plan: &Plan) -> Header {
     Header { peers, made_by, test: plan.to_string(), members_change, ..Header::default() }
 }
 
-fn judged(header: Header, events: Vec<Line>) -> Recording {
-    let origin = Origin { hidden_faults: true, ..Origin::default() };
+fn judged(header: Header, stage: Option<u64>, events: Vec<Line>) -> Recording {
+    let origin = Origin { hidden_faults: true, stage, ..Origin::default() };
     Recording::of_lines(header, origin, events, Vec::new())
 }
 
 /// Judges the events so far. Returns the symptom and the time of the first broken invariant.
 fn first_violation(history: &History, plan: &Plan) -> Option<(Symptom, u64)> {
-    let recording = judged(header(history, plan), history.events.clone());
+    let recording = judged(header(history, plan), history.hello.stage, history.events.clone());
     recording.findings().first().map(|first| (first.symptom, first.violation.at_us))
 }
 

@@ -7,9 +7,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::error::ChildError;
+use super::error::{ChildError, shortened};
 use super::plan::Plan;
-use super::prints::shortened;
 use crate::input::json::{self, from_json};
 
 /// The version of the format.

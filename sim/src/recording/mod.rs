@@ -14,6 +14,7 @@
 //! | `stall/`, `connected.rs` | why a run without a broken safety invariant made no progress |
 //! | `verdict.rs`, `coverage.rs` | the result in one word, and what it covers |
 //! | `source.rs` | the user's lines behind a fact |
+//! | `stage.rs` | what a Raft that is not finished need not do yet |
 //! | `import/` | traces of etcd raft, and plain logs |
 //! | `wording/` | events and findings in both languages, for the terminal and the page |
 //!
@@ -47,6 +48,7 @@ mod peer;
 mod problem;
 mod read;
 pub(crate) mod source;
+pub(crate) mod stage;
 pub(crate) mod stall;
 pub(crate) mod verdict;
 pub(crate) mod wording;

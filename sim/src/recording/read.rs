@@ -143,6 +143,7 @@ impl Origin {
     fn read(&mut self, node: &Node<'_>) -> Result<()> {
         self.package = optional(node, "package", text)?.unwrap_or(self.package.clone());
         self.hidden_faults |= optional(node, "hidden_faults", flag)? == Some(true);
+        self.stage = optional(node, "stage", number)?.or(self.stage);
         if let Some(&[understood, all]) = optional(node, "understood", numbers)?.as_deref() {
             self.understood = Some([understood, all]);
         }

@@ -46,6 +46,8 @@ pub(crate) struct Origin {
     pub(crate) package: String,
     /// True if the run has faults that no line shows, such as a fast clock.
     pub(crate) hidden_faults: bool,
+    /// The stage that a Raft which is being written has reached.
+    pub(crate) stage: Option<u64>,
     /// For a plain log: how many of its lines the patterns understood, and how many it has.
     pub(crate) understood: Option<[u64; 2]>,
     /// For a plain log: what was guessed while it was read, each with its first `file:number`.

@@ -33,6 +33,11 @@ pub fn package_of(recording: &Recording) -> &str {
     &recording.origin.package
 }
 
+/// The stage that a Raft which is being written has reached.
+pub fn stage_of(recording: &Recording) -> Option<u64> {
+    recording.origin.stage
+}
+
 /// A peer that has stopped by itself, as in a panic.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Panic<'a> {

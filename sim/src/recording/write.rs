@@ -191,6 +191,7 @@ impl Display for Origin {
         let fields = Fields::default()
             .text("package", Some(&*self.package).filter(|text| !text.is_empty()))
             .flag("hidden_faults", self.hidden_faults)
+            .known("stage", self.stage)
             .known("understood", self.understood.map(|counts| list(&counts, u64::to_string)))
             .known("doubts", object(&self.doubts))
             .known("quotes", object(&self.quotes));

@@ -6,7 +6,8 @@
 //! - `raft-page dist FOLDER SEEDS` writes the release into `FOLDER`. `SEEDS` is the range of
 //!   simulator seeds that CI tests; the page shows it.
 //!
-//! `sim/build.rs` runs `raft-page install FOLDER`, which is like `dist` but needs only Rust.
+//! `sim/build.rs` runs `raft-page install FOLDER`, which is like `dist` but needs only Rust. A hook of
+//! `Trunk.toml` runs `raft-page editor`, which adds the editor to the page that trunk has built.
 
 use std::env;
 use std::path::Path;
@@ -17,6 +18,7 @@ use anyhow::{Result, bail};
 use crate::program::Profile;
 
 mod checksum;
+mod editor;
 mod page;
 mod program;
 mod release;
@@ -44,6 +46,7 @@ fn run() -> Result<()> {
         }
         ["dist", folder, seeds] => release::build(Path::new(folder), seeds, Profile::Release),
         ["install", folder] => release::build(Path::new(folder), "", Profile::Installed),
+        ["editor"] => editor::add_for_trunk(),
         _ => bail!("use `cargo xtask serve` or `cargo xtask dist`"),
     }
 }

@@ -10,6 +10,7 @@ use bytes::Bytes;
 pub(crate) use raft_server::INDEX;
 
 use crate::checksum::Checksum;
+use crate::editor::Editor;
 use crate::program::Program;
 
 /// The files of a page by name.
@@ -38,16 +39,23 @@ const POLICY: [&str; 12] = [
 const FORBIDDEN: [&str; 7] =
     ["<script>", "<style", " style=\"", " onclick=\"", " onload=\"", " onerror=\"", "javascript:"];
 
-/// Builds the page and its manual from the current folder, which is the repository.
+/// Builds the page with its editor and its manual from the current folder, which is the repository.
 ///
 /// # Errors
 /// As [`assemble`].
-pub(crate) fn with_manual(program: &Program, attributes: &[(&str, String)]) -> Result<Files> {
+pub(crate) fn with_manual(
+    program: &Program,
+    editor: &Editor,
+    attributes: &[(&str, String)],
+) -> Result<Files> {
     let repository = raft_manual::repository();
     let manual = raft_manual::files(Path::new("."), repository.as_deref())?;
     let mut attributes = attributes.to_vec();
     attributes.extend(repository.map(|url| ("data-repository", url.replace('"', "%22"))));
+    let folder = editor.folder();
+    attributes.push(("data-editor", format!("./{folder}/")));
     let mut files = assemble(Path::new("www"), program, &attributes)?;
+    files.extend(editor.files().map(|(name, bytes)| (format!("{folder}/{name}"), bytes.clone())));
     files.extend(manual.into_iter().map(|(name, bytes)| (name, bytes.into())));
     Ok(files)
 }

@@ -45,14 +45,16 @@ impl Profile {
     }
 }
 
-/// Compiles the program and returns the file that the linker has written.
+/// Compiles the program, and returns the file that the linker has written. The editor's checks are
+/// compiled with it, and lie beside that file.
 ///
 /// # Errors
 /// The program does not compile; cargo has printed why.
 pub(crate) fn compile(profile: Profile) -> Result<PathBuf> {
     let start = Instant::now();
     let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    cargo.args(["build", "--package", "raft-web", "--target", TARGET, "--profile", profile.name()]);
+    cargo.args(["build", "--package", "raft-web", "--package", "raft-checks"]);
+    cargo.args(["--target", TARGET, "--profile", profile.name()]);
     if profile != Profile::Development {
         cargo.arg("--locked");
     }
@@ -73,6 +75,20 @@ pub(crate) fn compile(profile: Profile) -> Result<PathBuf> {
 pub(crate) fn join_to_javascript(linked: &Path, profile: Profile) -> Result<Program> {
     let start = Instant::now();
     let folder = linked.with_file_name("page");
+    bind(linked, &folder)?;
+    done("made its JavaScript", start);
+    let mut wasm = folder.join("raft-web_bg.wasm");
+    if profile == Profile::Release {
+        wasm = optimise(&wasm)?;
+    }
+    Ok(Program { script: read(&folder.join("raft-web.js"))?, wasm: read(&wasm)? })
+}
+
+/// Writes the bindings of a linked file into `folder`: `NAME.js` and `NAME_bg.wasm`.
+///
+/// # Errors
+/// A file cannot be read or written, or wasm-bindgen fails.
+pub(crate) fn bind(linked: &Path, folder: &Path) -> Result<()> {
     let mut output = Bindgen::new()
         .input_path(linked)
         .web(true)?
@@ -83,13 +99,7 @@ pub(crate) fn join_to_javascript(linked: &Path, profile: Profile) -> Result<Prog
     if has_snippets || !output.local_modules().is_empty() {
         bail!("a dependency brings JavaScript files, which this tool does not copy");
     }
-    output.emit(&folder)?;
-    done("made its JavaScript", start);
-    let mut wasm = folder.join("raft-web_bg.wasm");
-    if profile == Profile::Release {
-        wasm = optimise(&wasm)?;
-    }
-    Ok(Program { script: read(&folder.join("raft-web.js"))?, wasm: read(&wasm)? })
+    output.emit(folder)
 }
 
 /// The options of `wasm-opt`, chosen for the smallest compressed size. Sorting by name puts the
@@ -119,7 +129,7 @@ fn optimise(wasm: &Path) -> Result<PathBuf> {
     Ok(small)
 }
 
-fn read(path: &Path) -> Result<Bytes> {
+pub(crate) fn read(path: &Path) -> Result<Bytes> {
     let bytes = fs::read(path).with_context(|| format!("cannot read {}", path.display()))?;
     Ok(bytes.into())
 }

@@ -7,6 +7,7 @@
 //! index.html ─ boot.js          checks the browser, shows errors
 //!      ├────── start.js ─ wasm  loads the program, checks its hash, shows progress
 //!      │           └───── worker.js  the same program in a worker, for background jobs
+//!      ├────── editor-…/        "Write your Raft", loaded on first use
 //!      ├────── manual/          docs/ as HTML
 //!      └────── sw.js            keeps the release for visits without a network
 //! ```
@@ -28,6 +29,7 @@ use std::process::Command;
 use anyhow::{Context as _, Result, ensure};
 
 use crate::checksum::Checksum;
+use crate::editor::Editor;
 use crate::page::{self, Files, INDEX};
 use crate::program::{self, Profile, Program};
 
@@ -50,7 +52,8 @@ const NO_RELEASE: &str = "{ version: \"\", files: {} }";
 pub(crate) fn build(folder: &Path, seeds: &str, profile: Profile) -> Result<()> {
     let linked = program::compile(profile)?;
     let program = program::join_to_javascript(&linked, profile)?;
-    let mut files = page::with_manual(&program, &describe(&program, seeds))?;
+    let editor = Editor::build(&linked, profile)?;
+    let mut files = page::with_manual(&program, &editor, &describe(&program, seeds))?;
     list_in_worker(&mut files)?;
     write(folder, &files).with_context(|| format!("cannot write into {}", folder.display()))
 }

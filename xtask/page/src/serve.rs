@@ -13,6 +13,7 @@ use bytes::Bytes;
 use tokio::sync::watch;
 
 use crate::checksum::Checksum;
+use crate::editor::Editor;
 use crate::page::{self, Files, INDEX};
 use crate::program::{self, Profile, Program};
 use crate::sources;
@@ -101,7 +102,8 @@ impl Builder {
         };
         let attributes = [("data-wasm-bytes", program.wasm.len().to_string())];
         self.last = Some((written, program.clone()));
-        let files = page::with_manual(&program, &attributes)?;
+        let files =
+            page::with_manual(&program, &Editor::build(&linked, self.profile)?, &attributes)?;
         let checksums = files.values().map(|bytes| Checksum::new(bytes).hex());
         Ok(Build { id: Checksum::new(checksums.collect::<String>().as_bytes()).short(), files })
     }

@@ -7,8 +7,20 @@ use std::time::SystemTime;
 use anyhow::{Context as _, Result};
 
 /// The files and folders that the page is built from. `Trunk.toml` has the same list.
-const SOURCES: [&str; 9] =
-    ["Cargo.toml", "build.rs", "core", "docs", "kv", "proto", "sim", "web", "www"];
+const SOURCES: [&str; 12] = [
+    "Cargo.toml",
+    "build.rs",
+    "core",
+    "docs",
+    "editor/checks",
+    "editor/package-lock.json",
+    "editor/src",
+    "kv",
+    "proto",
+    "sim",
+    "web",
+    "www",
+];
 
 /// A summary of all sources. If two summaries differ, a file has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -9,6 +9,7 @@ use clap::ArgGroup;
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use raft_labs::FieldName;
 use raft_sim::foreign::Directed;
+use raft_sim::internal::stages::FOR_STAGES;
 
 use super::{duration, seeds, threads};
 
@@ -16,11 +17,18 @@ use super::{duration, seeds, threads};
 #[command(group(ArgGroup::new("raft").args(["folder", "exec", "replay"])))]
 #[command(group(ArgGroup::new("task").args(["seeds", "scenario", "check", "repeat", "replay"])))]
 pub(crate) struct PeersArgs {
-    /// The folder of a Raft of 6.824, 6.5840 or TinyKV, such as ./src/raft, or of a key-value lab on it, such as ./src/kvraft [default: .]
+    /// The folder of a Raft of 6.824, 6.5840 or TinyKV, such as ./src/raft, or of a key-value lab on it, such as ./src/kvraft, or a Raft in JavaScript, such as peer.js [default: .]
     folder: Option<PathBuf>,
     /// A shell command that speaks the peer protocol, such as "python3 raft.py"
     #[arg(long, value_name = "COMMAND")]
     pub(crate) exec: Option<String>,
+    /// For a Raft in JavaScript: the stage that it has reached [default: 8]
+    #[arg(long, value_name = "1-8", value_parser = clap::value_parser!(u8).range(1..=8))]
+    #[arg(conflicts_with_all = ["exec", "replay"])]
+    pub(crate) stage: Option<u8>,
+    /// Answer the peer protocol with the JavaScript, as the child of another `raft-sim`
+    #[arg(long, hide = true, requires = "folder")]
+    pub(crate) as_child: bool,
     /// Only the random runs of these seeds [default: all directed scenarios, then 0..200]
     #[arg(long, value_name = "A..B", value_parser = seeds)]
     pub(crate) seeds: Option<Range<u64>>,
@@ -69,13 +77,21 @@ pub(crate) struct PeersArgs {
 }
 
 impl PeersArgs {
-    /// The folder of the lab. None if a program or a stored run takes its place.
+    /// The file of a Raft in JavaScript.
+    pub(crate) fn script(&self) -> Option<&Path> {
+        let is_script =
+            |path: &&Path| path.extension().is_some_and(|it| it == "js") && !path.is_dir();
+        self.folder.as_deref().filter(is_script)
+    }
+
+    /// The folder of the lab. None if a program, a script or a stored run takes its place.
     pub(crate) fn lab_folder(&self) -> Option<&Path> {
-        let is_lab = self.exec.is_none() && self.replay.is_none();
+        let is_lab = self.exec.is_none() && self.replay.is_none() && self.script().is_none();
         is_lab.then(|| self.folder.as_deref().unwrap_or(Path::new(".")))
     }
 }
 
 fn scenarios() -> PossibleValuesParser {
-    Directed::ALL.map(|directed| PossibleValue::new(directed.name).help(directed.about)).into()
+    let all = Directed::ALL.into_iter().chain(FOR_STAGES);
+    all.map(|directed| PossibleValue::new(directed.name).help(directed.about)).into()
 }

@@ -7,7 +7,9 @@
 
 mod gaps;
 mod report;
+mod script;
 mod search;
+mod stages;
 
 use std::path::Path;
 use std::sync::atomic::Ordering;
@@ -19,6 +21,7 @@ use raft_sim::{PROGRAM_VERSION, text};
 use serde_json::json;
 
 use self::report::{Report, printable_lines, say_lines};
+use self::script::ScriptFile;
 use crate::args::PeersArgs;
 use crate::lab::Code;
 use crate::output::{Colour, Output};
@@ -27,20 +30,38 @@ use crate::{BROKEN, CLEAN, TOO_LITTLE, interrupt, lab};
 /// The user's Raft.
 struct Subject {
     program: Program,
-    /// None for a program of `--exec`.
-    lab: Option<Code>,
+    source: Source,
+}
+
+/// The code that a report quotes.
+enum Source {
+    Lab(Code),
+    Script(ScriptFile),
+    /// A program of `--exec`, or stored answers.
+    Unknown,
 }
 
 pub(crate) fn peers(args: &PeersArgs, out: &Output) -> Result<u8, String> {
     if let Some(path) = &args.replay {
         return replay(path, args, out);
     }
+    if args.as_child {
+        return script::answer_questions(args);
+    }
+    if args.stage.is_some() && args.script().is_none() {
+        return Err("--stage is for a Raft in JavaScript, such as peer.js".into());
+    }
     let repeated = args.repeat.as_deref().map(read).transpose()?;
     let Some(subject) = build(args, out)? else { return Ok(TOO_LITTLE) };
     match args.repeat.as_deref().zip(repeated) {
         Some((path, stored)) => repeat(&subject, path, &stored, args, out),
         None if args.check => check(&subject.program, out),
-        None => search::search(&subject, args, out),
+        None => match &subject.source {
+            Source::Script(script) if stages::are_wanted(args) => {
+                stages::check(script, &subject, args, out)
+            }
+            _ => search::search(&subject, args, out),
+        },
     }
 }
 
@@ -48,9 +69,13 @@ pub(crate) fn peers(args: &PeersArgs, out: &Output) -> Result<u8, String> {
 fn build(args: &PeersArgs, out: &Output) -> Result<Option<Subject>, String> {
     // Children have their own process groups, so the terminal's Ctrl-C does not reach them.
     let interrupted = interrupt::catch()?;
-    let (mut program, lab) = match args.lab_folder() {
-        None => (Program::shell(args.exec.as_deref().unwrap_or_default()), None),
-        Some(folder) => {
+    let (mut program, source) = match (args.script(), args.lab_folder()) {
+        (Some(path), _) => {
+            let script = ScriptFile::read(path)?;
+            (script.program(stages::reached(args)), Source::Script(script))
+        }
+        (_, None) => (Program::shell(args.exec.as_deref().unwrap_or_default()), Source::Unknown),
+        (_, Some(folder)) => {
             let Some(lab) = lab::find(folder, out)? else { return Ok(None) };
             out.say(&format!(
                 "building package {}; the first build can take a minute",
@@ -66,11 +91,11 @@ fn build(args: &PeersArgs, out: &Output) -> Result<Option<Subject>, String> {
             let mut built = built.map_err(|error| printable_lines(&error.to_string()))?;
             built.name_fields(&args.fields);
             built.notes().iter().for_each(|note| say_lines(out, Colour::Yellow, note));
-            (Program::new(move || built.command()), Some(lab))
+            (Program::new(move || built.command()), Source::Lab(lab))
         }
     };
     (program.timeout, program.interrupted) = (args.timeout, interrupted);
-    Ok(Some(Subject { program, lab }))
+    Ok(Some(Subject { program, source }))
 }
 
 fn check(program: &Program, out: &Output) -> Result<u8, String> {
@@ -86,7 +111,7 @@ fn check(program: &Program, out: &Output) -> Result<u8, String> {
 }
 
 fn repeat(
-    Subject { program, lab }: &Subject,
+    Subject { program, source }: &Subject,
     path: &Path,
     stored: &StoredRun,
     args: &PeersArgs,
@@ -106,7 +131,7 @@ fn repeat(
             "your Raft gives other answers now: it has changed, or it does not repeat its runs",
         ),
     }
-    let mut json = Report::write(&mut run, lab.as_ref(), &name(path, "again"), args)?.say(out);
+    let mut json = Report::write(&mut run, source, &name(path, "again"), args)?.say(out);
     if run.defect.is_none() {
         out.say("one run proves little: search again without --repeat");
     }
@@ -122,7 +147,8 @@ fn replay(path: &Path, args: &PeersArgs, out: &Output) -> Result<u8, String> {
     match verify_answers(&stored).map_err(invalid)? {
         Ok(mut run) => {
             out.say("the stored answers give the same run, with the same digest");
-            let mut json = Report::write(&mut run, None, &name(path, "replayed"), args)?.say(out);
+            let mut json =
+                Report::write(&mut run, &Source::Unknown, &name(path, "replayed"), args)?.say(out);
             json["same"] = true.into();
             out.tell(&json);
             Ok(code(&run))

@@ -3,11 +3,12 @@
 use std::path::{Path, PathBuf};
 
 use raft_sim::foreign::{ChildError, Defect, Run};
-use raft_sim::internal::{RecordingVerdict, add_quotes, verdict_on};
-use serde_json::Value;
+use raft_sim::internal::stages::Mistake;
+use raft_sim::internal::{RecordingVerdict, add_quotes, stage_of, verdict_on};
+use serde_json::{Value, json};
 
+use super::Source;
 use crate::args::PeersArgs;
-use crate::lab::Code;
 use crate::output::{Colour, Output, quoted};
 use crate::{files, findings};
 
@@ -18,17 +19,27 @@ pub(super) struct Report<'a> {
     answers: PathBuf,
     /// The command line that repeats the run.
     repeat: String,
+    /// What has stopped a script, in words and as data.
+    mistake: Option<(String, Box<Mistake>)>,
 }
 
 impl<'a> Report<'a> {
     pub(super) fn write(
         run: &'a mut Run,
-        lab: Option<&Code>,
+        source: &Source,
         name: &str,
         args: &PeersArgs,
     ) -> Result<Self, String> {
-        if let Some(code) = lab {
-            add_quotes(&mut run.recording, code.package(), &|file| code.lab.source(file));
+        let mut mistake = None;
+        match source {
+            Source::Lab(code) => {
+                add_quotes(&mut run.recording, code.package(), &|file| code.lab.source(file));
+            }
+            Source::Script(file) => {
+                file.script.quote_in(&mut run.recording);
+                mistake = Mistake::in_run(run).map(|it| (file.describe(&it), it));
+            }
+            Source::Unknown => {}
         }
         files::prepare(Some(&args.out))?;
         let write = |extension: &str, text: String| {
@@ -49,18 +60,27 @@ impl<'a> Report<'a> {
                 )
             }
             (None, Some(line)) => format!("--exec {} --repeat", quoted(line)),
-            (None, None) => "--replay".into(),
+            (None, None) => match args.script() {
+                Some(file) => {
+                    let stage = stage_of(&run.recording).map(|stage| format!(" --stage {stage}"));
+                    format!("{}{} --repeat", path(file), stage.unwrap_or_default())
+                }
+                None => "--replay".into(),
+            },
         };
         let first = args.repeat.as_ref().or(args.replay.as_ref()).unwrap_or(&answers);
         let repeat = format!("raft-sim peers {options} {}", path(first));
-        Ok(Self { run, recording, answers, repeat })
+        Ok(Self { run, recording, answers, repeat, mistake })
     }
 
     /// Prints the report as text, and returns it as JSON.
     pub(super) fn say(&self, out: &Output) -> Value {
         let Run { recording, defect, stored, .. } = self.run;
         let mut json = findings::json(recording);
-        if let Some(Defect::Child(error)) = defect {
+        if let Some((text, mistake)) = &self.mistake {
+            say_lines(out, Colour::Yellow, text);
+            json["mistake"] = json!(mistake);
+        } else if let Some(Defect::Child(error)) = defect {
             match error {
                 ChildError::Panic { error, .. } if !error.contains('\n') => {
                     findings::say_panic(recording, out);
@@ -78,15 +98,21 @@ impl<'a> Report<'a> {
             findings::say_unjudged(recording, out);
         }
         let (file, digest) = (self.recording.to_string_lossy(), format!("{:016x}", stored.digest));
-        out.say("");
-        out.say(&format!("read it: raft-sim play {}", quoted(&file)));
-        out.say(&format!("repeat it: {}", self.repeat));
-        out.say_how_to_open(&[&file]);
+        self.say_files(out);
         json["recording"] = file.into();
         json["answers"] = self.answers.to_string_lossy().into();
         json["repeat"] = self.repeat.as_str().into();
         json["digest"] = digest.into();
         json
+    }
+
+    /// Prints what the user can do with the files.
+    pub(super) fn say_files(&self, out: &Output) {
+        let file = self.recording.to_string_lossy();
+        out.say("");
+        out.say(&format!("read it: raft-sim play {}", quoted(&file)));
+        out.say(&format!("repeat it: {}", self.repeat));
+        out.say_how_to_open(&[&file]);
     }
 }
 

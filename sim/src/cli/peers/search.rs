@@ -8,11 +8,10 @@ use raft_sim::foreign::{ChildError, Defect, Directed, Faults, Plan, Program, Run
 use raft_sim::internal::{coverage_of, features_of, has_store};
 use serde_json::{Value, json};
 
-use super::Subject;
 use super::gaps::{Covered, is_wanted};
 use super::report::{Report, printable_lines, say_lines};
+use super::{Source, Subject};
 use crate::args::PeersArgs;
-use crate::lab::Code;
 use crate::output::{Colour, Output, Progress, counted};
 use crate::{BROKEN, CLEAN, TOO_LITTLE, files, findings, lab, parallel};
 
@@ -52,7 +51,10 @@ pub(super) fn search(subject: &Subject, args: &PeersArgs, out: &Output) -> Resul
     if failed == 0 && gaps.is_empty() {
         out.say(&out.paint(Colour::Green, "no rule that can be judged is broken"));
     }
-    let package = subject.lab.as_ref().map_or("", Code::package);
+    let package = match &subject.source {
+        Source::Lab(code) => code.package(),
+        _ => "",
+    };
     findings::say_coverage(&covered.coverage, package, out);
     let (missed, not_run) = (covered.not_reached(), covered.not_run(args));
     if failed == 0 {
@@ -65,7 +67,8 @@ pub(super) fn search(subject: &Subject, args: &PeersArgs, out: &Output) -> Resul
         lab::say_gaps(&gaps, out);
         out.say("other runs may still fail: --time searches longer");
     }
-    let failures = failures.into_iter().map(|run| follow_up(run, subject, args, out));
+    let failures =
+        failures.into_iter().map(|run| follow_up(run, program, &subject.source, args, out));
     let failures = failures.collect::<Result<Vec<_>, _>>()?;
     let (code, verdict) = match failed {
         0 if gaps.is_empty() => (CLEAN, "clean"),
@@ -174,8 +177,13 @@ fn is_slow(run: &Run) -> bool {
 }
 
 /// Shrinks a failing run, writes its files, and checks whether the failure is reproducible.
-fn follow_up(run: Run, subject: &Subject, args: &PeersArgs, out: &Output) -> Result<Value, String> {
-    let Subject { program, lab } = subject;
+pub(super) fn follow_up(
+    run: Run,
+    program: &Program,
+    source: &Source,
+    args: &PeersArgs,
+    out: &Output,
+) -> Result<Value, String> {
     let (name, before) = (run.stored.plan.to_string(), size(&run));
     let mut progress = Progress::new(out, "tries to make it smaller", args.tries as u64);
     let mut run =
@@ -186,7 +194,7 @@ fn follow_up(run: Run, subject: &Subject, args: &PeersArgs, out: &Output) -> Res
         Faults::Timed(_) if size(&run) == before => before,
         Faults::Timed(_) => format!("{before}, made smaller to {}", size(&run)),
     };
-    let report = Report::write(&mut run, lab.as_ref(), &name, args)?;
+    let report = Report::write(&mut run, source, &name, args)?;
     out.say(&format!("\n{name}: {about}"));
     let mut json = report.say(out);
     let again = if is_slow(&run) { None } else { Run::new(program, &run.stored.plan).ok() };

@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{Cluster, Input, Task};
-use crate::foreign::error::ChildError;
-use crate::foreign::prints::shortened;
+use crate::foreign::error::{ChildError, shortened};
 use crate::foreign::protocol::{Answer, Hello, OWN_LINE, Question};
 use crate::foreign::stored::Exchange;
 use crate::recording::{Action, ClientAction, Line};

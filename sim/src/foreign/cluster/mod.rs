@@ -24,10 +24,11 @@ pub(super) use self::members::Order;
 pub(super) use self::messages::Flight;
 use self::refusals::Refusals;
 pub(super) use self::service::Service;
+use super::awaited::Awaited;
 use super::error::ChildError;
 use super::protocol::{Child, Hello, Question};
 use super::stored::Exchange;
-use crate::recording::{Action, Line};
+use crate::recording::{Action, Line, stage};
 use crate::scenario::message_filter::{ActiveFilters, FilterAction};
 use crate::scenario::rng::WorldRng;
 use crate::scenario::{Scenario, Settings, Span};
@@ -113,6 +114,8 @@ pub(super) struct History {
     pub(super) unanswered: Option<ChildError>,
     /// The first receiver that a message named and that is not a peer of the cluster.
     pub(super) unknown_receiver: Option<u64>,
+    /// What a directed scenario has waited for in vain.
+    pub(super) awaited: Option<Awaited>,
 }
 
 pub(super) struct Cluster<'a> {
@@ -190,6 +193,14 @@ impl<'a> Cluster<'a> {
 
     fn id_of(&self, number: u64) -> Option<u64> {
         self.ids().find(|&id| self.number(id) == number)
+    }
+
+    pub(super) fn has_reached(&self, stage: u64) -> bool {
+        self.history.hello.has_reached(stage)
+    }
+
+    pub(super) fn takes_commands(&self) -> bool {
+        self.has_reached(stage::REPLICATE)
     }
 
     pub(super) fn leads(&self, id: u64) -> bool {

@@ -1,6 +1,7 @@
 //! Scenarios about votes and election timers.
 
 use super::steps::{HEARTBEAT_US, ROUND_TRIP_US, Step};
+use crate::foreign::awaited::Awaited;
 use crate::foreign::cluster::{Cluster, Flight};
 use crate::foreign::recovery::{expect_progress, expect_progress_since};
 use crate::recording::MessageType::{Append, Heartbeat, Vote, VoteResponse};
@@ -44,7 +45,7 @@ fn ask_twice(cluster: &mut Cluster<'_>, between: fn(&mut Cluster<'_>) -> Step) -
             _ => (asks || leads).then_some(FilterAction::Drop),
         }
     }));
-    let term = cluster.wait_for(|cluster| {
+    let term = cluster.wait_for_the(Awaited::Candidates, |cluster| {
         let term = Some(cluster.peer(FIRST).term);
         let asks = |peer| cluster.held().any(|it| it.from == peer && it.message.term == term);
         (asks(FIRST) && asks(SECOND)).then_some(term)
@@ -76,7 +77,9 @@ pub(super) fn late_vote(cluster: &mut Cluster<'_>) -> Step {
     cluster.gate = None;
     cluster.release(|flight| flight.id == vote.id);
     cluster.discard(|flight| flight.id != old_vote);
-    cluster.wait_until(|it| it.leads(vote.to) && it.peer(late).term == it.peer(vote.to).term)?;
+    cluster.wait_for_the(Awaited::Candidates, |it| {
+        (it.leads(vote.to) && it.peer(late).term == it.peer(vote.to).term).then_some(())
+    })?;
     cluster.run_for(ROUND_TRIP_US)?;
     cluster.reconnect();
     cluster.note(&format!("A vote of term {old_term} reaches n{late} only now."));
@@ -89,7 +92,9 @@ pub(super) fn deaf_leader(cluster: &mut Cluster<'_>) -> Step {
     let old_term = cluster.peer(old).term;
     cluster.isolate(old);
     let [leader, follower] = cluster.await_leader([second, third])?;
-    cluster.commit([leader, follower])?;
+    if cluster.takes_commands() {
+        cluster.commit([leader, follower])?;
+    }
     cluster.reconnect();
     cluster.note(&format!(
         "n{old} hears nothing, but its messages of the old term {old_term} arrive. They must not \

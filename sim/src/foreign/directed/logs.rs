@@ -1,9 +1,10 @@
 //! Scenarios about appends, commits and saved logs.
 
 use super::steps::{HEARTBEAT_US, Halt, ROUND_TRIP_US, Step};
+use crate::foreign::awaited::Awaited;
 use crate::foreign::cluster::{Cluster, Flight, Service};
-use crate::recording::Action;
 use crate::recording::MessageType::AppendResponse;
+use crate::recording::{Action, stage};
 
 /// A number of entries that needs more than one append if a Raft keeps its appends small.
 const SEVERAL: usize = 4;
@@ -44,6 +45,10 @@ pub(super) fn late_answer(cluster: &mut Cluster<'_>) -> Step {
     cluster.run_for(ROUND_TRIP_US)?;
     cluster.note("The answers to the earlier append arrive only now.");
     cluster.release(|_| true);
+    if !cluster.has_reached(stage::REPAIR) {
+        // A longer loss would cause an election, for which this Raft's logs are not ready.
+        cluster.gate = None;
+    }
     Ok(())
 }
 
@@ -152,6 +157,7 @@ pub(super) fn last_command(cluster: &mut Cluster<'_>) -> Step {
     cluster.run_until(ELECTIONS_US, |it| is_applied(it).then_some(()))?;
     // Another leader may rightly have dropped the command.
     if !cluster.leads(leader) || peers.iter().any(|peer| cluster.peer(*peer).term != term) {
+        cluster.history.awaited = Some(Awaited::SteadyLeader);
         return Err(Halt::NotReached);
     }
     let peers = peers.map(|peer| cluster.number(peer)).into();

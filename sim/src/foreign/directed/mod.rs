@@ -4,6 +4,7 @@
 //! messages. They use only faults that Raft must survive. The invariants then judge the run.
 
 mod elections;
+pub(crate) mod for_stages;
 mod logs;
 mod members;
 mod snapshots;
@@ -429,7 +430,7 @@ impl Directed {
     /// # Errors
     /// There is no such scenario.
     pub fn named(name: &str) -> Result<Self, ChildError> {
-        let found = Self::ALL.into_iter().find(|directed| directed.name == name);
+        let found = Self::ALL.into_iter().chain(for_stages::FOR_STAGES).find(|it| it.name == name);
         found.ok_or_else(|| ChildError::Plan(format!("there is no scenario {name:?}")))
     }
 

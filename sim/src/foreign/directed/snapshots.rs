@@ -1,6 +1,7 @@
 //! Scenarios about snapshots.
 
 use super::steps::{HEARTBEAT_US, ROUND_TRIP_US, Step};
+use crate::foreign::awaited::Awaited;
 use crate::foreign::cluster::{Cluster, Flight, Service};
 use crate::foreign::recovery::expect_progress;
 use crate::recording::MessageType::{AppendResponse, Snapshot, SnapshotResponse};
@@ -58,11 +59,14 @@ impl Cluster<'_> {
 
     fn await_install(&mut self, leader: u64, follower: u64) -> Step {
         let index = self.peer(leader).snapshot;
-        self.wait_until(|it| it.peer(follower).snapshot >= index.max(1))
+        let awaited = if index == 0 { Awaited::Compaction } else { Awaited::Installation };
+        self.wait_for_the(awaited, |it| (it.peer(follower).snapshot >= index.max(1)).then_some(()))
     }
 
     fn await_held_snapshot(&mut self) -> Step<u64> {
-        self.wait_for(|it| it.held().find(|flight| flight.is(&Snapshot)).map(|flight| flight.id))
+        let has_one = self.ids().any(|id| self.peer(id).snapshot > 0);
+        let awaited = if has_one { Awaited::SnapshotMessage } else { Awaited::Compaction };
+        self.wait_for_the(awaited, |it| Some(it.held().find(|flight| flight.is(&Snapshot))?.id))
     }
 
     /// Ends the scenario's faults. All peers must catch up, without the help of another fault.
@@ -93,7 +97,8 @@ pub(super) fn restart(cluster: &mut Cluster<'_>) -> Step {
         peers.into_iter().try_for_each(|peer| cluster.start(peer))?;
         cluster.expect_all()?;
     }
-    cluster.wait_until(|it| peers.iter().all(|peer| it.peer(*peer).snapshot > 0))
+    let all_have_one = |it: &Cluster<'_>| peers.iter().all(|peer| it.peer(*peer).snapshot > 0);
+    cluster.wait_for_the(Awaited::Compaction, |it| all_have_one(it).then_some(()))
 }
 
 pub(super) fn restart_after_install(cluster: &mut Cluster<'_>) -> Step {

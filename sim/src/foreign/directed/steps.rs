@@ -1,5 +1,6 @@
 //! The steps of which directed scenarios are made.
 
+use crate::foreign::awaited::Awaited;
 use crate::foreign::cluster::{Cluster, Flight};
 use crate::foreign::error::ChildError;
 use crate::recording::MessageType::{Append, AppendResponse, VoteResponse};
@@ -46,6 +47,15 @@ impl Cluster<'_> {
         self.wait_for(|cluster| holds(cluster).then_some(()))
     }
 
+    /// As `wait_for`, for something that the user can be told of if it does not happen.
+    pub(super) fn wait_for_the<T>(
+        &mut self,
+        awaited: Awaited,
+        find: impl Fn(&Self) -> Option<T>,
+    ) -> Step<T> {
+        self.wait_for(find).inspect_err(|_| self.history.awaited = Some(awaited))
+    }
+
     /// Drops the chosen messages from now on, and lets all others pass.
     pub(super) fn lose(&mut self, chosen: impl Fn(&Flight) -> bool + 'static) {
         self.gate = Some(Box::new(move |flight| chosen(flight).then_some(FilterAction::Drop)));
@@ -68,7 +78,7 @@ impl Cluster<'_> {
 
     /// Waits for a leader among these peers. Returns the peers, with the leader first.
     pub(super) fn await_leader<const N: usize>(&mut self, mut peers: [u64; N]) -> Step<[u64; N]> {
-        let leader = self.wait_for(|cluster| cluster.leader_among(&peers))?;
+        let leader = self.wait_for_the(Awaited::Leader, |cluster| cluster.leader_among(&peers))?;
         self.run_for(ROUND_TRIP_US)?;
         peers.sort_by_key(|&peer| peer != leader);
         Ok(peers)
@@ -89,7 +99,7 @@ impl Cluster<'_> {
 
     pub(super) fn elect(&mut self, peer: u64) -> Step {
         self.favour(peer);
-        self.wait_until(|cluster| cluster.leads(peer))?;
+        self.wait_for_the(Awaited::Winner(self.number(peer)), |it| it.leads(peer).then_some(()))?;
         self.gate = None;
         Ok(())
     }
@@ -108,8 +118,8 @@ impl Cluster<'_> {
     pub(super) fn commit<const N: usize>(&mut self, peers: [u64; N]) -> Step {
         let command = self.new_command();
         self.propose(peers[0], &command)?;
-        self.wait_until(|cluster| {
-            peers.iter().all(|&id| cluster.peer(id).applied.contains(&command))
+        self.wait_for_the(Awaited::Apply, |cluster| {
+            peers.iter().all(|&id| cluster.peer(id).applied.contains(&command)).then_some(())
         })?;
         Ok(self.run_for(ROUND_TRIP_US)?)
     }

@@ -54,7 +54,7 @@ impl Apply {
 
 /// Returns true if the recorder is known to write a line for each snapshot that a service gets.
 pub(super) fn sees_all_snapshots(recording: &Recording) -> bool {
-    recording.course() != Course::None
+    recording.course() != Course::None || recording.origin.stage.is_some()
 }
 
 impl Applies {

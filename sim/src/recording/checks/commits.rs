@@ -7,7 +7,7 @@ use raft_core::EntryId;
 use super::{Change, EventAtPeer, Findings};
 use crate::invariants::Evidence;
 use crate::invariants::evidence::{Peer, Peers};
-use crate::recording::{Action, Observation, Symptom};
+use crate::recording::{Action, Observation, Symptom, stage};
 
 /// The first commit of each index.
 #[derive(Default)]
@@ -135,6 +135,7 @@ fn check_decision(change: &Change<'_>, commit: Commit, findings: &mut Findings<'
         );
     } else if let Some(term) = in_term.filter(|term| change.peer.leads() && *term != entry.term)
         && change.before.commit.is_some()
+        && stage::is_reached(change.recording.origin.stage, stage::COMMIT_SAFELY)
     {
         let before = (change.earlier(), Evidence::Leads { peer: Peer(place.id), term });
         findings.add(Symptom::OldTermCommitted, Some(entry.index), [before, commit.fact()]);

@@ -1,0 +1,3 @@
+// The editor as the user sees it.
+
+export {};

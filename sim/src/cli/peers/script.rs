@@ -1,0 +1,96 @@
+//! A Raft in JavaScript. Each run starts `raft-sim` itself as the child, so that the watchdog of
+//! child processes also ends a script that is stuck inside the engine.
+
+use std::fs::{self, File};
+use std::io::{self, BufRead as _, Read as _, Write as _};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::sync::Arc;
+
+use raft_sim::foreign::Program;
+use raft_sim::internal::stages::{CODE_BYTES_MAX, FILE, Mistake, QuickJs, Script};
+use raft_sim::text;
+use serde_json::json;
+use tempfile::TempDir;
+
+use super::report::printable_lines;
+use super::stages;
+use crate::CLEAN;
+use crate::args::PeersArgs;
+
+/// A quoted line is cut after this many characters.
+const QUOTED_CHARS_MAX: usize = 200;
+
+/// The user's file, without syntax errors.
+pub(super) struct ScriptFile {
+    pub(super) script: Script,
+    path: PathBuf,
+    /// Has a copy for the children, because the user may edit the file during the search.
+    folder: Arc<TempDir>,
+    raft_sim: PathBuf,
+}
+
+impl ScriptFile {
+    pub(super) fn read(path: &Path) -> Result<Self, String> {
+        let script = compile(path)?;
+        let prepare = || {
+            let folder = TempDir::new()?;
+            fs::write(folder.path().join(FILE), script.code())?;
+            Ok::<_, io::Error>((Arc::new(folder), std::env::current_exe()?))
+        };
+        let (folder, raft_sim) = prepare().map_err(|error| format!("cannot start: {error}"))?;
+        Ok(Self { script, path: path.into(), folder, raft_sim })
+    }
+
+    /// The script as a Raft of this stage.
+    pub(super) fn program(&self, stage: u8) -> Program {
+        let (folder, raft_sim) = (self.folder.clone(), self.raft_sim.clone());
+        Program::new(move || {
+            let mut command = Command::new(&raft_sim);
+            command.args(["peers", "--as-child", "--stage", &stage.to_string()]);
+            command.arg(folder.path().join(FILE));
+            command
+        })
+    }
+
+    pub(super) fn describe(&self, mistake: &Mistake) -> String {
+        describe(&self.path, self.script.code(), mistake)
+    }
+}
+
+/// The place of a mistake, its sentences, and the text of its line.
+fn describe(path: &Path, code: &str, mistake: &Mistake) -> String {
+    let numbers = mistake.line.into_iter().chain(mistake.column);
+    let place: String = numbers.map(|number| format!(":{number}")).collect();
+    let line = (1..).zip(code.lines()).find(|(number, _)| Some(*number) == mistake.line);
+    let quote =
+        line.map(|(_, text)| text.trim().chars().take(QUOTED_CHARS_MAX).collect::<String>());
+    let quote = quote.map(|text| format!("\n  | {text}")).unwrap_or_default();
+    format!("{}{place}: {mistake}{quote}", path.display())
+}
+
+fn compile(path: &Path) -> Result<Script, String> {
+    let failed = |error: &dyn std::fmt::Display| format!("{}: {error}", path.display());
+    // Enough to see that a file is too large, in any encoding.
+    let (most, mut bytes) = (4 * CODE_BYTES_MAX as u64, Vec::new());
+    let read = File::open(path).and_then(|file| file.take(most).read_to_end(&mut bytes));
+    let code = match read.map_err(|error| failed(&error))? as u64 {
+        length if length == most => String::from_utf8_lossy(&bytes).into_owned(),
+        _ => text::decode(&bytes).map_err(|error| failed(&error))?.to_string(),
+    };
+    Script::compile(&code, &QuickJs::start)
+        .map_err(|it| printable_lines(&describe(path, &code, &it)))
+}
+
+/// The child's side: answers each line of the standard input.
+pub(super) fn answer_questions(args: &PeersArgs) -> Result<u8, String> {
+    let script = compile(args.script().ok_or("--as-child needs a JavaScript file")?)?;
+    let peers = script.peers(&QuickJs::start, stages::reached(args), true);
+    let (mut peers, mut stdout) = (peers.map_err(|it| it.to_string())?, io::stdout().lock());
+    for question in io::stdin().lock().lines().map_while(Result::ok) {
+        let broken = |error| json!({ "answer": 0, "error": error }).to_string();
+        let answer = peers.call(&question).unwrap_or_else(broken);
+        stdout.write_all((answer + "\n").as_bytes()).map_err(|error| error.to_string())?;
+    }
+    Ok(CLEAN)
+}

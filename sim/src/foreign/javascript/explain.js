@@ -1,0 +1,54 @@
+// Turns whatever was thrown into sentences at a line of the script.
+
+import { Misuse, cut, placesIn, run, shown } from "./run.js";
+
+/** The texts that the runtime puts before the script. They are equally long, and have no line break. */
+export const BEFORE_COMPILING = '"use strict";throw 0;    ';
+export const BEFORE_RUNNING = '"use strict";(function(){';
+
+const GIVEN = /^\s*(currentTerm|votedFor|role|commitIndex|log|id|others)\s*(=|;|$)/;
+const TIMERS = ["setTimeout", "setInterval", "clearTimeout", "clearInterval", "queueMicrotask", "Promise"];
+const OUTSIDE = ["fetch", "require", "process", "window", "document", "self", "localStorage", "indexedDB"];
+
+/**
+ * Finds the sentence for an error of the engine.
+ * @param {any} error
+ * @param {boolean} isCompiling
+ */
+function misuseBehind(error, isCompiling) {
+  // QuickJS throws `null` if it has no memory even for the error.
+  if (error === null) return new Misuse("memory");
+  if (!(error instanceof Error)) return new Misuse("exception", shown(error));
+  const message = cut(String(error.message), 200);
+  if (isCompiling) return new Misuse("syntax", message);
+  if (message === "interrupted") return new Misuse("endless");
+  if (/^(out of memory|string too long)/.test(message)) return new Misuse("memory");
+  if (/stack (size|overflow)/.test(message)) return new Misuse("recursion");
+  if (/^'?this'? is not initialized/.test(message)) return new Misuse("no_super");
+  const [, name] = /^'?([\w$]+)'? is not defined$/.exec(message) ?? [];
+  if (name === "Peer") return new Misuse("no_class");
+  if (TIMERS.includes(name)) return new Misuse("timer", name);
+  if (OUTSIDE.includes(name)) return new Misuse("outside", name);
+  if (name) return new Misuse(name in (run.machine?.peer ?? {}) ? "no_this" : "unknown_name", name);
+  if (message === "not a function") return new Misuse("no_function");
+  const [, property] = /property '(.*)' of (undefined|null)$/.exec(message) ?? [];
+  if (property) return new Misuse("no_object", property);
+  return new Misuse("exception", `${cut(String(error.name), 40)}: ${message}`);
+}
+
+/**
+ * Returns the fields of a `Mistake` that the error decides, and the stack that it is about.
+ * @param {any} error
+ * @param {boolean} isCompiling
+ */
+export function explain(error, isCompiling) {
+  const isClassField = /not configurable/.test(error?.message) && run.machine?.peer;
+  const known = isClassField ? new Misuse("class_field").at(GIVEN) : error;
+  const { kind, text } = known instanceof Misuse ? known : misuseBehind(error, isCompiling);
+  const stack = known?.stack ?? "";
+  const lines = run.code.split("\n").length;
+  // The runtime's own text after the script has no line in the editor.
+  const place = placesIn(stack).find(({ line }) => line <= lines);
+  const column = place && place.column - (place.line === 1 ? BEFORE_RUNNING.length : 0);
+  return { mistake: { kind, text, line: place?.line, column: column && column > 0 ? column : undefined }, stack };
+}

@@ -1,0 +1,85 @@
+// The messages of the paper's figures 2 and 13: what they must have, and what the rules learn of them.
+
+import { Misuse, STAGE, cut, isCount, run, shown } from "./run.js";
+
+/**
+ * @typedef {Record<string, any>} Message
+ * @typedef {[name: string, kind: keyof typeof FITS, neededFromStage: number]} Field
+ */
+
+const FITS = {
+  number: isCount,
+  boolean: (/** @type {unknown} */ value) => typeof value === "boolean",
+  array: Array.isArray,
+  data: (/** @type {unknown} */ value) => typeof value === "string",
+};
+
+/** @type {Record<string, { fields: Field[], report: (m: Message) => object }>} */
+const TYPES = {
+  RequestVote: {
+    fields: [
+      ["lastLogIndex", "number", STAGE.repair],
+      ["lastLogTerm", "number", STAGE.repair],
+    ],
+    report: (m) => ({ type: "vote", index: m.lastLogIndex, log_term: m.lastLogTerm }),
+  },
+  RequestVoteReply: {
+    fields: [["voteGranted", "boolean", 1]],
+    report: (m) => ({ type: "vote_response", reject: !m.voteGranted }),
+  },
+  AppendEntries: {
+    fields: [
+      ["prevLogIndex", "number", STAGE.replicate],
+      ["prevLogTerm", "number", STAGE.replicate],
+      ["entries", "array", STAGE.replicate],
+      ["leaderCommit", "number", STAGE.replicate],
+    ],
+    report: (m) => ({
+      type: "append",
+      index: m.prevLogIndex,
+      log_term: m.prevLogTerm,
+      entries: m.entries?.length ?? 0,
+      commit: m.leaderCommit,
+    }),
+  },
+  AppendEntriesReply: {
+    fields: [["success", "boolean", 1]],
+    report: (m) => ({ type: "append_response", reject: !m.success, index: m.success ? m.matchIndex : undefined }),
+  },
+  InstallSnapshot: {
+    fields: [
+      ["lastIncludedIndex", "number", 1],
+      ["lastIncludedTerm", "number", 1],
+      ["data", "data", 1],
+    ],
+    report: (m) => ({ type: "snapshot", index: m.lastIncludedIndex, log_term: m.lastIncludedTerm }),
+  },
+  InstallSnapshotReply: { fields: [], report: () => ({ type: "snapshot_response" }) },
+};
+
+/** @type {(m: Message, field: Field) => void} */
+function checkField(m, [name, kind, neededFromStage]) {
+  if (FITS[kind](m[name]) || (m[name] === undefined && run.stage < neededFromStage)) return;
+  throw new Misuse(`field_${kind}`, cut(m.type, 40), name, shown(m[name]));
+}
+
+/**
+ * Checks a message, and returns its fields for the event `send`.
+ * @param {Message} m
+ */
+export function describeMessage(m) {
+  if (typeof m?.type !== "string") throw new Misuse("message", shown(m));
+  const known = Object.hasOwn(TYPES, m.type) && TYPES[m.type];
+  // The scenarios choose messages by their types, so they would not see a misspelt one.
+  if (!known && /vote|app|heartbeat|snap/i.test(m.type) && !/^PreVote(Reply)?$/.test(m.type)) {
+    throw new Misuse("message_type", shown(m.type), Object.keys(TYPES).join(", "));
+  }
+  checkField(m, ["term", "number", 1]);
+  if (!known) return { type: cut(m.type, 40), term: m.term };
+  for (const field of known.fields) checkField(m, field);
+  if (m.type === "AppendEntriesReply" && m.success) {
+    const isFine = isCount(m.matchIndex) || (m.matchIndex === undefined && run.stage < STAGE.replicate);
+    if (!isFine) throw new Misuse("match_index", shown(m.matchIndex));
+  }
+  return { ...known.report(m), term: m.term };
+}

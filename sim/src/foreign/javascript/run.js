@@ -1,0 +1,139 @@
+// The state of one run, and the events of the peer that is running.
+
+import { SENTENCES } from "./sentences.js";
+
+/**
+ * @typedef {{ term: number, command: string | null }} Entry
+ * @typedef {{ base: number, baseTerm: number, snapshot: string | null, entries: Entry[] }} SavedLog
+ * @typedef {{ term: number, vote: number | null, log: SavedLog }} Disk
+ * @typedef {Record<string, unknown>} Line An event of the peer protocol.
+ * @typedef {object} Step What a peer does up to a `save`, or up to the end of its handler.
+ * @property {Line[]} events
+ * @property {Line[]} notes They follow the events, because a note would split a change of the peer.
+ * @property {Disk} [disk] What the `save` writes.
+ * @typedef {object} Machine A peer from its start to its crash.
+ * @property {number} id
+ * @property {Step[]} steps The first is shown next. The others wait for the disk.
+ * @property {number} applied The last index that the service has.
+ * @property {Error} [earlyApply] The place of the last apply beyond `commitIndex`.
+ * @property {Error} [earlyCommit] The place of the last commit beyond the log.
+ * @property {any} [peer] The learner's object.
+ */
+
+/** The stage from which each part of Raft is asked for. */
+export const STAGE = { replicate: 4, repair: 5, crashes: 7, snapshots: 8 };
+/** The most changes and messages in one handler. */
+const EVENTS_MAX = 5_000;
+/** Further prints of one handler are dropped. */
+const NOTES_MAX = 20;
+const NOTE_CHARS_MAX = 300;
+
+export const run = {
+  code: "",
+  stage: 0,
+  hasSources: false,
+  size: 0,
+  nowUs: 0,
+  /** The events and the notes since the last question. */
+  events: 0,
+  notes: 0,
+  /** @type {Disk[]} By id. */
+  disks: [],
+  /** The machine that is running. It is missing until the first start. */
+  machine: /** @type {Machine} */ (/** @type {unknown} */ (undefined)),
+};
+
+/** A wrong use of the API. */
+export class Misuse extends Error {
+  /**
+   * @param {keyof typeof SENTENCES} kind
+   * @param {unknown[]} values The values for the sentence.
+   */
+  constructor(kind, ...values) {
+    const [en, zh] = /** @type {(...values: unknown[]) => string[]} */ (SENTENCES[kind])(...values);
+    super(en);
+    this.kind = kind;
+    this.text = { en, zh };
+  }
+
+  /**
+   * Moves the error to an earlier place, or to the first line that matches a pattern.
+   * @param {Error | RegExp} place
+   */
+  at(place) {
+    if (place instanceof Error) {
+      this.stack = place.stack;
+    } else {
+      const line = run.code.split("\n").findIndex((text) => place.test(text.split("//")[0]));
+      this.stack = line < 0 ? "" : `at <input>:${line + 1}`;
+    }
+    return this;
+  }
+}
+
+/** @type {(value: unknown) => value is number} */
+export const isCount = (value) => Number.isSafeInteger(value) && Number(value) >= 0;
+
+/**
+ * The places of the script in a stack, the innermost first. QuickJS calls evaluated code `<input>`.
+ * @param {unknown} stack
+ */
+export function placesIn(stack) {
+  const places = [];
+  for (const frame of String(stack).split("\n")) {
+    const end = frame.indexOf("<input>:");
+    if (end < 0) continue;
+    const [line, column] = frame.slice(end + 8).split(":").map((digits) => parseInt(digits));
+    const name = frame.slice(frame.indexOf("at ") + 3, end - 2);
+    places.push({ line, column, name: name.startsWith("<") ? "" : name });
+  }
+  return places;
+}
+
+/** @param {unknown} stack */
+export const sourceIn = (stack) => placesIn(stack).map((it) => `peer.js:${it.line} ${it.name}`.trim());
+
+export const lastStep = () => run.machine.steps[run.machine.steps.length - 1];
+
+/**
+ * Reports something that the running peer does.
+ * @param {Line} event
+ */
+export function emit(event) {
+  if (++run.events > EVENTS_MAX) throw new Misuse("busy", EVENTS_MAX);
+  event.peer = run.machine.id;
+  if (run.hasSources) event.source = sourceIn(new Error().stack);
+  lastStep().events.push(event);
+}
+
+/**
+ * A value as a learner would write it, cut to a length for sentences.
+ * @param {unknown} value
+ */
+export function shown(value, most = 60) {
+  /** @type {(key: string, part: unknown) => unknown} */
+  const plain = (_, part) => (part instanceof Set || part instanceof Map ? [...part] : part);
+  let text;
+  try {
+    const isData = typeof value === "string" || typeof value === "object";
+    text = isData ? JSON.stringify(value, plain) : String(value);
+  } catch {
+    text = "{…}";
+  }
+  return cut(String(text), most);
+}
+
+/** @type {(text: string, most: number) => string} */
+export const cut = (text, most) => wellFormed(text.length > most ? `${text.slice(0, most)}…` : text);
+
+/** @type {(text: string) => string} JSON with half a character would not be read. */
+export const wellFormed = (text) => /** @type {any} */ (text).toWellFormed();
+
+/** @param {unknown[]} values */
+export function print(...values) {
+  if (++run.notes > NOTES_MAX) return;
+  const words = values.map((it) => (typeof it === "string" ? it : shown(it, NOTE_CHARS_MAX)));
+  const text = `peer ${run.machine.id}: ${cut(words.join(" "), NOTE_CHARS_MAX)}`;
+  const source = run.hasSources ? sourceIn(new Error().stack) : undefined;
+  lastStep().notes.push({ do: "note", text, source });
+}

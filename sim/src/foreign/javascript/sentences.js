@@ -1,0 +1,201 @@
+// What a learner is told of each kind of mistake, in English and in Chinese.
+
+/** @satisfies {Record<string, (...values: any[]) => [string, string]>} */
+export const SENTENCES = {
+  // Errors of JavaScript.
+  syntax: (reason) => [
+    `JavaScript cannot read this: ${reason}. A bracket or a comma may be missing here or further up.`,
+    `JavaScript 无法读懂这里：${reason}。这里或前面可能少了括号或逗号。`,
+  ],
+  exception: (what) => [`This line has thrown an error: ${what}`, `这一行抛出了错误：${what}`],
+  unknown_name: (name) => [
+    `There is no variable \`${name}\`. Declare it with \`let\` or \`const\`, or write \`this.${name}\` for a field.`,
+    `没有名为 \`${name}\` 的变量。请用 \`let\` 或 \`const\` 声明；如果是字段，请写 \`this.${name}\`。`,
+  ],
+  no_this: (name) => [
+    `There is no variable \`${name}\`. Write \`this.${name}\`.`,
+    `没有名为 \`${name}\` 的变量。请写 \`this.${name}\`。`,
+  ],
+  no_function: () => [
+    "This line calls something that is no function. Is its name misspelt, or is the method not written yet?",
+    "这一行调用的不是函数。是名字拼错了，还是这个方法还没有写？",
+  ],
+  no_object: (name) => [
+    `This line uses \`${name}\` of something that is \`undefined\` or \`null\`. A field has no value until you set it, and a crash loses your own fields.`,
+    `这一行使用了 \`undefined\` 或 \`null\` 的 \`${name}\`。字段在赋值之前没有值，而且你自己的字段会在崩溃时丢失。`,
+  ],
+
+  // Limits.
+  endless: () => [
+    "The code here did not finish in two million steps, and was stopped. Does a loop never end? A handler must return: time passes only between handlers.",
+    "这里的代码运行了两百万步仍未结束，已被终止。是否有循环永不结束？处理函数必须返回：时间只在两次调用之间流逝。",
+  ],
+  recursion: () => [
+    "Methods call each other here without end.",
+    "这里的方法在无休止地互相调用。",
+  ],
+  memory: () => [
+    "Your peers have used up their 64 MB of memory. Does an array or a text grow without end?",
+    "你的节点用完了 64 MB 内存。是否有数组或字符串在无限增长？",
+  ],
+  busy: (most) => [
+    `One handler has made more than ${most} changes and messages. Does a loop never end?`,
+    `一次处理中的修改和消息超过了 ${most} 次。是否有循环永不结束？`,
+  ],
+  flood: (most) => [
+    `Your peers have sent more than ${most} messages in one second. Does each reply cause a new request at once, even if nothing has changed? Each heartbeat then starts one more exchange that never ends.`,
+    `你的节点在一秒内发送了超过 ${most} 条消息。是否每个回复都会立刻引发新的请求，即使什么都没有改变？那样的话，每次心跳都会多出一轮永不结束的往返。`,
+  ],
+  outside: (name) => [
+    `There is no \`${name}\` here. A peer reaches the world only through \`this.send\`, \`this.save\` and \`this.apply\`.`,
+    `这里没有 \`${name}\`。节点只能通过 \`this.send\`、\`this.save\` 和 \`this.apply\` 与外界联系。`,
+  ],
+  timer: (name) => [
+    `There is no \`${name}\` here. \`onTick\` is called every 50 ms: count down a number there.`,
+    `这里没有 \`${name}\`。\`onTick\` 每 50 ms 被调用一次：请在那里对一个数字倒数。`,
+  ],
+  async: () => [
+    "A method cannot be `async`. `this.send` returns at once, and the reply arrives later, in `onMessage`.",
+    "方法不能是 `async` 的。`this.send` 会立刻返回，回复稍后才到达 `onMessage`。",
+  ],
+
+  // The class.
+  no_class: () => [
+    "The code must define `class Peer extends Raft`.",
+    "代码必须定义 `class Peer extends Raft`。",
+  ],
+  no_super: () => [
+    "The constructor must begin with `super();`.",
+    "构造函数必须以 `super();` 开头。",
+  ],
+  no_handler: (name) => [
+    `The class needs a method \`${name}\`, spelt exactly so.`,
+    `类中需要有方法 \`${name}\`，拼写必须完全一致。`,
+  ],
+  own_peer: () => [
+    "Do not create peers yourself. The simulator calls `new Peer()` at each start.",
+    "请不要自己创建节点。模拟器会在每次启动时调用 `new Peer()`。",
+  ],
+  own_method: (name) => [
+    `\`${name}\` is a method that \`Raft\` gives you. Choose another name for yours.`,
+    `\`${name}\` 是 \`Raft\` 提供的方法。请给你的方法换个名字。`,
+  ],
+  own_role: (name) => [
+    `The picture and the rules do not see \`${name}\`. Keep the role in \`this.role\`.`,
+    `画面和规则看不到 \`${name}\`。请把角色保存在 \`this.role\` 中。`,
+  ],
+  class_field: () => [
+    "Do not declare this field: `Raft` has it already, with its value at the start or from the disk.",
+    "请不要声明这个字段：`Raft` 已经提供了它，其值是初始值或来自磁盘。",
+  ],
+  given: (name) => [
+    `\`this.${name}\` is given to you, and cannot be replaced.`,
+    `\`this.${name}\` 是提供给你的，不能替换。`,
+  ],
+  returned: (what) => [
+    `\`onMessage\` has returned ${what}, which goes nowhere. Send a reply with \`this.send(m.from, reply)\`.`,
+    `\`onMessage\` 返回了 ${what}，但返回值不会发给任何人。请用 \`this.send(m.from, reply)\` 发送回复。`,
+  ],
+
+  // The state.
+  count: (name, value) => [
+    `\`${name}\` must be a whole number from 0, and cannot be ${value}. Is a field that it comes from missing?`,
+    `\`${name}\` 必须是不小于 0 的整数，不能是 ${value}。它所依据的字段是否缺失？`,
+  ],
+  role: (name, value) => [
+    `\`${name}\` must be "follower", "candidate" or "leader", and cannot be ${value}.`,
+    `\`${name}\` 必须是 "follower"、"candidate" 或 "leader"，不能是 ${value}。`,
+  ],
+  vote: (name, value) => [
+    `\`${name}\` must be the id of a peer or \`null\`, and cannot be ${value}. The sender of a message is \`m.from\`.`,
+    `\`${name}\` 必须是节点的 id 或 \`null\`，不能是 ${value}。消息的发送者是 \`m.from\`。`,
+  ],
+  commit_beyond: (commit, last) => [
+    `\`commitIndex\` is now ${commit}, but the log ends at ${last}. A follower commits at most up to the last entry that the AppendEntries covers.`,
+    `\`commitIndex\` 现在是 ${commit}，但日志只到 ${last}。跟随者最多只能提交到这个 AppendEntries 所覆盖的最后一个条目。`,
+  ],
+  apply: (index, command) => [
+    `\`this.apply\` takes an index from 1 and the entry's command, and got ${index} and ${command}. Write \`this.apply(i, this.log.at(i).command)\`.`,
+    `\`this.apply\` 需要从 1 开始的索引和条目的命令，收到的却是 ${index} 和 ${command}。请写 \`this.apply(i, this.log.at(i).command)\`。`,
+  ],
+  not_committed: (index, commit) => [
+    `This line has applied entry ${index}, but \`commitIndex\` is ${commit}. Only committed entries may be applied.`,
+    `这一行应用了条目 ${index}，但 \`commitIndex\` 是 ${commit}。只有已提交的条目才能应用。`,
+  ],
+
+  // The log.
+  no_array: (name) => [
+    `\`this.log\` is no array, and has no ${name}. It has \`lastIndex\`, \`lastTerm\`, \`at(i)\`, \`termAt(i)\`, \`after(i)\`, \`append(entry)\` and \`cutAfter(i)\`.`,
+    `\`this.log\` 不是数组，没有 ${name}。它有 \`lastIndex\`、\`lastTerm\`、\`at(i)\`、\`termAt(i)\`、\`after(i)\`、\`append(entry)\` 和 \`cutAfter(i)\`。`,
+  ],
+  index: (value) => [
+    `An index of the log must be a whole number, and this one is ${value}. Is a field that it comes from missing, or not set yet?`,
+    `日志的索引必须是整数，这里却是 ${value}。它所依据的字段是否缺失，或者还没有赋值？`,
+  ],
+  index_beyond: (index, last) => [
+    `There is no entry ${index}: the log ends at ${last}. Compare the index with \`this.log.lastIndex\` first.`,
+    `没有条目 ${index}：日志只到 ${last}。请先把索引和 \`this.log.lastIndex\` 比较。`,
+  ],
+  index_below: (index) => [
+    `There is no entry ${index}: the first entry has the index 1. \`termAt(0)\` is 0, and \`nextIndex\` must not fall below 1.`,
+    `没有条目 ${index}：第一个条目的索引是 1。\`termAt(0)\` 是 0，\`nextIndex\` 不能小于 1。`,
+  ],
+  index_replaced: (index, base) => [
+    `Entry ${index} is gone: a snapshot has replaced the log up to ${base}. Compare the index with \`this.log.base\` first. After a start, \`lastApplied\` begins there.`,
+    `条目 ${index} 已不存在：快照取代了直到 ${base} 的日志。请先把索引和 \`this.log.base\` 比较。启动后，\`lastApplied\` 从那里开始。`,
+  ],
+  entry: (value) => [
+    `An entry is \`{ term, command }\`, with the text that \`onPropose\` got or \`null\` as its command. This one is ${value}.`,
+    `条目的形式是 \`{ term, command }\`，其中命令是 \`onPropose\` 收到的文本或 \`null\`。这里却是 ${value}。`,
+  ],
+  entry_list: () => [
+    "`append` takes entries, not an array. Write `this.log.append(...entries)`.",
+    "`append` 接受的是条目，不是数组。请写 `this.log.append(...entries)`。",
+  ],
+  compact: (index, term) => [
+    `\`compact\` takes the snapshot's last index, the term of that entry, and the data. It got ${index} and ${term} for the first two.`,
+    `\`compact\` 需要快照的最后索引、该条目的任期和数据。前两个参数却是 ${index} 和 ${term}。`,
+  ],
+  old_snapshot: (index, base) => [
+    `This snapshot ends at ${index}, but the log's own reaches ${base} already. A snapshot may arrive late: ignore one that brings nothing new.`,
+    `这个快照只到 ${index}，而日志已有的快照已经到了 ${base}。快照可能迟到：没有带来新内容的快照应当忽略。`,
+  ],
+  snapshot_data: (index, data) => [
+    `${data} is not the data of the snapshot up to ${index}. Pass on the data that came with this index, from \`onCompact\`, InstallSnapshot or \`this.log.snapshot\`.`,
+    `${data} 不是截至 ${index} 的快照数据。请原样传递与该索引一起得到的数据，它来自 \`onCompact\`、InstallSnapshot 或 \`this.log.snapshot\`。`,
+  ],
+
+  // Messages.
+  receiver: (to) => [
+    `\`this.send(to, message)\` needs one of the ids in \`this.others\`, and got ${to}. Loop over them with \`for (const to of this.others)\`, and reply to \`m.from\`.`,
+    `\`this.send(to, message)\` 需要 \`this.others\` 中的某个 id，收到的却是 ${to}。请用 \`for (const to of this.others)\` 遍历，回复则发给 \`m.from\`。`,
+  ],
+  message: (value) => [
+    `A message is an object with a \`type\` and a \`term\`. This one is ${value}.`,
+    `消息是带有 \`type\` 和 \`term\` 的对象。这里却是 ${value}。`,
+  ],
+  message_type: (type, known) => [
+    `The checks do not know the type ${type}. They know ${known}. A heartbeat is an AppendEntries without entries.`,
+    `检查不认识类型 ${type}。它们认识的是 ${known}。心跳就是不带条目的 AppendEntries。`,
+  ],
+  field_number: (type, name, value) => [
+    `${type} needs \`${name}\`, a whole number from 0. Here it is ${value}.`,
+    `${type} 需要 \`${name}\`，它是不小于 0 的整数。这里却是 ${value}。`,
+  ],
+  field_boolean: (type, name, value) => [
+    `${type} needs \`${name}\`, which is \`true\` or \`false\`. Here it is ${value}.`,
+    `${type} 需要 \`${name}\`，它是 \`true\` 或 \`false\`。这里却是 ${value}。`,
+  ],
+  field_array: (type, name, value) => [
+    `${type} needs \`${name}\`, an array that may be empty. Here it is ${value}.`,
+    `${type} 需要 \`${name}\`，它是数组，可以为空。这里却是 ${value}。`,
+  ],
+  field_data: (type, name, value) => [
+    `${type} needs \`${name}\`, which is \`this.log.snapshot\`. Here it is ${value}.`,
+    `${type} 需要 \`${name}\`，即 \`this.log.snapshot\`。这里却是 ${value}。`,
+  ],
+  match_index: (value) => [
+    `A successful AppendEntriesReply needs \`matchIndex\`, the last index that the request covered: a late reply must say what it confirms. Here it is ${value}.`,
+    `成功的 AppendEntriesReply 需要 \`matchIndex\`，即该请求覆盖的最后一个索引：迟到的回复必须说明它确认了什么。这里却是 ${value}。`,
+  ],
+};

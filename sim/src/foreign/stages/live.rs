@@ -1,0 +1,76 @@
+//! Live play: a learner's peers under the learner's own faults and writes. Each change of the
+//! commands gives a new run from the start, which is the same as the last one up to that change.
+
+use crate::foreign::cluster::{Cluster, FAST_LATENCY};
+use crate::foreign::error::ChildError;
+use crate::foreign::plan::{Faults, Plan, empty_scenario};
+use crate::foreign::protocol::Child;
+use crate::foreign::run::{Defect, Run};
+use crate::scenario::command::Command;
+use crate::scenario::{Op, Scenario, TimedCommand};
+
+/// The number of peers in live play.
+pub const LIVE_PEERS: u64 = 5;
+/// The length of the longest live run.
+pub const LIVE_US_MAX: u64 = 60_000_000;
+/// A longer write is cut.
+const COMMAND_CHARS_MAX: usize = 200;
+
+/// Runs the commands up to `until_us`. Unlike a check, it goes on after a broken rule, and does not
+/// end with a recovery.
+///
+/// # Errors
+/// A command is not valid, or not possible with foreign peers.
+pub(super) fn play(
+    child: &mut dyn Child,
+    seed: u64,
+    commands: Vec<TimedCommand>,
+    until_us: u64,
+) -> Result<Run, ChildError> {
+    let scenario = Scenario { commands, ..empty_scenario(seed, LIVE_PEERS, FAST_LATENCY) };
+    let plan = Plan { faults: Faults::Timed(Box::new(scenario)), snapshots: true };
+    let scenario = plan.scenario()?;
+    let mut cluster = Cluster::new(child, &scenario);
+    let result = plan
+        .begin(&mut cluster)
+        .and_then(|()| execute(&mut cluster, &scenario.commands, until_us.min(LIVE_US_MAX)));
+    match result {
+        Err(error @ ChildError::Plan(_)) => return Err(error),
+        // A recording ends with its last line, and idle peers write none.
+        Ok(()) => cluster.note("The run is computed up to here."),
+        Err(_) => {}
+    }
+    Ok(Run::finish(cluster.history, &plan, result.err().map(Defect::Child), true))
+}
+
+fn execute(
+    cluster: &mut Cluster<'_>,
+    commands: &[TimedCommand],
+    until_us: u64,
+) -> Result<(), ChildError> {
+    for TimedCommand { at_us, command } in commands.iter().take_while(|it| it.at_us <= until_us) {
+        cluster.run_for(at_us.saturating_sub(cluster.now_us))?;
+        match command {
+            Command::Request { op: Op::Put { key, value }, .. } => {
+                let text = format!("{key}={value}");
+                write(cluster, &text.chars().take(COMMAND_CHARS_MAX).collect::<String>())?;
+            }
+            Command::HealAll => {
+                cluster.end_faults()?;
+                cluster.compacts = true;
+                cluster.ids().try_for_each(|peer| cluster.start(peer))?;
+            }
+            fault => cluster.apply(fault)?,
+        }
+    }
+    cluster.run_for(until_us.saturating_sub(cluster.now_us))
+}
+
+/// Gives the command to each peer that believes that it leads.
+fn write(cluster: &mut Cluster<'_>, command: &str) -> Result<(), ChildError> {
+    let leaders: Vec<u64> = cluster.ids().filter(|&peer| cluster.leads(peer)).collect();
+    if leaders.is_empty() {
+        cluster.note("No peer leads, so nobody takes the command.");
+    }
+    leaders.into_iter().try_for_each(|peer| cluster.propose(peer, &command.into()))
+}

@@ -1,0 +1,16 @@
+//! The stages of a Raft that is being written, as far as they change how a run ends or is judged.
+//! `docs/javascript.md` lists all eight.
+
+/// From this stage on, a Raft takes commands.
+pub(crate) const REPLICATE: u64 = 4;
+/// From this stage on, a new leader must cope with logs that differ from its own.
+pub(crate) const REPAIR: u64 = 5;
+/// From this stage on, a leader may count copies only of an entry of its own term.
+pub(crate) const COMMIT_SAFELY: u64 = 6;
+/// The last stage.
+pub(crate) const SNAPSHOTS: u64 = 8;
+
+/// A Raft that names no stage is finished.
+pub(crate) fn is_reached(named: Option<u64>, stage: u64) -> bool {
+    named.is_none_or(|named| named >= stage)
+}

@@ -1,0 +1,85 @@
+//! Builds the editor of "Write your Raft": the checks, compiled to wasm, and what `editor/bundle.mjs`
+//! makes of our scripts, CodeMirror and QuickJS.
+//!
+//! That takes Node.js. Only a release insists on it: other builds get a stand-in, by which the page
+//! says what to install.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::time::Instant;
+use std::{env, fs};
+
+use anyhow::{Context as _, Result, ensure};
+use bytes::Bytes;
+
+use crate::checksum::Checksum;
+use crate::program::{self, Profile};
+
+/// Takes the place of `editor/src/index.js`.
+const STAND_IN: &str = "export const missing = \"Node.js\";\n";
+
+/// The files of the editor by name.
+#[derive(Debug)]
+pub(crate) struct Editor(BTreeMap<String, Bytes>);
+
+impl Editor {
+    /// Builds the editor. `linked` is the result of [`program::compile`].
+    ///
+    /// # Errors
+    /// A script has a mistake, or a release cannot get its tools.
+    pub(crate) fn build(linked: &Path, profile: Profile) -> Result<Self> {
+        let start = Instant::now();
+        match node("install.mjs", &[]) {
+            Ok(()) => {}
+            Err(error) if profile == Profile::Release => return Err(error),
+            Err(error) => {
+                println!("  the page gets no editor: {error:#}");
+                println!("  for it, install Node.js 20 or newer with npm, and build again");
+                return Ok(Self([("index.js".into(), STAND_IN.into())].into()));
+            }
+        }
+        let [bindings, bundled] = ["checks", "editor"].map(|name| linked.with_file_name(name));
+        program::bind(&linked.with_file_name("raft_checks.wasm"), &bindings)?;
+        node("bundle.mjs", &[&bindings, &bundled])?;
+        let mut files = BTreeMap::new();
+        for file in fs::read_dir(&bundled)? {
+            let file = file?;
+            files.insert(file.file_name().display().to_string(), program::read(&file.path())?);
+        }
+        program::done("made its editor", start);
+        Ok(Self(files))
+    }
+
+    /// The name of the editor's folder. It has a checksum of all files, so that no cache can mix
+    /// those of two versions.
+    pub(crate) fn folder(&self) -> String {
+        let checksums: String = self.0.values().map(|bytes| Checksum::new(bytes).hex()).collect();
+        format!("editor-{}", Checksum::new(checksums.as_bytes()).short())
+    }
+
+    pub(crate) fn files(&self) -> impl Iterator<Item = (&String, &Bytes)> {
+        self.0.iter()
+    }
+}
+
+/// Writes the editor into the folder in which trunk assembles the page.
+///
+/// # Errors
+/// As [`Editor::build`], or trunk has not started this program.
+pub(crate) fn add_for_trunk() -> Result<()> {
+    let page = env::var_os("TRUNK_STAGING_DIR").context("only a hook of trunk can run this")?;
+    let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
+    let profile = if is_release { Profile::Installed } else { Profile::Development };
+    let editor = Editor::build(&program::compile(profile)?, profile)?;
+    let folder = PathBuf::from(page).join("editor");
+    fs::create_dir_all(&folder)?;
+    editor.files().try_for_each(|(name, bytes)| Ok(fs::write(folder.join(name), bytes)?))
+}
+
+/// Runs a script of the folder `editor`.
+fn node(script: &str, args: &[&Path]) -> Result<()> {
+    let status = Command::new("node").arg(Path::new("editor").join(script)).args(args).status();
+    ensure!(status.context("cannot start Node.js")?.success(), "editor/{script} has failed");
+    Ok(())
+}
