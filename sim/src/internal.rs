@@ -37,6 +37,7 @@ pub use crate::recording::import::runs::{Run, runs_in};
 pub use crate::recording::import::template::placeholder_names;
 pub use crate::recording::source::{Quote, add_quotes, quotes_of};
 pub use crate::recording::stall::{Diagnosis, Exchange, Refusal, RowStatus, Stall, StallRow};
+pub use crate::recording::steps::{Step, last_steps, step_of_fact};
 pub use crate::recording::verdict::{
     Panic, RecordingVerdict, package_of, panic_in, stage_of, verdict_on,
 };

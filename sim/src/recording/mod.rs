@@ -13,8 +13,8 @@
 //! | `client_action.rs`, `clients/` | the requests to a key-value service, and the verdict on their answers |
 //! | `stall/`, `connected.rs` | why a run without a broken safety invariant made no progress |
 //! | `verdict.rs`, `coverage.rs` | the result in one word, and what it covers |
-//! | `source.rs` | the user's lines behind a fact |
 //! | `stage.rs` | what a Raft that is not finished need not do yet |
+//! | `source.rs`, `steps.rs` | the user's lines behind a fact or an event |
 //! | `import/` | traces of etcd raft, and plain logs |
 //! | `wording/` | events and findings in both languages, for the terminal and the page |
 //!
@@ -50,6 +50,7 @@ mod read;
 pub(crate) mod source;
 pub(crate) mod stage;
 pub(crate) mod stall;
+pub(crate) mod steps;
 pub(crate) mod verdict;
 pub(crate) mod wording;
 mod write;

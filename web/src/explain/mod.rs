@@ -4,6 +4,7 @@
 pub(crate) mod available_actions;
 mod causes;
 mod event_details;
+pub(crate) mod live_actions;
 mod reasoning;
 mod subject;
 

@@ -33,6 +33,7 @@ mod bugs;
 mod charts;
 mod citation;
 mod cluster_view;
+mod code_editor;
 mod commands;
 mod comparison;
 mod context;

@@ -2,6 +2,7 @@
 
 pub mod entry_text;
 pub mod first_run;
+pub(crate) mod live_faults;
 pub mod narration;
 pub mod peer_history;
 pub mod peer_label;

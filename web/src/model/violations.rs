@@ -16,6 +16,13 @@ pub(crate) fn finding_here(world: &World) -> Option<&Finding> {
     world.findings().iter().find(|finding| finding.moment().events == world.events_handled())
 }
 
+/// The finding whose lines the code editor marks. Live play does not show one before its time.
+pub(crate) fn shown_finding(world: &World, is_live: bool) -> Option<&Finding> {
+    let known = if is_live { world.findings() } else { world.recording()?.findings() };
+    // A stall has no two facts.
+    known.first().filter(|finding| !finding.violation.invariant.is_liveness())
+}
+
 /// The peers that take part in the broken invariant, if one is broken.
 pub(crate) fn violation_peers(world: &World) -> Vec<u64> {
     if let Some(finding) = finding_here(world) {

@@ -3,6 +3,7 @@
 
 pub(crate) mod charts;
 pub(crate) mod cluster;
+pub(crate) mod code_editor;
 pub(crate) mod comparison;
 pub(crate) mod context;
 pub(crate) mod diagram;

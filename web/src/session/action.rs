@@ -114,6 +114,11 @@ impl Session {
         if self.is_observing() && !action.is_allowed_while_observing() {
             return Err(TimelineError::ReadOnly);
         }
+        if let SessionAction::Command(command) = &action
+            && self.is_live()
+        {
+            return self.command_live(command.clone()).map(|()| self.mark_changed());
+        }
         if self.shows_recording() && action.needs_live_run() {
             return Err(ScenarioError::Recorded.into());
         }

@@ -2,12 +2,14 @@
 //!
 //! The query may hold `?seed=42&paused=1&memory=1&speed=0.5&embed=1&quiet=1&large=1`
 //! or `?scene=replication`, or `?puzzle=figure-8`. The fragment
-//! holds a shared run, or view settings of the saved cluster: `#tab=events`.
+//! holds a shared run, or view settings of the saved cluster: `#tab=events`. `#write=1` opens the
+//! code editor.
 
 use std::collections::BTreeMap;
 
 use raft_sim::{LinkError, SharedRun};
 
+use super::WRITE;
 use super::recordings::RecordingAction;
 use crate::platform::url;
 
@@ -84,7 +86,7 @@ impl LaunchOptions {
             || self.lesson.is_some()
             || self.puzzle.is_some();
         let opens_file = RecordingAction::of_view(&self.view).is_some();
-        self.memory || self.embed || runs_another || opens_file
+        self.memory || self.embed || runs_another || opens_file || self.view.contains_key(WRITE)
     }
 }
 

@@ -5,6 +5,7 @@
 
 mod action;
 pub(crate) mod background_jobs;
+mod code_editor;
 mod draft;
 pub(crate) mod launch_options;
 mod lesson;
@@ -24,6 +25,7 @@ use raft_sim::timeline::TimelineError;
 use raft_sim::{Command, Moment, Op, Origin, Scenario, ScenarioError, Settings, SharedRun};
 
 pub(crate) use self::action::SessionAction;
+pub(crate) use self::code_editor::{OwnRun, WRITE};
 pub(crate) use self::draft::DraftAction;
 pub(crate) use self::notices::{Notice, NoticeAction, NoticeKind};
 pub(crate) use self::puzzle::PuzzleAction;
@@ -32,6 +34,7 @@ pub(crate) use self::saved_cluster::{OpenOptions, unix_time_ms};
 pub(crate) use self::story::StoryDisks;
 
 use self::background_jobs::BackgroundJobs;
+use self::code_editor::CodeEditor;
 use self::launch_options::LaunchOptions;
 use self::puzzle::OpenPuzzle;
 use self::recordings::Recordings;
@@ -85,6 +88,7 @@ pub(crate) struct Session {
     embedded: bool,
     jobs: BackgroundJobs,
     recordings: Recordings,
+    code_editor: RefCell<Option<CodeEditor>>,
 }
 
 impl Session {
@@ -102,9 +106,10 @@ impl Session {
             _ => Scenario::new(launch.seed.unwrap_or_else(random_seed)),
         };
         let mut simulation = Simulation::new(&scenario, !launch.paused)?;
+        let writes = launch.view.contains_key(WRITE) && !launch.embed;
         match launch.speed {
             Some(speed) => simulation.playback_mut().set_speed(speed),
-            None if launch.in_memory() || launch.quiet => {}
+            None if launch.in_memory() && !writes || launch.quiet => {}
             None => simulation.playback_mut().start_slow_motion(),
         }
         let session = Rc::new(Self {
@@ -129,6 +134,7 @@ impl Session {
             embedded: launch.embed,
             jobs: BackgroundJobs::default(),
             recordings: Recordings::default(),
+            code_editor: RefCell::new(None),
         });
         if launch.in_memory() {
             session.start_detached();
@@ -139,6 +145,9 @@ impl Session {
         }
         if let Some(open) = RecordingAction::of_view(&launch.view) {
             session.finish_recording_action(open).await;
+        }
+        if writes {
+            session.open_code_editor();
         }
         if !launch.in_memory() {
             session.open_saved().await;
@@ -236,6 +245,7 @@ impl Session {
         let in_time = || now_ms() < deadline;
         let moved = match self.seek_target.get() {
             Some(moment) => self.continue_seek(moment, in_time),
+            None if self.shows_code_editor() => self.play_own_run(frame_ms, in_time),
             None => self.simulation.borrow_mut().frame(frame_ms, in_time),
         };
         // Do not check the lesson's task during a seek. The seek may pass a moment at which the
@@ -287,6 +297,7 @@ impl Session {
         *self.simulation.borrow_mut() = next;
         *self.lesson.borrow_mut() = None;
         *self.puzzle.borrow_mut() = None;
+        *self.code_editor.borrow_mut() = None;
         self.shows_draft.set(false);
         self.comes_from_story.set(false);
         self.forget_run();

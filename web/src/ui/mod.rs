@@ -109,6 +109,8 @@ pub(crate) enum UiAction {
         is_finished: bool,
     },
     LeavePuzzle,
+    OpenCodeEditor,
+    LeaveCodeEditor,
     /// Hide the reason why the last action failed.
     DropProblem,
     /// Open a dialog. `None` closes the open dialog.

@@ -134,6 +134,10 @@ impl UrlSync {
     /// Updates the URL after a frame. While the run plays, only a change of the view settings or
     /// another run updates the URL. The passing of time alone does not.
     pub(crate) fn update(&mut self, session: &Session, view_settings: &ViewSettings, now_ms: f64) {
+        // The code editor writes its own address.
+        if session.shows_code_editor() {
+            return self.reset();
+        }
         if now_ms - self.changed_ms < INTERVAL_MS || session.is_seeking() {
             return;
         }

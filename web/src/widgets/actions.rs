@@ -5,6 +5,7 @@ use yew::prelude::*;
 
 use crate::explain::available_actions::of_selection;
 use crate::explain::available_actions::{ActionGroup, AvailableAction};
+use crate::explain::live_actions;
 use crate::i18n::Lang;
 use crate::ui::Selection;
 use crate::ui::shortcuts::{ShortcutAction, key_label};
@@ -36,6 +37,10 @@ pub(crate) fn group_name(group: ActionGroup, lang: Lang) -> &'static str {
 
 /// The actions for `target`. A puzzle has no faults that break even a correct Raft.
 pub(crate) fn offered(target: &Selection, panel: &PanelProps) -> Vec<AvailableAction> {
+    let live = |machines: &_| live_actions::of_selection(machines, target, panel.lang);
+    if let Some(actions) = panel.session.read_live(live) {
+        return actions;
+    }
     let mut actions = panel.session.read(|now| of_selection(now.world(), target, panel.lang));
     actions.retain(|action| !action.outside_model || panel.session.puzzle().is_none());
     actions
@@ -93,7 +98,7 @@ fn key_of(command: &Command) -> Option<ShortcutAction> {
     })
 }
 
-fn sign(action: &AvailableAction) -> Icon {
+pub(crate) fn sign(action: &AvailableAction) -> Icon {
     match action.commands.first() {
         Some(Command::Crash { .. } | Command::CrashAt { .. }) => Icon::Crash,
         Some(Command::Restart { .. } | Command::Resume { .. }) => Icon::Play,

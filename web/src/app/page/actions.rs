@@ -14,7 +14,7 @@ use crate::platform::window;
 use crate::session::launch_options::LaunchOptions;
 use crate::session::{
     DraftAction, Notice, NoticeAction, NoticeKind, OpenOptions, PuzzleAction, RecordingAction,
-    Session, SessionAction,
+    Session, SessionAction, WRITE,
 };
 use crate::ui::shortcuts::{self, Problem, ShortcutAction};
 use crate::ui::{Dialog, DrawerState, Selection, SheetTab, Tool, UiAction, ViewSettings};
@@ -57,6 +57,12 @@ impl App {
         match launch.shared {
             Some(Ok(shared)) => self.act(session, UiAction::Act(SessionAction::Open(shared))),
             Some(Err(error)) => session.show_notice(NoticeKind::LinkRefused(error)),
+            // The open code editor follows the address by itself.
+            None if launch.view.contains_key(WRITE) => {
+                if !session.shows_code_editor() && !session.is_embedded() {
+                    self.act(session, UiAction::OpenCodeEditor);
+                }
+            }
             None if let Some(open) = RecordingAction::of_view(&launch.view) => {
                 session.act_on_recordings(open);
             }
@@ -109,6 +115,11 @@ impl App {
                 self.selected = None;
                 self.sheet = DrawerState::Closed;
             }
+            // Live play has its few faults and its write below the picture.
+            UiAction::Show(Tool::Store | Tool::Faults) if session.is_live() => {
+                self.selected = None;
+                self.leave_tools();
+            }
             // A recording has no console, so its requests take the place of the store.
             UiAction::Show(Tool::Store) if session.read(Simulation::has_recorded_requests) => {
                 self.show(Tool::Answers);
@@ -125,6 +136,18 @@ impl App {
             }
             UiAction::LeaveLesson { is_finished } => self.leave_lesson(session, is_finished),
             UiAction::LeavePuzzle => self.return_to_list(session),
+            UiAction::OpenCodeEditor => {
+                self.set_large(false);
+                self.leave_tools();
+                if !session.shows_code_editor() {
+                    session.open_code_editor();
+                }
+            }
+            UiAction::LeaveCodeEditor => {
+                session.return_to_own_cluster();
+                self.show(Tool::YourRaft);
+                window::focus_after_render("#tool");
+            }
             UiAction::CloseTool => self.close_tool(),
             UiAction::LeaveTools => self.leave_tools(),
             UiAction::DropProblem => self.problem = None,
@@ -146,7 +169,7 @@ impl App {
                 };
             }
             UiAction::SetDrawer(sheet) => self.sheet = sheet,
-            UiAction::SetLarge(large) => self.set_large(large),
+            UiAction::SetLarge(large) => self.set_large(large && !session.shows_code_editor()),
             UiAction::SetTheme(theme) => {
                 theme.choose();
                 self.theme = theme;

@@ -1,6 +1,7 @@
 //! The root component. It holds the user's view settings, and lays out the panels.
 
 mod actions;
+mod code_editor;
 mod lesson;
 
 use std::rc::Rc;
@@ -220,6 +221,9 @@ impl Component for App {
         if props.session.shows_lesson() {
             return self.lesson_view(&props);
         }
+        if props.session.shows_code_editor() {
+            return self.code_editor_view(&props, &part, self.notices_view(ctx));
+        }
         let embedded = props.session.is_embedded();
         let compares = props.session.jobs().is_comparing();
         let has_diagram = !embedded && !self.narrow;
@@ -252,13 +256,7 @@ impl Component for App {
                 if embedded {
                     { self.embedded_notices() }
                 } else {
-                    <Notices
-                        notices={self.notices.clone()} lang={self.lang}
-                        on_remedy={self.on_remedy.clone()} on_dismiss={self.on_dismiss.clone()}
-                        on_dismiss_changes_note={self.shows_changes_note.then(|| {
-                            ctx.link().callback(|_| Msg::DismissChangesNote)
-                        })}
-                    />
+                    { self.notices_view(ctx) }
                 }
                 if has_diagram {
                     <Rail panel={part(PagePart::Words)} open={self.front_tool()} />
@@ -469,6 +467,18 @@ impl App {
         }
     }
 
+    fn notices_view(&self, ctx: &Context<Self>) -> Html {
+        html! {
+            <Notices
+                notices={self.notices.clone()} lang={self.lang}
+                on_remedy={self.on_remedy.clone()} on_dismiss={self.on_dismiss.clone()}
+                on_dismiss_changes_note={self.shows_changes_note.then(|| {
+                    ctx.link().callback(|_| Msg::DismissChangesNote)
+                })}
+            />
+        }
+    }
+
     /// The notices of an embedded page. They have no buttons, because only the whole page can
     /// change saved clusters.
     fn embedded_notices(&self) -> Html {
@@ -552,6 +562,11 @@ impl App {
     /// Clears the selection and the last problem if another cluster was opened.
     fn notice_opening(&mut self, session: &Session) {
         if std::mem::replace(&mut self.run_id, session.run_id()) != self.run_id {
+            if session.is_live() {
+                // Each command replaces the recording, but the peers and links stay.
+                self.selected.take_if(|it| !matches!(it, Selection::Peer(_) | Selection::Link(..)));
+                return;
+            }
             (self.problem, self.selected) = (None, None);
             if session.shows_recording() {
                 // Show the context panel, which explains the failure in the recording.

@@ -101,7 +101,7 @@ impl Simulation {
     /// ended plays again from its start.
     pub fn set_running(&mut self, running: bool) {
         self.narration = None;
-        if running && self.is_recording() && self.timeline.is_at_head() {
+        if running && self.has_played_all() {
             self.timeline.go_to(self.timeline.start());
         }
         self.playback.set_running(running);

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use raft_sim::internal::{RecordingVerdict, requests_in, verdict_on};
-use raft_sim::recording::Recording;
+use raft_sim::recording::{Finding, Recording};
 use raft_sim::{Moment, World};
 
 use super::Simulation;
@@ -27,6 +27,22 @@ impl Simulation {
     pub fn has_stalled(&self) -> bool {
         let verdict = self.world().recording().map(|recording| verdict_on(recording));
         matches!(verdict, Some(RecordingVerdict::Stalled(_)))
+    }
+
+    /// Returns true at the end of a recording.
+    pub fn has_played_all(&self) -> bool {
+        let end = self.world().recording().map(|recording| recording.end());
+        end.is_some_and(|end| self.world().events_handled() >= end.events)
+    }
+
+    /// Goes back to the first broken invariant of a recording and pauses, if it broke after the
+    /// event with this number.
+    pub fn stop_at_finding(&mut self, after_event: u64) {
+        let first = self.world().findings().first().map(Finding::moment);
+        if let Some(moment) = first.filter(|moment| moment.events > after_event) {
+            self.set_running(false);
+            self.timeline.go_to(moment);
+        }
     }
 
     /// The time at which a recording ends. Other runs have no end.

@@ -58,7 +58,7 @@ pub(crate) struct ClusterProps {
 }
 
 /// How the picture differs in a lesson. It has no labels there, because the narrator speaks.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct InLesson {
     /// The peers that the lesson points at.
     pub(crate) pointed: Vec<u64>,
@@ -76,8 +76,14 @@ pub(crate) struct InLesson {
 pub(crate) fn Cluster(props: &ClusterProps) -> Html {
     let panel = &props.panel;
     let crowded = use_memo((), |()| Cell::new(false));
-    let view =
-        use_view(|| panel.session.read(|now| view_of(now.world(), props.reduced_motion, &crowded)));
+    let view = use_view(|| {
+        let mut view =
+            panel.session.read(|now| view_of(now.world(), props.reduced_motion, &crowded));
+        if let Some(links) = panel.session.read_live(model::links_of) {
+            view.links = links;
+        }
+        view
+    });
     let marked = use_view(|| panel.session.read(|simulation| violation_peers(simulation.world())));
 
     let (session, lang) = (Rc::clone(&panel.session), panel.lang);
@@ -171,9 +177,10 @@ fn Picture(props: &PictureProps) -> Html {
         size.units(),
         view.peers.len(),
     );
-    let has_client = !view.is_recorded && lesson.is_none_or(|lesson| lesson.has_client);
+    let is_fixed = view.is_recorded && !panel.session.is_live();
+    let has_client = !is_fixed && lesson.is_none_or(|lesson| lesson.has_client);
     let places = (*use_memo((), |()| MessagePlaces::default())).clone();
-    let pointer = use_pointer(panel, &frame, size, layout, &places).allowed_in(view);
+    let pointer = use_pointer(panel, &frame, size, layout, &places).allowed(is_fixed);
     let animation = {
         let text = text.clone();
         use_animation_layer(moving(props, &layout), size, places, move |id| (text.0)(id))
@@ -251,10 +258,10 @@ fn Picture(props: &PictureProps) -> Html {
 }
 
 impl PointerHandlers {
-    /// Keeps only the click handler if `view` shows a recording. There the user can select, but
+    /// Keeps only the click handler if the run cannot be changed. The user can then select, but
     /// cannot cut links or open a menu.
-    fn allowed_in(self, view: &StageView) -> Self {
-        if view.is_recorded { Self { click: self.click, ..Self::default() } } else { self }
+    fn allowed(self, is_fixed: bool) -> Self {
+        if is_fixed { Self { click: self.click, ..Self::default() } } else { self }
     }
 }
 

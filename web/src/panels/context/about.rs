@@ -3,7 +3,7 @@
 use raft_core::StateRole;
 use yew::prelude::*;
 
-use super::about_model::{AboutView, Stop};
+use super::about_model::{AboutView, Stop, link};
 use crate::explain::available_actions::{ActionGroup, AvailableAction};
 use crate::model::simulation::Simulation;
 use crate::ui::{PanelProps, Selection, Tool, UiAction, use_view};
@@ -23,7 +23,12 @@ pub(super) fn About(props: &AboutProps) -> Html {
     let AboutProps { panel, selected } = props;
     let lang = panel.lang;
     let view = use_view(|| {
-        panel.session.read(|simulation| AboutView::of(simulation.timeline(), selected, lang))
+        let of_link = |machines: &_| match *selected {
+            Selection::Link(a, b) => link(machines, a, b, lang),
+            _ => None,
+        };
+        let live = panel.session.read_live(of_link).flatten();
+        live.or_else(|| panel.session.read(|now| AboutView::of(now.timeline(), selected, lang)))
     });
     let actions = use_view(|| crate::widgets::actions::offered(selected, panel));
     // The open action group. Its actions are shown instead of the top-level actions.
@@ -67,7 +72,7 @@ pub(super) fn About(props: &AboutProps) -> Html {
                 <div class="verbs" role="group" aria-label={lang.column_actions()}>
                     { verbs(&actions, &group, panel) }
                     { of_entry(selected, panel) }
-                    if panel.session.read(Simulation::is_recording) {
+                    if panel.session.read(Simulation::is_recording) && !panel.session.is_live() {
                         <p class="hint">{ lang.cannot_be_changed() }</p>
                     }
                 </div>

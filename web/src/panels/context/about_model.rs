@@ -192,7 +192,7 @@ fn refused_vote(world: &World, flight: &MessageInFlight, lang: Lang) -> Option<S
     })
 }
 
-fn link(world: &World, a: u64, b: u64, lang: Lang) -> Option<AboutView> {
+pub(super) fn link(world: &World, a: u64, b: u64, lang: Lang) -> Option<AboutView> {
     let link = world.link(a, b)?;
     let line = match (world.is_connected(a, b), world.is_connected(b, a)) {
         (true, true) if link.clogged => lang.link_is_clogged().into(),

@@ -5,6 +5,7 @@ mod about;
 mod about_model;
 mod about_recorded;
 mod broken;
+mod live;
 mod narration;
 mod try_this;
 mod verdict;
@@ -21,8 +22,10 @@ use crate::ui::PanelProps;
 #[component]
 pub(crate) fn Context(panel: &PanelProps) -> Html {
     let is_broken = panel.session.read(|simulation| simulation.world().violation().is_some());
+    let has_finding = panel.session.read(|now| !now.world().findings().is_empty());
     let content = match &panel.selected {
         Some(selected) => html! { <About panel={panel.clone()} selected={selected.clone()} /> },
+        None if panel.session.is_live() && !has_finding => live::live_actions(panel),
         None if panel.session.read(Simulation::is_recording) => {
             html! { <Verdict ..panel.clone() /> }
         }

@@ -1,5 +1,6 @@
 //! The history strip, and the cursor that marks the current time on it.
 
+use raft_sim::Moment;
 use raft_sim::timeline::Timeline;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -10,6 +11,7 @@ use super::strip_model::{Band, OtherBranch, StripKey, StripView, WIDTH};
 use crate::i18n::Lang;
 use crate::model::ptr_eq::PtrEq;
 use crate::model::simulation::Simulation;
+use crate::model::violations::shown_finding;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction};
 use crate::widgets::actions::press_or_click;
@@ -92,6 +94,7 @@ pub(super) fn Strip(props: &StripProps) -> Html {
                 min={(view.from_us / 1_000).to_string()} max={view.to_us.div_ceil(1_000).to_string()}
                 value={(now_us / 1_000).to_string()}
             />
+            if panel.session.shows_code_editor() { { facts(&view, panel) } }
             if *framed {
                 <Frame
                     {range} strip={(view.from_us, view.to_us)} {now_us} {lang} on={panel.on.clone()}
@@ -108,6 +111,24 @@ pub(super) fn Strip(props: &StripProps) -> Html {
             }
         </div>
     }
+}
+
+/// Marks the two facts of a finding with the numbers that their lines have in the code editor.
+fn facts(view: &StripView, panel: &PanelProps) -> Html {
+    let moments = panel.session.read(|now| {
+        let finding = shown_finding(now.world(), panel.session.is_live())?;
+        Some(finding.sightings.each_ref().map(|seen| seen.moment))
+    });
+    let place = |moment: Moment| moment.at_us * WIDTH / view.to_us.max(1);
+    let is_close = moments.is_some_and(|[one, two]| place(two) < place(one) + WRITTEN / 2);
+    let fact = |(number, moment): (u8, Moment)| {
+        // Two numbers at nearly one time stand side by side.
+        let (x, class) = (percent(place(moment)), (is_close && number == 1).then_some("aside"));
+        let onclick =
+            panel.does::<MouseEvent>(UiAction::Act(SessionAction::GoToEvent(moment.events)));
+        html! { <svg {x} {onclick}><g {class}><circle cy="8" r="8" /><text y="12">{ number }</text></g></svg> }
+    };
+    html! { <svg class="fact-numbers" aria-hidden="true">{ for (1..).zip(moments.into_iter().flatten()).map(fact) }</svg> }
 }
 
 /// Formats a position on the strip as an SVG percentage.

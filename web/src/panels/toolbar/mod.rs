@@ -153,6 +153,45 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
     }
 }
 
+#[derive(Properties, PartialEq)]
+pub(crate) struct CodeEditorToolbarProps {
+    pub(crate) panel: PanelProps,
+    pub(crate) theme: Theme,
+}
+
+/// The toolbar above the code editor.
+#[component]
+pub(crate) fn CodeEditorToolbar(props: &CodeEditorToolbarProps) -> Html {
+    let (panel, lang) = (&props.panel, props.panel.lang);
+    let is_live = panel.session.is_live();
+    let mut view = panel.session.read(ToolbarView::of);
+    if is_live {
+        // The recording reaches into the future.
+        (view.broken, view.failure) =
+            (panel.session.read(|now| now.world().findings().len()), None);
+    }
+    // A check that breaks no rule may still not pass, so only the editor says that all is well.
+    let has_badge = is_live || view.broken > 0 && view.failure.is_none();
+    let help = panel.does::<MouseEvent>(UiAction::Open(Some(Dialog::Help)));
+    html! {
+        <header class="toolbar">
+            <h1 class="page-name">{ logo() }<span>{ lang.page_name() }</span></h1>
+            <p class="run"><b>{ lang.write_your_raft() }</b>if is_live { <span>{ lang.playing_live() }</span> }</p>
+            <button
+                class="quiet only-icon close-recording" aria-label={lang.leave_code_editor()}
+                onclick={panel.does::<MouseEvent>(UiAction::LeaveCodeEditor)}
+            >
+                { icon(Icon::Close) }
+            </button>
+            <span class="grow" />
+            if has_badge { { invariants_badge(&view, panel) } }
+            <LessonMenu panel={panel.clone()} theme={props.theme}>
+                { menu_entry(Icon::Help, lang.help_and_keys(), help, Html::default()) }
+            </LessonMenu>
+        </header>
+    }
+}
+
 /// Draws the page's logo: five peers on a ring.
 pub(crate) fn logo() -> Html {
     const PEERS: [(&str, &str); 5] =

@@ -116,7 +116,7 @@ impl Session {
     }
 
     pub(crate) fn shows_recording(&self) -> bool {
-        self.recordings.shown.borrow().is_some()
+        self.recordings.shown.borrow().is_some() || self.shows_code_editor()
     }
 
     pub(crate) fn shows_example(&self) -> bool {

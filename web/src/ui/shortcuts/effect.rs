@@ -139,8 +139,9 @@ fn to_cluster(
 
 /// Returns the command that crashes a running peer, or restarts a peer that is down.
 fn toggle_power(world: &World, peer: u64) -> Option<Command> {
-    let node = world.node(peer)?;
-    Some(if node.is_up() { Command::Crash { peer } } else { Command::Restart { peer } })
+    let is_up =
+        world.node(peer)?.is_up() || world.recorded_peer(peer).is_some_and(|it| !it.is_down);
+    Some(if is_up { Command::Crash { peer } } else { Command::Restart { peer } })
 }
 
 /// Returns commands that advance the clocks of the peers that wait for an election time-out.

@@ -265,9 +265,7 @@ impl StageView {
         let moving = world.flights().filter(|flight| !flight.held).count();
         let is_crowded = moving >= if was_crowded { CROWD.1 } else { CROWD.0 };
         let now_us = world.now_us();
-        let ids: Vec<u64> = world.nodes().map(|(id, _)| id).collect();
-        let has_labels = ids.len() <= LABELLED;
-        let pairs = ids.iter().flat_map(|&a| ids.iter().map(move |&b| (a, b)));
+        let has_labels = world.nodes().count() <= LABELLED;
         let recent = world.happenings().rev().take_while(|h| h.at_us + CROSS_US >= now_us);
         let open = world.requests().next_back().filter(|request| request.outcome.is_none());
         let is_recorded = world.recording().is_some();
@@ -293,15 +291,7 @@ impl StageView {
                 .client_messages()
                 .map(|message| client_message(world, &message))
                 .collect(),
-            links: pairs
-                .filter(|(a, b)| a < b)
-                .map(|(a, b)| Link {
-                    a,
-                    b,
-                    there: link_direction(world, a, b),
-                    back: link_direction(world, b, a),
-                })
-                .collect(),
+            links: links_of(world),
         }
     }
 
@@ -322,6 +312,17 @@ impl StageView {
     pub(crate) fn peer(&self, id: u64) -> Option<&PeerView> {
         self.peers.iter().find(|peer| peer.id == id)
     }
+}
+
+pub(super) fn links_of(world: &World) -> Vec<Link> {
+    let pairs = world.nodes().flat_map(|(a, _)| world.nodes().map(move |(b, _)| (a, b)));
+    let link = |(a, b)| Link {
+        a,
+        b,
+        there: link_direction(world, a, b),
+        back: link_direction(world, b, a),
+    };
+    pairs.filter(|(a, b)| a < b).map(link).collect()
 }
 
 fn peer(world: &World, id: u64, node: &Node, has_label: bool) -> PeerView {

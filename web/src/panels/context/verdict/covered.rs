@@ -7,11 +7,13 @@ use yew::prelude::*;
 
 use crate::i18n::Lang;
 
-pub(super) fn covered(recording: &Recording, lang: Lang) -> Html {
+/// `is_of_check` is true beside the code editor, where the user can change a run.
+pub(super) fn covered(recording: &Recording, is_of_check: bool, lang: Lang) -> Html {
+    let limits = if is_of_check { String::new() } else { lang.limits_of(recording) };
     html! {
         <dl class="covered">
             <dt>{ lang.checked() }</dt><dd>{ checked(recording, lang) }</dd>
-            <dt>{ lang.not_checked() }</dt><dd>{ not_checked(recording, lang) }</dd>
+            <dt>{ lang.not_checked() }</dt><dd>{ not_checked(recording, lang) + &limits }</dd>
         </dl>
     }
 }
@@ -45,5 +47,5 @@ pub(super) fn not_checked(recording: &Recording, lang: Lang) -> String {
         _ => lang.rules_without_internals(&lang.list(&never)),
     };
     coverage.notes.iter().for_each(|note| text += &format!("{note} "));
-    text + &lang.limits_of(recording)
+    text
 }

@@ -56,12 +56,15 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
     let (style, verdict) = (lang.into(), verdict_on(&recording));
     let is_stalled = matches!(verdict, RecordingVerdict::Stalled(_));
     let of_clients = findings.get(at).filter(|it| !is_stalled && is_about_clients(&recording, it));
+    let is_of_check = panel.session.shows_code_editor();
     let content = match (verdict, findings.get(at)) {
         _ if of_clients.is_some() => html! { <AboutClients panel={panel.clone()} {at} /> },
         (RecordingVerdict::Stalled(_), _) => {
             html! { <Stalled key={run_id} panel={panel.clone()} /> }
         }
         (_, Some(finding)) => broken(&recording, finding, here.is_some(), &copied, panel),
+        // The code editor gives its own verdict, which also knows a check that was not reached.
+        _ if is_of_check => Html::default(),
         _ if panic_in(&recording).is_some() => stopped(&recording, lang),
         (RecordingVerdict::Failed, _) => {
             html! { <header><h2>{ lang.failed_without_rule() }</h2></header> }
@@ -73,7 +76,7 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
         <>
             { content }
             if let Some(caution) = caution { <p class="advice caution">{ caution }</p> }
-            { covered(&recording, lang) }
+            { covered(&recording, is_of_check, lang) }
             if let Some(finding) = of_clients {
                 { acts(&recording, finding, here.is_some(), &copied, panel) }
             } else {
@@ -243,7 +246,8 @@ fn figure(
 /// Shows the result of the recorded test. Also links to lessons about the first finding, or else
 /// about the test's output.
 fn test_result(recording: &Recording, panel: &PanelProps) -> Html {
-    let (lang, result) = (panel.lang, recording.test_result());
+    let is_of_check = panel.session.shows_code_editor();
+    let (lang, result) = (panel.lang, recording.test_result().filter(|_| !is_of_check));
     let output = result.map_or("", |(_, output)| output.trim());
     let lessons = recording.findings().first().map(|first| lessons_for_symptom(first.symptom));
     let lessons =

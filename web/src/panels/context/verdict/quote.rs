@@ -18,7 +18,7 @@ pub(super) fn quote(quote: &Quote, did: Option<&str>, lang: Lang) -> Html {
     let function = functions.first().map(|name| lang.in_functions(name));
     let below: Vec<&str> = [did, function.as_deref()].into_iter().flatten().collect();
     html! {
-        <details class="quote">
+        <details class="quote" data-line={number.to_string()}>
             <summary>
                 <span class="place">{ format!("{file}:{number}") }</span>
                 <code>{ quote.text().unwrap_or_default() }</code>

@@ -1,0 +1,148 @@
+// The bar of the stages, the task with its checks, and the heading of an opened run.
+
+import { button, element, icon, prose } from "./dom.js";
+import { said, say } from "./language.js";
+import { LIVE_US_MAX } from "./live.js";
+import { headlineOf } from "./marks.js";
+import { stages, titleOf } from "./stages.js";
+
+/** @import { Standing } from "./checks.js" */
+/** @import { Mistake } from "./types.js" */
+/** @import { Workspace } from "./workspace.js" */
+
+const PAPER = "https://raft.github.io/raft.pdf";
+
+/** @param {Standing} standing */
+function wordFor({ status, isOld }) {
+  const word = {
+    open: say("not run", "未运行"),
+    running: say("running", "运行中"),
+    passed: say("passed", "通过"),
+    failed: say("failed", "失败"),
+    "not-reached": say("not reached", "未到达"),
+    mistake: say("stopped", "已停止"),
+  }[status];
+  return isOld ? say(`${word} before your edit`, `修改前：${word}`) : word;
+}
+
+/** @type {(standing: Standing, number?: number) => HTMLElement} */
+function sign({ status, isOld }, number) {
+  const inside = { passed: icon("check"), failed: icon("close"), "not-reached": icon("minus"), mistake: "!", running: "", open: number && String(number) };
+  return element(`span.standing.${status}${isOld ? ".old" : ""}`, { "aria-hidden": true }, inside[status] || "");
+}
+
+/** @param {Workspace} workspace */
+export function stageBar(workspace) {
+  const items = stages().map(({ name }, at) => {
+    const [stage, standing] = [at + 1, workspace.checks.standingOfStage(at + 1)];
+    const attributes = {
+      "aria-current": stage === workspace.stage && "step",
+      "aria-label": `${stage}. ${name}: ${wordFor(standing)}`,
+      onclick: () => workspace.openStage(stage),
+    };
+    return element("li", {}, element("button", attributes, sign(standing, stage), element("span.name", {}, name)));
+  });
+  return [element("ol", {}, items)];
+}
+
+/** @param {Workspace} workspace */
+export function checksPanel(workspace) {
+  const { stage, checks } = workspace;
+  const { goal, steps, paper } = stages()[stage - 1];
+  const earlier = checks.failingBefore(stage);
+  const rows = (/** @type {string[]} */ names) => element("ul.check-list", {}, names.map((check) => row(workspace, check)));
+  const source = element("a.link", { href: PAPER, target: "_blank", rel: "noopener" }, say(`Paper: figure 2, ${paper}`, `论文：图 2、${paper}`));
+  return [
+    element("header", {}, element("h2", {}, say(`Stage ${stage}: ${goal}`, `第 ${stage} 阶段：${goal}`)), source),
+    element("ul.task", {}, steps.map((step) => element("li", {}, prose(step)))),
+    rows(checks.of(stage)),
+    element("div", {}, earlier.length > 0 && [element("h3", {}, say("Earlier stages", "之前的阶段")), rows(earlier)]),
+    element("div.summary", { role: "status" }, summary(workspace)),
+  ];
+}
+
+/** @type {(workspace: Workspace, check: string) => HTMLElement} */
+function row(workspace, check) {
+  const { checks } = workspace;
+  const [standing, result, running] = [checks.standing(check), checks.results.get(check), checks.running];
+  let note = [wordFor(standing)].map((word) => element("span", {}, word));
+  if (running?.check === check && running.runs > 1) {
+    const { done, runs } = running;
+    note = [element("progress", { max: runs, value: done, "aria-hidden": true }), element("span", {}, `${done} / ${runs}`)];
+  } else if (standing.status === "passed" && !standing.isOld && result && result.runs > 1) {
+    note = [element("span", {}, say(`passed ${result.runs} runs`, `通过 ${result.runs} 次运行`))];
+  }
+  const isChosen = workspace.chosen === check && standing.status !== "passed";
+  const attributes = { disabled: !result, "aria-current": isChosen, onclick: () => workspace.openCheck(check) };
+  const opens = isChosen ? element("span.opens", {}, say("Open", "打开")) : icon("right");
+  const reason = isChosen && (result?.awaited ? said(result.awaited) : standing.status === "failed" && workspace.moment?.headline);
+  const what = element("span.what-of", {}, element("span.title", {}, titleOf(check)), reason && element("span.reason", {}, prose(reason)));
+  return element("li", {}, element("button", attributes, sign(standing), what, element("small", {}, note), opens));
+}
+
+/**
+ * What the last run of the checks has shown, and what it has covered.
+ *
+ * @param {Workspace} workspace
+ */
+function summary(workspace) {
+  const { stage, checks, mistake, chosen } = workspace;
+  if (mistake) return [mistakeBox(workspace, mistake)];
+  if (workspace.isChecking) {
+    const now = checks.running ? checks.stageOf(checks.running.check) : stage;
+    const text = now === stage ? say("Checking…", "正在检查…") : say("Checking the earlier stages…", "正在检查之前的阶段…");
+    return [element("p.hint", {}, text)];
+  }
+  const passed = checks.passedUpTo(stage);
+  if (!passed) {
+    const standing = chosen && checks.standing(chosen);
+    const fails = standing && !standing.isOld && standing.status !== "passed";
+    return fails ? [element("p.sr-only", {}, `${titleOf(chosen)}: ${wordFor(standing)}`)] : [];
+  }
+  const isLast = stage === checks.names.length;
+  const title = stage === 1 ? say("Stage 1 passed.", "第 1 阶段通过。") : say(`Stages 1 to ${stage} passed.`, `第 1 至 ${stage} 阶段通过。`);
+  const covered = say(` ${passed.checks} checks in ${passed.runs} runs. `, `共 ${passed.checks} 项检查，${passed.runs} 次运行。`);
+  const limit = isLast ? say("Other runs may still break it.", "其他运行仍可能暴露问题。") : say("Later stages were not checked.", "之后的阶段尚未检查。");
+  const next = isLast
+    ? button("main", () => workspace.playLive(), say("Try to break it", "试着弄坏它"))
+    : button("main", () => workspace.openStage(stage + 1), say("Next stage", "下一阶段"));
+  return [element("div.box.passed", {}, element("p", {}, element("b", {}, title), covered, limit), next)];
+}
+
+/** @type {(workspace: Workspace, mistake: Mistake) => HTMLElement} */
+function mistakeBox(workspace, mistake) {
+  const { line } = mistake;
+  const show = () => {
+    workspace.set({ tab: "code" });
+    workspace.code.goTo(line ?? 1);
+    workspace.code.focus();
+  };
+  // A mistake with a line is explained at that line.
+  const text = element(line ? "span.sr-only" : "span", {}, " ", prose(said(mistake.text)));
+  const way = !!line && button("soft", show, say("Show the line", "查看该行"));
+  return element("div.box.stopped", {}, element("p", {}, element("b", {}, headlineOf(mistake)), text), way);
+}
+
+/** @param {Workspace} workspace */
+export function runHead(workspace) {
+  const { live, chosen, mistake } = workspace;
+  const back = element("button.quiet.only-icon", { "aria-label": say("Back to the checks", "返回检查列表"), onclick: () => workspace.showChecks() }, icon("left"));
+  const box = (/** @type {string} */ look, /** @type {string} */ text) => element(`div.box.${look}`, {}, element("p", {}, prose(text)));
+  if (live) {
+    const seconds = LIVE_US_MAX / 1e6;
+    const title = live.code === undefined ? say("Starting…", "正在启动…") : say("Five peers run your code", "五个节点正在运行你的代码");
+    return [
+      element("header", {}, back, element("h2", {}, title), button("link", () => workspace.playAnother(), say("New run", "重新开始"))),
+      mistake && mistakeBox(workspace, mistake),
+      live.hasEnded && box("info", say(`A live run ends after ${seconds} s. Go back in time, or start a new run.`, `实时运行在 ${seconds} 秒后结束。可以回到过去，或重新开始。`)),
+    ];
+  }
+  if (!chosen) return [];
+  const [standing, result] = [workspace.checks.standing(chosen), workspace.checks.results.get(chosen)];
+  const awaited = result?.awaited && `${said(result.awaited)} ${say("So this check could not test your code, and does not pass.", "因此这项检查没能测试你的代码，不算通过。")}`;
+  return [
+    element("header", {}, back, element("h2", {}, titleOf(chosen)), sign(standing), element("small", {}, wordFor(standing))),
+    awaited && box("stopped", awaited),
+    result?.mistake && mistakeBox(workspace, mistake ?? { ...result.mistake }),
+  ];
+}

@@ -1,0 +1,80 @@
+// What the view exchanges with the page (`web/src/panels/code_editor/`) and with the worker.
+
+/**
+ * @typedef {object} Page
+ * @property {HTMLElement} host The element that the view fills.
+ * @property {string} checks The names of each stage's checks, as JSON.
+ * @property {(recording: string, code: string, how: "check" | "new-live" | "live") => boolean} show
+ *   Draws a recording: at its failure or end, from its start, or at the present time. Any other
+ *   text empties the picture, and gives false.
+ * @property {() => void} closePanels Closes the open tool, and clears the selection.
+ */
+
+/**
+ * @typedef {object} Moment What the page shows.
+ * @property {"en" | "zh"} lang
+ * @property {number} nowUs
+ * @property {unknown[]} commands What the user has done to the live run.
+ * @property {string} headline What went wrong in the run, or "".
+ * @property {(Step | null)[]} facts The steps behind the two facts of a broken rule, if there is one.
+ * @property {Step[]} steps What `peer` did last.
+ * @property {number} peer
+ * @property {string} hue The CSS class of that peer's term.
+ */
+
+/**
+ * @typedef {object} Step
+ * @property {RecordedEvent} event
+ * @property {number[]} lines The line that did it, and then its callers.
+ */
+
+/**
+ * @typedef {object} RecordedEvent A line of a recording, see `docs/recording.md`.
+ * @property {number} at
+ * @property {string} do
+ * @property {number} [peer]
+ * @property {number} [term]
+ * @property {string} [role]
+ * @property {number} [vote]
+ * @property {number} [commit]
+ * @property {number} [after]
+ * @property {unknown[] | number} [entries]
+ * @property {number} [index]
+ * @property {boolean} [snapshot]
+ * @property {number} [to]
+ * @property {string} [type]
+ * @property {boolean} [reject]
+ * @property {string} [text]
+ */
+
+/** @typedef {{ en: string, zh: string }} Text */
+
+/**
+ * @typedef {object} Mistake Code that cannot run, or a wrong use of the API.
+ * @property {string} kind
+ * @property {Text} text
+ * @property {number | null} [line]
+ * @property {number | null} [column]
+ * @property {number | null} [peer]
+ * @property {number | null} [at_us]
+ */
+
+/** @typedef {"passed" | "failed" | { not_reached: { awaited: Text } } | { mistake: Mistake }} Outcome */
+
+/**
+ * @typedef {{ is: "running", check: string, done: number, runs: number }
+ *   | { is: "checked", check: string, outcome: Outcome, recording: string | null }
+ *   | { is: "played", recording: string, mistake: Mistake | null }
+ *   | { is: "mistake", mistake: Mistake }
+ *   | { is: "done" }} Answer
+ */
+
+/** @typedef {{ ask: (job: string) => void, stop: () => void }} Runner */
+
+/**
+ * @typedef {object} Engine
+ * @property {string} skeleton
+ * @property {(onAnswer: (answer: string) => void) => Runner} startRunner
+ */
+
+export {};

@@ -1,0 +1,396 @@
+// The state of the editor, and what the user can do. The panels only read it and call its methods.
+
+import { Checks, verdictOf } from "./checks.js";
+import { CodeView } from "./code-view.js";
+import { allDrafts, fingerprint, keep, newDraft, readDraft, remove } from "./drafts.js";
+import { Jobs } from "./jobs.js";
+import { say } from "./language.js";
+import { CODE_BYTES_MAX, address, addressOf, linkTo, textOf, unpack } from "./link.js";
+import { Live } from "./live.js";
+import { lineNow, marksOf } from "./marks.js";
+
+/** @import { Draft } from "./drafts.js" */
+/** @import { Answer, Engine, Mistake, Moment, Page } from "./types.js" */
+
+/** The syntax is checked after this time without typing. */
+const PAUSE_MS = 1000;
+
+export class Workspace {
+  /** What the left half shows. @type {"checks" | "run" | "live"} */
+  view = "checks";
+  /** What a phone shows. @type {"checks" | "run" | "code"} */
+  tab = "checks";
+  showsReference = false;
+  /** The check whose run is in the picture. @type {string | undefined} */
+  chosen;
+  /** The code of the run in the picture. @type {string | undefined} */
+  shownCode;
+  /** @type {Live | undefined} */
+  live;
+  /** @type {Moment | undefined} */
+  moment;
+  /** Why the code could not run, until it is changed. @type {Mistake | undefined} */
+  mistake;
+  /** A message above the code. `link` is for copying by hand. @type {{ text: () => string, link?: string } | undefined} */
+  notice;
+  /** The code of the address, while it is shown and is no draft. @type {string | undefined} */
+  linked;
+  /** "new" is code that the user has not touched. @type {"new" | "saved" | "refused"} */
+  saving = "new";
+  asksToDelete = false;
+  #changed = () => {};
+  #pause = 0;
+
+  /**
+   * @param {Engine} engine
+   * @param {Page} page
+   * @param {AbortSignal} closed
+   */
+  constructor(engine, page, closed) {
+    this.skeleton = engine.skeleton;
+    this.page = page;
+    this.closed = closed;
+    this.checks = new Checks(JSON.parse(page.checks));
+    // Checks and live play have one worker. The other does what must not cancel them.
+    this.jobs = new Jobs(engine, closed);
+    this.sideJobs = new Jobs(engine, closed);
+    this.draft = newDraft("peer.js", this.skeleton, 1);
+    this.code = new CodeView({ edited: (code) => this.#edited(code), dropped: (file) => this.openFile(file) });
+    closed.addEventListener("abort", () => {
+      clearTimeout(this.#pause);
+      this.code.destroy();
+    });
+  }
+
+  /** @param {() => void} changed Called after each change. */
+  start(changed) {
+    this.#changed = changed;
+    const asked = address();
+    this.openOwnDraft();
+    this.#follow(asked);
+    addEventListener("hashchange", () => this.#follow(address()), { signal: this.closed });
+    addEventListener("storage", ({ key, newValue }) => this.#followTab(readDraft(key, newValue)), { signal: this.closed });
+  }
+
+  get stage() {
+    return this.draft.stage;
+  }
+
+  get isChecking() {
+    return this.jobs.isBusy && !this.live;
+  }
+
+  /** True if the picture shows a run of the code before its last edit. */
+  get isOld() {
+    return this.shownCode !== undefined && this.shownCode !== this.draft.code;
+  }
+
+  /** @param {Partial<Pick<Workspace, "tab" | "showsReference" | "notice" | "asksToDelete">>} fields */
+  set(fields) {
+    Object.assign(this, fields);
+    if (fields.showsReference) this.page.closePanels();
+    this.#changed();
+  }
+
+  /** @param {Moment} moment */
+  hear(moment) {
+    const looks = (/** @type {Moment | undefined} */ it) => JSON.stringify([it?.lang, it?.facts, it?.steps, it?.peer, it?.headline]);
+    const [before, hadEnded] = [this.moment, this.live?.hasEnded];
+    this.moment = moment;
+    this.live?.hear(moment);
+    if (looks(before) === looks(moment) && hadEnded === this.live?.hasEnded) return;
+    if (before?.lang !== moment.lang) this.code.translate();
+    this.#mark();
+    this.#changed();
+  }
+
+  #mark() {
+    const { moment, shownCode } = this;
+    this.code.mark(moment && shownCode ? marksOf(moment, shownCode, this.draft.code) : []);
+  }
+
+  // Drafts
+
+  openOwnDraft() {
+    this.openDraft(allDrafts()[0] ?? newDraft("peer.js", this.skeleton, 1));
+  }
+
+  startAgain() {
+    this.openDraft(newDraft("peer.js", this.skeleton, 1));
+  }
+
+  /**
+   * @param {Draft} draft
+   * @param {string} [linked] The packed code, if it comes from a link.
+   */
+  openDraft(draft, linked) {
+    Object.assign(this, { draft, linked, saving: "new", mistake: undefined, notice: undefined, asksToDelete: false });
+    if (!this.checks.of(draft.stage)) draft.stage = 1;
+    this.checks.fingerprint = fingerprint(draft.code);
+    this.checks.results.clear();
+    for (const [check, passed] of Object.entries(draft.passed)) {
+      if (Array.isArray(passed)) this.checks.results.set(check, { verdict: "passed", fingerprint: passed[0], runs: passed[1] });
+    }
+    if (draft.usedMs > 0) this.keepDraft();
+    clearTimeout(this.#pause);
+    this.code.load(draft.code);
+    this.#emptyPicture();
+    this.#writeAddress();
+    this.#changed();
+  }
+
+  /** Saves the shown code. Code from a link becomes a draft of its own. */
+  keepDraft() {
+    this.saving = keep(this.draft) ? "saved" : "refused";
+    if (this.linked !== undefined) {
+      this.linked = undefined;
+      this.#writeAddress();
+    }
+    this.#changed();
+  }
+
+  deleteDraft() {
+    remove(this.draft);
+    this.openOwnDraft();
+  }
+
+  /** @param {string} code */
+  #edited(code) {
+    this.draft.code = code;
+    this.checks.fingerprint = fingerprint(code);
+    this.mistake = this.notice = undefined;
+    this.keepDraft();
+    clearTimeout(this.#pause);
+    this.#pause = window.setTimeout(() => this.#checkSyntax(), PAUSE_MS);
+  }
+
+  /**
+   * Another tab has saved a draft. If it is this one, the next save here must not undo that.
+   *
+   * @param {Draft | undefined} draft
+   */
+  #followTab(draft) {
+    if (draft?.id !== this.draft.id || draft.code === this.draft.code) return;
+    this.draft.code = draft.code;
+    this.checks.fingerprint = fingerprint(draft.code);
+    this.mistake = undefined;
+    this.code.load(draft.code);
+    this.#changed();
+  }
+
+  /** @param {File} file */
+  async openFile(file) {
+    const code = await textOf(file);
+    if (this.closed.aborted) return;
+    if (code === undefined) {
+      const kb = CODE_BYTES_MAX / 1000;
+      const text = () => say(`${file.name} was not opened. It must be text in UTF-8, of at most ${kb} KB.`, `未能打开 ${file.name}。文件必须是 UTF-8 文本，且不超过 ${kb} KB。`);
+      return this.set({ notice: { text } });
+    }
+    this.openDraft(newDraft(file.name, code, this.stage));
+    this.keepDraft();
+  }
+
+  async copyLink() {
+    const link = await linkTo(this.draft.code, this.stage);
+    if (link === undefined) {
+      return this.set({ notice: { text: () => say("This code is too long for a link. Save it as a file.", "代码太长，放不进链接。请保存为文件。") } });
+    }
+    try {
+      await navigator.clipboard.writeText(link);
+      this.set({ notice: { text: () => say("The link is copied. It holds the code as it is now.", "链接已复制，其中包含当前的代码。") } });
+    } catch {
+      this.set({ notice: { text: () => say("Copy this link:", "请复制此链接："), link } });
+    }
+  }
+
+  /** @param {URLSearchParams} asked */
+  async #follow(asked) {
+    if (!asked.has("write")) return;
+    const [number, packed] = [Number(asked.get("write")), asked.get("code")];
+    const stage = this.checks.of(number) ? number : this.stage;
+    if (packed === null) return this.openStage(stage);
+    const code = await unpack(packed);
+    if (this.closed.aborted) return;
+    if (code !== undefined) return this.openDraft(newDraft("linked.js", code, stage), packed);
+    const text = () => say("The code in this link is damaged or cut short, so it was not opened.", "链接中的代码已损坏或不完整，因此没有打开。");
+    this.set({ notice: { text } });
+  }
+
+  #writeAddress() {
+    history.replaceState(null, "", addressOf(this.stage, this.linked));
+  }
+
+  // Checks
+
+  /** @param {number} stage */
+  openStage(stage) {
+    if (stage !== this.stage) {
+      this.draft.stage = stage;
+      if (this.saving !== "new") this.keepDraft();
+      this.#emptyPicture();
+    }
+    this.#writeAddress();
+    this.showChecks();
+  }
+
+  showChecks() {
+    if (this.live) this.#emptyPicture();
+    this.view = "checks";
+    this.page.closePanels();
+    this.set({ tab: "checks", showsReference: false });
+  }
+
+  #emptyPicture() {
+    this.stop();
+    this.sideJobs.stop();
+    this.live = this.chosen = this.shownCode = undefined;
+    this.view = "checks";
+    this.page.show("", "", "check");
+    this.#mark();
+  }
+
+  stop() {
+    this.jobs.stop();
+    this.checks.running = undefined;
+    this.#changed();
+  }
+
+  /** What the main button and Ctrl+Enter do. */
+  run() {
+    if (this.live) return this.playLive();
+    const [{ code }, opensFailure] = [this.draft, this.view === "run"];
+    const checked = fingerprint(code);
+    // The picture stays until there is a new one, also if the code cannot be read.
+    this.chosen = this.checks.running = undefined;
+    this.sideJobs.stop();
+    this.#showMistake(undefined);
+    this.jobs.ask({ do: "check", code, stage: this.stage }, (answer) => {
+      const runs = Math.max(1, this.checks.running?.runs ?? 1);
+      this.checks.running = answer.is === "running" ? answer : undefined;
+      if (answer.is === "mistake") this.#showMistake(answer.mistake, code);
+      if (answer.is === "checked") {
+        const isFirstFailure = this.#note(answer, code, { fingerprint: checked, runs }) !== "passed" && !this.chosen;
+        if (isFirstFailure) this.#choose(answer.check);
+        if (isFirstFailure && opensFailure) this.view = "run";
+      }
+      if (answer.is === "done" && !this.chosen && !this.mistake && code === this.draft.code) this.#choose(this.checks.of(this.stage)[0]);
+      this.#changed();
+    });
+    this.showChecks();
+  }
+
+  /**
+   * @param {Extract<Answer, { is: "checked" }>} answer
+   * @param {string} code
+   * @param {{ fingerprint: string, runs: number }} covered
+   */
+  #note({ check, outcome, recording }, code, covered) {
+    const result = { ...verdictOf(outcome), ...covered, run: recording ? { recording, code } : undefined };
+    this.checks.results.set(check, result);
+    if (result.verdict === "passed") this.draft.passed[check] = [covered.fingerprint, covered.runs];
+    else delete this.draft.passed[check];
+    if (this.saving !== "new") this.keepDraft();
+    return result.verdict;
+  }
+
+  /** @param {string} check */
+  openCheck(check) {
+    this.view = "run";
+    this.#choose(check);
+    this.set({ tab: "run", showsReference: false });
+  }
+
+  /**
+   * Puts the run of a check into the picture. A passed check has kept no recording, so it runs again.
+   *
+   * @param {string} check
+   */
+  #choose(check) {
+    const [result, { code }] = [this.checks.results.get(check), this.draft];
+    this.chosen = check;
+    this.sideJobs.stop();
+    this.#show(result?.run?.recording ?? "", result?.run?.code, "check");
+    if (result?.mistake) this.#showMistake(result.mistake, result.run?.code);
+    if (result?.run) return;
+    const isKnown = result?.fingerprint === this.checks.fingerprint;
+    this.sideJobs.ask({ do: "record", code, check }, (answer) => {
+      if (answer.is === "mistake") this.#showMistake(answer.mistake, code);
+      if (answer.is !== "checked" || !answer.recording) return this.#changed();
+      // One run that passes does not stand for all runs of its check.
+      if (answer.outcome !== "passed") this.#note(answer, code, { fingerprint: fingerprint(code), runs: 1 });
+      else if (isKnown) result.run = { recording: answer.recording, code };
+      this.#show(answer.recording, code, "check");
+      const { mistake } = verdictOf(answer.outcome);
+      if (mistake) this.#showMistake(mistake, code);
+    });
+  }
+
+  /** @type {(recording: string, code: string | undefined, how: "check" | "new-live" | "live") => void} */
+  #show(recording, code, how) {
+    const isShown = this.page.show(recording, code ?? "", how);
+    this.shownCode = isShown ? code : undefined;
+    this.#mark();
+    this.#changed();
+  }
+
+  /** @param {number} line A line of the code whose run is shown. */
+  goToLine(line) {
+    this.set({ tab: "code" });
+    const now = lineNow(line, this.shownCode ?? this.draft.code, this.draft.code);
+    if (now) this.code.goTo(now);
+  }
+
+  // Mistakes
+
+  /**
+   * @param {Mistake | undefined} mistake
+   * @param {string} [code] The code that has it.
+   */
+  #showMistake(mistake, code = this.draft.code) {
+    clearTimeout(this.#pause);
+    this.mistake = mistake && { ...mistake, line: mistake.line && lineNow(mistake.line, code, this.draft.code) };
+    // The cursor stays with a user who has typed on.
+    this.code.showMistake(this.mistake, { unfolds: true, takesCursor: code === this.draft.code });
+    this.#changed();
+  }
+
+  #checkSyntax() {
+    const { code } = this.draft;
+    if (this.sideJobs.isBusy) return;
+    this.sideJobs.ask({ do: "syntax", code }, (answer) => {
+      if (answer.is !== "mistake" || code !== this.draft.code || this.mistake) return;
+      this.code.showMistake(answer.mistake, { unfolds: false, takesCursor: false });
+    });
+  }
+
+  // Live play
+
+  /** Plays the code in the editor: from the start, or with the faults of the live run so far. */
+  playLive() {
+    if (!this.live) this.#startLive(1);
+    this.#showMistake(undefined);
+    this.live?.play(this.draft.code);
+    this.set({ tab: "run", showsReference: false });
+  }
+
+  playAnother() {
+    this.#startLive((this.live?.settings.seed ?? 0) + 1);
+    this.playLive();
+  }
+
+  /** @param {number} seed */
+  #startLive(seed) {
+    this.#emptyPicture();
+    this.page.closePanels();
+    this.view = "live";
+    this.live = new Live(this.jobs, { stage: this.stage, seed }, {
+      played: (recording, code, how) => this.#show(recording, code, how),
+      failed: (mistake, isOver) => {
+        // A mistake without a time has kept the newest code from running at all.
+        this.#showMistake(mistake, typeof mistake.at_us === "number" ? this.shownCode : undefined);
+        if (isOver) this.showChecks();
+      },
+    });
+  }
+}

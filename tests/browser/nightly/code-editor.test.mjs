@@ -1,0 +1,246 @@
+// "Write your Raft": mistakes, drafts, links, live play and the phone.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { deflateSync } from "node:zlib";
+
+import { axeFaults, installAxe } from "../lib/axe.mjs";
+import { launch } from "../lib/browser.mjs";
+import { open, state, until } from "../lib/cluster.mjs";
+import { SOLUTION, VOTES_TWICE, check, codeBox, inDraftMenu, keptDrafts } from "../lib/code-editor.mjs";
+import { lineOf, runChecks, solutionWith, write } from "../lib/code-editor.mjs";
+import { layoutFaults } from "../lib/layout.mjs";
+import { button, press } from "../lib/lessons.mjs";
+import { selectPeer } from "../lib/page.mjs";
+import { serve } from "../lib/server.mjs";
+
+const linkTo = (code, stage = 1) => `#write=${stage}&code=${deflateSync(code).toString("base64url")}`;
+
+async function openEditor(t, address = "#write=1", options = {}) {
+  const [browser, url] = [await launch(t, options), await serve(t)];
+  const page = await open(browser, url, address);
+  await codeBox(page).waitFor({ state: "attached" });
+  return { browser, url, page };
+}
+
+async function assertReadable(page, { touch = false } = {}) {
+  await installAxe(page);
+  assert.deepEqual([...(await layoutFaults(page, { touch })), ...(await axeFaults(page))], []);
+}
+
+test("a whole Raft passes all stages, and each check has a title", async (t) => {
+  const { browser, page } = await openEditor(t, linkTo(SOLUTION, 8));
+  await runChecks(page);
+  await page.getByText(/Stages 1 to 8 passed\. \d+ checks in \d+ runs/).waitFor();
+  for (const stage of await page.locator(".stages button").all()) {
+    await stage.click();
+    const titles = await page.locator(".check-list .title").allInnerTexts();
+    assert.ok(titles.length >= 3 && titles.every((title) => /^[A-Z].* /.test(title)), String(titles));
+  }
+  await assertReadable(page);
+  assert.deepEqual(browser.errors, []);
+});
+
+test("each kind of mistake is told at its line, and the page goes on", async (t) => {
+  const { browser, page } = await openEditor(t);
+  const vote = "this.save(); // the vote";
+  const line = lineOf(SOLUTION, vote);
+  await write(page, solutionWith(vote, "this.save(;"));
+  await page.locator(".underlined").waitFor();
+  assert.equal(await page.locator(".cm-content .message").count(), 0, "typing only underlines");
+  await page.keyboard.press("F8");
+  await page.locator(".message", { hasText: `Line ${line} cannot be read` }).waitFor();
+  for (const mistake of ["null.term;", "this.log.at(7);", "this.currentTerm = NaN;", "for (;;) this.log.lastIndex;"]) {
+    await write(page, solutionWith(vote, mistake));
+    await runChecks(page);
+    await page.locator(".message", { hasText: new RegExp(`Peer \\d stopped in line ${line}, at`) }).waitFor();
+    await page.locator(".cm-line.mistake.cm-activeLine", { hasText: mistake }).waitFor();
+  }
+  await write(page, solutionWith(vote, 'throw new Error("<img src=x>");'));
+  await runChecks(page);
+  await page.locator(".message", { hasText: "<img src=x>" }).waitFor();
+  await assertReadable(page);
+  assert.deepEqual(browser.errors, []);
+});
+
+test("the page's keys rest while the user types, and Escape then Tab leaves the code", async (t) => {
+  const { page } = await openEditor(t);
+  await codeBox(page).press("ControlOrMeta+a");
+  await page.keyboard.type("1 v ? g");
+  assert.deepEqual(await keptDrafts(page), ["1 v ? g"]);
+  assert.equal(await page.locator("dialog[open], #tool, .selected-head").count(), 0);
+  await page.keyboard.press("Escape");
+  await page.keyboard.press("Tab");
+  assert.equal(await page.locator(".cm-focused").count(), 0);
+});
+
+test("code from a link waits for a click, and never replaces a draft", async (t) => {
+  const { browser, url, page } = await openEditor(t);
+  await browser.context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  await write(page, VOTES_TWICE);
+  await inDraftMenu(page, "Copy a link");
+  await page.getByText("The link is copied").waitFor();
+  const link = await page.evaluate(() => navigator.clipboard.readText());
+  await write(page, "// mine");
+  await page.close();
+
+  const reader = await open(browser, link);
+  await reader.getByText("This code came with a link").waitFor();
+  await press(reader, "API");
+  await press(reader, "2. Heartbeats: not run");
+  await press(reader, "1. Elect: not run");
+  assert.equal(reader.workers().length, 0, "nothing has run");
+  await runChecks(reader);
+  await check(reader, "Two candidates").filter({ hasText: "failed" }).waitFor();
+  assert.deepEqual(await keptDrafts(reader), ["// mine"]);
+  await press(reader, "My draft");
+  await codeBox(reader).getByText("// mine").waitFor();
+
+  await reader.goto(url + linkTo("// theirs"));
+  await codeBox(reader).getByText("// theirs").waitFor();
+  await write(reader, "// theirs, edited");
+  assert.deepEqual(await keptDrafts(reader), ["// mine", "// theirs, edited"]);
+  assert.equal(new URL(reader.url()).hash, "#write=1");
+
+  for (const damaged of [link.slice(0, -9), `${url}#write=9&code=%%%`, url + linkTo(" ".repeat(200_001))]) {
+    await reader.goto(damaged);
+    await reader.getByText("damaged or cut short").waitFor();
+    await press(reader, "Dismiss");
+  }
+  assert.deepEqual(await keptDrafts(reader), ["// mine", "// theirs, edited"]);
+  assert.deepEqual(browser.errors, []);
+});
+
+test("drafts come from files, go into files, and follow another tab", async (t) => {
+  const { browser, url, page } = await openEditor(t);
+  const choose = async (buffer) => {
+    const [chooser] = await Promise.all([page.waitForEvent("filechooser"), inDraftMenu(page, "Open a file")]);
+    await chooser.setFiles({ name: "old.js", mimeType: "text/javascript", buffer });
+  };
+  await write(page, "// first");
+  await choose(Buffer.from("\uFEFF// 二\r\n// b"));
+  await codeBox(page).getByText("// 二").waitFor();
+  for (const bad of [Buffer.from([0xff, 0xfe, 0x41, 0]), Buffer.alloc(200_001, " ")]) {
+    await choose(bad);
+    await page.getByText("old.js was not opened").waitFor();
+    await press(page, "Dismiss");
+  }
+  const [download] = await Promise.all([page.waitForEvent("download"), inDraftMenu(page, "Save as a file")]);
+  assert.equal(readFileSync(await download.path(), "utf8"), "// 二\n// b");
+  await inDraftMenu(page, "Delete this draft");
+  await press(page, "Delete");
+  assert.deepEqual(await keptDrafts(page), ["// first"]);
+
+  const other = await open(browser, url, "#write=1");
+  await write(other, "// from the other tab");
+  await codeBox(page).getByText("// from the other tab").waitFor();
+  await other.evaluate(() => {
+    Storage.prototype.setItem = () => {
+      throw new DOMException("full", "QuotaExceededError");
+    };
+  });
+  await write(other, "// refused");
+  await other.getByText("The browser does not save your code").waitFor();
+  assert.deepEqual(browser.errors, []);
+});
+
+/** Plays until this time of the live run, and pauses. */
+async function playUntil(page, us) {
+  await page.evaluate(() => window.raft.play());
+  await until(page, ({ now_us }, us) => now_us >= us, us);
+  await page.evaluate(() => window.raft.pause());
+}
+
+test("live play takes faults and writes, goes back, and replays with edits", async (t) => {
+  const { browser, page } = await openEditor(t, "?speed=2#write=7");
+  const peers = (pattern) => page.getByRole("button", { name: new RegExp(`^Peer \\d, .*${pattern}`, "i") });
+  const written = page.locator(".logs .cell.committed", { hasText: "x=1" });
+  await write(page, SOLUTION);
+  await press(page, "Play live");
+  await peers("leader").waitFor();
+  await press(page, "Write a key");
+  await written.nth(4).waitFor();
+  await page.getByRole("button", { name: /^Crash peer/ }).click();
+  await peers("down").waitFor();
+  const crashed = (await peers("down").getAttribute("aria-label")).match(/\d/)[0];
+  // The first recording ends after 10 s.
+  await playUntil(page, 12_000_000);
+  await peers("leader").waitFor();
+  await assertReadable(page);
+
+  const { now_us } = await state(page);
+  await write(page, solutionWith("this.timer = 2;", 'this.timer = 2; console.log("beat");'));
+  await press(page, "Replay with my edits");
+  await peers("leader").click();
+  await page.locator(".did", { hasText: "beat" }).waitFor();
+  assert.equal((await state(page)).now_us, now_us);
+  assert.match(await peers("down").getAttribute("aria-label"), new RegExp(`^Peer ${crashed}`));
+
+  await page.getByRole("slider").fill("0");
+  await selectPeer(page, 1);
+  await press(page, "Cut off peer 1");
+  await page.getByRole("button", { name: /^Heal/ }).waitFor();
+  await playUntil(page, now_us);
+  assert.equal((await peers("down").count()) + (await written.count()), 0, "the later commands are gone");
+  assert.deepEqual(browser.errors, []);
+});
+
+test("live play stops where a rule breaks, and the mended code gets past it", async (t) => {
+  const { browser, page } = await openEditor(t, "?speed=2#write=7");
+  await write(page, SOLUTION.replaceAll("this.save();", ""));
+  await press(page, "Play live");
+  await page.getByRole("button", { name: /^Peer \d, .*leader/i }).waitFor();
+  await page.getByText("No rule broken").waitFor();
+  await page.getByRole("button", { name: /^Crash peer/ }).click();
+  await page.getByRole("button", { name: /^Restart peer/ }).click();
+  await page.locator(".sentence.broken").waitFor();
+  await page.locator(".sightings").waitFor();
+  await write(page, SOLUTION);
+  await press(page, "Replay with my edits");
+  await page.getByText("No rule broken").waitFor();
+  assert.deepEqual(browser.errors, []);
+});
+
+test("a phone runs checks, reads a failure, and edits only when asked", async (t) => {
+  const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, colorScheme: "dark" };
+  const { browser, page } = await openEditor(t, linkTo(VOTES_TWICE), phone);
+  await runChecks(page);
+  await assertReadable(page, { touch: true });
+  await check(page, "Two candidates").click();
+  await page.locator(".sentence.broken").waitFor();
+  await assertReadable(page, { touch: true });
+  await page.locator(".sightings .quote summary").first().click();
+  await page.locator(".cm-line.fact").first().waitFor();
+  assert.equal(await codeBox(page).getAttribute("contenteditable"), "false");
+  await assertReadable(page, { touch: true });
+  await press(page, "Edit here");
+  assert.equal(await codeBox(page).getAttribute("contenteditable"), "true");
+  assert.deepEqual(browser.errors, []);
+});
+
+test("the editor follows the page into Chinese", async (t) => {
+  const { page } = await openEditor(t);
+  await runChecks(page);
+  await page.locator(".toolbar .more > summary").click();
+  await page.getByText("中文").click();
+  await page.keyboard.press("Escape");
+  await page.getByRole("heading", { name: "第 1 阶段" }).waitFor();
+  await check(page, "两个候选人").click();
+  assert.doesNotMatch(await page.locator(".run-head").innerText(), /\b[a-z]{3,} [a-z]{3,}\b/);
+});
+
+test("a page without the editor says what to install, and one without a network says so", async (t) => {
+  const browser = await launch(t);
+  const cases = [
+    [{ status: 200, type: "text/javascript", body: 'export const missing = "Node.js";' }, "Install Node.js 20"],
+    [{ status: 404, type: "text/plain", body: "" }, "could not be loaded"],
+  ];
+  for (const [instead, text] of cases) {
+    const url = await serve(t, { change: (path, answer) => (/^editor.*\/index\.js$/.test(path) ? instead : answer) });
+    const page = await open(browser, url, "#write=1");
+    await page.getByText(text).waitFor();
+    await press(page, "Close the editor");
+    await until(page, ({ saved }) => saved);
+  }
+});

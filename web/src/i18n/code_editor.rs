@@ -1,0 +1,28 @@
+//! Texts around the code editor. Its own texts load with it, from `editor/src/view/`.
+
+use super::texts;
+
+texts! {
+    write_your_raft { "Write your Raft" "编写你的 Raft" }
+    write_your_raft_hint {
+        "Here in the page, in JavaScript: eight stages from the first election to snapshots."
+        "就在页面里，用 JavaScript：从第一次选举到快照，共八个阶段。"
+    }
+    playing_live { "playing live" "实时运行中" }
+    leave_code_editor { "Close the editor" "关闭编辑器" }
+    code_editor_loads { "Loading the editor…" "正在加载编辑器…" }
+    code_editor_not_loaded {
+        "The editor could not be loaded. Check the connection, and reload the page."
+        "编辑器加载失败。请检查网络连接，然后重新加载页面。"
+    }
+    code_editor_not_built {
+        "This page was built without the editor, which needs Node.js. Install Node.js 20 or newer, and build the page again."
+        "构建此页面时没有包含编辑器，因为它需要 Node.js。请安装 Node.js 20 或更新的版本，然后重新构建页面。"
+    }
+    live_hint {
+        "Select a peer to see its last lines. Drag across links to cut them."
+        "选中一个节点，查看它最后执行的代码行。拖过链路可以切断它们。"
+    }
+    slow_all_links { "Slow all links" "放慢所有链路" }
+    mend_all_links { "Mend all links" "修复所有链路" }
+}

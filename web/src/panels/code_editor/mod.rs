@@ -1,0 +1,102 @@
+//! The place of the code editor, and the page's side of the talk with it.
+//!
+//! Most visitors never write code, so the editor is no part of this program. It is the scripts in
+//! `editor/src/view/`, which load on first use and fill one element. They hand over recordings, and
+//! hear what the page shows. `types.js` there describes both directions.
+
+mod moment;
+
+use std::rc::Rc;
+
+use js_sys::{Function, Object, Promise, Reflect};
+use raft_sim::internal::add_quotes;
+use raft_sim::internal::stages::STAGES;
+use raft_sim::recording::Recording;
+use wasm_bindgen::prelude::*;
+use wasm_bindgen_futures::{JsFuture, spawn_local};
+use yew::prelude::*;
+
+use crate::platform::js_values::set;
+use crate::session::{OwnRun, Session};
+use crate::ui::{PanelProps, UiAction};
+
+#[component]
+pub(crate) fn CodeEditor(panel: &PanelProps) -> Html {
+    let host = use_node_ref();
+    // None while the scripts load.
+    let listener = use_state(|| None);
+    {
+        let (host, listener, panel) = (host.clone(), listener.clone(), panel.clone());
+        use_effect_with((), move |()| {
+            let element = host.get();
+            spawn_local(async move { listener.set(Some(load(&host, &panel).await)) });
+            // The scripts then end their workers, and stop listening to the window.
+            move || {
+                element
+                    .zip(Event::new("closed").ok())
+                    .map_or((), |(it, end)| _ = it.dispatch_event(&end))
+            }
+        });
+    }
+    let moment = moment::as_json(panel);
+    use_effect_with(((*listener).clone(), moment), |(listener, moment)| {
+        if let Some(Ok(Some(listener))) = listener
+            && let Err(error) = listener.call1(&JsValue::NULL, &moment.into())
+        {
+            wasm_bindgen::throw_val(error);
+        }
+    });
+    let status = match *listener {
+        None => Some(panel.lang.code_editor_loads()),
+        Some(Err(_)) => Some(panel.lang.code_editor_not_loaded()),
+        Some(Ok(None)) => Some(panel.lang.code_editor_not_built()),
+        Some(Ok(Some(_))) => None,
+    };
+    html! {
+        <>
+            <div class="code-editor" ref={host} />
+            if let Some(status) = status { <p class="code-editor-status" role="status">{ status }</p> }
+        </>
+    }
+}
+
+/// Resolves to the function that hears the shown moment; to none if this build has no editor.
+async fn load(host: &NodeRef, panel: &PanelProps) -> Result<Option<Function>, JsValue> {
+    let (page, session, on) = (Object::new(), Rc::clone(&panel.session), panel.on.clone());
+    let show = move |text: String, code: String, how: String| show(&session, &text, &code, &how);
+    let show = Closure::<dyn Fn(String, String, String) -> bool>::new(show);
+    set(&page, "show", &show.into_js_value());
+    let close_panels = move || [UiAction::LeaveTools, UiAction::Deselect].map(|it| on.emit(it));
+    let close_panels = Closure::<dyn Fn()>::new(move || _ = close_panels());
+    set(&page, "closePanels", &close_panels.into_js_value());
+    set(&page, "checks", &format!("{STAGES:?}").into());
+    set(&page, "host", &host.get().into());
+    let loading = method(&js_sys::global(), "raftEditor")?.call0(&JsValue::NULL)?;
+    let editor = JsFuture::from(loading.dyn_into::<Promise>()?).await?;
+    if Reflect::get(&editor, &"missing".into())?.is_truthy() {
+        return Ok(None);
+    }
+    method(&editor, "open")?.call2(&JsValue::NULL, &editor, &page)?.dyn_into().map(Some)
+}
+
+fn method(of: &JsValue, name: &str) -> Result<Function, JsValue> {
+    Reflect::get(of, &name.into())?.dyn_into()
+}
+
+/// Shows a recording of `code`. Returns false, and empties the picture, if `text` is none.
+fn show(session: &Session, text: &str, code: &str, how: &str) -> bool {
+    let Ok(mut recording) = Recording::read(text) else {
+        if session.shows_code_editor() {
+            session.open_code_editor();
+        }
+        return false;
+    };
+    add_quotes(&mut recording, "", &|_| Some(code.into()));
+    let how = match how {
+        "new-live" => OwnRun::NewLive,
+        "live" => OwnRun::Live,
+        _ => OwnRun::Check,
+    };
+    session.show_own_run(recording, how);
+    true
+}

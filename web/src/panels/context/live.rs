@@ -1,0 +1,24 @@
+//! What the user can do to the peers that run their code, without selecting one.
+
+use yew::prelude::*;
+
+use crate::explain::available_actions::AvailableAction;
+use crate::explain::live_actions::suggested;
+use crate::ui::{PanelProps, UiAction};
+use crate::widgets::actions::sign;
+use crate::widgets::icon::icon;
+
+pub(super) fn live_actions(panel: &PanelProps) -> Html {
+    let leader = panel.session.read(|now| now.world().leader());
+    let actions = panel.session.read_live(|machines| suggested(machines, leader, panel.lang));
+    let button = |action: &AvailableAction| {
+        let onclick = panel.does::<MouseEvent>(UiAction::commands(&action.commands));
+        html! { <button class="soft" {onclick}>{ icon(sign(action)) }{ &action.label }</button> }
+    };
+    html! {
+        <div class="live-actions">
+            <p class="acts">{ for actions.iter().flatten().map(button) }</p>
+            <p class="hint">{ panel.lang.live_hint() }</p>
+        </div>
+    }
+}
