@@ -74,7 +74,7 @@ pub(super) const STEPS: [Step; 25] = [
     step("long-api", "cargo-semver-checks finds no break since a release", long_api).on_request(),
     step(
         "long-native",
-        "the tests of TinyKV and MIT, fuzzed clusters, kills and power cuts with more seeds; full sizes; blind bugs",
+        "the tests of TinyKV and MIT, Rafts in JavaScript, fuzzed clusters, kills and power cuts with more seeds; full sizes; blind bugs",
         long_native,
     )
     .on_request(),
@@ -105,8 +105,8 @@ pub(super) const LONG_E2E: &str = "long-e2e";
 pub(super) const LONG_INSTALL: &str = "long-install";
 
 /// The crates that the page is made of.
-const PAGE_CRATES: [&str; 8] =
-    ["-p", "raft-core", "-p", "raft-kv", "-p", "raft-sim", "-p", "raft-web"];
+const PAGE_CRATES: [&str; 10] =
+    ["-p", "raft-core", "-p", "raft-kv", "-p", "raft-sim", "-p", "raft-web", "-p", "raft-checks"];
 
 const fn step(name: &'static str, about: &'static str, check: Check) -> Step {
     Step { name, about, needs_browser: false, on_request: false, check }
@@ -211,8 +211,9 @@ fn long_labs(project: &Project) -> Result<Outcome> {
 }
 
 /// More seeds for the tests with random runs. Without these variables, each test uses a few.
-const MORE_SEEDS: [(&str, &str); 8] = [
+const MORE_SEEDS: [(&str, &str); 9] = [
     ("SEEDS", "200"),
+    ("STAGE_SEEDS", "2000"),
     ("FUZZ_INPUTS", "500000"),
     ("TINYKV_SEEDS", "20"),
     ("MIT_SEEDS", "200"),
@@ -225,7 +226,7 @@ const MORE_SEEDS: [(&str, &str); 8] = [
 fn long_native(project: &Project) -> Result<Outcome> {
     let mut cargo = project.cargo();
     cargo.args(["test", "--workspace"]);
-    for suite in ["seeds", "tinykv", "mit", "fuzz_corpus", "kill", "power", "memory"] {
+    for suite in ["seeds", "tinykv", "mit", "fuzz_corpus", "kill", "power", "memory", "stages"] {
         cargo.args(["--test", suite]);
     }
     sh::run(cargo.envs(MORE_SEEDS))?;

@@ -1,0 +1,94 @@
+//! The stages of "Write your Raft", with the Rafts of `tests/labs/javascript`. Most tests give jobs
+//! to the code that the page's worker runs.
+#![cfg(not(target_arch = "wasm32"))]
+#![allow(clippy::unwrap_used, clippy::panic, reason = "helpers of tests")]
+
+mod errors;
+mod live;
+mod planted;
+mod solutions;
+mod terminal;
+
+use raft_sim::internal::stages::{Answer, Job, Outcome, QuickJs, do_job};
+use raft_sim::recording::Recording;
+
+const REFERENCE: &str = include_str!("../../../tests/labs/javascript/by-stage.js");
+const OTHER_STYLE: &str = include_str!("../../../tests/labs/javascript/other-style.js");
+const SHORT: &str = include_str!("../../../tests/labs/javascript/solution.js");
+const SKELETON: &str = include_str!("../../../editor/src/skeleton.js");
+
+#[track_caller]
+fn replaced(code: &str, old: &str, new: &str) -> String {
+    assert_eq!(code.matches(old).count(), 1, "the code must contain this once: {old}");
+    code.replace(old, new)
+}
+
+/// The reference solution, without what later stages teach.
+fn solution_of(stage: u8) -> String {
+    replaced(REFERENCE, "const STAGE = 8;", &format!("const STAGE = {stage};"))
+}
+
+/// The answers to a job, without its progress and its end.
+fn answers_to(job: &str) -> Vec<Answer> {
+    let mut answers = Vec::new();
+    do_job(job, &QuickJs::start, &mut |answer| answers.push(answer));
+    assert_eq!(answers.pop(), Some(Answer::Done));
+    answers.retain(|answer| !matches!(answer, Answer::Running { .. }));
+    answers
+}
+
+fn answers(job: &Job) -> Vec<Answer> {
+    answers_to(&serde_json::to_string(job).unwrap())
+}
+
+/// A check that is over.
+struct Checked {
+    name: String,
+    outcome: Outcome,
+    recording: Option<Recording>,
+}
+
+fn checked(job: &Job) -> Vec<Checked> {
+    let read = |answer| match answer {
+        Answer::Checked { check, outcome, recording } => Checked {
+            name: check,
+            outcome,
+            recording: recording.map(|it| Recording::read(&it).unwrap()),
+        },
+        other => panic!("{other:?}"),
+    };
+    answers(job).into_iter().map(read).collect()
+}
+
+fn check(code: &str, stage: u8) -> Vec<Checked> {
+    checked(&Job::Check { code: code.into(), stage })
+}
+
+fn record(code: &str, check: &str) -> Checked {
+    checked(&Job::Record { code: code.into(), check: check.into() }).remove(0)
+}
+
+impl Checked {
+    /// The outcome in one word: the symptom of a failure, or the kind of a mistake.
+    fn word(&self) -> String {
+        match &self.outcome {
+            Outcome::Passed => "passed".into(),
+            Outcome::Failed => {
+                format!("{:?}", self.recording.as_ref().unwrap().findings()[0].symptom)
+            }
+            Outcome::NotReached { .. } => "not reached".into(),
+            Outcome::Mistake(mistake) => mistake.kind.clone(),
+        }
+    }
+}
+
+/// The checks that are not passed, each with its outcome.
+fn not_passed(all: &[Checked]) -> Vec<String> {
+    let others = all.iter().filter(|it| it.outcome != Outcome::Passed);
+    others.map(|it| format!("{}: {}", it.name, it.word())).collect()
+}
+
+/// The seeds for each solution. Only the nightly tests set them.
+fn more_seeds() -> Option<u64> {
+    std::env::var("STAGE_SEEDS").ok().map(|seeds| seeds.parse().unwrap())
+}

@@ -1,0 +1,104 @@
+//! Correct Rafts pass, and a stage asks for no more and no less than it teaches.
+
+use raft_sim::internal::stages::{STAGES, StageCheck};
+use raft_sim::internal::{RecordingVerdict, verdict_on};
+
+use super::*;
+
+#[track_caller]
+fn assert_passes(code: &str, stage: u8) {
+    let all = check(code, stage);
+    assert_eq!(not_passed(&all), [""; 0], "stage {stage}");
+    assert_eq!(all.len(), STAGES[..stage.into()].concat().len());
+}
+
+#[test]
+fn the_reference_passes_everything() {
+    assert_passes(REFERENCE, 8);
+}
+
+#[test]
+fn a_solution_in_another_style_passes_everything() {
+    assert_passes(OTHER_STYLE, 8);
+}
+
+#[test]
+fn each_stage_has_a_solution_that_passes_it_and_fails_the_next() {
+    for stage in 1..8 {
+        // The reference's own test makes the random runs of stages 6 and 7.
+        let earlier = (1..=stage).flat_map(StageCheck::of_stage);
+        match more_seeds() {
+            Some(_) => assert_passes(&solution_of(stage), stage),
+            None => earlier.for_each(|it| {
+                assert_eq!(record(&solution_of(stage), it.name).word(), "passed", "{it:?}")
+            }),
+        }
+        let mut next = StageCheck::of_stage(stage + 1);
+        assert!(
+            next.any(|it| record(&solution_of(stage), it.name).outcome != Outcome::Passed),
+            "{stage}"
+        );
+    }
+}
+
+/// A learner's timers differ from the reference's, and so do the runs of a check.
+#[test]
+fn a_partial_solution_passes_whatever_its_timers_draw() {
+    for skipped in 1..=more_seeds().map_or(1, |seeds| seeds / 50) {
+        for stage in 1..=5 {
+            let draws = format!("for (let turn = 0; turn < {skipped}; turn++) Math.random();\n");
+            assert_passes(&(draws + &solution_of(stage)), stage);
+        }
+    }
+}
+
+#[test]
+fn the_skeleton_passes_nothing_and_is_told_that_nobody_campaigns() {
+    let all = check(SKELETON, 1);
+    assert_eq!(not_passed(&all).len(), STAGES[0].len());
+    let RecordingVerdict::Stalled(stall) = verdict_on(all[0].recording.as_ref().unwrap()) else {
+        panic!("no stall");
+    };
+    assert_eq!(format!("{:?}", stall.rows[stall.chosen].diagnosis), "NobodyCampaigns");
+}
+
+#[test]
+fn a_job_checks_its_stage_first_and_ends_with_the_stage_that_fails() {
+    let names = |all: Vec<Checked>| all.into_iter().map(|it| it.name).collect::<Vec<_>>();
+    assert_eq!(names(check(&solution_of(3), 3)), [STAGES[2], STAGES[0], STAGES[1]].concat());
+    assert_eq!(names(check(&solution_of(5), 6)), ["old-entries", "answer-of-old-term"]);
+}
+
+#[test]
+fn a_check_that_is_not_reached_says_what_it_has_waited_for() {
+    let Checked { outcome: Outcome::NotReached { awaited }, recording, .. } =
+        record(&solution_of(7), "snapshot-install")
+    else {
+        panic!("it is reached");
+    };
+    assert!(
+        awaited.en.contains("`onCompact`") && awaited.zh.contains("`onCompact`"),
+        "{awaited:?}"
+    );
+    assert!(recording.unwrap().findings().is_empty());
+}
+
+#[test]
+fn peers_share_no_variables_and_a_crash_loses_them() {
+    let counting = replaced(
+        REFERENCE,
+        "    super();\n",
+        "    super();\n    if (++starts > 1) throw starts;\n",
+    );
+    assert_eq!(record(&format!("let starts = 0;\n{counting}"), "all-restart").word(), "passed");
+}
+
+#[test]
+fn a_print_between_two_changes_shows_no_state_that_never_was() {
+    let line = "      this.currentTerm = m.term;\n";
+    let printing =
+        replaced(REFERENCE, line, &format!("{line}console.log(m, this.log, new Set([1]));\n"));
+    let Checked { outcome, recording, .. } = record(&printing, "deposed-leader");
+    assert_eq!(outcome, Outcome::Passed);
+    assert!(recording.unwrap().to_string().contains(r#"\"entries\":[]} [1]","source":["peer.js:"#));
+}
