@@ -18,7 +18,7 @@ pub(crate) fn copy_lab(lab: &str, mistake: Option<&str>, to: &Path) -> PathBuf {
 }
 
 /// The folder with this name in `tests/labs`.
-pub(crate) fn lab_folder(name: &str) -> PathBuf {
+fn lab_folder(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))
         .ancestors()
         .map(|folder| folder.join("tests/labs").join(name))
@@ -34,7 +34,7 @@ pub(crate) fn replace_once(file: &Path, old: &str, new: &str) {
 }
 
 /// Copies all but the mistakes, and replaces files that `to` has already.
-pub(crate) fn copy_folder(from: &Path, to: &Path) {
+fn copy_folder(from: &Path, to: &Path) {
     fs::create_dir_all(to).expect("the folder is writable");
     for entry in fs::read_dir(from).expect("the lab is readable").flatten() {
         let target = to.join(entry.file_name());
@@ -57,4 +57,29 @@ fn apply_patch(patch: &str, folder: &Path) {
         };
         replace_once(&folder.join(file), &without('+'), &without('-'));
     }
+}
+
+/// Turns a copy of `mit` into a lab of 2025 or 2026, and returns the new folder of its Raft.
+pub(crate) fn reshape_for(year: u32, raft: &Path) -> PathBuf {
+    let (src, renamed) = (raft.parent().expect("a lab has a root"), raft.with_file_name("raft1"));
+    fs::remove_dir_all(src.join("kvraft")).expect("the copy is whole");
+    for file in ["config.go", "test_test.go"] {
+        fs::remove_file(raft.join(file)).expect("the copy is whole");
+    }
+    let persister = src.join("tester1/persister.go");
+    fs::create_dir(src.join("tester1")).expect("the folder is writable");
+    fs::rename(raft.join("persister.go"), &persister).expect("the copy is whole");
+    replace_once(&persister, "package raft", "package tester");
+    replace_once(&src.join("go.mod"), "go 1.21", "go 1.22");
+
+    let file = raft.join("raft.go");
+    let text = fs::read_to_string(&file).expect("the copy is whole");
+    fs::write(&file, text.replace("*Persister", "*tester.Persister")).expect("it is writable");
+    replace_once(&file, "\"bytes\"", "\"bytes\"\n\"6.5840/raftapi\"\n\"6.5840/tester1\"");
+    replace_once(&file, "ApplyMsg) *Raft {", "ApplyMsg) raftapi.Raft {");
+    fs::rename(raft, &renamed).expect("the folder is writable");
+    for year in 2025..=year {
+        copy_folder(&lab_folder(&format!("mit-{year}")), src);
+    }
+    renamed
 }

@@ -9,7 +9,7 @@ use raft_sim::internal::{Feature, advice_on, blame_for, needs_of};
 use raft_sim::recording::Symptom;
 use serde_json::json;
 
-use crate::copy::copy_lab;
+use crate::copy::{copy_lab, replace_once, reshape_for};
 use crate::{Folder, assert_has};
 
 fn example() -> String {
@@ -21,7 +21,7 @@ fn example() -> String {
 #[track_caller]
 fn assert_reaches_and_survives_each_scenario(program: &Program) {
     let is_for_store = |it: &Directed| needs_of(it).contains(&Feature::Store);
-    for Directed { name, .. } in Directed::ALL.into_iter().filter(is_for_store) {
+    for Directed { name, .. } in Directed::TABLE.iter().copied().filter(is_for_store) {
         let is_reached = (0..3).any(|seed| {
             let run = Run::new(program, &Plan::directed(name, seed)).unwrap();
             assert_eq!(run.defect, None, "{name}, seed {seed}");
@@ -125,13 +125,27 @@ mod with_go {
 
     #[test]
     #[ignore = "needs Go"]
+    fn a_service_with_versions_is_judged_and_must_say_maybe() {
+        let folder = Folder::new();
+        reshape_for(2025, &copy_lab("mit", None, folder.0.path()));
+        let covered = &folder.json(&["src/kvraft1/rsm", "--seeds", "0..3"], 0)["covered"];
+        assert_eq!(covered["package"], "kvraft1");
+        assert!(covered["met"]["answers"].as_u64() > Some(50), "{covered}");
+
+        replace_once(&folder.file("src/kvraft1/client.go"), "rpc.ErrMaybe", "reply.Err");
+        let text = folder.text(&["src/kvraft1", "--scenario", "lost-answer"], 1);
+        assert_has(&text, &["ErrVersion", "ErrMaybe", "in your service"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
     fn a_clerk_with_a_deadline_of_its_own_is_not_accused() {
         let folder = Folder::new();
         copy_lab("mit", None, folder.0.path());
         let clerk = folder.file("src/kvraft/client.go");
-        crate::copy::replace_once(&clerk, "\"math/rand\"", "\"math/rand\"; \"time\"");
+        replace_once(&clerk, "\"math/rand\"", "\"math/rand\"; \"time\"");
         let deadline = "\tfor began := time.Now(); ; {\n\t\tif time.Since(began) > 5*time.Second { return \"\" }\n";
-        crate::copy::replace_once(&clerk, "\tfor {\n", deadline);
+        replace_once(&clerk, "\tfor {\n", deadline);
         assert_has(&folder.text(&["src/kvraft", "--seeds", "0..8"], 0), &["has given up"]);
     }
 }

@@ -3,13 +3,12 @@
 mod with_go;
 mod with_go_long;
 
-use std::fs;
 use std::path::Path;
 use std::process::Command;
 
 use serde_json::Value;
 
-use crate::copy::{copy_folder, lab_folder};
+use crate::copy::reshape_for;
 use crate::student::{Student, output};
 
 /// Five clients at once. Each must get an index of its own.
@@ -109,26 +108,9 @@ impl Student {
         student.replace("election.go", "rand.Int63n", "fromClock().Int63n");
         student.replace("election.go", "\t\"math/rand\"\n", "");
         if year >= 2025 {
-            student.move_tester_out();
-        }
-        for year in 2025..=year {
-            copy_folder(&lab_folder(&format!("mit-{year}")), student.raft.parent().unwrap());
+            student.raft = reshape_for(year, &student.raft);
         }
         student
-    }
-
-    fn move_tester_out(&mut self) {
-        let persister = self.read("persister.go").replace("package raft", "package tester");
-        ["persister.go", "config.go", "test_test.go"].iter().for_each(|file| self.remove(file));
-        fs::remove_dir_all(self.raft.join("../kvraft")).unwrap();
-        self.replace_everywhere("*Persister", "*tester.Persister");
-        self.write("../tester1/persister.go", &persister);
-        self.replace("raft.go", "\"bytes\"", "\"bytes\"\n\"6.5840/raftapi\"\n\"6.5840/tester1\"");
-        self.replace("raft.go", "ApplyMsg) *Raft {", "ApplyMsg) raftapi.Raft {");
-        self.replace("../go.mod", "go 1.21", "go 1.22");
-        let renamed = self.raft.with_file_name("raft1");
-        fs::rename(&self.raft, &renamed).unwrap();
-        self.raft = renamed;
     }
 
     fn add_prints(&self) {

@@ -178,19 +178,7 @@ fn a_lab_of_2021_has_an_old_go_line_and_installs_snapshots_on_request() {
 #[ignore = "needs Go"]
 fn a_lab_of_2025_takes_its_types_from_other_packages() {
     let mut student = Student::new("mit");
-    student.remove("config.go");
-    let persister = student.remove("persister.go").replace("package raft", "package tester");
-    student.replace_all("*Persister", "*tester.Persister");
-    student.write("../tester1/persister.go", &persister);
-    student.write(
-        "../raftapi/api.go",
-        "package raftapi\ntype Raft interface{ GetState() (int, bool) }",
-    );
-    student.replace("raft.go", "\"bytes\"", "\"bytes\"\n\"6.5840/raftapi\"\n\"6.5840/tester1\"");
-    student.replace("raft.go", "ApplyMsg) *Raft {", "ApplyMsg) raftapi.Raft {");
-    let renamed = student.raft.with_file_name("raft1");
-    std::fs::rename(&student.raft, &renamed).unwrap();
-    student.raft = renamed;
+    student.raft = crate::copy::reshape_for(2025, &student.raft);
     Run::new(&student.build(), 1).catch_up();
 }
 
