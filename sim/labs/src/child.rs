@@ -71,7 +71,7 @@ impl ChildProgram {
     ) -> Result<Self> {
         let fields = FieldNames::of(lab)?;
         marks::with_or_without(|marks| {
-            let mut overlay = Overlay::with_service(lab, service)?;
+            let mut overlay = Overlay::with_service(lab, service.map(Service::package))?;
             edit_go(&mut overlay, &go)?;
             sources::prepare_any_course(&mut overlay)?;
             let prepared = match lab.course {

@@ -11,7 +11,6 @@ use tempfile::TempDir;
 use crate::error::{Error, Result};
 use crate::go::Go;
 use crate::lab::{Lab, read_source};
-use crate::service::Service;
 
 /// A changed view of a lab. Files are named relative to [`Lab::root`], with `/`.
 ///
@@ -22,8 +21,8 @@ pub struct Overlay {
     lab: Lab,
     folder: TempDir,
     files: BTreeMap<String, String>,
-    /// The key-value lab that runs above the Raft.
-    service: Option<Service>,
+    /// The package of the key-value lab, if that is what runs.
+    service: Option<String>,
     /// Files of Go itself, by their absolute paths.
     go_sources: BTreeMap<PathBuf, String>,
 }
@@ -48,21 +47,21 @@ impl Overlay {
     }
 
     /// Starts an overlay of a Raft and, if one is given, of the key-value lab above it.
-    pub(crate) fn with_service(lab: &Lab, service: Option<&Service>) -> Result<Self> {
-        let mut overlay = Self { service: service.cloned(), ..Self::new(lab)? };
+    pub(crate) fn with_service(lab: &Lab, service: Option<&str>) -> Result<Self> {
+        let mut overlay = Self { service: service.map(str::to_owned), ..Self::new(lab)? };
         if let Some(service) = service.filter(|_| lab.course.may_predate_modules()) {
-            overlay.modernise_imports(service.package())?;
+            overlay.modernise_imports(service)?;
         }
         Ok(overlay)
     }
 
-    pub(crate) fn service(&self) -> Option<&Service> {
-        self.service.as_ref()
+    pub(crate) fn service(&self) -> Option<&str> {
+        self.service.as_deref()
     }
 
     /// The variable that tells the Go side which functions are the service's.
     pub(crate) fn service_variable(&self) -> (&'static str, String) {
-        let path = self.service().map(|service| self.lab.import_path(service.package()));
+        let path = self.service().map(|service| self.lab.import_path(service));
         ("RAFT_SIM_SERVICE", path.unwrap_or_default())
     }
 
@@ -143,7 +142,7 @@ impl Overlay {
             Err(Error::Build(reasons)) if !reasons.is_empty() => reasons,
             result => return result,
         };
-        let top = self.service().map_or(&*self.lab.package, Service::package);
+        let top = self.service().unwrap_or(&self.lab.package);
         let own = if self.lab.root.join(package).exists() { package } else { top };
         Self::with_service(&self.lab, self.service())?.try_compile(go, verb, own, flags)?;
         let ours = Regex::new(r"^(#.*|.*\b(raftsim[/\\_]|raft_sim_)\S*\.go:[\d:]+ *)")?;

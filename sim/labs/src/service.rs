@@ -32,6 +32,11 @@ impl Service {
             .then_some(service)
     }
 
+    /// The key-value lab that `overlay` was made for.
+    pub(crate) fn of(overlay: &Overlay) -> Option<Self> {
+        overlay.service().map(|package| Self { package: package.into() })
+    }
+
     /// Its package, such as `kvraft`.
     pub fn package(&self) -> &str {
         &self.package

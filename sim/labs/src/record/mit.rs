@@ -10,6 +10,7 @@ use crate::go_text;
 use crate::lab::Course;
 use crate::marks::{self, Marks};
 use crate::overlay::Overlay;
+use crate::service::Service;
 
 /// The files for the Raft's package.
 const FILES: [(&str, &str); 5] = [
@@ -55,7 +56,7 @@ pub(super) fn add_recorder(overlay: &mut Overlay, marks: Marks) -> Result<Vec<St
         overlay.put(&format!("{}/raft_sim_{name}.go", lab.package), text);
     }
 
-    let (package, network_hooks) = match overlay.service().cloned() {
+    let (package, network_hooks) = match Service::of(overlay) {
         Some(own) => {
             service::hook_clerk(overlay, &own)?;
             (own.package().to_owned(), &service::NETWORK_HOOKS[..])

@@ -250,7 +250,7 @@ impl Recorder {
         service: Option<&Service>,
         marks: Marks,
     ) -> Result<(Overlay, Vec<String>)> {
-        let mut overlay = Overlay::with_service(lab, service)?;
+        let mut overlay = Overlay::with_service(lab, service.map(Service::package))?;
         // The student may have added the recorder already.
         for file in lab.go_files(&lab.package) {
             if overlay.read(&file)?.contains("var recGivenFile =") {

@@ -16,6 +16,7 @@ use super::noise::import_where_used;
 use crate::error::Result;
 use crate::go_text::{code_of, raft_files};
 use crate::overlay::Overlay;
+use crate::service::Service;
 
 /// Parts of the paths of the course's own files.
 const TESTER_FILES: [&str; 11] = [
@@ -40,7 +41,7 @@ pub fn is_of_tester(file: &str) -> bool {
 /// Adds the sites to the Raft, and to the key-value lab if that runs.
 pub(super) fn add(overlay: &mut Overlay) -> Result<()> {
     let mut files = raft_files(overlay);
-    files.extend(overlay.service().into_iter().flat_map(|service| service.files(overlay.lab())));
+    files.extend(Service::of(overlay).into_iter().flat_map(|service| service.files(overlay.lab())));
     files.retain(|file| !is_of_tester(file));
     // Site 0 is in `labrpc`, before each call.
     let mut sites = 0;
