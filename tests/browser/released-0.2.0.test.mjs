@@ -5,9 +5,9 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { launch } from "./lib/browser.mjs";
-import { PATIENCE_MS, open, state, until } from "./lib/cluster.mjs";
+import { open, state, until } from "./lib/cluster.mjs";
 import { restore } from "./lib/indexed-db.mjs";
-import { more, panel, tool } from "./lib/page.mjs";
+import { more, tool } from "./lib/page.mjs";
 import { drop, shown } from "./lib/recordings.mjs";
 import { narrates } from "./lib/lessons.mjs";
 import { serve } from "./lib/server.mjs";
@@ -15,7 +15,6 @@ import { serve } from "./lib/server.mjs";
 const read = (name) => readFileSync(new URL(`../samples/0.2.0/${name}`, import.meta.url), "utf8");
 const button = (page, name) => page.getByRole("button", { name });
 const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
-const sees = (page, text) => panel(page).getByText(text, { exact: true }).first().waitFor({ timeout: PATIENCE_MS });
 
 /** Waits until a recording stands at its first broken rule, and checks the roles of its peers. */
 async function assertStopsAt(page, name, us, roles) {

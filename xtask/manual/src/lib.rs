@@ -84,8 +84,11 @@ mod tests {
     fn targets(manual: &BTreeMap<String, String>) -> Vec<(&str, &str)> {
         let mut targets = Vec::new();
         for (name, html) in manual.iter().filter(|(name, _)| name.ends_with(".html")) {
-            for rest in [" href=\"", " src=\""].iter().flat_map(|start| html.split(start).skip(1)) {
-                targets.push((name.as_str(), rest.split('"').next().unwrap()));
+            // An example of HTML has these attributes, too, but outside a tag.
+            for tag in html.split('<').filter_map(|rest| rest.split('>').next()) {
+                for rest in [" href=\"", " src=\""].iter().flat_map(|it| tag.split(it).skip(1)) {
+                    targets.push((name.as_str(), rest.split('"').next().unwrap()));
+                }
             }
         }
         targets
