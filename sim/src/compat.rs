@@ -81,3 +81,37 @@ impl World {
         self.message_filters()
     }
 }
+
+#[cfg(all(feature = "cli", not(target_arch = "wasm32")))]
+mod directed {
+    use crate::foreign::Directed;
+
+    impl Directed {
+        /// The scenarios of version 0.2.0. [`TABLE`](Self::TABLE) has all.
+        #[doc(hidden)]
+        pub const ALL: [Self; 13] = [
+            row("two-candidates"),
+            row("voter-restarts"),
+            row("late-candidate"),
+            row("all-restart"),
+            row("late-append"),
+            row("late-answer"),
+            row("late-vote"),
+            row("old-entries"),
+            row("stale-candidate"),
+            row("old-leader-returns"),
+            row("stale-tail"),
+            row("answer-of-old-term"),
+            row("deaf-leader"),
+        ];
+    }
+
+    /// A name that has left the table stops the build.
+    const fn row(name: &str) -> Directed {
+        let mut at = 0;
+        while !Directed::TABLE[at].name.eq_ignore_ascii_case(name) {
+            at += 1;
+        }
+        Directed::TABLE[at]
+    }
+}

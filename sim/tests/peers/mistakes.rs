@@ -68,7 +68,7 @@ mod with_go {
             let first = Run::new(&program, &Plan::random(0)).unwrap();
             let can_run =
                 |it: &Directed| needs_of(it).iter().all(|it| features_of(&first).contains(it));
-            for Directed { name, .. } in Directed::ALL.into_iter().filter(can_run) {
+            for Directed { name, .. } in Directed::TABLE.iter().copied().filter(can_run) {
                 let is_reached = (0..3).any(|seed| {
                     let run = Run::new(&program, &Plan::directed(name, seed)).unwrap();
                     assert_eq!(run.defect, None, "{lab}, {name}, seed {seed}");

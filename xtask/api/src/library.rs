@@ -19,7 +19,7 @@ const INTERNAL: &str = "internal";
 
 /// The arrays that get an item with each new invariant or bug. Of every other array, the length is
 /// promised.
-const GROWING_TABLES: [&str; 3] = ["Invariant::ALL", "bugs::BUGS", "Directed::ALL"];
+const GROWING_TABLES: [&str; 2] = ["Invariant::ALL", "bugs::BUGS"];
 
 /// Traits that only the compiler uses. It implements them along with a `derive`.
 const COMPILER_TRAITS: [&str; 2] = ["::StructuralPartialEq for ", "::TrivialClone for "];

@@ -77,5 +77,5 @@ impl PeersArgs {
 }
 
 fn scenarios() -> PossibleValuesParser {
-    Directed::ALL.map(|directed| PossibleValue::new(directed.name).help(directed.about)).into()
+    Directed::TABLE.iter().map(|it| PossibleValue::new(it.name).help(it.about)).into()
 }

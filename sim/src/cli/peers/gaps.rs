@@ -39,7 +39,7 @@ impl Covered {
                 && is_wanted(it, args, self.features.contains(&Feature::Store))
                 && self.can_run(it)
         };
-        let due = Directed::ALL.into_iter().filter(is_due).map(|directed| directed.name);
+        let due = Directed::TABLE.iter().copied().filter(is_due).map(|directed| directed.name);
         due.filter(|name| !self.reached.contains_key(*name)).collect()
     }
 

@@ -98,7 +98,7 @@ fn selection(args: &PeersArgs, has_store: bool) -> (Vec<Plan>, Range<u64>) {
         (None, Some(name)) => (plans(vec![name]), 0..0),
         (None, None) => (
             plans(
-                Directed::ALL
+                Directed::TABLE
                     .iter()
                     .filter(|it| is_wanted(it, args, has_store))
                     .map(|directed| directed.name)

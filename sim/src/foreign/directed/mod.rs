@@ -71,7 +71,7 @@ pub struct Directed {
 impl Directed {
     /// All directed scenarios. The simplest come first, because their recordings are the easiest to
     /// understand.
-    pub const ALL: [Self; 50] = [
+    pub const TABLE: &[Self] = &[
         Self {
             name: "two-candidates",
             about: "Two candidates of one term ask the same voter.",
@@ -429,7 +429,7 @@ impl Directed {
     /// # Errors
     /// There is no such scenario.
     pub fn named(name: &str) -> Result<Self, ChildError> {
-        let found = Self::ALL.into_iter().find(|directed| directed.name == name);
+        let found = Self::TABLE.iter().copied().find(|directed| directed.name == name);
         found.ok_or_else(|| ChildError::Plan(format!("there is no scenario {name:?}")))
     }
 
