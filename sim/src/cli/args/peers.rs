@@ -92,6 +92,6 @@ impl PeersArgs {
 }
 
 fn scenarios() -> PossibleValuesParser {
-    let all = Directed::ALL.into_iter().chain(FOR_STAGES);
-    all.map(|directed| PossibleValue::new(directed.name).help(directed.about)).into()
+    let all = Directed::TABLE.iter().chain(&FOR_STAGES);
+    all.map(|it| PossibleValue::new(it.name).help(it.about)).into()
 }
