@@ -43,5 +43,6 @@ export function open(engine, page) {
   const workspace = new Workspace(engine, page, closed.signal);
   const layout = new Layout(workspace, page.host, closed.signal);
   workspace.start(() => layout.draw());
-  return (moment) => workspace.hear(JSON.parse(moment));
+  // The page calls this while it draws. It must first finish, and must not catch our exceptions.
+  return (moment) => queueMicrotask(() => workspace.hear(JSON.parse(moment)));
 }

@@ -1,18 +1,24 @@
-// Completes the names of the API after `this.` and `log.`, from the reference.
+// Completes the names of the API after `this.`, `log.` and `m.`.
 
 import { reference } from "./reference.js";
 
 /** @import { CompletionSource } from "@codemirror/autocomplete" */
 
+const MESSAGE_FIELDS = [
+  ["type", "term", "from", "lastLogIndex", "lastLogTerm", "voteGranted", "success", "matchIndex"],
+  ["prevLogIndex", "prevLogTerm", "entries", "leaderCommit", "lastIncludedIndex", "lastIncludedTerm", "data"],
+].flat();
+
 /** @type {CompletionSource} */
 export function completeApi(context) {
-  const typed = context.matchBefore(/\b(this|log)\.\w*/);
+  const typed = context.matchBefore(/\b(this|log|m)\.\w*/);
   if (!typed) return null;
   const [owner] = typed.text.split(".");
   const options = reference().flatMap(({ rows }) => rows).flatMap(([signature, info]) => {
     const [, of, label, detail] = /^(?:this\.)?(this|log)\.(\w+)(.*)/.exec(signature) ?? [];
     return of === owner ? [{ label, detail, info: info.replaceAll("`", "") }] : [];
   });
+  if (owner === "m") options.push(...MESSAGE_FIELDS.map((label) => ({ label, detail: "", info: "" })));
   if (owner === "this") {
     // The user's own fields, but not the one that is being typed.
     const { doc } = context.state;

@@ -35,12 +35,12 @@ export const stages = () => [
     goal: say("keep the leader", "保持领导地位"),
     steps: say(
       [
-        "A leader sends AppendEntries without entries at once, and then every second tick. For now, its three numbers are 0.",
-        "A peer that gets one of its term is a follower, keeps its vote, and resets its timer. It replies with `success: true` and `matchIndex: 0`.",
+        "A leader sends AppendEntries without entries at once, and then every second tick. For now, `type` and `term` are enough.",
+        "A peer that gets one of its term is a follower, keeps its vote, and resets its timer. It sends an AppendEntriesReply with `success: true`.",
       ],
       [
-        "领导者当选后立即发送不含条目的 AppendEntries，之后每两个 tick 发送一次。目前其中的三个数字都是 0。",
-        "收到本任期 AppendEntries 的节点成为跟随者，保留自己的投票，并重置计时器。它回复 `success: true` 和 `matchIndex: 0`。",
+        "领导者当选后立即发送不含条目的 AppendEntries，之后每两个 tick 发送一次。目前只需要 `type` 和 `term`。",
+        "收到本任期 AppendEntries 的节点成为跟随者，保留自己的投票，并重置计时器。它发送带 `success: true` 的 AppendEntriesReply。",
       ],
     ),
     paper: "§5.2",
@@ -65,12 +65,12 @@ export const stages = () => [
     goal: say("replicate commands", "复制命令"),
     steps: say(
       [
-        "In `onPropose`, a leader appends the command. It sends each follower the entries from its `nextIndex` on.",
+        "In `onPropose`, a leader appends the command. Each AppendEntries now has the entries from the follower's `nextIndex` on.",
         "A follower obeys the five rules for AppendEntries. Its reply has `matchIndex`, the last index that the request covered.",
         "The leader commits what a majority has stored. Every peer calls `this.apply` for each committed entry, in order.",
       ],
       [
-        "领导者在 `onPropose` 中追加命令，并向每个跟随者发送从其 `nextIndex` 开始的条目。",
+        "领导者在 `onPropose` 中追加命令，每个 AppendEntries 都带上从该跟随者的 `nextIndex` 开始的条目。",
         "跟随者遵守 AppendEntries 的五条规则。回复中带上 `matchIndex`，即该请求覆盖的最后一个索引。",
         "领导者提交多数节点已存储的条目。每个节点按顺序对已提交的条目调用 `this.apply`。",
       ],
@@ -83,11 +83,11 @@ export const stages = () => [
     steps: say(
       [
         "When a follower refuses an append, lower its `nextIndex` and try again, until the logs match.",
-        "Vote only for a candidate whose log is at least as up to date as yours: compare the last terms first, and then the lengths.",
+        "RequestVote now has `lastLogIndex` and `lastLogTerm`. Vote only for a log that is at least as up to date as yours: compare the last terms first, and then the lengths.",
       ],
       [
         "跟随者拒绝追加时，减小它的 `nextIndex` 并重试，直到两份日志吻合。",
-        "只给日志至少和你一样新的候选人投票：先比较最后一个条目的任期，再比较日志长度。",
+        "RequestVote 现在带上 `lastLogIndex` 和 `lastLogTerm`。只给日志至少和你一样新的候选人投票：先比较最后一个条目的任期，再比较日志长度。",
       ],
     ),
     paper: "§5.3, §5.4.1",
@@ -161,6 +161,7 @@ export const TITLES = {
   "late-append": ["An append arrives after a newer one", "追加请求晚于更新的请求到达"],
   "late-answer": ["A reply arrives when the log has grown", "回复到达时日志已经变长"],
   "follower-behind": ["A new leader meets a short log", "新领导者遇到较短的日志"],
+  "longer-follower": ["A heartbeat meets a longer log", "心跳遇到更长的日志"],
   "stale-candidate": ["The longest log lacks a committed entry", "最长的日志缺少一个已提交的条目"],
   "old-leader-returns": ["An old leader returns with wrong entries", "旧领导者带着错误的条目归来"],
   "stale-tail": ["A follower's log begins right and ends wrong", "跟随者的日志开头正确、结尾错误"],

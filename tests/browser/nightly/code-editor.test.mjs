@@ -10,8 +10,9 @@ import { launch } from "../lib/browser.mjs";
 import { open, state, until } from "../lib/cluster.mjs";
 import { SOLUTION, VOTES_TWICE, check, codeBox, inDraftMenu, keptDrafts } from "../lib/code-editor.mjs";
 import { lineOf, runChecks, solutionWith, write } from "../lib/code-editor.mjs";
+import { solutionOf } from "../lib/jobs.mjs";
 import { layoutFaults } from "../lib/layout.mjs";
-import { button, press } from "../lib/lessons.mjs";
+import { press } from "../lib/lessons.mjs";
 import { selectPeer } from "../lib/page.mjs";
 import { serve } from "../lib/server.mjs";
 
@@ -46,11 +47,11 @@ test("each kind of mistake is told at its line, and the page goes on", async (t)
   const { browser, page } = await openEditor(t);
   const vote = "this.save(); // the vote";
   const line = lineOf(SOLUTION, vote);
-  await write(page, solutionWith(vote, "this.save(;"));
+  await write(page, "class Peer extends Raft {\n  onTick() { this.save(; }\n}");
   await page.locator(".underlined").waitFor();
   assert.equal(await page.locator(".cm-content .message").count(), 0, "typing only underlines");
   await page.keyboard.press("F8");
-  await page.locator(".message", { hasText: `Line ${line} cannot be read` }).waitFor();
+  await page.locator(".message", { hasText: "Line 2 cannot be read" }).waitFor();
   for (const mistake of ["null.term;", "this.log.at(7);", "this.currentTerm = NaN;", "for (;;) this.log.lastIndex;"]) {
     await write(page, solutionWith(vote, mistake));
     await runChecks(page);
@@ -72,7 +73,7 @@ test("the page's keys rest while the user types, and Escape then Tab leaves the 
   assert.equal(await page.locator("dialog[open], #tool, .selected-head").count(), 0);
   await page.keyboard.press("Escape");
   await page.keyboard.press("Tab");
-  assert.equal(await page.locator(".cm-focused").count(), 0);
+  await page.locator(".cm-focused").waitFor({ state: "detached" });
 });
 
 test("code from a link waits for a click, and never replaces a draft", async (t) => {
@@ -179,7 +180,7 @@ test("live play takes faults and writes, goes back, and replays with edits", asy
 
   await page.getByRole("slider").fill("0");
   await selectPeer(page, 1);
-  await press(page, "Cut off peer 1");
+  await page.getByRole("button", { name: /^Cut off/ }).click();
   await page.getByRole("button", { name: /^Heal/ }).waitFor();
   await playUntil(page, now_us);
   assert.equal((await peers("down").count()) + (await written.count()), 0, "the later commands are gone");
@@ -219,6 +220,14 @@ test("a phone runs checks, reads a failure, and edits only when asked", async (t
   assert.deepEqual(browser.errors, []);
 });
 
+test("a check that was not reached does not pass, and says what it waited for", async (t) => {
+  const { page } = await openEditor(t, linkTo(solutionOf(3), 5));
+  await runChecks(page);
+  await page.locator(".check-list button", { hasText: "not reached" }).first().click();
+  await page.locator(".run-head", { hasText: "does not pass" }).waitFor();
+  assert.equal(await page.locator(".stages .passed, .rules-badge").count(), 0);
+});
+
 test("the editor follows the page into Chinese", async (t) => {
   const { page } = await openEditor(t);
   await runChecks(page);
@@ -234,7 +243,7 @@ test("a page without the editor says what to install, and one without a network 
   const browser = await launch(t);
   const cases = [
     [{ status: 200, type: "text/javascript", body: 'export const missing = "Node.js";' }, "Install Node.js 20"],
-    [{ status: 404, type: "text/plain", body: "" }, "could not be loaded"],
+    [{ status: 404, type: "text/plain", body: "" }, "The editor could not be loaded"],
   ];
   for (const [instead, text] of cases) {
     const url = await serve(t, { change: (path, answer) => (/^editor.*\/index\.js$/.test(path) ? instead : answer) });

@@ -40,10 +40,9 @@ pub(crate) fn CodeEditor(panel: &PanelProps) -> Html {
     }
     let moment = moment::as_json(panel);
     use_effect_with(((*listener).clone(), moment), |(listener, moment)| {
-        if let Some(Ok(Some(listener))) = listener
-            && let Err(error) = listener.call1(&JsValue::NULL, &moment.into())
-        {
-            wasm_bindgen::throw_val(error);
+        if let Some(Ok(Some(listener))) = listener {
+            // The listener only queues its work, so it cannot throw.
+            let _ = listener.call1(&JsValue::NULL, &moment.into());
         }
     });
     let status = match *listener {
