@@ -1,4 +1,6 @@
-// The names that `bundle.mjs` and `www/start.js` provide.
+// The names that `bundle.mjs`, `www/start.js` and, for the skeleton, the runtime provide.
+
+declare class Raft {}
 
 declare const SKELETON: string;
 

@@ -9,12 +9,18 @@
 // of a suspended computer does not count.
 const WATCH_EVERY_MS = 500;
 const SILENT_WATCHES_MAX = 10;
+/** Ten minutes for a job whose code is slow but never silent. A whole Raft needs less than one. */
+const WATCHES_MAX = 1_200;
 
 const DONE = '{"is":"done"}';
 const TEXTS = {
   stuck: {
     en: "Your code did not return for seconds, and was stopped. Look for a loop around a slow call, such as sorting or copying a huge array.",
     zh: "你的代码连续数秒没有返回，已被终止。请查找包含耗时调用的循环，例如对巨大的数组排序或复制。",
+  },
+  too_slow: {
+    en: "Your code has run for ten minutes, and was stopped. Does each handler do something slow, such as sorting or copying a huge array?",
+    zh: "你的代码已运行了十分钟，已被终止。是否每次处理都在做很耗时的事，例如对巨大的数组排序或复制？",
   },
   not_loaded: {
     en: "The checks could not be loaded or have stopped. That is no fault of your code. Try again when you are online, or reload the page.",
@@ -47,7 +53,7 @@ function compiled() {
 export function startRunner(onAnswer) {
   /** @type {Worker | undefined} */
   let worker;
-  /** @type {{ silence: number, watchdog?: ReturnType<typeof setInterval> } | undefined} */
+  /** @type {{ silence: number, age: number, watchdog?: ReturnType<typeof setInterval> } | undefined} */
   let running;
 
   function finish() {
@@ -67,7 +73,7 @@ export function startRunner(onAnswer) {
   function fail(kind) {
     stop();
     // Still running, until the listener has seen the mistake: it may ask or stop.
-    const failed = (running = { silence: 0 });
+    const failed = (running = { silence: 0, age: 0 });
     onAnswer(JSON.stringify({ is: "mistake", mistake: { kind, text: TEXTS[kind] } }));
     if (running === failed) receive(DONE);
   }
@@ -82,13 +88,15 @@ export function startRunner(onAnswer) {
   }
 
   function watch() {
-    if (running && ++running.silence > SILENT_WATCHES_MAX) fail("stuck");
+    if (!running) return;
+    if (++running.silence > SILENT_WATCHES_MAX) fail("stuck");
+    else if (++running.age > WATCHES_MAX) fail("too_slow");
   }
 
   /** @param {string} job */
   async function ask(job) {
     if (running) stop();
-    const asked = (running = { silence: 0 });
+    const asked = (running = { silence: 0, age: 0 });
     try {
       const [checks, quickjs] = await compiled();
       if (running !== asked) return;

@@ -21,7 +21,7 @@ class Peer extends Raft {
     // Stage 2: a leader sends AppendEntries every second tick.
   }
 
-  // `m` is what another peer has sent, and `m.from` is its id.
+  /** @param {object} m A message from the peer `m.from`. */
   onMessage(m) {
     // Stage 1: answer RequestVote, and count the votes:
     //   { type: "RequestVoteReply", term: ..., voteGranted: ... }
@@ -29,9 +29,13 @@ class Peer extends Raft {
     // of an older term counts for nothing.
   }
 
-  // Stage 4: a leader appends the command, and replicates it.
-  onPropose(command) {}
+  /** @param {string} command From a client. */
+  onPropose(command) {
+    // Stage 4: a leader appends the command, and replicates it.
+  }
 
-  // Stage 8: `data` replaces the log up to `index`.
-  onCompact(index, data) {}
+  /** @type {(index: number, data: string) => void} */
+  onCompact(index, data) {
+    // Stage 8: `data` replaces the log up to `index`.
+  }
 }

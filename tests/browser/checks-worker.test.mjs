@@ -39,7 +39,7 @@ test("a whole Raft passes all eight stages", async (t) => {
   const { browser, page } = await start(t);
   const answers = await answersTo(page, { do: "check", code: sample("solution.js"), stage: 8 });
   assert.deepEqual(notPassed(answers), []);
-  assert.equal(answers.length, 43);
+  assert.equal(answers.length, 44);
   await assertSound(page, browser);
 });
 
@@ -126,23 +126,32 @@ test("one job leaves nothing behind for the next", async (t) => {
   assert.deepEqual(all.flat().map(printsIn), [["first"], ["first"]]);
 });
 
-test("code that is stuck or breaks the engine is ended while the page moves, and the next job runs", async (t) => {
+test("code that is stuck inside the engine is ended, and the page draws meanwhile", async (t) => {
   const { browser, page } = await start(t);
-  await page.evaluate(() => {
-    window.framesDrawn = 0;
-    const count = () => (window.framesDrawn++, requestAnimationFrame(count));
-    count();
-  });
-  const [stuck, deep, next] = await answersToAll(page, [
-    once(peerWith("onTick() { const all = new Uint8Array(3e7); for (;;) all.reverse(); }")),
+  const job = once(peerWith("onTick() { const all = new Uint8Array(3e7); for (;;) all.reverse(); }"));
+  const [mistake, frames] = await page.evaluate(async (job) => {
+    const answers = [];
+    (await window.raftEditor()).startRunner((text) => answers.push(JSON.parse(text))).ask(JSON.stringify(job));
+    let frames = 0;
+    while (answers.at(-1)?.is !== "done") {
+      await new Promise(requestAnimationFrame);
+      if (answers.at(-1)?.is === "running") frames += 1;
+    }
+    return [answers.at(-2).mistake, frames];
+  }, job);
+  assert.equal(mistake.kind, "stuck");
+  assert.ok(frames > 2, `${frames} frames`);
+  await assertSound(page, browser);
+});
+
+test("data that is too deep for the engine ends its job, and the next one runs", async (t) => {
+  const { page } = await start(t);
+  const [deep, next] = await answersToAll(page, [
     once(peerWith("onTick() { let deep = []; for (let i = 0; i < 1e5; i++) deep = [deep]; JSON.stringify(deep); }")),
     once(solutionOf(1)),
   ]);
-  assert.equal(mistakeIn(stuck).kind, "stuck");
   assert.match(mistakeIn(deep).kind, /^(engine|recursion)$/);
   assert.deepEqual(notPassed(next), []);
-  assert.ok((await page.evaluate(() => window.framesDrawn)) > 1);
-  await assertSound(page, browser);
 });
 
 test("a new job cancels the one before, which gives no further answer", async (t) => {

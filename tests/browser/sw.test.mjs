@@ -25,6 +25,7 @@ function storage() {
       const files = all.get(name);
       return {
         match: async (url) => files.get(url)?.clone(),
+        keys: async () => [...files.keys()].map((url) => ({ url })),
         put: async (url, response) => {
           if (response.headers.get("vary") === "*") throw new TypeError("Vary header contains *");
           files.set(url, response);
@@ -37,9 +38,9 @@ function storage() {
 }
 
 /** Starts the worker of a release that has `FILES`; `server` has what `fetch` returns, by address. */
-function start({ caches = storage(), active = null, onLine = true } = {}) {
+function start({ caches = storage(), active = null, onLine = true, published = FILES } = {}) {
   const server = new Map(
-    Object.entries(FILES).map(([file, text]) => [at(file), () => new Response(text)]),
+    Object.entries(published).map(([file, text]) => [at(file), () => new Response(text)]),
   );
   const listeners = {};
   const told = [];
@@ -63,7 +64,7 @@ function start({ caches = storage(), active = null, onLine = true } = {}) {
   const builtIn = { URL, Response, Headers, Uint8Array, crypto, btoa };
   const web = { ...builtIn, self, navigator, caches, fetch, setTimeout, addEventListener };
   const files = Object.fromEntries(
-    Object.entries(FILES).map(([file, text]) => [file, sha256(text)]),
+    Object.entries(published).map(([file, text]) => [file, sha256(text)]),
   );
   const release = JSON.stringify({ version: "1", files });
   const script = SCRIPT.replace('{ version: "", files: {} }', release);
@@ -228,4 +229,15 @@ test("once the server has the next release, what is lost comes from that one", a
   worker.caches.all.clear();
   worker.server.set(at("./"), () => new Response("the next page"));
   assert.equal(await worker.visit("./"), "the next page");
+});
+
+test("an update keeps the editor only for a visitor who has used it", async () => {
+  const editor = "./editor-0123456789abcdef/index.js";
+  for (const old of ["./", "./editor-fedcba9876543210/index.js"]) {
+    const worker = start({ published: { ...FILES, [editor]: "edit()" } });
+    await (await worker.caches.open("raft-playground /raft/ 0")).put(at(old), new Response("old"));
+    await worker.install();
+    assert.equal(await worker.mend(), "");
+    assert.equal(worker.asked.includes(at(editor)), old !== "./", old);
+  }
 });

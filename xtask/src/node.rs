@@ -1,4 +1,5 @@
-//! Node.js. It runs the end-to-end tests and the linter, and its npm installs `wasm-opt`.
+//! Node.js. It runs the end-to-end tests and the linter, bundles the editor, and its npm installs
+//! `wasm-opt`.
 
 use std::path::{Path, PathBuf};
 

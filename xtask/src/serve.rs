@@ -6,6 +6,7 @@ use std::process::Command;
 use anyhow::{Context as _, Result, bail};
 
 use crate::args::ServeOptions;
+use crate::node;
 use crate::page;
 use crate::project::Project;
 use crate::rust;
@@ -24,6 +25,9 @@ pub(crate) fn serve(project: &Project, options: &ServeOptions) -> Result<()> {
     // Check the port before the first build, which takes minutes.
     choose_port(options.port)?;
     rust::ensure_target(project, rust::WASM)?;
+    if let Err(error) = node::ensure() {
+        println!("the editor of \"Write your Raft\" needs a tool that is missing: {error:#}");
+    }
     if let Some(trunk_args) = &options.trunk_args {
         return serve_with_trunk(project, options, trunk_args);
     }

@@ -47,8 +47,11 @@ fn each_mistake_has_its_kind_and_its_line() {
 
 #[test]
 fn each_sentence_of_the_runtime_has_a_script() {
-    let sentences = include_str!("../../src/foreign/javascript/sentences.js").lines();
-    let kinds = sentences.filter_map(|line| line.strip_suffix("=> [")?.trim().split(':').next());
+    let sentences = include_str!("../../src/foreign/javascript/sentences.js")
+        .lines()
+        .filter(|line| line.starts_with("  "));
+    let kinds =
+        sentences.filter_map(|line| Some(line.split_once("=> [")?.0.split_once(':')?.0.trim()));
     assert_eq!(kinds.collect::<BTreeSet<_>>(), scripts().map(|(kind, ..)| kind).collect());
 }
 

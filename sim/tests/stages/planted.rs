@@ -1,18 +1,19 @@
-//! Mistakes that are planted in the reference solution fail at the stage that teaches them.
+//! Mistakes that are planted in the reference solution fail at the stage that teaches them. The
+//! nightly tests also show that they pass all earlier stages.
 
 use raft_sim::internal::quotes_of;
 use raft_sim::internal::stages::StageCheck;
 
 use super::*;
 
-/// A name, the check that finds it first, its outcome, and a text of the solution with its
+/// A name, a check that finds it, its outcome, and a text of the solution with its
 /// replacement.
 type Planted = (&'static str, &'static str, &'static str, [&'static str; 2]);
 
 #[rustfmt::skip]
 const PLANTED: [Planted; 32] = [
-    ("votes twice", "two-candidates", "TwoVotes", ["isFree && (", "("]),
-    ("a candidate does not vote for itself", "two-candidates", "", ["this.votedFor = this.id;", "this.votedFor = null;"]),
+    ("votes twice", "lost-votes", "TwoVotes", ["isFree && (", "("]),
+    ("a candidate does not vote for itself", "lost-votes", "TwoVotes", ["this.votedFor = this.id;", "this.votedFor = null;"]),
     ("a candidate does not try again", "lost-votes", "NoLeader", ["if (this.role !== \"leader\") this.campaign();", "if (this.role === \"candidate\") return;\nif (this.role === \"follower\") this.campaign();"]),
     ("two votes are a majority", "split-network", "TwoLeaders", ["count > (this.others.length + 1) / 2", "count >= this.others.length / 2"]),
     ("counts a vote twice", "doubled-vote", "TwoLeaders", ["this.votes.add(m.from);", "this.votes.add(this.votes.size + 10);"]),
@@ -31,38 +32,34 @@ const PLANTED: [Planted; 32] = [
     ("a reply confirms the whole log", "first-commands", "CommitWithoutMajority", ["Math.max(this.matchIndex[m.from], m.matchIndex)", "this.log.lastIndex"]),
     ("does not go back after a refusal", "follower-behind", "NoAgreement", ["this.nextIndex[m.from] - 1);", "this.nextIndex[m.from]);"]),
     ("the longer log wins", "stale-candidate", "LeaderLacksEntry", ["m.lastLogTerm > lastTerm || (m.lastLogTerm === lastTerm && m.lastLogIndex >= lastIndex)", "m.lastLogIndex >= lastIndex"]),
-    ("the previous term is not compared", "old-leader-returns", "", ["hasPrevious && log.termAt(m.prevLogIndex) === m.prevLogTerm", "hasPrevious"]),
-    ("a follower confirms its whole log", "stale-tail", "", ["success: true, matchIndex: index });\n  }\n\n  onAppendEntriesReply", "success: true, matchIndex: log.lastIndex });\n  }\n\n  onAppendEntriesReply"]),
+    ("the previous term is not compared", "stale-candidate", "LogsDiffer", ["hasPrevious && log.termAt(m.prevLogIndex) === m.prevLogTerm", "hasPrevious"]),
+    ("a follower confirms its whole log", "longer-follower", "match_too_far", ["success: true, matchIndex: index });\n  }\n\n  onAppendEntriesReply", "success: true, matchIndex: log.lastIndex });\n  }\n\n  onAppendEntriesReply"]),
     ("commits an entry of an old term", "old-entries", "OldTermCommitted", ["(isOwn || STAGE < 6)", "true"]),
     ("counts an old reply", "answer-of-old-term", "CommitWithoutMajority", ["!isOld || STAGE < 3", "!isOld || m.type === \"AppendEntriesReply\""]),
     ("campaign not saved", "crash-after-request", "TermLost", ["this.persist(); // the campaign", ""]),
     ("vote not saved", "crash-after-vote", "VoteLost", ["this.persist(); // the vote", ""]),
     ("answers before saving", "crash-after-append", "EntriesLost", ["if (m.entries.length > 0) this.persist();", "this.tell(m.from, \"AppendEntriesReply\", { success: true, matchIndex: index });\nthis.persist();"]),
     ("the leader's entry is not saved", "leader-restarts", "LeaderLacksEntry", ["this.persist(); // the command", ""]),
-    ("snapshot not applied at the start", "snapshot-restart", "", ["if (STAGE >= 8 && this.log.base > 0) this.startFromSnapshot();", "this.commitIndex = this.lastApplied = this.log.base;"]),
-    ("snapshot not saved", "install-restart", "", ["this.persist(); // the leader's snapshot", ""]),
-    ("installs an old snapshot", "late-snapshot", "", ["if (index > this.commitIndex) {", "if (index > this.log.base) {"]),
+    ("snapshot not applied at the start", "snapshot-restart", "SnapshotNotSaved", ["if (STAGE >= 8 && this.log.base > 0) this.startFromSnapshot();", "this.commitIndex = this.lastApplied = this.log.base;"]),
+    ("snapshot not saved", "install-restart", "EntriesLost", ["this.persist(); // the leader's snapshot", ""]),
+    ("installs an old snapshot", "late-snapshot", "CommitFalls", ["if (index > this.commitIndex) {", "if (index > this.log.base) {"]),
     ("keeps entries that contradict a snapshot", "snapshot-over-tail", "TailKept", ["if (index <= this.log.lastIndex && this.log.termAt(index) !== term) this.log.cutAfter(index - 1);", ""]),
 ];
 
-/// The first check that is not passed. Random checks are whole only at night.
-fn first_failure(code: &str, stage: u8) -> Option<Checked> {
-    let is_failure = |it: &Checked| it.outcome != Outcome::Passed;
-    if more_seeds().is_some() && stage > 1 {
-        assert_eq!(not_passed(&check(code, stage - 1)), [""; 0]);
-    }
-    (1..=stage).flat_map(StageCheck::of_stage).map(|it| record(code, it.name)).find(is_failure)
-}
-
 #[test]
-fn each_planted_mistake_fails_first_at_the_stage_that_teaches_it() {
+fn each_planted_mistake_fails_at_the_stage_that_teaches_it() {
     let mut wrong = Vec::new();
-    for (name, check, word, [old, new]) in PLANTED {
-        let stage = StageCheck::named(check).unwrap().stage;
-        let found =
-            first_failure(&replaced(REFERENCE, old, new), stage).map(|it| (it.word(), it.name));
-        if found != Some((word.into(), check.into())) {
-            wrong.push(format!("{name}: {found:?}"));
+    for (name, failing, word, [old, new]) in PLANTED {
+        let (code, stage) =
+            (replaced(REFERENCE, old, new), StageCheck::named(failing).unwrap().stage);
+        let found = record(&code, failing).word();
+        if found != word {
+            wrong.push(format!("{name}: {found}"));
+        }
+        if more_seeds().is_some() && stage > 1 {
+            wrong.extend(
+                not_passed(&check(&code, stage - 1)).iter().map(|it| format!("{name}: {it}")),
+            );
         }
     }
     assert!(wrong.is_empty(), "{wrong:#?}");

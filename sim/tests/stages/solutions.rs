@@ -5,9 +5,15 @@ use raft_sim::internal::{RecordingVerdict, verdict_on};
 
 use super::*;
 
+/// By day, a check of random runs makes only its first.
 #[track_caller]
 fn assert_passes(code: &str, stage: u8) {
-    let all = check(code, stage);
+    let all = match more_seeds().is_some() || stage <= 5 {
+        true => check(code, stage),
+        false => {
+            (1..=stage).flat_map(StageCheck::of_stage).map(|it| record(code, it.name)).collect()
+        }
+    };
     assert_eq!(not_passed(&all), [""; 0], "stage {stage}");
     assert_eq!(all.len(), STAGES[..stage.into()].concat().len());
 }
@@ -25,14 +31,7 @@ fn a_solution_in_another_style_passes_everything() {
 #[test]
 fn each_stage_has_a_solution_that_passes_it_and_fails_the_next() {
     for stage in 1..8 {
-        // The reference's own test makes the random runs of stages 6 and 7.
-        let earlier = (1..=stage).flat_map(StageCheck::of_stage);
-        match more_seeds() {
-            Some(_) => assert_passes(&solution_of(stage), stage),
-            None => earlier.for_each(|it| {
-                assert_eq!(record(&solution_of(stage), it.name).word(), "passed", "{it:?}")
-            }),
-        }
+        assert_passes(&solution_of(stage), stage);
         let mut next = StageCheck::of_stage(stage + 1);
         assert!(
             next.any(|it| record(&solution_of(stage), it.name).outcome != Outcome::Passed),

@@ -92,7 +92,7 @@ function install(raft, { term, lastIncludedIndex: index, lastIncludedTerm, data 
   return { type: "InstallSnapshotReply", upTo: term === raft.currentTerm ? index : 0 };
 }
 
-function confirm(raft, from, index) {
+function confirmed(raft, from, index) {
   const follower = progress.get(from);
   if (index <= follower.match) return;
   follower.match = index;
@@ -112,7 +112,7 @@ function hearReply(raft, m) {
   } else if (raft.role === "leader") {
     const follower = progress.get(m.from);
     follower.heardAt = Date.now();
-    if (m.success !== false) return confirm(raft, m.from, m.matchIndex ?? m.upTo);
+    if (m.success !== false) return confirmed(raft, m.from, m.matchIndex ?? m.upTo);
     const next = Math.max(m.retryAt, follower.match + 1);
     if (m.retryAt > 0 && next < follower.next) follower.next = next;
   }

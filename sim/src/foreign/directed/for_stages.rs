@@ -22,7 +22,7 @@ const fn scenario(
 }
 
 /// The scenarios that only the stages use.
-pub const FOR_STAGES: [Directed; 14] = [
+pub const FOR_STAGES: [Directed; 15] = [
     scenario("first-election", 3, first_election, "Three peers start, and no fault happens."),
     scenario("lost-votes", 3, lost_votes, "The votes of the first elections are lost."),
     scenario("split-network", 5, split_network, "Two of five peers are cut off from the start."),
@@ -57,6 +57,12 @@ pub const FOR_STAGES: [Directed; 14] = [
         3,
         follower_behind,
         "A new leader meets a follower whose log is short.",
+    ),
+    scenario(
+        "longer-follower",
+        3,
+        longer_follower,
+        "A heartbeat reaches a follower whose log is longer than the leader's.",
     ),
     scenario(
         "crash-after-request",
@@ -158,6 +164,21 @@ fn follower_behind(cluster: &mut Cluster<'_>) -> Step {
     cluster.hand_over(leader, next)?;
     cluster.start(follower)?;
     Ok(expect_progress(cluster, &THREE)?)
+}
+
+fn longer_follower(cluster: &mut Cluster<'_>) -> Step {
+    let peers @ [old, second, third] = cluster.await_leader(THREE)?;
+    cluster.commit(peers)?;
+    cluster.isolate(old);
+    cluster.write(old, 3)?;
+    let [leader, other] = cluster.await_leader([second, third])?;
+    cluster.reconnect();
+    cluster.run_for(2 * HEARTBEAT_US)?;
+    cluster.crash(other)?;
+    cluster.note(&format!("The next entry of n{leader} reaches nobody."));
+    cluster.lose(Flight::has_entries);
+    cluster.write(leader, 1)?;
+    Ok(cluster.run_for(ROUND_TRIP_US)?)
 }
 
 /// Restarts the sender of the first chosen message, before its disk can finish another write.

@@ -430,7 +430,8 @@ impl Directed {
     /// # Errors
     /// There is no such scenario.
     pub fn named(name: &str) -> Result<Self, ChildError> {
-        let found = Self::TABLE.iter().copied().chain(for_stages::FOR_STAGES).find(|it| it.name == name);
+        let found =
+            Self::TABLE.iter().copied().chain(for_stages::FOR_STAGES).find(|it| it.name == name);
         found.ok_or_else(|| ChildError::Plan(format!("there is no scenario {name:?}")))
     }
 

@@ -1,6 +1,6 @@
 // Turns whatever was thrown into sentences at a line of the script.
 
-import { Misuse, cut, placesIn, run, shown } from "./run.js";
+import { Misuse, cut, methodNamed, placesIn, run, shown, stackAt } from "./run.js";
 
 /** The texts that the runtime puts before the script. They are equally long, and have no line break. */
 export const BEFORE_COMPILING = '"use strict";throw 0;    ';
@@ -45,7 +45,9 @@ export function explain(error, isCompiling) {
   const isClassField = /not configurable/.test(error?.message) && run.machine?.peer;
   const known = isClassField ? new Misuse("class_field").at(GIVEN) : error;
   const { kind, text } = known instanceof Misuse ? known : misuseBehind(error, isCompiling);
-  const stack = known?.stack ?? "";
+  // A thrown text has no stack, and neither has an error for which no memory was left.
+  const isLost = placesIn(known?.stack).length === 0 && run.handler;
+  const stack = isLost ? stackAt(methodNamed(run.handler)) : known?.stack;
   const lines = run.code.split("\n").length;
   // The runtime's own text after the script has no line in the editor.
   const place = placesIn(stack).find(({ line }) => line <= lines);

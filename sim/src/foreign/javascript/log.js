@@ -1,6 +1,6 @@
 // The log of a peer. Indexes count from 1, as in the paper.
 
-import { Misuse, emit, isCount, shown, wellFormed } from "./run.js";
+import { Misuse, emit, isCount, lastStep, shown, wellFormed } from "./run.js";
 
 /** @import { Entry, SavedLog } from "./run.js" */
 
@@ -80,7 +80,10 @@ export class Log {
       return Object.freeze({ term, command });
     });
     if (copies.length === 0) return;
-    emit({ do: "log", after: this.lastIndex, entries: copies.map(reportedEntry) });
+    // A cut and the appends after it are one event, so that the rules see which entries are really gone.
+    const earlier = /** @type {{ do?: string, entries: unknown[] } | undefined} */ (lastStep().events.at(-1));
+    if (earlier?.do === "log") earlier.entries.push(...copies.map(reportedEntry));
+    else emit({ do: "log", after: this.lastIndex, entries: copies.map(reportedEntry) });
     this.#entries.push(...copies);
   }
 

@@ -64,6 +64,20 @@ function checkField(m, [name, kind, neededFromStage]) {
 }
 
 /**
+ * A wrong index would show only at the leader, as an entry that its log lacks.
+ * @param {unknown} index
+ */
+function checkMatchIndex(index) {
+  if (index === undefined && run.stage < STAGE.replicate) return;
+  if (!isCount(index)) throw new Misuse("match_index", shown(index));
+  if (!(index > run.covered)) return;
+  // The leader also has all that is committed, and all up to an entry of its own term.
+  const { log, commitIndex, currentTerm } = run.machine.peer;
+  if (index <= Math.max(commitIndex, log.base)) return;
+  if (index > log.lastIndex || log.termAt(index) !== currentTerm) throw new Misuse("match_too_far", index, run.covered);
+}
+
+/**
  * Checks a message, and returns its fields for the event `send`.
  * @param {Message} m
  */
@@ -77,9 +91,6 @@ export function describeMessage(m) {
   checkField(m, ["term", "number", 1]);
   if (!known) return { type: cut(m.type, 40), term: m.term };
   for (const field of known.fields) checkField(m, field);
-  if (m.type === "AppendEntriesReply" && m.success) {
-    const isFine = isCount(m.matchIndex) || (m.matchIndex === undefined && run.stage < STAGE.replicate);
-    if (!isFine) throw new Misuse("match_index", shown(m.matchIndex));
-  }
+  if (m.type === "AppendEntriesReply" && m.success) checkMatchIndex(m.matchIndex);
   return { ...known.report(m), term: m.term };
 }

@@ -66,7 +66,9 @@ export const allIds = () => Array.from({ length: run.size }, (_, at) => at + 1);
 
 export class Raft {
   constructor() {
-    if (run.machine.peer !== undefined || new.target === Raft) throw new Misuse("own_peer");
+    if (run.machine.peer !== undefined || new.target === Raft) {
+      throw new Misuse("own_peer").at(/\bnew\s+(Peer|Raft)\b/);
+    }
     run.machine.peer = this;
     defineState(this, run.disks[run.machine.id] ?? EMPTY_DISK);
   }

@@ -34,6 +34,10 @@ export const run = {
   hasSources: false,
   size: 0,
   nowUs: 0,
+  /** The name of the learner's method that the runtime has called. */
+  handler: "",
+  /** The last index of the AppendEntries that is being handled. Else it is no number. */
+  covered: NaN,
   /** The events and the notes since the last question. */
   events: 0,
   notes: 0,
@@ -64,12 +68,23 @@ export class Misuse extends Error {
     if (place instanceof Error) {
       this.stack = place.stack;
     } else {
-      const line = run.code.split("\n").findIndex((text) => place.test(text.split("//")[0]));
-      this.stack = line < 0 ? "" : `at <input>:${line + 1}`;
+      this.stack = stackAt(place);
     }
     return this;
   }
 }
+
+/**
+ * A stack with the first line of the script that matches a pattern.
+ * @param {RegExp} pattern
+ */
+export function stackAt(pattern) {
+  const line = run.code.split("\n").findIndex((text) => pattern.test(text.split("//")[0]));
+  return line < 0 ? "" : `at <anonymous> (<input>:${line + 1})`;
+}
+
+/** @type {(name: string) => RegExp} Matches the first line of a method. */
+export const methodNamed = (name) => new RegExp(`^\\s*${name}\\s*\\(`);
 
 /** @type {(value: unknown) => value is number} */
 export const isCount = (value) => Number.isSafeInteger(value) && Number(value) >= 0;

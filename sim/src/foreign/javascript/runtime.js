@@ -4,7 +4,7 @@
 import { BEFORE_COMPILING, BEFORE_RUNNING, explain } from "./explain.js";
 import { stateAfter } from "./log.js";
 import { ROLES, Raft, allIds, diskOf, network } from "./raft.js";
-import { Misuse, STAGE, print, run, shown, sourceIn } from "./run.js";
+import { Misuse, STAGE, methodNamed, print, run, shown, sourceIn } from "./run.js";
 
 /** @import { Machine } from "./run.js" */
 /** @typedef {Record<string, any>} Question */
@@ -65,15 +65,17 @@ function checkClass(Peer) {
   for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(Peer.prototype))) {
     if (value?.[Symbol.toStringTag] === "AsyncFunction") throw new Misuse("async").at(/\basync\b/);
     if (name !== "constructor" && Object.hasOwn(Raft.prototype, name)) {
-      throw new Misuse("own_method", name).at(new RegExp(`^\\s*${name}\\s*\\(`));
+      throw new Misuse("own_method", name).at(methodNamed(name));
     }
   }
 }
 
 /** Each start runs the whole script again, so that peers share no variables, and a crash loses them. */
 function start() {
+  run.handler = "";
   const Peer = runScript();
   checkClass(Peer);
+  run.handler = "constructor";
   new Peer();
   const { peer, applied, steps, id } = run.machine;
   const [ownRole] = Object.entries(peer).find(([name, value]) => name !== "role" && ROLES.includes(value)) ?? [];
@@ -92,6 +94,7 @@ function start() {
 function call(name, ...values) {
   const { peer } = run.machine;
   if (typeof peer[name] !== "function") throw new Misuse("no_handler", name).at(/\bPeer\b/);
+  run.handler = name;
   const result = peer[name](...values);
   if (typeof result?.then === "function") throw new Misuse("async").at(/\basync\b/);
   if (name === "onMessage" && result?.term !== undefined && (result.voteGranted ?? result.success) !== undefined) {
@@ -133,6 +136,7 @@ function runPeer({ do: task, peer: id, id: messageId, keep, command }) {
   const { steps, applied } = machine;
   const hasLed = machine.peer?.role === "leader";
   run.events = run.notes = 0;
+  run.covered = NaN;
   if (task === "saved") run.disks[id] = /** @type {any} */ (steps.shift()).disk;
   else if (task === "start") start();
   else if (task === "tick") call("onTick");
@@ -142,6 +146,7 @@ function runPeer({ do: task, peer: id, id: messageId, keep, command }) {
   else if (task === "deliver") {
     const message = parse(network.get(messageId) ?? "");
     if (!keep) network.delete(messageId);
+    if (message.type === "AppendEntries") run.covered = message.prevLogIndex + message.entries?.length;
     call("onMessage", message);
   }
   checkIndexes();

@@ -194,6 +194,10 @@ export const SENTENCES = {
     `${type} needs \`${name}\`, which is \`this.log.snapshot\`. Here it is ${value}.`,
     `${type} 需要 \`${name}\`，即 \`this.log.snapshot\`。这里却是 ${value}。`,
   ],
+  match_too_far: (index, covered) => [
+    `This reply confirms the log up to ${index}, but the AppendEntries covered it only up to ${covered}. Later entries may differ from the leader's: \`matchIndex\` is \`prevLogIndex\` plus the number of entries.`,
+    `这个回复确认了直到 ${index} 的日志，但 AppendEntries 只覆盖到 ${covered}。后面的条目可能与领导者的不同：\`matchIndex\` 应是 \`prevLogIndex\` 加上条目的数量。`,
+  ],
   match_index: (value) => [
     `A successful AppendEntriesReply needs \`matchIndex\`, the last index that the request covered: a late reply must say what it confirms. Here it is ${value}.`,
     `成功的 AppendEntriesReply 需要 \`matchIndex\`，即该请求覆盖的最后一个索引：迟到的回复必须说明它确认了什么。这里却是 ${value}。`,

@@ -25,7 +25,7 @@ pub const STAGES: [&[&str]; 8] = [
         "late-append",
         "late-answer",
     ],
-    &["follower-behind", "stale-candidate", "old-leader-returns", "stale-tail"],
+    &["follower-behind", "longer-follower", "stale-candidate", "old-leader-returns", "stale-tail"],
     &["old-entries", "answer-of-old-term", "random-faults"],
     &[
         "crash-after-request",

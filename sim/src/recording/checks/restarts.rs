@@ -81,7 +81,7 @@ impl Promises {
     }
 
     fn add(&mut self, change: &Change<'_>, sent: &OutgoingMessage<'_>) {
-        let (place, message) = (change.place, sent.message);
+        let place = change.place;
         // A message of another term is a pre-vote, or it was queued before the peer changed its
         // term.
         let Some(term) = sent.term().filter(|term| change.peer.state.term == Some(*term)) else {
@@ -91,13 +91,28 @@ impl Promises {
             self.term = Some((place, term));
         }
         self.vote = Ballot::in_message(change, sent).or(self.vote);
-        if message.kind == MessageType::AppendResponse
-            && message.reject == Some(false)
-            && let Some(index) = message.index.or_else(|| sent.request?.last_index())
-            && let Some(entry) = change.peer.log.entry(index)
-            && self.entry.is_none_or(|(_, told)| told.index < index)
+        if let Some(entry) = confirmed_entry(change, sent)
+            && self.entry.is_none_or(|(_, told)| told.index < entry.index)
         {
-            self.entry = Some((place, EntryId::new(entry.term, index)));
+            self.entry = Some((place, entry));
         }
     }
+}
+
+/// The last entry that a message confirms. That of a snapshot counts only for a Raft that names its
+/// stage: the labs' recorders cannot be sure of a snapshot's term, nor of the time of its write.
+fn confirmed_entry(change: &Change<'_>, sent: &OutgoingMessage<'_>) -> Option<EntryId> {
+    let (log, message) = (&change.peer.log, sent.message);
+    let index = match message.kind {
+        MessageType::AppendResponse if message.reject == Some(false) => {
+            message.index.or_else(|| sent.request?.last_index())?
+        }
+        MessageType::SnapshotResponse => log.snapshot_index(),
+        _ => return None,
+    };
+    let term = match log.entry(index) {
+        Some(entry) => entry.term,
+        None => log.term(index).filter(|_| index > 0 && change.recording.origin.stage.is_some())?,
+    };
+    Some(EntryId::new(term, index))
 }

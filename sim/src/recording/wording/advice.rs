@@ -1,6 +1,7 @@
 //! Where to look for the cause of a finding. The advice depends on the symptom, on what the peer
 //! was doing, and on the names that the user's course has for things.
 
+use super::stages;
 use crate::invariants::Evidence;
 use crate::recording::coverage::Course;
 use crate::recording::{Action, Entry, Event, Finding, Recording, Sighting, Symptom, Vote};
@@ -41,6 +42,7 @@ pub fn advice_on(recording: &Recording, finding: &Finding, style: TextStyle) -> 
     };
     let of_tinykv = || for_dropped(recording, finding, style).or(for_tinykv(symptom, style));
     let of_course = if course == Course::TinyKv { of_tinykv() } else { None };
+    let of_course = of_course.or(stages::for_symptom(recording, symptom, style));
     let advice = match of_course.or_else(|| for_situation(recording, finding, style)) {
         Some(advice) => in_names_of(course, advice),
         None => in_names_of(course, &symptom.where_to_look(style)),

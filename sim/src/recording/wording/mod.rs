@@ -5,6 +5,7 @@ pub(crate) mod clients;
 pub(crate) mod coverage;
 mod events;
 mod findings;
+mod stages;
 pub(crate) mod stall;
 
 use raft_core::EntryId;

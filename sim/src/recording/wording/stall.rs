@@ -1,7 +1,7 @@
 //! The rows of a stall as sentences.
 
 use super::advice::{in_names_of, on_members};
-use super::{known, listed};
+use super::{known, listed, stages};
 use crate::recording::coverage::Course;
 use crate::recording::stall::{Diagnosis, Exchange, Refusal, Stall, StallRow};
 use crate::recording::{Action, Content, Recording};
@@ -178,6 +178,7 @@ impl StallRow {
         let [headline, facts, advice] = texts.map(|text| in_names_of(recording.course(), &text));
         let is_tinykv = recording.course() == Course::TinyKv;
         let of_course = for_tinykv(self.diagnosis, style).filter(|_| is_tinykv);
+        let of_course = of_course.or(stages::for_diagnosis(recording, self.diagnosis, style));
         let mut advice = of_course.map_or(advice, String::from);
         if counts_members(self.diagnosis) {
             advice += on_members(recording, style);
