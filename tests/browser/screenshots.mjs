@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { chromium } from "playwright-core";
 
 import { ARGS, executable } from "./lib/browser.mjs";
+import { runChecks, solutionWith, write as writeCode } from "./lib/code-editor.mjs";
 import { film } from "./lib/film.mjs";
 import { selectPeer, tool } from "./lib/page.mjs";
 import { serve } from "./lib/server.mjs";
@@ -127,6 +128,14 @@ const verdict = async (page) => {
   await page.getByText("These two facts disagree").waitFor();
 };
 
+/** A Raft that commits an entry of an older term. */
+const failCheck = async (page) => {
+  await writeCode(page, solutionWith(" && this.log.termAt(index) === this.currentTerm", ""));
+  await runChecks(page);
+  await page.locator(".check-list [aria-current]").click();
+  await page.locator(".cm-line.fact").first().waitFor();
+};
+
 /** No seed and no lesson: the cluster that a visitor with an empty profile gets. */
 const FIRST_VISIT = "paused=1";
 
@@ -141,6 +150,7 @@ const PICTURES = [
   { name: "scene", theme: "dark", query: "scene=commit-rule", then: [next, next, next, next] },
   { name: "broken-rule", then: [breakRule] },
   { name: "your-raft", query: "paused=1#recording=example", then: [verdict] },
+  { name: "editor", query: "paused=1#write=6", then: [failCheck] },
   { name: "clients", act: [elect, share], then: [answers] },
   { name: "chinese", locale: "zh-CN", act: [elect, write, replicate] },
   { name: "phone", size: [375, 812], query: FIRST_VISIT, act: [watch] },

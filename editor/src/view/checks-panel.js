@@ -11,6 +11,8 @@ import { stages, titleOf } from "./stages.js";
 /** @import { Workspace } from "./workspace.js" */
 
 const PAPER = "https://raft.github.io/raft.pdf";
+/** A check with no more runs than this is over before its progress could be read. */
+const FEW_RUNS = 10;
 
 /** @param {Standing} standing */
 function wordFor({ status, isOld }) {
@@ -48,10 +50,10 @@ export function stageBar(workspace) {
 /** @param {Workspace} workspace */
 export function checksPanel(workspace) {
   const { stage, checks } = workspace;
-  const { goal, steps, paper } = stages()[stage - 1];
+  const { goal, steps, sections, figure = 2 } = stages()[stage - 1];
   const earlier = checks.failingBefore(stage);
   const rows = (/** @type {string[]} */ names) => element("ul.check-list", {}, names.map((check) => row(workspace, check)));
-  const source = element("a.link", { href: PAPER, target: "_blank", rel: "noopener" }, say(`Paper: figure 2, ${paper}`, `论文：图 2、${paper}`));
+  const source = element("a.link", { href: PAPER, target: "_blank", rel: "noopener" }, say(`Paper: ${sections}, figure ${figure}`, `论文：${sections}，图 ${figure}`));
   return [
     element("header", {}, element("h2", {}, say(`Stage ${stage}: ${goal}`, `第 ${stage} 阶段：${goal}`)), source),
     element("ul.task", {}, steps.map((step) => element("li", {}, prose(step)))),
@@ -65,8 +67,8 @@ export function checksPanel(workspace) {
 function row(workspace, check) {
   const { checks } = workspace;
   const [standing, result, running] = [checks.standing(check), checks.results.get(check), checks.running];
-  let note = [wordFor(standing)].map((word) => element("span", {}, word));
-  if (running?.check === check && running.runs > 1) {
+  let note = [element("span", {}, wordFor(standing))];
+  if (running?.check === check && running.runs > FEW_RUNS) {
     const { done, runs } = running;
     note = [element("progress", { max: runs, value: done, "aria-hidden": true }), element("span", {}, `${done} / ${runs}`)];
   } else if (standing.status === "passed" && !standing.isOld && result && result.runs > 1) {
@@ -89,9 +91,11 @@ function summary(workspace) {
   const { stage, checks, mistake, chosen } = workspace;
   if (mistake) return [mistakeBox(workspace, mistake)];
   if (workspace.isChecking) {
-    const now = checks.running ? checks.stageOf(checks.running.check) : stage;
-    const text = now === stage ? say("Checking…", "正在检查…") : say("Checking the earlier stages…", "正在检查之前的阶段…");
-    return [element("p.hint", {}, text)];
+    const { running } = checks;
+    const count = running && running.runs > FEW_RUNS ? `, ${running.done} / ${running.runs}` : "";
+    const now = running && `${say("Stage", "阶段")} ${checks.stageOf(running.check)}: ${titleOf(running.check)}${count}`;
+    // A screen reader cannot keep up with the progress.
+    return [element("p.hint", {}, say("Checking… ", "正在检查… "), element("span", { "aria-hidden": true }, now))];
   }
   const passed = checks.passedUpTo(stage);
   if (!passed) {
@@ -130,19 +134,21 @@ export function runHead(workspace) {
   const box = (/** @type {string} */ look, /** @type {string} */ text) => element(`div.box.${look}`, {}, element("p", {}, prose(text)));
   if (live) {
     const seconds = LIVE_US_MAX / 1e6;
-    const title = live.code === undefined ? say("Starting…", "正在启动…") : say("Five peers run your code", "五个节点正在运行你的代码");
+    const title = element("h2", {}, say("Five peers run your code", "五个节点正在运行你的代码"));
+    const waits = element("small.awaited", { hidden: !live.isAwaited }, sign({ status: "running", isOld: false }), say("computing", "计算中"));
+    const another = button("link", () => workspace.playAnother(), say("New run", "重新开始"));
     return [
-      element("header", {}, back, element("h2", {}, title), button("link", () => workspace.playAnother(), say("New run", "重新开始"))),
+      element("header", {}, back, title, waits, another),
       mistake && mistakeBox(workspace, mistake),
       live.hasEnded && box("info", say(`A live run ends after ${seconds} s. Go back in time, or start a new run.`, `实时运行在 ${seconds} 秒后结束。可以回到过去，或重新开始。`)),
     ];
   }
   if (!chosen) return [];
   const [standing, result] = [workspace.checks.standing(chosen), workspace.checks.results.get(chosen)];
-  const awaited = result?.awaited && `${said(result.awaited)} ${say("So this check could not test your code, and does not pass.", "因此这项检查没能测试你的代码，不算通过。")}`;
+  const awaited = result?.awaited && `${said(result.awaited)} ${say("So this check does not pass.", "因此这项检查不算通过。")}`;
   return [
     element("header", {}, back, element("h2", {}, titleOf(chosen)), sign(standing), element("small", {}, wordFor(standing))),
     awaited && box("stopped", awaited),
-    result?.mistake && mistakeBox(workspace, mistake ?? { ...result.mistake }),
+    result?.mistake && mistakeBox(workspace, mistake ?? result.mistake),
   ];
 }

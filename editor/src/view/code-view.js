@@ -18,7 +18,7 @@ import { say } from "./language.js";
 /** @import { Mark } from "./marks.js" */
 /** @import { Mistake } from "./types.js" */
 
-/** CodeMirror's own texts. */
+/** CodeMirror's own texts. @type {Record<string, string>} */
 const CHINESE = {
   Find: "查找",
   Replace: "替换",

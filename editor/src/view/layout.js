@@ -10,8 +10,7 @@ import { say } from "./language.js";
 
 /** The query of `web/src/platform/window.rs`. */
 const NARROW = "(max-width: 767px), (max-height: 499px)";
-
-const FIRST_STAGE_WITH_LOGS = 4;
+const PHONE = "(pointer: coarse) and (max-width: 767px), (pointer: coarse) and (max-height: 499px)";
 
 export class Layout {
   #tabs = element("div.sheet-tabs", { role: "tablist" });
@@ -33,15 +32,15 @@ export class Layout {
   constructor(workspace, host, signal) {
     this.workspace = workspace;
     this.host = host;
-    const code = element("div.code-pane", {}, this.#notices, workspace.code.host);
-    host.append(this.#tabs, this.#stages, this.#checks, this.#reference, this.#codeHead, code, this.#runHead, this.#oldPill);
+    const code = element("div.code-pane", {}, this.#codeHead, this.#notices, workspace.code.host);
+    host.append(this.#tabs, this.#stages, this.#checks, this.#reference, code, this.#runHead, this.#oldPill);
     // Before CodeMirror, which has a meaning of its own for Ctrl+Enter.
     addEventListener("keydown", (event) => this.#key(event), { signal, capture: true });
     host.parentElement?.addEventListener("click", (event) => this.#clickInVerdict(event), { signal });
     // A phone's keyboard would cover half the code whenever a finger touches it.
-    const narrow = matchMedia(`(pointer: coarse) and ${NARROW.replace(", ", ", (pointer: coarse) and ")}`);
-    workspace.code.isEditable = !narrow.matches;
-    narrow.addEventListener("change", () => narrow.matches || workspace.code.setEditable(true), { signal });
+    const phone = matchMedia(PHONE);
+    workspace.code.isEditable = !phone.matches;
+    phone.addEventListener("change", () => phone.matches || workspace.code.setEditable(true), { signal });
   }
 
   draw() {
@@ -51,7 +50,7 @@ export class Layout {
     Object.assign(host.dataset, { view, tab: workspace.tab });
     host.toggleAttribute("data-old", workspace.isOld);
     host.toggleAttribute("data-idle", workspace.shownCode === undefined);
-    host.toggleAttribute("data-only-elections", workspace.stage < FIRST_STAGE_WITH_LOGS);
+    host.toggleAttribute("data-only-elections", !workspace.hasLogs);
     workspace.code.host.className = `code-text ${workspace.moment?.hue ?? ""}`;
     this.#stages.setAttribute("aria-label", say("Stages", "阶段"));
     patch(this.#tabs, this.#tabButtons());

@@ -20,6 +20,8 @@ const RESERVE_US = 4_000_000;
 export class Live {
   /** The code of the shown run. Undefined until the first recording has arrived. @type {string | undefined} */
   code;
+  /** True while the user waits for a recording. That for more time is computed unseen. */
+  isAwaited = false;
   /** The mistake that ends the run, until time has reached it. @type {Mistake | null} */
   #mistakeAhead = null;
   /** @type {unknown[]} */
@@ -49,11 +51,13 @@ export class Live {
    *
    * @param {string} code
    */
-  play(code) {
+  play(code, isAwaited = true) {
+    this.isAwaited = isAwaited;
     this.#asked = code;
     this.#untilUs = Math.min(LIVE_US_MAX, this.#nowUs + AHEAD_US);
     const job = { do: "live", code, ...this.settings, commands: this.#commands, until_us: this.#untilUs };
     this.jobs.ask(job, (answer) => {
+      if (answer.is !== "running") this.isAwaited = false;
       if (answer.is === "played") {
         const how = this.code === undefined ? "new-live" : "live";
         [this.code, this.#mistakeAhead] = [code, answer.mistake];
@@ -74,7 +78,7 @@ export class Live {
     const isNew = JSON.stringify(commands) !== JSON.stringify(this.#commands);
     [this.#nowUs, this.#commands] = [nowUs, commands];
     const isShort = this.#untilUs < LIVE_US_MAX && this.#untilUs - nowUs <= RESERVE_US && !this.jobs.isBusy;
-    if (isNew || isShort) this.play(this.#asked);
+    if (isNew || isShort) this.play(this.#asked, isNew);
     else this.#tellMistake();
   }
 

@@ -8,7 +8,8 @@ import { say } from "./language.js";
  * @property {string} name
  * @property {string} goal
  * @property {string[]} steps
- * @property {string} paper The parts of the paper to read.
+ * @property {string} sections The parts of the paper to read.
+ * @property {number} [figure] The figure of the paper, unless it is figure 2.
  */
 
 /** @returns {Stage[]} */
@@ -28,7 +29,7 @@ export const stages = () => [
         "得到多数节点的选票后成为领导者。同一个回复可能到达两次。",
       ],
     ),
-    paper: "§5.2",
+    sections: "§5.2",
   },
   {
     name: say("Heartbeats", "心跳"),
@@ -43,7 +44,7 @@ export const stages = () => [
         "收到本任期 AppendEntries 的节点成为跟随者，保留自己的投票，并重置计时器。它发送带 `success: true` 的 AppendEntriesReply。",
       ],
     ),
-    paper: "§5.2",
+    sections: "§5.2",
   },
   {
     name: say("Terms", "任期"),
@@ -58,7 +59,7 @@ export const stages = () => [
         "任期更旧的消息一律无效，也不会重置计时器。如果它是请求，就拒绝它，让发送者得知你的任期。",
       ],
     ),
-    paper: "§5.1",
+    sections: "§5.1",
   },
   {
     name: say("Replicate", "复制"),
@@ -75,7 +76,7 @@ export const stages = () => [
         "领导者提交多数节点已存储的条目。每个节点按顺序对已提交的条目调用 `this.apply`。",
       ],
     ),
-    paper: "§5.3",
+    sections: "§5.3",
   },
   {
     name: say("Repair logs", "修复日志"),
@@ -90,7 +91,7 @@ export const stages = () => [
         "RequestVote 现在带上 `lastLogIndex` 和 `lastLogTerm`。只给日志至少和你一样新的候选人投票：先比较最后一个条目的任期，再比较日志长度。",
       ],
     ),
-    paper: "§5.3, §5.4.1",
+    sections: "§5.3, §5.4.1",
   },
   {
     name: say("Commit safely", "安全提交"),
@@ -105,7 +106,8 @@ export const stages = () => [
         "新领导者对跟随者一无所知，即使它以前当过领导者。",
       ],
     ),
-    paper: say("§5.4.2, figure 8", "§5.4.2、图 8"),
+    sections: "§5.4.2",
+    figure: 8,
   },
   {
     name: say("Crashes", "崩溃"),
@@ -120,7 +122,7 @@ export const stages = () => [
         "在发送依赖任期、投票或日志的消息之前，以及在把自己的副本计入多数之前，先保存它们。",
       ],
     ),
-    paper: "§5.3, §5.5",
+    sections: "§5.3, §5.5",
   },
   {
     name: say("Snapshots", "快照"),
@@ -137,12 +139,13 @@ export const stages = () => [
         "迟到的追加请求可能从你的快照内部开始。",
       ],
     ),
-    paper: say("§7, figure 13", "§7、图 13"),
+    sections: "§7",
+    figure: 13,
   },
 ];
 
 /** @type {Record<string, [en: string, zh: string]>} */
-export const TITLES = {
+const TITLES = {
   "first-election": ["The first election, without faults", "第一次选举，没有故障"],
   "lost-votes": ["The votes of the first election are lost", "第一次选举的选票丢失"],
   "two-candidates": ["Two candidates ask the same voter", "两个候选人向同一个节点拉票"],

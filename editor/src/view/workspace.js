@@ -14,6 +14,7 @@ import { lineNow, marksOf } from "./marks.js";
 
 /** The syntax is checked after this time without typing. */
 const PAUSE_MS = 1000;
+const FIRST_STAGE_WITH_LOGS = 4;
 
 export class Workspace {
   /** What the left half shows. @type {"checks" | "run" | "live"} */
@@ -25,6 +26,8 @@ export class Workspace {
   chosen;
   /** The code of the run in the picture. @type {string | undefined} */
   shownCode;
+  /** False if the run in the picture is only about elections. */
+  hasLogs = false;
   /** @type {Live | undefined} */
   live;
   /** @type {Moment | undefined} */
@@ -94,12 +97,13 @@ export class Workspace {
 
   /** @param {Moment} moment */
   hear(moment) {
-    const looks = (/** @type {Moment | undefined} */ it) => JSON.stringify([it?.lang, it?.facts, it?.steps, it?.peer, it?.headline]);
-    const [before, hadEnded] = [this.moment, this.live?.hasEnded];
+    // Most moments differ only in their time, which the page draws.
+    const looks = () => JSON.stringify([{ ...this.moment, nowUs: 0 }, this.live?.hasEnded]);
+    const [before, lang] = [looks(), this.moment?.lang];
     this.moment = moment;
     this.live?.hear(moment);
-    if (looks(before) === looks(moment) && hadEnded === this.live?.hasEnded) return;
-    if (before?.lang !== moment.lang) this.code.translate();
+    if (looks() === before) return;
+    if (lang !== moment.lang) this.code.translate();
     this.#mark();
     this.#changed();
   }
@@ -328,7 +332,9 @@ export class Workspace {
 
   /** @type {(recording: string, code: string | undefined, how: "check" | "new-live" | "live") => void} */
   #show(recording, code, how) {
-    const isShown = this.page.show(recording, code ?? "", how);
+    // The page would narrate the last line as "The test passes", also if a check was not reached.
+    const isShown = this.page.show(recording.replace(/^.*"do":"end","passed":true.*$/m, ""), code ?? "", how);
+    this.hasLogs = how === "check" ? recording.includes('"entries":[[') : this.stage >= FIRST_STAGE_WITH_LOGS;
     this.shownCode = isShown ? code : undefined;
     this.#mark();
     this.#changed();

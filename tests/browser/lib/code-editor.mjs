@@ -1,8 +1,8 @@
 // Steps that the tests of "Write your Raft" share.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 
+import { sample } from "./jobs.mjs";
 import { press } from "./lessons.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -11,7 +11,7 @@ import { press } from "./lessons.mjs";
 const CHECKS_MS = 300_000;
 
 /** A Raft that passes all stages. */
-export const SOLUTION = readFileSync(new URL("../../labs/javascript/solution.js", import.meta.url), "utf8");
+export const SOLUTION = sample("solution.js");
 
 /**
  * The solution with one part replaced.

@@ -146,6 +146,22 @@ test("drafts come from files, go into files, and follow another tab", async (t) 
   assert.deepEqual(browser.errors, []);
 });
 
+test("a draft of version 1 opens, and records that cannot be read stay as they are", async (t) => {
+  const { browser, page } = await openEditor(t);
+  const records = {
+    "raft-playground-code 1-1": '{"version":1,"name":"peer.js","code":"// kept","stage":3,"usedMs":1,"passed":{}}',
+    "raft-playground-code 2-2": '{"version":2,"name":"peer.js","code":"// newer","stage":3,"usedMs":2}',
+    "raft-playground-code 3-3": '{"version":1,"na',
+  };
+  await page.evaluate((records) => Object.assign(localStorage, records), records);
+  await page.reload();
+  await codeBox(page).getByText("// kept").waitFor();
+  await write(page, "// changed");
+  const stored = await page.evaluate(() => ({ ...localStorage }));
+  for (const key of Object.keys(records).slice(1)) assert.equal(stored[key], records[key]);
+  assert.deepEqual(browser.errors, []);
+});
+
 /** Plays until this time of the live run, and pauses. */
 async function playUntil(page, us) {
   await page.evaluate(() => window.raft.play());
@@ -221,10 +237,12 @@ test("a phone runs checks, reads a failure, and edits only when asked", async (t
 });
 
 test("a check that was not reached does not pass, and says what it waited for", async (t) => {
-  const { page } = await openEditor(t, linkTo(solutionOf(3), 5));
+  const { page } = await openEditor(t, linkTo(solutionOf(7), 8));
   await runChecks(page);
   await page.locator(".check-list button", { hasText: "not reached" }).first().click();
   await page.locator(".run-head", { hasText: "does not pass" }).waitFor();
+  await page.locator(".covered").waitFor();
+  assert.doesNotMatch(await page.locator(".own-run").innerText(), /test pass/);
   assert.equal(await page.locator(".stages .passed, .rules-badge").count(), 0);
 });
 

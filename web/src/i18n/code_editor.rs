@@ -5,8 +5,8 @@ use super::texts;
 texts! {
     write_your_raft { "Write your Raft" "编写你的 Raft" }
     write_your_raft_hint {
-        "Here in the page, in JavaScript: eight stages from the first election to snapshots."
-        "就在页面里，用 JavaScript：从第一次选举到快照，共八个阶段。"
+        "Here in the page: eight stages, from elections to snapshots."
+        "就在页面里：从选举到快照，共八个阶段。"
     }
     playing_live { "playing live" "实时运行中" }
     leave_code_editor { "Close the editor" "关闭编辑器" }

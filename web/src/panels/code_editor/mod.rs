@@ -32,9 +32,9 @@ pub(crate) fn CodeEditor(panel: &PanelProps) -> Html {
             spawn_local(async move { listener.set(Some(load(&host, &panel).await)) });
             // The scripts then end their workers, and stop listening to the window.
             move || {
-                element
-                    .zip(Event::new("closed").ok())
-                    .map_or((), |(it, end)| _ = it.dispatch_event(&end))
+                if let (Some(element), Ok(closed)) = (element, Event::new("closed")) {
+                    let _ = element.dispatch_event(&closed);
+                }
             }
         });
     }
@@ -65,8 +65,10 @@ async fn load(host: &NodeRef, panel: &PanelProps) -> Result<Option<Function>, Js
     let show = move |text: String, code: String, how: String| show(&session, &text, &code, &how);
     let show = Closure::<dyn Fn(String, String, String) -> bool>::new(show);
     set(&page, "show", &show.into_js_value());
-    let close_panels = move || [UiAction::LeaveTools, UiAction::Deselect].map(|it| on.emit(it));
-    let close_panels = Closure::<dyn Fn()>::new(move || _ = close_panels());
+    let close_panels = Closure::<dyn Fn()>::new(move || {
+        on.emit(UiAction::LeaveTools);
+        on.emit(UiAction::Deselect);
+    });
     set(&page, "closePanels", &close_panels.into_js_value());
     set(&page, "checks", &format!("{STAGES:?}").into());
     set(&page, "host", &host.get().into());
