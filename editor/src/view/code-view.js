@@ -18,6 +18,9 @@ import { say } from "./language.js";
 /** @import { Mark } from "./marks.js" */
 /** @import { Mistake } from "./types.js" */
 
+/** For this time after Escape, Tab leaves the code. */
+const LEAVE_MS = 5000;
+
 /** CodeMirror's own texts. @type {Record<string, string>} */
 const CHINESE = {
   Find: "查找",
@@ -51,8 +54,12 @@ export class CodeView {
   /** @param {{ edited: (code: string) => void, dropped: (file: File) => void }} listener */
   constructor(listener) {
     this.#listener = listener;
-    // The page's shortcuts rest while the user types.
-    this.host.addEventListener("keydown", (event) => event.stopPropagation());
+    this.host.addEventListener("keydown", (event) => {
+      // The page's shortcuts rest while the user types.
+      event.stopPropagation();
+      // CodeMirror does this, too, but not after an Escape that has closed its completions.
+      if (event.key === "Escape") this.#view.setTabFocusMode(LEAVE_MS);
+    });
   }
 
   /**
