@@ -19,6 +19,7 @@ const SKELETON: &str = include_str!("../../../editor/src/skeleton.js");
 
 #[track_caller]
 fn replaced(code: &str, old: &str, new: &str) -> String {
+    let code = code.replace("\r\n", "\n");
     assert_eq!(code.matches(old).count(), 1, "the code must contain this once: {old}");
     code.replace(old, new)
 }

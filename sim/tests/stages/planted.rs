@@ -66,6 +66,14 @@ fn each_planted_mistake_fails_at_the_stage_that_teaches_it() {
 }
 
 #[test]
+fn a_message_that_a_helper_sends_has_the_line_of_the_caller() {
+    let recording =
+        record(&replaced(REFERENCE, "isFree && (", "("), "two-candidates").recording.unwrap();
+    let [_, second] = quotes_of(&recording, &recording.findings()[0]).map(Option::unwrap);
+    assert_eq!(second.text(), Some("this.tell(m.from, \"RequestVoteReply\", { voteGranted });"));
+}
+
+#[test]
 fn a_failure_has_the_lines_that_did_its_two_facts() {
     let recording = record(&solution_of(5), "old-entries").recording.unwrap();
     let quotes = quotes_of(&recording, &recording.findings()[0]).map(Option::unwrap);

@@ -29,6 +29,22 @@ fn a_solution_in_another_style_passes_everything() {
 }
 
 #[test]
+fn a_slow_solution_that_sends_one_entry_at_a_time_reaches_every_check() {
+    let changes = [
+        ["6 + Math.floor(Math.random() * 7)", "20 + Math.floor(Math.random() * 20)"],
+        ["this.timer = 2;", "this.timer = 4;"],
+        ["// the command\n    this.replicate();", ""],
+        ["this.log.after(prevLogIndex)", "this.log.after(prevLogIndex, 1)"],
+    ];
+    assert_passes(
+        &changes
+            .iter()
+            .fold(REFERENCE.into(), |code: String, [old, new]| replaced(&code, old, new)),
+        8,
+    );
+}
+
+#[test]
 fn each_stage_has_a_solution_that_passes_it_and_fails_the_next() {
     for stage in 1..8 {
         assert_passes(&solution_of(stage), stage);
@@ -80,6 +96,12 @@ fn a_check_that_is_not_reached_says_what_it_has_waited_for() {
         "{awaited:?}"
     );
     assert!(recording.unwrap().findings().is_empty());
+}
+
+#[test]
+fn a_solution_without_snapshots_passes_no_check_of_their_stage() {
+    let all = check(&solution_of(7), 8);
+    assert_eq!(not_passed(&all).len(), all.len());
 }
 
 #[test]

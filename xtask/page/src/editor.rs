@@ -48,6 +48,10 @@ impl Editor {
             files.insert(file.file_name().display().to_string(), program::read(&file.path())?);
         }
         program::done("made its editor", start);
+        if profile == Profile::Release {
+            let small = program::optimise(&bindings.join("raft_checks_bg.wasm"))?;
+            files.insert("checks.wasm".into(), program::read(&small)?);
+        }
         Ok(Self(files))
     }
 

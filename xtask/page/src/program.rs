@@ -110,10 +110,10 @@ const OPTIMISATIONS: [&str; 2] = ["-O1", "--reorder-functions-by-name"];
 /// Runs `wasm-opt` and returns the path of its output. `cargo xtask` puts the tool on the `PATH`. A
 /// run takes a minute or more, so the last output is reused if the input and the options are the
 /// same.
-fn optimise(wasm: &Path) -> Result<PathBuf> {
+pub(crate) fn optimise(wasm: &Path) -> Result<PathBuf> {
     let start = Instant::now();
-    let small = wasm.with_file_name("raft-web_small.wasm");
-    let source = wasm.with_file_name("raft-web_small.source");
+    let small = wasm.with_extension("small.wasm");
+    let source = wasm.with_extension("small.source");
     let present = format!("{} {}", Checksum::new(&read(wasm)?).hex(), OPTIMISATIONS.join(" "));
     if small.is_file() && fs::read_to_string(&source).is_ok_and(|last| last == present) {
         return Ok(small);

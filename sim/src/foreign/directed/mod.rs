@@ -13,6 +13,7 @@ mod store;
 
 use self::Feature::{EmptyPeer, LeaderOfTwo, Members, Service, Snapshots, Store, Transfers};
 use self::steps::{Halt, Step};
+use super::awaited::Awaited;
 use super::cluster::Cluster;
 use super::error::ChildError;
 use super::protocol::Hello;
@@ -455,9 +456,19 @@ impl Directed {
         }
         cluster.note(self.about);
         match (self.script)(cluster) {
+            // Some scripts also end for a Raft that ignores each wish for a snapshot. A lab may keep
+            // its snapshot where no line shows it, but a Raft that names its stage does not.
+            Ok(()) if self.needs.contains(&Snapshots) && lacks_snapshots(cluster) => {
+                cluster.history.awaited = Some(Awaited::Compaction);
+                Ok(false)
+            }
             Ok(()) => cluster.run_for(steps::HEARTBEAT_US).map(|()| true),
             Err(Halt::NotReached) => Ok(false),
             Err(Halt::Child(error)) => Err(error),
         }
     }
+}
+
+fn lacks_snapshots(cluster: &Cluster<'_>) -> bool {
+    cluster.history.hello.stage.is_some() && cluster.ids().all(|id| cluster.peer(id).snapshot == 0)
 }

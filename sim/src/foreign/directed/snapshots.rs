@@ -160,6 +160,10 @@ fn hold_needless_snapshot(
     cluster.discard(|flight| flight.is(&Snapshot) && flight.id != snapshot);
     cluster.release(|flight| flight.id != snapshot);
     cluster.run_for(ROUND_TRIP_US)?;
+    if cluster.history.hello.stage.is_some() {
+        // A leader that sends one entry at a time needs a later snapshot, or could not pass its stage.
+        cluster.gate = None;
+    }
     Ok(snapshot)
 }
 

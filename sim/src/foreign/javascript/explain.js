@@ -1,6 +1,7 @@
 // Turns whatever was thrown into sentences at a line of the script.
 
-import { Misuse, cut, methodNamed, placesIn, run, shown, stackAt } from "./run.js";
+import { loopNear } from "./loops.js";
+import { Misuse, cut, methodNamed, placesIn, run, shown, stackAt, stackOf } from "./run.js";
 
 /** The texts that the runtime puts before the script. They are equally long, and have no line break. */
 export const BEFORE_COMPILING = '"use strict";throw 0;    ';
@@ -37,6 +38,19 @@ function misuseBehind(error, isCompiling) {
 }
 
 /**
+ * Corrects a stack that is missing or not exact.
+ * @param {string} kind
+ * @param {unknown} stack
+ */
+function stackFor(kind, stack) {
+  const lines = placesIn(stack).map(({ line }) => line);
+  // A thrown text has no stack, and neither has an error for which no memory was left.
+  if (lines.length === 0 && run.handler) return stackAt(methodNamed(run.handler));
+  const loop = kind === "endless" && loopNear(lines);
+  return loop ? stackOf(loop) : stack;
+}
+
+/**
  * Returns the fields of a `Mistake` that the error decides, and the stack that it is about.
  * @param {any} error
  * @param {boolean} isCompiling
@@ -45,12 +59,9 @@ export function explain(error, isCompiling) {
   const isClassField = /not configurable/.test(error?.message) && run.machine?.peer;
   const known = isClassField ? new Misuse("class_field").at(GIVEN) : error;
   const { kind, text } = known instanceof Misuse ? known : misuseBehind(error, isCompiling);
-  // A thrown text has no stack, and neither has an error for which no memory was left.
-  const isLost = placesIn(known?.stack).length === 0 && run.handler;
-  const stack = isLost ? stackAt(methodNamed(run.handler)) : known?.stack;
-  const lines = run.code.split("\n").length;
+  const stack = stackFor(kind, known?.stack);
   // The runtime's own text after the script has no line in the editor.
-  const place = placesIn(stack).find(({ line }) => line <= lines);
+  const place = placesIn(stack).find(({ line }) => line <= run.lines.length);
   const column = place && place.column - (place.line === 1 ? BEFORE_RUNNING.length : 0);
   return { mistake: { kind, text, line: place?.line, column: column && column > 0 ? column : undefined }, stack };
 }

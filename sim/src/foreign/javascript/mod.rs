@@ -11,7 +11,7 @@
 //! | `raft.js`, `log.js` | the learner's API |
 //! | `messages.js` | what a message must have, and what the rules learn of it |
 //! | `run.js` | the state of a run, and its events |
-//! | `explain.js`, `sentences.js` | errors as sentences at a line |
+//! | `explain.js`, `loops.js`, `sentences.js` | errors as sentences at a line |
 //! | `quickjs.rs` | the native engine |
 
 #[cfg(all(feature = "cli", not(target_arch = "wasm32")))]
@@ -45,9 +45,10 @@ pub struct Limits {
 pub const LIMITS: Limits = Limits { fuel: 200, refill: 2, heap_bytes: 64 << 20 };
 
 /// The modules of the runtime. Each comes after those that it imports.
-const MODULES: [&str; 7] = [
+const MODULES: [&str; 8] = [
     include_str!("sentences.js"),
     include_str!("run.js"),
+    include_str!("loops.js"),
     include_str!("explain.js"),
     include_str!("log.js"),
     include_str!("messages.js"),

@@ -80,6 +80,7 @@ export class Raft {
   send(to, message) {
     const from = run.machine.id;
     if (!isPeer(to) || to === from) throw new Misuse("receiver", shown(to));
+    run.sending = String(message?.type);
     const described = describeMessage(message);
     const second = Math.floor(run.nowUs / 1e6);
     traffic.messages = second === traffic.second ? traffic.messages + 1 : 1;
@@ -90,6 +91,7 @@ export class Raft {
     const id = ++traffic.lastId;
     network.set(id, JSON.stringify({ ...message, from }));
     emit({ do: "send", id, to, ...described });
+    run.sending = "";
   }
 
   /** What follows is shown, and leaves, only when the simulator has ended the write. */

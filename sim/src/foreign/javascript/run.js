@@ -29,13 +29,16 @@ const NOTES_MAX = 20;
 const NOTE_CHARS_MAX = 300;
 
 export const run = {
-  code: "",
+  /** @type {string[]} The script. */
+  lines: [],
   stage: 0,
   hasSources: false,
   size: 0,
   nowUs: 0,
   /** The name of the learner's method that the runtime has called. */
   handler: "",
+  /** The type of the message that is being sent. */
+  sending: "",
   /** The last index of the AppendEntries that is being handled. Else it is no number. */
   covered: NaN,
   /** The events and the notes since the last question. */
@@ -79,9 +82,15 @@ export class Misuse extends Error {
  * @param {RegExp} pattern
  */
 export function stackAt(pattern) {
-  const line = run.code.split("\n").findIndex((text) => pattern.test(text.split("//")[0]));
-  return line < 0 ? "" : `at <anonymous> (<input>:${line + 1})`;
+  const at = run.lines.findIndex((text) => pattern.test(withoutComment(text)));
+  return at < 0 ? "" : stackOf(at + 1);
 }
+
+/** @type {(line: number) => string} */
+export const stackOf = (line) => `at <anonymous> (<input>:${line})`;
+
+/** @type {(text: string) => string} */
+export const withoutComment = (text) => text.split("//")[0];
 
 /** @type {(name: string) => RegExp} Matches the first line of a method. */
 export const methodNamed = (name) => new RegExp(`^\\s*${name}\\s*\\(`);
@@ -94,6 +103,7 @@ export const isCount = (value) => Number.isSafeInteger(value) && Number(value) >
  * @param {unknown} stack
  */
 export function placesIn(stack) {
+  /** @type {{ line: number, column: number, name: string }[]} */
   const places = [];
   for (const frame of String(stack).split("\n")) {
     const end = frame.indexOf("<input>:");
@@ -102,7 +112,11 @@ export function placesIn(stack) {
     const name = frame.slice(frame.indexOf("at ") + 3, end - 2);
     places.push({ line, column, name: name.startsWith("<") ? "" : name });
   }
-  return places;
+  // Many scripts send all messages through one helper, whose line explains nothing. So begin at its
+  // caller if that line names the type of the message.
+  /** @type {(at: number) => boolean | undefined} */
+  const namesType = (at) => run.lines[places[at]?.line - 1]?.split(/["'`]/).includes(run.sending);
+  return run.sending && namesType(1) && !namesType(0) ? places.slice(1) : places;
 }
 
 /** @param {unknown} stack */

@@ -34,14 +34,15 @@ for (const name of ["Promise", "queueMicrotask"]) Reflect.deleteProperty(globalT
 
 /** @param {Question} question */
 function prepare({ do: task, code, stage, sources }) {
-  run.code = code.replace(/^#!/, "//");
+  const text = code.replace(/^#!/, "//");
+  run.lines = text.split("\n");
   if (task === "load") {
     [run.stage, run.hasSources] = [stage, sources];
-    runScript = evaluate(`${BEFORE_RUNNING}${run.code}\n;return Peer})`);
+    runScript = evaluate(`${BEFORE_RUNNING}${text}\n;return Peer})`);
     return;
   }
   try {
-    evaluate(BEFORE_COMPILING + run.code);
+    evaluate(BEFORE_COMPILING + text);
   } catch (thrown) {
     if (thrown !== 0) throw thrown;
   }
