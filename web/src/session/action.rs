@@ -111,20 +111,7 @@ impl Session {
     /// # Errors
     /// The action is not possible now. Nothing has changed.
     pub(crate) fn act(&self, action: SessionAction) -> Result<(), TimelineError> {
-        if self.is_observing() && !action.is_allowed_while_observing() {
-            return Err(TimelineError::ReadOnly);
-        }
-        if let SessionAction::Command(command) = &action
-            && self.is_live()
-        {
-            return self.command_live(command.clone()).map(|()| self.mark_changed());
-        }
-        if self.shows_recording() && action.needs_live_run() {
-            return Err(ScenarioError::Recorded.into());
-        }
-        if action.waits_for_seek() && !self.finish_seek() {
-            return Err(TimelineError::OnTheWay);
-        }
+        self.prepare_for(&action)?;
         if self.puzzle_refuses(&action) {
             return Ok(());
         }
@@ -173,6 +160,7 @@ impl Session {
                 }
                 self.simulation.borrow_mut().play_to_news();
             }
+            SessionAction::Command(command) if self.is_live() => self.command_live(command)?,
             SessionAction::Command(command) => {
                 self.simulation.borrow_mut().apply(command)?;
             }
@@ -185,6 +173,21 @@ impl Session {
         }
         self.save();
         self.mark_changed();
+        Ok(())
+    }
+
+    /// Fails if the shown run does not allow the action. Finishes a seek that the action needs.
+    fn prepare_for(&self, action: &SessionAction) -> Result<(), TimelineError> {
+        if self.is_observing() && !action.is_allowed_while_observing() {
+            return Err(TimelineError::ReadOnly);
+        }
+        let is_live_command = matches!(action, SessionAction::Command(_)) && self.is_live();
+        if self.shows_recording() && action.needs_live_run() && !is_live_command {
+            return Err(ScenarioError::Recorded.into());
+        }
+        if action.waits_for_seek() && !self.finish_seek() {
+            return Err(TimelineError::OnTheWay);
+        }
         Ok(())
     }
 

@@ -60,7 +60,7 @@ impl App {
             // The open code editor follows the address by itself.
             None if launch.view.contains_key(WRITE) => {
                 if !session.shows_code_editor() && !session.is_embedded() {
-                    self.act(session, UiAction::OpenCodeEditor);
+                    self.open_code_editor(session);
                 }
             }
             None if let Some(open) = RecordingAction::of_view(&launch.view) => {
@@ -115,39 +115,17 @@ impl App {
                 self.selected = None;
                 self.sheet = DrawerState::Closed;
             }
-            // Live play has its few faults and its write below the picture.
-            UiAction::Show(Tool::Store | Tool::Faults) if session.is_live() => {
-                self.selected = None;
-                self.leave_tools();
-            }
-            // A recording has no console, so its requests take the place of the store.
-            UiAction::Show(Tool::Store) if session.read(Simulation::has_recorded_requests) => {
-                self.show(Tool::Answers);
-            }
+            UiAction::Show(tool) => self.open_tool(session, tool),
             UiAction::CloseTool
                 if session.shows_recording() && self.front_tool() == Some(Tool::Answers) =>
             {
                 self.leave_tools();
                 self.raise_sheet();
             }
-            UiAction::Show(tool) => {
-                self.explore(session);
-                self.show(tool);
-            }
             UiAction::LeaveLesson { is_finished } => self.leave_lesson(session, is_finished),
             UiAction::LeavePuzzle => self.return_to_list(session),
-            UiAction::OpenCodeEditor => {
-                self.set_large(false);
-                self.leave_tools();
-                if !session.shows_code_editor() {
-                    session.open_code_editor();
-                }
-            }
-            UiAction::LeaveCodeEditor => {
-                session.return_to_own_cluster();
-                self.show(Tool::YourRaft);
-                window::focus_after_render("#tool");
-            }
+            UiAction::OpenCodeEditor => self.open_code_editor(session),
+            UiAction::LeaveCodeEditor => self.leave_code_editor(session),
             UiAction::CloseTool => self.close_tool(),
             UiAction::LeaveTools => self.leave_tools(),
             UiAction::DropProblem => self.problem = None,
@@ -211,6 +189,24 @@ impl App {
             self.show_opened(session);
         } else if is_command {
             self.return_to_task();
+        }
+    }
+
+    fn open_tool(&mut self, session: &Session, tool: Tool) {
+        match tool {
+            // Live play has its few faults and its write below the picture.
+            Tool::Store | Tool::Faults if session.is_live() => {
+                self.selected = None;
+                self.leave_tools();
+            }
+            // A recording has no console, so its requests take the place of the store.
+            Tool::Store if session.read(Simulation::has_recorded_requests) => {
+                self.show(Tool::Answers);
+            }
+            _ => {
+                self.explore(session);
+                self.show(tool);
+            }
         }
     }
 

@@ -1,5 +1,7 @@
 //! The page while the user writes a Raft: the run at the left, the code editor around it.
 
+use std::rc::Rc;
+
 use yew::prelude::*;
 
 use super::App;
@@ -14,9 +16,25 @@ use crate::panels::narration::NarrationPanel;
 use crate::panels::player::Player;
 use crate::panels::rail::Rail;
 use crate::panels::toolbar::CodeEditorToolbar;
+use crate::platform::window;
+use crate::session::Session;
 use crate::ui::{PanelProps, Tool};
 
 impl App {
+    pub(super) fn open_code_editor(&mut self, session: &Session) {
+        self.set_large(false);
+        self.leave_tools();
+        if !session.shows_code_editor() {
+            session.open_code_editor();
+        }
+    }
+
+    pub(super) fn leave_code_editor(&mut self, session: &Rc<Session>) {
+        session.return_to_own_cluster();
+        self.show(Tool::YourRaft);
+        window::focus_after_render("#tool");
+    }
+
     pub(super) fn code_editor_view(
         &self,
         props: &PanelProps,
