@@ -67,6 +67,11 @@ impl Noise {
         KINDS[usize::from(seed.to_le_bytes()[0]) % KINDS.len()]
     }
 
+    /// True if the student's goroutines pause.
+    pub fn has_pauses(&self) -> bool {
+        self.pause_us > 0
+    }
+
     /// True if the noise may make a correct Raft miss one of the tester's deadlines.
     pub fn is_heavy(&self) -> bool {
         self.delay_us.max(self.pause_us) > USUAL_US

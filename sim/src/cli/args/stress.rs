@@ -48,9 +48,9 @@ pub(crate) struct StressArgs {
     /// Show all that the run of --seed has printed
     #[arg(long, short)]
     pub(crate) verbose: bool,
-    /// Start the run of --seed in a debugger; the program, -- and its flags follow the command
+    /// Start the run of --seed in Delve, or with --debug=COMMAND in another debugger; the program, -- and its flags follow the command
     #[arg(long, value_name = "COMMAND", requires = "seed", num_args = 0..=1, require_equals = true)]
-    #[arg(default_missing_value = "dlv exec")]
+    #[arg(default_missing_value = "dlv exec --check-go-version=false")]
     pub(crate) debug: Option<String>,
     /// Stop at the first failure
     #[arg(long)]

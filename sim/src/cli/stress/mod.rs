@@ -76,7 +76,9 @@ fn run(suite: &Suite<'_>, out: &Output) -> Result<u8, Error> {
         let Some(digest) = suite.debug(&tests, seed, debugger)? else {
             return Ok(lab::give_up("the debugger ended before any Raft took a step", out));
         };
-        out.say(&format!("as far as it went, that was the run with the digest {digest:016x}"));
+        out.say(&format!(
+            "digest {digest:016x}; it is the seed's own if the program ran once, and to its end"
+        ));
         return Ok(CLEAN);
     }
     let results = search::search(suite, &tests, out)?;

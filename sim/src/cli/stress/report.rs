@@ -3,7 +3,7 @@
 use std::fs;
 
 use raft_labs::Error;
-use raft_labs::record::Clock;
+use raft_labs::record::{Clock, Test};
 use serde_json::{Value, json};
 
 use super::cause::{Cause, RunResult};
@@ -21,6 +21,9 @@ const VIRTUAL_TIME: &str = "Failures are more or less frequent here than in real
                             not replace `go test`.";
 const REAL_TIME: &str =
     "These runs shared the computer. Confirm a missed deadline with plain `go test`.";
+const AFTER_PAUSES: &str = "This failure came only with pauses in your goroutines. If the test got a wrong \
+                            result, look at the function that gave it, such as Start for an index: does \
+                            it rely on something that it read or did before an Unlock?";
 const DOES_NOT_REPEAT: &str = "Look for what a seed cannot decide: files that outlive a run, the network, \
                                or an order that depends on addresses.";
 
@@ -96,7 +99,7 @@ fn say_heading(group: &Group<'_>, number: u64, causes: usize, out: &Output) {
         }
         Cause::Race(place) => format!("a data race at {place}"),
         Cause::Panic(place) => format!("a panic at {place}"),
-        Cause::Message(_) => "the tester gives up".to_owned(),
+        Cause::Message(_) => "a check of the test fails".to_owned(),
     };
     let runs = counted(group.runs.len() as u64, "run");
     out.say(&out.paint(
@@ -109,6 +112,11 @@ fn say_failure(suite: &Suite<'_>, group: &Group<'_>, out: &Output) {
     let Group { example, runs, unrepeated, .. } = group;
     say_run(suite, example, Colour::Red, "FAIL", out);
     record::say_verdict(&example.outcome, false, out);
+    let has_paused =
+        |(test, seed): &(&Test, u64)| suite.noise(test, *seed).is_some_and(|it| it.has_pauses());
+    if matches!(group.cause, Cause::Message(_)) && runs.iter().all(has_paused) {
+        out.say(AFTER_PAUSES);
+    }
     if *unrepeated > 0 {
         let text = format!("{unrepeated} of {} did not repeat.", counted(runs.len() as u64, "run"));
         out.say(&out.paint(Colour::Yellow, &format!("{text} {DOES_NOT_REPEAT}")));

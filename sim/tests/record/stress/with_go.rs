@@ -23,6 +23,7 @@ fn a_gap_between_two_locks_is_found_and_its_seed_repeats_with_prints() {
         again.contains("DEBUG") && again.contains(cause["digest"].as_str().unwrap()),
         "{again}"
     );
+    assert!(again.contains("before an Unlock?"), "{again}");
     let name = format!("TestConcurrentStarts3B-seed-{}-failed", cause["seed"]);
     assert_clean(&student.recording(&name), &["two commands got index"]);
 
