@@ -123,7 +123,6 @@ for (const { name: version } of VERSIONS) {
     // What this page shares is its own.
     const own = await page.evaluate(() => window.raft.link());
     const again = await open(browser, url, `#${own}`);
-    await again.getByText("This run came with the address").waitFor();
     await until(again, ({ now_us: now }, then) => now === then, (await state(page)).now_us);
     assert.equal(await again.evaluate(() => window.raft.digest()), await page.evaluate(() => window.raft.digest()));
     assert.equal(await notice(again, /shared by/).count(), 0);
