@@ -96,14 +96,57 @@ async function loadWith(cache) {
   return module;
 }
 
-/**
- * A worker that runs this same program on a thread of its own; nothing is compiled again.
- * It takes and gives JSON as text, see `web/src/platform/worker.rs`.
- */
-function worker(module) {
-  const worker = new Worker(scriptUrl(at(parts.worker)), { type: "module", name: "raft" });
-  worker.postMessage({ bindings: at(parts.module), module });
+let workerProgram;
+
+/** Loads and compiles the program of the workers, once. After a failure the next call tries again. */
+function loadWorkerProgram() {
+  const compile = async () => {
+    const response = await fetch(at(parts.workerWasm), { integrity: parts.workerIntegrity });
+    if (!response.ok) throw new Error(`${response.status} for ${response.url}`);
+    return WebAssembly.compile(await response.arrayBuffer());
+  };
+  workerProgram ??= compile().catch((error) => {
+    workerProgram = undefined;
+    throw error;
+  });
+  return workerProgram;
+}
+
+/** A worker. It takes and gives JSON as text, see `web/src/platform/worker.rs`. */
+function worker() {
+  let worker;
+  try {
+    worker = new Worker(scriptUrl(at(parts.worker)), { type: "module", name: "raft" });
+  } catch (error) {
+    return workerOnThisThread(String(error));
+  }
+  loadWorkerProgram().then(
+    (module) => worker.postMessage({ bindings: at(parts.workerModule), module }),
+    (error) => worker.postMessage({ failure: String(error) }),
+  );
   return worker;
+}
+
+/** Takes the place of a worker that the browser refuses, as in a sandboxed frame. */
+function workerOnThisThread(refusal) {
+  let isEnded = false;
+  const work = async (text) => {
+    const { default: init, Task } = await import(at(parts.workerModule));
+    await init({ module_or_path: await loadWorkerProgram() });
+    const task = new Task(text);
+    // The pause lets the page draw, and hear of a click that ends the task.
+    while (!isEnded && task.step((data) => standIn.onmessage({ data }))) {
+      await new Promise((resolve) => setTimeout(resolve, 30));
+    }
+    task.free();
+  };
+  const fail = (error) => isEnded || standIn.onerror(new ErrorEvent("error", { message: String(error) }));
+  const standIn = {
+    refusal,
+    postMessage: (text) => void work(text).catch(fail),
+    terminate: () => void (isEnded = true),
+  };
+  return standIn;
 }
 
 const HOUR_MS = 3_600_000;
@@ -197,7 +240,7 @@ function serviceWorkers() {
 async function start() {
   const bindings = import(at(parts.module)).catch((cause) => Promise.reject(failure(cause)));
   const [{ default: init }, module] = await Promise.all([bindings, load()]);
-  window.raftWorker = () => worker(module);
+  window.raftWorker = worker;
   const container = serviceWorkers();
   const wasm = await init({ module_or_path: module });
   performance.mark("raft-started");

@@ -1,22 +1,23 @@
-// Runs the wasm program in a web worker, with the module that the page has already compiled. The
-// program sees that it is in a worker and waits for jobs: see `web/src/platform/worker.rs`.
+// Runs the tasks of the page in a web worker, with the workers' program, which the page has compiled.
+// Tasks and answers are text: see `web/src/model/worker_tasks.rs`.
 
-const early = [];
+let started;
+const program = new Promise((resolve) => (started = resolve));
 
-async function start({ bindings, module }) {
-  const { default: init } = await import(bindings);
+async function start({ bindings, module, failure }) {
+  if (failure) throw new Error(failure);
+  const { default: init, Task } = await import(bindings);
   await init({ module_or_path: module });
-  removeEventListener("message", receive);
-  for (const data of early) dispatchEvent(new MessageEvent("message", { data }));
+  started(Task);
 }
 
-function receive({ data }) {
-  if (typeof data === "string") {
-    early.push(data);
-  } else {
-    // `reportError` fires the `error` event on the page's `Worker` object.
-    start(data).catch(reportError);
-  }
+async function work(text) {
+  const task = new (await program)(text);
+  while (task.step((answer) => postMessage(answer)));
+  task.free();
 }
 
-addEventListener("message", receive);
+addEventListener("message", ({ data }) => {
+  // `reportError` fires the `error` event on the page's `Worker` object.
+  (typeof data === "string" ? work(data) : start(data)).catch(reportError);
+});

@@ -7,7 +7,7 @@ import { axeFaults, installAxe } from "./lib/axe.mjs";
 import { launch } from "./lib/browser.mjs";
 import { leader, open, state, until, values } from "./lib/cluster.mjs";
 import { button, goToStep, isAtStep, narrates, press } from "./lib/lessons.mjs";
-import { QUIET, more, selectPeer } from "./lib/page.mjs";
+import { QUIET, more, panel, selectPeer, tool } from "./lib/page.mjs";
 import { serve } from "./lib/server.mjs";
 
 const PHONE = { viewport: { width: 375, height: 667 }, hasTouch: true, isMobile: true };
@@ -116,4 +116,20 @@ test("the caption tells of a read and of a reload, and answers “Why?”", asyn
   await other.goto(`${page.url().split("?")[0]}?${QUIET}&paused=1`);
   await other.getByText("Power cut: 5 disks are restored from IndexedDB.").first().waitFor();
   assert.deepEqual(browser.errors, []);
+});
+
+test("the page runs without its lessons, says so, and starts the one that was asked for when they come", async (t) => {
+  const browser = await launch(t, { serviceWorkers: "block" });
+  let answer = (route) => route.fulfill({ body: "<html>" });
+  await browser.context.route(/gallery/, (route) => answer(route));
+  const page = await open(browser, await serve(t));
+  await tool(page, "Lessons");
+  await panel(page).getByText("The lessons and puzzles could not be loaded").waitFor();
+
+  const asked = new Promise((resolve) => (answer = resolve));
+  await page.keyboard.press("l");
+  const route = await asked;
+  await panel(page).getByText("Loading the lessons").waitFor();
+  await route.continue();
+  await isAtStep(page, 1);
 });

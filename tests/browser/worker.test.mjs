@@ -1,4 +1,4 @@
-// Work on a thread of its own: the same program, loaded once, the same worlds.
+// Work on a thread of its own: a second program, loaded once, and the same worlds.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -11,19 +11,20 @@ import { serve } from "./lib/server.mjs";
 const TASK = { digest: { seed: "42", ms: 250 } };
 const DIGEST = "9d08e5d2aef2de64";
 
-test("a worker runs the program that the page has loaded, and gets the native digest", async (t) => {
+test("workers share one program, which the first task loads, and get the native digest", async (t) => {
   const browser = await launch(t);
   const loads = [];
   browser.context.on("request", (request) => {
     if (request.url().endsWith(".wasm")) loads.push(request.url());
   });
-  const page = await open(browser, await serve(t), "?seed=42&paused=1");
+  const page = await open(browser, await serve(t), "?seed=42&paused=1&embed=1");
+  assert.equal(loads.length, 1, loads.join(" "));
   const answers = await page.evaluate(
     (task) => Promise.all([window.raft.background(task), window.raft.background(task)]),
     TASK,
   );
   assert.deepEqual(answers, [{ digest: DIGEST }, { digest: DIGEST }]);
-  assert.equal(loads.length, 1, loads.join(" "));
+  assert.equal(loads.length, 2, loads.join(" "));
   await assertSound(page, browser);
 });
 
@@ -54,4 +55,21 @@ test("the page moves while a worker is busy, and may send it away", async (t) =>
   assert.equal(frames, 30);
   assert.deepEqual(said, []);
   await assertSound(page, browser);
+});
+
+test("a browser that refuses workers gets the same answer from the page's own thread", async (t) => {
+  const browser = await launch(t);
+  await browser.context.addInitScript(() => delete window.Worker);
+  const page = await open(browser, await serve(t), "?seed=42&paused=1");
+  assert.deepEqual(await page.evaluate((task) => window.raft.background(task), TASK), { digest: DIGEST });
+  await assertSound(page, browser);
+});
+
+test("a task says so if the workers' program is out of reach, and the next one tries again", async (t) => {
+  const browser = await launch(t, { serviceWorkers: "block" });
+  const page = await open(browser, await serve(t), "?seed=42&paused=1");
+  const run = () => page.evaluate((task) => window.raft.background(task).catch(String), TASK);
+  await browser.context.route(/raft-worker.*wasm/, (route) => route.abort(), { times: 1 });
+  assert.match(await run(), /Failed to fetch/);
+  assert.deepEqual(await run(), { digest: DIGEST });
 });

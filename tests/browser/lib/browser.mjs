@@ -83,8 +83,9 @@ function watch(context, errors) {
   });
   context.on("requestfailed", (request) => {
     const line = `${request.failure()?.errorText}: ${request.url()}`;
-    // Browsers ask for the icon again when the address changes; who leaves the page does not wait.
-    if (!/ERR_ABORTED.*icon/.test(line)) errors.push(line);
+    // Browsers ask for the icon again when the address changes; who leaves the page does not wait
+    // for it, nor for the lessons.
+    if (!/ERR_ABORTED.*(icon|gallery)/.test(line)) errors.push(line);
   });
 }
 

@@ -1,4 +1,4 @@
-//! Starts the page. In a worker, starts to handle tasks.
+//! Starts the page.
 
 mod file_drop;
 mod js_api;
@@ -15,19 +15,19 @@ mod tool;
 use std::rc::Rc;
 
 use self::page::{App, AppProps};
-use crate::model::worker_tasks;
-use crate::platform::{url, worker};
+use crate::platform::{gallery_file, url};
 use crate::session::Session;
 use crate::session::launch_options::LaunchOptions;
 
 pub fn run() {
-    if worker::serve(worker_tasks::work) {
-        return;
-    }
     wasm_bindgen_futures::spawn_local(async {
         let query = web_sys::window().and_then(|window| window.location().search().ok());
         let knows_old_page = returning_visitor::needs_note();
         let launch = LaunchOptions::parse(&query.unwrap_or_default(), url::fragment().as_deref());
+        if launch.needs_gallery() && !gallery_file::load().await {
+            // A page that started would overwrite the address, which the user needs to try again.
+            return fail("the lessons and puzzles could not be loaded");
+        }
         match Session::open(&launch).await {
             Ok(session) => show(session, knows_old_page),
             // `Session::open` only fails on a scenario that should be valid, so this is a bug.

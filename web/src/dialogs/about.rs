@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use raft_sim::SharedRun;
-use raft_sim::search::{PINNED_SEEDS, ReplayedSeed, replay_seed};
+use raft_sim::search::{PINNED_SEEDS, ReplayedSeed};
 use yew::prelude::*;
 
 use super::DialogProps;
@@ -84,9 +84,7 @@ fn Replays(props: &DialogProps) -> Html {
                     background.post(&task);
                     *worker.borrow_mut() = Some(background);
                 }
-                // No worker is available, so replay on the page's thread. The page freezes for a
-                // moment.
-                Err(_) => last.set(Some((seed, Some(replay_seed(seed))))),
+                Err(why) => last.set(Some((seed, Some(Err(why))))),
             }
         })
     };

@@ -6,6 +6,17 @@ use raft_sim::{Invariant, Role};
 use super::{Lang, say, texts};
 
 texts! {
+    offer_title { "Raft in five minutes" "五分钟看懂 Raft" }
+    offer_summary {
+        "How do five servers agree, even when some of them fail?"
+        "五台服务器，即使有几台出了故障，怎样才能达成一致？"
+    }
+    gallery_loads { "Loading the lessons…" "正在加载课程…" }
+    no_gallery {
+        "The lessons and puzzles could not be loaded. Check your network, and try again"
+        "无法加载课程和谜题。请检查网络，然后重试"
+    }
+    load_gallery_again { "Try again" "重试" }
     lesson_renewed {
         "This lesson is newer than the link, so it begins with its first step"
         "此课程比链接更新，从第一步开始"

@@ -1,16 +1,14 @@
 //! The built-in lessons, in the order in which the page lists them. `docs/lessons.md` explains how to add a
 //! lesson.
 
-use std::borrow::Cow;
-use std::fs;
-use std::path::Path;
-use std::sync::OnceLock;
+use std::sync::{LazyLock, OnceLock};
 
 use raft_sim::lesson::{Lesson as LessonContent, Picture};
 use raft_sim::{Scenario, SharedRun};
 
 use super::{LESSON_BEAT, LESSON_ID, LESSON_STEP};
 use crate::i18n::Lang;
+use crate::platform::gallery_file;
 
 /// The groups of the list, in their order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,24 +30,14 @@ pub(crate) struct Lesson {
     /// The name in URLs.
     pub(crate) id: &'static str,
     pub(crate) group: Group,
-    /// The path of the lesson's file, relative to this folder. `json` is the content of the file.
-    file: &'static str,
-    json: &'static str,
     /// The parsed file. It is parsed on first use.
     run: OnceLock<SharedRun>,
-}
-
-/// Expands to the pair of a file's name and the file's content.
-macro_rules! named_text {
-    ($name:expr) => {
-        ($name, include_str!($name))
-    };
 }
 
 /// Makes the table of lessons.
 macro_rules! lessons {
     ($($group:ident { $($id:literal)+ })+) => {
-        [$($(Lesson::new($id, Group::$group, named_text!(concat!("gallery/", $id, ".json")))),+),+]
+        [$($(Lesson { id: $id, group: Group::$group, run: OnceLock::new() }),+),+]
     };
 }
 
@@ -93,18 +81,6 @@ impl Group {
 }
 
 impl Lesson {
-    const fn new(id: &'static str, group: Group, file: (&'static str, &'static str)) -> Self {
-        Self { id, group, file: file.0, json: file.1, run: OnceLock::new() }
-    }
-
-    /// The text of the file. Tests read the file from disk, so that an author need not compile
-    /// after each edit.
-    fn json(&self) -> Cow<'static, str> {
-        let now =
-            cfg!(test).then(|| fs::read_to_string(Path::new("src/lessons").join(self.file)).ok());
-        now.flatten().map_or(Cow::Borrowed(self.json), Cow::Owned)
-    }
-
     /// "Raft in five minutes".
     pub(crate) fn story() -> &'static Self {
         &LESSONS[0]
@@ -127,12 +103,17 @@ impl Lesson {
         Self::all().find(|lesson| lesson.id == id)
     }
 
-    /// The run of the lesson, as a link would hold it.
+    /// The run of the lesson, as a link would hold it. It is empty until the [`gallery_file`] is
+    /// loaded.
     pub(crate) fn run(&self) -> &SharedRun {
+        static EMPTY: LazyLock<SharedRun> = LazyLock::new(|| SharedRun::from(Scenario::new(1)));
+        if !gallery_file::is_loaded() {
+            return &EMPTY;
+        }
         self.run.get_or_init(|| {
             // The fallback is never used: the tests check that every lesson parses.
-            let run = SharedRun::from_json(&self.json());
-            run.unwrap_or_else(|_| SharedRun::from(Scenario::new(1)))
+            let json = gallery_file::json("lessons", self.id).unwrap_or_default();
+            SharedRun::from_json(&json).unwrap_or_else(|_| EMPTY.clone())
         })
     }
 

@@ -65,6 +65,10 @@ impl SearchProgress {
             WorkerEvent::Nothing(searched) => {
                 (self.searched, self.stage) = (searched, SearchStage::Nothing);
             }
+            // Shrinking is one long step, which would block the page's own thread.
+            WorkerEvent::Found(found) if self.idle.is_some() => {
+                self.stage = SearchStage::Found { found, shrunken: None };
+            }
             WorkerEvent::Found(found) => self.stage = SearchStage::Shrinking { found, tries: 0 },
             WorkerEvent::Shrinking(count) => {
                 if let SearchStage::Shrinking { tries, .. } = &mut self.stage {
@@ -107,7 +111,7 @@ mod tests {
     use std::cell::RefCell;
 
     use super::*;
-    use crate::model::worker_tasks::work;
+    use crate::model::worker_tasks::Work;
 
     fn settings() -> BugSearchSettings {
         BugSearchSettings {
@@ -126,7 +130,8 @@ mod tests {
         let task =
             serde_json::to_string(&crate::model::worker_tasks::WorkerTask::Search(settings()))
                 .unwrap();
-        work(&task, &|news| told.borrow_mut().push(news));
+        let mut work = Work::new(&task);
+        while work.step(&|news| told.borrow_mut().push(news)) {}
         let told = told.into_inner();
         told.iter().map(|text| serde_json::from_str(text).unwrap()).collect()
     }

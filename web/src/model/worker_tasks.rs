@@ -86,7 +86,7 @@ pub enum WorkerEvent {
 /// The reason why a search or a verdict has no result.
 #[derive(Clone, Debug, PartialEq)]
 pub enum JobFailure {
-    /// The simulator has refused the task on the page's own thread, not in a worker.
+    /// The scenario is not valid, so no worker has got it.
     Refused(ScenarioError),
     /// The error text from the browser or from a worker. `window.raft` reports the same text.
     Worker(String),
@@ -94,41 +94,80 @@ pub enum JobFailure {
 
 impl Eq for JobFailure {}
 
-/// Does a [`WorkerTask`]. `answer` gets each [`WorkerEvent`]. Both are JSON.
-pub fn work(task: &str, answer: &dyn Fn(String)) {
-    let tell = |news: &WorkerEvent| answer(serde_json::to_string(news).unwrap_or_default());
-    let task = raft_sim::from_json(task).map_err(|error| error.to_string());
-    let news = task.and_then(|task| run(task, &tell));
-    tell(&news.unwrap_or_else(WorkerEvent::Refused));
+/// A [`WorkerTask`] that is under way. Only a search has more than one step.
+pub struct Work(Option<Stage>);
+
+enum Stage {
+    New(Result<WorkerTask, String>),
+    Searching(Box<BugSearch>),
+    Found(Box<BugSearch>, Box<FailingRun>),
 }
 
-fn run(task: WorkerTask, tell: &dyn Fn(&WorkerEvent)) -> Result<WorkerEvent, String> {
-    let text = |error: ScenarioError| error.to_string();
-    match task {
-        WorkerTask::Digest { seed, ms } => {
-            let mut world = World::new(&Scenario::new(seed)).map_err(text)?;
-            world.run_until(ms.saturating_mul(1_000));
-            Ok(WorkerEvent::Digest(format!("{:016x}", world.digest())))
-        }
-        WorkerTask::Judge(scenario) => judge_run(&scenario).map(WorkerEvent::Judged).map_err(text),
-        WorkerTask::Replay(seed) => {
-            replay_seed(seed).map(|replayed| WorkerEvent::Replayed(Box::new(replayed)))
-        }
-        WorkerTask::Search(settings) => Ok(search(BugSearch::new(&settings).map_err(text)?, tell)),
+impl fmt::Debug for Work {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Work")
     }
 }
 
-fn search(mut search: BugSearch, tell: &dyn Fn(&WorkerEvent)) -> WorkerEvent {
-    loop {
-        match search.step() {
-            SearchStep::More => tell(&WorkerEvent::Searched(search.searched())),
-            SearchStep::Done => return WorkerEvent::Nothing(search.searched()),
-            SearchStep::Found(found) => {
-                tell(&WorkerEvent::Searched(search.searched()));
-                tell(&WorkerEvent::Found(found.clone()));
-                let shrunken = search.shrink(&found, |tries| tell(&WorkerEvent::Shrinking(tries)));
-                return WorkerEvent::Shrunk(Box::new(shrunken));
+impl Work {
+    /// `task` is JSON.
+    pub fn new(task: &str) -> Self {
+        Self(Some(Stage::New(raft_sim::from_json(task).map_err(|error| error.to_string()))))
+    }
+
+    /// Does the next step. `answer` gets each [`WorkerEvent`] as JSON. Returns true if more follow.
+    pub fn step(&mut self, answer: &dyn Fn(String)) -> bool {
+        let tell = |news: WorkerEvent| answer(serde_json::to_string(&news).unwrap_or_default());
+        self.0 = match self.0.take() {
+            Some(Stage::New(task)) => {
+                task.and_then(|task| begin(task, &tell)).unwrap_or_else(|why| {
+                    tell(WorkerEvent::Refused(why));
+                    None
+                })
             }
+            Some(Stage::Searching(search)) => try_seed(search, &tell),
+            Some(Stage::Found(search, found)) => {
+                let shrunk = search.shrink(&found, |tries| tell(WorkerEvent::Shrinking(tries)));
+                tell(WorkerEvent::Shrunk(Box::new(shrunk)));
+                None
+            }
+            None => None,
+        };
+        self.0.is_some()
+    }
+}
+
+fn begin(task: WorkerTask, tell: &dyn Fn(WorkerEvent)) -> Result<Option<Stage>, String> {
+    let text = |error: ScenarioError| error.to_string();
+    tell(match task {
+        WorkerTask::Digest { seed, ms } => {
+            let mut world = World::new(&Scenario::new(seed)).map_err(text)?;
+            world.run_until(ms.saturating_mul(1_000));
+            WorkerEvent::Digest(format!("{:016x}", world.digest()))
+        }
+        WorkerTask::Judge(scenario) => WorkerEvent::Judged(judge_run(&scenario).map_err(text)?),
+        WorkerTask::Replay(seed) => WorkerEvent::Replayed(Box::new(replay_seed(seed)?)),
+        WorkerTask::Search(settings) => {
+            return Ok(Some(Stage::Searching(Box::new(BugSearch::new(&settings).map_err(text)?))));
+        }
+    });
+    Ok(None)
+}
+
+fn try_seed(mut search: Box<BugSearch>, tell: &dyn Fn(WorkerEvent)) -> Option<Stage> {
+    match search.step() {
+        SearchStep::More => {
+            tell(WorkerEvent::Searched(search.searched()));
+            Some(Stage::Searching(search))
+        }
+        SearchStep::Done => {
+            tell(WorkerEvent::Nothing(search.searched()));
+            None
+        }
+        SearchStep::Found(found) => {
+            tell(WorkerEvent::Searched(search.searched()));
+            tell(WorkerEvent::Found(found.clone()));
+            Some(Stage::Found(search, found))
         }
     }
 }
@@ -141,7 +180,8 @@ mod tests {
 
     fn answer(task: &str) -> String {
         let told = RefCell::new(Vec::new());
-        work(task, &|news| told.borrow_mut().push(news));
+        let mut work = Work::new(task);
+        while work.step(&|news| told.borrow_mut().push(news)) {}
         told.into_inner().join("\n")
     }
 

@@ -26,6 +26,11 @@ pub(crate) fn download() -> Option<String> {
     Some(format!("{}/releases/latest", repository()?))
 }
 
+/// The address of the lessons and puzzles. Only trunk leaves it without a checksum.
+pub(crate) fn gallery() -> String {
+    attribute("data-gallery").unwrap_or_else(|| "gallery.txt".into())
+}
+
 /// Returns true if `raft-sim open` serves the page, so that the user has that program.
 pub(crate) fn is_served_by_program() -> bool {
     attribute("data-raft-sim").is_some()

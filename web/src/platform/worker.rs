@@ -1,30 +1,14 @@
-//! Web workers: this program on a thread of its own, so that the page stays responsive.
+//! Web workers, which run `bin/raft-worker.rs` so that the page stays responsive.
 //!
-//! `www/start.js` gives the compiled program to the worker, and `www/worker.js` starts it there.
 //! Page and worker exchange text. A worker handles one task after the other and cannot be
-//! interrupted. To end a task early, drop the [`WorkerHandle`].
+//! interrupted. To end a task early, drop the [`WorkerHandle`]. If the browser refuses a worker,
+//! `www/start.js` gives a stand-in that works on the page's own thread, a step at a time.
 
 use std::cell::RefCell;
 
 use js_sys::{Function, Object, Reflect};
 use wasm_bindgen::prelude::*;
-use web_sys::{DedicatedWorkerGlobalScope, ErrorEvent, MessageEvent, Worker};
-
-/// Handles the tasks of the page, if this program runs in a worker. Returns false if it runs in a
-/// page. `work` gets the task, and a function that sends an answer.
-pub(crate) fn serve(work: impl Fn(&str, &dyn Fn(String)) + 'static) -> bool {
-    let Ok(scope) = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>() else { return false };
-    let page = scope.clone();
-    let on_message = Closure::<dyn Fn(MessageEvent)>::new(move |message: MessageEvent| {
-        let task = message.data().as_string().unwrap_or_default();
-        work(&task, &|answer| {
-            // Posting text cannot fail.
-            let _ = page.post_message(&answer.into());
-        });
-    });
-    scope.set_onmessage(Some(on_message.into_js_value().unchecked_ref()));
-    true
-}
+use web_sys::{ErrorEvent, MessageEvent, Worker};
 
 /// A worker. Dropping the handle ends it, even during a task.
 pub struct WorkerHandle {
@@ -40,7 +24,7 @@ impl WorkerHandle {
     /// not start or fails.
     ///
     /// # Errors
-    /// The browser refuses to start a worker.
+    /// `www/start.js` has not started this program.
     pub fn start(
         on_answer: impl Fn(String) + 'static,
         on_failure: impl Fn(String) + 'static,
@@ -48,7 +32,7 @@ impl WorkerHandle {
         let start = Reflect::get(&js_sys::global(), &"raftWorker".into());
         let start = start.and_then(JsCast::dyn_into::<Function>).map_err(error_text)?;
         let worker = start.call0(&JsValue::NULL).map_err(error_text)?;
-        let worker = worker.dyn_into::<Worker>().map_err(error_text)?;
+        let worker = worker.unchecked_into::<Worker>();
         let on_message = Closure::<dyn Fn(MessageEvent)>::new(move |message: MessageEvent| {
             on_answer(message.data().as_string().unwrap_or_default());
         });
@@ -59,6 +43,11 @@ impl WorkerHandle {
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
         Ok(Self { worker, _on_message: on_message, _on_error: on_error })
+    }
+
+    /// The browser's reason for refusing a worker, if this is the stand-in.
+    pub fn refusal(&self) -> Option<String> {
+        Reflect::get(&self.worker, &"refusal".into()).ok()?.as_string()
     }
 
     pub fn post(&self, task: &str) {

@@ -78,6 +78,11 @@ impl Attempt {
         Self { puzzle, moves: Vec::new(), end_us, guesses: Vec::new(), hints: 0, name }
     }
 
+    /// Returns true if the link claims to be a result.
+    pub(crate) fn is_link(shared: &SharedRun) -> bool {
+        shared.view.contains_key(PUZZLE)
+    }
+
     /// Reads a result, and trusts nothing in it.
     ///
     /// # Errors

@@ -1,14 +1,13 @@
 //! The puzzles of the page, from the easiest to the hardest.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
-use std::fs;
-use std::sync::OnceLock;
+use std::sync::{LazyLock, OnceLock};
 
 use raft_sim::{Invariant, Scenario, TimedCommand, from_json};
 use serde::Deserialize;
 
 use crate::i18n::Lang;
+use crate::platform::gallery_file;
 
 /// The number of hints of a puzzle: where to look, what to ask, what to do.
 pub(crate) const HINTS: usize = 3;
@@ -17,8 +16,7 @@ pub(crate) const HINTS: usize = 3;
 pub(crate) struct Puzzle {
     /// The name in links. It must not give away the bug.
     pub(crate) id: &'static str,
-    json: &'static str,
-    content: OnceLock<Content>,
+    content: OnceLock<Option<Content>>,
 }
 
 /// The file of a puzzle.
@@ -49,11 +47,7 @@ pub(crate) struct PuzzleTexts {
 
 macro_rules! puzzles {
     ($($id:literal)+) => {
-        [$(Puzzle {
-            id: $id,
-            json: include_str!(concat!("gallery/", $id, ".json")),
-            content: OnceLock::new(),
-        }),+]
+        [$(Puzzle { id: $id, content: OnceLock::new() }),+]
     };
 }
 
@@ -80,21 +74,18 @@ impl Puzzle {
         PUZZLES.get(self.number())
     }
 
+    /// The content is empty until the [`gallery_file`] is loaded.
     fn content(&self) -> &Content {
-        self.content.get_or_init(|| {
-            // Tests read the file from disk, so that an author need not compile after each edit.
-            let path = || format!("src/puzzles/gallery/{}.json", self.id);
-            let on_disk = cfg!(test).then(|| fs::read_to_string(path()).ok()).flatten();
-            let json = on_disk.map_or(Cow::Borrowed(self.json), Cow::Owned);
-            // The fallback is never used: the tests play every puzzle.
-            from_json(&json).unwrap_or_else(|_| Content {
-                scenario: Scenario::new(1),
-                start_us: 0,
-                causes: Vec::new(),
-                paper: String::new(),
-                texts: BTreeMap::new(),
-            })
-        })
+        static EMPTY: LazyLock<Content> = LazyLock::new(|| Content {
+            scenario: Scenario::new(1),
+            start_us: 0,
+            causes: Vec::new(),
+            paper: String::new(),
+            texts: BTreeMap::new(),
+        });
+        let read = || from_json(&gallery_file::json("puzzles", self.id)?).ok();
+        let content = gallery_file::is_loaded().then(|| self.content.get_or_init(read));
+        content.and_then(Option::as_ref).unwrap_or(&EMPTY)
     }
 
     pub(crate) fn texts(&self, lang: Lang) -> &PuzzleTexts {

@@ -120,7 +120,7 @@ impl Session {
         if action.waits_for_seek() && !self.finish_seek() {
             return Err(TimelineError::OnTheWay);
         }
-        if self.puzzle_refuses(&action) {
+        if self.puzzle_refuses(&action) || self.waits_for_gallery(&action) {
             return Ok(());
         }
         let is_move = matches!(action, SessionAction::Command(_));

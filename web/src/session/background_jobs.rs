@@ -9,14 +9,11 @@ use std::rc::{Rc, Weak};
 
 use raft_sim::comparison::{Comparison, SettingChange};
 use raft_sim::internal::settled_us;
-use raft_sim::search::{
-    BugSearch, BugSearchSettings, FailingRun, RunVerdict, SearchStep, judge_run,
-};
+use raft_sim::search::{BugSearchSettings, FailingRun, RunVerdict};
 use raft_sim::timeline::{Timeline, TimelineError};
 use raft_sim::{Moment, Scenario, SharedRun, World};
-use wasm_bindgen::prelude::*;
 
-use crate::model::search_progress::{SearchProgress, SearchStage};
+use crate::model::search_progress::SearchProgress;
 use crate::model::worker_tasks::{JobFailure, WorkerEvent, WorkerTask};
 use crate::platform::animation_frame::now_ms;
 use crate::platform::worker::{self, WorkerHandle};
@@ -179,7 +176,7 @@ fn find_violation_us(scenario: &Scenario) -> Option<u64> {
     world.violation().map(|violation| violation.at_us)
 }
 
-/// Checks a run in a worker, or on this thread if there is no worker.
+/// Checks a run in a worker.
 pub(crate) fn start_verdict(session: &Rc<Session>, scenario: &Scenario) {
     let jobs = session.jobs();
     jobs.judged.set(session.read(|simulation| branch_and_commands(simulation.timeline())));
@@ -202,19 +199,15 @@ pub(crate) fn start_verdict(session: &Rc<Session>, scenario: &Scenario) {
         });
     };
     let on_failure = move |why| failed(VerdictState::Failed(JobFailure::Worker(why)));
-    // Do not send an invalid scenario to a worker. On this thread it fails at once, with a typed
-    // error.
-    let background = scenario.validate().ok().map(|()| WorkerHandle::start(on_news, on_failure));
-    match (background, task) {
-        (Some(Ok(background)), Ok(task)) => {
-            background.post(&task);
+    // Unlike a worker's text, the typed error can be told in the user's language.
+    let started = (scenario.validate().map_err(JobFailure::Refused))
+        .and_then(|()| WorkerHandle::start(on_news, on_failure).map_err(JobFailure::Worker));
+    match started {
+        Ok(background) => {
+            background.post(&task.unwrap_or_default());
             *jobs.judge.borrow_mut() = Some(background);
         }
-        _ => {
-            let judged = judge_run(scenario).map_err(JobFailure::Refused);
-            let verdict = judged.map_or_else(VerdictState::Failed, VerdictState::Judged);
-            *jobs.verdict.borrow_mut() = Some(verdict);
-        }
+        Err(why) => *jobs.verdict.borrow_mut() = Some(VerdictState::Failed(why)),
     }
     session.mark_changed();
 }
@@ -243,7 +236,7 @@ pub(crate) fn start_search(session: &Rc<Session>, settings: &BugSearchSettings) 
         }
         session.mark_changed();
     });
-    let failed = hear.clone();
+    let (failed, not_started) = (hear.clone(), hear.clone());
     let on_news = move |text: String| {
         hear(raft_sim::from_json(&text).map_err(|error| error.to_string()));
     };
@@ -252,9 +245,12 @@ pub(crate) fn start_search(session: &Rc<Session>, settings: &BugSearchSettings) 
             background.post(
                 &serde_json::to_string(&WorkerTask::Search(settings.clone())).unwrap_or_default(),
             );
+            if let Some(view) = jobs.search.borrow_mut().as_mut().map(Rc::make_mut) {
+                view.idle = background.refusal();
+            }
             *jobs.searcher.borrow_mut() = Some(background);
         }
-        Err(why) => search_when_idle(session, search, settings, why),
+        Err(why) => not_started(Err(why)),
     }
     session.mark_changed();
 }
@@ -287,64 +283,4 @@ fn session_callback<T: 'static>(
             hear(&session, what);
         }
     })
-}
-
-/// Searches without a worker, one seed at a time, while the page is idle. The result is not shrunk,
-/// because that would block the page.
-fn search_when_idle(session: &Rc<Session>, search: u64, settings: &BugSearchSettings, why: String) {
-    let bug_search = BugSearch::new(settings);
-    let jobs = session.jobs();
-    if let Some(view) = jobs.search.borrow_mut().as_mut().map(Rc::make_mut) {
-        view.idle = Some(why);
-        if let Err(why) = &bug_search {
-            view.fail(JobFailure::Refused(why.clone()));
-        }
-    }
-    if let Ok(bug_search) = bug_search {
-        let slice =
-            IdleSlice { session: Rc::downgrade(session), bug_search, search, began_ms: now_ms() };
-        run_when_idle(slice);
-    }
-}
-
-struct IdleSlice {
-    session: Weak<Session>,
-    bug_search: BugSearch,
-    search: u64,
-    began_ms: f64,
-}
-
-fn run_when_idle(slice: IdleSlice) {
-    let Some(window) = web_sys::window() else { return };
-    let callback = Closure::once_into_js(move || run_slice(slice));
-    let function: &js_sys::Function = callback.unchecked_ref();
-    // Some browsers have no `requestIdleCallback`.
-    if window.request_idle_callback(function).is_err() {
-        let _ = window.set_timeout_with_callback_and_timeout_and_arguments_0(function, 30);
-    }
-}
-
-fn run_slice(mut slice: IdleSlice) {
-    let Some(session) = slice.session.upgrade() else { return };
-    if session.jobs().searches.get() != slice.search {
-        return;
-    }
-    let step = slice.bug_search.step();
-    if let Some(view) = session.jobs().search.borrow_mut().as_mut().map(Rc::make_mut) {
-        let took_ms = since(slice.began_ms);
-        view.update(WorkerEvent::Searched(slice.bug_search.searched()), took_ms);
-        match &step {
-            SearchStep::More => {}
-            SearchStep::Done => {
-                view.update(WorkerEvent::Nothing(slice.bug_search.searched()), took_ms);
-            }
-            SearchStep::Found(found) => {
-                view.stage = SearchStage::Found { found: found.clone(), shrunken: None };
-            }
-        }
-    }
-    session.mark_changed();
-    if step == SearchStep::More {
-        run_when_idle(slice);
-    }
 }

@@ -35,6 +35,14 @@ pub(crate) struct LaunchOptions {
 }
 
 impl LaunchOptions {
+    /// Returns true if the address leads to a built-in lesson or to a puzzle.
+    pub(crate) fn needs_gallery(&self) -> bool {
+        let shared = self.shared.as_ref().and_then(|shared| shared.as_deref().ok());
+        self.lesson.is_some()
+            || self.puzzle.is_some()
+            || shared.is_some_and(super::gallery::is_of_gallery)
+    }
+
     /// Ignores parts of the query that are unknown or invalid.
     pub(crate) fn parse(query: &str, fragment: Option<&str>) -> Self {
         let (mut launch, mut large) = (Self::default(), false);

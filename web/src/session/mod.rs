@@ -6,6 +6,7 @@
 mod action;
 pub(crate) mod background_jobs;
 mod draft;
+mod gallery;
 pub(crate) mod launch_options;
 mod lesson;
 mod notices;
@@ -25,6 +26,7 @@ use raft_sim::{Command, Moment, Op, Origin, Scenario, ScenarioError, Settings, S
 
 pub(crate) use self::action::SessionAction;
 pub(crate) use self::draft::DraftAction;
+pub(crate) use self::gallery::GalleryState;
 pub(crate) use self::notices::{Notice, NoticeAction, NoticeKind};
 pub(crate) use self::puzzle::PuzzleAction;
 pub(crate) use self::recordings::RecordingAction;
@@ -32,6 +34,7 @@ pub(crate) use self::saved_cluster::{OpenOptions, unix_time_ms};
 pub(crate) use self::story::StoryDisks;
 
 use self::background_jobs::BackgroundJobs;
+use self::gallery::Gallery;
 use self::launch_options::LaunchOptions;
 use self::puzzle::OpenPuzzle;
 use self::recordings::Recordings;
@@ -69,6 +72,7 @@ pub(crate) struct Session {
     /// The program version that shared the present run. When the seek ends, the session checks that
     /// the run behaves here as it did in that version.
     origin: RefCell<Option<Origin>>,
+    gallery: Gallery,
     lesson: RefCell<Option<LessonPlayer>>,
     /// The lesson that the user writes.
     draft: RefCell<Option<Rc<LessonDraft>>>,
@@ -117,6 +121,7 @@ impl Session {
             revision: Cell::new(0),
             seek_target: Cell::new(None),
             origin: RefCell::new(None),
+            gallery: Gallery::default(),
             lesson: RefCell::new(None),
             draft: RefCell::new(LessonDraft::kept().map(Rc::new)),
             is_draft_kept: Cell::new(true),
@@ -245,6 +250,7 @@ impl Session {
         }
         self.read(|now| self.jobs.forget_old_verdict(now.timeline()));
         let follows = self.read(|simulation| self.jobs.update_comparison(simulation.timeline()));
+        self.follow_gallery();
         self.follow_story();
         if moved && self.read(|now| now.world().violation().is_some()) {
             self.keep_attempt(false);

@@ -19,6 +19,8 @@ pub(crate) enum NoticeKind {
     LessonRenewed,
     /// The address names a lesson that does not exist.
     NoLesson(String),
+    /// The user wants a lesson or a puzzle, but they could not be loaded.
+    NoGallery,
     /// The address names a puzzle that does not exist.
     NoPuzzle(String),
     /// The link names a puzzle, but is not a valid result.
@@ -80,6 +82,7 @@ impl NoticeKind {
             Self::OtherVersion(run) => run.text(lang),
             Self::LinkRefused(why) => lang.link_refused(lang.reason(why)),
             Self::NoLesson(id) => lang.link_refused(lang.no_lesson(id)),
+            Self::NoGallery => lang.no_gallery().into(),
             Self::NoPuzzle(id) => lang.link_refused(lang.no_puzzle(id)),
             Self::ResultRefused(why) => lang.link_refused(lang.reason(why)),
             Self::NotInPuzzle => lang.not_in_puzzle(MOVES_MAX),
@@ -129,6 +132,7 @@ impl NoticeKind {
             | Self::OtherVersion(_)
             | Self::Recording(_)
             | Self::NotInPuzzle
+            | Self::NoGallery
             | Self::Opening => &[],
             Self::SavedClusterFree => &[NoticeAction::OpenSavedCluster, NoticeAction::ShowClusters],
             Self::NotOpened(OpenError::Held) | Self::DiskLost(DiskLost::Fenced) => {

@@ -3,11 +3,31 @@
 use yew::prelude::*;
 
 use crate::lessons::Lesson;
-use crate::session::SessionAction;
+use crate::session::{GalleryState, SessionAction};
 use crate::ui::{PanelProps, UiAction};
 use crate::widgets::icon::{Icon, icon};
 
+/// What stands in the place of lessons and puzzles until they are loaded. None once they are.
+pub(crate) fn missing_gallery(panel: &PanelProps) -> Option<Html> {
+    let (lang, session) = (panel.lang, panel.session.clone());
+    match session.gallery_state() {
+        GalleryState::Loaded => None,
+        GalleryState::Wanted | GalleryState::Loading => {
+            Some(html! { <p class="no-gallery" role="status">{ lang.gallery_loads() }</p> })
+        }
+        GalleryState::Failed => Some(html! {
+            <p class="no-gallery" role="status">
+                { lang.no_gallery() }
+                <button class="soft" onclick={move |_| session.want_gallery()}>{ lang.load_gallery_again() }</button>
+            </p>
+        }),
+    }
+}
+
 pub(crate) fn lesson_links(lessons: &[&'static Lesson], panel: &PanelProps) -> Html {
+    if let Some(missing) = missing_gallery(panel).filter(|_| !lessons.is_empty()) {
+        return missing;
+    }
     let link = |&lesson: &&'static Lesson| {
         let onclick = panel.does::<MouseEvent>(UiAction::Act(SessionAction::StartLesson(lesson)));
         html! {

@@ -1,4 +1,5 @@
-//! The card that offers "Raft in five minutes".
+//! The card that offers "Raft in five minutes". It is on the first screen, so its texts are in the
+//! program and need not wait for the lessons.
 
 use yew::prelude::*;
 
@@ -22,8 +23,22 @@ pub(crate) fn story_offer(panel: &PanelProps) -> Html {
                 <path class="arrow" d="M62 46h24m-6-6 6 6-6 6" />
                 { for five((136, 45), 29.0).into_iter().enumerate().map(peer) }
             </svg>
-            <span><strong>{ story.title(lang) }</strong><span>{ story.summary(lang) }</span></span>
+            <span><strong>{ lang.offer_title() }</strong><span>{ lang.offer_summary() }</span></span>
             <span class="main">{ lang.begin_lesson() }</span>
         </button>
+    }
+}
+
+#[cfg(all(test, not(target_arch = "wasm32")))]
+mod tests {
+    use super::*;
+    use crate::i18n::Lang;
+
+    #[test]
+    fn the_offer_has_the_texts_of_the_story() {
+        for lang in Lang::ALL {
+            let story = (Lesson::story().title(lang), Lesson::story().summary(lang));
+            assert_eq!((lang.offer_title(), lang.offer_summary()), story);
+        }
     }
 }

@@ -5,6 +5,7 @@
 //!   again when a file changes;
 //! - `raft-page dist FOLDER SEEDS` writes the release into `FOLDER`. `SEEDS` is the range of
 //!   simulator seeds that CI tests; the page shows it.
+//! - `raft-page gallery`, a hook of `Trunk.toml`, adds the lessons and puzzles to trunk's page.
 //!
 //! `sim/build.rs` runs `raft-page install FOLDER`, which is like `dist` but needs only Rust.
 
@@ -17,6 +18,7 @@ use anyhow::{Result, bail};
 use crate::program::Profile;
 
 mod checksum;
+mod gallery;
 mod page;
 mod program;
 mod release;
@@ -42,6 +44,7 @@ fn run() -> Result<()> {
             let profile = if has("--release") { Profile::Release } else { Profile::Development };
             serve::serve(port.parse()?, profile, has("--open"))
         }
+        ["gallery"] => gallery::add_for_trunk(),
         ["dist", folder, seeds] => release::build(Path::new(folder), seeds, Profile::Release),
         ["install", folder] => release::build(Path::new(folder), "", Profile::Installed),
         _ => bail!("use `cargo xtask serve` or `cargo xtask dist`"),

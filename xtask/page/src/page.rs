@@ -10,6 +10,7 @@ use bytes::Bytes;
 pub(crate) use raft_server::INDEX;
 
 use crate::checksum::Checksum;
+use crate::gallery;
 use crate::program::Program;
 
 /// The files of a page by name.
@@ -75,7 +76,7 @@ fn assemble(www: &Path, program: &Program, attributes: &[(&str, String)]) -> Res
                     folder.as_ref().map_or(name.to_owned(), |folder| format!("{folder}/{name}"));
                 files.insert(path, read(www, href)?);
             }
-            // This link stands for the wasm program, which the caller has already built.
+            // Such a link stands for a wasm program, which the caller has already built.
             "rust" => {}
             other => bail!("www/index.html has a data-trunk link with the unknown rel=\"{other}\""),
         }
@@ -86,6 +87,10 @@ fn assemble(www: &Path, program: &Program, attributes: &[(&str, String)]) -> Res
     let style = add_hashed(&mut files, "style.css", styles.join("\n").into());
     let module = add_hashed(&mut files, "raft-web.js", program.script.clone());
     let wasm = add_hashed(&mut files, "raft-web.wasm", program.wasm.clone());
+    let worker_module = add_hashed(&mut files, "raft-worker.js", program.worker_script.clone());
+    let worker_wasm = add_hashed(&mut files, "raft-worker.wasm", program.worker_wasm.clone());
+    let gallery = gallery::text(&www.with_file_name("web/src"))?;
+    let gallery = add_hashed(&mut files, gallery::NAME, gallery.into());
     let [boot, start, worker] = ["boot.js", "start.js", "worker.js"].map(|name| {
         let bytes = files.remove(name).with_context(|| format!("index.html does not copy {name}"));
         bytes.map(|bytes| add_hashed(&mut files, name, bytes))
@@ -98,7 +103,8 @@ fn assemble(www: &Path, program: &Program, attributes: &[(&str, String)]) -> Res
          <link rel=\"preload\" href=\"./{}\" crossorigin=\"anonymous\" as=\"fetch\" \
          type=\"application/wasm\">\n    \
          <script type=\"module\" src=\"./{}\" {} data-module=\"./{}\" data-wasm=\"./{}\" \
-         data-worker=\"./{}\"></script>\n  </head>",
+         data-worker=\"./{}\" data-worker-module=\"./{}\" data-worker-wasm=\"./{}\" \
+         data-worker-integrity=\"{}\"></script>\n  </head>",
         style.name,
         style.check(),
         module.name,
@@ -109,6 +115,9 @@ fn assemble(www: &Path, program: &Program, attributes: &[(&str, String)]) -> Res
         module.name,
         wasm.name,
         worker.name,
+        worker_module.name,
+        worker_wasm.name,
+        worker_wasm.checksum.integrity(),
     );
     let policy = format!(
         "<head>\n    <meta http-equiv=\"Content-Security-Policy\" content=\"{}\">",
@@ -117,7 +126,7 @@ fn assemble(www: &Path, program: &Program, attributes: &[(&str, String)]) -> Res
     let described: String =
         attributes.iter().map(|(name, value)| format!(" {name}=\"{value}\"")).collect();
     let changes = [
-        ("<html", format!("<html{described}")),
+        ("<html", format!("<html{described} data-gallery=\"./{}\"", gallery.name)),
         ("<head>", policy),
         ("</head>", head),
         ("src=\"boot.js\"", format!("src=\"./{}\" {}", boot.name, boot.check())),
@@ -219,7 +228,8 @@ mod tests {
     use super::*;
 
     fn program() -> Program {
-        Program { script: "start()".into(), wasm: "\0asm".into() }
+        let (script, wasm) = (Bytes::from("start()"), Bytes::from("\0asm"));
+        Program { worker_script: script.clone(), worker_wasm: wasm.clone(), script, wasm }
     }
 
     fn www() -> PathBuf {
@@ -230,17 +240,14 @@ mod tests {
     fn the_page_names_each_file_by_its_content_and_checks_it() {
         let files = assemble(&www(), &program(), &[("data-x", "1".to_owned())]).unwrap();
         let html = str::from_utf8(&files[INDEX]).unwrap();
-        assert!(html.contains("<html data-x=\"1\" lang=\"en\""), "{html}");
+        assert!(html.contains("<html data-x=\"1\" data-gallery=\"./gallery-"), "{html}");
         assert!(!html.contains("data-trunk") && !html.contains("<!--"), "{html}");
         for (name, bytes) in &files {
             let checksum = Checksum::new(bytes);
             if name.ends_with(".css") || name.ends_with(".js") && name != "sw.js" {
                 assert!(name.contains(&checksum.short()), "{name}");
                 assert!(html.contains(&format!("./{name}\"")), "{name}");
-                assert!(
-                    name.starts_with("worker") || html.contains(&checksum.integrity()),
-                    "{name}"
-                );
+                assert!(name.contains("worker") || html.contains(&checksum.integrity()), "{name}");
             }
         }
         assert_eq!(html.matches("rel=\"stylesheet\"").count(), 1);

@@ -33,6 +33,9 @@ pub(crate) struct Program {
     pub(crate) script: Bytes,
     /// The wasm.
     pub(crate) wasm: Bytes,
+    /// The same two of the workers' program.
+    pub(crate) worker_script: Bytes,
+    pub(crate) worker_wasm: Bytes,
 }
 
 impl Profile {
@@ -73,6 +76,26 @@ pub(crate) fn compile(profile: Profile) -> Result<PathBuf> {
 pub(crate) fn join_to_javascript(linked: &Path, profile: Profile) -> Result<Program> {
     let start = Instant::now();
     let folder = linked.with_file_name("page");
+    bind(linked, &folder)?;
+    bind(&linked.with_file_name("raft-worker.wasm"), &folder)?;
+    done("made its JavaScript", start);
+    let mut wasm = folder.join("raft-web_bg.wasm");
+    if profile == Profile::Release {
+        wasm = optimise(&wasm)?;
+    }
+    Ok(Program {
+        script: read(&folder.join("raft-web.js"))?,
+        wasm: read(&wasm)?,
+        worker_script: read(&folder.join("raft-worker.js"))?,
+        worker_wasm: read(&folder.join("raft-worker_bg.wasm"))?,
+    })
+}
+
+/// Writes the bindings of a linked file into `folder`: `NAME.js` and `NAME_bg.wasm`.
+///
+/// # Errors
+/// A file cannot be read or written, or wasm-bindgen fails.
+pub(crate) fn bind(linked: &Path, folder: &Path) -> Result<()> {
     let mut output = Bindgen::new()
         .input_path(linked)
         .web(true)?
@@ -83,13 +106,7 @@ pub(crate) fn join_to_javascript(linked: &Path, profile: Profile) -> Result<Prog
     if has_snippets || !output.local_modules().is_empty() {
         bail!("a dependency brings JavaScript files, which this tool does not copy");
     }
-    output.emit(&folder)?;
-    done("made its JavaScript", start);
-    let mut wasm = folder.join("raft-web_bg.wasm");
-    if profile == Profile::Release {
-        wasm = optimise(&wasm)?;
-    }
-    Ok(Program { script: read(&folder.join("raft-web.js"))?, wasm: read(&wasm)? })
+    output.emit(folder)
 }
 
 /// The options of `wasm-opt`, chosen for the smallest compressed size. Sorting by name puts the

@@ -6,7 +6,8 @@
 //! ```text
 //! index.html ─ boot.js          checks the browser, shows errors
 //!      ├────── start.js ─ wasm  loads the program, checks its hash, shows progress
-//!      │           └───── worker.js  the same program in a worker, for background jobs
+//!      │           ├───── worker.js ─ wasm  the judge and the search, from the first task on
+//!      │           └───── gallery.txt       lessons and puzzles, once the page runs
 //!      ├────── manual/          docs/ as HTML
 //!      └────── sw.js            keeps the release for visits without a network
 //! ```

@@ -11,6 +11,7 @@ use crate::lessons::{Group, Lesson, progress};
 use crate::puzzles::{Attempt, Puzzle};
 use crate::session::{DraftAction, OpenOptions, PuzzleAction, SessionAction};
 use crate::ui::{Dialog, PanelProps, Tool, UiAction};
+use crate::widgets::lesson_links::missing_gallery;
 use crate::widgets::rows;
 use crate::widgets::segments::Segments;
 use crate::widgets::story_offer::story_offer;
@@ -28,7 +29,9 @@ pub(crate) fn LessonList(panel: &PanelProps) -> Html {
     let aside = html! { <Segments label={lang.lessons_or_puzzles()} {names} chosen={Some(usize::from(*shows_puzzles))} on_choose={choose} /> };
     html! {
         <ToolFrame panel={panel.clone()} title={lang.tool_lessons()} {aside}>
-            if *shows_puzzles { <Puzzles ..panel.clone() /> } else { <Lessons ..panel.clone() /> }
+            if let Some(missing) = missing_gallery(panel) {
+                { missing }
+            } else if *shows_puzzles { <Puzzles ..panel.clone() /> } else { <Lessons ..panel.clone() /> }
         </ToolFrame>
     }
 }

@@ -13,7 +13,7 @@ use super::plain_log::PlainLog;
 use super::{EXAMPLE, Session};
 use crate::platform::files::{self, ReadError};
 use crate::platform::wait;
-use crate::session::unix_time_ms;
+use crate::session::{SessionAction, unix_time_ms};
 use crate::storage::StoredRecording;
 
 /// The maximum file size. It is enough for about two million events.
@@ -57,7 +57,7 @@ impl Session {
             } else if let Ok(shared) = SharedRun::from_file(text.as_bytes()) {
                 // The Share dialog saved this file, so open it as a run. Ignore the result,
                 // because `from_file` has already checked the scenario.
-                let _ = self.open_shared(&shared);
+                let _ = self.act(SessionAction::Open(Box::new(shared)));
             } else {
                 logs.push((name, text));
             }
