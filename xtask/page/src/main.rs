@@ -5,9 +5,10 @@
 //!   again when a file changes;
 //! - `raft-page dist FOLDER SEEDS` writes the release into `FOLDER`. `SEEDS` is the range of
 //!   simulator seeds that CI tests; the page shows it.
+//! - `raft-page gallery` and `raft-page editor`, hooks of `Trunk.toml`, add the lessons and puzzles,
+//!   and the editor, to trunk's page.
 //!
-//! `sim/build.rs` runs `raft-page install FOLDER`, which is like `dist` but needs only Rust. A hook of
-//! `Trunk.toml` runs `raft-page editor`, which adds the editor to the page that trunk has built.
+//! `sim/build.rs` runs `raft-page install FOLDER`, which is like `dist` but needs only Rust.
 
 use std::env;
 use std::path::Path;
@@ -19,6 +20,7 @@ use crate::program::Profile;
 
 mod checksum;
 mod editor;
+mod gallery;
 mod page;
 mod program;
 mod release;
@@ -44,6 +46,7 @@ fn run() -> Result<()> {
             let profile = if has("--release") { Profile::Release } else { Profile::Development };
             serve::serve(port.parse()?, profile, has("--open"))
         }
+        ["gallery"] => gallery::add_for_trunk(),
         ["dist", folder, seeds] => release::build(Path::new(folder), seeds, Profile::Release),
         ["install", folder] => release::build(Path::new(folder), "", Profile::Installed),
         ["editor"] => editor::add_for_trunk(),
