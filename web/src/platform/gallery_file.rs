@@ -1,8 +1,8 @@
 //! The file with all built-in lessons and puzzles. It is no part of the program, so that the page
 //! can start before it has arrived.
 //!
-//! `xtask/page/src/gallery.rs` writes it. Each line has the path of a JSON file below `web/src`, a
-//! space, and that file's content.
+//! `xtask/page/src/gallery.rs` writes it. Each record has the path of a JSON file below `web/src`, a
+//! space, that file's content, and ASCII's record separator.
 
 use std::fs;
 use std::sync::OnceLock;
@@ -43,5 +43,5 @@ pub(crate) fn json(folder: &str, id: &str) -> Option<String> {
     if READS_SOURCES {
         return fs::read_to_string(format!("src/{path}")).ok();
     }
-    TEXT.get()?.lines().find_map(|line| line.strip_prefix(&path)).map(str::to_owned)
+    TEXT.get()?.split('\u{1e}').find_map(|record| record.strip_prefix(&path)).map(str::to_owned)
 }

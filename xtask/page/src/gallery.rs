@@ -8,7 +8,10 @@ use anyhow::{Context as _, Result};
 
 pub(crate) const NAME: &str = "gallery.txt";
 
-/// Returns a line for each lesson and puzzle below `sources`: its path, a space, and its JSON.
+/// ASCII's record separator, which JSON does not allow.
+const END: char = '\u{1e}';
+
+/// Returns a record for each lesson and puzzle below `sources`: its path, a space, and its JSON.
 ///
 /// # Errors
 /// A file cannot be read.
@@ -25,9 +28,7 @@ pub(crate) fn text(sources: &Path) -> Result<String> {
         for name in names {
             let json = fs::read_to_string(sources.join(folder).join(&name))
                 .with_context(|| format!("cannot read {folder}/{name}"))?;
-            // No string of JSON goes over the end of a line.
-            let line: String = json.lines().map(str::trim_ascii).collect();
-            writeln!(text, "{folder}/{name} {line}")?;
+            write!(text, "{folder}/{name} {json}{END}")?;
         }
     }
     Ok(text)
@@ -47,9 +48,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_lesson_and_puzzle_has_one_line_and_no_solution_has() {
-        let text = text(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../web/src")).unwrap();
-        assert!(text.starts_with("lessons/") && text.contains("\npuzzles/gallery/figure-8.json {"));
-        assert!(text.lines().all(|line| line.ends_with('}') && !line.contains(".test.json")));
+    fn each_lesson_and_puzzle_is_there_unchanged_and_no_solution_is() {
+        let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../web/src");
+        let text = text(&sources).unwrap();
+        assert!(text.starts_with("lessons/") && text.contains("puzzles/gallery/figure-8.json {"));
+        for (path, json) in text.split_terminator(END).map(|it| it.split_once(' ').unwrap()) {
+            assert!(!path.ends_with(".test.json"), "{path}");
+            assert_eq!(json, fs::read_to_string(sources.join(path)).unwrap());
+        }
     }
 }
