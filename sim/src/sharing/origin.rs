@@ -78,6 +78,13 @@ impl SharedRun {
         self.view.insert(DIGEST.into(), digest);
     }
 
+    /// Adds the version of this program, for a run whose world is not at hand.
+    #[must_use]
+    pub fn signed_without_digest(mut self) -> Self {
+        self.view.insert(PROGRAM.into(), PROGRAM_VERSION.into());
+        self
+    }
+
     /// Sets the version to 0.1.0 if the run names no version. Use this only for data that a program
     /// has written, not for files that may be written by hand.
     #[must_use]

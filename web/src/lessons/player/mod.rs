@@ -166,7 +166,7 @@ impl LessonPlayer {
             view.extend(self.gallery.map(|lesson| (LESSON_ID.into(), lesson.id.into())));
             let (scenario, moment) = self.first_run.clone();
             let scene = self.gallery.is_none().then(|| (*self.content).clone());
-            return SharedRun { scenario, moment, view, scene };
+            return SharedRun { scenario, moment, view, scene }.signed_without_digest();
         }
         view.insert(LESSON_STEP.into(), self.position(simulation));
         SharedRun { scene: Some(self.shared_content()), ..simulation.shared(view) }

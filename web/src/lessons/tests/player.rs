@@ -294,3 +294,9 @@ fn a_link_into_a_lesson_of_the_page_opens_where_the_reader_was() {
     shared.view.insert("beat".into(), "999".into());
     assert_eq!(Reader::resume(&shared).player.step_number(), 0);
 }
+
+#[test]
+fn a_link_into_a_lesson_names_this_version() {
+    let link = Reader::open(&Lesson::story().link()).link().signed_by_somebody();
+    assert_eq!(link.origin().program.as_deref(), Some(raft_sim::PROGRAM_VERSION));
+}
