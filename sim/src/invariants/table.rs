@@ -15,8 +15,8 @@ invariants! {
             "A term has at most one leader, however long the run is."
             "无论运行多久，一个任期至多有一个领导者。",
         if_broken:
-            "Two leaders write different entries at the same index."
-            "两个领导者会在同一位置写入不同的条目。",
+            "Two leaders can write different entries at the same index."
+            "两个领导者可能在同一位置写入不同的条目。",
     }
 
     VoteOnce "I2" "one vote a term" {

@@ -62,6 +62,7 @@ texts! {
     the_server { "Server" "服务器" }
     server(id: u64) { "Server {id}" "服务器 {id}" }
     no_answer { "no answer" "没有回答" }
+    column_answer { "vote?" "投票？" }
     column_vote { "vote" "投给" }
     on_the_disks { "On disk" "磁盘上" }
     disks_in_indexed_db { "Five disks, in this browser’s IndexedDB" "五个磁盘，在此浏览器的 IndexedDB 中" }

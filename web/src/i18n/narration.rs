@@ -22,6 +22,10 @@ texts! {
         "Its heartbeats reset the followers' election timeouts (the grey rings)."
         "它的心跳不断重置跟随者的选举超时（灰色圆环）。"
     }
+    user_starts_elections {
+        "Election timeouts are very long here. Select a peer to make it ask for votes."
+        "这里的选举超时非常长。选中一个节点，让它请求投票。"
+    }
     rings_run_out {
         "The first peer whose election timeout (the grey ring) runs out asks for votes."
         "选举超时（灰色圆环）最先耗尽的节点会请求投票。"
@@ -111,8 +115,8 @@ impl Lang {
                 },
                 say!(
                     self,
-                    "Terms, votes, logs and keys are back. Who led was not saved, so an election comes first.",
-                    "任期、投票、日志和键都回来了。谁是领导者没有保存，所以先要选举。"
+                    "Leaving a cluster cuts its power. Terms, votes, logs and keys are back; who led was not saved.",
+                    "离开集群就等于给它断电。任期、投票、日志和键都回来了；谁是领导者没有保存。"
                 ),
             ),
             NarrationEvent::Read { key, value, peer } => (

@@ -64,7 +64,13 @@ texts! {
         "The link has none of your moves. Paste the results that come back into Lessons, “Check results”."
         "链接里没有你的操作。收到结果后，把它们粘贴到“课程”里的“检查结果”中。"
     }
-    my_work { "My work so far" "我目前的进展" }
+    my_work { "Hand in my work so far" "提交我目前的进展" }
+    my_work_hint {
+        "The link has your moves, your hints and your name. You can hand it in unfinished."
+        "链接里有你的操作、用过的提示和你的姓名。没做完也可以提交。"
+    }
+    the_bug { "The bug: " "错误：" }
+    in_correct_raft { "In a correct Raft: " "正确的 Raft 中：" }
     your_name { "Name or student number (optional)" "姓名或学号（可不填）" }
     copy_my_result { "Copy my result" "复制我的结果" }
     try_fewer_moves { "Try in fewer moves" "试试更少的步数" }
@@ -73,8 +79,8 @@ texts! {
     check_results { "Check results" "检查结果" }
     paste_links { "Paste links, or any text that contains them, or drop a file" "粘贴链接或含有链接的任何文字，或拖入文件" }
     results_empty {
-        "Students get their link from “Copy my result” at the end of a puzzle. Nothing leaves this page."
-        "学生解完谜题后，用“复制我的结果”得到链接。任何内容都不会离开此页面。"
+        "Students get their link from “Copy my result” at the end of a puzzle, or earlier from “Share”. Nothing leaves this page, and a reload empties the table."
+        "学生解完谜题后，用“复制我的结果”得到链接；没解完时用“分享”。任何内容都不会离开此页面，刷新后表格会清空。"
     }
     results_trust {
         "Moves and causes are checked here. Names, hints and tries are what each link says: good for homework, not for an exam."

@@ -127,6 +127,9 @@ impl NarrationView {
     }
 }
 
+/// Nobody waits for an election timeout of so many ticks. The puzzles have one.
+const NEVER_TICKS: u32 = 5_000;
+
 /// Chooses the line of the `Narration` that the sentence shows. It remembers the shown line, and
 /// the real time at which that line appeared.
 #[derive(Default)]
@@ -203,6 +206,10 @@ impl Narrator {
         self.is_surprise = line.as_ref().is_some_and(|line| {
             has_rival(line) || matches!(line.what, NarrationEvent::Restored { .. })
         });
+        let line_awaits_election = line.as_ref().map(|line| {
+            use NarrationEvent::{Begins, Crashed};
+            matches!(line.what, Begins { .. } | Crashed { led: true, .. })
+        });
         let (what, why) = match (line.filter(|line| !has_rival(line)), world.leader()) {
             (Some(line), _) => lang.told(&line.what),
             (None, Some(leader)) => match deserted_leader(world, leader) {
@@ -210,6 +217,11 @@ impl Narrator {
                 None => (lang.still_leads(leader), lang.rings_refill().into()),
             },
             (None, None) => (lang.nobody_leads().into(), lang.rings_run_out().into()),
+        };
+        let awaits_election = line_awaits_election.unwrap_or(world.leader().is_none());
+        let why = match awaits_election && world.scenario().settings.election_tick >= NEVER_TICKS {
+            true => lang.user_starts_elections().into(),
+            false => why,
         };
         NarrationView { what, why, subject, ..NarrationView::default() }
     }

@@ -175,7 +175,7 @@ fn earlier(now: &Simulation, shared: &SharedRun) -> SharedRun {
 fn embed(link: &str) -> String {
     let link = link.replacen('#', "?embed=1#", 1);
     format!(
-        "<iframe src=\"{link}\" width=\"720\" height=\"640\" title=\"Raft playground\"></iframe>"
+        "<iframe src=\"{link}\" width=\"720\" height=\"640\" style=\"max-width: 100%\" title=\"Raft playground\"></iframe>"
     )
 }
 

@@ -84,7 +84,7 @@ pub(super) fn LessonLogs(props: &LessonLogsProps) -> Html {
                         <span class="saved" role="columnheader">{ lang.column_vote() }</span>
                     }
                     { for (logs.first..=logs.last).map(|index| html! { <span class="slot" role="columnheader">{ index }</span> }) }
-                    if has_votes { <span class="answer" /> }
+                    if has_votes { <span class="answer" role="columnheader">{ lang.column_answer() }</span> }
                 </div>
                 { for logs.lanes.iter().zip(notes).map(|(lane, notes)| row(logs, (lane, notes), has_votes, props)) }
             </div>
@@ -184,8 +184,8 @@ fn entry(cell: &Cell, before: Option<&Cell>, lane: &LogRow, props: &LessonLogsPr
     html! { <span {class}>if starts { <b>{ cell.term }</b> }<span>{ &*cell.text }</span></span> }
 }
 
-/// Counts the copies of the newest writes that some peer lacks. Without such writes, explains the
-/// shapes.
+/// Counts the copies of the newest writes that some peer lacks, and explains the shapes if there
+/// is room.
 fn caption(logs: &LogView, shows_next_index: bool, lang: Lang) -> Html {
     let cells = || logs.lanes.iter().flat_map(|lane| lane.cells.iter().flatten());
     let newest = logs
@@ -208,12 +208,13 @@ fn caption(logs: &LogView, shows_next_index: bool, lang: Lang) -> Html {
         <p class="log-caption">
             if shows_next_index {
                 <span><i class="next-index" />{ "nextIndex" }</span>
-            } else if counts.is_empty() {
-                <span><i class="term">{ 1 }</i>{ lang.legend_term() }</span>
-                <span><i class="stored" />{ lang.legend_stored() }</span>
-                <span><i class="committed" />{ lang.legend_committed() }</span>
             } else {
-                { for counts.into_iter().take(2).map(|count| html! { <b>{ count }</b> }) }
+                { for counts.iter().take(2).map(|count| html! { <b>{ count }</b> }) }
+                if counts.is_empty() { <span><i class="term">{ 1 }</i>{ lang.legend_term() }</span> }
+                if counts.len() < 2 {
+                    <span><i class="stored" />{ lang.legend_stored() }</span>
+                    <span><i class="committed" />{ lang.legend_committed() }</span>
+                }
             }
         </p>
     }

@@ -1,5 +1,6 @@
 //! The narrator of a lesson: its text, and the act or the answers that the reader can choose.
 
+use raft_sim::lesson::Picture;
 use yew::prelude::*;
 
 use super::words::marked_text;
@@ -54,7 +55,9 @@ pub(super) fn narrator(
 
 /// Leads to the causes of the main thing that has happened in this beat.
 fn why(view: &StepView, panel: &PanelProps) -> Html {
-    let stands = view.is_told && !view.can_play && view.picture != raft_sim::lesson::Picture::Plain;
+    // The text beside these pictures is not about a decision of a peer.
+    let has_causes = !matches!(view.picture, Picture::Plain | Picture::Disks);
+    let stands = view.is_told && !view.can_play && has_causes;
     let first = panel.session.read_lesson(LessonPlayer::first_event).filter(|_| stands);
     let found = first
         .and_then(|first| panel.session.read(|now| main_happening_since(now.timeline(), first)));

@@ -2,26 +2,20 @@
 
 use std::collections::BTreeMap;
 
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::{StageProps, does, facts};
 use crate::platform::url;
-use crate::puzzles::NAME_MAX;
-use crate::session::{PuzzleAction, SessionAction};
-use crate::ui::UiAction;
+use crate::session::PuzzleAction;
 use crate::widgets::copy::copy;
 use crate::widgets::icon::{Icon, icon};
+use crate::widgets::name_field::name_field;
 
 #[component]
 pub(super) fn Solved(props: &StageProps) -> Html {
     let StageProps { panel, attempt } = props;
     let (lang, puzzle) = (panel.lang, attempt.puzzle);
     let status = use_state(Html::default);
-    let oninput = panel.on.reform(|event: InputEvent| {
-        let name = event.target_dyn_into::<HtmlInputElement>().map(|input| input.value());
-        UiAction::Act(SessionAction::Puzzle(PuzzleAction::SetName(name.unwrap_or_default())))
-    });
     let hand_in = {
         let (attempt, status) = (attempt.clone(), status.clone());
         Callback::from(move |_: MouseEvent| match attempt.link(BTreeMap::new()).to_link() {
@@ -33,8 +27,9 @@ pub(super) fn Solved(props: &StageProps) -> Html {
         <div class="solved">
             <h3>{ lang.solved_in(attempt.moves.len()) }</h3>
             <p class="hint">{ lang.solved_with(attempt.hints, attempt.guesses.len()) }</p>
+            <p><b>{ lang.the_bug() }</b>{ puzzle.bug().map(|bug| lang.cause_of_puzzle(bug)) }</p>
             <p>
-                <b>{ puzzle.bug().map(|bug| lang.cause_of_puzzle(bug)) }</b>{ lang.between_sentences() }
+                <b>{ lang.in_correct_raft() }</b>
                 { &puzzle.texts(lang).rule }{ " " }<cite>{ lang.sources(puzzle.paper(), "") }</cite>
             </p>
             { facts(panel) }
@@ -43,10 +38,7 @@ pub(super) fn Solved(props: &StageProps) -> Html {
                 <h4>{ lang.hand_in() }</h4>
                 <p>{ lang.hand_in_hint() }</p>
                 <div>
-                    <input
-                        class="field" value={attempt.name.clone()} {oninput} maxlength={NAME_MAX.to_string()}
-                        placeholder={lang.your_name()} aria-label={lang.your_name()}
-                    />
+                    { name_field(&attempt.name, panel) }
                     <button class="main" onclick={hand_in}>{ icon(Icon::Link) }{ lang.copy_my_result() }</button>
                 </div>
                 <div role="status">{ (*status).clone() }</div>

@@ -1,0 +1,21 @@
+//! The field for the name that goes into the result of a puzzle.
+
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use crate::puzzles::NAME_MAX;
+use crate::session::{PuzzleAction, SessionAction};
+use crate::ui::{PanelProps, UiAction};
+
+pub(crate) fn name_field(name: &str, panel: &PanelProps) -> Html {
+    let oninput = panel.on.reform(|event: InputEvent| {
+        let name = event.target_dyn_into::<HtmlInputElement>().map(|input| input.value());
+        UiAction::Act(SessionAction::Puzzle(PuzzleAction::SetName(name.unwrap_or_default())))
+    });
+    html! {
+        <input
+            class="field" value={name.to_owned()} {oninput} maxlength={NAME_MAX.to_string()}
+            placeholder={panel.lang.your_name()} aria-label={panel.lang.your_name()}
+        />
+    }
+}
