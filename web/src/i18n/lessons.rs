@@ -6,6 +6,17 @@ use raft_sim::{Invariant, Role};
 use super::{Lang, say, texts};
 
 texts! {
+    offer_title { "Raft in five minutes" "五分钟看懂 Raft" }
+    offer_summary {
+        "How do five servers agree, even when some of them fail?"
+        "五台服务器，即使有几台出了故障，怎样才能达成一致？"
+    }
+    gallery_loads { "Loading the lessons…" "正在加载课程…" }
+    no_gallery {
+        "The lessons and puzzles could not be loaded. Check your network, and try again"
+        "无法加载课程和谜题。请检查网络，然后重试"
+    }
+    load_gallery_again { "Try again" "重试" }
     lesson_renewed {
         "This lesson is newer than the link, so it begins with its first step"
         "此课程比链接更新，从第一步开始"
@@ -51,6 +62,7 @@ texts! {
     the_server { "Server" "服务器" }
     server(id: u64) { "Server {id}" "服务器 {id}" }
     no_answer { "no answer" "没有回答" }
+    column_answer { "vote?" "投票？" }
     column_vote { "vote" "投给" }
     on_the_disks { "On disk" "磁盘上" }
     disks_in_indexed_db { "Five disks, in this browser’s IndexedDB" "五个磁盘，在此浏览器的 IndexedDB 中" }

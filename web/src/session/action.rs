@@ -112,7 +112,7 @@ impl Session {
     /// The action is not possible now. Nothing has changed.
     pub(crate) fn act(&self, action: SessionAction) -> Result<(), TimelineError> {
         self.prepare_for(&action)?;
-        if self.puzzle_refuses(&action) {
+        if self.puzzle_refuses(&action) || self.waits_for_gallery(&action) {
             return Ok(());
         }
         let is_move = matches!(action, SessionAction::Command(_));
