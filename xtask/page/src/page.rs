@@ -73,22 +73,7 @@ fn assemble(www: &Path, program: &Program, attributes: &[(&str, String)]) -> Res
         bail!("www/index.html has `{}`, which the page's policy forbids", text.trim());
     }
     let (mut html, links) = take_links(&html)?;
-    let mut files = Files::new();
-    let mut styles = Vec::new();
-    for Link { rel, href, folder } in &links {
-        match rel.as_str() {
-            "css" => styles.push(read_text(www, href)?),
-            "copy-file" => {
-                let name = href.rsplit('/').next().unwrap_or(href);
-                let path =
-                    folder.as_ref().map_or(name.to_owned(), |folder| format!("{folder}/{name}"));
-                files.insert(path, read(www, href)?);
-            }
-            // Such a link stands for a wasm program, which the caller has already built.
-            "rust" => {}
-            other => bail!("www/index.html has a data-trunk link with the unknown rel=\"{other}\""),
-        }
-    }
+    let (mut files, styles) = read_links(www, &links)?;
 
     // Join all styles into one file. A browser loads only six files at a time, and paints nothing
     // until it has all styles.
@@ -147,6 +132,27 @@ fn assemble(www: &Path, program: &Program, attributes: &[(&str, String)]) -> Res
     }
     files.insert(INDEX.to_owned(), html.into());
     Ok(files)
+}
+
+/// Returns the files that the links copy, and the texts of their styles.
+fn read_links(www: &Path, links: &[Link]) -> Result<(Files, Vec<String>)> {
+    let mut files = Files::new();
+    let mut styles = Vec::new();
+    for Link { rel, href, folder } in links {
+        match rel.as_str() {
+            "css" => styles.push(read_text(www, href)?),
+            "copy-file" => {
+                let name = href.rsplit('/').next().unwrap_or(href);
+                let path =
+                    folder.as_ref().map_or(name.to_owned(), |folder| format!("{folder}/{name}"));
+                files.insert(path, read(www, href)?);
+            }
+            // Such a link stands for a wasm program, which the caller has already built.
+            "rust" => {}
+            other => bail!("www/index.html has a data-trunk link with the unknown rel=\"{other}\""),
+        }
+    }
+    Ok((files, styles))
 }
 
 /// A file with its checksum in its name, so that a browser may cache it forever.
