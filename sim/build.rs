@@ -65,9 +65,15 @@ fn build_page(root: &Path, out: &Path) -> Result<PathBuf> {
     if !root.join("web").is_dir() {
         return Err("that needs the whole repository: install with --git or --path".into());
     }
-    let editor = ["editor/checks", "editor/package-lock.json", "editor/src"];
-    let page = ["Cargo.lock", "core", "docs", "kv", "sim", "web", "www", "xtask/page"];
-    for source in page.into_iter().chain(editor) {
+    let web = [
+        "web/Cargo.toml",
+        "web/editor/checks",
+        "web/editor/package-lock.json",
+        "web/editor/src",
+        "web/src",
+    ];
+    let page = ["Cargo.lock", "core", "docs", "kv", "sim", "www", "xtask/page"];
+    for source in page.into_iter().chain(web) {
         println!("cargo::rerun-if-changed=../{source}");
     }
     println!("cargo::rerun-if-env-changed=RAFT_PLAYGROUND_REPOSITORY");

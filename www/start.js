@@ -155,7 +155,7 @@ function workerOnThisThread(refusal) {
 let editorFailures = 0;
 
 /**
- * Loads the module `editor/src/index.js`, and asks the service worker to keep the editor's files.
+ * Loads the module `web/editor/src/index.js`, and asks the service worker to keep the editor's files.
  */
 async function editor() {
   // A browser remembers that an address has failed.

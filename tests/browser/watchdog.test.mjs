@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { startRunner } from "../../editor/src/runner.js";
+import { startRunner } from "../../web/editor/src/runner.js";
 
 /** The smallest valid wasm module. */
 const EMPTY_MODULE = new Uint8Array([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0]);

@@ -9,10 +9,10 @@ export default defineConfig(
   js.configs.recommended,
   { files: ["**/*.{ts,mts,cts,tsx}"], extends: [typescript.configs.recommended] },
   { files: ["**/*.jsx"], languageOptions: { parserOptions: { ecmaFeatures: { jsx: true } } } },
-  { files: ["www/**", "editor/src/**"], languageOptions: { globals: { ...globals.browser, ...globals.worker } } },
+  { files: ["www/**", "web/editor/src/**"], languageOptions: { globals: { ...globals.browser, ...globals.worker } } },
   // A test runs in Node.js, and hands functions to the page.
   {
-    ignores: ["www/**", "editor/src/**"],
+    ignores: ["www/**", "web/editor/src/**"],
     languageOptions: { globals: { ...globals.node, ...globals.browser } },
   },
   // A learner's file leaves its class to the runtime, and its skeleton uses no parameter yet.

@@ -15,7 +15,7 @@ use raft_sim::recording::Recording;
 const REFERENCE: &str = include_str!("../../../tests/labs/javascript/by-stage.js");
 const OTHER_STYLE: &str = include_str!("../../../tests/labs/javascript/other-style.js");
 const SHORT: &str = include_str!("../../../tests/labs/javascript/solution.js");
-const SKELETON: &str = include_str!("../../../editor/src/skeleton.js");
+const SKELETON: &str = include_str!("../../../web/editor/src/skeleton.js");
 
 #[track_caller]
 fn replaced(code: &str, old: &str, new: &str) -> String {

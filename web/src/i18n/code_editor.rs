@@ -1,4 +1,4 @@
-//! Texts around the code editor. Its own texts load with it, from `editor/src/view/`.
+//! Texts around the code editor. Its own texts load with it, from `web/editor/src/view/`.
 
 use super::texts;
 

@@ -1,6 +1,6 @@
 //! The run that the page shows beside the code editor.
 //!
-//! It is always a recording, which the editor's scripts (`editor/src/view/`) hand over. In live
+//! It is always a recording, which the editor's scripts (`web/editor/src/view/`) hand over. In live
 //! play, the session collects the user's commands, and the scripts answer with a new recording.
 
 use std::sync::Arc;

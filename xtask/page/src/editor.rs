@@ -1,4 +1,4 @@
-//! Builds the editor of "Write your Raft": the checks, compiled to wasm, and what `editor/bundle.mjs`
+//! Builds the editor of "Write your Raft": the checks, compiled to wasm, and what `web/editor/bundle.mjs`
 //! makes of our scripts, CodeMirror and QuickJS.
 //!
 //! That takes Node.js. Only a release insists on it: other builds get a stand-in, by which the page
@@ -16,7 +16,7 @@ use bytes::Bytes;
 use crate::checksum::Checksum;
 use crate::program::{self, Profile};
 
-/// Takes the place of `editor/src/index.js`.
+/// Takes the place of `web/editor/src/index.js`.
 const STAND_IN: &str = "export const missing = \"Node.js\";\n";
 
 /// The files of the editor by name.
@@ -83,7 +83,7 @@ pub(crate) fn add_for_trunk() -> Result<()> {
 
 /// Runs a script of the folder `editor`.
 fn node(script: &str, args: &[&Path]) -> Result<()> {
-    let status = Command::new("node").arg(Path::new("editor").join(script)).args(args).status();
-    ensure!(status.context("cannot start Node.js")?.success(), "editor/{script} has failed");
+    let status = Command::new("node").arg(Path::new("web/editor").join(script)).args(args).status();
+    ensure!(status.context("cannot start Node.js")?.success(), "web/editor/{script} has failed");
     Ok(())
 }

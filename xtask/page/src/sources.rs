@@ -6,19 +6,21 @@ use std::time::SystemTime;
 
 use anyhow::{Context as _, Result};
 
-/// The files and folders that the page is built from. `Trunk.toml` has the same list.
-const SOURCES: [&str; 12] = [
+/// The files and folders that the page is built from. `Trunk.toml` has the same list. It
+/// leaves out the editor's `node_modules`, which the build itself writes.
+const SOURCES: [&str; 13] = [
     "Cargo.toml",
     "build.rs",
     "core",
     "docs",
-    "editor/checks",
-    "editor/package-lock.json",
-    "editor/src",
     "kv",
     "proto",
     "sim",
-    "web",
+    "web/Cargo.toml",
+    "web/editor/checks",
+    "web/editor/package-lock.json",
+    "web/editor/src",
+    "web/src",
     "www",
 ];
 

@@ -2,7 +2,7 @@
 //!
 //! The *runtime* is JavaScript of ours that runs beside the learner's *script* in an *engine*, and
 //! answers the questions of the peer protocol. The engine is QuickJS: compiled to wasm for the page
-//! (`editor/src/engine.js`), and native for the terminal. It has no function that reaches outside,
+//! (`web/editor/src/engine.js`), and native for the terminal. It has no function that reaches outside,
 //! and each run gets a new one.
 //!
 //! | file | content |

@@ -1,4 +1,4 @@
-//! The engine of the terminal. `editor/src/engine.js` does the same in the page.
+//! The engine of the terminal. `web/editor/src/engine.js` does the same in the page.
 
 use std::cell::Cell;
 use std::rc::Rc;

@@ -1,7 +1,7 @@
 //! The place of the code editor, and the page's side of the talk with it.
 //!
 //! Most visitors never write code, so the editor is no part of this program. It is the scripts in
-//! `editor/src/view/`, which load on first use and fill one element. They hand over recordings, and
+//! `web/editor/src/view/`, which load on first use and fill one element. They hand over recordings, and
 //! hear what the page shows. `types.js` there describes both directions.
 
 mod moment;

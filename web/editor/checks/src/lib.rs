@@ -1,4 +1,4 @@
-//! Does the jobs of the page's editor in a web worker: see `editor/src/worker.js`.
+//! Does the jobs of the page's editor in a web worker: see `web/editor/src/worker.js`.
 //!
 //! This is a program of its own, so that the page need not load it before the editor is used.
 
