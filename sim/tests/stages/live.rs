@@ -60,6 +60,27 @@ fn all_five_peers_apply_a_write_after_the_faults_are_healed() {
 }
 
 #[test]
+fn a_write_before_the_first_election_waits_for_the_leader() {
+    let recording = play(REFERENCE, &[(0, put("a"))], 3 * SECOND_US);
+    let applied = recording.events().iter().filter(|it| matches!(it.action, Action::Apply { .. }));
+    assert_eq!(applied.count(), 5);
+}
+
+#[test]
+fn the_order_of_role_and_term_in_a_campaign_changes_nothing() {
+    let changes = |campaign: &str| -> Vec<Action> {
+        let code = format!(
+            "class Peer extends Raft {{ onMessage() {{}} onTick() {{ if (!this.currentTerm) {{ {campaign} }} }} }}"
+        );
+        play(&code, &[], SECOND_US).events().iter().map(|it| it.action.clone()).collect()
+    };
+    assert_eq!(
+        changes("this.role = 'candidate'; this.currentTerm++;"),
+        changes("this.currentTerm++; this.role = 'candidate';")
+    );
+}
+
+#[test]
 fn silent_peers_give_a_recording_of_at_most_a_minute_without_a_verdict() {
     let recording = play(SKELETON, &[(1, put("a"))], u64::MAX);
     assert_eq!(recording.end_us(), LIVE_US_MAX);

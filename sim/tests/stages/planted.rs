@@ -11,12 +11,13 @@ use super::*;
 type Planted = (&'static str, &'static str, &'static str, [&'static str; 2]);
 
 #[rustfmt::skip]
-const PLANTED: [Planted; 32] = [
+const PLANTED: [Planted; 33] = [
     ("votes twice", "lost-votes", "TwoVotes", ["isFree && (", "("]),
     ("a candidate does not vote for itself", "lost-votes", "TwoVotes", ["this.votedFor = this.id;", "this.votedFor = null;"]),
     ("a candidate does not try again", "lost-votes", "NoLeader", ["if (this.role !== \"leader\") this.campaign();", "if (this.role === \"candidate\") return;\nif (this.role === \"follower\") this.campaign();"]),
     ("two votes are a majority", "split-network", "TwoLeaders", ["count > (this.others.length + 1) / 2", "count >= this.others.length / 2"]),
     ("counts a vote twice", "doubled-vote", "TwoLeaders", ["this.votes.add(m.from);", "this.votes.add(this.votes.size + 10);"]),
+    ("keeps the votes of earlier campaigns", "changing-voters", "TwoLeaders", ["this.votes = new Set([this.id]);", "this.votes ??= new Set([this.id]);"]),
     ("all timeouts are equal", "first-election", "NoLeader", ["6 + Math.floor(Math.random() * 7)", "6"]),
     ("heartbeats are too rare", "quiet", "EndlessElections", ["this.timer = 2;", "this.timer = 20;"]),
     ("a heartbeat restarts no timer", "quiet", "EndlessElections", ["this.resetTimer(); // for the leader", ""]),

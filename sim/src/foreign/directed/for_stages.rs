@@ -22,7 +22,7 @@ const fn scenario(
 }
 
 /// The scenarios that only the stages use.
-pub const FOR_STAGES: [Directed; 15] = [
+pub const FOR_STAGES: [Directed; 16] = [
     scenario("first-election", 3, first_election, "Three peers start, and no fault happens."),
     scenario("lost-votes", 3, lost_votes, "The votes of the first elections are lost."),
     scenario("split-network", 5, split_network, "Two of five peers are cut off from the start."),
@@ -31,6 +31,12 @@ pub const FOR_STAGES: [Directed; 15] = [
         5,
         doubled_vote,
         "Two of five peers are cut off, and get each vote twice.",
+    ),
+    scenario(
+        "changing-voters",
+        5,
+        changing_voters,
+        "A candidate gets one vote in one term, and another peer's vote in the next.",
     ),
     scenario("leader-crashes", 3, leader_crashes, "The leader crashes, and the others must elect."),
     scenario(
@@ -111,6 +117,20 @@ fn doubled_vote(cluster: &mut Cluster<'_>) -> Step {
     let twice = FilterAction::Duplicate { delay_us: ROUND_TRIP_US / 8 };
     cluster.gate = Some(Box::new(move |flight| flight.is(&VoteResponse).then_some(twice)));
     split_network(cluster)
+}
+
+fn changing_voters(cluster: &mut Cluster<'_>) -> Step {
+    // The others wait, so that both sides of the later cut reach the next term together.
+    [3, 4, 5].into_iter().try_for_each(|peer| cluster.crash(peer))?;
+    cluster.hold(|it| it.to == 1 && it.is(&VoteResponse) && it.message.reject == Some(false));
+    cluster.wait_for(|it| it.held().next().map(drop))?;
+    cluster.gate = None;
+    cluster.release(|_| true);
+    cluster.run_for(ROUND_TRIP_US)?;
+    cluster.partition(&[vec![1, 3]]);
+    [3, 4, 5].into_iter().try_for_each(|peer| cluster.start(peer))?;
+    expect_progress(cluster, &[2, 4, 5])?;
+    Ok(cluster.run_for(4 * HEARTBEAT_US)?)
 }
 
 fn leader_crashes(cluster: &mut Cluster<'_>) -> Step {

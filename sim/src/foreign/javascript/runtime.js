@@ -130,6 +130,19 @@ function showRoleWithTerm({ steps }) {
   }
 }
 
+/**
+ * A peer may become a candidate first and raise its term after that. The picture would show a
+ * campaign in the old term, so the term is shown first.
+ * @param {Machine} machine
+ */
+function showTermBeforeCampaign({ steps }) {
+  for (const { events } of steps) {
+    const role = events.findIndex((it) => it.role === "candidate");
+    const term = events.findIndex((it) => it.do === "state" && "term" in it);
+    if (role >= 0 && role < term) events.splice(role, 0, ...events.splice(term, 1));
+  }
+}
+
 /** @param {Question} question */
 function runPeer({ do: task, peer: id, id: messageId, keep, command }) {
   if (task === "start") machines[id] = { id, applied: 0, steps: [{ events: [], notes: [] }] };
@@ -151,6 +164,7 @@ function runPeer({ do: task, peer: id, id: messageId, keep, command }) {
     call("onMessage", message);
   }
   checkIndexes();
+  if (!hasLed && task === "tick") showTermBeforeCampaign(machine);
   if (hasLed && steps.length > 1 && task !== "saved") showRoleWithTerm(machine);
   if (run.stage < STAGE.crashes && run.events > 0) run.disks[id] = diskOf(machine.peer);
   const { events, notes, disk } = steps[0];

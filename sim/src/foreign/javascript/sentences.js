@@ -141,8 +141,8 @@ export const SENTENCES = {
     `没有条目 ${index}：第一个条目的索引是 1。\`termAt(0)\` 是 0，\`nextIndex\` 不能小于 1。`,
   ],
   index_replaced: (index, base) => [
-    `Entry ${index} is gone: a snapshot has replaced the log up to ${base}. Compare the index with \`this.log.base\` first. After a start, \`lastApplied\` begins there.`,
-    `条目 ${index} 已不存在：快照取代了直到 ${base} 的日志。请先把索引和 \`this.log.base\` 比较。启动后，\`lastApplied\` 从那里开始。`,
+    `Entry ${index} is gone: a snapshot has replaced the log up to ${base}. Compare the index with \`this.log.base\` first. After a start, and after you install a snapshot, \`lastApplied\` must be there.`,
+    `条目 ${index} 已不存在：快照取代了直到 ${base} 的日志。请先把索引和 \`this.log.base\` 比较。启动后以及安装快照后，\`lastApplied\` 都必须在那里。`,
   ],
   entry: (value) => [
     `An entry is \`{ term, command }\`, with the text that \`onPropose\` got or \`null\` as its command. This one is ${value}.`,

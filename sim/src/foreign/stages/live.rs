@@ -48,12 +48,16 @@ fn execute(
     commands: &[TimedCommand],
     until_us: u64,
 ) -> Result<(), ChildError> {
+    let mut waiting = Vec::new();
     for TimedCommand { at_us, command } in commands.iter().take_while(|it| it.at_us <= until_us) {
-        cluster.run_for(at_us.saturating_sub(cluster.now_us))?;
+        run_to(cluster, *at_us, &mut waiting)?;
         match command {
             Command::Request { op: Op::Put { key, value }, .. } => {
                 let text = format!("{key}={value}");
-                write(cluster, &text.chars().take(COMMAND_CHARS_MAX).collect::<String>())?;
+                waiting.push(text.chars().take(COMMAND_CHARS_MAX).collect());
+                if leaders(cluster).is_empty() {
+                    cluster.note("No peer leads, so the client waits for a leader.");
+                }
             }
             Command::HealAll => {
                 cluster.end_faults()?;
@@ -63,14 +67,29 @@ fn execute(
             fault => cluster.apply(fault)?,
         }
     }
-    cluster.run_for(until_us.saturating_sub(cluster.now_us))
+    run_to(cluster, until_us, &mut waiting)
 }
 
-/// Gives the command to each peer that believes that it leads.
-fn write(cluster: &mut Cluster<'_>, command: &str) -> Result<(), ChildError> {
-    let leaders: Vec<u64> = cluster.ids().filter(|&peer| cluster.leads(peer)).collect();
-    if leaders.is_empty() {
-        cluster.note("No peer leads, so nobody takes the command.");
+/// Runs up to `end_us`. The waiting writes go to each peer that believes that it leads, as soon as
+/// there is one.
+fn run_to(
+    cluster: &mut Cluster<'_>,
+    end_us: u64,
+    waiting: &mut Vec<String>,
+) -> Result<(), ChildError> {
+    if !waiting.is_empty() {
+        let some = |it: &Cluster<'_>| Some(leaders(it)).filter(|peers| !peers.is_empty());
+        if let Some(peers) = cluster.run_until(end_us.saturating_sub(cluster.now_us), some)? {
+            for command in waiting.drain(..) {
+                peers
+                    .iter()
+                    .try_for_each(|peer| cluster.propose(*peer, &command.as_str().into()))?;
+            }
+        }
     }
-    leaders.into_iter().try_for_each(|peer| cluster.propose(peer, &command.into()))
+    cluster.run_for(end_us.saturating_sub(cluster.now_us))
+}
+
+fn leaders(cluster: &Cluster<'_>) -> Vec<u64> {
+    cluster.ids().filter(|&peer| cluster.leads(peer)).collect()
 }

@@ -14,7 +14,14 @@ use crate::recording::stage;
 
 /// The names of each stage's checks. Stage 1 comes first.
 pub const STAGES: [&[&str]; 8] = [
-    &["first-election", "lost-votes", "two-candidates", "split-network", "doubled-vote"],
+    &[
+        "first-election",
+        "lost-votes",
+        "two-candidates",
+        "split-network",
+        "doubled-vote",
+        "changing-voters",
+    ],
     &["quiet", "leader-crashes", "late-candidate"],
     &["late-vote", "deposed-leader", "deaf-leader"],
     &[

@@ -2,7 +2,7 @@
 //! and bytes, because such a Raft has none.
 
 use crate::recording::stall::Diagnosis;
-use crate::recording::{Recording, Symptom};
+use crate::recording::{Recording, Symptom, stage};
 use crate::scenario::wording::{TextStyle, say};
 
 pub(super) fn for_symptom(
@@ -11,8 +11,13 @@ pub(super) fn for_symptom(
     style: TextStyle,
 ) -> Option<&'static str> {
     use Symptom::*;
-    recording.origin.stage?;
+    let stage = recording.origin.stage?;
     Some(match symptom {
+        CommittedEntryCut if stage < stage::SNAPSHOTS => say!(
+            style,
+            &"where a follower cuts its log. It may cut only at an entry whose term differs, and only for an append of the present term: an older one must be refused first.",
+            &"跟随者截断日志的地方。只能从任期不同的条目处截断，而且只能因为当前任期的追加：任期更旧的追加必须先被拒绝。"
+        ),
         EntriesLost => say!(
             style,
             &"where a follower appends entries or installs a snapshot. It must save before it confirms them.",

@@ -307,8 +307,8 @@ fn of_leaders(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
             ),
             say!(
                 style,
-                "where you grant a vote: a newer term must clear votedFor. Also the election timer: each wait needs a new random length, and a request that you refuse must not restart it.",
-                "同意投票的地方：更新的任期必须清空 votedFor。还有选举计时器：每次等待都要重新取随机时长，被拒绝的请求不能重置它。"
+                "where you grant a vote: a newer term must clear votedFor, and a log whose last term is later wins whatever its length. Also the election timer: each wait needs a new random length, and a request that you refuse must not restart it.",
+                "同意投票的地方：更新的任期必须清空 votedFor；最后一个条目任期更大的日志，无论长短都更新。还有选举计时器：每次等待都要重新取随机时长，被拒绝的请求不能重置它。"
             ),
         ],
         VotesUnanswered => [
@@ -423,8 +423,8 @@ fn refused(exchange: Exchange, why: Refusal, style: TextStyle) -> [String; 3] {
     let earlier = say!(style, "The leader does not go back far enough.", "领导者回退得不够远。");
     let back_up = say!(
         style,
-        "where your leader handles a refusal, and the hint that the follower puts into it. nextIndex must fall, below the leader's snapshot if need be, and matchIndex must not hold it up: take matchIndex only from what a request brought.",
-        "领导者处理拒绝的地方，以及跟随者在拒绝中给出的提示。nextIndex 必须变小，必要时要退到领导者的快照之前；matchIndex 不能挡住它：matchIndex 只能按请求实际带去的内容计算。"
+        "where your leader handles a refusal, and any hint that the follower puts into it. nextIndex must fall, below the leader's snapshot if need be, and matchIndex must not hold it up: after a success, take matchIndex and nextIndex only from what the request brought.",
+        "领导者处理拒绝的地方，以及跟随者在拒绝中给出的提示。nextIndex 必须变小，必要时要退到领导者的快照之前；matchIndex 不能挡住它：成功之后，matchIndex 和 nextIndex 都只能按请求实际带去的内容计算。"
     );
     match why {
         Refusal::LogEnds { last } => [

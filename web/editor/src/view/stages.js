@@ -20,13 +20,13 @@ export const stages = () => [
     steps: say(
       [
         "When the timer runs out, become a candidate: begin a new term, vote for yourself, draw a new timeout, and send RequestVote to the others.",
-        "Adopt the newer term of a request, as a follower without a vote. Grant one vote a term, and none for an older term.",
-        "Lead once a majority has voted for you. A reply may arrive twice.",
+        "Adopt the newer term of a request, as a follower without a vote. Grant one vote a term, and none for an older term. A granted vote resets your timer.",
+        "Lead once a majority has voted for you in this term. A reply may arrive twice.",
       ],
       [
         "计时器到期时成为候选人：开始新任期，给自己投票，重新随机一个超时时间，并向其他节点发送 RequestVote。",
-        "请求的任期更新时，采用该任期，成为尚未投票的跟随者。每个任期只投一票，不给旧任期投票。",
-        "得到多数节点的选票后成为领导者。同一个回复可能到达两次。",
+        "请求的任期更新时，采用该任期，成为尚未投票的跟随者。每个任期只投一票，不给旧任期投票。投出选票后重置计时器。",
+        "在本任期得到多数节点的选票后成为领导者。同一个回复可能到达两次。",
       ],
     ),
     sections: "§5.2",
@@ -151,6 +151,7 @@ const TITLES = {
   "two-candidates": ["Two candidates ask the same voter", "两个候选人向同一个节点拉票"],
   "split-network": ["Five peers are split into two and three", "五个节点被分成两个和三个"],
   "doubled-vote": ["In a split network, each vote arrives twice", "网络分区时，每张选票到达两次"],
+  "changing-voters": ["In each term, another peer votes for a candidate", "每个任期都是另一个节点给候选人投票"],
   quiet: ["The leader stays for 20 quiet seconds", "平静的 20 秒内领导者不变"],
   "leader-crashes": ["The leader crashes", "领导者崩溃"],
   "late-candidate": ["A rival asks for a vote after a heartbeat", "心跳之后，另一个候选人来拉票"],
