@@ -93,10 +93,9 @@ function effect(event) {
       return set.map(([name, value]) => `${name} = ${value}`).join(", ");
     }
     case "log": {
-      const count = Array.isArray(entries) ? entries.length : 0;
-      if (count === 0) return say(`log ends at ${after}`, `日志止于 ${after}`);
-      const range = count === 1 ? `${after + 1}` : `${after + 1}–${after + count}`;
-      return say(`stored ${count === 1 ? "entry" : "entries"} ${range}`, `存入条目 ${range}`);
+      // One event stands for a cut and the appends after it, so only the result is certain.
+      const end = after + (Array.isArray(entries) ? entries.length : 0);
+      return say(`log now ends at ${end}`, `日志现止于 ${end}`);
     }
     case "snapshot":
       return say(`snapshot up to ${index}`, `快照到 ${index}`);
