@@ -52,13 +52,14 @@ impl ChildProgram {
             Course::Mit | Course::Mit2025 => mit::GO,
             Course::TinyKv => tinykv::GO,
         };
+        let fields = FieldNames::of(lab)?;
         let go = Go::find_in(&lab.root, needed)?;
-        let reason = match Self::build_with(lab, service, go, runtime::add) {
+        let reason = match Self::build_with(lab, service, &fields, go, runtime::add) {
             Err(Error::NoVirtualTime(reason)) => reason,
             Err(Error::DoesNotFit(_)) => "your Go does not compile with raft-sim's edits".into(),
             result => return result,
         };
-        let mut program = Self::build_with(lab, service, go, |_, _| Ok(()))?;
+        let mut program = Self::build_with(lab, service, &fields, go, |_, _| Ok(()))?;
         program.prepared.notes.push(format!("A run may not repeat exactly: {reason}."));
         Ok(program)
     }
@@ -66,10 +67,10 @@ impl ChildProgram {
     fn build_with(
         lab: &Lab,
         service: Option<&Service>,
+        fields: &FieldNames,
         go: Go,
         edit_go: fn(&mut Overlay, &Go) -> Result<()>,
     ) -> Result<Self> {
-        let fields = FieldNames::of(lab)?;
         marks::with_or_without(|marks| {
             let mut overlay = Overlay::with_service(lab, service.map(Service::package))?;
             edit_go(&mut overlay, &go)?;
