@@ -126,8 +126,10 @@ export async function assertViews(t, { width, height, look, locale, zoom = 1, ax
   const page = await open(browser, await serve(t), "?seed=7&speed=16");
   await leader(page);
   await page.evaluate(() => window.raft.put("k", "v"));
-  await page.evaluate(() => window.raft.crash(4));
+  // In this order, so that the page always says that it waits.
   await page.evaluate(() => window.raft.pause());
+  await page.evaluate(() => window.raft.crash(4));
+  await page.locator(".past-pill").waitFor();
   if (axe) await installAxe(page);
   // Each fault with the first view that has it: some are in all of them.
   const found = new Map();
