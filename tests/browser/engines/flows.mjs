@@ -3,15 +3,26 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { deflateSync } from "node:zlib";
 
 import { temporaryProfile } from "../lib/cleanup.mjs";
 import { SPEED } from "../lib/cluster.mjs";
+import { SOLUTION, VOTES_TWICE, solutionWith } from "../lib/code-editor.mjs";
 import { ENGINES, start } from "../lib/engines.mjs";
 import { serve } from "../lib/server.mjs";
 
 /** What is to be read in the first element that `selector` finds. */
 const text = (tab, selector) =>
   tab.evaluate((selector) => document.querySelector(selector)?.textContent ?? "", selector);
+
+/** Waits until an element that `selector` finds has the text `part`. The editor's code is in a shadow root. */
+function shows(tab, selector, part) {
+  const has = (selector, part) => {
+    const roots = [document, ...[...document.querySelectorAll("*")].flatMap((host) => host.shadowRoot ?? [])];
+    return roots.flatMap((root) => [...root.querySelectorAll(selector)]).some((it) => it.textContent.includes(part));
+  };
+  return tab.until(has, selector, part);
+}
 
 /** The one that leads, as soon as the others that run follow it. */
 async function leader(tab) {
@@ -65,5 +76,28 @@ for (const [name, engine] of Object.entries(ENGINES)) {
     await tab.press("Play");
     await tab.until((now) => raft.state().now_us > now, now);
     assert.equal(await tab.evaluate(() => raft.state().peers[0].up), false);
+  });
+
+  check("the story comes back from IndexedDB after a reload", async (open) => {
+    const tab = await open("scene=five-minutes");
+    await shows(tab, ".narrator", "This server keeps data");
+    await tab.evaluate(() => document.querySelector('[title^="Step 15 of"]').click());
+    await shows(tab, ".narrator", "own button works too");
+    await tab.reload();
+    await shows(tab, ".narrator", "And x is still 9.");
+  });
+
+  check("the editor passes a right Raft, fails a wrong one, and stops endless ones", async (open) => {
+    const checked = async (code) => {
+      const tab = await open(`#write=1&code=${deflateSync(code).toString("base64url")}`);
+      await shows(tab, "body", "This code came with a link.");
+      await tab.press("Run checks");
+      return tab;
+    };
+    const vote = "this.save(); // the vote";
+    await shows(await checked(SOLUTION), "body", "Stage 1 passed.");
+    await shows(await checked(VOTES_TWICE), ".check-list button", "failed");
+    await shows(await checked(solutionWith(vote, "for (;;);")), ".message", "stopped in line");
+    await shows(await checked(solutionWith(vote, "const f = () => f() + 1; f();")), ".message", "without end");
   });
 }

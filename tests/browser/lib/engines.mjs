@@ -149,10 +149,11 @@ class Tab {
     return until(() => this.evaluate(inPage, ...args), inPage);
   }
 
-  /** Presses the button of this name, as soon as there is one. */
+  /** Presses the button of this name, without its shortcut, as soon as there is one. */
   press(name) {
     return this.until((name) => {
-      const nameOf = (button) => button.getAttribute("aria-label") ?? button.textContent.trim();
+      const words = (button) => [...button.childNodes].flatMap((it) => (it.nodeName === "KBD" ? [] : it.textContent));
+      const nameOf = (button) => button.getAttribute("aria-label") ?? words(button).join("").trim();
       const button = [...document.querySelectorAll("button")].find((button) => nameOf(button) === name);
       button?.click();
       return button !== undefined;
