@@ -87,7 +87,7 @@ pub(super) fn foot(view: &StepView, props: &LessonViewProps) -> Html {
         if is_running { (Icon::Pause, lang.pause()) } else { (Icon::Play, lang.play()) };
     let play = panel.does::<MouseEvent>(UiAction::Act(SessionAction::SetRunning(!is_running)));
     html! {
-        <nav class="lesson-foot" aria-label={lang.steps()}>
+        <nav class={classes!("lesson-foot", view.is_over.then_some("over"))} aria-label={lang.steps()}>
             <button class="quiet only-icon pause" onclick={play} disabled={!view.can_play} aria-label={label} title={label}>
                 { icon(sign) }
             </button>
