@@ -4,10 +4,10 @@
 use std::path::{Path, PathBuf};
 use std::{env, fs, process};
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 
 use crate::args::PackageOptions;
-use crate::package::package;
+use crate::package::{LICENCES, package};
 use crate::project::Project;
 use crate::{built_page, labs, sh, tools};
 
@@ -34,6 +34,11 @@ fn install(project: &Project, folder: &Path) -> Result<[PathBuf; 3]> {
     labs::ensure_python()?;
     let mut pip = sh::command("pip3", folder);
     sh::run(pip.args(["install", "--no-index", "--target", "wheel"]).arg(&package.wheel))?;
+    let about = format!("wheel/raft_sim-{}.dist-info/licenses", env!("CARGO_PKG_VERSION"));
+    for licence in LICENCES {
+        ensure!(folder.join(licence).is_file(), "the archive has no {licence}");
+        ensure!(folder.join(&about).join(licence).is_file(), "the wheel has no {licence}");
+    }
 
     // This installs the last commit. It shares no build with the checkout, as on a user's machine.
     let url = format!("file://{}", project.root.display());

@@ -11,7 +11,7 @@ use crate::project::{Project, shown};
 use crate::{dist, page, rust, sh, tools};
 
 const PROGRAM: &str = "raft-sim";
-const LICENCES: [&str; 2] = ["LICENSE-APACHE", "LICENSE-MIT"];
+pub(crate) const LICENCES: [&str; 2] = ["LICENSE-APACHE", "LICENSE-MIT"];
 
 /// The files that a release ships for one system.
 pub(crate) struct Package {
@@ -44,7 +44,12 @@ pub(crate) fn package(project: &Project, options: &PackageOptions) -> Result<Pac
 
 fn wheel(project: &Project, page: &Path, target: Option<&str>, out: &Path) -> Result<PathBuf> {
     let maturin = sh::executable(&tools::maturin().ensure(project)?, "maturin");
-    let mut maturin = sh::command(maturin, &project.root.join("sim"));
+    let folder = project.root.join("sim");
+    // maturin packs the licences that lie beside `pyproject.toml`, and accepts no path to others.
+    for licence in LICENCES {
+        fs::copy(project.root.join(licence), folder.join(licence))?;
+    }
+    let mut maturin = sh::command(maturin, &folder);
     maturin.args(["build", "--release", "--out"]).arg(out).env("RAFT_PLAYGROUND_DIST", page);
     maturin.env("CARGO_TARGET_DIR", project.target_dir());
     if let Some(target) = target {
