@@ -128,12 +128,8 @@ impl Attempt {
         );
         let Scenario { seed, peers, .. } = self.puzzle.scenario(None, &[]);
         let scenario = Scenario { peers, commands: self.moves.clone(), ..Scenario::new(seed) };
-        SharedRun {
-            scenario,
-            moment: Some(Moment { events: 0, at_us: self.end_us }),
-            view,
-            scene: None,
-        }
+        let moment = Some(Moment { events: 0, at_us: self.end_us });
+        SharedRun { scenario, moment, view, scene: None }.signed_without_digest()
     }
 
     /// Leaves out characters that could disguise the name in a table.

@@ -199,3 +199,9 @@ fn a_name_stays_text_in_the_csv() {
         assert!(line.starts_with(start) && line.contains("\"Solved\",1,0,2,"), "{line}");
     }
 }
+
+#[test]
+fn a_result_names_this_version() {
+    let result = solved(first()).link(BTreeMap::new()).signed_by_somebody();
+    assert_eq!(result.origin().program.as_deref(), Some(raft_sim::PROGRAM_VERSION));
+}

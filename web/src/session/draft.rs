@@ -30,7 +30,7 @@ impl Session {
 
     /// Starts the user's own lesson as a copy of `lesson`.
     pub(crate) fn write_from(&self, lesson: SharedRun) {
-        self.set_draft(Rc::new(LessonDraft::of(lesson)));
+        self.set_draft(Rc::new(LessonDraft::copy_of(lesson)));
     }
 
     fn set_draft(&self, draft: Rc<LessonDraft>) {

@@ -60,6 +60,11 @@ impl LessonDraft {
         Self { run, content, shown: 0, capture: None, seen: None }
     }
 
+    /// A new lesson that begins as a copy. Without a version, its link would be taken for 0.1.0's.
+    pub(crate) fn copy_of(lesson: SharedRun) -> Self {
+        Self::of(lesson.signed_without_digest())
+    }
+
     /// The lesson with its run, ready to be shared.
     pub(crate) fn shared(&self) -> SharedRun {
         SharedRun { scene: Some(self.content.clone()), ..self.run.clone() }

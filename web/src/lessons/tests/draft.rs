@@ -339,3 +339,9 @@ fn an_unfinished_draft_is_read_back() {
     assert_eq!(LessonDraft::from_json(&draft.shared().to_json()).unwrap().shared(), draft.shared());
     assert!(LessonDraft::from_json("{").is_none());
 }
+
+#[test]
+fn a_copy_of_a_built_in_lesson_names_this_version() {
+    let copy = LessonDraft::copy_of(Lesson::story().run().clone()).shared().signed_by_somebody();
+    assert_eq!(copy.origin().program.as_deref(), Some(raft_sim::PROGRAM_VERSION));
+}
