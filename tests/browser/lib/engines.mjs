@@ -149,7 +149,7 @@ class Tab {
     return until(() => this.evaluate(inPage, ...args), inPage);
   }
 
-  /** Presses the button of this name, without its shortcut, as soon as there is one. */
+  /** Presses the button of this name, as soon as there is one. A shortcut is no part of the name. */
   press(name) {
     return this.until((name) => {
       const words = (button) => [...button.childNodes].flatMap((it) => (it.nodeName === "KBD" ? [] : it.textContent));

@@ -60,7 +60,7 @@ impl LessonDraft {
         Self { run, content, shown: 0, capture: None, seen: None }
     }
 
-    /// A new lesson that begins as a copy. Without a version, its link would be taken for 0.1.0's.
+    /// Copies a lesson and adds this version, because a link that names none counts as 0.1.0.
     pub(crate) fn copy_of(lesson: SharedRun) -> Self {
         Self::of(lesson.signed_without_digest())
     }
