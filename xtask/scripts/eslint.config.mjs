@@ -15,10 +15,10 @@ export default defineConfig(
     ignores: ["www/**", "web/editor/src/**"],
     languageOptions: { globals: { ...globals.node, ...globals.browser } },
   },
-  // A learner's file leaves its class to the runtime, and its skeleton uses no parameter yet.
+  // A learner's file leaves its classes to the runtime, and its skeleton uses no parameter yet.
   {
-    files: ["tests/labs/javascript/**", "**/skeleton.js"],
-    languageOptions: { sourceType: "script", globals: { Raft: "readonly" } },
-    rules: { "no-unused-vars": ["error", { varsIgnorePattern: "^Peer$", args: "none" }] },
+    files: ["tests/labs/javascript/**", "**/*skeleton*.js"],
+    languageOptions: { sourceType: "script", globals: { Raft: "readonly", Service: "readonly" } },
+    rules: { "no-unused-vars": ["error", { varsIgnorePattern: "^(Peer|Store)$", args: "none" }] },
   },
 );
