@@ -3,9 +3,12 @@
 
 pub use crate::bugs::table::{bug_explanation, bug_mistake};
 #[cfg(not(target_arch = "wasm32"))]
-pub use crate::external::driver::{check::scenarios_for, process::shrink_keeping};
 pub use crate::external::driver::{
-    directed::{Feature, needs_of},
+    check::{announced_stage, scenarios_for},
+    process::{at_stage, shrink_keeping},
+};
+pub use crate::external::driver::{
+    directed::{Feature, all_scenarios, needs_of},
     replay::{ReplayDifference, program_of, verify_answers},
     run::features_of,
 };
@@ -43,7 +46,8 @@ pub use crate::external::recording::wording::coverage::caution_on;
 pub use crate::external::recording::wording::stall::{Explanation, quoted_action};
 pub use crate::external::recording::write::first_line_opening_at;
 pub use crate::external::recording::wrong_message::{
-    MessageRule, WrongMessage, wrong_message_behind, wrong_message_behind_stall,
+    MessageRule, WrongMessage, stage_of_broken_task, wrong_message_behind,
+    wrong_message_behind_stall,
 };
 pub use crate::input::colour::without_colours;
 pub use crate::invariants::row::{
@@ -83,14 +87,14 @@ pub mod verdict {
 
 /// The stages in which a learner writes a Raft in JavaScript, and their checks.
 pub mod stages {
-    pub use crate::external::driver::directed::for_stages::FOR_STAGES;
     #[cfg(all(feature = "cli", not(target_arch = "wasm32")))]
     pub use crate::external::driver::javascript::quickjs::QuickJs;
     pub use crate::external::driver::javascript::{
         CODE_BYTES_MAX, Engine, FILE, LIMITS, Limits, Script, StartEngine, runtime,
     };
-    pub use crate::external::driver::stages::job::{Answer, Job, do_job};
+    pub use crate::external::driver::stages::job::{Answer, Job, do_job, outcome_of};
     pub use crate::external::driver::stages::live::{LIVE_PEERS, LIVE_US_MAX};
+    pub use crate::external::driver::stages::shown::Shown;
     pub use crate::external::driver::stages::tally::{Outcome, Tally};
     pub use crate::external::driver::stages::{STAGES, StageCheck};
     pub use crate::external::driver::{mistake::Mistake, text::Text};

@@ -4,7 +4,7 @@ use raft_sim::internal::verdict::{Cause, Verdict};
 use raft_sim::internal::{
     ClientFinding, Coverage, Panic, Quote, RowStatus, Stall, StallRow, TiedRequest, advice_on,
     blame_for, caution_on, client_finding, coverage_of, main_finding, package_of, panic_in,
-    quoted_action, quotes_of, stall_in,
+    quoted_action, quotes_of, stage_of_broken_task, stall_in,
 };
 use raft_sim::recording::{Finding, Recording, Symptom};
 use raft_sim::{Invariant, TextStyle};
@@ -24,7 +24,9 @@ pub(crate) fn say(recording: &Recording, cause: Option<&Cause>, out: &Output) {
         Some(cause) => cause.finding.and_then(|position| findings.get(position)),
         None => main_finding(recording),
     };
-    let is_of_safety = in_full.is_some_and(|it| !it.violation.invariant.is_liveness());
+    let is_of_safety = in_full.is_some_and(|it| {
+        !it.violation.invariant.is_liveness() || stage_of_broken_task(recording, it).is_some()
+    });
     match (stall_in(recording), in_full) {
         (Some(stall), _) if !is_of_safety => say_stall(recording, stall, in_full, out),
         (stall, Some(finding)) => {
@@ -82,7 +84,9 @@ fn say_finding(recording: &Recording, finding: &Finding, out: &Output) {
         say_requests(recording, &clients, out);
     }
     blame_for(recording, finding, STYLE).into_iter().for_each(|blame| out.say(blame));
-    out.say(&format!("The rule: {}", finding.violation.invariant.statement()));
+    if stage_of_broken_task(recording, finding).is_none() {
+        out.say(&format!("The rule: {}", finding.violation.invariant.statement()));
+    }
     out.say(&printable(&format!("Where to look: {}", advice_on(recording, finding, STYLE))));
 }
 
@@ -155,7 +159,11 @@ fn say_stall(recording: &Recording, stall: &Stall, finding: Option<&Finding>, ou
 /// A finding in one line.
 fn summary(recording: &Recording, finding: &Finding) -> String {
     let time = recording.time(finding.moment().at_us, STYLE);
-    format!("{} ({}, at {time})", recording.headline(finding, STYLE), finding.violation.invariant)
+    let rule = match stage_of_broken_task(recording, finding) {
+        Some(stage) => format!("the task of stage {stage}"),
+        None => finding.violation.invariant.to_string(),
+    };
+    format!("{} ({rule}, at {time})", recording.headline(finding, STYLE))
 }
 
 /// Prints what the verdict on one recording covers.

@@ -1,10 +1,12 @@
 // The reference solution. With a lower STAGE it does only what the stages up to that one teach.
-const STAGE = 8;
+const STAGE = 11;
 
 class Peer extends Raft {
   constructor() {
     super();
     this.lastApplied = 0;
+    this.round = 0;
+    this.reads = [];
     if (STAGE >= 8 && this.log.base > 0) this.startFromSnapshot();
     this.resetTimer();
   }
@@ -126,6 +128,7 @@ class Peer extends Raft {
       this.matchIndex[m.from] = Math.max(this.matchIndex[m.from], m.matchIndex);
       this.nextIndex[m.from] = this.matchIndex[m.from] + 1;
       this.advanceCommit();
+      if (STAGE >= 11) this.answerReads();
     } else if (STAGE >= 5) {
       this.nextIndex[m.from] = Math.max(this.matchIndex[m.from] + 1, this.nextIndex[m.from] - 1);
     }
@@ -173,5 +176,62 @@ class Peer extends Raft {
   startFromSnapshot() {
     this.commitIndex = this.lastApplied = this.log.base;
     this.applySnapshot(this.log.base, this.log.snapshot);
+  }
+
+  confirmRead(answer) {
+    if (this.log.lastTerm !== this.currentTerm) this.onPropose(null);
+    this.round += 1;
+    this.reads.push({ round: this.round, peers: new Set([this.id]), answer });
+    for (const to of this.others) this.tell(to, "Confirm", { round: this.round });
+  }
+
+  onConfirm(m) {
+    this.tell(m.from, "ConfirmReply", { round: m.round });
+  }
+
+  onConfirmReply(m) {
+    for (const read of this.reads) if (read.round <= m.round) read.peers.add(m.from);
+    this.answerReads();
+  }
+
+  answerReads() {
+    if (this.log.termAt(this.commitIndex) !== this.currentTerm) return;
+    while (this.reads.length > 0 && this.isMajority(this.reads[0].peers.size)) this.reads.shift().answer();
+  }
+}
+
+class Store extends Service {
+  data = {};
+  lastSeq = {};
+
+  onRequest(request) {
+    if (this.raft.role !== "leader") this.refuse(request);
+    else if (STAGE >= 11 && request.op === "get") this.raft.confirmRead(() => this.answer(request));
+    else this.raft.onPropose(request);
+  }
+
+  onApply(index, command) {
+    if (command === null) return;
+    const { client, seq, op, key, value } = command;
+    if (STAGE < 10 || seq > (this.lastSeq[client] ?? 0)) {
+      if (op === "put") this.data[key] = value;
+      if (op === "append") this.data[key] = (this.data[key] ?? "") + value;
+      this.lastSeq[client] = seq;
+    }
+    this.answer(command);
+  }
+
+  answer(request) {
+    this.reply(request, this.data[request.key]);
+  }
+
+  takeSnapshot() {
+    return JSON.stringify([this.data, this.lastSeq]);
+  }
+
+  onSnapshot(index, text) {
+    const [data, lastSeq] = JSON.parse(text);
+    this.data = data;
+    this.lastSeq = lastSeq;
   }
 }

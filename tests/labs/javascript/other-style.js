@@ -1,13 +1,15 @@
 // A whole Raft that does much differently: functions and variables outside the class, deadlines by
 // the clock, an empty entry after each election, small appends that are sent ahead of their replies,
-// hints in refusals, a leader that resigns without a majority, and applies only in ticks.
+// hints in refusals, a leader that resigns without a majority, and applies only in ticks. Its store
+// has commands that are texts, waits for indexes, and confirms reads by rounds of heartbeats.
 
 const BATCH = 3;
 let deadline = 0;
 let heartbeatAt = 0;
 let applied = 0;
 let ballots = {};
-/** What a leader knows of each follower: next, match, and heardAt. */
+let round = 0;
+/** What a leader knows of each follower: next, match, heardAt, and round. */
 const progress = new Map();
 
 const quorum = (raft) => ((raft.others.length + 1) >> 1) + 1;
@@ -27,7 +29,7 @@ function stand(raft) {
 
 function lead(raft) {
   raft.role = "leader";
-  raft.others.forEach((id) => progress.set(id, { next: raft.log.lastIndex + 1, match: 0, heardAt: Date.now() }));
+  raft.others.forEach((id) => progress.set(id, { next: raft.log.lastIndex + 1, match: 0, heardAt: Date.now(), round: 0 }));
   offer(raft, null);
 }
 
@@ -48,7 +50,7 @@ function feed(raft, to) {
   const entries = log.after(prevLogIndex, BATCH);
   follower.next += entries.length;
   const previous = { prevLogIndex, prevLogTerm: log.termAt(prevLogIndex) };
-  post(raft, to, { type: "AppendEntries", ...previous, entries, leaderCommit: raft.commitIndex });
+  post(raft, to, { type: "AppendEntries", ...previous, entries, leaderCommit: raft.commitIndex, round });
 }
 
 function vote(raft, m) {
@@ -112,6 +114,7 @@ function hearReply(raft, m) {
   } else if (raft.role === "leader") {
     const follower = progress.get(m.from);
     follower.heardAt = Date.now();
+    follower.round = Math.max(follower.round, m.round ?? 0);
     if (m.success !== false) return confirmed(raft, m.from, m.matchIndex ?? m.upTo);
     const next = Math.max(m.retryAt, follower.match + 1);
     if (m.retryAt > 0 && next < follower.next) follower.next = next;
@@ -155,7 +158,7 @@ class Peer extends Raft {
     }
     const reply = HANDLERS[m.type](this, m);
     this.save();
-    post(this, m.from, reply);
+    post(this, m.from, { ...reply, round: isCurrent ? m.round : 0 });
   }
 
   onPropose(command) {
@@ -164,5 +167,61 @@ class Peer extends Raft {
 
   onCompact(index, data) {
     this.log.compact(index, this.log.termAt(index), data);
+  }
+}
+
+class Store extends Service {
+  values = new Map();
+  sessions = new Map();
+  /** The write that was proposed at each index. */
+  writes = new Map();
+  reads = [];
+
+  onRequest(request) {
+    const { raft } = this;
+    if (raft.role !== "leader") return this.refuse(request);
+    if (request.op === "get") {
+      this.reads.push({ request, term: raft.currentTerm, round: ++round });
+      raft.others.forEach((to) => feed(raft, to));
+    } else {
+      raft.onPropose(JSON.stringify(request));
+      this.writes.set(raft.log.lastIndex, request);
+    }
+  }
+
+  onTick() {
+    const { raft } = this;
+    const isCurrent = (read) => raft.role === "leader" && read.term === raft.currentTerm;
+    this.reads.filter((read) => !isCurrent(read)).forEach((read) => this.refuse(read.request));
+    this.reads = this.reads.filter(isCurrent);
+    if (this.reads.length === 0 || raft.log.termAt(applied) !== raft.currentTerm) return;
+    const confirmations = (read) => [...progress.values()].filter((it) => it.round >= read.round).length + 1;
+    while (this.reads.length > 0 && confirmations(this.reads[0]) >= quorum(raft)) {
+      const { request } = this.reads.shift();
+      this.reply(request, this.values.get(request.key));
+    }
+  }
+
+  onApply(index, text) {
+    const [write, waiting] = [JSON.parse(text), this.writes.get(index)];
+    if (write && write.seq > (this.sessions.get(write.client) ?? 0)) {
+      this.sessions.set(write.client, write.seq);
+      const before = write.op === "append" ? this.values.get(write.key) : undefined;
+      this.values.set(write.key, (before ?? "") + write.value);
+    }
+    if (!waiting) return;
+    this.writes.delete(index);
+    if (waiting.client === write?.client && waiting.seq === write.seq) this.reply(waiting);
+    else this.refuse(waiting);
+  }
+
+  takeSnapshot() {
+    return JSON.stringify({ values: [...this.values], sessions: [...this.sessions] });
+  }
+
+  onSnapshot(index, text) {
+    const { values, sessions } = JSON.parse(text);
+    this.values = new Map(values);
+    this.sessions = new Map(sessions);
   }
 }

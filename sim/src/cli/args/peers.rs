@@ -8,8 +8,7 @@ use std::time::Duration;
 use clap::ArgGroup;
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use raft_labs::FieldName;
-use raft_sim::foreign::Directed;
-use raft_sim::internal::stages::FOR_STAGES;
+use raft_sim::internal::all_scenarios;
 
 use super::{duration, seeds, threads};
 
@@ -25,13 +24,16 @@ pub(crate) struct PeersArgs {
     /// Check a lab up to this part, such as 3B or all [default: as far as it is written]
     #[arg(long, conflicts_with_all = ["exec", "replay", "stage"])]
     pub(crate) part: Option<String>,
-    /// For a Raft in JavaScript: the stage that it has reached [default: 8]
-    #[arg(long, value_name = "1-8", value_parser = clap::value_parser!(u8).range(1..=8))]
-    #[arg(conflicts_with_all = ["exec", "replay"])]
+    /// Run the checks of "Write your Raft" up to this stage, on JavaScript or with --exec [default for JavaScript: 8, or 11 with a store]
+    #[arg(long, value_name = "1-11", value_parser = clap::value_parser!(u8).range(1..=11))]
+    #[arg(conflicts_with = "replay")]
     pub(crate) stage: Option<u8>,
     /// Answer the peer protocol with the JavaScript, as the child of another `raft-sim`
     #[arg(long, hide = true, requires = "folder")]
     pub(crate) as_child: bool,
+    /// As that child, name no source lines, which takes half the time
+    #[arg(long, hide = true, requires = "as_child")]
+    pub(crate) no_sources: bool,
     /// Only the random runs of these seeds [default: all directed scenarios, then 0..200]
     #[arg(long, value_name = "A..B", value_parser = seeds)]
     pub(crate) seeds: Option<Range<u64>>,
@@ -95,6 +97,5 @@ impl PeersArgs {
 }
 
 fn scenarios() -> PossibleValuesParser {
-    let all = Directed::TABLE.iter().chain(&FOR_STAGES);
-    all.map(|it| PossibleValue::new(it.name).help(it.about)).into()
+    all_scenarios().map(|it| PossibleValue::new(it.name).help(it.about)).into()
 }

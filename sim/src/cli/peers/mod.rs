@@ -46,8 +46,22 @@ pub(crate) fn peers(args: &PeersArgs, out: &Output) -> Result<u8, Stop> {
     if args.as_child {
         return Ok(script::answer_questions(args)?);
     }
-    if args.stage.is_some() && args.script().is_none() {
-        return Err(Stop::Error("--stage is for a Raft in JavaScript, such as peer.js".into()));
+    if args.stage.is_some() && args.lab_folder().is_some() {
+        let reason = "--stage is for a Raft in JavaScript, such as peer.js, or for --exec";
+        return Err(Stop::Error(reason.into()));
+    }
+    if args.exec.is_some() && args.stage > Some(stages::LAST_OF_RAFT) {
+        let reason = "with --exec, --stage ends at 8. A program with a store needs no --stage";
+        return Err(Stop::Error(reason.into()));
+    }
+    if let Some(file) = args
+        .lab_folder()
+        .filter(|path| path.is_file() && path.extension().is_some_and(|it| it != "go"))
+    {
+        return Err(Stop::Error(format!(
+            "{} is neither a lab nor JavaScript. For a program that speaks the peer protocol, give the command that starts it: --exec \"python3 raft.py\"",
+            file.display()
+        )));
     }
     if args.part.is_some() && args.script().is_some() {
         return Err(Stop::Error("--part is for a course's lab; a script has a --stage".into()));
@@ -63,9 +77,7 @@ pub(crate) fn peers(args: &PeersArgs, out: &Output) -> Result<u8, Stop> {
     Ok(match (args.repeat.as_deref().zip(repeated), &subject.source) {
         (Some((path, stored)), _) => repeat(&subject, path, &stored, out)?,
         _ if args.check => check(&subject.program, out)?,
-        (_, Source::Script(script)) if stages::are_wanted(args) => {
-            stages::check(script, &subject, out)?
-        }
+        _ if stages::are_wanted(&subject.args) => stages::check(&subject, out)?,
         _ => search_and_conclude(&subject, out)?,
     })
 }
@@ -99,9 +111,13 @@ fn search_and_conclude(subject: &Rc<Subject>, out: &Output) -> Result<u8, String
 
 impl Subject {
     fn build(source: Source, args: &PeersArgs, out: &Output) -> Result<Rc<Self>, Stop> {
+        let mut args = args.clone();
         let mut program = match &source {
-            Source::Script(script) => script.program(stages::reached(args)),
-            Source::Unknown => Program::shell(args.exec.as_deref().unwrap_or_default()),
+            Source::Script(script) => {
+                args.stage = args.stage.or_else(|| Some(stages::last_of(script, &args)));
+                script.program(args.stage, true)
+            }
+            Source::Unknown => stages::executed(&args, args.stage),
             Source::Lab(code) => {
                 let Code { lab, service, progress } = &**code;
                 let mut built =
@@ -113,7 +129,7 @@ impl Subject {
         };
         // Children have their own process groups, so the terminal's Ctrl-C does not reach them.
         (program.timeout, program.interrupted) = (args.timeout, interrupt::catch()?);
-        Ok(Rc::new(Self { program, source, args: args.clone() }))
+        Ok(Rc::new(Self { program, source, args }))
     }
 
     fn code(&self) -> Option<&Code> {

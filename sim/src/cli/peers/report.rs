@@ -6,7 +6,7 @@ use std::rc::Rc;
 use raft_sim::foreign::{ChildError, Defect, Directed, Faults, Program, Run};
 use raft_sim::internal::stages::Mistake;
 use raft_sim::internal::verdict::{Cause, Verdict};
-use raft_sim::internal::{panic_in, shrink_keeping, stage_of};
+use raft_sim::internal::{panic_in, shrink_keeping, stage_of, stall_in};
 use serde_json::{Value, json};
 
 use super::{Source, Subject};
@@ -98,12 +98,13 @@ pub(super) struct Report<'a> {
     repeat: Option<String>,
     /// What has stopped a script, in words and as data.
     mistake: Option<(String, Box<Mistake>)>,
+    source: &'a Source,
 }
 
 impl<'a> Report<'a> {
     pub(super) fn write(
         run: &'a Run,
-        source: &Source,
+        source: &'a Source,
         name: &str,
         args: &PeersArgs,
         out: &Output,
@@ -120,7 +121,7 @@ impl<'a> Report<'a> {
         let given = args.repeat.as_deref().or(args.replay.as_deref());
         let repeat =
             given.or(answers.as_deref().map(Path::new)).map(|it| repeat_line(run, it, args));
-        Self { run, recording, answers, repeat, mistake }
+        Self { run, recording, answers, repeat, mistake, source }
     }
 
     /// Prints the report on a run that stands alone, and returns it as JSON.
@@ -136,14 +137,28 @@ impl<'a> Report<'a> {
 
     fn say_failure(&self, cause: Option<&Cause>, out: &Output) {
         let Run { recording, defect, .. } = self.run;
-        match (&self.mistake, defect) {
-            (Some((text, _)), _) => return say_lines(out, Colour::Yellow, text),
-            (_, Some(Defect::Child(ChildError::Panic { .. }))) if panic_in(recording).is_some() => {
+        let error = match defect {
+            Some(Defect::Child(ChildError::Panic { .. })) if panic_in(recording).is_some() => None,
+            Some(Defect::Child(error)) => Some(error.to_string()),
+            _ => None,
+        };
+        match (&self.mistake, stall_in(recording)) {
+            (Some((text, _)), _) => say_lines(out, Colour::Yellow, text),
+            // A flood or a hang is only the effect of its stall.
+            (_, Some(_)) => {
+                findings::say(recording, cause, out);
+                error.iter().for_each(|text| {
+                    out.say(&printable_lines(&format!("The run ended because {text}")))
+                });
             }
-            (_, Some(Defect::Child(error))) => say_lines(out, Colour::Red, &error.to_string()),
-            _ => {}
+            _ => {
+                error.iter().for_each(|text| say_lines(out, Colour::Red, text));
+                findings::say(recording, cause, out);
+            }
         }
-        findings::say(recording, cause, out);
+        if defect.is_some() {
+            say_slips(self.run, self.source, out);
+        }
     }
 
     /// Prints what the user can do with the files.
@@ -163,6 +178,9 @@ impl<'a> Report<'a> {
             (_, Some(Defect::Child(error))) => json["error"] = error.to_string().into(),
             _ => {}
         }
+        if matches!(self.source, Source::Script(_)) {
+            json["slips"] = json!(Mistake::slips_in(self.run));
+        }
         (json["recording"], json["answers"]) = (json!(self.recording), json!(self.answers));
         (json["repeat"], json["repeats"]) = (json!(self.repeat), Value::Null);
         json["digest"] = format!("{:016x}", self.run.stored.digest).into();
@@ -170,8 +188,18 @@ impl<'a> Report<'a> {
     }
 }
 
+/// Prints the slips of JavaScript in a run that has not passed.
+pub(super) fn say_slips(run: &Run, source: &Source, out: &Output) {
+    let Source::Script(file) = source else { return };
+    for slip in Mistake::slips_in(run) {
+        say_lines(out, Colour::Yellow, &format!("A possible cause: {}", file.describe(&slip)));
+    }
+}
+
 fn repeat_line(run: &Run, answers: &Path, args: &PeersArgs) -> String {
     let path = |path: &Path| quoted(&path.to_string_lossy());
+    let stage = stage_of(&run.recording).filter(|_| args.stage.is_some());
+    let stage = stage.map(|stage| format!(" --stage {stage}")).unwrap_or_default();
     let options = match (args.lab_folder(), &args.exec, args.script()) {
         (Some(folder), ..) => {
             let part = args.part.iter().map(|part| format!(" --part {}", quoted(part)));
@@ -179,11 +207,8 @@ fn repeat_line(run: &Run, answers: &Path, args: &PeersArgs) -> String {
                 args.fields.iter().map(|it| format!(" --field {}", quoted(&it.to_string())));
             format!("{}{} --repeat", path(folder), part.chain(fields).collect::<String>())
         }
-        (_, Some(line), _) => format!("--exec {} --repeat", quoted(line)),
-        (.., Some(file)) => {
-            let stage = stage_of(&run.recording).map(|stage| format!(" --stage {stage}"));
-            format!("{}{} --repeat", path(file), stage.unwrap_or_default())
-        }
+        (_, Some(line), _) => format!("--exec {}{stage} --repeat", quoted(line)),
+        (.., Some(file)) => format!("{}{stage} --repeat", path(file)),
         _ => "--replay".into(),
     };
     format!("raft-sim peers {options} {}", path(answers))

@@ -14,7 +14,6 @@ use serde_json::json;
 use tempfile::TempDir;
 
 use super::report::printable_lines;
-use super::stages;
 use crate::DONE;
 use crate::args::PeersArgs;
 
@@ -42,12 +41,13 @@ impl ScriptFile {
         Ok(Self { script, path: path.into(), folder, raft_sim })
     }
 
-    /// The script as a Raft of this stage.
-    pub(super) fn program(&self, stage: u8) -> Program {
+    /// The script as a Raft of this stage, or else of the last one that it has the classes for.
+    pub(super) fn program(&self, stage: Option<u8>, sources: bool) -> Program {
         let (folder, raft_sim) = (self.folder.clone(), self.raft_sim.clone());
         Program::new(move || {
             let mut command = Command::new(&raft_sim);
-            command.args(["peers", "--as-child", "--stage", &stage.to_string()]);
+            command.args(["peers", "--as-child"]).args(stage.map(|it| format!("--stage={it}")));
+            command.args((!sources).then_some("--no-sources"));
             command.arg(folder.path().join(FILE));
             command
         })
@@ -85,7 +85,7 @@ fn compile(path: &Path) -> Result<Script, String> {
 /// The child's side: answers each line of the standard input.
 pub(super) fn answer_questions(args: &PeersArgs) -> Result<u8, String> {
     let script = compile(args.script().ok_or("--as-child needs a JavaScript file")?)?;
-    let peers = script.peers(&QuickJs::start, stages::reached(args), true);
+    let peers = script.peers(&QuickJs::start, args.stage.unwrap_or(0), !args.no_sources);
     let (mut peers, mut stdout) = (peers.map_err(|it| it.to_string())?, io::stdout().lock());
     for question in io::stdin().lock().lines().map_while(Result::ok) {
         let broken = |error| json!({ "answer": 0, "error": error }).to_string();

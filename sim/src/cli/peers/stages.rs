@@ -1,41 +1,66 @@
-//! Runs the checks of the page's editor on a Raft in JavaScript, from the first stage on.
+//! Runs the checks of the page's editor on a Raft in JavaScript or a program, from the first stage on.
 
 use std::ops::ControlFlow;
 
-use raft_sim::foreign::{ChildError, Program, Run};
-use raft_sim::internal::stages::{Outcome, STAGES, StageCheck, Tally};
+use raft_sim::foreign::{ChildError, Directed, Program, Run};
+use raft_sim::internal::stages::{Outcome, StageCheck, Tally};
 use raft_sim::internal::verdict::{Failure, Gap, Verdict};
-use raft_sim::internal::{Coverage, coverage_of};
+use raft_sim::internal::{Coverage, Feature, announced_stage, at_stage, coverage_of, needs_of};
 use serde_json::json;
 
-use super::Subject;
-use super::report::{Report, follow_up, printable_lines};
+use super::report::{Report, follow_up, printable_lines, say_slips};
 use super::script::ScriptFile;
+use super::{Source, Subject};
 use crate::args::PeersArgs;
 use crate::output::{Colour, Output, Progress, counted, joined, verdict_json};
 use crate::parallel;
 
-/// Returns false if an option asks for the search that other Rafts get.
+/// The later stages build a store.
+pub(super) const LAST_OF_RAFT: u8 = 8;
+
+/// Returns false without a stage, or if an option asks for the search that other Rafts get.
 pub(super) fn are_wanted(args: &PeersArgs) -> bool {
     let chooses_runs = args.seeds.is_some() || args.scenario.is_some() || args.time.is_some();
-    !(chooses_runs || args.snapshots || args.no_snapshots)
+    args.stage.is_some() && !(chooses_runs || args.snapshots || args.no_snapshots)
 }
 
-/// The stage that the user has reached.
-pub(super) fn reached(args: &PeersArgs) -> u8 {
-    args.stage.or(STAGES.len().try_into().ok()).unwrap_or_default()
+/// The last stage that a script has the classes for. A scenario without clients runs no store.
+pub(super) fn last_of(script: &ScriptFile, args: &PeersArgs) -> u8 {
+    let scenario = args.scenario.as_deref().and_then(|name| Directed::named(name).ok());
+    if scenario.is_some_and(|it| !needs_of(&it).contains(&Feature::Store)) {
+        return LAST_OF_RAFT;
+    }
+    let mut program = script.program(None, false);
+    program.timeout = args.timeout;
+    // If the script cannot even say hello, its first run shows why.
+    announced_stage(&program).and_then(|stage| stage.try_into().ok()).unwrap_or(LAST_OF_RAFT)
 }
 
-pub(super) fn check(script: &ScriptFile, subject: &Subject, out: &Output) -> Result<u8, String> {
+/// The program of `--exec`.
+pub(super) fn executed(args: &PeersArgs, stage: Option<u8>) -> Program {
+    let program = Program::shell(args.exec.as_deref().unwrap_or_default());
+    stage.into_iter().fold(program, at_stage)
+}
+
+fn program_for(subject: &Subject, check: StageCheck, sources: bool) -> Program {
+    let mut program = match &subject.source {
+        Source::Script(script) => script.program(Some(check.stage), sources),
+        _ => executed(&subject.args, Some(check.stage)),
+    };
+    (program.timeout, program.interrupted) =
+        (subject.args.timeout, subject.program.interrupted.clone());
+    program
+}
+
+pub(super) fn check(subject: &Subject, out: &Output) -> Result<u8, String> {
     let (args, mut rows, mut failures, mut gaps) =
         (&subject.args, Vec::new(), Vec::new(), Vec::new());
     let (mut failure, mut coverage, mut last_stage) = (None, Coverage::default(), 1);
-    for check in (1..=reached(args)).flat_map(StageCheck::of_stage) {
-        let mut program = script.program(check.stage);
-        (program.timeout, program.interrupted) =
-            (args.timeout, subject.program.interrupted.clone());
-        let (mut run, runs) = match decide(check, &program, args, out) {
-            Err(_) if program.is_interrupted() => return Ok(out.give_up("interrupted".into())),
+    for check in (1..=args.stage.unwrap_or(0)).flat_map(StageCheck::of_stage) {
+        let (mut run, runs) = match decide(check, subject, out) {
+            Err(_) if subject.program.is_interrupted() => {
+                return Ok(out.give_up("interrupted".into()));
+            }
             decided => decided.map_err(|error| printable_lines(&error.to_string()))?,
         };
         subject.annotate(&mut run);
@@ -44,6 +69,7 @@ pub(super) fn check(script: &ScriptFile, subject: &Subject, out: &Output) -> Res
         let outcome = Outcome::of(&run);
         let (colour, word) = match outcome {
             Outcome::Passed => (Colour::Green, "passed"),
+            Outcome::RuledOut => (Colour::Green, "ruled out"),
             Outcome::Failed => (Colour::Red, "failed"),
             Outcome::NotReached { .. } => (Colour::Yellow, "not reached"),
             Outcome::Mistake(_) => (Colour::Yellow, "stopped"),
@@ -53,16 +79,18 @@ pub(super) fn check(script: &ScriptFile, subject: &Subject, out: &Output) -> Res
         out.say(&format!("stage {stage}  {mark}  {name}, {count}"));
         rows.push(json!({ "stage": stage, "check": name, "runs": runs, "outcome": outcome }));
         match outcome {
-            Outcome::Passed => continue,
+            Outcome::Passed | Outcome::RuledOut => continue,
             Outcome::NotReached { awaited } => {
                 out.say(&format!("\n{name}: {}", check.about()));
                 out.say(&out.paint(Colour::Yellow, &awaited.en));
+                say_slips(&run, &subject.source, out);
                 let file = run.stored.plan.to_string();
                 Report::write(&run, &subject.source, &file, args, out).say_files(out);
                 gaps.push(Gap::Other(format!("your Raft never got into the situation of {name}")));
             }
             Outcome::Failed | Outcome::Mistake(_) => {
                 out.say("");
+                let program = program_for(subject, check, true);
                 failures.push(follow_up(&run, None, &program, subject, out).json);
                 failure.get_or_insert(Failure::of(&run.recording).unwrap_or(Failure::Other));
             }
@@ -83,12 +111,8 @@ pub(super) fn check(script: &ScriptFile, subject: &Subject, out: &Output) -> Res
 }
 
 /// Returns the run that decides a check, and the number of its runs.
-fn decide(
-    check: StageCheck,
-    program: &Program,
-    args: &PeersArgs,
-    out: &Output,
-) -> Result<(Run, u64), ChildError> {
+fn decide(check: StageCheck, subject: &Subject, out: &Output) -> Result<(Run, u64), ChildError> {
+    let (program, args) = (&program_for(subject, check, false), &subject.args);
     let (mut tally, mut result) = (Tally::new(check.runs()), Ok(()));
     let mut progress = Progress::new(out, "runs", check.runs());
     let run = |plan| Run::new(program, &plan);
@@ -101,5 +125,11 @@ fn decide(
     });
     progress.clear();
     let runs = tally.done();
-    result.and(tally.deciding().map(|run| (run, runs)).ok_or(ChildError::Interrupted))
+    let run = result.and(tally.deciding().ok_or(ChildError::Interrupted))?;
+    if Outcome::of(&run).passes() || !matches!(subject.source, Source::Script(_)) {
+        return Ok((run, runs));
+    }
+    // Sources use up fuel and memory, which must not change the result.
+    let again = Run::new(&program_for(subject, check, true), &run.stored.plan)?;
+    Ok((if again.stored.digest == run.stored.digest { again } else { run }, runs))
 }

@@ -1,4 +1,7 @@
 //! What a directed scenario has waited for in vain, and what that says about the Raft.
+//!
+//! Only what every Raft owes is named here. A scenario that waits for anything else, such as two
+//! candidates in one term, may meet a Raft whose design rules that out.
 
 use super::text::Text;
 
@@ -8,23 +11,18 @@ pub(super) enum Awaited {
     Leader,
     /// The only peer that gets votes wins.
     Winner(u64),
-    Candidates,
     SteadyLeader,
     StepDown(u64),
     Apply,
     Compaction,
     SnapshotMessage,
     Installation,
+    /// The program does not announce what the scenario needs.
+    Feature,
 }
 
 /// Tells a learner why a check was not reached.
-pub(super) fn explain(awaited: Option<Awaited>) -> Text {
-    let Some(awaited) = awaited else {
-        return Text::new(
-            "The check waited 12 s for a message that your peers did not send. The last note of the run says what it had prepared.",
-            "检查等了 12 秒，你的节点始终没有发出它需要的消息。运行中的最后一条说明写明了它做的准备。",
-        );
-    };
+pub(super) fn explain(awaited: Awaited) -> Text {
     match awaited {
         Awaited::Leader => Text::new(
             "A connected majority elected no leader in 12 s. A follower or candidate whose timer runs out must begin a new election, each time with a new random timeout.",
@@ -38,9 +36,9 @@ pub(super) fn explain(awaited: Option<Awaited>) -> Text {
                 "只有节点 {peer} 能收到选票，它的日志也足够新，但它在 12 秒内没有当选。请检查投票者如何比较日志，以及哪些情况会重置选举计时器。"
             ),
         ),
-        Awaited::Candidates => Text::new(
-            "The check needs two candidates in the same term, and there were none in 12 s. A candidate that does not win must try again, with a term that is higher by one and a new random timeout.",
-            "检查需要同一任期的两个候选者，但 12 秒内没有出现。没有当选的候选者必须重试：任期加一，并重新随机选取超时。",
+        Awaited::Feature => Text::new(
+            "The program's answer to `hello` does not announce what this check needs, such as `snapshots`.",
+            "程序对 `hello` 的回答没有声明这项检查需要的功能，例如 `snapshots`。",
         ),
         Awaited::SteadyLeader => Text::new(
             "The leader lost its place although no fault happened. Each AppendEntries of the current leader, with or without entries, must restart the follower's timer.",

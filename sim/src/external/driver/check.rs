@@ -34,6 +34,11 @@ fn hello_of(program: &Program) -> Hello {
     cluster.say_hello().map(|()| cluster.history.hello).unwrap_or_default()
 }
 
+/// The stage that a program announces.
+pub fn announced_stage(program: &Program) -> Option<u64> {
+    hello_of(program).stage
+}
+
 /// Returns true if the program announces a key-value service.
 fn has_store(program: &Program) -> bool {
     hello_of(program).store.is_some()

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::error::{ChildError, shortened};
 use super::run::{Defect, Run};
 use super::text::Text;
+use crate::external::recording::facts::stall_in;
 
 /// Why a script cannot go on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,7 +55,20 @@ impl Mistake {
         let reported = run.stored.exchanges.last().and_then(|last| Self::in_answer(&last.answer));
         let mut mistake = reported.unwrap_or_else(|| Self::of_error(error));
         mistake.at_us.get_or_insert(run.recording.end_us());
-        Some(mistake)
+        // The analysis of a stall says why there is a flood.
+        (mistake.kind != "flood" || stall_in(&run.recording).is_none()).then_some(mistake)
+    }
+
+    /// The slips of JavaScript that the runtime has noticed in a run with sources. They end no run.
+    pub fn slips_in(run: &Run) -> Vec<Self> {
+        #[derive(Deserialize)]
+        struct Answer {
+            slips: Vec<Mistake>,
+        }
+        let answers =
+            run.stored.exchanges.iter().rev().filter(|it| it.answer.contains("\"slips\":"));
+        let mut read = answers.filter_map(|it| serde_json::from_str(&it.answer).ok());
+        read.next().map_or_else(Vec::new, |Answer { slips }| slips)
     }
 
     pub(super) fn of_error(error: &ChildError) -> Box<Self> {

@@ -162,6 +162,7 @@ impl Plan {
 
     /// Executes the faults. Returns false if a directed scenario has not reached its situation.
     pub(super) fn execute(&self, cluster: &mut Cluster<'_>) -> Result<bool, ChildError> {
+        cluster.aims_crashes = true;
         match &self.faults {
             Faults::Directed { name, .. } => Directed::named(name)?.execute(cluster),
             Faults::Timed(scenario) => {

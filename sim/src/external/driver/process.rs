@@ -31,6 +31,8 @@ const LAST_OUTPUT: Duration = Duration::from_secs(1);
 pub struct Program {
     command: Box<dyn Fn() -> Command + Send + Sync>,
     in_temporary_folder: bool,
+    /// The stage that takes the place of the one in the program's answer to `hello`.
+    stage: Option<u8>,
     /// The real time that one answer may take.
     pub timeout: Duration,
     /// Setting this flag kills all running children. Their runs end with
@@ -44,6 +46,7 @@ impl Program {
         Self {
             command: Box::new(command),
             in_temporary_folder: true,
+            stage: None,
             timeout: Duration::from_secs(10),
             interrupted: Arc::default(),
         }
@@ -89,8 +92,23 @@ impl Program {
         let (shared, (stop, stopped)) = (watchdog.clone(), mpsc::channel());
         let watching = Some((stop, thread::spawn(move || shared.watch(&stopped))));
         let (stdout, _folder) = (BufReader::new(stdout), folder);
-        Ok(Process { child, stdin, stdout, prints, stderr_closed, watchdog, watching, _folder })
+        Ok(Process {
+            child,
+            stdin,
+            stdout,
+            prints,
+            stderr_closed,
+            watchdog,
+            watching,
+            stage: self.stage,
+            _folder,
+        })
     }
+}
+
+/// A program whose Raft is judged as one that has reached only this stage.
+pub fn at_stage(program: Program, stage: u8) -> Program {
+    Program { stage: Some(stage), ..program }
 }
 
 impl Run {
@@ -172,6 +190,8 @@ pub(super) struct Process {
     stderr_closed: Receiver<io::Result<u64>>,
     watchdog: Arc<Watchdog>,
     watching: Option<(Sender<()>, JoinHandle<()>)>,
+    /// What the first answer is to say.
+    stage: Option<u8>,
     _folder: Option<TempDir>,
 }
 
@@ -227,10 +247,20 @@ impl Child for Process {
             // an answer that was stuck in its buffer.
             if !answer.is_empty() && !self.watchdog.expired.load(Relaxed) {
                 self.watchdog.turns.fetch_add(1, Relaxed);
-                return Ok(answer.trim_end().into());
+                let staged = self.stage.take().and_then(|stage| with_stage(answer, stage));
+                return Ok(staged.unwrap_or_else(|| answer.trim_end().into()));
             }
         }
     }
+}
+
+/// The stage goes into the answer, so that stored answers replay. None if the answer is no object.
+fn with_stage(hello: &str, stage: u8) -> Option<String> {
+    let mut fields: serde_json::Map<_, _> = serde_json::from_str(hello).ok()?;
+    let number = fields.remove("answer")?;
+    fields.insert("stage".into(), stage.into());
+    let rest = serde_json::Value::from(fields).to_string();
+    Some(format!("{ANSWER_START}:{number},{}", &rest[1..]))
 }
 
 impl Drop for Process {

@@ -10,6 +10,8 @@ use crate::external::recording::{Action, ClientAction, Line, stage};
 use crate::input::json::{self, Node, Value};
 
 const VERSION: u64 = 1;
+/// The rules for tasks give a peer a few of these ticks to react.
+pub(super) const TASKS_TICK_US_MAX: u64 = 50_000;
 pub(super) const OWN_LINE: &str = "only the simulator writes this kind of line";
 
 /// The source of answers: a process, or the stored answers of an earlier run.
@@ -197,6 +199,8 @@ pub(super) struct Hello {
     restarts: Option<bool>,
     /// Set if the Raft is not finished. The run then asks only for what this stage teaches.
     pub(super) stage: Option<u64>,
+    /// True if each sentence of the stages' tasks is binding. The Raft must have ticks, and no threads.
+    pub(super) tasks: bool,
 }
 
 impl Hello {
@@ -216,8 +220,11 @@ impl Hello {
         if hello.call_timeout_us.is_some_and(|us| !(100_000..=5_000_000).contains(&us)) {
             return Err("`call_timeout_us` must be between 100000 and 5000000".into());
         }
-        if hello.stage.is_some_and(|stage| !(1..=stage::SNAPSHOTS).contains(&stage)) {
-            return Err(format!("`stage` must be between 1 and {}", stage::SNAPSHOTS));
+        if hello.stage.is_some_and(|stage| !(1..=stage::READS).contains(&stage)) {
+            return Err(format!("`stage` must be between 1 and {}", stage::READS));
+        }
+        if hello.tasks && hello.tick_us.is_none_or(|tick_us| tick_us > TASKS_TICK_US_MAX) {
+            return Err(format!("`tasks` needs a `tick_us` of at most {TASKS_TICK_US_MAX}"));
         }
         Ok(hello)
     }
@@ -242,6 +249,8 @@ pub(super) struct Answer {
     /// The events in the order of their times.
     pub(super) events: Vec<Line>,
     pub(super) saving: bool,
+    /// True if a message of this answer tells what its sender has not saved.
+    pub(super) unsaved: bool,
     pub(super) stopped_us: Option<u64>,
     pub(super) error: Option<String>,
 }
@@ -272,7 +281,8 @@ impl Answer {
         let mut events = lines.iter().enumerate().map(read).collect::<Result<Vec<_>, _>>()?;
         // A line about a client must not split the change of a peer.
         events.sort_by_key(|event| (event.at_us, matches!(event.action, Action::Client(_))));
-        Ok(Self { events, saving: field(&node, "saving")?.unwrap_or(false), stopped_us, error })
+        let flag = |name| Ok::<_, String>(field(&node, name)?.unwrap_or(false));
+        Ok(Self { events, saving: flag("saving")?, unsaved: flag("unsaved")?, stopped_us, error })
     }
 }
 

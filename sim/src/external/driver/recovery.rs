@@ -3,7 +3,7 @@
 //! The majority has 20 virtual seconds to do so, plus 0.4 s for each command of the run. A Raft
 //! whose stage has no commands yet must only elect.
 
-use super::cluster::{Cluster, KEYS, Wish};
+use super::cluster::{Cluster, KEYS, Wish, note};
 use super::error::ChildError;
 use crate::external::recording::{Action, stage};
 
@@ -36,11 +36,23 @@ pub(super) fn heal_and_expect(cluster: &mut Cluster<'_>, seed: u64) -> Result<()
     cluster.end_faults()?;
     peers.iter().try_for_each(|&peer| cluster.start(peer))?;
     if cluster.has_store() {
-        cluster.note("The faults are over. All clients must get their answers.");
+        note!(
+            cluster,
+            "The faults are over. All clients must get their answers.",
+            "故障已经结束。所有客户端都必须得到回答。"
+        );
         return expect_answers(cluster, &peers);
     }
-    let goal = if cluster.takes_commands() { " and apply a command" } else { "" };
-    cluster.note(&format!("The faults are over. The running peers must elect a leader{goal}."));
+    let (goal, chinese_goal) = if cluster.takes_commands() {
+        (" and apply a command", "并应用一条命令")
+    } else {
+        ("", "")
+    };
+    note!(
+        cluster,
+        "The faults are over. The running peers must elect a leader{goal}.",
+        "故障已经结束。运行中的节点必须选出领导者{chinese_goal}。"
+    );
     expect_progress(cluster, &peers)
 }
 

@@ -1,5 +1,6 @@
 //! Runs a plan, judges its recording, and makes a failing run smaller.
 
+use std::collections::BTreeMap;
 use std::mem::discriminant;
 
 use super::awaited::Awaited;
@@ -7,10 +8,11 @@ use super::cluster::{Cluster, History};
 use super::directed::Feature;
 use super::error::ChildError;
 use super::plan::{Faults, Plan};
-use super::protocol::Child;
+use super::protocol::{Child, Hello};
 use super::recovery::heal_and_expect;
 use super::stored::{PROGRAM, StoredRun};
 use crate::digest::fingerprint;
+use crate::external::recording::facts::stage_of;
 use crate::external::recording::harm::is_harmless;
 use crate::external::recording::{
     Action, Event, Finding, Header, Line, Origin, Recording, Symptom,
@@ -20,6 +22,8 @@ use crate::scenario::shrink::shrink;
 /// The recording keeps the events of this period after an invariant is broken, to show the first
 /// consequences.
 const AFTERMATH_US: u64 = 100_000;
+/// A duty of a task is found open only some ticks after it arose.
+const AFTERMATH_OF_TASKS_US: u64 = 300_000;
 /// The beginning of a flood shows its cause, and the rest would make the file huge.
 const FLOOD_EVENTS_MAX: usize = 50_000;
 
@@ -68,12 +72,23 @@ pub struct Run {
     pub(super) unknown_receiver: Option<u64>,
     /// What a directed scenario has waited for in vain.
     pub(super) awaited: Option<Awaited>,
+    /// The Chinese for the texts of notes.
+    pub(super) translations: BTreeMap<String, String>,
     features: Vec<Feature>,
 }
 
 /// The optional parts of the protocol that the run's program has announced.
 pub fn features_of(run: &Run) -> &[Feature] {
     &run.features
+}
+
+/// Returns true if a Raft that is written in stages has avoided the situation of a directed scenario,
+/// although it has done all that it owes.
+pub(crate) fn is_ruled_out(run: &Run) -> bool {
+    !run.is_complete
+        && run.awaited.is_none()
+        && run.defect.is_none()
+        && stage_of(&run.recording).is_some()
 }
 
 impl Run {
@@ -99,10 +114,12 @@ impl Run {
         };
         let mut history = cluster.history;
         if let Some((symptom, at_us)) = found.ending {
-            cut_after(&mut history, plan, ends_run, symptom, at_us + AFTERMATH_US);
+            let aftermath_us =
+                if history.hello.tasks { AFTERMATH_OF_TASKS_US } else { AFTERMATH_US };
+            cut_after(&mut history, plan, ends_run, symptom, at_us + aftermath_us);
         } else if matches!(error, Some(ChildError::Flood(_))) {
             history.events.truncate(FLOOD_EVENTS_MAX);
-        } else if !is_complete
+        } else if history.awaited.is_some()
             && error.is_none()
             && found.first.is_none()
             && history.hello.stage.is_some()
@@ -123,8 +140,15 @@ impl Run {
     ) -> Self {
         let header = header(&history, plan);
         let has_begun = !header.peers.is_empty();
-        let History { mut events, exchanges, unanswered, unknown_receiver, awaited, hello } =
-            history;
+        let History {
+            mut events,
+            exchanges,
+            unanswered,
+            unknown_receiver,
+            awaited,
+            hello,
+            translations,
+        } = history;
         let features = Feature::ALL.into_iter().filter(|it| it.is_in(&hello)).collect();
         let text = match &defect {
             Some(Defect::Child(error)) => error.to_string(),
@@ -140,7 +164,7 @@ impl Run {
             exchanges,
             unanswered,
         };
-        let recording = judged(header, hello.stage, events);
+        let recording = judged(header, &hello, plan, events);
         Self {
             recording,
             defect,
@@ -149,6 +173,7 @@ impl Run {
             has_begun,
             unknown_receiver,
             awaited,
+            translations,
             features,
         }
     }
@@ -212,8 +237,10 @@ fn header(history: &History, plan: &Plan) -> Header {
     Header { peers, made_by, test: plan.to_string(), members_change, ..Header::default() }
 }
 
-fn judged(header: Header, stage: Option<u64>, events: Vec<Line>) -> Recording {
-    let origin = Origin { hidden_faults: true, stage, ..Origin::default() };
+fn judged(header: Header, hello: &Hello, plan: &Plan, events: Vec<Line>) -> Recording {
+    let (stage, tasks) = (hello.stage, hello.tasks);
+    let steady = tasks && matches!(plan.faults, Faults::Directed { .. });
+    let origin = Origin { hidden_faults: true, stage, tasks, steady, ..Origin::default() };
     Recording::of_lines(header, origin, events, Vec::new())
 }
 
@@ -229,7 +256,7 @@ struct Found {
 
 impl Found {
     fn so_far(history: &History, plan: &Plan, ends_run: EndsRun) -> Self {
-        let recording = judged(header(history, plan), history.hello.stage, history.events.clone());
+        let recording = judged(header(history, plan), &history.hello, plan, history.events.clone());
         let ending = recording.findings().iter().find(|it| ends_run(&recording, it));
         Self {
             first: recording.findings().first().map(|it| it.symptom),

@@ -124,6 +124,12 @@ impl Recording {
         self.contents.has(content)
     }
 
+    /// Returns true if facts of this kind would have lines. A learner's Raft reports all that it
+    /// does, so what has no line has not happened.
+    pub(super) fn would_show(&self, content: Content) -> bool {
+        self.has(content) || self.origin.stage.is_some()
+    }
+
     /// Returns a kind of facts that `invariant` needs and the recording lacks. None if the
     /// invariant can be judged.
     pub fn missing_for(&self, invariant: Invariant) -> Option<Content> {

@@ -56,6 +56,8 @@ pub struct Coverage {
     /// The recorder's sentences on what it could not read, in English.
     pub notes: Vec<String>,
     pub(super) course: Course,
+    /// True for a Raft that is written in stages, whose checks choose what a run contains.
+    pub(super) has_stage: bool,
     contents: Contents,
     /// The parts of the state that a pass needs.
     expected: &'static [Content],
@@ -84,6 +86,7 @@ impl Coverage {
         let is_incomplete = recording.header.incomplete;
         let mut coverage = Self {
             course,
+            has_stage: recording.origin.stage.is_some(),
             contents,
             expected: expected_state(recording),
             recordings: 1,
@@ -139,6 +142,7 @@ impl Coverage {
             self.course = other.course;
         }
         self.expected = std::cmp::max_by_key(self.expected, other.expected, |all| all.len());
+        self.has_stage |= other.has_stage;
         self.recordings += other.recordings;
         self.is_incomplete |= other.is_incomplete;
         self.has_guessed_patterns |= other.has_guessed_patterns;

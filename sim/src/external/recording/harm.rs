@@ -5,9 +5,13 @@
 
 use super::{Finding, Recording, Symptom};
 
-/// Returns true if a rule is broken, but no log, leader or client is the worse for it so far.
+/// Returns true if a rule is broken, but no log, leader or client is the worse for it so far. A
+/// broken task does not count as harmless.
 pub fn is_harmless(recording: &Recording, finding: &Finding) -> bool {
-    finding.symptom.is_harmless() || recording.wrong_messages.alone_as(finding).is_some()
+    match recording.wrong_messages.alone_as(finding) {
+        Some(_) => !recording.origin.tasks,
+        None => finding.symptom.is_harmless(),
+    }
 }
 
 impl Symptom {

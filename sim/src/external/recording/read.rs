@@ -184,6 +184,8 @@ impl Origin {
     fn read(&mut self, node: &Node<'_>) -> Result<()> {
         self.package = optional(node, "package", text)?.unwrap_or(self.package.clone());
         self.hidden_faults |= optional(node, "hidden_faults", flag)? == Some(true);
+        self.tasks |= optional(node, "tasks", flag)? == Some(true);
+        self.steady |= optional(node, "steady", flag)? == Some(true);
         self.elections_only |= optional(node, "elections_only", flag)? == Some(true);
         self.set_aside = optional(node, "set_aside", text)?.or(self.set_aside.take());
         self.stage = optional(node, "stage", number)?.or(self.stage);

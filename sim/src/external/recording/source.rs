@@ -51,6 +51,10 @@ pub(crate) struct Origin {
     pub(crate) hidden_faults: bool,
     /// The stage that a Raft which is being written has reached.
     pub(crate) stage: Option<u64>,
+    /// True if each sentence of the stages' tasks is binding, also where a breach does no harm.
+    pub(crate) tasks: bool,
+    /// True if no clock is fast or slow, and no disk is slow. Only then times prove anything.
+    pub(crate) steady: bool,
     /// True if the Raft cannot replicate yet.
     pub(crate) elections_only: bool,
     /// The reason why only a safety violation counts in this run, such as an interruption.

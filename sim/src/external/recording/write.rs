@@ -201,6 +201,8 @@ impl Display for Origin {
             .text("package", Some(&*self.package).filter(|text| !text.is_empty()))
             .flag("hidden_faults", self.hidden_faults)
             .known("stage", self.stage)
+            .flag("tasks", self.tasks)
+            .flag("steady", self.steady)
             .flag("elections_only", self.elections_only)
             .text("set_aside", self.set_aside.as_deref())
             .known("understood", self.understood.map(|counts| list(&counts, u64::to_string)))

@@ -7,10 +7,13 @@
 //! Correct Rafts bend many of these rules: a lease ignores a newer term, a heartbeat skips the log
 //! check. So a breach is *certain* only if no such design explains it. Any breach may explain a
 //! failure that follows it. Only a certain one is a finding by itself.
+//!
+//! A learner's Raft is held to its *tasks*, whose sentences are binding. There each breach is a
+//! finding, from the stage on that teaches its rule.
 
 use super::source::Quote;
 use super::stall::{Diagnosis, Stall};
-use super::{Action, Finding, Recording, Symptom};
+use super::{Action, Finding, MessageType, Recording, Symptom, stage};
 use crate::invariants::{Evidence, Violation};
 use crate::scenario::moment::Moment;
 
@@ -43,6 +46,19 @@ pub enum MessageRule {
     TermOfReplyIgnored,
     TooFewVotes,
     TimerNotReset,
+
+    // Only tasks demand these.
+    NoOwnVote,
+    VoteCleared,
+    CandidateStays,
+    RequestUnanswered,
+    OldRequestUnanswered,
+    AppendRefused,
+    FirstHeartbeatLate,
+    LeaderNotHeard,
+    TimerHeldBack,
+    CampaignTooSoon,
+    TimeoutNotRandom,
 }
 
 impl MessageRule {
@@ -65,7 +81,6 @@ impl MessageRule {
             Self::WrongSnapshotTerm => &[TailKept, CommittedEntryCut, NoAgreement],
             Self::ReplyHidesTerm | Self::TermOfReplyIgnored => &[NoLeader, NoAgreement],
             Self::VoteForOlderLog => &[LeaderLacksEntry],
-            Self::VoteRefused => &[NoLeader],
             Self::EntriesNotStored => &[CommitWithoutMajority, NoAgreement],
             Self::OlderSnapshotInstalled => &[
                 SnapshotGoesBack, SnapshotErased, CommittedEntryCut, CommitFalls, AppliesOutOfOrder,
@@ -73,7 +88,10 @@ impl MessageRule {
             ],
             Self::MatchingEntriesDropped => &[CommittedEntryCut, CommitWithoutMajority],
             Self::TooFewVotes => &[TwoLeaders, LeaderLacksEntry, CommittedEntryCut],
-            Self::TimerNotReset => &[EndlessElections],
+            Self::TimerNotReset | Self::LeaderNotHeard | Self::FirstHeartbeatLate | Self::CandidateStays => &[EndlessElections],
+            Self::NoOwnVote | Self::VoteCleared => &[TwoVotes, OwnVoteGivenAway, TwoLeaders],
+            Self::RequestUnanswered | Self::OldRequestUnanswered | Self::AppendRefused => &[NoAgreement],
+            Self::VoteRefused | Self::TimerHeldBack | Self::CampaignTooSoon | Self::TimeoutNotRandom => &[NoLeader],
         }
     }
 }
@@ -101,6 +119,29 @@ impl WrongMessage {
     /// The line that sent or handled it.
     pub fn quote(&self, recording: &Recording) -> Option<Quote> {
         recording.quote(self.line)
+    }
+
+    /// The stage whose task has the rule.
+    pub(super) fn stage(&self, recording: &Recording) -> u64 {
+        use MessageRule::*;
+        use MessageType::{Snapshot, Vote};
+        let sent = recording.events[self.send].action.sent();
+        match (self.rule, sent.map(|(_, _, message)| &message.kind)) {
+            (_, Some(Snapshot)) => stage::SNAPSHOTS,
+            (WrongLastLogTerm | WrongLastLogIndex | VoteForOlderLog, _) => stage::REPAIR,
+            (
+                WrongPrevLogTerm | WrongLeaderCommit | MismatchAccepted | EntriesNotStored
+                | CommitBeyondRequest,
+                _,
+            ) => stage::REPLICATE,
+            (ReplyHidesTerm | OldRequestUnanswered, _) => stage::TERMS,
+            (VoteCleared | FirstHeartbeatLate, _) => stage::HEARTBEATS,
+            (_, Some(Vote)) => stage::ELECT,
+            (OldTermAccepted | TimerHeldBack, _) => stage::TERMS,
+            (_, Some(MessageType::Append | MessageType::Heartbeat)) => stage::HEARTBEATS,
+            // What remains is about replies.
+            _ => stage::TERMS,
+        }
     }
 
     fn explains(&self, recording: &Recording, finding: &Finding) -> bool {
@@ -198,4 +239,10 @@ pub fn wrong_message_behind<'a>(
 /// The wrong message that has caused the recording's stall.
 pub fn wrong_message_behind_stall(recording: &Recording) -> Option<&WrongMessage> {
     recording.wrong_messages.behind_stall.as_ref()
+}
+
+/// The stage of the task that a finding breaks. None if it breaks an invariant.
+pub fn stage_of_broken_task(recording: &Recording, finding: &Finding) -> Option<u64> {
+    let message = recording.wrong_messages.alone_as(finding).filter(|_| recording.origin.tasks)?;
+    Some(message.stage(recording))
 }

@@ -1,10 +1,10 @@
 //! Decides whether a search of the driver has run what was asked for.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::gap::Gap;
 use crate::external::driver::directed::{Feature, needs_of};
-use crate::external::driver::run::features_of;
+use crate::external::driver::run::{features_of, is_ruled_out};
 use crate::external::driver::{Directed, Faults, Run};
 use crate::external::recording::coverage::Met;
 
@@ -31,6 +31,8 @@ pub struct Searched {
     features: Vec<Feature>,
     /// For each directed scenario that was run: true if a run has reached its situation.
     reached: BTreeMap<String, bool>,
+    /// The scenarios whose situation the Raft's design has avoided. They leave no gap.
+    ruled_out: BTreeSet<String>,
 }
 
 impl Searched {
@@ -49,6 +51,7 @@ impl Searched {
             && Directed::named(name).is_ok_and(|it| self.can_run(&it))
         {
             *self.reached.entry(name.clone()).or_default() |= run.is_complete;
+            self.ruled_out.extend(is_ruled_out(run).then(|| name.clone()));
         }
     }
 
@@ -73,7 +76,9 @@ impl Searched {
         let not_run = self.not_run().len();
         let missed = match &self.asked.scenarios[..] {
             [only] if self.reached.is_empty() => vec![only.name],
-            _ => self.not_reached(),
+            _ => {
+                self.not_reached().into_iter().filter(|it| !self.ruled_out.contains(*it)).collect()
+            }
         };
         let gaps = [
             (not_run > 0).then(|| format!("{not_run} of the directed scenarios did not run")),

@@ -51,7 +51,7 @@ impl Cluster<'_> {
         };
         let own_line = own_line.map(|action| Line::new(at_us, action));
         // If the child dies, the recording should show its last input.
-        let Answer { mut events, saving, stopped_us, error } = self
+        let Answer { mut events, saving, unsaved, stopped_us, error } = self
             .exchange(at_us, question)
             .inspect_err(|_| self.history.events.extend(own_line.clone()))?;
         self.now_us = stopped_us.unwrap_or(at_us);
@@ -62,9 +62,12 @@ impl Cluster<'_> {
         if let Some(error) = error {
             return Err(ChildError::Reported(error));
         }
+        let peer = question.running_peer().filter(|_| stopped_us.is_none());
+        let peer = peer.and_then(|number| self.id_of(number));
+        if let Some(peer) = peer.filter(|_| unsaved && self.aims_crashes) {
+            self.schedule(self.now_us + 1, Task::Restart { peer });
+        }
         if saving {
-            let peer = question.running_peer().filter(|_| stopped_us.is_none());
-            let peer = peer.and_then(|number| self.id_of(number));
             self.begin_write(peer.ok_or_else(|| self.wrong("no peer can be `saving` now"))?);
         }
         if self.changes_members && !matches!(question, Question::Crash { .. }) {
@@ -141,6 +144,10 @@ impl Cluster<'_> {
                     self.schedule(self.now_us + 1_000, Task::Lose { id: *message_id });
                     return Ok(());
                 };
+                if message.kind.name().ends_with("_response") {
+                    self.replies_in_ticks =
+                        self.replies_in_ticks.max(Some(self.peer(id).is_in_tick));
+                }
                 self.refusals.count(number, *message_id, message)?;
                 self.send(*message_id, id, to, message);
             }

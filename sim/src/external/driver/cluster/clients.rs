@@ -144,22 +144,41 @@ impl Cluster<'_> {
     }
 
     fn begin_request(&mut self, client: u64, Wish { op, key }: Wish) -> Result<(), ChildError> {
+        let value = if op == RequestOp::Get { String::new() } else { self.clients.new_value() };
+        self.begin_operation(client, op, key, &value)
+    }
+
+    /// Lets the first client that is free begin a request of the user's own.
+    pub(in crate::external::driver) fn request_of_user(
+        &mut self,
+        op: RequestOp,
+        key: &str,
+        value: &str,
+    ) -> Result<(), ChildError> {
+        let client = (1..).find(|client| !self.is_busy(*client)).unwrap_or_default();
+        self.begin_operation(client, op, key, value)
+    }
+
+    fn begin_operation(
+        &mut self,
+        client: u64,
+        op: RequestOp,
+        key: &str,
+        value: &str,
+    ) -> Result<(), ChildError> {
         let (is_write, clients) = (op != RequestOp::Get, &mut self.clients);
         let has_version = is_write && self.history.hello.store == Some(StoreKind::Versions);
         let op = if has_version { RequestOp::Put } else { op };
         let version = has_version.then(|| clients.versions.get(key).copied().unwrap_or(0));
-        let value = if is_write { clients.new_value() } else { String::new() };
         let id = clients.owners.len() as u64 + 1;
-        let request =
-            Request { id, client, op, key: key.into(), value: value.as_str().into(), version };
+        let request = Request { id, client, op, key: key.into(), value: value.into(), version };
         clients.owners.insert(id, client);
         let state = clients.client_mut(client);
         (state.open, state.calls) = (Some(request.clone()), 0);
         self.proposals += 1;
         self.record(Action::Client(ClientAction::Request(request).into()));
         let op = RequestOp::WORDS[op as usize];
-        self.ask(self.now_us, Question::Request { id, client, op, key, value: &value, version })
-            .map(drop)
+        self.ask(self.now_us, Question::Request { id, client, op, key, value, version }).map(drop)
     }
 
     pub(super) fn request_by_free_client(&mut self, wish: Wish) -> Result<(), ChildError> {

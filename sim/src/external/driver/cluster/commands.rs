@@ -34,7 +34,7 @@ impl Cluster<'_> {
             }
             Command::Clock { .. } if self.history.hello.tick_us.is_none() => {}
             _ => {
-                self.note(&sentence(command));
+                self.note_fault(command);
                 self.set_fault(command)?;
             }
         }

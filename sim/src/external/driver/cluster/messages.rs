@@ -123,6 +123,15 @@ impl Cluster<'_> {
         }
     }
 
+    /// Lets a copy of a held message arrive. The message stays held.
+    pub(in crate::external::driver) fn release_copy(&mut self, id: u64) {
+        if let Some(flight) = self.flights.get_mut(&id) {
+            flight.copies += 1;
+            let arrival = Task::Input { peer: flight.to, input: Input::Message { id } };
+            self.schedule(self.now_us + 1, arrival);
+        }
+    }
+
     /// Drops the chosen held messages.
     pub(in crate::external::driver) fn discard(&mut self, chosen: impl Fn(&Flight) -> bool) {
         self.take_held(chosen).into_iter().for_each(|(id, _)| self.drop_copy(id));

@@ -9,6 +9,7 @@ mod clients;
 mod commands;
 mod members;
 mod messages;
+mod notes;
 mod partitions;
 mod refusals;
 mod service;
@@ -23,6 +24,7 @@ use self::clients::Clients;
 pub(super) use self::clients::{KEYS, Wish};
 pub(super) use self::members::Order;
 pub(super) use self::messages::Flight;
+pub(super) use self::notes::note;
 use self::refusals::Refusals;
 pub(super) use self::service::Service;
 use super::awaited::Awaited;
@@ -54,6 +56,10 @@ enum Task {
         peer: u64,
     },
     Saved {
+        peer: u64,
+    },
+    /// The peer has told what it has not saved, and a crash shows the harm.
+    Restart {
         peer: u64,
     },
     /// The network loses one copy of a message.
@@ -102,6 +108,8 @@ pub(super) struct Peer {
     /// True while it would be down, if it could restart.
     is_disconnected: bool,
     is_saving: bool,
+    /// True if its latest input was a tick.
+    is_in_tick: bool,
     waiting: VecDeque<Input>,
     slow_sync: Option<Span>,
     clock_permille: Option<u32>,
@@ -118,6 +126,8 @@ pub(super) struct History {
     pub(super) unknown_receiver: Option<u64>,
     /// What a directed scenario has waited for in vain.
     pub(super) awaited: Option<Awaited>,
+    /// The Chinese for the texts of notes.
+    pub(super) translations: BTreeMap<String, String>,
 }
 
 pub(super) struct Cluster<'a> {
@@ -129,6 +139,10 @@ pub(super) struct Cluster<'a> {
     pub(super) compacts: bool,
     /// True if the run may add or remove peers.
     pub(super) changes_members: bool,
+    /// True if a peer that tells what it has not saved is restarted at once.
+    pub(super) aims_crashes: bool,
+    /// Whether any reply has waited for a tick. None before the first reply.
+    pub(super) replies_in_ticks: Option<bool>,
     pub(super) proposals: u64,
     seed: u64,
     settings: Settings,
@@ -160,6 +174,8 @@ impl<'a> Cluster<'a> {
             gate: None,
             compacts: false,
             changes_members: false,
+            aims_crashes: false,
+            replies_in_ticks: None,
             proposals: 0,
             seed: scenario.seed,
             settings: scenario.settings,
@@ -222,23 +238,6 @@ impl<'a> Cluster<'a> {
         self.history.events.push(Line::new(self.now_us, action));
     }
 
-    /// Records a note from the simulator. In `text`, `n1` means the peer with id 1.
-    pub(super) fn note(&mut self, text: &str) {
-        let renumber = |word: &str| {
-            let name = word.trim_end_matches(|c: char| !c.is_alphanumeric());
-            match self.ids().find(|id| name == format!("n{id}")) {
-                Some(id) => format!("peer {}{}", self.number(id), &word[name.len()..]),
-                None => word.into(),
-            }
-        };
-        let mut text: String =
-            text.split_inclusive(|c: char| !c.is_alphanumeric()).map(renumber).collect();
-        if let Some(first) = text.get_mut(..1) {
-            first.make_ascii_uppercase();
-        }
-        self.record(Action::Note { text });
-    }
-
     fn schedule(&mut self, at_us: u64, task: Task) {
         self.planned += 1;
         self.queue.insert((at_us, self.planned), task);
@@ -299,10 +298,19 @@ impl<'a> Cluster<'a> {
                 self.offer(peer, Input::Tick)?;
             }
             Task::Saved { peer } => self.finish_write(peer)?,
+            Task::Restart { peer } if self.peer(peer).is_up => {
+                note!(
+                    self,
+                    "n{peer} crashes just after a message that tells what it has not saved.",
+                    "节点 {peer} 发出的消息依赖尚未保存的状态，它随即崩溃。"
+                );
+                self.crash(peer)?;
+                self.start(peer)?;
+            }
             Task::Drop { id } => self.drop_copy(id),
             Task::FilterEnd { id } => self.end_filters(Some(id)),
             Task::Order(order) if self.is_open(order) => self.order(order)?,
-            Task::Order(_) => {}
+            Task::Order(_) | Task::Restart { .. } => {}
             Task::Request(wish) => self.request_by_free_client(wish)?,
         }
         Ok(true)
@@ -337,6 +345,7 @@ impl<'a> Cluster<'a> {
 
     fn give(&mut self, at_us: u64, id: u64, input: &Input) -> Result<bool, ChildError> {
         let peer = self.number(id);
+        self.peer_mut(id).is_in_tick = *input == Input::Tick;
         match input {
             Input::Tick => self.ask(at_us, Question::Tick { peer }),
             Input::Message { id } => self.deliver(at_us, peer, *id),

@@ -1,15 +1,18 @@
 //! Scenarios about votes and election timers.
 
-use super::steps::{HEARTBEAT_US, ROUND_TRIP_US, Step};
-use crate::external::driver::awaited::Awaited;
-use crate::external::driver::cluster::{Cluster, Flight};
+use super::steps::{HEARTBEAT_US, Halt, ROUND_TRIP_US, Step};
+use crate::external::driver::cluster::{Cluster, Flight, note};
 use crate::external::driver::recovery::{expect_progress, expect_progress_since};
-use crate::external::recording::MessageType::{Append, Heartbeat, Vote, VoteResponse};
+use crate::external::recording::MessageType::{
+    Append, Heartbeat, PreVoteResponse, Vote, VoteResponse,
+};
 use crate::scenario::message_filter::FilterAction;
 
-const FIRST: u64 = 1;
-const SECOND: u64 = 2;
-const VOTER: u64 = 3;
+pub(super) const FIRST: u64 = 1;
+pub(super) const SECOND: u64 = 2;
+pub(super) const VOTER: u64 = 3;
+/// Two peers with pre-vote get so many tries to campaign together.
+const POLLS_MAX: usize = 5;
 
 pub(super) fn two_candidates(cluster: &mut Cluster<'_>) -> Step {
     ask_twice(cluster, |cluster| Ok(cluster.run_for(ROUND_TRIP_US / 8)?))
@@ -31,25 +34,7 @@ pub(super) fn late_candidate(cluster: &mut Cluster<'_>) -> Step {
 /// Delivers the vote requests of two candidates of one term to the voter. Runs `between` after the
 /// first request.
 fn ask_twice(cluster: &mut Cluster<'_>, between: fn(&mut Cluster<'_>) -> Step) -> Step {
-    // Keep the voter down for now. Otherwise its timer would expire and make it a candidate, too.
-    cluster.crash(VOTER)?;
-    cluster.note("n1 and n2 do not hear each other, and their requests to n3 are slow.");
-    cluster.gate = Some(Box::new(|flight| {
-        let asks = flight.is(&Vote);
-        let leads = flight.is(&Append) || flight.is(&Heartbeat);
-        match flight.to {
-            VOTER if asks => Some(FilterAction::Hold),
-            // With a new entry, the voter would refuse the second candidate because of its older
-            // log.
-            VOTER => flight.has_entries().then_some(FilterAction::Drop),
-            _ => (asks || leads).then_some(FilterAction::Drop),
-        }
-    }));
-    let term = cluster.wait_for_the(Awaited::Candidates, |cluster| {
-        let term = Some(cluster.peer(FIRST).term);
-        let asks = |peer| cluster.held().any(|it| it.from == peer && it.message.term == term);
-        (asks(FIRST) && asks(SECOND)).then_some(term)
-    })?;
+    let term = hold_two_candidates(cluster)?;
     cluster.start(VOTER)?;
     cluster.run_for(ROUND_TRIP_US / 4)?;
     cluster.release(|flight| flight.from == FIRST && flight.message.term == term);
@@ -58,8 +43,64 @@ fn ask_twice(cluster: &mut Cluster<'_>, between: fn(&mut Cluster<'_>) -> Step) -
     Ok(())
 }
 
+/// Returns the held requests of the first and the second peer, which are of one term.
+pub(super) fn hold_two_requests(cluster: &mut Cluster<'_>) -> Step<[u64; 2]> {
+    let term = hold_two_candidates(cluster)?;
+    let of = |peer| {
+        Some(
+            cluster
+                .held()
+                .find(|it| it.from == peer && it.is(&Vote) && it.message.term == term)?
+                .id,
+        )
+    };
+    of(FIRST).zip(of(SECOND)).map(Into::into).ok_or(Halt::NotReached)
+}
+
+/// Waits until two peers have asked the voter in one term, which it returns. The voter is down.
+fn hold_two_candidates(cluster: &mut Cluster<'_>) -> Step<Option<u64>> {
+    // Keep the voter down for now. Otherwise its timer would expire and make it a candidate, too.
+    cluster.crash(VOTER)?;
+    note!(
+        cluster,
+        "n1 and n2 do not hear each other, and their requests to n3 are slow.",
+        "节点 1 和节点 2 互相收不到消息，它们发给节点 3 的请求很慢。"
+    );
+    cluster.gate = Some(Box::new(|flight| {
+        let asks = flight.is(&Vote);
+        let leads = flight.is(&Append) || flight.is(&Heartbeat);
+        match flight.to {
+            VOTER if asks => Some(FilterAction::Hold),
+            // With a new entry, the voter would refuse the second candidate because of its older
+            // log.
+            VOTER => flight.has_entries().then_some(FilterAction::Drop),
+            _ if flight.is(&PreVoteResponse) => Some(FilterAction::Hold),
+            _ => (asks || leads).then_some(FilterAction::Drop),
+        }
+    }));
+    let common_term = |cluster: &Cluster<'_>| {
+        let term = Some(cluster.peer(FIRST).term);
+        let asks = |peer| {
+            cluster.held().any(|it| it.from == peer && it.is(&Vote) && it.message.term == term)
+        };
+        (asks(FIRST) && asks(SECOND)).then_some(term)
+    };
+    // With pre-vote, two peers campaign in one term only if they get their pre-votes together.
+    let both_have_pre_votes = |cluster: &Cluster<'_>| {
+        [FIRST, SECOND].iter().all(|peer| cluster.held().any(|it| it.to == *peer))
+    };
+    for _ in 0..POLLS_MAX {
+        cluster.wait_until(|it| common_term(it).is_some() || both_have_pre_votes(it))?;
+        if let Some(term) = common_term(cluster) {
+            return Ok(term);
+        }
+        cluster.release(|flight| flight.is(&PreVoteResponse));
+    }
+    Err(Halt::NotReached)
+}
+
 pub(super) fn late_vote(cluster: &mut Cluster<'_>) -> Step {
-    cluster.note("Votes are slow.");
+    note!(cluster, "Votes are slow.", "选票很慢。");
     cluster.hold(|flight| flight.is(&VoteResponse) && flight.message.reject == Some(false));
     let Flight { id: old_vote, to: late, .. } = cluster.wait_for(|it| it.held().next().cloned())?;
     let old_term = cluster.peer(late).term;
@@ -77,12 +118,14 @@ pub(super) fn late_vote(cluster: &mut Cluster<'_>) -> Step {
     cluster.gate = None;
     cluster.release(|flight| flight.id == vote.id);
     cluster.discard(|flight| flight.id != old_vote);
-    cluster.wait_for_the(Awaited::Candidates, |it| {
-        (it.leads(vote.to) && it.peer(late).term == it.peer(vote.to).term).then_some(())
-    })?;
-    cluster.run_for(ROUND_TRIP_US)?;
+    cluster.wait_until(|it| it.leads(vote.to) && it.peer(late).term == it.peer(vote.to).term)?;
+    cluster.await_replies()?;
     cluster.reconnect();
-    cluster.note(&format!("A vote of term {old_term} reaches n{late} only now."));
+    note!(
+        cluster,
+        "A vote of term {old_term} reaches n{late} only now.",
+        "任期 {old_term} 的一张选票现在才到达节点 {late}。"
+    );
     cluster.release(|_| true);
     Ok(())
 }
@@ -96,10 +139,12 @@ pub(super) fn deaf_leader(cluster: &mut Cluster<'_>) -> Step {
         cluster.commit([leader, follower])?;
     }
     cluster.reconnect();
-    cluster.note(&format!(
+    note!(
+        cluster,
         "n{old} hears nothing, but its messages of the old term {old_term} arrive. They must not \
-         keep n{second} and n{third} from electing."
-    ));
+         keep n{second} and n{third} from electing.",
+        "节点 {old} 收不到消息，但它在旧任期 {old_term} 的消息仍能送达。这些消息不能妨碍节点 {second} 和节点 {third} 选举。"
+    );
     // Let only the old leader's messages of its old term pass. If it campaigned in ever newer
     // terms, it could keep even a correct Raft from making progress.
     cluster.lose(move |it| it.to == old || (it.from == old && it.message.term != Some(old_term)));
@@ -121,7 +166,11 @@ pub(super) fn deaf_leader_of_five(cluster: &mut Cluster<'_>) -> Step {
     cluster.isolate(old);
     let [leader, rest @ ..] = cluster.await_leader(others)?;
     cluster.isolate(leader);
-    cluster.note(&format!("n{old} hears nothing, but its messages of term {old_term} arrive."));
+    note!(
+        cluster,
+        "n{old} hears nothing, but its messages of term {old_term} arrive.",
+        "节点 {old} 收不到消息，但它在任期 {old_term} 的消息仍能送达。"
+    );
     cluster.lose(move |it| it.to == old || (it.from == old && it.message.term != Some(old_term)));
     Ok(expect_progress(cluster, &rest)?)
 }
@@ -138,7 +187,7 @@ pub(super) fn even_split(cluster: &mut Cluster<'_>) -> Step {
 
 pub(super) fn old_vote_request(cluster: &mut Cluster<'_>) -> Step {
     cluster.crash(VOTER)?;
-    cluster.note("The first requests for votes are slow.");
+    note!(cluster, "The first requests for votes are slow.", "最初的拉票请求很慢。");
     cluster.hold(|flight| flight.is(&Vote));
     let old = cluster.wait_for(|it| it.held().find(|flight| flight.to == VOTER).cloned())?;
     let old_term = old.message.term;
@@ -151,8 +200,8 @@ pub(super) fn old_vote_request(cluster: &mut Cluster<'_>) -> Step {
     cluster.await_leader([FIRST, SECOND])?;
     cluster.start(VOTER)?;
     cluster.run_for(HEARTBEAT_US)?;
-    cluster.note("The first request reaches n3 only now.");
+    note!(cluster, "The first request reaches n3 only now.", "第一个请求现在才到达节点 3。");
     cluster.release(|_| true);
-    cluster.run_for(ROUND_TRIP_US)?;
+    cluster.await_replies()?;
     cluster.restart(VOTER)
 }

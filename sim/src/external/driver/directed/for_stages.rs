@@ -5,15 +5,15 @@ use super::Directed;
 use super::Feature::{self, Commands, Restarts};
 use super::steps::{HEARTBEAT_US, ROUND_TRIP_US, Step};
 use crate::external::driver::awaited::Awaited;
-use crate::external::driver::cluster::{Cluster, Flight};
+use crate::external::driver::cluster::{Cluster, Flight, note};
 use crate::external::driver::recovery::expect_progress;
-use crate::external::recording::MessageType::{AppendResponse, Vote, VoteResponse};
+use crate::external::recording::MessageType::{Vote, VoteResponse};
 use crate::scenario::message_filter::FilterAction;
 
-const THREE: [u64; 3] = [1, 2, 3];
+pub(super) const THREE: [u64; 3] = [1, 2, 3];
 const FIVE: [u64; 5] = [1, 2, 3, 4, 5];
 
-const fn scenario(
+pub(super) const fn scenario(
     name: &'static str,
     peers: u64,
     needs: &'static [Feature],
@@ -24,7 +24,7 @@ const fn scenario(
 }
 
 /// The scenarios that only the stages and unfinished labs use.
-pub const FOR_STAGES: [Directed; 16] = [
+pub(crate) const FOR_STAGES: [Directed; 16] = [
     scenario("first-election", 3, &[], first_election, "Three peers start, and no fault happens."),
     scenario("lost-votes", 3, &[], lost_votes, "The votes of the first elections are lost."),
     scenario(
@@ -151,17 +151,12 @@ fn doubled_vote(cluster: &mut Cluster<'_>) -> Step {
 }
 
 fn changing_voters(cluster: &mut Cluster<'_>) -> Step {
-    // The others wait, so that both sides of the later cut reach the next term together.
-    [3, 4, 5].into_iter().try_for_each(|peer| cluster.crash(peer))?;
-    cluster.hold(|it| it.to == 1 && it.is(&VoteResponse) && it.message.reject == Some(false));
-    cluster.wait_for(|it| it.held().next().map(drop))?;
-    cluster.gate = None;
-    cluster.release(|_| true);
-    cluster.run_for(ROUND_TRIP_US)?;
-    cluster.partition(&[vec![1, 3]]);
-    [3, 4, 5].into_iter().try_for_each(|peer| cluster.start(peer))?;
-    expect_progress(cluster, &[2, 4, 5])?;
-    Ok(cluster.run_for(4 * HEARTBEAT_US)?)
+    cluster.hold_requests_to(&[2, 3])?;
+    for voter in [2, 3] {
+        let request = cluster.await_request(voter)?;
+        cluster.start_and_ask(voter, request)?;
+    }
+    cluster.await_replies()
 }
 
 fn leader_crashes(cluster: &mut Cluster<'_>) -> Step {
@@ -174,10 +169,12 @@ fn leader_crashes(cluster: &mut Cluster<'_>) -> Step {
 fn deposed_leader(cluster: &mut Cluster<'_>) -> Step {
     let [old, second, third] = cluster.await_leader(THREE)?;
     cluster.isolate(old);
-    cluster.await_leader([second, third])?;
-    cluster.lose(move |flight| flight.to == old && !flight.is(&AppendResponse));
+    let [_, follower] = cluster.await_leader([second, third])?;
+    // The new leader may have heartbeats of a type of its own.
+    cluster
+        .lose(move |flight| flight.to == old && (flight.from != follower || flight.is_request()));
     cluster.reconnect();
-    cluster.note(&format!("Only replies reach n{old}."));
+    note!(cluster, "Only replies reach n{old}.", "只有回复能到达节点 {old}。");
     let awaited = Awaited::StepDown(cluster.number(old));
     cluster.wait_for_the(awaited, |it| (!it.leads(old)).then_some(()))
 }
@@ -226,10 +223,14 @@ fn longer_follower(cluster: &mut Cluster<'_>) -> Step {
     cluster.reconnect();
     cluster.run_for(2 * HEARTBEAT_US)?;
     cluster.crash(other)?;
-    cluster.note(&format!("The next entry of n{leader} reaches nobody."));
+    note!(
+        cluster,
+        "The next entry of n{leader} reaches nobody.",
+        "节点 {leader} 的下一个条目没有送达任何节点。"
+    );
     cluster.lose(Flight::has_entries);
     cluster.write(leader, 1)?;
-    Ok(cluster.run_for(ROUND_TRIP_US)?)
+    cluster.await_replies()
 }
 
 /// Restarts the sender of the first chosen message, before its disk can finish another write.

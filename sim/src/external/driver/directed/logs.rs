@@ -1,8 +1,8 @@
 //! Scenarios about appends, commits and saved logs.
 
-use super::steps::{HEARTBEAT_US, Halt, ROUND_TRIP_US, Step};
+use super::steps::{HEARTBEAT_US, Halt, Step};
 use crate::external::driver::awaited::Awaited;
-use crate::external::driver::cluster::{Cluster, Flight, Service};
+use crate::external::driver::cluster::{Cluster, Flight, Service, note};
 use crate::external::recording::MessageType::AppendResponse;
 use crate::external::recording::{Action, stage};
 
@@ -22,25 +22,41 @@ pub(super) fn all_restart(cluster: &mut Cluster<'_>) -> Step {
 
 pub(super) fn late_append(cluster: &mut Cluster<'_>) -> Step {
     let [leader, follower, _] = cluster.await_leader([1, 2, 3])?;
-    cluster.note(&format!("The next append to n{follower} is slow."));
+    note!(
+        cluster,
+        "The next append to n{follower} is slow.",
+        "发给节点 {follower} 的下一个追加请求很慢。"
+    );
     cluster.hold_next_append(leader, follower)?;
     cluster.commit([leader, follower])?;
-    cluster.note(&format!("The slow append reaches n{follower} only now."));
+    note!(
+        cluster,
+        "The slow append reaches n{follower} only now.",
+        "迟到的追加请求现在才到达节点 {follower}。"
+    );
     cluster.release(|_| true);
     Ok(())
 }
 
 pub(super) fn late_answer(cluster: &mut Cluster<'_>) -> Step {
     let [leader, ..] = cluster.await_leader([1, 2, 3])?;
-    cluster.note("The answers to the next append are slow.");
+    note!(cluster, "The answers to the next append are slow.", "对下一个追加请求的回复很慢。");
     cluster.hold(Flight::confirms_append);
     cluster.write(leader, 1)?;
     cluster.wait_until(|cluster| cluster.held().count() >= 2)?;
-    cluster.note(&format!("The next entry of n{leader} reaches nobody."));
+    note!(
+        cluster,
+        "The next entry of n{leader} reaches nobody.",
+        "节点 {leader} 的下一个条目没有送达任何节点。"
+    );
     cluster.lose(Flight::has_entries);
     cluster.write(leader, 1)?;
-    cluster.run_for(ROUND_TRIP_US)?;
-    cluster.note("The answers to the earlier append arrive only now.");
+    cluster.await_replies()?;
+    note!(
+        cluster,
+        "The answers to the earlier append arrive only now.",
+        "对较早追加请求的回复现在才到达。"
+    );
     cluster.release(|_| true);
     if !cluster.has_reached(stage::REPAIR) {
         // A longer loss would cause an election, for which this Raft's logs are not ready.
@@ -59,9 +75,11 @@ pub(super) fn old_entries(cluster: &mut Cluster<'_>) -> Step {
     let [rival, _] = cluster.await_leader([second, third])?;
     cluster.write(rival, 1)?;
     cluster.crash(rival)?;
-    cluster.note(&format!(
-        "n{rival} has an entry of a newer term. It could return, win, and replace those of n{old}."
-    ));
+    note!(
+        cluster,
+        "n{rival} has an entry of a newer term. It could return, win, and replace those of n{old}.",
+        "节点 {rival} 有一个更新任期的条目。它可能归来、当选，并替换节点 {old} 的条目。"
+    );
     cluster.reconnect();
     cluster.start(old)?;
     cluster.elect(old)?;
@@ -70,7 +88,7 @@ pub(super) fn old_entries(cluster: &mut Cluster<'_>) -> Step {
 
 /// Isolates the first peer and gives it entries that no other peer has, while the other peers
 /// commit an entry. Returns the other peers, with their leader first.
-fn diverge(cluster: &mut Cluster<'_>, [old, second, third]: [u64; 3]) -> Step<[u64; 2]> {
+pub(super) fn diverge(cluster: &mut Cluster<'_>, [old, second, third]: [u64; 3]) -> Step<[u64; 2]> {
     cluster.isolate(old);
     cluster.write(old, SEVERAL)?;
     let others = cluster.await_leader([second, third])?;
@@ -98,7 +116,7 @@ pub(super) fn old_leader_returns(cluster: &mut Cluster<'_>) -> Step {
     // Change the leader. A new leader first assumes that every follower has its whole log, so its
     // first append to `old` does not replace the wrong entries there.
     cluster.hand_over(leader, next)?;
-    cluster.run_for(ROUND_TRIP_US)?;
+    cluster.await_replies()?;
     cluster.reconnect();
     cluster.run_for(2 * HEARTBEAT_US)?;
     cluster.commit([next, old])?;
@@ -107,7 +125,11 @@ pub(super) fn old_leader_returns(cluster: &mut Cluster<'_>) -> Step {
 
 pub(super) fn stale_tail(cluster: &mut Cluster<'_>) -> Step {
     let peers @ [old, ..] = cluster.await_leader([1, 2, 3])?;
-    cluster.note(&format!("The next entries of n{old} arrive, but the answers are lost."));
+    note!(
+        cluster,
+        "The next entries of n{old} arrive, but the answers are lost.",
+        "节点 {old} 接下来的条目能送达，但回复都丢失了。"
+    );
     cluster.lose(|flight| flight.is(&AppendResponse));
     cluster.write(old, SEVERAL)?;
     cluster.run_for(HEARTBEAT_US)?;
@@ -122,10 +144,14 @@ pub(super) fn stale_tail(cluster: &mut Cluster<'_>) -> Step {
 pub(super) fn answer_of_old_term(cluster: &mut Cluster<'_>) -> Step {
     let peers @ [old, slow, ..] = cluster.await_leader([1, 2, 3, 4, 5])?;
     cluster.partition(&[vec![old, slow]]);
-    cluster.note(&format!("The answers of n{slow} are slow."));
+    note!(cluster, "The answers of n{slow} are slow.", "节点 {slow} 的回复很慢。");
     cluster.hold(move |flight| flight.from == slow && flight.confirms_append());
     lead_again(cluster, peers)?;
-    cluster.note(&format!("The answers of n{slow} from the old term arrive only now."));
+    note!(
+        cluster,
+        "The answers of n{slow} from the old term arrive only now.",
+        "节点 {slow} 在旧任期的回复现在才到达。"
+    );
     cluster.release(|_| true);
     Ok(())
 }
@@ -150,6 +176,22 @@ fn lead_again(cluster: &mut Cluster<'_>, [old, slow, third, fourth, fifth]: [u64
     cluster.write(old, 2 * SEVERAL)?;
     cluster.run_for(HEARTBEAT_US)?;
     Ok(())
+}
+
+/// The logs end with entries 11, 11, 10, 3 and 2, so only entry 10 is on a majority. A sort by text
+/// and the commonest index both give 11.
+pub(super) fn unequal_logs(cluster: &mut Cluster<'_>) -> Step {
+    let peers @ [leader, second, third, fourth, fifth] = cluster.await_leader([1, 2, 3, 4, 5])?;
+    cluster.write(leader, 1)?;
+    cluster.commit(peers)?;
+    cluster.crash(fifth)?;
+    cluster.commit([leader, fourth])?;
+    cluster.crash(fourth)?;
+    cluster.write(leader, 6)?;
+    cluster.commit([leader, second, third])?;
+    cluster.crash(third)?;
+    cluster.write(leader, 1)?;
+    Ok(cluster.run_for(2 * HEARTBEAT_US)?)
 }
 
 pub(super) fn late_append_after_restart(cluster: &mut Cluster<'_>) -> Step {

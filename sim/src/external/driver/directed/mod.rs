@@ -5,6 +5,7 @@
 
 mod elections;
 pub(crate) mod for_stages;
+pub(crate) mod for_tasks;
 mod logs;
 mod members;
 mod snapshots;
@@ -67,6 +68,11 @@ pub fn needs_of(directed: &Directed) -> &'static [Feature] {
     directed.needs
 }
 
+/// The scenarios of the search, and then those of the stages.
+pub fn all_scenarios() -> impl Iterator<Item = &'static Directed> {
+    table::TABLE.iter().chain(&for_stages::FOR_STAGES).chain(&for_tasks::FOR_TASKS)
+}
+
 /// A directed scenario.
 #[derive(Clone, Copy, Debug)]
 pub struct Directed {
@@ -89,8 +95,7 @@ impl Directed {
     /// # Errors
     /// There is no such scenario.
     pub fn named(name: &str) -> Result<Self, ChildError> {
-        let found =
-            Self::TABLE.iter().copied().chain(for_stages::FOR_STAGES).find(|it| it.name == name);
+        let found = all_scenarios().find(|it| it.name == name).copied();
         found.ok_or_else(|| ChildError::Plan(format!("there is no scenario {name:?}")))
     }
 
@@ -114,13 +119,18 @@ impl Directed {
     /// `about` describes.
     pub(super) fn execute(self, cluster: &mut Cluster<'_>) -> Result<bool, ChildError> {
         if !self.fits(&cluster.history.hello) {
+            cluster.history.awaited = Some(Awaited::Feature);
             return Ok(false);
         }
         cluster.note(self.about);
         match (self.script)(cluster) {
             // Some scripts also end for a Raft that ignores each wish for a snapshot. A lab may keep
             // its snapshot where no line shows it, but a Raft that names its stage does not.
-            Ok(()) if self.needs.contains(&Snapshots) && lacks_snapshots(cluster) => {
+            Ok(()) | Err(Halt::NotReached)
+                if self.needs.contains(&Snapshots)
+                    && lacks_snapshots(cluster)
+                    && cluster.history.awaited.is_none() =>
+            {
                 cluster.history.awaited = Some(Awaited::Compaction);
                 Ok(false)
             }

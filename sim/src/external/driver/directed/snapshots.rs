@@ -1,10 +1,11 @@
 //! Scenarios about snapshots.
 
+use super::elections::{FIRST, SECOND, VOTER, hold_two_requests};
 use super::steps::{HEARTBEAT_US, ROUND_TRIP_US, Step};
 use crate::external::driver::awaited::Awaited;
-use crate::external::driver::cluster::{Cluster, Flight, Service};
+use crate::external::driver::cluster::{Cluster, Flight, Service, note};
 use crate::external::driver::recovery::expect_progress;
-use crate::external::recording::MessageType::{AppendResponse, Snapshot, SnapshotResponse};
+use crate::external::recording::MessageType::{AppendResponse, Snapshot, SnapshotResponse, Vote};
 
 impl Flight {
     /// TinyKV answers a snapshot as it answers an append.
@@ -33,7 +34,7 @@ impl Cluster<'_> {
         self.compact(peer)?;
         // A Raft may shorten its log later, or keep it where we cannot read it.
         self.run_until(ROUND_TRIP_US / 4, |it| (it.peer(peer).snapshot > old).then_some(()))?;
-        Ok(())
+        self.await_ticks()
     }
 
     /// Stops `follower`, and lets the leader replace the entries that it misses by a snapshot.
@@ -49,7 +50,7 @@ impl Cluster<'_> {
         self.commit_several([leader, other])?;
         // The follower may campaign meanwhile, so either of the others may lead next.
         [leader, other].into_iter().try_for_each(|peer| self.take_snapshot(peer))?;
-        self.run_for(ROUND_TRIP_US)?;
+        self.await_replies()?;
         self.reconnect();
         // Some Rafts install a snapshot only after the service has read it.
         let index = self.peer(leader).snapshot;
@@ -73,7 +74,7 @@ impl Cluster<'_> {
     fn expect_all(&mut self) -> Step {
         self.gate = None;
         self.release(|_| true);
-        self.run_for(ROUND_TRIP_US)?;
+        self.await_replies()?;
         Ok(expect_progress(self, &[1, 2, 3])?)
     }
 }
@@ -108,7 +109,7 @@ pub(super) fn restart_after_install(cluster: &mut Cluster<'_>) -> Step {
     cluster.lose(move |flight| flight.to == follower && flight.has_entries());
     cluster.start(follower)?;
     cluster.await_install(leader, follower)?;
-    cluster.run_for(ROUND_TRIP_US)?;
+    cluster.await_replies()?;
     cluster.restart(follower)?;
     cluster.expect_all()
 }
@@ -145,7 +146,11 @@ fn hold_needless_snapshot(
     cluster: &mut Cluster<'_>,
     [leader, follower, other]: [u64; 3],
 ) -> Step<u64> {
-    cluster.note(&format!("The leader learns late that n{follower} has its entries."));
+    note!(
+        cluster,
+        "The leader learns late that n{follower} has its entries.",
+        "领导者很晚才得知节点 {follower} 已有它的条目。"
+    );
     // With calls, a follower whose appends are held would hear nothing and campaign. Without them,
     // a leader may count on entries that it has only sent.
     let holds_answers = cluster.history.hello.calls;
@@ -153,13 +158,19 @@ fn hold_needless_snapshot(
         true => flight.from == follower && flight.is_answer() || flight.is(&Snapshot),
         false => flight.to == follower && flight.has_entries() || flight.is(&Snapshot),
     });
+    // A Raft that sends only in ticks takes longer than the follower's timeout for these commands.
+    if cluster.may_wait_for_ticks() {
+        cluster.crash(follower)?;
+    }
     cluster.commit_several([leader, other])?;
     cluster.take_snapshot(leader)?;
-    let snapshot = cluster.await_held_snapshot()?;
+    cluster.start(follower)?;
+    let snapshot =
+        cluster.wait_for(|it| Some(it.held().find(|flight| flight.is(&Snapshot))?.id))?;
     cluster.lose(|flight| flight.is(&Snapshot));
     cluster.discard(|flight| flight.is(&Snapshot) && flight.id != snapshot);
     cluster.release(|flight| flight.id != snapshot);
-    cluster.run_for(ROUND_TRIP_US)?;
+    cluster.await_replies()?;
     if cluster.history.hello.stage.is_some() {
         // A leader that sends one entry at a time needs a later snapshot, or could not pass its stage.
         cluster.gate = None;
@@ -171,7 +182,7 @@ pub(super) fn late(cluster: &mut Cluster<'_>) -> Step {
     let peers @ [leader, follower, _] = cluster.begin_with_entries()?;
     hold_needless_snapshot(cluster, peers)?;
     cluster.commit_several([leader, follower])?;
-    cluster.note(&format!("The snapshot reaches n{follower} only now."));
+    note!(cluster, "The snapshot reaches n{follower} only now.", "快照现在才到达节点 {follower}。");
     cluster.expect_all()
 }
 
@@ -179,17 +190,19 @@ pub(super) fn before_tail(cluster: &mut Cluster<'_>) -> Step {
     let peers @ [leader, follower, other] = cluster.begin_with_entries()?;
     let snapshot = hold_needless_snapshot(cluster, peers)?;
     cluster.crash(other)?;
-    cluster.note(&format!(
-        "n{follower} confirms entries, and restarts before it hears of their commit."
-    ));
+    note!(
+        cluster,
+        "n{follower} confirms entries, and restarts before it hears of their commit.",
+        "节点 {follower} 确认了条目，并在得知它们已提交之前重启。"
+    );
     let command = cluster.new_command();
     cluster.propose(leader, &command)?;
     cluster.wait_until(|it| it.peer(leader).applied.contains(&command))?;
     cluster.lose(move |flight| flight.to == follower);
     cluster.restart(follower)?;
-    cluster.note(&format!("The snapshot reaches n{follower} only now."));
+    note!(cluster, "The snapshot reaches n{follower} only now.", "快照现在才到达节点 {follower}。");
     cluster.release(|flight| flight.id == snapshot);
-    cluster.run_for(ROUND_TRIP_US)?;
+    cluster.await_replies()?;
     cluster.start(other)?;
     cluster.expect_all()
 }
@@ -217,7 +230,11 @@ pub(super) fn overtaken_after_restart(cluster: &mut Cluster<'_>) -> Step {
 
 pub(super) fn overtaken(cluster: &mut Cluster<'_>) -> Step {
     let follower = overtake_snapshot(cluster)?;
-    cluster.note(&format!("The older snapshot reaches n{follower} only now."));
+    note!(
+        cluster,
+        "The older snapshot reaches n{follower} only now.",
+        "较旧的快照现在才到达节点 {follower}。"
+    );
     cluster.expect_all()
 }
 
@@ -232,12 +249,20 @@ pub(super) fn late_answer(cluster: &mut Cluster<'_>) -> Step {
     cluster.wait_until(|it| it.held().next().is_some())?;
     cluster.gate = None;
     cluster.leave_behind(peers)?;
-    cluster.note(&format!("The next entry of n{leader} reaches nobody."));
+    note!(
+        cluster,
+        "The next entry of n{leader} reaches nobody.",
+        "节点 {leader} 的下一个条目没有送达任何节点。"
+    );
     cluster.lose(move |flight| flight.to == other && flight.has_entries());
     cluster.write(leader, 1)?;
-    cluster.note("The answer to the older snapshot arrives only now.");
+    note!(
+        cluster,
+        "The answer to the older snapshot arrives only now.",
+        "对较旧快照的回复现在才到达。"
+    );
     cluster.release(|_| true);
-    cluster.run_for(ROUND_TRIP_US)?;
+    cluster.await_replies()?;
     cluster.start(follower)?;
     cluster.expect_all()
 }
@@ -251,7 +276,7 @@ pub(super) fn over_tail(cluster: &mut Cluster<'_>) -> Step {
     cluster.commit_several(others)?;
     others.into_iter().try_for_each(|peer| cluster.take_snapshot(peer))?;
     // Let appends from before the snapshot die in the partition.
-    cluster.run_for(ROUND_TRIP_US)?;
+    cluster.await_replies()?;
     cluster.reconnect();
     cluster.await_install(leader, old)?;
     cluster.expect_all()
@@ -263,10 +288,18 @@ pub(super) fn append_below(cluster: &mut Cluster<'_>) -> Step {
     cluster.commit_several([leader, follower])?;
     cluster.take_snapshot(follower)?;
     cluster.commit([leader, follower])?;
-    cluster.note(&format!("An append from before its snapshot reaches n{follower} only now."));
+    note!(
+        cluster,
+        "An append from before its snapshot reaches n{follower} only now.",
+        "快照之前的一个追加请求现在才到达节点 {follower}。"
+    );
     cluster.release(|_| true);
-    cluster.run_for(ROUND_TRIP_US)?;
-    cluster.note(&format!("The answers of n{follower} are lost while it takes another snapshot."));
+    cluster.await_replies()?;
+    note!(
+        cluster,
+        "The answers of n{follower} are lost while it takes another snapshot.",
+        "节点 {follower} 再次生成快照，在此期间它的回复都丢失了。"
+    );
     cluster.lose(move |flight| flight.from == follower && flight.is_answer());
     cluster.write(leader, 3)?;
     cluster.run_for(2 * HEARTBEAT_US)?;
@@ -287,7 +320,7 @@ pub(super) fn lost(cluster: &mut Cluster<'_>) -> Step {
     let index = cluster.peer(leader).snapshot;
     cluster
         .run_until(8 * HEARTBEAT_US, |it| (it.peer(follower).snapshot >= index).then_some(()))?;
-    cluster.run_for(ROUND_TRIP_US)?;
+    cluster.await_replies()?;
     // Otherwise a TinyKV leader would commit more, and send a newer snapshot.
     cluster.crash(other)?;
     cluster.gate = None;
@@ -360,8 +393,8 @@ pub(super) fn deposes(cluster: &mut Cluster<'_>) -> Step {
     let others @ [leader, _] = cluster.await_leader([second, third])?;
     cluster.commit_several(others)?;
     cluster.take_snapshot(leader)?;
-    cluster.run_for(ROUND_TRIP_US)?;
-    cluster.note(&format!("Only snapshots reach n{old}."));
+    cluster.await_replies()?;
+    note!(cluster, "Only snapshots reach n{old}.", "只有快照能到达节点 {old}。");
     cluster.lose(move |flight| flight.to == old && !flight.is(&Snapshot));
     cluster.reconnect();
     cluster.write(leader, 1)?;
@@ -383,4 +416,103 @@ pub(super) fn election(cluster: &mut Cluster<'_>) -> Step {
     cluster.run_until(16 * HEARTBEAT_US, |it| it.leads(behind).then_some(()))?;
     cluster.gate = None;
     Ok(expect_progress(cluster, &[leader, behind])?)
+}
+
+pub(super) fn of_old_term(cluster: &mut Cluster<'_>) -> Step {
+    let peers @ [leader, follower, _] = cluster.begin_with_entries()?;
+    cluster.leave_behind(peers)?;
+    cluster.hold(|flight| flight.is(&Snapshot));
+    cluster.start(follower)?;
+    cluster.await_held_snapshot()?;
+    let term = cluster.peer(leader).term;
+    cluster.lose(move |it| it.to == follower && (it.has_entries() || it.is(&Snapshot)));
+    cluster.restart(leader)?;
+    cluster.wait_until(|it| it.peer(follower).term > term)?;
+    note!(cluster, "The snapshot reaches n{follower} only now.", "快照现在才到达节点 {follower}。");
+    cluster.release(|_| true);
+    cluster.await_replies()?;
+    cluster.expect_all()
+}
+
+pub(super) fn repeated(cluster: &mut Cluster<'_>) -> Step {
+    let peers @ [_, follower, _] = cluster.begin_with_entries()?;
+    cluster.leave_behind(peers)?;
+    cluster.hold(|flight| flight.is(&Snapshot));
+    cluster.start(follower)?;
+    let snapshot = cluster.await_held_snapshot()?;
+    cluster.keep_following(follower, snapshot)?;
+    cluster.expect_all()
+}
+
+pub(super) fn append_at(cluster: &mut Cluster<'_>) -> Step {
+    let [leader, follower, _] = cluster.begin_with_entries()?;
+    let commit = cluster.peer(leader).commit;
+    cluster.hold_next_append(leader, follower)?;
+    cluster.wait_until(|it| it.peer(follower).commit > commit)?;
+    cluster.await_replies()?;
+    cluster.take_snapshot(follower)?;
+    note!(
+        cluster,
+        "An append from before its snapshot reaches n{follower} only now.",
+        "快照之前的一个追加请求现在才到达节点 {follower}。"
+    );
+    cluster.expect_all()
+}
+
+pub(super) fn append_under_tail(cluster: &mut Cluster<'_>) -> Step {
+    go_back_too_far(cluster, false)
+}
+
+pub(super) fn snapshot_under_tail(cluster: &mut Cluster<'_>) -> Step {
+    go_back_too_far(cluster, true)
+}
+
+/// Copies of one refusal take a leader back into the snapshot of a follower with a wrong tail.
+fn go_back_too_far(cluster: &mut Cluster<'_>, all_compact: bool) -> Step {
+    const TAIL: usize = 8;
+    let [old, second, third] = cluster.begin_with_entries()?;
+    cluster.take_snapshot(old)?;
+    cluster.isolate(old);
+    cluster.write(old, TAIL)?;
+    let others @ [first, leader] = cluster.await_leader([second, third])?;
+    if all_compact {
+        others.into_iter().try_for_each(|peer| cluster.take_snapshot(peer))?;
+    }
+    cluster.commit(others)?;
+    cluster.hand_over(first, leader)?;
+    cluster.hold(move |it| it.from == old && it.is_answer() && it.message.reject == Some(true));
+    cluster.reconnect();
+    let refusal = cluster.wait_for(|it| Some(it.held().next()?.id))?;
+    note!(
+        cluster,
+        "A refusal of n{old} arrives many times.",
+        "节点 {old} 的一次拒绝到达了很多次。"
+    );
+    cluster.lose(move |flight| flight.to == old);
+    (0..TAIL).for_each(|_| cluster.release_copy(refusal));
+    cluster.await_replies()?;
+    cluster.expect_all()
+}
+
+pub(super) fn for_candidate(cluster: &mut Cluster<'_>) -> Step {
+    let [request, _] = hold_two_requests(cluster)?;
+    note!(cluster, "Only snapshots reach n{SECOND}.", "只有快照能到达节点 {SECOND}。");
+    cluster.lose(|it| it.is(&Vote) || it.to == SECOND && !it.is(&Snapshot));
+    cluster.start_and_ask(VOTER, request)?;
+    cluster.wait_until(|it| it.leads(FIRST))?;
+    cluster.commit([FIRST])?;
+    cluster.take_snapshot(FIRST)?;
+    // Some leaders send a snapshot only to a follower that has replied.
+    cluster.write(FIRST, 1)?;
+    cluster.run_for(HEARTBEAT_US)?;
+    cluster.expect_all()
+}
+
+pub(super) fn new_leader(cluster: &mut Cluster<'_>) -> Step {
+    let peers @ [old, others @ ..] = cluster.await_leader([1, 2, 3, 4, 5])?;
+    cluster.commit_several(peers)?;
+    peers.into_iter().try_for_each(|peer| cluster.take_snapshot(peer))?;
+    cluster.crash(old)?;
+    let others = cluster.await_leader(others)?;
+    cluster.commit(others)
 }

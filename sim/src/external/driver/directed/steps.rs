@@ -1,9 +1,13 @@
 //! The steps of which directed scenarios are made.
 
 use crate::external::driver::awaited::Awaited;
-use crate::external::driver::cluster::{Cluster, Flight};
+use crate::external::driver::cluster::{Cluster, Flight, note};
 use crate::external::driver::error::ChildError;
-use crate::external::recording::MessageType::{Append, AppendResponse, Heartbeat, VoteResponse};
+use crate::external::driver::protocol::TASKS_TICK_US_MAX;
+use crate::external::recording::MessageType::{
+    Append, AppendResponse, Heartbeat, PreVote, Snapshot, Vote, VoteResponse,
+};
+use crate::external::recording::stage;
 use crate::scenario::message_filter::FilterAction;
 
 /// An upper bound for a request and its answer, including the disk writes on both sides.
@@ -33,6 +37,14 @@ impl Flight {
         self.is(&Append) && self.message.entries != Some(0)
     }
 
+    pub(super) fn is_of_leader(&self) -> bool {
+        self.is(&Append) || self.is(&Heartbeat) || self.is(&Snapshot)
+    }
+
+    pub(super) fn is_request(&self) -> bool {
+        self.is_of_leader() || self.is(&Vote) || self.is(&PreVote)
+    }
+
     pub(super) fn confirms_append(&self) -> bool {
         self.is(&AppendResponse) && self.message.reject == Some(false)
     }
@@ -54,6 +66,57 @@ impl Cluster<'_> {
         find: impl Fn(&Self) -> Option<T>,
     ) -> Step<T> {
         self.wait_for(find).inspect_err(|_| self.history.awaited = Some(awaited))
+    }
+
+    /// Returns true unless a Raft with binding tasks has shown that it replies at once.
+    pub(super) fn may_wait_for_ticks(&self) -> bool {
+        self.history.hello.tasks && self.replies_in_ticks != Some(false)
+    }
+
+    /// Lets an inbox and an outbox be emptied, if the Raft has them.
+    pub(super) fn await_ticks(&mut self) -> Step {
+        Ok(self.run_for(if self.may_wait_for_ticks() { 2 * TASKS_TICK_US_MAX } else { 0 })?)
+    }
+
+    /// Lets the time of a request and its reply pass.
+    pub(super) fn await_replies(&mut self) -> Step {
+        self.run_for(ROUND_TRIP_US)?;
+        self.await_ticks()
+    }
+
+    /// Lets copies of a held message arrive more often than ticks, until `is_done` or for `limit_us`.
+    pub(super) fn repeat(
+        &mut self,
+        id: u64,
+        limit_us: u64,
+        is_done: impl Fn(&Self) -> bool,
+    ) -> Step {
+        // No call arrives twice.
+        if self.history.hello.calls {
+            return Err(Halt::NotReached);
+        }
+        let end_us = self.now_us + limit_us;
+        while self.now_us < end_us && !is_done(self) {
+            self.release_copy(id);
+            self.run_for(ROUND_TRIP_US)?;
+        }
+        Ok(())
+    }
+
+    /// Starts a follower that hears only a held message of its leader, for longer than any timeout.
+    pub(super) fn keep_following(&mut self, follower: u64, id: u64) -> Step {
+        note!(
+            self,
+            "Only one message reaches n{follower}, again and again.",
+            "只有一条消息一再到达节点 {follower}。"
+        );
+        self.lose(move |flight| flight.to == follower || flight.from == follower);
+        self.discard(|flight| flight.id != id);
+        self.start(follower)?;
+        self.repeat(id, 10 * HEARTBEAT_US, |_| false)?;
+        self.discard(|_| true);
+        self.gate = None;
+        Ok(())
     }
 
     /// Drops the chosen messages from now on, and lets all others pass.
@@ -81,9 +144,13 @@ impl Cluster<'_> {
         self.lose(move |flight| flight.to == peer);
         self.restart(peer)?;
         self.run_for(ROUND_TRIP_US / 4)?;
-        self.note(&format!("The slow messages reach n{peer} only now."));
+        note!(
+            self,
+            "The slow messages reach n{peer} only now.",
+            "迟到的消息现在才到达节点 {peer}。"
+        );
         self.release(|_| true);
-        self.run_for(ROUND_TRIP_US)?;
+        self.await_replies()?;
         self.gate = None;
         Ok(())
     }
@@ -100,7 +167,7 @@ impl Cluster<'_> {
     /// Waits for a leader among these peers. Returns the peers, with the leader first.
     pub(super) fn await_leader<const N: usize>(&mut self, mut peers: [u64; N]) -> Step<[u64; N]> {
         let leader = self.wait_for_the(Awaited::Leader, |cluster| cluster.leader_among(&peers))?;
-        self.run_for(ROUND_TRIP_US)?;
+        self.await_replies()?;
         peers.sort_by_key(|&peer| peer != leader);
         Ok(peers)
     }
@@ -108,7 +175,7 @@ impl Cluster<'_> {
     /// Drops all vote responses except those to `peer`. Vote requests still pass, so that `peer`
     /// learns the terms of the other peers.
     pub(super) fn favour(&mut self, peer: u64) {
-        self.note(&format!("Only votes for n{peer} get through."));
+        note!(self, "Only votes for n{peer} get through.", "只有投给节点 {peer} 的选票能送达。");
         self.lose(move |flight| flight.is(&VoteResponse) && flight.to != peer);
     }
 
@@ -137,7 +204,7 @@ impl Cluster<'_> {
 
     /// Gives a leader new commands, without waiting for their commit.
     pub(super) fn write(&mut self, leader: u64, commands: usize) -> Step {
-        for _ in 0..commands {
+        for _ in 0..if self.has_reached(stage::REPLICATE) { commands } else { 0 } {
             let command = self.new_command();
             self.propose(leader, &command)?;
             self.run_for(ROUND_TRIP_US / 4)?;
@@ -147,11 +214,14 @@ impl Cluster<'_> {
 
     /// Gives the first peer a new command, and waits until all `peers` have applied it.
     pub(super) fn commit<const N: usize>(&mut self, peers: [u64; N]) -> Step {
-        let command = self.new_command();
+        let (command, term) = (self.new_command(), self.peer(peers[0]).term);
         self.propose(peers[0], &command)?;
-        self.wait_for_the(Awaited::Apply, |cluster| {
-            peers.iter().all(|&id| cluster.peer(id).applied.contains(&command)).then_some(())
-        })?;
-        Ok(self.run_for(ROUND_TRIP_US)?)
+        let applied =
+            self.wait_until(|it| peers.iter().all(|&id| it.peer(id).applied.contains(&command)));
+        // A leader that the scenario's faults have deposed owes nothing.
+        if applied.is_err() && self.leads(peers[0]) && self.peer(peers[0]).term == term {
+            self.history.awaited = Some(Awaited::Apply);
+        }
+        applied.and_then(|()| self.await_replies())
     }
 }

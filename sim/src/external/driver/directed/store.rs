@@ -2,14 +2,18 @@
 //! read only where a later write could hide the mistake.
 
 use super::steps::{HEARTBEAT_US, Halt, ROUND_TRIP_US, Step};
-use crate::external::driver::cluster::{Cluster, Flight, KEYS, Service, Wish};
-use crate::external::recording::MessageType::{Append, Heartbeat, PreVote, Vote};
+use crate::external::driver::cluster::{Cluster, Flight, KEYS, Service, Wish, note};
+use crate::external::recording::Action;
+use crate::external::recording::MessageType::{Append, Heartbeat, PreVote, Vote, VoteResponse};
+use crate::scenario::message_filter::FilterAction;
 
 const KEY: &str = KEYS[0];
 const OTHER_KEY: &str = KEYS[1];
 const PEERS: [u64; 3] = [1, 2, 3];
 /// Nearly all handlers give up within this time.
 const PATIENCE_US: u64 = 2_500_000;
+/// A healthy cluster answers within this time, which is just below the timeout of a learner's clients.
+const PROMPT_US: u64 = 1_450_000;
 /// The state of a lab's Raft grows beyond its limit with fewer writes than this.
 const WRITES_FOR_SNAPSHOT: usize = 80;
 
@@ -37,7 +41,7 @@ impl Cluster<'_> {
     /// Lets the leader commit a request whose result is lost. The client is then cut off.
     fn lose_answer(&mut self, leader: u64, client: u64, wish: Wish) -> Step {
         let commit = self.peer(leader).commit;
-        self.note(&format!("The answer to client {client} is lost."));
+        note!(self, "The answer to client {client} is lost.", "给客户端 {client} 的回答丢失了。");
         self.lose_results(client);
         self.request(client, wish)?;
         // A service may answer a read without an entry.
@@ -48,7 +52,7 @@ impl Cluster<'_> {
     }
 
     fn retry(&mut self, client: u64) -> Step {
-        self.note(&format!("Client {client} gets through again."));
+        note!(self, "Client {client} gets through again.", "客户端 {client} 又能连通了。");
         self.connect_client(client);
         self.await_answer(client)
     }
@@ -70,9 +74,18 @@ impl Cluster<'_> {
         self.await_leader([b, c]).map(drop)
     }
 
+    /// Makes the leader a follower without a restart. Returns the next leader.
+    fn replace_leader(&mut self, [old, second, third]: [u64; 3]) -> Step<u64> {
+        self.isolate(old);
+        self.await_leader([second, third])?;
+        self.reconnect();
+        self.run_for(HEARTBEAT_US)?;
+        Ok(self.await_leader([second, third])?[0])
+    }
+
     fn restart_all(&mut self) -> Step {
         PEERS.into_iter().try_for_each(|peer| self.crash(peer))?;
-        self.run_for(ROUND_TRIP_US)?;
+        self.await_replies()?;
         Ok(PEERS.into_iter().try_for_each(|peer| self.start(peer))?)
     }
 
@@ -105,7 +118,11 @@ pub(super) fn lost_answer(cluster: &mut Cluster<'_>) -> Step {
 
 pub(super) fn retry_while_pending(cluster: &mut Cluster<'_>) -> Step {
     let ([leader, ..], [client]) = cluster.begin_store()?;
-    cluster.note("The answers to the leader are slow, and the call of client 1 breaks off.");
+    note!(
+        cluster,
+        "The answers to the leader are slow, and the call of client 1 breaks off.",
+        "发给领导者的回复很慢，客户端 1 的调用中断了。"
+    );
     cluster.hold(Flight::confirms_append);
     cluster.request_at(leader, client, Wish::write(KEY))?;
     cluster.break_calls(|_, _| true);
@@ -140,15 +157,39 @@ pub(super) fn deposed_read(cluster: &mut Cluster<'_>) -> Step {
     Ok(cluster.run_for(HEARTBEAT_US)?)
 }
 
-pub(super) fn new_leader_read(cluster: &mut Cluster<'_>) -> Step {
-    let ([leader, ..], [writer, reader]) = cluster.begin_store()?;
+/// Stops the leader after a write whose commit only it knows.
+fn hide_commit(cluster: &mut Cluster<'_>, leader: u64, writer: u64) -> Step {
     let known = Some(cluster.peer(leader).commit);
-    cluster.note("The followers do not learn of the next commit.");
+    note!(cluster, "The followers do not learn of the next commit.", "跟随者得知不了下一次提交。");
     cluster.lose(move |it| (it.is(&Append) || it.is(&Heartbeat)) && it.message.commit > known);
     cluster.complete(writer, Wish::write(KEY))?;
     cluster.crash(leader)?;
     cluster.gate = None;
+    Ok(())
+}
+
+pub(super) fn new_leader_read(cluster: &mut Cluster<'_>) -> Step {
+    let ([leader, ..], [writer, reader]) = cluster.begin_store()?;
+    hide_commit(cluster, leader, writer)?;
     cluster.complete(reader, Wish::read(KEY))
+}
+
+pub(super) fn read_before_commit(cluster: &mut Cluster<'_>) -> Step {
+    let (peers @ [old, ..], [writer, reader]) = cluster.begin_store()?;
+    cluster.complete(reader, Wish::read(KEY))?;
+    let next = cluster.replace_leader(peers)?;
+    hide_commit(cluster, next, writer)?;
+    cluster.favour(old);
+    note!(
+        cluster,
+        "The entries of the next leader reach nobody.",
+        "下一任领导者的条目没有送达任何节点。"
+    );
+    cluster.lose(move |it| it.has_entries() || it.is(&VoteResponse) && it.to != old);
+    cluster.wait_until(|it| it.leads(old))?;
+    cluster.await_replies()?;
+    cluster.request_at(old, reader, Wish::read(KEY))?;
+    Ok(cluster.run_for(HEARTBEAT_US)?)
 }
 
 pub(super) fn other_entry(cluster: &mut Cluster<'_>) -> Step {
@@ -175,7 +216,11 @@ pub(super) fn other_entry(cluster: &mut Cluster<'_>) -> Step {
 
 pub(super) fn deposed_but_committed(cluster: &mut Cluster<'_>) -> Step {
     let (peers, [client, other]) = cluster.begin_store()?;
-    cluster.note("The followers get the next entry, but their answers are lost.");
+    note!(
+        cluster,
+        "The followers get the next entry, but their answers are lost.",
+        "跟随者收到了下一个条目，但它们的回复丢失了。"
+    );
     cluster.lose(Flight::confirms_append);
     cluster.request_at(peers[0], client, Wish::write(KEY))?;
     cluster.run_for(HEARTBEAT_US / 2)?;
@@ -190,7 +235,7 @@ pub(super) fn deposed_but_committed(cluster: &mut Cluster<'_>) -> Step {
 
 pub(super) fn late_commit(cluster: &mut Cluster<'_>) -> Step {
     let (_, [writer, reader]) = cluster.begin_store()?;
-    cluster.note("The answers to the leader take seconds.");
+    note!(cluster, "The answers to the leader take seconds.", "发给领导者的回复要好几秒才到。");
     cluster.hold(Flight::confirms_append);
     cluster.request(writer, Wish::write(KEY))?;
     cluster.request(reader, Wish::read(OTHER_KEY))?;
@@ -287,7 +332,11 @@ pub(super) fn snapshot_over_wait(cluster: &mut Cluster<'_>) -> Step {
 pub(super) fn leader_again(cluster: &mut Cluster<'_>) -> Step {
     let ([old, second, third], [a, b, c, d, reader]) = cluster.begin_store()?;
     cluster.isolate(old);
-    cluster.note("The next leader commits nothing, because the replies to it are lost.");
+    note!(
+        cluster,
+        "The next leader commits nothing, because the replies to it are lost.",
+        "发给下一任领导者的回复都丢失了，所以它什么也提交不了。"
+    );
     cluster.lose(Flight::confirms_append);
     let [leader, voter] = cluster.await_leader([second, third])?;
     cluster.crash(voter)?;
@@ -323,4 +372,119 @@ pub(super) fn minority_read(cluster: &mut Cluster<'_>) -> Step {
     cluster.complete(writer, Wish::write(KEY))?;
     cluster.request_at(old, reader, Wish::read(KEY))?;
     Ok(cluster.run_for(2 * HEARTBEAT_US)?)
+}
+
+/// Clients that time out and try again would hide a store that leaves a call without a result.
+pub(super) fn first_requests(cluster: &mut Cluster<'_>) -> Step {
+    cluster.await_leader(PEERS)?;
+    cluster.run_for(HEARTBEAT_US)?;
+    let (since_us, clients) = (cluster.now_us, [(); 3].map(|()| cluster.new_client()));
+    let wishes =
+        [Wish::read(KEY), Wish::write(KEY), Wish::write(KEY), Wish::read(KEY), Wish::put(KEY)];
+    for (wish, client) in wishes.into_iter().zip(clients.into_iter().cycle()) {
+        cluster.request(client, wish)?;
+        if cluster.run_until(PROMPT_US, |it| (!it.is_busy(client)).then_some(()))?.is_none() {
+            let peers = PEERS.map(|peer| cluster.number(peer)).into();
+            cluster.record(Action::Expect { since_us, peers, command: None });
+            break;
+        }
+    }
+    Ok(())
+}
+
+pub(super) fn only_reads(cluster: &mut Cluster<'_>) -> Step {
+    const READS: usize = 8;
+    let (_, [client]) = cluster.begin_store()?;
+    (0..READS).try_for_each(|_| cluster.complete(client, Wish::read(KEY)))
+}
+
+pub(super) fn read_after_old_replies(cluster: &mut Cluster<'_>) -> Step {
+    let ([old, second, third], [writer, early, late]) = cluster.begin_store()?;
+    note!(cluster, "The replies to n{old} are slow.", "发给节点 {old} 的回复很慢。");
+    cluster.hold(move |flight| flight.to == old);
+    cluster.request_at(old, early, Wish::read(KEY))?;
+    cluster.set_reach(early, &[]);
+    cluster.run_for(HEARTBEAT_US)?;
+    cluster.lose(move |flight| flight.to == old || flight.from == old);
+    cluster.set_reach(writer, &[second, third]);
+    cluster.await_leader([second, third])?;
+    cluster.complete(writer, Wish::write(KEY))?;
+    cluster.request_at(old, late, Wish::read(KEY))?;
+    cluster.await_replies()?;
+    note!(cluster, "The old replies reach n{old} only now.", "旧的回复现在才到达节点 {old}。");
+    cluster.release(|_| true);
+    cluster.await_replies()
+}
+
+pub(super) fn retry_after_cut(cluster: &mut Cluster<'_>) -> Step {
+    let ([leader, follower, lagging], [client, other]) = cluster.begin_store()?;
+    cluster.run_for(HEARTBEAT_US)?;
+    cluster.isolate(lagging);
+    cluster.lose_answer(leader, client, Wish::write(KEY))?;
+    cluster.write_until_snapshot(other, &[leader, follower])?;
+    cluster.reconnect();
+    let commit = cluster.peer(leader).commit;
+    cluster.wait_until(|it| it.peer(lagging).commit >= commit)?;
+    cluster.run_for(HEARTBEAT_US)?;
+    let [leader, _] = cluster.await_leader([leader, follower])?;
+    cluster.hand_over(leader, lagging)?;
+    cluster.retry(client)?;
+    cluster.complete(other, Wish::read(KEY))
+}
+
+pub(super) fn doubled_confirmation(cluster: &mut Cluster<'_>) -> Step {
+    let peers = cluster.await_leader([1, 2, 3, 4])?;
+    let client = cluster.new_client();
+    cluster.complete(client, Wish::write(KEY))?;
+    let [leader, _, down @ ..] = cluster.await_leader(peers)?;
+    down.into_iter().try_for_each(|peer| cluster.crash(peer))?;
+    note!(
+        cluster,
+        "Each reply to n{leader} arrives twice.",
+        "发给节点 {leader} 的每个回复都会到达两次。"
+    );
+    let twice = FilterAction::Duplicate { delay_us: ROUND_TRIP_US / 10 };
+    cluster.gate = Some(Box::new(move |flight| (flight.to == leader).then_some(twice)));
+    cluster.request_at(leader, client, Wish::read(KEY))?;
+    Ok(cluster.run_for(HEARTBEAT_US)?)
+}
+
+pub(super) fn read_in_second_term(cluster: &mut Cluster<'_>) -> Step {
+    read_as_leader_again(cluster, Cluster::replace_leader)
+}
+
+pub(super) fn read_after_restart(cluster: &mut Cluster<'_>) -> Step {
+    read_as_leader_again(cluster, |_, [leader, ..]| Ok(leader))
+}
+
+/// Numbers of rounds from a first leadership must confirm no read of a second. `depose` returns the
+/// leader whose restart lets the first one win again.
+fn read_as_leader_again<'a>(
+    cluster: &mut Cluster<'a>,
+    depose: fn(&mut Cluster<'a>, [u64; 3]) -> Step<u64>,
+) -> Step {
+    const READS: usize = 4;
+    let (peers @ [leader, _, third], [client, early, late]) = cluster.begin_store()?;
+    (0..READS).try_for_each(|_| cluster.complete(client, Wish::read(KEY)))?;
+    cluster.hold(move |flight| flight.from == leader && flight.to == third);
+    cluster.complete(client, Wish::read(KEY))?;
+    cluster.gate = None;
+    let last = depose(cluster, peers)?;
+    cluster.hand_over(last, leader)?;
+    cluster.complete(client, Wish::write(KEY))?;
+    note!(cluster, "The replies to n{leader} are slow.", "发给节点 {leader} 的回复很慢。");
+    cluster.hold(move |flight| flight.to == leader);
+    cluster.release(|_| true);
+    cluster.request_at(leader, early, Wish::read(KEY))?;
+    cluster.await_replies()?;
+    cluster.lose(move |flight| flight.from == leader);
+    cluster.request_at(leader, late, Wish::read(KEY))?;
+    note!(
+        cluster,
+        "The old replies reach n{leader} only now.",
+        "旧的回复现在才到达节点 {leader}。"
+    );
+    cluster.release(|_| true);
+    cluster.run_for(HEARTBEAT_US / 2)?;
+    cluster.await_ticks()
 }

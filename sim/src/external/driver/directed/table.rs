@@ -159,6 +159,13 @@ pub(super) const TABLE: &[Directed] = &[
         script: logs::match_of_old_term,
     },
     Directed {
+        name: "unequal-logs",
+        about: "Five peers have logs of different lengths, some of more than ten entries.",
+        peers: 5,
+        needs: &[Commands],
+        script: logs::unequal_logs,
+    },
+    Directed {
         name: "snapshot-install",
         about: "A follower misses entries, and gets a snapshot instead.",
         peers: 3,

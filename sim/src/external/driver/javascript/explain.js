@@ -9,7 +9,8 @@ export const BEFORE_RUNNING = '"use strict";(function(){';
 
 const GIVEN = /^\s*(currentTerm|votedFor|role|commitIndex|log|id|others)\s*(=|;|$)/;
 const TIMERS = ["setTimeout", "setInterval", "clearTimeout", "clearInterval", "queueMicrotask", "Promise"];
-const OUTSIDE = ["fetch", "require", "process", "window", "document", "self", "localStorage", "indexedDB"];
+const MODULE_NAMES = ["module", "exports", "require"];
+const OUTSIDE = ["fetch", "process", "window", "document", "self", "localStorage", "indexedDB"];
 
 /**
  * Finds the sentence for an error of the engine.
@@ -21,7 +22,8 @@ function misuseBehind(error, isCompiling) {
   if (error === null) return new Misuse("memory");
   if (!(error instanceof Error)) return new Misuse("exception", shown(error));
   const message = cut(String(error.message), 200);
-  if (isCompiling) return new Misuse("syntax", message);
+  const line = run.lines[placesIn(error.stack)[0]?.line - 1] ?? "";
+  if (isCompiling) return /^\s*(import|export)\b/.test(line) ? new Misuse("module") : new Misuse("syntax", message);
   if (message === "interrupted") return new Misuse("endless");
   if (/^(out of memory|string too long)/.test(message)) return new Misuse("memory");
   if (/stack (size|overflow)/.test(message)) return new Misuse("recursion");
@@ -29,9 +31,11 @@ function misuseBehind(error, isCompiling) {
   const [, name] = /^'?([\w$]+)'? is not defined$/.exec(message) ?? [];
   if (name === "Peer") return new Misuse("no_class");
   if (TIMERS.includes(name)) return new Misuse("timer", name);
+  if (MODULE_NAMES.includes(name)) return new Misuse("module");
   if (OUTSIDE.includes(name)) return new Misuse("outside", name);
   if (name) return new Misuse(name in (run.machine?.peer ?? {}) ? "no_this" : "unknown_name", name);
   if (message === "not a function") return new Misuse("no_function");
+  if (/is read-only|is not extensible/.test(message)) return new Misuse("read_only");
   const [, property] = /property '(.*)' of (undefined|null)$/.exec(message) ?? [];
   if (property) return new Misuse("no_object", property);
   return new Misuse("exception", `${cut(String(error.name), 40)}: ${message}`);

@@ -1,21 +1,14 @@
 // The log of a peer. Indexes count from 1, as in the paper.
 
-import { Misuse, emit, isCount, lastStep, shown, wellFormed } from "./run.js";
+import { checkAppend } from "./clients.js";
+import { commandText, frozenCopy, isCommand } from "./data.js";
+import { Misuse, emit, isCount, lastStep, run, shown } from "./run.js";
+import { isSnapshotOf } from "./service.js";
 
 /** @import { Entry, SavedLog } from "./run.js" */
 
-const COMMAND_CHARS_MAX = 1_000;
-
-/** @type {(index: number) => string} The service's state is a text that names its index. */
-export const stateAfter = (index) => `state after ${index}`;
-
-/** @type {(command: unknown) => command is string | null} `null` is an empty entry. */
-export const isCommand = (command) =>
-  command === null ||
-  (typeof command === "string" && command.length <= COMMAND_CHARS_MAX && wellFormed(command) === command);
-
 /** @type {(entry: Entry) => unknown[]} */
-const reportedEntry = ({ term, command }) => (command === null ? [term] : [term, command]);
+const reportedEntry = ({ term, command }) => [term, commandText(command)];
 
 export class Log {
   /** @type {Entry[]} */
@@ -74,12 +67,13 @@ export class Log {
   /** @param {Entry[]} entries */
   append(...entries) {
     const copies = entries.map((entry) => {
-      const { term, command } = entry ?? {};
       if (Array.isArray(entry)) throw new Misuse("entry_list");
-      if (!isCount(term) || !isCommand(command)) throw new Misuse("entry", shown(entry));
-      return Object.freeze({ term, command });
+      const copy = frozenCopy(entry);
+      if (!isCount(copy?.term) || !("command" in copy) || !isCommand(copy.command)) throw new Misuse("entry", shown(entry));
+      return copy;
     });
     if (copies.length === 0) return;
+    checkAppend();
     // A cut and the appends after it are one event, so that the rules see which entries are really gone.
     const earlier = /** @type {{ do?: string, entries: unknown[] } | undefined} */ (lastStep().events.at(-1));
     if (earlier?.do === "log") earlier.entries.push(...copies.map(reportedEntry));
@@ -104,7 +98,9 @@ export class Log {
   compact(index, term, data) {
     if (!isCount(index) || !isCount(term)) throw new Misuse("compact", shown(index), shown(term));
     if (index < this.#base) throw new Misuse("old_snapshot", index, this.#base);
-    if (data !== stateAfter(index)) throw new Misuse("snapshot_data", index, shown(data));
+    if (!isSnapshotOf(index, data)) throw new Misuse("snapshot_data", index, shown(data));
+    const isOwn = run.handler === "onCompact" && index <= this.lastIndex;
+    if (isOwn && term !== this.termAt(index)) throw new Misuse("snapshot_term", index, this.termAt(index), term);
     this.#entries = this.#entries.slice(index - this.#base);
     [this.#base, this.#baseTerm, this.#snapshot] = [index, term, data];
     emit({ do: "snapshot", index, term });

@@ -57,24 +57,47 @@ const TYPES = {
   InstallSnapshotReply: { fields: [], report: () => ({ type: "snapshot_response" }) },
 };
 
+/** Pre-votes and TinyKV's heartbeats are not in the paper, so they have several names. */
+const EXTENSION = /^(?:Msg)?(?:Request)?(PreVote|Heartbeat)(?:Request)?(Reply|Response|Resp|Ack)?$/i;
+
+/**
+ * What the rules learn of a pre-vote or a heartbeat. Undefined for any other message.
+ * @param {Message} m
+ */
+function describeExtension(m) {
+  const isFlagged = m.type.startsWith("RequestVote") && (m.preVote ?? m.isPreVote ?? m.prevote ?? m.pre);
+  const [, name, reply] = EXTENSION.exec(isFlagged ? m.type.replace("Vote", "PreVote") : m.type) ?? [];
+  if (!name) return undefined;
+  const type = (name.toLowerCase() === "prevote" ? "pre_vote" : "heartbeat") + (reply ? "_response" : "");
+  const agrees = m.voteGranted ?? m.success;
+  return { type, reject: reply && typeof agrees === "boolean" ? !agrees : undefined };
+}
+
 /** @type {(m: Message, field: Field) => void} */
 function checkField(m, [name, kind, neededFromStage]) {
   if (FITS[kind](m[name]) || (m[name] === undefined && run.stage < neededFromStage)) return;
   throw new Misuse(`field_${kind}`, cut(m.type, 40), name, shown(m[name]));
 }
 
+/** @param {Message} m It arrives at the running peer, which may answer it later, or together with others. */
+export function noteCovered(m) {
+  const [{ covered }, last] = [run.machine, m.lastIncludedIndex ?? m.prevLogIndex + m.entries?.length];
+  if (last >= (covered.get(m.term) ?? 0)) covered.set(m.term, last);
+}
+
 /**
  * A wrong index would show only at the leader, as an entry that its log lacks.
- * @param {unknown} index
+ * @param {Message} m
  */
-function checkMatchIndex(index) {
+function checkMatchIndex({ matchIndex: index, term }) {
   if (index === undefined && run.stage < STAGE.replicate) return;
   if (!isCount(index)) throw new Misuse("match_index", shown(index));
-  if (!(index > run.covered)) return;
+  const covered = run.machine.covered.get(term) ?? Infinity;
+  if (index <= covered) return;
   // The leader also has all that is committed, and all up to an entry of its own term.
-  const { log, commitIndex, currentTerm } = run.machine.peer;
+  const { log, commitIndex } = run.machine.peer;
   if (index <= Math.max(commitIndex, log.base)) return;
-  if (index > log.lastIndex || log.termAt(index) !== currentTerm) throw new Misuse("match_too_far", index, run.covered);
+  if (index > log.lastIndex || log.termAt(index) !== term) throw new Misuse("match_too_far", index, covered);
 }
 
 /**
@@ -84,13 +107,14 @@ function checkMatchIndex(index) {
 export function describeMessage(m) {
   if (typeof m?.type !== "string") throw new Misuse("message", shown(m));
   const known = Object.hasOwn(TYPES, m.type) && TYPES[m.type];
+  const extension = known && !m.type.startsWith("RequestVote") ? undefined : describeExtension(m);
   // The scenarios choose messages by their types, so they would not see a misspelt one.
-  if (!known && /vote|app|heartbeat|snap/i.test(m.type) && !/^PreVote(Reply)?$/.test(m.type)) {
+  if (!known && !extension && /vote|^(msg)?app(?!l)|append|snap/i.test(m.type)) {
     throw new Misuse("message_type", shown(m.type), Object.keys(TYPES).join(", "));
   }
   checkField(m, ["term", "number", 1]);
-  if (!known) return { type: cut(m.type, 40), term: m.term };
+  if (extension || !known) return { type: cut(m.type, 40), ...extension, term: m.term };
   for (const field of known.fields) checkField(m, field);
-  if (m.type === "AppendEntriesReply" && m.success) checkMatchIndex(m.matchIndex);
+  if (m.type === "AppendEntriesReply" && m.success) checkMatchIndex(m);
   return { ...known.report(m), term: m.term };
 }

@@ -1,4 +1,4 @@
-//! Runs a learner's class `Peer`, whose API `docs/javascript.md` describes.
+//! Runs a learner's classes `Peer` and `Store`, whose API `docs/javascript.md` describes.
 //!
 //! The *runtime* is JavaScript of ours that runs beside the learner's *script* in an *engine*, and
 //! answers the questions of the peer protocol. The engine is QuickJS: compiled to wasm for the page
@@ -8,10 +8,15 @@
 //! | file | content |
 //! | --- | --- |
 //! | `runtime.js` | questions, starts and crashes |
-//! | `raft.js`, `log.js` | the learner's API |
+//! | `raft.js`, `log.js`, `service.js` | the learner's API |
+//! | `clients.js` | the clients of a store |
+//! | `reads.js` | whether a majority has confirmed a get |
+//! | `data.js` | what entries and commands may hold |
+//! | `disk.js` | what a peer tells or counts without having saved it |
 //! | `messages.js` | what a message must have, and what the rules learn of it |
 //! | `run.js` | the state of a run, and its events |
 //! | `explain.js`, `loops.js`, `sentences.js` | errors as sentences at a line |
+//! | `fields.js`, `slips.js` | the learner's own fields, and slips such as a misspelt one |
 //! | `quickjs.rs` | the native engine |
 
 #[cfg(all(feature = "cli", not(target_arch = "wasm32")))]
@@ -46,11 +51,18 @@ pub struct Limits {
 pub const LIMITS: Limits = Limits { fuel: 200, refill: 2, heap_bytes: 64 << 20 };
 
 /// The modules of the runtime. Each comes after those that it imports.
-const MODULES: [&str; 8] = [
+const MODULES: [&str; 15] = [
     include_str!("sentences.js"),
     include_str!("run.js"),
     include_str!("loops.js"),
     include_str!("explain.js"),
+    include_str!("slips.js"),
+    include_str!("fields.js"),
+    include_str!("data.js"),
+    include_str!("disk.js"),
+    include_str!("reads.js"),
+    include_str!("clients.js"),
+    include_str!("service.js"),
     include_str!("log.js"),
     include_str!("messages.js"),
     include_str!("raft.js"),
@@ -114,7 +126,8 @@ impl Script {
     }
 
     /// Starts an engine that answers the peer protocol for one run. With `sources`, each event names
-    /// the lines that did it.
+    /// the lines that did it, and answers have the learner's fields and slips. Stage 0 is the last one
+    /// that the script has the classes for.
     ///
     /// # Errors
     /// The engine does not start.

@@ -1,20 +1,24 @@
 // The class that a learner extends. Each change of the paper's state reports itself as an event.
 
-import { Log, isCommand, stateAfter } from "./log.js";
+import { commandText, frozenCopy, isCommand, isLostInJson } from "./data.js";
+import { checkOwnCopy, diskOf, tellsUnsaved } from "./disk.js";
+import { Log } from "./log.js";
 import { describeMessage } from "./messages.js";
-import { Misuse, STAGE, emit, isCount, lastStep, run, shown } from "./run.js";
+import { newsToSend } from "./reads.js";
+import { Misuse, STAGE, allIds, emit, isCount, lastStep, run, shown } from "./run.js";
+import { isSnapshotOf, tellStore } from "./service.js";
+import { noteLostField } from "./slips.js";
 
+/** @import { News } from "./reads.js" */
 /** @import { Disk } from "./run.js" */
 
 export const ROLES = ["follower", "candidate", "leader"];
 /** The most messages of all peers in one virtual second. Heartbeats need about 100. */
 const MESSAGES_MAX = 5_000;
-/** @type {Disk} */
-const EMPTY_DISK = { term: 0, vote: null, log: { base: 0, baseTerm: 0, snapshot: null, entries: [] } };
 
-/** @type {Map<number, string>} The messages in flight, as JSON, so that peers share no arrays. */
+/** @type {Map<number, { json: string, news?: News }>} The messages in flight, as JSON, so that peers share no arrays. */
 export const network = new Map();
-const traffic = { lastId: 0, second: 0, messages: 0 };
+const traffic = { second: 0, messages: 0 };
 
 /** @type {(value: unknown) => boolean} */
 const isPeer = (value) => isCount(value) && value >= 1 && value <= run.size;
@@ -26,9 +30,6 @@ const FIELDS = {
   role: { reported: "role", fits: (value) => ROLES.includes(value), kind: "role" },
   votedFor: { reported: "vote", fits: (value) => value === null || isPeer(value), kind: "vote" },
 };
-
-/** @type {(peer: any) => Disk} */
-export const diskOf = (peer) => ({ term: peer.currentTerm, vote: peer.votedFor, log: peer.log.toJSON() });
 
 /**
  * Defines the paper's fields. They are not configurable, so that a class field of the same name
@@ -46,6 +47,7 @@ function defineState(peer, disk) {
     const set = (value) => {
       if (!fits(value)) throw new Misuse(kind, name, shown(value));
       if (value === state[name]) return;
+      if (name === "commitIndex" && state.role === "leader") checkOwnCopy(value);
       state[name] = value;
       if (name === "commitIndex" && value > log.lastIndex) run.machine.earlyCommit = new Error();
       emit({ do: "state", [reported]: value ?? -1 });
@@ -62,15 +64,13 @@ function defineState(peer, disk) {
   }
 }
 
-export const allIds = () => Array.from({ length: run.size }, (_, at) => at + 1);
-
 export class Raft {
   constructor() {
     if (run.machine.peer !== undefined || new.target === Raft) {
       throw new Misuse("own_peer").at(/\bnew\s+(Peer|Raft)\b/);
     }
     run.machine.peer = this;
-    defineState(this, run.disks[run.machine.id] ?? EMPTY_DISK);
+    defineState(this, run.machine.saved);
   }
 
   /**
@@ -81,15 +81,19 @@ export class Raft {
     const from = run.machine.id;
     if (!isPeer(to) || to === from) throw new Misuse("receiver", shown(to));
     run.sending = String(message?.type);
-    const described = describeMessage(message);
+    // A plain copy, in which our own reads of missing fields are no slips of the learner.
+    const fields = typeof message === "object" && message !== null ? { ...message, from } : message;
+    const described = describeMessage(fields);
     const second = Math.floor(run.nowUs / 1e6);
     traffic.messages = second === traffic.second ? traffic.messages + 1 : 1;
     traffic.second = second;
     // A reply is rarely the cause of a flood, so wait a little for the next request.
     const most = message.type.endsWith("Reply") ? 2 * MESSAGES_MAX : MESSAGES_MAX;
     if (traffic.messages > most) throw new Misuse("flood", MESSAGES_MAX);
-    const id = ++traffic.lastId;
-    network.set(id, JSON.stringify({ ...message, from }));
+    if (run.hasSources) Object.entries(fields).forEach(([name, value]) => isLostInJson(value) && noteLostField(name));
+    if (tellsUnsaved(described)) lastStep().unsaved = true;
+    const id = ++run.lastId;
+    network.set(id, { json: JSON.stringify(fields), news: newsToSend() });
     emit({ do: "send", id, to, ...described });
     run.sending = "";
   }
@@ -97,13 +101,13 @@ export class Raft {
   /** What follows is shown, and leaves, only when the simulator has ended the write. */
   save() {
     if (run.stage < STAGE.crashes) return;
-    lastStep().disk = diskOf(run.machine.peer);
+    lastStep().disk = run.machine.saved = diskOf(run.machine.peer);
     run.machine.steps.push({ events: [], notes: [] });
   }
 
   /**
    * @param {number} index
-   * @param {string | null} command
+   * @param {unknown} command
    */
   apply(index, command) {
     if (!isCount(index) || index === 0 || !isCommand(command)) {
@@ -112,7 +116,8 @@ export class Raft {
     const { machine } = run;
     machine.applied = index;
     if (index > machine.peer.commitIndex) machine.earlyApply = new Error();
-    emit({ do: "apply", index, command: command ?? undefined });
+    emit({ do: "apply", index, command: command === null ? undefined : commandText(command) });
+    if (run.stage >= STAGE.serve) tellStore("onApply", index, frozenCopy(command));
   }
 
   /**
@@ -121,8 +126,9 @@ export class Raft {
    */
   applySnapshot(index, data) {
     if (index === 0 && data === null) return;
-    if (!isCount(index) || data !== stateAfter(index)) throw new Misuse("snapshot_data", shown(index), shown(data));
+    if (!isCount(index) || !isSnapshotOf(index, data)) throw new Misuse("snapshot_data", shown(index), shown(data));
     run.machine.applied = index;
     emit({ do: "apply", index, snapshot: true });
+    tellStore("onSnapshot", index, data);
   }
 }

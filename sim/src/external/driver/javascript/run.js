@@ -3,7 +3,7 @@
 import { SENTENCES } from "./sentences.js";
 
 /**
- * @typedef {{ term: number, command: string | null }} Entry
+ * @typedef {{ term: number, command: unknown }} Entry
  * @typedef {{ base: number, baseTerm: number, snapshot: string | null, entries: Entry[] }} SavedLog
  * @typedef {{ term: number, vote: number | null, log: SavedLog }} Disk
  * @typedef {Record<string, unknown>} Line An event of the peer protocol.
@@ -11,17 +11,24 @@ import { SENTENCES } from "./sentences.js";
  * @property {Line[]} events
  * @property {Line[]} notes They follow the events, because a note would split a change of the peer.
  * @property {Disk} [disk] What the `save` writes.
+ * @property {boolean} [unsaved] True if a message tells what no earlier `save` has written.
  * @typedef {object} Machine A peer from its start to its crash.
  * @property {number} id
  * @property {Step[]} steps The first is shown next. The others wait for the disk.
  * @property {number} applied The last index that the service has.
  * @property {Error} [earlyApply] The place of the last apply beyond `commitIndex`.
  * @property {Error} [earlyCommit] The place of the last commit beyond the log.
- * @property {any} [peer] The learner's object.
+ * @property {Disk} saved What its last `save` has written, or is writing.
+ * @property {any} [peer] The learner's `Peer`.
+ * @property {any} [store] The learner's `Store`, from stage 9 on.
+ * @property {[string, ...unknown[]][]} beforeStore The calls that wait for the store to be made.
+ * @property {Map<number, number>} covered For each term, the last index that its requests to this peer have covered.
+ * @property {Map<string, number>} waiting The id of the call that waits here for each request.
+ * @property {Map<string, string>} fields The learner's own fields, as they were reported last.
  */
 
 /** The stage from which each part of Raft is asked for. */
-export const STAGE = { replicate: 4, repair: 5, crashes: 7, snapshots: 8 };
+export const STAGE = { replicate: 4, repair: 5, crashes: 7, snapshots: 8, serve: 9, retries: 10, reads: 11 };
 /** The most changes and messages in one handler. */
 const EVENTS_MAX = 5_000;
 /** Further prints of one handler are dropped. */
@@ -35,12 +42,12 @@ export const run = {
   hasSources: false,
   size: 0,
   nowUs: 0,
+  /** That of the latest message or call. */
+  lastId: 0,
   /** The name of the learner's method that the runtime has called. */
   handler: "",
   /** The type of the message that is being sent. */
   sending: "",
-  /** The last index of the AppendEntries that is being handled. Else it is no number. */
-  covered: NaN,
   /** The events and the notes since the last question. */
   events: 0,
   notes: 0,
@@ -49,6 +56,8 @@ export const run = {
   /** The machine that is running. It is missing until the first start. */
   machine: /** @type {Machine} */ (/** @type {unknown} */ (undefined)),
 };
+
+export const allIds = () => Array.from({ length: run.size }, (_, at) => at + 1);
 
 /** A wrong use of the API. */
 export class Misuse extends Error {
@@ -121,6 +130,24 @@ export function placesIn(stack) {
 
 /** @param {unknown} stack */
 export const sourceIn = (stack) => placesIn(stack).map((it) => `peer.js:${it.line} ${it.name}`.trim());
+
+/**
+ * Calls a method of the learner's `Peer` or `Store`.
+ * @param {any} owner
+ * @param {string} name
+ * @param {unknown[]} values
+ */
+export function callMethod(owner, name, ...values) {
+  if (!(name in owner) || typeof owner[name] !== "function") {
+    throw new Misuse("no_handler", name).at(owner === run.machine.peer ? /\bPeer\b/ : /\bclass\s+Store\b/);
+  }
+  const outer = run.handler;
+  run.handler = name;
+  const result = owner[name](...values);
+  if (typeof result?.then === "function") throw new Misuse("async").at(/\basync\b/);
+  run.handler = outer;
+  return result;
+}
 
 export const lastStep = () => run.machine.steps[run.machine.steps.length - 1];
 

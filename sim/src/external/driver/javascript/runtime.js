@@ -1,10 +1,16 @@
-// Answers the questions of docs/peer-protocol.md with the learner's class `Peer`. Before `hello`,
-// the host asks `compile` or `load`.
+// Answers the questions of docs/peer-protocol.md with the learner's classes `Peer` and `Store`. Before
+// `hello`, the host asks `compile` or `load`.
 
+import { CALL_TIMEOUT_US, beginRequest, endCall } from "./clients.js";
+import { EMPTY_DISK, diskOf } from "./disk.js";
 import { BEFORE_COMPILING, BEFORE_RUNNING, explain } from "./explain.js";
-import { stateAfter } from "./log.js";
-import { ROLES, Raft, allIds, diskOf, network } from "./raft.js";
-import { Misuse, STAGE, methodNamed, print, run, shown, sourceIn } from "./run.js";
+import { changedFields } from "./fields.js";
+import { noteCovered } from "./messages.js";
+import { ROLES, Raft, network } from "./raft.js";
+import { takeNews } from "./reads.js";
+import { Misuse, STAGE, allIds, callMethod, methodNamed, print, run, shown, sourceIn } from "./run.js";
+import { Service, serve, startStore, takeSnapshot } from "./service.js";
+import { changedSlips, lookForSlips, watched } from "./slips.js";
 
 /** @import { Machine } from "./run.js" */
 /** @typedef {Record<string, any>} Question */
@@ -18,7 +24,7 @@ const evaluate = eval;
 const machines = [];
 /** @type {Question} */
 let question = {};
-/** @type {() => any} Runs the script, and returns its class. */
+/** @type {() => any[]} Runs the script, and returns its `Peer` and its `Store`. */
 let runScript;
 let chance = 1;
 
@@ -26,6 +32,7 @@ let chance = 1;
 Math.random = () => ((chance = (chance * 48271) % 2147483647) - 1) / 2147483646;
 Object.assign(globalThis, {
   Raft,
+  Service,
   Date: { now: () => Math.floor(run.nowUs / 1000) },
   console: { log: print, info: print, debug: print, warn: print, error: print },
 });
@@ -38,7 +45,8 @@ function prepare({ do: task, code, stage, sources }) {
   run.lines = text.split("\n");
   if (task === "load") {
     [run.stage, run.hasSources] = [stage, sources];
-    runScript = evaluate(`${BEFORE_RUNNING}${text}\n;return Peer})`);
+    runScript = evaluate(`${BEFORE_RUNNING}${text}\n;return [Peer, typeof Store === "undefined" ? undefined : Store]})`);
+    if (sources) lookForSlips([Raft.prototype, Service.prototype]);
     return;
   }
   try {
@@ -48,36 +56,54 @@ function prepare({ do: task, code, stage, sources }) {
   }
 }
 
+/** @type {(id: number) => Machine} */
+function newMachine(id) {
+  const [steps, saved] = [[{ events: [], notes: [] }], run.disks[id] ?? EMPTY_DISK];
+  return { id, applied: 0, steps, saved, beforeStore: [], covered: new Map(), waiting: new Map(), fields: new Map() };
+}
+
+/** The last stage that the script has the classes for. */
+function lastStage() {
+  run.machine = newMachine(0);
+  return runScript()[1]?.prototype instanceof Service ? STAGE.reads : STAGE.snapshots;
+}
+
 /** @param {Question} question */
 function hello({ peers, seed }) {
   run.size = peers;
+  const stage = (run.stage ||= lastStage());
   chance = 1 + (((seed % 2147483646) * 7919 + 104729) % 2147483646);
-  const { stage } = run;
-  return { protocol: 1, peers: allIds(), tick_us: TICK_US, stage, snapshots: stage >= STAGE.snapshots };
+  const store = stage >= STAGE.serve ? { store: "append", call_timeout_us: CALL_TIMEOUT_US } : {};
+  // A store makes its own snapshots, one stage after its first.
+  const snapshots = stage >= STAGE.snapshots && stage !== STAGE.serve;
+  return { protocol: 1, peers: allIds(), tick_us: TICK_US, stage, tasks: true, snapshots, ...store };
 }
 
 /**
  * Refuses a class that would silently do nothing.
- * @param {any} Peer
+ * @param {any} Own
+ * @param {any} Given The class that it extends.
  */
-function checkClass(Peer) {
-  const CLASS = /\bPeer\b/;
-  if (!(Peer?.prototype instanceof Raft)) throw new Misuse("no_class").at(CLASS);
-  for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(Peer.prototype))) {
+function checkMethods(Own, Given) {
+  for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(Own.prototype))) {
     if (value?.[Symbol.toStringTag] === "AsyncFunction") throw new Misuse("async").at(/\basync\b/);
-    if (name !== "constructor" && Object.hasOwn(Raft.prototype, name)) {
-      throw new Misuse("own_method", name).at(methodNamed(name));
+    if (name !== "constructor" && Object.hasOwn(Given.prototype, name)) {
+      throw new Misuse("own_method", name, Given.name).at(methodNamed(name));
     }
   }
 }
 
 /** Each start runs the whole script again, so that peers share no variables, and a crash loses them. */
 function start() {
-  run.handler = "";
-  const Peer = runScript();
-  checkClass(Peer);
+  const [Peer, Store] = runScript();
+  if (!(Peer?.prototype instanceof Raft)) throw new Misuse("no_class").at(/\bPeer\b/);
+  checkMethods(Peer, Raft);
+  const hasStore = run.stage >= STAGE.serve;
+  if (hasStore && !(Store?.prototype instanceof Service)) throw new Misuse("no_store").at(/\bStore\b/);
+  if (hasStore) checkMethods(Store, Service);
   run.handler = "constructor";
   new Peer();
+  if (hasStore) startStore(Store);
   const { peer, applied, steps, id } = run.machine;
   const [ownRole] = Object.entries(peer).find(([name, value]) => name !== "role" && ROLES.includes(value)) ?? [];
   if (ownRole === "state" || ownRole === "status") {
@@ -87,18 +113,21 @@ function start() {
   if (peer.log.base > applied) steps[0].events.push({ do: "apply", peer: id, index: 0, snapshot: true });
 }
 
-/**
- * Calls a method of the learner.
- * @param {string} name
- * @param {unknown[]} values
- */
-function call(name, ...values) {
-  const { peer } = run.machine;
-  if (typeof peer[name] !== "function") throw new Misuse("no_handler", name).at(/\bPeer\b/);
-  run.handler = name;
-  const result = peer[name](...values);
-  if (typeof result?.then === "function") throw new Misuse("async").at(/\basync\b/);
-  if (name === "onMessage" && result?.term !== undefined && (result.voteGranted ?? result.success) !== undefined) {
+function tick() {
+  const { peer, store } = run.machine;
+  callMethod(peer, "onTick");
+  if (store && "onTick" in store) callMethod(store, "onTick");
+}
+
+/** @type {(id: number, keep: boolean) => void} */
+function deliver(id, keep) {
+  const { json = "", news } = network.get(id) ?? {};
+  const message = parse(json);
+  if (!keep) network.delete(id);
+  noteCovered(message);
+  takeNews(news);
+  const result = { ...callMethod(run.machine.peer, "onMessage", watched(message)) };
+  if (result.term !== undefined && (result.voteGranted ?? result.success) !== undefined) {
     throw new Misuse("returned", shown(result)).at(/\breturn\s*\{/);
   }
 }
@@ -145,30 +174,28 @@ function showTermBeforeCampaign({ steps }) {
 
 /** @param {Question} question */
 function runPeer({ do: task, peer: id, id: messageId, keep, command }) {
-  if (task === "start") machines[id] = { id, applied: 0, steps: [{ events: [], notes: [] }] };
+  if (task === "start") machines[id] = newMachine(id);
   const machine = (run.machine = machines[id]);
-  const { steps, applied } = machine;
-  const hasLed = machine.peer?.role === "leader";
+  const { steps, applied, peer } = machine;
+  const hasLed = peer?.role === "leader";
   run.events = run.notes = 0;
-  run.covered = NaN;
+  run.handler = "";
   if (task === "saved") run.disks[id] = /** @type {any} */ (steps.shift()).disk;
   else if (task === "start") start();
-  else if (task === "tick") call("onTick");
-  else if (task === "propose") call("onPropose", command);
+  else if (task === "tick") tick();
+  else if (task === "propose") callMethod(peer, "onPropose", command);
   // A service takes no snapshot of what the log's snapshot has already.
-  else if (task === "compact" && applied > machine.peer.log.base) call("onCompact", applied, stateAfter(applied));
-  else if (task === "deliver") {
-    const message = parse(network.get(messageId) ?? "");
-    if (!keep) network.delete(messageId);
-    if (message.type === "AppendEntries") run.covered = message.prevLogIndex + message.entries?.length;
-    call("onMessage", message);
-  }
+  else if (task === "compact" && applied > peer.log.base) callMethod(peer, "onCompact", applied, takeSnapshot());
+  else if (task === "deliver") deliver(messageId, keep);
+  else if (task === "serve") serve(messageId);
   checkIndexes();
   if (!hasLed && task === "tick") showTermBeforeCampaign(machine);
   if (hasLed && steps.length > 1 && task !== "saved") showRoleWithTerm(machine);
   if (run.stage < STAGE.crashes && run.events > 0) run.disks[id] = diskOf(machine.peer);
-  const { events, notes, disk } = steps[0];
-  return { events: events.splice(0).concat(notes.splice(0)), saving: disk && true };
+  const { events, notes, disk, unsaved } = steps[0];
+  steps[0].unsaved = undefined;
+  const fields = run.hasSources && task !== "saved" ? changedFields(task === "tick" && run.events === 0) : undefined;
+  return { events: events.splice(0).concat(notes.splice(0)), saving: disk && true, unsaved, fields, slips: changedSlips() };
 }
 
 /**
@@ -181,8 +208,10 @@ function failure(thrown) {
   if (question.ask === undefined) return { mistake };
   const { id: peer, steps } = run.machine;
   const crash = { do: "crash", peer, error: mistake.text.en, source: sourceIn(stack).slice(0, 8) };
-  const events = [...steps.flatMap((step) => step.notes), crash];
-  return { answer: question.ask, events, mistake: { ...mistake, peer, at_us: run.nowUs } };
+  const notes = steps.flatMap((step) => step.notes);
+  // No peer is to blame for a flood: it is often a stall, which the rules can explain.
+  const ending = mistake.kind === "flood" ? { events: notes, error: crash.error } : { events: [...notes, crash] };
+  return { answer: question.ask, ...ending, mistake: { ...mistake, peer, at_us: run.nowUs }, slips: changedSlips() };
 }
 
 /**
@@ -199,6 +228,8 @@ export function answer(line, thrown) {
   if (ask === undefined) prepare(question);
   else if (task === "hello") return stringify({ answer: ask, ...hello(question) });
   else if (task === "lose") network.delete(question.id);
-  else if (task !== "crash") return stringify({ answer: ask, ...runPeer(question) });
+  else if (task === "request") return stringify({ answer: ask, events: [beginRequest(question)] });
+  else if (task === "return" || task === "fail") return stringify({ answer: ask, events: [endCall(question.id, task === "fail")] });
+  else if (task !== "crash" && task !== "store") return stringify({ answer: ask, ...runPeer(question) });
   return stringify({ answer: ask });
 }

@@ -7,6 +7,14 @@ export const SENTENCES = {
     `JavaScript cannot read this: ${reason}. A bracket or a comma may be missing here or further up.`,
     `JavaScript 无法读懂这里：${reason}。这里或前面可能少了括号或逗号。`,
   ],
+  module: () => [
+    "There are no modules here. Leave out `import`, `export`, `require` and `module.exports`: the checks find `class Peer` by its name.",
+    "这里没有模块。请去掉 `import`、`export`、`require` 和 `module.exports`：检查会按名字找到 `class Peer`。",
+  ],
+  read_only: () => [
+    "This line changes something that is read-only: an entry, a command, `this.others` or `this.raft`. Make a copy, such as `{ ...entry }`.",
+    "这一行修改了只读的内容：条目、命令、`this.others` 或 `this.raft`。请先复制一份，例如 `{ ...entry }`。",
+  ],
   exception: (what) => [`This line has thrown an error: ${what}`, `这一行抛出了错误：${what}`],
   unknown_name: (name) => [
     `There is no variable \`${name}\`. Declare it with \`let\` or \`const\`, or write \`this.${name}\` for a field.`,
@@ -76,9 +84,9 @@ export const SENTENCES = {
     "Do not create peers yourself. The simulator calls `new Peer()` at each start.",
     "请不要自己创建节点。模拟器会在每次启动时调用 `new Peer()`。",
   ],
-  own_method: (name) => [
-    `\`${name}\` is a method that \`Raft\` gives you. Choose another name for yours.`,
-    `\`${name}\` 是 \`Raft\` 提供的方法。请给你的方法换个名字。`,
+  own_method: (name, given) => [
+    `\`${name}\` is a method that \`${given}\` gives you. Choose another name for yours.`,
+    `\`${name}\` 是 \`${given}\` 提供的方法。请给你的方法换个名字。`,
   ],
   own_role: (name) => [
     `The picture and the rules do not see \`${name}\`. Keep the role in \`this.role\`.`,
@@ -123,6 +131,11 @@ export const SENTENCES = {
     `这一行应用了条目 ${index}，但 \`commitIndex\` 是 ${commit}。只有已提交的条目才能应用。`,
   ],
 
+  own_copy: (index) => [
+    `This line commits entry ${index}, and counts the leader's own copy, which is not saved. A crash now would leave the entry on a minority. Call \`this.save()\` before you count it.`,
+    `这一行提交了条目 ${index}，并把领导者自己尚未保存的副本计算在内。此时若崩溃，该条目就只存在于少数节点上。请先调用 \`this.save()\` 再计数。`,
+  ],
+
   // The log.
   no_array: (name) => [
     `\`this.log\` is no array, and has no ${name}. It has \`lastIndex\`, \`lastTerm\`, \`at(i)\`, \`termAt(i)\`, \`after(i)\`, \`append(entry)\` and \`cutAfter(i)\`.`,
@@ -148,6 +161,10 @@ export const SENTENCES = {
     `An entry is \`{ term, command }\`, with the text that \`onPropose\` got or \`null\` as its command. This one is ${value}.`,
     `条目的形式是 \`{ term, command }\`，其中命令是 \`onPropose\` 收到的文本或 \`null\`。这里却是 ${value}。`,
   ],
+  no_data: (name) => [
+    `The field ${name} can be neither saved nor sent. An entry may hold texts, numbers, arrays and plain objects, but no Set, Map, function or \`NaN\`.`,
+    `字段 ${name} 既不能保存也不能发送。条目可以包含文本、数字、数组和普通对象，但不能包含 Set、Map、函数或 \`NaN\`。`,
+  ],
   entry_list: () => [
     "`append` takes entries, not an array. Write `this.log.append(...entries)`.",
     "`append` 接受的是条目，不是数组。请写 `this.log.append(...entries)`。",
@@ -159,6 +176,10 @@ export const SENTENCES = {
   old_snapshot: (index, base) => [
     `This snapshot ends at ${index}, but the log's own reaches ${base} already. A snapshot may arrive late: ignore one that brings nothing new.`,
     `这个快照只到 ${index}，而日志已有的快照已经到了 ${base}。快照可能迟到：没有带来新内容的快照应当忽略。`,
+  ],
+  snapshot_term: (index, right, wrong) => [
+    `Entry ${index} has term ${right}, but the snapshot that ends with it gets term ${wrong}. Later appends and votes are compared with that term: use \`this.log.termAt(index)\`.`,
+    `条目 ${index} 的任期是 ${right}，而以它结尾的快照却被标成任期 ${wrong}。之后的追加和投票都要与这个任期比较：请使用 \`this.log.termAt(index)\`。`,
   ],
   snapshot_data: (index, data) => [
     `${data} is not the data of the snapshot up to ${index}. Pass on the data that came with this index, from \`onCompact\`, InstallSnapshot or \`this.log.snapshot\`.`,
@@ -175,8 +196,8 @@ export const SENTENCES = {
     `消息是带有 \`type\` 和 \`term\` 的对象。这里却是 ${value}。`,
   ],
   message_type: (type, known) => [
-    `The checks do not know the type ${type}. They know ${known}. A heartbeat is an AppendEntries without entries.`,
-    `检查不认识类型 ${type}。它们认识的是 ${known}。心跳就是不带条目的 AppendEntries。`,
+    `The checks do not know the type ${type}. They know ${known}, and also PreVote and Heartbeat with their replies.`,
+    `检查不认识类型 ${type}。它们认识的是 ${known}，以及 PreVote、Heartbeat 和它们的回复。`,
   ],
   field_number: (type, name, value) => [
     `${type} needs \`${name}\`, a whole number from 0. Here it is ${value}.`,
@@ -195,11 +216,69 @@ export const SENTENCES = {
     `${type} 需要 \`${name}\`，即 \`this.log.snapshot\`。这里却是 ${value}。`,
   ],
   match_too_far: (index, covered) => [
-    `This reply confirms the log up to ${index}, but the AppendEntries covered it only up to ${covered}. Later entries may differ from the leader's: \`matchIndex\` is \`prevLogIndex\` plus the number of entries.`,
-    `这个回复确认了直到 ${index} 的日志，但 AppendEntries 只覆盖到 ${covered}。后面的条目可能与领导者的不同：\`matchIndex\` 应是 \`prevLogIndex\` 加上条目的数量。`,
+    `This reply confirms the log up to ${index}, but the leader's requests covered it only up to ${covered}. Later entries may differ from the leader's: \`matchIndex\` is \`prevLogIndex\` plus the number of entries, or a snapshot's last index.`,
+    `这个回复确认了直到 ${index} 的日志，但领导者的请求只覆盖到 ${covered}。后面的条目可能与领导者的不同：\`matchIndex\` 应是 \`prevLogIndex\` 加上条目的数量，或快照的最后一个索引。`,
   ],
   match_index: (value) => [
     `A successful AppendEntriesReply needs \`matchIndex\`, the last index that the request covered: a late reply must say what it confirms. Here it is ${value}.`,
     `成功的 AppendEntriesReply 需要 \`matchIndex\`，即该请求覆盖的最后一个索引：迟到的回复必须说明它确认了什么。这里却是 ${value}。`,
+  ],
+
+  // The store.
+  no_store: () => [
+    "From stage 9 on, the code must define `class Store extends Service`.",
+    "从第 9 阶段起，代码必须定义 `class Store extends Service`。",
+  ],
+  own_store: () => [
+    "Do not create stores yourself. From stage 9 on, the simulator calls `new Store()` at each start.",
+    "请不要自己创建存储。从第 9 阶段起，模拟器会在每次启动时调用 `new Store()`。",
+  ],
+  request: (value) => [
+    `\`reply\` and \`refuse\` take a request, or any object with its \`client\` and \`seq\`. Here they got ${value}.`,
+    `\`reply\` 和 \`refuse\` 需要一个请求，或任何带有其 \`client\` 和 \`seq\` 的对象。这里收到的却是 ${value}。`,
+  ],
+  read_value: (value) => [
+    `The reply to a get is the key's text, or \`undefined\` if the key is missing. Here it is ${value}.`,
+    `对 get 的回复是该键的文本；键不存在时是 \`undefined\`。这里却是 ${value}。`,
+  ],
+  snapshot_text: (value) => [
+    `\`takeSnapshot\` must return a text, such as that of \`JSON.stringify\`. It has returned ${value}.`,
+    `\`takeSnapshot\` 必须返回文本，例如 \`JSON.stringify\` 的结果。它返回的却是 ${value}。`,
+  ],
+  unconfirmed_read: (count, size) => [
+    `This line answers a get that only ${count} of ${size} peers can have confirmed, this one included. Another leader may have committed a write meanwhile. Count only replies to messages that left after the get arrived, each peer once, and nothing from an earlier term.`,
+    `这一行回答了一个 get，但 ${size} 个节点中最多只有 ${count} 个（包括自己）确认过它。在此期间，另一个领导者可能已经提交了写入。只能统计对 get 到达之后发出的消息的回复，每个节点只算一次，更早任期的都不算。`,
+  ],
+  read_in_log: () => [
+    "This line appends an entry although clients only read. In this stage, a leader confirms a read by a round of messages. It needs just one entry of its own term.",
+    "客户端只在读取，这一行却追加了条目。在本阶段，领导者通过一轮消息来确认读取。它只需要一个本任期的条目。",
+  ],
+};
+
+/** @satisfies {Record<string, (...values: string[]) => [string, string]>} */
+export const SLIPS = {
+  unset: (name) => [
+    `\`this.${name}\` is read, but never written, so it is \`undefined\`. Is it misspelt, or does it lack a first value?`,
+    `\`this.${name}\` 被读取，却从未被写入，所以它是 \`undefined\`。是拼错了，还是缺少初始值？`,
+  ],
+  absent: (name) => [
+    `\`${name}\` is read, but no message, entry or request has had such a field, so it is \`undefined\`. Is it misspelt?`,
+    `\`${name}\` 被读取，但没有任何消息、条目或请求带有这个字段，所以它是 \`undefined\`。是拼错了吗？`,
+  ],
+  nan: (name) => [
+    `\`this.${name}\` holds \`NaN\`, with which every comparison is false. It comes from counting with \`undefined\`.`,
+    `\`this.${name}\` 中有 \`NaN\`，与它的任何比较都不成立。它来自用 \`undefined\` 做运算。`,
+  ],
+  resembles: (name, meant) => [
+    `\`this.${name}\` is a field of your own. Did you mean \`this.${meant}\`?`,
+    `\`this.${name}\` 是你自己的字段。你是想写 \`this.${meant}\` 吗？`,
+  ],
+  size: (type, wrong, right) => [
+    `\`${wrong}\` of this ${type} is \`undefined\`. Write \`${right}\`.`,
+    `这个 ${type} 的 \`${wrong}\` 是 \`undefined\`。请写 \`${right}\`。`,
+  ],
+  lost: (name) => [
+    `The field \`${name}\` of this message does not arrive: a Set, a Map, a function or \`NaN\` cannot be sent.`,
+    `这条消息的字段 \`${name}\` 无法送达：Set、Map、函数和 \`NaN\` 都不能发送。`,
   ],
 };

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::shown::Shown;
 use super::tally::{Outcome, Tally};
 use super::{STAGES, StageCheck, live};
 use crate::external::driver::error::ChildError;
@@ -30,17 +31,17 @@ pub enum Job {
     Live { code: String, stage: u8, seed: u64, commands: Vec<TimedCommand>, until_us: u64 },
 }
 
-/// News of a job. A recording is the text of its file.
+/// News of a job.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "is", rename_all = "snake_case")]
 #[allow(missing_docs, reason = "the variants explain their fields")]
 pub enum Answer {
     /// A check has `done` of its `runs`.
     Running { check: String, done: u64, runs: u64 },
-    /// A check is over. Unless it is passed, it has a recording.
-    Checked { check: String, outcome: Outcome, recording: Option<String> },
+    /// A check is over. Unless it passes, it has a run.
+    Checked { check: String, outcome: Outcome, run: Option<Shown> },
     /// A live run is over. A mistake has ended it early.
-    Played { recording: String, mistake: Option<Mistake> },
+    Played { run: Shown, mistake: Option<Mistake> },
     /// The job cannot be done, and no run shows why.
     Mistake { mistake: Mistake },
     /// The last answer of each job.
@@ -91,9 +92,18 @@ fn work(
             let mut peers = script.peers(start, known(stage)?, true)?;
             let run = live::play(&mut peers, seed, commands, until_us).map_err(mistake)?;
             let mistake = Mistake::in_run(&run).map(|mistake| *mistake);
-            tell(Answer::Played { recording: text_of(run, &script), mistake });
+            tell(Answer::Played { run: Shown::new(run, &script), mistake });
             Ok(())
         }
+    }
+}
+
+/// The outcome of one check, without a recording.
+pub fn outcome_of(script: &Script, check: StageCheck, start: StartEngine<'_>) -> Outcome {
+    let mut worker = Worker { script: script.clone(), start, tell: &mut drop };
+    match worker.decide(check, check.runs()) {
+        Ok(run) => Outcome::of(&run),
+        Err(mistake) => Outcome::Mistake(*mistake),
     }
 }
 
@@ -107,11 +117,6 @@ fn known(stage: u8) -> Result<u8, Box<Mistake>> {
 #[expect(clippy::needless_pass_by_value, reason = "for `map_err`")]
 fn mistake(error: ChildError) -> Box<Mistake> {
     Mistake::of_error(&error)
-}
-
-fn text_of(mut run: Run, script: &Script) -> String {
-    script.quote_in(&mut run.recording);
-    run.recording.to_string()
 }
 
 struct Worker<'a> {
@@ -136,8 +141,8 @@ impl Worker<'_> {
             let run = self.decide(check, check.runs())?;
             let outcome = Outcome::of(&run);
             let is_mistake = matches!(outcome, Outcome::Mistake(_));
-            if outcome == Outcome::Passed {
-                (self.tell)(Answer::Checked { check: check.name.into(), outcome, recording: None });
+            if outcome.passes() {
+                (self.tell)(Answer::Checked { check: check.name.into(), outcome, run: None });
             } else {
                 is_passed = false;
                 self.show(check, run)?;
@@ -182,8 +187,8 @@ impl Worker<'_> {
         let (outcome, again) = (Outcome::of(&run), self.run(check, &run.stored.plan, true)?);
         // Sources use up fuel and memory, which must not change the result.
         let shown = if again.stored.digest == run.stored.digest { again } else { run };
-        let recording = Some(text_of(shown, &self.script));
-        (self.tell)(Answer::Checked { check: check.name.into(), outcome, recording });
+        let run = Some(Shown::new(shown, &self.script));
+        (self.tell)(Answer::Checked { check: check.name.into(), outcome, run });
         Ok(())
     }
 }

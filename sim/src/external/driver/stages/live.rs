@@ -1,11 +1,12 @@
 //! Live play: a learner's peers under the learner's own faults and writes. Each change of the
 //! commands gives a new run from the start, which is the same as the last one up to that change.
 
-use crate::external::driver::cluster::{Cluster, FAST_LATENCY};
+use crate::external::driver::cluster::{Cluster, FAST_LATENCY, note};
 use crate::external::driver::error::ChildError;
 use crate::external::driver::plan::{Faults, Plan, empty_scenario};
 use crate::external::driver::protocol::Child;
 use crate::external::driver::run::{Defect, Run};
+use crate::external::recording::RequestOp;
 use crate::scenario::command::Command;
 use crate::scenario::{Op, Scenario, TimedCommand};
 
@@ -37,7 +38,7 @@ pub(super) fn play(
     match result {
         Err(error @ ChildError::Plan(_)) => return Err(error),
         // A recording ends with its last line, and idle peers write none.
-        Ok(()) => cluster.note("The run is computed up to here."),
+        Ok(()) => note!(cluster, "The run is computed up to here.", "运行计算到这里为止。"),
         Err(_) => {}
     }
     Ok(Run::finish(cluster.history, &plan, result.err().map(Defect::Child), true))
@@ -52,11 +53,20 @@ fn execute(
     for TimedCommand { at_us, command } in commands.iter().take_while(|it| it.at_us <= until_us) {
         run_to(cluster, *at_us, &mut waiting)?;
         match command {
+            Command::Request { op: Op::Put { key, value }, .. } if cluster.has_store() => {
+                cluster.request_of_user(RequestOp::Put, &shortened(key), &shortened(value))?;
+            }
+            Command::Request { op: Op::Get { key }, .. } if cluster.has_store() => {
+                cluster.request_of_user(RequestOp::Get, &shortened(key), "")?;
+            }
             Command::Request { op: Op::Put { key, value }, .. } => {
-                let text = format!("{key}={value}");
-                waiting.push(text.chars().take(COMMAND_CHARS_MAX).collect());
+                waiting.push(shortened(&format!("{key}={value}")));
                 if leaders(cluster).is_empty() {
-                    cluster.note("No peer leads, so the client waits for a leader.");
+                    note!(
+                        cluster,
+                        "No peer leads, so the client waits for a leader.",
+                        "还没有领导者，客户端正在等待。"
+                    );
                 }
             }
             Command::HealAll => {
@@ -88,6 +98,10 @@ fn run_to(
         }
     }
     cluster.run_for(end_us.saturating_sub(cluster.now_us))
+}
+
+fn shortened(text: &str) -> String {
+    text.chars().take(COMMAND_CHARS_MAX).collect()
 }
 
 fn leaders(cluster: &Cluster<'_>) -> Vec<u64> {

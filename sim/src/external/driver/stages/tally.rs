@@ -4,9 +4,9 @@ use std::ops::ControlFlow;
 
 use serde::{Deserialize, Serialize};
 
-use crate::external::driver::awaited::explain;
+use crate::external::driver::awaited::{Awaited, explain};
 use crate::external::driver::mistake::Mistake;
-use crate::external::driver::run::Run;
+use crate::external::driver::run::{Run, is_ruled_out};
 use crate::external::driver::text::Text;
 
 /// The result of a check.
@@ -15,9 +15,11 @@ use crate::external::driver::text::Text;
 pub enum Outcome {
     /// A run has reached the situation, and none has failed.
     Passed,
+    /// The Raft's design avoids the situation, and its runs have broken no rule. This passes.
+    RuledOut,
     /// A rule is broken, or the cluster has stalled. The recording says how.
     Failed,
-    /// No run has reached the situation, so the check proves nothing.
+    /// No run has reached the situation, because the Raft has not done what it owes.
     NotReached {
         /// What the check has waited for in vain.
         awaited: Text,
@@ -33,8 +35,14 @@ impl Outcome {
             Some(mistake) => Self::Mistake(*mistake),
             None if run.defect.is_some() => Self::Failed,
             None if run.is_complete => Self::Passed,
-            None => Self::NotReached { awaited: explain(run.awaited) },
+            None if is_ruled_out(run) => Self::RuledOut,
+            None => Self::NotReached { awaited: explain(run.awaited.unwrap_or(Awaited::Feature)) },
         }
+    }
+
+    /// Returns true if the learner may go on.
+    pub fn passes(&self) -> bool {
+        matches!(self, Self::Passed | Self::RuledOut)
     }
 }
 
@@ -54,7 +62,7 @@ impl Tally {
 
     /// Adds the run of the next plan. Breaks if the check needs no further run.
     pub fn add(&mut self, run: Run) -> ControlFlow<()> {
-        let weight = |run: &Run| (run.defect.is_some(), run.is_complete);
+        let weight = |run: &Run| (run.defect.is_some(), run.is_complete, run.awaited.is_some());
         self.done += 1;
         let earlier = self.deciding.take().filter(|earlier| weight(earlier) >= weight(&run));
         let deciding = self.deciding.insert(earlier.unwrap_or(run));
@@ -69,7 +77,8 @@ impl Tally {
         self.done
     }
 
-    /// The run that has failed, else the first that has reached the situation, else the first.
+    /// The run that has failed, else the first that has reached the situation, else the first that
+    /// was owed something, else the first.
     pub fn deciding(self) -> Option<Run> {
         self.deciding
     }

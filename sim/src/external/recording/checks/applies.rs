@@ -68,7 +68,10 @@ impl Applies {
         for seen in change.seen {
             match *seen {
                 Observation::Started { .. } => {
-                    self.latest[position(place.id)] = None;
+                    // Where tasks are binding, a service is known to begin empty.
+                    let empty = Apply { place, index: 0, of: Applied::SavedSnapshot };
+                    self.latest[position(place.id)] =
+                        change.recording.origin.tasks.then_some(empty);
                     self.snapshot_at_start[position(place.id)] = change.peer.log.snapshot_index();
                 }
                 Observation::Line(Action::Apply { index, snapshot: true, .. }) => {

@@ -63,8 +63,8 @@ impl Elections {
         }
         // Ignore votes in lost messages. To crash a peer, a test first disconnects the peer and
         // then copies its disk. The peer may still vote after the copy, but such a vote never
-        // arrives.
-        let sent = change.sent().filter(|sent| !sent.is_lost);
+        // arrives. The editor's stages crash a peer at once.
+        let sent = change.sent().filter(|sent| !sent.is_lost || change.recording.origin.tasks);
         let ballots = sent.filter_map(|sent| Ballot::in_message(change, &sent));
         for ballot in ballots.chain(self.ballot_in_state(change)) {
             let first = *self.votes.entry((place.id, ballot.term)).or_insert(ballot);

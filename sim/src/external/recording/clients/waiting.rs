@@ -8,6 +8,8 @@ use crate::external::recording::{Action, Blockage, Event, Recording, Symptom};
 
 /// A clerk or a handler that does nothing for so long is stuck. No lab waits that long on purpose.
 const SILENCE_US: u64 = 5_000_000;
+/// A learner's clients give up on a call soon after this time.
+const SILENCE_IN_TASKS_US: u64 = 1_000_000;
 
 /// A test that has failed counts as a deadline for the requests that have waited so long on a whole
 /// network. Such a test has mostly run into its time limit.
@@ -88,7 +90,8 @@ fn cause_in_calls(
     let Some(last) = followed.calls.iter().rfind(|call| call.line < deadline) else {
         return (Cause::Unknown, None);
     };
-    if at_us(last.line) + SILENCE_US <= at_us(deadline) {
+    let silence_us = if recording.origin.tasks { SILENCE_IN_TASKS_US } else { SILENCE_US };
+    if at_us(last.line) + silence_us <= at_us(deadline) {
         return match last.result_line.is_some() || last.has_failed {
             true => (Cause::ClerkStopsCalling, last.result_line),
             false => (Cause::HandlerNeverReturns { peer: last.to }, None),

@@ -19,7 +19,7 @@ enum Outcome {
 }
 
 pub(super) fn row(window: &Window<'_>) -> StallRow {
-    if !window.recording.has(Content::Messages) {
+    if !window.recording.would_show(Content::Messages) {
         return window.row(Diagnosis::Unrecorded(Content::Messages), &[], &[]);
     }
     let Some(leader) = window.leader else { return window.row(Diagnosis::NeedsLeader, &[], &[]) };

@@ -20,6 +20,7 @@ pub(super) fn row(window: &Window<'_>) -> StallRow {
         [Content::Commits, Content::Logs].into_iter().find(|it| !window.recording.has(*it));
     let diagnosis = match missing {
         Some(content) => Diagnosis::Unrecorded(content),
+        None if !window.has_commands() => Diagnosis::LaterStage,
         None if applies.is_empty() && window.leader.is_none() => Diagnosis::NeedsLeader,
         None if !window.is_long() => Diagnosis::TooShort,
         None => Diagnosis::EntriesApplied,
@@ -59,7 +60,7 @@ fn deadlock(window: &Window<'_>, peer: u64) -> Option<StallRow> {
 fn not_applied(window: &Window<'_>, peer: u64) -> Option<StallRow> {
     let recording = window.recording;
     let is_lab = recording.course() != Course::None;
-    (is_lab || recording.has(Content::Applies)).then_some(())?;
+    (is_lab || recording.would_show(Content::Applies)).then_some(())?;
     let (now, commit) = (window.peer(peer), window.peer_before_grace(peer).state.commit?);
     let life = life_of(window, peer);
     let applies = life.iter().filter_map(|(line, action)| match action {

@@ -118,7 +118,7 @@ fn why_leaderless(window: &Window<'_>) -> (Diagnosis, Option<usize>) {
             let waits = waits.map(|&candidate| Diagnosis::CandidateWaits { candidate });
             (waits.unwrap_or(Diagnosis::NobodyCampaigns), None)
         }
-        (None, _) if !window.recording.has(Content::Messages) => {
+        (None, _) if !window.recording.would_show(Content::Messages) => {
             (Diagnosis::Unrecorded(Content::Messages), None)
         }
         (None, _) => (Diagnosis::VotesUnanswered, requests.last().map(|call| call.sent)),

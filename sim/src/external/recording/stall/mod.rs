@@ -53,6 +53,7 @@ pub struct StallRow {
 #[allow(missing_docs, reason = "`wording/stall.rs` has the sentences of each")]
 pub enum Diagnosis {
     Unrecorded(Content),
+    LaterStage,
     NeedsLeader,
 
     CommandsArrived,
@@ -125,7 +126,7 @@ impl Diagnosis {
     pub fn status(self) -> RowStatus {
         use Diagnosis::*;
         match self {
-            Unrecorded(_) | NeedsLeader | NoMajority | TooShort => RowStatus::Unknown,
+            Unrecorded(_) | LaterStage | NeedsLeader | NoMajority | TooShort => RowStatus::Unknown,
             CommandsArrived | LeaderLasts { .. } | LogsAgree | EntriesApplied => RowStatus::Fine,
             _ => RowStatus::Trouble,
         }
@@ -188,9 +189,11 @@ fn commands(window: &Window<'_>) -> StallRow {
     // The labs' recorders write each command. Other recordings may leave them out.
     let recording = window.recording;
     let writes_commands = recording.course() != Course::None
+        || recording.origin.stage.is_some()
         || recording.events.iter().any(|event| matches!(event.action, Action::Propose { .. }));
     let diagnosis = match proposals.is_empty() {
         false => Diagnosis::CommandsArrived,
+        true if !window.has_commands() => Diagnosis::LaterStage,
         true if window.leader.is_none() => Diagnosis::NeedsLeader,
         true if writes_commands && recording.has(Content::Logs) => Diagnosis::NoCommands,
         true => Diagnosis::Unrecorded(Content::Clients),

@@ -8,7 +8,9 @@ use raft_core::StateRole;
 use super::{Diagnosis, StallRow};
 use crate::external::go_test::may_be_stall;
 use crate::external::recording::connected::Connected;
-use crate::external::recording::{Action, Message, Observation, RecordedPeer, Recording, position};
+use crate::external::recording::{
+    Action, Message, Observation, RecordedPeer, Recording, position, stage,
+};
 use crate::invariants::Evidence;
 
 /// Work that began this long before the failure should be done. Later work may be under way.
@@ -149,6 +151,11 @@ impl<'a> Window<'a> {
     /// The peers that `number` counts for a majority.
     pub(super) fn voters_of(&self, number: u64) -> &[u64] {
         self.peer(number).voters.as_deref().unwrap_or(&self.recording.header.peers)
+    }
+
+    /// Returns false for a Raft whose stage has no commands yet.
+    pub(super) fn has_commands(&self) -> bool {
+        stage::is_reached(self.recording.origin.stage, stage::REPLICATE)
     }
 
     /// Returns true if the window is long enough to expect work to be done.

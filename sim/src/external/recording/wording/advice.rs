@@ -2,6 +2,7 @@
 //! was doing, and on the names that the user's course has for things.
 
 use super::stages;
+use crate::external::recording::clients::Fault;
 use crate::external::recording::coverage::Course;
 use crate::external::recording::wrong_message::wrong_message_behind;
 use crate::external::recording::{
@@ -50,7 +51,11 @@ pub fn advice_on(recording: &Recording, finding: &Finding, style: TextStyle) -> 
 
 fn usual_advice(recording: &Recording, finding: &Finding, style: TextStyle) -> String {
     use Symptom::{CommitWithoutMajority, LeaderLacksEntry, NoAgreement, NoLeader, TwoLeaders};
-    if let Some(advice) = recording.fault_behind(finding).and_then(|it| it.cause.advice(style)) {
+    let for_cause = |fault: &Fault| match recording.origin.stage {
+        Some(stage) => stages::for_cause(stage, fault.cause, style),
+        None => fault.cause.advice(style),
+    };
+    if let Some(advice) = recording.fault_behind(finding).and_then(for_cause) {
         return advice;
     }
     let course = recording.course();

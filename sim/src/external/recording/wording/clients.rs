@@ -336,6 +336,11 @@ pub fn blame_for(
                 &"问题多半在服务或它的客户端：Raft 之前违反的规则没有改变任何已应用的内容。"
             )
         }
+        Some(_) if is_first && recording.stall.is_none() && recording.origin.tasks => say!(
+            style,
+            &"The fault is in your store, or in how it reads: Raft's rules hold up to here.",
+            &"问题在存储或它的读取方式：到这里为止 Raft 的规则都成立。"
+        ),
         Some(_) if is_first && recording.stall.is_none() => say!(
             style,
             &"The fault is in your service or its clerk: Raft's rules were judged in the same run, and hold up to here.",

@@ -59,6 +59,7 @@ impl Coverage {
         use Content::*;
         let is_lab = self.course != Course::None;
         Some(match missing {
+            _ if self.has_stage => return None,
             Clients if self.course == Course::Mit && self.met.answers == 0 => {
                 say!(style, &"name the folder of your key-value lab", &"请指定键值实验的文件夹")
             }

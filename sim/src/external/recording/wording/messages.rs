@@ -1,6 +1,7 @@
 //! A wrong message in one sentence, and where to look for its cause.
 
 use super::advice::in_names_of;
+use super::stages;
 use crate::external::recording::wrong_message::{MessageRule, WrongMessage};
 use crate::external::recording::{MessageType, Recording};
 use crate::scenario::wording::{TextStyle, say};
@@ -17,7 +18,8 @@ impl WrongMessage {
     }
 
     pub(super) fn advice(&self, recording: &Recording, style: TextStyle) -> String {
-        in_names_of(recording.course(), advice(self.rule, style))
+        let of_stage = stages::for_message(recording, self.rule, style);
+        in_names_of(recording.course(), of_stage.unwrap_or_else(|| advice(self.rule, style)))
     }
 
     /// The advice for a failure that the message has caused.
@@ -36,11 +38,14 @@ impl WrongMessage {
 }
 
 impl MessageType {
-    /// The paper's name for a request of this type.
+    /// The paper's name for a message of this type.
     pub(in crate::external::recording) fn rpc(&self) -> &'static str {
         match self {
             Self::Vote => "RequestVote",
             Self::Snapshot => "InstallSnapshot",
+            Self::VoteResponse => "RequestVoteReply",
+            Self::AppendResponse | Self::HeartbeatResponse => "AppendEntriesReply",
+            Self::SnapshotResponse => "InstallSnapshotReply",
             _ => "AppendEntries",
         }
     }
@@ -113,8 +118,8 @@ fn headline(
         ),
         VoteRefused => say!(
             style,
-            "Peer {peer} has not voted, but rejects peer {from}, whose log is up to date.",
-            "节点 {peer} 尚未投票，却拒绝了日志足够新的节点 {from}。"
+            "Peer {peer} has voted for no other, but rejects peer {from}, whose log is up to date.",
+            "节点 {peer} 没有投给别人，却拒绝了日志足够新的节点 {from}。"
         ),
         MismatchAccepted => say!(
             style,
@@ -155,6 +160,61 @@ fn headline(
             style,
             "Peer {peer} starts an election {own} ms after it granted its vote to peer {from}.",
             "节点 {peer} 投票给节点 {from} 之后仅 {own} 毫秒就发起了选举。"
+        ),
+        NoOwnVote => say!(
+            style,
+            "Peer {peer} asks for votes in term {told}, but has not voted for itself.",
+            "节点 {peer} 在任期 {told} 拉票，却没有给自己投票。"
+        ),
+        VoteCleared => say!(
+            style,
+            "Peer {peer} clears its vote, although it is still in term {told}.",
+            "节点 {peer} 仍在任期 {told}，却清空了自己的投票。"
+        ),
+        CandidateStays => say!(
+            style,
+            "Peer {peer} gets {rpc} from the leader of its term {told}, but stays a candidate.",
+            "节点 {peer} 收到了本任期 {told} 领导者的 {rpc}，却仍是候选者。"
+        ),
+        RequestUnanswered => say!(
+            style,
+            "Peer {peer} does not reply to {rpc} from peer {from}.",
+            "节点 {peer} 没有回复节点 {from} 的 {rpc}。"
+        ),
+        OldRequestUnanswered => say!(
+            style,
+            "Peer {peer} does not reply to {rpc} of term {told}, so peer {from} does not learn of term {own}.",
+            "节点 {peer} 没有回复任期 {told} 的 {rpc}，节点 {from} 因此无法得知任期 {own}。"
+        ),
+        AppendRefused => say!(
+            style,
+            "Peer {peer} refuses {rpc} from its leader, although the logs match up to entry {told}.",
+            "两份日志直到条目 {told} 都吻合，节点 {peer} 却拒绝了领导者的 {rpc}。"
+        ),
+        FirstHeartbeatLate => say!(
+            style,
+            "Peer {peer} wins term {told}, but sends peer {own} nothing by its next tick.",
+            "节点 {peer} 赢得了任期 {told}，但直到下一个 tick 都没有给节点 {own} 发送消息。"
+        ),
+        LeaderNotHeard => say!(
+            style,
+            "Peer {peer} starts an election {own} ms after it replied to {rpc} from its leader.",
+            "节点 {peer} 回复领导者的 {rpc} 之后仅 {own} 毫秒就发起了选举。"
+        ),
+        TimerHeldBack => say!(
+            style,
+            "Peer {peer} has no leader, but starts no election in {own} s while {rpc} of term {told} keeps coming.",
+            "节点 {peer} 没有领导者，但在不断收到任期 {told} 的 {rpc} 的 {own} 秒内一直没有发起选举。"
+        ),
+        CampaignTooSoon => say!(
+            style,
+            "Peer {peer} starts an election {own} ms after its last one.",
+            "节点 {peer} 在上一次选举之后仅 {own} 毫秒就再次发起选举。"
+        ),
+        TimeoutNotRandom => say!(
+            style,
+            "Peer {peer} waits {own} ms between its elections, {told} times in a row.",
+            "节点 {peer} 连续 {told} 次在两次选举之间都等待 {own} 毫秒。"
         ),
     }
 }
@@ -200,8 +260,8 @@ fn advice(rule: MessageRule, style: TextStyle) -> &'static str {
         ),
         VoteRefused => say!(
             style,
-            &"where you grant a vote. A newer term must clear votedFor before you look at it, and an equal log is enough.",
-            &"投票的地方。遇到更新的任期，要先清空 votedFor 再检查它；日志一样新就够了。"
+            &"where you grant a vote. A newer term must clear votedFor before you look at it, an equal log is enough, and a candidate that asks again gets its vote again.",
+            &"投票的地方。遇到更新的任期，要先清空 votedFor 再检查它；日志一样新就够了；同一个候选人再次请求时要再次同意。"
         ),
         VoteForOlderLog => say!(
             style,
@@ -247,6 +307,51 @@ fn advice(rule: MessageRule, style: TextStyle) -> &'static str {
             style,
             &"where you grant a vote. Granting it must restart the election timer.",
             &"投票的地方。投出赞成票时必须重置选举计时器。"
+        ),
+        NoOwnVote => say!(
+            style,
+            &"where you start an election. A candidate sets votedFor to its own id before it asks the others.",
+            &"发起选举的地方。候选者要先把 votedFor 设为自己的 id，再向其他节点拉票。"
+        ),
+        VoteCleared => say!(
+            style,
+            &"where you clear votedFor. Do so only when the term rises, and not each time that a peer becomes a follower.",
+            &"清空 votedFor 的地方。只能在任期增大时清空，而不是每次成为跟随者时都清空。"
+        ),
+        CandidateStays => say!(
+            style,
+            &"where you handle the leader's messages. A candidate of the same term has lost, and must become a follower.",
+            &"处理领导者消息的地方。同一任期的候选者已经落选，必须变为跟随者。"
+        ),
+        RequestUnanswered | OldRequestUnanswered => say!(
+            style,
+            &"each early return in that handler. A request gets a reply on every path. If its term is older, the reply is a refusal with your term.",
+            &"该处理函数中每个提前返回的地方。无论走哪条路径，请求都要得到回复。如果它的任期更旧，就用你的任期拒绝它。"
+        ),
+        AppendRefused => say!(
+            style,
+            &"where a follower decides on success. It refuses only an older term, or if it has no entry of prevLogTerm at prevLogIndex. Index 0 always matches.",
+            &"跟随者决定 success 的地方。只有任期更旧，或 prevLogIndex 处没有任期为 prevLogTerm 的条目时才能拒绝。索引 0 总是吻合的。"
+        ),
+        FirstHeartbeatLate => say!(
+            style,
+            &"where a candidate becomes the leader. It must send AppendEntries to all others at once, before their timers run out.",
+            &"候选者成为领导者的地方。它必须立即向所有其他节点发送 AppendEntries，赶在它们的计时器到期之前。"
+        ),
+        LeaderNotHeard => say!(
+            style,
+            &"where you handle the leader's messages. Each must restart the election timer: a heartbeat, an append that you refuse, and a snapshot.",
+            &"处理领导者消息的地方。每条消息都必须重置选举计时器：心跳、被你拒绝的追加，以及快照。"
+        ),
+        TimerHeldBack => say!(
+            style,
+            &"each place that restarts the election timer. A vote that you refuse and a message of an older term must not restart it.",
+            &"每个重置选举计时器的地方。被你拒绝的拉票和任期更旧的消息都不能重置它。"
+        ),
+        CampaignTooSoon | TimeoutNotRandom => say!(
+            style,
+            &"where you start an election. Each must restart the timer with a new random timeout, of at least three ticks.",
+            &"发起选举的地方。每次选举都必须用新的随机超时重置计时器，超时至少为三个 tick。"
         ),
     }
 }

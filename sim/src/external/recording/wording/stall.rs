@@ -84,6 +84,7 @@ impl Stall {
                     "{subject}：没有{content}，无法判断"
                 )
             }
+            LaterStage => say!(style, "{subject}: none in this stage", "{subject}：本阶段还没有"),
             NeedsLeader => {
                 say!(style, "{subject}: none without a leader", "{subject}：没有领导者就无从谈起")
             }

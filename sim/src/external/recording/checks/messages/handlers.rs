@@ -3,13 +3,17 @@
 //! Its peer is compared at the request's arrival and at the reply. Requests that overlap are not
 //! judged, because either may have changed the state. A reply alone proves nothing, since a Raft
 //! may give `success` a meaning of its own: a breach is certain only if the peer has acted on it.
+//!
+//! Where tasks are binding, a reply means what the paper says. There `duties.rs` and `timers.rs`
+//! take the place of the rules here that only guess.
 
 use raft_core::{EntryId, StateRole};
 
 use super::MessageRule::*;
+use super::duties::REACTION_US;
 use super::{Breach, Breaches, Change, Commits, EventAtPeer, Sent, entry_at, last_entry};
 use crate::external::recording::{
-    Content, MessageType, PEERS_MAX, RecordedPeer, State, Vote, position,
+    Content, MessageType, PEERS_MAX, RecordedPeer, Recording, State, Vote, position,
 };
 use crate::invariants::Evidence;
 
@@ -21,7 +25,8 @@ pub(super) struct Handlers([Receiver; PEERS_MAX]);
 
 #[derive(Default)]
 struct Receiver {
-    unanswered: u64,
+    /// The times at which the requests without a reply have arrived.
+    unanswered_us: Vec<u64>,
     /// The only request without a reply.
     arrival: Option<Arrival>,
     /// The positions of a request and of the vote for it, until the peer accepts a leader.
@@ -60,16 +65,25 @@ impl PeerFacts {
 impl Handlers {
     pub(super) fn begin(
         &mut self,
+        recording: &Recording,
         place: EventAtPeer,
         request: Sent<'_>,
-        peer: &RecordedPeer,
-        commits: &Commits,
+        (peer, commits): (&RecordedPeer, &Commits),
     ) {
         let receiver = &mut self.0[position(place.id)];
         let before = PeerFacts::new(peer, request, commits);
         let arrival = Arrival { send: request.line, event: place.event, before };
-        receiver.arrival = (receiver.unanswered == 0).then_some(arrival);
-        receiver.unanswered += 1;
+        let now_us = recording.events_of(place.event)[0].at_us;
+        if recording.origin.tasks {
+            receiver.unanswered_us.retain(|at_us| now_us <= at_us + REACTION_US);
+        }
+        receiver.arrival = receiver.unanswered_us.is_empty().then_some(arrival);
+        receiver.unanswered_us.push(now_us);
+    }
+
+    /// A message of an unknown type may change the state before a reply leaves.
+    pub(super) fn disturb(&mut self, place: EventAtPeer) {
+        self.0[position(place.id)].arrival = None;
     }
 
     /// Forgets the requests to an earlier life, and checks the time from a vote to a campaign.
@@ -84,7 +98,10 @@ impl Handlers {
             let waited_us = recording.events_of(change.place.event)[0]
                 .at_us
                 .saturating_sub(recording.events[reply].at_us);
-            if waited_us < TIMEOUT_US_MIN && recording.has(Content::Clock) {
+            if waited_us < TIMEOUT_US_MIN
+                && recording.has(Content::Clock)
+                && !recording.origin.tasks
+            {
                 found.add(
                     change,
                     [send, reply, reply],
@@ -106,7 +123,10 @@ impl Handlers {
             reply.message.kind != MessageType::VoteResponse && reply.message.reject != Some(true)
         });
         // Where replies do not name their requests, some requests get none.
-        receiver.unanswered = reply.request.map_or(0, |_| receiver.unanswered.saturating_sub(1));
+        match reply.request.is_some() || recording.origin.tasks {
+            true => drop(receiver.unanswered_us.pop()),
+            false => receiver.unanswered_us.clear(),
+        }
         let Some(Arrival { send, event, before }) = receiver.arrival.take() else { return };
         let Some(request) = Sent::at(recording, send).filter(|it| answers(reply, *it)) else {
             return;
@@ -120,6 +140,9 @@ impl Handlers {
                 call.of_vote()
             }
             MessageType::Snapshot => call.of_snapshot(),
+            MessageType::Append if call.is_binding() && !call.is_accepted() => {
+                call.of_refused_append()
+            }
             _ => {
                 if request.message.entries > Some(0) && after.last != before.last {
                     found.fitting_indexes += if call.has_acted() { 1 } else { -1 };
@@ -150,6 +173,10 @@ struct Call<'a> {
 }
 
 impl Call<'_> {
+    fn is_binding(&self) -> bool {
+        self.change.recording.origin.tasks
+    }
+
     fn is_accepted(&self) -> bool {
         self.reply.message.reject == Some(false)
     }
@@ -185,7 +212,7 @@ impl Call<'_> {
         let (before, after) = self.before.state.term.zip(self.after.state.term)?;
         let proof = |value| self.has_acted().then_some(Evidence::HadTerm { peer, value });
         let is_snapshot = self.request.message.kind == MessageType::Snapshot;
-        if term < before && self.has_acted() {
+        if term < before && (self.has_acted() || self.is_accepted() && self.is_binding()) {
             // A snapshot holds only committed entries, whoever sends it.
             Some((OldTermAccepted, [term, before], proof(before).filter(|_| !is_snapshot)))
         } else if term < before {
@@ -198,6 +225,7 @@ impl Call<'_> {
             Some((NewerTermIgnored, [term, after], proof(after)))
         } else {
             let keeps_role = self.request.is_of_leader()
+                && !self.is_binding()
                 && before < term
                 && term == after
                 && self.after.state.role.is_some_and(|role| role != StateRole::Follower);
@@ -225,7 +253,20 @@ impl Call<'_> {
             return counts.then_some((VoteForOlderLog, numbers, Some(proof)));
         }
         let is_free = after.state.term == request.term() && after.state.vote == Some(Vote::Nobody);
-        (is_free && self.reply.message.reject == Some(true)).then_some((VoteRefused, numbers, None))
+        let is_refused = self.reply.message.reject == Some(true) && !self.is_binding();
+        (is_free && is_refused).then_some((VoteRefused, numbers, None))
+    }
+
+    /// A peer may refuse what it has committed already, and give a hint.
+    fn of_refused_append(&self) -> Option<Breach> {
+        let Self { request, before, after, .. } = self;
+        let index = request.message.index.unwrap_or(0);
+        let fits = |facts: &PeerFacts| {
+            facts.named == request.entry()
+                && index >= facts.snapshot.max(facts.state.commit.unwrap_or(0))
+        };
+        let is_current = request.term() == after.state.term;
+        (is_current && fits(before) && fits(after)).then_some((AppendRefused, [index, 0], None))
     }
 
     fn of_append(&self) -> Option<Breach> {
@@ -234,7 +275,11 @@ impl Call<'_> {
         let end = request.message.last_index().filter(|_| is_current)?;
         let has_entries = request.message.entries > Some(0);
         let new_commit = after.state.commit.filter(|_| after.state.commit > before.state.commit);
-        if before.lacks_named && after.lacks_named && (has_entries || new_commit.is_some()) {
+        let confirms = self.is_binding() && self.reply.message.index >= request.message.index;
+        if before.lacks_named
+            && after.lacks_named
+            && (has_entries || confirms || new_commit.is_some())
+        {
             let (named, peer) = (request.entry()?, change.place.peer());
             // If the request misstates the entry, the logs may well match.
             let leader = &change.peers.get(position(change.recording.id_of(request.from)))?.log;
@@ -252,7 +297,15 @@ impl Call<'_> {
             return Some((EntriesNotStored, [confirmed, last], None));
         }
         let allowed = end.min(request.message.commit?);
-        new_commit.filter(|it| *it > allowed).map(|it| (CommitBeyondRequest, [allowed, it], None))
+        // An entry of the leader's own term is known to match, whichever request has brought it.
+        let is_known = |it: u64| {
+            self.is_binding()
+                && Some(it) <= request.message.commit
+                && change.peer.log.term(it) == request.term()
+        };
+        new_commit
+            .filter(|it| *it > allowed && !is_known(*it))
+            .map(|it| (CommitBeyondRequest, [allowed, it], None))
     }
 
     fn of_snapshot(&self) -> Option<Breach> {

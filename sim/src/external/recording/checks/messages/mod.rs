@@ -1,17 +1,21 @@
 //! Compares each message with the states of its sender and its receiver. `wrong_message.rs` says
 //! what becomes of the breaches.
 
+mod duties;
 mod handlers;
 mod replies;
 mod report;
 mod requests;
+mod timers;
 
 use raft_core::EntryId;
 
+use self::duties::Duties;
 use self::handlers::Handlers;
 use self::replies::Replies;
 pub(in crate::external::recording) use self::report::report;
 use self::requests::Requests;
+use self::timers::Timers;
 use super::commits::Commits;
 use super::{Change, EventAtPeer};
 use crate::external::recording::wrong_message::{MessageRule, WrongMessage};
@@ -69,6 +73,10 @@ impl<'a> Sent<'a> {
         self.is_of_leader() || self.message.kind == MessageType::Vote
     }
 
+    fn is_grant(self) -> bool {
+        self.message.kind == MessageType::VoteResponse && self.message.reject == Some(false)
+    }
+
     fn is_reply(self) -> bool {
         use MessageType::{AppendResponse, HeartbeatResponse, SnapshotResponse, VoteResponse};
         matches!(
@@ -113,6 +121,11 @@ impl Breaches {
     /// The breaches that rest on no guess, and on nothing that a learner has yet to be taught.
     pub(super) fn trusted(mut self, recording: &Recording) -> Vec<WrongMessage> {
         use MessageRule::*;
+        if recording.origin.tasks {
+            self.all.retain(|it| stage::is_reached(recording.origin.stage, it.stage(recording)));
+            self.all.sort_by_key(|it| it.moment);
+            return self.all;
+        }
         let is_exact = self.fitting_terms > 0
             && !recording.header.incomplete
             && recording.origin.understood.is_none()
@@ -132,6 +145,8 @@ pub(super) struct Messages {
     requests: Requests,
     handlers: Handlers,
     replies: Replies,
+    duties: Duties,
+    timers: Timers,
 }
 
 impl Messages {
@@ -143,9 +158,14 @@ impl Messages {
         peer: &RecordedPeer,
         commits: &Commits,
     ) {
-        match Sent::arriving(recording, place.event) {
-            Some(sent) if sent.is_request() => self.handlers.begin(place, sent, peer, commits),
-            Some(sent) if sent.is_reply() => self.replies.receive(recording, place, sent, peer),
+        let Some(sent) = Sent::arriving(recording, place.event) else { return };
+        if recording.origin.tasks {
+            self.duties.receive(recording, place, sent, (peer, commits));
+        }
+        match sent.message.kind {
+            _ if sent.is_request() => self.handlers.begin(recording, place, sent, (peer, commits)),
+            _ if sent.is_reply() => self.replies.receive(recording, place, sent, peer),
+            MessageType::Other(_) if recording.origin.tasks => self.handlers.disturb(place),
             _ => {}
         }
     }
@@ -155,6 +175,12 @@ impl Messages {
         self.requests.follow(change, commits, found);
         self.handlers.follow(change, found);
         self.replies.follow(change, found);
+        if recording.origin.tasks {
+            self.duties.follow(change, found);
+        }
+        if recording.origin.tasks && recording.origin.steady {
+            self.timers.follow(change, found);
+        }
         for sent in recording.lines_of(change.place.event).filter_map(|it| Sent::at(recording, it))
         {
             if sent.is_request() {

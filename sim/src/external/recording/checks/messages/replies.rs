@@ -45,7 +45,10 @@ impl Replies {
             caller.votes.insert((asked.or(reply.term()), reply.from));
         }
         // A caller may drop the replies to its earlier terms unread.
-        if reply.term() > peer.state.term && (asked.is_none() || asked == peer.state.term) {
+        if reply.term() > peer.state.term
+            && !recording.origin.tasks
+            && (asked.is_none() || asked == peer.state.term)
+        {
             caller.newer.get_or_insert([reply.line, recording.lines_of(place.event).start]);
         }
     }

@@ -2,7 +2,7 @@
 
 use super::MessageRule::{VoteForOlderLog, WrongLastLogTerm};
 use super::{EventAtPeer, Sent};
-use crate::external::recording::checks::finding;
+use crate::external::recording::checks::{finding, sighting};
 use crate::external::recording::coverage::Course;
 use crate::external::recording::wrong_message::{WrongMessage, WrongMessages};
 use crate::external::recording::{Content, Finding, Recording};
@@ -34,18 +34,38 @@ fn can_stand_alone(recording: &Recording, breach: &WrongMessage) -> bool {
             || !matches!(breach.rule, VoteForOlderLog | WrongLastLogTerm));
     // After the harm, peers act on states that Raft never has.
     let is_first = recording.first_harmful().is_none_or(|it| breach.moment <= it.moment());
-    shows_every_change && is_due && is_first
+    is_first && (recording.origin.tasks || shows_every_change && is_due)
 }
 
 /// `Symptom` is released and cannot grow, so the finding has the one that the rule prevents.
 fn finding_of(recording: &Recording, breach: &WrongMessage) -> Option<Finding> {
-    let (proof, sent) = (breach.proof.clone()?, Sent::at(recording, breach.send)?);
+    let sent = Sent::at(recording, breach.send)?;
     let sender = EventAtPeer {
         event: recording.moment_of(sent.line).events,
         id: recording.id_of(sent.from),
     };
-    let message = format!("Raft.{}", sent.message.kind.rpc());
-    let sends = Evidence::Sends { peer: sender.peer(), message, term: sent.term()? };
     let place = EventAtPeer { event: breach.moment.events, id: breach.id };
+    let proof = match &breach.proof {
+        Some(proof) => proof.clone(),
+        None if recording.origin.tasks => reaction(recording, breach, place)?,
+        None => return None,
+    };
+    let sends = sending(sent, sender)?;
     Some(finding(recording, breach.rule.symptoms()[0], None, [(sender, sends), (place, proof)]))
+}
+
+fn sending(sent: Sent<'_>, sender: EventAtPeer) -> Option<Evidence> {
+    let message = format!("Raft.{}", sent.message.kind.rpc());
+    Some(Evidence::Sends { peer: sender.peer(), message, term: sent.term()? })
+}
+
+/// The second fact of a broken task: what the peer sends, or else its term.
+fn reaction(recording: &Recording, breach: &WrongMessage, place: EventAtPeer) -> Option<Evidence> {
+    let sent = Sent::at(recording, breach.line).filter(|_| breach.line != breach.send);
+    sent.and_then(|sent| sending(sent, place)).or_else(|| {
+        Some(Evidence::HadTerm {
+            peer: place.peer(),
+            value: sighting(recording, place).peer.state.term?,
+        })
+    })
 }
