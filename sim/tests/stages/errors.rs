@@ -49,6 +49,7 @@ fn each_mistake_has_its_kind_and_its_line() {
 fn each_sentence_of_the_runtime_has_a_script() {
     let sentences = include_str!("../../src/external/driver/javascript/sentences.js")
         .lines()
+        .take_while(|line| !line.contains("const SLIPS"))
         .filter(|line| line.starts_with("  "));
     let kinds =
         sentences.filter_map(|line| Some(line.split_once("=> [")?.0.split_once(':')?.0.trim()));
@@ -106,7 +107,7 @@ fn a_script_that_breaks_the_runtime_passes_nothing() {
 #[test]
 fn a_job_without_sense_is_refused() {
     let jobs =
-        ["", r#"{"do":"check","code":"","stage":9}"#, r#"{"do":"record","code":"","check":"x"}"#];
+        ["", r#"{"do":"check","code":"","stage":12}"#, r#"{"do":"record","code":"","check":"x"}"#];
     for job in jobs {
         assert!(
             matches!(&answers_to(job)[..], [Answer::Mistake { mistake }] if mistake.kind == "bad_job")

@@ -25,7 +25,7 @@ fn job(code: &str, commands: &[(u64, Command)], until_us: u64) -> Job {
 
 fn play(code: &str, commands: &[(u64, Command)], until_us: u64) -> Recording {
     match &answers(&job(code, commands, until_us))[..] {
-        [Answer::Played { recording, mistake: None }] => Recording::read(recording).unwrap(),
+        [Answer::Played { run, mistake: None }] => Recording::read(&run.recording).unwrap(),
         other => panic!("{other:?}"),
     }
 }
@@ -90,13 +90,13 @@ fn silent_peers_give_a_recording_of_at_most_a_minute_without_a_verdict() {
 #[test]
 fn a_mistake_ends_the_recording() {
     let code = replaced(REFERENCE, "this.persist(); // the command", "this.log.push(command);");
-    let [Answer::Played { recording, mistake: Some(mistake) }] =
+    let [Answer::Played { run, mistake: Some(mistake) }] =
         &answers(&job(&code, &[(2, put("a"))], LIVE_US_MAX))[..]
     else {
         panic!("no mistake");
     };
     assert_eq!((&*mistake.kind, mistake.at_us), ("no_array", Some(2 * SECOND_US)));
-    assert_eq!(Recording::read(recording).unwrap().end_us(), 2 * SECOND_US);
+    assert_eq!(Recording::read(&run.recording).unwrap().end_us(), 2 * SECOND_US);
 }
 
 #[test]

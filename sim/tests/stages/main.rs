@@ -5,11 +5,17 @@
 
 mod errors;
 mod live;
+mod mutants;
+mod mutate;
 mod planted;
+mod slips;
 mod solutions;
+mod store;
+mod styles;
 mod terminal;
 
-use raft_sim::internal::stages::{Answer, Job, Outcome, QuickJs, do_job};
+use raft_sim::internal::stages::{Answer, Job, Outcome, QuickJs, Shown, do_job};
+use raft_sim::internal::{main_finding, wrong_message_behind};
 use raft_sim::recording::Recording;
 
 const REFERENCE: &str = include_str!("../../../tests/labs/javascript/by-stage.js");
@@ -26,7 +32,7 @@ fn replaced(code: &str, old: &str, new: &str) -> String {
 
 /// The reference solution, without what later stages teach.
 fn solution_of(stage: u8) -> String {
-    replaced(REFERENCE, "const STAGE = 8;", &format!("const STAGE = {stage};"))
+    replaced(REFERENCE, "const STAGE = 11;", &format!("const STAGE = {stage};"))
 }
 
 /// The answers to a job, without its progress and its end.
@@ -47,14 +53,16 @@ struct Checked {
     name: String,
     outcome: Outcome,
     recording: Option<Recording>,
+    run: Option<Shown>,
 }
 
 fn checked(job: &Job) -> Vec<Checked> {
     let read = |answer| match answer {
-        Answer::Checked { check, outcome, recording } => Checked {
+        Answer::Checked { check, outcome, run } => Checked {
             name: check,
             outcome,
-            recording: recording.map(|it| Recording::read(&it).unwrap()),
+            recording: run.as_ref().map(|it| Recording::read(&it.recording).unwrap()),
+            run,
         },
         other => panic!("{other:?}"),
     };
@@ -70,13 +78,19 @@ fn record(code: &str, check: &str) -> Checked {
 }
 
 impl Checked {
-    /// The outcome in one word: the symptom of a failure, or the kind of a mistake.
+    /// The outcome in one word: the wrong message or else the symptom of a failure, or the kind of a mistake.
     fn word(&self) -> String {
         match &self.outcome {
             Outcome::Passed => "passed".into(),
             Outcome::Failed => {
-                format!("{:?}", self.recording.as_ref().unwrap().findings()[0].symptom)
+                let recording = self.recording.as_ref().unwrap();
+                let Some(finding) = main_finding(recording) else { return "stall".into() };
+                match wrong_message_behind(recording, finding) {
+                    Some(message) => format!("{:?}", message.rule),
+                    None => format!("{:?}", finding.symptom),
+                }
             }
+            Outcome::RuledOut => "ruled out".into(),
             Outcome::NotReached { .. } => "not reached".into(),
             Outcome::Mistake(mistake) => mistake.kind.clone(),
         }

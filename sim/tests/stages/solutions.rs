@@ -5,27 +5,32 @@ use raft_sim::internal::stall_in;
 
 use super::*;
 
-/// By day, a check of random runs makes only its first.
 #[track_caller]
 fn assert_passes(code: &str, stage: u8) {
+    assert_passes_from(1, code, stage);
+}
+
+/// By day, a check of random runs makes only its first.
+#[track_caller]
+fn assert_passes_from(first: u8, code: &str, stage: u8) {
     let all = match more_seeds().is_some() || stage <= 5 {
         true => check(code, stage),
         false => {
-            (1..=stage).flat_map(StageCheck::of_stage).map(|it| record(code, it.name)).collect()
+            (first..=stage).flat_map(StageCheck::of_stage).map(|it| record(code, it.name)).collect()
         }
     };
     assert_eq!(not_passed(&all), [""; 0], "stage {stage}");
-    assert_eq!(all.len(), STAGES[..stage.into()].concat().len());
+    assert_eq!(all.len(), STAGES[usize::from(first) - 1..stage.into()].concat().len());
 }
 
 #[test]
 fn the_reference_passes_everything() {
-    assert_passes(REFERENCE, 8);
+    assert_passes(REFERENCE, 11);
 }
 
 #[test]
 fn a_solution_in_another_style_passes_everything() {
-    assert_passes(OTHER_STYLE, 8);
+    assert_passes(OTHER_STYLE, 11);
 }
 
 #[test]
@@ -40,14 +45,16 @@ fn a_slow_solution_that_sends_one_entry_at_a_time_reaches_every_check() {
         &changes
             .iter()
             .fold(REFERENCE.into(), |code: String, [old, new]| replaced(&code, old, new)),
-        8,
+        11,
     );
 }
 
 #[test]
 fn each_stage_has_a_solution_that_passes_it_and_fails_the_next() {
-    for stage in 1..8 {
-        assert_passes(&solution_of(stage), stage);
+    for stage in 1..11 {
+        // The store's stages leave the Raft as it is.
+        let first = if stage > 8 && more_seeds().is_none() { 9 } else { 1 };
+        assert_passes_from(first, &solution_of(stage), stage);
         let mut next = StageCheck::of_stage(stage + 1);
         assert!(
             next.any(|it| record(&solution_of(stage), it.name).outcome != Outcome::Passed),
@@ -81,7 +88,7 @@ fn the_skeleton_passes_nothing_and_is_told_that_nobody_campaigns() {
 fn a_job_checks_its_stage_first_and_ends_with_the_stage_that_fails() {
     let names = |all: Vec<Checked>| all.into_iter().map(|it| it.name).collect::<Vec<_>>();
     assert_eq!(names(check(&solution_of(3), 3)), [STAGES[2], STAGES[0], STAGES[1]].concat());
-    assert_eq!(names(check(&solution_of(5), 6)), ["old-entries", "answer-of-old-term"]);
+    assert_eq!(names(check(&solution_of(5), 6)), STAGES[5][..3]);
 }
 
 #[test]

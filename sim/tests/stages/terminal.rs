@@ -88,10 +88,31 @@ fn a_failure_is_the_same_as_in_the_page_and_can_be_repeated() {
 
 #[test]
 fn a_check_that_is_not_reached_gives_no_verdict() {
-    let code = replaced(REFERENCE, "(isRequest || STAGE >= 3)", "isRequest");
+    let code =
+        replaced(REFERENCE, "if (!this.isMajority(this.votes.size))", "if (this.votes.size < 3)");
     assert_has(
-        &Folder::with(code).text("peer.js", 3),
-        &["not reached  deposed-leader", "still leads its old term"],
+        &Folder::with(code).text("peer.js --stage 1 --keep-going", 1),
+        &["not reached", "elected no leader"],
+    );
+}
+
+#[test]
+fn a_stall_is_explained_before_the_flood_that_it_causes() {
+    let code = replaced(REFERENCE, "this.nextIndex[m.from] - 1);", "this.nextIndex[m.from]);");
+    let text = Folder::with(code).text("peer.js --stage 5", 1);
+    let before_flood = text.split("far more than a Raft needs").next().unwrap();
+    assert_has(before_flood, &["The same append was refused"]);
+}
+
+#[test]
+fn a_program_gets_the_checks_of_a_stage() {
+    let folder = Folder::with(solution_of(1));
+    let child = format!("'{}' peers --as-child --stage=2 peer.js", env!("CARGO_BIN_EXE_raft-sim"));
+    let mut command = Command::new(env!("CARGO_BIN_EXE_raft-sim"));
+    let output = command.current_dir(&folder.0).args(["peers", "--stage=2", "--exec", &child]);
+    assert_has(
+        &String::from_utf8(output.output().unwrap().stdout).unwrap(),
+        &["stage 1  passed       changing-voters", "stage 2  failed       quiet"],
     );
 }
 
@@ -122,6 +143,9 @@ fn files_and_options_that_cannot_be_used_are_named() {
     assert_has(&Folder::with(vec![b' '; 5 << 20]).text("peer.js", 2), &["larger than 200 KB"]);
     let folder = Folder::with(REFERENCE);
     assert_has(&folder.text("other.js", 2), &["other.js: "]);
-    assert_has(&folder.text("peer.js --stage 9", 2), &["--stage"]);
+    assert_has(&folder.text("peer.js --stage 12", 2), &["--stage"]);
     assert_has(&folder.text(". --stage 1", 2), &["--stage is for a Raft in JavaScript"]);
+    assert_has(&folder.text("--exec raft --stage 9", 2), &["--stage ends at 8"]);
+    fs::write(folder.0.path().join("raft.py"), "").unwrap();
+    assert_has(&folder.text("raft.py", 2), &["--exec"]);
 }
