@@ -21,8 +21,8 @@ const peerWith = (body) => `class Peer extends Raft { onTick() {} onMessage() {}
 const once = (code) => ({ do: "record", code, check: "first-election" });
 
 /** The texts that peer 1 has printed. */
-const printsIn = ({ recording }) =>
-  recording
+const printsIn = ({ run }) =>
+  run.recording
     .trim()
     .split("\n")
     .map((line) => JSON.parse(line).text)
@@ -39,7 +39,7 @@ test("a whole Raft passes all eight stages", async (t) => {
   const { browser, page } = await start(t);
   const answers = await answersTo(page, { do: "check", code: sample("solution.js"), stage: 8 });
   assert.deepEqual(notPassed(answers), []);
-  assert.equal(answers.length, 45);
+  assert.equal(answers.length, 74);
   await assertSound(page, browser);
 });
 
@@ -54,9 +54,9 @@ test("the page and the terminal give the same verdicts and the same recordings",
     const { stdout } = spawnSync(program, ["peers", "peer.js", `--stage=${stage}`, "--json"], options);
     const { checks, failures } = JSON.parse(stdout);
     const answers = await answersTo(page, { do: "check", code, stage });
-    const { check, outcome, recording } = answers.find((answer) => answer.outcome !== "passed");
+    const { check, outcome, run } = answers.find((answer) => answer.outcome !== "passed");
     assert.deepEqual([check, outcome], [checks.at(-1).check, checks.at(-1).outcome]);
-    assert.equal(recording, await readFile(join(folder, failures[0].recording), "utf8"));
+    assert.equal(run.recording, await readFile(join(folder, failures[0].recording), "utf8"));
   }
 });
 
@@ -106,7 +106,7 @@ test("code finds nothing that leads to the network, the storage or the page", as
       "(de|en)codeURI(Component)?|(un)?escape|eval|globalThis|is(Finite|NaN)|parse(Float|Int)|undefined)$",
   );
   const names = lines.join(" ").split(" ");
-  assert.deepEqual(names.filter((name) => !LANGUAGE.test(name)).sort(), ["Raft", "console"]);
+  assert.deepEqual(names.filter((name) => !LANGUAGE.test(name)).sort(), ["Raft", "Service", "console"]);
 
   const calls = ['fetch("from-the-script")', 'indexedDB.open("a")', "localStorage.a = 1", "document.title = 1"];
   const all = await answersToAll(page, calls.map(once));

@@ -12,6 +12,9 @@ const [bindings, out] = process.argv.slice(2).map((path) => resolve(path));
 /** @type {(path: string) => string} */
 const read = (path) => readFileSync(join(folder, path), "utf8");
 
+/** @param {string} name */
+const inBoth = (name) => ({ en: read(`src/${name}.js`), zh: read(`src/${name}.zh.js`) });
+
 rmSync(out, { recursive: true, force: true });
 await build({
   absWorkingDir: folder,
@@ -24,7 +27,7 @@ await build({
   // The browsers that `www/index.html` names.
   target: ["chrome96", "firefox98", "safari15.4"],
   alias: { "raft-checks": join(bindings, "raft_checks.js") },
-  define: { SKELETON: JSON.stringify(read("src/skeleton.js")) },
+  define: { SKELETONS: JSON.stringify({ peer: inBoth("skeleton"), store: inBoth("store-skeleton") }) },
   banner: { js: "// Contains code of others: see licenses.txt." },
 }).catch(() => process.exit(1));
 copyFileSync(join(bindings, "raft_checks_bg.wasm"), join(out, "checks.wasm"));

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 export const sample = (name) => readFileSync(new URL(`../../labs/javascript/${name}`, import.meta.url), "utf8");
 
 /** The reference solution, without what later stages teach. */
-export const solutionOf = (stage) => sample("by-stage.js").replace("const STAGE = 8;", `const STAGE = ${stage};`);
+export const solutionOf = (stage) => sample("by-stage.js").replace("const STAGE = 11;", `const STAGE = ${stage};`);
 
 /** The answers to each job, without progress and end. One runner does them all. */
 export const answersToAll = (page, jobs) =>

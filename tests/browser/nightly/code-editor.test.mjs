@@ -31,9 +31,9 @@ async function assertReadable(page, { touch = false } = {}) {
 }
 
 test("a whole Raft passes all stages, and each check has a title", async (t) => {
-  const { browser, page } = await openEditor(t, linkTo(SOLUTION, 8));
+  const { browser, page } = await openEditor(t, linkTo(solutionOf(11), 11));
   await runChecks(page);
-  await page.getByText(/Stages 1 to 8 passed\. \d+ checks in \d+ runs/).waitFor();
+  await page.getByText(/Stages 1 to 11 passed\. \d+ checks in \d+ runs/).waitFor();
   for (const stage of await page.locator(".stages button").all()) {
     await stage.click();
     const titles = await page.locator(".check-list .title").allInnerTexts();
@@ -104,7 +104,7 @@ test("code from a link waits for a click, and never replaces a draft", async (t)
   assert.deepEqual(await keptDrafts(reader), ["// mine", "// theirs, edited"]);
   assert.equal(new URL(reader.url()).hash, "#write=1");
 
-  for (const damaged of [link.slice(0, -9), `${url}#write=9&code=%%%`, url + linkTo(" ".repeat(200_001))]) {
+  for (const damaged of [link.slice(0, -9), `${url}#write=99&code=%%%`, url + linkTo(" ".repeat(200_001))]) {
     await reader.goto(damaged);
     await reader.getByText("damaged or cut short").waitFor();
     await press(reader, "Dismiss");
@@ -122,7 +122,11 @@ test("drafts come from files, go into files, and follow another tab", async (t) 
   await write(page, "// first");
   await choose(Buffer.from("\uFEFF// 二\r\n// b"));
   await codeBox(page).getByText("// 二").waitFor();
-  for (const bad of [Buffer.from([0xff, 0xfe, 0x41, 0]), Buffer.alloc(200_001, " ")]) {
+  await inDraftMenu(page, "Delete this draft");
+  await press(page, "Delete");
+  await choose(Buffer.from("\uFEFF// 二\r\n// b", "utf16le"));
+  await codeBox(page).getByText("// 二").waitFor();
+  for (const bad of [Buffer.from([0x41, 0xff, 0xfe]), Buffer.alloc(200_001, " ")]) {
     await choose(bad);
     await page.getByText("old.js was not opened").waitFor();
     await press(page, "Dismiss");
@@ -255,6 +259,73 @@ test("the editor follows the page into Chinese", async (t) => {
   await page.getByRole("heading", { name: "第 1 阶段" }).waitFor();
   await check(page, "两个候选人").click();
   assert.doesNotMatch(await page.locator(".run-head").innerText(), /\b[a-z]{3,} [a-z]{3,}\b/);
+});
+
+test("in Chinese, the skeleton and the situation of a failure are Chinese, too", async (t) => {
+  const { page } = await openEditor(t, "#write=1", { locale: "zh-CN" });
+  await codeBox(page).getByText("每个节点都运行这个类").waitFor();
+  await write(page, VOTES_TWICE);
+  await page.keyboard.press("Control+Enter");
+  await check(page, "两个候选人").filter({ hasText: "失败" }).click();
+  await page.locator(".sightings").waitFor();
+  for (const text of await page.locator(".own-run .advice").allInnerTexts()) assert.doesNotMatch(text, /\b[a-z]{3,} [a-z]{3,}\b/);
+});
+
+test("a translated skeleton has the same code", () => {
+  const code = (name) => readFileSync(new URL(`../../../web/editor/src/${name}.js`, import.meta.url), "utf8").replace(/\/\/.*|\/\*.*\*\//g, "");
+  for (const name of ["skeleton", "store-skeleton"]) assert.equal(code(`${name}.zh`), code(name));
+});
+
+test("a misspelt field is named, and a selected peer shows its own fields", async (t) => {
+  const { browser, page } = await openEditor(t, linkTo(solutionWith("m.lastLogIndex", "m.lastLogIdx")));
+  await runChecks(page);
+  await check(page, "The first election, without").click();
+  await page.locator(".run-head .slip", { hasText: "lastLogIdx" }).getByRole("button").click();
+  await page.locator(".cm-activeLine", { hasText: "m.lastLogIdx" }).waitFor();
+  await selectPeer(page, 2);
+  await page.getByRole("group", { name: "Your fields on peer 2" }).getByText("lastApplied").waitFor();
+  await page.locator(".own-fields .changed", { hasText: "→" }).first().waitFor();
+  await assertReadable(page);
+  assert.deepEqual(browser.errors, []);
+});
+
+test("completion and hover know the messages", async (t) => {
+  const { page } = await openEditor(t);
+  const offered = (name) => page.locator(".cm-tooltip-autocomplete li", { hasText: name }).waitFor();
+  for (const [typed, name] of [
+    ['this.send(1, { type: "', "InstallSnapshot"],
+    ['this.send(1, { type: "AppendEntries", prev', "prevLogTerm"],
+    ['this.role = "', "candidate"],
+    ["class Store extends Service { a() { this.re", "refuse"],
+  ]) {
+    await write(page, " ");
+    await page.keyboard.type(typed);
+    await offered(name);
+  }
+  await write(page, "m.leaderCommit");
+  await codeBox(page).locator(".cm-line").hover({ position: { x: 60, y: 8 } });
+  await page.locator(".explanation", { hasText: "The leader's commitIndex" }).waitFor();
+});
+
+test("five peers do not overlap in a window of 560 px, in any view", async (t) => {
+  const wrong = solutionWith("this.votes = new Set([this.id]);", "this.votes ??= new Set([this.id]);");
+  const { page } = await openEditor(t, linkTo(wrong), { viewport: { width: 1280, height: 560 } });
+  const peers = page.getByRole("button", { name: /^Peer \d, / });
+  const assertApart = () =>
+    page.waitForFunction(() => {
+      const places = [...document.querySelectorAll(".own-picture [aria-label^='Peer ']")].map((it) => it.getScreenCTM());
+      return places.length === 5 && places.every((a) => places.every((b) => a === b || Math.hypot(a.e - b.e, a.f - b.f) > 40 * a.a));
+    });
+  await runChecks(page);
+  await check(page, "In each term, another").click();
+  await assertApart();
+  await press(page, "Diagram");
+  await assertApart();
+  await press(page, "Diagram");
+  await press(page, "4. Replicate: not run");
+  await press(page, "Play live");
+  await peers.nth(4).waitFor();
+  await assertApart();
 });
 
 test("a page without the editor says what to install, and one without a network says so", async (t) => {

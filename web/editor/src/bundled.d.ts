@@ -1,8 +1,10 @@
-// The names that `bundle.mjs`, `www/start.js` and, for the skeleton, the runtime provide.
+// The names that `bundle.mjs`, `www/start.js` and, for the skeletons, the runtime provide.
 
 declare class Raft {}
 
-declare const SKELETON: string;
+declare class Service {}
+
+declare const SKELETONS: Record<"peer" | "store", { en: string; zh: string }>;
 
 declare function raftEditorWorker(): Worker;
 

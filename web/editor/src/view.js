@@ -4,10 +4,12 @@
 //
 //   view/workspace.js                     the state, and what the user can do
 //   view/checks.js, live.js               the jobs for the worker, and their results
+//   view/shown-run.js                     a run's notes, fields and requests at the shown time
 //   view/drafts.js, link.js               where code is kept
 //   view/layout.js, *-panel.js            what is drawn around the code
 //   view/code-view.js, marks.js           CodeMirror, and what it shows at lines
-//   view/stages.js, reference.js          the tasks and the API, in both languages
+//   view/stages.js, titles.js             the tasks and their checks, in both languages
+//   view/reference.js, messages.js        the API, which completions.js offers in the code
 
 import { element } from "./view/dom.js";
 import { say } from "./view/language.js";

@@ -17,8 +17,11 @@ texts! {
         "构建此页面时没有包含编辑器，因为它需要 Node.js。请安装 Node.js 20 或更新的版本，然后重新构建页面。"
     }
     live_hint {
-        "Select a peer to see its last lines. Drag across links to cut them."
-        "选中一个节点，查看它最后执行的代码行。拖过链路可以切断它们。"
+        "Select a peer to see its fields and last lines. Drag across links to cut them."
+        "选中一个节点，查看它的字段和最后执行的代码行。拖过链路可以切断它们。"
+    }
+    rules_not_in_this_run(ids: &str) {
+        "{ids}: this run has nothing to judge them by." "{ids}：这次运行没有可供检查它们的内容。"
     }
     slow_all_links { "Slow all links" "放慢所有链路" }
     mend_all_links { "Mend all links" "修复所有链路" }

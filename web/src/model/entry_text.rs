@@ -28,7 +28,7 @@ pub fn entry_text(entry: &Entry) -> String {
 
 /// Returns the card text for the command of a recorded entry, or `?` if the command is unknown.
 pub fn command_text(command: Option<&str>) -> String {
-    shortened(command.unwrap_or("?"), CARD)
+    shortened(command.map_or("?", |text| if text.is_empty() { NO_OP } else { text }), CARD)
 }
 
 /// Cuts `text` to at most `length` characters. A text that was cut ends with `…`.

@@ -4,8 +4,19 @@
 
 use raft_sim::{Command, Op, Scenario, TimedCommand, World};
 
-/// The keys that the user's writes take in turn.
+/// The keys that the writes of the button take in turn.
 const KEYS: [&str; 3] = ["x", "y", "z"];
+/// Tells a typed request from a write of the button, which is of client 0.
+const TYPING_CLIENT: u64 = 1;
+
+/// A put, or without a value a get, that the user has typed for their own store.
+pub(crate) fn typed_request(key: String, value: Option<String>) -> Command {
+    let op = match value {
+        Some(value) => Op::Put { key, value },
+        None => Op::Get { key },
+    };
+    Command::Request { client: TYPING_CLIENT, op, to: None }
+}
 
 #[derive(Default)]
 pub(crate) struct LiveFaults {
@@ -26,7 +37,7 @@ impl LiveFaults {
                 | Partition { .. }
                 | Heal
                 | Link { .. }
-                | Request { op: Op::Put { .. }, .. }
+                | Request { op: Op::Put { .. } | Op::Get { .. }, .. }
         )
     }
 
@@ -48,8 +59,8 @@ impl LiveFaults {
             _ => {}
         }
         self.commands.truncate(self.count_until(at_us));
-        if is_write(&command) {
-            let writes = self.commands.iter().filter(|timed| is_write(&timed.command)).count();
+        if is_of_button(&command) {
+            let writes = self.commands.iter().filter(|timed| is_of_button(&timed.command)).count();
             let (key, value) = (KEYS[writes % KEYS.len()].into(), (writes + 1).to_string());
             command = Command::request(Op::Put { key, value });
         }
@@ -64,7 +75,7 @@ impl LiveFaults {
         let count = self.count_until(at_us);
         if self.machines.as_ref().is_none_or(|(known, _)| *known != count) {
             let mut world = World::new(&Scenario::new(0)).ok()?;
-            for timed in self.commands[..count].iter().filter(|timed| !is_write(&timed.command)) {
+            for timed in self.commands[..count].iter().filter(|timed| !is_request(&timed.command)) {
                 // A fault that this world refuses has nothing to draw.
                 let _ = world.apply(timed.command.clone());
             }
@@ -74,7 +85,11 @@ impl LiveFaults {
     }
 }
 
-fn is_write(command: &Command) -> bool {
+fn is_of_button(command: &Command) -> bool {
+    matches!(command, Command::Request { client, .. } if *client != TYPING_CLIENT)
+}
+
+fn is_request(command: &Command) -> bool {
     matches!(command, Command::Request { .. })
 }
 
@@ -95,6 +110,18 @@ mod tests {
         assert!(faults.add(15, Command::Restart { peer: 3 }));
         assert!(is_connected(&mut faults, 20));
         assert_eq!(faults.commands().len(), 2);
+    }
+
+    #[test]
+    fn a_typed_request_stays_as_it_is_and_the_button_counts_its_own() {
+        let put = |key: &str, value: &str| {
+            Command::request(Op::Put { key: key.into(), value: value.into() })
+        };
+        let (typed, mut faults) =
+            (typed_request("a".into(), Some("8".into())), LiveFaults::default());
+        assert!(faults.add(1, typed.clone()) && faults.add(2, put("a", "8")));
+        let commands: Vec<_> = faults.commands().iter().map(|it| it.command.clone()).collect();
+        assert_eq!(commands, [typed, put("x", "1")]);
     }
 
     #[test]

@@ -4,7 +4,8 @@ import { button, element, icon, prose } from "./dom.js";
 import { said, say } from "./language.js";
 import { LIVE_US_MAX } from "./live.js";
 import { headlineOf } from "./marks.js";
-import { stages, titleOf } from "./stages.js";
+import { stages } from "./stages.js";
+import { titleOf } from "./titles.js";
 
 /** @import { Standing } from "./checks.js" */
 /** @import { Mistake } from "./types.js" */
@@ -53,7 +54,7 @@ export function checksPanel(workspace) {
   const { goal, steps, sections, figure = 2 } = stages()[stage - 1];
   const earlier = checks.failingBefore(stage);
   const rows = (/** @type {string[]} */ names) => element("ul.check-list", {}, names.map((check) => row(workspace, check)));
-  const source = element("a.link", { href: PAPER, target: "_blank", rel: "noopener" }, say(`Paper: ${sections}, figure ${figure}`, `论文：${sections}，图 ${figure}`));
+  const source = element("a.link", { href: PAPER, target: "_blank", rel: "noopener" }, say(`Paper: ${sections}`, `论文：${sections}`), figure > 0 && say(`, figure ${figure}`, `，图 ${figure}`));
   return [
     element("header", {}, element("h2", {}, say(`Stage ${stage}: ${goal}`, `第 ${stage} 阶段：${goal}`)), source),
     element("ul.task", {}, steps.map((step) => element("li", {}, prose(step)))),
@@ -71,6 +72,8 @@ function row(workspace, check) {
   if (running?.check === check && running.runs > FEW_RUNS) {
     const { done, runs } = running;
     note = [element("progress", { max: runs, value: done, "aria-hidden": true }), element("span", {}, `${done} / ${runs}`)];
+  } else if (standing.status === "passed" && !standing.isOld && result?.isRuledOut) {
+    note = [element("span", {}, say("ruled out", "已排除"))];
   } else if (standing.status === "passed" && !standing.isOld && result && result.runs > 1) {
     note = [element("span", {}, say(`passed ${result.runs} runs`, `通过 ${result.runs} 次运行`))];
   }
@@ -89,7 +92,11 @@ function row(workspace, check) {
  */
 function summary(workspace) {
   const { stage, checks, mistake, chosen } = workspace;
-  if (mistake) return [mistakeBox(workspace, mistake)];
+  if (workspace.lacksStore) {
+    const add = button("main", () => workspace.addStore(), say("Add its skeleton", "添加骨架"));
+    return [element("div.box.info", {}, element("p", {}, say("Your file has no store yet.", "你的文件里还没有存储。")), add)];
+  }
+  if (mistake) return [mistakeBox(workspace, mistake), ...slipBoxes(workspace)];
   if (workspace.isChecking) {
     const { running } = checks;
     const count = running && running.runs > FEW_RUNS ? `, ${running.done} / ${running.runs}` : "";
@@ -101,31 +108,41 @@ function summary(workspace) {
   if (!passed) {
     const standing = chosen && checks.standing(chosen);
     const fails = standing && !standing.isOld && standing.status !== "passed";
-    return fails ? [element("p.sr-only", {}, `${titleOf(chosen)}: ${wordFor(standing)}`)] : [];
+    return fails ? [element("p.sr-only", {}, `${titleOf(chosen)}: ${wordFor(standing)}`), ...slipBoxes(workspace)] : [];
   }
   const isLast = stage === checks.names.length;
   const title = stage === 1 ? say("Stage 1 passed.", "第 1 阶段通过。") : say(`Stages 1 to ${stage} passed.`, `第 1 至 ${stage} 阶段通过。`);
   const covered = say(` ${passed.checks} checks in ${passed.runs} runs. `, `共 ${passed.checks} 项检查，${passed.runs} 次运行。`);
+  const avoided = passed.ruledOut > 0 && say(`Your Raft never gets into the situation of ${passed.ruledOut} of them. `, `你的 Raft 不会进入其中 ${passed.ruledOut} 项的情形。`);
   const limit = isLast ? say("Other runs may still break it.", "其他运行仍可能暴露问题。") : say("Later stages were not checked.", "之后的阶段尚未检查。");
   const next = isLast
     ? button("main", () => workspace.playLive(), say("Try to break it", "试着弄坏它"))
     : button("main", () => workspace.openStage(stage + 1), say("Next stage", "下一阶段"));
-  return [element("div.box.passed", {}, element("p", {}, element("b", {}, title), covered, limit), next)];
+  return [element("div.box.passed", {}, element("p", {}, element("b", {}, title), covered, avoided, limit), next)];
 }
 
-/** @type {(workspace: Workspace, mistake: Mistake) => HTMLElement} */
-function mistakeBox(workspace, mistake) {
-  const { line } = mistake;
+/** @type {(workspace: Workspace, line: number | null | undefined) => HTMLElement | false} */
+function lineButton(workspace, line) {
   const show = () => {
     workspace.set({ tab: "code" });
     workspace.code.goTo(line ?? 1);
     workspace.code.focus();
   };
-  // A mistake with a line is explained at that line.
-  const text = element(line ? "span.sr-only" : "span", {}, " ", prose(said(mistake.text)));
-  const way = !!line && button("soft", show, say("Show the line", "查看该行"));
-  return element("div.box.stopped", {}, element("p", {}, element("b", {}, headlineOf(mistake)), text), way);
+  return !!line && button("soft", show, say("Show the line", "查看该行"));
 }
+
+/** @type {(workspace: Workspace, mistake: Mistake) => HTMLElement} */
+function mistakeBox(workspace, mistake) {
+  // Beside the list of checks, a mistake with a line is explained at that line.
+  const text = element(mistake.line && workspace.view === "checks" ? "span.sr-only" : "span", {}, " ", prose(said(mistake.text)));
+  return element("div.box.stopped", {}, element("p", {}, element("b", {}, headlineOf(mistake)), text), lineButton(workspace, mistake.line));
+}
+
+/** @param {Workspace} workspace */
+const slipBoxes = (workspace) =>
+  workspace.slips.map(({ text, line }) =>
+    element("div.box.slip", {}, element("p", {}, element("b", {}, say("A possible cause: ", "可能的原因：")), prose(said(text))), lineButton(workspace, line)),
+  );
 
 /** @param {Workspace} workspace */
 export function runHead(workspace) {
@@ -140,6 +157,7 @@ export function runHead(workspace) {
     return [
       element("header", {}, back, title, waits, another),
       mistake && mistakeBox(workspace, mistake),
+      ...slipBoxes(workspace),
       live.hasEnded && box("info", say(`A live run ends after ${seconds} s. Go back in time, or start a new run.`, `实时运行在 ${seconds} 秒后结束。可以回到过去，或重新开始。`)),
     ];
   }
@@ -149,6 +167,8 @@ export function runHead(workspace) {
   return [
     element("header", {}, back, element("h2", {}, titleOf(chosen)), sign(standing), element("small", {}, wordFor(standing))),
     awaited && box("stopped", awaited),
+    result?.isRuledOut && box("info", say("Your Raft never gets into this situation, and breaks no rule instead. That passes.", "你的 Raft 不会进入这种情形，也没有破坏任何规则。这算作通过。")),
     result?.mistake && mistakeBox(workspace, mistake ?? result.mistake),
+    ...slipBoxes(workspace),
   ];
 }

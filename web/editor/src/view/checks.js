@@ -1,5 +1,6 @@
 // The results of the checks, and what they say about a stage.
 
+/** @import { ShownRun } from "./shown-run.js" */
 /** @import { Mistake, Outcome, Text } from "./types.js" */
 
 /** @typedef {"passed" | "failed" | "not-reached" | "mistake"} Verdict */
@@ -9,15 +10,17 @@
  * @property {Verdict} verdict
  * @property {string} fingerprint That of the code that was checked.
  * @property {number} runs
- * @property {{ recording: string, code: string }} [run]
+ * @property {ShownRun} [run]
+ * @property {boolean} [isRuledOut] True if it has passed because the Raft never gets into its situation.
  * @property {Text} [awaited] What a check that was not reached has waited for.
  * @property {Mistake} [mistake]
  */
 
 /** @typedef {{ status: Verdict | "running" | "open", isOld: boolean }} Standing */
 
-/** @type {(outcome: Outcome) => Pick<Result, "verdict" | "awaited" | "mistake">} */
+/** @type {(outcome: Outcome) => Pick<Result, "verdict" | "isRuledOut" | "awaited" | "mistake">} */
 export function verdictOf(outcome) {
+  if (outcome === "ruled_out") return { verdict: "passed", isRuledOut: true };
   if (typeof outcome === "string") return { verdict: outcome };
   if ("mistake" in outcome) return { verdict: "mistake", mistake: outcome.mistake };
   return { verdict: "not-reached", awaited: outcome.not_reached.awaited };
@@ -89,6 +92,7 @@ export class Checks {
     const checks = this.names.slice(0, stage).flat();
     const passes = checks.map((check) => this.standing(check)).every((it) => it.status === "passed" && !it.isOld);
     const runs = checks.reduce((sum, check) => sum + (this.results.get(check)?.runs ?? 0), 0);
-    return passes ? { checks: checks.length, runs } : undefined;
+    const ruledOut = checks.filter((check) => this.results.get(check)?.isRuledOut).length;
+    return passes ? { checks: checks.length, runs, ruledOut } : undefined;
   }
 }

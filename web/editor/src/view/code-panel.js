@@ -37,9 +37,9 @@ export function codeHead(workspace) {
 }
 
 /** @param {Workspace} workspace */
-function status({ saving, moment, shownCode }) {
+function status({ saving, moment, shown }) {
   if (saving === "refused") return element("small.unsaved", {}, say("not saved", "未保存"));
-  if (shownCode && moment?.steps.length) {
+  if (shown && moment?.steps.length) {
     return element("small", {}, say(`marked: peer ${moment.peer}`, `标记：节点 ${moment.peer}`));
   }
   return element("small", {}, saving === "saved" ? say("saved in this browser", "已保存在此浏览器") : "");

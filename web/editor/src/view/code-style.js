@@ -30,6 +30,8 @@ const theme = EditorView.theme({
   ".cm-tooltip.cm-tooltip-autocomplete > ul": { fontFamily: "var(--mono)" },
   ".cm-tooltip-autocomplete ul li[aria-selected]": { background: "var(--action)", color: "var(--on-action)" },
   ".cm-completionInfo": { fontFamily: "var(--sans)" },
+  ".explanation": { maxWidth: "22rem", padding: "0.375rem 0.625rem", font: "var(--text-s)/1.4 var(--sans)" },
+  ".explanation > code": { fontWeight: "700" },
   ".cm-panels": { borderColor: "var(--line)", background: "var(--ground)", color: "var(--ink)", fontFamily: "var(--sans)" },
   ".cm-panel.cm-search :is(.cm-button, .cm-textfield, label)": { fontSize: "var(--text-s)" },
   ".cm-button, .cm-textfield": { border: "1px solid var(--line-strong)", borderRadius: "0.3125rem", background: "var(--panel)", color: "var(--ink)" },
@@ -50,8 +52,8 @@ const theme = EditorView.theme({
   ".did.of-fact": { color: "var(--bad)" },
   ".underlined": { textDecoration: "underline wavy var(--warn)", textDecorationSkipInk: "none", textUnderlineOffset: "3px" },
   ".message": { padding: "0.375rem 1rem 0.625rem 1ch", font: "var(--text-m)/1.4 var(--sans)", whiteSpace: "normal" },
-  ".message p": { margin: "0" },
-  ".message code": { font: "0.9em var(--mono)" },
+  ".message p, .explanation p": { margin: "0" },
+  ".message code, .explanation code": { font: "0.9em var(--mono)" },
 });
 
 export const codeStyle = [syntaxHighlighting(highlights), theme];

@@ -10,7 +10,7 @@ import { Compartment, EditorState } from "@codemirror/state";
 import { EditorView, highlightActiveLine, highlightSpecialChars, keymap, lineNumbers } from "@codemirror/view";
 
 import { codeStyle } from "./code-style.js";
-import { completeApi } from "./completions.js";
+import { completeApi, hoverApi } from "./completions.js";
 import { decorations, markEffect, markedLines, mistakeEffect, placeOf } from "./decorations.js";
 import { element } from "./dom.js";
 import { say } from "./language.js";
@@ -73,7 +73,7 @@ export class CodeView {
       [decorations, lineNumbers(), codeStyle, EditorView.lineWrapping],
       [highlightActiveLine(), highlightSpecialChars(), highlightSelectionMatches(), bracketMatching()],
       [javascriptLanguage, history(), indentOnInput(), closeBrackets(), keymap.of(keys)],
-      autocompletion({ override: [completeApi, localCompletionSource], icons: false }),
+      [autocompletion({ override: [completeApi, localCompletionSource], icons: false }), hoverApi],
       this.#settings.of(this.#currentSettings()),
       EditorView.domEventHandlers({ drop: (event) => this.#drop(event) }),
       EditorView.updateListener.of(({ docChanged, state }) => {
@@ -120,6 +120,17 @@ export class CodeView {
   setEditable(isEditable) {
     this.isEditable = isEditable;
     this.translate();
+  }
+
+  /**
+   * Adds code at the end, as an edit that can be undone, and shows its beginning.
+   *
+   * @param {string} code
+   */
+  append(code) {
+    const from = this.#view.state.doc.length;
+    this.#view.dispatch({ changes: { from, insert: `\n${code}` } });
+    this.#view.dispatch({ selection: { anchor: from + 1 }, effects: EditorView.scrollIntoView(from + 1, { y: "start" }) });
   }
 
   focus() {

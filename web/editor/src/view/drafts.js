@@ -12,8 +12,8 @@ const VERSION = 1;
  * @property {string} code
  * @property {number} stage The stage that was open last, from 1.
  * @property {number} usedMs When it was last opened or changed.
- * @property {Record<string, [string, number]>} passed For each passed check, the fingerprint of the
- *   code that passed it, and the number of runs.
+ * @property {Record<string, [string, number, boolean?]>} passed For each passed check, the fingerprint
+ *   of the code that passed it, the number of runs, and whether its situation was ruled out.
  */
 
 /**
@@ -78,6 +78,9 @@ export function keep(draft) {
   }
   return !refused.has(id);
 }
+
+/** Asks the browser not to clear the drafts by itself, as Safari does after a week. It may refuse. */
+export const askToKeepDrafts = () => void navigator.storage?.persist?.().catch(() => {});
 
 /** @param {Event} event */
 function warnOfLoss(event) {

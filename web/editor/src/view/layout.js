@@ -5,6 +5,7 @@ import { checksPanel, runHead, stageBar } from "./checks-panel.js";
 import { codeHead, codeNotices, referencePanel } from "./code-panel.js";
 import { element, patch } from "./dom.js";
 import { say } from "./language.js";
+import { Console, fieldsPanel } from "./watch-panel.js";
 
 /** @import { Workspace } from "./workspace.js" */
 
@@ -20,6 +21,8 @@ export class Layout {
   #reference = element("section.reference");
   #codeHead = element("div.code-head");
   #notices = element("div.code-notices", { role: "status" });
+  #fields = element("section.own-fields");
+  #console;
   #oldPill = element("p.old-pill");
   /** The row to which the list was last scrolled. @type {string | undefined} */
   #scrolledTo;
@@ -32,7 +35,9 @@ export class Layout {
   constructor(workspace, host, signal) {
     this.workspace = workspace;
     this.host = host;
-    const code = element("div.code-pane", {}, this.#codeHead, this.#notices, workspace.code.host);
+    this.#console = new Console(workspace);
+    const watch = element("div.watch", {}, this.#fields, this.#console.host);
+    const code = element("div.code-pane", {}, this.#codeHead, this.#notices, workspace.code.host, watch);
     host.append(this.#tabs, this.#stages, this.#checks, this.#reference, code, this.#runHead, this.#oldPill);
     // Before CodeMirror, which has a meaning of its own for Ctrl+Enter.
     addEventListener("keydown", (event) => this.#key(event), { signal, capture: true });
@@ -49,7 +54,7 @@ export class Layout {
     const view = workspace.showsReference ? "reference" : workspace.view;
     Object.assign(host.dataset, { view, tab: workspace.tab });
     host.toggleAttribute("data-old", workspace.isOld);
-    host.toggleAttribute("data-idle", workspace.shownCode === undefined);
+    host.toggleAttribute("data-idle", workspace.shown === undefined);
     host.toggleAttribute("data-only-elections", !workspace.hasLogs);
     workspace.code.host.className = `code-text ${workspace.moment?.hue ?? ""}`;
     this.#stages.setAttribute("aria-label", say("Stages", "阶段"));
@@ -60,6 +65,8 @@ export class Layout {
     patch(this.#reference, workspace.showsReference ? referencePanel(workspace) : []);
     patch(this.#codeHead, codeHead(workspace));
     patch(this.#notices, codeNotices(workspace));
+    patch(this.#fields, fieldsPanel(workspace));
+    patch(this.#console.said, this.#console.draw(workspace));
     patch(this.#oldPill, [say("before your last edit", "上次修改之前")]);
     this.#scrollToChosen();
     // A button that has hidden itself hands the focus to what took its place.

@@ -44,16 +44,27 @@ export async function unpack(packed) {
 }
 
 /**
- * Resolves to undefined if the file is too large, or no text in UTF-8.
+ * Resolves to undefined if the file is too large, or no text in UTF-8 or UTF-16.
  *
  * @param {Blob} file
  */
 export async function textOf(file) {
-  if (file.size > CODE_BYTES_MAX) return undefined;
+  if (file.size > 2 * CODE_BYTES_MAX + 2) return undefined;
   try {
-    const text = new TextDecoder("utf-8", { fatal: true }).decode(await file.arrayBuffer());
-    return text.includes("\0") ? undefined : text;
+    const bytes = new Uint8Array(await file.arrayBuffer());
+    const text = new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
+    return text.includes("\0") || new Blob([text]).size > CODE_BYTES_MAX ? undefined : text;
   } catch {
     return undefined;
   }
+}
+
+/**
+ * UTF-16 begins with its mark, or with an ASCII character, whose other byte is 0.
+ *
+ * @param {Uint8Array} bytes
+ */
+function encodingOf([first, second]) {
+  if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
+  return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : "utf-8";
 }

@@ -3,7 +3,7 @@
 // The same code, seed and commands give the same run, so the past does not change.
 
 /** @import { Jobs } from "./jobs.js" */
-/** @import { Mistake, Moment } from "./types.js" */
+/** @import { Mistake, Moment, Run } from "./types.js" */
 
 /** The length of a run that the worker accepts. */
 export const LIVE_US_MAX = 60_000_000;
@@ -13,7 +13,7 @@ const RESERVE_US = 4_000_000;
 
 /**
  * @typedef {object} LiveListener
- * @property {(recording: string, code: string, how: "new-live" | "live") => void} played
+ * @property {(run: Run, code: string, how: "new-live" | "live") => void} played
  * @property {(mistake: Mistake, isOver: boolean) => void} failed `isOver` if no run is left to show.
  */
 
@@ -61,7 +61,7 @@ export class Live {
       if (answer.is === "played") {
         const how = this.code === undefined ? "new-live" : "live";
         [this.code, this.#mistakeAhead] = [code, answer.mistake];
-        this.listener.played(answer.recording, code, how);
+        this.listener.played(answer.run, code, how);
         this.#tellMistake();
       } else if (answer.is === "mistake") {
         const before = this.code === code ? undefined : this.code;

@@ -25,6 +25,11 @@ const MESSAGES = {
   append: "AppendEntries",
   append_response: "AppendEntriesReply",
   snapshot: "InstallSnapshot",
+  snapshot_response: "InstallSnapshotReply",
+  pre_vote: "PreVote",
+  pre_vote_response: "PreVoteReply",
+  heartbeat: "Heartbeat",
+  heartbeat_response: "HeartbeatReply",
 };
 
 /**
@@ -105,6 +110,8 @@ function effect(event) {
       const answer = event.reject === undefined ? "" : event.reject ? say(": no", "：否") : say(": yes", "：是");
       return (MESSAGES[event.type ?? ""] ?? event.type) + answer;
     }
+    case "result":
+      return say(`to the client: ${event.text}`, `给客户端：${event.text}`);
     case "note":
       return (event.text ?? "").replace(/^peer \d+: /, "").slice(0, PRINT_MAX);
     default:

@@ -1,6 +1,10 @@
 // The reference of the API. `docs/javascript.md` has the same in the manual.
 
 import { say } from "./language.js";
+import { messageTypes, requestFields } from "./messages.js";
+
+/** @type {(names: string[]) => string} */
+const listed = (names) => names.map((name) => `\`${name}\``).join(say(", ", "、"));
 
 /** @returns {{ title: string, intro?: string, rows: [signature: string, text: string][] }[]} */
 export const reference = () => [
@@ -23,7 +27,7 @@ export const reference = () => [
     intro: say("The picture and the checks see these fields. Assign to them as usual.", "图示和检查都能看到这些字段。像平常一样给它们赋值即可。"),
     rows: [
       ["this.id", say("The number of this peer, from 1.", "本节点的编号，从 1 开始。")],
-      ["this.others", say("The numbers of the other peers, as an array. A cluster has 3 or 5 peers.", "其他节点的编号组成的数组。集群有 3 个或 5 个节点。")],
+      ["this.others", say("The numbers of the other peers, as an array. A cluster has 3, 4 or 5 peers.", "其他节点的编号组成的数组。集群有 3、4 或 5 个节点。")],
       ["this.currentTerm", say("Begins at 0.", "从 0 开始。")],
       ["this.votedFor", say("A peer's number, or `null`.", "某个节点的编号，或 `null`。")],
       ["this.role", say('`"follower"`, `"candidate"` or `"leader"`. Each start is as a follower.', '`"follower"`、`"candidate"` 或 `"leader"`。每次启动时都是跟随者。')],
@@ -44,7 +48,7 @@ export const reference = () => [
   },
   {
     title: say("The log", "日志"),
-    intro: say("Indexes count from 1, as in the paper. An entry is `{ term, command }`.", "与论文一样，索引从 1 开始。条目的形式是 `{ term, command }`。"),
+    intro: say("Indexes count from 1, as in the paper. An entry is `{ term, command }`, with any further fields of plain data. It cannot be changed.", "与论文一样，索引从 1 开始。条目的形式是 `{ term, command }`，还可以带有其他普通数据字段。条目不能修改。"),
     rows: [
       ["this.log.lastIndex", say("0 in an empty log.", "日志为空时是 0。")],
       ["this.log.lastTerm", say("0 in an empty log.", "日志为空时是 0。")],
@@ -62,15 +66,25 @@ export const reference = () => [
   {
     title: say("Messages", "消息"),
     intro: say(
-      'A message is an object with `type`, `term` and the fields of figures 2 and 13, such as `{ type: "RequestVoteReply", term: 3, voteGranted: true }`. You may add fields.',
-      '消息是一个对象，包含 `type`、`term` 以及图 2 和图 13 中的字段，例如 `{ type: "RequestVoteReply", term: 3, voteGranted: true }`。你可以添加其他字段。',
+      'A message is an object with `type`, `term` and the fields of figures 2 and 13, such as `{ type: "RequestVoteReply", term: 3, voteGranted: true }`. You may add fields and types of your own. The checks also know PreVote and Heartbeat, with their replies.',
+      '消息是一个对象，包含 `type`、`term` 以及图 2 和图 13 中的字段，例如 `{ type: "RequestVoteReply", term: 3, voteGranted: true }`。你可以添加自己的字段和类型。检查也认识 PreVote、Heartbeat 及它们的回复。',
+    ),
+    rows: Object.entries(messageTypes()).map(([type, { text, fields }]) => [type, `${listed(Object.keys(fields))}${say(". ", "。")}${text}`]),
+  },
+  {
+    title: say("The store", "存储"),
+    intro: say(
+      `From stage 9 on, each peer also runs your \`class Store extends Service\`. A request has ${listed(Object.keys(requestFields()))}. A client has one at a time, and tries the next peer after a refusal or 1.5 s.`,
+      `从第 9 阶段起，每个节点还会运行你的 \`class Store extends Service\`。请求包含 ${listed(Object.keys(requestFields()))}。客户端同一时间只有一个请求；被拒绝或等待 1.5 秒后，它会尝试下一个节点。`,
     ),
     rows: [
-      ["RequestVote", say("From stage 5: `lastLogIndex`, `lastLogTerm`", "从第 5 阶段起：`lastLogIndex`、`lastLogTerm`")],
-      ["RequestVoteReply", "`voteGranted`"],
-      ["AppendEntries", say("From stage 4: `prevLogIndex`, `prevLogTerm`, `entries`, `leaderCommit`", "从第 4 阶段起：`prevLogIndex`、`prevLogTerm`、`entries`、`leaderCommit`")],
-      ["AppendEntriesReply", say("`success`. From stage 4, a success also has `matchIndex`, the last index that the request covered: a reply does not know its request.", "`success`。从第 4 阶段起，成功时还要带上 `matchIndex`，即该请求覆盖的最后一个索引，因为回复并不知道它对应哪个请求。")],
-      ["InstallSnapshot", say("`lastIncludedIndex`, `lastIncludedTerm`, `data`. Answer it with an AppendEntriesReply whose `matchIndex` is `lastIncludedIndex`.", "`lastIncludedIndex`、`lastIncludedTerm`、`data`。用 AppendEntriesReply 回复它，其 `matchIndex` 为 `lastIncludedIndex`。")],
+      ["onRequest(request)", say('A client asks this peer. `op` is `"get"`, `"put"` or `"append"`. `seq` counts the requests of `client`, and a retry keeps it.', '客户端向本节点发来请求。`op` 是 `"get"`、`"put"` 或 `"append"`。`seq` 是 `client` 的请求序号，重试时不变。')],
+      ["onApply(index, command)", say("Your Raft has called `this.apply`. The command of an empty entry is `null`.", "你的 Raft 调用了 `this.apply`。空条目的命令是 `null`。")],
+      ["takeSnapshot()", say("Returns the whole state as a text, which `onCompact` gets as `data`.", "以文本形式返回全部状态，`onCompact` 会把它作为 `data` 收到。")],
+      ["onSnapshot(index, data)", say("Your Raft has called `this.applySnapshot`.", "你的 Raft 调用了 `this.applySnapshot`。")],
+      ["this.raft", say("This peer's `Peer`. Call `this.raft.onPropose(command)` with a text or a plain object, or any method of your own. A store may have an `onTick`, too.", "本节点的 `Peer`。可以用文本或普通对象调用 `this.raft.onPropose(command)`，也可以调用你自己的任何方法。存储也可以有 `onTick`。")],
+      ["this.reply(request, value?)", say("Answers the request with this `client` and `seq`, if it waits at this peer. Otherwise it does nothing. `value` is what a get has read.", "如果具有这个 `client` 和 `seq` 的请求正在本节点等待，就回答它，否则什么也不做。`value` 是 get 读到的值。")],
+      ["this.refuse(request)", say("Sends the client on to the next peer.", "让客户端去尝试下一个节点。")],
     ],
   },
   {

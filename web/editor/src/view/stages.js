@@ -1,5 +1,5 @@
-// The tasks of the stages, and the titles of their checks. The simulator says which checks a stage
-// has.
+// The tasks of the stages. Each sentence is binding, so it needs a check, and a planted mistake in
+// `sim/tests/stages/planted.rs`. The simulator says which checks a stage has.
 
 import { say } from "./language.js";
 
@@ -9,8 +9,11 @@ import { say } from "./language.js";
  * @property {string} goal
  * @property {string[]} steps
  * @property {string} sections The parts of the paper to read.
- * @property {number} [figure] The figure of the paper, unless it is figure 2.
+ * @property {number} [figure] The figure of the paper, unless it is figure 2. 0 for none.
  */
+
+/** From this stage on, the code has a store. */
+export const FIRST_STAGE_WITH_STORE = 9;
 
 /** @returns {Stage[]} */
 export const stages = () => [
@@ -19,13 +22,13 @@ export const stages = () => [
     goal: say("elect a leader", "选出领导者"),
     steps: say(
       [
-        "When the timer runs out, become a candidate: begin a new term, vote for yourself, draw a new timeout, and send RequestVote to the others.",
-        "Adopt the newer term of a request, as a follower without a vote. Grant one vote a term, and none for an older term. A granted vote resets your timer.",
+        "When the timer runs out, become a candidate: begin a new term, vote for yourself, draw a new random timeout, and send RequestVote to the others.",
+        "Adopt the newer term of a request, as a follower without a vote. Vote for one candidate a term, as often as it asks, and for none of an older term. A granted vote resets your timer, and a refused one does not.",
         "Lead once a majority has voted for you in this term. A reply may arrive twice.",
       ],
       [
         "计时器到期时成为候选人：开始新任期，给自己投票，重新随机一个超时时间，并向其他节点发送 RequestVote。",
-        "请求的任期更新时，采用该任期，成为尚未投票的跟随者。每个任期只投一票，不给旧任期投票。投出选票后重置计时器。",
+        "请求的任期更新时，采用该任期，成为尚未投票的跟随者。每个任期只投给一个候选人，它再次请求就再次同意；不给旧任期投票。投出选票后重置计时器，拒绝投票时不重置。",
         "在本任期得到多数节点的选票后成为领导者。同一个回复可能到达两次。",
       ],
     ),
@@ -36,11 +39,11 @@ export const stages = () => [
     goal: say("keep the leader", "保持领导地位"),
     steps: say(
       [
-        "A leader sends AppendEntries without entries at once, and then every second tick. For now, `type` and `term` are enough.",
+        "A leader sends AppendEntries without entries at once, and then before any timer can run out: every second tick is right. For now, `type` and `term` are enough.",
         "A peer that gets one of its term is a follower, keeps its vote, and resets its timer. It sends an AppendEntriesReply with `success: true`.",
       ],
       [
-        "领导者当选后立即发送不含条目的 AppendEntries，之后每两个 tick 发送一次。目前只需要 `type` 和 `term`。",
+        "领导者当选后立即发送不含条目的 AppendEntries，之后要赶在任何计时器到期之前再次发送：每两个 tick 一次正合适。目前只需要 `type` 和 `term`。",
         "收到本任期 AppendEntries 的节点成为跟随者，保留自己的投票，并重置计时器。它发送带 `success: true` 的 AppendEntriesReply。",
       ],
     ),
@@ -67,12 +70,12 @@ export const stages = () => [
     steps: say(
       [
         "In `onPropose`, a leader appends the command. Each AppendEntries now has the entries from the follower's `nextIndex` on.",
-        "A follower obeys the five rules for AppendEntries. Its reply has `matchIndex`, the last index that the request covered.",
+        "A follower obeys the five rules for AppendEntries, and resets its timer also if the logs do not match. Its reply has `matchIndex`, the last index that the request covered.",
         "The leader commits what a majority has stored. Every peer calls `this.apply` for each committed entry, in order.",
       ],
       [
         "领导者在 `onPropose` 中追加命令，每个 AppendEntries 都带上从该跟随者的 `nextIndex` 开始的条目。",
-        "跟随者遵守 AppendEntries 的五条规则。回复中带上 `matchIndex`，即该请求覆盖的最后一个索引。",
+        "跟随者遵守 AppendEntries 的五条规则；即使日志不吻合，也要重置计时器。回复中带上 `matchIndex`，即该请求覆盖的最后一个索引。",
         "领导者提交多数节点已存储的条目。每个节点按顺序对已提交的条目调用 `this.apply`。",
       ],
     ),
@@ -129,69 +132,73 @@ export const stages = () => [
     goal: say("take snapshots", "使用快照"),
     steps: say(
       [
-        "In `onCompact`, compact the log and save. At a start, apply the saved snapshot.",
-        "Send InstallSnapshot to a follower that needs entries up to `this.log.base`. It compacts, saves and applies, unless it has committed that far.",
+        "In `onCompact`, compact the log. At a start, apply the saved snapshot.",
+        "Send InstallSnapshot to a follower that needs entries up to `this.log.base`. It compacts, saves and applies, unless it has committed that far. Later entries stay only if its log has the snapshot's last entry.",
+        "Terms, the timer and the reply are as for AppendEntries.",
         "A late append may begin inside your snapshot.",
       ],
       [
-        "在 `onCompact` 中压缩日志并保存。启动时，应用已保存的快照。",
-        "如果跟随者需要 `this.log.base` 及之前的条目，就发送 InstallSnapshot。跟随者压缩日志、保存并应用快照，除非它已经提交到了那里。",
+        "在 `onCompact` 中压缩日志。启动时，应用已保存的快照。",
+        "如果跟随者需要 `this.log.base` 及之前的条目，就发送 InstallSnapshot。跟随者压缩日志、保存并应用快照，除非它已经提交到了那里。只有日志中有快照的最后一个条目时，其后的条目才保留。",
+        "任期、计时器和回复的处理与 AppendEntries 相同。",
         "迟到的追加请求可能从你的快照内部开始。",
       ],
     ),
     sections: "§7",
     figure: 13,
   },
+  {
+    name: say("Serve", "服务"),
+    goal: say("answer clients", "回答客户端"),
+    steps: say(
+      [
+        "Write `class Store extends Service`. In `onRequest`, a leader proposes the request as a command, also a get. Any other peer refuses it at once.",
+        "In `onApply`, every peer does the put, append or get on its own data.",
+        "Reply only then, and to the request of that command: after a change of leader, an index may hold another one than was proposed there.",
+      ],
+      [
+        "编写 `class Store extends Service`。在 `onRequest` 中，领导者把请求（包括 get）作为命令提议。其他节点立即拒绝请求。",
+        "在 `onApply` 中，每个节点都在自己的数据上执行 put、append 或 get。",
+        "到这时才能回复，而且要回复这条命令所属的请求：领导者更替之后，某个索引上的命令可能已不是当初提议的那条。",
+      ],
+    ),
+    sections: "§2, §8",
+    figure: 1,
+  },
+  {
+    name: say("Retries", "重试"),
+    goal: say("do each write once", "让每次写入只生效一次"),
+    steps: say(
+      [
+        "From now on, a client repeats a write until it has an answer, so the write may be in the log twice. Do it once, and reply each time.",
+        "Remember the last `seq` of each `client` in `onApply`, so that all peers decide alike.",
+        "`takeSnapshot` returns the data and that table as a text. `onSnapshot` replaces both.",
+      ],
+      [
+        "从现在起，客户端会重发写入直到得到回答，所以一次写入可能在日志中出现两次。只执行一次，但每次都要回复。",
+        "在 `onApply` 中记住每个 `client` 最后的 `seq`，这样所有节点的判断才一致。",
+        "`takeSnapshot` 以文本形式返回数据和这张表。`onSnapshot` 把两者都替换掉。",
+      ],
+    ),
+    sections: "§7, §8",
+    figure: 0,
+  },
+  {
+    name: say("Reads", "读取"),
+    goal: say("read without the log", "不经过日志读取"),
+    steps: say(
+      [
+        "A get no longer adds an entry. Its leader must know all that is committed, so it needs a committed entry of its own term: append one with the command `null` if there is none.",
+        "It must also still lead. Wait until a majority has replied in your term to a message that left after the get arrived. Number these messages, because replies may be late. Trust no clock.",
+        "Then reply from your data, once all that is committed is applied.",
+      ],
+      [
+        "get 不再追加条目。领导者必须知道哪些条目已经提交，所以它需要一个已提交的本任期条目：如果还没有，就追加一个命令为 `null` 的条目。",
+        "它还必须仍是领导者。请等到多数节点在你的任期内，回复了一条在 get 到达之后才发出的消息。回复可能迟到，所以要给这些消息编号。不要相信任何时钟。",
+        "等已提交的条目都应用之后，再根据自己的数据回复。",
+      ],
+    ),
+    sections: "§8",
+    figure: 0,
+  },
 ];
-
-/** @type {Record<string, [en: string, zh: string]>} */
-const TITLES = {
-  "first-election": ["The first election, without faults", "第一次选举，没有故障"],
-  "lost-votes": ["The votes of the first election are lost", "第一次选举的选票丢失"],
-  "two-candidates": ["Two candidates ask the same voter", "两个候选人向同一个节点拉票"],
-  "split-network": ["Five peers are split into two and three", "五个节点被分成两个和三个"],
-  "doubled-vote": ["In a split network, each vote arrives twice", "网络分区时，每张选票到达两次"],
-  "changing-voters": ["In each term, another peer votes for a candidate", "每个任期都是另一个节点给候选人投票"],
-  quiet: ["The leader stays for 20 quiet seconds", "平静的 20 秒内领导者不变"],
-  "leader-crashes": ["The leader crashes", "领导者崩溃"],
-  "late-candidate": ["A rival asks for a vote after a heartbeat", "心跳之后，另一个候选人来拉票"],
-  "late-vote": ["A vote arrives in a later term", "选票在之后的任期才到达"],
-  "deposed-leader": ["An old leader hears only replies", "旧领导者只能收到回复"],
-  "deaf-leader": ["An old leader hears nothing, and keeps sending", "旧领导者收不到消息，却一直在发送"],
-  "first-commands": ["The first commands, without faults", "最初的几条命令，没有故障"],
-  "last-command": ["No further command follows the last", "最后一条命令之后再无命令"],
-  "follower-returns": ["A follower misses entries", "跟随者错过了一些条目"],
-  "no-majority": ["Three of five peers are down", "五个节点中有三个宕机"],
-  "late-append": ["An append arrives after a newer one", "追加请求晚于更新的请求到达"],
-  "late-answer": ["A reply arrives when the log has grown", "回复到达时日志已经变长"],
-  "follower-behind": ["A new leader meets a short log", "新领导者遇到较短的日志"],
-  "longer-follower": ["A heartbeat meets a longer log", "心跳遇到更长的日志"],
-  "stale-candidate": ["The longest log lacks a committed entry", "最长的日志缺少一个已提交的条目"],
-  "old-leader-returns": ["An old leader returns with wrong entries", "旧领导者带着错误的条目归来"],
-  "stale-tail": ["A follower's log begins right and ends wrong", "跟随者的日志开头正确、结尾错误"],
-  "old-entries": ["A new leader replicates entries of an older term", "新领导者复制旧任期的条目"],
-  "answer-of-old-term": ["A reply arrives when its leader leads again", "回复到达时，领导者已再次当选"],
-  "random-faults": ["Runs with random faults", "带随机故障的运行"],
-  "crash-after-request": ["A candidate crashes right after asking", "候选人拉票后立即崩溃"],
-  "crash-after-vote": ["A voter crashes right after voting", "节点投票后立即崩溃"],
-  "voter-restarts": ["A voter restarts between two requests", "节点在两次拉票之间重启"],
-  "crash-after-append": ["A follower crashes right after its reply", "跟随者回复后立即崩溃"],
-  "leader-restarts": ["A leader restarts, and the only other copy is down", "领导者重启，而唯一的另一份副本已宕机"],
-  "all-restart": ["All peers restart after a commit", "提交之后所有节点重启"],
-  "random-crashes": ["Runs with random faults and crashes", "带随机故障和崩溃的运行"],
-  "snapshot-install": ["A follower needs a snapshot", "跟随者需要快照"],
-  "snapshot-restart": ["All peers take a snapshot, and restart", "所有节点生成快照后重启"],
-  "install-restart": ["A follower restarts right after a snapshot", "跟随者安装快照后立即重启"],
-  "snapshot-passed-on": ["A peer passes on a snapshot that it got", "节点转发它收到的快照"],
-  "late-snapshot": ["A snapshot arrives after later entries", "快照晚于后续条目到达"],
-  "overtaken-snapshot": ["A snapshot arrives after a newer one", "快照晚于更新的快照到达"],
-  "late-snapshot-answer": ["The reply to a snapshot is late", "对快照的回复迟到"],
-  "snapshot-over-tail": ["A snapshot ends amid wrong entries", "快照止于一段错误条目的中间"],
-  "snapshot-before-tail": ["A snapshot ends before confirmed entries", "快照止于已确认的条目之前"],
-  "append-below-snapshot": ["An append begins inside a snapshot", "追加请求从快照内部开始"],
-  "snapshot-lost": ["A snapshot is lost, and then a reply", "快照丢失，随后回复也丢失"],
-  "random-snapshots": ["Runs with random faults and snapshots", "带随机故障和快照的运行"],
-};
-
-/** @param {string} check */
-export const titleOf = (check) => (TITLES[check] ? say(...TITLES[check]) : check);

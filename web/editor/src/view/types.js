@@ -7,6 +7,7 @@
  * @property {(recording: string, code: string, how: "check" | "new-live" | "live") => boolean} show
  *   Draws a recording: at its failure or end, from its start, or at the present time. Any other
  *   text empties the picture, and gives false.
+ * @property {(key: string, value?: string) => void} request Sends the live store a put, or a get.
  * @property {() => void} closePanels Closes the open tool, and clears the selection.
  */
 
@@ -45,6 +46,11 @@
  * @property {string} [type]
  * @property {boolean} [reject]
  * @property {string} [text]
+ * @property {number} [id]
+ * @property {string} [op]
+ * @property {string} [key]
+ * @property {string} [value]
+ * @property {string} [outcome]
  */
 
 /** @typedef {{ en: string, zh: string }} Text */
@@ -59,12 +65,21 @@
  * @property {number | null} [at_us]
  */
 
-/** @typedef {"passed" | "failed" | { not_reached: { awaited: Text } } | { mistake: Mistake }} Outcome */
+/**
+ * @typedef {object} Run See `sim/src/external/driver/stages/shown.rs`.
+ * @property {string} recording
+ * @property {{ at_us: number, peer: number, starts: boolean, values: Record<string, string> }[]} fields
+ * @property {Mistake[]} slips
+ * @property {string | null} about
+ * @property {Record<string, string>} translations
+ */
+
+/** @typedef {"passed" | "ruled_out" | "failed" | { not_reached: { awaited: Text } } | { mistake: Mistake }} Outcome */
 
 /**
  * @typedef {{ is: "running", check: string, done: number, runs: number }
- *   | { is: "checked", check: string, outcome: Outcome, recording: string | null }
- *   | { is: "played", recording: string, mistake: Mistake | null }
+ *   | { is: "checked", check: string, outcome: Outcome, run: Run | null }
+ *   | { is: "played", run: Run, mistake: Mistake | null }
  *   | { is: "mistake", mistake: Mistake }
  *   | { is: "done" }} Answer
  */
@@ -73,7 +88,7 @@
 
 /**
  * @typedef {object} Engine
- * @property {string} skeleton
+ * @property {Record<"peer" | "store", Text>} skeletons
  * @property {(onAnswer: (answer: string) => void) => Runner} startRunner
  */
 

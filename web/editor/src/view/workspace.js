@@ -2,12 +2,14 @@
 
 import { Checks, verdictOf } from "./checks.js";
 import { CodeView } from "./code-view.js";
-import { allDrafts, fingerprint, keep, newDraft, readDraft, remove } from "./drafts.js";
+import { allDrafts, askToKeepDrafts, fingerprint, keep, newDraft, readDraft, remove } from "./drafts.js";
 import { Jobs } from "./jobs.js";
-import { say } from "./language.js";
+import { said, say } from "./language.js";
 import { CODE_BYTES_MAX, address, addressOf, linkTo, textOf, unpack } from "./link.js";
 import { Live } from "./live.js";
 import { lineNow, marksOf } from "./marks.js";
+import { ShownRun } from "./shown-run.js";
+import { FIRST_STAGE_WITH_STORE } from "./stages.js";
 
 /** @import { Draft } from "./drafts.js" */
 /** @import { Answer, Engine, Mistake, Moment, Page } from "./types.js" */
@@ -24,8 +26,8 @@ export class Workspace {
   showsReference = false;
   /** The check whose run is in the picture. @type {string | undefined} */
   chosen;
-  /** The code of the run in the picture. @type {string | undefined} */
-  shownCode;
+  /** The run in the picture. @type {ShownRun | undefined} */
+  shown;
   /** False if the run in the picture is only about elections. */
   hasLogs = false;
   /** @type {Live | undefined} */
@@ -50,14 +52,14 @@ export class Workspace {
    * @param {AbortSignal} closed
    */
   constructor(engine, page, closed) {
-    this.skeleton = engine.skeleton;
+    this.skeletons = engine.skeletons;
     this.page = page;
     this.closed = closed;
     this.checks = new Checks(JSON.parse(page.checks));
     // Checks and live play have one worker. The other does what must not cancel them.
     this.jobs = new Jobs(engine, closed);
     this.sideJobs = new Jobs(engine, closed);
-    this.draft = newDraft("peer.js", this.skeleton, 1);
+    this.draft = this.#fromSkeleton();
     this.code = new CodeView({ edited: (code) => this.#edited(code), dropped: (file) => this.openFile(file) });
     closed.addEventListener("abort", () => {
       clearTimeout(this.#pause);
@@ -85,7 +87,29 @@ export class Workspace {
 
   /** True if the picture shows a run of the code before its last edit. */
   get isOld() {
-    return this.shownCode !== undefined && this.shownCode !== this.draft.code;
+    return this.shown !== undefined && this.shown.code !== this.draft.code;
+  }
+
+  get lacksStore() {
+    return this.stage >= FIRST_STAGE_WITH_STORE && !/\bextends\s+Service\b/.test(this.draft.code);
+  }
+
+  /** The own fields of the peer that is selected, or that has just run. */
+  get fields() {
+    return this.moment?.peer ? this.shown?.fieldsAt(this.moment.peer, this.moment.nowUs) : undefined;
+  }
+
+  /** The requests so far, if a store plays live. */
+  get requests() {
+    return this.live && this.stage >= FIRST_STAGE_WITH_STORE ? this.shown?.requestsAt(this.moment?.nowUs ?? 0) : undefined;
+  }
+
+  /** The slips in the shown run, unless it has gone well. Their lines are those of the present code. */
+  get slips() {
+    const { shown, chosen, moment, mistake } = this;
+    const fails = chosen ? this.checks.standing(chosen).status !== "passed" : moment?.facts.length || mistake;
+    if (!shown || !fails) return [];
+    return shown.run.slips.map((slip) => ({ ...slip, line: slip.line && lineNow(slip.line, shown.code, this.draft.code) }));
   }
 
   /** @param {Partial<Pick<Workspace, "tab" | "showsReference" | "notice" | "asksToDelete">>} fields */
@@ -98,29 +122,46 @@ export class Workspace {
   /** @param {Moment} moment */
   hear(moment) {
     // Most moments differ only in their time, which the page draws.
-    const looks = () => JSON.stringify([{ ...this.moment, nowUs: 0 }, this.live?.hasEnded]);
+    const looks = () => JSON.stringify([{ ...this.moment, nowUs: 0 }, this.live?.hasEnded, this.fields, this.requests]);
     const [before, lang] = [looks(), this.moment?.lang];
     this.moment = moment;
     this.live?.hear(moment);
     if (looks() === before) return;
-    if (lang !== moment.lang) this.code.translate();
+    if (lang !== moment.lang) this.#translate();
     this.#mark();
     this.#changed();
   }
 
+  #translate() {
+    const { code } = this.draft;
+    const isUntouched = this.saving === "new" && this.linked === undefined && Object.values(this.skeletons.peer).includes(code);
+    if (isUntouched && !this.shown && code !== said(this.skeletons.peer)) this.openDraft(this.#fromSkeleton(this.stage));
+    this.code.translate();
+    if (this.shown) this.#show(this.shown, "live");
+  }
+
   #mark() {
-    const { moment, shownCode } = this;
-    this.code.mark(moment && shownCode ? marksOf(moment, shownCode, this.draft.code) : []);
+    const { moment, shown } = this;
+    this.code.mark(moment && shown ? marksOf(moment, shown.code, this.draft.code) : []);
   }
 
   // Drafts
 
   openOwnDraft() {
-    this.openDraft(allDrafts()[0] ?? newDraft("peer.js", this.skeleton, 1));
+    this.openDraft(allDrafts()[0] ?? this.#fromSkeleton());
   }
 
   startAgain() {
-    this.openDraft(newDraft("peer.js", this.skeleton, 1));
+    this.openDraft(this.#fromSkeleton());
+  }
+
+  #fromSkeleton(stage = 1) {
+    return newDraft("peer.js", said(this.skeletons.peer), stage);
+  }
+
+  addStore() {
+    this.code.append(said(this.skeletons.store));
+    this.set({ tab: "code" });
   }
 
   /**
@@ -133,7 +174,7 @@ export class Workspace {
     this.checks.fingerprint = fingerprint(draft.code);
     this.checks.results.clear();
     for (const [check, passed] of Object.entries(draft.passed)) {
-      if (Array.isArray(passed)) this.checks.results.set(check, { verdict: "passed", fingerprint: passed[0], runs: passed[1] });
+      if (Array.isArray(passed)) this.checks.results.set(check, { verdict: "passed", fingerprint: passed[0], runs: passed[1], isRuledOut: passed[2] });
     }
     if (draft.usedMs > 0) this.keepDraft();
     clearTimeout(this.#pause);
@@ -188,7 +229,7 @@ export class Workspace {
     if (this.closed.aborted) return;
     if (code === undefined) {
       const kb = CODE_BYTES_MAX / 1000;
-      const text = () => say(`${file.name} was not opened. It must be text in UTF-8, of at most ${kb} KB.`, `未能打开 ${file.name}。文件必须是 UTF-8 文本，且不超过 ${kb} KB。`);
+      const text = () => say(`${file.name} was not opened. It must be text in UTF-8 or UTF-16, of at most ${kb} KB.`, `未能打开 ${file.name}。文件必须是 UTF-8 或 UTF-16 文本，且不超过 ${kb} KB。`);
       return this.set({ notice: { text } });
     }
     this.openDraft(newDraft(file.name, code, this.stage));
@@ -248,7 +289,7 @@ export class Workspace {
   #emptyPicture() {
     this.stop();
     this.sideJobs.stop();
-    this.live = this.chosen = this.shownCode = undefined;
+    this.live = this.chosen = this.shown = undefined;
     this.view = "checks";
     this.page.show("", "", "check");
     this.#mark();
@@ -278,6 +319,8 @@ export class Workspace {
         if (isFirstFailure) this.#choose(answer.check);
         if (isFirstFailure && opensFailure) this.view = "run";
       }
+      // Some browsers ask the user, so this waits until there is something to lose.
+      if (answer.is === "done" && this.saving === "saved" && this.checks.passedUpTo(this.stage)) askToKeepDrafts();
       if (answer.is === "done" && !this.chosen && !this.mistake && code === this.draft.code) this.#choose(this.checks.of(this.stage)[0]);
       this.#changed();
     });
@@ -289,10 +332,10 @@ export class Workspace {
    * @param {string} code
    * @param {{ fingerprint: string, runs: number }} covered
    */
-  #note({ check, outcome, recording }, code, covered) {
-    const result = { ...verdictOf(outcome), ...covered, run: recording ? { recording, code } : undefined };
+  #note({ check, outcome, run }, code, covered) {
+    const result = { ...verdictOf(outcome), ...covered, run: run ? new ShownRun(run, code, check) : undefined };
     this.checks.results.set(check, result);
-    if (result.verdict === "passed") this.draft.passed[check] = [covered.fingerprint, covered.runs];
+    if (result.verdict === "passed") this.draft.passed[check] = result.isRuledOut ? [covered.fingerprint, covered.runs, true] : [covered.fingerprint, covered.runs];
     else delete this.draft.passed[check];
     if (this.saving !== "new") this.keepDraft();
     return result.verdict;
@@ -314,28 +357,27 @@ export class Workspace {
     const [result, { code }] = [this.checks.results.get(check), this.draft];
     this.chosen = check;
     this.sideJobs.stop();
-    this.#show(result?.run?.recording ?? "", result?.run?.code, "check");
+    this.#show(result?.run, "check");
     if (result?.mistake) this.#showMistake(result.mistake, result.run?.code);
     if (result?.run) return;
     const isKnown = result?.fingerprint === this.checks.fingerprint;
     this.sideJobs.ask({ do: "record", code, check }, (answer) => {
       if (answer.is === "mistake") this.#showMistake(answer.mistake, code);
-      if (answer.is !== "checked" || !answer.recording) return this.#changed();
+      if (answer.is !== "checked" || !answer.run) return this.#changed();
+      const [run, { verdict, mistake }] = [new ShownRun(answer.run, code, check), verdictOf(answer.outcome)];
       // One run that passes does not stand for all runs of its check.
-      if (answer.outcome !== "passed") this.#note(answer, code, { fingerprint: fingerprint(code), runs: 1 });
-      else if (isKnown) result.run = { recording: answer.recording, code };
-      this.#show(answer.recording, code, "check");
-      const { mistake } = verdictOf(answer.outcome);
+      if (verdict !== "passed") this.#note(answer, code, { fingerprint: fingerprint(code), runs: 1 });
+      else if (isKnown) result.run = run;
+      this.#show(run, "check");
       if (mistake) this.#showMistake(mistake, code);
     });
   }
 
-  /** @type {(recording: string, code: string | undefined, how: "check" | "new-live" | "live") => void} */
-  #show(recording, code, how) {
-    // The page would narrate the last line as "The test passes", also if a check was not reached.
-    const isShown = this.page.show(recording.replace(/^.*"do":"end","passed":true.*$/m, ""), code ?? "", how);
-    this.hasLogs = how === "check" ? recording.includes('"entries":[[') : this.stage >= FIRST_STAGE_WITH_LOGS;
-    this.shownCode = isShown ? code : undefined;
+  /** @type {(run: ShownRun | undefined, how: "check" | "new-live" | "live") => void} */
+  #show(run, how) {
+    const recording = run?.recording ?? "";
+    this.hasLogs = this.live ? this.stage >= FIRST_STAGE_WITH_LOGS : recording.includes('"entries":[[');
+    this.shown = this.page.show(recording, run?.code ?? "", how) ? run : undefined;
     this.#mark();
     this.#changed();
   }
@@ -343,7 +385,7 @@ export class Workspace {
   /** @param {number} line A line of the code whose run is shown. */
   goToLine(line) {
     this.set({ tab: "code" });
-    const now = lineNow(line, this.shownCode ?? this.draft.code, this.draft.code);
+    const now = lineNow(line, this.shown?.code ?? this.draft.code, this.draft.code);
     if (now) this.code.goTo(now);
   }
 
@@ -391,10 +433,10 @@ export class Workspace {
     this.page.closePanels();
     this.view = "live";
     this.live = new Live(this.jobs, { stage: this.stage, seed }, {
-      played: (recording, code, how) => this.#show(recording, code, how),
+      played: (run, code, how) => this.#show(new ShownRun(run, code), how),
       failed: (mistake, isOver) => {
         // A mistake without a time has kept the newest code from running at all.
-        this.#showMistake(mistake, typeof mistake.at_us === "number" ? this.shownCode : undefined);
+        this.#showMistake(mistake, typeof mistake.at_us === "number" ? this.shown?.code : undefined);
         if (isOver) this.showChecks();
       },
     });

@@ -71,10 +71,10 @@ impl Layout {
 
     fn fitted((width, height): (f64, f64), count: usize, has_labels: bool) -> Self {
         let small = width < 480.0 || height < 330.0;
-        let many = count > 5;
+        let (many, is_low) = (count > 5, height < 220.0);
         let least = match (small, count) {
             (true, 8..) => 20.0,
-            (true, _) if height < 220.0 => 20.0,
+            (true, _) if is_low => 20.0,
             (true, 6..) => 23.0,
             _ => 27.0,
         };
@@ -105,8 +105,10 @@ impl Layout {
         let high = ((height - 2.0 * radius - below - above - 12.0) / (1.0 + deep))
             .min((height - above - radius - 18.0) / 2.0)
             .min((rest - narrow) / (2.0 * wide))
-            .max(radius);
-        let across = (high * 1.4).min((rest - beside) / (2.0 * wide)).max(high);
+            .max(1.3 * radius);
+        // A low picture keeps its peers apart by its width.
+        let wanted = if is_low { (high * 1.4).max(8.0 * radius) } else { high * 1.4 };
+        let across = wanted.min((rest - beside) / (2.0 * wide)).max(high);
         let taken = ((1.0 + deep) * high + 2.0 * radius + below).max(2.0 * high + radius) + above;
         let centre = Point { x: width / 2.0, y: (height - taken) / 2.0 + above + radius + high };
         let places = [centre; PLACES];
@@ -289,6 +291,21 @@ mod tests {
                         assert!(at.distance(layout.place(b)) > 2.0 * layout.radius + 4.0);
                     }
                 }
+            }
+        }
+    }
+
+    #[test]
+    fn five_peers_do_not_touch_in_the_low_pictures_of_the_editor() {
+        for room in [(557.0, 110.0), (557.0, 136.0), (267.0, 136.0), (210.0, 168.0), (180.0, 176.0)]
+        {
+            let layout = Layout::without_labels(room, 5);
+            for (a, b) in (1..=5).flat_map(|a| (a + 1..=5).map(move |b| (a, b))) {
+                let distance = layout.place(a).distance(layout.place(b));
+                assert!(
+                    distance > 2.0 * layout.radius + 4.0,
+                    "{a} and {b} in {room:?}: {distance}"
+                );
             }
         }
     }

@@ -16,6 +16,7 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use yew::prelude::*;
 
+use crate::model::live_faults::typed_request;
 use crate::platform::deferred_code::DeferredCode;
 use crate::platform::js_values::set;
 use crate::session::{OwnRun, Session};
@@ -68,6 +69,11 @@ async fn load(host: &NodeRef, panel: &PanelProps) -> Result<Option<Function>, Js
         deferred.run(|| show(&session, &text, &code, &how))
     };
     let show = Closure::<dyn Fn(String, String, String) -> bool>::new(show);
+    let on_request = on.clone();
+    let request = Closure::<dyn Fn(String, Option<String>)>::new(move |key, value| {
+        on_request.emit(UiAction::commands(&[typed_request(key, value)]));
+    });
+    set(&page, "request", &request.into_js_value());
     set(&page, "show", &show.into_js_value());
     let close_panels = Closure::<dyn Fn()>::new(move || {
         on.emit(UiAction::LeaveTools);

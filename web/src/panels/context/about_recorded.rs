@@ -2,7 +2,7 @@
 
 use raft_core::StateRole;
 use raft_sim::World;
-use raft_sim::internal::is_arrival_assumed;
+use raft_sim::internal::{is_arrival_assumed, stage_of};
 use raft_sim::recording::{RecordedPeer, Recording, Vote};
 use raft_sim::timeline::Timeline;
 
@@ -22,7 +22,11 @@ pub(super) fn about(
 ) -> Option<AboutView> {
     let world = timeline.world();
     match *selected {
-        Selection::Peer(id) => Some(peer(world.recorded_peer(id)?, world.peer_number(id), lang)),
+        Selection::Peer(id) => {
+            // A learner's Raft reports each apply, so without one it has applied nothing.
+            let applied = stage_of(recording).map(|_| 0);
+            Some(peer(world.recorded_peer(id)?, world.peer_number(id), applied, lang))
+        }
         Selection::Flight(id) => message(timeline, recording, id, lang),
         Selection::Entry { index, term } => Some(entry(world, index, term, lang)),
         Selection::Link(a, b) => {
@@ -35,7 +39,7 @@ pub(super) fn about(
     }
 }
 
-fn peer(peer: &RecordedPeer, number: u64, lang: Lang) -> AboutView {
+fn peer(peer: &RecordedPeer, number: u64, applied: Option<u64>, lang: Lang) -> AboutView {
     let state = peer.state;
     let (title, line) = match (&peer.error, state.role, state.term) {
         (Some(error), ..) => (lang.peer_has_stopped(number), shortened(error, TEXT_MAX)),
@@ -55,7 +59,7 @@ fn peer(peer: &RecordedPeer, number: u64, lang: Lang) -> AboutView {
         (lang.fact_voted_for(), known(vote)),
         (lang.fact_log_ends(), entry(peer.log.last_index())),
         (lang.fact_committed(), entry(state.commit)),
-        (lang.fact_applied(), entry(peer.applied)),
+        (lang.fact_applied(), entry(peer.applied.or(applied))),
     ];
     if peer.log.snapshot_index() > 0 {
         facts.push((lang.fact_snapshot(), lang.entry_at(peer.log.snapshot_index())));

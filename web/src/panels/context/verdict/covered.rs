@@ -1,7 +1,7 @@
 //! What the verdict covers, and what it does not.
 
 use raft_sim::Invariant;
-use raft_sim::internal::{coverage_of, package_of, requests_in};
+use raft_sim::internal::{coverage_of, package_of, requests_in, stage_of};
 use raft_sim::recording::{Content, Recording};
 use yew::prelude::*;
 
@@ -43,6 +43,7 @@ pub(super) fn not_checked(recording: &Recording, lang: Lang) -> String {
         }
     }
     text += &match requests_in(recording).len() {
+        _ if stage_of(recording).is_some() => lang.rules_not_in_this_run(&lang.list(&never)),
         0 => lang.rules_never_recorded(&lang.list(&never)),
         _ => lang.rules_without_internals(&lang.list(&never)),
     };

@@ -13,7 +13,7 @@ use raft_core::{EntryId, StateRole};
 use raft_sim::internal::verdict::Verdict::{Fail, Inconclusive, Pass};
 use raft_sim::internal::{
     Panic, advice_on, blame_for, caution_on, is_about_clients, main_finding, panic_in, quotes_of,
-    stall_in, verdict,
+    stage_of, stall_in, verdict,
 };
 use raft_sim::recording::{Finding, Recording, Sighting};
 use yew::prelude::*;
@@ -131,7 +131,9 @@ fn broken(
         <>
             <header>
                 <h2>{ lang.facts_disagree() }</h2>
-                <p class="hint">{ lang.invariant(finding.violation.invariant).says }</p>
+                if stage_of(recording).is_none() {
+                    <p class="hint">{ lang.invariant(finding.violation.invariant).says }</p>
+                }
             </header>
             <div class="sightings">{ for facts.zip(quotes_of(recording, finding)).map(fact) }</div>
             if let Some(note) = recording.note_before(finding.moment().events) {
@@ -293,12 +295,11 @@ fn report(recording: &Recording, lang: Lang) -> String {
     }
     for finding in recording.findings() {
         let invariant = lang.invariant(finding.violation.invariant);
-        text += &format!(
-            "\n## {}\n\n{} {}\n\n",
-            recording.headline(finding, style),
-            invariant.id,
-            invariant.says
-        );
+        text += &format!("\n## {}\n\n", recording.headline(finding, style));
+        // These sentences speak of things that no stage has, such as changes of members.
+        if stage_of(recording).is_none() {
+            text += &format!("{} {}\n\n", invariant.id, invariant.says);
+        }
         let facts = finding.sightings.iter().zip(lang.facts_of(recording, finding));
         for ((seen, fact), line) in facts.zip(quotes_of(recording, finding)) {
             let line = line.map(|line| format!(" ({})", quote::as_text(&line))).unwrap_or_default();
