@@ -1,6 +1,9 @@
 //! Finds the reason of a failure among all that a test and the student's `DPrintf` have printed.
 
 use std::io;
+use std::sync::LazyLock;
+
+use regex_lite::Regex;
 
 const LINES_MAX: usize = 24;
 const LINE_CHARS_MAX: usize = 300;
@@ -8,11 +11,43 @@ const LINE_CHARS_MAX: usize = 300;
 /// Go begins a report with one of these. A stack follows.
 const CRASHES: [&str; 2] = ["panic: ", "fatal error: "];
 const RACE: &str = "WARNING: DATA RACE";
+/// TinyKV's logger begins the message of `log.Fatalf` with this.
+const FATAL: &str = "[fatal]";
+
+static COLOUR: LazyLock<Option<Regex>> = LazyLock::new(|| Regex::new("\x1b\\[[0-9;]*m").ok());
+
+/// The last message that was printed, which is that of `log.Fatalf` if the test ends with one.
+#[derive(Default)]
+struct LastMessage {
+    lines: Vec<String>,
+    /// True if the first line is a logger's, so that the next ones continue it.
+    is_logged: bool,
+    is_fatal: bool,
+    /// Other goroutines may print between a fatal message and the exit.
+    is_complete: bool,
+}
+
+impl LastMessage {
+    fn add(&mut self, line: &str) {
+        let digits = line.bytes().take(8).map(|it| if it.is_ascii_digit() { b'0' } else { it });
+        let has_time = matches!(&digits.collect::<Vec<_>>()[..], b"0000/00/" | b"00:00:00");
+        let is_fatal = line.contains(FATAL);
+        self.is_complete |= self.is_fatal && (has_time || is_fatal);
+        if self.is_complete {
+            return;
+        }
+        if has_time || is_fatal || !self.is_logged {
+            *self = Self { is_logged: has_time || is_fatal, is_fatal, ..Self::default() };
+        }
+        self.lines.truncate(LINES_MAX - 1);
+        self.lines.push(line.trim().to_owned());
+    }
+}
 
 /// What a test has printed.
 #[derive(Debug, Default)]
 pub(super) struct Printed {
-    /// The reports of the tester and of Go. Without any, the last line: that of `log.Fatalf`.
+    /// The reports of the tester and of Go. Without any, the last message.
     pub(super) excerpt: String,
     pub(super) has_race: bool,
     pub(super) is_skipped: bool,
@@ -23,9 +58,13 @@ pub(super) fn read(
     test: &str,
 ) -> io::Result<Printed> {
     let (mut printed, mut reports, mut stack) = (Printed::default(), Vec::new(), Vec::new());
-    let (mut in_report, mut in_stack, mut last) = (false, false, String::new());
+    let (mut in_report, mut in_stack, mut last) = (false, false, LastMessage::default());
     for line in lines {
         let line: String = String::from_utf8_lossy(&line?).chars().take(LINE_CHARS_MAX).collect();
+        let line = match COLOUR.as_ref().filter(|_| line.contains('\x1b')) {
+            Some(colour) => colour.replace_all(&line, "").into_owned(),
+            None => line,
+        };
         printed.is_skipped |= line.starts_with(&format!("--- SKIP: {test} "));
         let is_first_race = line.contains(RACE) && !std::mem::replace(&mut printed.has_race, true);
         if is_first_race {
@@ -47,14 +86,19 @@ pub(super) fn read(
             None if in_report => reports.push(line.trim().to_owned()),
             None => {}
         }
-        last = line;
+        if !in_report && !in_stack {
+            last.add(&line);
+        }
     }
     // The stacks after a timeout begin with those of Go's own package `testing`.
     if stack.first().is_some_and(|first| first.contains("test timed out")) {
         stack.truncate(1);
     }
+    if stack.is_empty() && (last.is_fatal || reports.is_empty()) {
+        reports.splice(..0, last.lines);
+    }
     let lines = if printed.has_race { [stack, reports] } else { [reports, stack] }.concat();
-    printed.excerpt = if lines.is_empty() { last.trim().to_owned() } else { lines.join("\n") };
+    printed.excerpt = lines.join("\n");
     Ok(printed)
 }
 
@@ -88,6 +132,14 @@ mod tests {
                 "panic: test timed out after 2s",
             ),
             ("snapshot decode error\n", "snapshot decode error"),
+            (
+                "10:00:00 S1 ticks\n2026/01/02 10:00:01 wrong\nwant: 1\ngot: 2\n",
+                "2026/01/02 10:00:01 wrong\nwant: 1\ngot: 2",
+            ),
+            (
+                "    a.go:1: hi\n\x1b[0;31m[fatal] wrong\nwant: 1\n\x1b[0m\n10:00:01 late\nlater\n",
+                "[fatal] wrong\nwant: 1\na.go:1: hi",
+            ),
         ] {
             let output = [b"S0 votes \xff\n  indented\n", printed.as_bytes()].concat();
             assert_eq!(read(&output[..], "TestA").unwrap().excerpt, reason);
