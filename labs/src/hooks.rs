@@ -15,7 +15,8 @@ pub(crate) struct Hook {
 }
 
 /// `receivers` and `methods` are names, with `|` between them. `parameters` are the types with which
-/// the parameters must begin. In `statement`, `$0` is the receiver and `$1` the first parameter.
+/// the parameters must begin. In `statement`, `$0` is the receiver, `$1` the first parameter and
+/// `$r1` the first result. Empty `receivers` stand for a function that is no method.
 pub(crate) const fn hook(
     receivers: &'static str,
     methods: &'static str,
@@ -30,7 +31,12 @@ impl Hook {
     pub(crate) fn add(&self, overlay: &mut Overlay, files: &[String]) -> Result<usize> {
         overlay.edit(files, |file, edits| {
             for function in file.functions() {
-                if let Some(statement) = self.statement_for(function) {
+                if let Some(mut statement) = self.statement_for(function) {
+                    if statement.contains("$r") {
+                        for (number, name) in (1..).zip(edits.name_results(function)) {
+                            statement = statement.replace(&format!("$r{number}"), &name);
+                        }
+                    }
                     edits.begin(function.body, &statement);
                 }
             }
@@ -49,18 +55,23 @@ impl Hook {
     fn statement_for(&self, function: Function<'_>) -> Option<String> {
         self.methods.split('|').find(|name| *name == function.name.text())?;
         self.receivers.split('|').find(|name| *name == function.receiver_type())?;
-        let receiver = function.receiver().filter(|it| it.type_node.is("StarExpr"))?;
+        let receiver = function.receiver();
+        receiver.is_none_or(|it| it.type_node.is("StarExpr")).then_some(())?;
         let parameters = function.parameters();
         for (at, name) in self.parameters.iter().enumerate() {
             parameters.get(at).filter(|it| it.has_type(name))?;
         }
         let mut statement = self.statement.to_owned();
-        for (number, parameter) in [receiver].iter().chain(&parameters).enumerate() {
-            if let Some(name) = parameter.name() {
+        for (number, parameter) in
+            [receiver].into_iter().chain(parameters.into_iter().map(Some)).enumerate()
+        {
+            if let Some(name) = parameter.and_then(|it| it.name()) {
                 statement = statement.replace(&format!("${number}"), name);
             }
         }
-        (!statement.contains('$')).then_some(statement)
+        let results = 1..=function.results().len();
+        let rest = results.fold(statement.clone(), |it, at| it.replace(&format!("$r{at}"), ""));
+        (!rest.contains('$')).then_some(statement)
     }
 }
 

@@ -17,6 +17,11 @@ const SERVICES: [&str; 3] = ["kv", "shard", "rsm"];
 /// Packages that have tests, and that the Raft's tests use.
 const SUPPORT: [&str; 4] = ["labrpc", "labgob", "tester1", "test_raftstore"];
 
+/// Packages of TinyKV, beside its Raft.
+pub(crate) const RAFTSTORE: &str = "kv/raftstore";
+pub(crate) const STORE_TESTS: &str = "kv/test_raftstore";
+pub(crate) const ENGINES: &str = "kv/util/engine_util";
+
 /// Parts of the paths of the course's own files.
 const TESTER_FILES: [&str; 11] = [
     "labrpc/",

@@ -11,7 +11,7 @@ use tempfile::TempDir;
 
 use crate::error::{Error, Result};
 use crate::go::Go;
-use crate::lab::{Lab, read_source};
+use crate::lab::{Lab, RAFTSTORE, STORE_TESTS, read_source};
 use crate::service::Service;
 use crate::syntax::{Edits, File, Parser};
 
@@ -99,6 +99,25 @@ impl Overlay {
     /// Adds or replaces `file`. Its folder need not exist.
     pub fn put(&mut self, file: &str, text: impl Into<String>) {
         self.files.insert(file.to_owned(), text.into());
+    }
+
+    /// The test files of `package`, with ours.
+    pub(crate) fn test_files(&self, package: &str) -> Vec<String> {
+        let start = format!("{package}/raft_sim_");
+        let ours =
+            self.files.keys().filter(|it| it.starts_with(&start) && it.ends_with("_test.go"));
+        self.lab.test_files(package).into_iter().chain(ours.cloned()).collect()
+    }
+
+    /// True if TinyKV's raftstore and its tester are there. A syntax error in the raftstore makes it
+    /// false, so that the Raft's own tests still run.
+    pub(crate) fn has_raftstore(&self) -> Result<bool> {
+        let [store, tester] =
+            [RAFTSTORE, STORE_TESTS].map(|it| self.lab.source_files(&self.lab.sibling(it)));
+        let is_sound = |file: &Arc<File>| file.is_excluded || file.error.is_none();
+        Ok(!store.is_empty()
+            && !tester.is_empty()
+            && self.parse_leniently(&store)?.iter().all(is_sound))
     }
 
     /// Parses one of Go's own files with all changes so far. None if it cannot be read.

@@ -31,6 +31,9 @@ pub use crate::external::recording::facts::{
     Panic, expect_only_elections, package_of, panic_in, stage_of, stall_in,
 };
 pub use crate::external::recording::harm::{is_harmless, main_finding};
+pub use crate::external::recording::raftstore::{
+    RaftstoreFinding, RaftstoreRule, last_timeout, raftstore_findings, region_of,
+};
 pub use crate::external::recording::read::read_recorded;
 pub use crate::external::recording::source::{Quote, add_quotes, quotes_of};
 pub use crate::external::recording::stall::{
@@ -61,6 +64,7 @@ pub mod verdict {
     pub use crate::external::verdict::cause::{Cause, Harm, Signature};
     pub use crate::external::verdict::causes::{Causes, FailedRun, Group};
     pub use crate::external::verdict::gap::Gap;
+    pub use crate::external::verdict::regions::region_to_show;
     pub use crate::external::verdict::scenarios::{Asked, Searched};
     pub use crate::external::verdict::test_run::{TestFacts, TestResult};
     pub use crate::external::verdict::{Colour, Evidence, Failure, Presentation, Verdict};

@@ -6,7 +6,6 @@ use crate::hooks::{Hook, hook};
 use crate::marks::Marks;
 use crate::overlay::Overlay;
 use crate::progress::{Part, Progress};
-use crate::syntax::Node;
 use crate::tinykv_reader;
 
 /// The first Go in which a file can ask for a newer language than its `go.mod`.
@@ -32,10 +31,9 @@ const OF_RAW_NODE: [(&str, &str); 4] =
 const UNFILTERED_STEP: Hook = hook("RawNode", "Step", &["Message"], "return $0.Raft.Step($1)");
 
 const NO_RAW_NODE: &str = "Our RawNode takes the place of yours (2AC).";
-const GUARDED: &str = "The removal of the leader of two peers is not tried: your kv/raftstore \
-                       seems to guard against it, and only package raft runs here.";
-const NOT_YET_GUARDED: &str = "The removal of the leader of two peers is not tried: its guard may \
-                               go into your kv/raftstore, which changes no members yet (3B).";
+const LEFT_TO_RAFTSTORE: &str = "The removal of the leader of two peers is not tried here, because its \
+                                 guard may be in your raftstore. From part 3B on, `raft-sim stress` \
+                                 and `check` run it with that: TestRaftSimRemoveLeaderOfTwo3B.";
 
 pub(super) fn prepare(
     overlay: &mut Overlay,
@@ -56,37 +54,18 @@ pub(super) fn prepare(
         }
         notes.push(NO_RAW_NODE.to_owned());
     }
-    let without_two = why_leader_of_two_stays(overlay)?;
-    notes.extend(without_two.filter(|_| progress.has(Part::Members)).map(String::from));
+    let has_own_store = progress.has(Part::Raftstore) || progress.lacks(Part::Raftstore);
+    notes.extend((has_own_store && progress.has(Part::Members)).then(|| LEFT_TO_RAFTSTORE.into()));
     set_parts(
         overlay,
         [
             ("hasRaftstore", !progress.lacks(Part::Raftstore)),
             ("hasTransfers", progress.has(Part::Transfers)),
             ("hasMembers", progress.has(Part::Members)),
-            ("removesLeaderOfTwo", without_two.is_none()),
+            ("removesLeaderOfTwo", !has_own_store),
         ],
     )?;
     Ok(Prepared { main_package: "raftsim/tinykv", snapshots: progress.has(Part::Snapshots), notes })
-}
-
-/// Reads the student's raftstore, which never runs here.
-fn why_leader_of_two_stays(overlay: &Overlay) -> Result<Option<&'static str>> {
-    let lab = overlay.lab();
-    let files = overlay.parse_leniently(&lab.source_files(&lab.sibling("kv/raftstore")))?;
-    let nodes = || files.iter().flat_map(|file| file.nodes());
-    Ok(match nodes().any(compares_peers_with_two) {
-        true => Some(GUARDED),
-        false if files.is_empty() || nodes().any(|it| it.callee() == "ProposeConfChange") => None,
-        false => Some(NOT_YET_GUARDED),
-    })
-}
-
-fn compares_peers_with_two(node: Node<'_>) -> bool {
-    let side = |field| node.child(field).map_or("", Node::text);
-    let words = ["peer", "prs", "progress", "node", "voter"];
-    matches!((node.operator(), side("Y")), ("==" | "!=" | "<=" | ">", "2") | ("<" | ">=", "3"))
-        && words.iter().any(|word| side("X").to_lowercase().contains(word))
 }
 
 /// Tells the child which parts of the lab are written.

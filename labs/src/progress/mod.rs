@@ -127,12 +127,13 @@ impl Progress {
         let is_of_raft = package == self.lab.package;
         let mut needed = match self.lab.course {
             Course::Mit | Course::Mit2025 => mit::needed_by(is_of_raft, package, name),
-            Course::TinyKv => tinykv::needed_by(is_of_raft),
+            Course::TinyKv => tinykv::needed_by(is_of_raft, name),
         };
         // A student may have taken the Raft and the service from years that number them alike.
         let is_of_service = needed.iter().any(|part| *part >= Part::StateMachine);
         let labelled = self.parts.iter().filter(|it| Some(it.label.as_str()) == label_of(name));
-        let labelled = labelled.map(|it| it.part);
+        // Only the names of the tests tell the two halves of 3B apart.
+        let labelled = labelled.map(|it| it.part).filter(|part| *part != Part::Splits);
         needed.extend(labelled.filter(|part| (*part >= Part::StateMachine) == is_of_service));
         !needed.into_iter().any(|part| self.lacks(part))
     }

@@ -20,6 +20,10 @@ pub enum Part {
     Transfers,
     /// The other half of TinyKV's 3A.
     Members,
+    /// One half of TinyKV's 3B.
+    RaftstoreMembers,
+    /// The other half of TinyKV's 3B.
+    Splits,
     /// The package `rsm`, since 2025.
     StateMachine,
     /// The clerk and the server of 6.824's key-value lab.
@@ -39,6 +43,8 @@ impl Part {
             Self::Snapshots => "snapshots",
             Self::Transfers => "leader transfer",
             Self::Members => "membership changes",
+            Self::RaftstoreMembers => "membership changes in the raftstore",
+            Self::Splits => "region splits",
             Self::StateMachine => "rsm",
             Self::Service => "key-value service",
             Self::ServiceSnapshots => "snapshots of the service",
@@ -56,6 +62,10 @@ impl Part {
             | Self::Members
             | Self::StateMachine => &[Self::Replication],
             Self::Raftstore | Self::Snapshots => &[Self::Persistence, Self::RawNode],
+            Self::RaftstoreMembers => {
+                &[Self::Raftstore, Self::Snapshots, Self::Transfers, Self::Members]
+            }
+            Self::Splits => &[Self::RaftstoreMembers],
             Self::Service => &[Self::Replication, Self::StateMachine],
             Self::ServiceSnapshots => &[Self::Service, Self::Persistence],
         }

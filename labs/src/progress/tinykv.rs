@@ -1,8 +1,9 @@
-//! The parts of TinyKV's projects 2 and 3A.
+//! The parts of TinyKV's projects 2, 3A and 3B.
 
 use super::code::Code;
 use super::part::{Part, Status};
 use crate::error::Result;
+use crate::lab::RAFTSTORE;
 use crate::overlay::Overlay;
 use crate::syntax::Node;
 
@@ -43,28 +44,40 @@ pub(super) fn parts(overlay: &Overlay) -> Result<Vec<Status>> {
         (code.is_stub("Raft", "removeNode"), "`removeNode` is empty"),
         (code.function("RawNode", "ApplyConfChange").is_none(), "`ApplyConfChange` is missing"),
     ];
+    let [raftstore, raftstore_members, splits] = raftstore(overlay)?;
     let parts = [
         Some(Status::new(Part::Elections, "2AA", &elections)),
         Some(Status::new(Part::Replication, "2AB", &replication)),
         Some(Status::new(Part::RawNode, "2AC", &raw_node)),
-        raftstore(overlay)?,
+        raftstore,
         Some(Status::new(Part::Snapshots, "2C", &snapshots)),
         Some(Status::new(Part::Transfers, "3A", &transfers)),
         Some(Status::new(Part::Members, "3A", &members)),
+        raftstore_members,
+        splits,
     ];
     Ok(parts.into_iter().flatten().collect())
 }
 
 /// None for a lab that has only the package `raft`.
-fn raftstore(overlay: &Overlay) -> Result<Option<Status>> {
+fn raftstore(overlay: &Overlay) -> Result<[Option<Status>; 3]> {
     let lab = overlay.lab();
-    let files = overlay.parse_leniently(&lab.source_files(&lab.sibling("kv/raftstore")))?;
+    let files = overlay.parse_leniently(&lab.source_files(&lab.sibling(RAFTSTORE)))?;
     let code = Code::new(&files);
     let signs = [
         (code.is_stub("peerMsgHandler", "HandleRaftReady"), "`HandleRaftReady` is empty"),
         (code.is_stub("PeerStorage", "SaveReadyState"), "`SaveReadyState` is empty"),
     ];
-    Ok((!files.is_empty()).then(|| Status::new(Part::Raftstore, "2B", &signs)))
+    let lacks = |name| !code.has(|node| node.name() == name);
+    let members = [(lacks("ApplyConfChange"), "kv/raftstore does not call `ApplyConfChange`")];
+    let makes_no_region = lacks("NewRegionId") && lacks("GetNewRegionId");
+    let splits = [(makes_no_region, "kv/raftstore does not read `NewRegionId`")];
+    let parts = [
+        Status::new(Part::Raftstore, "2B", &signs),
+        Status::new(Part::RaftstoreMembers, "3B", &members),
+        Status::new(Part::Splits, "3B", &splits),
+    ];
+    Ok(parts.map(|part| (!files.is_empty()).then_some(part)))
 }
 
 /// True if the node is this type of message as a value, and not in a `case` or a comparison.
@@ -77,6 +90,12 @@ fn builds(node: Node<'_>, message: &str) -> bool {
 }
 
 /// The parts that a test needs besides the one in its label.
-pub(super) fn needed_by(is_of_raft: bool) -> Vec<Part> {
-    if is_of_raft { Vec::new() } else { vec![Part::Raftstore] }
+pub(super) fn needed_by(is_of_raft: bool, test: &str) -> Vec<Part> {
+    // In some years, the tests of 3B have no label.
+    match ["Split", "ConfChange", "TransferLeader"].iter().position(|word| test.contains(word)) {
+        _ if is_of_raft => Vec::new(),
+        Some(0) => vec![Part::Splits],
+        Some(_) => vec![Part::RaftstoreMembers],
+        None => vec![Part::Raftstore],
+    }
 }

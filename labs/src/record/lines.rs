@@ -14,6 +14,8 @@ use std::{fs, io};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use super::regions::{self, Region};
+
 /// Both recorders print this when a write fails. The file's size and the error follow.
 const LOSS_REPORT: &[u8] = b"recorder.go: lines are lost after byte ";
 /// Every event begins like this. Within a text, the quotes would be escaped.
@@ -73,18 +75,29 @@ struct Cluster {
     is_over: bool,
 }
 
-/// As [`finish`], for the file that the recorders have written.
+/// As [`finish`], for the file that the recorders have written. Each region of TinyKV gets a
+/// recording.
 pub(super) fn finish_file(
     path: &Path,
     loss: Option<Loss>,
     test: &str,
     failure: Option<&str>,
-) -> io::Result<Option<String>> {
+) -> io::Result<Vec<String>> {
     let raw = if path.exists() { fs::read(path)? } else { Vec::new() };
     // That is the sign of a loss in a daemon whose prints do not reach us.
     let is_marked = fs::metadata(path).is_ok_and(|file| file.permissions().readonly());
     let loss = loss.or(is_marked.then(|| Loss { whole_bytes: 0, cause: "write error".into() }));
-    Ok(finish(&raw, loss.as_ref(), test, failure))
+    let whole = loss.as_ref().and_then(|it| raw.get(..it.whole_bytes)).unwrap_or(&raw);
+    let regions = regions::split(&String::from_utf8_lossy(whole), failure.is_some());
+    if regions.is_empty() {
+        return Ok(Vec::from_iter(finish(&raw, loss.as_ref(), test, failure)));
+    }
+    let loss = loss.map(|loss| Loss { whole_bytes: usize::MAX, ..loss });
+    let finish_region = |Region { raw, header }| {
+        let recording = finish(raw.as_bytes(), loss.as_ref(), test, failure)?;
+        Some(recording.replacen('\n', &format!("\n{header}\n"), 1))
+    };
+    Ok(regions.into_iter().filter_map(finish_region).collect())
 }
 
 /// Returns the recording, in the order of time from 0 and with its `end`. None if no Raft has run.

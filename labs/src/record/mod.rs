@@ -7,6 +7,8 @@ mod failure;
 mod lines;
 mod mit;
 mod output;
+mod raftstore;
+mod regions;
 mod seeded;
 mod service;
 mod tinykv;
@@ -91,6 +93,8 @@ pub struct TestRun {
     pub is_interrupted: bool,
     /// The JSON lines. None if the test has not run a Raft.
     pub recording: Option<String>,
+    /// The recordings of further regions of TinyKV's raftstore.
+    pub other_regions: Vec<String>,
     /// The file with the last 32 MiB that the test has printed. It is removed with this value.
     pub output: PathBuf,
     _folder: TempDir,
@@ -119,10 +123,10 @@ impl Course {
     }
 
     /// Says why a recording cannot describe a test, if it cannot.
-    fn refusal(self, package: &str, test: &str) -> Option<&'static str> {
+    fn refusal(self, test: &str) -> Option<&'static str> {
         match self {
             Self::Mit | Self::Mit2025 => None,
-            Self::TinyKv => tinykv::refusal(package, test),
+            Self::TinyKv => tinykv::refusal(test),
         }
     }
 
@@ -208,7 +212,7 @@ impl Recorder {
         for package in packages.into_iter().filter(|package| is_tested(package)) {
             let mut names = Vec::new();
             for name in declared_tests(&recorder.overlay, &package)? {
-                match (wanted.is_match(&name), lab.course.refusal(&package, &name)) {
+                match (wanted.is_match(&name), lab.course.refusal(&name)) {
                     (true, Some(reason)) => recorder.left_out.push((name, reason)),
                     (true, None) => names.push(name),
                     (false, None) => all.push(name),
@@ -222,7 +226,7 @@ impl Recorder {
         if recorder.tests.is_empty() {
             // The pattern may name a project whose tests are in another package.
             let reason = recorder.left_out.first().map(|(_, reason)| *reason);
-            return Err(match reason.or(lab.course.refusal("", &recorder.options.run)) {
+            return Err(match reason.or(lab.course.refusal(&recorder.options.run)) {
                 Some(reason) => Error::NotRecordable(reason),
                 None => Error::NoTest { run: recorder.options.run, all },
             });
@@ -355,8 +359,17 @@ impl Recorder {
             (printed.is_skipped, is_interrupted && !printed.has_race);
         let root = format!("{}/", self.overlay.lab().root.display()).replace('\\', "/");
         let failure = failure.map(|text| text.replace(&root, ""));
-        let recording = lines::finish_file(&raw, loss, &test.name, failure.as_deref())?;
-        Ok(TestRun { failure, is_skipped, is_interrupted, recording, output, _folder: folder })
+        let mut all = lines::finish_file(&raw, loss, &test.name, failure.as_deref())?.into_iter();
+        let (recording, other_regions) = (all.next(), all.collect());
+        Ok(TestRun {
+            failure,
+            is_skipped,
+            is_interrupted,
+            recording,
+            other_regions,
+            output,
+            _folder: folder,
+        })
     }
 
     /// Tests write logs and databases, so they run in a copy of their package inside `folder`.
@@ -381,7 +394,7 @@ impl Recorder {
 }
 
 fn declared_tests(overlay: &Overlay, package: &str) -> Result<Vec<String>> {
-    let files = overlay.parse(&overlay.lab().test_files(package))?;
+    let files = overlay.parse(&overlay.test_files(package))?;
     let functions = files.iter().flat_map(|file| file.functions());
     let names = functions.filter(|it| it.receiver().is_none()).map(|it| it.name.text());
     Ok(names.filter(|it| it.starts_with("Test") && *it != "TestMain").map(String::from).collect())

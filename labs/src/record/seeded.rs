@@ -7,6 +7,7 @@ use std::sync::atomic::AtomicBool;
 
 use super::{Clock, Recorder, Test, TestRun};
 use crate::error::{Error, Result};
+use crate::lab::Course;
 use crate::virtual_time::{Noise, runtime};
 
 /// The words with which `watchdog.go` ends a run.
@@ -47,13 +48,21 @@ impl Recorder {
         run.map_err(Error::at(Path::new(debugger)))
     }
 
+    /// What disturbs the run of this seed in virtual time.
+    pub fn noise(&self, test: &Test, seed: u64) -> Noise {
+        match self.overlay.lab().course {
+            Course::Mit | Course::Mit2025 => Noise::of(&test.name, seed),
+            Course::TinyKv => Noise::of_raftstore(seed),
+        }
+    }
+
     fn seeded(&self, mut command: Command, folder: &Path, test: &Test, seed: u64) -> Command {
         // The tester leaves a web page there after each failure.
         command.envs(["TMPDIR", "TMP", "TEMP"].map(|name| (name, folder)));
         if self.clock == Clock::Virtual {
             runtime::set_variables(&mut command, &self.go);
             command.env("RAFT_SIM_SEED", seed.to_string());
-            command.envs([Noise::of(&test.name, seed).variable()]);
+            command.envs([self.noise(test, seed).variable()]);
             // The race detector would wait a second at each exit.
             command.env("GORACE", "atexit_sleep_ms=0");
         }
@@ -71,7 +80,10 @@ impl TestRun {
     /// which change with added prints or hold addresses.
     pub fn digest(&self) -> u64 {
         let mut hasher = DefaultHasher::new();
-        for line in self.recording.iter().flat_map(|text| text.lines()) {
+        let mut regions: Vec<_> = self.recording.iter().chain(&self.other_regions).collect();
+        // A caller may have put another region first.
+        regions.sort_by_key(|text| text.lines().find(|line| line.contains(r#""region":"#)));
+        for line in regions.into_iter().flat_map(|text| text.lines()) {
             if let Some((head, rest)) = line.split_once(r#""do":"#) {
                 hasher.write(head.as_bytes());
                 hasher.write(rest.split([',', '}']).next().unwrap_or_default().as_bytes());

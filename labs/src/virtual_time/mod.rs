@@ -5,32 +5,29 @@
 //! holds the whole program of the course's tests, and [`add_to_tests`] adds the noise.
 //!
 //! The Go side is in `go/virtual`. Each edit checks that it finds its place. If one does not, the
-//! result is [`Error::NoVirtualTime`], and the caller goes on without.
+//! result is [`crate::Error::NoVirtualTime`], and the caller goes on without.
 
 mod daemons;
 mod network;
 mod noise;
 mod pauses;
+mod raftstore;
 pub(crate) mod runtime;
 
 pub use self::noise::Noise;
-use crate::error::{Error, Result};
+use crate::error::Result;
 use crate::go::Go;
 use crate::lab::Course;
 use crate::overlay::Overlay;
 
 /// Prepares the tests of these packages for virtual time.
 pub(crate) fn add_to_tests(overlay: &mut Overlay, go: &Go, packages: &[String]) -> Result<()> {
-    match overlay.lab().course {
-        Course::Mit | Course::Mit2025 => {}
-        Course::TinyKv => {
-            return Err(Error::NoVirtualTime(
-                "virtual time is only for the testers of 6.824".to_owned(),
-            ));
-        }
-    }
     runtime::add(overlay, go)?;
     noise::add_package(overlay);
+    match overlay.lab().course {
+        Course::Mit | Course::Mit2025 => {}
+        Course::TinyKv => return raftstore::add(overlay),
+    }
     network::add(overlay)?;
     pauses::add(overlay)?;
     daemons::add(overlay, packages)

@@ -34,7 +34,7 @@ pub(super) fn add(overlay: &mut Overlay) -> Result<()> {
     import_where_used(overlay, &files)
 }
 
-fn add_sites(overlay: &mut Overlay, files: &[String]) -> Result<()> {
+pub(super) fn add_sites(overlay: &mut Overlay, files: &[String]) -> Result<()> {
     let parsed = overlay.parse(files)?;
     let functions = parsed.iter().flat_map(|file| file.functions());
     let polling = functions.filter(|it| it.body.nodes().any(is_atomic_read));

@@ -51,7 +51,7 @@ const fn edit(
 }
 
 #[rustfmt::skip]
-const EDITS: [Edit; 18] = [
+const EDITS: [Edit; 21] = [
     edit("runtime/proc.go", "main", Before("&firstmoduledata"), "raftSimStart()"),
     // Turns
     edit("runtime/proc.go", "runqput", Top, "if raftSimEnqueue(gp, next) { return }"),
@@ -59,9 +59,15 @@ const EDITS: [Edit; 18] = [
     edit("runtime/synctest.go", "changegstatus", Top, "raftSimFollow(gp, oldval, newval)"),
     edit("runtime/traceback.go", "goroutineheader", Before(r#"", synctest bubble ""#), "raftSimPrintTurn(gp)"),
     edit("runtime/debug.go", "GOMAXPROCS", Top, "if raftSim.isOn { n = 0 }"),
+    // Badger binds a goroutine to a thread, and each of its turns would then switch threads.
+    edit("runtime/proc.go", "LockOSThread", Top, "if getg().bubble != nil { return }"),
+    // Badger's cache wakes a goroutine when a buffer from a `sync.Pool` is full.
+    edit("runtime/mgc.go", "clearpools", Top, "if raftSim.isOn { poolcleanup = nil }"),
     // Random numbers
     edit("runtime/rand.go", "randinit", Before("globalRand.state.Init"), "clear(seed[:])"),
     edit("runtime/rand.go", "rand", Top, "if raftSim.isOn { return raftSimOfInstant() }"),
+    // Badger's skiplist would be a plain list with the same number throughout an instant.
+    edit("runtime/rand.go", "legacy_fastrand", Top, "if raftSim.isOn { return uint32(raftSimFileRand()) }"),
     edit("runtime/select.go", "selectgo", Call("cheaprandn"), "raftSimOrderBelow"),
     edit("runtime/time.go", "maybeAdd", Call("cheaprand"), "raftSimOrder"),
     edit("math/rand/rand.go", "", Linkname("runtime.rand"), "runtime.raftSimProgramRand"),

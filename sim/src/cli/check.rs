@@ -30,7 +30,7 @@ enum Command {
 pub(crate) fn check(args: &CheckArgs, out: &Output) -> Result<u8, Stop> {
     interrupt::catch()?;
     let (code, mut summary) = (find(args, out)?, Summary::default());
-    summary.add_gaps([lab::refusal(&code.lab, &args.folder), slow_tests(&code)]);
+    summary.add_gaps([lab::refusal(&code.lab, &args.folder)]);
     let searches = searches(&code);
     let time = args.time / u32::try_from(searches.len()).unwrap_or(1);
     let (mut results, mut stops) = (Vec::new(), Vec::new());
@@ -93,15 +93,6 @@ fn searches(Code { lab, service, progress }: &Code) -> Vec<Search> {
     searches
 }
 
-/// TinyKV has no virtual time, and one round of its raftstore's tests takes many minutes.
-fn slow_tests(Code { progress, .. }: &Code) -> Option<String> {
-    progress.has(Part::Raftstore).then(|| {
-        "only package raft was checked. The raftstore's tests take many minutes: run them with \
-         `raft-sim stress -run '2B|2C'`"
-            .into()
-    })
-}
-
 impl Search {
     fn folder(&self) -> String {
         lab::path_of(&self.code.lab, self.code.tested_package())
@@ -129,7 +120,7 @@ impl Search {
             Command::Peers => peers::search_lab(code, &args.for_peers(folder, time), summary, out),
             Command::Stress => {
                 let mut args = args.for_stress(folder, time);
-                if code.lab.course == Course::TinyKv {
+                if code.lab.course == Course::TinyKv && !code.progress.has(Part::Raftstore) {
                     // The tests of its package `raft` have no clock, so a second round adds nothing.
                     (args.real_time, args.count) = (true, Some(NonZeroUsize::MIN));
                     args.only_raft_package = true;

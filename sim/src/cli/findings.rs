@@ -1,10 +1,11 @@
 //! Prints the verdict on a recording, and what it covers.
 
-use raft_sim::internal::verdict::{Cause, Verdict};
+use raft_sim::internal::verdict::{Cause, Signature, Verdict};
 use raft_sim::internal::{
-    ClientFinding, Coverage, Panic, Quote, RowStatus, Stall, StallRow, TiedRequest, advice_on,
-    blame_for, caution_on, client_finding, coverage_of, main_finding, package_of, panic_in,
-    quoted_action, quotes_of, stall_in,
+    ClientFinding, Coverage, Panic, Quote, RaftstoreFinding, RowStatus, Stall, StallRow,
+    TiedRequest, advice_on, blame_for, caution_on, client_finding, coverage_of, last_timeout,
+    main_finding, package_of, panic_in, quoted_action, quotes_of, raftstore_findings, region_of,
+    stall_in,
 };
 use raft_sim::recording::{Finding, Recording, Symptom};
 use raft_sim::{Invariant, TextStyle};
@@ -20,6 +21,13 @@ const INDENT: &str = "            ";
 /// findings in a line each. Also prints which parts of the file were left out.
 pub(crate) fn say(recording: &Recording, cause: Option<&Cause>, out: &Output) {
     let findings = recording.findings();
+    if let Some(region) = region_of(recording) {
+        out.say(&format!("In region {region}, where each peer has the number of its store:"));
+    }
+    for finding in raftstore_findings(recording) {
+        let is_in_full = cause.is_none_or(|it| it.signature == Signature::Raftstore(finding.rule));
+        say_raftstore_finding(recording, &finding, is_in_full, out);
+    }
     let in_full = match cause {
         Some(cause) => cause.finding.and_then(|position| findings.get(position)),
         None => main_finding(recording),
@@ -37,9 +45,16 @@ pub(crate) fn say(recording: &Recording, cause: Option<&Cause>, out: &Output) {
         _ => {}
     }
     say_panic(recording, out);
+    if let Some((timeout, peers)) = last_timeout(recording).and_then(|it| it.split_once('\n')) {
+        out.say(&printable(timeout));
+        say_indented(peers, out);
+    }
     for finding in findings.iter().filter(|it| Some(*it) != in_full) {
-        let is_later = in_full.is_some_and(|shown| shown.moment() <= finding.moment());
-        let when = if is_later { "later" } else { "earlier" };
+        let when = match in_full {
+            Some(shown) if shown.moment() <= finding.moment() => "later",
+            None if region_of(recording).is_some() => "also",
+            _ => "earlier",
+        };
         out.say(&format!("{when}: {}", summary(recording, finding)));
     }
     if let Some(caution) = caution_on(recording, STYLE).filter(|_| !findings.is_empty()) {
@@ -84,6 +99,23 @@ fn say_finding(recording: &Recording, finding: &Finding, out: &Output) {
     blame_for(recording, finding, STYLE).into_iter().for_each(|blame| out.say(blame));
     out.say(&format!("The rule: {}", finding.violation.invariant.statement()));
     out.say(&printable(&format!("Where to look: {}", advice_on(recording, finding, STYLE))));
+}
+
+fn say_raftstore_finding(
+    recording: &Recording,
+    RaftstoreFinding { rule, moment, facts, quote }: &RaftstoreFinding<'_>,
+    is_in_full: bool,
+    out: &Output,
+) {
+    let time = recording.time(moment.at_us, STYLE);
+    let summary = format!("{} (raftstore: {}, at {time})", rule.headline(STYLE), rule.word());
+    if !is_in_full {
+        return out.say(&format!("also: {summary}"));
+    }
+    out.say(&out.paint(Colour::Red, &summary));
+    out.say(&printable(&format!("{time:>10}  {facts}")));
+    quote.iter().for_each(|quote| say_quote(quote, out));
+    out.say(&format!("Where to look: {}", rule.advice(STYLE)));
 }
 
 fn needed(clients: &ClientFinding) -> impl Iterator<Item = &TiedRequest> {
@@ -169,6 +201,7 @@ pub(crate) fn say_coverage(coverage: &Coverage, package: &str, out: &Output) {
     let (judged, all) = (coverage.judged().len(), Invariant::ALL.len());
     let met = coverage.met.sentence(STYLE);
     out.say(&printable(&format!("checked: {package}{judged} of {all} rules, in {met}")));
+    coverage.raftstore_sentence(STYLE).iter().for_each(|it| out.say(&format!("checked: {it}")));
     for (missing, invariants) in coverage.unjudged() {
         let names: Vec<_> = invariants.into_iter().map(Invariant::name).collect();
         let remedy = coverage.remedy(missing, STYLE).map(|remedy| format!(" ({remedy})"));
@@ -192,6 +225,7 @@ pub(crate) fn coverage_json(coverage: &Coverage, package: &str) -> Value {
         "met": coverage.met,
         "judged": ids(coverage.judged()),
         "not_judged": unjudged.collect::<Vec<_>>(),
+        "raftstore": coverage.raftstore_rules.as_ref().map(|rules| Vec::from_iter(rules.iter().map(|it| it.word()))),
         "notes": coverage.notes,
     })
 }
@@ -214,6 +248,16 @@ pub(crate) fn json(recording: &Recording) -> Value {
             "requests": client_finding(recording, finding).map(|it| needed(&it).map(request_json).collect::<Vec<_>>()),
         })
     };
+    let of_raftstore = |RaftstoreFinding { rule, moment, facts, quote }| {
+        json!({
+            "rule": rule.word(),
+            "at_us": moment.at_us,
+            "headline": rule.headline(STYLE),
+            "facts": facts,
+            "line": quote.as_ref().map(quote_json),
+            "where_to_look": rule.advice(STYLE),
+        })
+    };
     let unjudged =
         Invariant::ALL.into_iter().filter(|invariant| recording.missing_for(*invariant).is_some());
     let json = json!({
@@ -226,6 +270,8 @@ pub(crate) fn json(recording: &Recording) -> Value {
         "events": recording.events().len(),
         "passed": recording.test_result().map(|(passed, _)| passed),
         "violations": recording.findings().iter().map(violation).collect::<Vec<_>>(),
+        "region": region_of(recording),
+        "raftstore_violations": raftstore_findings(recording).into_iter().map(of_raftstore).collect::<Vec<_>>(),
         "not_judged": unjudged.map(Invariant::id).collect::<Vec<_>>(),
         "problems": recording.problems().iter().map(ToString::to_string).collect::<Vec<_>>(),
     });

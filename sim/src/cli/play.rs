@@ -8,10 +8,11 @@ use std::sync::Arc;
 use raft_sim::internal::go_test::failure_in;
 use raft_sim::internal::verdict::{Failure, Verdict};
 use raft_sim::internal::{
-    Run, doubts_about, lines_understood, propose_patterns, runs_in, translate_logs,
+    Run, doubts_about, lines_understood, propose_patterns, raftstore_findings, runs_in,
+    translate_logs,
 };
-use raft_sim::recording::Recording;
 use raft_sim::recording::import::{self, LineMeaning, Patterns};
+use raft_sim::recording::{Finding, Recording};
 use raft_sim::{Happening, HappeningKind, MessageKind, TextStyle, World, text};
 use serde_json::{Value, json};
 
@@ -226,7 +227,9 @@ fn read(path: &Path) -> Result<String, String> {
 /// Plays the recording, and prints the last events up to the first broken invariant (all events
 /// with `--all`). Returns the world at the end of the recording.
 fn say_events(recording: &Arc<Recording>, args: &PlayArgs, out: &Output) -> World {
-    let until = recording.findings().first().map_or(u64::MAX, |first| first.moment().events);
+    let of_raftstore = raftstore_findings(recording).first().map(|first| first.moment);
+    let first = recording.findings().first().map(Finding::moment).into_iter().chain(of_raftstore);
+    let until = first.min().map_or(u64::MAX, |moment| moment.events);
     let mut world = World::playing(Arc::clone(recording));
     let (mut latest, mut told) = (VecDeque::new(), 0);
     while world.step() {

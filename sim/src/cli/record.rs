@@ -14,7 +14,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use raft_labs::Error;
 use raft_labs::record::{Clock, Recorder, Test, TestOptions};
-use raft_sim::internal::coverage_of;
 use raft_sim::internal::verdict::{TestResult, Verdict};
 use serde_json::json;
 
@@ -154,7 +153,7 @@ impl Session<'_> {
         loop {
             let test =
                 JudgedTest::new(&self.code, test, self.recorder.run(test, self.interrupted)?, None);
-            test.recording.iter().for_each(|it| summary.coverage.add(coverage_of(it)));
+            test.coverage.iter().for_each(|coverage| summary.coverage.add(coverage));
             runs += 1;
             summary.runs += 1;
             let is_last = runs == self.args.count.get() as u64 || self.is_interrupted();

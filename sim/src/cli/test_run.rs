@@ -6,8 +6,10 @@ use std::path::Path;
 
 use raft_labs::record::{Recorder, Test, TestRun};
 use raft_labs::{Noise, is_of_tester};
-use raft_sim::internal::read_recorded;
-use raft_sim::internal::verdict::{Cause, FailedRun, Failure, TestFacts, TestResult};
+use raft_sim::internal::verdict::{
+    Cause, FailedRun, Failure, TestFacts, TestResult, region_to_show,
+};
+use raft_sim::internal::{Coverage, coverage_of, read_recorded};
 use raft_sim::recording::Recording;
 
 use crate::findings;
@@ -64,7 +66,10 @@ impl Selection {
 pub(crate) struct JudgedTest {
     pub(crate) name: String,
     pub(crate) run: TestRun,
+    /// Of the region that shows the run best, if there are several.
     pub(crate) recording: Option<Recording>,
+    /// Of all regions.
+    pub(crate) coverage: Option<Coverage>,
     pub(crate) result: TestResult,
     /// Empty unless the run counts against the lab.
     pub(crate) causes: Vec<Cause>,
@@ -79,7 +84,12 @@ pub(crate) struct SavedFiles {
 
 impl JudgedTest {
     pub(crate) fn new(code: &Code, test: &Test, mut run: TestRun, noise: Option<Noise>) -> Self {
-        let mut recording = run.recording.as_deref().map(read_recorded);
+        let mut texts: Vec<_> =
+            run.recording.take().into_iter().chain(run.other_regions.drain(..)).collect();
+        let mut regions: Vec<_> = texts.iter().map(|text| read_recorded(text)).collect();
+        let shown = (!regions.is_empty()).then(|| region_to_show(&regions));
+        let mut recording = shown.map(|at| regions.remove(at));
+        (run.recording, run.other_regions) = (shown.map(|at| texts.remove(at)), texts);
         let facts = TestFacts {
             failure: run.failure.as_deref(),
             is_skipped: run.is_skipped,
@@ -93,7 +103,11 @@ impl JudgedTest {
             let header = code.annotate(recording, test.package());
             text.insert_str(text.find('\n').unwrap_or(0), &format!("\n{header}"));
         }
-        Self { name: test.name.clone(), run, recording, result, causes, noise }
+        let mut coverage = recording.as_ref().map(|it| coverage_of(it).clone());
+        if let Some(coverage) = &mut coverage {
+            regions.iter().for_each(|region| coverage.add(coverage_of(region)));
+        }
+        Self { name: test.name.clone(), run, recording, coverage, result, causes, noise }
     }
 
     pub(crate) fn is_clean(&self) -> bool {
@@ -141,7 +155,7 @@ impl JudgedTest {
                 out.say(&format!("from {}:", files.output.as_deref().unwrap_or("the test")));
                 findings::say_indented(failure, out);
             }
-            None => out.say("The test passes, but its run violates a rule of Raft:"),
+            None => out.say("The test passes, but its run violates a rule:"),
         }
         self.recording.iter().for_each(|recording| findings::say(recording, cause, out));
     }

@@ -47,11 +47,11 @@ func (d *recDriven) Term() uint64 { return recTerm.number(d.raft) }
 func (d *recDriven) Leads() bool  { return d.state.role == "leader" }
 
 func (d *recDriven) Receive(m pb.Message, id int64) {
-	d.request, d.requestID = recContent(&m, m.From, d.id), id
+	d.request, d.requestID = d.content(&m, m.From, d.id), id
 }
 
 func (d *recDriven) Send(m pb.Message, id int64) string {
-	content := recContent(&m, d.id, m.To)
+	content := d.content(&m, d.id, m.To)
 	return d.sendEvent(id, content) + d.sources[content]
 }
 

@@ -69,17 +69,31 @@ var rec struct {
 	start      time.Time
 	at, caseAt int64
 	lastID     int64
-	peers      map[uint64]*recPeer
-	inFlight   map[recMessage][]int64
+	group      *recGroup
 	isolated   map[uint64]bool
 }
+
+// A recGroup is the peers of one Raft. Under `raft-sim`, each region of the raftstore has its own.
+type recGroup struct {
+	field    string // names the region in each line
+	peers    map[uint64]*recPeer
+	inFlight map[recMessage][]int64
+}
+
+func recNewGroup(field string) *recGroup {
+	return &recGroup{field, map[uint64]*recPeer{}, map[recMessage][]int64{}}
+}
+
+var recPeerInRegion = func(*Raft) *recPeer { return nil }
 
 // recPeer is one life of a Raft in a test.
 type recPeer struct {
 	*recReader
+	group     *recGroup
 	id        uint64
 	isWritten bool // false until the file has its start
-	depth     int  // of nested calls
+	isOver    bool // true once its store has stopped or destroyed it
+	depth     int // of nested calls
 	applied   uint64
 }
 
@@ -91,7 +105,7 @@ func recCall(r *Raft, m *pb.Message) func() {
 	rec.Lock()
 	defer rec.Unlock()
 	p := recPeerOf(r)
-	if rec.size > recBytesMax || recID.path == nil {
+	if rec.size > recBytesMax || recID.path == nil || p.isOver {
 		return func() {}
 	}
 	if p.depth++; p.depth == 1 {
@@ -103,7 +117,7 @@ func recCall(r *Raft, m *pb.Message) func() {
 	return func() {
 		rec.Lock()
 		defer rec.Unlock()
-		if p.depth--; p.depth == 0 {
+		if p.depth--; p.depth == 0 && !p.isOver {
 			p.look()
 			p.requestID = 0
 		}
@@ -113,11 +127,13 @@ func recCall(r *Raft, m *pb.Message) func() {
 // recPeerOf notices new tests, new clusters within a test, and restarts.
 func recPeerOf(r *Raft) *recPeer {
 	id := recID.number(r)
-	if p := rec.peers[id]; p != nil && (p.raft == r || recID.path == nil) {
+	if p := recPeerInRegion(r); p != nil {
+		return p
+	} else if p := rec.group.peers[id]; p != nil && (p.raft == r || recID.path == nil) {
 		return p
 	}
-	recOpenFile(r)
-	if old := rec.peers[id]; old != nil {
+	recOpenFile(strings.Contains(fmt.Sprintf("%T", recStorage.value(r)), "raftstore."))
+	if old := rec.group.peers[id]; old != nil {
 		if rec.hasClock || recStorage.path != nil && recStorage.value(old.raft) == recStorage.value(r) {
 			recEvent(`"peer":%d,"do":"crash"`, id)
 		} else {
@@ -126,13 +142,12 @@ func recPeerOf(r *Raft) *recPeer {
 		}
 		rec.caseAt = rec.at
 	}
-	rec.peers[id] = &recPeer{recReader: recNewReader(r), id: id}
-	return rec.peers[id]
+	rec.group.peers[id] = &recPeer{recReader: recNewReader(r), group: rec.group, id: id}
+	return rec.group.peers[id]
 }
 
-func recNewCase() {
-	rec.peers, rec.inFlight, rec.isolated = map[uint64]*recPeer{}, map[recMessage][]int64{}, map[uint64]bool{}
-}
+func init()       { recNewCase() }
+func recNewCase() { rec.group, rec.isolated = recNewGroup(""), map[uint64]bool{} }
 
 var recTestFrame = regexp.MustCompile(`\.(Test\w+)[.\w]*\(.*\n.*\ntesting\.tRunner`)
 
@@ -149,8 +164,7 @@ func recRunningTest(inOtherGoroutine bool) string {
 }
 
 // recOpenFile starts a recording, unless the running test has one.
-func recOpenFile(r *Raft) {
-	hasClock := strings.Contains(fmt.Sprintf("%T", recStorage.value(r)), "raftstore.")
+func recOpenFile(hasClock bool) {
 	path, test := recGivenFile, "test"
 	if path == "" {
 		test = recRunningTest(hasClock)
@@ -239,14 +253,14 @@ func (p *recPeer) flush() {
 	}
 	var lines strings.Builder
 	for _, event := range p.change {
-		fmt.Fprintf(&lines, `{"at":%d,"peer":%d,"do":%s}`+"\n", at, p.id, event)
+		fmt.Fprintf(&lines, `{"at":%d,%s"peer":%d,"do":%s}`+"\n", at, p.group.field, p.id, event)
 	}
 	recWrite(lines.String())
 	p.isWritten, p.change = true, nil
 }
 
 func (p *recPeer) input(m *pb.Message) {
-	content := recContent(m, m.From, p.id)
+	content := p.content(m, p.numberOf(m.From), p.id)
 	switch {
 	case m.MsgType == pb.MessageType_MsgHup:
 		p.add(`"timeout"`)
@@ -257,35 +271,35 @@ func (p *recPeer) input(m *pb.Message) {
 				p.add(`"propose","command":%s`, recCommand(*entry))
 			}
 		}
-	case m.MsgType == pb.MessageType_MsgTransferLeader && len(rec.inFlight[content]) == 0:
+	case m.MsgType == pb.MessageType_MsgTransferLeader && len(p.group.inFlight[content]) == 0:
 		// This is a client's request. Its From is not a sender, but the next leader.
-		recEvent(`"do":"note","text":"Peer %d is asked to transfer the leadership to peer %d."`, p.id, m.From)
+		recEvent(`%s"do":"note","text":"Peer %d is asked to transfer the leadership to peer %d."`, p.group.field, p.id, content.from)
 	case m.From != 0:
 		p.receive(content)
 	}
 }
 
 func (p *recPeer) receive(m recMessage) {
-	sender := rec.peers[m.from]
-	if len(rec.inFlight[m]) == 0 && sender != nil && sender != p && !rec.hasClock {
+	sender, inFlight := p.group.peers[m.from], p.group.inFlight
+	if len(inFlight[m]) == 0 && sender != nil && sender != p && !rec.hasClock {
 		sender.look()
 	}
-	if len(rec.inFlight[m]) == 0 {
-		recEvent(`"peer":%d,"do":%s,"by_test":%t`, m.from, m.event(recDepart(m)), !rec.hasClock)
+	if len(inFlight[m]) == 0 {
+		recEvent(`%s"peer":%d,"do":%s,"by_test":%t`, p.group.field, m.from, m.event(p.group.depart(m)), !rec.hasClock)
 	}
 	// Of equal messages, the older ones are the more likely to be lost.
-	ids := rec.inFlight[m]
+	ids := inFlight[m]
 	p.request, p.requestID = m, ids[len(ids)-1]
-	if rec.inFlight[m] = ids[:len(ids)-1]; len(ids) == 1 {
-		delete(rec.inFlight, m)
+	if inFlight[m] = ids[:len(ids)-1]; len(ids) == 1 {
+		delete(inFlight, m)
 	}
 	p.add(`"receive","id":%d`, p.requestID)
 }
 
-// recDepart gives the message its number.
-func recDepart(m recMessage) int64 {
+// depart gives the message its number.
+func (g *recGroup) depart(m recMessage) int64 {
 	rec.lastID++
-	rec.inFlight[m] = append(rec.inFlight[m], rec.lastID)
+	g.inFlight[m] = append(g.inFlight[m], rec.lastID)
 	return rec.lastID
 }
 
@@ -302,7 +316,7 @@ func (p *recPeer) look() {
 	}
 	p.lookAtApplied()
 	p.readOutbox(p.id, func(m recMessage, source string) {
-		p.add("%s%s", p.sendEvent(recDepart(m), m), source)
+		p.add("%s%s", p.sendEvent(p.group.depart(m), m), source)
 	})
 	p.lines.follow()
 	p.flush()
@@ -468,10 +482,11 @@ func (recNoLines) ofMessage(int) string      { return "" }
 type recReader struct {
 	raft           *Raft
 	lines          recLines
+	numberOf       func(id uint64) uint64 // in the recording
 	started        bool
 	change         []string // events that are not written yet
 	state          recState
-	voters         string
+	voters         []uint64
 	snapshot       uint64
 	snapshotSource string     // the line that has set pendingSnapshot
 	entries        []pb.Entry // after the snapshot
@@ -489,7 +504,9 @@ type recState struct {
 
 var recRoles = map[interface{}]string{StateFollower: "follower", StateCandidate: "candidate", StateLeader: "leader"}
 
-func recNewReader(r *Raft) *recReader { return &recReader{raft: r, lines: recNewLines(r)} }
+func recNewReader(r *Raft) *recReader {
+	return &recReader{raft: r, lines: recNewLines(r), numberOf: func(id uint64) uint64 { return id }}
+}
 
 // add adds a line to the present change.
 func (r *recReader) add(format string, values ...interface{}) {
@@ -511,26 +528,29 @@ func (r *recReader) readState(storage Storage) {
 	if hasSaved {
 		saved, _, _ = storage.InitialState()
 	}
-	number := func(field *recField, saved uint64) (uint64, string) {
-		if field.path != nil {
-			saved = field.number(r.raft)
-		} else if !hasSaved {
-			return 0, ""
+	number := func(field *recField, saved uint64) uint64 {
+		if field.path == nil {
+			return saved
 		}
-		return saved, fmt.Sprintf(`,"%s":%d`, field.key, saved)
+		return field.number(r.raft)
 	}
-	old, now := r.state, recState{}
-	var term, role, vote, commit string
-	now.term, term = number(recTerm, saved.Term)
-	now.vote, vote = number(recVote, saved.Vote)
-	now.commit, commit = number(recCommit, saved.Commit)
+	old, now := r.state, recState{number(recTerm, saved.Term), number(recVote, saved.Vote), number(recCommit, saved.Commit), ""}
 	if value := recRole.value(r.raft); value != nil {
 		if now.role = recRoles[value]; now.role == "" {
 			now.role = "pre_candidate"
 		}
-		role = `,"role":"` + now.role + `"`
 	}
-	r.state = now
+	if r.state = now; now == old && r.started {
+		return
+	}
+	text := func(field *recField, value interface{}) string {
+		if field.path == nil && (!hasSaved || field == recRole) {
+			return ""
+		}
+		return fmt.Sprintf(`,"%s":%v`, field.key, value)
+	}
+	term, role := text(recTerm, now.term), text(recRole, `"`+now.role+`"`)
+	vote, commit := text(recVote, r.numberOf(now.vote)), text(recCommit, now.commit)
 	switch {
 	case !r.started:
 		r.add(`"state"%s%s%s%s`, term, role, vote, commit)
@@ -655,10 +675,13 @@ func recCommonPrefix(a, b []pb.Entry) int {
 
 func (r *recReader) readMembers() {
 	ids := recIDsIn(recMembers.in(r.raft), 0)
+	for i, id := range ids {
+		ids[i] = r.numberOf(id)
+	}
 	sort.Slice(ids, func(i, j int) bool { return ids[i] < ids[j] })
-	if voters := recJSON(ids); ids != nil && voters != r.voters {
-		r.voters = voters
-		r.add(`"members","voters":%s`, voters)
+	if ids != nil && !reflect.DeepEqual(ids, r.voters) {
+		r.voters = ids
+		r.add(`"members","voters":%s`, recJSON(ids))
 	}
 }
 
@@ -692,10 +715,8 @@ func recJSON(value interface{}) string {
 func recCommand(entry pb.Entry) string {
 	var change pb.ConfChange
 	if entry.EntryType == pb.EntryType_EntryConfChange && change.Unmarshal(entry.Data) == nil {
-		if change.ChangeType == pb.ConfChangeType_AddNode {
-			return fmt.Sprintf(`"add peer %d"`, change.NodeId)
-		}
-		return fmt.Sprintf(`"remove peer %d"`, change.NodeId)
+		verb := map[bool]string{true: "add", false: "remove"}[change.ChangeType == pb.ConfChangeType_AddNode]
+		return fmt.Sprintf(`"%s peer %d"`, verb, change.NodeId)
 	}
 	text := RecDescribe(entry.Data)
 	if !utf8.ValidString(text) || strings.IndexFunc(text, func(c rune) bool { return c < ' ' }) >= 0 {
@@ -724,13 +745,13 @@ type recMessage struct {
 	reject                                 bool
 }
 
-func recContent(m *pb.Message, from, to uint64) recMessage {
+func (r *recReader) content(m *pb.Message, from, to uint64) recMessage {
 	content := recMessage{m.MsgType, from, to, m.Term, m.Index, m.LogTerm, m.Commit, len(m.Entries), m.Reject}
 	if m.Snapshot != nil && m.Snapshot.Metadata != nil {
 		content.index, content.logTerm = m.Snapshot.Metadata.Index, m.Snapshot.Metadata.Term
 	}
 	if m.MsgType == pb.MessageType_MsgTransferLeader {
-		content.from = m.From // a follower passes it on as it is
+		content.from = r.numberOf(m.From) // a follower passes it on as it is
 	}
 	return content
 }
@@ -767,7 +788,7 @@ func (r *recReader) sendEvent(id int64, m recMessage) string {
 // readOutbox calls found for each message that is new in the outbox of the peer with this id.
 func (r *recReader) readOutbox(id uint64, found func(m recMessage, source string)) {
 	messages, _ := recOutbox.value(r.raft).([]pb.Message)
-	content := func(i int) recMessage { return recContent(&messages[i], id, messages[i].To) }
+	content := func(i int) recMessage { return r.content(&messages[i], id, r.numberOf(messages[i].To)) }
 	if r.sent > len(messages) || r.sent > 0 && content(r.sent-1) != r.lastSent {
 		r.sent = 0 // the messages that were read have been taken away
 	}

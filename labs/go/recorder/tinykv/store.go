@@ -1,5 +1,5 @@
 // `raft-sim record` adds this file to kv/test_raftstore, and calls to it in cluster.go.
-// In project 2, a store has the number of its only peer.
+// In a recording, a peer has the number of its store.
 
 package test_raftstore
 
@@ -50,5 +50,3 @@ func recAddFilter(filter Filter) {
 }
 
 func recClearFilters() { raft.RecTester(`"do":"heal"`) }
-
-func recStopServer(store uint64) { raft.RecTester(`"peer":%d,"do":"crash"`, store) }

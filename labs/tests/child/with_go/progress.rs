@@ -81,6 +81,17 @@ fn the_testers_proxy_is_no_clerk_and_rsm_is_a_part_of_its_own() {
 
 #[test]
 #[ignore = "needs Go"]
+fn the_halves_of_3b_are_told_apart() {
+    let student = Student::new("tinykv", None);
+    student
+        .write("../kv/raftstore/apply.go", "package raftstore\nfunc f() { r.ApplyConfChange(c) }");
+    let found = assert_reached(&student, "3B", "does not read `NewRegionId`");
+    assert!(found.includes_test("kv/test_raftstore", "TestBasicConfChange3B"));
+    assert!(!found.includes_test("kv/test_raftstore", "TestSplitConfChange3B"));
+}
+
+#[test]
+#[ignore = "needs Go"]
 fn each_part_of_tinykv_is_found() {
     let student = Student::new("tinykv", None);
     assert_eq!(assert_reached(&student, "3A", "").summary(), None);
@@ -92,6 +103,7 @@ fn each_part_of_tinykv_is_found() {
     let found = assert_reached(&student, "2C", "nothing sends MsgTimeoutNow");
     assert!(found.includes_test("raft", "TestRestoreSnapshot2C"));
     assert!(!found.includes_test("kv/test_raftstore", "TestOneSnapshot2C"));
+    assert!(!found.includes_test("kv/test_raftstore", "TestOneSplit"));
     set_body(&student, "rawnode.go", "Ready", "return Ready{}");
     assert!(assert_reached(&student, "2AB", "`Ready` is empty").can_restart());
     student.remove("replication.go");

@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 
 use raft_labs::record::{Clock, Test};
 use raft_labs::{Error, Noise};
+use raft_sim::internal::Coverage;
 use raft_sim::internal::verdict::TestResult;
-use raft_sim::internal::{Coverage, coverage_of};
 
 use super::report::{Failed, Results, Run};
 use super::suite::Suite;
@@ -66,7 +66,7 @@ pub(super) fn search(
         let mut table = live_table.lock().unwrap_or_else(PoisonError::into_inner);
         table.add(row, result);
         live.set_message(table.live_text(out));
-        let coverage = run.test.recording.as_ref().map(|it| coverage_of(it).clone());
+        let coverage = run.test.coverage.clone();
         let is_kept =
             !run.test.causes.is_empty() || result == TestResult::Stuck || args.seed.is_some();
         Ok(Step { row, seed, result, coverage, run: is_kept.then_some(run) })

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use raft_labs::Error;
 use raft_labs::record::{Clock, Recorder, Test, TestOptions};
-use raft_labs::{Error, Noise};
 
 use crate::args::StressArgs;
 use crate::lab::Code;
@@ -57,7 +57,7 @@ impl Suite {
     /// Runs and judges a test, as `record` does.
     pub(super) fn run(&self, test: &Test, seed: u64) -> Result<JudgedTest, Error> {
         let run = self.recorder.run_seed(test, seed, &self.interrupted)?;
-        let noise = (self.clock == Clock::Virtual).then(|| Noise::of(&test.name, seed));
+        let noise = (self.clock == Clock::Virtual).then(|| self.recorder.noise(test, seed));
         Ok(JudgedTest::new(&self.code, test, run, noise))
     }
 

@@ -24,7 +24,7 @@ impl Failure {
         let first = text.lines().next().unwrap_or_default();
         if first.contains(RACE) {
             Self::Race(first_own_line(text).unwrap_or_default().to_owned())
-        } else if begins_crash(first) && !first.starts_with(TIMEOUT) {
+        } else if begins_crash(first) && !first.starts_with(TIMEOUT) && !is_complaint(text) {
             Self::Panic(first_own_line(text).unwrap_or(first).to_owned())
         } else {
             let words = first.split([' ', '(']).map(|word| word.trim_end_matches([':', ',']));
@@ -34,11 +34,19 @@ impl Failure {
     }
 }
 
+/// TinyKV's tester fails a test with a plain panic, such as "request timeout".
+fn is_complaint(stack: &str) -> bool {
+    !is_of_go(stack) && first_own_line(stack).is_some_and(|it| it.contains("test_raftstore/"))
+}
+
+fn is_of_go(failure: &str) -> bool {
+    ["runtime error", FATAL_ERROR, RACE].iter().any(|it| failure.contains(it))
+}
+
 /// Returns true if the test may have failed because it waited for progress in vain. A plain panic
 /// counts, because TinyKV's tester reports a timeout with one.
 pub fn may_be_stall(failure: &str) -> bool {
-    let is_of_go = ["runtime error", FATAL_ERROR, RACE].iter().any(|it| failure.contains(it));
-    !is_of_go && !shows_wrong_data(failure)
+    !is_of_go(failure) && !shows_wrong_data(failure)
 }
 
 /// The places of a stack that are in the lab, such as `raft/raft.go:7`, the innermost first. Only

@@ -1,7 +1,10 @@
 //! What a verdict on recordings covers: what happened in them, and which invariants were judged.
 
+use std::collections::BTreeSet;
+
 use super::contents::Contents;
 use super::note::{self, NoteKind};
+use super::raftstore::RaftstoreRule;
 use super::{Action, ClientAction, Content, Event, PEERS_MAX, Recording, position};
 use crate::invariants::Invariant;
 
@@ -55,6 +58,8 @@ pub struct Coverage {
     pub met: Met,
     /// The recorder's sentences on what it could not read, in English.
     pub notes: Vec<String>,
+    /// The rules of TinyKV's raftstore that were judged. None if no raftstore ran.
+    pub raftstore_rules: Option<BTreeSet<RaftstoreRule>>,
     pub(super) course: Course,
     contents: Contents,
     /// The parts of the state that a pass needs.
@@ -86,6 +91,10 @@ impl Coverage {
             course,
             contents,
             expected: expected_state(recording),
+            raftstore_rules: recording
+                .origin
+                .region
+                .map(|_| recording.origin.raftstore_rules.clone()),
             recordings: 1,
             is_incomplete,
             has_guessed_patterns: is_incomplete && recording.origin.understood.is_some(),
@@ -134,6 +143,9 @@ impl Coverage {
         sum.undecided += more.undecided;
         other.notes.iter().for_each(|note| add_if_new(&mut self.notes, note));
         other.limiting_notes.iter().for_each(|note| add_if_new(&mut self.limiting_notes, note));
+        if let Some(rules) = &other.raftstore_rules {
+            self.raftstore_rules.get_or_insert_default().extend(rules);
+        }
         self.contents = self.contents.with(other.contents);
         if other.course != Course::None {
             self.course = other.course;
@@ -146,7 +158,8 @@ impl Coverage {
     }
 
     fn add_note(&mut self, text: &str, kind: Option<NoteKind>) {
-        let Some(kind) = kind else { return };
+        let is_about_run = |kind: &_| matches!(kind, NoteKind::GivesUp | NoteKind::Violation(_));
+        let Some(kind) = kind.filter(|kind| !is_about_run(kind)) else { return };
         let sentence = text.strip_prefix(note::PREFIX).unwrap_or(text);
         add_if_new(&mut self.notes, sentence);
         if kind != NoteKind::Remark {

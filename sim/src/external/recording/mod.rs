@@ -8,6 +8,7 @@
 //! | `peer.rs`, `log.rs` | a peer whose state the lines set |
 //! | `checks/`, `finding.rs`, `contents.rs` | the invariants that can be judged from outside |
 //! | `client_action.rs`, `clients/` | the requests to a key-value service, and the verdict on their answers |
+//! | `raftstore.rs` | the rules of TinyKV's raftstore, which its recorder judges |
 //! | `stall/`, `connected.rs` | why a run without a broken safety invariant made no progress |
 //! | `wrong_message.rs` | the message that has caused a finding or a stall |
 //! | `harm.rs` | which findings a cluster survives |
@@ -34,6 +35,7 @@ mod note;
 mod order;
 mod peer;
 mod problem;
+pub(crate) mod raftstore;
 pub(crate) mod read;
 pub(crate) mod source;
 pub(crate) mod stage;
@@ -103,6 +105,8 @@ pub struct Recording {
     wrong_messages: WrongMessages,
     /// The position of the first `Crash` with an error.
     first_panic: Option<usize>,
+    /// The position of the first violation of each rule of the raftstore.
+    raftstore_lines: Vec<(usize, raftstore::RaftstoreRule)>,
 }
 
 impl Recording {
@@ -165,7 +169,9 @@ impl Recording {
             coverage: Coverage::default(),
             stall: None,
             wrong_messages: WrongMessages::default(),
+            raftstore_lines: Vec::new(),
         };
+        recording.raftstore_lines = raftstore::find_lines(&recording);
         recording.clients = Clients::judge(&recording);
         if recording.clients.is_undecided {
             recording.contents.remove(Content::Clients);

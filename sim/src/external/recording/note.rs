@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use super::raftstore::RaftstoreRule;
 use super::{Action, Line};
 
 /// A recorder begins its notes with this. Other notes tell what a test does.
@@ -28,11 +29,21 @@ pub(crate) enum NoteKind {
     LogsMisread,
     /// Lines of the run are missing.
     LinesLost,
+    /// The tester has waited in vain for this region.
+    GivesUp,
+    /// The recorder has seen the raftstore violate a rule.
+    Violation(RaftstoreRule),
 }
 
 impl NoteKind {
-    const ALL: [Self; 5] =
-        [Self::Remark, Self::Unread, Self::LogsUnread, Self::LogsMisread, Self::LinesLost];
+    const ALL: [Self; 6] = [
+        Self::Remark,
+        Self::Unread,
+        Self::LogsUnread,
+        Self::LogsMisread,
+        Self::LinesLost,
+        Self::GivesUp,
+    ];
 
     pub(super) fn word(self) -> &'static str {
         match self {
@@ -41,11 +52,14 @@ impl NoteKind {
             Self::LogsUnread => "logs_unread",
             Self::LogsMisread => "logs_misread",
             Self::LinesLost => "lines_lost",
+            Self::GivesUp => "gives_up",
+            Self::Violation(rule) => rule.word(),
         }
     }
 
     pub(super) fn named(word: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|kind| kind.word() == word)
+        let own = Self::ALL.into_iter().find(|kind| kind.word() == word);
+        own.or_else(|| RaftstoreRule::named(word).map(Self::Violation))
     }
 
     fn of_released_sentence(text: &str) -> Option<Self> {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use raft_core::StateRole;
 
 use super::note::NoteKind;
+use super::raftstore::RaftstoreRule;
 use super::source::{Origin, Source};
 use super::{
     Action, Answer, AnswerOutcome, Blockage, BytesIn, ClientAction, EVENTS_MAX, Entry, Header,
@@ -187,6 +188,12 @@ impl Origin {
         self.elections_only |= optional(node, "elections_only", flag)? == Some(true);
         self.set_aside = optional(node, "set_aside", text)?.or(self.set_aside.take());
         self.stage = optional(node, "stage", number)?.or(self.stage);
+        // Version 0.3.0 skipped these fields, so a value of another form is no damage.
+        self.region = optional(node, "region", number).ok().flatten().or(self.region);
+        self.fails_elsewhere |= matches!(optional(node, "fails_elsewhere", flag), Ok(Some(true)));
+        let rules = optional(node, "raftstore_rules", |all| list(all, text)).ok().flatten();
+        self.raftstore_rules
+            .extend(rules.iter().flatten().filter_map(|it| RaftstoreRule::named(it)));
         if let Some(&[understood, all]) = optional(node, "understood", numbers)?.as_deref() {
             self.understood = Some([understood, all]);
         }

@@ -4,10 +4,11 @@
 //! `raft.go:318 AppendEntries`, and the places that called it. The header *quotes* the text of some
 //! places, so that the page can show them without the user's files.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::note::NoteKind;
+use super::raftstore::{RaftstoreRule, raftstore_findings};
 use super::{Action, Event, Finding, MessageType, Recording, State, Symptom};
 use crate::invariants::Evidence;
 
@@ -55,6 +56,12 @@ pub(crate) struct Origin {
     pub(crate) elections_only: bool,
     /// The reason why only a safety violation counts in this run, such as an interruption.
     pub(crate) set_aside: Option<String>,
+    /// The region of TinyKV's raftstore that the recording shows.
+    pub(crate) region: Option<u64>,
+    /// The rules of the raftstore that its recorder has judged in the run.
+    pub(crate) raftstore_rules: BTreeSet<RaftstoreRule>,
+    /// True if the test has failed, and nothing ties that to this region.
+    pub(crate) fails_elsewhere: bool,
     /// For a plain log: how many of its lines the patterns understood, and how many it has.
     pub(crate) understood: Option<[u64; 2]>,
     /// For a plain log: what was guessed while it was read, each with its first `file:number`.
@@ -244,8 +251,9 @@ pub fn add_quotes(
 ) -> String {
     let of_findings = recording.findings.iter().flat_map(|it| quotes_of(recording, it)).flatten();
     let rows = recording.stall.iter().flat_map(|stall| &stall.rows);
+    let of_raftstore = raftstore_findings(recording).into_iter().filter_map(|it| it.quote);
     let quotes: Vec<Quote> =
-        of_findings.chain(rows.flat_map(|row| row.quotes(recording))).collect();
+        of_findings.chain(of_raftstore).chain(rows.flat_map(|row| row.quotes(recording))).collect();
     for quote in quotes.into_iter().chain(recording.first_panic.and_then(|it| recording.quote(it)))
     {
         let text = read(&quote.file).unwrap_or_default();

@@ -197,12 +197,16 @@ impl Display for Origin {
             let members = texts.iter().map(quote).collect::<Vec<_>>().join(",");
             (!members.is_empty()).then(|| format!("{{{members}}}"))
         };
+        let rules = Vec::from_iter(&self.raftstore_rules);
         let fields = Fields::default()
             .text("package", Some(&*self.package).filter(|text| !text.is_empty()))
             .flag("hidden_faults", self.hidden_faults)
             .known("stage", self.stage)
             .flag("elections_only", self.elections_only)
             .text("set_aside", self.set_aside.as_deref())
+            .known("region", self.region)
+            .known("raftstore_rules", self.region.map(|_| list(&rules, |it| quoted(it.word()))))
+            .flag("fails_elsewhere", self.fails_elsewhere)
             .known("understood", self.understood.map(|counts| list(&counts, u64::to_string)))
             .known("doubts", object(&self.doubts))
             .known("quotes", object(&self.quotes));

@@ -8,6 +8,7 @@ use crate::external::recording::facts::{
     Panic, panic_in, places_of_panic, service_fault_behind, stall_in,
 };
 use crate::external::recording::harm::is_harmless;
+use crate::external::recording::raftstore::{RaftstoreFinding, RaftstoreRule, raftstore_findings};
 use crate::external::recording::source::{Quote, quotes_of};
 use crate::external::recording::stall::{Diagnosis, Refusal};
 use crate::external::recording::wrong_message::{
@@ -58,6 +59,8 @@ pub enum Signature {
     Violation(Symptom, Option<String>),
     /// A fault of the service, whichever wrong reply it leads to.
     Service(Discriminant<clients::Cause>),
+    /// A violation of a rule of TinyKV's raftstore.
+    Raftstore(RaftstoreRule),
     /// A wrong message, whatever it has led to, and the function that sent or handled it.
     WrongMessage(MessageRule, Option<String>),
     /// A stall with this diagnosis.
@@ -107,6 +110,10 @@ impl Cause {
         let findings = recording.findings().iter().enumerate();
         let mut causes: Vec<_> =
             findings.map(|(position, it)| Self::of_finding(recording, position, it)).collect();
+        for (earlier, finding) in raftstore_findings(recording).iter().enumerate() {
+            let of_raft = recording.findings().iter().filter(|it| it.moment() < finding.moment);
+            causes.insert(earlier + of_raft.count(), Self::of_raftstore(finding));
+        }
         if let Some(stall) = Self::of_stall(recording) {
             // The diagnosis says more than the deadline that was missed.
             match causes.iter_mut().find(|cause| cause.harm == Harm::NoProgress) {
@@ -145,6 +152,15 @@ impl Cause {
             line: with_place(&headline, later.or(earlier).as_ref()),
         }
         .traced_to(wrong_message_behind(recording, finding), recording)
+    }
+
+    fn of_raftstore(RaftstoreFinding { rule, quote, .. }: &RaftstoreFinding<'_>) -> Self {
+        let harm = if rule.is_wrong_result() { Harm::WrongResult } else { Harm::Latent };
+        Self::new(
+            Signature::Raftstore(*rule),
+            harm,
+            with_place(rule.headline(STYLE), quote.as_ref()),
+        )
     }
 
     fn of_stall(recording: &Recording) -> Option<Self> {

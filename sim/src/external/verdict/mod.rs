@@ -11,11 +11,13 @@
 //! | `cause.rs` | what went wrong in one run, and how much harm it does |
 //! | `causes.rs` | which failures of many runs are alike, and which comes first |
 //! | `test_run.rs` | whether a failed test counts against the lab |
+//! | `regions.rs` | which region of a raftstore shows a run best |
 //! | `scenarios.rs` | whether a search has run what was asked for |
 
 pub(crate) mod cause;
 pub(crate) mod causes;
 pub(crate) mod gap;
+pub(crate) mod regions;
 pub(crate) mod scenarios;
 pub(crate) mod test_run;
 
@@ -23,6 +25,7 @@ use self::gap::Gap;
 use super::recording::Recording;
 use super::recording::coverage::{Coverage, coverage_of};
 use super::recording::facts::{has_panic, stall_in};
+use super::recording::raftstore::raftstore_findings;
 
 /// What is said first about one run or many.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,7 +80,9 @@ impl Failure {
     pub fn of(recording: &Recording) -> Option<Self> {
         let violations = recording.violations();
         let has_failed = || recording.test_result().is_some_and(|(passed, _)| !passed);
-        if violations.iter().any(|violation| !violation.invariant.is_liveness()) {
+        if violations.iter().any(|violation| !violation.invariant.is_liveness())
+            || !raftstore_findings(recording).is_empty()
+        {
             Some(Self::Violation)
         } else if recording.origin.set_aside.is_some() {
             None

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use raft_sim::internal::verdict::Verdict;
-use raft_sim::internal::{main_finding, requests_in, stall_in};
+use raft_sim::internal::{main_finding, raftstore_findings, requests_in, stall_in};
 use raft_sim::recording::{Finding, Recording};
 use raft_sim::{Moment, World};
 
@@ -61,7 +61,8 @@ impl Simulation {
     pub fn begin_recording_at(&mut self, moment: Option<Moment>) {
         let broken = || Some(main_finding(self.world().recording()?)?.moment());
         let stalled = || self.world().recording().filter(|_| self.has_stalled()).map(|it| it.end());
-        let moment = moment.or_else(broken).or_else(stalled);
+        let of_raftstore = || Some(raftstore_findings(self.world().recording()?).first()?.moment);
+        let moment = moment.or_else(broken).or_else(of_raftstore).or_else(stalled);
         self.playback.set_running(moment.is_none());
         self.timeline.go_to(moment.unwrap_or(self.timeline.start()));
     }

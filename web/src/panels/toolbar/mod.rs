@@ -6,6 +6,7 @@ pub(crate) use self::menu::{LessonMenu, entry as menu_entry};
 
 use std::rc::Rc;
 
+use raft_sim::internal::raftstore_findings;
 use raft_sim::internal::verdict::{Failure, Verdict};
 use raft_sim::{Settings, Violation};
 use wasm_bindgen::JsCast;
@@ -65,7 +66,9 @@ impl ToolbarView {
         Self {
             saved: simulation.is_saved(),
             broken: match world.recording() {
-                Some(recording) => count_invariants(recording.violations()),
+                Some(recording) => {
+                    count_invariants(recording.violations()) + raftstore_findings(recording).len()
+                }
                 None => world.violations().len().min(1),
             },
             lost_data: has_lost_data(simulation.timeline()),

@@ -49,6 +49,10 @@ impl Ballot {
 }
 
 impl Elections {
+    pub(super) fn forget(&mut self, id: u64) {
+        self.votes.retain(|(voter, _), _| *voter != id);
+    }
+
     pub(super) fn check(&mut self, change: &Change<'_>, findings: &mut Findings<'_>) {
         let (place, peer) = (change.place, change.place.peer());
         if let Some((old, new)) = change.before.term.zip(change.peer.state.term)

@@ -225,6 +225,11 @@ pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, Vec<WrongMessage>, 
         let place = EventAtPeer { event, id: recording.id_of(number) };
         let peer = &mut peers[position(place.id)];
         let starts = matches!(lines[0].action, Action::Start { .. });
+        // A peer that has left the members is gone. One that starts under its number is new.
+        if starts && peer.voters.as_ref().is_some_and(|voters| !voters.contains(&number)) {
+            checks.restarts.forget(place.id);
+            checks.elections.forget(place.id);
+        }
         let before = if starts { State::default() } else { peer.state };
         let around_snapshot = snapshots::entries_around(lines, &peer.log).filter(|_| !starts);
         checks.messages.prepare(recording, place, peer, &checks.commits);

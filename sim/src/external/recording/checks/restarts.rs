@@ -23,6 +23,10 @@ struct Promises {
 }
 
 impl Restarts {
+    pub(super) fn forget(&mut self, id: u64) {
+        self.0[position(id)] = Promises::default();
+    }
+
     pub(super) fn check(&mut self, change: &Change<'_>, findings: &mut Findings<'_>) {
         let promises = &mut self.0[position(change.place.id)];
         if change.before.term.is_none() {

@@ -192,7 +192,8 @@ fn bounds(recording: &Recording) -> Option<(Range<usize>, Vec<u64>)> {
     let (passed, text) = recording.test_result()?;
     // A plain log shows too little to explain a stall: what it lacks may just not be printed.
     let shows_too_little = recording.header.steps || recording.origin.understood.is_some();
-    if passed || !may_be_stall(text) || shows_too_little || recording.first_panic.is_some() {
+    let has_other_reason = recording.first_panic.is_some() || recording.origin.fails_elsewhere;
+    if passed || !may_be_stall(text) || shows_too_little || has_other_reason {
         return None;
     }
     let (mut connected, mut start) = (Connected::new(&recording.header.peers), 0);
@@ -201,5 +202,22 @@ fn bounds(recording: &Recording) -> Option<(Range<usize>, Vec<u64>)> {
             start = line;
         }
     }
-    Some((start..recording.events.len(), connected.group()))
+    let (mut peers, members) = (connected.group(), latest_members(recording));
+    // A removed peer that has not learned of it may campaign for ever, and nobody owes it anything.
+    peers.retain(|peer| members.is_none_or(|members| members.contains(peer)));
+    Some((start..recording.events.len(), peers))
+}
+
+/// The members as the peer with the highest commit index knows them.
+fn latest_members(recording: &Recording) -> Option<&Vec<u64>> {
+    let actions = || recording.events.iter().map(|event| &event.action);
+    let commits = actions().filter_map(|action| match action {
+        Action::State { peer, state } => Some((state.commit?, *peer)),
+        _ => None,
+    });
+    let (_, ahead) = commits.max_by_key(|(commit, _)| *commit)?;
+    actions().rev().find_map(|action| match action {
+        Action::Members { peer, voters } if *peer == ahead => Some(voters),
+        _ => None,
+    })
 }

@@ -49,15 +49,13 @@ pub fn advice_on(recording: &Recording, finding: &Finding, style: TextStyle) -> 
 }
 
 fn usual_advice(recording: &Recording, finding: &Finding, style: TextStyle) -> String {
-    use Symptom::{CommitWithoutMajority, LeaderLacksEntry, NoAgreement, NoLeader, TwoLeaders};
+    use Symptom::*;
     if let Some(advice) = recording.fault_behind(finding).and_then(|it| it.cause.advice(style)) {
         return advice;
     }
     let course = recording.course();
     let symptom = match finding.symptom {
-        Symptom::TwoVotes | Symptom::OwnVoteGivenAway if restarts_between(recording, finding) => {
-            Symptom::VoteLost
-        }
+        TwoVotes | OwnVoteGivenAway if restarts_between(recording, finding) => VoteLost,
         symptom => symptom,
     };
     let of_tinykv = || for_dropped(recording, finding, style).or(for_tinykv(symptom, style));
@@ -71,6 +69,7 @@ fn usual_advice(recording: &Recording, finding: &Finding, style: TextStyle) -> S
         TwoLeaders | LeaderLacksEntry | CommitWithoutMajority | NoLeader | NoAgreement => {
             advice + on_members(recording, style)
         }
+        VoteLost | TermLost | EntriesLost => advice + on_storage(recording, style),
         _ => advice,
     }
 }
@@ -191,6 +190,18 @@ pub(super) fn on_members(recording: &Recording, style: TextStyle) -> &'static st
         style,
         &" The members have changed, so also look at addNode, removeNode and handleSnapshot. Each majority must be counted from Prs as it is now, a snapshot's ConfState must replace Prs, and a peer that is not in Prs must not campaign.",
         &"成员变更过，所以也请检查 addNode、removeNode 和 handleSnapshot。每次都必须按当前的 Prs 计算多数派，快照的 ConfState 必须替换 Prs，不在 Prs 中的节点不能参选。"
+    )
+}
+
+/// An addition to the advice on what a crash has lost. It is empty unless the user's raftstore ran.
+fn on_storage(recording: &Recording, style: TextStyle) -> &'static str {
+    if recording.origin.region.is_none() {
+        return "";
+    }
+    say!(
+        style,
+        &" On the raftstore's side, SaveReadyState in peer_storage.go must write all that Ready has, and nothing may delete it.",
+        &"在 raftstore 一侧，peer_storage.go 中的 SaveReadyState 必须写入 Ready 中的全部内容，而且之后不能被删除。"
     )
 }
 

@@ -6,6 +6,7 @@ pub(crate) mod coverage;
 mod events;
 mod findings;
 mod messages;
+mod raftstore;
 mod stages;
 pub(crate) mod stall;
 

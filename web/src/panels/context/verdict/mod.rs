@@ -5,6 +5,7 @@
 mod clients;
 mod covered;
 mod quote;
+mod raftstore;
 mod stalled;
 
 use std::sync::Arc;
@@ -13,7 +14,7 @@ use raft_core::{EntryId, StateRole};
 use raft_sim::internal::verdict::Verdict::{Fail, Inconclusive, Pass};
 use raft_sim::internal::{
     Panic, advice_on, blame_for, caution_on, is_about_clients, main_finding, panic_in, quotes_of,
-    stall_in, verdict,
+    raftstore_findings, stall_in, verdict,
 };
 use raft_sim::recording::{Finding, Recording, Sighting};
 use yew::prelude::*;
@@ -69,6 +70,7 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
         // The code editor gives its own verdict, which also knows a check that was not reached.
         _ if is_of_check => Html::default(),
         _ if panic_in(&recording).is_some() => stopped(&recording, lang),
+        _ if !raftstore_findings(&recording).is_empty() => Html::default(),
         (Fail(_), _) => {
             html! { <header><h2>{ lang.failed_without_rule() }</h2></header> }
         }
@@ -83,7 +85,9 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
     let caution = caution_on(&recording, style).filter(|_| !findings.is_empty());
     html! {
         <>
+            { raftstore::violations(&recording, panel) }
             { content }
+            { raftstore::timeout(&recording) }
             if let Some(caution) = caution { <p class="advice caution">{ caution }</p> }
             { covered(&recording, is_of_check, lang) }
             if let Some(finding) = of_clients {

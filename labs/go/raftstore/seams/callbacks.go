@@ -1,0 +1,105 @@
+package seams
+
+// The callback of each command gets one response, which fits the request.
+
+import (
+	"fmt"
+	"time"
+)
+
+// A command is one try of a client, at one peer.
+type command struct {
+	peer        *peer
+	operation   *operation // nil if the test has sent the command itself
+	kinds       string
+	first, last uint64 // the indexes of its entries, or 0
+	term        uint64
+	answeredAt  stack
+	appliedAt   time.Time
+}
+
+// kindsOf names the requests of a command, or the responses to it.
+func kindsOf(parts value) string {
+	var kinds []interface{}
+	for _, part := range parts.list() {
+		kinds = append(kinds, part.get("CmdType").plain())
+	}
+	return fmt.Sprint(kinds)
+}
+
+// Propose runs at the start of proposeRaftCommand, and its result at the end.
+func Propose(handler, request, callback interface{}) func() {
+	guard.Lock()
+	defer guard.Unlock()
+	p := peerOf(valueOf(handler))
+	if p == nil || !valueOf(callback).exists() || cluster.commands[callback] != nil {
+		return func() {}
+	}
+	requests := valueOf(request).get("Requests")
+	c := &command{peer: p, operation: operationOf(requests), kinds: kindsOf(requests)}
+	if cluster.commands[callback] = c; c.operation == nil {
+		return func() {}
+	}
+	c.operation.command = c
+	before, isRead := Recorder.State(p.raft)
+	return func() {
+		guard.Lock()
+		defer guard.Unlock()
+		if after, _ := Recorder.State(p.raft); isRead && after.LastIndex > before.LastIndex {
+			c.first, c.last, c.term = before.LastIndex+1, after.LastIndex, after.Term
+			p.commands = append(p.commands, c)
+		}
+	}
+}
+
+// Done runs when a callback gets a response.
+func Done(callback interface{}) {
+	guard.Lock()
+	defer guard.Unlock()
+	c := cluster.commands[callback]
+	if c == nil {
+		return
+	}
+	judge(answeredTwice)
+	if c.answeredAt == nil {
+		c.answeredAt = here()
+		return
+	}
+	first := append(c.answeredAt.places(), "an unknown line")[0]
+	c.peer.region.report(answeredTwice, here(), "On %v, a callback gets a second response. The first came from %s.", c.peer, first)
+}
+
+// checkCommands judges only a leader that stays in office. Any other may leave its clients to time out.
+func (p *peer) checkCommands(raft RaftState) {
+	open := p.commands[:0]
+	for _, c := range p.commands {
+		if raft.Term != c.term || raft.Role != "leader" {
+			continue
+		}
+		if raft.Applied >= c.last && c.appliedAt.IsZero() {
+			judge(neverAnswered)
+			c.appliedAt = time.Now()
+			c.operation.applied = append(c.operation.applied, c)
+		}
+		switch {
+		case c.appliedAt.IsZero() || c.answeredAt == nil && time.Since(c.appliedAt) < grace:
+			open = append(open, c)
+		case c.answeredAt == nil:
+			p.region.report(neverAnswered, nil, "The leader on %v has proposed %s as entry %d of term %d and applied it, but its callback gets no response.",
+				p, c.kinds, c.last, c.term)
+		}
+	}
+	p.commands = open
+}
+
+// succeed runs when the client has got a response without an error.
+func (c *command) succeed(response value) {
+	r := c.peer.region
+	judge(wrongResponse)
+	if kinds := kindsOf(response.get("Responses")); kinds != c.kinds {
+		r.report(wrongResponse, c.answeredAt, "On %v, the request %s gets the response %s.", c.peer, c.kinds, kinds)
+	}
+	if count := len(r.writes); c.operation.writes != nil && c.first > 0 && (count == 0 || r.writes[count-1] < c.first) {
+		r.writes = append(r.writes, c.first)
+	}
+}

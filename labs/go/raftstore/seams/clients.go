@@ -1,0 +1,208 @@
+package seams
+
+// Follows the tester's clients. A read sees each write that was acknowledged before it began.
+
+import (
+	"fmt"
+	"strings"
+)
+
+// scannedKeys is the number of recent writes that a scan must show. Older ones are in the samples
+// of replicas.go.
+const scannedKeys = 8
+
+// history orders the starts and ends of operations by a counter.
+type history struct {
+	now          uint64
+	byName       map[keyName]*key
+	keys         []*key
+	acknowledged []*key
+}
+
+type keyName struct{ family, name string }
+
+type key struct {
+	keyName
+	writes []*write
+}
+
+// A write is a put, or with an empty value a delete.
+type write struct {
+	key          *key
+	value        string
+	begun, ended uint64
+}
+
+// An operation is one call of Cluster.Request, with all its tries.
+type operation struct {
+	begun   uint64
+	writes  []*write
+	applied []*command
+	// The latest try.
+	region, store uint64
+	command       *command
+	response      value
+}
+
+func (h *history) tick() uint64 {
+	h.now++
+	return h.now
+}
+
+func nameIn(request value) keyName {
+	if family := request.get("Cf"); family.IsValid() {
+		return keyName{family.text(), request.get("Key").text()}
+	}
+	return keyName{"default", request.get("Key").text()}
+}
+
+func (h *history) begin(requests value) (writes []*write) {
+	for _, request := range requests.list() {
+		change := request.get("Put")
+		if !change.exists() {
+			change = request.get("Delete")
+		}
+		if !change.exists() {
+			continue
+		}
+		name := nameIn(change)
+		if h.byName[name] == nil {
+			h.byName[name] = &key{keyName: name}
+			h.keys = append(h.keys, h.byName[name])
+		}
+		w := &write{key: h.byName[name], value: change.get("Value").text(), begun: h.tick()}
+		w.key.writes, writes = append(w.key.writes, w), append(writes, w)
+	}
+	return writes
+}
+
+// load reads the key with one of the skeleton's functions.
+func (k *key) load(function string, from interface{}) (string, bool) {
+	stored, isRead := load(function, from, k.family, []byte(k.name))
+	return stored.text(), isRead
+}
+
+// missedWrite returns a write that was acknowledged before the read began, if the read has found
+// neither its value nor that of a write which may have come later.
+func (k *key) missedWrite(begun uint64, found string) (missed *write) {
+	for _, w := range k.writes {
+		if w.ended != 0 && w.ended < begun {
+			missed = w
+		}
+	}
+	if missed == nil {
+		return nil
+	}
+	judge(staleRead)
+	for _, w := range k.writes {
+		if w.value == found && (w.ended == 0 || w.ended > missed.begun) {
+			return nil
+		}
+	}
+	return missed
+}
+
+func operationOf(requests value) *operation {
+	if all := requests.list(); all != nil {
+		return cluster.operations[all[0].plain()]
+	}
+	return nil
+}
+
+// Request runs at the start of Cluster.Request, and its result at the end. response and txn point to
+// the results of that method.
+func Request(key []byte, requests, response, txn interface{}) func() {
+	all := valueOf(requests).list()
+	if all == nil {
+		return func() {}
+	}
+	guard.Lock()
+	defer guard.Unlock()
+	h := &cluster.history
+	o := &operation{begun: h.tick(), writes: h.begin(valueOf(requests))}
+	cluster.operations[all[0].plain()] = o
+	return func() {
+		guard.Lock()
+		defer guard.Unlock()
+		delete(cluster.operations, all[0].plain())
+		if !valueOf(response).exists() {
+			o.giveUp(string(key), kindsOf(valueOf(requests)))
+		} else if isSuccess(valueOf(response)) {
+			for _, w := range o.writes {
+				w.ended, h.acknowledged = h.tick(), append(h.acknowledged, w.key)
+			}
+			if responses := valueOf(response).get("Responses").list(); len(all) == 1 && len(responses) == 1 {
+				o.checkRead(all[0], responses[0], value{valueOf(txn).Elem()})
+			}
+		}
+	}
+}
+
+func isSuccess(response value) bool {
+	return response.exists() && !response.get("Header", "Error").exists()
+}
+
+// Call runs at the start of CallCommandOnStore, and its result at the end.
+func Call(store uint64, request, response interface{}) func() {
+	guard.Lock()
+	defer guard.Unlock()
+	o := operationOf(valueOf(request).get("Requests"))
+	if o == nil {
+		// Such a write never counts as acknowledged, but a read may find it.
+		cluster.history.begin(valueOf(request).get("Requests"))
+		return func() {}
+	}
+	o.store, o.command = store, nil
+	if o.region = valueOf(request).get("Header", "RegionId").number(); o.region == 0 {
+		o.region = firstRegion
+	}
+	return func() {
+		guard.Lock()
+		defer guard.Unlock()
+		o.response = value{valueOf(response).Elem()}
+		// A store that was slow may have taken up an earlier try.
+		if o.command != nil && o.command.peer.store != store {
+			o.command = nil
+		}
+		if o.command != nil && isSuccess(o.response) {
+			o.command.succeed(o.response)
+		}
+	}
+}
+
+func (o *operation) checkRead(request, response, txn value) {
+	if get := request.get("Get"); get.exists() && response.get("Get").exists() {
+		if k := cluster.history.byName[nameIn(get)]; k != nil {
+			o.checkValue("Get", k, response.get("Get", "Value").text())
+		}
+	}
+	region := regionStateOf(response.get("Snap", "Region"))
+	recent := cluster.history.acknowledged
+	if len(recent) > scannedKeys {
+		recent = recent[len(recent)-scannedKeys:]
+	}
+	for _, k := range recent {
+		if region.isKnown && region.keys.contains(k.name) {
+			if found, isRead := k.load("GetCFFromTxn", txn.plain()); isRead {
+				o.checkValue("Snap", k, found)
+			}
+		}
+	}
+}
+
+func (o *operation) checkValue(kind string, k *key, found string) {
+	missed := k.missedWrite(o.begun, found)
+	if missed == nil {
+		return
+	}
+	var where stack
+	var text strings.Builder
+	fmt.Fprintf(&text, "A %s on store %d finds %s for key %q, but a write of %s was acknowledged before it began.",
+		kind, o.store, shown(found), k.name, shown(missed.value))
+	if o.command != nil {
+		if where = o.command.answeredAt; o.command.first == 0 {
+			text.WriteString(" The read has not gone through the log.")
+		}
+	}
+	regionWith(o.region).report(staleRead, where, "%s", text.String())
+}

@@ -1,0 +1,138 @@
+package seams
+
+// The states on a peer's disk follow those in its memory, and never go back.
+
+import (
+	"fmt"
+	"sort"
+)
+
+func (p *peer) savedRaftState() (value, bool) {
+	return loadMeta(p.storage.get("Engines", "Raft"), p.storage.get("raftState"), "RaftStateKey", p.region.id)
+}
+
+func (p *peer) savedApplyState() (value, bool) {
+	return loadMeta(p.storage.get("Engines", "Kv"), p.storage.get("applyState"), "ApplyStateKey", p.region.id)
+}
+
+func (p *peer) savedRegionState() (value, bool) {
+	return load("GetRegionLocalState", p.storage.get("Engines", "Kv").plain(), p.region.id)
+}
+
+func (p *peer) hasTombstone() bool {
+	saved, _ := p.savedRegionState()
+	return isTombstone(saved)
+}
+
+func isTombstone(state value) bool { return fmt.Sprint(state.get("State").plain()) == "Tombstone" }
+
+// counters only ever rise in a peer.
+type counters [5]uint64
+
+var counterNames = [...]string{"HardState.Term", "AppliedIndex", "TruncatedState.Index", "RegionEpoch.Version", "RegionEpoch.ConfVer"}
+
+func countersOf(raftState, applyState, region value) counters {
+	return counters{
+		raftState.get("HardState", "Term").number(),
+		applyState.get("AppliedIndex").number(),
+		applyState.get("TruncatedState", "Index").number(),
+		region.get("RegionEpoch", "Version").number(),
+		region.get("RegionEpoch", "ConfVer").number(),
+	}
+}
+
+func (p *peer) checkFalls(earlier *counters, now counters, where string) {
+	for i, name := range counterNames {
+		if earlier[i] > 0 {
+			judge(stateFalls)
+		}
+		if now[i] < earlier[i] {
+			p.region.report(stateFalls, nil, "On %v, %s falls %s from %d to %d.", p, name, where, earlier[i], now[i])
+		}
+	}
+	*earlier = now
+}
+
+func (p *peer) compareWithDisk(raft RaftState) (doubts []doubt) {
+	raftState, hasRaftState := p.savedRaftState()
+	applyState, hasApplyState := p.savedApplyState()
+	regionState, hasRegionState := p.savedRegionState()
+	p.checkFalls(&p.onDisk, countersOf(raftState, applyState, regionState.get("Region")), "on disk")
+	// A peer that waits for its first snapshot has promised nothing but what Send has seen.
+	if p.state.isEmpty() {
+		return nil
+	}
+	if hasRaftState && raftState.exists() {
+		doubts = append(doubts, p.compareRaftState(raft, raftState)...)
+	}
+	if hasApplyState {
+		doubts = append(doubts, p.compareApplyState(raft, applyState)...)
+	}
+	if hasRegionState && p.state.isKnown {
+		judge(regionUnsaved)
+		saved := regionStateOf(regionState.get("Region")).String()
+		if isTombstone(regionState) {
+			saved = "a tombstone"
+		}
+		if saved != p.state.String() {
+			doubts = append(doubts, doubt{regionUnsaved, fmt.Sprintf("the peer has %v, but its RegionLocalState on disk has %s", p.state, saved)})
+		}
+	}
+	return doubts
+}
+
+func (p *peer) compareRaftState(raft RaftState, saved value) []doubt {
+	judge(raftStateUnsaved)
+	lack := p.lackOfEntries(raft.LastIndex, raft, saved)
+	if last := saved.get("LastIndex").number(); last > raft.LastIndex {
+		lack = fmt.Sprintf("the LastIndex on its disk is still %d", last)
+	}
+	if lack == "" {
+		return nil
+	}
+	return []doubt{{raftStateUnsaved, fmt.Sprintf("the log ends at %d, but %s", raft.LastIndex, lack)}}
+}
+
+func (p *peer) compareApplyState(raft RaftState, saved value) (doubts []doubt) {
+	// A raftstore need not save the index of an entry that writes nothing.
+	applied, writes := saved.get("AppliedIndex").number(), p.region.writes
+	if len(writes) > 0 {
+		judge(applyStateUnsaved)
+	}
+	next := sort.Search(len(writes), func(i int) bool { return writes[i] > applied })
+	if next < len(writes) && writes[next] <= raft.Applied {
+		text := fmt.Sprintf("the write in entry %d is applied, but the AppliedIndex on disk is %d", writes[next], applied)
+		doubts = append(doubts, doubt{applyStateUnsaved, text})
+	}
+	own := p.storage.get("applyState", "TruncatedState", "Index").number()
+	if truncated := saved.get("TruncatedState", "Index").number(); truncated != own {
+		text := fmt.Sprintf("TruncatedState.Index is %d in memory, but %d on disk", own, truncated)
+		doubts = append(doubts, doubt{applyStateUnsaved, text})
+	}
+	return doubts
+}
+
+// destroy runs after each HandleRaftReady of a peer that has stopped.
+func (p *peer) destroy() {
+	if p.isDestroyed {
+		return
+	}
+	p.isDestroyed = true
+	Recorder.Destroy(p.raft)
+	// The peer of a split may have taken the place of an empty one.
+	if regionStateOf(p.storage.get("region")).isEmpty() || p.region.peers[p.store] != p {
+		return
+	}
+	applyState, _ := p.savedApplyState()
+	regionState, isRead := p.savedRegionState()
+	if !isRead {
+		return
+	}
+	judge(destroyedPeerKept)
+	// Its successor may have saved an empty state by now.
+	if applied := applyState.get("AppliedIndex").number(); applied > 0 {
+		p.region.report(destroyedPeerKept, nil, "The peer on %v is destroyed, but its disk has an apply state with AppliedIndex %d.", p, applied)
+	} else if !isTombstone(regionState) {
+		p.region.report(destroyedPeerKept, nil, "The peer on %v is destroyed, but its RegionLocalState on disk is no tombstone.", p)
+	}
+}

@@ -1,0 +1,123 @@
+package seams
+
+// A vote or an acknowledgement may leave only when the disk has it.
+
+import "fmt"
+
+// readyState tells a Ready that lacked something from a SaveReadyState that lost it.
+type readyState struct {
+	isHandled  bool // HandleRaftReady runs
+	isSaved    bool // and has called SaveReadyState
+	term, vote uint64
+	lastIndex  uint64
+}
+
+// SaveReadyState runs at the start of that method.
+func SaveReadyState(storage, ready interface{}) {
+	regionID, store, _ := PlaceOf(storage)
+	guard.Lock()
+	defer guard.Unlock()
+	p := regionWith(regionID).peers[store]
+	if p == nil {
+		return
+	}
+	p.ready.isSaved = true
+	if state := valueOf(ready).get("HardState"); state.get("Term").number() > 0 {
+		p.ready.term, p.ready.vote = state.get("Term").number(), state.get("Vote").number()
+	}
+	if entries := valueOf(ready).get("Entries").list(); entries != nil {
+		p.ready.lastIndex = entries[len(entries)-1].get("Index").number()
+	}
+}
+
+// Send runs when the transport gets a message.
+func Send(envelope interface{}) {
+	message := valueOf(envelope).get("Message")
+	kind, _ := message.get("MsgType").plain().(fmt.Stringer)
+	if kind == nil || message.get("Reject").isTrue() {
+		return
+	}
+	name := kind.String()
+	if name != "MsgRequestVote" && name != "MsgRequestVoteResponse" && name != "MsgAppendResponse" {
+		return
+	}
+	guard.Lock()
+	defer guard.Unlock()
+	p := regionWith(valueOf(envelope).get("RegionId").number()).peers[valueOf(envelope).get("FromPeer", "StoreId").number()]
+	if p == nil || p.isDestroyed || p.isStopped {
+		return
+	}
+	// A later message of the same batch may have ended the term, and with it the promise.
+	raft, ok := Recorder.State(p.raft)
+	if !ok || raft.Term != message.get("Term").number() {
+		return
+	}
+	saved, isRead := p.savedRaftState()
+	// Destroy deletes this state, and some peers repeat their last messages after it.
+	if !isRead || !saved.exists() && p.hasTombstone() {
+		return
+	}
+	judge(sentBeforeSaved, raftStateUnsaved)
+	lack, wasInReady := p.lackOnDisk(name, message, raft, saved)
+	if lack == "" {
+		return
+	}
+	sent := fmt.Sprintf("Store %d sends %s in term %d to store %d, but %s.", p.store, name, raft.Term,
+		valueOf(envelope).get("ToPeer", "StoreId").number(), lack)
+	switch {
+	case p.ready.isHandled && !p.ready.isSaved:
+		p.region.report(sentBeforeSaved, here(), "%s SaveReadyState has not run for this Ready.", sent)
+	case wasInReady:
+		p.region.report(raftStateUnsaved, nil, "%s Ready had it, so SaveReadyState has lost it.", sent)
+	default:
+		p.region.report(raftStateUnsaved, nil, "%s The Ready that SaveReadyState got lacked it, too.", sent)
+	}
+}
+
+// lackOnDisk says what the message promises and the disk lacks, and whether a Ready has had that.
+func (p *peer) lackOnDisk(name string, message value, raft RaftState, saved value) (string, bool) {
+	term, vote := saved.get("HardState", "Term").number(), saved.get("HardState", "Vote").number()
+	candidate := message.get("To").number()
+	if name == "MsgRequestVote" {
+		candidate = raft.ID
+	}
+	switch index := message.get("Index").number(); {
+	case term < raft.Term:
+		return fmt.Sprintf("its disk has term %d", term), p.ready.term == raft.Term
+	case name == "MsgAppendResponse" && index <= raft.LastIndex:
+		return p.lackOfEntries(index, raft, saved), p.ready.lastIndex >= index || index < raft.FirstIndex
+	case name != "MsgAppendResponse" && raft.Vote == candidate && vote != candidate:
+		return "its disk lacks the vote", p.ready.term == raft.Term && p.ready.vote == candidate
+	}
+	return "", false
+}
+
+// lackOfEntries compares the log up to an index with the disk.
+func (p *peer) lackOfEntries(upTo uint64, raft RaftState, saved value) string {
+	last, lastTerm := saved.get("LastIndex").number(), saved.get("LastTerm").number()
+	if last < upTo {
+		return fmt.Sprintf("the LastIndex on its disk is %d, not %d", last, upTo)
+	}
+	if term := Recorder.TermAt(p.raft, last); last == upTo && term != 0 && term != lastTerm {
+		return fmt.Sprintf("the LastTerm on its disk is %d, not %d", lastTerm, term)
+	}
+	for index := upTo; index > p.entriesSavedUpTo && index >= raft.FirstIndex; index-- {
+		entry, isRead := loadMeta(p.storage.get("Engines", "Raft"), valueOf(Recorder.NewEntry()), "RaftLogKey", p.region.id, index)
+		if term := Recorder.TermAt(p.raft, index); isRead && entry.get("Term").number() != term && !p.isTruncated(index) {
+			return fmt.Sprintf("its disk lacks entry %d of term %d", index, term)
+		}
+	}
+	// Only committed entries stay as they are.
+	if upTo > raft.Commit {
+		upTo = raft.Commit
+	}
+	if upTo > p.entriesSavedUpTo {
+		p.entriesSavedUpTo = upTo
+	}
+	return ""
+}
+
+// isTruncated knows of a compaction before the Raft does.
+func (p *peer) isTruncated(index uint64) bool {
+	return index <= p.storage.get("applyState", "TruncatedState", "Index").number()
+}

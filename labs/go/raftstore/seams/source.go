@@ -1,0 +1,79 @@
+package seams
+
+// Finds the student's lines on the stack.
+
+import (
+	"fmt"
+	"path"
+	"reflect"
+	"runtime"
+	"strings"
+	"sync"
+)
+
+const placesMax = 3
+
+// labPrefix begins the import paths of the lab's packages.
+var labPrefix = strings.TrimSuffix(reflect.TypeOf(value{}).PkgPath(), "raftsim/seams")
+
+// The skeleton's functions through which all messages, replies and panics go. Their lines say nothing.
+var passages = map[string]bool{"Send": true, "sendRaftMessage": true, "Done": true, "Panic": true, "Panicf": true}
+
+type stack []uintptr
+
+func here() stack {
+	callers := make(stack, 24)
+	return callers[:runtime.Callers(3, callers)]
+}
+
+// places returns the lab's lines, the innermost first.
+func (s stack) places() (places []string) {
+	for frames, more := runtime.CallersFrames(s), len(s) > 0; more && len(places) < placesMax; {
+		var frame runtime.Frame
+		frame, more = frames.Next()
+		name, file := strings.TrimPrefix(frame.Function, labPrefix), path.Base(frame.File)
+		if name == frame.Function || strings.HasPrefix(file, "raft_sim_") || !strings.HasSuffix(file, ".go") {
+			continue
+		}
+		folder, name := path.Split(name)
+		words := strings.Split(name, ".")
+		function := words[1]
+		if strings.HasPrefix(function, "(") {
+			function = words[2]
+		}
+		if function == "recStep" {
+			function = "Step"
+		}
+		if places != nil || !passages[function] {
+			places = append(places, fmt.Sprintf("%s%s/%s:%d %s", folder, words[0], file, frame.Line, function))
+		}
+	}
+	return places
+}
+
+// source returns the field `source` of an event, or nothing.
+func (s stack) source() string {
+	if places := s.places(); places != nil {
+		return `,"source":` + asJSON(places)
+	}
+	return ""
+}
+
+var panickingCallers sync.Map
+
+// isPanicking must be called by a deferred function itself.
+func isPanicking() bool {
+	var callers [2]uintptr
+	count := runtime.Callers(3, callers[:])
+	known, ok := panickingCallers.Load(callers)
+	if !ok {
+		known = false
+		for _, caller := range callers[:count] {
+			if runtime.FuncForPC(caller-1).Name() == "runtime.gopanic" {
+				known = true
+			}
+		}
+		panickingCallers.Store(callers, known)
+	}
+	return known.(bool)
+}

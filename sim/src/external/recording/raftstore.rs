@@ -1,0 +1,130 @@
+//! The rules of TinyKV's raftstore, which lies between a Raft, its disk and its clients.
+//!
+//! Judging them takes the peers' databases, which no recording holds. So the recorder judges them
+//! during the run (`labs/go/raftstore/seams`). It writes each violation as a note whose `kind` is the
+//! rule's word, and the first line lists the rules that had the facts they need.
+
+use super::note::NoteKind;
+use super::source::Quote;
+use super::{Action, Recording};
+use crate::scenario::moment::Moment;
+
+/// A rule of the raftstore, named by its violation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[allow(missing_docs, reason = "`wording/raftstore.rs` has the sentences of each")]
+pub enum RaftstoreRule {
+    SentBeforeSaved,
+    RaftStateUnsaved,
+    ApplyStateUnsaved,
+    RegionUnsaved,
+    StateFalls,
+    DestroyedPeerKept,
+    StoreMetaDiffers,
+    MembersDiffer,
+    EpochReused,
+    ReplicasDiffer,
+    StaleRead,
+    NeverAnswered,
+    AnsweredTwice,
+    WrongResponse,
+}
+
+impl RaftstoreRule {
+    /// All rules with their words in the format, in the order of their declaration.
+    const WORDS: [(Self, &str); 14] = [
+        (Self::SentBeforeSaved, "sent_before_saved"),
+        (Self::RaftStateUnsaved, "raft_state_unsaved"),
+        (Self::ApplyStateUnsaved, "apply_state_unsaved"),
+        (Self::RegionUnsaved, "region_unsaved"),
+        (Self::StateFalls, "state_falls"),
+        (Self::DestroyedPeerKept, "destroyed_peer_kept"),
+        (Self::StoreMetaDiffers, "store_meta_differs"),
+        (Self::MembersDiffer, "members_differ"),
+        (Self::EpochReused, "epoch_reused"),
+        (Self::ReplicasDiffer, "replicas_differ"),
+        (Self::StaleRead, "stale_read"),
+        (Self::NeverAnswered, "never_answered"),
+        (Self::AnsweredTwice, "answered_twice"),
+        (Self::WrongResponse, "wrong_response"),
+    ];
+
+    /// All rules.
+    pub fn all() -> impl ExactSizeIterator<Item = Self> {
+        Self::WORDS.into_iter().map(|(rule, _)| rule)
+    }
+
+    /// Its word in recordings and in JSON.
+    pub fn word(self) -> &'static str {
+        Self::WORDS[self as usize].1
+    }
+
+    pub(super) fn named(word: &str) -> Option<Self> {
+        Self::all().find(|rule| rule.word() == word)
+    }
+
+    /// True if a client has got wrong data, or a replica holds some.
+    pub(crate) fn is_wrong_result(self) -> bool {
+        matches!(self, Self::ReplicasDiffer | Self::StaleRead | Self::WrongResponse)
+    }
+}
+
+/// The first violation of a rule of the raftstore.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RaftstoreFinding<'a> {
+    /// The rule.
+    pub rule: RaftstoreRule,
+    /// The moment just after it.
+    pub moment: Moment,
+    /// What the recorder has seen, in English.
+    pub facts: &'a str,
+    /// The user's line that did it.
+    pub quote: Option<Quote>,
+}
+
+/// The violations of the raftstore's rules, in the order of time.
+pub fn raftstore_findings(recording: &Recording) -> Vec<RaftstoreFinding<'_>> {
+    let finding = |&(line, rule): &(usize, RaftstoreRule)| {
+        let Action::Note { text } = &recording.events[line].action else { return None };
+        let (moment, quote) = (recording.moment_of(line), recording.quote(line));
+        Some(RaftstoreFinding { rule, moment, facts: text, quote })
+    };
+    recording.raftstore_lines.iter().filter_map(finding).collect()
+}
+
+/// The position of the first violation of each rule.
+pub(super) fn find_lines(recording: &Recording) -> Vec<(usize, RaftstoreRule)> {
+    let mut lines: Vec<(usize, RaftstoreRule)> = Vec::new();
+    for (line, event) in recording.events.iter().enumerate() {
+        if let Some(NoteKind::Violation(rule)) = recording.notes.of(&event.action)
+            && lines.iter().all(|(_, known)| *known != rule)
+        {
+            lines.push((line, rule));
+        }
+    }
+    lines
+}
+
+/// What a failed test has last waited for in vain, with a line for each peer of the region.
+pub fn last_timeout(recording: &Recording) -> Option<&str> {
+    recording.test_result().filter(|(passed, _)| !passed)?;
+    let mut actions = recording.events.iter().rev().map(|event| &event.action);
+    match actions.find(|action| recording.notes.of(action) == Some(NoteKind::GivesUp))? {
+        Action::Note { text } => Some(text),
+        _ => None,
+    }
+}
+
+/// The id of the region that the recording shows, if a raftstore ran.
+pub fn region_of(recording: &Recording) -> Option<u64> {
+    recording.origin.region
+}
+
+#[test]
+fn the_words_are_in_order_and_the_recorder_has_the_same() {
+    let recorder = include_str!("../../../../labs/go/raftstore/seams/seams.go");
+    for (rule, word) in RaftstoreRule::WORDS {
+        assert_eq!(rule.word(), word);
+        assert!(recorder.contains(&format!("rule = \"{word}\"")), "{word}");
+    }
+    assert_eq!(recorder.matches(" rule = ").count(), RaftstoreRule::all().len());
+}
