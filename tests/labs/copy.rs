@@ -9,12 +9,26 @@ use std::path::{Path, PathBuf};
 pub(crate) fn copy_lab(lab: &str, mistake: Option<&str>, to: &Path) -> PathBuf {
     let from = lab_folder(lab);
     copy_folder(&from, to);
+    if lab == "tinykv" {
+        fs::remove_dir_all(to.join("kv")).expect("the copy is whole");
+    }
     if let Some(name) = mistake {
         let patch = fs::read_to_string(from.join(format!("mistakes/{name}.patch")))
             .expect("the mistake exists");
         apply_patch(&patch, to);
     }
     to.join(if lab == "mit" { "src/raft" } else { "raft" })
+}
+
+/// Adds the raftstore to a copy of `tinykv`. `mistake` names a patch in `mistakes/raftstore`.
+#[allow(dead_code, reason = "only some test programs need a raftstore")]
+pub(crate) fn add_raftstore(mistake: Option<&str>, to: &Path) {
+    let from = lab_folder("tinykv");
+    copy_folder(&from.join("kv"), &to.join("kv"));
+    if let Some(name) = mistake {
+        let patch = fs::read_to_string(from.join(format!("mistakes/raftstore/{name}.patch")));
+        apply_patch(&patch.expect("the mistake exists"), to);
+    }
 }
 
 /// The folder with this name in `tests/labs`.

@@ -68,16 +68,11 @@ mod with_go {
 
     #[test]
     #[ignore = "needs Go"]
-    fn a_guard_in_the_raftstore_is_not_accused() {
+    fn the_leader_of_two_is_left_to_a_raftstore() {
         let student = Student::new("tinykv", Some("leader-of-two-leaves"));
-        for (code, note) in [
-            ("if len(d.Region().Peers) == 2 { return }; ProposeConfChange(c)", "seems to guard"),
-            ("// len(d.Region().Peers) == 2", "changes no members yet"),
-        ] {
-            let text = format!("package raftstore\nfunc propose() {{\n{code}\n}}\n");
-            student.write("../kv/raftstore/peer_msg_handler.go", &text);
-            assert_has(&student.run("--scenario remove-leader-of-two", 3), &[note]);
-        }
+        student.write("../kv/raftstore/peer_msg_handler.go", "package raftstore");
+        let text = student.run("--scenario remove-leader-of-two", 3);
+        assert_has(&text, &["TestRaftSimRemoveLeaderOfTwo3B"]);
     }
 
     #[test]

@@ -7,6 +7,7 @@ mod commands;
 #[allow(unreachable_pub, reason = "several crates include this file")]
 #[path = "../../../tests/labs/copy.rs"]
 mod copy;
+mod raftstore;
 mod stress;
 #[path = "../../../tests/labs/student.rs"]
 mod student;

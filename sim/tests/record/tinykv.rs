@@ -22,15 +22,14 @@ mod with_go {
 
     #[test]
     #[ignore = "needs Go"]
-    fn projects_3b_and_3c_are_refused_by_name() {
+    fn project_3c_is_refused_by_name() {
         let student = Student::new("tinykv", None);
         student.write(
-            "split_test.go",
-            "package raft\nimport \"testing\"\nfunc TestSplit3B(t *testing.T) {}",
+            "balance_test.go",
+            "package raft\nimport \"testing\"\nfunc TestBalance3C(t *testing.T) {}",
         );
-        assert!(student.record("-run Split", 2).contains("project 3B cannot be recorded"));
-        assert!(student.record("-run 3C", 2).contains("project 3C cannot be recorded"));
-        assert!(student.record("-run Replication|Split", 3).contains("project 3B"));
+        assert!(student.record("-run Balance", 2).contains("project 3C cannot be recorded"));
+        assert!(student.record("-run Replication|Balance", 3).contains("project 3C"));
     }
 
     #[test]

@@ -77,9 +77,10 @@ fn a_loop_that_stops_the_clock_is_named_and_the_tests_go_on_in_real_time() {
 #[test]
 #[ignore = "needs Go"]
 fn tinykv_and_the_daemons_of_2026_run_in_real_time() {
-    for (student, flags) in
-        [(Student::new("tinykv", None), "-run 2AB"), (Student::of_year(2026), "--real-time")]
-    {
+    for (student, flags) in [
+        (Student::new("tinykv", None), "-run 2AB --real-time"),
+        (Student::of_year(2026), "--real-time"),
+    ] {
         let found = report(student.stress(&format!("-count 2 {flags}")), 0);
         assert_eq!(
             (&found["virtual_time"], &found["tests"][0]["passed"]),

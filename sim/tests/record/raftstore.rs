@@ -1,0 +1,171 @@
+//! `stress`, `check` and `record` on the raftstore in `tests/labs/tinykv/kv`.
+
+use std::process::Command;
+
+use serde_json::{Value, json};
+
+use crate::commands::output;
+use crate::copy::add_raftstore;
+use crate::student::Student;
+
+const HANDLER: &str = "../kv/raftstore/peer_msg_handler.go";
+const APPLY: &str = "../kv/raftstore/apply.go";
+
+/// Each mistake, a test that shows it, the rule, and words of the report.
+#[rustfmt::skip]
+const MISTAKES: [(&str, &str, &str, &str); 17] = [
+    ("send-before-save", "Restart2B", "sent_before_saved", "| d.Send(ready.Messages)"),
+    ("vote-lost-in-storage", "Restart2B", "raft_state_unsaved", "SaveReadyState has lost it"),
+    ("entries-not-written", "OldLeader2B", "raft_state_unsaved", "its disk lacks entry 6"),
+    ("applied-index-not-saved", "Restart2B", "apply_state_unsaved", "the AppliedIndex on disk is 0"),
+    ("followers-do-not-write", "Restart2B", "replicas_differ", "has no value"),
+    ("local-read", "OldLeader2B", "stale_read", "wrong value of a0\n  expected: new\n  found: 3 and new\n"),
+    ("local-scan", "Scan2B", "stale_read", "A Snap on store 1 finds \"3\""),
+    ("proposal-index-too-high", "Restart2B", "never_answered", "its callback gets no response"),
+    ("proposal-index-too-low", "Restart2B", "never_answered", "no callback got a success"),
+    ("answered-twice", "Restart2B", "answered_twice", "The first came from kv/raftstore/apply.go"),
+    ("response-without-type", "Restart2B", "wrong_response", "[Put] gets the response [Get]"),
+    ("empty-hard-state-saved", "Restart2B", "state_falls", "HardState.Term falls in memory"),
+    ("writes-after-destroy", "ConfChange3B", "destroyed_peer_kept", "has an apply state"),
+    ("raft-keeps-members", "ConfChange3B", "members_differ", "[2 3], but Prs has [1 2 3]"),
+    ("conf-ver-kept", "ConfChange3B", "epoch_reused", "peer ids [2 3]"),
+    ("new-region-not-saved", "Split3B", "region_unsaved", "In region 20"),
+    ("store-meta-outdated", "Split3B", "store_meta_differs", "but storeMeta.regions has version 1"),
+];
+
+impl Student {
+    fn with_raftstore(of_raft: Option<&str>, of_raftstore: Option<&str>) -> Self {
+        let student = Self::new("tinykv", of_raft);
+        add_raftstore(of_raftstore, &student.repository());
+        student
+    }
+
+    fn run(&self, command: &str, flags: &str, code: i32) -> String {
+        output(&mut self.subcommand(command, flags), code)
+    }
+
+    fn play(&self, name: &str, code: i32) -> String {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_raft-sim"));
+        command.current_dir(&self.home).args(["play", &format!("recordings/{name}.jsonl")]);
+        output(&mut command, code)
+    }
+}
+
+#[track_caller]
+fn assert_has(text: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(text.contains(part), "{part} is not in\n{text}");
+    }
+}
+
+fn last_line(text: &str) -> Value {
+    serde_json::from_str(text.lines().last().unwrap()).unwrap()
+}
+
+#[test]
+fn each_mistake_fits_the_raftstore() {
+    for (mistake, ..) in MISTAKES {
+        Student::with_raftstore(None, Some(mistake));
+    }
+}
+
+mod with_go {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn a_correct_raftstore_passes_with_all_rules_and_each_kind_of_noise() {
+        let student = Student::with_raftstore(None, None);
+        let flags = "-run 2B|Snapshot2C|3B --seeds 0..8 --json";
+        let found = last_line(&student.assert_unchanged_by(|| student.run("stress", flags, 0)));
+        assert_eq!(found["virtual_time"], json!(true));
+        assert_eq!(found["covered"]["raftstore"].as_array().unwrap().len(), 14);
+        assert!(found["covered"]["met"]["snapshots_installed"].as_u64() > Some(0));
+        assert!(found["tests"].to_string().contains("TestRaftSimRemoveLeaderOfTwo3B"));
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn each_mistake_is_named_by_its_rule_and_its_seed_repeats() {
+        for (mistake, test, rule, words) in MISTAKES {
+            let student = Student::with_raftstore(None, Some(mistake));
+            let text = student.run("stress", &format!("-run {test} --seed 1 -v"), 1);
+            let rule = format!("(raftstore: {rule},");
+            assert_has(&text, &[&rule, words, "the same in a second run"]);
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn a_timeout_gets_the_stall_of_its_region_also_from_the_file() {
+        let student = Student::with_raftstore(None, None);
+        let drops = "if msg.Message.MsgType == pb.MessageType_MsgAppend && own.Id == 20 { return }";
+        student.replace(HANDLER, "\tisOfRemoved :=", &format!("{drops}\n\tisOfRemoved :="));
+        let parts =
+            ["In region 20", "got no answer", "gives up on [Put] of key \"x0\"", "store 3: "];
+        assert_has(&student.run("stress", "-run Split3B --seed 1", 1), &parts);
+        assert_has(&student.play("TestSplit3B-seed-1-failed", 1), &parts);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn a_panic_is_shown_in_its_region_with_its_line() {
+        let student = Student::with_raftstore(None, None);
+        let put = "case request.Put != nil:";
+        student.replace(APPLY, put, &format!("{put} if d.Region().Id == 20 {{ panic(\"boom\") }}"));
+        let text = student.run("stress", "-run Split3B --seed 1", 1);
+        assert_has(&text, &["In region 20", "stopped by itself: panic: boom", "in execute"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn the_removal_of_the_leader_of_two_is_run_whatever_the_guard_looks_like() {
+        let proposal = "\tcase admin != nil && admin.ChangePeer != nil:";
+        for (count, code) in [("len(d.peerCache)-1", 1), ("len(d.Region().Peers)", 0)] {
+            let student = Student::with_raftstore(Some("leader-of-two-leaves"), None);
+            let guard = format!(
+                "case admin != nil && admin.ChangePeer != nil && admin.ChangePeer.Peer.Id == \
+                 d.Meta.Id && {count} == 2: d.RaftGroup.TransferLeader(3 - d.Meta.Id)\n{proposal}"
+            );
+            student.replace(HANDLER, proposal, &guard);
+            let text = student.run("stress", "-run LeaderOfTwo --seed 1", code);
+            assert_eq!(text.contains("waits for the vote of removed"), code == 1, "{text}");
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn record_judges_the_raftstore_too_and_its_file_gets_the_same_verdict() {
+        let text = Student::with_raftstore(None, None).record("-run Split3B", 0);
+        assert_has(&text, &["of 14 rules of the raftstore", "destroyed_peer_kept"]);
+        let student = Student::with_raftstore(None, Some("send-before-save"));
+        let parts = ["sent before it is saved", "in HandleRaftReady", "violation found"];
+        assert_has(&student.record("-run OldLeader2B", 1), &parts);
+        assert_has(&student.play("TestOldLeader2B-broken", 1), &parts);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn advice_on_a_forgotten_vote_names_both_sides() {
+        let student = Student::with_raftstore(None, None);
+        student.replace("raft.go", "Vote: saved.Vote,", "");
+        let text = student.run("stress", "-run Restart2B --seed 1", 1);
+        assert_has(&text, &["newRaft must load", "SaveReadyState in peer_storage.go"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn a_raftstore_without_a_seam_gets_no_verdict() {
+        let student = Student::with_raftstore(None, None);
+        student.replace_everywhere("proposeRaftCommand", "propose");
+        let text = student.run("stress", "-run Restart2B --seed 1", 3);
+        assert_has(&text, &["lacks the skeleton's `proposeRaftCommand`"]);
+    }
+
+    #[test]
+    #[ignore = "needs Go"]
+    fn check_runs_the_raftstore() {
+        let text = Student::with_raftstore(None, None).run("check", "--time 1s", 0);
+        assert_has(&text, &["reached part 3B", "in virtual time", "rules of the raftstore"]);
+    }
+}
