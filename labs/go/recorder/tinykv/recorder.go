@@ -93,7 +93,7 @@ type recPeer struct {
 	id        uint64
 	isWritten bool // false until the file has its start
 	isOver    bool // true once its store has stopped or destroyed it
-	depth     int // of nested calls
+	depth     int  // of nested calls
 	applied   uint64
 }
 
