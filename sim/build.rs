@@ -41,9 +41,21 @@ fn embed_page() -> Result<()> {
     if !page.join("index.html").is_file() {
         return Err(format!("{} has no index.html", page.display()).into());
     }
+    if lacks_editor(&page)? {
+        println!(
+            "cargo::warning=the page has no editor for \"Write your Raft\". For it, get Node.js 20 \
+             or newer with npm, and install again"
+        );
+    }
     let mut rows = String::new();
     list_files(&page, "", &mut rows)?;
     Ok(fs::write(out.join("page.rs"), format!("&[\n{rows}]"))?)
+}
+
+/// True if the page has the stand-in of `xtask/page/src/editor.rs`.
+fn lacks_editor(page: &Path) -> Result<bool> {
+    let mut scripts = fs::read_dir(page)?.flatten().map(|it| it.path().join("index.js"));
+    Ok(scripts.any(|it| fs::read(it).is_ok_and(|text| text.starts_with(b"export const missing"))))
 }
 
 fn list_files(folder: &Path, prefix: &str, rows: &mut String) -> Result<()> {

@@ -126,6 +126,8 @@ fn it_serves_the_page_and_the_named_files_and_nothing_else() {
     assert_eq!(server.get("/?seed=1").2, "<html data-raft-sim lang=\"en\">");
     assert!(server.get("/page.wasm").1.contains("content-type: application/wasm"));
     assert_eq!(server.get("/manual/contents.html").2, "manual");
+    assert_eq!(server.get("/manual/").2, "manual");
+    assert!(server.get("/manual").1.contains("location: /manual/\r\n"));
     let list: Value = serde_json::from_str(&server.file("list")).unwrap();
     assert_eq!(list, json!({ "names": ["run.jsonl"], "plays_log": false }));
     assert_eq!(server.file("0"), RECORDING);
@@ -134,6 +136,18 @@ fn it_serves_the_page_and_the_named_files_and_nothing_else() {
         assert_eq!(server.get(path).0, 404, "{path}");
     }
     assert_eq!(server.ask("POST /", "Host: localhost").0, 405);
+}
+
+/// On Linux, 127.0.0.2 is a second address of the machine itself.
+#[test]
+#[cfg(target_os = "linux")]
+fn only_on_request_does_it_listen_on_other_addresses() {
+    let folder = Folder::new("interfaces");
+    for (args, is_reached) in [("open --port 0", false), ("open --port 0 --all-interfaces", true)] {
+        let server = folder.open(args);
+        assert_eq!(TcpStream::connect(("127.0.0.2", server.port)).is_ok(), is_reached, "{args}");
+        assert_eq!(server.ask("GET /", "Host: example.org").0, 403);
+    }
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! The web server of `raft-sim open` and `cargo xtask serve`. It is plumbing, and promises nothing
 //! to other users.
 //!
-//! It listens on loopback only, and never reads the disk: its caller has all files in memory.
+//! It listens on loopback unless the user asks for more, and never reads the disk: its caller has all
+//! files in memory.
 
 mod guard;
 mod gzip;
@@ -13,13 +14,13 @@ use std::path::Path;
 
 use bytes::Bytes;
 use http_body_util::Full;
-use hyper::header::{CONTENT_ENCODING, HeaderValue};
+use hyper::header::{CONTENT_ENCODING, HeaderValue, LOCATION};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::TokioIo;
 
-/// The name of the page itself. The path `/` asks for it.
+/// The name of the page itself. A path that ends in `/` asks for the file of this name.
 pub const INDEX: &str = "index.html";
 
 /// Listens on a port of loopback. With port 0, the system chooses a free one.
@@ -28,6 +29,14 @@ pub const INDEX: &str = "index.html";
 /// The port is in use or forbidden.
 pub fn listen(port: u16) -> io::Result<TcpListener> {
     TcpListener::bind((Ipv4Addr::LOCALHOST, port))
+}
+
+/// As [`listen`], on all IPv4 addresses. A container's published port needs that.
+///
+/// # Errors
+/// As [`listen`].
+pub fn listen_on_all_interfaces(port: u16) -> io::Result<TcpListener> {
+    TcpListener::bind((Ipv4Addr::UNSPECIFIED, port))
 }
 
 /// The URL of the page on this port.
@@ -98,13 +107,20 @@ async fn answer<B, Found: Future<Output = Option<Bytes>>>(
     if ![Method::GET, Method::HEAD].contains(request.method()) {
         return refuse(StatusCode::METHOD_NOT_ALLOWED, "files can only be read\n");
     }
-    let name = match request.uri().path().trim_start_matches('/') {
-        "" => INDEX,
-        name => name,
-    };
+    let path = request.uri().path();
+    let index = if path.ends_with('/') { INDEX } else { "" };
+    let name = &format!("{}{index}", path.trim_start_matches('/'));
     let content_type = content_type(name);
     let found = find(name.to_owned(), request.uri().query().unwrap_or_default().to_owned());
     let Some(bytes) = found.await else {
+        // The links of a folder's page are relative to the folder.
+        if find(format!("{name}/{INDEX}"), String::new()).await.is_some()
+            && let Ok(folder) = HeaderValue::try_from(format!("/{name}/"))
+        {
+            let mut response = response(StatusCode::FOUND, TEXT, Bytes::new());
+            response.headers_mut().insert(LOCATION, folder);
+            return Ok(response);
+        }
         return refuse(StatusCode::NOT_FOUND, "there is no such file\n");
     };
     let cache = cache.filter(|_| gzip::is_accepted(request.headers()));

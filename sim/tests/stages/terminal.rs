@@ -125,3 +125,10 @@ fn files_and_options_that_cannot_be_used_are_named() {
     assert_has(&folder.text("peer.js --stage 9", 2), &["--stage"]);
     assert_has(&folder.text(". --stage 1", 2), &["--stage is for a Raft in JavaScript"]);
 }
+
+#[test]
+fn a_script_may_have_its_extension_in_capitals() {
+    let folder = Folder::with("let a = ;");
+    fs::rename(folder.0.path().join("peer.js"), folder.0.path().join("peer.JS")).unwrap();
+    assert_has(&folder.text("peer.JS", 2), &["peer.JS:1"]);
+}

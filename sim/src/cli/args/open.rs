@@ -28,6 +28,10 @@ pub(crate) struct OpenArgs {
     /// [default: 7238, or the next free one]
     #[arg(long, value_name = "N")]
     pub(crate) port: Option<u16>,
+    /// Listen on all addresses, as a container's published port needs. Other machines can then
+    /// reach the page, and with the printed address your files
+    #[arg(long)]
+    pub(crate) all_interfaces: bool,
     /// Only print the address
     #[arg(long)]
     pub(crate) no_browser: bool,

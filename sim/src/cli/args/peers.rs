@@ -82,8 +82,9 @@ pub(crate) struct PeersArgs {
 impl PeersArgs {
     /// The file of a Raft in JavaScript.
     pub(crate) fn script(&self) -> Option<&Path> {
-        let is_script =
-            |path: &&Path| path.extension().is_some_and(|it| it == "js") && !path.is_dir();
+        let is_script = |path: &&Path| {
+            path.extension().is_some_and(|it| it.eq_ignore_ascii_case("js")) && !path.is_dir()
+        };
         self.folder.as_deref().filter(is_script)
     }
 

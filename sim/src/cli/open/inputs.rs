@@ -56,7 +56,9 @@ pub(super) fn read(paths: &[PathBuf], out: &Output) -> Result<Vec<Input>, String
 fn recordings_in(folder: &Path) -> Result<Vec<PathBuf>, String> {
     let files = fs::read_dir(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
     let mut paths: Vec<_> = files.flatten().map(|file| file.path()).collect();
-    paths.retain(|path| path.extension().is_some_and(|extension| extension == "jsonl"));
+    paths.retain(|path| {
+        path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("jsonl"))
+    });
     paths.sort();
     if paths.is_empty() {
         return Err(format!("the folder {} has no recording (*.jsonl)", folder.display()));
@@ -90,7 +92,7 @@ fn read_text(path: &Path) -> Result<String, String> {
 
 /// Tells what a file is. Returns its kind, and its text for the page.
 fn recognise(text: String, path: &Path, out: &Output) -> Result<(Kind, String), String> {
-    let is_json = path.extension().is_some_and(|extension| extension == "json");
+    let is_json = path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("json"));
     let is_link = looks_like_link(&text) && !text.trim().contains(char::is_whitespace);
     if text.trim().is_empty() {
         Err("it is empty".into())

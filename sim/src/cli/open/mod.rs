@@ -61,9 +61,9 @@ pub(crate) fn after(
 
 fn serve(page: page::Files, args: &OpenArgs, fragment: &str, out: &Output) -> Result<u8, String> {
     let site = Site::new(page, inputs::read(&args.files, out)?)?;
-    let listener = listen(args.port)?;
+    let listener = listen(args)?;
     let port = listener.local_addr().map_err(|error| error.to_string())?.port();
-    let start = if args.manual { "manual/contents.html" } else { site.start() };
+    let start = if args.manual { site::MANUAL } else { site.start() };
     let url = raft_server::address(port) + start + fragment;
     if args.port.is_none() && port != PORT {
         let note = format!(
@@ -81,11 +81,15 @@ fn serve(page: page::Files, args: &OpenArgs, fragment: &str, out: &Output) -> Re
     }
 }
 
-fn listen(port: Option<u16>) -> Result<TcpListener, String> {
-    let Some(port) = port else {
+fn listen(args: &OpenArgs) -> Result<TcpListener, String> {
+    let listen = match args.all_interfaces {
+        true => raft_server::listen_on_all_interfaces,
+        false => raft_server::listen,
+    };
+    let Some(port) = args.port else {
         let last = PORT + PORTS_TRIED - 1;
-        let free = (PORT..=last).find_map(|port| raft_server::listen(port).ok());
+        let free = (PORT..=last).find_map(|port| listen(port).ok());
         return free.ok_or(format!("ports {PORT} to {last} are in use; name another with --port"));
     };
-    raft_server::listen(port).map_err(|error| format!("cannot listen on port {port}: {error}"))
+    listen(port).map_err(|error| format!("cannot listen on port {port}: {error}"))
 }

@@ -15,6 +15,9 @@ use serde_json::json;
 use super::inputs::{Input, Kind};
 use super::page::Files;
 
+/// The first page of the manual.
+pub(super) const MANUAL: &str = "manual/contents.html";
+
 #[derive(Debug)]
 pub(super) struct Site {
     files: Files,
@@ -29,6 +32,9 @@ impl Site {
             // Tells the page who serves it.
             *index =
                 String::from_utf8_lossy(index).replacen("<html", "<html data-raft-sim", 1).into();
+        }
+        if let Some(contents) = files.get(MANUAL).cloned() {
+            files.insert(format!("manual/{INDEX}"), contents);
         }
         if inputs.is_empty() {
             return Ok(Self { files, start: String::new() });
