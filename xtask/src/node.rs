@@ -15,7 +15,10 @@ const NODE: Package = Package {
     name: "Node.js with npm",
     debian: &["nodejs", "npm"],
     lines: &[
-        ("apt-get", "sudo apt-get install -y nodejs npm"),
+        (
+            "apt-get",
+            "sudo apt-get install -y nodejs npm (before Debian 13 and Ubuntu 24.10 that is too old: see https://nodejs.org/en/download)",
+        ),
         ("dnf", "sudo dnf install -y nodejs npm"),
         ("pacman", "sudo pacman -S nodejs npm"),
         ("brew", "brew install node"),
@@ -48,14 +51,16 @@ pub(crate) fn ensure() -> Result<Node> {
     let version = sh::read(sh::command(&found.node, Path::new(".")).arg("--version"))?;
     let major = major(&version).with_context(|| format!("`{version}` is no version of Node.js"))?;
     if major < OLDEST {
-        bail!("Node.js {OLDEST} or newer is needed, and {} is {version}", found.node.display());
+        bail!(
+            "Node.js {OLDEST} or newer is needed, and {} is {version}; get one from https://nodejs.org/en/download",
+            found.node.display()
+        );
     }
     Ok(found)
 }
 
 fn find() -> Option<Node> {
-    let npm = if cfg!(windows) { "npm.cmd" } else { "npm" };
-    Some(Node { node: sh::which("node")?, npm: sh::which(npm)? })
+    Some(Node { node: sh::which("node")?, npm: sh::which("npm")? })
 }
 
 /// Returns 20 for `v20.19.2`.

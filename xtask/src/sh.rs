@@ -83,8 +83,14 @@ pub(crate) fn empty_folder(folder: &Path) -> Result<()> {
 
 /// The first executable with this name on `PATH`.
 pub(crate) fn which(name: &str) -> Option<PathBuf> {
-    let path = env::var_os("PATH")?;
-    env::split_paths(&path).map(|dir| executable(&dir, name)).find(|file| file.is_file())
+    // On Windows, npm and the programs that it installs are scripts.
+    let endings: &[_] = if cfg!(windows) { &[".exe", ".cmd"] } else { &[""] };
+    find(name, endings, &env::var_os("PATH")?)
+}
+
+fn find(name: &str, endings: &[&str], path: &OsStr) -> Option<PathBuf> {
+    let files_in = |dir: PathBuf| endings.iter().map(move |end| dir.join(format!("{name}{end}")));
+    env::split_paths(path).flat_map(files_in).find(|file| file.is_file())
 }
 
 /// Returns true if `PATH` has an executable with this name.
@@ -141,6 +147,17 @@ mod tests {
         let mut cargo = Command::new("/some/where/cargo");
         cargo.args(["clippy", "--", "-D", "two words", ""]).env("PATH", "/x").env("FLAGS", "-D w");
         assert_eq!(show(&cargo), "FLAGS='-D w' cargo clippy -- -D 'two words' ''");
+    }
+
+    #[test]
+    fn a_program_is_found_with_any_of_the_systems_endings() {
+        let dir = env::temp_dir().join(format!("xtask-which-{}", std::process::id()));
+        empty_folder(&dir).unwrap();
+        for name in ["npm", "npm.cmd"] {
+            fs::write(dir.join(name), "").unwrap();
+        }
+        assert_eq!(find("npm", &[".exe", ".cmd"], dir.as_os_str()), Some(dir.join("npm.cmd")));
+        fs::remove_dir_all(dir).unwrap();
     }
 
     #[test]

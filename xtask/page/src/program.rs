@@ -144,8 +144,9 @@ pub(crate) fn optimise(wasm: &Path) -> Result<PathBuf> {
     // Remove the record of the last run first, so that the output of an interrupted run is never
     // reused.
     let _ = fs::remove_file(&source);
-    let status =
-        Command::new("wasm-opt").args(OPTIMISATIONS).arg(wasm).arg("-o").arg(&small).status();
+    // On Windows, npm installs it as a script.
+    let program = if cfg!(windows) { "wasm-opt.cmd" } else { "wasm-opt" };
+    let status = Command::new(program).args(OPTIMISATIONS).arg(wasm).arg("-o").arg(&small).status();
     ensure!(status.context("cannot start wasm-opt")?.success(), "wasm-opt failed");
     fs::write(&source, present)?;
     done("made it smaller", start);
