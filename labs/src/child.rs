@@ -16,19 +16,22 @@ use std::process::Command;
 
 use crate::error::{Error, Result};
 use crate::fields::{FieldName, FieldNames};
-use crate::go::Go;
 use crate::lab::{Course, Lab};
 use crate::marks::{self, Marks};
 use crate::overlay::Overlay;
 use crate::progress::{Part, Progress};
 use crate::service::Service;
+use crate::toolchain::Toolchain;
 use crate::virtual_time::runtime;
+
+const NEW_TIMERS: &str = "Timers differ from those of your `go test`: here no tick stays in a \
+                          timer's channel after Stop or Reset.";
 
 /// A built program that runs all peers of one run. Dropping it removes the program.
 #[derive(Debug)]
 pub struct ChildProgram {
     overlay: Overlay,
-    go: Go,
+    go: Toolchain,
     program: PathBuf,
     prepared: sources::Prepared,
     fields: FieldNames,
@@ -63,14 +66,15 @@ impl ChildProgram {
             Course::TinyKv => tinykv::GO,
         };
         let fields = FieldNames::of(lab)?;
-        let go = Go::find_in(&lab.root, needed)?;
-        let reason = match Self::build_with(lab, service, progress, &fields, go, runtime::add) {
+        let go = Toolchain::for_virtual_time(&lab.root, needed)?;
+        let reason = match Self::build_with(lab, service, progress, &fields, &go, runtime::add) {
             Err(Error::NoVirtualTime(reason)) => reason,
             Err(Error::DoesNotFit(_)) => "your Go does not compile with raft-sim's edits".into(),
             result => return result,
         };
-        let mut program = Self::build_with(lab, service, progress, &fields, go, |_, _| Ok(()))?;
+        let mut program = Self::build_with(lab, service, progress, &fields, &go, |_, _| Ok(()))?;
         program.prepared.notes.push(format!("A run may not repeat exactly: {reason}."));
+        program.prepared.notes.extend(go.has_old_timers.then(|| NEW_TIMERS.to_owned()));
         Ok(program)
     }
 
@@ -79,12 +83,12 @@ impl ChildProgram {
         service: Option<&Service>,
         progress: &Progress,
         fields: &FieldNames,
-        go: Go,
-        edit_go: fn(&mut Overlay, &Go) -> Result<()>,
+        go: &Toolchain,
+        edit_go: fn(&mut Overlay, &Toolchain) -> Result<()>,
     ) -> Result<Self> {
         marks::with_or_without(|marks| {
             let mut overlay = Overlay::with_service(lab, service)?;
-            edit_go(&mut overlay, &go)?;
+            edit_go(&mut overlay, go)?;
             sources::prepare_any_course(&mut overlay)?;
             let prepared = match lab.course {
                 Course::Mit | Course::Mit2025 => mit::prepare(&mut overlay, progress, marks)?,
@@ -99,9 +103,9 @@ impl ChildProgram {
             prepared.notes.extend((marks == Marks::Without).then(|| marks::NO_MARKS.to_owned()));
             // Stack traces need no debug information, and the linker is much faster without it.
             let flags = ["-buildvcs=false", "-ldflags=-s -w"].map(String::from);
-            let program = overlay.build(&go, prepared.main_package, &flags)?;
+            let program = overlay.compile_main(go, prepared.main_package, &flags)?;
             let (fields, progress) = (fields.clone(), progress.clone());
-            Ok(Self { overlay, go, program, prepared, fields, marks, progress })
+            Ok(Self { overlay, go: go.clone(), program, prepared, fields, marks, progress })
         })
     }
 
@@ -117,7 +121,8 @@ impl ChildProgram {
         let mut command = Command::new(&self.program);
         let folder = self.overlay.folder();
         command.current_dir(folder).envs(["TMPDIR", "TMP", "TEMP"].map(|name| (name, folder)));
-        runtime::set_variables(&mut command, &self.go);
+        // Without the edits of Go's runtime, the child seeds `math/rand` itself.
+        runtime::set_variables(&mut command, &self.go, &["randseednop=0"]);
         command.env("RAFT_SIM_SNAPSHOTS", self.prepared.snapshots.to_string());
         command.env("RAFT_SIM_COMMANDS", (!self.progress.lacks(Part::Replication)).to_string());
         command.env("RAFT_SIM_RESTARTS", self.progress.can_restart().to_string());

@@ -3,7 +3,13 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
+/// Go 1.16 has brought `-overlay`.
+pub(crate) const OLDEST_GO: u32 = 16;
+
 const GET_GO: &str = "Get it from https://go.dev/dl/.";
+/// The way to virtual time for a user whose Go has none.
+pub(crate) const GET_KNOWN_GO: &str =
+    "`raft-sim get-go` gets a Go that fits, and leaves yours as it is";
 
 /// A result with this crate's [`Error`].
 pub type Result<T> = std::result::Result<T, Error>;
@@ -16,13 +22,16 @@ pub enum Error {
     #[error("Go is needed, but `go version` fails: {0}\n{GET_GO}")]
     NoGo(String),
     /// The installed Go is too old.
-    #[error("Go 1.{needed} or newer is needed, and this is Go 1.{found}.\n{GET_GO}{}", fetch_go(*.found, *.needed))]
+    #[error("Go 1.{needed} or newer is needed, and this is Go 1.{found}.\n{}", newer_go(*.found))]
     OldGo {
         /// The installed minor version.
         found: u32,
         /// The oldest minor version that works.
         needed: u32,
     },
+    /// A known Go cannot be downloaded or copied, for the given reason.
+    #[error("{0}")]
+    GetGo(String),
     /// The folder has no Raft of a known course.
     #[error(
         "{} has no Raft of 6.824, 6.5840 or TinyKV. Name the folder with your raft.go, such as src/raft.",
@@ -120,13 +129,10 @@ fn lines(paths: &[PathBuf]) -> String {
     paths.iter().map(|path| format!("\n  {}", path.display())).collect()
 }
 
-/// Since 1.21, Go fetches another version of itself on request.
-fn fetch_go(found: u32, needed: u32) -> String {
-    match found >= 21 {
-        true => {
-            format!(" Or put GOTOOLCHAIN=go1.{needed}.0 before the command, and Go fetches it.")
-        }
-        false => String::new(),
+fn newer_go(found: u32) -> String {
+    match found >= OLDEST_GO {
+        true => format!("{GET_KNOWN_GO}."),
+        false => GET_GO.to_owned(),
     }
 }
 

@@ -1,12 +1,9 @@
-//! Finds the Go toolchain.
+//! Finds the user's own Go.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, Stdio};
 
 use crate::error::{Error, Result};
-
-/// Go 1.16 has brought `-overlay`.
-pub(crate) const OLDEST_GO: u32 = 16;
 
 /// The `go` on `PATH`.
 #[derive(Clone, Copy, Debug)]
@@ -40,11 +37,16 @@ impl Go {
         go
     }
 
-    /// The setting `GOTMPDIR`, for systems that run no program from their temporary folder.
-    pub(crate) fn folder_for_programs(&self, lab: &Path) -> Option<PathBuf> {
-        let output = self.command().args(["env", "GOTMPDIR"]).current_dir(lab).output().ok()?;
-        let text = String::from_utf8(output.stdout).ok()?;
-        text.lines().next().filter(|line| !line.is_empty()).map(|line| lab.join(line))
+    /// The values of Go's settings in `folder`.
+    pub(crate) fn settings<const N: usize>(
+        self,
+        names: [&str; N],
+        folder: &Path,
+    ) -> Result<[String; N]> {
+        let text = output_of(self.command().arg("env").args(names).current_dir(folder));
+        let text = text.map_err(|reason| Error::GetGo(format!("`go env` fails: {reason}")))?;
+        let mut lines = text.lines();
+        Ok(names.map(|_| lines.next().unwrap_or_default().to_owned()))
     }
 
     fn from_version(text: &str, needed: u32) -> Result<Self> {
@@ -53,6 +55,15 @@ impl Go {
             Some(found) if found < needed => Err(Error::OldGo { found, needed }),
             Some(minor) => Ok(Self { minor }),
         }
+    }
+}
+
+/// What a program prints, or else why it fails.
+pub(crate) fn output_of(command: &mut Command) -> std::result::Result<String, String> {
+    let output = command.stdin(Stdio::null()).output().map_err(|error| error.to_string())?;
+    match output.status.success() {
+        true => Ok(String::from_utf8_lossy(&output.stdout).into_owned()),
+        false => Err(String::from_utf8_lossy(&output.stderr).trim().to_owned()),
     }
 }
 

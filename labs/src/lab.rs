@@ -18,11 +18,16 @@ const SERVICES: [&str; 3] = ["kv", "shard", "rsm"];
 const SUPPORT: [&str; 4] = ["labrpc", "labgob", "tester1", "test_raftstore"];
 
 /// Parts of the paths of the course's own files.
-const TESTER_FILES: [&str; 11] = [
+const TESTER_FILES: [&str; 16] = [
     "labrpc/",
     "labgob/",
     "tester1/",
     "kvtest1/",
+    "/models/",
+    "/models1/",
+    "/porcupine/",
+    "/linearizability/",
+    "/shardcfg/",
     "_test.go",
     "/config.go",
     "/persister.go",

@@ -1,10 +1,11 @@
 //! Builds the Go Raft of a course (MIT 6.824/6.5840, TinyKV) together with our own files.
 //!
-//! [`Lab::find`] recognises the folder and [`Go::find`] the compiler. An [`Overlay`] holds added
+//! [`Lab::find`] recognises the folder and [`toolchain`] chooses its Go. An [`Overlay`] holds added
 //! and edited files in a temporary folder, so the student's files never change.
 
 mod child;
 mod compat;
+mod daemon;
 mod error;
 mod fields;
 mod go;
@@ -18,6 +19,8 @@ pub mod record;
 mod service;
 mod syntax;
 mod tinykv_reader;
+pub mod toolchain;
+mod unrecorded;
 mod virtual_time;
 
 pub use child::ChildProgram;

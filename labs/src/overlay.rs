@@ -10,10 +10,10 @@ use regex_lite::Regex;
 use tempfile::TempDir;
 
 use crate::error::{Error, Result};
-use crate::go::Go;
 use crate::lab::{Lab, read_source};
 use crate::service::Service;
 use crate::syntax::{Edits, File, Parser};
+use crate::toolchain::Toolchain;
 
 /// A changed view of a lab. Files are named relative to [`Lab::root`], with `/`.
 ///
@@ -67,6 +67,19 @@ impl Overlay {
 
     pub(crate) fn service(&self) -> Option<&Service> {
         self.service.as_ref()
+    }
+
+    /// The files of the Raft and of the service, as far as they run. A Raft that does not run need
+    /// not compile.
+    pub(crate) fn own_files(&self) -> Vec<String> {
+        let uses_raft = self.service().is_none_or(|service| service.uses_raft(&self.lab));
+        let mut files = if uses_raft { self.lab.raft_files() } else { Vec::new() };
+        for file in self.service().into_iter().flat_map(|service| service.files(&self.lab)) {
+            if !files.contains(&file) {
+                files.push(file);
+            }
+        }
+        files
     }
 
     /// The variable that tells the Go side which functions are the service's.
@@ -158,23 +171,33 @@ impl Overlay {
     }
 
     /// Builds the `package main` in `package` and returns the program.
-    ///
-    /// # Errors
-    /// Go cannot compile it.
-    pub fn build(&self, go: &Go, package: &str, flags: &[String]) -> Result<PathBuf> {
+    pub(crate) fn compile_main(
+        &self,
+        go: &Toolchain,
+        package: &str,
+        flags: &[String],
+    ) -> Result<PathBuf> {
         self.compile(go, &["build"], package, flags)
     }
 
     /// Builds the tests of `package` and returns their program.
-    ///
-    /// # Errors
-    /// Go cannot compile them, or there are none.
-    pub fn build_tests(&self, go: &Go, package: &str, flags: &[String]) -> Result<PathBuf> {
+    pub(crate) fn compile_tests(
+        &self,
+        go: &Toolchain,
+        package: &str,
+        flags: &[String],
+    ) -> Result<PathBuf> {
         self.compile(go, &["test", "-c", "-vet=off"], package, flags)
     }
 
     /// Builds, and says whose fault a failure is. The student must never read an error in our files.
-    fn compile(&self, go: &Go, verb: &[&str], package: &str, flags: &[String]) -> Result<PathBuf> {
+    fn compile(
+        &self,
+        go: &Toolchain,
+        verb: &[&str],
+        package: &str,
+        flags: &[String],
+    ) -> Result<PathBuf> {
         let reasons = match self.try_compile(go, verb, package, flags) {
             Err(Error::Build(reasons)) if !reasons.is_empty() => reasons,
             result => return result,
@@ -190,7 +213,7 @@ impl Overlay {
 
     fn try_compile(
         &self,
-        go: &Go,
+        go: &Toolchain,
         verb: &[&str],
         package: &str,
         flags: &[String],
@@ -210,7 +233,7 @@ impl Overlay {
         Err(Error::Build(self.with_lab_paths(text.trim_end())?))
     }
 
-    fn folder_for_programs(&self, go: &Go) -> Result<&Path> {
+    fn folder_for_programs(&self, go: &Toolchain) -> Result<&Path> {
         let Some(outer) = go.folder_for_programs(&self.lab.root) else { return Ok(self.folder()) };
         let folder = TempDir::with_prefix_in("raft-sim-", &outer).map_err(Error::at(&outer))?;
         Ok(self.programs.get_or_init(|| folder).path())

@@ -30,6 +30,10 @@ impl Progress {
     /// # Errors
     /// Go is missing, or a file cannot be read or has a syntax error.
     pub fn of(lab: &Lab, service: Option<&Service>) -> Result<Self> {
+        if service.is_some_and(|service| !service.is_recorded()) {
+            // Only the tester judges such a lab, and it runs all tests.
+            return Ok(Self { lab: lab.clone(), parts: Vec::new(), is_overruled: false });
+        }
         let overlay = Overlay::with_service(lab, service)?;
         let parts = match lab.course {
             Course::Mit | Course::Mit2025 => mit::parts(&overlay)?,

@@ -5,6 +5,7 @@
 //! recording of 2.6 MB), and 36 to 37 s without it (3 s of CPU).
 
 use super::service;
+use crate::daemon;
 use crate::error::Result;
 use crate::hooks::{self, Hook, hook};
 use crate::lab::Course;
@@ -14,11 +15,12 @@ use crate::overlay::Overlay;
 use crate::syntax::{Edits, File, Node};
 
 /// The files for the Raft's package.
-const FILES: [(&str, &str); 4] = [
+const FILES: [(&str, &str); 5] = [
     ("blocked", include_str!("../../go/recorder/mit/blocked.go")),
     ("hooks", include_str!("../../go/recorder/mit/hooks.go")),
     ("lines", include_str!("../../go/recorder/mit/lines.go")),
     ("marks", marks::GO),
+    ("orphan", daemon::ORPHAN),
 ];
 const TESTER: &str = include_str!("../../go/recorder/mit/tester.go");
 
@@ -96,21 +98,6 @@ fn hook_crashes(file: &File, edits: &mut Edits) {
             edits.insert(statement.end(), format!(r#"; recTester("crash", {})"#, peer.text()));
         }
     }
-}
-
-/// The name of the program that the tester starts for each peer, since 2026.
-pub(super) fn daemon_name(overlay: &Overlay) -> &'static str {
-    match overlay.service() {
-        Some(service) if service.tests_state_machine() => "rsm1d",
-        Some(_) => "kvraft1d",
-        None => "raft1d",
-    }
-}
-
-/// The source of that program, if the lab has one.
-pub(super) fn daemon_source(overlay: &Overlay) -> Option<String> {
-    let (lab, file) = (overlay.lab(), format!("main/{}.go", daemon_name(overlay)));
-    Some(lab.sibling(&file)).filter(|file| lab.root.join(file).is_file())
 }
 
 /// Replaces all locks of the package, so that literals and parameters still fit the Raft's lock.

@@ -24,13 +24,14 @@ use regex_lite::Regex;
 use tempfile::TempDir;
 
 use self::output::Output;
-use crate::error::{Error, Result};
+use crate::daemon::{self, Daemon};
+use crate::error::{Error, OLDEST_GO, Result};
 use crate::fields::{FieldName, FieldNames};
-use crate::go::{Go, OLDEST_GO};
 use crate::lab::{Course, Lab};
 use crate::marks::{self, Marks};
 use crate::overlay::Overlay;
 use crate::service::Service;
+use crate::toolchain::Toolchain;
 use crate::virtual_time;
 
 /// Larger files in a package are old logs, not settings that a test reads.
@@ -60,12 +61,12 @@ pub enum Clock {
 #[derive(Debug)]
 pub struct Recorder {
     overlay: Overlay,
-    go: Go,
+    go: Toolchain,
     clock: Clock,
     options: TestOptions,
     tests: Vec<Test>,
-    /// The program of one peer, in the labs since 2026.
-    daemon: Option<PathBuf>,
+    /// The name and the program of each daemon, in the labs since 2026.
+    daemons: Vec<(String, PathBuf)>,
     fields: FieldNames,
     marks: Marks,
     left_out: Vec<(String, &'static str)>,
@@ -93,7 +94,7 @@ pub struct TestRun {
     pub recording: Option<String>,
     /// The file with the last 32 MiB that the test has printed. It is removed with this value.
     pub output: PathBuf,
-    _folder: TempDir,
+    folder: TempDir,
 }
 
 impl TestOptions {
@@ -146,8 +147,8 @@ impl Recorder {
         Self::build_for(lab, None, Clock::Real, &options)
     }
 
-    /// As [`build`](Self::build), for either clock, and for the tests of the key-value lab if one
-    /// is given.
+    /// As [`build`](Self::build), for either clock, and for the tests of a service if one is
+    /// given.
     ///
     /// # Errors
     /// Go is missing, the lab does not compile, or no test matches.
@@ -176,7 +177,10 @@ impl Recorder {
         clock: Clock,
         options: &TestOptions,
     ) -> Result<Self> {
-        let go = Go::find_in(&lab.root, OLDEST_GO)?;
+        let go = match clock {
+            Clock::Virtual => Toolchain::for_virtual_time(&lab.root, OLDEST_GO)?,
+            Clock::Real => Toolchain::for_real_time(&lab.root)?,
+        };
         let build =
             |marks| Self::build_with(lab, service, is_tested, &go, clock, options.clone(), marks);
         // The marks take a lock, which would hide races.
@@ -190,7 +194,7 @@ impl Recorder {
         lab: &Lab,
         service: Option<&Service>,
         is_tested: &dyn Fn(&str) -> bool,
-        go: &Go,
+        go: &Toolchain,
         clock: Clock,
         options: TestOptions,
         marks: Marks,
@@ -198,13 +202,22 @@ impl Recorder {
         let wanted = Regex::new(options.run.split('/').next().unwrap_or_default())
             .map_err(|error| Error::RunPattern(error.to_string()))?;
         let (fields, (mut overlay, packages)) =
-            (FieldNames::of(lab)?, Self::overlay(lab, service, marks)?);
+            (FieldNames::of(lab)?, Self::overlay(lab, service, clock, marks)?);
         if clock == Clock::Virtual {
-            virtual_time::add_to_tests(&mut overlay, go, &packages)?;
+            virtual_time::add_to_tests(&mut overlay, go)?;
         }
         let (tests, left_out, mut all) = (Vec::new(), Vec::new(), Vec::new());
-        let mut recorder =
-            Self { overlay, go: *go, clock, options, tests, daemon: None, fields, marks, left_out };
+        let mut recorder = Self {
+            overlay,
+            go: go.clone(),
+            clock,
+            options,
+            tests,
+            daemons: Vec::new(),
+            fields,
+            marks,
+            left_out,
+        };
         for package in packages.into_iter().filter(|package| is_tested(package)) {
             let mut names = Vec::new();
             for name in declared_tests(&recorder.overlay, &package)? {
@@ -227,10 +240,12 @@ impl Recorder {
                 None => Error::NoTest { run: recorder.options.run, all },
             });
         }
-        let daemon = mit::daemon_source(&recorder.overlay);
-        if let Some(main) = daemon.filter(|_| clock == Clock::Real) {
-            let flags = &recorder.options.build_flags;
-            recorder.daemon = Some(recorder.overlay.build(go, &main, flags)?);
+        if clock == Clock::Real {
+            for daemon in Daemon::all(&recorder.overlay)? {
+                let flags = &recorder.options.build_flags;
+                let program = recorder.overlay.compile_main(go, &daemon.source, flags)?;
+                recorder.daemons.push((daemon.name().to_owned(), program));
+            }
         }
         Ok(recorder)
     }
@@ -280,9 +295,16 @@ impl Recorder {
     fn overlay(
         lab: &Lab,
         service: Option<&Service>,
+        clock: Clock,
         marks: Marks,
     ) -> Result<(Overlay, Vec<String>)> {
         let mut overlay = Overlay::with_service(lab, service)?;
+        if let Some(service) = service.filter(|service| !service.is_recorded()) {
+            if clock == Clock::Real {
+                daemon::end_with_tester(&mut overlay)?;
+            }
+            return Ok((overlay, vec![service.package().to_owned()]));
+        }
         // The student may have added the recorder already.
         for file in lab.go_files(&lab.package) {
             if overlay.read(&file)?.contains("var recGivenFile =") {
@@ -294,8 +316,8 @@ impl Recorder {
     }
 
     /// Only the program knows which of `names` are not behind a build tag.
-    fn add_tests(&mut self, go: &Go, package: &str, names: &[String]) -> Result<()> {
-        let program = self.overlay.build_tests(go, package, &self.options.build_flags)?;
+    fn add_tests(&mut self, go: &Toolchain, package: &str, names: &[String]) -> Result<()> {
+        let program = self.overlay.compile_tests(go, package, &self.options.build_flags)?;
         let list = || {
             let folder = TempDir::new_in(self.overlay.folder())?;
             let mut command = self.command(&program, package, folder.path())?;
@@ -356,20 +378,17 @@ impl Recorder {
         let root = format!("{}/", self.overlay.lab().root.display()).replace('\\', "/");
         let failure = failure.map(|text| text.replace(&root, ""));
         let recording = lines::finish_file(&raw, loss, &test.name, failure.as_deref())?;
-        Ok(TestRun { failure, is_skipped, is_interrupted, recording, output, _folder: folder })
+        Ok(TestRun { failure, is_skipped, is_interrupted, recording, output, folder })
     }
 
     /// Tests write logs and databases, so they run in a copy of their package inside `folder`.
     fn command(&self, program: &Path, package: &str, folder: &Path) -> io::Result<Command> {
         let (lab, src) = (self.overlay.lab(), folder.join("src"));
         copy_data_files(&lab.root.join(package), &src.join(package)).map_err(io::Error::other)?;
-        if let Some(daemon) = &self.daemon {
+        for (name, daemon) in &self.daemons {
             // The tester looks for it there.
             fs::create_dir_all(src.join("main"))?;
-            link_program(
-                daemon,
-                src.join("main").join(format!("{}{EXE_SUFFIX}", mit::daemon_name(&self.overlay))),
-            )?;
+            link_program(daemon, src.join("main").join(format!("{name}{EXE_SUFFIX}")))?;
         }
         let mut command = Command::new(program);
         command.current_dir(src.join(package)).stdin(Stdio::null());

@@ -1,5 +1,6 @@
 //! Runs the tests of a [`Recorder`] for `raft-sim stress`: in virtual time, each run from a seed.
 
+use std::fs;
 use std::hash::{DefaultHasher, Hasher as _};
 use std::path::Path;
 use std::process::Command;
@@ -11,6 +12,8 @@ use crate::virtual_time::{Noise, runtime};
 
 /// The words with which `watchdog.go` ends a run.
 const STUCK: &str = "fatal error: virtual time does not pass";
+/// The file in which `digest.go` keeps the digest of a run without a recorder.
+const DIGEST: &str = "digest";
 
 impl Recorder {
     /// Runs one test as [`run`](Self::run) does. In virtual time, the seed decides the whole run.
@@ -51,9 +54,12 @@ impl Recorder {
         // The tester leaves a web page there after each failure.
         command.envs(["TMPDIR", "TMP", "TEMP"].map(|name| (name, folder)));
         if self.clock == Clock::Virtual {
-            runtime::set_variables(&mut command, &self.go);
+            runtime::set_variables(&mut command, &self.go, &[]);
             command.env("RAFT_SIM_SEED", seed.to_string());
             command.envs([Noise::of(&test.name, seed).variable()]);
+            if self.overlay.service().is_some_and(|service| !service.is_recorded()) {
+                command.env("RAFT_SIM_DIGEST", folder.join(DIGEST));
+            }
             // The race detector would wait a second at each exit.
             command.env("GORACE", "atexit_sleep_ms=0");
         }
@@ -67,10 +73,21 @@ impl TestRun {
         self.failure.as_ref().is_some_and(|failure| failure.contains(STUCK))
     }
 
+    /// False if the run ended before it did anything that its [`digest`](Self::digest) covers.
+    pub fn has_begun(&self) -> bool {
+        self.recording.is_some() || self.folder.path().join(DIGEST).exists()
+    }
+
     /// A hash of who did what at which time. It leaves out the student's line numbers and commands,
-    /// which change with added prints or hold addresses.
+    /// which change with added prints or hold addresses. Without a recording, it covers the times
+    /// of all requests, or in real time the output.
     pub fn digest(&self) -> u64 {
         let mut hasher = DefaultHasher::new();
+        if self.recording.is_none() {
+            let bytes =
+                fs::read(self.folder.path().join(DIGEST)).or_else(|_| fs::read(&self.output));
+            hasher.write(&bytes.unwrap_or_default());
+        }
         for line in self.recording.iter().flat_map(|text| text.lines()) {
             if let Some((head, rest)) = line.split_once(r#""do":"#) {
                 hasher.write(head.as_bytes());

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::tree::File;
 use crate::error::{Error, Result};
-use crate::go::{Go, OLDEST_GO};
+use crate::toolchain::Toolchain;
 
 const PROGRAM: &str = include_str!("../../go/syntax/main.go");
 
@@ -37,7 +37,6 @@ impl Parser {
         let reply = ask(&mut process, name, &text);
         let Some(file) = reply.and_then(|reply| File::from_reply(name, text, &reply)) else {
             let output = process.wait_with_output().map_err(Error::at(Path::new("go")))?;
-            Go::find_in(&self.lab, OLDEST_GO)?;
             return Err(Error::NoParser(String::from_utf8_lossy(&output.stderr).trim().into()));
         };
         let file = Arc::new(file);
@@ -49,7 +48,7 @@ impl Parser {
     /// What the compiler says about a file with a syntax error. Students know its words, which
     /// differ from those of `go/parser`.
     pub(crate) fn compiler_message(&self, name: &str) -> Option<String> {
-        let mut go = self.go();
+        let mut go = self.go().ok()?;
         go.args(["tool", "compile", "-p", "lab", "-o"]).arg(self.temporary.join("syntax.o"));
         let output = go.arg(name).output().ok()?;
         let text = String::from_utf8_lossy(&output.stdout);
@@ -73,18 +72,18 @@ impl Parser {
             serde_json::json!({ "Replace": { path.to_string_lossy(): source.to_string_lossy() } });
         fs::write(&source, PROGRAM).map_err(Error::at(&source))?;
         fs::write(&list, overlay.to_string()).map_err(Error::at(&list))?;
-        let mut go = self.go();
+        let mut go = self.go()?;
         go.args(["run", "-overlay"]).arg(list).arg(path);
         go.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         go.spawn().map_err(|error| Error::NoGo(error.to_string()))
     }
 
     /// The program needs no module, and runs on this machine whatever the lab is built for.
-    fn go(&self) -> Command {
-        let mut go = Command::new("go");
+    fn go(&self) -> Result<Command> {
+        let mut go = Toolchain::for_real_time(&self.lab)?.command();
         go.current_dir(&self.lab).env("GO111MODULE", "off");
         go.env_remove("GOFLAGS").env_remove("GOOS").env_remove("GOARCH");
-        go
+        Ok(go)
     }
 }
 

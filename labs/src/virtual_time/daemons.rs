@@ -1,6 +1,7 @@
 //! Moves the peers of the labs since 2026 into the tester's process, where its clock is.
 
 use super::noise::with_import_path;
+use crate::daemon::Daemon;
 use crate::error::{Error, Result};
 use crate::hooks::package_clause;
 use crate::overlay::Overlay;
@@ -28,7 +29,7 @@ const ANNOTATOR: Replacement = (
 );
 
 /// Does nothing if the lab has no daemons.
-pub(super) fn add(overlay: &mut Overlay, tested: &[String]) -> Result<()> {
+pub(super) fn add(overlay: &mut Overlay) -> Result<()> {
     let lab = overlay.lab().clone();
     let tester = lab.sibling("tester1");
     let sockets = lab.go_files(&format!("{tester}/sockrpc"));
@@ -48,7 +49,7 @@ pub(super) fn add(overlay: &mut Overlay, tested: &[String]) -> Result<()> {
     let labrpc = lab.import_path(&lab.sibling("labrpc"));
     let text = with_import_path(overlay, SOCKETS).replace("6.5840/labrpc", &labrpc);
     overlay.put(&format!("{tester}/sockrpc/raft_sim_sockrpc.go"), text);
-    tested.iter().try_for_each(|package| register_programs(overlay, package, &tester))
+    register_programs(overlay, &tester)
 }
 
 fn replace(
@@ -62,25 +63,18 @@ fn replace(
     })
 }
 
-/// Tells the tester of each program in `main` whose server is made by `package`.
-fn register_programs(overlay: &mut Overlay, package: &str, tester: &str) -> Result<()> {
-    let lab = overlay.lab().clone();
-    let (path, mut lines) = (lab.import_path(package), String::new());
-    for file in overlay.parse_leniently(&lab.source_files(&lab.sibling("main")))? {
-        let is_of_package = file.imports().any(|it| it.unquoted() == path);
-        let call = file.nodes().find(|it| is_of_package && it.callee() == "InitDaemon");
-        if let Some(server) = call.and_then(|call| call.children("Args").nth(1)?.child("Sel")) {
-            let program = file.name.rsplit('/').next().unwrap_or_default().trim_end_matches(".go");
-            lines += &format!("\ttester.RaftSimDaemons[{program:?}] = {}\n", server.text());
-        }
+/// Tells the tester which function makes the server of each program.
+fn register_programs(overlay: &mut Overlay, tester: &str) -> Result<()> {
+    let (daemons, tester) = (Daemon::all(overlay)?, overlay.lab().import_path(tester));
+    if daemons.is_empty() {
+        return Err(unknown("no program in `main` serves this package"));
     }
-    if lines.is_empty() {
-        return Err(unknown(&format!("no program in `main` serves {package}")));
+    for daemon in daemons {
+        let (name, clause) = (daemon.name(), package_clause(overlay, &daemon.package)?);
+        let line = format!("tester.RaftSimDaemons[{name:?}] = {}", daemon.constructor);
+        let text = format!("{clause}\n\nimport tester {tester:?}\n\nfunc init() {{ {line} }}\n");
+        overlay.put(&format!("{}/raft_sim_daemon_{name}.go", daemon.package), text);
     }
-    let clause = package_clause(overlay, package)?;
-    let tester = lab.import_path(tester);
-    let text = format!("{clause}\n\nimport tester {tester:?}\n\nfunc init() {{\n{lines}}}\n");
-    overlay.put(&format!("{package}/raft_sim_daemons.go"), text);
     Ok(())
 }
 

@@ -15,12 +15,12 @@ pub(crate) mod runtime;
 
 pub use self::noise::Noise;
 use crate::error::{Error, Result};
-use crate::go::Go;
 use crate::lab::Course;
 use crate::overlay::Overlay;
+use crate::toolchain::Toolchain;
 
-/// Prepares the tests of these packages for virtual time.
-pub(crate) fn add_to_tests(overlay: &mut Overlay, go: &Go, packages: &[String]) -> Result<()> {
+/// Prepares the tests for virtual time.
+pub(crate) fn add_to_tests(overlay: &mut Overlay, go: &Toolchain) -> Result<()> {
     match overlay.lab().course {
         Course::Mit | Course::Mit2025 => {}
         Course::TinyKv => {
@@ -33,5 +33,5 @@ pub(crate) fn add_to_tests(overlay: &mut Overlay, go: &Go, packages: &[String]) 
     noise::add_package(overlay);
     network::add(overlay)?;
     pauses::add(overlay)?;
-    daemons::add(overlay, packages)
+    daemons::add(overlay)
 }

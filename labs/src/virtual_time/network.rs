@@ -30,7 +30,7 @@ pub(super) fn add(overlay: &mut Overlay) -> Result<()> {
             return Err(Error::NoVirtualTime(format!("your labrpc lacks the course's `{name}`")));
         }
     }
-    let disks = [lab.raft_files(), files_of("tester1")].concat();
+    let disks = [overlay.own_files(), files_of("tester1")].concat();
     SAVE.add(overlay, &disks)?;
     // The model of a key-value store is a struct with a function in its field `Step`.
     let models = ["models", "models1", "linearizability"].map(files_of).concat();

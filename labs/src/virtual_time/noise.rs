@@ -9,7 +9,8 @@ use crate::overlay::Overlay;
 /// The package's folder in the student's module.
 const PACKAGE: &str = "raftsim/noise";
 
-const FILES: [(&str, &str); 5] = [
+const FILES: [(&str, &str); 6] = [
+    ("digest", include_str!("../../go/virtual/noise/digest.go")),
     ("load", include_str!("../../go/virtual/noise/load.go")),
     ("noise", include_str!("../../go/virtual/noise/noise.go")),
     ("pauses", include_str!("../../go/virtual/noise/pauses.go")),
@@ -20,8 +21,9 @@ const FILES: [(&str, &str); 5] = [
 /// Any computer holds up a message or a goroutine for this long now and then.
 const USUAL_US: u64 = 1_000;
 
-/// These tests measure time, messages or bytes, which noise would change.
-const MEASURING_TESTS: [&str; 3] = ["Speed", "TestCount", "RPCBytes"];
+/// These tests measure time, messages, bytes or memory, which noise would change.
+const MEASURING_TESTS: [&str; 7] =
+    ["Speed", "TestCount", "RPCBytes", "MemGet", "MemPut", "MemAppend", "MemMany"];
 
 /// What disturbs one run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

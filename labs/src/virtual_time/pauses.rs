@@ -21,10 +21,9 @@ use crate::syntax::Node;
 
 const BRAKE: Hook = hook("Raft", "Start", &[], "raftsimNoise.Brake()");
 
-/// Adds the sites to the Raft, and to the key-value lab if that runs.
+/// Adds the sites to the Raft, and to the service if one runs.
 pub(super) fn add(overlay: &mut Overlay) -> Result<()> {
-    let mut files = overlay.lab().raft_files();
-    files.extend(overlay.service().into_iter().flat_map(|service| service.files(overlay.lab())));
+    let mut files = overlay.own_files();
     files.retain(|file| !is_of_tester(file));
     add_sites(overlay, &files)?;
     // A service's load waits at its clerks.

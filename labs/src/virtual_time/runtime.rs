@@ -1,20 +1,12 @@
-//! Edits the user's own Go, in the overlay only. `go/virtual/_runtime/runtime.go` says what for.
+//! Edits a known Go, in the overlay only. `go/virtual/_runtime/runtime.go` says what for.
 
-use std::ops::RangeInclusive;
-use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use self::Anchor::{Before, Call, Linkname, Top};
 use crate::error::{Error, Result};
-use crate::go::Go;
 use crate::overlay::Overlay;
 use crate::syntax::{Edits, File};
-
-/// The minor versions that `cargo xtask test long-labs` tries. In a later one, the edits might fit
-/// and still miss a new source of chance.
-const KNOWN: RangeInclusive<u32> = 25..=27;
-/// The first Go without the setting `asynctimerchan`.
-const GO_WITHOUT_OLD_TIMERS: u32 = 27;
+use crate::toolchain::{GO_WITHOUT_OLD_TIMERS, Toolchain};
 
 const ADDED: &str = include_str!("../../go/virtual/_runtime/runtime.go");
 
@@ -51,7 +43,7 @@ const fn edit(
 }
 
 #[rustfmt::skip]
-const EDITS: [Edit; 18] = [
+const EDITS: [Edit; 19] = [
     edit("runtime/proc.go", "main", Before("&firstmoduledata"), "raftSimStart()"),
     // Turns
     edit("runtime/proc.go", "runqput", Top, "if raftSimEnqueue(gp, next) { return }"),
@@ -70,6 +62,7 @@ const EDITS: [Edit; 18] = [
     // The clock
     edit("runtime/time.go", "timeSleep", Top, "ns = raftSimLate(ns)"),
     edit("runtime/time.go", "newTimer", Top, "when = raftSimLateMoment(when)"),
+    edit("runtime/time.go", "newTimer", Top, "if raftSim.hasOldTimers { c = nil }"),
     edit("runtime/time.go", "resetTimer", Top, "when = raftSimLateMoment(when)"),
     edit("runtime/sema.go", "internal_sync_nanotime", Call("nanotime"), "time_runtimeNano"),
     // A signal would reach the bubble from outside, which Go forbids.
@@ -77,51 +70,32 @@ const EDITS: [Edit; 18] = [
 ];
 
 /// Adds the edits to the overlay.
-pub(crate) fn add(overlay: &mut Overlay, go: &Go) -> Result<()> {
-    if !KNOWN.contains(&go.minor) {
-        let (first, last, found) = (KNOWN.start(), KNOWN.end(), go.minor);
-        return Err(Error::NoVirtualTime(format!(
-            "raft-sim knows the runtime of Go 1.{first} to 1.{last}, and this is Go 1.{found}"
-        )));
-    }
-    let sources = sources_of(go, &overlay.lab().root)?;
+pub(crate) fn add(overlay: &mut Overlay, go: &Toolchain) -> Result<()> {
+    let sources = go.sources()?;
     for edit in &EDITS {
         let path = sources.join(edit.file);
         let edited = overlay.parse_go_source(&path)?.and_then(|file| edit.apply(&file));
         overlay.put_go_source(path, edited.ok_or_else(|| edit.misfit())?);
     }
     overlay.put_go_source(sources.join("runtime/raft_sim.go"), ADDED.to_owned());
-    overlay.edit(&overlay.lab().raft_files(), |file, edits| {
+    overlay.edit(&overlay.own_files(), |file, edits| {
         let names = file.uses_of("runtime").filter_map(|it| it.child("Sel"));
         names.filter(|it| it.text() == "Gosched").for_each(|it| edits.replace(it, "RaftSimYield"));
     })?;
     Ok(())
 }
 
-/// Sets what a program needs to run in a bubble, with or without the edits.
-pub(crate) fn set_variables(command: &mut Command, go: &Go) {
-    // An old `go` line in go.mod selects timers that cannot run under virtual time.
-    let timers = if go.minor < GO_WITHOUT_OLD_TIMERS { ",asynctimerchan=0" } else { "" };
-    command.env("GODEBUG", format!("randseednop=0{timers}"));
+/// Sets what a program needs to run in a bubble, with or without the edits. `debug` are further
+/// settings for `GODEBUG`.
+pub(crate) fn set_variables(command: &mut Command, go: &Toolchain, debug: &[&str]) {
+    let users = std::env::var("GODEBUG").ok();
+    // Go refuses its own old timers in a bubble, so the edits bring them back.
+    let timers = (go.minor < GO_WITHOUT_OLD_TIMERS).then_some("asynctimerchan=0");
+    let settings = users.as_deref().into_iter().chain(timers).chain(debug.iter().copied());
+    command.env("GODEBUG", settings.collect::<Vec<_>>().join(","));
+    command.env("RAFT_SIM_OLD_TIMERS", go.has_old_timers.to_string());
     // Runs are short, so memory is cheaper than collections.
     command.env("GOMAXPROCS", "1").env("GOGC", "800");
-}
-
-/// The folder `src` of the Go that builds in `folder`.
-fn sources_of(go: &Go, folder: &Path) -> Result<PathBuf> {
-    let output = go.command().args(["env", "GOROOT", "GOMODCACHE"]).current_dir(folder).output();
-    let output = output.map_err(|error| Error::NoGo(error.to_string()))?;
-    let text = String::from_utf8_lossy(&output.stdout);
-    let mut lines = text.lines().filter(|line| !line.is_empty()).map(Path::new);
-    match (lines.next(), lines.next()) {
-        (Some(root), Some(modules)) if root.starts_with(modules) => Err(Error::NoVirtualTime(
-            "Go allows no overlay of a toolchain that it has fetched itself; install one from \
-             https://go.dev/dl/"
-                .to_owned(),
-        )),
-        (Some(root), _) => Ok(root.join("src")),
-        (None, _) => Err(Error::NoVirtualTime("`go env` names no GOROOT".to_owned())),
-    }
 }
 
 impl Edit {

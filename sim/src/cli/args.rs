@@ -2,6 +2,7 @@
 
 mod check;
 mod compare;
+mod get_go;
 mod help;
 mod logs;
 mod open;
@@ -21,6 +22,7 @@ use raft_sim::{FaultClass, NemesisSettings};
 
 pub(crate) use self::check::CheckArgs;
 pub(crate) use self::compare::{CompareArgs, written};
+pub(crate) use self::get_go::GetGoArgs;
 pub(crate) use self::help::{CompletionsArgs, parse};
 pub(crate) use self::logs::LogsArgs;
 pub(crate) use self::open::OpenArgs;
@@ -116,6 +118,8 @@ pub(crate) enum Action {
     CheckHistory(HistoryArgs),
     /// Say whether logs can occur, who can win, and which entries are safe
     Logs(LogsArgs),
+    /// Get a Go that virtual time works with, if yours is too old or too new
+    GetGo(GetGoArgs),
     /// Print the script that completes commands in your shell
     Completions(CompletionsArgs),
 }

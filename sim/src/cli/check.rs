@@ -13,7 +13,7 @@ use crate::args::CheckArgs;
 use crate::lab::{self, Code, Stop};
 use crate::output::{Colour, Output, quoted};
 use crate::summary::{Conclusion, Summary};
-use crate::{interrupt, peers, stress};
+use crate::{get_go, interrupt, peers, stress};
 
 /// One command on one package.
 struct Search {
@@ -28,6 +28,7 @@ enum Command {
 }
 
 pub(crate) fn check(args: &CheckArgs, out: &Output) -> Result<u8, Stop> {
+    get_go::offer(&args.folder, out);
     interrupt::catch()?;
     let (code, mut summary) = (find(args, out)?, Summary::default());
     summary.add_gaps([lab::refusal(&code.lab, &args.folder), slow_tests(&code)]);

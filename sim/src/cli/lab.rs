@@ -40,7 +40,7 @@ impl From<Error> for Stop {
 /// The student's code that a command runs.
 pub(crate) struct Code {
     pub(crate) lab: Lab,
-    /// The key-value lab above the Raft, if that is to run.
+    /// The key-value lab or another service, if that is to run.
     pub(crate) service: Option<Service>,
     pub(crate) progress: Progress,
 }
@@ -57,6 +57,22 @@ impl Code {
         let code = Self::read(lab, service, part, out)?;
         code.say_progress(out)?;
         Ok(code)
+    }
+
+    /// As [`find_tests`](Self::find_tests), for a command that also runs tests without a recorder.
+    pub(crate) fn find_any_tests(
+        folder: &Path,
+        part: Option<&str>,
+        out: &Output,
+    ) -> Result<Self, Stop> {
+        let lab = Lab::find(folder)?;
+        match Service::find_unrecorded(&lab, folder)? {
+            None => Self::find_tests(folder, part, out),
+            Some(_) if part.is_some() => Err(Stop::Error(
+                "--part is for the Raft and the key-value lab on it. Select tests with -run".into(),
+            )),
+            service => Self::read(lab, service, None, out),
+        }
     }
 
     /// As [`find`](Self::find), for a command that runs the tests of `folder` and no others.
@@ -108,6 +124,11 @@ impl Code {
         reached.map(|part| format!(", up to part {part}")).unwrap_or_default()
     }
 
+    /// False if only the tester judges the runs.
+    pub(crate) fn is_recorded(&self) -> bool {
+        self.service.as_ref().is_none_or(Service::is_recorded)
+    }
+
     /// The package whose tests run.
     pub(crate) fn tested_package(&self) -> &str {
         self.service.as_ref().map_or(&self.lab.package, Service::tested_package)
@@ -136,14 +157,17 @@ impl Code {
     }
 }
 
-/// The reason why `folder` cannot run, if it is neither the Raft nor the key-value lab on it.
+/// The reason why `folder` cannot be recorded, if it is neither the Raft nor the key-value lab on it.
 pub(crate) fn refusal(lab: &Lab, folder: &Path) -> Option<String> {
     let other = lab.other_lab(folder).filter(|_| Service::find(lab, folder).is_none())?;
     let what = match other.contains("shard") {
         true => "belongs to the sharded lab (shardkv), which has several groups",
         false => "is neither your Raft nor your key-value lab on it",
     };
-    Some(format!("package {other} {what}, and raft-sim runs neither its code nor its tests"))
+    Some(format!(
+        "package {other} {what}, so it cannot be recorded. If a folder has tests on labrpc, \
+         `raft-sim stress` runs them"
+    ))
 }
 
 /// The folder of a package, as the user would type it here.

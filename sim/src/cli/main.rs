@@ -13,6 +13,7 @@
 //! | `record.rs` | the tests of a lab, recorded |
 //! | `stress/` | the same tests again and again, in virtual time |
 //! | `lab.rs`, `interrupt.rs` | finding a lab and the part that it has reached; Ctrl-C |
+//! | `get_go.rs` | a Go for virtual time, and the offer of one |
 //! | `test_run.rs` | one judged run of a course's test |
 //! | `summary.rs` | the causes by harm, and the verdict |
 //! | `play.rs`, `findings.rs` | a recording, and the invariants that it breaks |
@@ -35,6 +36,7 @@ mod check;
 mod compare;
 mod files;
 mod findings;
+mod get_go;
 mod history;
 mod interrupt;
 mod lab;
@@ -96,6 +98,7 @@ fn main() -> std::process::ExitCode {
         Action::Bench(args) => bench::bench(&args, &out),
         Action::CheckHistory(args) => history::judge(&args, &out),
         Action::Logs(args) => logs::answer(&args, &out),
+        Action::GetGo(args) => get_go::get_go(&args, &out),
         Action::Completions(args) => {
             output::print(&args.script());
             Ok(DONE)

@@ -36,6 +36,8 @@ pub(crate) struct Summary {
     pub(crate) not_done: Vec<Gap>,
     /// Why searches have ended before they could find further causes.
     pub(crate) early_ends: Vec<String>,
+    /// The tests have run without a recorder, so the verdict is the tester's.
+    pub(crate) is_unrecorded: bool,
     packages: Vec<String>,
 }
 
@@ -60,15 +62,25 @@ impl Summary {
 
     /// Prints the summary. `extent` ends the line of a pass.
     pub(crate) fn conclude(self, are_all_in_full: bool, extent: &str, out: &Output) -> Conclusion {
-        let Self { runs, causes, coverage, not_done, early_ends, packages } = self;
+        let Self { runs, causes, coverage, not_done, early_ends, is_unrecorded, packages } = self;
         let (groups, packages) = (causes.by_harm(), packages.join(" and "));
-        let verdict = Verdict::of_runs(groups.first().map(|it| it.failure), &coverage, not_done);
+        let failure = groups.first().map(|it| it.failure);
+        let (verdict, judge) = match is_unrecorded {
+            true => (Verdict::of_tester(runs, failure, not_done), ", by the tester alone"),
+            false => (Verdict::of_runs(failure, &coverage, not_done), ""),
+        };
         out.say("");
         match coverage.met.events {
+            _ if is_unrecorded => out.say(&printable(&format!(
+                "checked: package {packages}, only by its own tests. Nothing is recorded, so the \
+                 verdict is the tester's, and no rule of Raft is judged"
+            ))),
             0 => out.say("checked: nothing but what tests check, because no Raft took a step"),
             _ => findings::say_coverage(&coverage, &packages, out),
         }
-        let causes = say_causes(&groups, if are_all_in_full { groups.len() } else { 1 }, out);
+        let in_full = if are_all_in_full { groups.len() } else { 1 };
+        let how = if is_unrecorded { "-v shows all" } else { "`raft-sim play FILE` shows one" };
+        let causes = say_causes(&groups, in_full, how, out);
         out.say("");
         for reason in early_ends.iter().filter(|_| !groups.is_empty()) {
             out.say(&out.paint(Colour::Yellow, &format!("there may be more causes: {reason}")));
@@ -77,16 +89,18 @@ impl Summary {
             0 => format!(" in {}{extent}", counted(runs, "run")),
             count => format!(": {} in {}", counted(count as u64, "cause"), counted(runs, "run")),
         };
-        out.say_verdict(&verdict, &details);
+        out.say_verdict(&verdict, &(details + judge));
         let mut json = verdict_json(&verdict);
         json["covered"] = findings::coverage_json(&coverage, &packages);
+        json["covered"]["recorded"] = json!(!is_unrecorded);
         json["ended_early"] = json!(early_ends);
         Conclusion { verdict, json, causes }
     }
 }
 
-/// Prints so many causes in full, and the others in a line each. Returns all as JSON.
-fn say_causes(groups: &[Group], in_full: usize, out: &Output) -> Vec<Value> {
+/// Prints so many causes in full, and the others in a line each, with `how` to see more of them.
+/// Returns all as JSON.
+fn say_causes(groups: &[Group], in_full: usize, how: &str, out: &Output) -> Vec<Value> {
     let (mut all, mut lines) = (Vec::new(), Vec::new());
     for (number, group) in (1..).zip(groups) {
         let (harm, is_in_full) = (group.harm_name(), number <= in_full);
@@ -112,7 +126,7 @@ fn say_causes(groups: &[Group], in_full: usize, out: &Output) -> Vec<Value> {
         all.push(json);
     }
     if !lines.is_empty() {
-        out.say("\nother causes, the worst first; `raft-sim play FILE` shows one in full:");
+        out.say(&format!("\nother causes, the worst first; {how} in full:"));
         lines.iter().for_each(|line| out.say(&printable(line)));
     }
     all

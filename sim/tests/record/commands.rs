@@ -1,6 +1,7 @@
 //! Runs `raft-sim` on a student's lab.
 
 use std::fs;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use raft_sim::recording::Recording;
@@ -19,11 +20,16 @@ impl Student {
     /// `folder` is relative to the student's repository.
     pub(crate) fn subcommand_in(&self, name: &str, folder: &str, flags: &str) -> Command {
         let folder = format!("{REPOSITORY}/{folder}");
-        let mut command = Command::new(env!("CARGO_BIN_EXE_raft-sim"));
+        let mut command = self.raft_sim();
+        command.args([name, folder.trim_end_matches('/')]).args(flags.split_whitespace());
         command
-            .current_dir(&self.home)
-            .args([name, folder.trim_end_matches('/')])
-            .args(flags.split_whitespace());
+    }
+
+    /// The program in the student's home, with a cache of its own and without a network.
+    pub(crate) fn raft_sim(&self) -> Command {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_raft-sim"));
+        command.current_dir(&self.home).env("GOPROXY", "off");
+        command.env("RAFT_PLAYGROUND_CACHE", self.home.path().join("cache"));
         command
     }
 
@@ -50,6 +56,39 @@ pub(crate) fn output(command: &mut Command, code: i32) -> String {
 
 pub(crate) fn refusal(command: &mut Command) -> String {
     output(command, 2)
+}
+
+/// The folders of the programs of some versions of Go.
+pub(crate) fn gos_in(variable: &str) -> Vec<PathBuf> {
+    let folders = std::env::var_os(variable).expect("`cargo xtask test long-labs` sets it");
+    std::env::split_paths(&folders).collect()
+}
+
+/// The command with this folder first on its `PATH`.
+pub(crate) fn with_go_of(folder: &Path, mut command: Command) -> Command {
+    let path = std::env::var_os("PATH").unwrap();
+    let folders = [folder.to_owned()].into_iter().chain(std::env::split_paths(&path));
+    command.env("PATH", std::env::join_paths(folders).unwrap());
+    command
+}
+
+/// A `go` that answers one question wrongly, and leaves all others to the real one.
+#[cfg(unix)]
+pub(crate) fn lying_go(question: &str, answer: &str) -> tempfile::TempDir {
+    let folder = tempfile::TempDir::new().unwrap();
+    let script = format!(
+        "if [ \"$1\" = {question} ] && [ \"$2\" != GOTMPDIR ]; then printf '{answer}'; exit; fi\nPATH=${{PATH#*:}} exec go \"$@\""
+    );
+    write_program(&folder.path().join("go"), &script);
+    folder
+}
+
+#[cfg(unix)]
+pub(crate) fn write_program(path: &Path, script: &str) {
+    use std::os::unix::fs::PermissionsExt as _;
+
+    fs::write(path, format!("#!/bin/sh\n{script}\n")).unwrap();
+    fs::set_permissions(path, fs::Permissions::from_mode(0o755)).unwrap();
 }
 
 /// Checks that the recording is undamaged, breaks no rule, and contains all `parts`.

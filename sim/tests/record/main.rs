@@ -7,10 +7,12 @@ mod commands;
 #[allow(unreachable_pub, reason = "several crates include this file")]
 #[path = "../../../tests/labs/copy.rs"]
 mod copy;
+mod other_systems;
 mod stress;
 #[path = "../../../tests/labs/student.rs"]
 mod student;
 mod tinykv;
+mod toolchains;
 mod with_go;
 
 use commands::refusal;

@@ -3,7 +3,6 @@
 package raft
 
 import (
-	"os"
 	"reflect"
 	"sync"
 	"time"
@@ -21,7 +20,7 @@ func recMake(ends interface{}, me int64, applyChannel, made interface{}) func() 
 		return func() {}
 	}
 	if p.cluster.isDaemon {
-		go recExitWithTester(os.Getppid())
+		recExitWithTester()
 	}
 	channel := reflect.ValueOf(applyChannel).Elem()
 	if recService != "" {
@@ -65,14 +64,6 @@ func recApplied(applyChannel, message interface{}) {
 		p := found.(*recPeer)
 		p.ifAlive(func() { p.write(recNow(), p.applied(reflect.ValueOf(message))...) })
 	}
-}
-
-// recExitWithTester ends a daemon whose tester has died without stopping it.
-func recExitWithTester(tester int) {
-	for os.Getppid() == tester {
-		time.Sleep(100 * time.Millisecond)
-	}
-	os.Exit(1)
 }
 
 // recPanics is deferred at the top of goroutines. If one panics in a process that runs a single

@@ -33,6 +33,10 @@ var raftSim struct {
 	seed           uint64
 	draws          [raftSimStreams]uint64
 
+	// hasOldTimers keeps a new timer from knowing its channel, as before Go 1.23. It then sends each
+	// tick when that is due, and neither Stop nor Reset takes one back.
+	hasOldTimers bool
+
 	current guintptr // has the turn
 	next    guintptr // was woken last, and comes first as in Go's own scheduler
 	queue   gQueue
@@ -48,6 +52,7 @@ func raftSimStart() {
 		raftSim.seed = raftSim.seed*10 + uint64(digit-'0')
 	}
 	raftSim.seed = raftSimMix(raftSim.seed)
+	raftSim.hasOldTimers = gogetenv("RAFT_SIM_OLD_TIMERS") == "true"
 	GOMAXPROCS(1)
 	// Time must pass while a goroutine waits for a lock whose holder sleeps.
 	isIdleInSynctest[waitReasonSyncMutexLock] = true

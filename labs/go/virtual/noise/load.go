@@ -61,6 +61,7 @@ func Call(method string) (onReturn func()) {
 //
 //go:norace
 func Deliver(bytes int) {
+	addToDigest()
 	Work(bytes + bytesPerMessage)
 	networkBusyUntil = max(networkBusyUntil, now()) + timePerMessage
 	time.Sleep(max(networkBusyUntil-now()-burst, 0) + below(settings.delay))

@@ -47,6 +47,7 @@ func init() {
 		shuffle()
 	}
 	cryptorand.Reader = seededBytes{}
+	openDigest()
 	goOutside(watch)
 	// Some Rafts take their random numbers from the clock.
 	time.Sleep(below(time.Second))

@@ -21,7 +21,7 @@ Examples:
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct StressArgs {
-    /// The folder of your lab, such as ./src/raft
+    /// The folder of your lab, such as ./src/raft or ./src/shardkv
     #[arg(default_value = ".")]
     pub(crate) folder: PathBuf,
     /// Only the tests whose names match

@@ -19,6 +19,7 @@ use serde_json::{Value, json};
 use self::report::{Report, printable_lines, say_lines};
 use self::script::ScriptFile;
 use crate::args::PeersArgs;
+use crate::get_go;
 use crate::lab::{Code, Stop};
 use crate::output::{Colour, Output, joined};
 use crate::summary::{Conclusion, Summary};
@@ -53,6 +54,7 @@ pub(crate) fn peers(args: &PeersArgs, out: &Output) -> Result<u8, Stop> {
         return Err(Stop::Error("--part is for a course's lab; a script has a --stage".into()));
     }
     let repeated = args.repeat.as_deref().map(read).transpose()?;
+    args.lab_folder().iter().for_each(|folder| get_go::offer(folder, out));
     interrupt::catch()?;
     let source = match (args.script(), args.lab_folder()) {
         (Some(path), _) => Source::Script(ScriptFile::read(path)?),

@@ -26,11 +26,14 @@ use crate::lab::{Code, Stop};
 use crate::output::{Colour, Output, counted, joined};
 use crate::summary::{Conclusion, Summary};
 use crate::test_run::Selection;
-use crate::{DONE, interrupt};
+use crate::{DONE, get_go, interrupt};
 
 pub(crate) fn stress(args: &StressArgs, out: &Output) -> Result<u8, Stop> {
+    if !args.real_time {
+        get_go::offer(&args.folder, out);
+    }
     interrupt::catch()?;
-    let code = Arc::new(Code::find_tests(&args.folder, args.part.as_deref(), out)?);
+    let code = Arc::new(Code::find_any_tests(&args.folder, args.part.as_deref(), out)?);
     if let Some((seed, debugger)) = args.seed.zip(args.debug.as_deref()) {
         return debug(&code, args, seed, debugger, out);
     }
@@ -94,6 +97,7 @@ fn select(suite: &Suite, summary: &mut Summary, out: &Output) -> Result<Vec<Test
     let Selection { tests, gap } =
         Selection::new(code, recorder, args.run.is_some(), args.skip.as_deref(), out)?;
     summary.add_gaps([gap]);
+    summary.is_unrecorded = !code.is_recorded();
     tests.iter().for_each(|test| summary.add_package(test.package()));
     Ok(tests)
 }
@@ -119,7 +123,7 @@ fn debug(
     let suite = Suite::build(code, Clock::Virtual, args, interrupt::catch()?, out)?;
     let tests = suite.recorder.tests_without(args.skip.as_deref())?;
     let Some(digest) = suite.debug(&tests, seed, debugger)? else {
-        return Err(Stop::NoVerdict("the debugger ended before any Raft took a step".into()));
+        return Err(Stop::NoVerdict("the debugger ended before the test took a step".into()));
     };
     out.say(&format!(
         "digest {digest:016x}; it is the seed's own if the program ran once, and to its end"

@@ -122,7 +122,7 @@ impl Run {
     }
 
     fn say_like_runs(&self, Group { cause, runs, .. }: &Group, unrepeated: usize, out: &Output) {
-        if matches!(cause.signature, Signature::Message(_)) {
+        if matches!(cause.signature, Signature::Message(_)) && self.test.recording.is_some() {
             out.say("No recorded violation or stall explains this message.");
             if runs.iter().all(|it| it.has_pauses) {
                 out.say(AFTER_PAUSES);

@@ -88,7 +88,7 @@ impl Suite {
             return Err(Error::NotRecordable("--debug needs a command, such as \"dlv exec\""));
         };
         let run = self.recorder.debug_seed(test, seed, debugger, args)?;
-        Ok(run.recording.is_some().then(|| run.digest()))
+        Ok(run.has_begun().then(|| run.digest()))
     }
 
     /// The command line that gives the same run again.

@@ -53,6 +53,32 @@ const PHRASES: [(Complaint, &[&str]); 13] = [
     ),
 ];
 
+/// The same for wrong replies in the labs that are not recorded, and that no lesson is about.
+const WRONG_REPLIES: [&str; 19] = [
+    // kvsrv and its lock
+    "not in return",
+    "in returned values",
+    "get value err",
+    "wrong version",
+    "more than once",
+    "two clients acquired lock",
+    // shardctrler
+    "groups, got",
+    "missing group",
+    "invalid group",
+    "too much larger than min",
+    "non-minimal transfer",
+    "wrong servers for gid",
+    "num wrong",
+    "shards wrong",
+    // shardkv
+    "): expected:",
+    ") returns ",
+    "wrong expecting",
+    "appends in val",
+    "puts on server",
+];
+
 /// The known messages in a text.
 pub fn complaints_in(text: &str) -> impl Iterator<Item = Complaint> + use<> {
     let text = text.to_ascii_lowercase();
@@ -63,14 +89,16 @@ pub fn complaints_in(text: &str) -> impl Iterator<Item = Complaint> + use<> {
 /// Returns true if the tester has seen something that no delay can excuse. Its other messages may
 /// be about a deadline, or assume that no election took place.
 pub fn shows_wrong_data(failure: &str) -> bool {
-    complaints_in(failure).any(|complaint| match complaint {
-        AppliesDiffer | TwoLeaders | ApplyOutOfOrder | WrongSnapshot | NotLinearizable
-        | DuplicateWrite | WrongValue => true,
-        NoLeader
-        | UnexpectedLeader
-        | NoAgreement
-        | FirstIndex
-        | CommitWithoutMajority
-        | LogTooLarge => false,
-    })
+    let text = failure.to_ascii_lowercase();
+    WRONG_REPLIES.iter().any(|phrase| text.contains(phrase))
+        || complaints_in(failure).any(|complaint| match complaint {
+            AppliesDiffer | TwoLeaders | ApplyOutOfOrder | WrongSnapshot | NotLinearizable
+            | DuplicateWrite | WrongValue => true,
+            NoLeader
+            | UnexpectedLeader
+            | NoAgreement
+            | FirstIndex
+            | CommitWithoutMajority
+            | LogTooLarge => false,
+        })
 }

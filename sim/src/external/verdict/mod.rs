@@ -116,6 +116,13 @@ impl Verdict {
         Self::decide(has_violation.then_some(Failure::Violation), gaps)
     }
 
+    /// The verdict on so many runs of tests without a recorder. It is the tester's alone, and whoever
+    /// shows it must say so.
+    pub fn of_tester(runs: u64, failure: Option<Failure>, mut not_done: Vec<Gap>) -> Self {
+        not_done.extend((runs == 0).then_some(Gap::NoRuleJudged));
+        Self::decide(failure, not_done)
+    }
+
     fn decide(failure: Option<Failure>, gaps: Vec<Gap>) -> Self {
         match failure {
             Some(failure) => Self::Fail(failure),

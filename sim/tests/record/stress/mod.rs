@@ -1,9 +1,9 @@
 //! `raft-sim stress`, on copies of the Raft in `tests/labs/mit`.
 
+mod unrecorded;
 mod with_go;
 mod with_go_long;
 
-use std::path::Path;
 use std::process::Command;
 
 use serde_json::Value;
@@ -132,14 +132,6 @@ impl Student {
 fn report(mut command: Command, code: i32) -> Value {
     let text = output(command.arg("--json"), code);
     serde_json::from_str(text.lines().last().unwrap()).unwrap()
-}
-
-/// The command with this folder first on its `PATH`.
-fn with_go_of(folder: &Path, mut command: Command) -> Command {
-    let path = std::env::var_os("PATH").unwrap();
-    let folders = [folder.to_owned()].into_iter().chain(std::env::split_paths(&path));
-    command.env("PATH", std::env::join_paths(folders).unwrap());
-    command
 }
 
 #[test]

@@ -4,14 +4,13 @@ use std::path::PathBuf;
 
 use serde_json::{Value, json};
 
-use super::{report, with_go_of};
-use crate::commands::output;
+use super::report;
+use crate::commands::{gos_in, output, with_go_of};
 use crate::student::Student;
 
 /// The folders of the programs of each Go that `stress` knows.
 fn known_gos() -> Vec<PathBuf> {
-    let folders = std::env::var_os("GO_FOLDERS").expect("`cargo xtask test long-labs` sets it");
-    std::env::split_paths(&folders).collect()
+    gos_in("GO_FOLDERS")
 }
 
 #[test]
@@ -88,21 +87,6 @@ fn tinykv_and_the_daemons_of_2026_run_in_real_time() {
     }
 }
 
-/// A `go` that answers one question wrongly, and leaves all others to the real one.
-#[cfg(unix)]
-fn lying_go(question: &str, answer: &str) -> tempfile::TempDir {
-    use std::os::unix::fs::PermissionsExt as _;
-
-    let folder = tempfile::TempDir::new().unwrap();
-    let script = format!(
-        "#!/bin/sh\nif [ \"$1\" = {question} ] && [ \"$2\" != GOTMPDIR ]; then printf '{answer}'; exit; fi\nPATH=${{PATH#*:}} exec go \"$@\"\n"
-    );
-    let go = folder.path().join("go");
-    std::fs::write(&go, script).unwrap();
-    std::fs::set_permissions(&go, std::fs::Permissions::from_mode(0o755)).unwrap();
-    folder
-}
-
 #[test]
 #[cfg(unix)]
 #[ignore = "needs Go"]
@@ -111,9 +95,9 @@ fn an_unknown_go_is_named_and_both_commands_go_on_without_its_edits() {
     for (question, answer, reason) in [
         ("version", "go version go1.99.0 linux/amd64", "this is Go 1.99"),
         ("env", "/no/go\\n/modules", "`main` in runtime/proc.go"),
-        ("env", "/modules/go\\n/modules", "a toolchain that it has fetched itself"),
+        ("env", "/modules/go\\n/modules", "Go has fetched cannot be copied"),
     ] {
-        let go = lying_go(question, answer);
+        let go = crate::commands::lying_go(question, answer);
         let text = output(&mut with_go_of(go.path(), student.stress("-run Initial -count 2")), 0);
         assert!(text.contains(reason) && text.contains("in real time"), "{text}");
         let peers = student.subcommand("peers", "--check");
