@@ -1,6 +1,6 @@
 name: Nightly
 
-# What takes too long for every change: more seeds, more browsers, advisories.
+# What takes too long for every change: more seeds, more browsers, other systems, advisories.
 on:
   schedule:
     - cron: "17 2 * * *"
@@ -21,6 +21,13 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 22
+      - run: sudo apt-get update && sudo apt-get install -y gir1.2-webkit2-4.1 python3-gi xvfb qemu-user
+      # The Go of the labs of 2022. xtask brings the other versions.
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.17"
+          cache: false
+      - run: echo "GO_1_17=$(go env GOROOT)" >> "$GITHUB_ENV"
       # Built tools; pages.yml restores the same.
       - uses: actions/cache@v6
         with:
@@ -41,3 +48,28 @@ jobs:
           key: target-${{ runner.os }}-${{ hashFiles('rust-toolchain.toml', 'Cargo.lock') }}
           restore-keys: target-${{ runner.os }}-
       - run: .ci/run --all
+
+  # What a student does on a Mac or on Windows, with a known Go and with that of the course.
+  student:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-15, windows-2025]
+        go: ["1.27", "1.22"]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - run: git config --global core.autocrlf false
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v6
+        with:
+          go-version: ${{ matrix.go }}
+          cache: false
+      - run: rustup which rustc || rustup toolchain install
+      - run: cargo install --locked --debug --path sim
+      - if: matrix.go == '1.22'
+        run: raft-sim get-go
+      - run: .ci/try-labs

@@ -89,7 +89,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: "1.27"
           cache: false
       - uses: actions/setup-python@v6
         with:
@@ -107,6 +107,7 @@ jobs:
           pip install --no-index target/packages/*.whl
           raft-sim record tests/labs/mit -run 3B
           raft-sim record tests/labs/tinykv -run 2AB
+          .ci/try-labs
           raft-sim play recordings/TestRejoin3B.jsonl
           raft-sim open --no-browser --port 7238 recordings/TestRejoin3B.jsonl &
           curl --fail --retry 20 --retry-all-errors --output page.html http://127.0.0.1:7238/

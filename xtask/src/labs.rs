@@ -58,7 +58,8 @@ pub(crate) fn tests(project: &Project, module: &str) -> Result<Command> {
     Ok(cargo)
 }
 
-/// Returns the command that runs the long tests, which find several versions of Go in `GO_FOLDERS`.
+/// Returns the command that runs the long tests, which find the known versions of Go in
+/// `GO_FOLDERS`, and old ones in `OLD_GO_FOLDERS`.
 ///
 /// # Errors
 /// One of them cannot be installed.
@@ -66,7 +67,15 @@ pub(crate) fn long_tests(project: &Project) -> Result<Command> {
     let folders: Result<Vec<_>> = tools::known_gos().map(|go| go.ensure(project)).collect();
     let mut cargo = tests(project, "with_go_long")?;
     cargo.env("GO_FOLDERS", std::env::join_paths(folders?)?);
+    let old = [tools::old_go().ensure(project)?].into_iter().chain(go_of_2022());
+    cargo.env("OLD_GO_FOLDERS", std::env::join_paths(old)?);
     Ok(cargo)
+}
+
+/// The folder of the programs of Go 1.17, if the user has one. No wheel is that old.
+pub(crate) fn go_of_2022() -> Option<PathBuf> {
+    let root = std::env::var_os("GO_1_17").filter(|root| !root.is_empty())?;
+    Some(PathBuf::from(root).join("bin"))
 }
 
 fn modules(project: &Project) -> Result<Vec<PathBuf>> {

@@ -27,6 +27,7 @@ mod node;
 mod package;
 mod packages;
 mod page;
+mod platforms;
 mod project;
 mod releases;
 mod rust;

@@ -16,6 +16,7 @@ use crate::interop;
 use crate::labs;
 use crate::node;
 use crate::page;
+use crate::platforms;
 use crate::project::Project;
 use crate::releases;
 use crate::rust;
@@ -41,7 +42,7 @@ pub(super) struct Step {
 
 /// All steps in the order in which they run. The native tests come first: they say the most about a
 /// change, and later steps reuse their build.
-pub(super) const STEPS: [Step; 28] = [
+pub(super) const STEPS: [Step; 29] = [
     step(NATIVE, "unit, black-box and documentation tests", native),
     step("fmt", "the code is formatted", fmt),
     step("imports", "the modules of each crate import one way", imports),
@@ -81,7 +82,8 @@ pub(super) const STEPS: [Step; 28] = [
     )
     .on_request(),
     step("long-node", "the same servers with 100,000 requests; 20,000 simulated clusters of them", long_nodes).on_request(),
-    step("long-labs", "the search finds classic mistakes of Rafts in Go; runs repeat with three versions of Go", long_labs).on_request(),
+    step("long-labs", "the search finds classic mistakes of Rafts in Go; runs repeat with three versions of Go, and with old ones", long_labs).on_request(),
+    step("long-platforms", "Rust and Go compile for macOS and Windows; seeds repeat on arm64", long_platforms).on_request(),
     step("long-interop", "30,000 clusters of our nodes and raft-rs's", long_interop).on_request(),
     step("long-releases", "the core does no worse than a release, alone or mixed with it", long_releases).on_request(),
     step(
@@ -238,7 +240,18 @@ fn labs(project: &Project) -> Result<Outcome> {
 }
 
 fn long_labs(project: &Project) -> Result<Outcome> {
-    passes(&mut labs::long_tests(project)?)
+    sh::run(&mut labs::long_tests(project)?)?;
+    Ok(match labs::go_of_2022() {
+        Some(_) => Outcome::Passed,
+        None => Outcome::passed_but("Go 1.17 was left out: name its GOROOT in GO_1_17"),
+    })
+}
+
+fn long_platforms(project: &Project) -> Result<Outcome> {
+    match cfg!(target_os = "linux") {
+        true => platforms::check(project).map(|()| Outcome::Passed),
+        false => Ok(Outcome::left_out("it needs Linux")),
+    }
 }
 
 /// More seeds for the tests with random runs. Without these variables, each test uses a few.
