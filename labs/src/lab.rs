@@ -23,11 +23,16 @@ pub(crate) const STORE_TESTS: &str = "kv/test_raftstore";
 pub(crate) const ENGINES: &str = "kv/util/engine_util";
 
 /// Parts of the paths of the course's own files.
-const TESTER_FILES: [&str; 11] = [
+const TESTER_FILES: [&str; 16] = [
     "labrpc/",
     "labgob/",
     "tester1/",
     "kvtest1/",
+    "/models/",
+    "/models1/",
+    "/porcupine/",
+    "/linearizability/",
+    "/shardcfg/",
     "_test.go",
     "/config.go",
     "/persister.go",

@@ -16,12 +16,12 @@ pub(crate) mod runtime;
 
 pub use self::noise::Noise;
 use crate::error::Result;
-use crate::go::Go;
 use crate::lab::Course;
 use crate::overlay::Overlay;
+use crate::toolchain::Toolchain;
 
-/// Prepares the tests of these packages for virtual time.
-pub(crate) fn add_to_tests(overlay: &mut Overlay, go: &Go, packages: &[String]) -> Result<()> {
+/// Prepares the tests for virtual time.
+pub(crate) fn add_to_tests(overlay: &mut Overlay, go: &Toolchain) -> Result<()> {
     runtime::add(overlay, go)?;
     noise::add_package(overlay);
     match overlay.lab().course {
@@ -30,5 +30,5 @@ pub(crate) fn add_to_tests(overlay: &mut Overlay, go: &Go, packages: &[String]) 
     }
     network::add(overlay)?;
     pauses::add(overlay)?;
-    daemons::add(overlay, packages)
+    daemons::add(overlay)
 }
