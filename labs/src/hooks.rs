@@ -15,8 +15,8 @@ pub(crate) struct Hook {
 }
 
 /// `receivers` and `methods` are names, with `|` between them. `parameters` are the types with which
-/// the parameters must begin. In `statement`, `$0` is the receiver, `$1` the first parameter and
-/// `$r1` the first result. Empty `receivers` stand for a function that is no method.
+/// the parameters must begin. In `statement`, `$0` is the receiver, `$1` the first parameter,
+/// `$*` all of them, and `$r1` the first result. Empty `receivers` stand for a function that is no method.
 pub(crate) const fn hook(
     receivers: &'static str,
     methods: &'static str,
@@ -61,7 +61,8 @@ impl Hook {
         for (at, name) in self.parameters.iter().enumerate() {
             parameters.get(at).filter(|it| it.has_type(name))?;
         }
-        let mut statement = self.statement.to_owned();
+        let names: Vec<_> = parameters.iter().filter_map(|it| it.name()).collect();
+        let mut statement = self.statement.replace("$*", &names.join(", "));
         for (number, parameter) in
             [receiver].into_iter().chain(parameters.into_iter().map(Some)).enumerate()
         {

@@ -87,11 +87,6 @@ func (recRegions) TermAt(raft interface{}, index uint64) uint64 {
 }
 
 func (recRegions) Members(raft interface{}) []uint64 {
-	rec.Lock()
-	defer rec.Unlock()
-	if !rec.hasMembers {
-		return nil
-	}
 	return recIDsIn(recMembers.in(raft.(*Raft)), 0)
 }
 

@@ -27,9 +27,15 @@ const FILES: [(&str, &str); 12] = seams![
 const REGIONS: &str = include_str!("../../go/raftstore/regions.go");
 const LEADER_OF_TWO: &str = include_str!("../../go/raftstore/leader_of_two_test.go");
 
-/// The functions of the course's tester that our test calls.
-const OF_LEADER_OF_TWO: [&str; 6] =
-    ["NewTestCluster", "NewPeer", "NewPutCfCmd", "MustPut", "MustTransferLeader", "RemovePeer"];
+/// The functions of the course's tester that our test calls, with their numbers of parameters.
+/// Students add some for their prints.
+#[rustfmt::skip]
+const OF_LEADER_OF_TWO: [(&str, usize); 7] = [
+    ("NewTestCluster", 2), ("NewPeer", 2), ("NewPutCfCmd", 3), ("MustPut", 2), ("Request", 3),
+    ("MustTransferLeader", 2), ("RemovePeer", 2),
+];
+const NO_LEADER_OF_TWO: &str = "the removal of the leader of two peers is not tried, because \
+                                kv/test_raftstore differs from the course's.";
 
 /// Without these, no peer has a store and a region.
 const PLACE_HOOKS: [Hook; 2] = [
@@ -48,7 +54,7 @@ const RULE_HOOKS: [(&str, Hook); 8] = [
     (CALLBACKS, hook("Callback", "Done", &[], "raftsimSeams.Done($0)")),
     (STORE_TESTS, hook("MockTransport", "Send", &[], "raftsimSeams.Send($1)")),
     (STORE_TESTS, hook("Cluster", "StopServer", &[], "defer raftsimSeams.StopStore($1)")),
-    (STORE_TESTS, hook("Cluster", "Request", &["[]byte"], "defer raftsimSeams.Request($1, $2, &$r1, &$r2)()")),
+    (STORE_TESTS, hook("Cluster", "Request", &[], "defer raftsimSeams.Request(&$r1, &$r2, $*)()")),
     (STORE_TESTS, hook("NodeSimulator", "CallCommandOnStore", &[], "defer raftsimSeams.Call($1, $2, &$r1)()")),
 ];
 
@@ -84,10 +90,10 @@ pub(super) fn add(overlay: &mut Overlay) -> Result<()> {
         hook.require(overlay, &tests)?;
     }
     let files_of = |package| lab.source_files(&lab.sibling(package));
-    let mut missing = Vec::new();
+    let mut notes = Vec::new();
     for (package, hook) in &RULE_HOOKS {
         if hook.add(overlay, &files_of(package))? == 0 {
-            missing.push(format!("Missing({:?})", hook.methods));
+            notes.push(format!("Missing({:?})", hook.methods));
         }
     }
     for (package, hook) in &FAILURE_HOOKS {
@@ -95,23 +101,27 @@ pub(super) fn add(overlay: &mut Overlay) -> Result<()> {
     }
     let hooked = [RAFTSTORE, CALLBACKS, STORE_TESTS].map(files_of).concat();
     hooks::import_where_used(overlay, &hooked, "raftsimSeams", &seams)?;
-    call_at_start(overlay, &tests, &missing)?;
-    for (package, functions) in PROVIDED {
-        let declared = declared(overlay, &files_of(package), functions)?;
-        let calls: Vec<_> = declared.iter().map(|it| format!("Provide({it:?}, {it})")).collect();
-        call_at_start(overlay, &lab.sibling(package), &calls)?;
-    }
-    if declared(overlay, &files_of(STORE_TESTS), &OF_LEADER_OF_TWO)? == OF_LEADER_OF_TWO {
+    let tester = declared(overlay, &files_of(STORE_TESTS))?;
+    if OF_LEADER_OF_TWO.iter().all(|(name, count)| tester.contains(&((*name).into(), *count))) {
         tinykv_reader::put(overlay, &tests, "leader_of_two_test", LEADER_OF_TWO);
+    } else {
+        notes.push(format!("Remark({NO_LEADER_OF_TWO:?})"));
+    }
+    call_at_start(overlay, &tests, &notes)?;
+    for (package, functions) in PROVIDED {
+        let mut declared = declared(overlay, &files_of(package))?;
+        declared.retain(|(name, _)| functions.contains(&name.as_str()));
+        let calls = Vec::from_iter(declared.iter().map(|(it, _)| format!("Provide({it:?}, {it})")));
+        call_at_start(overlay, &lab.sibling(package), &calls)?;
     }
     Ok(())
 }
 
-/// Those of the functions and methods that the files have.
-fn declared<'a>(overlay: &Overlay, files: &[String], names: &[&'a str]) -> Result<Vec<&'a str>> {
+/// The name of each function and method, and the number of its parameters.
+fn declared(overlay: &Overlay, files: &[String]) -> Result<Vec<(String, usize)>> {
     let files = overlay.parse(files)?;
-    let functions = || files.iter().flat_map(|file| file.functions());
-    Ok(names.iter().copied().filter(|name| functions().any(|it| it.name.text() == *name)).collect())
+    let functions = files.iter().flat_map(|file| file.functions());
+    Ok(functions.map(|it| (it.name.text().to_owned(), it.parameters().len())).collect())
 }
 
 /// Adds an `init` with calls of package `seams`.

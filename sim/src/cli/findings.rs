@@ -110,7 +110,7 @@ fn say_raftstore_finding(
     let time = recording.time(moment.at_us, STYLE);
     let summary = format!("{} (raftstore: {}, at {time})", rule.headline(STYLE), rule.word());
     if !is_in_full {
-        return out.say(&format!("also: {summary}"));
+        return out.say(&printable(&format!("also: {summary} {facts}")));
     }
     out.say(&out.paint(Colour::Red, &summary));
     out.say(&printable(&format!("{time:>10}  {facts}")));

@@ -110,8 +110,17 @@ func operationOf(requests value) *operation {
 }
 
 // Request runs at the start of Cluster.Request, and its result at the end. response and txn point to
-// the results of that method.
-func Request(key []byte, requests, response, txn interface{}) func() {
+// the results of that method. Students add parameters of their own, so ours are found by type.
+func Request(response, txn interface{}, parameters ...interface{}) func() {
+	var key []byte
+	var requests interface{}
+	for _, parameter := range parameters {
+		if bytes, ok := parameter.([]byte); ok {
+			key = bytes
+		} else if items := valueOf(parameter).list(); items != nil && items[0].get("CmdType").IsValid() {
+			requests = parameter
+		}
+	}
 	all := valueOf(requests).list()
 	if all == nil {
 		return func() {}

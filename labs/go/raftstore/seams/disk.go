@@ -105,7 +105,7 @@ func (p *peer) compareApplyState(raft RaftState, saved value) (doubts []doubt) {
 		doubts = append(doubts, doubt{applyStateUnsaved, text})
 	}
 	own := p.storage.get("applyState", "TruncatedState", "Index").number()
-	if truncated := saved.get("TruncatedState", "Index").number(); truncated != own {
+	if truncated := saved.get("TruncatedState", "Index").number(); saved.exists() && truncated != own {
 		text := fmt.Sprintf("TruncatedState.Index is %d in memory, but %d on disk", own, truncated)
 		doubts = append(doubts, doubt{applyStateUnsaved, text})
 	}

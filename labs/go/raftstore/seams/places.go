@@ -79,6 +79,9 @@ func NewCluster() {
 	defer guard.Unlock()
 	Recorder.NewCluster()
 	cluster = newClusterState()
+	for _, text := range remarks {
+		Recorder.Write(0, note("remark", "Recorder: "+text))
+	}
 	for _, name := range missing {
 		sayMissing("`" + name + "`")
 	}

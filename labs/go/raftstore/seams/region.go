@@ -111,7 +111,8 @@ func (p *peer) compareRegion(raft RaftState, meta storeMeta) (doubts []doubt) {
 	if meta.hasRanges && (len(meta.ranges) != 1 || meta.ranges[0] != own.keys) {
 		doubts = append(doubts, doubt{storeMetaDiffers, fmt.Sprintf("the peer has %v, but storeMeta.regionRanges has %v for its region", own.keys, meta.ranges)})
 	}
-	if members := Recorder.Members(p.raft); members != nil {
+	// Before the first change of members, Prs need not name them.
+	if members := Recorder.Members(p.raft); members != nil && own.epoch.confVer > 1 {
 		judge(membersDiffer)
 		// Prs need not have the peer itself.
 		if !reflect.DeepEqual(sortedWithout(raft.ID, members), sortedWithout(raft.ID, own.members)) {

@@ -69,13 +69,16 @@ var Recorder RaftRecorder
 var guard sync.Mutex
 
 var (
-	judged      = map[rule]bool{}
-	missing     []string
-	saidMissing = map[string]bool{}
+	judged           = map[rule]bool{}
+	missing, remarks []string
+	saidMissing      = map[string]bool{}
 )
 
 // Missing names a function of the skeleton that `raft-sim` has not found. It is called in an init.
 func Missing(name string) { missing = append(missing, name) }
+
+// Remark adds a sentence to the coverage. It is called in an init.
+func Remark(text string) { remarks = append(remarks, text) }
 
 // sayMissing rules out a pass.
 func sayMissing(name string) {

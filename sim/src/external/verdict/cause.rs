@@ -125,6 +125,13 @@ impl Cause {
         causes
     }
 
+    /// False if no later failure of the run can follow from it. A message that is sent too early
+    /// hurts only after a crash before the write, which no test of TinyKV has.
+    pub(super) fn has_consequences(&self) -> bool {
+        self.harm != Harm::Minor
+            && self.signature != Signature::Raftstore(RaftstoreRule::SentBeforeSaved)
+    }
+
     fn new(signature: Signature, harm: Harm, line: String) -> Self {
         Self { signature, harm, finding: None, line }
     }

@@ -62,7 +62,7 @@ impl<E> Default for Causes<E> {
 impl<E: Clone> Causes<E> {
     /// Adds what went wrong in one run, in the order of time.
     pub fn add(&mut self, causes: &[Cause], run: &FailedRun, example: &E) {
-        let first = causes.iter().position(|cause| cause.harm != Harm::Minor);
+        let first = causes.iter().position(Cause::has_consequences);
         for (position, cause) in causes.iter().enumerate() {
             if Some(position) == first {
                 self.add_one(cause, &causes[position + 1..], position, run.clone(), example);
