@@ -27,6 +27,7 @@ impl RaftstoreRule {
     }
 
     /// The places in the user's code that usually cause its violation.
+    #[expect(clippy::too_many_lines, reason = "a table")]
     pub fn advice(self, style: TextStyle) -> &'static str {
         match self {
             SentBeforeSaved => say!(
