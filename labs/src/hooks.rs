@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::error::{Error, Result};
 use crate::overlay::Overlay;
-use crate::syntax::{Function, Node};
+use crate::syntax::{Function, Node, Parameter};
 
 /// A statement for the top of some methods.
 pub(crate) struct Hook {
@@ -61,7 +61,7 @@ impl Hook {
         for (at, name) in self.parameters.iter().enumerate() {
             parameters.get(at).filter(|it| it.has_type(name))?;
         }
-        let names: Vec<_> = parameters.iter().filter_map(|it| it.name()).collect();
+        let names: Vec<_> = parameters.iter().filter_map(Parameter::name).collect();
         let mut statement = self.statement.replace("$*", &names.join(", "));
         for (number, parameter) in
             [receiver].into_iter().chain(parameters.into_iter().map(Some)).enumerate()

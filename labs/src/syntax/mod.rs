@@ -11,6 +11,6 @@ mod parser;
 mod tree;
 
 pub(crate) use self::edits::Edits;
-pub(crate) use self::function::Function;
+pub(crate) use self::function::{Function, Parameter};
 pub(crate) use self::parser::Parser;
 pub(crate) use self::tree::{File, Node};

@@ -6,7 +6,7 @@ use crate::error::{Error, Result};
 use crate::hooks::{Hook, hook, package_clause};
 use crate::lab::{ENGINES, RAFTSTORE, STORE_TESTS};
 use crate::overlay::Overlay;
-use crate::syntax::{Edits, File};
+use crate::syntax::{Edits, File, Node};
 
 /// Each must find its place.
 #[rustfmt::skip]
@@ -52,7 +52,7 @@ fn vary_clock_readings(file: &File, edits: &mut Edits) {
 fn shrink_badger(file: &File, edits: &mut Edits) {
     for call in file.all("CallExpr").filter(|call| call.callee() == "Open") {
         let is_of_badger = call.called_on().is_some_and(|it| it.text() == "badger");
-        let options = call.child("Args").and_then(|it| it.variable()).filter(|_| is_of_badger);
+        let options = call.child("Args").and_then(Node::variable).filter(|_| is_of_badger);
         let statement = call.ancestors().find(|it| it.is_in_block());
         if let Some((options, statement)) = options.zip(statement) {
             // Snapshots are written with the default options.
