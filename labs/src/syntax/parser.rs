@@ -80,7 +80,7 @@ impl Parser {
 
     /// The program needs no module, and runs on this machine whatever the lab is built for.
     fn go(&self) -> Result<Command> {
-        let mut go = Toolchain::for_real_time(&self.lab)?.command();
+        let mut go = Toolchain::for_parsing(&self.lab)?.command();
         go.current_dir(&self.lab).env("GO111MODULE", "off");
         go.env_remove("GOFLAGS").env_remove("GOOS").env_remove("GOARCH");
         Ok(go)

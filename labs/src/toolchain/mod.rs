@@ -90,6 +90,14 @@ impl Toolchain {
         }
     }
 
+    /// The Go whose parser reads the lab. It must also read the runtime that virtual time edits.
+    pub(crate) fn for_parsing(folder: &Path) -> Result<Self> {
+        match Choice::among(Go::find_in(folder, 0).ok(), &GoMod::of(folder)) {
+            Choice::Kept(kept) => Ok(Self::from(kept)),
+            _ => Self::for_real_time(folder),
+        }
+    }
+
     /// A known Go if there is one, and else the user's, which must be Go 1.`needed` or newer.
     pub(crate) fn for_virtual_time(folder: &Path, needed: u32) -> Result<Self> {
         let (own, go_mod) = (Go::find_in(folder, 0).ok(), GoMod::of(folder));
