@@ -11,7 +11,7 @@ use super::Args;
 /// The commands under their headings. clap knows only one heading for all of them.
 const GROUPS: [(&str, &[&str]); 6] = [
     ("Start here", &["check", "open"]),
-    ("Debug your Raft", &["record", "stress", "peers"]),
+    ("Debug your Raft", &["record", "stress", "peers", "get-go"]),
     ("Judge what another program did", &["play", "check-history", "logs"]),
     ("Simulate one run", &["run", "replay", "shrink", "workload", "compare"]),
     ("Share a run", &["trace", "verify", "report"]),

@@ -133,6 +133,7 @@ fn one_file_and_one_word_record_a_lab_without_the_program() {
     student.write("hooks.go", go_file!("mit/hooks.go"));
     student.write("lines.go", go_file!("mit/lines.go"));
     student.write("marks.go", go_file!("mit/marks.go"));
+    student.write("orphan.go", go_file!("mit/orphan.go"));
     student.write("tester.go", go_file!("mit/tester.go"));
     student.go("vet");
 }
