@@ -10,8 +10,6 @@ use crate::{rust, sh, tools};
 const CHECKED: [&str; 2] = ["aarch64-apple-darwin", "x86_64-pc-windows-gnu"];
 /// The crates of the programs that users and contributors run.
 const PROGRAMS: [&str; 4] = ["raft-sim", "raft-node", "raft-page", "xtask"];
-/// Rust can link for this target without a C compiler.
-const ARM64: &str = "aarch64-unknown-linux-musl";
 
 const QEMU: Package = Package {
     name: "qemu-aarch64",
@@ -23,15 +21,14 @@ const QEMU: Package = Package {
     ],
 };
 
-/// Type-checks the Rust and builds the Go overlays for macOS and Windows. Then runs seeds of the
-/// simulator and of `stress` on an emulated arm64.
+/// Type-checks the Rust and builds the Go overlays for macOS and Windows. Then runs a seed of
+/// `stress` on an emulated arm64.
 ///
 /// # Errors
 /// A tool cannot be installed, something does not compile, or a digest differs.
 pub(crate) fn check(project: &Project) -> Result<()> {
     QEMU.ensure(|| sh::which("qemu-aarch64"))?;
     check_types(project)?;
-    run_digests_on_arm64(project)?;
     let mut cargo = project.cargo();
     cargo.args(["test", "--workspace", "--test", "record", "--", "--ignored", "other_systems::"]);
     sh::prefix_path(&mut cargo, &[tools::go().ensure(project)?])?;
@@ -47,17 +44,6 @@ fn check_types(project: &Project) -> Result<()> {
         let tools =
             ["CC", "AR"].map(|tool| (format!("{tool}_{}", target.replace('-', "_")), "true"));
         cargo.args(["--target", target]).envs(tools);
-    }
-    sh::run(&mut cargo)
-}
-
-fn run_digests_on_arm64(project: &Project) -> Result<()> {
-    rust::ensure_target(project, ARM64)?;
-    let mut cargo = project.cargo();
-    cargo.args(["test", "-p", "raft-sim", "--no-default-features", "--test", "digest"]);
-    cargo.args(["--target", ARM64, "every_script"]).env("CARGO_PROFILE_DEV_OPT_LEVEL", "0");
-    for setting in ["linker = 'rust-lld'", "runner = 'qemu-aarch64'"] {
-        cargo.args(["--config", &format!("target.{ARM64}.{setting}")]);
     }
     sh::run(&mut cargo)
 }

@@ -83,7 +83,7 @@ pub(super) const STEPS: [Step; 29] = [
     .on_request(),
     step("long-node", "the same servers with 100,000 requests; 20,000 simulated clusters of them", long_nodes).on_request(),
     step("long-labs", "the search finds classic mistakes of Rafts in Go; runs repeat with three versions of Go, and with old ones", long_labs).on_request(),
-    step("long-platforms", "Rust and Go compile for macOS and Windows; seeds repeat on arm64", long_platforms).on_request(),
+    step("long-platforms", "Rust and Go compile for macOS and Windows; a seed of stress repeats on arm64", long_platforms).on_request(),
     step("long-interop", "30,000 clusters of our nodes and raft-rs's", long_interop).on_request(),
     step("long-releases", "the core does no worse than a release, alone or mixed with it", long_releases).on_request(),
     step(
