@@ -8,7 +8,7 @@ use super::cache::{KeptGo, Work};
 use crate::error::{Error, OLDEST_GO, Result};
 use crate::go::Go;
 
-/// The version that [`download`] gets.
+/// The version that [`download()`] gets.
 pub const DOWNLOADED: &str = "go1.27.3";
 
 /// Since this version, Go itself takes no toolchain without a checksum.

@@ -2,7 +2,7 @@
 //!
 //! Real time uses the user's own Go, so that a run is one of `go test`. Virtual time edits Go's
 //! runtime, and so needs a *known* Go. If the user's is not one, it takes the *kept* Go: a copy in
-//! our cache, which only [`download`] and [`copy_from`] put there.
+//! our cache, which only [`download()`] and [`copy_from`] put there.
 //!
 //! | file | what it does |
 //! | --- | --- |
@@ -42,7 +42,7 @@ pub enum Choice {
     Own,
     /// The kept one.
     Kept(KeptGo),
-    /// None yet. The user's Go, with this minor version, can [`download`] one.
+    /// None yet. The user's Go, with this minor version, can [`download()`] one.
     Downloadable(u32),
 }
 
