@@ -37,7 +37,7 @@ pub(crate) fn offer(folder: &Path, out: &Output) {
                 Some(Ok(kept)) => say_kept(&kept, out),
                 Some(Err(error)) => out.warn(&error.to_string()),
                 None => {
-                    out.say("You will not be asked again. `raft-sim get-go` gets it at any time.")
+                    out.say("You will not be asked again. `raft-sim get-go` gets it at any time.");
                 }
             }
         }
