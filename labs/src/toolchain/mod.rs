@@ -2,7 +2,7 @@
 //!
 //! Real time uses the user's own Go, so that a run is one of `go test`. Virtual time edits Go's
 //! runtime, and so needs a *known* Go. If the user's is not one, it takes the *kept* Go: a copy in
-//! our cache, which only [`download`] and [`copy_from`] put there.
+//! our cache, which only [`download()`] and [`copy_from`] put there.
 //!
 //! | file | what it does |
 //! | --- | --- |
@@ -42,7 +42,7 @@ pub enum Choice {
     Own,
     /// The kept one.
     Kept(KeptGo),
-    /// None yet. The user's Go, with this minor version, can [`download`] one.
+    /// None yet. The user's Go, with this minor version, can [`download()`] one.
     Downloadable(u32),
 }
 
@@ -87,6 +87,14 @@ impl Toolchain {
         match (!is_enough).then(KeptGo::find).flatten().filter(|it| go_mod.accepts(&it.version)) {
             Some(kept) => Ok(Self::from(kept)),
             None => own.map(Self::from),
+        }
+    }
+
+    /// The Go whose parser reads the lab. It must also read the runtime that virtual time edits.
+    pub(crate) fn for_parsing(folder: &Path) -> Result<Self> {
+        match Choice::among(Go::find_in(folder, 0).ok(), &GoMod::of(folder)) {
+            Choice::Kept(kept) => Ok(Self::from(kept)),
+            _ => Self::for_real_time(folder),
         }
     }
 
