@@ -10,10 +10,10 @@ use regex_lite::Regex;
 use tempfile::TempDir;
 
 use crate::error::{Error, Result};
-use crate::go::Go;
-use crate::lab::{Lab, read_source};
+use crate::lab::{Lab, RAFTSTORE, STORE_TESTS, read_source};
 use crate::service::Service;
 use crate::syntax::{Edits, File, Parser};
+use crate::toolchain::Toolchain;
 
 /// A changed view of a lab. Files are named relative to [`Lab::root`], with `/`.
 ///
@@ -69,6 +69,19 @@ impl Overlay {
         self.service.as_ref()
     }
 
+    /// The files of the Raft and of the service, as far as they run. A Raft that does not run need
+    /// not compile.
+    pub(crate) fn own_files(&self) -> Vec<String> {
+        let uses_raft = self.service().is_none_or(|service| service.uses_raft(&self.lab));
+        let mut files = if uses_raft { self.lab.raft_files() } else { Vec::new() };
+        for file in self.service().into_iter().flat_map(|service| service.files(&self.lab)) {
+            if !files.contains(&file) {
+                files.push(file);
+            }
+        }
+        files
+    }
+
     /// The variable that tells the Go side which functions are the service's.
     pub(crate) fn service_variable(&self) -> (&'static str, String) {
         let path = self.service().map(|service| self.lab.import_path(service.package()));
@@ -99,6 +112,25 @@ impl Overlay {
     /// Adds or replaces `file`. Its folder need not exist.
     pub fn put(&mut self, file: &str, text: impl Into<String>) {
         self.files.insert(file.to_owned(), text.into());
+    }
+
+    /// The test files of `package`, with ours.
+    pub(crate) fn test_files(&self, package: &str) -> Vec<String> {
+        let start = format!("{package}/raft_sim_");
+        let ours =
+            self.files.keys().filter(|it| it.starts_with(&start) && it.ends_with("_test.go"));
+        self.lab.test_files(package).into_iter().chain(ours.cloned()).collect()
+    }
+
+    /// True if TinyKV's raftstore and its tester are there. A syntax error in the raftstore makes it
+    /// false, so that the Raft's own tests still run.
+    pub(crate) fn has_raftstore(&self) -> Result<bool> {
+        let [store, tester] =
+            [RAFTSTORE, STORE_TESTS].map(|it| self.lab.source_files(&self.lab.sibling(it)));
+        let is_sound = |file: &Arc<File>| file.is_excluded || file.error.is_none();
+        Ok(!store.is_empty()
+            && !tester.is_empty()
+            && self.parse_leniently(&store)?.iter().all(is_sound))
     }
 
     /// Parses one of Go's own files with all changes so far. None if it cannot be read.
@@ -158,23 +190,33 @@ impl Overlay {
     }
 
     /// Builds the `package main` in `package` and returns the program.
-    ///
-    /// # Errors
-    /// Go cannot compile it.
-    pub fn build(&self, go: &Go, package: &str, flags: &[String]) -> Result<PathBuf> {
+    pub(crate) fn compile_main(
+        &self,
+        go: &Toolchain,
+        package: &str,
+        flags: &[String],
+    ) -> Result<PathBuf> {
         self.compile(go, &["build"], package, flags)
     }
 
     /// Builds the tests of `package` and returns their program.
-    ///
-    /// # Errors
-    /// Go cannot compile them, or there are none.
-    pub fn build_tests(&self, go: &Go, package: &str, flags: &[String]) -> Result<PathBuf> {
+    pub(crate) fn compile_tests(
+        &self,
+        go: &Toolchain,
+        package: &str,
+        flags: &[String],
+    ) -> Result<PathBuf> {
         self.compile(go, &["test", "-c", "-vet=off"], package, flags)
     }
 
     /// Builds, and says whose fault a failure is. The student must never read an error in our files.
-    fn compile(&self, go: &Go, verb: &[&str], package: &str, flags: &[String]) -> Result<PathBuf> {
+    fn compile(
+        &self,
+        go: &Toolchain,
+        verb: &[&str],
+        package: &str,
+        flags: &[String],
+    ) -> Result<PathBuf> {
         let reasons = match self.try_compile(go, verb, package, flags) {
             Err(Error::Build(reasons)) if !reasons.is_empty() => reasons,
             result => return result,
@@ -190,7 +232,7 @@ impl Overlay {
 
     fn try_compile(
         &self,
-        go: &Go,
+        go: &Toolchain,
         verb: &[&str],
         package: &str,
         flags: &[String],
@@ -210,7 +252,7 @@ impl Overlay {
         Err(Error::Build(self.with_lab_paths(text.trim_end())?))
     }
 
-    fn folder_for_programs(&self, go: &Go) -> Result<&Path> {
+    fn folder_for_programs(&self, go: &Toolchain) -> Result<&Path> {
         let Some(outer) = go.folder_for_programs(&self.lab.root) else { return Ok(self.folder()) };
         let folder = TempDir::with_prefix_in("raft-sim-", &outer).map_err(Error::at(&outer))?;
         Ok(self.programs.get_or_init(|| folder).path())

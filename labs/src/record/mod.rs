@@ -7,6 +7,8 @@ mod failure;
 mod lines;
 mod mit;
 mod output;
+mod raftstore;
+mod regions;
 mod seeded;
 mod service;
 mod tinykv;
@@ -24,13 +26,14 @@ use regex_lite::Regex;
 use tempfile::TempDir;
 
 use self::output::Output;
-use crate::error::{Error, Result};
+use crate::daemon::{self, Daemon};
+use crate::error::{Error, OLDEST_GO, Result};
 use crate::fields::{FieldName, FieldNames};
-use crate::go::{Go, OLDEST_GO};
 use crate::lab::{Course, Lab};
 use crate::marks::{self, Marks};
 use crate::overlay::Overlay;
 use crate::service::Service;
+use crate::toolchain::Toolchain;
 use crate::virtual_time;
 
 /// Larger files in a package are old logs, not settings that a test reads.
@@ -60,12 +63,12 @@ pub enum Clock {
 #[derive(Debug)]
 pub struct Recorder {
     overlay: Overlay,
-    go: Go,
+    go: Toolchain,
     clock: Clock,
     options: TestOptions,
     tests: Vec<Test>,
-    /// The program of one peer, in the labs since 2026.
-    daemon: Option<PathBuf>,
+    /// The name and the program of each daemon, in the labs since 2026.
+    daemons: Vec<(String, PathBuf)>,
     fields: FieldNames,
     marks: Marks,
     left_out: Vec<(String, &'static str)>,
@@ -91,9 +94,11 @@ pub struct TestRun {
     pub is_interrupted: bool,
     /// The JSON lines. None if the test has not run a Raft.
     pub recording: Option<String>,
+    /// The recordings of further regions of TinyKV's raftstore.
+    pub other_regions: Vec<String>,
     /// The file with the last 32 MiB that the test has printed. It is removed with this value.
     pub output: PathBuf,
-    _folder: TempDir,
+    folder: TempDir,
 }
 
 impl TestOptions {
@@ -119,10 +124,10 @@ impl Course {
     }
 
     /// Says why a recording cannot describe a test, if it cannot.
-    fn refusal(self, package: &str, test: &str) -> Option<&'static str> {
+    fn refusal(self, test: &str) -> Option<&'static str> {
         match self {
             Self::Mit | Self::Mit2025 => None,
-            Self::TinyKv => tinykv::refusal(package, test),
+            Self::TinyKv => tinykv::refusal(test),
         }
     }
 
@@ -146,8 +151,8 @@ impl Recorder {
         Self::build_for(lab, None, Clock::Real, &options)
     }
 
-    /// As [`build`](Self::build), for either clock, and for the tests of the key-value lab if one
-    /// is given.
+    /// As [`build`](Self::build), for either clock, and for the tests of a service if one is
+    /// given.
     ///
     /// # Errors
     /// Go is missing, the lab does not compile, or no test matches.
@@ -176,7 +181,10 @@ impl Recorder {
         clock: Clock,
         options: &TestOptions,
     ) -> Result<Self> {
-        let go = Go::find_in(&lab.root, OLDEST_GO)?;
+        let go = match clock {
+            Clock::Virtual => Toolchain::for_virtual_time(&lab.root, OLDEST_GO)?,
+            Clock::Real => Toolchain::for_real_time(&lab.root)?,
+        };
         let build =
             |marks| Self::build_with(lab, service, is_tested, &go, clock, options.clone(), marks);
         // The marks take a lock, which would hide races.
@@ -190,7 +198,7 @@ impl Recorder {
         lab: &Lab,
         service: Option<&Service>,
         is_tested: &dyn Fn(&str) -> bool,
-        go: &Go,
+        go: &Toolchain,
         clock: Clock,
         options: TestOptions,
         marks: Marks,
@@ -198,17 +206,26 @@ impl Recorder {
         let wanted = Regex::new(options.run.split('/').next().unwrap_or_default())
             .map_err(|error| Error::RunPattern(error.to_string()))?;
         let (fields, (mut overlay, packages)) =
-            (FieldNames::of(lab)?, Self::overlay(lab, service, marks)?);
+            (FieldNames::of(lab)?, Self::overlay(lab, service, clock, marks)?);
         if clock == Clock::Virtual {
-            virtual_time::add_to_tests(&mut overlay, go, &packages)?;
+            virtual_time::add_to_tests(&mut overlay, go)?;
         }
         let (tests, left_out, mut all) = (Vec::new(), Vec::new(), Vec::new());
-        let mut recorder =
-            Self { overlay, go: *go, clock, options, tests, daemon: None, fields, marks, left_out };
+        let mut recorder = Self {
+            overlay,
+            go: go.clone(),
+            clock,
+            options,
+            tests,
+            daemons: Vec::new(),
+            fields,
+            marks,
+            left_out,
+        };
         for package in packages.into_iter().filter(|package| is_tested(package)) {
             let mut names = Vec::new();
             for name in declared_tests(&recorder.overlay, &package)? {
-                match (wanted.is_match(&name), lab.course.refusal(&package, &name)) {
+                match (wanted.is_match(&name), lab.course.refusal(&name)) {
                     (true, Some(reason)) => recorder.left_out.push((name, reason)),
                     (true, None) => names.push(name),
                     (false, None) => all.push(name),
@@ -222,15 +239,17 @@ impl Recorder {
         if recorder.tests.is_empty() {
             // The pattern may name a project whose tests are in another package.
             let reason = recorder.left_out.first().map(|(_, reason)| *reason);
-            return Err(match reason.or(lab.course.refusal("", &recorder.options.run)) {
+            return Err(match reason.or(lab.course.refusal(&recorder.options.run)) {
                 Some(reason) => Error::NotRecordable(reason),
                 None => Error::NoTest { run: recorder.options.run, all },
             });
         }
-        let daemon = mit::daemon_source(&recorder.overlay);
-        if let Some(main) = daemon.filter(|_| clock == Clock::Real) {
-            let flags = &recorder.options.build_flags;
-            recorder.daemon = Some(recorder.overlay.build(go, &main, flags)?);
+        if clock == Clock::Real {
+            for daemon in Daemon::all(&recorder.overlay)? {
+                let flags = &recorder.options.build_flags;
+                let program = recorder.overlay.compile_main(go, &daemon.source, flags)?;
+                recorder.daemons.push((daemon.name().to_owned(), program));
+            }
         }
         Ok(recorder)
     }
@@ -280,9 +299,16 @@ impl Recorder {
     fn overlay(
         lab: &Lab,
         service: Option<&Service>,
+        clock: Clock,
         marks: Marks,
     ) -> Result<(Overlay, Vec<String>)> {
         let mut overlay = Overlay::with_service(lab, service)?;
+        if let Some(service) = service.filter(|service| !service.is_recorded()) {
+            if clock == Clock::Real {
+                daemon::end_with_tester(&mut overlay)?;
+            }
+            return Ok((overlay, vec![service.package().to_owned()]));
+        }
         // The student may have added the recorder already.
         for file in lab.go_files(&lab.package) {
             if overlay.read(&file)?.contains("var recGivenFile =") {
@@ -294,8 +320,8 @@ impl Recorder {
     }
 
     /// Only the program knows which of `names` are not behind a build tag.
-    fn add_tests(&mut self, go: &Go, package: &str, names: &[String]) -> Result<()> {
-        let program = self.overlay.build_tests(go, package, &self.options.build_flags)?;
+    fn add_tests(&mut self, go: &Toolchain, package: &str, names: &[String]) -> Result<()> {
+        let program = self.overlay.compile_tests(go, package, &self.options.build_flags)?;
         let list = || {
             let folder = TempDir::new_in(self.overlay.folder())?;
             let mut command = self.command(&program, package, folder.path())?;
@@ -355,21 +381,27 @@ impl Recorder {
             (printed.is_skipped, is_interrupted && !printed.has_race);
         let root = format!("{}/", self.overlay.lab().root.display()).replace('\\', "/");
         let failure = failure.map(|text| text.replace(&root, ""));
-        let recording = lines::finish_file(&raw, loss, &test.name, failure.as_deref())?;
-        Ok(TestRun { failure, is_skipped, is_interrupted, recording, output, _folder: folder })
+        let mut all = lines::finish_file(&raw, loss, &test.name, failure.as_deref())?.into_iter();
+        let (recording, other_regions) = (all.next(), all.collect());
+        Ok(TestRun {
+            failure,
+            is_skipped,
+            is_interrupted,
+            recording,
+            other_regions,
+            output,
+            folder,
+        })
     }
 
     /// Tests write logs and databases, so they run in a copy of their package inside `folder`.
     fn command(&self, program: &Path, package: &str, folder: &Path) -> io::Result<Command> {
         let (lab, src) = (self.overlay.lab(), folder.join("src"));
         copy_data_files(&lab.root.join(package), &src.join(package)).map_err(io::Error::other)?;
-        if let Some(daemon) = &self.daemon {
+        for (name, daemon) in &self.daemons {
             // The tester looks for it there.
             fs::create_dir_all(src.join("main"))?;
-            link_program(
-                daemon,
-                src.join("main").join(format!("{}{EXE_SUFFIX}", mit::daemon_name(&self.overlay))),
-            )?;
+            link_program(daemon, src.join("main").join(format!("{name}{EXE_SUFFIX}")))?;
         }
         let mut command = Command::new(program);
         command.current_dir(src.join(package)).stdin(Stdio::null());
@@ -381,7 +413,7 @@ impl Recorder {
 }
 
 fn declared_tests(overlay: &Overlay, package: &str) -> Result<Vec<String>> {
-    let files = overlay.parse(&overlay.lab().test_files(package))?;
+    let files = overlay.parse(&overlay.test_files(package))?;
     let functions = files.iter().flat_map(|file| file.functions());
     let names = functions.filter(|it| it.receiver().is_none()).map(|it| it.name.text());
     Ok(names.filter(|it| it.starts_with("Test") && *it != "TestMain").map(String::from).collect())

@@ -16,6 +16,7 @@ use crate::interop;
 use crate::labs;
 use crate::node;
 use crate::page;
+use crate::platforms;
 use crate::project::Project;
 use crate::releases;
 use crate::rust;
@@ -41,7 +42,7 @@ pub(super) struct Step {
 
 /// All steps in the order in which they run. The native tests come first: they say the most about a
 /// change, and later steps reuse their build.
-pub(super) const STEPS: [Step; 28] = [
+pub(super) const STEPS: [Step; 30] = [
     step(NATIVE, "unit, black-box and documentation tests", native),
     step("fmt", "the code is formatted", fmt),
     step("imports", "the modules of each crate import one way", imports),
@@ -80,8 +81,10 @@ pub(super) const STEPS: [Step; 28] = [
         long_native,
     )
     .on_request(),
+    step("long-stages", "each mutant of two Rafts in JavaScript fails a stage, or is listed as correct", long_stages).on_request(),
     step("long-node", "the same servers with 100,000 requests; 20,000 simulated clusters of them", long_nodes).on_request(),
-    step("long-labs", "the search finds classic mistakes of Rafts in Go; runs repeat with three versions of Go", long_labs).on_request(),
+    step("long-labs", "the search finds classic mistakes of Rafts in Go; runs repeat with three versions of Go, and with old ones", long_labs).on_request(),
+    step("long-platforms", "Rust and Go compile for macOS and Windows; a seed of stress repeats on arm64", long_platforms).on_request(),
     step("long-interop", "30,000 clusters of our nodes and raft-rs's", long_interop).on_request(),
     step("long-releases", "the core does no worse than a release, alone or mixed with it", long_releases).on_request(),
     step(
@@ -238,7 +241,18 @@ fn labs(project: &Project) -> Result<Outcome> {
 }
 
 fn long_labs(project: &Project) -> Result<Outcome> {
-    passes(&mut labs::long_tests(project)?)
+    sh::run(&mut labs::long_tests(project)?)?;
+    Ok(match labs::go_of_2022() {
+        Some(_) => Outcome::Passed,
+        None => Outcome::passed_but("Go 1.17 was left out: name its GOROOT in GO_1_17"),
+    })
+}
+
+fn long_platforms(project: &Project) -> Result<Outcome> {
+    match cfg!(target_os = "linux") {
+        true => platforms::check(project).map(|()| Outcome::Passed),
+        false => Ok(Outcome::left_out("it needs Linux")),
+    }
 }
 
 /// More seeds for the tests with random runs. Without these variables, each test uses a few.
@@ -269,6 +283,19 @@ fn long_native(project: &Project) -> Result<Outcome> {
     let captions = ["test", "--workspace", "--lib", "every_caption"];
     sh::run(project.cargo().args(captions).env("VISITS", "2000"))?;
     passes(project.cargo().args(["test", "--workspace", "--test", "memory", "--", "--ignored"]))
+}
+
+fn long_stages(project: &Project) -> Result<Outcome> {
+    let mut cargo = project.cargo();
+    passes(cargo.args([
+        "test",
+        "--workspace",
+        "--test",
+        "stages",
+        "--",
+        "--ignored",
+        "--nocapture",
+    ]))
 }
 
 /// Reuses the debug build of the tests. An optimised build would take longer to compile than it

@@ -1,0 +1,139 @@
+//! Adds the calls of package `seams`, which judges TinyKV's raftstore, and our own test.
+//!
+//! The hooks stand in functions of the course, or find a function of the student in any file of
+//! its package. Every edit stays within its line.
+
+use crate::error::Result;
+use crate::hooks::{self, Hook, hook};
+use crate::lab::{ENGINES, RAFTSTORE, STORE_TESTS};
+use crate::overlay::Overlay;
+use crate::tinykv_reader;
+
+const SEAMS: &str = "raftsim/seams";
+const CALLBACKS: &str = "kv/raftstore/message";
+const KEYS: &str = "kv/raftstore/meta";
+
+macro_rules! seams {
+    ($($name:literal),*) => {
+        [$(($name, include_str!(concat!("../../go/raftstore/seams/", $name, ".go")))),*]
+    };
+}
+
+#[rustfmt::skip]
+const FILES: [(&str, &str); 12] = seams![
+    "callbacks", "clients", "disk", "peer", "places", "region", "replicas", "seams", "send",
+    "source", "timeouts", "values"
+];
+const REGIONS: &str = include_str!("../../go/raftstore/regions.go");
+const LEADER_OF_TWO: &str = include_str!("../../go/raftstore/leader_of_two_test.go");
+
+/// The functions of the course's tester that our test calls, with their numbers of parameters.
+/// Students add some for their prints.
+#[rustfmt::skip]
+const OF_LEADER_OF_TWO: [(&str, usize); 7] = [
+    ("NewTestCluster", 2), ("NewPeer", 2), ("NewPutCfCmd", 3), ("MustPut", 2), ("Request", 3),
+    ("MustTransferLeader", 2), ("RemovePeer", 2),
+];
+const NO_LEADER_OF_TWO: &str = "the removal of the leader of two peers is not tried, because \
+                                kv/test_raftstore differs from the course's.";
+
+/// Without these, no peer has a store and a region.
+const PLACE_HOOKS: [Hook; 2] = [
+    hook("Cluster", "Start", &[], "raftsimSeams.NewCluster()"),
+    hook("Cluster", "StartServer", &[], "raftsimSeams.StartStore($1, $0.engines[$1])"),
+];
+
+const HANDLER: &str = "peerMsgHandler|peer";
+
+/// A run cannot pass without these.
+#[rustfmt::skip]
+const RULE_HOOKS: [(&str, Hook); 8] = [
+    (RAFTSTORE, hook(HANDLER, "HandleRaftReady", &[], "defer raftsimSeams.HandleRaftReady($0)()")),
+    (RAFTSTORE, hook(HANDLER, "proposeRaftCommand", &[], "defer raftsimSeams.Propose($0, $1, $2)()")),
+    (RAFTSTORE, hook("PeerStorage", "SaveReadyState", &[], "raftsimSeams.SaveReadyState($0, $1)")),
+    (CALLBACKS, hook("Callback", "Done", &[], "raftsimSeams.Done($0)")),
+    (STORE_TESTS, hook("MockTransport", "Send", &[], "raftsimSeams.Send($1)")),
+    (STORE_TESTS, hook("Cluster", "StopServer", &[], "defer raftsimSeams.StopStore($1)")),
+    (STORE_TESTS, hook("Cluster", "Request", &[], "defer raftsimSeams.Request(&$r1, &$r2, $*)()")),
+    (STORE_TESTS, hook("NodeSimulator", "CallCommandOnStore", &[], "defer raftsimSeams.Call($1, $2, &$r1)()")),
+];
+
+/// These only say where a test has failed.
+#[rustfmt::skip]
+const FAILURE_HOOKS: [(&str, Hook); 7] = [
+    (RAFTSTORE, hook(HANDLER, "HandleMsg", &[], "defer raftsimSeams.HandleMsg($0)()")),
+    (STORE_TESTS, hook("", "NewPeer", &["uint64", "uint64"], "raftsimSeams.NewPeer($1, $2)")),
+    (STORE_TESTS, hook("Cluster", "MustHavePeer", &["uint64"], r#"defer raftsimSeams.WaitForRegion("adding a peer", $1)()"#)),
+    (STORE_TESTS, hook("Cluster", "MustNonePeer", &["uint64"], r#"defer raftsimSeams.WaitForRegion("removing a peer", $1)()"#)),
+    (STORE_TESTS, hook("Cluster", "MustTransferLeader", &["uint64"], r#"defer raftsimSeams.WaitForRegion("a transfer of leadership", $1)()"#)),
+    (STORE_TESTS, hook("", "MustGetCf", &[], r#"defer raftsimSeams.WaitForKey("one store's value of key", $3)()"#)),
+    (STORE_TESTS, hook("", "MustGetCfNone", &[], r#"defer raftsimSeams.WaitForKey("one store's deletion of key", $3)()"#)),
+];
+
+/// The functions with which `seams` reads the disk.
+const PROVIDED: [(&str, &[&str]); 2] = [
+    (ENGINES, &["GetCF", "GetCFFromTxn", "GetMeta"]),
+    (KEYS, &["ApplyStateKey", "GetRegionLocalState", "RaftLogKey", "RaftStateKey"]),
+];
+
+pub(super) fn add(overlay: &mut Overlay) -> Result<()> {
+    let lab = overlay.lab().clone();
+    let (seams, tests) = (lab.sibling(SEAMS), lab.sibling(STORE_TESTS));
+    if !overlay.has_raftstore()? {
+        return Ok(());
+    }
+    for (name, text) in FILES {
+        tinykv_reader::put(overlay, &seams, name, text);
+    }
+    tinykv_reader::put(overlay, &lab.package, "regions", REGIONS);
+    for hook in &PLACE_HOOKS {
+        hook.require(overlay, &tests)?;
+    }
+    let files_of = |package| lab.source_files(&lab.sibling(package));
+    let mut notes = Vec::new();
+    for (package, hook) in &RULE_HOOKS {
+        if hook.add(overlay, &files_of(package))? == 0 {
+            notes.push(format!("Missing({:?})", hook.methods));
+        }
+    }
+    for (package, hook) in &FAILURE_HOOKS {
+        hook.add(overlay, &files_of(package))?;
+    }
+    let hooked = [RAFTSTORE, CALLBACKS, STORE_TESTS].map(files_of).concat();
+    hooks::import_where_used(overlay, &hooked, "raftsimSeams", &seams)?;
+    let tester = declared(overlay, &files_of(STORE_TESTS))?;
+    if OF_LEADER_OF_TWO.iter().all(|(name, count)| tester.contains(&((*name).into(), *count))) {
+        tinykv_reader::put(overlay, &tests, "leader_of_two_test", LEADER_OF_TWO);
+    } else {
+        notes.push(format!("Remark({NO_LEADER_OF_TWO:?})"));
+    }
+    call_at_start(overlay, &tests, &notes)?;
+    for (package, functions) in PROVIDED {
+        let mut declared = declared(overlay, &files_of(package))?;
+        declared.retain(|(name, _)| functions.contains(&name.as_str()));
+        let calls = Vec::from_iter(declared.iter().map(|(it, _)| format!("Provide({it:?}, {it})")));
+        call_at_start(overlay, &lab.sibling(package), &calls)?;
+    }
+    Ok(())
+}
+
+/// The name of each function and method, and the number of its parameters.
+fn declared(overlay: &Overlay, files: &[String]) -> Result<Vec<(String, usize)>> {
+    let files = overlay.parse(files)?;
+    let functions = files.iter().flat_map(|file| file.functions());
+    Ok(functions.map(|it| (it.name.text().to_owned(), it.parameters().len())).collect())
+}
+
+/// Adds an `init` with calls of package `seams`.
+fn call_at_start(overlay: &mut Overlay, package: &str, calls: &[String]) -> Result<()> {
+    if !calls.is_empty() {
+        let clause = hooks::package_clause(overlay, package)?;
+        let path = overlay.lab().import_path(&overlay.lab().sibling(SEAMS));
+        let calls = calls.join("; raftsimSeams.");
+        let text = format!(
+            "{clause}\nimport raftsimSeams {path:?}\nfunc init() {{ raftsimSeams.{calls} }}\n"
+        );
+        overlay.put(&format!("{package}/raft_sim_seams.go"), text);
+    }
+    Ok(())
+}
