@@ -35,7 +35,7 @@ fn each_fails_or_is_listed(file: &str, solution: &str) {
         match &failure {
             Some((check, Outcome::Mistake(it))) => println!("{name}\t{}\t{}", check.name, it.kind),
             Some((check, Outcome::NotReached { .. })) => {
-                println!("{name}\t{}\tnot reached", check.name)
+                println!("{name}\t{}\tnot reached", check.name);
             }
             Some((check, _)) => println!("{name}\t{}\tfailed", check.name),
             None => println!("{name}\tsurvives"),

@@ -88,11 +88,10 @@ fn a_failure_is_the_same_as_in_the_page_and_can_be_repeated() {
 
 #[test]
 fn a_check_that_is_not_reached_gives_no_verdict() {
-    let code =
-        replaced(REFERENCE, "if (!this.isMajority(this.votes.size))", "if (this.votes.size < 3)");
+    let code = replaced(REFERENCE, "--this.timer > 0", "Date.now() < 13000 || --this.timer > 0");
     assert_has(
-        &Folder::with(code).text("peer.js --stage 1 --keep-going", 1),
-        &["not reached", "elected no leader"],
+        &Folder::with(code).text("peer.js --stage 1", 3),
+        &["not reached  two-candidates", "elected no leader"],
     );
 }
 

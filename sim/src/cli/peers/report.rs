@@ -148,7 +148,7 @@ impl<'a> Report<'a> {
             (_, Some(_)) => {
                 findings::say(recording, cause, out);
                 error.iter().for_each(|text| {
-                    out.say(&printable_lines(&format!("The run ended because {text}")))
+                    out.say(&printable_lines(&format!("The run ended because {text}")));
                 });
             }
             _ => {

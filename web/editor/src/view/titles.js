@@ -95,6 +95,7 @@ const TITLES = {
   "retry-while-pending": ["A retry arrives before the first try is committed", "第一次尝试尚未提交，重试就到了"],
   "retry-at-new-leader": ["A retry meets a new leader", "重试遇到新的领导者"],
   "late-commit": ["A commit takes longer than its client waits", "提交的时间超过了客户端的等待时间"],
+  "old-retry-at-index": ["A client's previous write takes the index of its next one", "客户端上一次写入占据了它下一次写入的索引"],
   "retry-after-snapshot": ["A retry meets stores that began from a snapshot", "重试遇到从快照启动的存储"],
   "retry-after-install": ["A retry meets a leader that was sent a snapshot", "重试遇到安装过快照的领导者"],
   "retry-after-cut": ["A retry meets a leader whose state a snapshot replaced", "重试遇到状态已被快照替换的领导者"],

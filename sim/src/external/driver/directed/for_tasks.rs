@@ -15,7 +15,7 @@ use crate::scenario::message_filter::FilterAction;
 
 /// The scenarios that only the stages use.
 #[rustfmt::skip]
-pub(crate) const FOR_TASKS: [Directed; 31] = [
+pub(crate) const FOR_TASKS: [Directed; 32] = [
     scenario("many-campaigns", 3, &[], many_campaigns, "A candidate campaigns many times, and then a voter gets one request after the other."),
     scenario("refused-votes", 3, &[], refused_votes, "A voter gets one candidate's request twice, and keeps getting that of another."),
     scenario("overtaken-request", 3, &[], overtaken_request, "A RequestVote keeps arriving after a newer one."),
@@ -39,6 +39,7 @@ pub(crate) const FOR_TASKS: [Directed; 31] = [
     scenario("append-at-snapshot", 3, &[Snapshots], snapshots::append_at, "A late append brings the entry with which its follower's snapshot ends."),
     scenario("append-under-tail", 3, &[Snapshots], snapshots::append_under_tail, "An append begins inside the snapshot of a follower whose later entries are wrong."),
     scenario("snapshot-under-tail", 3, &[Snapshots], snapshots::snapshot_under_tail, "A snapshot brings nothing new to a follower whose later entries are wrong."),
+    scenario("old-retry-at-index", 3, &[Store], store::old_retry_at_index, "A copy of a client's previous write takes the index of its next one."),
     scenario("retry-after-cut", 3, &[Store, Snapshots], store::retry_after_cut, "A retry meets a leader whose older state a snapshot has replaced."),
     scenario("doubled-confirmation", 4, &[Store], store::doubled_confirmation, "A leader gets a read while two of four peers are down, and each reply arrives twice."),
     scenario("read-in-second-term", 3, &[Store], store::read_in_second_term, "A peer that has confirmed reads leads again, and the replies to it are slow."),
@@ -134,7 +135,8 @@ fn refused_votes(cluster: &mut Cluster<'_>) -> Step {
     let [granted, refused] = hold_two_requests(cluster)?;
     cluster.start(VOTER)?;
     cluster.release_copy(granted);
-    cluster.await_replies()?;
+    // The second copy comes before the winner's first heartbeat can.
+    cluster.run_for(100)?;
     cluster.start_and_ask(VOTER, granted)?;
     cluster.repeat_until_campaign(refused, VOTER)
 }

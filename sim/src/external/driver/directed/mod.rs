@@ -21,6 +21,7 @@ use super::awaited::Awaited;
 use super::cluster::Cluster;
 use super::error::ChildError;
 use super::protocol::Hello;
+use crate::external::recording::Action;
 
 /// An optional part of the protocol, which a program announces in its answer to `hello`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -135,7 +136,14 @@ impl Directed {
                 Ok(false)
             }
             Ok(()) => cluster.run_for(steps::HEARTBEAT_US).map(|()| true),
-            Err(Halt::NotReached) => Ok(false),
+            Err(Halt::NotReached) => {
+                // Peers rule nothing out by doing nothing.
+                let history = &mut cluster.history;
+                if !history.events.iter().any(|it| matches!(it.action, Action::Send { .. })) {
+                    history.awaited.get_or_insert(Awaited::Leader);
+                }
+                Ok(false)
+            }
             Err(Halt::Child(error)) => Err(error),
         }
     }

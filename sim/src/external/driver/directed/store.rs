@@ -488,3 +488,40 @@ fn read_as_leader_again<'a>(
     cluster.run_for(HEARTBEAT_US / 2)?;
     cluster.await_ticks()
 }
+
+pub(super) fn old_retry_at_index(cluster: &mut Cluster<'_>) -> Step {
+    let ([old, followers @ ..], [client, other]) = cluster.begin_store()?;
+    note!(cluster, "The replies to n{old} are slow.", "发给节点 {old} 的回复很慢。");
+    cluster.hold(Flight::confirms_append);
+    cluster.request_at(old, client, Wish::write(KEY))?;
+    cluster.run_for(HEARTBEAT_US / 2)?;
+    cluster.await_replies()?;
+    followers.into_iter().try_for_each(|peer| cluster.crash(peer))?;
+    // Two copies, because the next leader may begin with an empty entry.
+    for _ in 0..2 {
+        cluster.break_calls(|_, _| true);
+        cluster.run_until(HEARTBEAT_US, |it| (!it.is_served(client)).then_some(()))?;
+        cluster.run_until(PATIENCE_US, |it| it.is_served(client).then_some(()))?;
+    }
+    cluster.await_replies()?;
+    cluster.release(|_| true);
+    cluster.await_answer(client)?;
+    cluster.crash(old)?;
+    note!(
+        cluster,
+        "The entries of the next leader reach nobody.",
+        "下一任领导者的条目没有送达任何节点。"
+    );
+    cluster.lose(Flight::has_entries);
+    followers.into_iter().try_for_each(|peer| cluster.start(peer))?;
+    let [leader, voter] = cluster.await_leader(followers)?;
+    cluster.isolate(leader);
+    cluster.gate = None;
+    cluster.start(old)?;
+    cluster.set_reach(other, &[old, voter]);
+    cluster.complete(other, Wish::write(OTHER_KEY))?;
+    cluster.request_at(leader, client, Wish::write(KEY))?;
+    cluster.reconnect();
+    cluster.run_for(2 * HEARTBEAT_US)?;
+    cluster.retry(client)
+}

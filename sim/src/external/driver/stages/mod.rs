@@ -115,6 +115,7 @@ pub const STAGES: [&[&str]; 11] = [
         "retry-while-pending",
         "retry-at-new-leader",
         "late-commit",
+        "old-retry-at-index",
         "retry-after-snapshot",
         "retry-after-install",
         "retry-after-cut",
