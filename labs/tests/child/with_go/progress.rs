@@ -84,7 +84,7 @@ fn the_testers_proxy_is_no_clerk_and_rsm_is_a_part_of_its_own() {
 fn the_halves_of_3b_are_told_apart() {
     let student = Student::new("tinykv", None);
     student
-        .write("../kv/raftstore/apply.go", "package raftstore\nfunc f() { r.ApplyConfChange(c) }");
+        .write("../kv/raftstore/apply.go", "package raftstore\nfunc F() { r.ApplyConfChange(c) }");
     let found = assert_reached(&student, "3B", "does not read `NewRegionId`");
     assert!(found.includes_test("kv/test_raftstore", "TestBasicConfChange3B"));
     assert!(!found.includes_test("kv/test_raftstore", "TestSplitConfChange3B"));
