@@ -32,7 +32,8 @@ fn replaced(code: &str, old: &str, new: &str) -> String {
 
 /// The reference solution, without what later stages teach.
 fn solution_of(stage: u8) -> String {
-    replaced(REFERENCE, "const STAGE = 11;", &format!("const STAGE = {stage};"))
+    let code = if stage > 8 { REFERENCE } else { REFERENCE.split_once("class Store").unwrap().0 };
+    replaced(code, "const STAGE = 11;", &format!("const STAGE = {stage};"))
 }
 
 /// The answers to a job, without its progress and its end.

@@ -449,7 +449,8 @@ pub(super) fn append_at(cluster: &mut Cluster<'_>) -> Step {
     let commit = cluster.peer(leader).commit;
     cluster.hold_next_append(leader, follower)?;
     cluster.wait_until(|it| it.peer(follower).commit > commit)?;
-    cluster.await_replies()?;
+    // Some Rafts apply only in ticks.
+    cluster.run_for(HEARTBEAT_US / 2)?;
     cluster.take_snapshot(follower)?;
     note!(
         cluster,
