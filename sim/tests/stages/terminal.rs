@@ -96,6 +96,12 @@ fn a_check_that_is_not_reached_gives_no_verdict() {
 }
 
 #[test]
+fn a_pass_names_the_situations_that_were_ruled_out() {
+    let code = include_str!("../../../tests/labs/javascript/styles/pre-vote-flag.js");
+    assert_has(&Folder::with(code).text("peer.js --stage 3", 0), &["the situation of late-vote"]);
+}
+
+#[test]
 fn a_stall_is_explained_before_the_flood_that_it_causes() {
     let code = replaced(REFERENCE, "this.nextIndex[m.from] - 1);", "this.nextIndex[m.from]);");
     let text = Folder::with(code).text("peer.js --stage 5", 1);

@@ -56,6 +56,7 @@ pub(super) fn check(subject: &Subject, out: &Output) -> Result<u8, String> {
     let (args, mut rows, mut failures, mut gaps) =
         (&subject.args, Vec::new(), Vec::new(), Vec::new());
     let (mut failure, mut coverage, mut last_stage) = (None, Coverage::default(), 1);
+    let mut ruled_out = Vec::new();
     for check in (1..=args.stage.unwrap_or(0)).flat_map(StageCheck::of_stage) {
         let (mut run, runs) = match decide(check, subject, out) {
             Err(_) if subject.program.is_interrupted() => {
@@ -79,7 +80,11 @@ pub(super) fn check(subject: &Subject, out: &Output) -> Result<u8, String> {
         out.say(&format!("stage {stage}  {mark}  {name}, {count}"));
         rows.push(json!({ "stage": stage, "check": name, "runs": runs, "outcome": outcome }));
         match outcome {
-            Outcome::Passed | Outcome::RuledOut => continue,
+            Outcome::Passed => continue,
+            Outcome::RuledOut => {
+                ruled_out.push(name);
+                continue;
+            }
             Outcome::NotReached { awaited } => {
                 out.say(&format!("\n{name}: {}", check.about()));
                 out.say(&out.paint(Colour::Yellow, &awaited.en));
@@ -104,6 +109,9 @@ pub(super) fn check(subject: &Subject, out: &Output) -> Result<u8, String> {
     let verdict = Verdict::of_runs(failure, &coverage, gaps);
     out.say_verdict(&verdict, &format!(" in the checks up to stage {last_stage}"));
     if matches!(verdict, Verdict::Pass(_)) {
+        if !ruled_out.is_empty() {
+            out.say(&format!("your Raft never got into the situation of {}", ruled_out.join(", ")));
+        }
         out.say("other runs may still fail: from stage 6 on, --time searches longer");
     }
     out.tell(&joined(verdict_json(&verdict), json!({ "checks": rows, "failures": failures })));
