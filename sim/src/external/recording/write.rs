@@ -1,7 +1,7 @@
 //! Writes the lines of a recording.
 
 use std::collections::BTreeMap;
-use std::fmt::{self, Display};
+use std::fmt::{self, Display, Write as _};
 
 use raft_core::StateRole;
 
@@ -14,12 +14,19 @@ use super::{
 use crate::scenario::moment::Moment;
 
 /// The fields of a line after its first one.
-#[derive(Default)]
 struct Fields(String);
+
+impl Default for Fields {
+    /// Has room for a usual line.
+    fn default() -> Self {
+        Self(String::with_capacity(128))
+    }
+}
 
 impl Fields {
     fn json(mut self, name: &str, value: &dyn Display) -> Self {
-        self.0 += &format!(",\"{name}\":{value}");
+        // Writing to a string cannot fail.
+        let _ = write!(self.0, ",\"{name}\":{value}");
         self
     }
 

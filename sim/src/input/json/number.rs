@@ -11,6 +11,10 @@ pub(crate) struct Decimal {
 impl Decimal {
     /// Returns none if the text is not a number, or has too many digits.
     pub(crate) fn parse(text: &str) -> Option<Self> {
+        // Nearly all numbers are of this kind.
+        if let Ok(digits) = text.parse::<u64>() {
+            return Some(Self { is_negative: false, digits: digits.into(), exponent: 0 });
+        }
         let (number, exponent) = match text.split_once(['e', 'E']) {
             Some((number, exponent)) => (number, exponent.parse().ok()?),
             None => (text, 0_i32),
@@ -38,6 +42,7 @@ impl Decimal {
         let exponent = self.exponent.checked_add(power)?;
         let factor = 10_u128.checked_pow(exponent.unsigned_abs());
         let number = match factor {
+            _ if exponent == 0 => self.digits,
             Some(factor) if exponent >= 0 => self.digits.checked_mul(factor)?,
             Some(factor) if rounds || self.digits.is_multiple_of(factor) => self.digits / factor,
             None if exponent < 0 && rounds => 0,

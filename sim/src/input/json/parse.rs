@@ -37,6 +37,11 @@ impl<'a> Parser<'a> {
         self.text.get(self.at..).unwrap_or_default()
     }
 
+    /// The next byte. All of the syntax is ASCII, and a byte is much quicker to get than a character.
+    fn byte(&self) -> Option<u8> {
+        self.text.as_bytes().get(self.at).copied()
+    }
+
     fn peek(&self) -> Option<char> {
         self.rest().chars().next()
     }
@@ -46,17 +51,15 @@ impl<'a> Parser<'a> {
     }
 
     /// Skips a character if it is the next one. Returns true if it was.
-    fn take(&mut self, letter: char) -> bool {
-        let is_next = self.peek() == Some(letter);
-        if is_next {
-            self.at += letter.len_utf8();
-        }
+    fn take(&mut self, letter: u8) -> bool {
+        let is_next = self.byte() == Some(letter);
+        self.at += usize::from(is_next);
         is_next
     }
 
     /// Skips white space and comments.
     fn skip(&mut self) {
-        loop {
+        while matches!(self.byte(), Some(..=b' ' | b'#' | b'/' | b';' | 0x80..)) {
             let rest = self.rest();
             let text = rest.trim_start();
             let (space, _) = rest.split_at(rest.len() - text.len());
@@ -91,12 +94,12 @@ impl<'a> Parser<'a> {
             return Err(self.error(format!("there are more than {NODES_MAX} values")));
         }
         let line = self.line;
-        let value = match self.peek() {
-            Some('{') => self.within(Self::object)?,
-            Some('[') => self.within(|parser| parser.list(']'))?,
-            Some('(') if self.is_edn => self.within(|parser| parser.list(')'))?,
-            Some(quote @ ('"' | '\'')) => Value::Text(self.text(quote)?),
-            Some('#') => return self.tagged(),
+        let value = match self.byte() {
+            Some(b'{') => self.within(Self::object)?,
+            Some(b'[') => self.within(|parser| parser.list(b']'))?,
+            Some(b'(') if self.is_edn => self.within(|parser| parser.list(b')'))?,
+            Some(quote @ (b'"' | b'\'')) => Value::Text(self.text(quote)?),
+            Some(b'#') => return self.tagged(),
             _ => self.word()?,
         };
         Ok(Node { line, value, is_edn: self.is_edn })
@@ -120,15 +123,15 @@ impl<'a> Parser<'a> {
 
     /// Reads the separator after an item: a comma, which is also allowed after the last item, or
     /// nothing before the end.
-    fn comma(&mut self, end: char) -> Result<(), JsonError> {
+    fn comma(&mut self, end: u8) -> Result<(), JsonError> {
         self.skip();
-        if self.take(',') || self.is_edn || self.peek() == Some(end) {
+        if self.take(b',') || self.is_edn || self.byte() == Some(end) {
             return Ok(());
         }
-        Err(self.error(JsonProblem::NoComma { end, found: self.peek() }))
+        Err(self.error(JsonProblem::NoComma { end: end.into(), found: self.peek() }))
     }
 
-    fn list(&mut self, end: char) -> Result<Value<'a>, JsonError> {
+    fn list(&mut self, end: u8) -> Result<Value<'a>, JsonError> {
         let mut items = Vec::new();
         loop {
             self.skip();
@@ -144,23 +147,23 @@ impl<'a> Parser<'a> {
         let mut members = Vec::new();
         loop {
             self.skip();
-            if self.take('}') {
+            if self.take(b'}') {
                 return Ok(Value::Object(members));
             }
-            self.is_edn |= self.peek() == Some(':');
-            let name = match self.peek() {
-                Some(quote @ ('"' | '\'')) => self.text(quote)?,
+            self.is_edn |= self.byte() == Some(b':');
+            let name = match self.byte() {
+                Some(quote @ (b'"' | b'\'')) => self.text(quote)?,
                 _ if self.is_edn => self.value()?.text().unwrap_or_default(),
-                next => return Err(self.error(JsonProblem::NoName(next))),
+                _ => return Err(self.error(JsonProblem::NoName(self.peek()))),
             };
             self.skip();
-            if !self.is_edn && !self.take(':') {
+            if !self.is_edn && !self.take(b':') {
                 return Err(
                     self.error(JsonProblem::NoColon { name: name.into(), found: self.peek() })
                 );
             }
             members.push((name, self.value()?));
-            self.comma('}')?;
+            self.comma(b'}')?;
         }
     }
 
@@ -169,8 +172,8 @@ impl<'a> Parser<'a> {
         self.is_edn = true;
         self.at += 1;
         let (line, is_edn) = (self.line, true);
-        if self.peek() == Some('{') {
-            let value = self.within(|parser| parser.list('}'))?;
+        if self.byte() == Some(b'{') {
+            let value = self.within(|parser| parser.list(b'}'))?;
             return Ok(Node { line, value, is_edn });
         }
         let end = self.rest().find(|c: char| c.is_whitespace() || "{[(\"".contains(c));
@@ -185,11 +188,11 @@ impl<'a> Parser<'a> {
         Ok(value)
     }
 
-    fn text(&mut self, quote: char) -> Result<Cow<'a, str>, JsonError> {
+    fn text(&mut self, quote: u8) -> Result<Cow<'a, str>, JsonError> {
         self.at += 1;
         let rest = self.rest();
-        let special = |c: char| c == quote || c == '\\' || c == '\n';
-        let plain = rest.find(special).unwrap_or(rest.len());
+        let special = |byte| byte == quote || byte == b'\\' || byte == b'\n';
+        let plain = rest.bytes().position(special).unwrap_or(rest.len());
         let (start, _) = rest.split_at(plain);
         self.at += plain;
         if self.take(quote) {
@@ -205,7 +208,7 @@ impl<'a> Parser<'a> {
             self.at += letter.len_utf8();
             match letter {
                 '\\' => text.push(self.escaped()?),
-                letter if letter == quote => return Ok(Cow::Owned(text)),
+                letter if letter == quote.into() => return Ok(Cow::Owned(text)),
                 letter => text.push(letter),
             }
         }
@@ -249,7 +252,10 @@ impl<'a> Parser<'a> {
     /// Reads a number, an EDN keyword, or a literal such as `true` or `null`.
     fn word(&mut self) -> Result<Value<'a>, JsonError> {
         let rest = self.rest();
-        let ends = |c: char| c.is_whitespace() || ",[]{}()\"';".contains(c);
+        let ends = |c: char| {
+            matches!(c, ',' | '[' | ']' | '{' | '}' | '(' | ')' | '"' | '\'' | ';')
+                || c.is_whitespace()
+        };
         let (word, _) = rest.split_at(rest.find(ends).unwrap_or(rest.len()));
         let value = match word {
             "null" | "nil" | "None" => Value::Null,
