@@ -94,7 +94,7 @@ pub mod stages {
     #[cfg(all(feature = "cli", not(target_arch = "wasm32")))]
     pub use crate::external::driver::javascript::quickjs::QuickJs;
     pub use crate::external::driver::javascript::{
-        CODE_BYTES_MAX, Engine, FILE, LIMITS, Limits, Script, StartEngine, runtime,
+        CODE_BYTES_MAX, Engine, FILE, LIMITS, Limits, Script, StartEngine, runtime, with_sources,
     };
     pub use crate::external::driver::stages::job::{Answer, Job, do_job, outcome_of};
     pub use crate::external::driver::stages::live::{LIVE_PEERS, LIVE_US_MAX};

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Arc;
 
-use raft_sim::foreign::{ChildError, Program, Run};
+use raft_sim::foreign::Program;
 use raft_sim::internal::stages::{CODE_BYTES_MAX, FILE, Mistake, QuickJs, Script};
 use raft_sim::text;
 use serde_json::json;
@@ -56,14 +56,6 @@ impl ScriptFile {
     pub(super) fn describe(&self, mistake: &Mistake) -> String {
         describe(&self.path, self.script.code(), mistake)
     }
-}
-
-/// Repeats a run with a program that has sources. They triple the time of a run, so only a reported
-/// one gets them.
-pub(super) fn with_sources(run: Run, program: &Program) -> Result<Run, ChildError> {
-    let again = Run::new(program, &run.stored.plan)?;
-    // Sources use up fuel and memory, which must not change the result.
-    Ok(if again.stored.digest == run.stored.digest { again } else { run })
 }
 
 /// The place of a mistake, its sentences, and the text of its line.

@@ -8,13 +8,13 @@ use std::rc::Rc;
 use std::time::Instant;
 
 use raft_sim::foreign::{ChildError, Defect, Directed, Faults, Plan, Run};
+use raft_sim::internal::stages::with_sources;
 use raft_sim::internal::verdict::{Asked, Cause, FailedRun, Failure, Searched};
 use raft_sim::internal::{Feature, coverage_of, needs_of, scenarios_for};
 use serde_json::{Value, json};
 
 use super::Subject;
 use super::report::{Failed, printable_lines};
-use super::script::with_sources;
 use crate::output::{Output, Progress, counted};
 use crate::parallel;
 use crate::summary::{Example, Summary};
@@ -172,7 +172,7 @@ impl Search<'_> {
         let run = |plan| {
             let run = Run::new(without_sources.as_ref().unwrap_or(program), &plan)?;
             match without_sources.is_some() && Failure::of(&run.recording).is_some() {
-                true => with_sources(run, program),
+                true => with_sources(run, |plan| Run::new(program, plan)),
                 false => Ok(run),
             }
         };

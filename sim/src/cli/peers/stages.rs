@@ -3,13 +3,13 @@
 use std::ops::ControlFlow;
 
 use raft_sim::foreign::{ChildError, Directed, Program, Run};
-use raft_sim::internal::stages::{Outcome, StageCheck, Tally};
+use raft_sim::internal::stages::{Outcome, StageCheck, Tally, with_sources};
 use raft_sim::internal::verdict::{Failure, Gap, Verdict};
 use raft_sim::internal::{Coverage, Feature, announced_stage, at_stage, coverage_of, needs_of};
 use serde_json::json;
 
 use super::report::{Report, follow_up, printable_lines, say_slips};
-use super::script::{ScriptFile, with_sources};
+use super::script::ScriptFile;
 use super::{Source, Subject};
 use crate::args::PeersArgs;
 use crate::output::{Colour, Output, Progress, counted, joined, verdict_json};
@@ -132,5 +132,6 @@ fn decide(check: StageCheck, subject: &Subject, out: &Output) -> Result<(Run, u6
     if Outcome::of(&run).passes() || !matches!(subject.source, Source::Script(_)) {
         return Ok((run, runs));
     }
-    Ok((with_sources(run, &program_for(subject, check, true))?, runs))
+    let program = program_for(subject, check, true);
+    Ok((with_sources(run, |plan| Run::new(&program, plan))?, runs))
 }

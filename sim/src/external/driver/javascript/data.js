@@ -8,7 +8,7 @@ const DEPTH_MAX = 20;
 
 /** @type {(value: unknown) => boolean} True if JSON would turn it into something else. */
 export const isLostInJson = (value) =>
-  typeof value === "function" || value instanceof Set || value instanceof Map || Number.isNaN(value);
+  typeof value === "object" ? value instanceof Set || value instanceof Map : typeof value === "function" || Number.isNaN(value);
 
 /**
  * A copy that cannot be changed.
@@ -20,8 +20,9 @@ export function frozenCopy(value, name = "", depth = 0) {
   if (isLostInJson(value) || depth > DEPTH_MAX) throw new Misuse("no_data", shown(name));
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return Object.freeze(value.map((part) => frozenCopy(part, name, depth + 1)));
-  const fields = Object.entries(value).map(([field, part]) => [field, frozenCopy(part, field, depth + 1)]);
-  return Object.freeze(watched(Object.fromEntries(fields)));
+  const copy = { ...value };
+  Object.keys(copy).forEach((field) => (copy[field] = frozenCopy(copy[field], field, depth + 1)));
+  return Object.freeze(watched(copy));
 }
 
 /**

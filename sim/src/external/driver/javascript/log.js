@@ -19,7 +19,7 @@ export class Log {
 
   /** @param {SavedLog} saved */
   constructor({ base, baseTerm, snapshot, entries }) {
-    this.#entries = [...entries];
+    this.#entries = entries.slice();
     this.#base = base;
     this.#baseTerm = baseTerm;
     this.#snapshot = snapshot;
@@ -108,7 +108,7 @@ export class Log {
 
   /** The whole log, for the disk and for `console.log`. */
   toJSON() {
-    return { base: this.#base, baseTerm: this.#baseTerm, snapshot: this.#snapshot, entries: [...this.#entries] };
+    return { base: this.#base, baseTerm: this.#baseTerm, snapshot: this.#snapshot, entries: this.#entries.slice() };
   }
 
   /**

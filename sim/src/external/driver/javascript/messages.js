@@ -2,10 +2,8 @@
 
 import { Misuse, STAGE, cut, isCount, run, shown } from "./run.js";
 
-/**
- * @typedef {Record<string, any>} Message
- * @typedef {[name: string, kind: keyof typeof FITS, neededFromStage: number]} Field
- */
+/** @import { Line } from "./run.js" */
+/** @typedef {Record<string, any>} Message */
 
 const FITS = {
   number: isCount,
@@ -14,47 +12,44 @@ const FITS = {
   data: (/** @type {unknown} */ value) => typeof value === "string",
 };
 
-/** @type {Record<string, { fields: Field[], report: (m: Message) => object }>} */
+/**
+ * Checks a field of a message, and returns it.
+ * @param {Message} m
+ * @param {string} name
+ * @param {keyof typeof FITS} kind
+ */
+function field(m, name, kind, neededFromStage = 1) {
+  const value = m[name];
+  if (FITS[kind](value) || (value === undefined && run.stage < neededFromStage)) return value;
+  throw new Misuse(`field_${kind}`, cut(m.type, 40), name, shown(value));
+}
+
+/** @type {Record<string, (m: Message) => Line>} Each checks the fields of its type, and reports them. */
 const TYPES = {
-  RequestVote: {
-    fields: [
-      ["lastLogIndex", "number", STAGE.repair],
-      ["lastLogTerm", "number", STAGE.repair],
-    ],
-    report: (m) => ({ type: "vote", index: m.lastLogIndex, log_term: m.lastLogTerm }),
+  RequestVote: (m) => ({
+    type: "vote",
+    index: field(m, "lastLogIndex", "number", STAGE.repair),
+    log_term: field(m, "lastLogTerm", "number", STAGE.repair),
+  }),
+  RequestVoteReply: (m) => ({ type: "vote_response", reject: !field(m, "voteGranted", "boolean") }),
+  AppendEntries: (m) => ({
+    type: "append",
+    index: field(m, "prevLogIndex", "number", STAGE.replicate),
+    log_term: field(m, "prevLogTerm", "number", STAGE.replicate),
+    entries: field(m, "entries", "array", STAGE.replicate)?.length ?? 0,
+    commit: field(m, "leaderCommit", "number", STAGE.replicate),
+  }),
+  AppendEntriesReply(m) {
+    const success = field(m, "success", "boolean");
+    if (success) checkMatchIndex(m);
+    return { type: "append_response", reject: !success, index: success ? m.matchIndex : undefined };
   },
-  RequestVoteReply: {
-    fields: [["voteGranted", "boolean", 1]],
-    report: (m) => ({ type: "vote_response", reject: !m.voteGranted }),
+  InstallSnapshot(m) {
+    const [index, term] = [field(m, "lastIncludedIndex", "number"), field(m, "lastIncludedTerm", "number")];
+    field(m, "data", "data");
+    return { type: "snapshot", index, log_term: term };
   },
-  AppendEntries: {
-    fields: [
-      ["prevLogIndex", "number", STAGE.replicate],
-      ["prevLogTerm", "number", STAGE.replicate],
-      ["entries", "array", STAGE.replicate],
-      ["leaderCommit", "number", STAGE.replicate],
-    ],
-    report: (m) => ({
-      type: "append",
-      index: m.prevLogIndex,
-      log_term: m.prevLogTerm,
-      entries: m.entries?.length ?? 0,
-      commit: m.leaderCommit,
-    }),
-  },
-  AppendEntriesReply: {
-    fields: [["success", "boolean", 1]],
-    report: (m) => ({ type: "append_response", reject: !m.success, index: m.success ? m.matchIndex : undefined }),
-  },
-  InstallSnapshot: {
-    fields: [
-      ["lastIncludedIndex", "number", 1],
-      ["lastIncludedTerm", "number", 1],
-      ["data", "data", 1],
-    ],
-    report: (m) => ({ type: "snapshot", index: m.lastIncludedIndex, log_term: m.lastIncludedTerm }),
-  },
-  InstallSnapshotReply: { fields: [], report: () => ({ type: "snapshot_response" }) },
+  InstallSnapshotReply: () => ({ type: "snapshot_response" }),
 };
 
 /** Pre-votes and TinyKV's heartbeats are not in the paper, so they have several names. */
@@ -63,9 +58,11 @@ const EXTENSION = /^(?:Msg)?(?:Request)?(PreVote|Heartbeat)(?:Request)?(Reply|Re
 /**
  * What the rules learn of a pre-vote or a heartbeat. Undefined for any other message.
  * @param {Message} m
+ * @returns {Line | undefined}
  */
 function describeExtension(m) {
   const isFlagged = m.type.startsWith("RequestVote") && (m.preVote ?? m.isPreVote ?? m.prevote ?? m.pre);
+  if (!isFlagged && Object.hasOwn(TYPES, m.type)) return undefined;
   const [, name, reply] = EXTENSION.exec(isFlagged ? m.type.replace("Vote", "PreVote") : m.type) ?? [];
   if (!name) return undefined;
   const type = (name.toLowerCase() === "prevote" ? "pre_vote" : "heartbeat") + (reply ? "_response" : "");
@@ -73,15 +70,10 @@ function describeExtension(m) {
   return { type, reject: reply && typeof agrees === "boolean" ? !agrees : undefined };
 }
 
-/** @type {(m: Message, field: Field) => void} */
-function checkField(m, [name, kind, neededFromStage]) {
-  if (FITS[kind](m[name]) || (m[name] === undefined && run.stage < neededFromStage)) return;
-  throw new Misuse(`field_${kind}`, cut(m.type, 40), name, shown(m[name]));
-}
-
 /** @param {Message} m It arrives at the running peer, which may answer it later, or together with others. */
 export function noteCovered(m) {
-  const [{ covered }, last] = [run.machine, m.lastIncludedIndex ?? m.prevLogIndex + m.entries?.length];
+  const { covered } = run.machine;
+  const last = m.lastIncludedIndex ?? m.prevLogIndex + m.entries?.length;
   if (last >= (covered.get(m.term) ?? 0)) covered.set(m.term, last);
 }
 
@@ -103,18 +95,18 @@ function checkMatchIndex({ matchIndex: index, term }) {
 /**
  * Checks a message, and returns its fields for the event `send`.
  * @param {Message} m
+ * @returns {Line}
  */
 export function describeMessage(m) {
   if (typeof m?.type !== "string") throw new Misuse("message", shown(m));
   const known = Object.hasOwn(TYPES, m.type) && TYPES[m.type];
-  const extension = known && !m.type.startsWith("RequestVote") ? undefined : describeExtension(m);
+  const extension = describeExtension(m);
   // The scenarios choose messages by their types, so they would not see a misspelt one.
   if (!known && !extension && /vote|^(msg)?app(?!l)|append|snap/i.test(m.type)) {
     throw new Misuse("message_type", shown(m.type), Object.keys(TYPES).join(", "));
   }
-  checkField(m, ["term", "number", 1]);
-  if (extension || !known) return { type: cut(m.type, 40), ...extension, term: m.term };
-  for (const field of known.fields) checkField(m, field);
-  if (m.type === "AppendEntriesReply" && m.success) checkMatchIndex(m);
-  return { ...known.report(m), term: m.term };
+  const term = field(m, "term", "number");
+  const described = extension ?? (known ? known(m) : { type: cut(m.type, 40) });
+  described.term = term;
+  return described;
 }

@@ -8,6 +8,7 @@
 //! | file | content |
 //! | --- | --- |
 //! | `runtime.js` | questions, starts and crashes |
+//! | `answers.js` | answers as JSON |
 //! | `raft.js`, `log.js`, `service.js` | the learner's API |
 //! | `clients.js` | the clients of a store |
 //! | `reads.js` | whether a majority has confirmed a get |
@@ -26,7 +27,9 @@ use serde_json::json;
 
 use super::error::ChildError;
 use super::mistake::Mistake;
+use super::plan::Plan;
 use super::protocol::Child;
+use super::run::Run;
 use super::text::Text;
 use crate::external::recording::Recording;
 use crate::external::recording::source::add_quotes;
@@ -51,7 +54,7 @@ pub struct Limits {
 pub const LIMITS: Limits = Limits { fuel: 200, refill: 2, heap_bytes: 64 << 20 };
 
 /// The modules of the runtime. Each comes after those that it imports.
-const MODULES: [&str; 15] = [
+const MODULES: [&str; 16] = [
     include_str!("sentences.js"),
     include_str!("run.js"),
     include_str!("loops.js"),
@@ -66,6 +69,7 @@ const MODULES: [&str; 15] = [
     include_str!("log.js"),
     include_str!("messages.js"),
     include_str!("raft.js"),
+    include_str!("answers.js"),
     include_str!("runtime.js"),
 ];
 
@@ -147,6 +151,16 @@ impl Script {
     pub fn quote_in(&self, recording: &mut Recording) {
         add_quotes(recording, "", &|file| (file == FILE).then(|| self.0.clone()));
     }
+}
+
+/// Repeats a run with sources. They triple the time of a run, so only one that is shown gets them.
+///
+/// # Errors
+/// Those of `repeat`.
+pub fn with_sources<E>(run: Run, repeat: impl FnOnce(&Plan) -> Result<Run, E>) -> Result<Run, E> {
+    let again = repeat(&run.stored.plan)?;
+    // Sources use up fuel and memory, which must not change the result.
+    Ok(if again.stored.digest == run.stored.digest { again } else { run })
 }
 
 /// Starts an engine, and asks it the question that comes before `hello`.

@@ -83,7 +83,7 @@ export class Raft {
     run.sending = String(message?.type);
     // A plain copy, in which our own reads of missing fields are no slips of the learner.
     const fields = typeof message === "object" && message !== null ? { ...message, from } : message;
-    const described = describeMessage(fields);
+    const event = describeMessage(fields);
     const second = Math.floor(run.nowUs / 1e6);
     traffic.messages = second === traffic.second ? traffic.messages + 1 : 1;
     traffic.second = second;
@@ -91,10 +91,12 @@ export class Raft {
     const most = message.type.endsWith("Reply") ? 2 * MESSAGES_MAX : MESSAGES_MAX;
     if (traffic.messages > most) throw new Misuse("flood", MESSAGES_MAX);
     if (run.hasSources) Object.entries(fields).forEach(([name, value]) => isLostInJson(value) && noteLostField(name));
-    if (tellsUnsaved(described)) lastStep().unsaved = true;
-    const id = ++run.lastId;
-    network.set(id, { json: JSON.stringify(fields), news: newsToSend() });
-    emit({ do: "send", id, to, ...described });
+    if (tellsUnsaved(event)) lastStep().unsaved = true;
+    network.set(++run.lastId, { json: JSON.stringify(fields), news: newsToSend() });
+    event.do = "send";
+    event.id = run.lastId;
+    event.to = to;
+    emit(event);
     run.sending = "";
   }
 

@@ -30,7 +30,8 @@ export const forgetWitnesses = (request) => gets.delete(request);
 export const newsToSend = () => (gets.size > 0 ? [...gets].map(([request, known]) => [request, known[run.machine.id]]) : undefined);
 
 /** @param {News} [news] That of a message that arrives at the running peer. */
-export function takeNews(news = []) {
+export function takeNews(news) {
+  if (!news) return;
   for (const [request, witnesses] of news) {
     const known = gets.get(request);
     if (known && witnesses) addWitnesses(known, witnesses);

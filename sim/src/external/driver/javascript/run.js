@@ -21,7 +21,7 @@ import { SENTENCES } from "./sentences.js";
  * @property {Disk} saved What its last `save` has written, or is writing.
  * @property {any} [peer] The learner's `Peer`.
  * @property {any} [store] The learner's `Store`, from stage 9 on.
- * @property {[string, ...unknown[]][]} beforeStore The calls that wait for the store to be made.
+ * @property {[string, number, unknown][]} beforeStore The calls that wait for the store to be made.
  * @property {Map<number, number>} covered For each term, the last index that its requests to this peer have covered.
  * @property {Map<string, number>} waiting The id of the call that waits here for each request.
  * @property {Map<string, string>} fields The learner's own fields, as they were reported last.
@@ -35,6 +35,9 @@ const EVENTS_MAX = 5_000;
 const NOTES_MAX = 20;
 const NOTE_CHARS_MAX = 300;
 const LINES_AHEAD = 10;
+
+/** A script may replace the global ones. */
+export const { parse, stringify } = JSON;
 
 export const run = {
   /** @type {string[]} The script. */
@@ -119,7 +122,7 @@ export const withoutComment = (text) => text.split("//")[0];
 export const methodNamed = (name) => new RegExp(`^\\s*${name}\\s*\\(`);
 
 /** @type {(value: unknown) => value is number} */
-export const isCount = (value) => Number.isSafeInteger(value) && Number(value) >= 0;
+export const isCount = (value) => Number.isSafeInteger(value) && /** @type {number} */ (value) >= 0;
 
 /**
  * The places of the script in a stack, the innermost first. QuickJS calls evaluated code `<input>`.
@@ -149,15 +152,16 @@ export const sourceIn = (stack) => placesIn(stack).map((it) => `peer.js:${it.lin
  * Calls a method of the learner's `Peer` or `Store`.
  * @param {any} owner
  * @param {string} name
- * @param {unknown[]} values
+ * @param {unknown} [first]
+ * @param {unknown} [second]
  */
-export function callMethod(owner, name, ...values) {
+export function callMethod(owner, name, first, second) {
   if (!(name in owner) || typeof owner[name] !== "function") {
     throw new Misuse("no_handler", name).at(owner === run.machine.peer ? /\bPeer\b/ : /\bclass\s+Store\b/);
   }
   const outer = run.handler;
   run.handler = name;
-  const result = owner[name](...values);
+  const result = owner[name](first, second);
   if (typeof result?.then === "function") throw new Misuse("async").at(/\basync\b/);
   run.handler = outer;
   return result;

@@ -1,6 +1,11 @@
 // Answers the questions of docs/peer-protocol.md with the learner's classes `Peer` and `Store`. Before
 // `hello`, the host asks `compile` or `load`.
+//
+// A stage asks thousands of questions, and QuickJS is an interpreter. `stringify`, spreading, `for of`
+// and destructuring an array each cost it as much as ten to a hundred calls, so the runtime avoids them
+// on the way of each tick and message.
 
+import { answerOfStep, answerWith } from "./answers.js";
 import { CALL_TIMEOUT_US, beginRequest, endCall } from "./clients.js";
 import { EMPTY_DISK, diskOf } from "./disk.js";
 import { BEFORE_COMPILING, BEFORE_RUNNING, explain } from "./explain.js";
@@ -8,7 +13,7 @@ import { changedFields } from "./fields.js";
 import { noteCovered } from "./messages.js";
 import { ROLES, Raft, network } from "./raft.js";
 import { takeNews } from "./reads.js";
-import { Misuse, STAGE, allIds, callMethod, methodNamed, print, run, shown, sourceIn } from "./run.js";
+import { Misuse, STAGE, allIds, callMethod, methodNamed, parse, print, run, shown, sourceIn, stringify } from "./run.js";
 import { Service, serve, startStore, takeSnapshot } from "./service.js";
 import { changedSlips, lookForSlips, watched } from "./slips.js";
 
@@ -16,7 +21,6 @@ import { changedSlips, lookForSlips, watched } from "./slips.js";
 /** @typedef {Record<string, any>} Question */
 
 const TICK_US = 50_000;
-const { parse, stringify } = JSON;
 // Under another name, `eval` sees only global names.
 const evaluate = eval;
 
@@ -27,6 +31,8 @@ let question = {};
 /** @type {() => any[]} Runs the script, and returns its `Peer` and its `Store`. */
 let runScript;
 let chance = 1;
+/** @type {Set<unknown>} `Raft` and `Service`, once the script's class that extends it has been checked. */
+const checked = new Set();
 
 // Chance and time come from the run. The generator is Lehmer's, whose product fits into 53 bits.
 Math.random = () => ((chance = (chance * 48271) % 2147483647) - 1) / 2147483646;
@@ -41,7 +47,7 @@ for (const name of ["Promise", "queueMicrotask"]) Reflect.deleteProperty(globalT
 
 /** @param {Question} question */
 function prepare({ do: task, code, stage, sources }) {
-  const text = code.replace(/^#!/, "//");
+  const text = code.startsWith("#!") ? `//${code.slice(2)}` : code;
   run.lines = text.split("\n");
   if (task === "load") {
     [run.stage, run.hasSources] = [stage, sources];
@@ -58,6 +64,8 @@ function prepare({ do: task, code, stage, sources }) {
 
 /** @type {(id: number) => Machine} */
 function newMachine(id) {
+  // Until its stage, all that the peer had at its crash counts as saved.
+  if (run.stage < STAGE.crashes && machines[id]) run.disks[id] = diskOf(machines[id].peer);
   const [steps, saved] = [[{ events: [], notes: [] }], run.disks[id] ?? EMPTY_DISK];
   return { id, applied: 0, steps, saved, beforeStore: [], covered: new Map(), waiting: new Map(), fields: new Map() };
 }
@@ -85,7 +93,10 @@ function hello({ peers, seed }) {
  * @param {any} Given The class that it extends.
  */
 function checkMethods(Own, Given) {
-  for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(Own.prototype))) {
+  if (checked.has(Given)) return;
+  checked.add(Given);
+  for (const name of Object.getOwnPropertyNames(Own.prototype)) {
+    const value = Object.getOwnPropertyDescriptor(Own.prototype, name)?.value;
     if (value?.[Symbol.toStringTag] === "AsyncFunction") throw new Misuse("async").at(/\basync\b/);
     if (name !== "constructor" && Object.hasOwn(Given.prototype, name)) {
       throw new Misuse("own_method", name, Given.name).at(methodNamed(name));
@@ -127,7 +138,9 @@ function deliver(id, keep) {
   run.sender = message.from;
   noteCovered(message);
   takeNews(news);
-  const result = { ...callMethod(run.machine.peer, "onMessage", watched(message)) };
+  const returned = callMethod(run.machine.peer, "onMessage", watched(message));
+  if (returned === undefined) return;
+  const result = { ...returned };
   if (result.term !== undefined && (result.voteGranted ?? result.success) !== undefined) {
     throw new Misuse("returned", shown(result)).at(/\breturn\s*\{/);
   }
@@ -193,16 +206,10 @@ function runPeer({ ask, do: task, peer: id, id: messageId, keep, command }) {
   else if (task === "deliver") deliver(messageId, keep);
   else if (task === "serve") serve(messageId);
   checkIndexes();
-  if (!hasLed && task === "tick") showTermBeforeCampaign(machine);
+  if (!hasLed && task === "tick" && run.events > 0) showTermBeforeCampaign(machine);
   if (hasLed && steps.length > 1 && task !== "saved") showRoleWithTerm(machine);
-  if (run.stage < STAGE.crashes && run.events > 0) run.disks[id] = diskOf(machine.peer);
-  const { events, notes, disk, unsaved } = steps[0];
-  steps[0].unsaved = undefined;
   const fields = run.hasSources && task !== "saved" ? changedFields(task === "tick" && run.events === 0) : undefined;
-  const slips = changedSlips();
-  // Most questions are ticks in which nothing happens, and `stringify` is slow.
-  if (events.length + notes.length === 0 && !(disk || unsaved || fields || slips)) return `{"answer":${ask},"events":[]}`;
-  return stringify({ answer: ask, events: events.splice(0).concat(notes.splice(0)), saving: disk && true, unsaved, fields, slips });
+  return answerOfStep(ask, steps[0], fields);
 }
 
 /**
@@ -232,11 +239,14 @@ export function answer(line, thrown) {
   question = parse(line);
   const { ask, at, do: task } = question;
   run.nowUs = at;
-  if (ask === undefined) prepare(question);
-  else if (task === "hello") return stringify({ answer: ask, ...hello(question) });
-  else if (task === "lose") network.delete(question.id);
-  else if (task === "request") return stringify({ answer: ask, events: [beginRequest(question)] });
-  else if (task === "return" || task === "fail") return stringify({ answer: ask, events: [endCall(question.id, task === "fail")] });
+  if (ask === undefined) {
+    prepare(question);
+    return "{}";
+  }
+  if (task === "hello") return stringify({ answer: ask, ...hello(question) });
+  if (task === "lose") network.delete(question.id);
+  else if (task === "request") return answerWith(ask, stringify(beginRequest(question)));
+  else if (task === "return" || task === "fail") return answerWith(ask, stringify(endCall(question.id, task === "fail")));
   else if (task !== "crash" && task !== "store") return runPeer(question);
-  return stringify({ answer: ask });
+  return answerWith(ask, "");
 }

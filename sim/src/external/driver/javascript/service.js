@@ -30,12 +30,14 @@ export function takeSnapshot() {
 
 /**
  * Hands the store an entry or a snapshot. What the constructor of `Peer` applies waits for the store.
- * @param {[name: string, ...values: unknown[]]} call
+ * @param {string} name
+ * @param {number} index
+ * @param {unknown} content
  */
-export function tellStore(...call) {
+export function tellStore(name, index, content) {
   const { store, beforeStore } = run.machine;
-  if (store) callMethod(store, ...call);
-  else if (run.stage >= STAGE.serve) beforeStore.push(call);
+  if (store) callMethod(store, name, index, content);
+  else if (run.stage >= STAGE.serve) beforeStore.push([name, index, content]);
 }
 
 /** @param {any} Store */

@@ -6,7 +6,7 @@ use super::shown::Shown;
 use super::tally::{Outcome, Tally};
 use super::{STAGES, StageCheck, live};
 use crate::external::driver::error::ChildError;
-use crate::external::driver::javascript::{Script, StartEngine};
+use crate::external::driver::javascript::{Script, StartEngine, with_sources};
 use crate::external::driver::mistake::Mistake;
 use crate::external::driver::plan::Plan;
 use crate::external::driver::run::Run;
@@ -123,7 +123,6 @@ struct Worker<'a> {
 }
 
 impl Worker<'_> {
-    /// Sources double the time of a run, so only a run that is shown has them.
     fn run(&self, check: StageCheck, plan: &Plan, sources: bool) -> Result<Run, Box<Mistake>> {
         Run::with(&mut self.script.peers(self.start, check.stage, sources)?, plan).map_err(mistake)
     }
@@ -168,9 +167,8 @@ impl Worker<'_> {
                 run.shrink_with(|plan| self.run(check, plan, false).ok(), SHRINK_TRIES, keeps, drop)
             }
         };
-        let (outcome, again) = (Outcome::of(&run), self.run(check, &run.stored.plan, true)?);
-        // Sources use up fuel and memory, which must not change the result.
-        let shown = if again.stored.digest == run.stored.digest { again } else { run };
+        let outcome = Outcome::of(&run);
+        let shown = with_sources(run, |plan| self.run(check, plan, true))?;
         let run = Some(Shown::new(shown, &self.script));
         (self.tell)(Answer::Checked { check: check.name.into(), outcome, run });
         Ok(())
