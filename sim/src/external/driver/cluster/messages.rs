@@ -86,11 +86,12 @@ impl Cluster<'_> {
 
     pub(super) fn gets_through(&self, id: u64) -> bool {
         let flight = self.flights.get(&id).filter(|it| !self.peer(it.to).is_disconnected);
-        flight.is_some_and(|it| self.network.is_connected(it.from, it.to) && !self.is_untaught(it))
+        let flight = flight.filter(|it| !self.is_old_vote_before_terms_stage(it));
+        flight.is_some_and(|it| self.network.is_connected(it.from, it.to))
     }
 
-    /// Returns true for a vote of an older term, if only a later task says that it must not count.
-    fn is_untaught(&self, flight: &Flight) -> bool {
+    /// Such a vote is lost, because no task so far says that it must not count.
+    fn is_old_vote_before_terms_stage(&self, flight: &Flight) -> bool {
         self.history.hello.tasks
             && !self.has_reached(stage::TERMS)
             && flight.is(&MessageType::VoteResponse)
