@@ -120,6 +120,21 @@ test("one job leaves nothing behind for the next", async (t) => {
   assert.deepEqual(all.flat().map(printsIn), [["first"], ["first"]]);
 });
 
+test("a run is the same after scripts that have changed, filled or broken the engine", async (t) => {
+  const { page } = await start(t);
+  const harms = [
+    "Math.floor = () => 3;",
+    "for (this.kept = []; ; ) this.kept.push(new Uint8Array(1 << 20));",
+    "for (;;);",
+    "let deep = []; for (let i = 0; i < 1e5; i++) deep = [deep]; JSON.stringify(deep);",
+  ];
+  // The second run of the solution begins at the images that the first has left.
+  const solution = [once(solutionOf(1)), once(solutionOf(1))];
+  const all = await answersToAll(page, [...solution, ...harms.flatMap((harm) => [once(peerWith(`onTick() { ${harm} }`)), ...solution])]);
+  assert.deepEqual(notPassed(all[0]), []);
+  for (const answers of all.filter((_, at) => at % 3 !== 2)) assert.deepEqual(answers, all[0]);
+});
+
 test("code that is stuck inside the engine is ended, and the page draws meanwhile", async (t) => {
   const { browser, page } = await start(t);
   const job = once(peerWith("onTick() { const all = new Uint8Array(3e7); for (;;) all.reverse(); }"));

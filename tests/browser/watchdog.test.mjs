@@ -1,4 +1,4 @@
-// The watchdog of the editor's runner alone, with a worker and a clock of the test's own.
+// The editor's runner alone, with a worker and a clock of the test's own.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -43,4 +43,44 @@ test("a worker that is slow but never silent is ended after ten minutes", async 
   assert.deepEqual(kinds(), []);
   waitSeconds(1);
   assert.deepEqual([worker.isEnded, kinds()], [true, ["too_slow", "done"]]);
+});
+
+/** A runner whose workers note their jobs. `posted` resolves at the next message. */
+function runnerWithWorkers(t) {
+  t.mock.method(globalThis, "fetch", async () => new Response(EMPTY_MODULE));
+  const [workers, answers] = [[], []];
+  let tell;
+  globalThis.raftEditorWorker = () => {
+    const worker = { jobs: [], terminate() {}, postMessage: ({ job }) => tell(worker.jobs.push(job)) };
+    workers.push(worker);
+    return worker;
+  };
+  const posted = () => new Promise((resolve) => (tell = resolve));
+  return { runner: startRunner((text) => answers.push(text)), workers, answers, posted };
+}
+
+test("a job gets the worker that was warmed up", async (t) => {
+  const { runner, workers, posted } = runnerWithWorkers(t);
+  runner.warmUp();
+  await posted();
+  runner.warmUp();
+  await Promise.all([posted(), runner.ask("{}")]);
+  assert.deepEqual(workers.map(({ jobs }) => jobs), [[undefined, "{}"]]);
+});
+
+test("a stop ends a warm-up that has no worker yet", async (t) => {
+  const { runner, workers, posted } = runnerWithWorkers(t);
+  runner.warmUp();
+  runner.stop();
+  await Promise.all([posted(), runner.ask("{}")]);
+  assert.deepEqual(workers.map(({ jobs }) => jobs), [["{}"]]);
+});
+
+test("a warm-up that fails says nothing, and the job gets a new worker", async (t) => {
+  const { runner, workers, answers, posted } = runnerWithWorkers(t);
+  runner.warmUp();
+  await posted();
+  workers[0].onerror({ preventDefault() {} });
+  await Promise.all([posted(), runner.ask("{}")]);
+  assert.deepEqual([workers.map(({ jobs }) => jobs), answers], [[[undefined], ["{}"]], []]);
 });

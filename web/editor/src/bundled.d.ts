@@ -11,5 +11,7 @@ declare function raftEditorWorker(): Worker;
 /** The bindings of `checks/src/lib.rs`. */
 declare module "raft-checks" {
   export default function init(options: { module_or_path: WebAssembly.Module }): Promise<unknown>;
+  export function runtime(): string;
+  export function limits(): string;
   export function work(job: string, host: object): void;
 }

@@ -2,15 +2,23 @@
 //
 // This file uses none of the package's own JavaScript. So the imports below are all that a
 // learner's or a stranger's code can reach, and none of them does anything outside the engine.
+//
+// An *image* is the whole state of an engine. A new engine is the same wasm instance with an image
+// written over it: to make an instance, evaluate the runtime and compile the script would take longer
+// than a short run. An engine is deterministic, so a first question that it knows, which brings the
+// script, leads straight to the image after its answer.
+
+/** @typedef {{ bytes: Uint8Array, stackPointer: number, fuel: number }} Image */
 
 // eval, RegExp, JSON, Proxy, Map and Set, typed arrays, Promise. `Date` would bring a clock.
 const INTRINSICS = 2 | 4 | 8 | 16 | 32 | 64 | 128;
 const STACK_BYTES = 128 << 10;
 const BAD_FILE = 8;
 const PAGE_BYTES = 64 << 10;
-
-const encoder = new TextEncoder();
-const decoder = new TextDecoder();
+/** Free memory in the image, so that a usual run need not grow it. */
+const SPARE_BYTES = 512 << 10;
+/** A job compiles its script, and loads it without and with sources. Each image has about 3 MB. */
+const BEGINNINGS_MAX = 3;
 
 /**
  * An instance of QuickJS that has not run yet.
@@ -40,18 +48,19 @@ function instantiate(module, interrupts) {
     },
   });
   const memory = /** @type {WebAssembly.Memory} */ (exports.memory);
+  const stackPointer = /** @type {WebAssembly.Global} */ (exports.__stack_pointer);
   const quickjs = /** @type {Record<string, (...values: number[]) => number>} */ (exports);
-  // A view ends when the memory grows, so none is kept.
-  const bytes = () => new Uint8Array(memory.buffer);
+  let view = new Uint8Array(memory.buffer);
+  // A view becomes empty when the memory grows.
+  const bytes = () => (view.length > 0 ? view : (view = new Uint8Array(memory.buffer)));
 
-  /** @type {(text: string, use: (at: number, length: number) => number) => number} */
+  /** @type {(text: Uint8Array, use: (at: number, length: number) => number) => number} */
   function withText(text, use) {
-    const most = 3 * text.length;
-    const at = quickjs.wasm_malloc(most + 1);
+    const at = quickjs.wasm_malloc(text.length + 1);
     if (!at) throw new Error("out of memory");
-    const { written } = encoder.encodeInto(text, bytes().subarray(at, at + most));
-    bytes()[at + written] = 0;
-    const result = use(at, written);
+    bytes().set(text, at);
+    bytes()[at + text.length] = 0;
+    const result = use(at, text.length);
     quickjs.wasm_free(at);
     return result;
   }
@@ -60,64 +69,110 @@ function instantiate(module, interrupts) {
   function textOf(value) {
     const at = quickjs.qjs_is_exception(value) ? 0 : quickjs.qjs_get_string(value);
     if (!at) throw new Error("the runtime has failed");
-    const all = bytes();
-    const text = decoder.decode(all.subarray(at, all.indexOf(0, at)));
+    const text = bytes().slice(at, bytes().indexOf(0, at));
     quickjs.qjs_free_cstring(at);
     quickjs.qjs_free_value(value);
     return text;
   }
 
-  return { quickjs, memory, bytes, withText, textOf };
+  return { quickjs, memory, stackPointer, bytes, withText, textOf };
 }
 
 /**
- * Evaluates the runtime once, and returns a function that starts an engine with a copy of that
- * memory. To evaluate it for each run took a third of the time of a directed check. All functions of
- * an engine throw if it is broken.
+ * Evaluates the runtime, and returns the addresses that a call of it needs.
+ * @param {ReturnType<typeof instantiate>} instance
+ * @param {string} runtime
+ * @param {number} heapBytes
+ */
+function evaluate({ quickjs, withText }, runtime, heapBytes) {
+  quickjs._initialize();
+  quickjs.qjs_init2(INTRINSICS);
+  quickjs.qjs_set_memory_limit(heapBytes);
+  quickjs.qjs_set_max_stack_size(STACK_BYTES);
+  quickjs.qjs_set_interrupt_handler(1);
+  const [text, name] = [runtime, "runtime"].map((it) => new TextEncoder().encode(it));
+  const answer = withText(text, (at, length) => withText(name, (nameAt) => quickjs.qjs_eval(at, length, nameAt, 0)));
+  const [self, argv] = [quickjs.qjs_get_undefined(), quickjs.wasm_malloc(8)];
+  quickjs.wasm_free(quickjs.wasm_malloc(SPARE_BYTES));
+  return { answer, self, argv };
+}
+
+/**
+ * Returns a function that starts an engine, and ends the one before.
  * @param {WebAssembly.Module} module
  * @param {string} runtime
  * @param {{ fuel: number, refill: number, heapBytes: number }} limits
  */
 export function engineStarter(module, runtime, limits) {
-  const { quickjs, bytes, withText } = instantiate(module, () => false);
-  quickjs._initialize();
-  quickjs.qjs_init2(INTRINSICS);
-  quickjs.qjs_set_memory_limit(limits.heapBytes);
-  quickjs.qjs_set_max_stack_size(STACK_BYTES);
-  quickjs.qjs_set_interrupt_handler(1);
-  const answer = withText(runtime, (at, length) => withText("runtime", (name) => quickjs.qjs_eval(at, length, name, 0)));
-  const image = { answer, self: quickjs.qjs_get_undefined(), argv: quickjs.wasm_malloc(8), bytes: bytes() };
-  return () => startEngine(module, image, limits);
-}
-
-/**
- * @param {WebAssembly.Module} module
- * @param {{ bytes: Uint8Array, answer: number, self: number, argv: number }} image A memory, and addresses in it.
- * @param {{ fuel: number, refill: number, heapBytes: number }} limits
- */
-function startEngine(module, { answer, self, argv, ...image }, limits) {
   let fuel = limits.fuel;
-  const { quickjs, memory, bytes, withText, textOf } = instantiate(module, () => --fuel < 0);
-  memory.grow((image.bytes.length - bytes().length) / PAGE_BYTES);
-  bytes().set(image.bytes);
+  const interrupts = () => --fuel < 0;
+  let instance = instantiate(module, interrupts);
+  const { answer, self, argv } = evaluate(instance, runtime, limits.heapBytes);
+  fuel = limits.fuel;
+  const fresh = takeImage();
+  /** @type {Map<string, { image: Image, answer: Uint8Array }>} What each of the latest first questions has led to. */
+  const beginnings = new Map();
+  let started = 0;
+
+  /** @returns {Image} */
+  function takeImage() {
+    return { bytes: instance.bytes().slice(), stackPointer: instance.stackPointer.value, fuel };
+  }
+
+  /** @param {Image} image */
+  function restore(image) {
+    // A memory cannot shrink.
+    if (instance.bytes().length > image.bytes.length) instance = instantiate(module, interrupts);
+    const missing = image.bytes.length - instance.bytes().length;
+    if (missing > 0) instance.memory.grow(missing / PAGE_BYTES);
+    instance.bytes().set(image.bytes);
+    instance.stackPointer.value = image.stackPointer;
+    fuel = image.fuel;
+  }
 
   /** @param {number[]} values They are freed. */
   function call(...values) {
-    new Uint32Array(memory.buffer, argv, values.length).set(values);
+    const { quickjs, bytes } = instance;
+    new Uint32Array(bytes().buffer, argv, values.length).set(values);
     const result = quickjs.qjs_call(answer, self, values.length, argv);
     for (const value of values) quickjs.qjs_free_value(value);
     return result;
   }
 
-  return {
-    /** @param {string} line */
-    ask(line) {
-      fuel = Math.min(fuel + limits.refill, limits.fuel);
-      const result = call(withText(line, quickjs.qjs_new_string));
-      if (!quickjs.qjs_is_exception(result)) return textOf(result);
-      fuel = limits.fuel;
-      quickjs.qjs_set_memory_limit(2 * limits.heapBytes);
-      return textOf(call(quickjs.qjs_get_null(), quickjs.qjs_get_exception()));
-    },
+  /** @param {Uint8Array} line */
+  function ask(line) {
+    const { quickjs, withText, textOf } = instance;
+    fuel = Math.min(fuel + limits.refill, limits.fuel);
+    const result = call(withText(line, quickjs.qjs_new_string));
+    if (!quickjs.qjs_is_exception(result)) return textOf(result);
+    fuel = limits.fuel;
+    quickjs.qjs_set_memory_limit(2 * limits.heapBytes);
+    return textOf(call(quickjs.qjs_get_null(), quickjs.qjs_get_exception()));
+  }
+
+  /** @param {Uint8Array} line */
+  function askFirst(line) {
+    const key = new TextDecoder().decode(line);
+    const known = beginnings.get(key);
+    restore(known?.image ?? fresh);
+    const beginning = known ?? { answer: ask(line), image: takeImage() };
+    beginnings.delete(key);
+    beginnings.set(key, beginning);
+    for (const old of [...beginnings.keys()].slice(0, -BEGINNINGS_MAX)) beginnings.delete(old);
+    return beginning.answer;
+  }
+
+  return () => {
+    const number = ++started;
+    let hasBegun = false;
+    return {
+      /** @param {Uint8Array} line UTF-8, like the answer. This throws if the engine is broken. */
+      ask(line) {
+        if (number !== started) throw new Error("a later engine has started");
+        if (hasBegun) return ask(line);
+        hasBegun = true;
+        return askFirst(line);
+      },
+    };
   };
 }

@@ -55,6 +55,7 @@ export function startRunner(onAnswer) {
   let worker;
   /** @type {{ silence: number, age: number, watchdog?: ReturnType<typeof setInterval> } | undefined} */
   let running;
+  let stops = 0;
 
   function finish() {
     clearInterval(running?.watchdog);
@@ -62,6 +63,7 @@ export function startRunner(onAnswer) {
   }
 
   function stop() {
+    stops += 1;
     finish();
     if (!worker) return;
     worker.onmessage = worker.onerror = null;
@@ -93,25 +95,35 @@ export function startRunner(onAnswer) {
     else if (++running.age > WATCHES_MAX) fail("too_slow");
   }
 
+  /**
+   * Gives the worker a message, unless `stop` is called before the programs are there.
+   * @param {string} [job]
+   */
+  async function post(job) {
+    const stopsBefore = stops;
+    const [checks, quickjs] = await compiled();
+    if (stops !== stopsBefore) return;
+    worker ??= raftEditorWorker();
+    worker.onmessage = ({ data }) => receive(data);
+    worker.onerror = (event) => {
+      event.preventDefault();
+      if (running) fail("not_loaded");
+      else stop();
+    };
+    worker.postMessage({ job, checks, quickjs });
+  }
+
   /** @param {string} job */
   async function ask(job) {
     if (running) stop();
     const asked = (running = { silence: 0, age: 0 });
-    try {
-      const [checks, quickjs] = await compiled();
-      if (running !== asked) return;
-      worker ??= raftEditorWorker();
-      worker.onmessage = ({ data }) => receive(data);
-      worker.onerror = (event) => {
-        event.preventDefault();
-        if (running) fail("not_loaded");
-        else stop();
-      };
-      worker.postMessage({ job, checks, quickjs });
-    } catch {
-      if (running === asked) fail("not_loaded");
-    }
+    await post(job).catch(() => running === asked && fail("not_loaded"));
   }
 
-  return { ask, stop };
+  /** Starts the worker and its engine ahead of a job. If that fails, the job tries again and says so. */
+  function warmUp() {
+    if (!worker && !running) post().catch(() => {});
+  }
+
+  return { ask, stop, warmUp };
 }

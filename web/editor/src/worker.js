@@ -3,14 +3,14 @@
 
 /// <reference path="./bundled.d.ts" />
 
-import init, { work } from "raft-checks";
+import init, { limits, runtime, work } from "raft-checks";
 
 import { engineStarter } from "./engine.js";
 
 const SIGN_OF_LIFE_MS = 250;
 let lastSign = -Infinity;
-/** @type {ReturnType<typeof engineStarter> | undefined} Each job has the same runtime and limits. */
-let start;
+/** @type {Promise<ReturnType<typeof engineStarter>> | undefined} */
+let ready;
 
 /** Tells the watchdog that the learner's code has returned. */
 function showLife() {
@@ -19,17 +19,20 @@ function showLife() {
   postMessage(null);
 }
 
-/** @param {{ job: string, checks: WebAssembly.Module, quickjs: WebAssembly.Module }} message */
+/**
+ * A message without a job only makes the worker ready.
+ * @param {{ job?: string, checks: WebAssembly.Module, quickjs: WebAssembly.Module }} message
+ */
 async function doJob({ job, checks, quickjs }) {
-  await init({ module_or_path: checks });
+  ready ??= init({ module_or_path: checks }).then(() => engineStarter(quickjs, runtime(), JSON.parse(limits())));
+  const start = await ready;
+  if (job === undefined) return;
   // This starts the watchdog.
   postMessage(null);
   work(job, {
-    /** @type {(runtime: string, fuel: number, refill: number, heapBytes: number) => object} */
-    startEngine(runtime, fuel, refill, heapBytes) {
-      start ??= engineStarter(quickjs, runtime, { fuel, refill, heapBytes });
+    startEngine() {
       const engine = start();
-      return { ask: (/** @type {string} */ line) => (showLife(), engine.ask(line)) };
+      return { ask: (/** @type {Uint8Array} */ line) => (showLife(), engine.ask(line)) };
     },
     answer: (/** @type {string} */ answer) => postMessage(answer),
   });

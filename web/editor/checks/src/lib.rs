@@ -4,7 +4,7 @@
 
 #![cfg(target_arch = "wasm32")]
 
-use raft_sim::internal::stages::{Engine, LIMITS, do_job, runtime};
+use raft_sim::internal::stages::{Engine, LIMITS, Limits, do_job};
 use wasm_bindgen::prelude::*;
 
 #[global_allocator]
@@ -15,19 +15,14 @@ extern "C" {
     /// What the worker does for a job.
     pub type Host;
     #[wasm_bindgen(method, catch, js_name = startEngine)]
-    fn start_engine(
-        this: &Host,
-        runtime: &str,
-        fuel: u32,
-        refill: u32,
-        heap_bytes: usize,
-    ) -> Result<QuickJs, JsValue>;
+    fn start_engine(this: &Host) -> Result<QuickJs, JsValue>;
     #[wasm_bindgen(method)]
     fn answer(this: &Host, json: &str);
 
     type QuickJs;
+    /// Both lines are UTF-8. Strings would be decoded and encoded again on their way.
     #[wasm_bindgen(method, catch)]
-    fn ask(this: &QuickJs, line: &str) -> Result<String, JsValue>;
+    fn ask(this: &QuickJs, line: &[u8]) -> Result<Vec<u8>, JsValue>;
 
     #[wasm_bindgen(js_name = String)]
     fn text_of(value: &JsValue) -> String;
@@ -35,16 +30,29 @@ extern "C" {
 
 impl Engine for QuickJs {
     fn call(&mut self, line: &str) -> Result<String, String> {
-        self.ask(line).map_err(|error| text_of(&error))
+        let answer = self.ask(line.as_bytes()).map_err(|error| text_of(&error))?;
+        Ok(String::from_utf8(answer)
+            .unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into()))
     }
+}
+
+/// The JavaScript that each engine has evaluated.
+#[wasm_bindgen]
+pub fn runtime() -> String {
+    raft_sim::internal::stages::runtime()
+}
+
+/// The limits of each engine, as JSON.
+#[wasm_bindgen]
+pub fn limits() -> String {
+    let Limits { fuel, refill, heap_bytes } = LIMITS;
+    format!(r#"{{"fuel":{fuel},"refill":{refill},"heapBytes":{heap_bytes}}}"#)
 }
 
 /// Does a job, and gives each answer to the host. Both are JSON.
 #[wasm_bindgen]
 pub fn work(job: &str, host: &Host) {
-    let runtime = runtime();
-    let start = || match host.start_engine(&runtime, LIMITS.fuel, LIMITS.refill, LIMITS.heap_bytes)
-    {
+    let start = || match host.start_engine() {
         Ok(engine) => Ok(Box::new(engine) as Box<dyn Engine>),
         Err(error) => Err(text_of(&error)),
     };

@@ -66,6 +66,11 @@ export class CheckQueue {
     for (const worker of this.#workers) this.#startNext(worker);
   }
 
+  /** A cancelled check ends its worker, and a new one needs as long to start as for a few checks. */
+  warmUp() {
+    for (const worker of this.#workers) worker.warmUp();
+  }
+
   stop() {
     for (const worker of this.#workers) worker.stop();
     this.#tasks = [];

@@ -84,7 +84,7 @@
  *   | { is: "done" }} Answer
  */
 
-/** @typedef {{ ask: (job: string) => void, stop: () => void }} Runner */
+/** @typedef {{ ask: (job: string) => void, stop: () => void, warmUp: () => void }} Runner */
 
 /**
  * @typedef {object} Engine

@@ -17,6 +17,8 @@ import { FIRST_STAGE_WITH_STORE } from "./stages.js";
 
 /** The syntax is checked after this time without typing. */
 const PAUSE_MS = 1000;
+/** The checks' progress is drawn this often at most. Drawing each answer would take a core from them. */
+const PROGRESS_MS = 250;
 const FIRST_STAGE_WITH_LOGS = 4;
 
 export class Workspace {
@@ -46,6 +48,7 @@ export class Workspace {
   asksToDelete = false;
   #changed = () => {};
   #pause = 0;
+  #progress = 0;
 
   /**
    * @param {Engine} engine
@@ -65,6 +68,7 @@ export class Workspace {
     this.code = new CodeView({ edited: (code) => this.#edited(code), dropped: (file) => this.openFile(file) });
     closed.addEventListener("abort", () => {
       clearTimeout(this.#pause);
+      clearTimeout(this.#progress);
       this.code.destroy();
     });
   }
@@ -188,12 +192,16 @@ export class Workspace {
 
   /** Saves the shown code. Code from a link becomes a draft of its own. */
   keepDraft() {
+    this.#save();
+    this.#changed();
+  }
+
+  #save() {
     this.saving = keep(this.draft) ? "saved" : "refused";
     if (this.linked !== undefined) {
       this.linked = undefined;
       this.#writeAddress();
     }
-    this.#changed();
   }
 
   deleteDraft() {
@@ -208,7 +216,7 @@ export class Workspace {
     this.mistake = this.notice = undefined;
     this.keepDraft();
     clearTimeout(this.#pause);
-    this.#pause = window.setTimeout(() => this.#checkSyntax(), PAUSE_MS);
+    this.#pause = window.setTimeout(() => this.#typingPaused(), PAUSE_MS);
   }
 
   /**
@@ -279,6 +287,7 @@ export class Workspace {
     }
     this.#writeAddress();
     this.showChecks();
+    this.checkQueue.warmUp();
   }
 
   showChecks() {
@@ -314,6 +323,7 @@ export class Workspace {
     this.sideJobs.stop();
     this.#showMistake(undefined);
     const stages = [this.checks.of(this.stage), ...this.checks.names.slice(0, this.stage - 1)];
+    const lastDirected = stages[0].filter((check) => !check.startsWith("random-")).at(-1);
     this.checkQueue.start(code, stages, (answer) => {
       const runs = Math.max(1, this.checks.running?.runs ?? 1);
       this.checks.running = answer.is === "running" ? answer : undefined;
@@ -326,9 +336,17 @@ export class Workspace {
       // Some browsers ask the user, so this waits until there is something to lose.
       if (answer.is === "done" && this.saving === "saved" && this.checks.passedUpTo(this.stage)) askToKeepDrafts();
       if (answer.is === "done" && !this.chosen && !this.mistake && code === this.draft.code) this.#choose(this.checks.of(this.stage)[0]);
-      this.#changed();
+      if (answer.is === "done" || (answer.is === "checked" && answer.check === lastDirected)) this.#changed();
+      else this.#drawProgress();
     });
     this.showChecks();
+  }
+
+  #drawProgress() {
+    this.#progress ||= window.setTimeout(() => {
+      this.#progress = 0;
+      this.#changed();
+    }, PROGRESS_MS);
   }
 
   /**
@@ -341,7 +359,7 @@ export class Workspace {
     this.checks.results.set(check, result);
     if (result.verdict === "passed") this.draft.passed[check] = result.isRuledOut ? [covered.fingerprint, covered.runs, true] : [covered.fingerprint, covered.runs];
     else delete this.draft.passed[check];
-    if (this.saving !== "new") this.keepDraft();
+    if (this.saving !== "new") this.#save();
     return result.verdict;
   }
 
@@ -405,6 +423,11 @@ export class Workspace {
     // The cursor stays with a user who has typed on.
     this.code.showMistake(this.mistake, { unfolds: true, takesCursor: code === this.draft.code });
     this.#changed();
+  }
+
+  #typingPaused() {
+    this.#checkSyntax();
+    this.checkQueue.warmUp();
   }
 
   #checkSyntax() {
