@@ -46,6 +46,28 @@ fn without_messages_the_state_tells_the_votes() {
 }
 
 #[test]
+fn a_vote_that_was_never_sent_is_none_although_the_run_has_no_other() {
+    let votes_twice = |origin: &str, sent: &str| {
+        let script = format!(
+            "0 state term=1 role='candidate' vote=0; send id=1 to=1 type='vote' term=1
+             1 receive id=1; state term=1 vote=0 {sent}
+             1 crash
+             1 start; state term=0 role='follower' vote=-1
+             1 state term=1 role='candidate' vote=1; send id=3 to=0 type='vote' term=1"
+        );
+        let text = format!("{{\"recording\":1{origin}}}\n{}", file(&script));
+        Recording::read(&text).unwrap().findings().iter().any(|it| it.symptom == TwoVotes)
+    };
+    let of_driver = ",\"hidden_faults\":true";
+    let response = "; send id=2 to=0 type='vote_response' term=1";
+    assert!(!votes_twice(of_driver, ""));
+    assert!(!votes_twice(of_driver, &format!("{response} reject=true")));
+    assert!(votes_twice(of_driver, &format!("{response} reject=false")));
+    assert!(votes_twice(of_driver, response), "the response does not say what it is");
+    assert!(votes_twice("", ""), "another recording may leave responses out");
+}
+
+#[test]
 fn a_crash_may_lose_only_what_nobody_has_heard_of() {
     tells_apart(TermLost, "1 crash | 1 start; state term=?", "0", "1");
     tells_apart(VoteLost, "1 crash | 1 start; state term=1 vote=?", "-1", "0");

@@ -209,8 +209,7 @@ impl Coverage {
 /// The labs' recorders and the peer protocol promise the whole state. Whoever writes a recording or
 /// patterns by hand may ask only about elections, or only about clients.
 fn expected_state(recording: &Recording) -> &'static [Content] {
-    let is_of_driver = recording.origin.hidden_faults && recording.origin.understood.is_none();
-    let promises_all = recording.course() != Course::None || is_of_driver;
+    let promises_all = recording.course() != Course::None || recording.origin.is_of_driver();
     match promises_all {
         true if !recording.origin.elections_only => STATE,
         false if recording.has(Content::Clients) => &[],

@@ -74,6 +74,13 @@ pub(crate) struct Origin {
     pub(crate) quotes: BTreeMap<String, String>,
 }
 
+impl Origin {
+    /// Returns true if the peers have reported the run themselves, by the peer protocol.
+    pub(crate) fn is_of_driver(&self) -> bool {
+        self.hidden_faults && self.understood.is_none()
+    }
+}
+
 /// The line that did something.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Quote {

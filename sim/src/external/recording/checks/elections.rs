@@ -6,12 +6,14 @@ use std::collections::BTreeMap;
 use raft_core::StateRole;
 
 use super::{Change, EventAtPeer, Findings, OutgoingMessage};
-use crate::external::recording::{Content, MessageType, Symptom, Vote};
+use crate::external::recording::{Content, MessageType, Recording, Symptom, Vote};
 use crate::invariants::Evidence;
 use crate::invariants::evidence::Peer;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Elections {
+    /// True if each vote that a peer gives to another has a line of a response.
+    sees_responses: bool,
     /// The first leader of each term.
     leaders: BTreeMap<u64, EventAtPeer>,
     /// The first vote of each peer in each term.
@@ -49,6 +51,21 @@ impl Ballot {
 }
 
 impl Elections {
+    pub(super) fn new(recording: &Recording) -> Self {
+        let sent = |kind| {
+            let messages = recording.events.iter().filter_map(|it| Some(it.action.sent()?.2));
+            messages.filter(move |message| message.kind == kind)
+        };
+        // The peer protocol reports each message. So if nobody grants a vote, nobody has sent one.
+        let would_see = recording.origin.is_of_driver()
+            && sent(MessageType::Vote).next().is_some()
+            && sent(MessageType::VoteResponse).all(|response| response.reject.is_some());
+        Self {
+            sees_responses: recording.has(Content::VoteResponses) || would_see,
+            ..Self::default()
+        }
+    }
+
     pub(super) fn forget(&mut self, id: u64) {
         self.votes.retain(|(voter, _), _| *voter != id);
     }
@@ -92,7 +109,7 @@ impl Elections {
         }
     }
 
-    /// Returns the vote that the peer's state shows. This vote counts only if the recording has no
+    /// Returns the vote that the peer's state shows. This vote counts only if the recording cannot show
     /// vote responses, because a vote is not binding until it is sent.
     fn ballot_in_state(&self, change: &Change<'_>) -> Option<Ballot> {
         let (recording, state) = (change.recording, change.peer.state);
@@ -102,7 +119,7 @@ impl Elections {
         // harmless.
         let has_won = self.leaders.get(&term).is_some_and(|leader| leader.id == candidate);
         let is_unsent = recording.has(Content::Messages) && candidate == change.place.id;
-        let counts = !(recording.has(Content::VoteResponses) || has_won || is_unsent);
+        let counts = !(self.sees_responses || has_won || is_unsent);
         (counts && candidate != 0).then_some(Ballot { place: change.place, term, candidate })
     }
 }

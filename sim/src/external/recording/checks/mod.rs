@@ -204,7 +204,9 @@ pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, Vec<WrongMessage>, 
     let mut breaches = messages::Breaches::default();
     let mut findings = Findings { recording, all: Vec::new() };
     let mut peers = vec![RecordedPeer::default(); recording.header.peers.len()];
-    let (mut checks, mut seen) = (Checks::default(), Vec::new());
+    let elections = elections::Elections::new(recording);
+    let new_checks = || Checks { elections: elections.clone(), ..Checks::default() };
+    let (mut checks, mut seen) = (new_checks(), Vec::new());
     let mut skips = is_staged(&recording.events);
     let (mut has_skipped, mut quiet) = (skips, quiet::Quiet::new(recording));
     for event in 1..=recording.end().events {
@@ -212,7 +214,7 @@ pub(super) fn judge(recording: &Recording) -> (Vec<Finding>, Vec<WrongMessage>, 
         let lines = recording.events_of(event);
         let Some(number) = lines[0].action.peer() else {
             if lines[0].action == Action::Case {
-                checks = Checks::default();
+                checks = new_checks();
                 skips = is_staged(&recording.events[recording.lines_of(event).end..]);
                 has_skipped |= skips;
             }
