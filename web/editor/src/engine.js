@@ -98,12 +98,12 @@ function evaluate({ quickjs, withText }, runtime, heapBytes) {
 }
 
 /**
- * Returns a function that starts an engine, and ends the one before.
+ * There is one engine at a time: `start` ends the one before, and `end` frees what it has allocated.
  * @param {WebAssembly.Module} module
  * @param {string} runtime
  * @param {{ fuel: number, refill: number, heapBytes: number }} limits
  */
-export function engineStarter(module, runtime, limits) {
+export function enginesOf(module, runtime, limits) {
   let fuel = limits.fuel;
   const interrupts = () => --fuel < 0;
   let instance = instantiate(module, interrupts);
@@ -112,17 +112,22 @@ export function engineStarter(module, runtime, limits) {
   const fresh = takeImage();
   /** @type {Map<string, { image: Image, answer: Uint8Array }>} What each of the latest first questions has led to. */
   const beginnings = new Map();
-  let started = 0;
+  /** The number of the engine that may be asked. */
+  let current = 0;
 
   /** @returns {Image} */
   function takeImage() {
     return { bytes: instance.bytes().slice(), stackPointer: instance.stackPointer.value, fuel };
   }
 
+  /** @param {number} most In bytes. A memory cannot shrink, so a larger one goes with its instance. */
+  function limitMemory(most) {
+    if (instance.bytes().length > most) instance = instantiate(module, interrupts);
+  }
+
   /** @param {Image} image */
   function restore(image) {
-    // A memory cannot shrink.
-    if (instance.bytes().length > image.bytes.length) instance = instantiate(module, interrupts);
+    limitMemory(image.bytes.length);
     const missing = image.bytes.length - instance.bytes().length;
     if (missing > 0) instance.memory.grow(missing / PAGE_BYTES);
     instance.bytes().set(image.bytes);
@@ -162,17 +167,24 @@ export function engineStarter(module, runtime, limits) {
     return beginning.answer;
   }
 
-  return () => {
-    const number = ++started;
+  function start() {
+    const number = ++current;
     let hasBegun = false;
     return {
       /** @param {Uint8Array} line UTF-8, like the answer. This throws if the engine is broken. */
       ask(line) {
-        if (number !== started) throw new Error("a later engine has started");
+        if (number !== current) throw new Error("the engine has ended");
         if (hasBegun) return ask(line);
         hasBegun = true;
         return askFirst(line);
       },
     };
-  };
+  }
+
+  function end() {
+    current += 1;
+    limitMemory(fresh.bytes.length);
+  }
+
+  return { start, end };
 }

@@ -120,7 +120,7 @@ export function startRunner(onAnswer) {
     await post(job).catch(() => running === asked && fail("not_loaded"));
   }
 
-  /** Starts the worker and its engine ahead of a job. If that fails, the job tries again and says so. */
+  /** Starts the worker and its engine ahead of a job. Only a job reports a failure. */
   function warmUp() {
     if (!worker && !running) post().catch(() => {});
   }

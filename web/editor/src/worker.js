@@ -5,11 +5,11 @@
 
 import init, { limits, runtime, work } from "raft-checks";
 
-import { engineStarter } from "./engine.js";
+import { enginesOf } from "./engine.js";
 
 const SIGN_OF_LIFE_MS = 250;
 let lastSign = -Infinity;
-/** @type {Promise<ReturnType<typeof engineStarter>> | undefined} */
+/** @type {Promise<ReturnType<typeof enginesOf>> | undefined} */
 let ready;
 
 /** Tells the watchdog that the learner's code has returned. */
@@ -24,18 +24,19 @@ function showLife() {
  * @param {{ job?: string, checks: WebAssembly.Module, quickjs: WebAssembly.Module }} message
  */
 async function doJob({ job, checks, quickjs }) {
-  ready ??= init({ module_or_path: checks }).then(() => engineStarter(quickjs, runtime(), JSON.parse(limits())));
-  const start = await ready;
+  ready ??= init({ module_or_path: checks }).then(() => enginesOf(quickjs, runtime(), JSON.parse(limits())));
+  const engines = await ready;
   if (job === undefined) return;
   // This starts the watchdog.
   postMessage(null);
   work(job, {
     startEngine() {
-      const engine = start();
+      const engine = engines.start();
       return { ask: (/** @type {Uint8Array} */ line) => (showLife(), engine.ask(line)) };
     },
     answer: (/** @type {string} */ answer) => postMessage(answer),
   });
+  engines.end();
 }
 
 // `reportError` fires the `error` event on the page's `Worker` object.

@@ -42,6 +42,7 @@ impl Decimal {
         let exponent = self.exponent.checked_add(power)?;
         let factor = 10_u128.checked_pow(exponent.unsigned_abs());
         let number = match factor {
+            // This spares wasm a multiplication of 128 bits.
             _ if exponent == 0 => self.digits,
             Some(factor) if exponent >= 0 => self.digits.checked_mul(factor)?,
             Some(factor) if rounds || self.digits.is_multiple_of(factor) => self.digits / factor,

@@ -59,6 +59,7 @@ impl<'a> Parser<'a> {
 
     /// Skips white space and comments.
     fn skip(&mut self) {
+        // Unicode has further white space beyond ASCII.
         while matches!(self.byte(), Some(..=b' ' | b'#' | b'/' | b';' | 0x80..)) {
             let rest = self.rest();
             let text = rest.trim_start();

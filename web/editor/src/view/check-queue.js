@@ -1,7 +1,7 @@
 // Runs checks in several workers at once. The listener hears the answers in the order of the checks,
 // so it hears the same as from one worker, whichever check ends first.
 
-import { verdictOf } from "./checks.js";
+import { isRandom, verdictOf } from "./checks.js";
 import { Jobs } from "./jobs.js";
 
 /** @import { Answer, Engine } from "./types.js" */
@@ -27,7 +27,7 @@ const WORKERS_MAX = 4;
 function stillRuns(answer, task, later) {
   if (answer.is !== "checked") return answer.is !== "mistake";
   const { verdict } = verdictOf(answer.outcome);
-  return verdict === "passed" || (verdict !== "mistake" && later.stage === task.stage && !later.check.startsWith("random-"));
+  return verdict === "passed" || (verdict !== "mistake" && later.stage === task.stage && !isRandom(later.check));
 }
 
 export class CheckQueue {
@@ -66,7 +66,7 @@ export class CheckQueue {
     for (const worker of this.#workers) this.#startNext(worker);
   }
 
-  /** A cancelled check ends its worker, and a new one needs as long to start as for a few checks. */
+  /** Starts the missing workers. A cancelled check ends its worker, and a start takes as long as a few checks. */
   warmUp() {
     for (const worker of this.#workers) worker.warmUp();
   }

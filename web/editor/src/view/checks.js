@@ -26,6 +26,9 @@ export function verdictOf(outcome) {
   return { verdict: "not-reached", awaited: outcome.not_reached.awaited };
 }
 
+/** @type {(check: string) => boolean} False for a directed scenario. */
+export const isRandom = (check) => check.startsWith("random-");
+
 export class Checks {
   /** @type {Map<string, Result>} */
   results = new Map();

@@ -1,7 +1,7 @@
 // The state of the editor, and what the user can do. The panels only read it and call its methods.
 
 import { CheckQueue } from "./check-queue.js";
-import { Checks, verdictOf } from "./checks.js";
+import { Checks, isRandom, verdictOf } from "./checks.js";
 import { CodeView } from "./code-view.js";
 import { allDrafts, askToKeepDrafts, fingerprint, keep, newDraft, readDraft, remove } from "./drafts.js";
 import { Jobs } from "./jobs.js";
@@ -323,21 +323,26 @@ export class Workspace {
     this.sideJobs.stop();
     this.#showMistake(undefined);
     const stages = [this.checks.of(this.stage), ...this.checks.names.slice(0, this.stage - 1)];
-    const lastDirected = stages[0].filter((check) => !check.startsWith("random-")).at(-1);
+    const lastDirected = stages[0].filter((check) => !isRandom(check)).at(-1);
+    /** True from a draw without a running check until the next check is drawn. */
+    let looksIdle = true;
     this.checkQueue.start(code, stages, (answer) => {
       const runs = Math.max(1, this.checks.running?.runs ?? 1);
+      let isAwaited = answer.is === "done";
       this.checks.running = answer.is === "running" ? answer : undefined;
       if (answer.is === "mistake") this.#showMistake(answer.mistake, code);
       if (answer.is === "checked") {
         const isFirstFailure = this.#note(answer, code, { fingerprint: checked, runs }) !== "passed" && !this.chosen;
         if (isFirstFailure) this.#choose(answer.check);
         if (isFirstFailure && opensFailure) this.view = "run";
+        isAwaited = isFirstFailure || answer.check === lastDirected;
       }
       // Some browsers ask the user, so this waits until there is something to lose.
       if (answer.is === "done" && this.saving === "saved" && this.checks.passedUpTo(this.stage)) askToKeepDrafts();
       if (answer.is === "done" && !this.chosen && !this.mistake && code === this.draft.code) this.#choose(this.checks.of(this.stage)[0]);
-      if (answer.is === "done" || (answer.is === "checked" && answer.check === lastDirected)) this.#changed();
+      if (isAwaited || looksIdle) this.#changed();
       else this.#drawProgress();
+      looksIdle = isAwaited;
     });
     this.showChecks();
   }
@@ -427,7 +432,7 @@ export class Workspace {
 
   #typingPaused() {
     this.#checkSyntax();
-    this.checkQueue.warmUp();
+    if (!this.live) this.checkQueue.warmUp();
   }
 
   #checkSyntax() {

@@ -20,9 +20,8 @@ export function frozenCopy(value, name = "", depth = 0) {
   if (isLostInJson(value) || depth > DEPTH_MAX) throw new Misuse("no_data", shown(name));
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return Object.freeze(value.map((part) => frozenCopy(part, name, depth + 1)));
-  const copy = { ...value };
-  Object.keys(copy).forEach((field) => (copy[field] = frozenCopy(copy[field], field, depth + 1)));
-  return Object.freeze(watched(copy));
+  const fields = Object.entries(value).map(([field, part]) => [field, frozenCopy(part, field, depth + 1)]);
+  return Object.freeze(watched(Object.fromEntries(fields)));
 }
 
 /**

@@ -36,7 +36,7 @@ const NOTES_MAX = 20;
 const NOTE_CHARS_MAX = 300;
 const LINES_AHEAD = 10;
 
-/** A script may replace the global ones. */
+/** For questions and answers, which must survive a script that replaces the global ones. */
 export const { parse, stringify } = JSON;
 
 export const run = {
@@ -161,7 +161,7 @@ export function callMethod(owner, name, first, second) {
   }
   const outer = run.handler;
   run.handler = name;
-  const result = owner[name](first, second);
+  const result = second !== undefined ? owner[name](first, second) : first !== undefined ? owner[name](first) : owner[name]();
   if (typeof result?.then === "function") throw new Misuse("async").at(/\basync\b/);
   run.handler = outer;
   return result;

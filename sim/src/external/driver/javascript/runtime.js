@@ -2,8 +2,8 @@
 // `hello`, the host asks `compile` or `load`.
 //
 // A stage asks thousands of questions, and QuickJS is an interpreter. `stringify`, spreading, `for of`
-// and destructuring an array each cost it as much as ten to a hundred calls, so the runtime avoids them
-// on the way of each tick and message.
+// and destructuring an array each cost it as much as ten to a hundred calls, so the code that runs
+// for each tick and message has as few of them as it can.
 
 import { answerOfStep, answerWith } from "./answers.js";
 import { CALL_TIMEOUT_US, beginRequest, endCall } from "./clients.js";
@@ -31,7 +31,7 @@ let question = {};
 /** @type {() => any[]} Runs the script, and returns its `Peer` and its `Store`. */
 let runScript;
 let chance = 1;
-/** @type {Set<unknown>} `Raft` and `Service`, once the script's class that extends it has been checked. */
+/** @type {Set<unknown>} The classes of ours whose subclass needs no further check. */
 const checked = new Set();
 
 // Chance and time come from the run. The generator is Lehmer's, whose product fits into 53 bits.
@@ -64,7 +64,7 @@ function prepare({ do: task, code, stage, sources }) {
 
 /** @type {(id: number) => Machine} */
 function newMachine(id) {
-  // Until its stage, all that the peer had at its crash counts as saved.
+  // Before the stage of crashes, all that the peer had at its crash counts as saved.
   if (run.stage < STAGE.crashes && machines[id]) run.disks[id] = diskOf(machines[id].peer);
   const [steps, saved] = [[{ events: [], notes: [] }], run.disks[id] ?? EMPTY_DISK];
   return { id, applied: 0, steps, saved, beforeStore: [], covered: new Map(), waiting: new Map(), fields: new Map() };
