@@ -62,7 +62,7 @@ fn a_vote_that_was_never_sent_is_none_although_the_run_has_no_other() {
     let response = "; send id=2 to=0 type='vote_response' term=1";
     assert!(!votes_twice(of_driver, ""));
     assert!(!votes_twice(of_driver, &format!("{response} reject=true")));
-    assert!(votes_twice(of_driver, &format!("{response} reject=false")));
+    assert!(votes_twice(of_driver, &format!("{response} reject=false \n 0 receive id=2")));
     assert!(votes_twice(of_driver, response), "the response does not say what it is");
     assert!(votes_twice("", ""), "another recording may leave responses out");
 }
