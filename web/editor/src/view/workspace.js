@@ -287,7 +287,8 @@ export class Workspace {
     }
     this.#writeAddress();
     this.showChecks();
-    this.checkQueue.warmUp();
+    // Code from a link may only be there to be read.
+    if (this.linked === undefined) this.checkQueue.warmUp();
   }
 
   showChecks() {
