@@ -5,8 +5,8 @@
 //
 // An *image* is the whole state of an engine. A new engine is the same wasm instance with an image
 // written over it: to make an instance, evaluate the runtime and compile the script would take longer
-// than a short run. An engine is deterministic, so a first question that it knows, which brings the
-// script, leads straight to the image after its answer.
+// than a short run. The first question brings the script. An engine is deterministic, so the image after
+// that question is kept, and later runs of the same script begin with it.
 
 /** @typedef {{ bytes: Uint8Array, stackPointer: number, fuel: number }} Image */
 
@@ -120,7 +120,7 @@ export function enginesOf(module, runtime, limits) {
     return { bytes: instance.bytes().slice(), stackPointer: instance.stackPointer.value, fuel };
   }
 
-  /** @param {number} most In bytes. A memory cannot shrink, so a larger one goes with its instance. */
+  /** @param {number} most In bytes. A wasm memory cannot shrink, so this replaces an instance that has more. */
   function limitMemory(most) {
     if (instance.bytes().length > most) instance = instantiate(module, interrupts);
   }

@@ -287,8 +287,12 @@ export class Workspace {
     }
     this.#writeAddress();
     this.showChecks();
-    // Code from a link may only be there to be read.
-    if (this.linked === undefined) this.checkQueue.warmUp();
+    this.#warmUp();
+  }
+
+  /** Starts the workers if checks may follow. They do not in live play, and a reader of a link may never run it. */
+  #warmUp() {
+    if (!this.live && this.linked === undefined) this.checkQueue.warmUp();
   }
 
   showChecks() {
@@ -324,8 +328,9 @@ export class Workspace {
     this.sideJobs.stop();
     this.#showMistake(undefined);
     const stages = [this.checks.of(this.stage), ...this.checks.names.slice(0, this.stage - 1)];
+    // Its result is drawn at once, because the checks after it take much longer.
     const lastDirected = stages[0].filter((check) => !isRandom(check)).at(-1);
-    /** True from a draw without a running check until the next check is drawn. */
+    /** True while no row has a spinner. The next answer is then drawn at once. */
     let looksIdle = true;
     this.checkQueue.start(code, stages, (answer) => {
       const runs = Math.max(1, this.checks.running?.runs ?? 1);
@@ -433,7 +438,7 @@ export class Workspace {
 
   #typingPaused() {
     this.#checkSyntax();
-    if (!this.live) this.checkQueue.warmUp();
+    this.#warmUp();
   }
 
   #checkSyntax() {
