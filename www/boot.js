@@ -82,6 +82,18 @@
   ];
 
   /**
+   * Returns true if the page may run WebAssembly. A browser that does not know the keyword
+   * 'wasm-unsafe-eval' of the content policy validates a module, but refuses to run it.
+   */
+  function runsWasm() {
+    try {
+      return Boolean(new WebAssembly.Instance(new WebAssembly.Module(new Uint8Array(WASM))));
+    } catch (error) {
+      return false;
+    }
+  }
+
+  /**
    * Lists the required features that this browser lacks. docs/playground.md names the oldest
    * supported browsers.
    */
@@ -90,7 +102,8 @@
     function need(name, there) {
       if (!there) lacks.push(name);
     }
-    need("WebAssembly 2.0", WebAssembly.validate(new Uint8Array(WASM)));
+    if (WebAssembly.validate(new Uint8Array(WASM))) need("CSP 'wasm-unsafe-eval'", runsWasm());
+    else lacks.push("WebAssembly 2.0");
     need("WebAssembly.compileStreaming", WebAssembly.compileStreaming);
     need("<script type=module>", "noModule" in HTMLScriptElement.prototype);
     need("<dialog>", window.HTMLDialogElement && HTMLDialogElement.prototype.showModal);

@@ -25,7 +25,7 @@ await build({
   format: "esm",
   charset: "utf8",
   // The browsers that `www/index.html` names.
-  target: ["chrome96", "firefox98", "safari15.4"],
+  target: ["chrome97", "firefox98", "safari16"],
   alias: { "raft-checks": join(bindings, "raft_checks.js") },
   define: { SKELETONS: JSON.stringify({ peer: inBoth("skeleton"), store: inBoth("store-skeleton") }) },
   banner: { js: "// Contains code of others: see licenses.txt." },

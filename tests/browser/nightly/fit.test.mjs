@@ -45,6 +45,19 @@ test("a browser that is too old is told so, and starts nothing", async (t) => {
   }
 });
 
+test("a browser that does not know 'wasm-unsafe-eval' is told that it is too old", async (t) => {
+  // Such a browser ignores the keyword, as this one ignores one that does not exist.
+  const change = (path, answer) => {
+    if (path !== "") return answer;
+    return { ...answer, body: String(answer.body).replace("wasm-unsafe-eval", "unknown-keyword") };
+  };
+  const page = await (await launch(t)).context.newPage();
+  await page.goto(await serve(t, { change }));
+  const alert = page.getByRole("alert");
+  await alert.waitFor({ timeout: PATIENCE_MS });
+  assert.match(await alert.innerText(), /too old[^]*wasm-unsafe-eval/);
+});
+
 test("what speaks to old browsers is written in their JavaScript", async () => {
   const script = await readFile(new URL("www/boot.js", ROOT), "utf8");
   const code = script.replace(/\/\*[^]*?\*\/|\/\/ .*|"[^"\n]*"|\/\S+\/\w*(?=[.)])/g, "0");
