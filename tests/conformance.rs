@@ -18,7 +18,8 @@ struct Test {
     path: String,
     /// The first line of its doc comment.
     doc: String,
-    ignored: bool,
+    /// False if it is ignored, and not as one of the slow tests that CI runs.
+    runs_in_ci: bool,
 }
 
 fn root() -> &'static Path {
@@ -107,7 +108,9 @@ fn tests_in(text: &str, module: &str) -> Vec<Test> {
                 tests.push(Test {
                     path: format!("{module}::{name}"),
                     doc: doc.first().copied().unwrap_or_default().into(),
-                    ignored: attributes.iter().any(|a| a.starts_with("#[ignore")),
+                    runs_in_ci: attributes
+                        .iter()
+                        .all(|a| !a.contains("ignore") || a.ends_with(" test slow\"]")),
                 });
             }
             doc.clear();
@@ -138,7 +141,7 @@ fn every_test_on_the_page_is_in_the_sources_and_runs() {
     for row in rows().unwrap() {
         let test = tests.iter().find(|test| test.path == row.path);
         let test = test.unwrap_or_else(|| panic!("no such test: {}", row.path));
-        assert!(!test.ignored, "{} is ignored", row.path);
+        assert!(test.runs_in_ci, "{} is ignored", row.path);
         assert_eq!(row.passing, "yes", "{}", row.path);
     }
 }
@@ -184,7 +187,7 @@ fn tests_of_mits_lab_say_in_the_sources_where_they_come_from() {
 #[test]
 fn tests_of_tinykvs_cluster_say_in_the_sources_where_they_come_from() {
     let (rows, tests) = (rows().unwrap(), tests().unwrap());
-    let rows = rows.iter().filter(|row| is_of(row, TINYKV));
+    let rows = rows.iter().filter(|row| is_of(row, TINYKV) && row.origin.starts_with("Test"));
     let named = rows.map(|row| {
         let test = tests.iter().find(|test| test.path == row.path);
         assert_eq!(test.map(|test| test.doc.as_str()), Some(row.origin.as_str()));

@@ -18,7 +18,8 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    # A private copy has two cores, and no caches until a run has passed.
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v7
         with:

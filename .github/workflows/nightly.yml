@@ -10,9 +10,14 @@ permissions:
   contents: read
 
 jobs:
+  # `cargo xtask test --all`. A test of xtask keeps this list equal to its own.
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [form, tests, page, flows, install, readme, api, core, store, captions, solutions, stages, node, labs, mutants, sweep]
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
         with:
@@ -28,26 +33,45 @@ jobs:
           go-version: "1.17"
           cache: false
       - run: echo "GO_1_17=$(go env GOROOT)" >> "$GITHUB_ENV"
-      # Built tools; pages.yml restores the same.
+      # Built tools. Each part needs other ones.
       - uses: actions/cache@v6
         with:
           path: |
             ~/.cache/raft-playground/tools
             ~/.cargo/registry
-          key: tools-${{ runner.os }}-${{ hashFiles('rust-toolchain.toml', 'Cargo.lock', 'xtask/src/tools.rs') }}
+          key: tools-${{ runner.os }}-${{ matrix.part }}-${{ hashFiles('rust-toolchain.toml', 'Cargo.lock', 'xtask/src/tools.rs') }}
           restore-keys: tools-${{ runner.os }}-
       # The public items of the releases, as rustdoc describes them.
-      - uses: actions/cache@v6
+      - if: matrix.part == 'api'
+        uses: actions/cache@v6
         with:
           path: ~/.cache/raft-playground/api
           key: api-${{ github.workflow }}-${{ runner.os }}-${{ hashFiles('rust-toolchain.toml', 'xtask/src/api.rs') }}
-      # Compiled dependencies; `.ci/run` finds them by the version of Rust.
-      - uses: actions/cache@v6
+      # The dependencies that CI has compiled; `.ci/run` finds them by the version of Rust.
+      - uses: actions/cache/restore@v6
         with:
           path: ~/.cache/raft-playground/target-*
           key: target-${{ runner.os }}-${{ hashFiles('rust-toolchain.toml', 'Cargo.lock') }}
           restore-keys: target-${{ runner.os }}-
-      - run: .ci/run --all
+      - run: .ci/run --part ${{ matrix.part }}
+
+  # The README's two commands, in a clone with the system's own settings of git.
+  readme:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-15, windows-2025]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 90
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v7
+      - run: rustup which rustc || rustup toolchain install
+      - run: .ci/try-serve
+      - if: ${{ !cancelled() }}
+        run: cargo test --workspace
 
   # What a student does on a Mac or on Windows, with a known Go and with that of the course.
   student:
@@ -62,7 +86,6 @@ jobs:
       run:
         shell: bash
     steps:
-      - run: git config --global core.autocrlf false
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v6
         with:

@@ -47,10 +47,6 @@
 //! A peer with a damaged or lost journal does not run: `:remove` it, start a peer with `--join` and
 //! a new id, and `:add` that one. Peers trust each other, on any address: there is no TLS.
 
-// The core's targets are also checked for the browser, which has no sockets.
-#![cfg_attr(target_arch = "wasm32", no_main)]
-#![cfg(not(target_arch = "wasm32"))]
-
 mod arguments;
 mod demo;
 mod list;

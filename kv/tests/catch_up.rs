@@ -105,6 +105,7 @@ fn one_snapshot_is_enough_while_clients_write() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn one_snapshot_is_enough_for_each_of_several_followers() {
     let mut slow = SlowGroup::new(5, |_| {});
     slow.leave_behind(&[4, 5]);
@@ -131,6 +132,7 @@ fn one_snapshot_is_enough_for_a_new_member() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_follower_that_never_comes_back_holds_no_log() {
     for goes_after in [25, 70] {
         let mut slow = SlowGroup::new(3, |_| {});
@@ -196,6 +198,7 @@ fn large_values_do_not_fill_the_log() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_log_that_is_kept_for_a_snapshot_is_no_larger_than_the_data() {
     let mut slow = SlowGroup::new(3, |config| config.log_bytes_max = 50_000);
     slow.leave_behind(&[3]);

@@ -210,6 +210,7 @@ fn an_old_copy_and_an_unknown_session_are_refused_and_change_nothing() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn commands_of_a_forgotten_session_are_refused() {
     let mut group = Group::new(1);
     group.settle();

@@ -198,6 +198,7 @@ fn a_large_snapshot_travels_in_chunks_and_no_faster_than_it_is_answered() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_lost_chunk_is_sent_again_and_an_outage_only_delays() {
     let mut group = with_gc(5);
     leave_behind(&mut group, 60, 20_000);

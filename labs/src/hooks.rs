@@ -176,7 +176,7 @@ mod with_go {
     use crate::overlay::testing::assert_edits;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn hooks_find_their_functions_in_any_layout() {
         let code = "package raft
             func (n *Network) MakeEnd(a, b int) *End {« seen(n, b);» return &End{} }

@@ -174,7 +174,7 @@ mod with_go {
     use crate::overlay::testing::assert_edits;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn assignments_to_fields_are_marked_wherever_a_statement_fits() {
         let code = "package raft
             func f() {
@@ -198,7 +198,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn calls_saves_and_applies_are_marked_but_not_a_channel_of_the_same_name() {
         let code = r#"package raft
             type Raft struct{ in, out chan<- api.ApplyMsg }

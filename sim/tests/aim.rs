@@ -10,6 +10,7 @@ fn short() -> NemesisSettings {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_scenario_of_an_aimed_run_repeats_it() {
     let honest = RunConfig::honest(short());
     let buggy = RunConfig { nemesis: short(), ..Bug::by_id(5).unwrap().trial().unwrap() };
@@ -28,6 +29,7 @@ fn the_scenario_of_an_aimed_run_repeats_it() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_run_whose_faults_end_early_is_healed_and_repeated_by_its_scenario() {
     let config = RunConfig::honest(NemesisSettings::default());
     let mut ticks = Vec::new();
@@ -43,6 +45,7 @@ fn a_run_whose_faults_end_early_is_healed_and_repeated_by_its_scenario() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn planned_faults_count_only_if_they_have_begun() {
     let classes = vec![FaultClass::Jumps];
     let config =
@@ -60,6 +63,7 @@ fn planned_faults_count_only_if_they_have_begun() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn some_styles_are_plain_and_the_others_elect_more_leaders() {
     let config = RunConfig::honest(short());
     let (mut plain_styles, mut plain_elections, mut aimed_elections) = (0, 0, 0);
@@ -97,21 +101,32 @@ fn moves_keep_to_the_classes_and_the_load_that_were_asked_for() {
     }
 }
 
-#[test]
-fn clusters_of_all_sizes_survive_the_moves() {
-    for peers in [1, 2, 4, 9] {
+fn assert_survive(sizes: &[u64], seeds: u64) {
+    for &peers in sizes {
         let config = RunConfig::honest(NemesisSettings { peers: Some(peers), ..short() });
-        for seed in 0..4 {
+        for seed in 0..seeds {
             let verdict = config.run_aimed(seed, seed).unwrap().verdict;
             assert_eq!(verdict.violation, None, "{peers} peers, seed {seed}");
         }
     }
 }
 
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn clusters_of_all_sizes_survive_the_moves() {
+    assert_survive(&[1, 2, 4, 9], 4);
+}
+
+#[test]
+fn a_few_clusters_survive_the_moves() {
+    assert_survive(&[4], 2);
+}
+
 /// Each of these bugs needs a move or a focus of its own, or the judge's stale candidate (34). To be
 /// quick, the test takes a lucky one of the five starts of `raft-sim zoo`. The step `long-sweep`
 /// judges all five.
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_hardest_bugs_are_caught_soon() {
     let starts = [(13, 3), (32, 0), (34, 0), (72, 0), (73, 4), (79, 0), (86, 0), (88, 3), (90, 0)];
     for (id, start) in starts {

@@ -85,6 +85,7 @@ fn a_session_whose_answer_was_dropped_for_its_size_is_no_false_alarm() {
 
 /// The reference store forgets old states. It must still know the values that they left.
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_wrong_store_is_noticed_after_many_long_values() {
     let fill = |round: u8| {
         let value = char::from(b'0' + round).to_string().repeat(64 << 10);
@@ -100,6 +101,7 @@ fn a_wrong_store_is_noticed_after_many_long_values() {
 
 /// Without sessions each copy of a write takes effect. That is not an error.
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_write_that_comes_twice_without_a_session_may_take_effect_twice() {
     let mut trial = RunConfig::honest(NemesisSettings {
         faults_us: Some(10_000_000),

@@ -36,6 +36,7 @@ fn caught_from(rules: Rules, seed: u64) -> Invariant {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_papers_rules_hold_under_the_same_faults() {
     assert_eq!(first_violation(Rules::default(), 0..60), None);
 }
@@ -159,6 +160,7 @@ fn committing_an_older_entry_by_counting_is_noticed_at_once() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn appending_without_the_consistency_check_breaks_log_matching() {
     let rules = Rules { log_matches: |_, own_term| own_term.is_some(), ..Rules::default() };
     assert_eq!(caught_by(rules), Invariant::LogMatching);

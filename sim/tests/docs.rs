@@ -42,6 +42,7 @@ fn calls(script: &str) -> Vec<Vec<String>> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_call_of_the_simulator_in_the_docs_is_understood() {
     let pages = ["README", "CONTRIBUTING"].map(|name| format!("{name}.md"));
     let docs = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")).unwrap();

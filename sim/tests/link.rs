@@ -180,6 +180,7 @@ fn errors_name_the_problem_of_a_link() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_link_that_inflates_to_too_much_is_refused_quickly() {
     let start = Instant::now();
     let bomb = made_of(&vec![b' '; (4 << 20) + 1]);
@@ -284,6 +285,7 @@ fn views_moments_and_scenes_are_bounded() {
 
 proptest! {
     #[test]
+    #[ignore = "slow: cargo xtask test slow"]
     fn a_shared_run_is_read_back_unchanged(seed: u64, short in 0_usize..60, events in 0..1_000_000_000_u64, text in ".{0,80}") {
         let settings = NemesisSettings { faults_us: Some(3_000_000), ..NemesisSettings::default() };
         let mut scenario = Nemesis::scenario(seed, &settings);

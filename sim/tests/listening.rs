@@ -55,6 +55,7 @@ fn listening_adds_events_and_removes_none() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_refused_vote_is_reported_with_its_rule_and_facts() {
     // A peer that missed a write campaigns. Peers that have the write must refuse their vote.
     let refusals = (0..200).flat_map(|seed| {

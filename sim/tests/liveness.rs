@@ -39,6 +39,7 @@ fn l1_and_l3_accept_a_fresh_cluster() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn l1_waits_for_timeouts_that_late_votes_have_lengthened() {
     for seed in 0..20 {
         let mut scenario = Scenario::new(seed);
@@ -239,6 +240,7 @@ fn a_vote_that_outlives_its_term_elects_nobody_any_more() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_leader_that_never_steps_back_leaves_a_diverged_follower_behind() {
     fn stubborn(rejection: &Rejection) -> Option<u64> {
         Some(rejection.next)

@@ -51,6 +51,7 @@ fn peak(minutes: u64, requests_per_second: u64) -> u64 {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn an_hour_under_load_takes_less_than_200_mb() {
     let bytes = peak(60, CHECKED_RATE);
     assert!(bytes < BYTES_MAX, "{bytes} bytes");
@@ -58,7 +59,7 @@ fn an_hour_under_load_takes_less_than_200_mb() {
 
 /// The same test with twenty times as many requests.
 #[test]
-#[ignore = "takes minutes; the step long-native runs it"]
+#[ignore = "takes minutes: cargo xtask test long-native"]
 fn an_hour_under_full_load_takes_less_than_200_mb() {
     let mut before = 0;
     for minutes in [1, 5, 15, 60] {
@@ -127,6 +128,7 @@ fn branches(count: usize) -> u64 {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn branches_share_the_memory_of_their_past() {
     let (few, many) = (branches(2), branches(60));
     println!("2 branches: {few} bytes, 60 branches: {many} bytes");
@@ -135,6 +137,7 @@ fn branches_share_the_memory_of_their_past() {
 
 /// The reported memory of the copies is roughly the measured one.
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_history_of_a_million_events_stays_within_its_budget() {
     let (before, said) = history(100_000, 24 << 20);
     println!("100,000 events: {before} bytes at most, {said} are said");

@@ -6,6 +6,7 @@ use std::io::{BufRead as _, BufReader, Lines, Read as _, Write as _};
 use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::{Child, ChildStdout, Command, Stdio};
+use std::sync::Mutex;
 
 use raft_sim::SharedRun;
 use serde_json::{Value, json};
@@ -174,9 +175,12 @@ fn other_hosts_and_origins_are_refused() {
     assert!(server.get("/").1.contains("cross-origin-resource-policy: same-origin"));
 }
 
-/// One test for all that uses the default port, because tests run at the same time.
+/// Held by each test that uses the default port, because tests run at the same time.
+static DEFAULT_PORT: Mutex<()> = Mutex::new(());
+
 #[test]
 fn it_keeps_its_port_and_says_so_if_it_cannot() {
+    let _lock = DEFAULT_PORT.lock();
     let folder = Folder::new("port");
     let first = folder.open("open");
     let (port, second) = (first.port, folder.open("open --manual"));
@@ -188,12 +192,15 @@ fn it_keeps_its_port_and_says_so_if_it_cannot() {
     assert_eq!(first.get("/").0, 200);
     drop(first);
     assert_eq!(folder.open("open").port, port);
-    if cfg!(unix) {
-        peers_opens_its_finding_until_ctrl_c(&folder, port);
-    }
 }
 
-fn peers_opens_its_finding_until_ctrl_c(folder: &Folder, port: u16) {
+#[test]
+#[cfg(unix)]
+#[ignore = "needs Python: cargo xtask test slow"]
+fn peers_opens_its_finding_until_ctrl_c() {
+    let _lock = DEFAULT_PORT.lock();
+    let folder = Folder::new("finding");
+    let port = folder.open("open").port;
     let raft = include_str!("../examples/raft.py");
     let loses_vote = raft.replace("dumps([self.term, self.vote,", "dumps([self.term, -1,");
     fs::write(folder.0.join("raft.py"), loses_vote).unwrap();

@@ -2,7 +2,7 @@
 //! must agree at the end.
 //!
 //! A failure prints its seed and its scenario. `SEEDS=10000 cargo test --release -p raft-sim --test
-//! suite seeds::` runs more seeds.
+//! suite seeds:: -- --ignored` runs more seeds.
 
 use raft_sim::judge::{liveness, watch};
 use raft_sim::linearizability::Verdict;
@@ -61,15 +61,26 @@ fn check(world: &mut World, nemesis: &Nemesis) {
     suffices.unwrap_or_else(|violation| panic!("{violation} {}", explain(world)));
 }
 
-#[test]
-fn every_seed_is_safe_under_faults_and_agrees_after_healing() {
-    for seed in 0..seeds() {
+fn check_seeds(seeds: u64) {
+    for seed in 0..seeds {
         let nemesis = nemesis(seed);
         check(&mut run(&nemesis), &nemesis);
     }
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn every_seed_is_safe_under_faults_and_agrees_after_healing() {
+    check_seeds(seeds());
+}
+
+#[test]
+fn two_seeds_are_safe_under_faults_and_agree_after_healing() {
+    check_seeds(2);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_seed_gives_the_same_digest_twice() {
     let digest = |seed| run(&nemesis(seed)).digest();
     for seed in 0..20 {
@@ -81,6 +92,7 @@ fn every_seed_gives_the_same_digest_twice() {
 /// A store stops if it finds an error in its own records. The next start repairs that, so no other
 /// rule notices it.
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn no_peer_stops_but_for_its_disk() {
     for seed in 0..seeds() {
         let mut scenario = nemesis(seed).scenario;

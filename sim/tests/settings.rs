@@ -139,6 +139,7 @@ fn settings_that_version_0_1_0_does_not_know_are_written_only_if_they_are_used()
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_rule_holds_under_faults_if_the_log_begins_at_index_1() {
     let tweak = |settings: &mut Settings| settings.first_index = 1;
     let run = RunConfig { tweak, ..RunConfig::honest(NemesisSettings::default()) };

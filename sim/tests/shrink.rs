@@ -33,6 +33,7 @@ fn a_run_with_two_votes_in_a_term_becomes_a_handful_of_commands() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_run_that_commits_an_older_term_becomes_a_handful_of_commands() {
     assert!(shrunk(1, 0, 1_000) <= 50);
 }

@@ -4,7 +4,7 @@
 //! Allocations stand for work, because they are the same on every machine. An ordinary test run uses a
 //! twentieth of most sizes. This uses the full sizes and prints the times, too:
 //!
-//! `FULL_SIZES=1 cargo test --release -p raft-sim --test memory sizes -- --nocapture --test-threads 1`
+//! `FULL_SIZES=1 cargo test --release -p raft-sim --test memory sizes -- --include-ignored --nocapture --test-threads 1`
 
 use std::time::Instant;
 
@@ -75,6 +75,7 @@ fn write_to_timeline(peers: u64, writes: u64, length: usize) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn ten_hours() {
     grows_with_its_size("seconds", scaled(36_000), 200 * MB, |seconds| {
         let mut timeline = Timeline::new(cluster(5));
@@ -85,24 +86,28 @@ fn ten_hours() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_hundred_thousand_writes() {
     let work = |writes| write_to_timeline(5, writes, 16);
     grows_with_its_size("writes", scaled(100_000), 300 * MB, work);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn nine_peers() {
     let work = |writes| write_to_timeline(9, writes, 16);
     grows_with_its_size("writes to nine peers", scaled(100_000), 400 * MB, work);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn long_values_in_a_timeline() {
     let work = |writes| write_to_timeline(5, writes, LONGEST);
     grows_with_its_size("writes of 64 KiB", 500, 400 * MB, work);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn long_values_without_end() {
     grows_with_its_size("writes and reads of 64 KiB", scaled(20_000), 350 * MB, |pairs| {
         let mut world = cluster(5);
@@ -116,6 +121,7 @@ fn long_values_without_end() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_long_run_that_is_judged() {
     grows_with_its_size("judged seconds", scaled(3_600), 400 * MB, |seconds| {
         let verdict = judge(&busy_writer(seconds), ClusterVariant::default()).unwrap();
@@ -136,6 +142,7 @@ fn busy_writer(seconds: u64) -> Scenario {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_history_that_is_too_large_is_undecided_and_its_memory_is_given_back() {
     let mut scenario = busy_writer(60);
     scenario.settings.write_every_us = 0;
@@ -178,6 +185,7 @@ fn the_trace_of_the_largest_request_has_short_lines() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_trace_with_a_full_append_of_escaped_bytes_can_be_verified() {
     let put =
         |number| request(number, Op::Put { key: "k".into(), value: "\u{1}".repeat(39 << 10) });

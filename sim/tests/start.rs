@@ -259,6 +259,7 @@ fn varint(mut number: u64) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn no_number_on_a_disk_is_too_large_or_too_small() {
     let before = played();
     let start = InitialDisks::of(&before);
@@ -291,18 +292,12 @@ fn no_number_on_a_disk_is_too_large_or_too_small() {
     }
 }
 
-proptest! {
-    // `PROPTEST_CASES` can increase the number of cases.
-    #![proptest_config(ProptestConfig {
-        cases: ProptestConfig::default().cases.max(2_000),
-        ..ProptestConfig::default()
-    })]
-
-    #[test]
-    fn whatever_is_on_the_disks_a_world_starts_and_runs_or_is_refused(
+fn check_harmed_disks(cases: u32) {
+    let config = ProptestConfig::with_cases(cases);
+    proptest!(config, |(
         harms in prop::collection::vec(
-            (harm(), any::<prop::sample::Index>(), 0..4_usize, any::<bool>()), 1..4),
-    ) {
+            (harm(), any::<prop::sample::Index>(), 0..4_usize, any::<bool>()), 1..4)
+    )| {
         thread_local!(static PLAYED: World = played());
         let scenario = PLAYED.with(|before| {
             let mut start = InitialDisks::of(before);
@@ -322,5 +317,17 @@ proptest! {
             }
             Err(error) => prop_assert!(matches!(error, ScenarioError::Range { .. }), "{error}"),
         }
-    }
+    });
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn whatever_is_on_the_disks_a_world_starts_and_runs_or_is_refused() {
+    // `PROPTEST_CASES` can increase the number of cases.
+    check_harmed_disks(ProptestConfig::default().cases.max(2_000));
+}
+
+#[test]
+fn a_few_harmed_disks_start_and_run_or_are_refused() {
+    check_harmed_disks(20);
 }

@@ -80,9 +80,8 @@ fn straight(timeline: &Timeline) -> Timeline {
     again
 }
 
-#[test]
-fn a_replay_is_the_run_itself_at_any_moment() {
-    for seed in 0..12 {
+fn check_replays(seeds: u64) {
+    for seed in 0..seeds {
         let mut dice = Dice::new(seed);
         let world = World::new(&scenario(seed, &mut dice)).unwrap();
         let mut timeline = Timeline::new(world);
@@ -101,6 +100,17 @@ fn a_replay_is_the_run_itself_at_any_moment() {
         assert_eq!(timeline.world().digest(), seen[59].1);
         assert_eq!(timeline.world().scenario().commands, commands);
     }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn a_replay_is_the_run_itself_at_any_moment() {
+    check_replays(12);
+}
+
+#[test]
+fn a_replay_of_one_seed_is_the_run_itself_at_any_moment() {
+    check_replays(1);
 }
 
 #[test]
@@ -161,6 +171,7 @@ fn a_run_stops_when_there_is_no_time_and_goes_on_later() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_command_in_the_past_starts_a_branch() {
     for seed in 0..6 {
         let mut dice = Dice::new(seed);
@@ -464,6 +475,7 @@ fn long(events: u64) -> Timeline {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn any_of_a_hundred_thousand_events_is_near() {
     let mut timeline = long(100_000);
     let mut dice = Dice::new(1);

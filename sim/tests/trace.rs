@@ -202,6 +202,7 @@ fn damage_to_a_trace_of_another_version_is_damage() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_longest_first_line_that_is_written_is_read() {
     // The command is never applied, because the trace ends before its time.
     let ops = vec![Op::Put { key: "k".into(), value: "v".repeat(1_000) }; 16];

@@ -46,6 +46,7 @@ fn every_implemented_bug_has_a_minimal_scenario() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_broken_cluster_breaks_the_stated_rule_whatever_the_seed() {
     check_all(|minimal| {
         let mut scenario = minimal.scenario();
@@ -71,6 +72,7 @@ fn an_honest_cluster_breaks_nothing_in_the_minimal_scenarios() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_command_of_a_minimal_scenario_is_necessary() {
     check_all(|minimal| {
         let scenario = minimal.scenario();
@@ -90,6 +92,7 @@ fn every_command_of_a_minimal_scenario_is_necessary() {
 const CANARIES: &[u32] = &[8, 16, 17, 19, 23, 26, 33, 43, 50, 52, 54, 55];
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_few_seeds_catch_the_selected_bugs() {
     let wrong: Vec<_> = CANARIES
         .iter()

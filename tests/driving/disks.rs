@@ -163,6 +163,7 @@ fn a_leader_whose_disk_hangs_stays_if_the_others_are_no_quorum() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn elections_end_although_storing_a_vote_takes_longer_than_the_timeout() {
     for flushes in [[9, 9], [19, 19], [25, 25], [0, 40], [100, 100]] {
         for seed in 0..20 {

@@ -232,11 +232,9 @@ fn broken_property(seed: u64, driver: Driver) -> Result<Option<&'static str>> {
     Ok(properties.iter().find(|(_, holds)| !holds).map(|(name, _)| *name))
 }
 
-#[test]
-fn every_replay_ends_with_the_members_of_the_first_run() {
+fn check_replays(seeds: u64) {
     let mut failures = std::collections::BTreeMap::<_, Vec<u64>>::new();
     let mut errors = 0;
-    let seeds = std::env::var("REPLAY_SEEDS").map_or(3_000, |text| text.parse().unwrap());
     // With refusals or a second crash, the log leads to the stored members by chance.
     let rare = [6_329, 13_596, 23_888, 81_830, 146_847, 393_427, 498_234];
     for (seed, bits) in (0..seeds).chain(rare).flat_map(|seed| (0..8).map(move |bits| (seed, bits)))
@@ -260,6 +258,17 @@ fn every_replay_ends_with_the_members_of_the_first_run() {
         println!("{failure} for {} seeds, first for {}", seeds.len(), seeds[0]);
     }
     assert!(failures.is_empty());
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn every_replay_ends_with_the_members_of_the_first_run() {
+    check_replays(std::env::var("REPLAY_SEEDS").map_or(3_000, |text| text.parse().unwrap()));
+}
+
+#[test]
+fn a_few_replays_end_with_the_members_of_the_first_run() {
+    check_replays(50);
 }
 
 #[test]
@@ -389,6 +398,7 @@ fn snapshot_in_replay(seed: u64) -> Option<(bool, Result<()>)> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_snapshot_in_a_replay_has_the_right_members_or_ends_the_replay() {
     let runs: Vec<_> =
         (0..5_000).filter_map(|seed| Some((seed, snapshot_in_replay(seed)?))).collect();

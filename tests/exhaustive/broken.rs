@@ -41,6 +41,7 @@ fn it_notices_a_quorum_that_is_no_majority() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn it_notices_entries_of_older_terms_that_commit_by_counting() {
     let (disks, bounds) = figure_8();
     notices(BrokenRule::CommitQuorumIndex, bounds, disks, "leader completeness");
@@ -54,6 +55,7 @@ fn it_notices_an_append_without_the_consistency_check() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn it_notices_a_follower_that_keeps_what_conflicts() {
     let (disks, bounds) = figure_8();
     notices(BrokenRule::KeepConflicts, bounds, disks, "state machine safety");
@@ -74,6 +76,7 @@ fn it_notices_a_leader_that_does_not_hear_of_newer_terms() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn it_notices_new_members_that_decide_alone() {
     let (disks, bounds, change) = change_of_all();
     let setup = Setup { rules: BrokenRule::NewVotersElect.rules(), change, ..sound() };
@@ -83,6 +86,7 @@ fn it_notices_new_members_that_decide_alone() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn it_notices_reads_that_an_older_answer_confirms() {
     let bounds = Bounds { led: true, reads: 2, proposals: 0, ..small() };
     notices(BrokenRule::ReadUnconfirmed, bounds, empty(), "stale read");

@@ -7,7 +7,7 @@
 //!
 //! ```text
 //! EXHAUSTIVE_STATES=20000000 \
-//!     cargo test --release --test library exhaustive:: -- --nocapture --test-threads 1
+//!     cargo test --release --test library exhaustive:: -- --ignored --nocapture --test-threads 1
 //! ```
 
 mod broken;
@@ -121,23 +121,34 @@ fn holds(name: &str, setup: Setup, bounds: Bounds, disks: [MemStorage; 3], depth
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_interleaving_of_two_terms_is_safe() {
     holds("two terms", sound(), small(), empty(), 10);
 }
 
 #[test]
+fn the_shortest_interleavings_of_two_terms_are_safe() {
+    let report = search("shortest", sound(), Bounds { max_states: 5_000, ..small() }, empty());
+    assert_eq!(report.violation, None);
+    assert!(report.states >= 3_000, "only {} states", report.states);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_interleaving_after_an_election_is_safe() {
     let bounds = Bounds { led: true, max_term: 3, proposals: 2, ..small() };
     holds("after an election", sound(), bounds, empty(), 8);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_interleaving_with_heartbeats_is_safe() {
     let bounds = Bounds { beats: 2, proposals: 0, ..small() };
     holds("heartbeats", sound(), bounds, empty(), 9);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_interleaving_with_slow_disks_and_a_crash_is_safe() {
     let setup = Setup { slow_disk: true, ..sound() };
     holds("slow disks", setup.clone(), Bounds { crashes: 1, ..small() }, empty(), 8);
@@ -146,18 +157,21 @@ fn every_interleaving_with_slow_disks_and_a_crash_is_safe() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_interleaving_with_crashes_is_safe() {
     let bounds = Bounds { crashes: 2, proposals: 0, ..small() };
     holds("crashes", sound(), bounds, empty(), 8);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_interleaving_with_pre_vote_and_check_quorum_is_safe() {
     let setup = Setup { pre_vote: true, check_quorum: true, ..sound() };
     holds("pre-vote", setup, small(), empty(), 9);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_interleaving_from_figure_8_is_safe() {
     let (disks, bounds) = figure_8();
     holds("figure 8", sound(), bounds, disks, 12);
@@ -165,6 +179,7 @@ fn every_interleaving_from_figure_8_is_safe() {
 
 /// All kinds of logs after two leaders, with a third leader that repairs them.
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_interleaving_of_a_repair_is_safe() {
     let disks = [disk(&[1, 1], 2), disk(&[1, 1, 1], 2), disk(&[1, 2], 2)];
     let bounds = Bounds { max_term: 3, proposals: 0, ..small() };
@@ -172,6 +187,7 @@ fn every_interleaving_of_a_repair_is_safe() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_interleaving_of_a_change_of_all_members_is_safe() {
     let (disks, bounds, change) = change_of_all();
     holds("members", Setup { change, ..sound() }, bounds, disks, 10);
@@ -179,12 +195,14 @@ fn every_interleaving_of_a_change_of_all_members_is_safe() {
 
 /// Linearizability: a read must see all entries that were committed at the time of its request.
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_interleaving_with_reads_is_safe() {
     let bounds = Bounds { led: true, reads: 2, proposals: 0, ..small() };
     holds("reads", sound(), bounds, empty(), 9);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_interleaving_with_transfers_is_safe() {
     let bounds = Bounds { led: true, transfers: 2, max_term: 3, ..small() };
     holds("transfers", sound(), bounds, empty(), 8);

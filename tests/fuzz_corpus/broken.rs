@@ -35,6 +35,7 @@ fn clusters_notice_votes_for_older_logs() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn clusters_notice_new_members_that_decide_alone() {
     let mut rules = BrokenRule::NewVotersElect.rules();
     BrokenRule::NewVotersCommit.apply(&mut rules);
@@ -85,16 +86,19 @@ fn clusters_notice_vote_requests_that_leave_before_the_write() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn clusters_notice_a_start_in_a_term_before_the_log() {
     notices(BrokenRule::StoredTerm);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn clusters_notice_a_start_with_two_uncommitted_changes() {
     notices(BrokenRule::StoredCommit);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn clusters_notice_followers_that_commit_their_old_tail() {
     notices(BrokenRule::TrustTheTail);
 }
@@ -110,11 +114,13 @@ fn clusters_notice_answers_from_before_a_restart() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn clusters_notice_leases_that_outlast_a_promise() {
     notices(BrokenRule::OwnLeaseLength);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn clusters_notice_work_below_the_rate_of_a_limit() {
     let notices = |name, change: fn(&mut Config)| {
         notices_mistakes(name, Mistakes { other_config: Some(change), ..Mistakes::default() });

@@ -2,11 +2,11 @@
 //! are almost valid. `fuzz/` contains the same targets for `cargo fuzz`, which searches for new
 //! inputs.
 //!
-//! `FUZZ_INPUTS=5000000 FUZZ_SEED=7 cargo test --release --test library fuzz_corpus::` runs more and
-//! different inputs. A failing input is printed.
+//! `FUZZ_INPUTS=5000000 FUZZ_SEED=7 cargo test --release --test library fuzz_corpus:: -- --ignored`
+//! runs more and different inputs. A failing input is printed.
 //!
-//! `cargo test --test library every_mode -- --nocapture` runs the search of `cluster/`, and
-//! prints how often it has met each mode. `FUZZ_CLUSTERS=100000` runs more clusters, starting with
+//! `cargo test --profile dev --test library every_mode -- --ignored --nocapture` runs the search of
+//! `cluster/`, and prints how often it has met each mode. `FUZZ_CLUSTERS=100000` runs more clusters, starting with
 //! the number `FUZZ_FIRST`. `FUZZ_TRACE=1` prints messages, starts and membership changes.
 
 mod broken;
@@ -44,8 +44,7 @@ fn run(name: &str, target: fn(&[u8]), inputs: u64, input: impl Fn(&mut Rng) -> V
     println!("{name}: {inputs} inputs, {bytes} bytes, {:.1?}", start.elapsed());
 }
 
-#[test]
-fn any_bytes_decoded_and_stepped_leave_a_sound_peer() {
+fn decode_and_step(inputs: u64) {
     let input = |rng: &mut Rng| {
         let mut input = rng.bytes(18);
         for _ in 0..rng.below(4) {
@@ -59,19 +58,40 @@ fn any_bytes_decoded_and_stepped_leave_a_sound_peer() {
         }
         input
     };
-    run("decode and step", driver::decode_and_step, setting("FUZZ_INPUTS", 60_000), input);
+    run("decode and step", driver::decode_and_step, inputs, input);
 }
 
 #[test]
-fn any_calls_in_any_order_on_a_failing_disk_leave_a_sound_peer() {
+#[ignore = "slow: cargo xtask test slow"]
+fn any_bytes_decoded_and_stepped_leave_a_sound_peer() {
+    decode_and_step(setting("FUZZ_INPUTS", 60_000));
+}
+
+#[test]
+fn a_few_decoded_messages_leave_a_sound_peer() {
+    decode_and_step(1_000);
+}
+
+fn call_sequences(inputs: u64) {
     let input = |rng: &mut Rng| {
         let length = 20 + rng.below(400);
         rng.bytes(length)
     };
-    run("call sequence", driver::call_sequence, setting("FUZZ_INPUTS", 60_000), input);
+    run("call sequence", driver::call_sequence, inputs, input);
 }
 
-/// The number of clusters in an ordinary run of the tests.
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn any_calls_in_any_order_on_a_failing_disk_leave_a_sound_peer() {
+    call_sequences(setting("FUZZ_INPUTS", 60_000));
+}
+
+#[test]
+fn a_few_sequences_of_calls_leave_a_sound_peer() {
+    call_sequences(500);
+}
+
+/// The number of clusters that CI runs.
 const CLUSTERS: u64 = 2_000;
 
 /// The choices of the cluster with this number.
@@ -81,9 +101,7 @@ fn cluster_input(number: u64) -> Vec<u8> {
     rng.bytes(length)
 }
 
-#[test]
-fn clusters_in_every_mode_lose_nothing_fall_silent_and_recover() {
-    let (first, count) = (setting("FUZZ_FIRST", 0), setting("FUZZ_CLUSTERS", CLUSTERS));
+fn check_clusters(first: u64, count: u64) {
     let (mut modes, mut failed) = (Modes::default(), Vec::new());
     for number in first..first + count {
         match catch_unwind(|| cluster::run(&cluster_input(number), Mistakes::default())) {
@@ -98,6 +116,17 @@ fn clusters_in_every_mode_lose_nothing_fall_silent_and_recover() {
     modes.rows().for_each(|(mode, runs)| println!("{runs:>8}  {mode}"));
     let rare: Vec<_> = modes.rows().filter(|&(_, runs)| runs < least).collect();
     assert!(rare.is_empty(), "tested too little: {rare:?}");
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn clusters_in_every_mode_lose_nothing_fall_silent_and_recover() {
+    check_clusters(setting("FUZZ_FIRST", 0), setting("FUZZ_CLUSTERS", CLUSTERS));
+}
+
+#[test]
+fn a_few_clusters_lose_nothing_fall_silent_and_recover() {
+    check_clusters(0, 10);
 }
 
 /// A message with random values in all fields.

@@ -10,12 +10,14 @@ use super::world::Setup;
 
 /// MIT TestReliableChurn2C
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn what_clients_saw_committed_stays_so_while_servers_come_and_go() {
     holds(Setup::of(5), churn);
 }
 
 /// MIT TestUnreliableChurn2C
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn what_clients_saw_committed_stays_so_over_an_unreliable_network() {
     holds(Setup::of(5).unreliable(), churn);
 }

@@ -22,7 +22,8 @@
 //! the log up to this point. Two equal logs have the same number of commands, even if they are
 //! compacted. The tests can therefore use the indices of the originals.
 //!
-//! Each test runs 20 seeds. `MIT_SEEDS=1000 cargo test --release --test library mit::` runs more, and
+//! Each test runs 20 seeds. `MIT_SEEDS=1000 cargo test --release --test library mit:: --
+//! --include-ignored` runs more, and
 //! `MIT_FIRST=7` starts at another seed. The seed also selects some settings: see [`world::Setup`].
 
 mod agreement;

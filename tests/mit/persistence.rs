@@ -155,6 +155,7 @@ async fn unreliable_agree(t: Tester) {
 
 /// MIT TestFigure8Unreliable2C
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn leaders_that_are_cut_off_over_and_over_while_answers_are_late_commit_one_history() {
     holds(Setup::of(5).unreliable(), figure_8_unreliable);
 }

@@ -44,6 +44,7 @@ fn a_server_that_crashed_catches_up_by_a_snapshot() {
 
 /// MIT TestSnapshotInstallUnCrash2D
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_server_that_crashed_catches_up_over_an_unreliable_network() {
     holds(Setup::of(3).with_snapshots().unreliable(), install_after_crash);
 }

@@ -67,6 +67,7 @@ fn assert_passes(fixture: &mut impl Fixture, seeds: u64) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn mem_storage_passes() {
     for names_index in [false, true] {
         assert_passes(&mut Memory { names_index }, 50);
@@ -74,6 +75,12 @@ fn mem_storage_passes() {
 }
 
 #[test]
+fn mem_storage_passes_with_one_seed() {
+    assert_passes(&mut Memory { names_index: true }, 1);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn correct_storages_of_every_design_pass() {
     for bits in 0..16 {
         let start = if bits & 1 == 0 { EntryId::default() } else { EntryId::new(3, 1_000) };

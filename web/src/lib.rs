@@ -31,6 +31,11 @@
 
 mod app;
 mod dialogs;
+// The simulator's test. Here it reuses the page's build for wasm.
+#[cfg(test)]
+#[cfg(target_arch = "wasm32")]
+#[path = "../../sim/tests/digest.rs"]
+mod digest_tests;
 mod explain;
 pub mod i18n;
 mod lessons;

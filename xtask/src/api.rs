@@ -11,15 +11,17 @@ use std::process::Command;
 
 use anyhow::{Context as _, Result, bail, ensure};
 
+use crate::optimised;
 use crate::project::{Project, shown};
 use crate::sh;
 use crate::tools;
 
 /// The released versions and their commits. Programs that were written for them must still compile.
-pub(crate) const RELEASES: [Release; 3] = [
+pub(crate) const RELEASES: [Release; 4] = [
     Release { version: "0.1.0", commit: "7066ada", libraries: 4, may_grow: true },
     Release { version: "0.2.0", commit: "e2751e5", libraries: 5, may_grow: true },
     Release { version: "0.3.0", commit: "3d41ff8c", libraries: 5, may_grow: false },
+    Release { version: "0.4.0", commit: "c52ac346", libraries: 6, may_grow: false },
 ];
 
 /// The published libraries, the newest last. Each may depend on those before it.
@@ -43,6 +45,15 @@ const NOW_HIDDEN: &str = "_now_doc_hidden";
 /// The JSON output is unstable, so it needs `-Z unstable-options`.
 const RUSTDOC_FLAGS: &str =
     "-Z unstable-options --document-hidden-items --output-format=json --cap-lints=allow";
+
+/// With the same profile, all versions share their compiled dependencies. Nothing runs, so the C
+/// code of dependencies needs no optimisation.
+const UNOPTIMISED: [&str; 4] = [
+    "profile.dev.debug=false",
+    "profile.dev.opt-level=0",
+    "profile.dev.package.libmimalloc-sys.opt-level=0",
+    "profile.dev.package.rquickjs-sys.opt-level=0",
+];
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Release {
@@ -123,7 +134,7 @@ pub(crate) fn missing_release(project: &Project) -> Option<&'static str> {
 /// # Errors
 /// A library does not compile, or a listing cannot be written.
 pub(crate) fn write_listings(project: &Project) -> Result<()> {
-    let tool = project.built_with_tests("raft-api")?;
+    let tool = optimised::program(project, "raft-api")?;
     let now = describe_tree(project, Items::Public, Features::Default)?;
     for (file, listing) in listings(project, &tool, &now)? {
         fs::write(&file, listing).with_context(|| format!("cannot write {}", file.display()))?;
@@ -132,25 +143,42 @@ pub(crate) fn write_listings(project: &Project) -> Result<()> {
     Ok(())
 }
 
-/// Checks that programs for each release still compile, that new types can grow, and that the
+/// Checks that programs for the latest release still compile, that new types can grow, and that the
 /// committed listings are up to date. A clone without the releases checks only the listings.
+///
+/// That release has passed this check against the one before it, so it stands for all of them.
 ///
 /// # Errors
 /// An item was removed, changed or has grown, a new type is exhaustive, or a listing is out of date.
 pub(crate) fn check(project: &Project) -> Result<()> {
-    let tool = project.built_with_tests("raft-api")?;
+    let tool = optimised::program(project, "raft-api")?;
     let now = describe_tree(project, Items::Public, Features::Default)?;
     if missing_release(project).is_none() {
-        check_releases(project, &tool, &now, Features::Default)?;
+        let [.., latest] = RELEASES;
+        check_release(project, &tool, latest, &now, Features::Default)?;
         check_new_types(project, &tool, &now)?;
         let without_features = describe_tree(project, Items::Public, Features::None)?;
-        check_releases(project, &tool, &without_features, Features::None)?;
+        check_release(project, &tool, latest, &without_features, Features::None)?;
     }
     for (file, listing) in listings(project, &tool, &now)? {
         let committed = fs::read_to_string(&file).unwrap_or_default();
         if !committed.lines().eq(listing.lines()) {
             bail!("{} is out of date; `cargo xtask api` writes it", shown(&file));
         }
+    }
+    Ok(())
+}
+
+/// Compares the items of the libraries with those of each release before the latest.
+///
+/// # Errors
+/// An item was removed, changed or has grown.
+pub(crate) fn check_older_releases(project: &Project) -> Result<()> {
+    let tool = optimised::program(project, "raft-api")?;
+    let [older @ .., _] = RELEASES;
+    for features in [Features::Default, Features::None] {
+        let now = describe_tree(project, Items::Public, features)?;
+        older.into_iter().try_for_each(|it| check_release(project, &tool, it, &now, features))?;
     }
     Ok(())
 }
@@ -184,19 +212,22 @@ fn listings(project: &Project, tool: &Path, now: &Path) -> Result<Vec<(PathBuf, 
     LIBRARIES.into_iter().map(listing).collect()
 }
 
-/// Compares the descriptions in the folder `now` with those of each release.
-fn check_releases(project: &Project, tool: &Path, now: &Path, features: Features) -> Result<()> {
-    for release in RELEASES {
-        let before = released(project, release, Items::Public, features)?;
-        let mut command = Command::new(tool);
-        command.arg(if release.may_grow { "lost" } else { "broken" });
-        for package in release.libraries() {
-            command.arg(described(&before, package)).arg(described(now, package));
-        }
-        let broken: Vec<_> = sh::read(&mut command)?.lines().map(str::to_owned).collect();
-        ensure_compatible(release, features, &broken)?;
+/// Compares the descriptions in the folder `now` with those of `release`.
+fn check_release(
+    project: &Project,
+    tool: &Path,
+    release: Release,
+    now: &Path,
+    features: Features,
+) -> Result<()> {
+    let before = released(project, release, Items::Public, features)?;
+    let mut command = Command::new(tool);
+    command.arg(if release.may_grow { "lost" } else { "broken" });
+    for package in release.libraries() {
+        command.arg(described(&before, package)).arg(described(now, package));
     }
-    Ok(())
+    let broken: Vec<_> = sh::read(&mut command)?.lines().map(str::to_owned).collect();
+    ensure_compatible(release, features, &broken)
 }
 
 fn ensure_compatible(release: Release, features: Features, broken: &[String]) -> Result<()> {
@@ -308,11 +339,8 @@ fn describe(
     for arguments in features.cargo_runs(libraries) {
         let mut cargo = project.cargo();
         cargo.current_dir(source).args(["doc", "--locked", "--no-deps", "--lib", "--target-dir"]);
-        cargo.arg(&target).args(arguments);
+        cargo.arg(&target).args(arguments).args(UNOPTIMISED.iter().flat_map(|it| ["--config", it]));
         cargo.env("RUSTC_BOOTSTRAP", "1").env("RUSTDOCFLAGS", format!("{RUSTDOC_FLAGS}{private}"));
-        // With the same profile, all versions share their compiled dependencies. Nothing runs, so
-        // the C code of dependencies needs no optimisation.
-        cargo.env("CARGO_PROFILE_DEV_DEBUG", "false").env("CARGO_PROFILE_DEV_OPT_LEVEL", "0");
         sh::run(cargo.env("CARGO_INCREMENTAL", "0"))?;
     }
     fs::create_dir_all(folder).with_context(|| format!("cannot make {}", folder.display()))?;

@@ -18,6 +18,8 @@ Usage: cargo xtask <command> [options]
             -- ARGS…      let `trunk serve` do it, with these options
   test    everything that CI runs, a summary at the end
             --all         add the steps that CI leaves out
+            --part NAME   run one part of --all (see below)
+            --skip STEP   leave out this step
             --no-browser  leave out the steps that need a browser
             --fail-fast   stop at the first step that fails
             STEP…         run only these steps (see below)
@@ -105,6 +107,10 @@ pub(crate) struct ServeOptions {
 pub(crate) struct TestOptions {
     /// Also run the steps that CI leaves out.
     pub(crate) all: bool,
+    /// Run the steps of this part of `--all`.
+    pub(crate) part: Option<String>,
+    /// The names of steps to leave out.
+    pub(crate) skipped: Vec<String>,
     /// Leave out the steps that need a browser.
     pub(crate) no_browser: bool,
     /// Stop at the first step that fails.
@@ -211,6 +217,8 @@ fn test_options(args: &mut Parser) -> Result<TestOptions> {
     while let Some(arg) = args.next()? {
         match arg {
             Long("all") => options.all = true,
+            Long("part") => options.part = Some(args.value()?.string()?),
+            Long("skip") => options.skipped.push(args.value()?.string()?),
             Long("no-browser") => options.no_browser = true,
             Long("fail-fast") => options.fail_fast = true,
             Value(step) => options.steps.push(step.string()?),
@@ -335,6 +343,7 @@ mod tests {
             include_str!("../../tests/samples/0.1.0/commands.txt"),
             include_str!("../../tests/samples/0.2.0/commands.txt"),
             include_str!("../../tests/samples/0.3.0/commands.txt"),
+            include_str!("../../tests/samples/0.4.0/commands.txt"),
         );
         let ours: Vec<_> =
             kept.lines().filter_map(|line| line.strip_prefix("cargo xtask ")).collect();

@@ -7,8 +7,9 @@ use anyhow::{Context as _, Result, bail};
 
 use crate::built_page;
 use crate::node;
-use crate::packages::Package;
+use crate::packages::{Package, System};
 use crate::project::Project;
+use crate::raft_rs;
 use crate::rust;
 use crate::sh;
 use crate::world;
@@ -16,14 +17,17 @@ use crate::world;
 /// raft-rs needs protoc to build its messages for prost.
 const PROTOC: Package = Package {
     name: "protoc",
-    debian: &["protobuf-compiler"],
-    lines: &[
-        ("apt-get", "sudo apt-get install -y protobuf-compiler"),
-        ("dnf", "sudo dnf install -y protobuf-compiler"),
-        ("pacman", "sudo pacman -S protobuf"),
-        ("brew", "brew install protobuf"),
-        ("winget", "winget install Google.Protobuf"),
+    packages: &[
+        (System::Debian, "protobuf-compiler"),
+        (System::Ubuntu, "protobuf-compiler"),
+        (System::Fedora, "protobuf-compiler"),
+        (System::Arch, "protobuf"),
+        (System::Mac, "protobuf"),
+        (System::Windows, "Google.Protobuf"),
     ],
+    elsewhere: None,
+    note: None,
+    is_present: || sh::is_on_path("protoc"),
 };
 
 /// A value for `GLIBC_TUNABLES` that stops glibc from returning freed memory to the system.
@@ -53,6 +57,7 @@ pub(crate) fn bench(project: &Project, args: &[String]) -> Result<()> {
     if args == ["--page"] {
         return sh::run(&mut built_page::script(project, "frames")?);
     }
+    raft_rs::ensure()?;
     let mut features = &["--features", "protobuf-codec"];
     if let Some(position) = args.iter().position(|arg| arg == "--prost") {
         args.remove(position);
@@ -62,13 +67,13 @@ pub(crate) fn bench(project: &Project, args: &[String]) -> Result<()> {
     let wasm = args.iter().position(|arg| arg == "--wasm");
     if let Some(position) = wasm {
         node::ensure()?;
-        let pump = build_pump(project, "release")?;
+        let pump = build_pump(project, "release-lto")?;
         args.insert(position + 1, pump.display().to_string());
     }
     let run = |program: &str| {
         let mut cargo = project.cargo();
         cargo.env("GLIBC_TUNABLES", KEEP_FREED_MEMORY);
-        cargo.args(["run", "--release", "--quiet", "-p", "raft-bench", "--no-default-features"]);
+        cargo.args(["run", "--profile", "release-lto", "--quiet", "-p", "raft-bench"]);
         sh::run(cargo.args(features).args(["--bin", program, "--"]).args(&args))
     };
     run("raft-bench")?;
@@ -82,7 +87,7 @@ fn build_pump(project: &Project, profile: &str) -> Result<PathBuf> {
     let mut cargo = project.cargo();
     cargo.args(["build", "--profile", profile, "--target", rust::WASM, "-p", "raft-bench"]);
     sh::run(cargo.args(["--bin", "pump"]))?;
-    let folder = if profile == "dev" { "debug" } else { profile };
+    let folder = if profile == "test" { "debug" } else { profile };
     Ok(project.target_dir().join(rust::WASM).join(folder).join("pump.wasm"))
 }
 
@@ -91,7 +96,7 @@ fn build_pump(project: &Project, profile: &str) -> Result<PathBuf> {
 /// # Errors
 /// It imports something, or cannot be built.
 pub(crate) fn check_imports(project: &Project) -> Result<()> {
-    let file = build_pump(project, "dev")?;
+    let file = build_pump(project, "test")?;
     let wasm = fs::read(&file).with_context(|| format!("{} cannot be read", file.display()))?;
     let imports = imports(&wasm).with_context(|| format!("{} is no wasm", file.display()))?;
     if imports > 0 {

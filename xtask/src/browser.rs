@@ -1,33 +1,41 @@
 //! Chromium and its driver, for the tests.
 
-use std::env;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::{env, fs};
 
-use anyhow::{Result, anyhow};
+use anyhow::Result;
 
-use crate::packages::Package;
+use crate::packages::{Package, System};
 use crate::project::Project;
 use crate::rust;
 use crate::sh;
 use crate::tools;
 
-const BROWSER: Package = Package {
+/// The other systems get Chrome for Testing, whose driver always fits. Homebrew has no driver, and
+/// Ubuntu's Chromium is a snap, whose downloads the tests cannot read.
+pub(crate) const BROWSER: Package = Package {
     name: "Chromium with chromedriver",
-    debian: &["chromium", "chromium-driver"],
-    lines: &[
-        // A system with snap is Ubuntu, where the packages have other names.
-        ("snap", "sudo apt-get install -y chromium-browser chromium-chromedriver"),
-        ("apt-get", "sudo apt-get install -y chromium chromium-driver"),
-        ("dnf", "sudo dnf install -y chromium chromedriver"),
-        ("pacman", "sudo pacman -S chromium"),
-        ("brew", "brew install --cask google-chrome chromedriver"),
-        ("winget", "winget install Google.Chrome Chromium.ChromeDriver"),
+    packages: &[
+        (System::Debian, "chromium chromium-driver"),
+        (System::Fedora, "chromium chromedriver"),
+        (System::Arch, "chromium"),
     ],
+    elsewhere: Some(
+        "npx --yes @puppeteer/browsers install chrome@stable && npx --yes @puppeteer/browsers install chromedriver@stable",
+    ),
+    note: Some(
+        "For a browser that is not on PATH, such as Chrome for Testing, set CHROMIUM and CHROMEDRIVER to the paths of the two programs. `--no-browser` leaves out the steps that need them.",
+    ),
+    is_present: || find().is_some(),
 };
 
-const BROWSERS: [&str; 4] =
-    ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
+const CHROMIUMS: [&str; 2] = ["chromium", "chromium-browser"];
+const CHROMES: [&str; 2] = ["google-chrome", "google-chrome-stable"];
+/// If this exists, Chromium and the driver on `PATH` are those of the snap.
+const SNAP: &str = "/snap/bin/chromium";
+/// The variables of Windows that name a folder of installed programs.
+const WINDOWS_FOLDERS: [&str; 3] = ["ProgramFiles", "ProgramFiles(x86)", "LOCALAPPDATA"];
 const MAC_CHROME: &str = "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome";
 
 /// Chromium (or Chrome) and the program that remote-controls it.
@@ -44,7 +52,7 @@ pub(crate) struct Browser {
 /// # Errors
 /// One of the two is missing and cannot be installed here. The message has the install command.
 pub(crate) fn ensure() -> Result<Browser> {
-    BROWSER.ensure(find).map_err(|error| anyhow!("{error:#} (or leave it out: --no-browser)"))
+    BROWSER.ensure(find)
 }
 
 /// Makes cargo run tests for wasm in Chromium.
@@ -56,7 +64,8 @@ pub(crate) fn drive(project: &Project, cargo: &mut Command) -> Result<()> {
     rust::ensure_target(project, rust::WASM)?;
     let runner_dir = tools::wasm_bindgen(project)?.ensure(project)?;
     let runner = sh::executable(&runner_dir, "wasm-bindgen-test-runner");
-    let capabilities = project.root.join("tests").join("browser").join("webdriver.json");
+    let capabilities = project.target_dir().join("webdriver.json");
+    fs::write(&capabilities, capabilities_for(&browser.chromium))?;
     cargo.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", runner);
     cargo.env("CHROMEDRIVER", browser.driver);
     cargo.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", capabilities);
@@ -69,13 +78,26 @@ fn find() -> Option<Browser> {
     Some(Browser { chromium: chromium()?, driver: driver()? })
 }
 
-/// The path in `CHROMIUM`, or else the first program on `PATH`.
+/// Tells chromedriver which browser to start, and how. It would only look in the usual places.
+fn capabilities_for(chromium: &Path) -> String {
+    let path = chromium.to_string_lossy().replace('\\', "\\\\").replace('"', "\\\"");
+    let options = "\"goog:chromeOptions\": {";
+    let capabilities = include_str!("../../tests/browser/webdriver.json");
+    capabilities.replace(options, &format!("{options} \"binary\": \"{path}\","))
+}
+
+/// The path in `CHROMIUM`, or else the first program on `PATH` or in a usual place.
 fn chromium() -> Option<PathBuf> {
-    let installed = || {
-        let mac = Some(PathBuf::from(MAC_CHROME)).filter(|path| path.is_file());
-        BROWSERS.iter().find_map(|name| sh::which(name)).or(mac)
-    };
-    named_by("CHROMIUM").or_else(installed)
+    let on_windows = WINDOWS_FOLDERS.into_iter().filter_map(named_by);
+    let on_windows = on_windows.map(|folder| folder.join("Google/Chrome/Application/chrome.exe"));
+    named_by("CHROMIUM")
+        .or_else(|| CHROMIUMS.into_iter().find_map(outside_the_snap))
+        .or_else(|| CHROMES.into_iter().find_map(sh::which))
+        .or_else(|| on_windows.chain([MAC_CHROME.into()]).find(|path| path.is_file()))
+}
+
+fn outside_the_snap(name: &str) -> Option<PathBuf> {
+    sh::which(name).filter(|_| !Path::new(SNAP).exists())
 }
 
 /// The path in `CHROMEDRIVER`, or else the program on `PATH`, or else the one in the folder
@@ -85,9 +107,20 @@ fn driver() -> Option<PathBuf> {
         let dir = PathBuf::from(env::var_os("CHROMEWEBDRIVER")?);
         Some(sh::executable(&dir, "chromedriver")).filter(|path| path.is_file())
     };
-    named_by("CHROMEDRIVER").or_else(|| sh::which("chromedriver")).or_else(in_folder)
+    named_by("CHROMEDRIVER").or_else(|| outside_the_snap("chromedriver")).or_else(in_folder)
 }
 
 fn named_by(variable: &str) -> Option<PathBuf> {
     env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_driver_is_told_the_path_of_the_browser() {
+        let capabilities = capabilities_for(Path::new(r"C:\Chrome for Testing\chrome.exe"));
+        assert!(capabilities.contains(r#""binary": "C:\\Chrome for Testing\\chrome.exe","#));
+    }
 }

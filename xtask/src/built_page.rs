@@ -28,15 +28,26 @@ pub(crate) fn scripts(project: &Project) -> PathBuf {
     project.root.join("tests").join("browser")
 }
 
-/// Returns the command that runs the npm script `name` of `tests/browser/package.json`. Installs
-/// the npm packages first, and sets `CHROMIUM` and `DIST` for the script.
+/// Like [`script_without_page`], and names the built page in `DIST`.
 ///
 /// # Errors
 /// There is no page, or what the script needs cannot be installed.
 pub(crate) fn script(project: &Project, name: &str) -> Result<Command> {
-    let (browser, node, dist) = (browser::ensure()?, node::ensure()?, dir(project)?);
+    let dist = dir(project)?;
+    let mut script = script_without_page(project, name)?;
+    script.env("DIST", dist);
+    Ok(script)
+}
+
+/// Returns the command that runs the npm script `name` of `tests/browser/package.json`. Installs
+/// the npm packages first, and sets `CHROMIUM` for the script.
+///
+/// # Errors
+/// What the script needs cannot be installed.
+pub(crate) fn script_without_page(project: &Project, name: &str) -> Result<Command> {
+    let (browser, node) = (browser::ensure()?, node::ensure()?);
     node.install_packages(&scripts(project))?;
     let mut script = sh::command(&node.npm, &scripts(project));
-    script.args(["run", name, "--silent"]).env("CHROMIUM", browser.chromium).env("DIST", dist);
+    script.args(["run", name, "--silent"]).env("CHROMIUM", browser.chromium);
     Ok(script)
 }

@@ -5,33 +5,38 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Result;
 
-use crate::packages::Package;
+use crate::packages::{Package, System};
 use crate::sh;
 
 const FIREFOX: Package = Package {
     name: "Firefox",
-    debian: &["firefox-esr"],
-    lines: &[
-        // Firefox from a snap cannot read the profiles of the tests.
-        ("snap", "sudo snap remove firefox, and install the package from packages.mozilla.org"),
-        ("apt-get", "sudo apt-get install -y firefox-esr"),
-        ("dnf", "sudo dnf install -y firefox"),
-        ("pacman", "sudo pacman -S firefox"),
-        ("brew", "brew install --cask firefox"),
-        ("winget", "winget install Mozilla.Firefox"),
+    packages: &[
+        (System::Debian, "firefox-esr"),
+        (System::Fedora, "firefox"),
+        (System::Arch, "firefox"),
+        (System::Mac, "firefox"),
+        (System::Windows, "Mozilla.Firefox"),
     ],
+    elsewhere: None,
+    note: Some(
+        "Firefox from a snap cannot read the profiles of the tests. On Ubuntu, remove it, and install the package from packages.mozilla.org.",
+    ),
+    is_present: || firefox().is_some(),
 };
 const SNAP: &str = "/snap/bin/firefox";
 const MAC_FIREFOX: &str = "/Applications/Firefox.app/Contents/MacOS/firefox";
 
 const WEBKIT: Package = Package {
     name: "WebKitGTK with Python and Xvfb",
-    debian: &["gir1.2-webkit2-4.1", "python3-gi", "xvfb"],
-    lines: &[
-        ("apt-get", "sudo apt-get install -y gir1.2-webkit2-4.1 python3-gi xvfb"),
-        ("dnf", "sudo dnf install -y webkit2gtk4.1 python3-gobject xorg-x11-server-Xvfb"),
-        ("pacman", "sudo pacman -S webkit2gtk-4.1 python-gobject xorg-server-xvfb"),
+    packages: &[
+        (System::Debian, "gir1.2-webkit2-4.1 python3-gi xvfb"),
+        (System::Ubuntu, "gir1.2-webkit2-4.1 python3-gi xvfb"),
+        (System::Fedora, "webkit2gtk4.1 python3-gobject xorg-x11-server-Xvfb"),
+        (System::Arch, "webkit2gtk-4.1 python-gobject xorg-server-xvfb"),
     ],
+    elsewhere: None,
+    note: None,
+    is_present: || webkit().is_some(),
 };
 /// The system's Python. Another Python on `PATH` would not find the system package `python3-gi`.
 const PYTHON: &str = "/usr/bin/python3";

@@ -9,7 +9,7 @@ use anyhow::{Result, ensure};
 use crate::args::PackageOptions;
 use crate::package::{LICENCES, package};
 use crate::project::Project;
-use crate::{built_page, labs, sh, tools};
+use crate::{built_page, sh, tools};
 
 /// # Errors
 /// A way to install fails, or its program does not show the finding.
@@ -31,7 +31,6 @@ fn install(project: &Project, folder: &Path) -> Result<[PathBuf; 3]> {
     let package = package(project, &options)?;
     sh::run(sh::command("tar", folder).arg("-xf").arg(&package.archive))?;
 
-    labs::ensure_python()?;
     let mut pip = sh::command("pip3", folder);
     sh::run(pip.args(["install", "--no-index", "--target", "wheel"]).arg(&package.wheel))?;
     let about = format!("wheel/raft_sim-{}.dist-info/licenses", env!("CARGO_PKG_VERSION"));

@@ -1,33 +1,28 @@
 //! Checks the Go sources, and runs the tests that need Go.
 
+use std::env;
 use std::path::PathBuf;
-use std::process::Command;
 
 use anyhow::{Result, bail};
 
-use crate::packages::Package;
+use crate::packages::{Package, System};
 use crate::project::Project;
-use crate::{sh, tools};
+use crate::{optimised, sh, tools};
 
-const PYTHON: Package = Package {
+/// The tests of the peer protocol run their example with it, except on Windows.
+pub(crate) const PYTHON: Package = Package {
     name: "Python 3",
-    debian: &["python3"],
-    lines: &[
-        ("apt-get", "sudo apt-get install -y python3"),
-        ("dnf", "sudo dnf install -y python3"),
-        ("pacman", "sudo pacman -S python"),
-        ("brew", "brew install python"),
+    packages: &[
+        (System::Debian, "python3"),
+        (System::Ubuntu, "python3"),
+        (System::Fedora, "python3"),
+        (System::Arch, "python"),
+        (System::Mac, "python"),
     ],
+    elsewhere: None,
+    note: None,
+    is_present: || cfg!(windows) || sh::is_on_path("python3"),
 };
-
-/// Installs Python if it is missing. The tests of the peer protocol need it to run their example,
-/// except on Windows.
-///
-/// # Errors
-/// Python is missing and cannot be installed.
-pub(crate) fn ensure_python() -> Result<()> {
-    PYTHON.ensure(|| (cfg!(windows) || sh::is_on_path("python3")).then_some(()))
-}
 
 /// Checks the Go sources with `gofmt` and `go vet`. Overlay files compile only after they are added
 /// to a lab, so the tests of `raft-labs` vet those.
@@ -47,34 +42,33 @@ pub(crate) fn lint(project: &Project) -> Result<()> {
     Ok(())
 }
 
-/// Returns the command that runs the ignored tests in all Rust modules named `module`, with Go on
-/// `PATH`.
+/// Runs the ignored tests of `step` with Go on `PATH`.
 ///
 /// # Errors
-/// Go cannot be installed.
-pub(crate) fn tests(project: &Project, module: &str) -> Result<Command> {
-    let mut cargo = project.ignored_tests(module);
-    sh::prefix_path(&mut cargo, &[tools::go().ensure(project)?])?;
-    Ok(cargo)
+/// Go cannot be installed, or a test fails.
+pub(crate) fn test(project: &Project, step: &str) -> Result<()> {
+    let go = [tools::go().ensure(project)?];
+    optimised::run_ignored(project, step, |tests| sh::prefix_path(tests, &go))
 }
 
-/// Returns the command that runs the long tests, which find the known versions of Go in
-/// `GO_FOLDERS`, and old ones in `OLD_GO_FOLDERS`.
+/// Like [`test()`], for the tests that find the known versions of Go in `GO_FOLDERS`, and old ones
+/// in `OLD_GO_FOLDERS`.
 ///
 /// # Errors
-/// One of them cannot be installed.
-pub(crate) fn long_tests(project: &Project) -> Result<Command> {
-    let folders: Result<Vec<_>> = tools::known_gos().map(|go| go.ensure(project)).collect();
-    let mut cargo = tests(project, "with_go_long")?;
-    cargo.env("GO_FOLDERS", std::env::join_paths(folders?)?);
-    let old = [tools::old_go().ensure(project)?].into_iter().chain(go_of_2022());
-    cargo.env("OLD_GO_FOLDERS", std::env::join_paths(old)?);
-    Ok(cargo)
+/// One of them cannot be installed, or a test fails.
+pub(crate) fn test_with_all_versions(project: &Project, step: &str) -> Result<()> {
+    let go = [tools::go().ensure(project)?];
+    let known: Result<Vec<_>> = tools::known_gos().map(|go| go.ensure(project)).collect();
+    let known = env::join_paths(known?)?;
+    let old = env::join_paths([tools::old_go().ensure(project)?].into_iter().chain(go_of_2022()))?;
+    optimised::run_ignored(project, step, |tests| {
+        sh::prefix_path(tests.env("GO_FOLDERS", &known).env("OLD_GO_FOLDERS", &old), &go)
+    })
 }
 
 /// The folder of the programs of Go 1.17, if the user has one. No wheel is that old.
 pub(crate) fn go_of_2022() -> Option<PathBuf> {
-    let root = std::env::var_os("GO_1_17").filter(|root| !root.is_empty())?;
+    let root = env::var_os("GO_1_17").filter(|root| !root.is_empty())?;
     Some(PathBuf::from(root).join("bin"))
 }
 

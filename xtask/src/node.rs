@@ -3,27 +3,32 @@
 
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::Result;
 
-use crate::packages::Package;
+use crate::packages::{Package, System};
 use crate::sh;
 
-/// The oldest version that works with Playwright and with the options of the test runner.
-const OLDEST: u32 = 20;
-
+/// What the build of the page needs.
 const NODE: Package = Package {
-    name: "Node.js with npm",
-    debian: &["nodejs", "npm"],
-    lines: &[
-        (
-            "apt-get",
-            "sudo apt-get install -y nodejs npm (before Debian 13 and Ubuntu 24.10 that is too old: see https://nodejs.org/en/download)",
-        ),
-        ("dnf", "sudo dnf install -y nodejs npm"),
-        ("pacman", "sudo pacman -S nodejs npm"),
-        ("brew", "brew install node"),
-        ("winget", "winget install OpenJS.NodeJS.LTS"),
+    name: "Node.js 20 or newer, with npm",
+    packages: &[
+        (System::Debian, "nodejs npm"),
+        (System::Ubuntu, "nodejs npm"),
+        (System::Fedora, "nodejs npm"),
+        (System::Arch, "nodejs npm"),
+        (System::Mac, "node"),
+        (System::Windows, "OpenJS.NodeJS.LTS"),
     ],
+    elsewhere: None,
+    note: Some("If your system's Node.js is too old, get one from https://nodejs.org/en/download."),
+    is_present: || version().is_some_and(|(major, _)| major >= 20),
+};
+
+/// What the tests need.
+pub(crate) const FOR_TESTS: Package = Package {
+    name: "Node.js 20.19+, 22.13+ or 24+, with npm",
+    is_present: || version().is_some_and(suits_the_linter),
+    ..NODE
 };
 
 #[derive(Debug)]
@@ -47,25 +52,26 @@ impl Node {
 /// # Errors
 /// It is missing and cannot be installed here, or it is too old.
 pub(crate) fn ensure() -> Result<Node> {
-    let found = NODE.ensure(find)?;
-    let version = sh::read(sh::command(&found.node, Path::new(".")).arg("--version"))?;
-    let major = major(&version).with_context(|| format!("`{version}` is no version of Node.js"))?;
-    if major < OLDEST {
-        bail!(
-            "Node.js {OLDEST} or newer is needed, and {} is {version}; get one from https://nodejs.org/en/download",
-            found.node.display()
-        );
-    }
-    Ok(found)
+    NODE.ensure(find)
 }
 
 fn find() -> Option<Node> {
     Some(Node { node: sh::which("node")?, npm: sh::which("npm")? })
 }
 
-/// Returns 20 for `v20.19.2`.
-fn major(version: &str) -> Option<u32> {
-    version.strip_prefix('v')?.split('.').next()?.parse().ok()
+fn version() -> Option<(u32, u32)> {
+    major_and_minor(&sh::read(sh::command(find()?.node, Path::new(".")).arg("--version")).ok()?)
+}
+
+/// Returns `(20, 19)` for `v20.19.2`.
+fn major_and_minor(version: &str) -> Option<(u32, u32)> {
+    let mut numbers = version.strip_prefix('v')?.split('.').map(|it| it.parse().ok());
+    numbers.next()?.zip(numbers.next()?)
+}
+
+/// The narrowest `engines` in `xtask/scripts/package-lock.json`. npm refuses any other version.
+fn suits_the_linter(version: (u32, u32)) -> bool {
+    matches!(version, (20, 19..) | (22, 13..) | (24.., _))
 }
 
 #[cfg(test)]
@@ -73,9 +79,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_major_version_is_the_first_number() {
-        assert_eq!(major("v20.19.2"), Some(20));
-        assert_eq!(major("20.19.2"), None);
-        assert_eq!(major("v"), None);
+    fn the_tests_accept_the_versions_that_the_linter_does() {
+        let lock = include_str!("../scripts/package-lock.json");
+        assert!(lock.contains("\"^20.19.0 || ^22.13.0 || >=24\""));
+        let suits = |text: &str| major_and_minor(text).is_some_and(suits_the_linter);
+        assert!(["v20.19.0", "v22.13.1", "v24.0.0", "v26.1.0"].into_iter().all(suits));
+        assert!(
+            !["v18.20.4", "v20.0.0", "v22.12.0", "v23.11.0", "20.19.2", "v"].into_iter().any(suits)
+        );
     }
 }

@@ -11,6 +11,7 @@ use crate::project::{Project, shown};
 use crate::{dist, page, rust, sh, tools};
 
 const PROGRAM: &str = "raft-sim";
+const PROFILE: &str = "release-lto";
 pub(crate) const LICENCES: [&str; 2] = ["LICENSE-APACHE", "LICENSE-MIT"];
 
 /// The files that a release ships for one system.
@@ -36,7 +37,7 @@ pub(crate) fn package(project: &Project, options: &PackageOptions) -> Result<Pac
     let target = options.target.as_deref();
     let wheel = wheel(project, &page, target, &out)?;
     // maturin has built the program for the wheel. The archive gets the same one.
-    let built = project.target_dir().join(target.unwrap_or_default()).join("release");
+    let built = project.target_dir().join(target.unwrap_or_default()).join(PROFILE);
     let archive = archive(project, &sh::executable(&built, PROGRAM), &out)?;
     println!("\n{}\n{}", shown(&archive), shown(&wheel));
     Ok(Package { archive, wheel })
@@ -50,7 +51,10 @@ fn wheel(project: &Project, page: &Path, target: Option<&str>, out: &Path) -> Re
         fs::copy(project.root.join(licence), folder.join(licence))?;
     }
     let mut maturin = sh::command(maturin, &folder);
-    maturin.args(["build", "--release", "--out"]).arg(out).env("RAFT_PLAYGROUND_DIST", page);
+    maturin
+        .args(["build", "--profile", PROFILE, "--out"])
+        .arg(out)
+        .env("RAFT_PLAYGROUND_DIST", page);
     maturin.env("CARGO_TARGET_DIR", project.target_dir());
     if let Some(target) = target {
         rust::ensure_target(project, target)?;

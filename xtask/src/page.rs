@@ -6,6 +6,7 @@ use std::time::Instant;
 
 use anyhow::{Context as _, Result, ensure};
 
+use crate::optimised;
 use crate::project::Project;
 use crate::rust;
 use crate::sh;
@@ -15,7 +16,7 @@ const TOOL: [&str; 2] = ["--package", "raft-page"];
 /// The command that runs the tool. cargo compiles the tool first if necessary.
 pub(crate) fn tool(project: &Project) -> Command {
     if !is_compiled(project) {
-        println!("compiling the tool that builds the page: about 2 minutes, this time only");
+        println!("compiling the tool that builds the page: about a minute, this time only");
     }
     let mut cargo = project.cargo();
     cargo.args(["run", "--quiet"]).args(TOOL).arg("--");
@@ -27,7 +28,7 @@ pub(crate) fn tool(project: &Project) -> Command {
 /// # Errors
 /// The tool does not compile.
 pub(crate) fn tool_with_tests(project: &Project) -> Result<Command> {
-    Ok(sh::command(project.built_with_tests("raft-page")?, &project.root))
+    Ok(sh::command(optimised::program(project, "raft-page")?, &project.root))
 }
 
 /// If the tool is not compiled yet, compiles it and the page's wasm program in parallel. That is
@@ -40,7 +41,7 @@ pub(crate) fn prepare(project: &Project) -> Result<()> {
     if is_compiled(project) {
         return Ok(());
     }
-    println!("compiling the page and the tool that builds it: about 4 minutes, this time only");
+    println!("compiling the page and the tool that builds it: some minutes, this time only");
     let start = Instant::now();
     let mut page = project.cargo();
     page.args(["build", "--package", "raft-web", "--package", "raft-checks"]);

@@ -2,42 +2,39 @@
 
 use anyhow::Result;
 
-use crate::packages::Package;
+use crate::packages::{Package, System};
 use crate::project::Project;
-use crate::{rust, sh, tools};
+use crate::{labs, rust, sh};
 
 /// The GNU target has the same `cfg(windows)` as that of the releases, and needs no tools of MSVC.
 const CHECKED: [&str; 2] = ["aarch64-apple-darwin", "x86_64-pc-windows-gnu"];
-/// The crates of the programs that users and contributors run.
-const PROGRAMS: [&str; 4] = ["raft-sim", "raft-node", "raft-page", "xtask"];
 
-const QEMU: Package = Package {
+pub(crate) const QEMU: Package = Package {
     name: "qemu-aarch64",
-    debian: &["qemu-user"],
-    lines: &[
-        ("apt-get", "sudo apt-get install -y qemu-user"),
-        ("dnf", "sudo dnf install -y qemu-user"),
-        ("pacman", "sudo pacman -S qemu-user"),
+    packages: &[
+        (System::Debian, "qemu-user"),
+        (System::Ubuntu, "qemu-user"),
+        (System::Fedora, "qemu-user"),
+        (System::Arch, "qemu-user"),
     ],
+    elsewhere: None,
+    note: None,
+    is_present: || !cfg!(target_os = "linux") || sh::is_on_path("qemu-aarch64"),
 };
 
-/// Type-checks the Rust and builds the Go overlays for macOS and Windows. Then runs a seed of
-/// `stress` on an emulated arm64.
+/// Type-checks the Rust with its tests, and builds the Go overlays, for macOS and Windows. Then runs
+/// a seed of `stress` on an emulated arm64.
 ///
 /// # Errors
 /// A tool cannot be installed, something does not compile, or a digest differs.
 pub(crate) fn check(project: &Project) -> Result<()> {
-    QEMU.ensure(|| sh::which("qemu-aarch64"))?;
     check_types(project)?;
-    let mut cargo = project.cargo();
-    cargo.args(["test", "--workspace", "--test", "suite", "--", "--ignored", "other_systems::"]);
-    sh::prefix_path(&mut cargo, &[tools::go().ensure(project)?])?;
-    sh::run(&mut cargo)
+    labs::test(project, "long-platforms")
 }
 
 fn check_types(project: &Project) -> Result<()> {
     let mut cargo = project.cargo();
-    cargo.arg("check").args(PROGRAMS.iter().flat_map(|name| ["-p", name]));
+    cargo.args(["check", "--workspace", "--all-targets"]);
     for target in CHECKED {
         rust::ensure_target(project, target)?;
         // Nothing is linked, so the C code of dependencies need not be compiled.

@@ -56,27 +56,6 @@ impl Project {
         cargo
     }
 
-    /// Builds the program `name` of the workspace from the dependencies that the tests use, and
-    /// returns its path. Alone, it would get other features of them, and compile them again.
-    ///
-    /// # Errors
-    /// The program does not compile.
-    pub(crate) fn built_with_tests(&self, name: &str) -> Result<PathBuf> {
-        let mut cargo = self.cargo();
-        // An example makes cargo include the features that dev-dependencies ask for.
-        sh::run(cargo.args(["build", "--workspace", "--example", "cluster", "--bin", name]))?;
-        Ok(sh::executable(&self.target_dir().join("debug"), name))
-    }
-
-    /// The command that runs the ignored tests in all modules named `module`.
-    pub(crate) fn ignored_tests(&self, module: &str) -> Command {
-        let mut cargo = self.cargo();
-        // With the whole workspace, cargo reuses the build of the other tests.
-        cargo.args(["test", "--quiet", "--workspace", "--tests", "--", "--ignored"]);
-        cargo.arg(format!("{module}::"));
-        cargo
-    }
-
     /// The version of `package` in `Cargo.lock`.
     ///
     /// # Errors
@@ -129,7 +108,7 @@ pub(crate) fn shown(path: &Path) -> String {
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use super::*;
 
     const LOCK: &str = "\
@@ -152,15 +131,21 @@ source = \"registry\"
         assert_eq!(find_locked("", "wasm-bindgen"), None);
     }
 
-    /// All files below `folder` that people write by hand.
-    fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
+    /// All source files of the repository.
+    pub(crate) fn sources() -> Vec<PathBuf> {
+        let mut found = Vec::new();
+        add_sources(&root().unwrap(), &mut found);
+        found
+    }
+
+    fn add_sources(folder: &Path, found: &mut Vec<PathBuf>) {
         let endings = [".rs", ".css", ".js", ".mjs", ".proto", ".go"];
         let skipped = ["node_modules", "target", "dist", ".git"];
         for entry in fs::read_dir(folder).unwrap() {
             let path = entry.unwrap().path();
             let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
             if path.is_dir() && !skipped.contains(&name.as_str()) {
-                sources(&path, found);
+                add_sources(&path, found);
             } else if endings.iter().any(|end| name.ends_with(end)) {
                 found.push(path);
             }
@@ -170,8 +155,7 @@ source = \"registry\"
     /// A longer file should be split.
     #[test]
     fn no_file_has_more_than_800_lines() {
-        let mut found = Vec::new();
-        sources(&root().unwrap(), &mut found);
+        let found = sources();
         assert!(found.len() > 200, "only {} files were found", found.len());
         for path in found {
             let lines = fs::read_to_string(&path).unwrap().lines().count();

@@ -94,7 +94,6 @@ struct Package {
 
 impl Package {
     fn new(suite: &Path) -> Self {
-        // The profile is the workspace's, so that both share their compiled dependencies.
         let manifest = format!(
             "[workspace]\n\
              [package]\nname = {PROGRAM:?}\nedition = \"2024\"\n\

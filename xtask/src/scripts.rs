@@ -169,7 +169,7 @@ mod with_checkers {
     ];
 
     #[test]
-    #[ignore = "needs the linters; the step scripts runs it"]
+    #[ignore = "needs the linters: cargo xtask test scripts"]
     fn each_tool_objects_to_its_kind_of_mistake_and_to_nothing_else() {
         let checkers = Checkers::ensure(&Project::find().unwrap()).unwrap();
         let root = std::env::temp_dir().join(format!("xtask-scripts-{}", std::process::id()));

@@ -2,39 +2,46 @@
 
 use std::time::Instant;
 
-use anyhow::{Result, bail};
+use anyhow::{Context as _, Result, bail, ensure};
 
 use crate::args::TestOptions;
+use crate::packages::{self, Package};
 use crate::project::Project;
 
 use page_build::PageBuild;
 use report::{Outcome, Report};
-use steps::{E2E, ENGINES, LONG_E2E, LONG_INSTALL, NATIVE, PAGE, SIZE, STEPS, Step};
+use steps::{ALONE, PAGE, PARTS, STEPS, Step};
 
+mod checks;
+mod long_checks;
 mod page_build;
 mod report;
 mod steps;
 
-/// The names and descriptions of the steps, for `help`.
+/// The steps with their descriptions, and the parts with their steps, for `help`.
 pub(crate) fn list_steps() -> String {
-    let line = |step: &Step| {
+    let step = |step: &Step| {
         let when = if step.on_request { " (--all)" } else { "" };
-        format!("  {:<12} {}{when}\n", step.name, step.about)
+        format!("  {:<15} {}{when}\n", step.name, step.about)
     };
-    let lines = STEPS.iter().map(line);
-    ["The steps of `test`:\n".to_owned()].into_iter().chain(lines).collect()
+    let part = |(name, steps): &(&str, &[&str])| format!("  {name:<15} {}\n", steps.join(" "));
+    let steps: String = STEPS.iter().map(step).collect();
+    let parts: String = PARTS.iter().map(part).collect();
+    format!("The steps of `test`:\n{steps}\nThe parts of `test --all`:\n{parts}")
 }
 
 /// Runs the steps that `options` selects and prints a summary.
 ///
 /// # Errors
-/// A step failed, or `options` names a step that does not exist.
+/// A step failed, a program that a step needs is missing, or `options` names a step or a part that
+/// does not exist.
 pub(crate) fn test(project: &Project, options: &TestOptions) -> Result<()> {
-    let steps = selected(&options.steps, options.all)?;
+    let steps = selected(options)?;
+    packages::ensure(&needed(&steps, options))?;
     let project = &if options.steps.is_empty() { project.for_whole_run() } else { project.clone() };
     let mut report = Report::default();
     let builds_page = !options.no_browser && steps.iter().any(|step| step.name == PAGE);
-    let first_beside = steps.iter().map(|step| step.name).find(|name| *name != NATIVE);
+    let first_beside = steps.iter().map(|step| step.name).find(|name| !ALONE.contains(name));
     let first_beside = first_beside.filter(|name| builds_page && *name != PAGE);
     let mut page = None;
     for (at, step) in steps.iter().enumerate() {
@@ -55,19 +62,38 @@ pub(crate) fn test(project: &Project, options: &TestOptions) -> Result<()> {
     }
 }
 
-/// The steps with these names. If `names` is empty, the steps of CI, or every step if `all` is
-/// true.
-fn selected(names: &[String], all: bool) -> Result<Vec<&'static Step>> {
-    for name in names {
-        if !STEPS.iter().any(|step| step.name == name) {
-            bail!("`test` has no step `{name}`; see `cargo xtask help`");
+/// The steps that are named, alone or by their part. If none is, the steps of CI, or with `--all`
+/// every step.
+fn selected(options: &TestOptions) -> Result<Vec<&'static Step>> {
+    for name in options.steps.iter().chain(&options.skipped) {
+        let exists = STEPS.iter().any(|step| step.name == name);
+        ensure!(exists, "`test` has no step `{name}`; see `cargo xtask help`");
+    }
+    let mut named: Vec<_> = options.steps.iter().map(String::as_str).collect();
+    if let Some(name) = &options.part {
+        let part = PARTS.iter().find(|(part, _)| part == name);
+        named.extend(
+            part.with_context(|| format!("`test` has no part `{name}`; see `cargo xtask help`"))?.1,
+        );
+    }
+    let is_wanted = |step: &&Step| match named.is_empty() {
+        true => options.all || !step.on_request,
+        false => named.contains(&step.name),
+    };
+    let is_skipped = |step: &Step| options.skipped.iter().any(|name| name == step.name);
+    Ok(STEPS.iter().filter(is_wanted).filter(|step| !is_skipped(step)).collect())
+}
+
+/// The programs that the steps need, each once.
+fn needed(steps: &[&Step], options: &TestOptions) -> Vec<&'static Package> {
+    let running = steps.iter().filter(|step| !(options.no_browser && step.needs_browser));
+    let mut needed: Vec<&Package> = Vec::new();
+    for package in running.flat_map(|step| step.needs) {
+        if needed.iter().all(|it| it.name != package.name) {
+            needed.push(package);
         }
     }
-    let wanted = |step: &&Step| match names {
-        [] => all || !step.on_request,
-        names => names.iter().any(|name| name == step.name),
-    };
-    Ok(STEPS.iter().filter(wanted).collect())
+    needed
 }
 
 /// Runs a step, unless it must be left out. If `page` holds a background build, waits for that
@@ -83,9 +109,7 @@ fn outcome(
         Outcome::left_out("an earlier step failed (--fail-fast)")
     } else if options.no_browser && step.needs_browser {
         Outcome::left_out("--no-browser")
-    } else if [SIZE, E2E, LONG_E2E, LONG_INSTALL, ENGINES].contains(&step.name)
-        && so_far.has_failed(PAGE)
-    {
+    } else if step.needs_page && so_far.has_failed(PAGE) {
         Outcome::left_out("there is no page to test: `page` failed")
     } else {
         let checked = match page {
@@ -99,44 +123,4 @@ fn outcome(
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn without_names_the_steps_of_ci_run_and_names_keep_the_order() {
-        assert_eq!(selected(&[], true).unwrap().len(), STEPS.len());
-        let ordinary = selected(&[], false).unwrap();
-        assert!(ordinary.len() < STEPS.len() && ordinary.iter().all(|step| !step.on_request));
-        let names = ["clippy".to_owned(), "fmt".to_owned()];
-        let steps = selected(&names, false).unwrap();
-        assert_eq!(steps.iter().map(|step| step.name).collect::<Vec<_>>(), ["fmt", "clippy"]);
-    }
-
-    #[test]
-    fn the_steps_of_version_0_1_0_are_still_there() {
-        let kept = include_str!("../../tests/samples/0.1.0/commands.txt");
-        let lines = kept.lines().filter_map(|line| line.strip_prefix("cargo xtask test "));
-        let names = lines.flat_map(str::split_whitespace).filter(|word| !word.starts_with('-'));
-        let names: Vec<_> = names.map(str::to_owned).collect();
-        assert_eq!(selected(&names, false).unwrap().len(), 13);
-    }
-
-    #[test]
-    fn the_steps_of_later_versions_are_still_there() {
-        let kept = concat!(
-            include_str!("../../tests/samples/0.2.0/commands.txt"),
-            include_str!("../../tests/samples/0.3.0/commands.txt"),
-        );
-        let lines: Vec<_> =
-            kept.lines().filter_map(|line| line.strip_prefix("cargo xtask test --all ")).collect();
-        assert_eq!(lines.len(), 2);
-        for name in lines.into_iter().flat_map(str::split_whitespace) {
-            assert!(selected(&[name.to_owned()], false).is_ok(), "{name}");
-        }
-    }
-
-    #[test]
-    fn an_unknown_step_is_an_error() {
-        assert!(selected(&["fmt".to_owned(), "formt".to_owned()], false).is_err());
-    }
-}
+mod tests;

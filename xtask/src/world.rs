@@ -69,7 +69,7 @@ pub(crate) fn bench(project: &Project, args: &[String]) -> Result<()> {
 
 fn natively(project: &Project, seeds: &str) -> Command {
     let mut cargo = project.cargo();
-    cargo.args(["run", "--release", "--quiet", "-p", "raft-sim", "--"]);
+    cargo.args(["run", "--profile", "release-lto", "--quiet", "-p", "raft-sim", "--"]);
     cargo.args(["bench", "--json", "--seeds", seeds]);
     cargo
 }
@@ -77,7 +77,7 @@ fn natively(project: &Project, seeds: &str) -> Command {
 fn in_chromium(project: &Project, seeds: &str) -> Result<Command> {
     let mut cargo = project.cargo();
     // Without `--quiet`, because cargo would pass it to the runner, which does not know it.
-    cargo.args(["test", "--release", "--target", rust::WASM, "-p", "raft-sim"]);
+    cargo.args(["test", "--profile", "release-lto", "--target", rust::WASM, "-p", "raft-sim"]);
     cargo.args(["--test", "speed"]);
     browser::drive(project, &mut cargo)?;
     // A browser has no environment variables. The program reads this one at compile time.

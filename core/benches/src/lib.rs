@@ -16,17 +16,17 @@
 //! sum of all live allocations.
 //!
 //! ```text
-//! cargo xtask bench --prost     # raft-rs with the codec that the core has
-//! cargo xtask bench --wasm      # the core as wasm (in node) next to native code
-//! cargo bench -p raft-bench     # the same work under divan, for the distribution of one figure
+//! cargo xtask bench --prost    # raft-rs with the codec that the core has
+//! cargo xtask bench --wasm     # the core as wasm (in node) next to native code
+//! cargo bench --profile release-lto -p raft-bench --features divan    # the distribution of one figure
 //! ```
 
 pub mod ours;
 pub mod work;
 
-#[cfg(not(target_family = "wasm"))]
+#[cfg(feature = "raft-rs")]
 pub mod rows;
-#[cfg(not(target_family = "wasm"))]
+#[cfg(feature = "raft-rs")]
 pub mod theirs;
 
 use bytes::Bytes;

@@ -57,6 +57,7 @@ fn an_idle_tick_allocates_nothing() {
 
 /// An idle group must need only a few cache lines for each member.
 #[test]
+#[ignore = "counts the allocations of optimised code: cargo xtask test slow"]
 fn an_idle_group_takes_little_memory() {
     let info = allocation_counter::measure(|| {
         let group = Box::new(ours::idle(0));

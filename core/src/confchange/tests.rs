@@ -200,6 +200,7 @@ proptest! {
     /// The most important property: at no step can the old and the new members make separate
     /// decisions.
     #[test]
+    #[ignore = "slow: cargo xtask test slow"]
     fn neighbouring_configurations_have_no_quorums_apart(
         steps in prop::collection::vec(any_step(), 0..14),
     ) {

@@ -1,4 +1,4 @@
-//! Tests of the example: `cargo test --example tcp`.
+//! Tests of the example: `cargo test -p raft-tcp-example`.
 
 mod input;
 mod journal;

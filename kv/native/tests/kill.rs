@@ -220,6 +220,7 @@ fn lives(seed: u64, counts: &Mutex<BTreeMap<String, u64>>) -> Result<u64, String
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_kill_takes_nothing_that_was_acknowledged_and_tears_nothing() {
     let all: Option<u64> = std::env::var("KILL_SEEDS").ok().map(|seeds| seeds.parse().unwrap());
     let all = all.unwrap_or(SEEDS);
@@ -253,4 +254,11 @@ fn a_kill_takes_nothing_that_was_acknowledged_and_tears_nothing() {
             assert!(count >= least, "{count} kills in {operation}");
         }
     }
+}
+
+#[test]
+fn the_kills_of_one_seed_take_nothing_that_was_acknowledged() {
+    // Each seed has a folder, and the test above may run at the same time.
+    let acked = lives(1_000, &Mutex::default()).unwrap();
+    assert!(acked > 0);
 }

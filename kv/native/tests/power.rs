@@ -225,6 +225,7 @@ fn lives(seed: u64, is_sync_a_lie: bool) -> Result<Tally, String> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_power_cut_takes_nothing_that_was_acknowledged_and_tears_nothing() {
     let seeds: Option<u64> = std::env::var("POWER_SEEDS").ok().map(|seeds| seeds.parse().unwrap());
     let seeds = seeds.unwrap_or(80);
@@ -242,6 +243,13 @@ fn a_power_cut_takes_nothing_that_was_acknowledged_and_tears_nothing() {
 }
 
 #[test]
+fn the_power_cuts_of_two_seeds_take_nothing_that_was_acknowledged() {
+    let acked: u64 = (0..2).map(|seed| lives(seed, false).unwrap().acked).sum();
+    assert!(acked > 0);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_disk_that_lies_about_its_syncs_is_noticed() {
     let noticed = (0..20).filter(|&seed| lives(seed, true).is_err()).count();
     assert!(noticed > 10, "{noticed} of 20");

@@ -172,6 +172,7 @@ fn a_store_of_version_0_2_0_opens_with_its_journal_and_goes_on() {
 /// The store has 40,000 records, and each commit writes 100 keys that are far apart. Without the
 /// journal each of them would need one page.
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_write_costs_less_than_a_page_of_the_file_wherever_its_key_lies() {
     let disk = Disk::new(usize::MAX);
     let (mut store, mut engines) = NativeStore::with_backend(disk.clone()).unwrap();
@@ -212,6 +213,7 @@ fn a_file_whose_creation_was_cut_short_is_a_new_store() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn damage_is_an_error_or_harmless_but_never_other_data() {
     let dir = Dir::new("damage");
     let (store, engines) = filled(&dir.file());
@@ -285,6 +287,7 @@ fn compaction_gives_space_back_and_keeps_every_record() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn an_idle_replica_compacts_a_file_that_is_much_longer_than_its_records() {
     let dir = Dir::new("at_rest");
     let (mut store, mut engines) = NativeStore::open(dir.file()).unwrap();

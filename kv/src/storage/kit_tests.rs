@@ -104,14 +104,24 @@ impl Fixture for Disk {
     }
 }
 
-#[test]
-fn the_storage_of_a_peer_passes_the_kit() {
+fn assert_passes(seeds: u64) {
     for start in [EntryId::new(INIT_LOG_TERM, INIT_LOG_INDEX), EntryId::default()] {
-        for seed in 0..5 {
+        for seed in 0..seeds {
             let mut disk = Disk { engines: Engines::default(), start };
             if let Some(failure) = storage_kit::check(&mut disk, seed).first() {
                 panic!("start {start}, seed {seed}: {failure}");
             }
         }
     }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn the_storage_of_a_peer_passes_the_kit() {
+    assert_passes(5);
+}
+
+#[test]
+fn the_storage_of_a_peer_passes_the_kit_with_one_seed() {
+    assert_passes(1);
 }

@@ -139,7 +139,7 @@ mod with_go {
     use crate::overlay::testing::assert_edits;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn an_embedded_lock_is_replaced_under_any_alias_and_receiver() {
         let code = "package raft; import (s `sync`)
             type Raft struct{ ‹s.Mutex›«recMutex» } // sync.Mutex

@@ -83,7 +83,7 @@ mod with_go {
     use crate::overlay::testing::assert_edits;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn locks_sends_selects_and_waiting_loops_get_sites() {
         let code = "package raft
             func (rf *Raft) over() bool { return rf.dead.Load() }

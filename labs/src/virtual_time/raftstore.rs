@@ -69,7 +69,7 @@ mod with_go {
     use crate::overlay::testing::assert_edits;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn badger_gets_small_options_and_clock_readings_differ() {
         let code = "package raft
             func f() {

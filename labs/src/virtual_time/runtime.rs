@@ -154,7 +154,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn an_edit_changes_only_its_function() {
         let text = "func first() {\n\tdraw()\n}\n\nfunc (t *T) second() {\n\tdraw()\n}\n";
         let seeded = "func first() {\n\tdraw()\n}\n\nfunc (t *T) second() {\n\tseeded()\n}\n";
@@ -162,7 +162,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn an_anchor_that_is_missing_or_there_twice_does_not_fit() {
         for text in [
             "func first() {\n\tdraw()\n}\n",

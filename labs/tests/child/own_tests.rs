@@ -33,7 +33,7 @@ mod with_go {
     use super::*;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn the_reader_passes_its_unit_tests() {
         assert_eq!(
             failure(&Path::new(env!("CARGO_MANIFEST_DIR")).join("go/recorder/mit"), "."),
@@ -50,7 +50,7 @@ mod with_go_long {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test long-labs"]
     fn our_rafts_pass_their_tests_and_fail_as_labs_do() {
         assert_eq!(failure_of("mit", None, "."), None);
         assert_eq!(failure_of("tinykv", None, "."), None);

@@ -75,12 +75,19 @@ impl Cluster<'static> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn random_runs_keep_every_promise() {
     let seeds = std::env::var("NODE_SEEDS").map_or(200, |seeds| seeds.parse().unwrap());
     Test::new(|rng| Add(rng.below(10))).run(0..seeds);
 }
 
 #[test]
+fn a_few_random_runs_keep_every_promise() {
+    Test::new(|rng| Add(rng.below(10))).run(0..3);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn random_runs_reach_every_outcome_and_repeat() {
     let mut seen = BTreeSet::new();
     for seed in 0..60 {
@@ -165,6 +172,7 @@ fn a_mistyped_list_does_not_reach_into_another_cluster() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_member_of_an_earlier_cluster_changes_nothing() {
     for (seed, leftover, is_first) in
         (0..20).map(|it| (it, 2 + usize::from(it % 2 == 0), it % 4 < 2))

@@ -59,6 +59,7 @@ pub(crate) fn check(bug: Planted) -> Result<(), Finding> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn each_planted_bug_is_found_with_the_fewest_steps() {
     for (bug, kind, text, steps) in [
         (Planted::Nanoseconds, FindingKind::Nondeterminism, "table \"value\"", 1),
@@ -78,11 +79,13 @@ fn each_planted_bug_is_found_with_the_fewest_steps() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_stored_hash_map_and_the_random_numbers_of_the_state_are_no_bugs() {
     check(Planted::Harmless).unwrap();
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_command_that_trusts_the_clock_of_the_leader_is_found() {
     let finding = Test::new(|_| Planted::TrustsTime).check(0..50).unwrap_err().to_string();
     assert!(finding.contains("time went back") && finding.contains("is off by"), "{finding}");

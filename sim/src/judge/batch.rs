@@ -133,6 +133,7 @@ mod tests {
     use crate::scenario::nemesis::NemesisSettings;
 
     #[test]
+    #[ignore = "slow: cargo xtask test slow"]
     fn a_batch_need_not_show_the_effects_of_faults_that_are_off() {
         let classes = vec![FaultClass::Crashes];
         let nemesis = NemesisSettings { classes, ..NemesisSettings::default() };

@@ -117,6 +117,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow: cargo xtask test slow"]
     fn without_faults_every_operation_is_answered() {
         let mut trial = busy();
         trial.nemesis.classes.clear();
@@ -130,6 +131,7 @@ mod tests {
 
     /// Seed 18 duplicates client requests. This once made its history too hard to check.
     #[test]
+    #[ignore = "slow: cargo xtask test slow"]
     fn with_faults_most_operations_are_answered_and_the_same_run_comes_out_twice() {
         let trial = busy();
         let mut load = Load::default();

@@ -70,6 +70,7 @@ mod tests {
     use crate::bugs::BUGS;
 
     #[test]
+    #[ignore = "slow: cargo xtask test slow"]
     fn every_trial_of_a_bug_can_be_run() {
         for trial in BUGS.iter().filter_map(Bug::trial) {
             for seed in 0..5 {

@@ -544,6 +544,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow: cargo xtask test slow"]
     fn a_verdict_is_the_same_twice_and_counting_changes_nothing() {
         let nemesis = NemesisSettings { faults_us: Some(5_000_000), ..NemesisSettings::default() };
         let trial = RunConfig::honest(nemesis);

@@ -368,6 +368,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow: cargo xtask test slow"]
     fn it_stops_when_its_tries_are_used_up() {
         let scenario = nemesis(2);
         let mut runs = 0;

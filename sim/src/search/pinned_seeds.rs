@@ -48,6 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[ignore = "slow: cargo xtask test slow"]
     fn seeds_end_with_the_digests_that_the_page_promises() {
         let found = PINNED_SEEDS.map(|(seed, _)| (seed, replay_seed(seed).unwrap().digest));
         assert_eq!(found, PINNED_SEEDS.map(|(seed, digest)| (seed, digest.to_owned())));

@@ -44,25 +44,26 @@ fn missed(mistakes: &[Mistake]) -> Vec<&'static str> {
 }
 
 #[test]
-#[ignore = "takes minutes; the step long-native runs it"]
+#[ignore = "takes minutes: cargo xtask test long-native"]
 fn the_first_set_is_caught_soon() {
     assert_eq!(missed(&first::MISTAKES), [""; 0]);
 }
 
 #[test]
-#[ignore = "takes minutes; the step long-native runs it"]
+#[ignore = "takes minutes: cargo xtask test long-native"]
 fn the_second_set_is_caught_soon() {
     assert_eq!(missed(&second::MISTAKES), [""; 0]);
 }
 
 #[test]
-#[ignore = "takes minutes; the step long-native runs it"]
+#[ignore = "takes minutes: cargo xtask test long-native"]
 fn the_third_set_is_caught_soon() {
     assert_eq!(missed(&third::MISTAKES), [""; 0]);
 }
 
 /// A complete heal hides this mistake, because the peer with the best log wins.
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_vote_rule_that_fails_only_without_the_best_log_is_caught() {
     let (_, refuses_shorter_logs) = first::MISTAKES[0];
     let is_caught_soon = |start| seeds_until_caught(refuses_shorter_logs(), start, 20) < 20;

@@ -242,6 +242,7 @@ fn a_file_that_is_no_scenario_is_refused() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_bug_is_found_shrunk_written_and_replayed() {
     let folder = folder("found");
     let out = folder.to_str().unwrap();
@@ -287,6 +288,7 @@ fn a_bug_is_found_shrunk_written_and_replayed() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_written_scenarios_of_the_zoo_contain_their_bug() {
     let folder = folder("stories");
     let out = folder.to_str().unwrap();
@@ -416,6 +418,7 @@ fn a_replay_prints_happenings_and_on_demand_decisions() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_bench_measures_for_the_given_time() {
     let bench = run("bench --time 200ms --json");
     assert_eq!(bench.code, 0, "{bench:?}");
@@ -462,6 +465,7 @@ fn from_windows(text: &str) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_file_is_read_however_a_person_saved_it() {
     let folder = folder("saved");
     let drawn = run("sweep --seeds 0..50 --bug 4 --stop-after 1 --json").json();
@@ -560,6 +564,7 @@ const LATE: &str = r#"{"scenario":{"version":1,"seed":5,"peers":5,"bug":4,
     "settings":{"loss_permille":500}},"moment":{"at_us":60000000}}"#;
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_run_goes_on_to_its_moment() {
     for command in ["run", "replay", "trace", "compare", "shrink"] {
         let late = run_with(&[command, "-"], LATE);
@@ -572,6 +577,7 @@ fn a_run_goes_on_to_its_moment() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn links_and_files_keep_the_moment_that_their_run_needs() {
     let file = folder("late").join("late.json");
     let file = file.to_str().unwrap();

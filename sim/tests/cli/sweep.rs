@@ -33,6 +33,7 @@ fn a_sweep_that_met_too_little_is_no_success() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_run_that_did_least_can_be_repeated() {
     let sweep = run("sweep --seeds 0..80 --faults-for 2s --json").json();
     let faults = raft_sim::NemesisSettings { faults_us: Some(2_000_000), ..Default::default() };
@@ -110,6 +111,7 @@ fn failed(summary: &Value) -> (Vec<u64>, u64) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn shards_share_the_seeds_and_the_number_of_threads_changes_nothing() {
     let args =
         "sweep --seeds 10..21 --bug 5 --stop-after 99 --shrink-tries 0 --json --faults-for 9s";
@@ -133,6 +135,7 @@ fn shards_share_the_seeds_and_the_number_of_threads_changes_nothing() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_sweep_learns_the_same_on_any_number_of_threads_and_prints_how_to_repeat_a_failure() {
     // More seeds than the first round has, so later ones get the styles of earlier ones.
     let args = "sweep --seeds 0..160 --shard 1/2 --bug 7 --stop-after 99 --shrink-tries 0 --faults-for 3s --json";
@@ -164,6 +167,7 @@ fn a_plain_sweep_runs_what_its_seeds_draw() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_parts_of_a_sweep_are_added_up_and_each_cause_is_shown_once() {
     let folder = folder("merge");
     let sweep =

@@ -395,6 +395,7 @@ fn short_logs(settings: &mut Settings) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn drivers_that_forget_keep_or_mix_up_what_they_write_are_caught() {
     let honest = DriverBugs::default();
     let any = |_: &mut Settings| {};

@@ -146,6 +146,7 @@ fn a_message_with_one_printed_end_is_not_lost() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_finding_quotes_its_lines_also_in_a_long_or_shared_recording() {
     for others in [1, 20_000] {
         let log = "1 S2 is a follower in term 1\n".repeat(others)

@@ -171,6 +171,7 @@ fn the_terminal_prints_the_patterns_that_it_guesses() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn any_piece_of_a_line_can_be_read() {
     let line = STYLES.concat().join(" [{1 <nil>} 0x1f {word} -7 é ");
     for (at, _) in line.char_indices() {

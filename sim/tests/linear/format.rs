@@ -103,6 +103,7 @@ fn operations_without_an_end_have_an_unknown_outcome() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_hostile_file_is_refused_without_being_held() {
     let deep = format!("{}{}", "[".repeat(100_000), "]".repeat(100_000));
     assert!(refused(&deep).starts_with("line 1: "));

@@ -26,10 +26,9 @@ pub(super) fn told(history: &History) -> String {
     history.operations().iter().map(|operation| format!("\n{operation}")).collect()
 }
 
-#[test]
-fn small_histories_are_judged_as_by_trying_everything() {
+fn compare_small_histories(seeds: u64) {
     let mut seen = [0, 0];
-    for seed in 0..20_000 {
+    for seed in 0..seeds {
         let mix = Mix::small(3 + (seed % 5) as usize);
         let mix = match seed % 4 {
             0 => Mix { keys: 1, values: 2, unknown: 40, ..mix },
@@ -46,13 +45,23 @@ fn small_histories_are_judged_as_by_trying_everything() {
         assert_eq!(verdict(&history), truth, "{seed}{}", told(&history));
         seen[usize::from(truth)] += 1;
     }
-    assert!(seen.iter().all(|count| *count > 4_000), "illegal, legal: {seen:?}");
+    assert!(seen.iter().all(|count| *count > seeds / 5), "illegal, legal: {seen:?}");
 }
 
 #[test]
-fn small_histories_with_appends_are_judged_as_by_trying_everything() {
+#[ignore = "slow: cargo xtask test slow"]
+fn small_histories_are_judged_as_by_trying_everything() {
+    compare_small_histories(20_000);
+}
+
+#[test]
+fn a_few_small_histories_are_judged_as_by_trying_everything() {
+    compare_small_histories(500);
+}
+
+fn compare_small_histories_with_appends(seeds: u64) {
     let mut seen = [0, 0];
-    for seed in 0..30_000 {
+    for seed in 0..seeds {
         let mix = Mix { append: 40, ..Mix::small(3 + (seed % 5) as usize) };
         let mix = match seed % 5 {
             0 => Mix { keys: 1, values: 2, unknown: 40, ..mix },
@@ -71,10 +80,22 @@ fn small_histories_with_appends_are_judged_as_by_trying_everything() {
         assert_eq!(verdict(&history), truth, "{seed}{}", told(&history));
         seen[usize::from(truth)] += 1;
     }
-    assert!(seen.iter().all(|count| *count > 4_000), "illegal, legal: {seen:?}");
+    assert!(seen.iter().all(|count| *count > seeds * 2 / 15), "illegal, legal: {seen:?}");
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn small_histories_with_appends_are_judged_as_by_trying_everything() {
+    compare_small_histories_with_appends(30_000);
+}
+
+#[test]
+fn a_few_small_histories_with_appends_are_judged_as_by_trying_everything() {
+    compare_small_histories_with_appends(500);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn histories_of_many_clients_that_append_are_judged() {
     for seed in 0..40 {
         let mut source = Source::new(seed, Mix::labs(1_500, 5 + seed));
@@ -139,11 +160,13 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(10_000))]
 
     #[test]
+    #[ignore = "slow: cargo xtask test slow"]
     fn any_history_is_judged_as_by_trying_everything(history in any_history()) {
         prop_assert_eq!(verdict(&history), brute::is_linearizable(&history), "{}", told(&history));
     }
 
     #[test]
+    #[ignore = "slow: cargo xtask test slow"]
     fn a_history_means_the_same_after_it_was_written_and_read(history in any_history()) {
         let read = read_history(write_history(&history).unwrap()).unwrap();
         prop_assert_eq!(verdict(&read), verdict(&history));
@@ -151,6 +174,7 @@ proptest! {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn legal_histories_of_every_mix_are_accepted() {
     for seed in 0..3_000 {
         let mix = Mix::any(seed);
@@ -161,6 +185,7 @@ fn legal_histories_of_every_mix_are_accepted() {
 
 /// All answers in an explanation together cause the contradiction, and each of them is needed.
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn an_explanation_is_a_smallest_one() {
     let mut explained = 0;
     for seed in 0..500 {
@@ -201,6 +226,7 @@ pub(super) fn without_answers(history: &History, which: impl Fn(u64) -> bool) ->
 /// Long histories cannot be compared with the slow checker. Instead, a refused history must still
 /// be refused when all its times are scaled and its operations are reordered.
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_damaged_history_is_judged_the_same_in_any_order() {
     let mut seen = [0, 0];
     for seed in 0..600 {
@@ -228,6 +254,7 @@ fn a_damaged_history_is_judged_the_same_in_any_order() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_budget_ends_the_search_without_a_false_verdict() {
     for seed in 0..100 {
         let mut source = Source::new(seed, Mix::any(seed));

@@ -245,11 +245,18 @@ fn compare(seeds: u64, operations: impl Fn(u64) -> usize, truth: impl Fn(&Histor
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn small_histories_are_judged_as_by_trying_everything() {
     compare(20_000, |seed| 4 + (seed % 4) as usize, brute::is_linearizable);
 }
 
 #[test]
+fn a_few_small_histories_are_judged_as_by_trying_everything() {
+    compare(300, |seed| 4 + (seed % 4) as usize, brute::is_linearizable);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn longer_histories_are_judged_as_by_the_search() {
     compare(3_000, |seed| 10 + (seed % 31) as usize, |history| verdict(&in_batches(history)));
 }

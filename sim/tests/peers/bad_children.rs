@@ -17,12 +17,14 @@ fn ticking(statement: &str) -> Folder {
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn prints_do_not_disturb_the_answers() {
     let prints = r#"print("{}\nno end", end=""); sys.stderr.buffer.write(b"\xff" * 9000)"#;
     ticking(prints).text(&ONE_RUN, 0);
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn a_death_is_told_with_file_and_line_and_replays() {
     let folder = ticking("print('\\x1b[2J', flush=True); 1 / 0");
     for args in [&ONE_RUN[..], &["--replay", "recordings/seed-0.answers"]] {
@@ -33,6 +35,7 @@ fn a_death_is_told_with_file_and_line_and_replays() {
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn a_hang_is_told_with_file_and_line() {
     let folder = ticking("__import__('signal').pause()");
     let text = folder.text(&[&ONE_RUN[..], &["--timeout", "8s"]].concat(), 1);
@@ -56,6 +59,7 @@ fn a_program_that_never_says_hello_is_an_error_of_use() {
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn a_wrong_answer_is_told_with_its_reason() {
     for (statement, reason) in [
         ("answer['answer'] = 1", "each question gets one answer"),
@@ -75,6 +79,7 @@ fn a_wrong_answer_is_told_with_its_reason() {
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn no_descendant_is_left_after_a_run_or_a_signal() {
     for signal in [None, Some(Signal::SIGINT), Some(Signal::SIGTERM)] {
         let folder = Folder::with_example(&[]);

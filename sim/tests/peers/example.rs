@@ -13,6 +13,7 @@ const RESTART: [&str; 4] = ["--exec", PYTHON, "--scenario", "voter-restarts"];
 const ANSWERS: &str = "recordings/voter-restarts-0.answers";
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn the_example_speaks_the_protocol_and_survives_random_faults() {
     let folder = Folder::with_example(&[]);
     folder.text(&["--exec", PYTHON, "--check"], 0);
@@ -20,6 +21,7 @@ fn the_example_speaks_the_protocol_and_survives_random_faults() {
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn a_mistake_is_found_repeated_and_mended() {
     let folder = Folder::with_example(&[LOSES_VOTE]);
     let line = format!("raft-sim peers --exec '{PYTHON}' --repeat {ANSWERS}");
@@ -32,6 +34,7 @@ fn a_mistake_is_found_repeated_and_mended() {
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn a_random_run_gets_smaller_and_ends_soon_after_the_broken_rule() {
     let folder = Folder::with_example(&[LOSES_VOTE]);
     let [large, small] = ["0", "20"].map(|tries| {
@@ -48,6 +51,7 @@ fn a_random_run_gets_smaller_and_ends_soon_after_the_broken_rule() {
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn a_child_that_answers_differently_is_reported_and_its_run_replays_without_it() {
     let folder = Folder::with_example(&[LOSES_VOTE, ANSWERS_DIFFER]);
     assert_has(&folder.text(&RESTART, 1), &["answers the same run differently"]);
@@ -58,6 +62,7 @@ fn a_child_that_answers_differently_is_reported_and_its_run_replays_without_it()
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn stored_answers_survive_an_editor_but_no_change() {
     let folder = Folder::with_example(&[LOSES_VOTE]);
     folder.text(&RESTART, 1);
@@ -76,6 +81,7 @@ fn stored_answers_survive_an_editor_but_no_change() {
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn a_raft_that_needs_all_votes_fails_when_a_minority_stays_down() {
     let folder = Folder::with_example(&[("> self.size // 2", "== self.size")]);
     let found = folder.json(&["--exec", PYTHON, "--scenario", "all-restart", "--keep-going"], 1);
@@ -84,6 +90,7 @@ fn a_raft_that_needs_all_votes_fails_when_a_minority_stays_down() {
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn the_checker_names_each_gap_in_the_answers() {
     let folder = Folder::with_example(&[
         ANSWERS_DIFFER,

@@ -32,6 +32,7 @@ fn assert_reaches_and_survives_each_scenario(program: &Program) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_example_speaks_the_protocol_and_survives_all_faults() {
     let folder = Folder::new();
     folder.text(&["--exec", &example(), "--check"], 0);
@@ -42,6 +43,7 @@ fn the_example_speaks_the_protocol_and_survives_all_faults() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn local_reads_are_found_and_the_run_replays_without_the_program() {
     let folder = Folder::new();
     let found = folder.json(&["--exec", &format!("{} --local-reads", example())], 1);
@@ -72,13 +74,13 @@ mod with_go {
     use super::*;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn the_correct_service_reaches_and_survives_each_scenario() {
         assert_reaches_and_survives_each_scenario(&build(None));
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_scenario_shows_each_mistake_with_advice_that_leads_to_it() {
         use Symptom::*;
         for (mistake, scenario, symptom, advice) in [
@@ -105,7 +107,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn the_report_quotes_the_server_and_says_whose_fault_it_is() {
         let folder = Folder::new();
         copy_lab("mit", Some("kvraft/local-read"), folder.0.path());
@@ -124,7 +126,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_service_with_versions_is_judged_and_must_say_maybe() {
         let folder = Folder::new();
         reshape_for(2025, &copy_lab("mit", None, folder.0.path()));
@@ -138,7 +140,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_clerk_with_a_deadline_of_its_own_is_not_accused() {
         let folder = Folder::new();
         copy_lab("mit", None, folder.0.path());
@@ -154,7 +156,7 @@ mod with_go_long {
     use super::*;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test long-labs"]
     fn random_runs_do_not_accuse_the_correct_services() {
         for program in [build(None), Program::shell(&example())] {
             for seed in 0..60 {

@@ -82,7 +82,7 @@ mod with_go_long {
     ];
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test long-labs"]
     fn a_log_from_zero_with_spare_slots_is_neither_accused_nor_excused() {
         let args = ["src/raft", "--no-snapshots", "--tries", "0", "--scenario"];
         lab(&FROM_ZERO).text(&[&args[..], &["old-entries"]].concat(), 0);
@@ -92,7 +92,7 @@ mod with_go_long {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test long-labs"]
     fn a_snapshot_index_that_counts_commands_is_not_taken_for_the_offset() {
         let saved = [("snapshot.go", "{{Term: term}}", "{{term, rf.snapshotIndex}}")];
         let folder = lab(&[&TWO_NUMBERINGS[..], &saved].concat());
@@ -105,7 +105,7 @@ mod with_go_long {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test long-labs"]
     fn a_second_snapshot_that_cuts_too_much_is_not_taken_for_a_layout() {
         let cut = "rf.log[min(index+1, len(rf.log)):]";
         let folder = lab(&[("snapshot.go", "rf.log[index+1-rf.lastIncludedIndex:]", cut)]);

@@ -49,19 +49,19 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_scenario_shows_each_mistake_of_the_raft_with_threads() {
         scenarios_show_the_mistakes("mit");
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_scenario_shows_each_mistake_of_the_raft_with_ticks() {
         scenarios_show_the_mistakes("tinykv");
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn the_correct_rafts_reach_and_survive_each_scenario() {
         for lab in LABS {
             let program = build(lab, None);
@@ -80,7 +80,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn the_command_needs_only_the_folder() {
         let folder = Folder::new();
         copy_lab("mit", Some("vote-twice"), folder.0.path());
@@ -96,7 +96,7 @@ mod with_go_long {
     use super::*;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test long-labs"]
     fn random_runs_alone_find_seven_of_ten_mistakes() {
         for lab in LABS {
             let found = mistakes(lab).into_iter().filter(|(mistake, ..)| {
@@ -115,7 +115,7 @@ mod with_go_long {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test long-labs"]
     fn random_runs_do_not_accuse_the_correct_rafts() {
         for lab in LABS {
             let program = build(lab, None);

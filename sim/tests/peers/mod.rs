@@ -54,7 +54,10 @@ impl Folder {
 
     fn command(&self, args: &[&str]) -> Command {
         let mut command = Command::new(env!("CARGO_BIN_EXE_raft-sim"));
-        command.current_dir(&self.0).env("PATH", &*PATH).arg("peers").args(args);
+        command.current_dir(&self.0).arg("peers").args(args);
+        if args.contains(&PYTHON) {
+            command.env("PATH", &*PATH);
+        }
         command
     }
 

@@ -69,7 +69,7 @@ mod with_go {
     use super::*;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_scenario_shows_the_mutant_and_its_first_wrong_message() {
         use MessageRule::*;
         let mutants = Mutants::of_raft();
@@ -132,13 +132,13 @@ mod with_go_long {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test long-mutants"]
     fn each_mutant_of_the_raft_is_found_or_listed_as_a_survivor() {
         each_is_found_or_listed(&Mutants::of_raft());
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test long-mutants"]
     fn each_mutant_of_the_service_is_found_or_listed_as_a_survivor() {
         each_is_found_or_listed(&Mutants::of_service());
     }

@@ -48,6 +48,7 @@ fn each_recording_gets_its_word_colour_json_and_exit_code() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_search_that_only_stalls_says_so() {
     let folder = Folder::new();
     fs::write(folder.file("peer.js"), "class Peer extends Raft { onTick() {} }").unwrap();
@@ -73,6 +74,7 @@ fn a_wiped_disk_ends_the_checks_and_leaves_no_verdict() {
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn a_finding_is_shown_if_it_cannot_be_saved_and_an_early_end_is_said() {
     let folder = Folder::with_example(&[("dumps([self.term, self.vote,", "dumps([self.term, -1,")]);
     fs::write(folder.file("recordings"), "not a folder").unwrap();
@@ -82,6 +84,7 @@ fn a_finding_is_shown_if_it_cannot_be_saved_and_an_early_end_is_said() {
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn seeds_that_the_time_has_cut_off_leave_no_verdict() {
     let args = ["--exec", PYTHON, "--seeds", "0..99999", "--time", "1ms"];
     assert_has(&Folder::with_example(&[]).text(&args, 3), &["of 99999 seeds"]);
@@ -137,13 +140,13 @@ mod with_go {
     use super::*;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn all_commands_agree_on_a_panic() {
         assert_all_say(&[PANICS], "", "failed", 1);
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn check_runs_each_scenario_and_test_of_the_parts_that_are_written() {
         let folder = lab(&[("raft.go", "rf.persister.Save(buffer.Bytes(), rf.snapshot)", "")]);
         let result = folder.result("check src/raft --time 1ms", 0);
@@ -161,7 +164,7 @@ mod with_go_long {
     use super::*;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test long-labs"]
     fn all_commands_agree_on_the_other_verdicts() {
         let rows: [(&[Edit], _, _, _); 4] = [
             (&[], "", "clean", 0),

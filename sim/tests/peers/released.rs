@@ -69,6 +69,7 @@ fn a_replay_gives_the_stored_run() {
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn the_raft_of_the_samples_repeats_them_until_it_is_mended() {
     for name in [DIRECTED, "seed-0.answers"] {
         let folder = folder(&sample(name));
@@ -82,6 +83,7 @@ fn the_raft_of_the_samples_repeats_them_until_it_is_mended() {
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn another_question_is_named_with_both_versions() {
     let folder = folder(&edited(START, LATER_START));
     let why = format!("version 0.2.0 wrote it, and version {PROGRAM_VERSION} runs it another way");
@@ -114,6 +116,7 @@ fn every_other_kind_of_difference_is_named() {
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn a_new_file_names_its_version_and_a_difference_in_it_is_an_error() {
     let folder = folder(&sample(DIRECTED));
     let again = folder.json(&REPEAT, 1);
@@ -125,6 +128,7 @@ fn a_new_file_names_its_version_and_a_difference_in_it_is_an_error() {
 }
 
 #[test]
+#[ignore = "needs Python: cargo xtask test slow"]
 fn a_damaged_or_cut_file_is_refused_with_the_place() {
     let whole = sample(DIRECTED);
     for (answers, part) in [

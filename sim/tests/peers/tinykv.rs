@@ -28,7 +28,7 @@ mod with_go {
     use super::*;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn each_mistake_with_snapshots_leads_to_its_function() {
         assert_found(&[
             (
@@ -43,7 +43,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn each_mistake_with_transfers_leads_to_its_function() {
         assert_found(&[
             ("transfer-ignored", "transfer", &["it must campaign at once"]),
@@ -54,7 +54,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn each_mistake_with_members_leads_to_its_function() {
         assert_found(&[
             ("change-loses-type", "remove-follower", &["EntryType"]),
@@ -67,7 +67,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn the_leader_of_two_is_left_to_a_raftstore() {
         let student = Student::new("tinykv", Some("leader-of-two-leaves"));
         student.write("../kv/raftstore/peer_msg_handler.go", "package raftstore");
@@ -76,7 +76,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn random_runs_transfer_and_remove_only_if_that_is_written() {
         let student = Student::new("tinykv", None);
         assert_has(&student.peers("--seeds 0..4", 0), &["to campaign", "of members"]);
@@ -93,7 +93,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn changed_fields_of_the_skeleton_are_found_or_can_be_named() {
         let student = Student::new("tinykv", None);
         student.replace_everywhere(".Prs", ".Prs.all");
@@ -121,7 +121,7 @@ mod with_go {
 
     /// Students get this with a log that begins at 0, but never from their raftstore.
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn the_log_begins_at_5_so_that_term_0_matches_no_append() {
         let student = Student::new("tinykv", None);
         student.replace(
@@ -134,7 +134,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_leader_that_campaigns_is_named_with_its_line() {
         let student = Student::new("tinykv", None);
         let new = "None, 0; r.State = StateFollower; r.campaign()";
@@ -146,7 +146,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_candidate_that_leaves_its_vote_empty_gets_a_finding() {
         let student = Student::new("tinykv", None);
         let new = "StateCandidate, None, None";
@@ -157,7 +157,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_leader_that_lowers_its_commit_index_gets_advice_for_a_leader() {
         let student = Student::new("tinykv", None);
         let new = "r.RaftLog.committed = r.RaftLog.snapshotIndex //";
@@ -169,7 +169,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn endless_refusals_are_shown_with_the_lines_of_both_sides() {
         let student = Student::new("tinykv", None);
         let new = "if m.Reject { r.sendAppend(m.From); return }; if next := max";
@@ -181,7 +181,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_harmless_second_vote_is_called_harmless() {
         let student = Student::new("tinykv", None);
         let new = "if r.handleVoteResponse(m); r.State == StateCandidate && m.Reject {\n\

@@ -27,7 +27,7 @@ mod with_go {
     const AFTER_B: &[&str] = &["RESTARTS", "SNAPSHOTS"];
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn an_unfinished_raft_reaches_and_survives_its_scenarios() {
         for lacks in [AFTER_A, AFTER_B] {
             let program = build(None, FORGETS, lacks);
@@ -49,7 +49,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn figure_8_needs_no_restart() {
         let program = build(Some("commit-old-term"), FORGETS, AFTER_B);
         let run = Run::new(&program, &Plan::directed("old-entries", 0)).unwrap();
@@ -57,7 +57,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_falling_commit_index_does_not_end_the_run() {
         let falls = ["rf.advanceCommit()", "rf.commitIndex = 0"];
         let program = build(Some("log-not-saved"), falls, &[]);

@@ -42,7 +42,7 @@ mod with_go {
     use super::*;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_wrong_name_of_a_field_is_refused_with_its_line() {
         let folder = lab(&[]);
         assert_has(&folder.text(&["src/raft", "--field", "ballot=x"], 2), &["one of term, vote"]);
@@ -51,7 +51,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn mistakes_in_installing_a_snapshot_are_found_at_their_lines() {
         let keeps = ("snapshot.go", "if rf.hasEntry(index, term) {", "if index < rf.lastIndex() {");
         let parts = ["keeps stale entry", "in compact, called from InstallSnapshot"];
@@ -84,7 +84,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn lost_bytes_of_a_snapshot_are_named_as_such() {
         let unloaded = ("raft.go", "rf.snapshot = persister.ReadSnapshot()", "");
         assert_finds(
@@ -103,7 +103,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_busy_service_shows_a_deadlock_and_a_lost_signal() {
         let locked = (
             "raft.go",
@@ -127,7 +127,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_leader_that_campaigns_and_one_that_resends_at_once_are_explained() {
         let campaigns = ("raft.go", "case rf.role != Leader && !now", "case !now");
         let keeps_timer = ("replication.go", "at once.\n\trf.resetElectionTimer()", "at once.");
@@ -149,7 +149,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_raft_that_cannot_be_read_is_not_green_until_its_fields_are_named() {
         let folder = lab(&[]);
         rename(&folder, "commitIndex", "agreed");
@@ -166,7 +166,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn snapshots_that_were_expected_and_never_made_are_not_green() {
         let folder = lab(&[("snapshot.go", "if index > rf.lastIncludedIndex {", "if index < 0 {")]);
         assert_has(
@@ -180,7 +180,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_loop_with_its_head_on_several_lines_keeps_the_quotes() {
         let head = "for rf.me = rf.me + 0;\nfalse;\nrf.me++ {\n}\nrf.currentTerm++";
         let edits = [
@@ -192,7 +192,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn no_error_of_the_compiler_points_into_our_files() {
         let text = lab(&[("raft.go", "type Raft struct {", "var recMark int\ntype Raft struct {")])
             .text(&["src/raft"], 2);

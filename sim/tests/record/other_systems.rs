@@ -26,7 +26,7 @@ fn go_that_first(script: &str) -> TempDir {
 }
 
 #[test]
-#[ignore = "builds Go's library for other systems"]
+#[ignore = "builds Go's library for other systems: cargo xtask test long-platforms"]
 fn every_overlay_builds_for_macos_and_windows() {
     let go = go_that_first(
         r#"build_for darwin arm64 "$program.other" "$@"
@@ -56,7 +56,7 @@ fn every_overlay_builds_for_macos_and_windows() {
 }
 
 #[test]
-#[ignore = "needs qemu-aarch64"]
+#[ignore = "needs qemu-aarch64: cargo xtask test long-platforms"]
 fn a_seed_of_stress_has_the_same_digest_on_arm64() {
     let go = go_that_first(
         r#"build_for linux arm64 "$program.arm64" "$@"

@@ -75,7 +75,7 @@ mod with_go {
     use super::*;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_correct_raftstore_passes_with_all_rules_and_each_kind_of_noise() {
         let student = Student::with_raftstore(None, None);
         let flags = "-run 2B|Snapshot2C|Install2C|3B --seeds 0..8 --json";
@@ -87,7 +87,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn each_mistake_is_named_by_its_rule_and_its_seed_repeats() {
         for (mistake, test, rule, words) in MISTAKES {
             let student = Student::with_raftstore(None, Some(mistake));
@@ -98,7 +98,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_timeout_gets_the_stall_of_its_region_also_from_the_file() {
         let student = Student::with_raftstore(None, None);
         let drops = "if msg.Message.MsgType == pb.MessageType_MsgAppend && own.Id == 20 { return }";
@@ -110,7 +110,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_panic_is_shown_in_its_region_with_its_line() {
         let student = Student::with_raftstore(None, None);
         let put = "case request.Put != nil:";
@@ -120,7 +120,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn the_removal_of_the_leader_of_two_is_run_whatever_the_guard_looks_like() {
         let proposal = "\tcase admin != nil && admin.ChangePeer != nil:";
         for (count, code) in [("len(d.peerCache)-1", 1), ("len(d.Region().Peers)", 0)] {
@@ -136,7 +136,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn record_judges_the_raftstore_too_and_its_file_gets_the_same_verdict() {
         let text = Student::with_raftstore(None, None).record("-run Split3B", 0);
         assert_has(&text, &["of 14 rules of the raftstore", "destroyed_peer_kept"]);
@@ -147,7 +147,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn advice_on_a_forgotten_vote_names_both_sides() {
         let student = Student::with_raftstore(None, None);
         student.replace("raft.go", "Vote: saved.Vote,", "");
@@ -156,7 +156,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_raftstore_without_a_seam_gets_no_verdict() {
         let student = Student::with_raftstore(None, None);
         student.replace_everywhere("proposeRaftCommand", "propose");
@@ -165,7 +165,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn check_runs_the_raftstore() {
         let text = Student::with_raftstore(None, None).run("check", "--time 1s", 0);
         assert_has(&text, &["reached part 3B", "in virtual time", "rules of the raftstore"]);

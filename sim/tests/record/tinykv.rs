@@ -5,7 +5,7 @@ mod with_go {
     use crate::student::Student;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn project_3a_is_judged_with_its_members_and_lines() {
         let student = Student::new("tinykv", None);
         student.record("-run 3A", 0);
@@ -21,7 +21,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn project_3c_is_refused_by_name() {
         let student = Student::new("tinykv", None);
         student.write(
@@ -33,7 +33,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_changed_skeleton_is_read_or_gets_the_line_to_write() {
         let student = Student::new("tinykv", None);
         student.replace_everywhere(".Prs", ".Prs.all");
@@ -51,7 +51,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn compactions_snapshots_and_unnamed_partitions_of_a_raftstore_raise_no_alarm() {
         let student = Student::new("tinykv", None);
         let storage = "package raftstore\nimport \"github.com/pingcap-incubator/tinykv/raft\"\n\

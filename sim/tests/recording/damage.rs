@@ -84,22 +84,31 @@ fn a_whole_recording_passes_and_only_its_length_shows_a_lost_failure() {
     assert!(passes("", &rest) && !passes(&header, &rest));
 }
 
-proptest! {
-    #![proptest_config(Config {
-        cases: 1_000,
+fn check_damaged_recordings(cases: u32) {
+    let config = Config {
+        cases,
         rng_seed: RngSeed::Fixed(1),
         failure_persistence: None,
         ..Config::default()
-    })]
-
-    #[test]
-    fn a_damaged_recording_of_a_failed_run_never_passes(
+    };
+    proptest!(config, |(
         failure in select(&FAILURES[..]),
         is_streamed: bool,
-        damages in prop::collection::vec(damage(), 0..3),
-    ) {
+        damages in prop::collection::vec(damage(), 0..3)
+    )| {
         let (header, rest) = written(failure, is_streamed);
         let rest = damages.iter().fold(rest, |text, damage| damaged(&text, damage));
         prop_assert!(!passes(&header, &rest), "{}\n{}", header, rest);
-    }
+    });
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn a_damaged_recording_of_a_failed_run_never_passes() {
+    check_damaged_recordings(1_000);
+}
+
+#[test]
+fn a_few_damaged_recordings_of_failed_runs_do_not_pass() {
+    check_damaged_recordings(50);
 }

@@ -77,13 +77,16 @@ const LINES: [&str; 14] = [
     "expect since=A peers=[B,7] command='A'",
 ];
 
-proptest! {
-    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(19), failure_persistence: None, ..ProptestConfig::default() })]
-
-    #[test]
-    fn any_lines_play_the_same_forwards_backwards_and_saved(
+fn check_random_lines(cases: u32) {
+    let config = ProptestConfig {
+        cases,
+        rng_seed: RngSeed::Fixed(19),
+        failure_persistence: None,
+        ..ProptestConfig::default()
+    };
+    proptest!(config, |(
         lines in prop::collection::vec((0..3, 0..LINES.len(), 0..5, 0..3), 0..80)
-    ) {
+    )| {
         let line = |(peer, kind, a, b): (i32, usize, i32, i32)| {
             format!("{peer} {}\n", LINES[kind].replace('A', &a.to_string()).replace('B', &b.to_string()))
         };
@@ -98,5 +101,16 @@ proptest! {
             timeline.go_to_event(world.events_handled());
             prop_assert_eq!(timeline.world().digest(), world.digest());
         }
-    }
+    });
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn any_lines_play_the_same_forwards_backwards_and_saved() {
+    check_random_lines(ProptestConfig::default().cases);
+}
+
+#[test]
+fn a_few_random_lines_play_the_same_forwards_backwards_and_saved() {
+    check_random_lines(10);
 }

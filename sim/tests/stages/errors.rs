@@ -32,6 +32,7 @@ fn syntax(code: &str) -> Option<Mistake> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn each_mistake_has_its_kind_and_its_line() {
     let mut wrong = Vec::new();
     for (kind, check, code) in scripts() {

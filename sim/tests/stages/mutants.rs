@@ -49,13 +49,13 @@ fn each_fails_or_is_listed(file: &str, solution: &str) {
 }
 
 #[test]
-#[ignore = "takes minutes"]
+#[ignore = "takes minutes: cargo xtask test long-stages"]
 fn each_mutant_of_the_reference_fails_or_is_listed() {
     each_fails_or_is_listed("by-stage", REFERENCE);
 }
 
 #[test]
-#[ignore = "takes minutes"]
+#[ignore = "takes minutes: cargo xtask test long-stages"]
 fn each_mutant_of_the_other_style_fails_or_is_listed() {
     each_fails_or_is_listed("other-style", OTHER_STYLE);
 }

@@ -119,6 +119,7 @@ const ALSO_EARLIER: [&str; 5] = [
 ];
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn each_planted_mistake_fails_at_the_stage_that_teaches_it() {
     let mut wrong = Vec::new();
     for (name, failing, word, [old, new]) in PLANTED.iter().copied() {

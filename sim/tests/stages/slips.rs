@@ -10,6 +10,7 @@ fn slips_of(code: &str, check: &str) -> Vec<Mistake> {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_slip_is_named_at_its_line() {
     #[rustfmt::skip]
     let slips = [
@@ -48,6 +49,7 @@ fn a_field_that_is_written_later_or_may_be_missing_is_no_slip() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_raft_that_never_applies_is_told_so() {
     let Checked { recording, run, .. } =
         record(&replaced(REFERENCE, "    this.lastApplied = 0;\n", ""), "first-commands");
@@ -85,6 +87,7 @@ fn a_run_has_each_change_of_the_own_fields() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn each_note_of_each_check_has_its_chinese() {
     for check in (1..=11).flat_map(raft_sim::internal::stages::StageCheck::of_stage) {
         let Checked { recording, run, .. } = record(REFERENCE, check.name);

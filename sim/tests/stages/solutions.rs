@@ -24,16 +24,27 @@ fn assert_passes_from(first: u8, code: &str, stage: u8) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_reference_passes_everything() {
     assert_passes(REFERENCE, 11);
 }
 
 #[test]
+fn the_reference_passes_the_directed_checks_of_the_first_stage() {
+    let checks = StageCheck::of_stage(1).filter(|it| it.random_seeds().is_none());
+    let all: Vec<_> = checks.map(|it| record(REFERENCE, it.name)).collect();
+    assert!(!all.is_empty());
+    assert_eq!(not_passed(&all), [""; 0]);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_solution_in_another_style_passes_everything() {
     assert_passes(OTHER_STYLE, 11);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_slow_solution_that_sends_one_entry_at_a_time_reaches_every_check() {
     let changes = [
         ["6 + Math.floor(Math.random() * 7)", "20 + Math.floor(Math.random() * 20)"],
@@ -50,6 +61,7 @@ fn a_slow_solution_that_sends_one_entry_at_a_time_reaches_every_check() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn each_stage_has_a_solution_that_passes_it_and_fails_the_next() {
     for stage in 1..11 {
         // The store's stages leave the Raft as it is.
@@ -65,6 +77,7 @@ fn each_stage_has_a_solution_that_passes_it_and_fails_the_next() {
 
 /// A learner's timers differ from the reference's, and so do the runs of a check.
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_partial_solution_passes_whatever_its_timers_draw() {
     // After three draws, a vote of an older term is on its way in `late-candidate`.
     for skipped in more_seeds().map_or(3..=3, |seeds| 1..=seeds / 50) {
@@ -76,6 +89,7 @@ fn a_partial_solution_passes_whatever_its_timers_draw() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_skeleton_passes_nothing_and_is_told_that_nobody_campaigns() {
     let all = check_stages(SKELETON, 1..=1);
     assert_eq!(not_passed(&all).len(), STAGES[0].len());
@@ -86,6 +100,7 @@ fn the_skeleton_passes_nothing_and_is_told_that_nobody_campaigns() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_check_that_is_not_reached_says_what_it_has_waited_for() {
     let Checked { outcome: Outcome::NotReached { awaited }, recording, .. } =
         record(&solution_of(7), "snapshot-install")
@@ -100,6 +115,7 @@ fn a_check_that_is_not_reached_says_what_it_has_waited_for() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_solution_without_snapshots_passes_no_check_of_their_stage() {
     let directed = StageCheck::of_stage(8).filter(|it| it.random_seeds().is_none());
     let all: Vec<_> = directed.map(|it| check(&solution_of(7), it.name)).collect();

@@ -31,6 +31,7 @@ fn ruled_out_by(style: &str) -> Vec<&'static str> {
 macro_rules! styles {
     ($($name:ident: $ruled_out:expr,)+) => {$(
         #[test]
+        #[ignore = "slow: cargo xtask test slow"]
         fn $name() {
             let wanted: &[&str] = &$ruled_out;
             assert_eq!(ruled_out_by(&stringify!($name).replace('_', "-")), wanted);

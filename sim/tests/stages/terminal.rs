@@ -44,6 +44,7 @@ fn assert_has(text: &str, parts: &[&str]) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_short_solution_passes_and_speaks_the_protocol() {
     let folder = Folder::with(SHORT);
     let stage = if more_seeds().is_some() { 8 } else { 5 };
@@ -55,6 +56,7 @@ fn a_short_solution_passes_and_speaks_the_protocol() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_solutions_survive_further_seeds() {
     let seeds = 200..200 + more_seeds().unwrap_or(4);
     for code in [REFERENCE, OTHER_STYLE, SHORT] {
@@ -73,6 +75,7 @@ fn a_failure_of_the_search_has_its_lines() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_failure_is_the_same_as_in_the_page_and_can_be_repeated() {
     let folder = Folder::with(solution_of(2));
     let result = folder.json("peer.js --stage 3 --keep-going", 1);
@@ -96,6 +99,7 @@ fn a_failure_is_the_same_as_in_the_page_and_can_be_repeated() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_check_that_is_not_reached_gives_no_verdict() {
     let code = replaced(REFERENCE, "--this.timer > 0", "Date.now() < 13000 || --this.timer > 0");
     assert_has(
@@ -105,12 +109,14 @@ fn a_check_that_is_not_reached_gives_no_verdict() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_pass_names_the_situations_that_were_ruled_out() {
     let code = include_str!("../../../tests/labs/javascript/styles/pre-vote-flag.js");
     assert_has(&Folder::with(code).text("peer.js --stage 3", 0), &["the situation of late-vote"]);
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_stall_is_explained_before_the_flood_that_it_causes() {
     let code = replaced(REFERENCE, "this.nextIndex[m.from] - 1);", "this.nextIndex[m.from]);");
     let text = Folder::with(code).text("peer.js --stage 5", 1);
@@ -119,6 +125,7 @@ fn a_stall_is_explained_before_the_flood_that_it_causes() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_program_gets_the_checks_of_a_stage() {
     let folder = Folder::with(solution_of(1));
     let child = format!("'{}' peers --as-child --stage=2 peer.js", env!("CARGO_BIN_EXE_raft-sim"));
@@ -142,6 +149,7 @@ fn a_mistake_is_shown_with_its_line() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn code_that_is_stuck_inside_the_engine_is_ended() {
     let code = "class Peer extends Raft { onTick() { const all = new Uint8Array(3e7); for (;;) all.reverse(); } }";
     let result = Folder::with(code).json("peer.js --timeout 1s --jobs 1", 1);

@@ -13,6 +13,7 @@
 //! | `coverage.rs` | the events that a batch must contain |
 //! | `batch.rs` | many runs on all cores of the machine |
 
+#![cfg(feature = "raft-rs")]
 #![allow(missing_docs, reason = "nobody publishes this crate")]
 
 mod batch;

@@ -39,7 +39,7 @@ fn a_vote_for_an_older_log() {
 
 /// The events of figure 8 need three leaders in the right order.
 #[test]
-#[ignore = "one seed in thousands; the step long-interop runs it"]
+#[ignore = "one seed in thousands: cargo xtask test long-interop"]
 fn a_commit_of_another_term_by_counting() {
     caught_within(40_000, BrokenRule::CommitOldTerms);
 }
@@ -68,7 +68,7 @@ fn reads_before_the_first_own_commit() {
 }
 
 #[test]
-#[ignore = "one seed in thousands; the step long-interop runs it"]
+#[ignore = "one seed in thousands: cargo xtask test long-interop"]
 fn one_half_of_a_joint_configuration() {
     caught_within(40_000, BrokenRule::NewVotersElect);
     caught_within(40_000, BrokenRule::NewVotersCommit);

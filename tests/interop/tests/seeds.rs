@@ -1,4 +1,4 @@
-//! A few seeds that run with every `cargo test`, and a check that a seed always has the same
+//! A few seeds, and a check that a seed always has the same
 //! result. `cargo xtask test interop` runs thousands of seeds.
 
 use raft_core::RuleBook;

@@ -8,6 +8,7 @@ use raft_core as tested;
 use raft_releases::{Count, Setup, WORKLOADS, run};
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn each_workload_makes_progress_and_a_seed_reproduces_its_counts() {
     let core = adapter::core("tree");
     let setup = Setup { first: core, upgrade: Some(core) };

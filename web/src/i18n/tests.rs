@@ -95,6 +95,7 @@ fn nemesis(seed: u64) -> Scenario {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn all_happenings_of_200_runs_have_texts() {
     let mut kinds = std::collections::BTreeSet::new();
     for seed in 0..200 {
@@ -125,6 +126,7 @@ fn all_happenings_of_200_runs_have_texts() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn all_commands_of_200_runs_have_texts() {
     for seed in 0..200 {
         for timed in nemesis(seed).commands {
@@ -227,6 +229,7 @@ fn every_invariant_has_texts_in_both_languages() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn violations_of_the_zoo_are_explained_in_chinese() {
     let mut told = 0;
     for bug in &bugs::BUGS {

@@ -58,6 +58,7 @@ fn every_puzzle_is_solved_by_its_moves_on_the_page_and_in_a_replay() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_bug_stays_silent_in_elections_writes_and_reads_without_faults() {
     check_each(|puzzle| {
         let write =

@@ -52,10 +52,16 @@ mod observer;
 mod page_lifecycle;
 mod quota;
 mod recordings;
+#[cfg(test)]
+#[cfg(not(target_arch = "wasm32"))]
+mod released_tests;
 mod rollback_detector;
 mod schema;
 mod stored_data;
 pub(crate) mod story_disks;
+#[cfg(test)]
+#[cfg(target_arch = "wasm32")]
+mod tests;
 mod write_queue;
 
 use std::rc::Rc;

@@ -26,13 +26,10 @@ const OUTCOMES: [&str; 10] = [
     "Log::NeverCommitted",
 ];
 
-/// `VISITS` sets the number of visits, and `FIRST_VISIT` the first seed.
-#[test]
-fn every_caption_of_random_visits_is_true_and_every_outcome_is_told() {
-    let number = |name, usual| std::env::var(name).map_or(usual, |text| text.parse().unwrap());
-    let first: u64 = number("FIRST_VISIT", 0);
+/// Holds the captions of these visits against the oracle. Returns how often each claim was made.
+fn check_visits(seeds: std::ops::Range<u64>) -> BTreeMap<String, u64> {
     let (mut counts, mut faults) = (BTreeMap::<String, u64>::new(), Vec::new());
-    for seed in first..first + number("VISITS", 140) {
+    for seed in seeds {
         let visit = Visit::of(seed);
         let oracle = Oracle::of(&visit.simulation.timeline().scenario(), &visit.captions);
         for (name, count) in oracle.counts {
@@ -42,12 +39,28 @@ fn every_caption_of_random_visits_is_true_and_every_outcome_is_told() {
     }
     println!("{counts:?}");
     assert!(faults.is_empty(), "{}", faults.join("\n"));
+    counts
+}
+
+#[test]
+fn the_captions_of_two_random_visits_are_true() {
+    assert!(!check_visits(0..2).is_empty());
+}
+
+/// `VISITS` sets the number of visits, and `FIRST_VISIT` the first seed.
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn every_caption_of_random_visits_is_true_and_every_outcome_is_told() {
+    let number = |name, usual| std::env::var(name).map_or(usual, |text| text.parse().unwrap());
+    let first: u64 = number("FIRST_VISIT", 0);
+    let counts = check_visits(first..first + number("VISITS", 140));
     for outcome in OUTCOMES {
         assert!(counts.contains_key(outcome), "no visit has met {outcome}");
     }
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_oracle_notices_a_wrong_caption_and_one_that_is_shown_too_long() {
     let visit = Visit::of(1);
     let scenario = visit.simulation.timeline().scenario();
@@ -74,6 +87,7 @@ fn the_oracle_notices_a_wrong_caption_and_one_that_is_shown_too_long() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn captions_are_short_sentences_in_both_languages() {
     for (_, caption) in (0..40).flat_map(|seed| Visit::of(seed).captions) {
         for lang in Lang::ALL {

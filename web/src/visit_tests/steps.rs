@@ -31,6 +31,7 @@ fn a_few_steps_lead_to_a_candidate_and_to_its_win() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn steps_back_pass_the_same_moments_as_steps_forward() {
     for seed in 0..14 {
         let mut simulation = Visit::of(seed).simulation;

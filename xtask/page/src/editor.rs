@@ -40,7 +40,7 @@ impl Editor {
             }
         }
         let [bindings, bundled] = ["checks", "editor"].map(|name| linked.with_file_name(name));
-        program::bind(&linked.with_file_name("raft_checks.wasm"), &bindings)?;
+        program::bind(&linked.with_file_name("raft_checks.wasm"), &bindings, profile)?;
         node("bundle.mjs", &[&bindings, &bundled])?;
         let mut files = BTreeMap::new();
         for file in fs::read_dir(&bundled)? {
@@ -74,8 +74,9 @@ impl Editor {
 pub(crate) fn add_for_trunk() -> Result<()> {
     let page = env::var_os("TRUNK_STAGING_DIR").context("only a hook of trunk can run this")?;
     let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
-    let profile = if is_release { Profile::Installed } else { Profile::Development };
-    let editor = Editor::build(&program::compile(profile)?, profile)?;
+    // Compile as trunk has, to reuse its build. The rest must work without `wasm-opt`.
+    let profile = if is_release { Profile::Release } else { Profile::Development };
+    let editor = Editor::build(&program::compile(profile)?, Profile::Development)?;
     let folder = PathBuf::from(page).join("editor");
     fs::create_dir_all(&folder)?;
     editor.files().try_for_each(|(name, bytes)| Ok(fs::write(folder.join(name), bytes)?))

@@ -8,7 +8,7 @@
 //! - `raft-page gallery`, `recorder` and `editor`, hooks of `Trunk.toml`, add the lessons and
 //!   puzzles, the recorder for 6.824, and the editor to trunk's page.
 //!
-//! `sim/build.rs` runs `raft-page install FOLDER`, which is like `dist` but needs only Rust.
+//! `sim/build.rs` runs `raft-page install FOLDER`, which is like `dist`, but quicker, and needs only Rust.
 
 use std::env;
 use std::path::Path;

@@ -80,7 +80,7 @@ fn assemble(www: &Path, program: &Program, attributes: &[(&str, String)]) -> Res
     }
     let (mut html, links) = take_links(&html)?;
     let (mut files, styles) = read_links(www, &links)?;
-    files.insert(recorder::PATH.to_owned(), raft_labs::mit_recorder().into());
+    files.insert(recorder::PATH.to_owned(), recorder::text().into());
 
     // Join all styles into one file. A browser loads only six files at a time, and paints nothing
     // until it has all styles.

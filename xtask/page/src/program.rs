@@ -22,7 +22,7 @@ pub(crate) enum Profile {
     Development,
     /// Small and fast.
     Release,
-    /// A release without `wasm-opt`, which needs Node.js. It is for `cargo install`.
+    /// For `cargo install`. It is served on loopback, so it is optimised, but not for its size.
     Installed,
 }
 
@@ -45,7 +45,8 @@ impl Profile {
     fn name(self) -> &'static str {
         match self {
             Self::Development => "page-dev",
-            Self::Release | Self::Installed => "page",
+            Self::Release => "page",
+            Self::Installed => "page-installed",
         }
     }
 }
@@ -80,23 +81,19 @@ pub(crate) fn compile(profile: Profile) -> Result<PathBuf> {
 pub(crate) fn join_to_javascript(linked: &Path, profile: Profile) -> Result<Program> {
     let start = Instant::now();
     let folder = linked.with_file_name("page");
-    bind(linked, &folder)?;
-    bind(&linked.with_file_name("raft-worker.wasm"), &folder)?;
+    bind(linked, &folder, profile)?;
+    bind(&linked.with_file_name("raft-worker.wasm"), &folder, profile)?;
     done("made its JavaScript", start);
     let whole = read(&folder.join("raft-web_bg.wasm"))?;
-    let finish = |name: &str, wasm: Vec<u8>| {
-        if profile != Profile::Release {
-            return Ok(wasm.into());
-        }
+    let shrink = |name: &str, wasm: Vec<u8>| {
         fs::write(folder.join(name), wasm)?;
         read(&optimise(&folder.join(name))?)
     };
-    let (wasm, deferred_wasm) = if profile == Profile::Development {
-        (whole, None)
+    let (wasm, deferred_wasm) = if profile == Profile::Release {
+        let [first, deferred] = split(&whole)?;
+        (shrink("first.wasm", first)?, Some(shrink("deferred.wasm", deferred)?))
     } else {
-        // Only `wasm-opt` needs the functions' names, and removes them itself.
-        let [first, deferred] = split(&whole, profile == Profile::Release)?;
-        (finish("first.wasm", first)?, Some(finish("deferred.wasm", deferred)?))
+        (whole, None)
     };
     Ok(Program {
         script: read(&folder.join("raft-web.js"))?,
@@ -111,11 +108,13 @@ pub(crate) fn join_to_javascript(linked: &Path, profile: Profile) -> Result<Prog
 ///
 /// # Errors
 /// A file cannot be read or written, or wasm-bindgen fails.
-pub(crate) fn bind(linked: &Path, folder: &Path) -> Result<()> {
+pub(crate) fn bind(linked: &Path, folder: &Path, profile: Profile) -> Result<()> {
     let mut output = Bindgen::new()
         .input_path(linked)
         .web(true)?
         .typescript(false)
+        // The names of functions serve stack traces in development, and `wasm-opt` in a release.
+        .remove_name_section(profile == Profile::Installed)
         .omit_default_module_path(true)
         .generate_output()?;
     let has_snippets = output.snippets().values().any(|snippets| !snippets.is_empty());

@@ -5,6 +5,13 @@ use std::{env, fs};
 
 use anyhow::{Context as _, Result};
 
+// As a dependency, `raft-labs` would add a quarter to the time that this tool takes to compile.
+#[allow(unreachable_pub, reason = "it is public in `raft-labs`")]
+#[path = "../../../labs/src/mit_recorder.rs"]
+mod joined;
+
+pub(crate) use joined::mit_recorder as text;
+
 pub(crate) const PATH: &str = "mit/recorder.go";
 
 /// Writes the file into the folder in which trunk assembles the page.
@@ -15,5 +22,5 @@ pub(crate) fn add_for_trunk() -> Result<()> {
     let page = env::var_os("TRUNK_STAGING_DIR").context("only a hook of trunk can run this")?;
     let file = PathBuf::from(page).join(PATH);
     fs::create_dir_all(file.with_file_name(""))?;
-    Ok(fs::write(file, raft_labs::mit_recorder())?)
+    Ok(fs::write(file, text())?)
 }

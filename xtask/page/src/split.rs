@@ -14,7 +14,7 @@ use anyhow::{Result, bail, ensure};
 use walrus::ir::{Value, Visitor, dfs_in_order};
 use walrus::{
     ConstExpr, ElementItems, ElementKind, ExportItem, FunctionBuilder, FunctionId, FunctionKind,
-    GlobalKind, ImportedFunction, Module, ModuleConfig, RefType, TableId,
+    GlobalKind, ImportedFunction, Module, RefType, TableId,
 };
 
 const ENTRY_POINT: &str = "raft_web::platform::deferred_code::DeferredCode::run";
@@ -24,9 +24,9 @@ const TABLE: &str = "deferred_table";
 ///
 /// # Errors
 /// The program is not valid, or has no entry point.
-pub(crate) fn split(wasm: &[u8], keeps_names: bool) -> Result<[Vec<u8>; 2]> {
+pub(crate) fn split(wasm: &[u8]) -> Result<[Vec<u8>; 2]> {
     let part = |reduce: fn(&mut Module, &Links) -> Result<()>| -> Result<Vec<u8>> {
-        let mut module = ModuleConfig::new().generate_name_section(keeps_names).parse(wasm)?;
+        let mut module = Module::from_buffer(wasm)?;
         let links = Links::add_to(&mut module)?;
         reduce(&mut module, &links)?;
         walrus::passes::gc::run(&mut module);
@@ -201,7 +201,7 @@ mod tests {
 
     #[test]
     fn only_what_lies_behind_an_entry_point_is_deferred() {
-        let [first, deferred] = split(&program(ENTRY_POINT), true).unwrap().map(|wasm| {
+        let [first, deferred] = split(&program(ENTRY_POINT)).unwrap().map(|wasm| {
             let module = Module::from_buffer(&wasm).unwrap();
             let name = |(id, _)| module.funcs.get(id).name.clone().unwrap();
             module.funcs.iter_local().map(name).collect::<BTreeSet<_>>()
@@ -212,6 +212,6 @@ mod tests {
 
     #[test]
     fn a_renamed_entry_point_fails_the_build() {
-        assert!(split(&program("renamed"), true).is_err());
+        assert!(split(&program("renamed")).is_err());
     }
 }

@@ -68,15 +68,15 @@ impl Report {
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{:<12}{:>8}  result", "step", "time")?;
+        writeln!(f, "{:<15}{:>8}  result", "step", "time")?;
         for Row { step, outcome, took } in &self.rows {
             // Show only the first line. The whole message was printed when the step ended.
             let outcome = outcome.to_string();
             let result = outcome.lines().next().unwrap_or_default();
-            writeln!(f, "{step:<12}{:>6.1} s  {result}", took.as_secs_f64())?;
+            writeln!(f, "{step:<15}{:>6.1} s  {result}", took.as_secs_f64())?;
         }
         let total: Duration = self.rows.iter().map(|row| row.took).sum();
-        write!(f, "{:<12}{:>6.1} s", "total", total.as_secs_f64())
+        write!(f, "{:<15}{:>6.1} s", "total", total.as_secs_f64())
     }
 }
 
@@ -95,11 +95,11 @@ mod tests {
         );
         report.add("e2e", Outcome::left_out("--no-browser"), Duration::ZERO);
         let expected = "\
-step            time  result
-fmt            0.8 s  ok
-native        61.0 s  FAILED: `cargo` failed
-e2e            0.0 s  LEFT OUT: --no-browser
-total         61.8 s";
+step               time  result
+fmt               0.8 s  ok
+native           61.0 s  FAILED: `cargo` failed
+e2e               0.0 s  LEFT OUT: --no-browser
+total            61.8 s";
         assert_eq!(report.to_string(), expected);
         assert_eq!(report.failures(), 1);
         assert!(report.has_failed("native") && !report.has_failed("fmt"));

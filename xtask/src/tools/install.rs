@@ -2,6 +2,7 @@
 //! has proved that it runs. So an interrupted install leaves no broken tool. The compiled
 //! dependencies stay for the next try.
 
+use std::env;
 use std::fs::{self, File};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -12,7 +13,7 @@ use anyhow::{Context as _, Result, bail};
 
 use super::{Source, Tool};
 use crate::node;
-use crate::packages::Package;
+use crate::packages::{Package, System};
 use crate::project::{Project, shown};
 use crate::sh;
 
@@ -24,16 +25,19 @@ const QUICK_RELEASE: [(&str, &str); 3] = [
     ("CARGO_PROFILE_RELEASE_OPT_LEVEL", "1"),
 ];
 
-const PIP: Package = Package {
+pub(crate) const PIP: Package = Package {
     name: "Python's pip",
-    debian: &["python3-pip"],
-    lines: &[
-        ("apt-get", "sudo apt-get install -y python3-pip"),
-        ("dnf", "sudo dnf install -y python3-pip"),
-        ("pacman", "sudo pacman -S python-pip"),
-        ("brew", "brew install python"),
-        ("winget", "winget install Python.Python.3.13"),
+    packages: &[
+        (System::Debian, "python3-pip"),
+        (System::Ubuntu, "python3-pip"),
+        (System::Fedora, "python3-pip"),
+        (System::Arch, "python-pip"),
+        (System::Mac, "python"),
+        (System::Windows, "Python.Python.3.13"),
     ],
+    elsewhere: None,
+    note: None,
+    is_present: || sh::is_on_path("pip3"),
 };
 
 impl Tool {
@@ -64,11 +68,13 @@ impl Tool {
         match self.source {
             Source::Npm => sh::run(&mut self.npm_install(project, stage)?)?,
             Source::Wheel | Source::GoWheel => sh::run(&mut self.pip_install(project, stage)?)?,
-            Source::Crate { flags } => {
+            Source::Crate { flags, c_flags } => {
                 if self.binstall(project, stage) {
                     return Ok(());
                 }
-                sh::run(&mut self.cargo_install(project, stage, flags))?;
+                let users = env::var("CFLAGS").unwrap_or_default();
+                let c_flags = format!("{users} {c_flags}");
+                sh::run(self.cargo_install(project, stage, flags).env("CFLAGS", c_flags.trim()))?;
             }
         }
         if !self.runs(&self.bin_dir(&stage.root), &project.root) {
@@ -168,8 +174,6 @@ fn remove(dir: &Path) -> Result<()> {
 
 #[cfg(test)]
 mod tests {
-    use std::env;
-
     use super::*;
     use crate::tools::trunk;
 

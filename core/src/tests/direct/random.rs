@@ -106,13 +106,10 @@ fn compact(raft: &mut TestRaft) {
     }
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig::with_cases(cases(400)))]
-
-    #[test]
-    fn direct_random_schedules_keep_the_five_promises_of_raft(
+fn check_schedules(cases: u32) {
+    proptest!(ProptestConfig::with_cases(cases), |(
         events in prop::collection::vec(any_event(), 0..80)
-    ) {
+    )| {
         let mut net = Network::of(PEERS);
         let mut observed = Observed::default();
         for event in events {
@@ -155,5 +152,16 @@ proptest! {
         for raft in net.live() {
             prop_assert_eq!(raft.log.committed(), last, "peer {}", raft.id);
         }
-    }
+    });
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn direct_random_schedules_keep_the_five_promises_of_raft() {
+    check_schedules(cases(400));
+}
+
+#[test]
+fn direct_a_few_random_schedules_keep_the_five_promises_of_raft() {
+    check_schedules(cases(20));
 }

@@ -172,17 +172,14 @@ fn any_event() -> impl Strategy<Value = Event> {
     ]
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig::with_cases(cases(1000)))]
-
-    /// Wrong messages may damage a cluster, but not a single peer. It continues with valid state.
-    #[test]
-    fn direct_no_message_breaks_the_core(
+/// Wrong messages may damage a cluster, but not a single peer. It continues with valid state.
+fn check_messages(cases: u32) {
+    proptest!(ProptestConfig::with_cases(cases), |(
         careful in any::<bool>(),
         peers in 1u64..4,
         log in prop::collection::vec(1u64..3, 0..4),
-        events in prop::collection::vec(any_event(), 0..60),
-    ) {
+        events in prop::collection::vec(any_event(), 0..60)
+    )| {
         let self_ack = if careful { SelfAck::OnPersist } else { SelfAck::OnAppend };
         let config = Config { self_ack, ..config(1, &ids(peers)) };
         let mut log = log;
@@ -212,7 +209,18 @@ proptest! {
         }
         let disk: &MemStorage = node.store();
         prop_assert!(disk.all_entries().windows(2).all(|w| w[0].index + 1 == w[1].index));
-    }
+    });
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn direct_no_message_breaks_the_core() {
+    check_messages(cases(1000));
+}
+
+#[test]
+fn direct_a_few_random_messages_do_not_break_the_core() {
+    check_messages(cases(50));
 }
 
 /// The term of an invalid message must be ignored.

@@ -28,7 +28,7 @@ fn has_fields(event: &Value, pattern: &Value) -> bool {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn the_recorder_and_the_child_read_the_same_unusual_names() {
     let student = Student::new("mit", None);
     // The old name, the new name, and an event that needs the field.

@@ -38,7 +38,7 @@ func (rf *Raft) giveUp(
 "#;
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_raft_that_prints_and_seeds_by_the_clock_repeats_its_run() {
     let student = Student::new("mit", None);
     student.write("noise.go", "package raft\nimport \"os\"\nvar out = os.Stdout\n");
@@ -60,7 +60,7 @@ fn a_raft_that_prints_and_seeds_by_the_clock_repeats_its_run() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_raft_that_leaves_its_order_to_a_map_and_a_select_repeats_its_run() {
     let student = Student::new("mit", None);
     let by_chance = "ready := make(chan bool); close(ready)
@@ -74,7 +74,7 @@ fn a_raft_that_leaves_its_order_to_a_map_and_a_select_repeats_its_run() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_lock_held_over_a_call_and_a_strict_comparison_after_a_sleep_work() {
     let student = Student::new("mit", None);
     let call =
@@ -87,7 +87,7 @@ fn a_lock_held_over_a_call_and_a_strict_comparison_after_a_sleep_work() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn panics_deadlocks_and_loops_are_named_with_file_and_line() {
     let student = Student::new("mit", None);
     student.write("traps.go", TRAPS);
@@ -128,7 +128,7 @@ fn panics_deadlocks_and_loops_are_named_with_file_and_line() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_lab_of_2017_has_no_module_and_another_apply_message() {
     let student = Student::new("mit", None);
     student.remove("../go.mod");
@@ -149,7 +149,7 @@ fn a_lab_of_2017_has_no_module_and_another_apply_message() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_lab_of_2021_has_an_old_go_line_and_installs_snapshots_on_request() {
     let student = Student::new("mit", None);
     student.replace("../go.mod", "1.21", "1.15");
@@ -176,7 +176,7 @@ fn a_lab_of_2021_has_an_old_go_line_and_installs_snapshots_on_request() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_lab_of_2025_takes_its_types_from_other_packages() {
     let mut student = Student::new("mit", None);
     student.raft = crate::copy::reshape_for(2025, &student.raft);
@@ -184,7 +184,7 @@ fn a_lab_of_2025_takes_its_types_from_other_packages() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn an_error_of_the_compiler_names_the_students_line() {
     let student = Student::new("mit", None);
     student.replace("raft.go", "rf.lastApplied++", "rf.misspelt++");
@@ -196,7 +196,7 @@ fn an_error_of_the_compiler_names_the_students_line() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn an_election_right_after_make_and_a_repeated_command_are_read_rightly() {
     let student = Student::new("mit", None);
     student.replace("raft.go", "rf.resetElectionTimer()\n\tgo", "go");
@@ -212,7 +212,7 @@ fn an_election_right_after_make_and_a_repeated_command_are_read_rightly() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_snapshot_that_is_saved_later_does_not_look_like_a_cut_log() {
     let student = Student::new("mit", None);
     student.replace("snapshot.go", "rf.persist()", "");

@@ -30,7 +30,7 @@ fn set_body(student: &Student, file: &str, name: &str, body: &str) {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn each_part_of_6824_is_found_with_its_reason_and_its_tests() {
     let student = Student::new("mit", None);
     student.write("old.go", "//go:build ignore\n\npackage raft\nfunc (rf *Raft) persist() {}");
@@ -65,7 +65,7 @@ fn each_part_of_6824_is_found_with_its_reason_and_its_tests() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn the_testers_proxy_is_no_clerk_and_rsm_is_a_part_of_its_own() {
     let mut student = Student::new("mit", None);
     student.raft = reshape_for(2025, &student.raft);
@@ -80,7 +80,7 @@ fn the_testers_proxy_is_no_clerk_and_rsm_is_a_part_of_its_own() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn the_halves_of_3b_are_told_apart() {
     let student = Student::new("tinykv", None);
     student
@@ -91,7 +91,7 @@ fn the_halves_of_3b_are_told_apart() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn each_part_of_tinykv_is_found() {
     let student = Student::new("tinykv", None);
     assert_eq!(assert_reached(&student, "3A", "").summary(), None);
@@ -111,7 +111,7 @@ fn each_part_of_tinykv_is_found() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn the_user_can_name_an_earlier_or_a_later_part() {
     let student = Student::new("mit", None);
     set_body(&student, "raft.go", "persist", "");

@@ -36,7 +36,7 @@ const TRAPS: &str = r#"Propose(data []byte) error {
 	}"#;
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_raft_that_prints_writes_files_and_seeds_by_the_clock_repeats_its_run() {
     let student = Student::new("tinykv", None);
     student.write("noise.go", NOISE);
@@ -54,7 +54,7 @@ fn a_raft_that_prints_writes_files_and_seeds_by_the_clock_repeats_its_run() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_crash_during_a_write_loses_the_entry_and_its_messages() {
     let program = Student::new("tinykv", None).build();
     let mut run = Run::new(&program, 1);
@@ -71,7 +71,7 @@ fn a_crash_during_a_write_loses_the_entry_and_its_messages() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn panics_loops_and_endless_readies_are_named_with_file_and_line() {
     let student = Student::new("tinykv", None);
     student.replace("rawnode.go", "Propose(data []byte) error {", TRAPS);
@@ -90,7 +90,7 @@ fn panics_loops_and_endless_readies_are_named_with_file_and_line() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_lab_at_part_2ab_runs_with_our_raw_node() {
     let student = Student::new("tinykv", None);
     let unwritten =
@@ -107,7 +107,7 @@ fn a_lab_at_part_2ab_runs_with_our_raw_node() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn the_log_begins_where_the_raftstore_begins_it() {
     let run = Run::new(&Student::new("tinykv", None).build(), 1);
     run.expect(&json!({"do": "snapshot", "index": 5, "term": 5}));
@@ -115,7 +115,7 @@ fn the_log_begins_where_the_raftstore_begins_it() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_bare_skeleton_is_refused() {
     let student = Student::new("tinykv", None);
     student.replace("raft.go", "\treturn r\n", "\treturn nil\n");
@@ -123,7 +123,7 @@ fn a_bare_skeleton_is_refused() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_vote_names_its_request_because_its_own_term_may_be_stale() {
     let program = Student::new("tinykv", None).build();
     let run = Run::new(&program, 1);

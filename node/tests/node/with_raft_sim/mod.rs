@@ -33,7 +33,7 @@ fn judge(history: &[Value], name: &str) -> String {
 }
 
 #[test]
-#[ignore = "needs raft-sim"]
+#[ignore = "needs raft-sim: cargo xtask test node"]
 fn real_processes_under_faults_are_linearizable() {
     let requests = env::var("NODE_REQUESTS").map_or(0, |it| it.parse().unwrap());
     let rounds = FAULTS.len().max(requests / (2 * PHASE_REQUESTS));
@@ -72,7 +72,7 @@ fn real_processes_under_faults_are_linearizable() {
 }
 
 #[test]
-#[ignore = "needs raft-sim"]
+#[ignore = "needs raft-sim: cargo xtask test node"]
 fn the_recording_of_a_finding_plays_with_its_message() {
     let finding = check(Planted::Count).unwrap_err();
     let output = raft_sim("play", &finding.recording.unwrap());

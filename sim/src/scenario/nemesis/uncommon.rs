@@ -138,6 +138,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow: cargo xtask test slow"]
     fn few_runs_have_each_of_it() {
         let empty = seeds_with(|op| matches!(op, Op::Put { value, .. } if value.is_empty()));
         let large = seeds_with(|op| matches!(op, Op::Batch { ops } if ops.len() == BATCH_MAX));

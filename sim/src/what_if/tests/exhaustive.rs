@@ -105,6 +105,7 @@ fn compare(peers: usize, length: usize, terms: u64) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_answers_are_those_of_an_exhaustive_search() {
     for (peers, length, terms) in [(1, 3, 3), (2, 3, 4), (3, 3, 4), (4, 2, 4), (5, 2, 3)] {
         compare(peers, length, terms);
@@ -112,7 +113,7 @@ fn the_answers_are_those_of_an_exhaustive_search() {
 }
 
 #[test]
-#[ignore = "takes minutes; long-native runs it"]
+#[ignore = "takes minutes: cargo xtask test long-captions"]
 fn so_are_those_about_larger_clusters() {
     for (peers, length, terms) in [(3, 4, 6), (4, 3, 5), (5, 2, 6), (7, 1, 4)] {
         compare(peers, length, terms);

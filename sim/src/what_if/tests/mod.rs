@@ -6,6 +6,8 @@ mod random;
 mod runs;
 mod worksheet;
 
+use std::ops::Range;
+
 use super::answers::Answers;
 
 /// A slash separates the logs.
@@ -13,6 +15,6 @@ fn answers(text: &str) -> Answers {
     Answers::of(super::parse::parse(&text.replace('/', "\n")).unwrap().0)
 }
 
-fn seeds(divisor: u64) -> std::ops::Range<u64> {
+fn seeds(divisor: u64) -> Range<u64> {
     0..std::env::var("WHAT_IF_SEEDS").map_or(3_000, |text| text.parse::<u64>().unwrap()) / divisor
 }

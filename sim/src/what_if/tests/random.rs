@@ -1,5 +1,7 @@
 //! Logs that have occurred, in the model and in the simulator.
 
+use std::ops::Range;
+
 use super::{answers, seeds};
 use crate::scenario::command::Command;
 use crate::scenario::rng::WorldRng;
@@ -42,10 +44,9 @@ fn paths_of_random_tree(rng: &mut WorldRng, peers: usize, terms: u64) -> Vec<Vec
     (0..peers).map(|_| chosen[rng.position(peers)].clone()).collect()
 }
 
-#[test]
-fn random_logs_get_a_history_and_each_unsafe_entry_a_loss() {
+fn check_random_logs(seeds: Range<u64>) {
     let (mut undecided, mut long_losses) = (0, 0);
-    for seed in seeds(1) {
+    for seed in seeds.clone() {
         let rng = &mut WorldRng::new(seed);
         let (peers, terms, has_occurred) = (1 + rng.position(9), rng.below(16), seed % 2 == 0);
         let logs = match has_occurred {
@@ -75,17 +76,24 @@ fn random_logs_get_a_history_and_each_unsafe_entry_a_loss() {
             long_losses += usize::from(rounds.len() > 1);
         }
     }
-    println!(
-        "{undecided} of {:?} undecided; {long_losses} losses take several elections",
-        seeds(1)
-    );
-    assert!(undecided * 1_000 <= seeds(1).end && long_losses > 0);
+    println!("{undecided} of {seeds:?} undecided; {long_losses} losses take several elections");
+    assert!(undecided * 1_000 <= seeds.end && long_losses > 0);
 }
 
 #[test]
-fn logs_of_the_simulator_are_never_impossible_and_committed_entries_are_safe() {
+#[ignore = "slow: cargo xtask test slow"]
+fn random_logs_get_a_history_and_each_unsafe_entry_a_loss() {
+    check_random_logs(seeds(1));
+}
+
+#[test]
+fn a_few_random_logs_get_a_history_and_each_unsafe_entry_a_loss() {
+    check_random_logs(0..100);
+}
+
+fn check_logs_of_the_simulator(seeds: Range<u64>) {
     let (mut diverged, mut undecided, mut all) = (0, 0, 0);
-    for seed in seeds(50) {
+    for seed in seeds {
         let rng = &mut WorldRng::new(seed);
         let peers = 3 + rng.position(5);
         let settings = Settings {
@@ -124,6 +132,17 @@ fn logs_of_the_simulator_are_never_impossible_and_committed_entries_are_safe() {
     }
     println!("{all} states, {diverged} with conflicting logs, {undecided} undecided");
     assert!(diverged * 20 > all);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn logs_of_the_simulator_are_never_impossible_and_committed_entries_are_safe() {
+    check_logs_of_the_simulator(seeds(50));
+}
+
+#[test]
+fn logs_of_a_few_simulated_runs_are_never_impossible() {
+    check_logs_of_the_simulator(0..4);
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Plays each lesson from its file, and compares its end with its claim.
 
+use std::ops::Range;
+
 use super::{answers, seeds};
 use crate::scenario::rng::WorldRng;
 use crate::sharing::link::SharedRun;
@@ -53,6 +55,7 @@ fn check_all_runs(answers: &Answers) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn the_runs_of_the_figures_and_of_extreme_logs_end_as_they_claim() {
     let long: Vec<_> = (12..=20).map(|length| "1 ".repeat(length)).collect();
     let many_terms = (1..=20).map(|term| format!("{} ", term * 49)).collect::<String>() + "/-/1,";
@@ -71,9 +74,8 @@ fn the_runs_of_the_figures_and_of_extreme_logs_end_as_they_claim() {
     }
 }
 
-#[test]
-fn the_runs_of_random_logs_end_as_they_claim() {
-    for seed in seeds(50) {
+fn check_runs_of_random_logs(seeds: Range<u64>) {
+    for seed in seeds {
         let rng = &mut WorldRng::new(seed);
         let (peers, terms) = (1 + rng.position(9), rng.below(11));
         let mut input = Logs::unnamed(random_logs(rng, peers, terms, 0));
@@ -83,4 +85,15 @@ fn the_runs_of_random_logs_end_as_they_claim() {
             check_all_runs(&answers);
         }
     }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn the_runs_of_random_logs_end_as_they_claim() {
+    check_runs_of_random_logs(seeds(50));
+}
+
+#[test]
+fn the_runs_of_a_few_random_logs_end_as_they_claim() {
+    check_runs_of_random_logs(0..2);
 }

@@ -1,3 +1,5 @@
+use std::ops::Range;
+
 use super::seeds;
 use crate::scenario::rng::WorldRng;
 use crate::scenario::wording::TextStyle::{Chinese, English};
@@ -63,8 +65,7 @@ fn guesses_are_checked() {
     assert_eq!(marks(1, &[0, 4], 2), [false; 3]);
 }
 
-#[test]
-fn random_actions_keep_the_text_valid_and_every_offered_run_plays() {
+fn act_at_random(seeds: Range<u64>) {
     let keys = [
         "ArrowUp",
         "ArrowDown",
@@ -79,7 +80,7 @@ fn random_actions_keep_the_text_valid_and_every_offered_run_plays() {
         "3",
         "PageDown",
     ];
-    for seed in seeds(100) {
+    for seed in seeds {
         let (rng, mut sheet) = (&mut WorldRng::new(seed), Worksheet::default());
         sheet.act(Write(FIGURE_8.into()), Chinese);
         for _ in 0..100 {
@@ -96,4 +97,15 @@ fn random_actions_keep_the_text_valid_and_every_offered_run_plays() {
             assert_eq!((view.cards.len(), view.notes.len()), (3, 1), "{view:?}");
         }
     }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn random_actions_keep_the_text_valid_and_every_offered_run_plays() {
+    act_at_random(seeds(100));
+}
+
+#[test]
+fn the_random_actions_of_one_seed_keep_the_text_valid() {
+    act_at_random(0..1);
 }

@@ -67,7 +67,7 @@ mod with_go {
     use super::*;
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_server_without_a_raft_gets_noise_seeds_and_the_testers_verdict() {
         let student = Student::new("mit", None);
         student.write("../kvsrv/server.go", SERVER);
@@ -97,7 +97,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_sharded_lab_from_before_modules_runs_on_its_raft() {
         let student = Student::new("mit", None);
         fs::rename(student.raft.join("../kvraft"), student.raft.join("../shardkv")).unwrap();
@@ -111,7 +111,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_sharded_lab_of_2026_gets_the_daemons_of_the_packages_that_it_imports() {
         let student = Student::with_shards_of_2026();
         for (flags, is_virtual) in [("-count 2", true), ("-count 1 --real-time", false)] {
@@ -121,7 +121,7 @@ mod with_go {
     }
 
     #[test]
-    #[ignore = "needs Go"]
+    #[ignore = "needs Go: cargo xtask test labs"]
     fn a_package_that_is_not_on_labrpc_or_skips_all_tests_gets_no_verdict() {
         let student = Student::new("mit", None);
         let test = "package own\nimport \"testing\"\nfunc TestA(t *testing.T) { t.Skip() }";

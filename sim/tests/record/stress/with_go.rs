@@ -7,7 +7,7 @@ use crate::record::commands::{assert_clean, output};
 use crate::student::Student;
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_gap_between_two_locks_is_found_and_its_seed_repeats_with_prints() {
     let student = Student::with_gap();
     let found = report(student.stress("-run Concurrent --seeds 0..8"), 1);
@@ -83,7 +83,7 @@ func waitFor(done *atomic.Bool) { for !done.Load() { runtime.Gosched() } }
 "#;
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn only_what_noise_cannot_excuse_counts_and_is_grouped_by_cause() {
     let student = Student::new("mit", None);
     student.write("own_test.go", OWN_TESTS);
@@ -111,7 +111,7 @@ fn only_what_noise_cannot_excuse_counts_and_is_grouped_by_cause() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_broken_rule_counts_in_a_test_that_passes_and_shards_share_the_seeds() {
     let student = Student::new("mit", None);
     student.replace("raft.go", "state.Term, state.VotedFor", "state.Term, nobody");
@@ -139,7 +139,7 @@ func TestAppends(t *testing.T) {
 "#;
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_gap_in_a_key_value_service_is_found() {
     let student = Student::new("mit", None);
     student.write("../kvraft/appends_test.go", APPENDS);
@@ -163,7 +163,7 @@ fn a_gap_in_a_key_value_service_is_found() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn the_daemons_of_2026_run_in_one_process() {
     let student = Student::of_year(2026);
     let found = report(student.stress("--seeds 0..8"), 0);
@@ -173,7 +173,7 @@ fn the_daemons_of_2026_run_in_one_process() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn peers_that_all_campaign_at_once_get_no_false_alarm() {
     let student = Student::new("mit", None);
     student.replace("raft.go", "rf.resetElectionTimer()\n\tgo", "go");
@@ -187,7 +187,7 @@ fn peers_that_all_campaign_at_once_get_no_false_alarm() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn an_unknown_lab_runs_in_real_time_with_the_same_table() {
     let student = Student::new("mit", None);
     student.replace_everywhere("processReq", "carry");

@@ -14,7 +14,7 @@ fn known_gos() -> Vec<PathBuf> {
 }
 
 #[test]
-#[ignore = "needs three versions of Go"]
+#[ignore = "needs three versions of Go: cargo xtask test long-labs"]
 fn each_known_go_repeats_the_labs_of_three_years_with_prints() {
     assert_eq!(known_gos().len(), 3);
     for (go, year) in known_gos().iter().flat_map(|go| [2024, 2025, 2026].map(|year| (go, year))) {
@@ -33,7 +33,7 @@ fn each_known_go_repeats_the_labs_of_three_years_with_prints() {
 }
 
 #[test]
-#[ignore = "needs three versions of Go"]
+#[ignore = "needs three versions of Go: cargo xtask test long-labs"]
 fn peers_repeats_its_runs_with_each_known_go() {
     for go in known_gos() {
         let student = Student::of_year(2024);
@@ -45,7 +45,7 @@ fn peers_repeats_its_runs_with_each_known_go() {
 }
 
 #[test]
-#[ignore = "needs Go and a C compiler"]
+#[ignore = "needs Go and a C compiler: cargo xtask test long-labs"]
 fn a_race_is_found_only_with_its_flag_and_repeats_with_it() {
     let student = Student::of_year(2026);
     assert_eq!(report(student.stress("-race -count 8"), 0)["verdict"], "clean");
@@ -60,7 +60,7 @@ fn a_race_is_found_only_with_its_flag_and_repeats_with_it() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test long-labs"]
 fn a_loop_that_stops_the_clock_is_named_and_the_tests_go_on_in_real_time() {
     let student = Student::new("mit", None);
     let wait =
@@ -74,7 +74,7 @@ fn a_loop_that_stops_the_clock_is_named_and_the_tests_go_on_in_real_time() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test long-labs"]
 fn tinykv_and_the_daemons_of_2026_run_in_real_time() {
     for (student, flags) in [
         (Student::new("tinykv", None), "-run 2AB --real-time"),
@@ -90,7 +90,7 @@ fn tinykv_and_the_daemons_of_2026_run_in_real_time() {
 
 #[test]
 #[cfg(unix)]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test long-labs"]
 fn an_unknown_go_is_named_and_both_commands_go_on_without_its_edits() {
     let student = Student::new("mit", None);
     for (question, answer, reason) in [
@@ -109,7 +109,7 @@ fn an_unknown_go_is_named_and_both_commands_go_on_without_its_edits() {
 
 #[test]
 #[cfg(unix)]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test long-labs"]
 fn a_debugger_gets_the_same_run() {
     let student = Student::with_gap();
     let cause: &Value = &report(student.stress("-run Concurrent -failfast"), 1)["causes"][0];

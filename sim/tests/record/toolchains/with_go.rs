@@ -10,7 +10,7 @@ use super::*;
 use crate::record::commands::{lying_go, with_go_of};
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_download_that_is_cut_altered_or_killed_keeps_nothing_and_the_next_one_works() {
     let student = Student::new("mit", None);
     let mut proxy = Proxy::of(&student.stand_in(DOWNLOADED));
@@ -34,7 +34,7 @@ fn a_download_that_is_cut_altered_or_killed_keeps_nothing_and_the_next_one_works
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn the_offer_is_made_once_and_nothing_is_downloaded_without_a_yes() {
     let student = Student::new("mit", None);
     let proxy = Proxy::of(&student.stand_in(DOWNLOADED));
@@ -48,7 +48,7 @@ fn the_offer_is_made_once_and_nothing_is_downloaded_without_a_yes() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn the_kept_go_gives_an_unknown_one_seeds_and_the_timers_of_its_go_test() {
     let student = Student::new("mit", None);
     student.write("tick_test.go", TICK);
@@ -72,7 +72,7 @@ fn the_kept_go_gives_an_unknown_one_seeds_and_the_timers_of_its_go_test() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_go_in_the_module_cache_gives_the_same_run() {
     let (student, root) = (Student::new("mit", None), real_root());
     let stress = || student.subcommand("stress", "-run Initial --seed 1");

@@ -7,7 +7,7 @@ const FAILING: &str = r#"import "testing"
 func TestCounter(t *testing.T) { t.Fatal("the counter does not rise") }"#;
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn the_folder_rsm_runs_its_own_tests_even_without_a_clerk() {
     let student = Student::new("mit", None);
     student.write("../kvraft/client.go", "package kvraft");
@@ -20,7 +20,7 @@ fn the_folder_rsm_runs_its_own_tests_even_without_a_clerk() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn the_rafts_tests_do_not_stand_in_for_those_of_a_helper() {
     let student = Student::new("mit", None);
     for (name, package) in [("record", "labrpc"), ("stress", "raft/log")] {
@@ -31,7 +31,7 @@ fn the_rafts_tests_do_not_stand_in_for_those_of_a_helper() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn programs_run_from_gotmpdir_and_leave_nothing_there() {
     let student = Student::new("tinykv", None);
     let test = r#"package raft

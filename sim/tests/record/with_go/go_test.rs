@@ -44,7 +44,7 @@ fn assert_has(text: &str, parts: &[&str]) {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn exits_skips_logs_races_and_flags_mean_what_they_mean_to_go() {
     let student = student();
     student.record("-run MineExit", 1);
@@ -60,7 +60,7 @@ fn exits_skips_logs_races_and_flags_mean_what_they_mean_to_go() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn the_panic_of_a_peer_in_its_own_process_is_its_crash() {
     let student = student();
     student.replace("election.go", "rf.currentTerm++", "rf.log[7].Term++");
@@ -71,7 +71,7 @@ fn the_panic_of_a_peer_in_its_own_process_is_its_crash() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_test_that_hangs_in_a_deadlock_shows_the_students_lines() {
     let student = Student::new("mit", None);
     student.replace("raft.go", "\trf.advanceCommit()", "\trf.GetState()");
@@ -81,7 +81,7 @@ fn a_test_that_hangs_in_a_deadlock_shows_the_students_lines() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_lock_that_goes_to_another_package_is_named_as_a_limit() {
     let student = Student::new("mit", None);
     student.write("../util/util.go", "package util\nimport \"sync\"\nfunc Use(*sync.Mutex) {}");
@@ -96,7 +96,7 @@ fn a_lock_that_goes_to_another_package_is_named_as_a_limit() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn an_error_of_the_compiler_has_the_students_path_whatever_the_temporary_folder() {
     let student = Student::new("mit", None);
     student.replace("raft.go", "rf.lastApplied++", "rf.misspelt++");
@@ -118,7 +118,7 @@ fn running(mut command: Command) -> (std::process::Child, impl Iterator<Item = S
 
 #[test]
 #[cfg(unix)]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn an_interruption_is_no_failure_and_nohup_keeps_a_hangup_away() {
     let student = student();
     let record = student.command("-run MineQuick -count 999999999");
@@ -142,7 +142,7 @@ fn an_interruption_is_no_failure_and_nohup_keeps_a_hangup_away() {
 
 #[test]
 #[cfg(unix)]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_closed_pipe_leaves_no_temporary_files() {
     let (student, temporary) = (student(), tempfile::TempDir::new().unwrap());
     let mut command = student.command("-run Basic|MineQuick");

@@ -13,7 +13,7 @@ fn record(student: &Student, flags: &str, code: i32) -> String {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn the_requests_of_a_correct_service_are_recorded_and_judged() {
     let student = Student::new("mit", None);
     let text = record(&student, "", 0);
@@ -24,7 +24,7 @@ fn the_requests_of_a_correct_service_are_recorded_and_judged() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_stale_read_in_a_failed_test_is_named() {
     let text = record(&Student::new("mit", Some("kvraft/local-read")), "-run Partition", 1);
     for part in ["A read misses an acknowledged write", r#"Append("k", "b") -> OK"#, "entry 2"] {

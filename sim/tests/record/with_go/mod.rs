@@ -29,7 +29,7 @@ macro_rules! go_file {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_correct_lab_is_recorded_with_partitions_crashes_and_snapshots() {
     let student = Student::new("mit", None);
     student.record("-run Rejoin|3D", 0);
@@ -41,7 +41,7 @@ fn a_correct_lab_is_recorded_with_partitions_crashes_and_snapshots() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_test_that_dies_of_an_apply_error_is_named_with_its_rule() {
     let student = Student::new("mit", Some("commit-old-term"));
     let output = student.record("-run=Figure8 -count 10", 1);
@@ -53,7 +53,7 @@ fn a_test_that_dies_of_an_apply_error_is_named_with_its_rule() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_panic_and_a_timeout_end_their_own_recordings_only() {
     let student = Student::new("mit", None);
     let tests = r#"package raft
@@ -70,7 +70,7 @@ fn a_panic_and_a_timeout_end_their_own_recordings_only() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_lab_from_before_modules_with_other_names_and_windows_line_ends_is_recorded() {
     let student = Student::new("mit", None);
     student.remove("../go.mod");
@@ -93,7 +93,7 @@ fn a_lab_from_before_modules_with_other_names_and_windows_line_ends_is_recorded(
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_commit_index_that_counts_from_the_snapshot_and_from_1_raises_no_alarm() {
     let student = Student::new("mit", None);
     student.replace_everywhere("commitIndex", "agreed");
@@ -107,7 +107,7 @@ fn a_commit_index_that_counts_from_the_snapshot_and_from_1_raises_no_alarm() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn an_offset_of_any_name_is_found_and_a_hidden_one_is_asked_for() {
     let student = Student::new("mit", None);
     student.replace_everywhere("lastIncludedIndex", "x");
@@ -119,7 +119,7 @@ fn an_offset_of_any_name_is_found_and_a_hidden_one_is_asked_for() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn one_file_and_one_word_record_a_lab_without_the_program() {
     let student = Student::new("mit", None);
     student.write("recorder.go", &raft_labs::mit_recorder());
@@ -139,7 +139,7 @@ fn one_file_and_one_word_record_a_lab_without_the_program() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn tinykv_is_recorded_in_steps_with_and_without_the_program() {
     let student = Student::new("tinykv", None);
     student.record("", 0);
@@ -157,7 +157,7 @@ fn tinykv_is_recorded_in_steps_with_and_without_the_program() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_failed_test_of_tinykv_is_reported_as_json() {
     let output = Student::new("tinykv", Some("longer-log-wins")).record("-run Rejoins --json", 1);
     let line: serde_json::Value = serde_json::from_str(&output).unwrap();
@@ -166,7 +166,7 @@ fn a_failed_test_of_tinykv_is_reported_as_json() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_peer_that_campaigns_before_make_returns_has_the_right_roles() {
     let student = Student::new("mit", None);
     let early = "if me == 0 { rf.mu.Lock(); rf.startElection(); rf.mu.Unlock() }; go rf.ticker()";

@@ -5,7 +5,7 @@ use crate::student::Student;
 /// The system refuses each write to a file once it has this many bytes, as on a full disk.
 #[cfg(target_os = "linux")]
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn a_recording_that_cannot_be_written_gives_no_verdict() {
     for (lab, test, bytes) in [("mit", "BasicAgree", 4000), ("tinykv", "Rejoins", 1)] {
         let student = Student::new(lab, None);
@@ -18,7 +18,7 @@ fn a_recording_that_cannot_be_written_gives_no_verdict() {
 }
 
 #[test]
-#[ignore = "needs Go"]
+#[ignore = "needs Go: cargo xtask test labs"]
 fn each_message_has_the_line_that_sent_or_handled_it() {
     let student = Student::new("mit", None);
     let call = r#"rf.peers[peer].Call("Raft.AppendEntries", args, &reply)"#;

@@ -106,6 +106,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow: cargo xtask test slow"]
     fn in_every_preset_a_leader_is_elected_and_writes_end_well() {
         for preset in Preset::ALL {
             for (peers, seed) in [(1, 1), (3, 2), (5, 3), (5, 4), (7, 5), (9, 6)] {

@@ -251,6 +251,7 @@ fn a_second_change_of_members_is_refused_with_its_reason() {
 /// All happenings are explained in both languages, and every rule, file and anchor in the
 /// reasoning exists.
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn reasoning_leads_to_places_that_exist() {
     let page = include_str!("../../../../docs/rules.md");
     let book = include_str!("../../../../core/src/rules.rs");

@@ -105,6 +105,7 @@ fn sight(reader: &Reader) -> (String, u64, u64) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_way_to_a_beat_shows_the_same() {
     for lesson in Lesson::all() {
         let (mut patient, mut sights) = (Reader::open(&lesson.link()), Vec::new());

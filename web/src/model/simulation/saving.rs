@@ -254,6 +254,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow: cargo xtask test slow"]
     fn a_request_counts_as_ended_when_the_world_has_forgotten_it() {
         let mut simulation = simulation();
         simulation.step(400);

@@ -33,6 +33,7 @@ fn start(simulation: &mut Simulation, kind: WorkloadKind) {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn a_load_asks_for_as_long_as_it_is_to_and_has_an_order() {
     for kind in WorkloadKind::ALL {
         let mut simulation = simulation(true);

@@ -5,13 +5,13 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use crate::helpers::*;
-use bytes::Bytes;
-use js_sys::{Array, Uint8Array};
-use raft_web::storage::{
+use super::helpers::*;
+use crate::storage::{
     Batch, BrowserError, CommitPosition, DiskLost, DiskOptions, Engine, OpenError, Records,
     StoredData, VERSION, Warning, Writer,
 };
+use bytes::Bytes;
+use js_sys::{Array, Uint8Array};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 

@@ -7,11 +7,11 @@ import { createServer } from "node:net";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 
-import { launch } from "../../lib/browser.mjs";
-import { defer } from "../../lib/cleanup.mjs";
-import { leader, open } from "../../lib/cluster.mjs";
+import { launch } from "../lib/browser.mjs";
+import { defer } from "../lib/cleanup.mjs";
+import { leader, open } from "../lib/cluster.mjs";
 
-const ROOT = fileURLToPath(new URL("../../../..", import.meta.url));
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const ASK_EVERY_MS = 500;
 
 async function freePort() {

@@ -5,13 +5,13 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use crate::helpers::*;
-use js_sys::{Array, Uint8Array};
-use raft_web::storage::{
+use super::helpers::*;
+use crate::storage::{
     BYTES_MAX, Batch, ClusterEntry, ClusterList, ClusterListError, DamageKind, DiskLost,
     DiskOptions, Engine, ExportFile, Observer, ObserverEvent, OpenError, StoredData, VERSION,
     Writer,
 };
+use js_sys::{Array, Uint8Array};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 

@@ -5,12 +5,12 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use crate::helpers::*;
-use js_sys::{Array, Uint8Array};
-use raft_web::storage::{
+use super::helpers::*;
+use crate::storage::{
     Batch, CommitPosition, DamageKind, DiskLost, DiskOptions, Engine, OpenError, PageLifecycle,
     Persistence, StorageEstimate, StoredData, Unreadable, VERSION, Warning, Writer,
 };
+use js_sys::{Array, Uint8Array};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 

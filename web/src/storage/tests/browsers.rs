@@ -3,11 +3,9 @@
 //!
 //! Each test has its own database, named after the test.
 
-use crate::helpers::*;
+use super::helpers::*;
+use crate::storage::{ClusterList, CommitPosition, DiskLost, Observer, VERSION, Warning, Writer};
 use js_sys::Function;
-use raft_web::storage::{
-    ClusterList, CommitPosition, DiskLost, Observer, VERSION, Warning, Writer,
-};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_test::wasm_bindgen_test;
 

@@ -1,13 +1,11 @@
 //! A cluster that a released version has exported holds every record of its database.
 
-#![cfg(not(target_arch = "wasm32"))]
-#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test may panic")]
-
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use raft_web::storage::ExportFile;
 use serde_json::Value;
+
+use super::ExportFile;
 
 /// The folders of the versions that have an exported cluster.
 fn samples() -> Vec<PathBuf> {

@@ -5,13 +5,13 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use crate::storage::{Batch, Disk, DiskLost, DiskOptions, Engine, OpenError, StoredData};
 use bytes::Bytes;
 use js_sys::{Array, Function, Promise, Uint8Array};
-use raft_web::storage::{Batch, Disk, DiskLost, DiskOptions, Engine, OpenError, StoredData};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 
-#[wasm_bindgen(module = "/tests/raw.js")]
+#[wasm_bindgen(module = "/src/storage/tests/raw.js")]
 extern "C" {
     #[wasm_bindgen(catch)]
     pub(crate) async fn open(name: &str, version: u32) -> Result<JsValue, JsValue>;

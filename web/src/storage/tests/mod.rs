@@ -1,7 +1,6 @@
 //! The storage of the page in a real browser. The tests share it, so each has a database of its own,
 //! named after the test.
 
-#![cfg(target_arch = "wasm32")]
 #![allow(clippy::expect_used, clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod browsers;
@@ -9,5 +8,3 @@ mod clusters;
 mod disk;
 mod helpers;
 mod keep;
-
-wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

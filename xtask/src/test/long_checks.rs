@@ -1,0 +1,178 @@
+//! What the steps do that only `--all` runs.
+
+use std::process::Command;
+
+use anyhow::Result;
+
+use super::checks::{passes, real_nodes_with, without_releases};
+use super::report::Outcome;
+use crate::project::Project;
+use crate::{
+    api, built_page, engines, installs, interop, labs, node, optimised, platforms, raft_rs,
+    releases, sh, tools, world,
+};
+
+/// Runs the tests in Firefox and WebKitGTK. If a browser is missing and cannot be installed, the
+/// step skips it and names it in the outcome.
+pub(super) fn engines(project: &Project) -> Result<Outcome> {
+    let mut node = sh::command(node::ensure()?.node, &built_page::scripts(project));
+    node.args(["--test", "--test-reporter=spec", "engines/storage.mjs", "engines/flows.mjs"]);
+    node.env("DIST", built_page::dir(project)?);
+    let mut missing = Vec::new();
+    for engine in &engines::ENGINES {
+        match engine.ensure() {
+            Ok(program) => drop(node.env(engine.variable, program)),
+            Err(error) => missing.push(format!("left out {}: {error:#}", engine.name)),
+        }
+    }
+    match missing.len() {
+        0 => passes(&mut node),
+        len if len == engines::ENGINES.len() => Ok(Outcome::left_out(&missing.join("; "))),
+        _ => passes(&mut node).map(|_| Outcome::passed_but(&missing.join("; "))),
+    }
+}
+
+pub(super) fn e2e(project: &Project) -> Result<Outcome> {
+    passes(&mut built_page::script(project, "nightly")?)
+}
+
+pub(super) fn install(project: &Project) -> Result<Outcome> {
+    installs::check(project).map(|()| Outcome::Passed)
+}
+
+/// The commands of the README that need a build of their own.
+pub(super) fn readme(project: &Project) -> Result<Outcome> {
+    sh::run(project.cargo().args(["run", "--example", "tcp"]))?;
+    passes(&mut built_page::script_without_page(project, "trunk")?)
+}
+
+pub(super) fn deny(project: &Project) -> Result<Outcome> {
+    let dir = tools::cargo_deny().ensure(project)?;
+    let deny = || sh::command(sh::executable(&dir, "cargo-deny"), &project.root);
+    let check = ["--workspace", "--features", raft_rs::FEATURES, "check", "--hide-inclusion-graph"];
+    sh::run(deny().args(check).args(["licenses", "bans", "sources"]))?;
+    // The database of advisories cannot be reached from every network.
+    if !sh::succeeds(deny().args(["fetch", "db"])) {
+        return Ok(Outcome::passed_but("advisories left out: their database is out of reach"));
+    }
+    passes(deny().args(check).arg("advisories"))
+}
+
+pub(super) fn api(project: &Project) -> Result<Outcome> {
+    if let Some(why) = without_releases(project) {
+        return Ok(Outcome::left_out(&why));
+    }
+    api::check_older_releases(project)?;
+    api::check_semver(project).map(|()| Outcome::Passed)
+}
+
+/// More seeds for the tests with random runs than the step `slow` gives them.
+const MORE_SEEDS: [(&str, &str); 13] = [
+    ("FULL_SIZES", "1"),
+    ("FUZZ_CLUSTERS", "30000"),
+    ("FUZZ_INPUTS", "500000"),
+    ("KILL_SEEDS", "20"),
+    ("MIT_SEEDS", "200"),
+    ("NODE_SEEDS", "20000"),
+    ("POWER_SEEDS", "200"),
+    ("REPLAY_SEEDS", "100000"),
+    ("SEEDS", "200"),
+    ("STAGE_SEEDS", "2000"),
+    ("TINYKV_SEEDS", "20"),
+    ("VISITS", "2000"),
+    ("WHAT_IF_SEEDS", "100000"),
+];
+
+/// The command that runs the tests of these targets with more seeds, ignored or not. The caller may
+/// add filters.
+fn with_more_seeds(project: &Project, targets: &[&str]) -> Command {
+    let mut cargo = optimised::cargo(project, "test");
+    cargo.args(targets).args(["--no-fail-fast", "--", "--include-ignored"]).envs(MORE_SEEDS);
+    cargo
+}
+
+pub(super) fn core(project: &Project) -> Result<Outcome> {
+    passes(&mut with_more_seeds(project, &["--test", "library"]))
+}
+
+pub(super) fn native(project: &Project) -> Result<Outcome> {
+    sh::run(&mut with_more_seeds(project, &["--test", "native", "--test", "memory"]))?;
+    let filters = ["seeds::", "tinykv::", "blind::", "--skip", "with_go", "--nocapture"];
+    passes(with_more_seeds(project, &["--test", "suite"]).args(filters))
+}
+
+pub(super) fn captions(project: &Project) -> Result<Outcome> {
+    passes(with_more_seeds(project, &["--lib"]).args(["what_if", "every_caption", "--nocapture"]))
+}
+
+pub(super) fn solutions(project: &Project) -> Result<Outcome> {
+    let filters = ["stages::", "--skip", "stages::mutants::"];
+    passes(with_more_seeds(project, &["--test", "suite"]).args(filters))
+}
+
+pub(super) fn stages(project: &Project) -> Result<Outcome> {
+    optimised::run_ignored(project, "long-stages", |tests| {
+        tests.arg("--nocapture");
+        Ok(())
+    })?;
+    Ok(Outcome::Passed)
+}
+
+pub(super) fn nodes(project: &Project) -> Result<Outcome> {
+    sh::run(with_more_seeds(project, &["--lib"]).arg("simulation::tests::random_runs"))?;
+    real_nodes_with(project, &[("NODE_REQUESTS", "100000")])
+}
+
+pub(super) fn labs(project: &Project) -> Result<Outcome> {
+    labs::test_with_all_versions(project, "long-labs")?;
+    Ok(match labs::go_of_2022() {
+        Some(_) => Outcome::Passed,
+        None => Outcome::passed_but("Go 1.17 was left out: name its GOROOT in GO_1_17"),
+    })
+}
+
+pub(super) fn mutants(project: &Project) -> Result<Outcome> {
+    let go = [tools::go().ensure(project)?];
+    let prepare = |tests: &mut Command| sh::prefix_path(tests.arg("--nocapture"), &go);
+    optimised::run_ignored(project, "long-mutants", prepare).map(|()| Outcome::Passed)
+}
+
+pub(super) fn platforms(project: &Project) -> Result<Outcome> {
+    match cfg!(target_os = "linux") {
+        true => platforms::check(project).map(|()| Outcome::Passed),
+        false => Ok(Outcome::left_out("it needs Linux")),
+    }
+}
+
+pub(super) fn interop(project: &Project) -> Result<Outcome> {
+    if !raft_rs::builds() {
+        return Ok(Outcome::left_out(raft_rs::MISSING));
+    }
+    let args = ["--seeds", "30000"].map(str::to_owned);
+    interop::interop(project, &args)?;
+    // These break a rule that only one seed in thousands needs.
+    let mut cargo = project.cargo();
+    cargo.args(["test", "--profile", "interop", "-p", "raft-interop", "--test", "interop"]);
+    passes(cargo.args(["--features", "raft-rs", "checkers::", "--", "--ignored"]))
+}
+
+pub(super) fn releases(project: &Project) -> Result<Outcome> {
+    match without_releases(project) {
+        Some(why) => Ok(Outcome::left_out(&why)),
+        None => releases::check(project).map(|()| Outcome::Passed),
+    }
+}
+
+/// Runs the sweep with the profile of the packages. First checks that a
+/// seed gives the same run in this profile as in the test build, and that the search catches each
+/// bug of the zoo within 300 seeds from three of five starts.
+pub(super) fn sweep(project: &Project) -> Result<Outcome> {
+    world::check_digest(project)?;
+    let raft_sim = || {
+        let mut cargo = project.cargo();
+        cargo.args(["run", "--quiet", "--profile", "release-lto", "-p", "raft-sim", "--"]);
+        cargo
+    };
+    sh::run(raft_sim().args(["zoo", "--starts", "5", "--seeds", "300"]))?;
+    passes(raft_sim().args(["sweep", "--seeds", "0..100000"]))
+}

@@ -1,0 +1,112 @@
+//! Tests of the choice of steps, and that no step or test is left out of all of them.
+
+use std::fs;
+
+use super::*;
+use crate::args::{Command, parse};
+use crate::optimised::RUN_BY;
+
+fn options(words: &str) -> TestOptions {
+    match parse(["test"].into_iter().chain(words.split_whitespace()).map(Into::into)).unwrap() {
+        Command::Test(options) => options,
+        other => panic!("{other:?}"),
+    }
+}
+
+fn names(words: &str) -> Vec<&'static str> {
+    selected(&options(words)).unwrap().iter().map(|step| step.name).collect()
+}
+
+#[test]
+fn without_names_the_steps_of_ci_run_and_names_keep_the_order() {
+    assert_eq!(names("--all").len(), STEPS.len());
+    let ordinary = selected(&options("")).unwrap();
+    assert!(ordinary.len() < STEPS.len() && ordinary.iter().all(|step| !step.on_request));
+    assert_eq!(names("clippy fmt"), ["fmt", "clippy"]);
+    assert_eq!(names("--skip native"), names("")[1..]);
+    assert_eq!(names("--part flows"), ["page", "long-e2e"]);
+}
+
+#[test]
+fn an_unknown_step_or_part_is_an_error() {
+    for words in ["fmt formt", "--skip formt", "--part fmt"] {
+        assert!(selected(&options(words)).is_err(), "{words}");
+    }
+}
+
+#[test]
+fn the_steps_of_each_release_are_still_there() {
+    let samples = Project::find().unwrap().root.join("tests/samples");
+    for release in crate::api::RELEASES {
+        let kept = fs::read_to_string(samples.join(release.version).join("commands.txt")).unwrap();
+        let lines: Vec<_> =
+            kept.lines().filter_map(|it| it.strip_prefix("cargo xtask test ")).collect();
+        assert!(!lines.is_empty(), "{}", release.version);
+        for line in lines {
+            assert!(selected(&options(line)).is_ok(), "{line}");
+        }
+    }
+}
+
+#[test]
+fn each_step_is_in_one_part_and_a_part_builds_the_page_that_it_tests() {
+    for step in STEPS.iter().filter(|step| step.name != PAGE) {
+        let parts: Vec<_> = PARTS.iter().filter(|(_, steps)| steps.contains(&step.name)).collect();
+        assert_eq!(parts.len(), 1, "{}", step.name);
+        assert!(!step.needs_page || parts[0].1.contains(&PAGE), "{}", step.name);
+    }
+    for (part, steps) in PARTS {
+        assert_eq!(names(&format!("--part {part}")).len(), steps.len(), "{part}");
+    }
+}
+
+#[test]
+fn the_nightly_workflow_runs_each_part() {
+    let parts: Vec<_> = PARTS.iter().map(|(name, _)| *name).collect();
+    let workflow = include_str!("../../../.github/workflows/nightly.yml");
+    assert!(workflow.contains(&format!("part: [{}]", parts.join(", "))), "{parts:?}");
+}
+
+#[test]
+fn a_run_needs_only_the_programs_of_its_steps() {
+    let needs = |words| {
+        let options = options(words);
+        needed(&selected(&options).unwrap(), &options).iter().map(|it| it.name).collect::<Vec<_>>()
+    };
+    assert_eq!(needs("native fmt clippy"), [""; 0]);
+    let mut all = needs("");
+    assert_eq!(all.pop(), Some(crate::browser::BROWSER.name));
+    assert_eq!(needs("--no-browser"), all);
+}
+
+#[test]
+fn each_ignored_test_names_a_step_that_runs_it() {
+    const NO_TESTS: [&str; 2] =
+        ["a measurement", "a peer of the other tests, in a process of its own"];
+    const RUNNING: [&str; 12] = [
+        "slow",
+        "scripts",
+        "labs",
+        "interop",
+        "node",
+        "long-native",
+        "long-captions",
+        "long-stages",
+        "long-labs",
+        "long-mutants",
+        "long-platforms",
+        "long-interop",
+    ];
+    let mut count = 0;
+    for file in crate::project::tests::sources().iter().filter(|it| it.extension().unwrap() == "rs")
+    {
+        let text = fs::read_to_string(file).unwrap();
+        for rest in text.lines().filter_map(|line| line.trim().strip_prefix("#[ignore")) {
+            let reason = rest.split('"').nth(1).unwrap_or_default();
+            let is_run = reason.split_once(RUN_BY).is_some_and(|(_, step)| RUNNING.contains(&step));
+            assert!(is_run || NO_TESTS.contains(&reason), "{}: {rest}", file.display());
+            count += 1;
+        }
+    }
+    assert!(count > 300, "{count}");
+}
