@@ -171,6 +171,31 @@ fn a_recording_is_read_whole_and_breaks_the_same_rules() {
 }
 
 #[test]
+fn a_failed_stage_of_0_4_0_is_read_whole_and_replays() {
+    let text = fs::read_to_string(folder_0_2_0().join("../0.4.0/stage.jsonl")).unwrap();
+    let recording = Recording::read(&text).unwrap();
+    assert_eq!(recording.problems(), []);
+    let lines = |text: &str| text.lines().map(parsed).collect::<Value>();
+    assert_holds(&lines(&recording.to_string()), &lines(&text), "stage.jsonl");
+    output(&["play", "../0.4.0/stage.jsonl"], 1);
+    output(&["peers", "--replay", "../0.4.0/stage.answers"], 1);
+}
+
+#[test]
+fn typed_logs_get_the_answers_that_they_got() {
+    for (path, text) in samples(".logs.json") {
+        let now =
+            parsed(&output(&["logs", path.with_extension("").to_str().unwrap(), "--json"], 0));
+        let mut then = parsed(&text);
+        // These are sentences, whose wording may change.
+        for key in ["answers", "history"] {
+            assert!(now[key].is_array() && then.as_object_mut().unwrap().remove(key).is_some());
+        }
+        assert_holds(&now, &then, version(&path));
+    }
+}
+
+#[test]
 fn patterns_make_the_same_recording_of_their_log() {
     let play = ["play", "plain.log", "--patterns", "raft.patterns"];
     assert!(output(&play, 1).contains("understands 9 of 10 lines"));
@@ -278,6 +303,7 @@ fn parses(line: &str) -> bool {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test slow"]
 fn every_command_and_option_is_still_there() {
     for (path, text) in samples("commands.txt") {
         let ours = text.lines().filter(|line| line.starts_with("raft-sim "));
