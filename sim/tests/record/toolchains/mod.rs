@@ -86,6 +86,7 @@ fn in_terminal(command: &Command, reply: &str, code: i32) -> String {
 }
 
 #[test]
+#[ignore = "needs tar: cargo xtask test slow"]
 fn a_folder_an_archive_or_a_program_becomes_the_kept_go() {
     let student = Student::new("mit", None);
     let (packed, archive) = (student.stand_in("go1.26.1"), student.home.path().join("a b.tar.gz"));
