@@ -26,7 +26,7 @@ pub(crate) fn serve(project: &Project, options: &ServeOptions) -> Result<()> {
     choose_port(options.port)?;
     rust::ensure_target(project, rust::WASM)?;
     if let Err(error) = node::ensure() {
-        println!("the editor of \"Write your Raft\" needs a tool that is missing: {error:#}");
+        println!("the editor of \"Write your Raft\" will be left out; {error:#}");
     }
     if let Some(trunk_args) = &options.trunk_args {
         return serve_with_trunk(project, options, trunk_args);
