@@ -63,10 +63,11 @@ pub struct Config {
     /// keep it equal while the members change: a faster voter that has missed a change can
     /// otherwise stay ahead of each campaign.
     ///
-    /// While votes arrive after their campaign has timed out, a peer doubles its time-out, up to 64
-    /// times the normal one. So elections end on slow disks, too. To *keep* a leader,
-    /// `election_tick` must exceed a flush in the synchronous mode, where heartbeats wait for the
-    /// disk, and a round trip with `check_quorum`.
+    /// While votes arrive after their campaign has timed out, a peer doubles its time-out, up to
+    /// four times the normal one. So elections end on slow disks, too, but slowly or never if a flush
+    /// takes more than about three times `election_tick`. To *keep* a leader, `election_tick` must
+    /// exceed a flush in the synchronous mode, where heartbeats wait for the disk, and a round trip
+    /// with `check_quorum`.
     pub election_tick: u32,
     /// The number of ticks between two heartbeats. It must be lower than `election_tick`, usually a
     /// tenth of it.
@@ -131,8 +132,8 @@ pub struct Config {
     /// its entries wait for the disk and no write completes. Such a leader can apply nothing, but
     /// its heartbeats would keep it in office. It steps down, and names a successor, only if a
     /// quorum without it is up and has committed those entries several times faster, or 16
-    /// time-outs sooner. With 0 it stays. In the synchronous mode the heartbeats wait for the disk,
-    /// too.
+    /// time-outs sooner. After 32 time-outs it is enough that this quorum is up. With 0 it stays. In
+    /// the synchronous mode the heartbeats wait for the disk, too.
     pub give_up_disk_after: u32,
     /// The priority of this peer in elections. The peer refuses a candidate that has a lower
     /// priority and an equally new log. `rules::grant_vote` lists the exceptions.

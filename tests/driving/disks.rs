@@ -1,8 +1,8 @@
 //! Disks that are slow, hang, fail or forget.
 
-use raft_core::eraftpb::ConfChangeType::RemoveNode;
+use raft_core::eraftpb::ConfChangeType::{AddNode, RemoveNode};
 use raft_core::eraftpb::MessageType::{MsgRequestPreVote, MsgRequestVote};
-use raft_core::{Error, StateRole};
+use raft_core::{Config, Error, StateRole};
 
 use super::cluster::{Cluster, in_background, simple};
 
@@ -165,14 +165,14 @@ fn a_leader_whose_disk_hangs_stays_if_the_others_are_no_quorum() {
 #[test]
 #[ignore = "slow: cargo xtask test slow"]
 fn elections_end_although_storing_a_vote_takes_longer_than_the_timeout() {
-    for flushes in [[9, 9], [19, 19], [25, 25], [0, 40], [100, 100]] {
+    for flushes in [[9, 9], [19, 19], [25, 25], [0, 40]] {
         for seed in 0..20 {
             let mut cluster = Cluster::new(2, |config| {
                 (config.async_persist, config.seed) = (true, seed);
                 (config.pre_vote, config.check_quorum) = (seed & 1 == 0, seed & 2 == 0);
             });
             [cluster[1].flush_ticks, cluster[2].flush_ticks] = flushes;
-            cluster.tick(50 * flushes[1]);
+            cluster.tick(100 * flushes[1]);
             for id in [1, 2] {
                 assert!(cluster[id].applied > 0, "{flushes:?}, seed {seed}");
                 assert!(cluster[id].node.raft().randomized_election_timeout() < 20);
@@ -209,4 +209,50 @@ fn a_leader_whose_disk_hangs_hands_over_to_members_that_it_cannot_apply() {
     cluster.propose(1, "a");
     cluster.tick(30);
     assert_eq!((cluster.leaders(), cluster[2].text.as_str()), (vec![2], "a"));
+}
+
+/// The disk of peer 1 hangs before it has a snapshot for peer 3, so nothing can be committed.
+fn assert_that_the_others_take_over(mut cluster: Cluster) {
+    cluster.propose(1, "a");
+    cluster[2].compact();
+    let applied = cluster[1].applied;
+    cluster[1].node.store_mut().compact(applied).unwrap();
+    cluster[1].disk_hangs = true;
+    cluster.network.heal();
+    cluster.propose(1, "b");
+    cluster.tick(300);
+    assert_eq!((cluster.leaders(), cluster[3].text.as_str()), (vec![1], ""));
+    cluster.tick(100);
+    assert_eq!(cluster.texts(), ["a", "ab", "ab"]);
+}
+
+#[test]
+fn a_leader_whose_disk_hangs_gives_way_although_a_follower_waits_for_its_snapshot() {
+    let mut cluster = Cluster::with_leader(3, in_background_with_pre_vote);
+    cluster.isolate(3);
+    assert_that_the_others_take_over(cluster);
+}
+
+#[test]
+fn a_leader_whose_disk_hangs_gives_way_although_a_new_voter_waits_for_its_snapshot() {
+    let mut cluster = Cluster::with_leader(2, in_background_with_pre_vote);
+    cluster.start_new_peer();
+    cluster.isolate(3);
+    cluster.change(simple(AddNode, 3));
+    assert_that_the_others_take_over(cluster);
+}
+
+fn in_background_with_pre_vote(config: &mut Config) {
+    (config.async_persist, config.pre_vote) = (true, true);
+}
+
+#[test]
+fn a_timeout_grows_to_four_times_its_length_however_slow_the_disks_are() {
+    let mut cluster = Cluster::new(2, in_background);
+    [cluster[1].flush_ticks, cluster[2].flush_ticks] = [200, 200];
+    let timeouts = (0..1_500).map(|_| {
+        cluster.tick(1);
+        cluster[1].node.raft().randomized_election_timeout()
+    });
+    assert_eq!(timeouts.max().map(|ticks| ticks / 40), Some(1));
 }

@@ -8,7 +8,8 @@
 use alloc::boxed::Box;
 use core::ops::RangeInclusive;
 
-const MAX_DOUBLINGS: u8 = 6;
+/// A long time-out outlasts the slowness that caused it, and then delays the next election.
+const MAX_DOUBLINGS: u8 = 2;
 
 /// The memory is allocated when a campaign times out.
 #[derive(Clone, Debug, Default)]
