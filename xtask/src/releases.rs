@@ -12,14 +12,15 @@ use crate::api::{RELEASES, Release};
 use crate::project::Project;
 use crate::sh;
 
-/// The commit of 0.3.0, which has the [`REGRESSIONS`].
-const REGRESSED: &str = "3d41ff8c";
-
-/// Workloads, and the count in which 0.3.0 is known to be worse than 0.2.0.
-const REGRESSIONS: [(&str, &str); 3] = [
-    ("slow-disks", "writes applied"),
-    ("follower-overload", "reads answered"),
-    ("unapplied-log", "entries read"),
+/// A commit, a workload, and a count in which that commit is known to be worse than a release.
+const REGRESSIONS: [(&str, &str, &str, &str); 7] = [
+    ("3d41ff8c", "slow-disks", "writes applied", "0.2.0"),
+    ("3d41ff8c", "follower-overload", "reads answered", "0.2.0"),
+    ("3d41ff8c", "unapplied-log", "entries read", "0.2.0"),
+    ("c52ac346", "hung-leader-lagging", "longest wait", "0.3.0"),
+    ("c52ac346", "hung-leader-joining", "longest wait", "0.3.0"),
+    ("c52ac346", "slow-disks-recover", "longest wait", "0.3.0"),
+    ("c52ac346", "slow-network-recovers", "longest wait", "0.3.0"),
 ];
 
 const PROGRAM: &str = "compare-releases";
@@ -30,29 +31,31 @@ const PROGRAM: &str = "compare-releases";
 /// A core cannot be built, or today's is clearly worse than a release.
 pub(crate) fn releases(project: &Project, args: &[String]) -> Result<()> {
     let today = args.iter().skip_while(|arg| *arg != "--today").nth(1);
-    let program = build(project, today.map(String::as_str))?;
+    let program = build(project, today.map(String::as_str).as_slice())?;
     sh::run(sh::command(program, &project.root).args(args))
 }
 
-/// Checks that the comparison finds the known regressions of 0.3.0, and none in the working tree.
+/// Checks that the comparison finds the known [`REGRESSIONS`], and none in the working tree.
 ///
 /// # Errors
 /// It misses a known regression, or finds a new one.
 pub(crate) fn check(project: &Project) -> Result<()> {
-    let program = build(project, Some(REGRESSED))?;
-    for (workload, count) in REGRESSIONS {
+    let mut commits = Vec::from(REGRESSIONS.map(|(commit, ..)| commit));
+    commits.dedup();
+    let program = build(project, &commits)?;
+    for (commit, workload, count, release) in REGRESSIONS {
         let mut command = sh::command(&program, &project.root);
-        let output = command.args(["--today", REGRESSED, "--workload", workload]).output()?;
-        let finding = format!("{workload}, {count}: today is worse than 0.2.0");
+        let output = command.args(["--today", commit, "--workload", workload]).output()?;
+        let finding = format!("{workload}, {count}: today is worse than {release}");
         let found = String::from_utf8_lossy(&output.stdout).contains(&format!("FAILED: {finding}"));
         ensure!(found && !output.status.success(), "`{}` misses: {finding}", sh::show(&command));
-        println!("as expected with --today {REGRESSED}: {finding}");
+        println!("as expected with --today {commit}: {finding}");
     }
     sh::run(&mut sh::command(program, &project.root))
 }
 
-/// Builds the program with the releases, the working tree and the commit `today`.
-fn build(project: &Project, today: Option<&str>) -> Result<PathBuf> {
+/// Builds the program with the releases, the working tree and `commits`.
+fn build(project: &Project, commits: &[&str]) -> Result<PathBuf> {
     let suite = project.root.join("tests").join("releases");
     let mut package = Package::new(&suite);
     let mut releases = Vec::new();
@@ -61,7 +64,7 @@ fn build(project: &Project, today: Option<&str>) -> Result<PathBuf> {
     }
     let tree = Source { package: "raft-core".to_owned(), folder: project.root.clone() };
     let mut candidates = vec![package.add_core("tree", &tree)];
-    if let Some(commit) = today {
+    for commit in commits {
         candidates.push(package.add_core(commit, &extract(project, commit)?));
     }
     let call =
@@ -129,7 +132,8 @@ fn extract(project: &Project, commit: &str) -> Result<Source> {
     let folder = project.target_dir().join("releases").join(&package);
     if !folder.join("Cargo.toml").is_file() {
         sh::empty_folder(&folder)?;
-        let paths = ["core/src", "proto", "build.rs", "examples"];
+        // Cargo looks for the examples and tests that the manifest names.
+        let paths = ["core/src", "proto", "build.rs", "examples", "tests"];
         sh::run(git().args(["archive", "-o"]).arg(folder.join("core.tar")).arg(&hash).args(paths))?;
         sh::run(sh::command("tar", &folder).args(["-xf", "core.tar"]))?;
         let manifest = sh::read(git().args(["show", &format!("{hash}:Cargo.toml")]))?;

@@ -66,6 +66,7 @@ impl<S: Store> Peer for Adapter<S> {
             Call::Read(context) => node.read_index(context),
             Call::Transfer(to) => node.transfer_leader(to).map(drop),
             Call::Applied(index) => node.on_applied(index),
+            Call::HangDisk => return node.store_mut().hang(),
         };
         match result {
             // A removed peer may still send replies, which causes `StepPeerNotFound`.

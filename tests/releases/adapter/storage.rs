@@ -11,6 +11,7 @@ use super::{convert, convert_all, text};
 /// A storage that the application can write.
 pub(super) trait Store: Storage + Default + 'static {
     fn write(&mut self, record: &Record) -> Result<(), Fatal>;
+    fn hang(&mut self) -> Result<(), Fatal>;
     fn take_entries_read(&self) -> u64;
 }
 
@@ -30,6 +31,10 @@ impl Store for MemStorage {
         Ok(())
     }
 
+    fn hang(&mut self) -> Result<(), Fatal> {
+        Err("only the bare storage can hang".to_owned())
+    }
+
     /// A wrapper that counts would hide the optional methods that later versions add.
     fn take_entries_read(&self) -> u64 {
         0
@@ -42,6 +47,7 @@ pub(super) struct BareStorage {
     log: MemStorage,
     members: ConfState,
     entries_read: Cell<u64>,
+    hangs: bool,
 }
 
 impl Store for BareStorage {
@@ -54,6 +60,11 @@ impl Store for BareStorage {
             }
             _ => self.log.write(record)?,
         }
+        Ok(())
+    }
+
+    fn hang(&mut self) -> Result<(), Fatal> {
+        self.hangs = true;
         Ok(())
     }
 
@@ -87,7 +98,7 @@ impl Storage for BareStorage {
     }
 
     fn snapshot(&self) -> Result<Snapshot, StorageError> {
-        if self.log.truncated().index == 0 {
+        if self.hangs || self.log.truncated().index == 0 {
             return Err(StorageError::SnapshotTemporarilyUnavailable);
         }
         self.log.snapshot()

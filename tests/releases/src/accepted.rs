@@ -1,9 +1,11 @@
-//! The counts that are worse than in old releases because a later release closed a safety hole.
+//! The counts that are worse than in old releases because a later release mended a worse fault.
 //!
 //! Such a count is still printed. It fails if it exceeds its bound, and against any other release.
 
 use self::Runs::{Alone, Upgrade};
-use crate::counts::Count::{self, EntriesRead, LeaderlessTicks, ReadsAnswered};
+use crate::counts::Count::{
+    self, EntriesRead, LeaderlessTicks, ReadsAnswered, Wait, WritesApplied,
+};
 
 /// The runs of today's core that a comparison is about.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -38,9 +40,30 @@ const SAFEGUARDS: &[Safeguard] = &[
             ("slow-disk-in-quorum", Upgrade, EntriesRead, 50),
             ("slow-elections", Upgrade, EntriesRead, 15),
             ("slow-network", Upgrade, EntriesRead, 15),
+            ("hung-leader", Upgrade, EntriesRead, 35),
             ("write-overload", Upgrade, EntriesRead, 5),
             ("leader-overload", Upgrade, EntriesRead, 20),
             ("follower-overload", Upgrade, EntriesRead, 20),
+        ],
+    },
+    Safeguard {
+        reason: "a leader with a stalled disk waits, in case all disks are slow",
+        missing_in: &["0.3.0"],
+        costs: &[
+            ("hung-leader-lagging", Alone, Wait, 800),
+            ("hung-leader-lagging", Upgrade, Wait, 800),
+            ("hung-leader-joining", Alone, Wait, 800),
+            ("hung-leader-joining", Upgrade, Wait, 800),
+        ],
+    },
+    Safeguard {
+        reason: "an election timeout grows at most fourfold",
+        missing_in: &["0.4.0"],
+        costs: &[
+            ("slow-disks-recover", Alone, WritesApplied, 85),
+            ("slow-disks-recover", Alone, ReadsAnswered, 85),
+            ("slow-disks-recover", Alone, LeaderlessTicks, 15),
+            ("slow-disks-recover", Upgrade, LeaderlessTicks, 10),
         ],
     },
 ];

@@ -5,6 +5,9 @@
 
 use std::ops::{Index, IndexMut};
 
+/// Split votes can cause a wait of 15 election timeouts with any core.
+const NORMAL_WAIT: u64 = 150;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Count {
     /// 1 if the run broke a safety property.
@@ -19,10 +22,12 @@ pub enum Count {
     PreferredTicks,
     /// Entries that `Storage::entries` returned.
     EntriesRead,
+    /// Ticks from the last fault until a leader has applied a new write.
+    Wait,
 }
 
 impl Count {
-    pub(crate) const ALL: [(Self, &str); 7] = [
+    pub(crate) const ALL: [(Self, &str); 8] = [
         (Self::Violations, "violations"),
         (Self::Errors, "errors"),
         (Self::WritesApplied, "writes applied"),
@@ -30,6 +35,7 @@ impl Count {
         (Self::LeaderlessTicks, "leaderless ticks"),
         (Self::PreferredTicks, "preferred leads"),
         (Self::EntriesRead, "entries read"),
+        (Self::Wait, "longest wait"),
     ];
 
     /// Returns true if `run` loses against `other`, which had the same seed.
@@ -41,6 +47,7 @@ impl Count {
                 exceeds(other[self], run[self])
             }
             Self::LeaderlessTicks => exceeds(run[self], other[self]),
+            Self::Wait => run[self] > NORMAL_WAIT && exceeds(run[self], other[self]),
             // A run that lasts longer or applies more has to read more.
             Self::EntriesRead => {
                 let does_more =
@@ -50,8 +57,10 @@ impl Count {
         }
     }
 
+    /// The sum, but of the waits the longest: their sum would hide a few long ones.
     pub(crate) fn total(self, runs: &[Counts]) -> u64 {
-        runs.iter().map(|run| run[self]).sum()
+        let values = runs.iter().map(|run| run[self]);
+        if self == Self::Wait { values.max().unwrap_or(0) } else { values.sum() }
     }
 
     /// The positions at which `runs` lose against `others`.
@@ -113,6 +122,12 @@ mod tests {
     fn small_differences_and_luck_are_not_clearly_worse() {
         assert!(!is_worse(Count::ReadsAnswered, &[(100, 95, 100)]));
         assert!(!is_worse(Count::ReadsAnswered, &[(60, 0, 100), (40, 100, 0)]));
+    }
+
+    #[test]
+    fn a_few_long_waits_are_clearly_worse_although_most_waits_are_shorter() {
+        assert!(is_worse(Count::Wait, &[(9, 200, 30), (91, 20, 30)]));
+        assert!(!is_worse(Count::Wait, &[(100, NORMAL_WAIT, 30)]));
     }
 
     #[test]

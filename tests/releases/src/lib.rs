@@ -1,7 +1,8 @@
 //! Runs the same seeded workloads on several versions of `raft-core`, and compares their counts.
 //! `cargo xtask releases` links this library with the cores that it takes from git.
 //!
-//! Time passes in ticks, so that progress can be counted while a fault lasts.
+//! Time passes in ticks, so that progress can be counted while a fault lasts, and the wait for a
+//! write after it.
 //!
 //! | file | content |
 //! | --- | --- |

@@ -6,7 +6,7 @@ use std::fmt::Arguments;
 use bytes::{Buf as _, Bytes};
 use raft_core::conf_change_of;
 use raft_core::eraftpb::{ConfChangeV2, Entry};
-use raft_test_support::{App, Change, Fatal, SafetyChecker, View, Work, mix};
+use raft_test_support::{App, Change, Fatal, Role, SafetyChecker, View, Work, mix};
 
 use crate::counts::{Count, Counts};
 use crate::peer::{Call, Core, Peer, Record, Start};
@@ -14,6 +14,9 @@ use crate::plan::{Plan, Recovery};
 
 /// The context of a membership change that every peer refuses.
 pub(crate) const REFUSE: &[u8] = b"refuse";
+
+/// The command that a client writes after the last fault.
+pub(crate) const PROBE: &[u8] = b"probe";
 
 /// The reason why a node cannot continue.
 pub(crate) enum Failure {
@@ -36,6 +39,8 @@ pub(crate) struct Shared {
     pub(crate) safety: SafetyChecker,
     pub(crate) counts: Counts,
     pub(crate) outbox: Vec<Bytes>,
+    /// True if a leader has applied [`PROBE`], and so could reply to the client.
+    pub(crate) has_recovered: bool,
     pub(crate) trace: bool,
 }
 
@@ -157,6 +162,11 @@ impl Node {
         Err(Failure::Error("the core never runs out of work".to_owned()))
     }
 
+    /// Lets the flushes that are under way end in this tick.
+    pub(crate) fn speed_up(&mut self) {
+        self.flushing.iter_mut().for_each(|(end, _)| *end = 0);
+    }
+
     fn begin(
         &mut self,
         mut work: Work,
@@ -239,6 +249,7 @@ impl Node {
                 shared.safety.apply(self.id, &self.app, entry).map_err(Failure::Violation)?;
             let is_write = change.is_none() && !entry.data.is_empty();
             shared.counts[Count::WritesApplied] += u64::from(first && is_write);
+            shared.has_recovered |= entry.data == PROBE && self.view.role == Role::Leader;
             self.durable.applied = self.app.clone();
         }
         Ok(())

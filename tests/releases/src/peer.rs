@@ -45,6 +45,8 @@ pub enum Call {
     Read(Bytes),
     Transfer(u64),
     Applied(u64),
+    /// From now on the storage cannot create a snapshot.
+    HangDisk,
 }
 
 /// A running core with its storage.

@@ -4,8 +4,8 @@ use raft_test_support::Rng;
 
 /// The ticks before load and faults begin, in which the cluster elects a leader.
 pub(crate) const WARM_UP_TICKS: u64 = 50;
-/// The ticks under load.
-pub(crate) const LOAD_TICKS: u64 = 300;
+/// The ticks after the load within which a write may still succeed.
+pub(crate) const RECOVERY_TICKS: u64 = 1_000;
 
 /// The settings of all peers. Most are fields of `Config`. The election timeout is 10 to 19 ticks.
 #[derive(Clone, Debug, Default)]
@@ -52,6 +52,8 @@ pub(crate) enum Recovery {
 pub struct Plan {
     pub(crate) seed: u64,
     pub(crate) settings: Settings,
+    /// The ticks with load and faults.
+    pub(crate) load_ticks: u64,
     pub(crate) voters: u64,
     /// The number of peers that wait to be added.
     pub(crate) spares: u64,
@@ -82,8 +84,14 @@ pub struct Plan {
     pub(crate) partition_rate: u64,
     /// The longest time that a crash or a partition lasts.
     pub(crate) outage_ticks: u64,
-    /// True if one follower stops for good when the load begins.
+    /// True if one follower is down for as long as the load lasts.
     pub(crate) loses_follower: bool,
+    /// True if the leader stops for good when the load begins.
+    pub(crate) loses_leader: bool,
+    /// True if a spare becomes a voter when the load begins, but starts only when it ends.
+    pub(crate) adds_stopped_voter: bool,
+    /// True if the leader's disk hangs for good when the load ends. Needs `bare_storage`.
+    pub(crate) hangs_leader: bool,
     pub(crate) transfer_rate: u64,
     pub(crate) change_rate: u64,
     /// The share of the membership changes that all peers refuse.
@@ -107,11 +115,32 @@ impl Plan {
         Self {
             seed: rng.number(),
             settings,
+            load_ticks: 300,
             voters: if rng.chance(250) { rng.between(4, 5) } else { 3 },
             latency_ticks: (1, 1),
             write_rate: rng.between(200, 600),
             read_rate: rng.between(200, 600),
             outage_ticks: rng.between(5, 60),
+            ..Self::default()
+        }
+    }
+
+    /// The tick at which the load and the faults end.
+    pub(crate) fn end(&self) -> u64 {
+        WARM_UP_TICKS + self.load_ticks
+    }
+
+    /// The same cluster without load, on fast disks and a fast network.
+    pub(crate) fn recovered(&self) -> Self {
+        let Self { seed, load_ticks, recovery, compact_after, .. } = *self;
+        let (settings, latency_ticks) = (self.settings.clone(), (1, 1));
+        Self {
+            seed,
+            settings,
+            load_ticks,
+            recovery,
+            compact_after,
+            latency_ticks,
             ..Self::default()
         }
     }

@@ -29,6 +29,11 @@ pub const WORKLOADS: &[Workload] = &[
     Workload { name: "slow-disk-in-quorum", draw: slow_disk_in_quorum },
     Workload { name: "slow-elections", draw: slow_elections },
     Workload { name: "slow-network", draw: slow_network },
+    Workload { name: "slow-disks-recover", draw: slow_disks_recover },
+    Workload { name: "slow-network-recovers", draw: slow_network_recovers },
+    Workload { name: "hung-leader", draw: hung_leader },
+    Workload { name: "hung-leader-lagging", draw: hung_leader_and_lagging_follower },
+    Workload { name: "hung-leader-joining", draw: hung_leader_and_new_voter },
     Workload { name: "write-overload", draw: write_overload },
     Workload { name: "leader-overload", draw: leader_overload },
     Workload { name: "follower-overload", draw: follower_overload },
@@ -84,6 +89,48 @@ fn slow_elections(plan: &mut Plan, rng: &mut Rng) {
 fn slow_network(plan: &mut Plan, rng: &mut Rng) {
     let shortest = rng.between(2, 15);
     plan.latency_ticks = (shortest, shortest + rng.below(shortest));
+}
+
+/// The others have to elect a leader during a slowness that lasts long, and then ends.
+fn long_election(plan: &mut Plan, rng: &mut Rng) {
+    plan.load_ticks = rng.between(500, 4_000);
+    plan.loses_leader = true;
+    (plan.write_rate, plan.read_rate) = (20, 20);
+}
+
+fn slow_disks_recover(plan: &mut Plan, rng: &mut Rng) {
+    long_election(plan, rng);
+    let flush = rng.between(50, 400);
+    plan.flush_ticks = (flush, flush);
+}
+
+fn slow_network_recovers(plan: &mut Plan, rng: &mut Rng) {
+    long_election(plan, rng);
+    // Without it the terms outrun the requests, and nobody gets a late reply.
+    plan.settings.pre_vote = true;
+    let latency = rng.between(100, 300);
+    plan.latency_ticks = (latency, latency);
+}
+
+fn hung_leader(plan: &mut Plan, rng: &mut Rng) {
+    plan.load_ticks = 100;
+    plan.hangs_leader = true;
+    plan.settings.async_persist = true;
+    plan.settings.bare_storage = true;
+    plan.compact_after = Some(rng.between(2, 10));
+}
+
+/// The others are a quorum only with a follower that needs a snapshot.
+fn hung_leader_and_lagging_follower(plan: &mut Plan, rng: &mut Rng) {
+    hung_leader(plan, rng);
+    plan.voters = rng.between(3, 4);
+    plan.loses_follower = true;
+}
+
+fn hung_leader_and_new_voter(plan: &mut Plan, rng: &mut Rng) {
+    hung_leader(plan, rng);
+    (plan.voters, plan.spares) = (rng.between(2, 3), 1);
+    plan.adds_stopped_voter = true;
 }
 
 fn write_overload(plan: &mut Plan, rng: &mut Rng) {

@@ -5,7 +5,7 @@
 mod adapter;
 
 use raft_core as tested;
-use raft_releases::{Count, Setup, WORKLOADS, run};
+use raft_releases::{Count, Counts, Setup, WORKLOADS, run};
 
 #[test]
 #[ignore = "slow: cargo xtask test slow"]
@@ -16,6 +16,7 @@ fn each_workload_makes_progress_and_a_seed_reproduces_its_counts() {
         let runs = || Vec::from_iter((0..5).map(|seed| run(workload.plan(seed), setup, false)));
         let first = runs();
         assert_eq!(first, runs(), "{}", workload.name);
-        assert!(first.iter().any(|run| run[Count::WritesApplied] > 0), "{}", workload.name);
+        let progresses = |run: &Counts| run[Count::WritesApplied] > 0 || run[Count::Wait] < 150;
+        assert!(first.iter().any(progresses), "{}", workload.name);
     }
 }

@@ -6,10 +6,10 @@ use raft_core::eraftpb::ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
 use raft_core::eraftpb::{ConfChangeSingle, ConfChangeV2, ConfState};
 use raft_test_support::{Fatal, Rng, all_members};
 
-use super::{Cluster, RESTART_TICKS};
+use super::{Cluster, FOREVER, RESTART_TICKS};
 use crate::node::REFUSE;
 use crate::peer::Call;
-use crate::plan::{LOAD_TICKS, Target, WARM_UP_TICKS};
+use crate::plan::{Target, WARM_UP_TICKS};
 
 impl Cluster {
     pub(super) fn events(&mut self) -> Result<(), Fatal> {
@@ -38,13 +38,20 @@ impl Cluster {
         let only = self.shared.plan.slow_disk.map(|target| vec![self.pick(target, rng)]);
         self.slow_disks = only.unwrap_or_else(|| self.ids.clone());
         if self.shared.plan.loses_follower {
-            self.stop(self.pick(Target::Follower, rng), LOAD_TICKS);
+            self.stop(self.pick(Target::Follower, rng), self.shared.plan.load_ticks);
+        }
+        if self.shared.plan.loses_leader {
+            self.stop(self.pick(Target::Leader, rng), FOREVER);
+        }
+        if self.shared.plan.adds_stopped_voter {
+            self.stop(self.shared.plan.voters + 1, self.shared.plan.load_ticks);
         }
     }
 
     /// Restarts the peers at equal intervals, so that each mix of versions gets the same time.
     fn upgrade(&mut self) {
-        let due = (self.shared.now - WARM_UP_TICKS) * (self.ids.len() as u64 + 1) / LOAD_TICKS;
+        let elapsed = self.shared.now - WARM_UP_TICKS;
+        let due = elapsed * (self.ids.len() as u64 + 1) / self.shared.plan.load_ticks;
         if self.setup.upgrade.is_some() && due > self.upgraded {
             self.upgraded = due;
             self.stop(due, RESTART_TICKS);
@@ -90,6 +97,13 @@ impl Cluster {
             self.shared.note(leader, format_args!("transfer to {to}"));
             self.transferee = Some(to);
             self.call(leader, Call::Transfer(to))?;
+        }
+        let node_id = self.shared.plan.voters + 1;
+        if self.shared.plan.adds_stopped_voter
+            && !self.shared.safety.members().voters.contains(&node_id)
+        {
+            let changes = vec![ConfChangeSingle { change_type: AddNode.into(), node_id }];
+            self.call(leader, Call::ProposeChange(ConfChangeV2 { changes, ..Default::default() }))?;
         }
         if rng.chance(self.shared.plan.change_rate)
             && let Some(change) = self.draw_change(&self.running[&leader].app.members, rng)

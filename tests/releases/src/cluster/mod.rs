@@ -1,6 +1,7 @@
 //! One run: the nodes and the network between them, tick by tick.
 
 mod events;
+mod recovery;
 
 use std::collections::BTreeMap;
 use std::mem;
@@ -14,10 +15,13 @@ use raft_test_support::{App, Fatal, Network, Rng, Role, SafetyChecker, mix};
 use crate::counts::{Count, Counts};
 use crate::node::{Durable, Failure, Node, Shared};
 use crate::peer::{Call, Core};
-use crate::plan::{LOAD_TICKS, Plan, WARM_UP_TICKS};
+use crate::plan::{Plan, WARM_UP_TICKS};
 
 /// The time that a node is down for an upgrade or after an error.
 const RESTART_TICKS: u64 = 5;
+
+/// More ticks than any run has.
+const FOREVER: u64 = 1 << 32;
 
 /// The cores of a run.
 #[derive(Clone, Copy)]
@@ -29,17 +33,19 @@ pub struct Setup {
 
 /// Runs `plan` until its end, a violation or a panic. With `trace` it prints the events.
 pub fn run(plan: Plan, setup: Setup, trace: bool) -> Counts {
+    let (end, load_ticks, allowed_read_rate) =
+        (plan.end(), plan.load_ticks, plan.allowed_read_rate);
     let mut cluster = Cluster::new(plan, setup, trace);
-    let ticks = || (0..WARM_UP_TICKS + LOAD_TICKS).try_for_each(|_| cluster.tick());
+    let ticks = || (0..end).try_for_each(|_| cluster.tick()).and_then(|()| cluster.recover());
     let result = panic::catch_unwind(AssertUnwindSafe(ticks));
-    let Shared { mut counts, plan, .. } = cluster.shared;
+    let mut counts = cluster.shared.counts;
     match result {
         Ok(Ok(())) => {}
         Ok(Err(_)) => counts[Count::Violations] += 1,
         Err(_) => counts[Count::Errors] += 1,
     }
-    counts[Count::LeaderlessTicks] = LOAD_TICKS - cluster.ticks_with_leader;
-    if let Some(rate) = plan.allowed_read_rate {
+    counts[Count::LeaderlessTicks] = load_ticks - cluster.ticks_with_leader;
+    if let Some(rate) = allowed_read_rate {
         let limit = rate * cluster.ticks_with_leader / 1_000;
         counts[Count::ReadsAnswered] = counts[Count::ReadsAnswered].min(limit);
     }
@@ -77,8 +83,9 @@ impl Cluster {
         // The spares know the founders too, because the log does not name them.
         let stopped = ids.iter().map(|id| (*id, (0, Durable::new(&first)))).collect();
         let (safety, counts) = (SafetyChecker::new(first), Counts::default());
+        let outbox = Vec::new();
         Self {
-            shared: Shared { plan, now: 0, safety, counts, outbox: Vec::new(), trace },
+            shared: Shared { plan, now: 0, safety, counts, outbox, has_recovered: false, trace },
             setup,
             ids,
             running: BTreeMap::new(),
@@ -103,7 +110,9 @@ impl Cluster {
         for packet in self.network.take_all(|packet| packet.arrives_at <= now) {
             self.call(packet.to, Call::Step(packet.bytes))?;
         }
-        if now >= WARM_UP_TICKS {
+        if now >= self.shared.plan.end() {
+            self.probe()?;
+        } else if now >= WARM_UP_TICKS {
             self.events()?;
             self.count_leader();
         }
