@@ -7,12 +7,13 @@
 //! ```
 //!
 //! Each peer is a thread with an inbox and uses the clock of this machine. Its disk is memory that
-//! outlives the thread. `Node` contains everything that an application must do. The order of the
+//! outlives the thread, and nothing else does. `Node` contains everything that an application must do. The order of the
 //! steps in `Node::drive` is important. For a service of your own, copy `examples/tcp/`:
 //! it adds files, sockets, addresses, and retries that are applied only once.
 
 use std::collections::BTreeMap;
 use std::error::Error;
+use std::hash::{BuildHasher as _, RandomState};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{self, JoinHandle};
@@ -23,12 +24,13 @@ use raft_core::eraftpb::{
 };
 use raft_core::prost::{self, Message as _};
 use raft_core::{
-    Config, MemStorage, Proposal, RawNode, ReadState, SnapshotStatus, StateRole, conf_change_of,
+    Config, EntryId, MemStorage, Proposal, RawNode, ReadState, SnapshotStatus, StateRole,
+    Storage as _, conf_change_of,
 };
 
 const TICK: Duration = Duration::from_millis(10);
-/// A longer log is compacted into a snapshot.
-const MAX_LOG: u64 = 20;
+/// The number of applied entries from one snapshot to the next.
+const SNAPSHOT_INTERVAL: u64 = 20;
 /// The number of entries that stay in the log, so that a peer that is only a little behind needs no
 /// snapshot.
 const KEPT_LOG: u64 = 5;
@@ -48,16 +50,6 @@ pub(crate) struct Machine {
     pub(crate) applied: u64,
 }
 
-/// The data that a peer needs for a restart. On a real disk, the members in `log` and the state
-/// machine must be written in one transaction.
-#[derive(Default)]
-pub(crate) struct Disk {
-    pub(crate) log: MemStorage,
-    pub(crate) machine: Machine,
-    /// How often the peer has started. On a real disk, flush it before the first read.
-    pub(crate) starts: u64,
-}
-
 /// The messages in a peer's inbox. If the channel for an answer is closed, the client must ask
 /// again, perhaps another peer.
 pub(crate) enum Mail {
@@ -72,23 +64,24 @@ pub(crate) enum Mail {
 }
 
 /// The inboxes of all running peers.
-type Network = Arc<Mutex<BTreeMap<u64, Sender<Mail>>>>;
+pub(crate) type Network = Arc<Mutex<BTreeMap<u64, Sender<Mail>>>>;
 
-pub(crate) fn post(network: &Network, to: u64, mail: Mail) -> bool {
+fn post(network: &Network, to: u64, mail: Mail) -> bool {
     let inboxes = network.lock().unwrap_or_else(PoisonError::into_inner);
     inboxes.get(&to).is_some_and(|inbox| inbox.send(mail).is_ok())
 }
 
-struct Node {
-    raft: RawNode<MemStorage>,
-    machine: Machine,
-    inbox: Receiver<Mail>,
+/// One of the three ways to start a peer: `RawNode::first_start`, `restart` or `join`.
+type Begin = fn(&Config, MemStorage) -> raft_core::Result<RawNode<MemStorage>>;
+
+pub(crate) struct Node {
+    pub(crate) raft: RawNode<MemStorage>,
+    pub(crate) machine: Machine,
     network: Network,
     /// Clients that wait for the entry at an index. The entry must have the given term.
     proposals: BTreeMap<u64, (u64, Sender<()>)>,
     /// Clients that wait for a read, by its context.
     readers: BTreeMap<Vec<u8>, Sender<Machine>>,
-    starts: u64,
     /// The number of reads since the last start.
     read_count: u64,
     /// Reads that can be answered when their index is applied.
@@ -96,13 +89,34 @@ struct Node {
 }
 
 impl Node {
-    /// Runs until the power failure. Returns the data on disk.
-    fn run(mut self) -> Result<Disk> {
+    /// Starts a peer. Its state machine begins at the snapshot on `disk`, and applies the log again.
+    pub(crate) fn start(id: u64, begin: Begin, disk: MemStorage, network: Network) -> Result<Self> {
+        let machine = Machine::decode(disk.snapshot()?.data)?;
+        // `examples/minimal.rs` gives the reasons for the first five.
+        let config = Config {
+            applied: machine.applied,
+            pre_vote: true,
+            check_quorum: true,
+            max_uncommitted_size: 16 << 20,
+            max_inflight_bytes: 16 << 20,
+            // A client that asks the wrong peer must ask another one.
+            forward_proposals: false,
+            ..Config::new(id)
+        };
+        let mut raft = begin(&config, disk)?;
+        // With a random number, the peer can tell replies to its reads from those to an earlier start.
+        raft.set_start_id(RandomState::new().hash_one(id));
+        let (proposals, readers, reads) = Default::default();
+        Ok(Self { raft, machine, network, proposals, readers, read_count: 0, reads })
+    }
+
+    /// Runs until the power failure. Returns the disk.
+    fn run(mut self, inbox: &Receiver<Mail>) -> Result<MemStorage> {
         let mut next_tick = Instant::now() + TICK;
         loop {
             // An error ends the peer. It can be restarted from its disk.
             self.drive()?;
-            match self.inbox.recv_timeout(next_tick.saturating_duration_since(Instant::now())) {
+            match inbox.recv_timeout(next_tick.saturating_duration_since(Instant::now())) {
                 // Raft tolerates lost messages, so an error can be ignored here.
                 Ok(Mail::Raft(message)) => drop(self.raft.step(message)),
                 Ok(Mail::Command(command, answer)) => {
@@ -115,8 +129,7 @@ impl Node {
                 }
                 Ok(Mail::Read(answer)) => self.start_read(answer),
                 Ok(Mail::Stop) | Err(RecvTimeoutError::Disconnected) => {
-                    let log = self.raft.store().clone();
-                    return Ok(Disk { log, machine: self.machine, starts: self.starts });
+                    return Ok(self.raft.store().clone());
                 }
                 Err(RecvTimeoutError::Timeout) => {}
             }
@@ -130,11 +143,9 @@ impl Node {
         }
     }
 
-    fn start_read(&mut self, answer: Sender<Machine>) {
-        // A context must be unique, also across restarts. Otherwise a late answer to an earlier
-        // read could confirm this one with an old index.
+    pub(crate) fn start_read(&mut self, answer: Sender<Machine>) {
         self.read_count += 1;
-        let context = [self.starts.to_be_bytes(), self.read_count.to_be_bytes()].concat();
+        let context = self.read_count.to_be_bytes().to_vec();
         if self.raft.read_index(context.clone()).is_ok() {
             self.readers.insert(context, answer);
         }
@@ -147,7 +158,7 @@ impl Node {
     }
 
     /// Does the work in a `Ready`, in this order: write, send, apply, advance.
-    fn drive(&mut self) -> Result<()> {
+    pub(crate) fn drive(&mut self) -> Result<()> {
         while self.raft.has_ready() {
             let mut ready = self.raft.ready()?;
             // The snapshot comes first, because it replaces the log, the members and the state
@@ -175,7 +186,7 @@ impl Node {
                 println!("peer {} leads term {}", self.raft.raft().id(), self.raft.raft().term());
             }
             self.raft.advance(ready)?;
-            self.fold()?;
+            self.compact()?;
         }
         Ok(())
     }
@@ -231,9 +242,11 @@ impl Node {
     }
 
     /// Compacts the older part of a long log into a snapshot of the state machine.
-    fn fold(&mut self) -> Result<()> {
+    fn compact(&mut self) -> Result<()> {
         let (applied, log) = (self.machine.applied, self.raft.store_mut());
-        if applied >= log.truncated().index + MAX_LOG {
+        // Count from the snapshot: a crash between these two writes leaves the log uncompacted.
+        let saved = EntryId::of_snapshot(&log.snapshot()?).index;
+        if applied >= saved + SNAPSHOT_INTERVAL {
             log.create_snapshot(applied, None, self.machine.encode_to_vec())?;
             log.compact(applied - KEPT_LOG)?;
         }
@@ -241,48 +254,25 @@ impl Node {
     }
 }
 
-/// One of the three ways to start a peer: `RawNode::first_start`, `restart` or `join`.
-type Begin = fn(&Config, MemStorage) -> raft_core::Result<RawNode<MemStorage>>;
-
 /// The peers as their clients see them.
 #[derive(Default)]
-pub(crate) struct Cluster {
-    pub(crate) network: Network,
-    threads: BTreeMap<u64, JoinHandle<Result<Disk>>>,
+struct Cluster {
+    network: Network,
+    threads: BTreeMap<u64, JoinHandle<Result<MemStorage>>>,
 }
 
 impl Cluster {
-    pub(crate) fn start(&mut self, id: u64, begin: Begin, disk: Disk) -> Result<()> {
-        let config = Config {
-            pre_vote: true,
-            check_quorum: true,
-            // A client that asks the wrong peer must ask another one.
-            forward_proposals: false,
-            // Entries that are already applied must not be applied again.
-            applied: disk.machine.applied,
-            ..Config::new(id)
-        };
+    fn start(&mut self, id: u64, begin: Begin, disk: MemStorage) -> Result<()> {
+        let node = Node::start(id, begin, disk, self.network.clone())?;
         let (outbox, inbox) = channel();
-        let mut raft = begin(&config, disk.log)?;
-        raft.set_start_id(disk.starts + 1);
-        let node = Node {
-            raft,
-            machine: disk.machine,
-            inbox,
-            network: self.network.clone(),
-            proposals: BTreeMap::new(),
-            readers: BTreeMap::new(),
-            starts: disk.starts + 1,
-            read_count: 0,
-            reads: Vec::new(),
-        };
         self.network.lock().unwrap_or_else(PoisonError::into_inner).insert(id, outbox);
-        let run = move || node.run().inspect_err(|error| eprintln!("peer {id} stops: {error}"));
+        let run =
+            move || node.run(&inbox).inspect_err(|error| eprintln!("peer {id} stops: {error}"));
         self.threads.insert(id, thread::spawn(run));
         Ok(())
     }
 
-    pub(crate) fn stop(&mut self, id: u64) -> Result<Disk> {
+    fn stop(&mut self, id: u64) -> Result<MemStorage> {
         post(&self.network, id, Mail::Stop);
         let thread = self.threads.remove(&id).ok_or("no such peer runs")?;
         thread.join().map_err(|_| "the peer panicked")?
@@ -323,8 +313,7 @@ impl Cluster {
 pub(crate) fn play() -> Result<Vec<Machine>> {
     let mut cluster = Cluster::default();
     for id in 1..=5 {
-        let log = MemStorage::with_voters([1, 2, 3, 4, 5]);
-        cluster.start(id, RawNode::first_start, Disk { log, ..Disk::default() })?;
+        cluster.start(id, RawNode::first_start, MemStorage::with_voters([1, 2, 3, 4, 5]))?;
     }
     let first = cluster.command("x = 1");
     println!("peer {first} has applied x = 1, and loses its power");
@@ -340,7 +329,7 @@ pub(crate) fn play() -> Result<Vec<Machine>> {
     cluster.start(first, RawNode::restart, disk)?;
 
     println!("peer 6 joins with an empty disk");
-    cluster.start(6, RawNode::join, Disk::default())?;
+    cluster.start(6, RawNode::join, MemStorage::default())?;
     let change_type = ConfChangeType::AddNode.into();
     let change = ConfChangeV2::from(ConfChange { change_type, node_id: 6, ..Default::default() });
     cluster.ask(&cluster.running(), |answer| Mail::Change(change.clone(), answer));

@@ -5,7 +5,6 @@
 
 mod conformance;
 mod driving;
-mod examples;
 mod exhaustive;
 mod fuzz_corpus;
 mod golden;

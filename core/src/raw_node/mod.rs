@@ -274,7 +274,8 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
 
     /// Names this start of the peer, so that it can tell replies to its reads from those to earlier
     /// starts. Call it before the first read, with a number that no earlier start of this peer has
-    /// used: a random one, or a counter that no crash can set back.
+    /// used: a random one, or a counter that no crash can set back. A number that repeats is worse
+    /// than no call, because it allows stale reads.
     ///
     /// Without it a follower's first read waits until a new entry is committed. If nobody writes,
     /// the follower proposes an empty one in each election time-out, even without

@@ -1,0 +1,117 @@
+//! Three peers agree on a text. Their disks are memory, and their network is a queue.
+
+use std::collections::VecDeque;
+
+use raft_core::bytes::Bytes;
+use raft_core::eraftpb::{Message, Snapshot};
+use raft_core::{Config, EntryId, MemStorage, RawNode, ReadState, Result, Storage, conf_change_of};
+
+/// One peer and its state machine: a text to which each command is appended.
+pub(crate) struct Peer {
+    pub(crate) raft: RawNode<MemStorage>,
+    pub(crate) text: String,
+    /// The last index that is applied to `text`.
+    pub(crate) applied: u64,
+    reads: Vec<ReadState>,
+    /// The context of each finished read, and its result.
+    pub(crate) replies: Vec<(Bytes, String)>,
+}
+
+/// The state machine in a snapshot, and its applied index.
+fn restore(snapshot: &Snapshot) -> (String, u64) {
+    (String::from_utf8_lossy(&snapshot.data).into(), EntryId::of_snapshot(snapshot).index)
+}
+
+impl Peer {
+    /// Starts a peer, for the first time or after a crash. Only `storage` has to survive: the state
+    /// machine begins at its snapshot, and applies the log again.
+    pub(crate) fn start(id: u64, storage: MemStorage) -> Result<Self> {
+        let (text, applied) = restore(&storage.snapshot()?);
+        let config = Config {
+            applied,
+            // A peer that returns from a partition does not depose the leader.
+            pre_vote: true,
+            // A leader that is cut off steps down.
+            check_quorum: true,
+            // Until it does, it accepts only this many bytes.
+            max_uncommitted_size: 16 << 20,
+            // A follower that lags gets only this many bytes at once.
+            max_inflight_bytes: 16 << 20,
+            ..Config::new(id)
+        };
+        // This refuses a storage without members or data: a lost disk.
+        let raft = RawNode::restart(&config, storage)?;
+        Ok(Self { raft, text, applied, reads: Vec::new(), replies: Vec::new() })
+    }
+
+    /// Call this after ticks, messages and requests: once for all that are waiting, so that they
+    /// share a flush. After an error, drop the peer and start it again.
+    pub(crate) fn drive(&mut self, network: &mut VecDeque<Message>) -> Result<()> {
+        while self.raft.has_ready() {
+            let mut ready = self.raft.ready()?;
+            // 1. Write in this order, and flush. The snapshot replaces the log, the members and the
+            //    state machine. A crash between two of these writes is safe.
+            if let Some(snapshot) = ready.snapshot.take() {
+                (self.text, self.applied) = restore(&snapshot);
+                self.raft.store_mut().apply_snapshot(*snapshot)?;
+            }
+            if let Some(members) = ready.first_members.take() {
+                self.raft.store_mut().set_first_members(*members);
+            }
+            self.raft.store_mut().append(&ready.entries)?;
+            if let Some(hard_state) = ready.hard_state {
+                self.raft.store_mut().set_hard_state(hard_state);
+            }
+            // 2. Send the messages. They depend on the data that is now on disk.
+            network.extend(ready.messages.drain(..));
+            // 3. Apply the entries. Store new members with the index of their entry.
+            for entry in ready.committed_entries.drain(..) {
+                if let Some(change) = conf_change_of(&entry)? {
+                    let members = self.raft.apply_conf_change(&change)?;
+                    self.raft.store_mut().set_members(entry.index, members);
+                } else {
+                    self.text.push_str(&String::from_utf8_lossy(&entry.data));
+                }
+                self.applied = entry.index;
+            }
+            // 4. Reply to the reads whose index is applied.
+            self.reads.append(&mut ready.read_states);
+            for read in self.reads.extract_if(.., |read| read.index <= self.applied) {
+                self.replies.push((read.context, self.text.clone()));
+            }
+            // 5. Report that the work is done.
+            self.raft.advance(ready)?;
+        }
+        Ok(())
+    }
+}
+
+/// Delivers messages until there are none left.
+fn run(peers: &mut [Peer]) -> Result<()> {
+    let mut network = VecDeque::new();
+    loop {
+        for peer in &mut *peers {
+            peer.drive(&mut network)?;
+        }
+        let Some(message) = network.pop_front() else { return Ok(()) };
+        if let Some(peer) = peers.iter_mut().find(|peer| peer.raft.raft().id() == message.to) {
+            // Raft tolerates lost messages, so an error can be ignored here.
+            let _ = peer.raft.step(message);
+        }
+    }
+}
+
+fn main() -> Result<()> {
+    let mut peers = Vec::new();
+    for id in 1..=3 {
+        peers.push(Peer::start(id, MemStorage::with_voters([1, 2, 3]))?);
+    }
+    peers[0].raft.campaign()?;
+    run(&mut peers)?;
+    peers[0].raft.propose("hello")?;
+    run(&mut peers)?;
+    peers[1].raft.read_index("read 1")?;
+    run(&mut peers)?;
+    assert_eq!(peers[1].replies, [("read 1".into(), "hello".into())]);
+    Ok(())
+}

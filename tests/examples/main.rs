@@ -1,0 +1,64 @@
+//! Tests of `examples/minimal.rs` and `examples/cluster.rs`, exactly as they are written.
+//!
+//! The examples name `raft_core::MemStorage`. In this program `raft_core` is the program itself: it
+//! has all items of the core, but a storage that can crash before any write.
+
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test may panic")]
+
+extern crate raft_core as real_core;
+extern crate self as raft_core;
+
+mod adapters;
+#[allow(dead_code, reason = "nothing calls its `main`")]
+#[path = "../../examples/cluster.rs"]
+mod cluster;
+#[allow(dead_code, reason = "the doc test calls its `main`")]
+#[path = "../../examples/minimal.rs"]
+mod minimal;
+mod random_run;
+mod storage;
+
+use real_core::*;
+
+use self::adapters::{ClusterPeer, Example, MinimalPeer};
+use self::random_run::{Mistake, Violation};
+use self::storage::MemStorage;
+
+/// The first violation with one of the seeds `0..seeds`, and that seed.
+fn search<E: Example>(seeds: u64, mistake: Option<Mistake>) -> Option<(u64, Violation)> {
+    (0..seeds).find_map(|seed| Some((seed, random_run::run::<E>(seed, mistake).err()?)))
+}
+
+#[test]
+fn the_examples_are_safe_under_crashes_and_restarts_with_a_few_seeds() {
+    assert_eq!(search::<MinimalPeer>(5, None), None);
+    assert_eq!(search::<ClusterPeer>(5, None), None);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn the_examples_are_safe_under_crashes_and_restarts() {
+    let seeds = std::env::var("EXAMPLE_SEEDS").map_or(300, |seeds| seeds.parse().unwrap());
+    assert_eq!(search::<MinimalPeer>(seeds, None), None);
+    assert_eq!(search::<ClusterPeer>(seeds, None), None);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn a_constant_start_id_would_cause_a_stale_read() {
+    let found = search::<MinimalPeer>(300, Some(Mistake::ConstantStartId));
+    assert!(matches!(found, Some((_, Violation::StaleRead { .. }))), "{found:?}");
+}
+
+#[test]
+fn a_forgotten_hard_state_would_be_noticed() {
+    assert!(search::<ClusterPeer>(300, Some(Mistake::ForgetsHardState)).is_some());
+}
+
+#[test]
+fn the_peers_of_the_example_cluster_agree_after_a_restart_a_snapshot_and_a_new_member() {
+    let machines = cluster::play().unwrap();
+    assert_eq!(machines.len(), 6);
+    assert!(machines[0].commands.len() >= 40, "{:?}", machines[0]);
+    assert!(machines.iter().all(|machine| machine.commands == machines[0].commands));
+}
