@@ -9,5 +9,6 @@ mod exhaustive;
 mod fuzz_corpus;
 mod golden;
 mod mit;
+mod paper_to_code;
 mod recovery;
 mod storage_kit;

@@ -26,7 +26,7 @@ pub(super) fn lost(lang: Lang, flight: &MessageInFlight) -> Reasoning {
     Reasoning::new(source_file("sim/src/network.rs", &[], ""), reason.to_owned(), Vec::new())
 }
 
-/// Returns the rule or file that handles this message type. It matches `docs/messages.md`.
+/// Returns the rule or file that handles this message type.
 fn decider(kind: MessageType) -> Decider {
     use MessageType::*;
     match kind {
