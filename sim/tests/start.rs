@@ -3,6 +3,7 @@
 
 use bytes::Bytes;
 use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
 use raft_sim::{
     Command, DiskContents, InitialDisks, Op, Records, Resume, Scenario, ScenarioError, World,
 };
@@ -292,8 +293,8 @@ fn no_number_on_a_disk_is_too_large_or_too_small() {
     }
 }
 
-fn check_harmed_disks(cases: u32) {
-    let config = ProptestConfig::with_cases(cases);
+fn check_harmed_disks(cases: u32, rng_seed: RngSeed) {
+    let config = ProptestConfig { rng_seed, ..ProptestConfig::with_cases(cases) };
     proptest!(config, |(
         harms in prop::collection::vec(
             (harm(), any::<prop::sample::Index>(), 0..4_usize, any::<bool>()), 1..4)
@@ -324,10 +325,10 @@ fn check_harmed_disks(cases: u32) {
 #[ignore = "slow: cargo xtask test slow"]
 fn whatever_is_on_the_disks_a_world_starts_and_runs_or_is_refused() {
     // `PROPTEST_CASES` can increase the number of cases.
-    check_harmed_disks(ProptestConfig::default().cases.max(2_000));
+    check_harmed_disks(ProptestConfig::default().cases.max(2_000), RngSeed::Random);
 }
 
 #[test]
 fn a_few_harmed_disks_start_and_run_or_are_refused() {
-    check_harmed_disks(20);
+    check_harmed_disks(20, RngSeed::Fixed(1));
 }

@@ -19,6 +19,7 @@ use alloc::vec::Vec;
 use core::ops::{Index, IndexMut};
 
 use bytes::Bytes;
+use proptest::test_runner::{Config as ProptestConfig, RngSeed};
 
 pub(crate) use crate::eraftpb::MessageType::{self, *};
 use crate::eraftpb::{
@@ -54,6 +55,11 @@ pub(crate) fn config(id: u64, peers: &[u64]) -> Config {
 /// The number of cases for a property test. Miri is slow and gets only a few.
 pub(crate) const fn cases(usual: u32) -> u32 {
     if cfg!(miri) { 4 } else { usual }
+}
+
+/// The same cases in each run.
+pub(crate) fn fixed_cases(usual: u32) -> ProptestConfig {
+    ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::with_cases(cases(usual)) }
 }
 
 pub(crate) fn ids(count: u64) -> Vec<u64> {

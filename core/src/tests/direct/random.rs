@@ -106,8 +106,8 @@ fn compact(raft: &mut TestRaft) {
     }
 }
 
-fn check_schedules(cases: u32) {
-    proptest!(ProptestConfig::with_cases(cases), |(
+fn check_schedules(config: &ProptestConfig) {
+    proptest!(config, |(
         events in prop::collection::vec(any_event(), 0..80)
     )| {
         let mut net = Network::of(PEERS);
@@ -158,10 +158,10 @@ fn check_schedules(cases: u32) {
 #[test]
 #[ignore = "slow: cargo xtask test slow"]
 fn direct_random_schedules_keep_the_five_promises_of_raft() {
-    check_schedules(cases(400));
+    check_schedules(&ProptestConfig::with_cases(cases(400)));
 }
 
 #[test]
 fn direct_a_few_random_schedules_keep_the_five_promises_of_raft() {
-    check_schedules(cases(20));
+    check_schedules(&fixed_cases(20));
 }

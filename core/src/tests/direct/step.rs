@@ -173,8 +173,8 @@ fn any_event() -> impl Strategy<Value = Event> {
 }
 
 /// Wrong messages may damage a cluster, but not a single peer. It continues with valid state.
-fn check_messages(cases: u32) {
-    proptest!(ProptestConfig::with_cases(cases), |(
+fn check_messages(config: &ProptestConfig) {
+    proptest!(config, |(
         careful in any::<bool>(),
         peers in 1u64..4,
         log in prop::collection::vec(1u64..3, 0..4),
@@ -215,12 +215,12 @@ fn check_messages(cases: u32) {
 #[test]
 #[ignore = "slow: cargo xtask test slow"]
 fn direct_no_message_breaks_the_core() {
-    check_messages(cases(1000));
+    check_messages(&ProptestConfig::with_cases(cases(1000)));
 }
 
 #[test]
 fn direct_a_few_random_messages_do_not_break_the_core() {
-    check_messages(cases(50));
+    check_messages(&fixed_cases(50));
 }
 
 /// The term of an invalid message must be ignored.

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::report;
 use crate::record::commands::{gos_in, output, with_go_of};
@@ -112,7 +112,7 @@ fn an_unknown_go_is_named_and_both_commands_go_on_without_its_edits() {
 #[ignore = "needs Go: cargo xtask test long-labs"]
 fn a_debugger_gets_the_same_run() {
     let student = Student::with_gap();
-    let cause: &Value = &report(student.stress("-run Concurrent -failfast"), 1)["causes"][0];
+    let cause = &report(student.stress("-run Concurrent -failfast"), 1)["causes"][0];
     let mut command = student.stress(&format!("-run Concurrent --seed {}", cause["seed"]));
     // As Delve does, it takes the program, `--` and the program's flags.
     let text = output(command.arg(r#"--debug=sh -c 'shift; "$0" "$@"'"#), 0);

@@ -1,7 +1,10 @@
 //! `record` gives the results of `go test`, and says what they cover.
 
-use std::io::{BufRead as _, BufReader};
-use std::process::{Command, Stdio};
+#[cfg(unix)]
+use std::{
+    io::{BufRead as _, BufReader},
+    process::{Command, Stdio},
+};
 
 use crate::student::Student;
 
