@@ -42,6 +42,8 @@ Usage: cargo xtask <command> [options]
             --seeds N     how many for each workload (default: 100)
             --start S     the first one (default: 0)
             --trace       print the plan and the events of each run
+  mutants change the core line by line, and name the changes that its tests do not notice
+            TEXT          only the mutants whose file, function or line contains this text
   interop run clusters of our nodes and raft-rs's, one from each seed
             --seeds N     how many (default: 2000)
             --start S     the first one (default: 0)
@@ -77,6 +79,8 @@ pub(crate) enum Command {
     Interop(Vec<String>),
     /// Compare the core with its releases, with these arguments.
     Releases(Vec<String>),
+    /// Test the mutants of the core, with these arguments.
+    Mutants(Vec<String>),
     /// Write the listings of public items.
     Api,
     /// Build the release page.
@@ -160,6 +164,7 @@ pub(crate) fn parse(args: impl IntoIterator<Item = OsString>) -> Result<Command>
         "bench" => Ok(Command::Bench(remaining(&mut args)?)),
         "interop" => Ok(Command::Interop(remaining(&mut args)?)),
         "releases" => Ok(Command::Releases(remaining(&mut args)?)),
+        "mutants" => Ok(Command::Mutants(remaining(&mut args)?)),
         "api" => without_options(&mut args, Command::Api),
         "dist" => without_options(&mut args, Command::Dist),
         "package" => Ok(Command::Package(package_options(&mut args)?)),

@@ -23,6 +23,7 @@ mod engines;
 mod installs;
 mod interop;
 mod labs;
+mod mutants;
 mod node;
 mod optimised;
 mod package;
@@ -63,6 +64,7 @@ fn run() -> Result<()> {
         Command::Bench(args) => bench::bench(&project, &args),
         Command::Interop(args) => interop::interop(&project, &args),
         Command::Releases(args) => releases::releases(&project, &args),
+        Command::Mutants(args) => mutants::mutants(&project, &args),
         Command::Api => api::write_listings(&project),
         Command::Dist => dist::dist(&project),
         Command::Package(options) => package::package(&project, &options).map(drop),

@@ -32,6 +32,7 @@ const OLDER_GOS: [&str; 2] = ["1.25.5", "1.26.6"];
 const OLD_GO: &str = "1.22.10";
 const RUFF: &str = "0.17.8";
 const MATURIN: &str = "1.17.1";
+const CARGO_MUTANTS: &str = "27.1.0";
 const CARGO_DENY: &str = "0.20.2";
 /// Each version of this tool reads only certain versions of rustdoc's JSON format. After an update
 /// of Rust, this version may need an update too.
@@ -103,6 +104,17 @@ pub(crate) fn cargo_deny() -> Tool {
         version: CARGO_DENY.to_owned(),
         source: Source::Crate { flags: &[], c_flags: "" },
         programs: &["cargo-deny"],
+        takes: "a minute and a half",
+    }
+}
+
+/// Lists the mutants of the core. That takes a second even without optimisation.
+pub(crate) fn cargo_mutants() -> Tool {
+    Tool {
+        package: "cargo-mutants",
+        version: CARGO_MUTANTS.to_owned(),
+        source: Source::Crate { flags: &["--debug"], c_flags: "" },
+        programs: &["cargo-mutants"],
         takes: "a minute and a half",
     }
 }
@@ -235,8 +247,12 @@ impl Tool {
         let Some(program) = self.programs.first() else {
             return false;
         };
-        let ask = if self.source == Source::GoWheel { "version" } else { "--version" };
-        let version = sh::read(sh::command(self.file(dir, program), root).arg(ask));
+        let ask: &[&str] = match *program {
+            "go" => &["version"],
+            "cargo-mutants" => &["mutants", "--version"],
+            _ => &["--version"],
+        };
+        let version = sh::read(sh::command(self.file(dir, program), root).args(ask));
         version.is_ok_and(|text| self.is_version(&text))
     }
 

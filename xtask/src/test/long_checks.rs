@@ -67,7 +67,8 @@ pub(super) fn api(project: &Project) -> Result<Outcome> {
 }
 
 /// More seeds for the tests with random runs than the step `slow` gives them.
-const MORE_SEEDS: [(&str, &str); 13] = [
+const MORE_SEEDS: [(&str, &str); 14] = [
+    ("EXAMPLE_SEEDS", "5000"),
     ("FULL_SIZES", "1"),
     ("FUZZ_CLUSTERS", "30000"),
     ("FUZZ_INPUTS", "500000"),
@@ -92,7 +93,11 @@ fn with_more_seeds(project: &Project, targets: &[&str]) -> Command {
 }
 
 pub(super) fn core(project: &Project) -> Result<Outcome> {
-    passes(&mut with_more_seeds(project, &["--test", "library"]))
+    passes(&mut with_more_seeds(project, &["--test", "library", "--test", "examples"]))
+}
+
+pub(super) fn core_mutants(project: &Project) -> Result<Outcome> {
+    crate::mutants::mutants(project, &[]).map(|()| Outcome::Passed)
 }
 
 pub(super) fn native(project: &Project) -> Result<Outcome> {
@@ -151,9 +156,13 @@ pub(super) fn interop(project: &Project) -> Result<Outcome> {
     let args = ["--seeds", "30000"].map(str::to_owned);
     interop::interop(project, &args)?;
     // These break a rule that only one seed in thousands needs.
-    let mut cargo = project.cargo();
-    cargo.args(["test", "--profile", "interop", "-p", "raft-interop", "--test", "interop"]);
-    passes(cargo.args(["--features", "raft-rs", "checkers::", "--", "--ignored"]))
+    passes(optimised::cargo(project, "test").args([
+        "--test",
+        "interop",
+        "checkers::",
+        "--",
+        "--ignored",
+    ]))
 }
 
 pub(super) fn releases(project: &Project) -> Result<Outcome> {

@@ -83,27 +83,35 @@ fn a_run_needs_only_the_programs_of_its_steps() {
 fn each_ignored_test_names_a_step_that_runs_it() {
     const NO_TESTS: [&str; 2] =
         ["a measurement", "a peer of the other tests, in a process of its own"];
-    const RUNNING: [&str; 12] = [
+    const BY_REASON: [&str; 9] = [
         "slow",
         "scripts",
         "labs",
         "interop",
         "node",
-        "long-native",
-        "long-captions",
         "long-stages",
         "long-labs",
         "long-mutants",
         "long-platforms",
-        "long-interop",
     ];
+    /// These steps choose their tests by filters, which cover these places.
+    const BY_FILTER: [(&str, &str); 4] = [
+        ("long-native", "sim/tests/blind"),
+        ("long-native", "sim/tests/memory.rs"),
+        ("long-captions", "sim/src/what_if"),
+        ("long-interop", "tests/interop/tests/checkers.rs"),
+    ];
+    let root = Project::find().unwrap().root;
     let mut count = 0;
     for file in crate::project::tests::sources().iter().filter(|it| it.extension().unwrap() == "rs")
     {
         let text = fs::read_to_string(file).unwrap();
         for rest in text.lines().filter_map(|line| line.trim().strip_prefix("#[ignore")) {
             let reason = rest.split('"').nth(1).unwrap_or_default();
-            let is_run = reason.split_once(RUN_BY).is_some_and(|(_, step)| RUNNING.contains(&step));
+            let step = reason.split_once(RUN_BY).map_or("", |(_, step)| step);
+            let covers =
+                |&(name, place): &(&str, &str)| name == step && file.starts_with(root.join(place));
+            let is_run = BY_REASON.contains(&step) || BY_FILTER.iter().any(covers);
             assert!(is_run || NO_TESTS.contains(&reason), "{}: {rest}", file.display());
             count += 1;
         }
