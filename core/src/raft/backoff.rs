@@ -59,7 +59,7 @@ impl Backoff {
     /// before that. If it takes much of the range of the random time-outs, the others campaign
     /// meanwhile and the votes split again and again, so the vote counts as too late.
     pub(super) fn note_own_write(&mut self, term: u64, ticks: u32, timeout: u32) {
-        if ticks > (timeout / 2).max(self.extend(timeout) / 4) {
+        if ticks > timeout / 2 {
             self.note_timeout(term);
         }
     }
