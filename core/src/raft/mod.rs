@@ -217,8 +217,8 @@ pub struct Raft<S, T = ()> {
     pub(crate) requested_snapshot: u64,
     /// The tick at which this peer requested that snapshot.
     snapshot_requested_at: u64,
-    /// The application was still applying the entries up to this index when a snapshot replaced
-    /// them. 0 if there are none.
+    /// A snapshot that is not written yet has replaced the entries up to this index, while the
+    /// application had still to pass a membership change among them. Otherwise 0.
     superseded: u64,
     /// True if the next `Ready` must contain heartbeats, because the heartbeat timer fired or reads
     /// wait for a confirmation.

@@ -322,9 +322,6 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// Handles the confirmation that `batch` is applied.
     #[inline]
     fn batch_applied(&mut self, batch: Batch) -> Result<()> {
-        if batch.index >= self.superseded {
-            self.superseded = 0;
-        }
         self.applied(batch.index, batch.size, batch.payload)
     }
 

@@ -154,7 +154,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         // Check the members first. An inconsistent snapshot must not change anything.
         let next = confchange::restore(&self.tracker, &conf_state, id.index)?;
         self.trace(|raft| raft.restoring_event(id));
-        if self.log.applying_index() > self.log.applied() {
+        // The application may pass a change even after it has reported its entry as applied.
+        if self.changes.next_due().is_some() {
             self.superseded = self.log.applying_index();
         }
         self.log.restore(snapshot);

@@ -51,7 +51,7 @@ impl PendingChanges {
         self.0.as_ref().map_or(0, |changes| changes.last)
     }
 
-    pub(super) fn next_due(&self) -> Option<u64> {
+    pub(in crate::raft) fn next_due(&self) -> Option<u64> {
         self.0.as_ref()?.due.front().copied()
     }
 

@@ -173,8 +173,8 @@ fn any_event() -> impl Strategy<Value = Event> {
 }
 
 /// Wrong messages may damage a cluster, but not a single peer. It continues with valid state.
-fn check_messages(config: &ProptestConfig) {
-    proptest!(config, |(
+fn check_messages(runs: &ProptestConfig) {
+    proptest!(runs, |(
         careful in any::<bool>(),
         peers in 1u64..4,
         log in prop::collection::vec(1u64..3, 0..4),
