@@ -204,7 +204,8 @@ fn every_test_of_the_protocol_the_log_and_the_storage_is_on_the_page() {
     assert_eq!(named.len(), rows.len(), "a test is on the page twice");
     for test in tests().unwrap() {
         let whole_files = ["tests::", "log::tests::", "storage::tests::", "mit::", TINYKV];
-        if whole_files.iter().any(|file| test.path.starts_with(file)) {
+        let is_ours_alone = test.path.starts_with("tests::edges::");
+        if whole_files.iter().any(|file| test.path.starts_with(file)) && !is_ours_alone {
             assert!(named.contains(test.path.as_str()), "not on the page: {}", test.path);
         }
     }

@@ -1,7 +1,7 @@
 //! Tests of the protocol with access to internal state.
 //!
 //! `paper`, `raft`, `rawnode` and `removed` reproduce the tests of TinyKV. `direct` contains
-//! additional tests. `tests/conformance.md` lists all of them. The tests of the log and of the
+//! additional tests. `tests/conformance.md` lists all of them. `edges` tests single lines. The tests of the log and of the
 //! storage are next to their code.
 //!
 //! Miri looks for undefined behaviour in the core's unit tests. This takes six minutes, and without
@@ -11,10 +11,11 @@
 //! rustup toolchain install nightly --component miri
 //! MIRIFLAGS=-Zmiri-disable-isolation PROPTEST_CASES=4 \
 //!     cargo +nightly miri test -p raft-core --lib -- \
-//!     --skip tests::direct --skip tests::paper --skip tests::raft
+//!     --skip tests::direct --skip tests::edges --skip tests::paper --skip tests::raft
 //! ```
 
 mod direct;
+mod edges;
 pub(crate) mod harness;
 mod paper;
 mod raft;

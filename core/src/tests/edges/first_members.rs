@@ -1,0 +1,92 @@
+//! A peer that does not know the members, and its leader.
+
+use bytes::Bytes;
+
+use super::*;
+use crate::error::{Error, StartError};
+use crate::{Ignored, Outcome, ProgressState};
+
+const REFUSED: Result<Outcome, Error> = Ok(Outcome::Ignored(Ignored::MembersUnknown));
+
+fn without_members(storage: MemStorage) -> TestNode {
+    peer_on(storage, |config| config.peers.clear())
+}
+
+fn members_request(sender: u64) -> Message {
+    let context = Bytes::from_static(b"MembersUnknown");
+    Message { reject: true, request_snapshot: 1, context, ..ack(sender, 0) }
+}
+
+#[test]
+fn a_peer_that_joins_ignores_the_configured_peers() {
+    let node = RawNode::join(&config(1, &[1, 2, 3]), MemStorage::new()).unwrap();
+    assert_eq!(members(node.raft()), []);
+}
+
+#[test]
+fn a_storage_with_entries_but_no_term_is_not_empty() {
+    let error = RawNode::join(&config(1, &[]), terms(&[1])).err();
+    assert_eq!(error, Some(StartError::NotEmpty.into()));
+}
+
+#[test]
+fn a_log_that_begins_with_a_change_names_its_own_members() {
+    let mut node = without_members(MemStorage::new());
+    assert_eq!(node.step(append(0, &[add(1).into()], 0)), Ok(Outcome::Handled));
+}
+
+#[test]
+fn an_append_with_the_members_is_accepted_and_they_are_stored_with_the_first_entry() {
+    let mut node = without_members(MemStorage::new());
+    let snapshot = Some(snapshot(0, 0, &[1, 2]).into());
+    assert_eq!(node.step(Message { snapshot, ..append(0, &[empty()], 0) }), Ok(Outcome::Handled));
+    assert_eq!(turn(&mut node).first_members.unwrap().voters, [1, 2]);
+    node.step(append(1, &[empty()], 0)).unwrap();
+    assert_eq!(turn(&mut node).first_members, None);
+}
+
+#[test]
+fn a_peer_with_entries_accepts_one_append_a_timeout_without_the_members_and_an_empty_one_none() {
+    for (log, accepts) in [(&[1][..], Ok(Outcome::Handled)), (&[], REFUSED)] {
+        let mut node = without_members(terms(log));
+        let outcomes = [9, 1, 9, 1].map(|ticks| {
+            node.tick_many(ticks).unwrap();
+            node.step(append(log.len() as u64, &[], 0))
+        });
+        assert_eq!(outcomes, [REFUSED, accepts.clone(), REFUSED, accepts]);
+    }
+}
+
+#[test]
+fn other_implementations_can_read_a_request_for_the_members_as_one_for_a_snapshot() {
+    let mut node = without_members(terms(&[1, 1, 1]));
+    node.step(append(2, &[], 0)).unwrap();
+    let Message { index, reject_hint, log_term, request_snapshot, .. } = work(&mut node)[0];
+    assert_eq!((index, reject_hint, log_term, request_snapshot), (2, 3, 1, 3));
+}
+
+#[test]
+fn an_empty_peer_refuses_no_heartbeat_and_installs_no_empty_snapshot() {
+    let mut node = without_members(MemStorage::new());
+    node.step(from(2, MsgHeartbeat)).unwrap();
+    assert!(!work(&mut node)[0].reject);
+    let stale = Ignored::StaleSnapshot { index: 0, committed: 0 };
+    assert_eq!(node.step(snapshot_message(snapshot(0, 0, &[1, 2]))), Ok(Outcome::Ignored(stale)));
+}
+
+#[test]
+fn a_leader_tells_the_members_that_it_was_configured_with() {
+    let mut node = leading(|_| {});
+    node.apply_conf_change(&add(4)).unwrap();
+    work(&mut node);
+    node.step(members_request(4)).unwrap();
+    assert_eq!(work(&mut node)[0].snapshot, Some(snapshot(0, 0, &[1, 2, 3]).into()));
+}
+
+#[test]
+fn a_request_for_the_members_does_not_interrupt_a_snapshot() {
+    let mut node = leading(|_| {});
+    node.raft_mut().tracker.get_mut(2).unwrap().become_snapshot(1);
+    node.step(members_request(2)).unwrap();
+    assert_eq!(node.raft().progress(2).unwrap().state, ProgressState::Snapshot);
+}

@@ -1,0 +1,79 @@
+use super::*;
+use crate::eraftpb::ConfChangeTransition;
+use crate::error::{ConfChangeError, Error};
+use crate::{Ignored, Outcome};
+
+/// A follower whose application has reported these changes as applied, and has not passed them yet.
+fn with_late_changes(ids: &[u64]) -> TestNode {
+    let mut node = peer(|_| {});
+    let entries = Vec::from_iter(ids.iter().map(|&id| add(id).into()));
+    node.step(append(0, &entries, ids.len() as u64)).unwrap();
+    let ready = node.ready().unwrap();
+    persist(&mut node, &ready);
+    node.advance(ready).unwrap();
+    node
+}
+
+#[test]
+fn changes_may_be_passed_after_the_advance_but_all_of_them() {
+    for (passed, result) in [(1, Err(Error::ConfChangeNotApplied(2))), (2, Ok(()))] {
+        let mut node = with_late_changes(&[4, 5]);
+        (0..passed).for_each(|_| node.refuse_conf_change());
+        assert_eq!(node.tick_many(2 * ELECTION_TICK), result);
+    }
+}
+
+#[test]
+fn a_successor_campaigns_when_its_late_change_is_passed() {
+    let mut node = with_late_changes(&[4]);
+    node.step(from(2, MsgTimeoutNow)).unwrap();
+    assert_eq!(node.raft().role(), Follower);
+    node.apply_conf_change(&add(4)).unwrap();
+    assert_eq!(node.raft().role(), Candidate);
+}
+
+#[test]
+fn a_late_change_does_not_alter_the_members_of_a_newer_snapshot() {
+    let mut node = with_late_changes(&[4]);
+    node.step(snapshot_message(snapshot(1, 9, &[1, 2, 3]))).unwrap();
+    assert_eq!(node.apply_conf_change(&add(4)), Err(ConfChangeError::Superseded(1).into()));
+    assert_eq!(members(node.raft()), [1, 2, 3]);
+}
+
+#[test]
+fn a_change_is_superseded_even_if_its_batch_is_reported_after_the_snapshot_has_arrived() {
+    let mut node = peer(|_| {});
+    node.step(append(0, &[add(4).into()], 1)).unwrap();
+    let ready = node.ready().unwrap();
+    persist(&mut node, &ready);
+    node.step(snapshot_message(snapshot(1, 9, &[1, 2, 3]))).unwrap();
+    node.advance(ready).unwrap();
+    assert_eq!(node.apply_conf_change(&add(4)), Err(ConfChangeError::Superseded(1).into()));
+}
+
+#[test]
+fn a_snapshot_excuses_the_changes_before_it_and_not_those_after_it() {
+    let mut node = with_late_changes(&[4]);
+    node.step(snapshot_message(snapshot(1, 9, &[1, 2, 3]))).unwrap();
+    work(&mut node);
+    node.step(append(9, &[add(5).into()], 10)).unwrap();
+    work(&mut node);
+    assert_eq!(members(node.raft()), [1, 2, 3, 5]);
+}
+
+#[test]
+fn a_forwarded_change_without_peers_only_leaves_a_joint_configuration() {
+    let change =
+        ConfChangeV2 { transition: ConfChangeTransition::Explicit.into(), ..Default::default() };
+    let proposal = Message { entries: [change.into()].into(), ..msg(MsgPropose, 2, 1) };
+    let refused = Outcome::Ignored(Ignored::ConfChange(ConfChangeError::NothingToLeave));
+    assert_eq!(leading(|_| {}).step(proposal), Ok(refused));
+}
+
+#[test]
+fn after_a_change_the_leader_probes_only_members_that_lag() {
+    let mut node = leading(|_| {});
+    node.report_unreachable(2);
+    node.apply_conf_change(&add(4)).unwrap();
+    assert_eq!(Vec::from_iter(work(&mut node).iter().map(|message| message.to)), [4]);
+}
