@@ -1,6 +1,8 @@
 //! Random histories of membership changes, replayed behind the stored members. The oracle is the
 //! list of members that the first application of the log gave. `REPLAY_SEEDS=100000` runs more.
 
+mod edges;
+
 use std::cell::Cell;
 
 use raft_core::confchange::{Changer, restore};
@@ -32,6 +34,7 @@ struct Disk {
     log: MemStorage,
     driver: Driver,
     entries_read: Cell<usize>,
+    snapshots_read: Cell<usize>,
 }
 
 impl Disk {
@@ -68,6 +71,7 @@ impl Storage for Disk {
     }
 
     fn snapshot(&self) -> Result<Snapshot, StorageError> {
+        self.snapshots_read.update(|count| count + 1);
         let snapshot = self.log.snapshot().ok().filter(|_| self.driver.has_snapshot);
         snapshot.ok_or(StorageError::SnapshotTemporarilyUnavailable)
     }
@@ -137,7 +141,8 @@ impl History {
 
     /// The disk of a peer that has stored its members up to `stored`.
     fn disk(&self, driver: Driver, stored: u64, commit: u64) -> Disk {
-        let mut disk = Disk { log: MemStorage::new(), driver, entries_read: Cell::new(0) };
+        let (entries_read, snapshots_read) = Default::default();
+        let mut disk = Disk { log: MemStorage::new(), driver, entries_read, snapshots_read };
         disk.store(0, self.at(0).clone());
         disk.log.append(&self.entries).unwrap();
         disk.log.set_hard_state(HardState { term: 1, vote: 0, commit });

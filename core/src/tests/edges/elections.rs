@@ -120,7 +120,8 @@ fn the_leader_of_a_new_term_restarts_the_timer_even_without_a_quorum() {
 #[test]
 fn a_preferred_peer_forgets_its_lost_campaigns_when_it_finds_a_leader() {
     let mut node = peer(|config| config.priority = 1);
-    (0..2).for_each(|_| drop(node.campaign().unwrap()));
+    node.campaign().unwrap();
+    node.campaign().unwrap();
     node.step(heartbeat_without_quorum(3)).unwrap();
     let outcome = node.step(Message { term: 4, ..from(3, MsgRequestVote) });
     assert!(matches!(outcome, Ok(Outcome::Rejected(_))), "{outcome:?}");

@@ -77,3 +77,20 @@ fn entries_of_an_earlier_leadership_make_no_room_for_uncommitted_bytes() {
     raft.receive(PersistConfirmation::Applied { index: 1, size: 0, payload: 5 }).unwrap();
     assert_eq!(raft.uncommitted_size, 5);
 }
+
+#[test]
+fn the_next_ready_reuses_the_vectors_of_an_advanced_one_unless_they_are_unusually_large() {
+    for (capacity, kept) in [(200, 200), (300, 0)] {
+        let mut node = peer(|_| {});
+        let mut ready = node.ready().unwrap();
+        (ready.entries, ready.messages) =
+            (Vec::with_capacity(capacity), Vec::with_capacity(capacity));
+        ready.committed_entries = Vec::with_capacity(capacity);
+        node.advance(ready).unwrap();
+        let Ready { entries, committed_entries, messages, .. } = node.ready().unwrap();
+        assert_eq!(
+            [entries.capacity(), committed_entries.capacity(), messages.capacity()],
+            [kept; 3]
+        );
+    }
+}
