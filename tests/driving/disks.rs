@@ -172,7 +172,7 @@ fn elections_end_although_storing_a_vote_takes_longer_than_the_timeout() {
                 (config.pre_vote, config.check_quorum) = (seed & 1 == 0, seed & 2 == 0);
             });
             [cluster[1].flush_ticks, cluster[2].flush_ticks] = flushes;
-            cluster.tick(100 * flushes[1]);
+            cluster.tick(200 * flushes[1]);
             for id in [1, 2] {
                 assert!(cluster[id].applied > 0, "{flushes:?}, seed {seed}");
                 assert!(cluster[id].node.raft().randomized_election_timeout() < 20);

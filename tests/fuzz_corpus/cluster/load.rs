@@ -7,6 +7,7 @@ use raft_core::Config;
 
 use super::Bytes;
 use super::events::is_accepted;
+use super::peer::Peer;
 use super::{Cluster, Mode};
 
 /// The number of round trips over which a rate is measured.
@@ -71,7 +72,7 @@ impl Cluster<'_> {
         let must_stay =
             self.load.restart == Restart::Nobody && !others_do_better && self.latency_ticks <= 1;
         for _ in 0..LEADERS {
-            let leader = self.elect();
+            let Some(leader) = self.elect() else { return };
             let result = self.serve_clients(leader);
             self.restart_removed_leaders();
             if self.is_undisputed(leader) {
@@ -123,15 +124,32 @@ impl Cluster<'_> {
             && self.members().all(|node| node.raft().term() <= term)
     }
 
-    fn elect(&mut self) -> (usize, u64) {
+    /// Returns `None` if the disks were too slow for an election. It must then end soon after they
+    /// have become fast again.
+    fn elect(&mut self) -> Option<(usize, u64)> {
         let is_led = |cluster: &mut Self| {
             cluster.latest_leader().is_some_and(|leader| cluster.is_undisputed(leader))
         };
         let is_slow_election = !is_led(self) && self.round_ticks() > 2 * self.longest_timeout();
         self.modes.note(Mode::SlowElection, is_slow_election);
         let ticks = 50 * (self.longest_timeout() + self.round_ticks());
-        assert!(self.wait(ticks, is_led), "no election ends: {}", self.states());
-        self.latest_leader().unwrap()
+        if self.wait(ticks, is_led) {
+            return self.latest_leader();
+        }
+        // The limit that `Config::election_tick` states. A write may wait for two flushes.
+        let is_fast = |peer: &Peer| 2 * peer.flusher.ticks <= 3 * peer.config.election_tick;
+        assert!(
+            !self.is_quorum(|at| is_fast(&self.peers[at])),
+            "no election ends: {}",
+            self.states()
+        );
+        self.speed_up();
+        assert!(
+            self.wait(15 * self.longest_timeout(), is_led),
+            "no election ends on fast disks: {}",
+            self.states()
+        );
+        None
     }
 
     /// Like `wait`, but gives up when `leader` is deposed. `what` describes a failure.
