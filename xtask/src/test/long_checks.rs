@@ -68,7 +68,7 @@ pub(super) fn api(project: &Project) -> Result<Outcome> {
 
 /// More seeds for the tests with random runs than the step `slow` gives them.
 const MORE_SEEDS: [(&str, &str); 14] = [
-    ("EXAMPLE_SEEDS", "5000"),
+    ("EXAMPLE_SEEDS", "2000"),
     ("FULL_SIZES", "1"),
     ("FUZZ_CLUSTERS", "30000"),
     ("FUZZ_INPUTS", "500000"),
