@@ -156,13 +156,9 @@ pub(super) fn interop(project: &Project) -> Result<Outcome> {
     let args = ["--seeds", "30000"].map(str::to_owned);
     interop::interop(project, &args)?;
     // These break a rule that only one seed in thousands needs.
-    passes(optimised::cargo(project, "test").args([
-        "--test",
-        "interop",
-        "checkers::",
-        "--",
-        "--ignored",
-    ]))
+    let mut cargo = project.cargo();
+    cargo.args(["test", "--profile", "interop", "-p", "raft-interop", "--test", "interop"]);
+    passes(cargo.args(["--features", "raft-rs", "checkers::", "--", "--ignored"]))
 }
 
 pub(super) fn releases(project: &Project) -> Result<Outcome> {
