@@ -7,9 +7,9 @@
 //! ```
 //!
 //! Each peer is a thread with an inbox and uses the clock of this machine. Its disk is memory that
-//! outlives the thread, and nothing else does. `Node` contains everything that an application must do. The order of the
-//! steps in `Node::drive` is important. For a service of your own, copy `examples/tcp/`:
-//! it adds files, sockets, addresses, and retries that are applied only once.
+//! outlives the thread. `Node` contains everything that an application must do, and restarts from
+//! that disk alone. The order of the steps in `Node::drive` is important. For a service of your own,
+//! copy `examples/tcp/`: it adds files, sockets, addresses, and retries that are applied only once.
 
 use std::collections::BTreeMap;
 use std::error::Error;
