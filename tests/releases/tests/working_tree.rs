@@ -16,7 +16,12 @@ fn each_workload_makes_progress_and_a_seed_reproduces_its_counts() {
         let runs = || Vec::from_iter((0..5).map(|seed| run(workload.plan(seed), setup, false)));
         let first = runs();
         assert_eq!(first, runs(), "{}", workload.name);
-        let progresses = |run: &Counts| run[Count::WritesApplied] > 0 || run[Count::Wait] < 150;
+        // These elect no leader while they are slow. A run that ends early has a wait of 0.
+        let recovers = ["slow-disks-recover", "slow-network-recovers"].contains(&workload.name);
+        let progresses = |run: &Counts| match recovers {
+            true => (1..150).contains(&run[Count::Wait]),
+            false => run[Count::WritesApplied] > 0,
+        };
         assert!(first.iter().any(progresses), "{}", workload.name);
     }
 }
