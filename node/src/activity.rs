@@ -54,6 +54,12 @@ impl Activity {
         self.current.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// Returns true if the current work has taken a tick or more.
+    pub(crate) fn is_busy(&self) -> bool {
+        let Current { work, since, .. } = *self.current();
+        work != Work::Idle && since.elapsed() >= self.tick
+    }
+
     /// Returns true while the leader is in a slow round, unless one command outlasts a request.
     pub(crate) fn needs_heartbeats(&self) -> bool {
         let Current { work, since, command_since } = *self.current();

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 use std::sync::mpsc::Receiver;
-use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, Instant, SystemTime};
 
 use raft_kv::Batches;
@@ -55,7 +55,7 @@ impl Io for Driver {
     }
 
     fn send(&mut self, address: &str, packet: Packet) {
-        self.links.lock().unwrap_or_else(PoisonError::into_inner).send(address, packet);
+        lock(&self.links).send(address, packet);
     }
 
     fn reply(&mut self, request: u64, result: Result<String>, member: &Member) {
@@ -68,7 +68,7 @@ impl Io for Driver {
 impl Driver {
     pub(crate) fn new(disk: Disk, links: Links, activity: Arc<Activity>) -> Self {
         let links = Arc::new(Mutex::new(links));
-        tokio::spawn(keep_leading(Arc::downgrade(&links), activity.clone()));
+        tokio::spawn(send_while_busy(Arc::downgrade(&links), activity.clone()));
         Self { disk, links, activity, callbacks: HashMap::new(), last_request: 0 }
     }
 
@@ -101,6 +101,7 @@ impl Driver {
                 next_tick = Instant::now() + self.activity.tick;
                 member.tick()?;
             }
+            lock(&self.links).keepalives = member.keepalives();
             member.drive(&mut self)?;
             status.send_if_modified(|status| {
                 let before = std::mem::replace(status, member.status());
@@ -127,16 +128,23 @@ impl Driver {
     }
 }
 
-/// A command that takes longer than an election timeout would otherwise depose each leader that
-/// runs it, and never be committed.
-async fn keep_leading(links: Weak<Mutex<Links>>, activity: Arc<Activity>) {
+/// Without the heartbeats, a command that takes longer than an election timeout would depose each
+/// leader that runs it, and never be committed. For the keepalives, see [`Member::keepalives`].
+async fn send_while_busy(links: Weak<Mutex<Links>>, activity: Arc<Activity>) {
     loop {
         tokio::time::sleep(2 * activity.tick).await;
         let Some(links) = links.upgrade() else { return };
         if activity.needs_heartbeats() {
-            links.lock().unwrap_or_else(PoisonError::into_inner).repeat_heartbeats();
+            lock(&links).repeat_heartbeats();
+        }
+        if activity.is_busy() {
+            lock(&links).send_keepalives();
         }
     }
+}
+
+fn lock(links: &Mutex<Links>) -> MutexGuard<'_, Links> {
+    links.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 pub(crate) fn now_ms() -> u64 {

@@ -36,6 +36,8 @@ pub(crate) struct Links {
     /// For each address, a packet that tells it who leads in `term`.
     heartbeats: HashMap<String, Packet>,
     term: u64,
+    /// The packets that show this member to be alive, each with its address.
+    pub(crate) keepalives: Vec<(String, Packet)>,
 }
 
 impl Links {
@@ -46,6 +48,7 @@ impl Links {
             runtime: Handle::current(),
             heartbeats: HashMap::new(),
             term: 0,
+            keepalives: Vec::new(),
         }
     }
 
@@ -70,6 +73,10 @@ impl Links {
     /// This is safe at any time, because the network may repeat a packet too.
     pub(crate) fn repeat_heartbeats(&mut self) {
         self.heartbeats.clone().iter().for_each(|(address, packet)| self.enqueue(address, packet));
+    }
+
+    pub(crate) fn send_keepalives(&mut self) {
+        self.keepalives.clone().iter().for_each(|(address, packet)| self.enqueue(address, packet));
     }
 
     fn enqueue(&mut self, address: &str, packet: &Packet) {

@@ -19,11 +19,8 @@ use crate::limits::{MEMBERS, RETRY_TICKS};
 use crate::wire::{Batch, Body, Change, Control, Joiner};
 
 const PROBE_TICKS: u64 = 4 * RETRY_TICKS;
-/// The leader removes a learner that is silent for this long, plus the time to store a snapshot.
+/// The leader removes a learner that is silent for this long.
 const LEARNER_TICKS: u64 = 30 * RETRY_TICKS;
-/// Far slower than a usual disk. A learner is silent while it stores its snapshot, and one that is
-/// removed for that can never join, whereas a dead one only waits longer.
-const SNAPSHOT_BYTES_PER_TICK: u64 = 4 << 10;
 
 #[derive(Default)]
 pub(super) struct Guard {
@@ -110,14 +107,17 @@ impl Member {
     /// A join that was given up would block its address, and the commands of a new version.
     fn remove_silent_learners(&mut self) {
         let earlier = std::mem::take(&mut self.guard.learner_since);
-        let Some(peer) = self.peer().filter(|_| self.is_leader()) else { return };
-        let patience = LEARNER_TICKS + peer.storage().state_bytes() / SNAPSHOT_BYTES_PER_TICK;
+        // Release 0.4.0 sends no keepalives, so its silence proves nothing.
+        if !self.is_leader() || !self.identity.logs_writes {
+            return;
+        }
         for Peer { id, .. } in
             Vec::from_iter(self.members().filter(|it| it.role() == PeerRole::Learner))
         {
             let since = earlier.get(&id).copied().unwrap_or(self.ticks);
             self.guard.learner_since.insert(id, since);
-            if self.ticks >= self.heard_at.get(&id).map_or(since, |&at| at.max(since)) + patience {
+            let heard_at = self.heard_at.get(&id).map_or(since, |&at| at.max(since));
+            if self.ticks >= heard_at + LEARNER_TICKS {
                 self.warn(format!("learner {id} is silent, and is being removed"));
                 self.check_change(self.id(), self.term(), None, Change::Remove(id));
             }

@@ -12,7 +12,7 @@ use crate::error::{Error, Result};
 use crate::identity::{Contact, WRITES_FORMAT};
 use crate::limits::REQUEST_TICKS;
 use crate::machine::joiner_address;
-use crate::wire::{Body, Change, Control, Header, Refusal};
+use crate::wire::{Body, Change, Control, Header, Packet, Refusal};
 
 impl Member {
     pub(crate) fn is_joining(&self) -> bool {
@@ -61,6 +61,21 @@ impl Member {
             _ => {}
         }
         Ok(())
+    }
+
+    /// The packets that another thread sends while this member's own is busy, each with its address.
+    /// The leader removes a silent learner, and storing a snapshot can take any time. A voter has
+    /// none, so that the others notice its stall.
+    pub(crate) fn keepalives(&self) -> Vec<(String, Packet)> {
+        if self.is_joining() || self.voters().any(|it| it.id == self.id()) {
+            return Vec::new();
+        }
+        let greeting = self.greeting();
+        let packet = |(&id, other): (&u64, &Contact)| {
+            let body = Body::Control(Control::Greeting(greeting.clone()));
+            (other.address.clone(), Packet { header: self.header(id, other.disk), body })
+        };
+        greeting.others.iter().filter(|(_, it)| !it.address.is_empty()).map(packet).collect()
     }
 
     pub(super) fn welcome_learners(&mut self) {

@@ -374,11 +374,14 @@ impl Member {
     }
 
     fn send_to(&mut self, address: String, to: u64, to_disk: u64, body: Body) {
-        let Identity { cluster, id, ref own, .. } = self.identity;
-        let header = Header { cluster, from: id, from_disk: own.disk, to, to_disk };
         if !address.is_empty() {
-            self.packets.push((address, Packet { header, body }));
+            self.packets.push((address, Packet { header: self.header(to, to_disk), body }));
         }
+    }
+
+    fn header(&self, to: u64, to_disk: u64) -> Header {
+        let Identity { cluster, id, ref own, .. } = self.identity;
+        Header { cluster, from: id, from_disk: own.disk, to, to_disk }
     }
 
     pub(crate) fn id(&self) -> u64 {

@@ -314,6 +314,18 @@ fn a_learner_that_dies_gets_no_vote_and_is_removed() {
 }
 
 #[test]
+fn a_silent_learner_of_the_old_release_stays() {
+    let new = Program::of::<Add>();
+    let mut cluster = Cluster::running(&[Program { format: COMMANDS_FORMAT, ..new }], &THREE);
+    cluster.act(3, &Action::Start(0));
+    while cluster.status(cluster.leader()).members.len() < 4 {
+        cluster.pass(1).unwrap();
+    }
+    cluster.act(3, &Action::Pause { ticks: 400 });
+    assert_eq!(cluster.settle().unwrap().members.len(), 4);
+}
+
+#[test]
 fn a_founder_with_another_program_is_refused() {
     let mut cluster = Cluster::empty(0);
     (0..2).for_each(|machine| cluster.found(machine, &THREE));

@@ -3,6 +3,8 @@
 
 mod findings;
 mod heavy_commands;
+#[cfg(unix)]
+mod learners;
 mod library;
 #[cfg(unix)]
 mod process;

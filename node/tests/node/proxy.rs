@@ -1,6 +1,6 @@
 //! A fixed address in front of a server, whose connections a test can cut.
 
-use std::io;
+use std::io::{self, Read as _};
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 use std::thread;
@@ -9,6 +9,7 @@ use std::thread;
 struct Route {
     target: Option<SocketAddr>,
     sockets: Vec<TcpStream>,
+    bytes_max: Option<u64>,
 }
 
 pub(crate) struct Proxy {
@@ -29,6 +30,11 @@ impl Proxy {
         proxy
     }
 
+    /// Each new connection is cut after this many bytes.
+    pub(crate) fn limit_connections(&self, bytes_max: Option<u64>) {
+        self.route.lock().unwrap().bytes_max = bytes_max;
+    }
+
     /// Cuts all connections. New ones go to `target`, or are closed.
     pub(crate) fn route(&self, target: Option<SocketAddr>) {
         let mut route = self.route.lock().unwrap();
@@ -42,7 +48,8 @@ impl Route {
         let Some(target) = self.target else { return Ok(()) };
         let server = TcpStream::connect(target)?;
         for (from, to) in [(&client, &server), (&server, &client)] {
-            let (mut from, mut to) = (from.try_clone()?, to.try_clone()?);
+            let mut from = from.try_clone()?.take(self.bytes_max.unwrap_or(u64::MAX));
+            let mut to = to.try_clone()?;
             to.set_nodelay(true)?;
             thread::spawn(move || {
                 let _ = io::copy(&mut from, &mut to);
