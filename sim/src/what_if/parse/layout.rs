@@ -1,77 +1,11 @@
 //! Layouts in which a peer's name does not simply stand before its entries.
 
 use super::line::{Delimiter, Hints, Line};
-use super::name::Name;
 use super::report::{ParseError, Problem, Reading};
-use super::tokens::{counts_up, items, plain, separator_of, split_outside};
+use super::tokens::counts_up;
 
 /// A line's number and its text.
 pub(super) type Numbered = (usize, String);
-
-/// Turns a table with one column for each peer into one with a line for each.
-///
-/// # Errors
-/// Only spaces separate the columns, so a blank cell cannot be seen. Or the columns may be entries.
-pub(super) fn with_peers_as_lines(mut texts: Vec<Numbered>) -> Result<Vec<Numbered>, ParseError> {
-    let cells = |(_, text): &Numbered| -> Vec<String> {
-        let text = plain(text);
-        let text = text.trim_matches(' ').trim_start_matches('|').trim_end_matches('|');
-        let cells = match separator_of(text) {
-            Some(separator) => split_outside(text, &[separator]),
-            None => items(text).iter().map(|item| item.text).collect(),
-        };
-        cells.into_iter().map(|cell| cell.trim().to_owned()).collect()
-    };
-    let is_row = |text: &&Numbered| {
-        Line::read(0, &text.1, &Hints::default())[0].delimiter == Delimiter::NoName
-    };
-    for at in 0..texts.len() {
-        let names = cells(&texts[at]);
-        let Some(first) = first_peer(&names) else { continue };
-        let rows: Vec<_> = texts[at + 1..].iter().take_while(is_row).map(cells).collect();
-        // A header such as `e1,e2,e3` looks the same, but has no column of indexes beside it.
-        let indexes: Option<Vec<u64>> = rows.iter().map(|row| row.first()?.parse().ok()).collect();
-        let has_corner = Name::read(&names[0]).0.is_index() || names[0].is_empty();
-        if rows.is_empty()
-            || first == 1 && !(has_corner && indexes.is_some_and(|it| counts_up(&it)))
-        {
-            continue;
-        }
-        let number = texts[at].0;
-        if separator_of(&plain(&texts[at].1)).is_none()
-            && rows.iter().any(|it| it.len() != names.len())
-        {
-            return Err(Problem::Columns.at(number));
-        }
-        // Without indexes, only a role tells `S1,S2` from the header `Entry 1,Entry 2`.
-        if first == 0 && !names.iter().any(|name| Name::read(name).0.has_role()) {
-            return Err(Problem::TwoReadings.at(number));
-        }
-        let line = |(column, name): (usize, &String)| {
-            let cells: Vec<_> =
-                rows.iter().map(|row| row.get(column).map_or("", |it| it)).collect();
-            (number, format!("|{name}|{}|", cells.join("|")))
-        };
-        let lines: Vec<_> = names.iter().enumerate().map(line).collect();
-        texts.splice(at..=at + rows.len(), lines);
-        break;
-    }
-    Ok(texts)
-}
-
-/// The position of the first peer, if these cells are the names of peers after at most one other.
-fn first_peer(cells: &[String]) -> Option<usize> {
-    let names: Vec<Name> = cells.iter().map(|cell| Name::read(cell).0).collect();
-    let pattern = names.last()?.pattern();
-    let is_peer = |(at, name): (usize, &Name)| {
-        let is_numbered = name.pattern() == pattern && pattern.ends_with(['0', 'a']);
-        let is_word = !name.text.starts_with(char::is_numeric) && name.words() < 3;
-        is_word && !cells[at].contains(':') && (is_numbered || name.has_role())
-    };
-    let first = usize::from(!is_peer((0, &names[0])));
-    let are_peers = names.iter().enumerate().skip(first).all(is_peer);
-    (are_peers && names.len() > first + 1).then_some(first)
-}
 
 /// The lines in which a number belongs to the name, as in `Server 1 1 2` beside `Server 2 1`.
 ///

@@ -202,7 +202,8 @@ fn name_equals(text: &str) -> Option<usize> {
     let (name, rest) = (text[..at].trim_end(), &text[at + 1..]);
     let stands_alone = rest.starts_with([' ', '[']) && !name.contains(SEPARATORS);
     let is_one_word = items(name).len() == 1;
-    (!starts_with_digit(name) && (stands_alone || is_one_word)).then_some(at)
+    let is_entry = items(name).first().is_some_and(|it| starts_with_digit(it.text));
+    (!is_entry && (stands_alone || is_one_word)).then_some(at)
 }
 
 /// The length of the words before the first entry, and of their number if `is_numbered`.
@@ -216,7 +217,7 @@ fn name_length(text: &str, is_numbered: bool) -> usize {
         let is_before_log =
             next.is_some_and(|next| starts_with_digit(next.text) || next.text.starts_with('['));
         let is_in_name = match group(item.text) {
-            _ if is_filler(item.text) || is_down_mark(item.text) || is_assignment(item) => false,
+            _ if is_filler(item.text) || is_down_mark(item.text) || has_equals_sign(item) => false,
             Some((_, content)) if is_number(content) => {
                 at == 0 && next.is_some_and(|next| is_number(next.text))
             }
@@ -251,6 +252,6 @@ fn name_length(text: &str, is_numbered: bool) -> usize {
     end
 }
 
-fn is_assignment(item: &Item<'_>) -> bool {
+fn has_equals_sign(item: &Item<'_>) -> bool {
     outside(item.text).any(|(_, c)| c == '=')
 }

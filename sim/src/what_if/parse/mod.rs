@@ -9,10 +9,11 @@
 //! | `tokens.rs` | characters, brackets and words |
 //! | `line.rs`, `name.rs`, `body.rs`, `entry.rs` | one line by itself |
 //! | `family.rs`, `shape.rs` | which lines are logs |
-//! | `layout.rs` | peers as columns, as numbers, and under headings |
+//! | `columns.rs`, `layout.rs` | peers as columns, as numbers, and under headings |
 //! | `report.rs` | notes and errors as sentences |
 
 mod body;
+mod columns;
 mod entry;
 mod family;
 mod layout;
@@ -59,11 +60,11 @@ pub fn parse(text: &str) -> Result<Parsed, ParseError> {
     if text.len() > TEXT_BYTES_MAX {
         return Err(Problem::LongText.at(0));
     }
-    let (texts, head) = content_lines(text);
+    let (mut texts, head) = content_lines(text);
     if texts.len() > LINES_MAX {
         return Err(Problem::LongText.at(0));
     }
-    let texts = layout::with_peers_as_lines(texts)?;
+    let columns = columns::turn_into_lines(&mut texts)?;
     let lines = read_lines(&texts)?;
     // Columns that have become lines share the number of their head, which is then no header.
     let head = head.filter(|head| texts.iter().filter(|(number, _)| number == head).count() == 1);
@@ -78,7 +79,10 @@ pub fn parse(text: &str) -> Result<Parsed, ParseError> {
     if let Some(line) = peers.get(PEERS_MAX) {
         return Err(Problem::ManyPeers.at(line.number));
     }
-    let mut readings: Vec<_> = headers.iter().map(|line| Reading::Indexes(line.number)).collect();
+    let mut readings: Vec<_> = match columns {
+        Some(reading) => vec![reading],
+        None => headers.iter().map(|line| Reading::Indexes(line.number)).collect(),
+    };
     let width = headers.first().map(|line| line.numbers().len());
     readings.extend(layout::number_unnamed(&mut peers, width)?);
     layout::name_by_headings(&mut peers, &mut others)?;

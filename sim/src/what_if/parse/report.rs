@@ -52,6 +52,8 @@ pub enum Reading {
     TermOf(String, u64),
     /// The first column numbers the peers.
     FirstColumn,
+    /// The line with this number names a peer for each column.
+    Columns(usize),
 }
 
 /// Text that is no part of a log.
@@ -196,6 +198,11 @@ impl Reading {
                 style,
                 "The first number of each line was read as the peer's name.",
                 "每行的第一个数字被读作节点的名称。"
+            ),
+            Self::Columns(line) => say!(
+                style,
+                "Each column below line {line} was read as one peer's log.",
+                "第 {line} 行下方的每一列被读作一个节点的日志。"
             ),
             Self::DummyEntry => say!(
                 style,

@@ -58,13 +58,15 @@ pub(super) fn kinds(lines: &[Line], head: Option<usize>) -> Result<Vec<Kind>, Pa
     doubtful_number(&peers).or_else(|| repeated_name(&peers)).map_or(Ok(kinds), Err)
 }
 
-/// Beside a `Leader`, or beside itself, a word such as `Host` is not the whole name.
+/// Alone, beside a `Leader` or beside itself, a word such as `Host` may not be the whole name.
 fn doubtful_number(peers: &[&Line]) -> Option<ParseError> {
     let is_doubtful = |line: &&&Line| {
         let is_akin = |other: &&Line| {
             other.number != line.number && (other.name.has_role() || other.name == line.name)
         };
-        line.name.is_plain_word() && line.loose_number().is_some() && peers.iter().any(is_akin)
+        line.name.is_plain_word()
+            && line.loose_number().is_some()
+            && (peers.len() == 1 || peers.iter().any(is_akin))
     };
     Some(Problem::NameOrTerm.at(peers.iter().find(is_doubtful)?.number))
 }
@@ -118,7 +120,9 @@ impl Table<'_> {
                     |length| self.others(at).any(|it| it.numbers().starts_with(&numbers[..length]));
                 match numbers[..] {
                     // No entry has term 0.
-                    [0, ..] if may_be_header && !is_shared(1) => return Some(Kind::Indexes),
+                    [0, ..] if may_be_header && !is_shared(1) => {
+                        return (!line.body.is_list).then_some(Kind::Indexes);
+                    }
                     [0 | 1, _, _, ..] => {
                         may_be_header && line.has_separator && !line.body.is_list && !is_shared(2)
                     }
@@ -187,6 +191,8 @@ impl Table<'_> {
         match line.delimiter {
             Delimiter::Colon if is_named && line.has_log() => Some(Kind::Peer),
             _ if line.name.is_label() && line.has_log() && count == 0 => None,
+            // Among logs without names, `- is behind` may be an empty one.
+            Delimiter::NoName if line.has_log() && count == 0 && self.is_alike(at) => None,
             _ if line.has_full_stop || is_long => Some(Kind::Text),
             _ if line.body.problem == Some(Problem::Groups) => None,
             _ if !self.is_alike(at) && !is_named => Some(Kind::Text),

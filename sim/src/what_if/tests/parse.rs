@@ -107,6 +107,7 @@ fn all_that_is_skipped_or_ambiguous_is_reported() {
         ("0 1\n0", Reading::DummyEntry),
         ("A: (1,5) (2,5)", Reading::TermOf("(2,5)".into(), 5)),
         ("1 1\n2 1\n3 1", Reading::FirstColumn),
+        ("index,S1,S2\n1,1,1\n2,2,", Reading::Columns(1)),
     ] {
         assert_eq!(parse(text).unwrap().readings, [reading]);
     }
@@ -144,6 +145,8 @@ fn a_mistake_or_a_second_reading_is_refused_with_its_line() {
         ("S1: 1\nS2: 1\nLater:\nS1: 1 2\nS2: 1", 4, Problem::RepeatedName("S1".into())),
         ("1\n1\nLater:\n1 2\n1", 3, Problem::TextBetween),
         ("Entry 1,Entry 2\n1,2\n1,1", 1, Problem::TwoReadings),
+        ("No.,S1,S2\n1,1,1\n2,2,", 1, Problem::TwoReadings),
+        ("peer 1 1 2", 1, Problem::NameOrTerm),
         ("S1 S2\n1 1\n2", 1, Problem::Columns),
         (&many_peers, 10, Problem::ManyPeers),
         (&many_entries, 1, Problem::ManyEntries),

@@ -97,12 +97,43 @@ fn table(rng: &mut WorldRng, logs: &[Log], has_cells: bool) -> Vec<Vec<String>> 
     rows
 }
 
-fn wrapped(rng: &mut WorldRng, logs: &[Log]) -> String {
-    let form = rng.pick(&["colon", "colon", "list", "spaces", ",", ";", "\t", "|"]);
-    let rows = table(rng, logs, form.len() == 1);
+/// Where a table has its peers.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Layout {
+    Rows,
+    RowsWithoutNames,
+    Columns,
+}
+
+fn transposed(rows: &[Vec<String>]) -> Vec<Vec<String>> {
+    let width = rows.iter().map(Vec::len).max().unwrap_or(0);
+    let column = |at| rows.iter().map(move |row| row.get(at).cloned().unwrap_or_default());
+    (0..width).map(|at: usize| column(at).collect()).collect()
+}
+
+fn wrapped(rng: &mut WorldRng, logs: &[Log], layout: Layout) -> String {
+    let form = match layout {
+        Layout::Columns => rng.pick(&[",", ";", "\t", "|"]),
+        _ => rng.pick(&["colon", "colon", "list", "spaces", ",", ";", "\t", "|"]),
+    };
+    let rows = match layout {
+        Layout::Rows => table(rng, logs, form.len() == 1),
+        Layout::Columns => transposed(&table(rng, logs, true)),
+        // Without names, nothing would tell a header or totals from a log.
+        Layout::RowsWithoutNames => {
+            let mut rows = table(rng, logs, false);
+            rows.drain(..rows.len() - logs.len());
+            for row in &mut rows {
+                row.extend((row.len() == 1).then(|| "-".into()));
+                row.splice(..1, (form.len() > 1).then(String::new));
+            }
+            rows
+        }
+    };
     let width = rows.iter().map(Vec::len).max().unwrap_or(0);
     let mut lines: Vec<String> = (0..rng.below(3)).map(|_| filled(rng, &BEFORE)).collect();
     lines.extend(rng.chance(300).then(String::new));
+    let has_head = layout != Layout::RowsWithoutNames;
     for (at, mut cells) in rows.into_iter().enumerate() {
         let (name, entries) = (cells[0].clone(), cells[1..].to_vec());
         let remark = if rng.chance(200) { filled(rng, &REMARKS) } else { String::new() };
@@ -118,7 +149,7 @@ fn wrapped(rng: &mut WorldRng, logs: &[Log]) -> String {
             "|" => format!("| {} |", cells.join(" | ")),
             _ => cells.iter().map(quoted).collect::<Vec<_>>().join(form),
         });
-        lines.extend((form == "|" && at == 0).then(|| "|---".repeat(width) + "|"));
+        lines.extend((form == "|" && at == 0 && has_head).then(|| "|---".repeat(width) + "|"));
     }
     lines.extend(rng.chance(300).then(String::new));
     lines.extend((0..rng.below(3)).map(|_| filled(rng, &AFTER)));
@@ -126,12 +157,20 @@ fn wrapped(rng: &mut WorldRng, logs: &[Log]) -> String {
 }
 
 fn check_texts(seeds: Range<u64>) {
+    assert!(refusals(&seeds, Layout::Rows) * 10 < seeds.end);
+    assert!(refusals(&seeds, Layout::RowsWithoutNames) * 5 < seeds.end);
+    // Columns without a role or labelled indexes have two readings, and most have neither.
+    assert!(refusals(&seeds, Layout::Columns) * 6 < seeds.end * 5);
+}
+
+/// Fails if a text is misread.
+fn refusals(seeds: &Range<u64>, layout: Layout) -> u64 {
     let (mut refused, mut wrong) = (0, Vec::new());
     for seed in seeds.clone() {
         let rng = &mut WorldRng::new(seed);
         let (peers, terms) = (2 + rng.position(6), 1 + rng.below(7));
         let logs = random_logs(rng, peers, terms, 1);
-        let text = wrapped(rng, &logs);
+        let text = wrapped(rng, &logs, layout);
         match parse(&text) {
             Ok(read)
                 if read.logs.logs == logs && read.logs.rows().all(|(.., is_down)| !is_down) => {}
@@ -142,14 +181,14 @@ fn check_texts(seeds: Range<u64>) {
             }
         }
     }
-    println!("{refused} of {seeds:?} refused");
+    println!("{layout:?}: {refused} of {seeds:?} refused");
     assert!(
         wrong.is_empty(),
         "{} are misread:\n{}",
         wrong.len(),
         wrong[..wrong.len().min(8)].join("\n")
     );
-    assert!(refused * 10 < seeds.end);
+    refused
 }
 
 #[test]

@@ -1,0 +1,79 @@
+//! Tables with one column for each peer.
+
+use std::ops::Range;
+
+use super::entry::Entry;
+use super::layout::Numbered;
+use super::name::Name;
+use super::report::{ParseError, Problem, Reading};
+use super::tokens::{counts_up, is_filler, items, plain, separator_of, split_outside};
+
+/// Turns such a table into one with a line for each peer. These lines have the header's number.
+///
+/// # Errors
+/// Only spaces separate the columns, so a blank cell cannot be seen. Or the columns may be entries.
+pub(super) fn turn_into_lines(texts: &mut Vec<Numbered>) -> Result<Option<Reading>, ParseError> {
+    for at in 0..texts.len() {
+        let (number, names) = (texts[at].0, cells(&texts[at].1));
+        let has_separator = separator_of(&plain(&texts[at].1)).is_some();
+        let Some(peers) = columns_of_peers(&names) else { continue };
+        let rows = texts[at + 1..].iter().map(|(_, text)| cells(text));
+        let rows: Vec<_> = rows.take_while(|row| is_row(row)).collect();
+        let indexes: Option<Vec<u64>> = rows.iter().map(|row| row.first()?.parse().ok()).collect();
+        let has_indexes = peers.start == 1 && indexes.is_some_and(|it| counts_up(&it));
+        let may_be_sentence = !has_separator && !has_indexes && peers.len() < names.len();
+        if rows.is_empty() || may_be_sentence {
+            continue;
+        }
+        if !has_separator && rows.iter().any(|it| it.len() != names.len()) {
+            return Err(Problem::Columns.at(number));
+        }
+        // Only a role or a column of indexes tells `S1,S2` from the header `Entry 1,Entry 2`.
+        let has_role = names.iter().any(|name| Name::read(name).0.has_role());
+        let has_corner = names[0].is_empty() || Name::read(&names[0]).0.is_index();
+        if !(has_indexes && (has_corner || has_role) || peers.start == 0 && has_role) {
+            return Err(Problem::TwoReadings.at(number));
+        }
+        let line = |(column, name): (usize, &String)| {
+            let name = if column < peers.start { "index" } else { name };
+            let cells: Vec<_> =
+                rows.iter().map(|row| row.get(column).map_or("", |it| it)).collect();
+            (number, format!("|{name}|{}|", cells.join("|")))
+        };
+        let lines: Vec<_> = names.iter().enumerate().map(line).collect();
+        texts.splice(at..=at + rows.len(), lines);
+        return Ok(Some(Reading::Columns(number)));
+    }
+    Ok(None)
+}
+
+fn cells(text: &str) -> Vec<String> {
+    let text = plain(text);
+    let text = text.trim_matches(' ');
+    let text = text.strip_prefix('|').unwrap_or(text).trim_end_matches('|');
+    let cells = match separator_of(text) {
+        Some(separator) => split_outside(text, &[separator]),
+        None => items(text).iter().map(|item| item.text).collect(),
+    };
+    cells.into_iter().map(|cell| cell.trim().to_owned()).collect()
+}
+
+/// Returns true if the cells begin without a name.
+fn is_row(cells: &[String]) -> bool {
+    cells.first().is_some_and(|cell| is_filler(cell) || Entry::of(cell).is_some())
+}
+
+/// The cells that name peers, if there are several, with at most one other cell on each side.
+fn columns_of_peers(cells: &[String]) -> Option<Range<usize>> {
+    let names: Vec<Name> = cells.iter().map(|cell| Name::read(cell).0).collect();
+    let is_numbered = |name: &Name| !name.is_plain_word() && name.pattern().ends_with(['0', 'a']);
+    let pattern = names.iter().rfind(|name| is_numbered(name)).map(Name::pattern);
+    let is_peer = |at: &usize| {
+        let (name, cell) = (&names[*at], &cells[*at]);
+        let is_word = Entry::of(cell).is_none() && name.words() < 3 && !cell.contains(':');
+        is_word && (Some(name.pattern()) == pattern || name.has_role())
+    };
+    let start = (0..cells.len()).find(is_peer)?;
+    let end = start + (start..cells.len()).take_while(is_peer).count();
+    (start <= 1 && end - start > 1 && cells.len() - end <= 1).then_some(start..end)
+}
