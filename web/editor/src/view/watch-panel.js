@@ -16,7 +16,7 @@ export function fieldsPanel({ fields, moment }) {
   const title = say(`Your fields on peer ${moment.peer}`, `节点 ${moment.peer} 上你的字段`);
   const none = say("Fields of `this` show here; private ones and variables outside the class do not.", "这里显示 `this` 的字段；私有字段和类之外的变量不会显示。");
   const list = element("div.field-list", { tabindex: 0, role: "group", "aria-label": title }, element("dl", {}, fields.map(field)));
-  return [element("h3", {}, title), fields.length > 0 ? list : element("p.hint", {}, none.replaceAll("`", ""))];
+  return [element("h2", {}, title), fields.length > 0 ? list : element("p.hint", {}, none.replaceAll("`", ""))];
 }
 
 /** @param {Field} field */
