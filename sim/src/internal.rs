@@ -3,6 +3,8 @@
 
 pub use crate::bugs::table::{bug_explanation, bug_mistake};
 #[cfg(not(target_arch = "wasm32"))]
+pub use crate::external::driver::process::system as process_group;
+#[cfg(not(target_arch = "wasm32"))]
 pub use crate::external::driver::{
     check::{announced_stage, scenarios_for},
     process::{at_stage, shrink_keeping},
@@ -34,7 +36,9 @@ pub use crate::external::recording::coverage::{Coverage, Met, coverage_of};
 pub use crate::external::recording::facts::{
     Panic, expect_only_elections, package_of, panic_in, stage_of, stall_in,
 };
-pub use crate::external::recording::harm::{is_harmless, main_finding};
+pub use crate::external::recording::harm::{
+    is_harmless, is_saved_for_panic, main_finding, named_finding, opening_moment,
+};
 pub use crate::external::recording::raftstore::{
     RaftstoreFinding, RaftstoreRule, last_timeout, raftstore_findings, region_of,
 };
@@ -87,6 +91,7 @@ pub mod inside {
 pub mod verdict {
     pub use crate::external::verdict::cause::{Cause, Harm, Signature};
     pub use crate::external::verdict::causes::{Causes, FailedRun, Group};
+    pub use crate::external::verdict::fix::{Baseline, Observation};
     pub use crate::external::verdict::gap::Gap;
     pub use crate::external::verdict::regions::region_to_show;
     pub use crate::external::verdict::scenarios::{Asked, Searched};

@@ -9,8 +9,8 @@ mod mit;
 mod part;
 mod tinykv;
 
-pub use self::part::Part;
-use self::part::{Status, label_of};
+use self::part::Status;
+pub use self::part::{Part, label_of};
 use crate::error::{Error, Result};
 use crate::lab::{Course, Lab};
 use crate::overlay::Overlay;
@@ -96,6 +96,14 @@ impl Progress {
     /// The label of the last part that can run, such as `3B`.
     pub fn reached(&self) -> Option<&str> {
         self.last_written().map(|status| status.label.as_str())
+    }
+
+    /// As [`reached`](Self::reached), without the parts of a service.
+    pub fn reached_by_raft(&self) -> Option<&str> {
+        let is_of_service =
+            |it: &Status| self.lab.course != Course::TinyKv && it.part >= Part::StateMachine;
+        let last = self.parts.iter().rfind(|it| !self.lacks(it.part) && !is_of_service(it));
+        last.map(|status| status.label.as_str())
     }
 
     /// Says how far the lab is, and why the next parts do not count. None if all are written.

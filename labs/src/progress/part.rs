@@ -91,7 +91,7 @@ impl Status {
 }
 
 /// The label with which the name of a test ends: `3C` for `TestFigure83C`.
-pub(super) fn label_of(test: &str) -> Option<&str> {
+pub fn label_of(test: &str) -> Option<&str> {
     let stem = test.trim_end_matches(['A', 'B', 'C', 'D']);
     let before = stem.strip_suffix(|it: char| it.is_ascii_digit())?;
     (stem.len() < test.len()).then(|| &test[before.len()..])

@@ -15,7 +15,7 @@ mod tinykv;
 
 use std::env::consts::EXE_SUFFIX;
 use std::fs::{self, File};
-use std::io;
+use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -38,6 +38,9 @@ use crate::virtual_time;
 
 /// Larger files in a package are old logs, not settings that a test reads.
 const COPIED_BYTES_MAX: u64 = 1 << 20;
+
+/// What a program of tests may print while it lists them.
+const LISTED_BYTES_MAX: u64 = 1 << 20;
 
 /// The options of `go test`.
 #[derive(Clone, Debug, Default)]
@@ -325,15 +328,15 @@ impl Recorder {
         let list = || {
             let folder = TempDir::new_in(self.overlay.folder())?;
             let mut command = self.command(&program, package, folder.path())?;
-            command.args(&self.options.test_flags).arg("-test.list=.").output()
+            command.args(&self.options.test_flags).arg("-test.list=.");
+            limited_output(command)
         };
-        let output = list().map_err(Error::at(&program))?;
-        if !output.status.success() {
-            let text = String::from_utf8_lossy(&output.stderr);
+        let (has_succeeded, text) = list().map_err(Error::at(&program))?;
+        if !has_succeeded {
             let reason = text.split("\nUsage of").next().unwrap_or_default();
             return Err(Error::TestsDoNotStart(reason.trim().to_owned()));
         }
-        for name in String::from_utf8_lossy(&output.stdout).lines().map(str::to_owned) {
+        for name in text.lines().map(str::to_owned) {
             if names.contains(&name) {
                 self.tests.push(Test { name, package: package.into(), program: program.clone() });
             }
@@ -443,6 +446,18 @@ fn copy_data_files(from: &Path, to: &Path) -> Result<()> {
         }
     }
     Ok(())
+}
+
+/// Returns whether the command succeeds, and all that it prints. A loop in `init` can print without end.
+fn limited_output(mut command: Command) -> io::Result<(bool, String)> {
+    let ((reader, writer), mut bytes) = (io::pipe()?, Vec::new());
+    let mut child = command.stdout(writer.try_clone()?).stderr(writer).spawn()?;
+    drop(command);
+    if reader.take(LISTED_BYTES_MAX).read_to_end(&mut bytes)? as u64 == LISTED_BYTES_MAX {
+        child.kill().and_then(|()| child.wait())?;
+        return Ok((false, "the program prints more than 1 MiB before its first test".into()));
+    }
+    Ok((child.wait()?.success(), String::from_utf8_lossy(&bytes).into_owned()))
 }
 
 /// Runs the command. Returns none if it was interrupted.

@@ -7,10 +7,10 @@ use raft_sim::internal::{add_quotes, expect_only_elections};
 use raft_sim::recording::Recording;
 
 use crate::interrupt;
-use crate::output::{Colour, Output};
+use crate::output::Output;
 
 /// Why a command ends before it has judged a run.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) enum Stop {
     /// An argument, a file or the build is at fault.
     Error(String),
@@ -108,7 +108,7 @@ impl Code {
     /// Says which part the lab has reached. Stops if it is still the course's skeleton.
     pub(crate) fn say_progress(&self, out: &Output) -> Result<(), Stop> {
         if let Some(summary) = self.progress.summary() {
-            out.say(&out.paint(Colour::Yellow, &summary));
+            out.say_note(&summary);
         } else if let Some(part) = self.progress.reached() {
             out.say(&format!("Your lab has reached part {part}."));
         }
@@ -141,10 +141,12 @@ impl Code {
 
     /// Says that the package is being built, and builds it.
     pub(crate) fn build<T>(&self, out: &Output, build: impl FnOnce() -> T) -> T {
-        out.say(&format!(
+        let text = format!(
             "building package {}; the first build can take a minute",
             self.tested_package()
-        ));
+        );
+        out.detail(&text);
+        out.show_status(text);
         out.waiting("building", build)
     }
 

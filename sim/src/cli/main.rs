@@ -9,7 +9,7 @@
 //! | `run.rs` | `run`, `replay`, `shrink`, `report`: one scenario |
 //! | `trace.rs` | `trace`, `verify`: one scenario, line by line |
 //! | `workload.rs`, `compare.rs` | one scenario with clients added, or with one setting changed |
-//! | `check.rs` | `peers` and `stress` together |
+//! | `check/`, `excerpt.rs` | `peers` and `stress` as an edit-and-run loop, or for a whole class |
 //! | `record.rs` | the tests of a lab, recorded |
 //! | `stress/` | the same tests again and again, in virtual time |
 //! | `lab.rs`, `interrupt.rs` | finding a lab and the part that it has reached; Ctrl-C |
@@ -34,6 +34,7 @@ mod args;
 mod bench;
 mod check;
 mod compare;
+mod excerpt;
 mod files;
 mod findings;
 mod formats;

@@ -7,6 +7,7 @@ use std::io::{self, IsTerminal as _, Write as _};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use indicatif::ProgressBar;
 pub(crate) use raft_sim::internal::verdict::Colour;
 use raft_sim::internal::verdict::{Gap, Presentation, Verdict, of_judged};
 use raft_sim::{Scenario, TextStyle, Violation, judge};
@@ -20,12 +21,26 @@ use crate::{USAGE, files};
 /// The page that the workflow of a release has found published. Other builds know none.
 const HOSTED_PAGE: Option<&str> = option_env!("RAFT_PLAYGROUND_PAGE");
 
+/// The width of a short report.
+pub(crate) const COLUMNS: usize = 80;
+
+/// How much text is printed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Verbosity {
+    Nothing,
+    WithoutDetails,
+    All,
+}
+
 /// The output of the program: text or JSON.
 #[derive(Clone, Debug)]
 pub(crate) struct Output {
     pub(crate) json: bool,
     progress: bool,
     colour: bool,
+    verbosity: Verbosity,
+    /// A line below all text that says what is being done. It takes the place of all bars.
+    status: Option<ProgressBar>,
     /// The moment that links carry, if their runs go on behind their usual end.
     moment_us: Option<u64>,
     /// The value of `--page`.
@@ -47,6 +62,8 @@ impl Output {
             json: args.json,
             progress: io::stderr().is_terminal() && !args.quiet,
             moment_us: None,
+            verbosity: Verbosity::All,
+            status: None,
             colour: choice == anstream::ColorChoice::AlwaysAnsi && !args.json,
             named_page: args.page.clone(),
             own_page: raft_server::address(PORT),
@@ -62,17 +79,40 @@ impl Output {
 
     /// Prints a line of text, unless the output is JSON.
     pub(crate) fn say(&self, line: &str) {
-        if self.colour {
-            print_exactly(&printable_with_colours(line));
-        } else if !self.json {
-            print(line);
+        if self.json || self.verbosity == Verbosity::Nothing {
+            return;
         }
+        let line = if self.colour { printable_with_colours(line) } else { printable(line) };
+        self.above_status(|| print_exactly(&line));
+    }
+
+    /// Prints a line that `check` shows only with `-v`.
+    pub(crate) fn detail(&self, line: &str) {
+        self.for_details().say(line);
+    }
+
+    /// The same output, on which each line is a [`detail`](Self::detail).
+    pub(crate) fn for_details(&self) -> Self {
+        match self.verbosity {
+            Verbosity::All => self.clone(),
+            _ => Self { verbosity: Verbosity::Nothing, ..self.clone() },
+        }
+    }
+
+    /// Prints a text in yellow. A short report wraps it.
+    pub(crate) fn say_note(&self, text: &str) {
+        let options = textwrap::Options::new(COLUMNS).break_words(false);
+        let text = match self.verbosity {
+            Verbosity::All => text.into(),
+            _ => textwrap::fill(text, options.word_splitter(textwrap::WordSplitter::NoHyphenation)),
+        };
+        text.lines().for_each(|line| self.say(&self.paint(Colour::Yellow, line)));
     }
 
     /// Prints a line of JSON, unless the output is text.
     pub(crate) fn tell(&self, value: &Value) {
         if self.json {
-            print(&value.to_string());
+            self.above_status(|| print(&value.to_string()));
         }
     }
 
@@ -83,9 +123,8 @@ impl Output {
     }
 
     /// Prints a warning to stderr, so that a reader of JSON gets it, too.
-    #[expect(clippy::unused_self, reason = "all printing goes through `Output`")]
     pub(crate) fn warn(&self, text: &str) {
-        let _ = writeln!(io::stderr(), "warning: {}", printable(text));
+        self.above_status(|| drop(writeln!(io::stderr(), "warning: {}", printable(text))));
     }
 
     /// Prints a verdict in its words and its colour. `details` follow the words of a pass or a

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use raft_sim::internal::go_test::failure_in;
-use raft_sim::internal::verdict::{Failure, Verdict};
+use raft_sim::internal::verdict::{Cause, Failure, Verdict};
 use raft_sim::internal::{
     Run, doubts_about, lines_understood, propose_patterns, raftstore_findings, runs_in,
     translate_logs,
@@ -110,7 +110,7 @@ fn play_run(
     if let Some((false, output)) = recording.test_result().filter(|(_, text)| !text.is_empty()) {
         say_failure(output, out);
     }
-    findings::say(&recording, None, out);
+    findings::say(&recording, Cause::named_in(&recording).as_ref(), out);
     let verdict = Verdict::of(&recording);
     out.say_verdict(&verdict, "");
     let doubts = doubts_about(&recording, TextStyle::English);

@@ -114,7 +114,7 @@ impl Session<'_> {
             .then(|| format!("interrupted after {}", counted(passes, "passed run")));
         summary
             .add_gaps([interruption.or((passes == 0).then(|| "no test has passed".into())), gap]);
-        let Conclusion { verdict, json, causes } =
+        let Conclusion { verdict, json, causes, .. } =
             summary.conclude(false, &self.code.extent(), out);
         // Scripts expect one line for each test, and a further one only without a verdict.
         if matches!(verdict, Verdict::Inconclusive(_)) {
@@ -159,7 +159,7 @@ impl Session<'_> {
             let is_last = runs == self.args.count.get() as u64 || self.is_interrupted();
             if is_last || test.result != TestResult::Passed {
                 progress.clear();
-                let files = test.save(&self.stem(&test), !test.is_clean(), self.out);
+                let files = test.save(&self.stem(&test), !test.is_clean(), None, self.out);
                 return Ok(Recorded { test, files, runs });
             }
             progress.step("");
@@ -221,11 +221,11 @@ impl Recorded {
 }
 
 impl Example for Recorded {
-    fn report(&self, group: &Group, is_in_full: bool, out: &Output) -> Reported {
+    fn report(&self, group: &Group, _: Option<&str>, is_in_full: bool, out: &Output) -> Reported {
         if is_in_full {
             self.test.say_failure(Some(&group.cause), &self.files, out);
             self.files.recording.iter().for_each(|file| out.say_how_to_open(&[file]));
         }
-        Reported { file: self.files.best(), json: json!({}) }
+        Reported { file: self.files.best(), json: json!({}), excerpt: None }
     }
 }

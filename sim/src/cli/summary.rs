@@ -1,36 +1,96 @@
 //! The end of `check`, `peers`, `stress` and `record`: the coverage, the causes by harm, the verdict.
 
+use std::cell::RefCell;
 use std::fs;
 use std::path::Path;
 use std::rc::Rc;
+use std::time::Instant;
 
+use raft_sim::Invariant;
 use raft_sim::internal::Coverage;
-use raft_sim::internal::verdict::{self, Causes, Gap, Verdict};
+use raft_sim::internal::verdict::{
+    self, Cause, Causes, FailedRun, Gap, Observation, Signature, TestResult, Verdict,
+};
 use serde_json::{Value, json};
 
+use crate::excerpt::Excerpt;
 use crate::findings::{self, printable};
 use crate::output::{Colour, Output, counted, verdict_json};
 
 /// The runs that have failed with one cause.
 pub(crate) type Group = verdict::Group<Rc<dyn Example>>;
 
+/// All groups so far.
+pub(crate) type Found = Causes<Rc<dyn Example>>;
+
 /// A failed run that a command keeps, to show its cause.
 pub(crate) trait Example {
-    /// Saves the run's files. Also prints all about the cause, if `is_in_full`.
-    fn report(&self, group: &Group, is_in_full: bool, out: &Output) -> Reported;
+    /// Saves the run's files, named `stem` or else after the run. Also prints all about the cause,
+    /// if `is_in_full`.
+    fn report(&self, group: &Group, stem: Option<&str>, is_in_full: bool, out: &Output)
+    -> Reported;
+}
+
+/// What a run of a test or scenario has shown.
+pub(crate) struct Outcome {
+    pub(crate) name: String,
+    pub(crate) seed: u64,
+    /// None for a scenario.
+    pub(crate) result: Option<TestResult>,
+    pub(crate) has_leader: bool,
+    pub(crate) observation: Observation,
+}
+
+/// Follows a search while it runs.
+pub(crate) trait Listener {
+    /// Returns false if a cause of the present run is to be left out.
+    fn counts(&self, cause: &Cause) -> bool;
+    /// `found` includes the causes of this run.
+    fn hear(&mut self, outcome: Outcome, found: &Found);
+}
+
+/// Further runs of one test or scenario.
+pub(crate) struct Reruns<'a> {
+    pub(crate) name: &'a str,
+    pub(crate) seeds: Vec<u64>,
+    pub(crate) deadline: Option<Instant>,
+}
+
+impl Outcome {
+    pub(crate) fn new(
+        name: &str,
+        seed: u64,
+        causes: Vec<Cause>,
+        is_complete: bool,
+        coverage: Option<&Coverage>,
+    ) -> Self {
+        let invariants =
+            coverage.into_iter().flat_map(Coverage::judged).map(Invariant::id).collect();
+        let has_leader = coverage.is_some_and(|it| it.met.elections > 0);
+        let observation = Observation { causes, is_complete, invariants };
+        Self { name: name.into(), seed, result: None, has_leader, observation }
+    }
 }
 
 pub(crate) struct Reported {
     /// The saved file that tells most.
     pub(crate) file: Option<String>,
     pub(crate) json: Value,
+    pub(crate) excerpt: Option<Excerpt>,
+}
+
+/// A cause whose files are saved.
+pub(crate) struct Listed {
+    pub(crate) harm: &'static str,
+    pub(crate) file: Option<String>,
+    pub(crate) excerpt: Excerpt,
 }
 
 /// What the runs of one or more searches have shown.
 #[derive(Default)]
 pub(crate) struct Summary {
     pub(crate) runs: u64,
-    pub(crate) causes: Causes<Rc<dyn Example>>,
+    pub(crate) causes: Found,
     pub(crate) coverage: Coverage,
     /// What was asked for and has not run.
     pub(crate) not_done: Vec<Gap>,
@@ -38,7 +98,10 @@ pub(crate) struct Summary {
     pub(crate) early_ends: Vec<String>,
     /// The tests have run without a recorder, so the verdict is the tester's.
     pub(crate) is_unrecorded: bool,
+    /// The names for the files of some causes.
+    pub(crate) file_stems: Vec<(Signature, String)>,
     packages: Vec<String>,
+    listener: Option<Rc<RefCell<dyn Listener>>>,
 }
 
 /// A summary that is printed.
@@ -47,9 +110,32 @@ pub(crate) struct Conclusion {
     /// An object with `verdict`, `gaps`, `covered` and `ended_early`.
     pub(crate) json: Value,
     pub(crate) causes: Vec<Value>,
+    /// The same causes.
+    pub(crate) listed: Vec<Listed>,
 }
 
 impl Summary {
+    pub(crate) fn heard_by(listener: Rc<RefCell<dyn Listener>>) -> Self {
+        Self { listener: Some(listener), ..Self::default() }
+    }
+
+    /// Adds the causes of a run, and tells the listener.
+    pub(crate) fn add_run(
+        &mut self,
+        outcome: Outcome,
+        failed: Option<(FailedRun, Rc<dyn Example>)>,
+    ) {
+        let listener = self.listener.as_ref().map(|it| it.borrow_mut());
+        if let Some((run, example)) = failed {
+            let mut causes = outcome.observation.causes.clone();
+            causes.retain(|cause| listener.as_ref().is_none_or(|it| it.counts(cause)));
+            self.causes.add(&causes, &run, &example);
+        }
+        if let Some(mut listener) = listener {
+            listener.hear(outcome, &self.causes);
+        }
+    }
+
     pub(crate) fn add_package(&mut self, package: &str) {
         if !self.packages.iter().any(|known| known == package) {
             self.packages.push(package.into());
@@ -62,7 +148,8 @@ impl Summary {
 
     /// Prints the summary. `extent` ends the line of a pass.
     pub(crate) fn conclude(self, are_all_in_full: bool, extent: &str, out: &Output) -> Conclusion {
-        let Self { runs, causes, coverage, not_done, early_ends, is_unrecorded, packages } = self;
+        let Self { runs, causes, coverage, not_done, early_ends, is_unrecorded, packages, .. } =
+            self;
         let (groups, packages) = (causes.by_harm(), packages.join(" and "));
         let failure = groups.first().map(|it| it.failure);
         let (verdict, judge) = match is_unrecorded {
@@ -80,7 +167,7 @@ impl Summary {
         }
         let in_full = if are_all_in_full { groups.len() } else { 1 };
         let how = if is_unrecorded { "-v shows all" } else { "`raft-sim play FILE` shows one" };
-        let causes = say_causes(&groups, in_full, how, out);
+        let (causes, listed) = say_causes(&groups, &self.file_stems, in_full, how, out);
         out.say("");
         for reason in early_ends.iter().filter(|_| !groups.is_empty()) {
             out.say(&out.paint(Colour::Yellow, &format!("there may be more causes: {reason}")));
@@ -94,13 +181,19 @@ impl Summary {
         json["covered"] = findings::coverage_json(&coverage, &packages);
         json["covered"]["recorded"] = json!(!is_unrecorded);
         json["ended_early"] = json!(early_ends);
-        Conclusion { verdict, json, causes }
+        Conclusion { verdict, json, causes, listed }
     }
 }
 
 /// Prints so many causes in full, and the others in a line each, with `how` to see more of them.
-/// Returns all as JSON.
-fn say_causes(groups: &[Group], in_full: usize, how: &str, out: &Output) -> Vec<Value> {
+/// Returns all, also as JSON.
+fn say_causes(
+    groups: &[Group],
+    stems: &[(Signature, String)],
+    in_full: usize,
+    how: &str,
+    out: &Output,
+) -> (Vec<Value>, Vec<Listed>) {
     let (mut all, mut lines) = (Vec::new(), Vec::new());
     for (number, group) in (1..).zip(groups) {
         let (harm, is_in_full) = (group.harm_name(), number <= in_full);
@@ -112,24 +205,27 @@ fn say_causes(groups: &[Group], in_full: usize, how: &str, out: &Output) -> Vec<
             out.say("");
             out.say(&out.paint(Colour::Red, &heading));
         }
-        let Reported { file, mut json } = group.example.report(group, is_in_full, out);
+        let stem = stems.iter().find(|it| it.0 == group.cause.signature).map(|it| &*it.1);
+        let Reported { file, mut json, excerpt } =
+            group.example.report(group, stem, is_in_full, out);
+        let excerpt = excerpt.unwrap_or_else(|| Excerpt::new(&group.cause, None, None));
         let then = consequences.first().map(|worst| format!("Worst consequence: {worst}"));
         if is_in_full {
             then.iter().for_each(|then| out.say(&printable(then)));
         } else {
             let then = then.map(|then| format!(" {then}")).unwrap_or_default();
-            let file = file.map(|file| format!(", {file}")).unwrap_or_default();
+            let file = file.as_ref().map(|file| format!(", {file}")).unwrap_or_default();
             lines.push(format!("{number:>3}. {harm}: {}{then} [{runs}{file}]", group.cause.line));
         }
         (json["harm"], json["cause"]) = (json!(harm), json!(group.cause.line));
         (json["consequences"], json["count"]) = (json!(consequences), json!(group.runs.len()));
-        all.push(json);
+        all.push((json, Listed { harm, file, excerpt }));
     }
     if !lines.is_empty() {
         out.say(&format!("\nother causes, the worst first; {how} in full:"));
         lines.iter().for_each(|line| out.say(&printable(line)));
     }
-    all
+    all.into_iter().unzip()
 }
 
 /// Writes a file of a run, and returns its name. A file that cannot be written must not cost the

@@ -14,7 +14,7 @@ use raft_sim::recording::Recording;
 
 use crate::findings;
 use crate::lab::{Code, Stop};
-use crate::output::{Colour, Output, counted};
+use crate::output::{Output, counted};
 use crate::summary::save;
 
 /// An endless loop with a `DPrintf` prints gigabytes. Only this many bytes at the end of the output
@@ -44,16 +44,16 @@ impl Selection {
             out.say(&format!("-run still selects {} of later parts", counted(unwritten, "test")));
         } else if unwritten > 0 {
             tests.retain(is_written);
-            out.say(&format!("leaving out {} of later parts", counted(unwritten, "test")));
+            out.detail(&format!("leaving out {} of later parts", counted(unwritten, "test")));
         }
         if tests.is_empty() {
             return Err(Stop::NoVerdict("all tests are for parts that are not written yet".into()));
         }
-        recorder.note().iter().for_each(|note| out.say(&out.paint(Colour::Yellow, note)));
+        recorder.note().iter().for_each(|note| out.say_note(note));
         let left_out = recorder.left_out();
         if let Some((_, reason)) = left_out.first() {
             let count = counted(left_out.len() as u64, "test");
-            out.say(&out.paint(Colour::Yellow, &format!("leaving out {count}: {reason}")));
+            out.say_note(&format!("leaving out {count}: {reason}"));
         }
         let asked = left_out.first().filter(|_| has_run_flag);
         let gap = asked
@@ -138,11 +138,23 @@ impl JudgedTest {
         String::from_utf8_lossy(&self.output()).lines().for_each(|line| out.say(line));
     }
 
-    /// Writes the files whose path is `stem` and an extension.
-    pub(crate) fn save(&self, stem: &Path, with_output: bool, out: &Output) -> SavedFiles {
+    /// Writes the files whose path is `stem` and an extension. The recording opens at `cause`.
+    pub(crate) fn save(
+        &self,
+        stem: &Path,
+        with_output: bool,
+        cause: Option<&Cause>,
+        out: &Output,
+    ) -> SavedFiles {
         let save = |ending, bytes: &[u8]| save(&stem.with_added_extension(ending), bytes, out);
+        let named = |text: &String| cause.map_or_else(|| text.clone(), |it| it.name_in(text));
         SavedFiles {
-            recording: self.run.recording.as_ref().and_then(|text| save("jsonl", text.as_bytes())),
+            recording: self
+                .run
+                .recording
+                .as_ref()
+                .map(named)
+                .and_then(|text| save("jsonl", text.as_bytes())),
             output: with_output.then(|| save("log", &self.output())).flatten(),
         }
     }

@@ -1,6 +1,7 @@
 //! `raft-sim peers`, from outside. The children are the Python example and the Rafts of `tests/labs`.
 
 mod bad_children;
+mod check;
 mod example;
 mod key_value;
 mod layouts;

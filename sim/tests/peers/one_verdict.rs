@@ -14,7 +14,7 @@ use crate::peers::{Folder, PYTHON, assert_has};
 impl Folder {
     /// Runs any command, checks its exit code, and returns its standard output.
     #[track_caller]
-    fn run(&self, line: &str, code: u8) -> String {
+    pub(super) fn run(&self, line: &str, code: u8) -> String {
         let mut command = Command::new(env!("CARGO_BIN_EXE_raft-sim"));
         let output = command.current_dir(&self.0).args(line.split(' ')).output().unwrap();
         let [text, errors] =
@@ -24,7 +24,7 @@ impl Folder {
     }
 
     #[track_caller]
-    fn result(&self, line: &str, code: u8) -> Value {
+    pub(super) fn result(&self, line: &str, code: u8) -> Value {
         serde_json::from_str(self.run(&format!("{line} --json"), code).lines().last().unwrap())
             .unwrap()
     }
@@ -91,7 +91,7 @@ fn seeds_that_the_time_has_cut_off_leave_no_verdict() {
 }
 
 /// A file of the Raft, a text in it, and the text that replaces it.
-type Edit = (&'static str, &'static str, &'static str);
+pub(super) type Edit = (&'static str, &'static str, &'static str);
 
 const PANICS: Edit = ("election.go", "rf.currentTerm++", "rf.log[7].Term++");
 const NEVER_WINS: Edit = ("raft.go", "count > len(rf.peers)/2", "count > len(rf.peers)");
@@ -101,7 +101,7 @@ const TERM_FALLS: Edit = (
     "rf.currentTerm += 2; rf.mu.Unlock(); time.Sleep(2e7); rf.mu.Lock(); rf.currentTerm--",
 );
 
-fn lab(edits: &[Edit]) -> Folder {
+pub(super) fn lab(edits: &[Edit]) -> Folder {
     let folder = Folder::new();
     let raft = copy_lab("mit", None, folder.0.path());
     edits.iter().for_each(|(file, old, new)| replace_once(&raft.join(file), old, new));

@@ -230,7 +230,7 @@ mod with_go {
     #[test]
     #[ignore = "needs Go: cargo xtask test labs"]
     fn check_runs_the_raftstore() {
-        let text = Student::with_raftstore(None, None).run("check", "--time 1s", 0);
+        let text = Student::with_raftstore(None, None).run("check", "--time 1s -v", 0);
         assert_has(&text, &["reached part 3B", "in virtual time", "rules of the raftstore"]);
     }
 }

@@ -1,6 +1,8 @@
 //! Which failures of many runs are listed, and in which order.
 
-use raft_sim::internal::verdict::{Causes, FailedRun, Failure, Harm, TestFacts};
+use raft_sim::internal::verdict::{Cause, Causes, FailedRun, Failure, Group, Harm, TestFacts};
+use raft_sim::internal::{is_saved_for_panic, opening_moment, read_recorded};
+use raft_sim::recording::Recording;
 
 use crate::recording::{HEALTHY, recorded};
 
@@ -8,30 +10,41 @@ const COMMIT_FALLS: &str = "0 state commit=0";
 const TERM_FALLS: &str = "1 state term=0";
 const WRONG_APPLY: &str = "1 state commit=1; apply index=1 command='b'";
 
-/// The harm and the number of runs of each cause.
-fn listed(runs: &[&[&str]]) -> Vec<(Harm, usize)> {
+/// The causes of a run with these further lines, in which the tester may have printed a failure.
+fn judged(lines: &[&str], failure: Option<&str>) -> (Recording, Vec<Cause>) {
     let facts = TestFacts {
-        failure: None,
+        failure,
         is_skipped: false,
         is_interrupted: false,
         is_stuck: false,
         has_heavy_noise: false,
         is_of_tester: |_| false,
     };
-    let run = FailedRun {
-        name: "Test".into(),
-        seed: 0,
-        failure: Failure::Violation,
-        fails_test: false,
-        has_pauses: false,
-        reproduces: None,
-    };
+    let mut recording = recorded(&format!("{HEALTHY} {}", lines.join("\n")));
+    let (_, causes) = facts.judge(Some(&mut recording));
+    (recording, causes)
+}
+
+fn grouped<'a>(runs: impl IntoIterator<Item = (&'a [&'a str], Option<&'a str>)>) -> Vec<Group<()>> {
     let mut causes = Causes::default();
-    for lines in runs {
-        let mut recording = recorded(&format!("{HEALTHY} {}", lines.join("\n")));
-        causes.add(&facts.judge(Some(&mut recording)).1, &run, &());
+    for (lines, failure) in runs {
+        let run = FailedRun {
+            name: "Test".into(),
+            seed: 0,
+            failure: Failure::Violation,
+            fails_test: failure.is_some(),
+            has_pauses: false,
+            reproduces: None,
+        };
+        causes.add(&judged(lines, failure).1, &run, &());
     }
-    causes.by_harm().iter().map(|group| (group.harm, group.runs.len())).collect()
+    causes.by_harm()
+}
+
+/// The harm and the number of runs of each cause.
+fn listed(runs: &[&[&str]]) -> Vec<(Harm, usize)> {
+    let groups = grouped(runs.iter().map(|lines| (*lines, None)));
+    groups.iter().map(|group| (group.harm, group.runs.len())).collect()
 }
 
 fn panic_from(caller: u32) -> String {
@@ -61,4 +74,28 @@ fn panics_are_told_apart_by_their_callers_and_never_hidden() {
     let (one, other) = (panic_from(7), panic_from(9));
     let runs: [&[&str]; 3] = [&[TERM_FALLS, &other], &[&one], &[&one]];
     assert_eq!(listed(&runs), [(Harm::Crash, 2), (Harm::Crash, 1), (Harm::Latent, 1)]);
+}
+
+#[test]
+fn an_explained_failure_of_a_test_comes_before_a_worse_and_more_frequent_message() {
+    let bare = (&[][..], Some("get wrong value"));
+    let names = |failure| {
+        let groups = grouped([bare, bare, (&[TERM_FALLS], failure)]);
+        Vec::from_iter(groups.iter().map(|group| group.cause.name("Test")))
+    };
+    assert_eq!(names(Some("no agreement")), ["term-falls", "test/Test"]);
+    assert_eq!(names(None), ["test/Test", "term-falls"]);
+}
+
+#[test]
+fn a_recording_opens_at_the_cause_that_it_was_saved_for() {
+    let (recording, causes) = judged(&[COMMIT_FALLS, WRONG_APPLY, &panic_from(7)], None);
+    assert_eq!(causes.len(), 3);
+    for cause in causes {
+        let saved = read_recorded(&cause.name_in(&recording.to_string()));
+        let moment = cause.finding.map_or(recording.end(), |at| recording.findings()[at].moment());
+        assert_eq!(opening_moment(&saved), Some(moment));
+        assert_eq!(is_saved_for_panic(&saved), cause.harm == Harm::Crash);
+        assert_eq!(Cause::named_in(&saved), Some(cause));
+    }
 }

@@ -1,65 +1,121 @@
 //! The options of `check`.
 
 use std::num::NonZeroUsize;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use raft_labs::FieldName;
+use regex_lite::Regex;
 
 use super::{PeersArgs, StressArgs, duration, threads};
 
 /// Minimising takes a few seconds with so many runs.
 const TRIES: usize = 40;
+const SEARCH_TIME: Duration = Duration::from_secs(60);
 
 const EXAMPLES: &str = "\
-It finds the parts that you have written, and runs `peers` and `stress` on them. In the Raft's own
-folder it checks the Raft; anywhere else in the lab, also the key-value service. No file of the lab
-changes. More: docs/your-raft.md
+It finds the parts that you have written, retries the causes of your last check, and then runs
+`peers` and `stress`. In the Raft's own folder it checks the Raft; anywhere else in the lab, also the
+key-value service. No file of the lab changes. More: docs/your-raft.md
 
 Examples:
-  raft-sim check               in any folder of your lab
-  raft-sim check --part 3B     only up to log replication
-  raft-sim check --time 10m    before you hand it in";
+  raft-sim check                    in any folder of your lab
+  raft-sim check --part 3B          only up to log replication
+  raft-sim check --run two-votes    only one cause of the last check
+  raft-sim check --time 10m         before you hand it in
+  raft-sim check submissions/* --tests handout >all.csv";
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(crate) struct CheckArgs {
-    /// Any folder of your lab (6.824, 6.5840, TinyKV)
-    #[arg(default_value = ".")]
-    pub(crate) folder: PathBuf,
+    /// Any folder of your lab (6.824, 6.5840, TinyKV). Several labs give a CSV with a row for each
+    #[arg(default_value = ".", value_name = "FOLDER")]
+    pub(crate) folders: Vec<PathBuf>,
     /// Check up to this part, such as 3B or all [default: as far as the lab is written]
     #[arg(long)]
     pub(crate) part: Option<String>,
-    /// Search for so long; each test and each directed scenario runs at least once
-    #[arg(long, value_name = "TIME", default_value = "1m", value_parser = duration)]
-    pub(crate) time: Duration,
-    /// Show each cause in full, not only the worst
+    /// Only the tests, scenarios and known causes whose names match
+    #[arg(long, value_name = "REGEX")]
+    pub(crate) run: Option<Regex>,
+    /// Search for so long, and run each test and scenario at least once. With --count or a CSV, the hard limit for each lab [default: 1m; for a CSV, 10m]
+    #[arg(long, value_name = "TIME", value_parser = duration)]
+    pub(crate) time: Option<Duration>,
+    /// Run each test and scenario with N seeds, and ignore known causes [default for a CSV: 3]
+    #[arg(long, value_name = "N")]
+    pub(crate) count: Option<NonZeroUsize>,
+    /// Use the tests and the tester of the course's handout in this folder, and print a CSV
+    #[arg(long, value_name = "FOLDER")]
+    pub(crate) tests: Option<PathBuf>,
+    /// Show each search, what was checked, and each cause in full
     #[arg(long, short)]
     pub(crate) verbose: bool,
     /// Runs at the same time [default: one for each core]
     #[arg(long, short, value_name = "N", value_parser = threads)]
-    jobs: Option<NonZeroUsize>,
+    pub(crate) jobs: Option<NonZeroUsize>,
     /// Name a field of your Raft that is not found, such as vote=favourite
     #[arg(long = "field", value_name = "PART=NAME")]
-    fields: Vec<FieldName>,
+    pub(crate) fields: Vec<FieldName>,
     /// At the end, show the worst cause in a browser, as `raft-sim open` does
     #[arg(long)]
     pub(crate) open: bool,
-    /// The folder for the files of failed runs
+    /// The folder for the recordings of causes, and for what the next check retries
     #[arg(long, value_name = "FOLDER", default_value = "recordings")]
-    out: PathBuf,
+    pub(crate) out: PathBuf,
+    /// Check one lab, as the child of a `raft-sim` that enforces the time limit
+    #[arg(long, hide = true, requires = "count")]
+    pub(crate) as_child: bool,
 }
 
 impl CheckArgs {
-    pub(crate) fn for_peers(&self, folder: PathBuf, time: Duration) -> PeersArgs {
-        let (part, fields, out) = (self.part.clone(), self.fields.clone(), self.out.clone());
-        let (folder, time) = (Some(folder), Some(time));
-        PeersArgs { folder, part, time, tries: TRIES, jobs: self.jobs, fields, out, ..defaults() }
+    /// The first folder.
+    pub(crate) fn folder(&self) -> &Path {
+        self.folders.first().map_or(Path::new("."), PathBuf::as_path)
     }
 
-    pub(crate) fn for_stress(&self, folder: PathBuf, time: Duration) -> StressArgs {
+    /// The time for all searches. None if `--count` says how much to run.
+    pub(crate) fn search_time(&self) -> Option<Duration> {
+        self.count.is_none().then(|| self.time.unwrap_or(SEARCH_TIME))
+    }
+
+    /// Returns true if `--run` allows the test, scenario or cause with this name.
+    pub(crate) fn selects(&self, name: &str) -> bool {
+        self.run.as_ref().is_none_or(|run| run.is_match(name))
+    }
+
+    pub(crate) fn for_peers(&self, folder: PathBuf, time: Option<Duration>) -> PeersArgs {
         let (part, fields, out) = (self.part.clone(), self.fields.clone(), self.out.clone());
-        StressArgs { folder, part, time: Some(time), jobs: self.jobs, fields, out, ..defaults() }
+        let (folder, only) = (Some(folder), self.run.clone());
+        let Self { jobs, count, .. } = *self;
+        let (tries, keep_going) = (TRIES, true);
+        PeersArgs {
+            folder,
+            part,
+            time,
+            tries,
+            keep_going,
+            jobs,
+            fields,
+            out,
+            only,
+            count,
+            ..defaults()
+        }
+    }
+
+    pub(crate) fn for_stress(&self, folder: PathBuf, time: Option<Duration>) -> StressArgs {
+        let (part, fields, out) = (self.part.clone(), self.fields.clone(), self.out.clone());
+        let (Self { jobs, count, .. }, only) = (self, self.run.clone());
+        StressArgs {
+            folder,
+            part,
+            time,
+            jobs: *jobs,
+            count: *count,
+            fields,
+            out,
+            only,
+            ..defaults()
+        }
     }
 }
 

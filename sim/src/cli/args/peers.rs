@@ -79,6 +79,12 @@ pub(crate) struct PeersArgs {
     /// The folder for recordings and answers
     #[arg(long, value_name = "FOLDER", default_value = "recordings")]
     pub(crate) out: PathBuf,
+    /// Set by `check --run`: only the directed scenarios that match.
+    #[arg(skip)]
+    pub(crate) only: Option<regex_lite::Regex>,
+    /// Set by `check --count`: the seeds of each directed scenario, and of the random runs.
+    #[arg(skip)]
+    pub(crate) count: Option<NonZeroUsize>,
 }
 
 impl PeersArgs {

@@ -9,7 +9,7 @@ use raft_sim::internal::settled_us;
 use raft_sim::judge::{Verdict, judge, watch};
 use raft_sim::{ClusterVariant, Scenario, ScenarioError};
 
-use super::Output;
+use super::{Output, Verbosity};
 
 /// A scenario with fewer virtual seconds ends too soon for a bar.
 const LONG_SECONDS: u64 = 600;
@@ -128,6 +128,30 @@ fn style(template: &str) -> ProgressStyle {
 }
 
 impl Output {
+    /// The same output with one status line in place of all bars, and with details only if asked for.
+    pub(crate) fn with_status_line(&self, has_details: bool) -> Self {
+        let verbosity = if has_details { Verbosity::All } else { Verbosity::WithoutDetails };
+        let status = Some(self.bar(None, "{elapsed:>5}  {spinner} {wide_msg}"));
+        Self { verbosity, status, progress: false, ..self.clone() }
+    }
+
+    pub(crate) fn show_status(&self, text: String) {
+        if let Some(status) = &self.status {
+            status.set_message(text);
+        }
+    }
+
+    pub(crate) fn clear_status(&self) {
+        self.status.iter().for_each(ProgressBar::finish_and_clear);
+    }
+
+    pub(super) fn above_status(&self, print: impl FnOnce()) {
+        match &self.status {
+            Some(status) => status.suspend(print),
+            None => print(),
+        }
+    }
+
     /// Shows `what` and the elapsed time during work of unknown length. `work` must not print.
     pub(crate) fn waiting<T>(&self, what: &str, work: impl FnOnce() -> T) -> T {
         let bar = self.bar(None, "{spinner} {msg}, {elapsed}").with_message(what.to_owned());

@@ -13,7 +13,7 @@ use raft_labs::ChildProgram;
 use raft_sim::PROGRAM_VERSION;
 use raft_sim::foreign::{Check, Program, Run, StoredRun, check_protocol};
 use raft_sim::internal::verdict::{Gap, Verdict};
-use raft_sim::internal::{ReplayDifference, program_of, verify_answers};
+use raft_sim::internal::{ReplayDifference, program_of, scenarios_for, verify_answers};
 use serde_json::{Value, json};
 
 use self::report::{Report, printable_lines, say_lines};
@@ -23,7 +23,7 @@ use crate::formats::Format;
 use crate::get_go;
 use crate::lab::{Code, Stop};
 use crate::output::{Colour, Output, joined};
-use crate::summary::{Conclusion, Summary};
+use crate::summary::{Conclusion, Reruns, Summary};
 use crate::{DONE, MISMATCH, files, interrupt};
 
 /// The user's Raft, and how to run it.
@@ -85,21 +85,33 @@ pub(crate) fn peers(args: &PeersArgs, out: &Output) -> Result<u8, Stop> {
     })
 }
 
-/// Adds the search of a lab to `summary`, and returns its own figures as JSON.
-pub(crate) fn search_lab(
-    code: Arc<Code>,
-    args: &PeersArgs,
-    summary: &mut Summary,
-    out: &Output,
-) -> Result<Value, Stop> {
-    Ok(search::search(&Subject::build(Source::Lab(code), args, out)?, summary, out)?)
+/// A lab, built for the directed scenarios and the random runs.
+pub(crate) struct Scenarios(Rc<Subject>);
+
+impl Scenarios {
+    pub(crate) fn build(code: &Arc<Code>, args: &PeersArgs, out: &Output) -> Result<Self, Stop> {
+        Subject::build(Source::Lab(Arc::clone(code)), args, out).map(Self)
+    }
+
+    pub(crate) fn names(&self) -> Vec<String> {
+        scenarios_for(&self.0.program).iter().map(|it| it.name.into()).collect()
+    }
+
+    /// Adds the search to `summary`, and returns its own figures as JSON.
+    pub(crate) fn search(&self, summary: &mut Summary, out: &Output) -> Result<Value, Stop> {
+        Ok(search::search(&self.0, summary, &out.for_details())?)
+    }
+
+    pub(crate) fn rerun(&self, reruns: &Reruns<'_>, summary: &mut Summary) {
+        search::rerun(&self.0, reruns, summary);
+    }
 }
 
 fn search_and_conclude(subject: &Rc<Subject>, out: &Output) -> Result<u8, String> {
     let (mut summary, code) = (Summary::default(), subject.code());
     let figures = search::search(subject, &mut summary, out)?;
     let extent = code.map(Code::extent).unwrap_or_default();
-    let Conclusion { verdict, mut json, causes } =
+    let Conclusion { verdict, mut json, causes, .. } =
         summary.conclude(subject.args.keep_going, &extent, out);
     if causes.is_empty() {
         let tests =
@@ -193,7 +205,7 @@ fn repeat(subject: &Subject, path: &Path, stored: &StoredRun, out: &Output) -> R
         ),
     }
     let mut json =
-        Report::write(&run, source, &name(path, "again"), args, out).say_with_verdict(out);
+        Report::write(&run, None, source, &name(path, "again"), args, out).say_with_verdict(out);
     if run.defect.is_none() {
         out.say("one run proves little: search again without --repeat");
     }
@@ -210,7 +222,7 @@ fn replay(path: &Path, args: &PeersArgs, out: &Output) -> Result<u8, String> {
         Ok(run) => {
             out.say("the stored answers give the same run, with the same digest");
             let mut json =
-                Report::write(&run, &Source::Unknown, &name(path, "replayed"), args, out)
+                Report::write(&run, None, &Source::Unknown, &name(path, "replayed"), args, out)
                     .say_with_verdict(out);
             json["same"] = true.into();
             out.tell(&json);

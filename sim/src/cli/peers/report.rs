@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 
 use super::{Source, Subject};
 use crate::args::PeersArgs;
+use crate::excerpt::Excerpt;
 use crate::findings;
 use crate::output::{Colour, Output, Progress, counted, quoted};
 use crate::summary::{Example, Group, Reported, save};
@@ -22,13 +23,20 @@ pub(super) struct Failed {
 }
 
 impl Example for Failed {
-    fn report(&self, group: &Group, is_in_full: bool, out: &Output) -> Reported {
+    fn report(
+        &self,
+        group: &Group,
+        stem: Option<&str>,
+        is_in_full: bool,
+        out: &Output,
+    ) -> Reported {
         let Self { subject, run } = self;
         if is_in_full {
-            return follow_up(run, Some(&group.cause), &subject.program, subject, out);
+            return follow_up(run, Some(&group.cause), stem, &subject.program, subject, out);
         }
-        let name = out.unused_name(&run.stored.plan.to_string());
-        Report::write(run, &subject.source, &name, &subject.args, out).into_reported()
+        let name = out.unused_name(stem.unwrap_or(&run.stored.plan.to_string()));
+        Report::write(run, Some(&group.cause), &subject.source, &name, &subject.args, out)
+            .into_reported()
     }
 }
 
@@ -36,6 +44,7 @@ impl Example for Failed {
 pub(super) fn follow_up(
     found: &Run,
     cause: Option<&Cause>,
+    stem: Option<&str>,
     program: &Program,
     subject: &Subject,
     out: &Output,
@@ -63,10 +72,11 @@ pub(super) fn follow_up(
         Faults::Timed(_) if size(run) == size(found) => size(found),
         Faults::Timed(_) => format!("{}, minimised to {}", size(found), size(run)),
     };
-    let name = out.unused_name(&found.stored.plan.to_string());
-    let report = Report::write(run, &subject.source, &name, &subject.args, out);
+    let name = out.unused_name(stem.unwrap_or(&found.stored.plan.to_string()));
+    let cause = same_cause(run);
+    let report = Report::write(run, cause.as_ref(), &subject.source, &name, &subject.args, out);
     out.say(&format!("{}: {about}", found.stored.plan));
-    report.say_failure(same_cause(run).as_ref(), out);
+    report.say_failure(out);
     report.say_files(out);
     let again = if is_slow(run) { None } else { Run::new(program, &run.stored.plan).ok() };
     let difference = again.map(|again| run.stored.first_difference(&again.stored));
@@ -92,6 +102,8 @@ fn size(run: &Run) -> String {
 /// A run whose files are written, as far as they can be.
 pub(super) struct Report<'a> {
     run: &'a Run,
+    /// The cause for which it is shown.
+    cause: Option<&'a Cause>,
     recording: Option<String>,
     answers: Option<String>,
     /// The command line that reproduces the run.
@@ -104,6 +116,7 @@ pub(super) struct Report<'a> {
 impl<'a> Report<'a> {
     pub(super) fn write(
         run: &'a Run,
+        cause: Option<&'a Cause>,
         source: &'a Source,
         name: &str,
         args: &PeersArgs,
@@ -116,17 +129,18 @@ impl<'a> Report<'a> {
         let write = |ending, text: String| {
             save(&args.out.join(format!("{name}.{ending}")), text.as_bytes(), out)
         };
-        let recording = write("jsonl", run.recording.to_string());
+        let text = run.recording.to_string();
+        let recording = write("jsonl", cause.map(|it| it.name_in(&text)).unwrap_or(text));
         let answers = write("answers", run.stored.to_string());
         let given = args.repeat.as_deref().or(args.replay.as_deref());
         let repeat =
             given.or(answers.as_deref().map(Path::new)).map(|it| repeat_line(run, it, args));
-        Self { run, recording, answers, repeat, mistake, source }
+        Self { run, cause, recording, answers, repeat, mistake, source }
     }
 
     /// Prints the report on a run that stands alone, and returns it as JSON.
     pub(super) fn say_with_verdict(self, out: &Output) -> Value {
-        self.say_failure(None, out);
+        self.say_failure(out);
         out.say_verdict(&Verdict::of(&self.run.recording), "");
         if self.run.defect.is_none() {
             findings::say_unjudged(&self.run.recording, out);
@@ -135,8 +149,8 @@ impl<'a> Report<'a> {
         self.into_reported().json
     }
 
-    fn say_failure(&self, cause: Option<&Cause>, out: &Output) {
-        let Run { recording, defect, .. } = self.run;
+    fn say_failure(&self, out: &Output) {
+        let (Run { recording, defect, .. }, cause) = (self.run, self.cause);
         let error = match defect {
             Some(Defect::Child(ChildError::Panic { .. })) if panic_in(recording).is_some() => None,
             Some(Defect::Child(error)) => Some(error.to_string()),
@@ -184,7 +198,10 @@ impl<'a> Report<'a> {
         (json["recording"], json["answers"]) = (json!(self.recording), json!(self.answers));
         (json["repeat"], json["repeats"]) = (json!(self.repeat), Value::Null);
         json["digest"] = format!("{:016x}", self.run.stored.digest).into();
-        Reported { file: self.recording, json }
+        let excerpt = self
+            .cause
+            .map(|it| Excerpt::new(it, Some(&self.run.recording), json["error"].as_str()));
+        Reported { file: self.recording, json, excerpt }
     }
 }
 

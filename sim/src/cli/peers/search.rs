@@ -15,10 +15,13 @@ use serde_json::{Value, json};
 
 use super::Subject;
 use super::report::{Failed, printable_lines};
+use crate::args::PeersArgs;
 use crate::output::{Output, Progress, counted};
 use crate::parallel;
-use crate::summary::{Example, Summary};
+use crate::summary::{Example, Outcome, Reruns, Summary};
 
+/// The name of the random runs, beside those of the directed scenarios.
+const RANDOM: &str = "random";
 const SEEDS: Range<u64> = 0..200;
 /// The number of seeds for each directed scenario. One seed is not enough: the peers' random timers
 /// may keep a run from reaching the scenario's target situation.
@@ -102,15 +105,21 @@ pub(super) fn search(
 fn selection(Subject { program, args, .. }: &Subject) -> (Asked, Range<u64>) {
     let is_wanted =
         |it: &Directed| !(args.no_snapshots && needs_of(it).contains(&Feature::Snapshots));
+    let matches = |it: &Directed| args.only.as_ref().is_none_or(|only| only.is_match(it.name));
     let (scenarios, seeds) = match (&args.seeds, &args.scenario) {
         (Some(seeds), _) => (Vec::new(), seeds.clone()),
         (None, Some(name)) => (Vec::from_iter(Directed::named(name)), 0..0),
         (None, None) => (
-            scenarios_for(program).into_iter().filter(is_wanted).collect(),
-            if args.time.is_some() { 0..u64::MAX } else { SEEDS },
+            scenarios_for(program).into_iter().filter(is_wanted).filter(matches).collect(),
+            match (&args.only, args.count, args.time) {
+                (Some(_), ..) => 0..0,
+                (_, Some(count), _) => 0..count.get() as u64,
+                (.., Some(_)) => 0..u64::MAX,
+                _ => SEEDS,
+            },
         ),
     };
-    let is_whole_search = args.seeds.is_none() && args.scenario.is_none();
+    let is_whole_search = args.seeds.is_none() && args.scenario.is_none() && args.only.is_none();
     let snapshots = (args.snapshots || args.no_snapshots).then_some(args.snapshots);
     (Asked { scenarios, is_whole_search, snapshots }, seeds)
 }
@@ -118,7 +127,8 @@ fn selection(Subject { program, args, .. }: &Subject) -> (Asked, Range<u64>) {
 /// The methods that run plans return the reason if they end early.
 impl Search<'_> {
     fn run_directed(&mut self, scenarios: &[Directed]) -> Option<String> {
-        (0..DIRECTED_SEEDS).find_map(|seed| {
+        let seeds = self.subject.args.count.map_or(DIRECTED_SEEDS, |count| count.get() as u64);
+        (0..seeds).find_map(|seed| {
             // Further seeds get half of the time, so that random runs are not crowded out.
             let is_late = self.subject.args.time.is_some_and(|time| self.start.elapsed() > time / 2);
             let missed = self.searched.not_reached();
@@ -148,9 +158,7 @@ impl Search<'_> {
                 })
             }
         };
-        // By default every fourth run has no snapshots, whose short logs hide some mistakes.
-        let snapshots = |seed| !args.no_snapshots && (args.snapshots || seed % 4 != 3);
-        let plans = seeds.map(|seed| Plan { snapshots: snapshots(seed), ..Plan::random(seed) });
+        let plans = seeds.map(|seed| random_plan(seed, args));
         let deadline = args.time.and_then(|time| self.start.checked_add(time));
         let early_end = reason_to_end(self).or_else(|| self.run(plans, deadline, reason_to_end));
         if early_end.is_none() && args.seeds.is_some() && self.runs < all {
@@ -208,23 +216,53 @@ impl Search<'_> {
         self.searched.add(&run);
         self.runs += 1;
         self.virtual_us += run.recording.end_us();
-        self.summary.coverage.add(coverage_of(&run.recording));
-        if let Some(failure) = Failure::of(&run.recording) {
-            self.failed += 1;
-            let (name, seed) = (run.stored.plan.to_string(), run.stored.plan.seed());
-            let failed = FailedRun {
-                name,
-                seed,
-                failure,
-                fails_test: false,
-                has_pauses: false,
-                reproduces: None,
-            };
-            let causes = Cause::all_in_run(&run);
-            let example: Rc<dyn Example> =
-                Rc::new(Failed { subject: Rc::clone(self.subject), run });
-            self.summary.causes.add(&causes, &failed, &example);
-        }
+        self.failed += u64::from(Failure::of(&run.recording).is_some());
+        add_to_summary(run, self.subject, self.summary);
         Ok(())
     }
+}
+
+/// Adds further runs of one scenario to `summary`. An error ends them, and is left to the search to report.
+pub(super) fn rerun(subject: &Rc<Subject>, reruns: &Reruns<'_>, summary: &mut Summary) {
+    let Subject { program, args, .. } = &**subject;
+    let plans = reruns.seeds.iter().map(|seed| match reruns.name {
+        RANDOM => random_plan(*seed, args),
+        name => Plan::directed(name, *seed),
+    });
+    let work = |plan| Run::new(program, &plan);
+    parallel::in_order(plans, args.jobs, reruns.deadline, work, |run| match run {
+        Ok(mut run) if run.has_begun => {
+            subject.annotate(&mut run);
+            summary.runs += 1;
+            add_to_summary(run, subject, summary);
+            ControlFlow::Continue(())
+        }
+        _ => ControlFlow::Break(()),
+    });
+}
+
+/// By default every fourth run has no snapshots, whose short logs hide some mistakes.
+fn random_plan(seed: u64, args: &PeersArgs) -> Plan {
+    Plan {
+        snapshots: !args.no_snapshots && (args.snapshots || seed % 4 != 3),
+        ..Plan::random(seed)
+    }
+}
+
+fn add_to_summary(run: Run, subject: &Rc<Subject>, summary: &mut Summary) {
+    let (plan, coverage) = (&run.stored.plan, coverage_of(&run.recording));
+    let (seed, failure) = (plan.seed(), Failure::of(&run.recording));
+    let scenario = match &plan.faults {
+        Faults::Directed { name, .. } => name,
+        Faults::Timed(_) => RANDOM,
+    };
+    let causes = failure.map(|_| Cause::all_in_run(&run)).unwrap_or_default();
+    let outcome = Outcome::new(scenario, seed, causes, run.is_complete, Some(coverage));
+    summary.coverage.add(coverage);
+    let (name, fails_test, has_pauses) = (plan.to_string(), false, false);
+    let failed = failure.map(|failure| {
+        let failed = FailedRun { name, seed, failure, fails_test, has_pauses, reproduces: None };
+        (failed, Rc::new(Failed { subject: Rc::clone(subject), run }) as Rc<dyn Example>)
+    });
+    summary.add_run(outcome, failed);
 }

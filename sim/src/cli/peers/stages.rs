@@ -85,13 +85,13 @@ pub(super) fn check(subject: &Subject, out: &Output) -> Result<u8, String> {
                 out.say(&out.paint(Colour::Yellow, &awaited.en));
                 say_slips(&run, &subject.source, out);
                 let file = run.stored.plan.to_string();
-                Report::write(&run, &subject.source, &file, args, out).say_files(out);
+                Report::write(&run, None, &subject.source, &file, args, out).say_files(out);
                 gaps.push(Gap::Other(format!("your Raft never got into the situation of {name}")));
             }
             Outcome::Failed | Outcome::Mistake(_) => {
                 out.say("");
                 let program = program_for(subject, check, true);
-                failures.push(follow_up(&run, None, &program, subject, out).json);
+                failures.push(follow_up(&run, None, None, &program, subject, out).json);
                 failure.get_or_insert(Failure::of(&run.recording).unwrap_or(Failure::Other));
             }
         }

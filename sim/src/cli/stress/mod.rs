@@ -23,8 +23,8 @@ use self::report::Results;
 use self::suite::Suite;
 use crate::args::StressArgs;
 use crate::lab::{Code, Stop};
-use crate::output::{Colour, Output, counted, joined};
-use crate::summary::{Conclusion, Summary};
+use crate::output::{Output, counted, joined};
+use crate::summary::{Conclusion, Reruns, Summary};
 use crate::test_run::Selection;
 use crate::{DONE, get_go, interrupt};
 
@@ -38,68 +38,95 @@ pub(crate) fn stress(args: &StressArgs, out: &Output) -> Result<u8, Stop> {
         return debug(&code, args, seed, debugger, out);
     }
     let mut summary = Summary::default();
-    let (suite, results) = run(&code, args, &mut summary, out)?;
-    report::say_table(&suite, &results, out);
-    let figures = report::say_others(&suite, &results, out);
-    let Conclusion { verdict, mut json, causes } =
+    let mut tests = Tests::build(&code, args, &mut summary, out)?;
+    let results = tests.run(&mut summary, out)?;
+    report::say_table(&tests.suite, &results, out);
+    let figures = report::say_others(&tests.suite, &results, out);
+    let Conclusion { verdict, mut json, causes, .. } =
         summary.conclude(args.verbose, &code.extent(), out);
     (json["causes"], json["part"]) = (causes.into(), json!(code.progress.reached()));
     out.tell(&joined(json, figures));
     Ok(verdict.exit_code())
 }
 
-/// Adds the runs of a lab's tests to `summary`, and returns their own figures as JSON.
-pub(crate) fn search_lab(
-    code: &Arc<Code>,
-    args: &StressArgs,
-    summary: &mut Summary,
-    out: &Output,
-) -> Result<Value, Stop> {
-    let (suite, results) = run(code, args, summary, out)?;
-    let all = results.table.all;
-    let (runs, failed) = (counted(all.runs(), "run"), all.failed + all.broken);
-    out.say(&format!("{runs}, {failed} failed, {} set aside", all.set_aside));
-    Ok(report::say_others(&suite, &results, out))
+/// A lab's tests, built for virtual time if that works, and else for real time.
+pub(crate) struct Tests {
+    suite: Rc<Suite>,
+    tests: Vec<Test>,
 }
 
-/// Searches in virtual time, or else says why not and searches in real time.
-fn run(
-    code: &Arc<Code>,
-    args: &StressArgs,
-    summary: &mut Summary,
-    out: &Output,
-) -> Result<(Rc<Suite>, Results), Stop> {
-    let mut clock = if args.real_time { Clock::Real } else { Clock::Virtual };
-    loop {
-        let error = match Suite::build(code, clock, args, interrupt::catch()?, out) {
-            Ok(suite) => {
-                let (tests, suite) = (select(&suite, summary, out)?, Rc::new(suite));
-                match search::search(&suite, &tests, summary, out) {
-                    Ok(results) => return Ok((suite, results)),
-                    Err(error) => error,
-                }
-            }
-            Err(error) => error,
+impl Tests {
+    pub(crate) fn build(
+        code: &Arc<Code>,
+        args: &StressArgs,
+        summary: &mut Summary,
+        out: &Output,
+    ) -> Result<Self, Stop> {
+        let clock = if args.real_time { Clock::Real } else { Clock::Virtual };
+        let suite = match Suite::build(code, clock, args, interrupt::catch()?, out) {
+            Err(error) if clock == Clock::Virtual => in_real_time(error, code, args, out)?,
+            suite => suite?,
         };
-        let reason = obstacle(&error).filter(|_| clock == Clock::Virtual).ok_or(error)?;
-        if args.seed.is_some() {
-            return Err(format!("a seed reproduces only in virtual time, but {reason}").into());
+        Self::select(suite, summary, out)
+    }
+
+    fn select(suite: Suite, summary: &mut Summary, out: &Output) -> Result<Self, Stop> {
+        let Suite { code, recorder, args, .. } = &suite;
+        let Selection { tests, gap } =
+            Selection::new(code, recorder, args.run.is_some(), args.skip.as_deref(), out)?;
+        summary.add_gaps([gap]);
+        summary.is_unrecorded = !code.is_recorded();
+        tests.iter().for_each(|test| summary.add_package(test.package()));
+        Ok(Self { suite: Rc::new(suite), tests })
+    }
+
+    pub(crate) fn names(&self) -> Vec<String> {
+        self.tests.iter().map(|test| test.name.clone()).collect()
+    }
+
+    /// Adds the runs to `summary`, and returns their own figures as JSON.
+    pub(crate) fn search(&mut self, summary: &mut Summary, out: &Output) -> Result<Value, Stop> {
+        let results = self.run(summary, out)?;
+        let all = results.table.all;
+        let (runs, failed) = (counted(all.runs(), "run"), all.failed + all.broken);
+        out.detail(&format!("{runs}, {failed} failed, {} set aside", all.set_aside));
+        Ok(report::say_others(&self.suite, &results, out))
+    }
+
+    /// Runs nothing if the test is gone.
+    pub(crate) fn rerun(&self, reruns: &Reruns<'_>, summary: &mut Summary) {
+        if let Some(test) = self.tests.iter().find(|test| test.name == reruns.name) {
+            search::rerun(&self.suite, test, reruns, summary);
         }
-        let text = format!("The tests run in real time, because {reason}");
-        text.lines().for_each(|line| out.say(&out.paint(Colour::Yellow, line)));
-        out.tell(&json!({ "real_time_because": reason }));
-        clock = Clock::Real;
+    }
+
+    fn run(&mut self, summary: &mut Summary, out: &Output) -> Result<Results, Stop> {
+        let (Suite { code, args, clock, .. }, mut tests) = (&*self.suite, self.tests.clone());
+        tests.retain(|test| args.only.as_ref().is_none_or(|only| only.is_match(&test.name)));
+        match search::search(&self.suite, &tests, summary, out) {
+            Err(error) if *clock == Clock::Virtual => {
+                *self = Self::select(in_real_time(error, code, args, out)?, summary, out)?;
+                self.run(summary, out)
+            }
+            results => Ok(results?),
+        }
     }
 }
 
-fn select(suite: &Suite, summary: &mut Summary, out: &Output) -> Result<Vec<Test>, Stop> {
-    let Suite { code, recorder, args, .. } = suite;
-    let Selection { tests, gap } =
-        Selection::new(code, recorder, args.run.is_some(), args.skip.as_deref(), out)?;
-    summary.add_gaps([gap]);
-    summary.is_unrecorded = !code.is_recorded();
-    tests.iter().for_each(|test| summary.add_package(test.package()));
-    Ok(tests)
+/// Builds the tests for real time, if `error` is an obstacle to virtual time.
+fn in_real_time(
+    error: Error,
+    code: &Arc<Code>,
+    args: &StressArgs,
+    out: &Output,
+) -> Result<Suite, Stop> {
+    let reason = obstacle(&error).ok_or(error)?;
+    if args.seed.is_some() {
+        return Err(format!("a seed reproduces only in virtual time, but {reason}").into());
+    }
+    out.say_note(&format!("The tests run in real time, because {reason}"));
+    out.tell(&json!({ "real_time_because": reason }));
+    Ok(Suite::build(code, Clock::Real, args, interrupt::catch()?, out)?)
 }
 
 /// The reason why there is no virtual time, if that is what the error means.

@@ -6,11 +6,12 @@ use std::rc::Rc;
 use raft_labs::record::Clock;
 use raft_sim::internal::go_test::first_own_line;
 use raft_sim::internal::region_of;
-use raft_sim::internal::verdict::{Signature, TestResult};
+use raft_sim::internal::verdict::{Cause, Signature, TestResult};
 use serde_json::{Value, json};
 
 use super::suite::Suite;
 use super::table::Table;
+use crate::excerpt::Excerpt;
 use crate::findings;
 use crate::output::{Colour, Output, counted};
 use crate::summary::{Example, Group, Reported};
@@ -74,7 +75,7 @@ pub(super) fn say_table(suite: &Suite, Results { table, seeds, .. }: &Results, o
 /// Saves and prints the runs that are no failures. Returns the figures of the search as JSON.
 pub(super) fn say_others(suite: &Suite, results: &Results, out: &Output) -> Value {
     if suite.clock == Clock::Real {
-        out.say(REAL_TIME);
+        out.detail(REAL_TIME);
     }
     let others: Value = results.others.iter().map(|run| run.report_other(suite, out)).collect();
     json!({
@@ -87,9 +88,15 @@ pub(super) fn say_others(suite: &Suite, results: &Results, out: &Output) -> Valu
 }
 
 impl Example for Failed {
-    fn report(&self, group: &Group, is_in_full: bool, out: &Output) -> Reported {
+    fn report(
+        &self,
+        group: &Group,
+        stem: Option<&str>,
+        is_in_full: bool,
+        out: &Output,
+    ) -> Reported {
         let Self { run, suite } = self;
-        let files = run.save(suite, out);
+        let files = run.save(suite, stem, Some(&group.cause), out);
         let unrepeated = group.runs.iter().filter(|it| it.reproduces == Some(false)).count();
         if is_in_full {
             run.say_title(Colour::Red, "FAIL", out);
@@ -100,7 +107,12 @@ impl Example for Failed {
         let mut json = run.json(suite, &files);
         let runs = group.runs.iter().map(|it| json!({ "test": it.name, "seed": it.seed }));
         (json["runs"], json["unrepeated"]) = (runs.collect(), unrepeated.into());
-        Reported { file: files.best(), json }
+        let excerpt = Excerpt::new(
+            &group.cause,
+            run.test.recording.as_ref(),
+            run.test.run.failure.as_deref(),
+        );
+        Reported { file: files.best(), json, excerpt: Some(excerpt) }
     }
 }
 
@@ -115,11 +127,18 @@ impl Run {
         }
     }
 
-    fn save(&self, suite: &Suite, out: &Output) -> SavedFiles {
+    fn save(
+        &self,
+        suite: &Suite,
+        stem: Option<&str>,
+        cause: Option<&Cause>,
+        out: &Output,
+    ) -> SavedFiles {
         if suite.args.verbose && suite.args.seed.is_some() {
             self.test.say_output(out);
         }
-        self.test.save(&suite.stem(&self.test, self.seed), true, out)
+        let stem = out.unused_name(stem.unwrap_or(&suite.stem(&self.test, self.seed)));
+        self.test.save(&suite.args.out.join(stem), true, cause, out)
     }
 
     fn say_like_runs(&self, Group { cause, runs, .. }: &Group, unrepeated: usize, out: &Output) {
@@ -146,7 +165,7 @@ impl Run {
     }
 
     fn report_other(&self, suite: &Suite, out: &Output) -> Value {
-        let files = self.save(suite, out);
+        let files = self.save(suite, None, None, out);
         out.say("");
         match self.test.result {
             TestResult::Passed => {

@@ -17,7 +17,7 @@ use super::table::Table;
 use crate::args::StressArgs;
 use crate::output::{Output, counted};
 use crate::parallel;
-use crate::summary::{Example, Summary};
+use crate::summary::{Example, Outcome, Reruns, Summary};
 
 const DEFAULT_TIME: Duration = Duration::from_secs(60);
 /// In real time the tests mostly sleep. Many more would make them miss their deadlines.
@@ -91,6 +91,26 @@ pub(super) fn search(
     Ok(results)
 }
 
+/// Adds further runs of one test to `summary`. An error ends them, and is left to the search to report.
+pub(super) fn rerun(shared: &Rc<Suite>, test: &Test, reruns: &Reruns<'_>, summary: &mut Summary) {
+    let (suite, seeds) = (&**shared, reruns.seeds.iter().copied());
+    let work = |seed| suite.run(test, seed).map(|test| Run { test, seed, reproduces: None });
+    parallel::in_order(seeds, suite.args.jobs, reruns.deadline, work, |run| match run {
+        Ok(run) if !matches!(run.test.result, TestResult::Interrupted | TestResult::Stuck) => {
+            let (seed, result, coverage) = (run.seed, run.test.result, run.test.coverage.clone());
+            summary.runs += 1;
+            add_to_summary(
+                Step { row: 0, seed, result, coverage, run: Some(run) },
+                test,
+                shared,
+                summary,
+            );
+            ControlFlow::Continue(())
+        }
+        _ => ControlFlow::Break(()),
+    });
+}
+
 fn seeds(args: &StressArgs) -> impl Iterator<Item = u64> + Send + use<> {
     let all = match (args.seed, &args.seeds, args.count) {
         (Some(seed), ..) => seed..=seed,
@@ -125,7 +145,7 @@ fn say_plan(suite: &Suite, tests: &[Test], jobs: NonZeroUsize, out: &Output) {
         }
         (None, None) => format!("{jobs} at a time; Ctrl-C ends it early"),
     };
-    out.say(&format!(
+    out.detail(&format!(
         "running {} in {clock} time, {how_long}",
         counted(tests.len() as u64, "test")
     ));
@@ -144,30 +164,37 @@ fn run_twice_if_failed(suite: &Suite, test: &Test, seed: u64) -> Result<Run, Err
 }
 
 fn add(
-    step: Step,
+    mut step: Step,
     suite: &Rc<Suite>,
     results: &mut Results,
     summary: &mut Summary,
 ) -> Result<(), Error> {
-    let Step { row, seed, result, coverage, run } = step;
+    let Step { row, seed, result, .. } = step;
     let is_first = results.table.all.runs() == 0;
     results.table.add(row, result);
-    match run {
+    match step.run.take_if(|run| run.test.causes.is_empty()) {
         _ if result == TestResult::Interrupted => return Ok(()),
-        Some(run) if !run.test.causes.is_empty() => {
-            let (causes, failed) =
-                (run.test.causes.clone(), run.test.as_failed(seed, run.reproduces));
-            let example: Rc<dyn Example> = Rc::new(Failed { run, suite: Rc::clone(suite) });
-            summary.causes.add(&causes, &failed, &example);
-        }
         Some(run) if suite.args.seed.is_some() => results.others.push(run),
         Some(stuck) if is_first => return Err(Error::NoVirtualTime(stuck.obstacle())),
         Some(stuck) if results.others.is_empty() => results.others.push(stuck),
         _ => {}
     }
     results.seeds.end = seed.saturating_add(1);
-    coverage.iter().for_each(|coverage| summary.coverage.add(coverage));
+    add_to_summary(step, &results.table.rows[row].0, suite, summary);
     Ok(())
+}
+
+fn add_to_summary(step: Step, test: &Test, suite: &Rc<Suite>, summary: &mut Summary) {
+    let Step { seed, result, coverage, run, .. } = step;
+    let causes = run.as_ref().map(|run| run.test.causes.clone()).unwrap_or_default();
+    let failed = run.filter(|_| !causes.is_empty()).map(|run| {
+        let failed = run.test.as_failed(seed, run.reproduces);
+        (failed, Rc::new(Failed { run, suite: Rc::clone(suite) }) as Rc<dyn Example>)
+    });
+    let is_complete = matches!(result, TestResult::Passed | TestResult::Broken);
+    let outcome = Outcome::new(&test.name, seed, causes, is_complete, coverage.as_ref());
+    coverage.iter().for_each(|coverage| summary.coverage.add(coverage));
+    summary.add_run(Outcome { result: Some(result), ..outcome }, failed);
 }
 
 /// What was asked for and has not happened.

@@ -1,6 +1,5 @@
 //! A lab's tests, built once, and one run of one of them.
 
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -61,8 +60,8 @@ impl Suite {
         Ok(JudgedTest::new(&self.code, test, run, noise))
     }
 
-    /// The path of a run's files, without their extensions.
-    pub(super) fn stem(&self, test: &JudgedTest, seed: u64) -> PathBuf {
+    /// The name of a run's files, without their extensions.
+    pub(super) fn stem(&self, test: &JudgedTest, seed: u64) -> String {
         let name = match self.clock {
             Clock::Virtual if self.args.race => format!("{}-race-seed-{seed}", test.name),
             Clock::Virtual => format!("{}-seed-{seed}", test.name),
@@ -70,7 +69,7 @@ impl Suite {
             Clock::Real => format!("{}-{:016x}", test.name, test.run.digest()),
         };
         // After a fix the seed passes, and its failure should still be there to compare.
-        self.args.out.join(if test.is_clean() { name } else { name + "-failed" })
+        if test.is_clean() { name } else { name + "-failed" }
     }
 
     /// Returns the digest of the run, or none if it has not begun.

@@ -270,7 +270,8 @@ impl Drop for Process {
 }
 
 #[cfg(unix)]
-mod system {
+#[allow(missing_docs, reason = "the names say it")]
+pub mod system {
     use std::os::unix::process::CommandExt as _;
     use std::process::Command;
 
@@ -283,22 +284,23 @@ mod system {
         command
     }
 
-    pub(super) fn new_group(command: &mut Command) {
+    pub fn new_group(command: &mut Command) {
         command.process_group(0);
     }
 
-    pub(super) fn interrupt(group: u32) {
+    pub fn interrupt(group: u32) {
         let _ = killpg(Pid::from_raw(group.cast_signed()), Signal::SIGINT);
     }
 
-    pub(super) fn kill(group: u32) {
+    pub fn kill(group: u32) {
         // This fails if the processes have ended already.
         let _ = killpg(Pid::from_raw(group.cast_signed()), Signal::SIGKILL);
     }
 }
 
 #[cfg(windows)]
-mod system {
+#[allow(missing_docs, reason = "the names say it")]
+pub mod system {
     use std::os::windows::process::CommandExt as _;
     use std::process::Command;
 
@@ -308,15 +310,15 @@ mod system {
         command
     }
 
-    pub(super) fn new_group(command: &mut Command) {
+    pub fn new_group(command: &mut Command) {
         const CREATE_NEW_PROCESS_GROUP: u32 = 0x200;
         command.creation_flags(CREATE_NEW_PROCESS_GROUP);
     }
 
     /// Does nothing, because Windows has no SIGINT to send to a process group.
-    pub(super) fn interrupt(_group: u32) {}
+    pub fn interrupt(_group: u32) {}
 
-    pub(super) fn kill(group: u32) {
+    pub fn kill(group: u32) {
         // This fails if the processes have ended already.
         let _ = Command::new("taskkill").args(["/T", "/F", "/PID", &group.to_string()]).output();
     }

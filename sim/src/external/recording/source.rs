@@ -61,6 +61,10 @@ pub(crate) struct Origin {
     pub(crate) elections_only: bool,
     /// The reason why only a safety violation counts in this run, such as an interruption.
     pub(crate) set_aside: Option<String>,
+    /// The cause for which the recording was saved.
+    pub(crate) cause: Option<String>,
+    /// The position of that cause among the findings, if it is one.
+    pub(crate) finding: Option<usize>,
     /// The region of TinyKV's raftstore that the recording shows.
     pub(crate) region: Option<u64>,
     /// The rules of the raftstore that its recorder has judged in the run.

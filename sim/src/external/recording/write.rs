@@ -262,6 +262,8 @@ impl Display for Origin {
             .flag("steady", self.steady)
             .flag("elections_only", self.elections_only)
             .text("set_aside", self.set_aside.as_deref())
+            .text("cause", self.cause.as_deref())
+            .known("finding", self.finding)
             .known("region", self.region)
             .known("raftstore_rules", self.region.map(|_| list(&rules, |it| quoted(it.word()))))
             .flag("fails_elsewhere", self.fails_elsewhere)

@@ -1,6 +1,6 @@
 //! What went wrong in one run: each violation, panic, stall and complaint of the tester.
 
-use std::mem::{Discriminant, discriminant};
+use std::fmt::Debug;
 
 use crate::external::driver::{ChildError, Defect, Run};
 use crate::external::go_test;
@@ -10,11 +10,11 @@ use crate::external::recording::facts::{
 use crate::external::recording::harm::is_harmless;
 use crate::external::recording::raftstore::{RaftstoreFinding, RaftstoreRule, raftstore_findings};
 use crate::external::recording::source::{Quote, quotes_of};
-use crate::external::recording::stall::{Diagnosis, Refusal};
+use crate::external::recording::stall::Diagnosis;
 use crate::external::recording::wrong_message::{
     MessageRule, WrongMessage, wrong_message_behind, wrong_message_behind_stall,
 };
-use crate::external::recording::{Finding, Recording, Symptom, clients};
+use crate::external::recording::{Finding, Recording, Symptom};
 use crate::invariants::Invariant;
 use crate::scenario::wording::TextStyle;
 
@@ -58,13 +58,13 @@ pub enum Signature {
     /// A violation, and the function that committed it.
     Violation(Symptom, Option<String>),
     /// A fault of the service, whichever wrong reply it leads to.
-    Service(Discriminant<clients::Cause>),
+    Service(String),
     /// A violation of a rule of TinyKV's raftstore.
     Raftstore(RaftstoreRule),
     /// A wrong message, whatever it has led to, and the function that sent or handled it.
     WrongMessage(MessageRule, Option<String>),
     /// A stall with this diagnosis.
-    Stall(Discriminant<Diagnosis>, Option<Discriminant<Refusal>>),
+    Stall(String),
     /// A panic, with its place and its callers.
     Panic(Vec<String>),
     /// A data race, with the line of its first access.
@@ -72,7 +72,7 @@ pub enum Signature {
     /// The first words of the tester's message, without numbers.
     Message(String),
     /// A child process has hung, flooded, died or broken the protocol.
-    Child(Discriminant<ChildError>),
+    Child(String),
 }
 
 /// One thing that went wrong in a run.
@@ -86,6 +86,8 @@ pub struct Cause {
     pub finding: Option<usize>,
     /// What happened and where, in one line.
     pub line: String,
+    /// The source line that did it.
+    pub quote: Option<Quote>,
 }
 
 impl Cause {
@@ -133,7 +135,21 @@ impl Cause {
     }
 
     fn new(signature: Signature, harm: Harm, line: String) -> Self {
-        Self { signature, harm, finding: None, line }
+        Self { signature, harm, finding: None, line, quote: None }
+    }
+
+    fn at(signature: Signature, harm: Harm, headline: &str, quote: Option<Quote>) -> Self {
+        Self { signature, harm, finding: None, line: with_place(headline, quote.as_ref()), quote }
+    }
+
+    /// False if only the tester's message is known.
+    pub fn is_explained(&self) -> bool {
+        !matches!(self.signature, Signature::Message(_))
+    }
+
+    /// Its line without the place of its quote.
+    pub fn headline(&self) -> &str {
+        self.line.strip_suffix(&with_place("", self.quote.as_ref())).unwrap_or(&self.line)
     }
 
     /// Names the wrong message in place of its effect, if there is one.
@@ -142,47 +158,43 @@ impl Cause {
         let quote = message.quote(recording);
         let function = quote.as_ref().and_then(|quote| quote.functions.first().cloned());
         let line = with_place(&message.headline(recording, STYLE), quote.as_ref());
-        Self { signature: Signature::WrongMessage(message.rule, function), line, ..self }
+        Self { signature: Signature::WrongMessage(message.rule, function), line, quote, ..self }
     }
 
     fn of_finding(recording: &Recording, position: usize, finding: &Finding) -> Self {
         let [earlier, later] = quotes_of(recording, finding);
         let function = later.as_ref().and_then(|quote| quote.functions.first().cloned());
-        let headline = recording.headline(finding, STYLE);
+        let (headline, quote) = (recording.headline(finding, STYLE), later.or(earlier));
         Self {
             signature: match service_fault_behind(recording, finding) {
-                Some(fault) => Signature::Service(discriminant(fault)),
+                Some(fault) => Signature::Service(word_of(fault)),
                 None => Signature::Violation(finding.symptom, function),
             },
             harm: Harm::of(recording, finding),
             finding: Some(position),
-            line: with_place(&headline, later.or(earlier).as_ref()),
+            line: with_place(&headline, quote.as_ref()),
+            quote,
         }
         .traced_to(wrong_message_behind(recording, finding), recording)
     }
 
     fn of_raftstore(RaftstoreFinding { rule, quote, .. }: &RaftstoreFinding<'_>) -> Self {
         let harm = if rule.is_wrong_result() { Harm::WrongResult } else { Harm::Latent };
-        Self::new(
-            Signature::Raftstore(*rule),
-            harm,
-            with_place(rule.headline(STYLE), quote.as_ref()),
-        )
+        Self::at(Signature::Raftstore(*rule), harm, rule.headline(STYLE), quote.clone())
     }
 
     fn of_stall(recording: &Recording) -> Option<Self> {
         let stall = stall_in(recording)?;
         let row = &stall.rows[stall.chosen];
-        let refusal = match &row.diagnosis {
-            Diagnosis::Refused { why, .. } => Some(discriminant(why)),
-            _ => None,
+        let diagnosis = match &row.diagnosis {
+            Diagnosis::Refused { why, .. } => format!("refused-{}", word_of(why)),
+            other => word_of(other),
         };
         let explanation = row.explanation(recording, STYLE);
         let headline = explanation.map_or_else(|| stall.headline(STYLE), |it| it.headline);
-        let line = with_place(&headline, row.quoted(recording).first().map(|(_, quote)| quote));
-        let signature = Signature::Stall(discriminant(&row.diagnosis), refusal);
+        let quote = row.quoted(recording).into_iter().next().map(|(_, quote)| quote);
         Some(
-            Self::new(signature, Harm::NoProgress, line)
+            Self::at(Signature::Stall(diagnosis), Harm::NoProgress, &headline, quote)
                 .traced_to(wrong_message_behind_stall(recording), recording),
         )
     }
@@ -193,7 +205,7 @@ impl Cause {
         // A lab's child ends its message with the places that the quote has, too.
         let message = first_line(error).split(" (at ").next().unwrap_or_default();
         let signature = panic_at(places_of_panic(recording));
-        Some(Self::new(signature, Harm::Crash, with_place(message, Some(&quote))))
+        Some(Self::at(signature, Harm::Crash, message, Some(quote)))
     }
 
     /// A crash of which only the program's own report is known.
@@ -210,7 +222,10 @@ impl Cause {
             return Self::new(Signature::Panic(vec![words]), Harm::Crash, message.into());
         }
         let line = format!("{message} ({})", places.join(", called from "));
-        Self::new(panic_at(&places), Harm::Crash, line)
+        Self {
+            quote: frame_at(&places[0], stack),
+            ..Self::new(panic_at(&places), Harm::Crash, line)
+        }
     }
 
     fn of_child(error: &ChildError) -> Self {
@@ -223,7 +238,7 @@ impl Cause {
             ChildError::Died { .. } | ChildError::Protocol { .. } => Harm::Crash,
             _ => Harm::NoProgress,
         };
-        Self::new(Signature::Child(discriminant(error)), harm, first_line(&text).into())
+        Self::new(Signature::Child(word_of(error)), harm, first_line(&text).into())
     }
 
     /// The failure of a test, by what it has printed.
@@ -231,7 +246,10 @@ impl Cause {
         match go_test::Failure::of(output) {
             go_test::Failure::Race(place) => {
                 let line = format!("a data race at {place}");
-                Self::new(Signature::Race(place), Harm::Crash, line)
+                Self {
+                    quote: frame_at(&place, output),
+                    ..Self::new(Signature::Race(place), Harm::Crash, line)
+                }
             }
             go_test::Failure::Panic(_) => Self::of_stack(output),
             go_test::Failure::Message(words) => {
@@ -250,6 +268,29 @@ fn panic_at(places: &[impl AsRef<str>]) -> Signature {
     Signature::Panic(lines.map(String::from).collect())
 }
 
+/// The frame of Go's `stack` with this `place`. Its function stands in the line above.
+fn frame_at(place: &str, stack: &str) -> Option<Quote> {
+    let (file, number) = place.rsplit_once(':')?;
+    let above = stack.lines().take_while(|line| go_test::first_own_line(line) != Some(place));
+    // As in `6.5840/raft.(*Raft).send.func1(0xc000)`.
+    let function = above.last().and_then(|call| {
+        let path = call.rsplit_once('(')?.0.rsplit('/').next()?;
+        path.split('.').skip(1).find(|part| !part.starts_with('(')).map(String::from)
+    });
+    let (number, functions) = (number.parse().ok()?, Vec::from_iter(function));
+    Some(Quote { file: file.into(), number, functions, around: Vec::new() })
+}
+
+/// The name of an enum's variant, as `two-votes` for `TwoVotes`.
+pub(super) fn word_of(variant: &dyn Debug) -> String {
+    let mut word = String::new();
+    for letter in format!("{variant:?}").chars().take_while(char::is_ascii_alphabetic) {
+        word.extend((letter.is_ascii_uppercase() && !word.is_empty()).then_some('-'));
+        word.push(letter.to_ascii_lowercase());
+    }
+    word
+}
+
 fn first_line(text: &str) -> &str {
     text.lines().next().unwrap_or_default()
 }
@@ -262,4 +303,5 @@ fn with_place(text: &str, quote: Option<&Quote>) -> String {
 fn a_panic_in_a_test_and_the_same_in_a_search_are_one_cause() {
     let stack = "panic: boom\nraft.send()\nraft/a.go:5 +0x6\nlabrpc/labrpc.go:7\ncreated by raft.Make\nraft/a.go:9 +0x1";
     assert_eq!(Cause::of_test(stack).signature, panic_at(&["a.go:5 send"]));
+    assert_eq!(Cause::of_test(stack).key(), "panic/send");
 }

@@ -116,13 +116,24 @@ impl<E: Clone> Causes<E> {
         group.runs.push(run);
     }
 
+    /// The cause of each group, in the order in which they were found.
+    pub fn found(&self) -> impl Iterator<Item = &Cause> {
+        self.0.iter().map(|group| &group.cause)
+    }
+
+    /// Keeps only the groups whose cause counts.
+    pub fn retain(&mut self, counts: impl Fn(&Cause) -> bool) {
+        self.0.retain(|group| counts(&group.cause));
+    }
+
     /// Returns true if a cause is more than a minor violation.
     pub fn has_harmful(&self) -> bool {
         self.0.iter().any(|group| group.cause.harm != Harm::Minor)
     }
 
     /// The groups, the worst first. Of equally harmful ones, those that fail a test come first, and
-    /// then the frequent ones.
+    /// then the frequent ones. But among those that fail a test, bare messages come last: they do not
+    /// say where to look, and often end with the fix of an explained cause.
     pub fn by_harm(self) -> Vec<Group<E>> {
         let mut groups = self.0;
         let listed: Vec<Signature> = groups.iter().map(|it| it.cause.signature.clone()).collect();
@@ -132,6 +143,9 @@ impl<E: Clone> Causes<E> {
             group.harm = group.consequences.iter().map(|it| it.harm).fold(group.harm, Harm::min);
         }
         groups.sort_by_key(|it| (it.harm, it.failed_test().is_none(), Reverse(it.runs.len())));
+        let explains_test = |it: &Group<E>| it.cause.is_explained() && it.failed_test().is_some();
+        let end = groups.iter().rposition(explains_test).map_or(0, |last| last + 1);
+        groups[..end].sort_by_key(|it| !it.cause.is_explained());
         groups
     }
 }
@@ -142,9 +156,7 @@ impl<E> Group<E> {
         match self.harm {
             Harm::WrongResult => "wrong result",
             Harm::Crash => "crash",
-            Harm::NoProgress if matches!(self.cause.signature, Signature::Message(_)) => {
-                "failed test"
-            }
+            Harm::NoProgress if !self.cause.is_explained() => "failed test",
             Harm::NoProgress => "no progress",
             Harm::Latent => "latent",
             Harm::Minor => "minor",

@@ -10,13 +10,16 @@
 //! | `gap.rs` | why runs without a failure prove too little |
 //! | `cause.rs` | what went wrong in one run, and how much harm it does |
 //! | `causes.rs` | which failures of many runs are alike, and which comes first |
+//! | `name.rs`, `fix.rs` | what a cause is called, and whether an edit has fixed it |
 //! | `test_run.rs` | whether a failed test counts against the lab |
 //! | `regions.rs` | which region of a raftstore shows a run best |
 //! | `scenarios.rs` | whether a search has run what was asked for |
 
 pub(crate) mod cause;
 pub(crate) mod causes;
+pub(crate) mod fix;
 pub(crate) mod gap;
+mod name;
 pub(crate) mod regions;
 pub(crate) mod scenarios;
 pub(crate) mod test_run;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use raft_sim::internal::stages::LIVE_US_MAX;
 use raft_sim::internal::verdict::Verdict;
-use raft_sim::internal::{main_finding, raftstore_findings, requests_in, stall_in};
+use raft_sim::internal::{opening_moment, requests_in, stall_in};
 use raft_sim::recording::{Finding, Recording};
 use raft_sim::{Moment, World};
 
@@ -68,10 +68,7 @@ impl Simulation {
     /// there is none of them, plays from the start. Call this after the simulation has reached the
     /// end of the recording.
     pub fn begin_recording_at(&mut self, moment: Option<Moment>) {
-        let broken = || Some(main_finding(self.world().recording()?)?.moment());
-        let stalled = || self.world().recording().filter(|_| self.has_stalled()).map(|it| it.end());
-        let of_raftstore = || Some(raftstore_findings(self.world().recording()?).first()?.moment);
-        let moment = moment.or_else(broken).or_else(of_raftstore).or_else(stalled);
+        let moment = moment.or_else(|| opening_moment(self.world().recording()?));
         self.playback.set_running(moment.is_none());
         self.timeline.go_to(moment.unwrap_or(self.timeline.start()));
     }

@@ -208,6 +208,9 @@ impl Origin {
         self.stage = optional(node, "stage", number)?.or(self.stage);
         // Version 0.3.0 skipped these fields, so a value of another form is no damage.
         self.region = optional(node, "region", number).ok().flatten().or(self.region);
+        self.cause = optional(node, "cause", text).ok().flatten().or(self.cause.take());
+        let finding = optional(node, "finding", number).ok().flatten();
+        self.finding = finding.and_then(|it| it.try_into().ok()).or(self.finding);
         self.fails_elsewhere |= matches!(optional(node, "fails_elsewhere", flag), Ok(Some(true)));
         let rules = optional(node, "raftstore_rules", |all| list(all, text)).ok().flatten();
         self.raftstore_rules

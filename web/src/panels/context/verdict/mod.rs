@@ -12,8 +12,8 @@ use std::sync::Arc;
 use raft_core::{EntryId, StateRole};
 use raft_sim::internal::verdict::Verdict::{Fail, Inconclusive, Pass};
 use raft_sim::internal::{
-    Panic, advice_on, blame_for, caution_on, is_about_clients, main_finding, panic_in, quotes_of,
-    raftstore_findings, stage_of, stall_in, verdict,
+    Panic, advice_on, blame_for, caution_on, is_about_clients, is_saved_for_panic, main_finding,
+    named_finding, panic_in, quotes_of, raftstore_findings, stage_of, stall_in, verdict,
 };
 use raft_sim::recording::{Finding, Recording, Sighting};
 use yew::prelude::*;
@@ -55,10 +55,13 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
     let at = here.unwrap_or(if of_run == run_id { last } else { 0 });
     *shown.borrow_mut() = (run_id, at);
     let (style, verdict) = (lang.into(), verdict::Verdict::of(&recording));
-    let is_stalled = stall_in(&recording).is_some();
+    let is_saved_for_safety =
+        named_finding(&recording).is_some_and(|it| !it.violation.invariant.is_liveness());
+    let is_stalled = stall_in(&recording).is_some() && !is_saved_for_safety;
     let of_clients = findings.get(at).filter(|it| !is_stalled && is_about_clients(&recording, it));
     let is_of_check = panel.session.shows_code_editor();
     let content = match (verdict, findings.get(at)) {
+        _ if is_saved_for_panic(&recording) && here.is_none() => stopped(&recording, lang),
         _ if of_clients.is_some() => {
             html! { <Deferred<AboutClients> panel={panel.clone()} {at} /> }
         }

@@ -1,0 +1,390 @@
+//! The check of one lab, step by step.
+
+use std::cell::RefCell;
+use std::cmp::Reverse;
+use std::rc::Rc;
+use std::time::{Duration, Instant};
+
+use raft_sim::internal::verdict::{Baseline, Cause, Gap, Signature};
+use serde_json::{Value, json};
+
+use super::known::{Folder, Known, RERUNS, Reproducer, file_stem};
+use super::score::Score;
+use super::screen::{Races, Screen};
+use super::search::{Command, Search};
+use super::tracker::{Named, Status, Tracker};
+use crate::args::CheckArgs;
+use crate::interrupt;
+use crate::lab::{Code, Stop};
+use crate::output::{Colour, Output, counted};
+use crate::summary::{Reruns, Summary};
+
+/// The reruns of all causes get a quarter of the search's time, and at least this.
+const RERUN_TIME_MIN: Duration = Duration::from_secs(15);
+const REPRODUCERS_TRIED: usize = 3;
+const NOT_STARTED: &str = "your Raft elects a leader in the course's tests but in none of our \
+                           scenarios, so raft-sim probably starts it wrongly. Only the tests count";
+
+pub(super) struct Checker<'a> {
+    args: &'a CheckArgs,
+    code: &'a Code,
+    out: &'a Output,
+    folder: Folder,
+    searches: Vec<Search>,
+    summary: Summary,
+    tracker: Rc<RefCell<Tracker>>,
+    /// The known causes that were retried.
+    retried: Vec<Known>,
+    /// The figures or the error of each search.
+    results: Vec<Value>,
+    /// Each search that could not run.
+    stops: Vec<(String, Stop)>,
+    /// All tests and scenarios, each with its command and package.
+    listed: Vec<(Command, String, String)>,
+    /// Why races were not looked for.
+    race_obstacle: Option<String>,
+}
+
+impl<'a> Checker<'a> {
+    /// `refusal` says that the user has asked for a package that cannot be checked.
+    pub(super) fn new(
+        args: &'a CheckArgs,
+        code: &'a Code,
+        refusal: Option<String>,
+        out: &'a Output,
+    ) -> Self {
+        let folder = Folder::new(&args.out, &code.lab.root);
+        let known = if args.count.is_some() { Vec::new() } else { folder.read(out) };
+        let tracker = Rc::new(RefCell::new(Tracker::new(known, folder.clone(), out)));
+        let mut summary = Summary::heard_by(tracker.clone());
+        summary.add_gaps([refusal]);
+        let searches = Search::all(code, args.search_time());
+        let (retried, results, stops, listed, race_obstacle) = Default::default();
+        Self {
+            args,
+            code,
+            out,
+            folder,
+            searches,
+            summary,
+            tracker,
+            retried,
+            results,
+            stops,
+            listed,
+            race_obstacle,
+        }
+    }
+
+    pub(super) fn run(mut self) -> Result<u8, Stop> {
+        let known = self.due_known();
+        self.out.say(&match known.iter().filter(|it| !it.is_fixed).count() as u64 {
+            0 => "Ctrl-C ends the check early, with the report.".into(),
+            count => format!("Retrying {} first.", counted(count, "known cause")),
+        });
+        self.retry(known);
+        (0..self.searches.len()).for_each(|at| self.search(at));
+        self.account_for_stops()?;
+        self.drop_causes_of_a_wrong_start();
+        if self.args.count.is_none() {
+            self.remember();
+        }
+        Ok(self.report())
+    }
+
+    /// The known causes within the parts, packages and names that are checked now.
+    fn due_known(&self) -> Vec<Known> {
+        let is_due = |Known { name, part, reproducer, .. }: &&Known| {
+            (self.args.selects(name) || self.args.selects(&reproducer.test))
+                && self.search_of(reproducer).is_some()
+                && part.as_deref() <= self.part_of(reproducer)
+        };
+        self.tracker.borrow().known.iter().filter(is_due).cloned().collect()
+    }
+
+    /// The part that limits what a reproducer does. It is the Raft's, as a service changes no test of that.
+    fn part_of(&self, reproducer: &Reproducer) -> Option<&str> {
+        match reproducer.package == self.code.lab.package {
+            true => self.code.progress.reached_by_raft(),
+            false => self.code.progress.reached(),
+        }
+    }
+
+    fn search_of(&self, Reproducer { command, package, .. }: &Reproducer) -> Option<usize> {
+        self.searches.iter().position(|it| it.command == *command && it.package() == package)
+    }
+
+    fn retry(&mut self, mut known: Vec<Known>) {
+        known.sort_by_key(|it| (it.is_fixed, self.search_of(&it.reproducer)));
+        let time = self.rerun_time(known.iter().filter(|it| !it.is_fixed).count());
+        for known in known {
+            self.rerun(&known.reproducer, 1, time);
+            if known.is_fixed {
+                continue;
+            }
+            if !self.tracker.borrow().has_seen(&known) {
+                self.rerun(&known.reproducer, RERUNS, time);
+            }
+            let tracker = self.tracker.borrow();
+            let runs = tracker.observations(&known.reproducer).len() as u64;
+            if runs > 0 && !tracker.has_seen(&known) {
+                tracker.say(
+                    self.status_of(&known),
+                    &known.name,
+                    &format!("not in {}", counted(runs, "rerun")),
+                );
+            }
+            self.retried.extend((runs > 0).then_some(known));
+        }
+    }
+
+    fn status_of(&self, known: &Known) -> Status {
+        let tracker = self.tracker.borrow();
+        if tracker.has_found(&known.name) {
+            Status::StillThere
+        } else if !tracker.has_seen(known)
+            && known.baseline.is_fixed_in(&tracker.observations(&known.reproducer))
+        {
+            Status::Fixed
+        } else {
+            Status::NotSeen
+        }
+    }
+
+    /// The time for the reruns of one of so many causes.
+    fn rerun_time(&self, causes: usize) -> Duration {
+        let all = (self.args.search_time().unwrap_or_default() / 4).max(RERUN_TIME_MIN);
+        all / u32::try_from(causes.max(1)).unwrap_or(u32::MAX)
+    }
+
+    /// Runs a reproducer with those of its first `count` seeds that have not run yet.
+    fn rerun(&mut self, reproducer: &Reproducer, count: u64, time: Duration) {
+        let Some(at) = self.search_of(reproducer).filter(|_| !interrupt::has_happened()) else {
+            return;
+        };
+        let is_due = |seed: &u64| self.tracker.borrow().observation(reproducer, *seed).is_none();
+        let seeds =
+            (0..count).zip(reproducer.seeds()).map(|(_, seed)| seed).filter(is_due).collect();
+        self.tracker.borrow_mut().search = (reproducer.command, reproducer.package.clone());
+        // A failed build is reported with its search.
+        if let Ok(built) = self.searches[at].built(self.args, &mut self.summary, self.out) {
+            let deadline = Instant::now().checked_add(time);
+            built.rerun(&Reruns { name: &reproducer.test, seeds, deadline }, &mut self.summary);
+        }
+    }
+
+    fn search(&mut self, at: usize) {
+        let (command, line) = (self.searches[at].command, self.searches[at].command_line());
+        if interrupt::has_happened() {
+            return self.summary.add_gaps([Some("the check was interrupted".into())]);
+        }
+        // Each search must read the Raft by itself: another's coverage is no evidence for it.
+        let earlier = std::mem::take(&mut self.summary.coverage);
+        match self.try_search(at) {
+            Ok(None) => {}
+            Ok(Some(_)) if command == Command::Race => self.summary.coverage = Default::default(),
+            Ok(Some(mut json)) => {
+                self.summary.not_done.extend(Gap::all_in(&self.summary.coverage));
+                json["command"] = line.into();
+                self.results.push(json);
+            }
+            Err(stop) => self.stops.push((line, stop)),
+        }
+        self.summary.coverage.add(&earlier);
+    }
+
+    /// Returns none if the search has nothing to run.
+    fn try_search(&mut self, at: usize) -> Result<Option<Value>, Stop> {
+        let Self { args, out, summary, listed, .. } = self;
+        let search = &mut self.searches[at];
+        let (command, package) = (search.command, search.package().to_owned());
+        let has_tests = listed
+            .iter()
+            .any(|it| it.0 == Command::Stress && it.1 == package && args.selects(&it.2));
+        if command == Command::Race && !has_tests {
+            return Ok(None);
+        }
+        out.detail(&format!("\n{}", search.command_line()));
+        let built = match search.built(args, summary, out) {
+            // The same tests have been built without the detector, so the lab is not at fault.
+            Err(Stop::Error(reason)) if command == Command::Race => {
+                self.race_obstacle = reason.lines().last().map(String::from);
+                return Ok(None);
+            }
+            built => built?,
+        };
+        let names = built.names();
+        let is_selected = args.run.is_none() || names.iter().any(|name| args.selects(name));
+        if command != Command::Race {
+            listed.extend(names.into_iter().map(|name| (command, package.clone(), name)));
+        }
+        self.tracker.borrow_mut().search = (command, package);
+        is_selected.then(|| built.search(summary, out)).transpose()
+    }
+
+    fn account_for_stops(&mut self) -> Result<(), Stop> {
+        if self.results.is_empty() && self.summary.runs == 0 {
+            if !self.stops.is_empty() {
+                return Err(self.stops.remove(0).1);
+            }
+            if let Some(run) = self.args.run.as_ref().filter(|_| !interrupt::has_happened()) {
+                return Err(format!("--run {run} matches no test, scenario or known cause of the parts that are checked").into());
+            }
+        }
+        for (command, Stop::Error(reason) | Stop::NoVerdict(reason)) in self.stops.drain(..) {
+            self.out
+                .say(&self.out.paint(Colour::Yellow, &format!("`{command}` cannot run: {reason}")));
+            self.results.push(json!({ "command": command, "error": reason }));
+            self.summary.early_ends.push(format!("`{command}` could not run"));
+            self.summary.add_gaps([Some(format!("`{command}` could not run"))]);
+        }
+        Ok(())
+    }
+
+    /// How to start a Raft is our guess, and the course's tests are the witness against it.
+    fn drop_causes_of_a_wrong_start(&mut self) {
+        let mut tracker = self.tracker.borrow_mut();
+        let has_run_scenarios =
+            self.args.run.is_none() && tracker.runs.iter().any(|it| it.command == Command::Peers);
+        if has_run_scenarios && !tracker.has_leader_in_scenarios && tracker.has_leader_in_tests {
+            self.summary.causes.retain(|cause| tracker.is_in_tests(cause));
+            self.summary.early_ends.push(NOT_STARTED.into());
+            self.summary.not_done.insert(0, Gap::Other(NOT_STARTED.into()));
+        }
+        self.summary.causes.found().for_each(|cause| tracker.announce(cause));
+    }
+
+    /// Measures how reliably each cause shows, which the next check needs to call it fixed.
+    fn remember(&mut self) {
+        let (count, mut at) = (self.tracker.borrow().found.len(), 0);
+        // The reruns may find further causes.
+        while let Some(Named { name, cause, .. }) = self.found(at) {
+            at += 1;
+            let Some(reproducer) = self.measure(&cause, self.rerun_time(count)) else { continue };
+            let mut tracker = self.tracker.borrow_mut();
+            self.summary.causes.found().for_each(|cause| tracker.announce(cause));
+            // Its files are written anew, and may be of another kind now.
+            if self.folder.has(&name) {
+                self.folder.delete_recording(&name);
+            }
+            // A measurement that Ctrl-C has cut short must not replace a whole one.
+            let is_measured = tracker.known.iter().any(|it| it.name == name && !it.is_fixed);
+            if !(is_measured && interrupt::has_happened()) {
+                let baseline = Baseline::new(cause.key(), &tracker.observations(&reproducer));
+                let part = self.part_of(&reproducer).map(String::from);
+                self.folder
+                    .write(Known { name, part, reproducer, baseline, is_fixed: false }, self.out);
+            }
+        }
+        for known in &self.retried {
+            match self.status_of(known) {
+                Status::Fixed => {
+                    self.folder.delete_recording(&known.name);
+                    self.folder.write(Known { is_fixed: true, ..known.clone() }, self.out);
+                }
+                Status::NotSeen => self.folder.archive_recording(&known.name),
+                Status::New | Status::StillThere => {}
+            }
+        }
+    }
+
+    /// Reruns the tests and scenarios that have shown a cause, until one fails with most of its seeds.
+    /// Returns the one that has failed most often.
+    fn measure(&mut self, cause: &Cause, time: Duration) -> Option<Reproducer> {
+        let (candidates, start) = (self.tracker.borrow().reproducers(cause), Instant::now());
+        let mut measured = Vec::new();
+        for reproducer in candidates.into_iter().take(REPRODUCERS_TRIED) {
+            self.rerun(&reproducer, RERUNS, time.saturating_sub(start.elapsed()));
+            let tracker = self.tracker.borrow();
+            let failures = tracker
+                .observations(&reproducer)
+                .iter()
+                .filter(|it| it.shows(&cause.key()))
+                .count();
+            measured.push((Reverse(failures), reproducer));
+            if failures as u64 > RERUNS / 2 {
+                break;
+            }
+        }
+        measured.into_iter().min_by_key(|it| it.0).map(|it| it.1)
+    }
+
+    fn found(&self, at: usize) -> Option<Named> {
+        self.tracker.borrow().found.get(at).cloned()
+    }
+
+    fn races(&self) -> Races {
+        let tracker = self.tracker.borrow();
+        let runs = tracker.runs.iter().filter(|it| it.command == Command::Race).count() as u64;
+        let found =
+            tracker.found.iter().filter(|it| matches!(it.cause.signature, Signature::Race(_)));
+        let reason = match self.searches.iter().any(|it| it.command == Command::Race) {
+            true => "no test ran with -race",
+            false => "for TinyKV, use `raft-sim stress -race`",
+        };
+        let not_checked = self.race_obstacle.clone().or_else(|| (runs == 0).then(|| reason.into()));
+        Races { runs, found: found.count(), not_checked }
+    }
+
+    fn report(self) -> u8 {
+        let [fixed, not_seen] = [Status::Fixed, Status::NotSeen].map(|status| {
+            let known = self.retried.iter().filter(|it| self.status_of(it) == status);
+            Vec::from_iter(known.map(|it| it.name.clone()))
+        });
+        let races = self.races();
+        let Self { args, code, out, mut summary, tracker, results, listed, .. } = self;
+        let Tracker { found, runs, .. } = &*tracker.borrow();
+        let has_run = |(command, package, name): &&(Command, String, String)| {
+            runs.iter()
+                .any(|it| (&it.command, &it.package, &it.outcome.name) == (command, package, name))
+        };
+        let selection =
+            args.run.as_ref().map(|_| (listed.iter().filter(has_run).count(), listed.len()));
+        let tests = listed
+            .iter()
+            .filter(|it| it.0 == Command::Stress && (args.selects(&it.2) || has_run(it)));
+        let of_tests = runs.iter().filter(|it| it.command == Command::Stress);
+        let score = Score::new(
+            tests.map(|it| (&*it.1, &*it.2)),
+            &Vec::from_iter(of_tests.map(|it| (&*it.package, &it.outcome))),
+        );
+        summary.file_stems =
+            found.iter().map(|it| (it.cause.signature.clone(), file_stem(&it.name))).collect();
+        let (runs, early_ends, notes) =
+            (summary.runs, summary.early_ends.clone(), summary.coverage.notes.clone());
+        out.show_status("saving the recordings".into());
+        let mut conclusion = summary.conclude(args.verbose, &code.extent(), &out.for_details());
+        out.clear_status();
+        let mut names = Vec::new();
+        for (json, listed) in conclusion.causes.iter_mut().zip(&conclusion.listed) {
+            let named =
+                found.iter().find(|it| it.cause.signature == listed.excerpt.cause.signature);
+            (json["name"], json["status"]) =
+                (json!(named.map(|it| &it.name)), json!(named.map(|it| it.status.word())));
+            names.push(named.map_or("", |it| &it.name));
+        }
+        let mut json = conclusion.json.take();
+        (json["causes"], json["searches"]) = (json!(conclusion.causes), results.into());
+        (json["fixed"], json["not_seen"]) = (json!(fixed), json!(not_seen));
+        (json["course_tests"], json["races"]) = (score.json(), json!(races));
+        json["part"] = json!(code.progress.reached());
+        out.tell(&json);
+        let (fixed, not_seen) = (fixed.len(), not_seen.len());
+        let notes = Vec::from_iter(notes);
+        let screen = Screen {
+            code,
+            conclusion,
+            names,
+            score,
+            races,
+            runs,
+            fixed,
+            not_seen,
+            selection,
+            early_ends,
+            notes,
+        };
+        screen.say(args.verbose, out);
+        screen.conclusion.verdict.exit_code()
+    }
+}

@@ -1,0 +1,75 @@
+//! The score of the course's tests. It is the tester's own: a violation that it misses costs nothing.
+
+use std::collections::BTreeMap;
+
+use raft_labs::label_of;
+use raft_sim::internal::verdict::TestResult;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use crate::output::counted;
+use crate::summary::Outcome;
+
+pub(super) struct Score(Vec<TestScore>);
+
+#[derive(Serialize)]
+struct TestScore {
+    test: String,
+    /// Without those that were set aside.
+    runs: u64,
+    failed: u64,
+}
+
+impl TestScore {
+    fn has_passed(&self) -> bool {
+        self.runs > 0 && self.failed == 0
+    }
+}
+
+impl Score {
+    /// Tests and runs come with their packages. A test that skips itself is left out.
+    pub(super) fn new<'a>(
+        tests: impl Iterator<Item = (&'a str, &'a str)>,
+        runs: &[(&str, &Outcome)],
+    ) -> Self {
+        let score = |(package, test): (&str, &str)| {
+            let own = runs.iter().filter(|(its, run)| *its == package && run.name == test);
+            let count =
+                |result| own.clone().filter(|(_, run)| run.result == Some(result)).count() as u64;
+            let failed = count(TestResult::Failed);
+            let runs = failed + count(TestResult::Passed) + count(TestResult::Broken);
+            (runs > 0 || count(TestResult::Skipped) == 0).then(|| TestScore {
+                test: test.into(),
+                runs,
+                failed,
+            })
+        };
+        Self(tests.filter_map(score).collect())
+    }
+
+    /// Such as `3A 3/3   3B 9/10   TestRejoin3B failed 2 of 6 runs`.
+    pub(super) fn text(&self) -> String {
+        let mut parts = BTreeMap::<&str, (u64, u64)>::new();
+        for test in &self.0 {
+            let (passed, all) = parts.entry(label_of(&test.test).unwrap_or("other")).or_default();
+            (*passed, *all) = (*passed + u64::from(test.has_passed()), *all + 1);
+        }
+        let mut texts = Vec::from_iter(
+            parts.iter().map(|(part, (passed, all))| format!("{part} {passed}/{all}")),
+        );
+        let failed = self.0.iter().find(|it| it.failed > 0);
+        texts.extend(
+            failed.map(|it| {
+                format!("{} failed {} of {}", it.test, it.failed, counted(it.runs, "run"))
+            }),
+        );
+        let unfinished = self.0.iter().filter(|it| it.runs == 0).count();
+        texts.extend((unfinished > 0).then(|| format!("{unfinished} without a result")));
+        if texts.is_empty() { "not run".into() } else { texts.join("   ") }
+    }
+
+    pub(super) fn json(&self) -> Value {
+        let (passed, others): (Vec<_>, Vec<_>) = self.0.iter().partition(|it| it.has_passed());
+        json!({ "passed": passed.len(), "tests": self.0.len(), "not_passed": others })
+    }
+}

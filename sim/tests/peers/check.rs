@@ -1,0 +1,198 @@
+//! `check` as a student's loop, and on the labs of a class.
+
+use std::fs;
+
+use serde_json::{Value, json};
+
+use crate::copy::{copy_lab, replace_once};
+use crate::peers::one_verdict::{Edit, lab};
+use crate::peers::{Folder, assert_has};
+
+const COMMITS_OLD_TERM: Edit = (
+    "replication.go",
+    "rf.isMajority(copies) && rf.entry(index).Term == rf.currentTerm {",
+    "rf.isMajority(copies) {",
+);
+const CAUSE: &str = "old-term-committed/commitTo";
+const RECORDING: &str = "recordings/old-term-committed.commitTo.jsonl";
+const FIND: &str = "check src/raft --run ^old-entries$";
+const RETRY: &str = "check src/raft --run old-term-committed";
+
+impl Folder {
+    fn edit(&self, (file, old, new): Edit) {
+        replace_once(&self.file("src/raft").join(file), old, new);
+    }
+
+    fn undo(&self, (file, old, new): Edit) {
+        self.edit((file, new, old));
+    }
+}
+
+/// The name and the status of each cause, found or not.
+fn statuses(result: &Value) -> Vec<(&str, &str)> {
+    let list = |key: &str| result[key].as_array().unwrap().iter();
+    let found = list("causes").map(|it| (&it["name"], it["status"].as_str().unwrap()));
+    let absent =
+        list("fixed").map(|it| (it, "fixed")).chain(list("not_seen").map(|it| (it, "not seen")));
+    found.chain(absent).map(|(name, status)| (name.as_str().unwrap(), status)).collect()
+}
+
+#[test]
+fn the_name_of_a_folder_stays_text_in_a_spreadsheet() {
+    let text = Folder::new().run("check =1+1 a,\"b\nc d;@e", 3);
+    let names = Vec::from_iter(text.lines().skip(1).map(|row| row.split_once(",none,").unwrap().0));
+    assert_eq!(names, ["'=1+1", "\"a,\"\"b c\"", "\"d;'@e\""]);
+}
+
+#[test]
+fn wrong_options_are_refused_before_any_row() {
+    for line in
+        ["check a b --tests missing", "check a b --open", "check --run (", "check --count 0"]
+    {
+        assert_eq!(Folder::new().run(line, 2), "");
+    }
+}
+
+mod with_go {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_cause_is_new_then_still_there_then_fixed_and_then_new_again() {
+        let folder = lab(&[COMMITS_OLD_TERM]);
+        assert_eq!(statuses(&folder.result(FIND, 1)), [(CAUSE, "new")]);
+        let others = ["recordings/mine.jsonl", "recordings/known/damaged.json"];
+        for other in others {
+            fs::copy(folder.file(RECORDING), folder.file(other)).unwrap();
+        }
+
+        folder.edit(("replication.go", "package raft\n", "package raft\n\n// Each line moves.\n"));
+        assert_eq!(statuses(&folder.result(RETRY, 1)), [(CAUSE, "still there")]);
+
+        folder.undo(COMMITS_OLD_TERM);
+        assert_eq!(statuses(&folder.result(RETRY, 0)), [(CAUSE, "fixed")]);
+        assert!(!folder.file(RECORDING).exists());
+        assert!(others.iter().all(|other| folder.file(other).exists()));
+
+        folder.edit(COMMITS_OLD_TERM);
+        assert_eq!(statuses(&folder.result(RETRY, 1)), [(CAUSE, "new")]);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_cause_that_is_only_hidden_is_not_fixed() {
+        let folder = lab(&[COMMITS_OLD_TERM]);
+        folder.result(FIND, 1);
+
+        // An earlier failure hides it.
+        let panics = ("replication.go", "rf.isMajority(copies) {", "rf.log[99].Term > copies {");
+        folder.edit(panics);
+        assert!(statuses(&folder.result(RETRY, 1)).contains(&(CAUSE, "not seen")));
+        folder.undo(panics);
+
+        // Its invariant cannot be checked.
+        let result = folder.result(&format!("{RETRY} --field commit=missing"), 3);
+        assert_eq!(statuses(&result), [(CAUSE, "not seen")]);
+
+        // Another lab with the same folder of recordings does not have it.
+        copy_lab("mit", None, &folder.file("other"));
+        assert_eq!(statuses(&folder.result("check other/src/raft --run ^old-entries$", 0)), []);
+        assert_eq!(statuses(&folder.result(RETRY, 1)), [(CAUSE, "still there")]);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_cause_that_its_own_seed_no_longer_shows_is_still_there() {
+        let folder = lab(&[]);
+        let write = |condition: &str| {
+            let test = format!(
+                "func TestFlaky3A(t *testing.T) {{ if seed := os.Getenv(\"RAFT_SIM_SEED\"); {condition} {{ t.Fatal(\"get wrong value\") }} }}"
+            );
+            let text = format!("package raft\nimport (\"os\"; \"testing\")\n{test}\n");
+            fs::write(folder.file("src/raft/flaky_test.go"), text).unwrap();
+        };
+        write("seed != \"\"");
+        let result = folder.result("check src/raft --run Flaky --time 1ms", 1);
+        assert_eq!([&result["course_tests"]["passed"], &result["course_tests"]["tests"]], [0, 1]);
+        write("seed != \"0\"");
+        let result = folder.result("check src/raft --run test/", 1);
+        assert_eq!(statuses(&result), [("test/TestFlaky3A", "still there")]);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_data_race_is_a_cause_and_its_report_fits_a_small_terminal() {
+        let locked = "rf.mu.Lock()\n\tdefer rf.mu.Unlock()\n\treturn rf.currentTerm,";
+        let folder = lab(&[("raft.go", locked, "return rf.currentTerm,")]);
+        let text = folder.run("check src/raft --run Election --count 1", 1);
+        assert_has(&text, &["race/", "3A 2/2"]);
+        let screen = text.split_once("\n\n").unwrap().1;
+        assert!(
+            screen.lines().count() < 24 && screen.lines().all(|it| it.chars().count() <= 80),
+            "{text}"
+        );
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_raft_that_only_the_tests_can_start_gets_no_verdict() {
+        let folder = lab(&[(
+            "election.go",
+            "func (rf *Raft) startElection() {",
+            "var isReady bool\nfunc (rf *Raft) startElection() {\nif !isReady { rf.resetElectionTimer(); return }",
+        )]);
+        fs::write(
+            folder.file("src/raft/ready_test.go"),
+            "package raft\nfunc init() { isReady = true }\n",
+        )
+        .unwrap();
+        assert_eq!(statuses(&folder.result("check src/raft --part A --count 1", 3)), []);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn each_lab_of_a_class_gets_its_row_from_the_tests_of_the_handout() {
+        let folder = Folder::new();
+        let copy = |name| copy_lab("mit", None, &folder.file(name));
+        copy("handout");
+        let (cheat, empty_test) = (
+            copy("cheat"),
+            "package raft\nimport \"testing\"\nfunc TestInitial3A(*testing.T) {}\n",
+        );
+        replace_once(
+            &cheat.join("raft.go"),
+            "return rf.currentTerm, rf.role == Leader",
+            "return rf.currentTerm, rf.role == Leader && rf.me < 0",
+        );
+        fs::write(cheat.join("test_test.go"), empty_test).unwrap();
+        fs::write(copy("typo").join("a.go"), "package raft\nvar a = b\n").unwrap();
+        fs::write(copy("flood").join("a.go"), "package raft\nfunc init() { for { println(1) } }\n")
+            .unwrap();
+        let labs =
+            ["typo", "flood", "cheat", "handout"].map(|lab| format!("{lab}/src/raft")).join(" ");
+        let text = folder.run(
+            &format!("check {labs} --tests handout --part A --run Initial --count 1 --json"),
+            1,
+        );
+        let rows = text.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
+        assert_eq!(
+            Value::from_iter(
+                rows.map(|row| json!([row["verdict"] != "none", row["tests_passed"]]))
+            ),
+            json!([[false, null], [false, null], [true, 0], [true, 1]]),
+            "{text}"
+        );
+        assert_eq!(fs::read_to_string(cheat.join("test_test.go")).unwrap(), empty_test);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_lab_that_hangs_costs_only_its_row() {
+        let folder =
+            lab(&[("raft.go", "func Make(", "func init() { time.Sleep(time.Hour) }\nfunc Make(")]);
+        let text = folder.run("check src/raft missing --time 4s", 3);
+        let rows = Vec::from_iter(text.lines());
+        assert!(rows[1].contains(",time limit,") && rows[2].starts_with("missing,none,"), "{text}");
+        assert_eq!(folder.result("check src/raft --count 1 --time 1s", 3)["verdict"], "none");
+    }
+}
