@@ -44,7 +44,7 @@ fn calls(script: &str) -> Vec<Vec<String>> {
 #[test]
 #[ignore = "slow: cargo xtask test slow"]
 fn every_call_of_the_simulator_in_the_docs_is_understood() {
-    let pages = ["README", "CONTRIBUTING"].map(|name| format!("{name}.md"));
+    let pages = ["README", "CONTRIBUTING", "labs/README"].map(|name| format!("{name}.md"));
     let docs = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")).unwrap();
     let docs = docs.map(|file| format!("docs/{}", file.unwrap().file_name().display()));
     let pages = pages.into_iter().chain(docs.filter(|name| name.ends_with(".md")));
@@ -110,7 +110,7 @@ fn keys(object: &Value) -> BTreeSet<String> {
 fn the_docs_list_every_field_of_scenarios_links_and_lessons() {
     assert_eq!(listed("docs/scenario.md", "## Fields"), accepted::<Scenario>());
     assert_eq!(listed("docs/scenario.md", "## Settings"), accepted::<Settings>());
-    assert_eq!(listed("docs/link.md", "## What a link contains"), accepted::<SharedRun>());
+    assert_eq!(listed("docs/scenario.md", "### What a link contains"), accepted::<SharedRun>());
     assert_eq!(listed("docs/lessons.md", "## The lesson"), accepted::<Lesson>());
     assert_eq!(listed("docs/lessons.md", "## A step"), accepted::<Step>());
     assert_eq!(listed("docs/lessons.md", "## A question"), accepted::<Question>());
@@ -139,9 +139,15 @@ fn the_docs_show_every_condition_of_a_lesson() {
 
 #[test]
 fn the_example_scenario_link_and_lesson_in_the_docs_open() {
-    for file in ["docs/scenario.md", "docs/link.md", "docs/lessons.md"] {
-        let run = SharedRun::from_json(&blocks(&page(file), "json")[0]);
-        assert!(run.is_ok(), "{file}: {run:?}");
+    for (file, heading) in [
+        ("docs/scenario.md", "# Scenarios"),
+        ("docs/scenario.md", "### What a link contains"),
+        ("docs/lessons.md", "# Lessons"),
+    ] {
+        let page = page(file);
+        let (_, section) = page.split_once(heading).unwrap();
+        let run = SharedRun::from_json(&blocks(section, "json")[0]);
+        assert!(run.is_ok(), "{file}, {heading}: {run:?}");
     }
 }
 

@@ -1,5 +1,5 @@
 //! Runs of ten times the usual size: their work grows with their size, their memory stays within the
-//! bounds of `docs/performance.md`, and what goes beyond a limit is refused.
+//! bounds of `docs/scenario.md`, and what goes beyond a limit is refused.
 //!
 //! Allocations stand for work, because they are the same on every machine. An ordinary test run uses a
 //! twentieth of most sizes. This uses the full sizes and prints the times, too:

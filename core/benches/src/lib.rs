@@ -8,8 +8,8 @@
 //! Nothing is encoded. Both crates have windows of 256 appends and 1 MiB a message, and count a
 //! leader's own appends when they are persisted. All other settings are the defaults. raft-rs copies
 //! the payload. It sends an append for each proposal unless `batch_append` is on, which is not safe
-//! (`docs/raft-rs.md`). A commit has six `Ready`s and eight messages, as `tests/costs.rs` asserts.
-//! Peers with other rules than the paper's, and wasm, take more instructions.
+//! (`docs/divergence.md`). A commit has six `Ready`s and eight messages, as `tests/costs.rs`
+//! asserts. Peers with other rules than the paper's, and wasm, take more instructions.
 //!
 //! In the rows for 10,000 groups, each group has elected a leader and committed one command before.
 //! Each second writes to other groups: 256 B for the times, and 16 B for the counts. Memory is the

@@ -297,7 +297,7 @@ Examples:
   raft-sim trace scenario.json > run.jsonl
   raft-sim trace --seed 17 --inside --out run.jsonl
 
-Lines are JSON with and without --json. docs/trace.md has the format.")]
+Lines are JSON with and without --json. docs/scenario.md has the format.")]
 pub(crate) struct TraceArgs {
     #[command(flatten)]
     pub(crate) which: RunSelection,

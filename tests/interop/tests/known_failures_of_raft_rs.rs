@@ -2,7 +2,7 @@
 //! input.
 //!
 //! Most of them come from its issues. The mixed cluster of this crate found the others. If a test
-//! fails because the other implementation has improved, correct `docs/raft-rs.md`, too.
+//! fails because the other implementation has improved, correct `docs/divergence.md`, too.
 
 use raft_core::eraftpb::{
     ConfChangeSingle, ConfChangeType, ConfChangeV2, ConfState, HardState, Message, MessageType,

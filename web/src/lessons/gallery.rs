@@ -1,5 +1,5 @@
-//! The built-in lessons, in the order in which the page lists them. `docs/lessons.md` explains how to add a
-//! lesson.
+//! The built-in lessons, in the order in which the page lists them. `docs/extending.md` explains
+//! how to add a lesson.
 
 use std::sync::{LazyLock, OnceLock};
 

@@ -12,7 +12,7 @@
 //! | `draft/` | the lesson that the user writes, as plain data |
 //! | `check_form/` | every condition of a task as a form |
 //!
-//! `docs/lessons.md` describes the format, and how to add a lesson to the page.
+//! `docs/lessons.md` describes the format, and `docs/extending.md` how to add a lesson.
 
 pub(crate) mod check_form;
 pub(crate) mod draft;

@@ -7,7 +7,7 @@ use crate::links::page_name;
 use crate::render::{Article, escape};
 
 /// The search fetches the other pages, so it needs `connect-src`.
-const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; \
+pub(crate) const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; \
     connect-src 'self'; base-uri 'none'; form-action 'none'";
 
 pub(crate) struct Page<'a> {

@@ -4,6 +4,7 @@ mod contents;
 mod language;
 mod layout;
 mod links;
+mod moved;
 mod render;
 #[cfg(test)]
 mod tests;
@@ -20,7 +21,8 @@ use crate::language::Language;
 use crate::layout::Page;
 
 /// The scripts in `www/manual`.
-const SCRIPTS: [&str; 5] = ["ranking.js", "search.js", "sections.js", "sidebar.js", "theme.js"];
+const SCRIPTS: [&str; 6] =
+    ["moved.js", "ranking.js", "search.js", "sections.js", "sidebar.js", "theme.js"];
 
 /// The folder of the manual, beside the page's `index.html`.
 const FOLDER: &str = "manual";
@@ -68,7 +70,7 @@ pub fn files(root: &Path, repository: Option<&str>) -> Result<BTreeMap<String, V
     Ok(files.into_iter().map(|(name, bytes)| (format!("{FOLDER}/{name}"), bytes)).collect())
 }
 
-/// The text of each Markdown file, by its path from `root`.
+/// The text of each Markdown file that has not moved, by its path from `root`.
 fn sources(root: &Path) -> Result<BTreeMap<String, String>> {
     let mut paths = links::OTHER_PAGES.map(str::to_owned).to_vec();
     for folder in Language::ALL.map(Language::folder) {
@@ -83,7 +85,8 @@ fn sources(root: &Path) -> Result<BTreeMap<String, String>> {
             fs::read_to_string(root.join(&path)).with_context(|| format!("cannot read {path}"))?;
         Ok((path, text))
     };
-    paths.into_iter().filter(|path| path.ends_with(".md")).map(read).collect()
+    paths.retain(|path| path.ends_with(".md") && moved::new_location(path).is_none());
+    paths.into_iter().map(read).collect()
 }
 
 /// The name and the HTML of each page.
@@ -91,7 +94,7 @@ fn pages(
     sources: &BTreeMap<String, String>,
     repository: Option<&str>,
 ) -> Result<Vec<(String, String)>> {
-    let mut pages = Vec::new();
+    let mut pages: Vec<_> = moved::redirects().collect();
     for language in Language::ALL {
         let list = language.contents();
         let markdown = sources.get(&list).with_context(|| format!("{list} is missing"))?;

@@ -26,7 +26,7 @@ pub(crate) fn address(source: &str, link: &str, repository: Option<&str>) -> Opt
     if link.starts_with('#') || link.contains("://") {
         return Some(link.into());
     }
-    let (path, fragment) = link.split_at(link.find('#').unwrap_or(link.len()));
+    let (path, fragment) = split_fragment(link);
     let path = resolve(source, path);
     let is_in_docs = path.starts_with("docs/") && path.ends_with(".md");
     if is_in_docs || OTHER_PAGES.contains(&path.as_str()) {
@@ -41,6 +41,11 @@ pub(crate) fn address(source: &str, link: &str, repository: Option<&str>) -> Opt
         let is_file = Path::new(&path).extension().is_some();
         (is_file && source.starts_with("docs/")).then(|| format!("sources/{path}.txt"))
     }
+}
+
+/// The path of `link`, and its fragment with the `#`, if it has one.
+pub(crate) fn split_fragment(link: &str) -> (&str, &str) {
+    link.split_at(link.find('#').unwrap_or(link.len()))
 }
 
 /// Turns a path that is relative to `source` into one from the root of the repository.
