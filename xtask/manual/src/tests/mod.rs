@@ -1,5 +1,6 @@
 //! Builds the real manual, and checks its links and its navigation.
 
+mod released;
 mod translations;
 
 use super::*;
