@@ -34,7 +34,7 @@ impl Lang {
                 let (what, result) = named(reply);
                 say!(self, "The reply to {what} will be {result}.", "对 {what} 的回复将是 {result}。")
             }
-            NotAdvanced(_) => say!(self, "The work is done, but Raft does not know.", "工作已完成，但 Raft 还不知道。"),
+            NotAdvanced(_) => say!(self, "Done, but Raft does not know.", "工作已完成，但 Raft 还不知道。"),
             Replied(reply) => {
                 let (what, result) = named(reply);
                 say!(self, "Peer {peer} has replied to {what}: {result}.", "节点 {peer} 已回复 {what}：{result}。")
