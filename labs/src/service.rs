@@ -59,7 +59,8 @@ impl Service {
 
     /// False if its tests run without the student's Raft, as those of `kvsrv` do.
     pub(crate) fn uses_raft(&self, lab: &Lab) -> bool {
-        self.imported.as_ref().is_none_or(|imported| imported.contains(&lab.package))
+        self.package == lab.package
+            || self.imported.as_ref().is_none_or(|imported| imported.contains(&lab.package))
     }
 
     /// Its package, such as `kvraft`.

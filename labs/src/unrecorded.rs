@@ -24,17 +24,26 @@ impl Service {
                 && !lab.test_files(package).is_empty()
         });
         let Some(package) = package else { return Ok(None) };
-        // In an overlay, the imports of all editions have the module's name.
-        let overlay = Overlay::with_service(lab, Some(&Self::unrecorded(&package, Vec::new())))?;
-        let imported = imported_by(&overlay, &package)?;
+        let imported = imported_by(lab, &package)?;
         let is_on_labrpc = imported.contains(&lab.sibling("labrpc"));
         Ok(is_on_labrpc.then(|| Self::unrecorded(&package, Vec::from_iter(imported))))
+    }
+
+    /// The tests of any `package`, also of the Raft's, without a recorder. Go's race detector needs
+    /// that: the recorder reads fields that a correct Raft may keep outside of its lock.
+    ///
+    /// # Errors
+    /// Go is missing, or a file cannot be read.
+    pub fn without_recorder(lab: &Lab, package: &str) -> Result<Self> {
+        Ok(Self::unrecorded(package, Vec::from_iter(imported_by(lab, package)?)))
     }
 }
 
 /// The other packages of the lab that the tests of `package` need.
-fn imported_by(overlay: &Overlay, package: &str) -> Result<BTreeSet<String>> {
-    let (lab, mut packages) = (overlay.lab(), BTreeSet::new());
+fn imported_by(lab: &Lab, package: &str) -> Result<BTreeSet<String>> {
+    // In an overlay, the imports of all editions have the module's name.
+    let overlay = Overlay::with_service(lab, Some(&Service::unrecorded(package, Vec::new())))?;
+    let mut packages = BTreeSet::new();
     let (prefix, mut files) =
         (lab.import_path(""), overlay.parse_leniently(&lab.go_files(package))?);
     while let Some(file) = files.pop() {

@@ -4,7 +4,7 @@ use std::fs;
 
 use serde_json::{Value, json};
 
-use crate::copy::{copy_lab, replace_once};
+use crate::copy::{copy_lab, replace_once, reshape_for};
 use crate::peers::one_verdict::{Edit, lab};
 use crate::peers::{Folder, assert_has};
 
@@ -82,7 +82,9 @@ mod with_go {
     #[ignore = "needs Go: cargo xtask test labs"]
     fn a_cause_that_is_only_hidden_is_not_fixed() {
         let folder = lab(&[COMMITS_OLD_TERM]);
-        folder.result(FIND, 1);
+        let known = include_str!("../../../tests/samples/0.5.0/known-cause.json");
+        fs::create_dir_all(folder.file("recordings/known")).unwrap();
+        fs::write(folder.file("recordings/known/old-term-committed.commitTo.json"), known).unwrap();
 
         // An earlier failure hides it.
         let panics = ("replication.go", "rf.isMajority(copies) {", "rf.log[99].Term > copies {");
@@ -131,6 +133,15 @@ mod with_go {
             screen.lines().count() < 24 && screen.lines().all(|it| it.chars().count() <= 80),
             "{text}"
         );
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_lab_with_a_process_for_each_peer_is_checked_for_races() {
+        let folder = lab(&[]);
+        reshape_for(2026, &folder.file("src/raft"));
+        let result = folder.result("check src/raft1 --run ^Test --count 1", 0);
+        assert_eq!(result["races"]["runs"], result["course_tests"]["passed"], "{result}");
     }
 
     #[test]

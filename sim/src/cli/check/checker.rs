@@ -182,7 +182,7 @@ impl<'a> Checker<'a> {
         let earlier = std::mem::take(&mut self.summary.coverage);
         match self.try_search(at) {
             Ok(None) => {}
-            Ok(Some(_)) if command == Command::Race => self.summary.coverage = Default::default(),
+            Ok(Some(_)) if command == Command::Race => {}
             Ok(Some(mut json)) => {
                 self.summary.not_done.extend(Gap::all_in(&self.summary.coverage));
                 json["command"] = line.into();
@@ -348,6 +348,8 @@ impl<'a> Checker<'a> {
             tests.map(|it| (&*it.1, &*it.2)),
             &Vec::from_iter(of_tests.map(|it| (&*it.package, &it.outcome))),
         );
+        summary.is_unrecorded =
+            !runs.is_empty() && runs.iter().all(|it| it.command == Command::Race);
         summary.file_stems =
             found.iter().map(|it| (it.cause.signature.clone(), file_stem(&it.name))).collect();
         let (runs, early_ends, notes) =

@@ -4,7 +4,7 @@ use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::time::Duration;
 
-use raft_labs::{Course, Part};
+use raft_labs::{Course, Part, Service};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -20,7 +20,7 @@ use crate::summary::{Reruns, Summary};
 pub(super) enum Command {
     Peers,
     Stress,
-    /// `stress` with Go's race detector.
+    /// `stress` with Go's race detector, and without a recorder.
     Race,
 }
 
@@ -93,6 +93,10 @@ impl Search {
         let mut args = args.for_stress(folder, self.time);
         if self.command == Command::Race {
             (args.race, args.time, args.count) = (true, None, Some(NonZeroUsize::MIN));
+            let service = Some(Service::without_recorder(&code.lab, self.package())?);
+            let code = Code { lab: code.lab.clone(), service, progress: code.progress.clone() };
+            return Tests::build(&code.into(), &args, summary, &out.for_details())
+                .map(Built::Tests);
         }
         if code.lab.course == Course::TinyKv && !code.progress.has(Part::Raftstore) {
             // The tests of its package `raft` have no clock, so a second round adds nothing.

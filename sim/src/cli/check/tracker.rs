@@ -67,7 +67,7 @@ impl Run {
 
 impl Listener for Tracker {
     fn counts(&self, cause: &Cause) -> bool {
-        // A build with the race detector has no source lines, so it would list other causes twice.
+        // Without a recorder, a cause that is listed already would come again as a bare message.
         let is_race = matches!(cause.signature, Signature::Race(_));
         self.search.0 != Command::Race || is_race || self.found.is_empty()
     }

@@ -38,6 +38,7 @@ pub(crate) fn stress(args: &StressArgs, out: &Output) -> Result<u8, Stop> {
         return debug(&code, args, seed, debugger, out);
     }
     let mut summary = Summary::default();
+    summary.is_unrecorded = !code.is_recorded();
     let mut tests = Tests::build(&code, args, &mut summary, out)?;
     let results = tests.run(&mut summary, out)?;
     report::say_table(&tests.suite, &results, out);
@@ -75,7 +76,6 @@ impl Tests {
         let Selection { tests, gap } =
             Selection::new(code, recorder, args.run.is_some(), args.skip.as_deref(), out)?;
         summary.add_gaps([gap]);
-        summary.is_unrecorded = !code.is_recorded();
         tests.iter().for_each(|test| summary.add_package(test.package()));
         Ok(Self { suite: Rc::new(suite), tests })
     }
