@@ -69,6 +69,10 @@ mod with_go {
         folder.edit(("replication.go", "package raft\n", "package raft\n\n// Each line moves.\n"));
         assert_eq!(statuses(&folder.result(RETRY, 1)), [(CAUSE, "still there")]);
 
+        let counted = folder.result(&format!("{FIND} --count 2"), 1);
+        assert_eq!(statuses(&counted), [(CAUSE, "still there")]);
+        assert_eq!(counted["causes"][0]["count"], 2);
+
         folder.undo(COMMITS_OLD_TERM);
         assert_eq!(statuses(&folder.result(RETRY, 0)), [(CAUSE, "fixed")]);
         assert!(!folder.file(RECORDING).exists());

@@ -40,7 +40,7 @@ pub(crate) struct CheckArgs {
     /// Search for so long, and run each test and scenario at least once. With --count or a CSV, the hard limit for each lab [default: 1m; for a CSV, 10m]
     #[arg(long, value_name = "TIME", value_parser = duration)]
     pub(crate) time: Option<Duration>,
-    /// Run each test and scenario with N seeds, and ignore known causes [default for a CSV: 3]
+    /// Run each test and scenario with N seeds, and retry no known cause [default for a CSV: 3]
     #[arg(long, value_name = "N")]
     pub(crate) count: Option<NonZeroUsize>,
     /// Use the tests and the tester of the course's handout in this folder, and print a CSV

@@ -54,7 +54,7 @@ impl<'a> Checker<'a> {
         out: &'a Output,
     ) -> Self {
         let folder = Folder::new(&args.out, &code.lab.root);
-        let known = if args.count.is_some() { Vec::new() } else { folder.read(out) };
+        let known = folder.read(out);
         let tracker = Rc::new(RefCell::new(Tracker::new(known, folder.clone(), out)));
         let mut summary = Summary::heard_by(tracker.clone());
         summary.add_gaps([refusal]);
@@ -77,7 +77,7 @@ impl<'a> Checker<'a> {
     }
 
     pub(super) fn run(mut self) -> Result<u8, Stop> {
-        let known = self.due_known();
+        let known = if self.args.count.is_some() { Vec::new() } else { self.due_known() };
         self.out.say(&match known.iter().filter(|it| !it.is_fixed).count() as u64 {
             0 => "Ctrl-C ends the check early, with the report.".into(),
             count => format!("Retrying {} first.", counted(count, "known cause")),
