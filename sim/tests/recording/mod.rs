@@ -11,6 +11,7 @@ mod readys;
 mod snapshots;
 mod sources;
 mod stalls;
+mod witnesses;
 
 use raft_sim::recording::Recording;
 

@@ -12,6 +12,7 @@
 //! | `ready.rs`, `reaction.rs` | the phases of a raftstore's Readys; what came into a peer, and what it did then |
 //! | `stall/`, `connected.rs` | why a run without a broken safety invariant made no progress |
 //! | `wrong_message.rs` | the message that has caused a finding or a stall |
+//! | `witnesses.rs` | whether messages and applies confirm the logs that a recorder has guessed |
 //! | `harm.rs` | which findings a cluster survives |
 //! | `facts.rs`, `coverage.rs`, `note.rs` | what a verdict needs: how the run ended, what it covers, what its recorder missed |
 //! | `stage.rs` | what a Raft that is not finished need not do yet |
@@ -44,6 +45,7 @@ pub(crate) mod source;
 pub(crate) mod stage;
 pub(crate) mod stall;
 pub(crate) mod steps;
+mod witnesses;
 pub(crate) mod wording;
 pub(crate) mod write;
 pub(crate) mod wrong_message;
@@ -184,9 +186,23 @@ impl Recording {
         recording.coverage = Coverage::new(&recording);
         recording.stall = Stall::find(&recording);
         checks::messages::report(&mut recording, &breaches);
+        if let Some(note) = witnesses::objection(&recording) {
+            return recording.judged_again_with(note);
+        }
         recording.violations =
             recording.findings.iter().map(|found| found.violation.clone()).collect();
         recording
+    }
+
+    fn judged_again_with(self, note: Line) -> Self {
+        let Self { header, origin, events, sources, notes, problems, .. } = self;
+        let line = |(event, source): (Event, _)| Line {
+            source,
+            note: notes.of(&event.action),
+            ..event.into()
+        };
+        let lines = [note].into_iter().chain(events.into_iter().zip(sources).map(line));
+        Self::of_lines(header, origin, lines.collect(), problems)
     }
 
     fn course(&self) -> Course {

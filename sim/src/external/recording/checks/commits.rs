@@ -10,7 +10,7 @@ use crate::invariants::Evidence;
 use crate::invariants::evidence::{Peer, Peers};
 
 /// The search for an applied command ends this many entries after its index.
-const HIDDEN_ENTRIES_MAX: usize = 100;
+pub(in crate::external::recording) const HIDDEN_ENTRIES_MAX: usize = 100;
 
 /// The first commit of each index.
 #[derive(Default)]

@@ -19,6 +19,7 @@ mod snapshots;
 
 use raft_core::{EntryId, StateRole};
 
+pub(super) use self::commits::HIDDEN_ENTRIES_MAX;
 use super::wrong_message::WrongMessage;
 use super::{
     Action, Event, Finding, Message, Observation, RecordedPeer, Recording, Sighting, State,
