@@ -26,7 +26,6 @@ const PARTS: &[&str] = &[
     source!("commit.go"),
     source!("log.go"),
     source!("offset.go"),
-    source!("doubt.go"),
     source!("end.go"),
     source!("messages.go"),
     source!("network.go"),

@@ -99,7 +99,6 @@ func (p *peer) flushOutbox(a *protocol.Answer) {
 	for _, m := range p.outbox {
 		described[m] = p.describe(m)
 	}
-	p.addChanges(a, p.reader.Confirmed())
 	slices.SortStableFunc(p.outbox, func(x, y *message) int {
 		return cmp.Or(cmp.Compare(x.to, y.to), cmp.Compare(described[x], described[y]))
 	})

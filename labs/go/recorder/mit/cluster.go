@@ -53,6 +53,7 @@ type recPeer struct {
 	snapshot     int64
 	entries      []recEntry // after the snapshot
 	lastSlot     int64      // the index of the slice's last element
+	lastAtCrash  int64      // the last index of the life before, and after its own crash of this one
 	hasLog       bool       // false until its first `log` line
 	lastApplied  int64
 	offered      map[int64]bool // snapshots that CondInstallSnapshot may have refused
@@ -61,7 +62,8 @@ type recPeer struct {
 	place                     recPlace
 	wasBlank                  bool // all slots, at the latest reading
 	placesByOffset            map[int]recPlace
-	doubt                     recDoubt
+	ends                      map[int]int64  // by each guess, at the latest reading
+	conflict                  recEntryID     // its latest entry that a leader has contradicted
 	ownSnapshots              map[int64]bool // the indexes of all that it has had
 	receivedSnapshots         map[int64]bool // the indexes at which one that it has got may end
 	callers                   map[int64]bool // the peers whose requests it has got
@@ -159,14 +161,11 @@ func (c *recCluster) addPeer(me int64) *recPeer {
 		recLayout.StartedPeers |= 1 << me
 		c.saveLayout()
 	}
-	p.placesByOffset, p.callers = map[int]recPlace{}, map[int64]bool{}
+	p.placesByOffset, p.ends, p.callers = map[int]recPlace{}, map[int]int64{}, map[int64]bool{}
 	p.ownSnapshots, p.receivedSnapshots = map[int64]bool{}, map[int64]bool{}
 	if old := c.peers[me]; old != nil {
 		old.crash(p.changedAt - 1)
-		p.stateAtCrash = old.state
-		if old.doubt.drift != 0 && !recLayout.LogIsUnknown {
-			p.stopReadingLogs(recNoteLogsUnread, recNoOffsetKnown, "snapshot.index")
-		}
+		p.stateAtCrash, p.lastAtCrash = old.state, old.lastAtCrash
 	}
 	c.peers[me] = p
 	return p
@@ -209,6 +208,9 @@ func (p *recPeer) read(raft reflect.Value) {
 
 func (p *recPeer) crash(at int64) {
 	p.write(at, `"crash"`)
+	if !p.crashed {
+		p.lastAtCrash = p.last()
+	}
 	p.crashed, p.entries = true, nil
 }
 

@@ -142,9 +142,6 @@ func (r Reader) Reply(method string, args, reply reflect.Value) string {
 	return r.peer.reply(method, args, reply)
 }
 
-// Confirmed returns the withheld events that the latest requests and replies have confirmed.
-func (r Reader) Confirmed() []string { return r.peer.doubt.pass() }
-
 // NoteRequest must be called before the handler of another peer's request runs.
 func (r Reader) NoteRequest(from int, method string, args reflect.Value) {
 	recGuard.Lock()

@@ -100,6 +100,9 @@ type recFound struct {
 // recForeignField matches fields of a Raft that do not hold its present state.
 var recForeignField = regexp.MustCompile(`pending|waiting|cachedsnap|args?$|msg$`)
 
+// recNotStudents matches the types of the course and of the recorder that share the student's package.
+var recNotStudents = regexp.MustCompile(`^(Persister$|rec[A-Z])`)
+
 // recFieldsIn lists the fields of a struct, and those of the student's structs within it.
 func recFieldsIn(pointer reflect.Value) (all []recFound) {
 	root := pointer.Type().Elem()
@@ -116,7 +119,7 @@ func recFieldsIn(pointer reflect.Value) (all []recFound) {
 			} else {
 				inner = recOrZero(inner)
 			}
-			if inner.IsValid() && len(field.path) <= recNestingMax && inner.Type() != root && inner.Type().Name() != "Persister" &&
+			if inner.IsValid() && len(field.path) <= recNestingMax && inner.Type() != root && !recNotStudents.MatchString(inner.Type().Name()) &&
 				(inner.Type().Name() == "" || strings.HasPrefix(inner.Type().PkgPath(), module)) {
 				visit(inner, field)
 			}

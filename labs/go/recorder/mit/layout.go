@@ -4,9 +4,8 @@
 // apply, and that an entry keeps its index when a snapshot shortens the log. A guess goes when
 // another fits the facts better.
 //
-// If no guess fits, either the recorder or the Raft is wrong. One contradiction counts against the
-// Raft, and is recorded as it is. Only if two independent facts agree with each other, and not with
-// the reading, does the recorder stop reading and say so.
+// If no guess fits, either the recorder or the Raft is wrong. The recorder writes its best reading,
+// and `raft-sim` tests that against the peers' messages and applies before it reports a finding.
 
 package raft
 
@@ -107,7 +106,7 @@ func (f recField) index(v reflect.Value) int64 {
 // smallNumbers lists the numbers of the Raft that begin as an index would, without the excluded.
 func (p *recPeer) smallNumbers(excluded *regexp.Regexp) (fields []recField) {
 	for _, field := range recFieldsIn(p.raft) {
-		if !recIsNumber(field.of) || excluded.MatchString(field.name) {
+		if !recIsNumber(field.of) || excluded != nil && excluded.MatchString(field.name) {
 			continue
 		}
 		if value := field.path.number(p.raft); -1 <= value && value <= 1 {

@@ -218,7 +218,7 @@ func (m *model) isReadRight() bool {
 	for i := m.snapshot; i < len(m.entries); i++ {
 		isRight = isRight && p.holds(int64(i+1), recEntry{int64(m.entries[i].Term), m.entries[i].Command})
 	}
-	return isRight && p.doubt.drift == 0 && !recLayout.LogIsUnknown
+	return isRight && !recLayout.LogIsUnknown
 }
 
 func TestEveryCombinationOfLayoutsIsReadAsThePaperCounts(t *testing.T) {
@@ -271,25 +271,10 @@ func TestACommitIndexThatMessagesAndAppliesContradictIsNotJudged(t *testing.T) {
 	}
 }
 
-func TestMessagesTellAWrongCutFromAWrongOffset(t *testing.T) {
-	for _, drift := range []int{-1, 1} {
-		for _, isBug := range []bool{true, false} {
-			m := newModel(style{placeholder: true, head: "term", offset: "named"})
-			m.replicate(8)
-			m.compact(2)
-			m.read()
-			m.compact(5)
-			m.render()
-			m.raft.snapshotIndex += drift
-			if events := m.reader.changes(); events != nil {
-				t.Errorf("%s comes before a message has confirmed it", events)
-			}
-			m.send(7+map[bool]int{true: drift}[isBug], 5)
-			isShown, isOff := m.reader.doubt.pass() != nil, strings.Contains(m.notes.String(), recNoteLogsMisread)
-			if isShown != isBug || isOff == isBug {
-				t.Errorf("drift %d, bug %t: shown %t, off %t", drift, isBug, isShown, isOff)
-			}
-		}
+func TestNoSearchEntersTheRecordersOwnTypes(t *testing.T) {
+	type Raft struct{ mu recMutex }
+	if fields := recFieldsIn(reflect.ValueOf(&Raft{})); len(fields) != 1 {
+		t.Errorf("%d fields", len(fields))
 	}
 }
 

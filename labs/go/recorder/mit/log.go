@@ -118,7 +118,7 @@ func (p *recPeer) logEvents(isLeader bool) (events []string) {
 	if last > p.snapshot {
 		entries = slots.slice.Slice(int(p.snapshot+1-place.first), int(last+1-place.first))
 	}
-	return p.doubt.pass(append(events, p.entryEvents(entries, slots.fields, isLeader)...)...)
+	return append(events, p.entryEvents(entries, slots.fields, isLeader)...)
 }
 
 const recNoOffsetKnown = "a snapshot, because no field of Raft is known to have the index of its last entry"

@@ -113,8 +113,6 @@ func (p *recPeer) request(method string, args reflect.Value) string {
 	index, count := fields.span(args)
 	if kind == "snapshot" {
 		index = p.indexOfSnapshot(fields, args)
-	} else if index >= 0 {
-		p.claimsEntry(index+count, true)
 	}
 	event := `"type":` + string(recJSON(kind)) + recKnown("term", term)
 	event += recKnown("index", index) + recKnown("log_term", fields.logTerm.number(args))
@@ -141,10 +139,23 @@ func (p *recPeer) indexOfSnapshot(fields *recFields, args reflect.Value) int64 {
 	return found
 }
 
+// entryNamedBy returns no entry for a request of an older term.
+func (p *recPeer) entryNamedBy(args reflect.Value) recEntryID {
+	fields := recFieldsOf(args.Type())
+	if fields.term.number(args) < p.state.term {
+		return recEntryID{}
+	}
+	return recEntryID{fields.index.index(args), fields.logTerm.number(args)}
+}
+
 // noteRequest runs before the handler of a request.
 func (p *recPeer) noteRequest(from int64, method string, args reflect.Value) {
 	p.callers[from] = true
-	if fields := recFieldsOf(args.Type()); fields.hasBytes || recMessageType(method, args) == "snapshot" {
+	kind := recMessageType(method, args)
+	if kind == "append" || kind == "snapshot" {
+		p.noteLeadersEntry(p.entryNamedBy(args))
+	}
+	if fields := recFieldsOf(args.Type()); fields.hasBytes || kind == "snapshot" {
 		for _, field := range fields.numbers {
 			// The number may be that of the entry after the snapshot.
 			for _, index := range []int64{field.index(args), field.index(args) - 1} {
@@ -157,12 +168,8 @@ func (p *recPeer) noteRequest(from int64, method string, args reflect.Value) {
 // reply returns the fields that describe a reply of this peer.
 func (p *recPeer) reply(method string, args, reply reflect.Value) string {
 	fields, kind := recFieldsOf(reply.Type()), recMessageType(method, args)
-	if asked := recFieldsOf(args.Type()); kind == "append" && asked.index != nil {
-		if prev, count := asked.span(args); fields.yes.value(reply) == true {
-			p.claimsEntry(prev+count, count > 0)
-		} else if fields.yes != nil && asked.term.number(args) >= p.state.term {
-			p.deniesEntry(prev)
-		}
+	if kind == "append" && fields.yes.value(reply) == false {
+		p.noteRefusal(p.entryNamedBy(args))
 	}
 	term := fields.term.number(reply)
 	event := `"type":` + string(recJSON(kind+"_response")) + recKnown("term", term)

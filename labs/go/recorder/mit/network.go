@@ -99,7 +99,7 @@ func (p *recPeer) send(to int, method string, encoded []byte) (id int64, wrapped
 	args := recDecodeArgs(handler, encoded)
 	isRecorded := false
 	p.ifAlive(func() {
-		p.writeSend(fmt.Sprintf(`"send","id":%d,"to":%d,`, id, to) + p.request(handler.Name, args) + p.lines.ofCall(method))
+		p.write(recNow(), fmt.Sprintf(`"send","id":%d,"to":%d,`, id, to)+p.request(handler.Name, args)+p.lines.ofCall(method))
 		if recMessageType(handler.Name, args) == "vote" {
 			p.awaitVote(id, handler.Type.In(2).Elem())
 		}
@@ -110,9 +110,6 @@ func (p *recPeer) send(to int, method string, encoded []byte) (id int64, wrapped
 	}
 	return id, recEncode(append([]byte(fmt.Sprintln(id, p.me, handler.Index)), encoded...))
 }
-
-// writeSend first writes the changes of the log that the message has confirmed.
-func (p *recPeer) writeSend(event string) { p.write(recNow(), append(p.doubt.pass(), event)...) }
 
 const recHandler = "Raft.RecordedCall"
 
@@ -140,7 +137,7 @@ func (rf *Raft) RecordedCall(wrapped []byte, encodedReply *[]byte) {
 		defer p.ifAlive(func() {
 			if p.handlers--; *encodedReply != nil { // a handler that panics sends nothing
 				head := fmt.Sprintf(`"send","id":%d,"to":%d,"answers":%d,`, id+1, from, id)
-				p.writeSend(head + p.reply(handler.Name, args, reply) + source())
+				p.write(recNow(), head+p.reply(handler.Name, args, reply)+source())
 			}
 		})
 	}

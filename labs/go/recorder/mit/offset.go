@@ -116,6 +116,8 @@ func (p *recPeer) fitOf(place recPlace, hasMoved bool, slots recSlots) recFit {
 		return recFits
 	case !hasMoved:
 		return recAllReplaced
+	case p.entriesStay(slots) && place.first != slots.orWhole(p.place).first && !p.receivedSnapshots[snapshot]:
+		return recMisfit
 	case p.lastApplied == 0 && !p.receivedSnapshots[snapshot] && !p.hasSnapshot():
 		return recMisfit
 	case keepsNext && last >= p.last():
@@ -134,6 +136,13 @@ func (p *recPeer) fitOf(place recPlace, hasMoved bool, slots recSlots) recFit {
 		return recSnapshotFits
 	}
 	return recMisfit
+}
+
+// entriesStay returns true if the first and the last entry are still in their slots.
+func (p *recPeer) entriesStay(slots recSlots) bool {
+	place := slots.orWhole(p.place)
+	stays := func(index int64) bool { return p.holds(index, slots.at(index-place.first)) }
+	return len(p.entries) > 0 && p.last() <= slots.last(place) && stays(p.snapshot+1) && stays(p.last())
 }
 
 // allowsHead returns false if log[0] cannot be what the place takes it for: an entry is never blank,
@@ -162,9 +171,6 @@ func (p *recPeer) locate(slots recSlots) (recPlace, bool) {
 	}
 	if p.place = best.place; p.hasLog && best.hasMoved && p.place.snapshot > 0 {
 		recLayout.OffsetIsConfirmed = true
-		if best.fit != recFits && !p.receivedSnapshots[p.place.snapshot] {
-			p.doubt.drift += slots.last(p.place) - p.last()
-		}
 	}
 	return p.place, true
 }

@@ -186,7 +186,7 @@ func TestACountInTheFieldOfTheVoteIsNoVote(t *testing.T) {
 	expect(t, p, `"term":2,"role":"follower","vote":2`)
 }
 
-func TestANumberEndsTheLogOnlyIfItFollowsTheLog(t *testing.T) {
+func TestANumberEndsTheLogOnlyIfItFollowsTheLogAndThePeerConfirmsIt(t *testing.T) {
 	for next, want := range map[int]string{4: `"log","after":1,"entries":[]`, 3: ``} {
 		raft := &struct {
 			currentTerm, nextIndex int
@@ -197,6 +197,10 @@ func TestANumberEndsTheLogOnlyIfItFollowsTheLog(t *testing.T) {
 		raft.nextIndex, raft.log = next, append(raft.log, entry{1, "a"}, entry{1, "b"}, entry{1, "c"})
 		p.changes()
 		raft.nextIndex = 2
+		if events := p.changes(); events != nil {
+			t.Errorf("%s before the refusal", events)
+		}
+		p.noteRefusal(recEntryID{3, 1})
 		if got := strings.Join(p.changes(), " "); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
