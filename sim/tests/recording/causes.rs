@@ -62,3 +62,12 @@ fn panics_are_told_apart_by_their_callers_and_never_hidden() {
     let runs: [&[&str]; 3] = [&[TERM_FALLS, &other], &[&one], &[&one]];
     assert_eq!(listed(&runs), [(Harm::Crash, 2), (Harm::Crash, 1), (Harm::Latent, 1)]);
 }
+
+#[test]
+fn a_harmless_message_before_a_finding_makes_no_cause_of_its_own() {
+    let entry = "0 log after=1 entries=[[1,'b']]";
+    let habit = "0 send id=20 to=1 type='append' term=1 index=1 entries=1
+        1 receive id=20; send id=21 to=0 type='append_response' answers=20 reject=false";
+    let commit = "0 state commit=2";
+    assert_eq!(listed(&[&[entry, habit, commit], &[entry, commit]]), [(Harm::Latent, 2)]);
+}

@@ -144,3 +144,29 @@ fn a_leader_that_yields_to_an_earlier_campaign_has_not_ended_its_own_term() {
     let stall = raft_sim::internal::stall_in(&recording).unwrap();
     assert!(format!("{:?}", stall.rows[stall.chosen]).contains("FollowerImpatient"), "{stall:?}");
 }
+
+#[test]
+fn a_last_refusal_with_a_newer_term_does_not_stand_for_the_others() {
+    let round = exchange("type='append' entries=1 index=1 log_term=1", REFUSAL);
+    let rounds = (2..10).map(|at| {
+        let round =
+            round.replace("term=1 reject", if at < 9 { "term=1 reject" } else { "term=2 reject" });
+        format!("@{at}000 | {} |", round.replace('#', &at.to_string()))
+    });
+    let start = format!("{WITHOUT_PEER_2}{}", rounds.collect::<String>());
+    assert_says(&run(&start, "", false), &["refused 7 times", "append that fits"]);
+}
+
+#[test]
+fn a_late_vote_and_a_single_refusal_explain_no_stall() {
+    let asks =
+        "1 state term=# role='candidate'; send id=#1 to=2 type='vote' term=# | 2 receive id=#1";
+    for reject in [true, false] {
+        let start = format!(
+            "0 crash | @2000 | {}; send id=5 to=1 type='vote_response' term=2 reject={reject} \
+            | @3500 | 1 receive id=5",
+            asks.replace("id=#", "id=10").replace('#', "2")
+        );
+        assert_says(&run(&start, &format!("@#100 | {asks}"), false), &["get no answers"]);
+    }
+}

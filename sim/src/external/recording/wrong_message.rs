@@ -5,8 +5,8 @@
 //! receiver, so they point at the peer that made the mistake. `checks/messages` finds the breaches.
 //!
 //! Correct Rafts bend many of these rules: a lease ignores a newer term, a heartbeat skips the log
-//! check. So a breach is *certain* only if no such design explains it. Any breach may explain a
-//! failure that follows it. Only a certain one is a finding by itself.
+//! check. So a breach is *certain* only if no such design explains it. Only a certain one is a
+//! finding by itself, or the cause of a failure that follows it. Any other is a hint in the advice.
 //!
 //! A learner's Raft is held to its *tasks*, whose sentences are binding. There each breach is a
 //! finding, from the stage on that teaches its rule.
@@ -119,6 +119,11 @@ impl WrongMessage {
     /// The line that sent or handled it.
     pub fn quote(&self, recording: &Recording) -> Option<Quote> {
         recording.quote(self.line)
+    }
+
+    /// Returns false if a correct Raft may do the same.
+    pub(crate) fn is_certain(&self, recording: &Recording) -> bool {
+        self.proof.is_some() || recording.origin.tasks
     }
 
     /// The stage whose task has the rule.

@@ -136,9 +136,9 @@ impl Cause {
         Self { signature, harm, finding: None, line }
     }
 
-    /// Names the wrong message in place of its effect, if there is one.
+    /// Names the wrong message in place of its effect, if there is a certain one.
     fn traced_to(self, message: Option<&WrongMessage>, recording: &Recording) -> Self {
-        let Some(message) = message else { return self };
+        let Some(message) = message.filter(|it| it.is_certain(recording)) else { return self };
         let quote = message.quote(recording);
         let function = quote.as_ref().and_then(|quote| quote.functions.first().cloned());
         let line = with_place(&message.headline(recording, STYLE), quote.as_ref());

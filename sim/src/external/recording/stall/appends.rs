@@ -10,12 +10,16 @@ use crate::external::recording::{Content, MessageType};
 
 /// A request must come this often to count as repeated.
 const REPEATS_MIN: usize = 3;
+/// A leader has had the reply to a request, and the time to read it, this long after the request.
+const STEP_DOWN_US: u64 = 100_000;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Outcome {
     Unanswered,
     Accepted,
+    AcceptedWithoutEntries,
     Refused,
+    RefusedWithNewerTerm,
 }
 
 pub(super) fn row(window: &Window<'_>) -> StallRow {
@@ -26,11 +30,10 @@ pub(super) fn row(window: &Window<'_>) -> StallRow {
     let followers = window.peers.iter().filter(|peer| **peer != leader);
     let rows = followers.filter_map(|follower| trouble_of(window, leader, *follower));
     rows.max_by_key(|row| row.ticks.len()).unwrap_or_else(|| {
-        let accepted = window.calls.iter().filter(|call| {
-            exchange(call).is_some()
-                && call.request.entries != Some(0)
-                && outcome(call) == Outcome::Accepted
-        });
+        let accepted = window
+            .calls
+            .iter()
+            .filter(|call| exchange(call).is_some() && outcome(call) == Outcome::Accepted);
         let ticks: Vec<usize> = accepted.map(|call| call.sent).collect();
         let has_logs = window.recording.has(Content::Logs);
         let diagnosis = match (has_logs, window.is_long()) {
@@ -56,7 +59,13 @@ fn exchange(call: &Call<'_>) -> Option<Exchange> {
 fn outcome(call: &Call<'_>) -> Outcome {
     match call.answer {
         None => Outcome::Unanswered,
-        Some((_, answer)) if answer.reject == Some(true) => Outcome::Refused,
+        Some((_, answer)) if answer.reject == Some(true) => {
+            match call.request.term.is_some() && answer.term > call.request.term {
+                true => Outcome::RefusedWithNewerTerm,
+                false => Outcome::Refused,
+            }
+        }
+        Some(_) if call.request.entries == Some(0) => Outcome::AcceptedWithoutEntries,
         Some(_) => Outcome::Accepted,
     }
 }
@@ -71,14 +80,33 @@ fn lags(window: &Window<'_>, leader: u64, follower: u64) -> bool {
     window.is_long() && log.last_index().is_some_and(lacks)
 }
 
-/// Finds the exchange with this follower that repeats, if the follower does not catch up.
-fn trouble_of(window: &Window<'_>, leader: u64, follower: u64) -> Option<StallRow> {
-    let mut groups: BTreeMap<(Outcome, Exchange), Vec<&Call<'_>>> = BTreeMap::new();
+/// All that a diagnosis says about a call. The number is the term of the entry that the request names.
+type CallKind = (Outcome, Exchange, Option<u64>);
+
+/// Groups the calls to a follower, so that what is true of one call is true of its whole group.
+fn calls_by_kind<'a>(
+    window: &'a Window<'_>,
+    follower: u64,
+) -> BTreeMap<CallKind, Vec<&'a Call<'a>>> {
+    let (mut groups, mut last_sent_us) = (BTreeMap::<_, Vec<_>>::new(), BTreeMap::new());
+    for call in &window.calls {
+        last_sent_us.insert((call.from, call.request.term), window.time_of(call.sent));
+    }
     for call in window.calls.iter().filter(|call| call.request.to == follower) {
-        if let Some(exchange) = exchange(call) {
-            groups.entry((outcome(call), exchange)).or_default().push(call);
+        // A leader that steps down has done what such a refusal asks for.
+        let is_heeded = outcome(call) == Outcome::RefusedWithNewerTerm
+            && last_sent_us[&(call.from, call.request.term)]
+                < window.time_of(call.sent) + STEP_DOWN_US;
+        if let Some(exchange) = exchange(call).filter(|_| !is_heeded) {
+            groups.entry((outcome(call), exchange, call.request.log_term)).or_default().push(call);
         }
     }
+    groups
+}
+
+/// Finds the exchange with this follower that repeats, if the follower does not catch up.
+fn trouble_of(window: &Window<'_>, leader: u64, follower: u64) -> Option<StallRow> {
+    let mut groups = calls_by_kind(window, follower);
     // Only a repetition that goes on to the end has kept the follower behind.
     groups.retain(|_, calls| {
         let is_recent =
@@ -86,22 +114,27 @@ fn trouble_of(window: &Window<'_>, leader: u64, follower: u64) -> Option<StallRo
         calls.len() >= REPEATS_MIN && calls.last().is_some_and(is_recent)
     });
     // A leader may go round several refused appends. The lowest shows where it gets no further.
-    let refused = groups.iter().find(|((outcome, _), _)| *outcome == Outcome::Refused);
-    let most = refused.or_else(|| groups.iter().max_by_key(|(_, calls)| calls.len()));
+    let refused = groups.iter().find(|((outcome, ..), _)| {
+        matches!(outcome, Outcome::Refused | Outcome::RefusedWithNewerTerm)
+    });
+    let most = refused.or_else(|| {
+        groups
+            .iter()
+            .max_by_key(|(kind, calls)| (kind.0 != Outcome::AcceptedWithoutEntries, calls.len()))
+    });
     let loops = refused.is_some_and(|(_, calls)| calls.len() >= REFUSALS_IN_ANY_CASE);
     if !loops && !lags(window, leader, follower) {
         return None;
     }
-    let Some((&(outcome, exchange), calls)) = most else {
+    let Some((&(outcome, exchange, _), calls)) = most else {
         return Some(window.row(Diagnosis::NothingSent { leader, follower }, &[], &[]));
     };
     let last = calls.last()?;
     let diagnosis = match outcome {
         Outcome::Refused => Diagnosis::Refused { exchange, why: why_refused(window, last) },
         Outcome::Unanswered => Diagnosis::Unanswered { exchange },
-        Outcome::Accepted if last.request.entries == Some(0) => {
-            Diagnosis::NothingSent { leader, follower }
-        }
+        Outcome::RefusedWithNewerTerm => Diagnosis::Refused { exchange, why: Refusal::NewerTerm },
+        Outcome::AcceptedWithoutEntries => Diagnosis::NothingSent { leader, follower },
         Outcome::Accepted => Diagnosis::AcceptedInVain { exchange },
     };
     let ticks: Vec<usize> =
@@ -112,10 +145,6 @@ fn trouble_of(window: &Window<'_>, leader: u64, follower: u64) -> Option<StallRo
 
 fn why_refused(window: &Window<'_>, call: &Call<'_>) -> Refusal {
     let (request, log) = (call.request, &window.peer(call.request.to).log);
-    let answered = call.answer.and_then(|(_, answer)| answer.term);
-    if request.term.is_some() && answered > request.term {
-        return Refusal::NewerTerm;
-    }
     let (Some(index), Some(last), MessageType::Append) =
         (request.index, log.last_index(), &request.kind)
     else {

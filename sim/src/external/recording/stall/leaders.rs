@@ -99,9 +99,18 @@ fn why_leaderless(window: &Window<'_>) -> (Diagnosis, Option<usize>) {
             .filter(move |call| call.answer.is_some_and(|(_, it)| it.reject == Some(reject)))
     };
     for campaign in campaigns.clone() {
+        // A candidate is right to ignore a vote that arrives in a later term.
+        let next_term =
+            window.roles.iter().find(|it| it.peer == campaign.peer && it.term > campaign.term);
+        let is_late = |reply: usize| {
+            let flights = &window.recording.flights;
+            let arrival = flights.all.get(flights.begun_by(reply).start).and_then(|it| it.end);
+            next_term.is_some_and(|it| it.line < arrival.unwrap_or(reply))
+        };
         let is_for = |call: &&&Call<'_>| {
             (call.from, &call.request.kind, call.request.term)
                 == (campaign.peer, &MessageType::Vote, Some(campaign.term))
+                && call.answer.is_some_and(|(line, _)| !is_late(line))
         };
         let mut voters: Vec<u64> = answered(false).filter(is_for).map(|it| it.request.to).collect();
         voters.sort_unstable();
@@ -110,7 +119,9 @@ fn why_leaderless(window: &Window<'_>) -> (Diagnosis, Option<usize>) {
             return (Diagnosis::VotesUncounted { candidate: campaign.peer }, Some(campaign.line));
         }
     }
-    match (answered(true).next_back(), campaigns.clone().next()) {
+    let unanswered = requests.iter().filter(|call| call.answer.is_none()).count();
+    let refusal = answered(true).next_back().filter(|_| answered(true).count() >= unanswered);
+    match (refusal, campaigns.clone().next()) {
         (Some(call), _) => (Diagnosis::VotesRefused, call.answer.map(|(line, _)| line)),
         (None, None) if requests.is_empty() => {
             let is_candidate = |peer: &&u64| window.peer(**peer).state.role == Some(Candidate);

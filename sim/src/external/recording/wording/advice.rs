@@ -38,15 +38,11 @@ pub fn advice_on(recording: &Recording, finding: &Finding, style: TextStyle) -> 
     }
     let usual = usual_advice(recording, finding, style);
     let Some(message) = wrong_message_behind(recording, finding) else { return usual };
-    let cause = message.advice_as_cause(recording, style);
-    match message.proof.is_some() || recording.stall.is_some() {
-        true => cause,
-        false => say!(
-            style,
-            "{cause} If that is by design, see {usual}",
-            "{cause}如果这是有意的设计，请检查{usual}"
-        ),
+    // The advice on a stall has the hint already.
+    if recording.stall.is_some() && !message.is_certain(recording) {
+        return usual;
     }
+    message.advice_on_effect(recording, &usual, style)
 }
 
 fn usual_advice(recording: &Recording, finding: &Finding, style: TextStyle) -> String {

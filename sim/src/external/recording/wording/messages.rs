@@ -22,12 +22,24 @@ impl WrongMessage {
         in_names_of(recording.course(), of_stage.unwrap_or_else(|| advice(self.rule, style)))
     }
 
-    /// The advice for a failure that the message has caused.
-    pub(super) fn advice_as_cause(&self, recording: &Recording, style: TextStyle) -> String {
+    /// The advice for a failure that follows the message. `usual` is that for the failure alone.
+    pub(super) fn advice_on_effect(
+        &self,
+        recording: &Recording,
+        usual: &str,
+        style: TextStyle,
+    ) -> String {
         let (headline, advice) = (self.headline(recording, style), self.advice(recording, style));
         let mut place = recording.time(self.moment.at_us, style);
         if let Some(quote) = self.quote(recording) {
             place += &format!(", {}", quote.place());
+        }
+        if !self.is_certain(recording) {
+            return say!(
+                style,
+                "{usual} An earlier message may have a part in it ({place}). {headline} Unless that is by design, see {advice}",
+                "{usual}之前的一条消息可能与此有关（{place}）。{headline}如果这不是有意的设计，请检查{advice}"
+            );
         }
         say!(
             style,

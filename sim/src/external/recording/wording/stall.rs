@@ -187,7 +187,7 @@ impl StallRow {
         let is_chosen = recording.stall.as_ref().is_some_and(|it| it.rows[it.chosen] == *self);
         if let Some(message) = recording.wrong_messages.behind_stall.as_ref().filter(|_| is_chosen)
         {
-            advice = message.advice_as_cause(recording, style);
+            advice = message.advice_on_effect(recording, &advice, style);
         }
         Some(Explanation { headline, facts, advice })
     }
@@ -321,8 +321,8 @@ fn of_leaders(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
             say!(style, "The candidates get no answers.", "候选者得不到回答。"),
             say!(
                 style,
-                "Peers campaign, but no voter refuses and too few agree.",
-                "有节点参选，但没有投票者拒绝，同意的又太少。"
+                "Peers campaign, but too few replies arrive in time.",
+                "有节点参选，但及时到达的回复太少。"
             ),
             say!(
                 style,

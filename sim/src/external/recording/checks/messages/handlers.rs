@@ -217,7 +217,10 @@ impl Call<'_> {
             Some((OldTermAccepted, [term, before], proof(before).filter(|_| !is_snapshot)))
         } else if term < before {
             let told = self.reply.message.term.filter(|told| *told <= term)?;
-            match self.is_accepted() && !is_snapshot {
+            // An empty reply does not reject, either.
+            let has_effect =
+                (self.before.state, self.before.last) != (self.after.state, self.after.last);
+            match self.is_accepted() && has_effect && !is_snapshot {
                 true => Some((OldTermAccepted, [term, before], None)),
                 false => Some((ReplyHidesTerm, [told, before], None)),
             }
