@@ -12,6 +12,7 @@ use crate::tinykv_reader;
 pub(super) const GO: u32 = 21;
 
 const FILES: &[(&str, &str)] = embed![
+    "tinykv/config.go",
     "tinykv/disk.go",
     "tinykv/main.go",
     "tinykv/members.go",

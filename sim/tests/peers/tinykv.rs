@@ -2,6 +2,9 @@
 
 use std::process::Command;
 
+use raft_labs::{ChildProgram, Lab};
+use raft_sim::foreign::{Plan, Program, Run};
+
 use crate::peers::{assert_has, output};
 use crate::student::Student;
 
@@ -26,6 +29,42 @@ fn assert_found(mistakes: &[(&str, &str, &[&str])]) {
 
 mod with_go {
     use super::*;
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_raft_gets_its_members_in_any_field_or_else_is_not_run() {
+        for (field, each_id, can_start) in [
+            ("Learners, Voters []uint64", "_, id := range c.Voters {", true),
+            ("group map[uint64]bool", "id := range c.group {", true),
+            (
+                "Region *struct{ Peers []*struct{ Id uint64 } }",
+                "_, p := range c.Region.Peers { id := p.Id",
+                true,
+            ),
+            ("Digits string", "_, digit := range c.Digits { id := uint64(digit - '0')", false),
+        ] {
+            let student = Student::new("tinykv", None);
+            student.replace("raft.go", "Config struct {", &format!("Config struct {{ {field}"));
+            student.replace("raft.go", "saved, members, err", "saved, _, err");
+            student.replace(
+                "raft.go",
+                "_, id := range append(members.Nodes, c.peers...) {",
+                each_id,
+            );
+            let built = ChildProgram::build(&Lab::find(&student.raft).unwrap()).unwrap();
+            let program = Program::new(move || built.command());
+            let run = Run::new(&program, &Plan::directed("all-restart", 0)).unwrap();
+            assert_eq!([run.has_begun, run.defect.is_none()], [can_start; 2], "{:?}", run.defect);
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_raft_that_has_its_members_and_never_campaigns_fails() {
+        let student = Student::new("tinykv", None);
+        student.replace("raft.go", "r.campaign()", "");
+        student.peers("--scenario all-restart", 1);
+    }
 
     #[test]
     #[ignore = "needs Go: cargo xtask test labs"]

@@ -28,8 +28,8 @@ type cluster struct {
 	inFlight map[int64][]byte
 	lastID   int64
 
-	peersFromStorage bool
-	logStart         uint64
+	membersField membersField
+	logStart     uint64
 	// The index of the entry that has removed each former member. It is nil if members never change.
 	removedAt map[uint64]uint64
 }
@@ -71,11 +71,14 @@ func (c *cluster) hello(peers int, a *protocol.Answer) error {
 	for _, note := range notes {
 		a.Events = append(a.Events, protocol.Event{"do": "note", "kind": "unread", "text": "Recorder: " + note})
 	}
-	c.peersFromStorage = takesPeersFromStorage()
-	if protocol.HasSnapshots() || hasRaftstore && c.peersFromStorage {
+	if err == nil {
+		c.membersField, err = findMembersField()
+	}
+	peersFromStorage := c.membersField == nil
+	if protocol.HasSnapshots() || hasRaftstore && peersFromStorage {
 		c.logStart = firstIndex
 	}
-	changesMembers := hasMembers && c.peersFromStorage
+	changesMembers := hasMembers && peersFromStorage
 	a.Hello = &protocol.Hello{
 		Protocol: protocol.Version, MadeBy: "TinyKV", TickUs: tickUs, Snapshots: protocol.HasSnapshots(),
 		Transfers: hasTransfers, Members: changesMembers, LeaderOfTwo: changesMembers && removesLeaderOfTwo,

@@ -6,7 +6,6 @@ package main
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
 	"sort"
 
@@ -43,11 +42,7 @@ func (c *cluster) start(id int, a *protocol.Answer) error {
 	if d == nil {
 		return fmt.Errorf("there is no peer %d", id)
 	}
-	config := newConfig(id, d)
-	if !c.peersFromStorage {
-		setPeers(config, d.members().Nodes)
-	}
-	node, err := raft.NewRawNode(config)
+	node, err := raft.NewRawNode(newConfig(id, d, c.membersField))
 	if err != nil {
 		return fmt.Errorf("NewRawNode (%s) fails: %w", protocol.PlaceOf(raft.NewRawNode), err)
 	}
@@ -59,25 +54,6 @@ func (c *cluster) start(id int, a *protocol.Answer) error {
 	p.observe(d, a)
 	p.reportMembers(a)
 	return p.handleReadies(a)
-}
-
-func newConfig(id int, d *disk) *raft.Config {
-	return &raft.Config{ID: uint64(id), ElectionTick: electionTicks, HeartbeatTick: heartbeatTicks, Storage: d, Applied: d.applied}
-}
-
-// setPeers sets the private field by which the course's unit tests name the peers.
-func setPeers(config *raft.Config, ids []uint64) {
-	if field := reflect.ValueOf(config).Elem().FieldByName("peers"); field.IsValid() && field.Type() == reflect.TypeOf(ids) {
-		*(*[]uint64)(field.Addr().UnsafePointer()) = ids
-	}
-}
-
-// takesPeersFromStorage tries out a Raft. Before part 2B, it may know only Config.peers.
-func takesPeersFromStorage() bool {
-	// A panic means no. If it has another cause, the real start reports it.
-	defer func() { _ = recover() }()
-	node, err := raft.NewRawNode(newConfig(1, newDisk([]uint64{1, 2, 3}, 0)))
-	return err == nil && node.Campaign() == nil && len(node.Ready().Messages) > 0
 }
 
 func (p *peer) tick(a *protocol.Answer) {
