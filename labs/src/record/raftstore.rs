@@ -20,9 +20,9 @@ macro_rules! seams {
 }
 
 #[rustfmt::skip]
-const FILES: [(&str, &str); 14] = seams![
-    "callbacks", "clients", "disk", "peer", "phases", "places", "readys", "region", "replicas",
-    "seams", "send", "source", "timeouts", "values"
+const FILES: [(&str, &str); 15] = seams![
+    "batches", "callbacks", "clients", "disk", "peer", "phases", "places", "readys", "region",
+    "replicas", "seams", "send", "source", "timeouts", "values"
 ];
 const REGIONS: &str = include_str!("../../go/raftstore/regions.go");
 
@@ -91,10 +91,10 @@ const FAILURE_HOOKS: [(&str, Hook); 7] = [
     (STORE_TESTS, hook("", "MustGetCfNone", &[], r#"defer raftsimSeams.WaitForKey("one store's deletion of key", $3)()"#)),
 ];
 
-/// These and [`ADVANCE_HOOK`] show the phases of a Ready that no rule needs.
+/// These and [`ADVANCE_HOOK`] show the other phases of a Ready. The first also judges batches.
 #[rustfmt::skip]
 const WRITE_HOOKS: [(&str, Hook); 2] = [
-    (ENGINES, hook("WriteBatch", "WriteToDB", &["*badger.DB"], "defer raftsimSeams.Write($1, $0)()")),
+    (ENGINES, hook("WriteBatch", "WriteToDB", &["*badger.DB"], "defer raftsimSeams.WriteBatch($1, $0)()")),
     (ENGINES, hook("", "PutCF|DeleteCF|PutMeta", &["*badger.DB"], "defer raftsimSeams.Write($1, nil)()")),
 ];
 const ADVANCE_HOOK: Hook = hook("RawNode", "Advance", &[], "raftsimSeams.Advance($0.Raft)");

@@ -108,9 +108,24 @@ mod with_go {
         let flags = "-run 2B|Snapshot2C|Install2C|3B --seeds 0..8 --json";
         let found = last_line(&student.assert_unchanged_by(|| student.run("stress", flags, 0)));
         assert_eq!(found["virtual_time"], json!(true));
-        assert_eq!(found["covered"]["raftstore"].as_array().unwrap().len(), 14);
+        assert_eq!(found["covered"]["raftstore"].as_array().unwrap().len(), 15);
         assert!(found["covered"]["met"]["snapshots_installed"].as_u64() > Some(0));
         assert!(found["tests"].to_string().contains("TestRaftSimRemoveLeaderOfTwo3B"));
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn a_batch_needs_a_reset_before_its_second_write() {
+        let student = Student::with_raftstore(None, None);
+        let put = "request.Put.Value)";
+        student.replace(APPLY, put, &format!("{put}; batch.WriteToDB(d.ctx.Engines.Kv) // first"));
+        student.run("stress", "-run Restart2B --seed 1", 1);
+        let recording = student.saved_recording();
+        let finding = raftstore_findings(&recording).remove(0);
+        assert_eq!(finding.rule.word(), "batch_written_twice");
+        assert_eq!(finding.quote.unwrap().text(), Some("batch.WriteToDB(d.ctx.Engines.Kv)"));
+        student.replace(APPLY, "// first", "; batch.Reset()");
+        student.run("stress", "-run Restart2B --seed 1", 0);
     }
 
     #[test]
@@ -202,7 +217,7 @@ mod with_go {
     #[ignore = "needs Go: cargo xtask test labs"]
     fn record_judges_the_raftstore_too_and_its_file_gets_the_same_verdict() {
         let text = Student::with_raftstore(None, None).record("-run Split3B", 0);
-        assert_has(&text, &["of 14 rules of the raftstore", "destroyed_peer_kept"]);
+        assert_has(&text, &["of 15 rules of the raftstore", "destroyed_peer_kept"]);
         let student = Student::with_raftstore(None, Some("send-before-save"));
         let parts = ["sent before it is saved", "in HandleRaftReady", "violation found"];
         assert_has(&student.record("-run TestOldLeader2B", 1), &parts);

@@ -15,6 +15,7 @@ type clusterState struct {
 	commands   map[interface{}]*command   // by their callback
 	ofTest     map[interface{}]*command   // those without an operation, by their request
 	handling   map[interface{}]*peer      // the latest in HandleRaftReady, by each database of its store
+	written    map[interface{}]changedKey // by the entry of a batch
 	history    history
 }
 
@@ -28,6 +29,7 @@ func newClusterState() clusterState {
 		commands:   map[interface{}]*command{},
 		ofTest:     map[interface{}]*command{},
 		handling:   map[interface{}]*peer{},
+		written:    map[interface{}]changedKey{},
 		history:    history{byName: map[keyName]*key{}},
 	}
 }

@@ -33,6 +33,7 @@ const (
 	neverAnswered     rule = "never_answered"
 	answeredTwice     rule = "answered_twice"
 	wrongResponse     rule = "wrong_response"
+	batchWrittenTwice rule = "batch_written_twice"
 )
 
 // grace is how long a raftstore may put work off, as one does that applies in another goroutine.

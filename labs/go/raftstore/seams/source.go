@@ -19,8 +19,11 @@ const (
 // labPrefix begins the import paths of the lab's packages.
 var labPrefix = strings.TrimSuffix(reflect.TypeOf(value{}).PkgPath(), "raftsim/seams")
 
-// The skeleton's functions through which all messages, replies and panics go. Their lines say nothing.
-var passages = map[string]bool{"Send": true, "sendRaftMessage": true, "Done": true, "Panic": true, "Panicf": true}
+// The skeleton's functions through which all messages, replies, batches and panics go. Their lines say nothing.
+var passages = map[string]bool{
+	"Send": true, "sendRaftMessage": true, "Done": true, "Panic": true, "Panicf": true,
+	"WriteToDB": true, "MustWriteToDB": true, "WriteKV": true, "WriteRaft": true,
+}
 
 type stack []uintptr
 
@@ -63,10 +66,7 @@ func (s stack) source() string {
 }
 
 // The skeleton's functions that do the work of a phase. The phase has the line that calls them.
-var phaseFunctions = map[string]bool{
-	"SaveReadyState": true, "Advance": true, "WriteToDB": true, "MustWriteToDB": true,
-	"WriteKV": true, "WriteRaft": true, "PutCF": true, "DeleteCF": true, "PutMeta": true,
-}
+var phaseFunctions = map[string]bool{"SaveReadyState": true, "Advance": true, "PutCF": true, "DeleteCF": true, "PutMeta": true}
 
 // A callSite is where a phase comes from.
 type callSite struct {

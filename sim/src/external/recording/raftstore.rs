@@ -28,11 +28,12 @@ pub enum RaftstoreRule {
     NeverAnswered,
     AnsweredTwice,
     WrongResponse,
+    BatchWrittenTwice,
 }
 
 impl RaftstoreRule {
     /// All rules with their words in the format, in the order of their declaration.
-    const WORDS: [(Self, &str); 14] = [
+    const WORDS: [(Self, &str); 15] = [
         (Self::SentBeforeSaved, "sent_before_saved"),
         (Self::RaftStateUnsaved, "raft_state_unsaved"),
         (Self::ApplyStateUnsaved, "apply_state_unsaved"),
@@ -47,6 +48,7 @@ impl RaftstoreRule {
         (Self::NeverAnswered, "never_answered"),
         (Self::AnsweredTwice, "answered_twice"),
         (Self::WrongResponse, "wrong_response"),
+        (Self::BatchWrittenTwice, "batch_written_twice"),
     ];
 
     /// All rules.

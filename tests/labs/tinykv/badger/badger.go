@@ -33,6 +33,9 @@ func (db *DB) Write(entries []*Entry) {
 	for _, entry := range entries {
 		if next[string(entry.Key)] = entry.Value; len(entry.Value) == 0 {
 			delete(next, string(entry.Key))
+		} else {
+			// Badger leaves the time of the commit in the caller's entry.
+			entry.Key = []byte(string(entry.Key) + "@time")
 		}
 	}
 	db.data = next

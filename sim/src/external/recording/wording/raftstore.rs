@@ -23,6 +23,7 @@ impl RaftstoreRule {
             NeverAnswered => say!(style, &"An entry is applied, but its callback gets no success.", &"条目已应用，但它的回调没有得到成功的响应。"),
             AnsweredTwice => say!(style, &"A callback is answered twice.", &"回调被响应了两次。"),
             WrongResponse => say!(style, &"A response does not fit its request.", &"响应与请求不符。"),
+            BatchWrittenTwice => say!(style, &"A WriteBatch is written again without Reset.", &"WriteBatch 没有 Reset 就被再次写入。"),
         }
     }
 
@@ -99,6 +100,11 @@ impl RaftstoreRule {
                 style,
                 &"where you match an entry with d.proposals: both index and term must be equal. Each request needs one response with its CmdType.",
                 &"把条目与 d.proposals 对应起来的地方：索引和任期都必须相等。每个请求都需要一个 CmdType 相同的响应。"
+            ),
+            BatchWrittenTwice => say!(
+                style,
+                &"the earlier write of this batch. Call Reset after it, or take a new WriteBatch; a new one in a parameter does not reach the caller. Badger appends a timestamp to the keys that it commits, so a second write stores stray keys, which a scan or a restart finds.",
+                &"这个 WriteBatch 上一次写入的地方。写入后要调用 Reset，或换一个新的 WriteBatch；给参数赋新值不会影响调用者。Badger 会在提交的键后面追加时间戳，所以第二次写入会存下多余的键，扫描或重启时就会遇到它们。"
             ),
         }
     }

@@ -51,3 +51,5 @@ func (wb *WriteBatch) DeleteMeta(key []byte) {
 }
 
 func (wb *WriteBatch) WriteToDB(db *badger.DB) { db.Write(wb.entries) }
+
+func (wb *WriteBatch) Reset() { wb.entries = wb.entries[:0] }
