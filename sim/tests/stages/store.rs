@@ -1,6 +1,6 @@
 //! The clients of a learner's store, and live play with one.
 
-use raft_sim::internal::requests_in;
+use raft_sim::internal::{requests_in, step_of_fact};
 use raft_sim::recording::{Action, AnswerOutcome, ClientAction};
 use raft_sim::{Command, Op, TimedCommand};
 
@@ -59,4 +59,14 @@ fn a_client_repeats_a_write_only_from_the_stage_of_retries_on() {
         answers.iter().any(|(outcome, _)| *outcome == AnswerOutcome::Maybe)
     };
     assert!(gives_up("store-restart") && !gives_up("lost-answer"));
+}
+
+#[test]
+fn a_wrong_reply_has_the_line_that_gave_it() {
+    let reply = r#"if (request.op === "get") return this.reply(request, "wrong");"#;
+    let code =
+        replaced(REFERENCE, "onRequest(request) {", &format!("onRequest(request) {{\n{reply}"));
+    let recording = record(&code, "store-restart").recording.unwrap();
+    let step = step_of_fact(&recording, main_finding(&recording).unwrap(), 1).unwrap();
+    assert_eq!((1..).zip(code.lines()).find(|(_, it)| *it == reply).unwrap().0, step.lines[0]);
 }

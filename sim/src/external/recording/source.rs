@@ -213,6 +213,9 @@ impl Recording {
 
     /// The position of the event that made fact number `which` of a finding true.
     pub(super) fn line_of_fact(&self, finding: &Finding, which: usize) -> Option<usize> {
+        if let Some(fault) = self.fault_behind(finding) {
+            return fault.sources[which];
+        }
         if let Some(message) = self.wrong_messages.alone_as(finding) {
             return [Some(message.send), Some(message.line).filter(|it| *it != message.send)]
                 [which];
@@ -248,10 +251,7 @@ impl Recording {
 
 /// The lines that did the two facts of a finding, where the recording knows them.
 pub fn quotes_of(recording: &Recording, finding: &Finding) -> [Option<Quote>; 2] {
-    [0, 1].map(|which| match recording.fault_behind(finding) {
-        Some(fault) => recording.quote_of_fault(fault, which),
-        None => recording.quote(recording.line_of_fact(finding, which)?),
-    })
+    [0, 1].map(|which| recording.quote(recording.line_of_fact(finding, which)?))
 }
 
 /// Names the package that ran, and quotes the lines that the verdict points to. `read` returns the

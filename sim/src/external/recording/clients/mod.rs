@@ -21,7 +21,6 @@ use std::collections::BTreeMap;
 
 pub use self::logs::{RequestEntry, Server};
 use super::client_action::{Answer, AnswerOutcome, ClientAction, Request, RequestOp};
-use super::source::Quote;
 use super::{Action, Event, Finding, Recording, Symptom};
 use crate::linearizability::{Verdict, check_within};
 use crate::scenario::moment::Moment;
@@ -157,7 +156,7 @@ pub(super) struct Fault {
     /// Writes that the last request has read.
     context: Vec<usize>,
     /// The events whose sources belong to the two facts.
-    sources: [Option<usize>; 2],
+    pub(super) sources: [Option<usize>; 2],
     /// Set for a client that waits.
     pub(super) deadline: Option<Deadline>,
 }
@@ -299,11 +298,6 @@ impl Recording {
         };
         let before = ending(first).filter(|(line, ..)| *line < now.0);
         [before.unwrap_or((first.line, &first.request, None)), now]
-    }
-
-    /// The source of one fact of a fault.
-    pub(super) fn quote_of_fault(&self, fault: &Fault, which: usize) -> Option<Quote> {
-        self.quote(fault.sources[which]?)
     }
 
     fn tied(&self, at: usize) -> TiedRequest {
