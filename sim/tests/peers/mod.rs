@@ -10,6 +10,7 @@ mod one_verdict;
 mod released;
 mod tinykv;
 mod unfinished;
+mod variants;
 mod verdicts;
 
 use std::fs;
