@@ -99,7 +99,7 @@ impl Scenarios {
 
     /// Adds the search to `summary`, and returns its own figures as JSON.
     pub(crate) fn search(&self, summary: &mut Summary, out: &Output) -> Result<Value, Stop> {
-        Ok(search::search(&self.0, summary, &out.for_details())?)
+        search::search(&self.0, summary, &out.for_details())
     }
 
     pub(crate) fn rerun(&self, reruns: &Reruns<'_>, summary: &mut Summary) {
@@ -107,7 +107,7 @@ impl Scenarios {
     }
 }
 
-fn search_and_conclude(subject: &Rc<Subject>, out: &Output) -> Result<u8, String> {
+fn search_and_conclude(subject: &Rc<Subject>, out: &Output) -> Result<u8, Stop> {
     let (mut summary, code) = (Summary::default(), subject.code());
     let figures = search::search(subject, &mut summary, out)?;
     let extent = code.map(Code::extent).unwrap_or_default();

@@ -16,6 +16,7 @@ use serde_json::{Value, json};
 use super::Subject;
 use super::report::{Failed, printable_lines};
 use crate::args::PeersArgs;
+use crate::lab::Stop;
 use crate::output::{Output, Progress, counted};
 use crate::parallel;
 use crate::summary::{Example, Outcome, Reruns, Summary};
@@ -51,7 +52,7 @@ pub(super) fn search(
     subject: &Rc<Subject>,
     summary: &mut Summary,
     out: &Output,
-) -> Result<Value, String> {
+) -> Result<Value, Stop> {
     let (asked, seeds) = selection(subject);
     let directed = DIRECTED_SEEDS * asked.scenarios.len() as u64;
     let progress = match subject.args.time {
@@ -78,7 +79,10 @@ pub(super) fn search(
     let Search { searched, runs, failed, virtual_us, error, .. } = search;
     let is_interrupted = subject.program.is_interrupted();
     if let Some(error) = error.filter(|_| !is_interrupted && failed == 0) {
-        return Err(printable_lines(&error.to_string()));
+        // A lab's child is ours. If it says that it cannot start the Raft, the student is not at fault.
+        let is_ours = subject.code().is_some() && matches!(error, ChildError::Reported(_));
+        let reason = printable_lines(&error.to_string());
+        return Err(if is_ours { Stop::NoVerdict(reason) } else { Stop::Error(reason) });
     }
     let (seconds, missed) = (virtual_us / 1_000_000, searched.not_reached());
     out.say(&format!("{}, {seconds} virtual s, {failed} failed", counted(runs, "run")));
