@@ -141,7 +141,7 @@ impl Screen<'_> {
         };
         match (self.selection, verdict) {
             (Some((ran, all)), _) => {
-                texts.push(format!("only {ran} of {all} tests and scenarios ran"))
+                texts.push(format!("only {ran} of {all} tests and scenarios ran"));
             }
             (None, Verdict::Pass(_)) => texts[0] += "; a longer --time finds rarer bugs",
             _ => {}
