@@ -55,6 +55,9 @@ mod with_go {
             let program = Program::new(move || built.command());
             let run = Run::new(&program, &Plan::directed("all-restart", 0)).unwrap();
             assert_eq!([run.has_begun, run.defect.is_none()], [can_start; 2], "{:?}", run.defect);
+            if !can_start {
+                student.peers("--scenario all-restart", 3);
+            }
         }
     }
 

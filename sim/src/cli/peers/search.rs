@@ -23,6 +23,8 @@ use crate::summary::{Example, Outcome, Reruns, Summary};
 
 /// The name of the random runs, beside those of the directed scenarios.
 const RANDOM: &str = "random";
+/// With these words, TinyKV's child says that we cannot start a Raft which may well be correct.
+const NO_MEMBERS: &str = "raft-sim cannot give your Raft its members";
 const SEEDS: Range<u64> = 0..200;
 /// The number of seeds for each directed scenario. One seed is not enough: the peers' random timers
 /// may keep a run from reaching the scenario's target situation.
@@ -79,8 +81,7 @@ pub(super) fn search(
     let Search { searched, runs, failed, virtual_us, error, .. } = search;
     let is_interrupted = subject.program.is_interrupted();
     if let Some(error) = error.filter(|_| !is_interrupted && failed == 0) {
-        // A lab's child is ours. If it says that it cannot start the Raft, the student is not at fault.
-        let is_ours = subject.code().is_some() && matches!(error, ChildError::Reported(_));
+        let is_ours = matches!(&error, ChildError::Reported(text) if text.starts_with(NO_MEMBERS));
         let reason = printable_lines(&error.to_string());
         return Err(if is_ours { Stop::NoVerdict(reason) } else { Stop::Error(reason) });
     }
