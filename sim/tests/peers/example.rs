@@ -57,8 +57,13 @@ fn a_child_that_answers_differently_is_reported_and_its_run_replays_without_it()
     assert_has(&folder.text(&RESTART, 1), &["answers the same run differently"]);
     fs::remove_file(folder.file("raft.py")).unwrap();
     assert_has(&folder.text(&["--replay", ANSWERS], 1), &["same digest", "one vote a term"]);
-    let read = |end| fs::read(folder.file(&format!("recordings/voter-restarts-0{end}"))).unwrap();
-    assert_eq!(read(".jsonl"), read("-replayed.jsonl"));
+    let [found, replayed] = [".jsonl", "-replayed.jsonl"].map(|end| {
+        fs::read_to_string(folder.file(&format!("recordings/voter-restarts-0{end}"))).unwrap()
+    });
+    // Only a search saves a run for one cause, which the second line names.
+    let mut found = Vec::from_iter(found.lines());
+    assert_has(found.remove(1), &["\"cause\":"]);
+    assert_eq!(found, Vec::from_iter(replayed.lines()));
 }
 
 #[test]
