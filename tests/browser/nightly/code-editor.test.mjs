@@ -181,7 +181,8 @@ test("a draft of version 1 opens, and records that cannot be read stay as they a
   await write(page, "// changed");
   const stored = await page.evaluate(() => ({ ...localStorage }));
   for (const key of Object.keys(records).slice(1)) assert.equal(stored[key], records[key]);
-  assert.deepEqual(browser.errors, []);
+  // The reload cancels the workers that are still loading.
+  assert.deepEqual(browser.errors.filter((error) => !/^net::ERR_ABORTED: .*\/editor-\w+\//.test(error)), []);
 });
 
 /** Plays until this time of the live run, and pauses. */
