@@ -14,7 +14,9 @@ use super::tokens::{counts_up, is_filler, items, plain, separator_of, split_outs
 /// Only spaces separate the columns, so a blank cell cannot be seen. Or the columns may be entries.
 pub(super) fn turn_into_lines(texts: &mut Vec<Numbered>) -> Result<Option<Reading>, ParseError> {
     for at in 0..texts.len() {
-        let (number, names) = (texts[at].0, cells(&texts[at].1));
+        let (number, mut names) = (texts[at].0, cells(&texts[at].1));
+        // A spreadsheet may save blank columns.
+        while names.pop_if(|name| name.is_empty()).is_some() {}
         let has_separator = separator_of(&plain(&texts[at].1)).is_some();
         let Some(peers) = columns_of_peers(&names) else { continue };
         let rows = texts[at + 1..].iter().map(|(_, text)| cells(text));
@@ -27,6 +29,9 @@ pub(super) fn turn_into_lines(texts: &mut Vec<Numbered>) -> Result<Option<Readin
         }
         if !has_separator && rows.iter().any(|it| it.len() != names.len()) {
             return Err(Problem::Columns.at(number));
+        }
+        if rows.iter().any(|row| row.iter().skip(names.len()).any(|cell| !cell.is_empty())) {
+            return Err(Problem::TwoReadings.at(number));
         }
         // Only a role or a column of indexes tells `S1,S2` from the header `Entry 1,Entry 2`.
         let has_role = names.iter().any(|name| Name::read(name).0.has_role());

@@ -82,6 +82,7 @@ fn tables_are_read_without_their_headers_and_totals() {
         ("sep=,\nQuestion 3,,\nServer,1,2\nS1,1,2\nS2,1,\nTotal,2,2", "S1: 1 2/S2: 1"),
         ("\"S1\";\"1,2\"\n\"S2\";\"1\"", "S1: 1 2/S2: 1"),
         ("index,S1,S2\n1,1,1\n2,2,", "S1: 1 2/S2: 1"),
+        ("index,S1,S2,,\n1,1,1,,\n2,2,,,", "S1: 1 2/S2: 1"),
         ("| Leader | Follower |\n|--|--|\n| 1 | 1 |\n| 2 | |", "Leader: 1 2/Follower: 1"),
         (
             "Leader:\nindex 1 2\nterm 1 3\nFollower:\nindex 1 2\nterm 1 2",
@@ -146,6 +147,7 @@ fn a_mistake_or_a_second_reading_is_refused_with_its_line() {
         ("1\n1\nLater:\n1 2\n1", 3, Problem::TextBetween),
         ("Entry 1,Entry 2\n1,2\n1,1", 1, Problem::TwoReadings),
         ("No.,S1,S2\n1,1,1\n2,2,", 1, Problem::TwoReadings),
+        ("index,S1,S2,\n1,1,1,1\n2,2,,", 1, Problem::TwoReadings),
         ("peer 1 1 2", 1, Problem::NameOrTerm),
         ("S1 S2\n1 1\n2", 1, Problem::Columns),
         (&many_peers, 10, Problem::ManyPeers),
