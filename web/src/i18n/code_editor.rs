@@ -22,7 +22,7 @@ texts! {
     }
     rules_not_in_this_run(count: usize) {
         "The other {count} invariants, because this run does not exercise them."
-        "其余 {count} 条规则，因为这次运行没有可供检查它们的内容。"
+        "其余 {count} 条不变式，因为这次运行没有可供检查它们的内容。"
     }
     slow_all_links { "Slow all links" "放慢所有链路" }
     mend_all_links { "Repair all links" "修复所有链路" }

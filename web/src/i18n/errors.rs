@@ -60,7 +60,7 @@ impl InWords for TimelineError {
     fn in_words(&self, lang: Lang) -> String {
         match self {
             Self::Command(error) => error.in_words(lang),
-            Self::Broken => say!(lang, "{self}", "有规则被破坏：不再发生任何事情"),
+            Self::Broken => say!(lang, "{self}", "有不变式被破坏：不再发生任何事情"),
             Self::Branches => say!(lang, "{self}", "已有 {BRANCHES_MAX} 个分支：请先删除一个"),
             Self::Commands => say!(lang, "{self}", "命令太多：请重新开始"),
             Self::NoBranch(id) => say!(lang, "{self}", "没有分支 {id}"),
@@ -105,11 +105,11 @@ impl InWords for ScenarioError {
                 say!(
                     lang,
                     "{self}",
-                    "规则 {name:?} 不能结束运行：请指定运行期间就会检查的规则，例如 I6"
+                    "不变式 {name:?} 不能结束运行：请指定运行期间就会检查的不变式，例如 I6"
                 )
             }
             Self::NoRule(name) => {
-                say!(lang, "{self}", "没有规则 {name:?}：规则的编号形如 I7 或 L1")
+                say!(lang, "{self}", "没有不变式 {name:?}：不变式的编号形如 I7 或 L1")
             }
             Self::Recorded => say!(lang, "{self}", "已记录的内容无法更改"),
             Self::DeepCheck => say!(lang, "{self}", "检查嵌套过多"),

@@ -50,12 +50,12 @@ impl Lang {
             0 => say!(
                 self,
                 "Invariant violated at {at}: {name} ({id})",
-                "{at} 时规则被破坏：{name}（{id}）"
+                "{at} 时不变式被破坏：{name}（{id}）"
             ),
             _ => say!(
                 self,
                 "Peer {peer} violates an invariant at {at}: {name} ({id})",
-                "节点 {peer} 在 {at} 破坏了规则：{name}（{id}）"
+                "节点 {peer} 在 {at} 破坏了不变式：{name}（{id}）"
             ),
         };
         let entry = entry.map(|id| self.at(id));

@@ -45,8 +45,8 @@ texts! {
     drop_moment { "Go on from the step before" "改为从上一步继续" }
     time_of_step { "Then" "然后" }
     play_ms { "Milliseconds" "毫秒" }
-    end_rule { "The run ends when this breaks" "打破此规则时运行结束" }
-    any_rule { "any invariant" "任何规则" }
+    end_rule { "The run ends when this breaks" "违反此不变式时运行结束" }
+    any_rule { "any invariant" "任何不变式" }
     record_beginning { "Record what happens" "录制发生的事" }
     recording_beginning { "Recording. Do it in the picture, then press play and let time run as long as the reader is to watch. For the reader, all that you do happens at once." "正在录制。先在图中操作，再按播放，让时间运行到读者该看到的地方。对读者来说，这些操作同时发生。" }
 
@@ -123,7 +123,7 @@ texts! {
     role_field { "Role" "角色" }
     sending_field { "Progress" "Progress" }
     requests_field { "Requests" "请求" }
-    rule_field { "Invariant" "规则" }
+    rule_field { "Invariant" "不变式" }
     on_field { "Where" "位置" }
     highest_of_all { "the highest" "最高者" }
     key_has_value { "is" "为" }
@@ -177,7 +177,7 @@ impl Lang {
             Check::Read { .. } => say!(self, &"a read gave a value", &"读到某个值"),
             Check::Requests { .. } => say!(self, &"the number of requests", &"请求个数"),
             Check::Unanswered { .. } => say!(self, &"a read waits", &"有读请求在等待"),
-            Check::Violation { .. } => say!(self, &"an invariant is violated", &"规则被打破"),
+            Check::Violation { .. } => say!(self, &"an invariant is violated", &"有不变式被破坏"),
             Check::Time { .. } => say!(self, &"time has passed", &"时间已到"),
             Check::Voted { .. } => say!(self, &"a peer has voted", &"某节点投过票"),
             Check::All { .. } => say!(self, &"all of these hold", &"以下全部成立"),

@@ -248,12 +248,12 @@ impl Lang {
                 )
             }
             Check::Violation { rule: None } => {
-                say!(self, "an invariant is violated", "有规则被破坏")
+                say!(self, "an invariant is violated", "有不变式被破坏")
             }
             Check::Violation { rule: Some(rule) } => {
                 let known = Invariant::ALL.iter().find(|known| known.id() == rule);
                 let name = known.map_or("", |known| self.invariant(*known).name);
-                say!(self, "invariant {rule} is violated: {name}", "规则 {rule} 被破坏：{name}")
+                say!(self, "invariant {rule} is violated: {name}", "不变式 {rule} 被破坏：{name}")
             }
             Check::Time { at_least_us } => {
                 let ms = at_least_us / 1_000;

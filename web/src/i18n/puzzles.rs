@@ -22,7 +22,7 @@ texts! {
         "A puzzle takes up to {moves} single moves in your own run, after its set-up, and no fault that breaks even a correct Raft."
         "谜题只接受你在自己的运行中、在布置完成之后的单个操作，最多 {moves} 步，也不接受连正确的 Raft 都承受不了的故障。"
     }
-    break_a_rule { "Break it" "破坏规则" }
+    break_a_rule { "Break it" "触发违规" }
     name_the_cause { "Name the cause" "说出原因" }
     how_to_play {
         "A correct Raft never allows this. Click a peer, a link or a message to act. Here a peer asks for votes only when you tell it to. Pause to deliver, hold or drop each message."
@@ -35,14 +35,14 @@ texts! {
     undo_last_move { "Undo the last move" "撤销最后一步" }
     show_hint { "Show a hint" "显示一条提示" }
     show_last_hint { "Show the last hint" "显示最后一条提示" }
-    what_is_the_bug { "Invariant violated. What is the bug?" "规则被破坏了。缺陷是什么？" }
+    what_is_the_bug { "Invariant violated. What is the bug?" "不变式被破坏了。缺陷是什么？" }
     cause_breaks_nothing(key: &str) {
         "Not {key}: with that bug, your moves violate no invariant."
-        "不是 {key}：如果是那个缺陷，你的操作不会破坏任何规则。"
+        "不是 {key}：如果是那个缺陷，你的操作不会破坏任何不变式。"
     }
     cause_breaks_other(key: &str, rule: &str) {
         "Not {key}: with that bug, your moves violate only a different invariant: {rule}."
-        "不是 {key}：如果是那个缺陷，你的操作只会破坏另一条规则：{rule}。"
+        "不是 {key}：如果是那个缺陷，你的操作只会破坏另一条不变式：{rule}。"
     }
     cause_breaks_same(key: &str) {
         "Not {key}, although your moves would expose that bug too. Fewer moves tell the two apart."
@@ -109,7 +109,7 @@ texts! {
     same_moves_as(other: &str) { "same moves as {other}" "与 {other} 的操作相同" }
     line_of_paste(line: usize) { "line {line} of the pasted text" "所粘贴文字的第 {line} 行" }
     result_solved { "Solved" "已解出" }
-    result_without_cause { "Rule broken, cause not named" "破坏了规则，未说出原因" }
+    result_without_cause { "Violated, cause not named" "已触发违规，未说出原因" }
     result_not_solved { "Not solved" "未解出" }
     result_replaying { "Replaying…" "正在重放…" }
     result_cut_short { "the link is cut short or damaged" "链接不完整或已损坏" }
@@ -127,9 +127,9 @@ texts! {
         "the run has more than {moves} moves or {minutes} minutes"
         "运行超过了 {moves} 步或 {minutes} 分钟"
     }
-    row_solved { "The moves violate the puzzle’s invariant, and the cause is right." "这些操作破坏了谜题指定的规则，原因也说对了。" }
-    row_without_cause { "The moves violate the puzzle’s invariant, but no guess names the bug." "这些操作破坏了谜题指定的规则，但没有说对缺陷。" }
-    row_not_solved { "Ten seconds after the last move, the puzzle’s invariant still holds." "最后一步之后十秒，谜题指定的规则仍然成立。" }
+    row_solved { "The moves violate the puzzle’s invariant, and the cause is right." "这些操作破坏了谜题指定的不变式，原因也说对了。" }
+    row_without_cause { "The moves violate the puzzle’s invariant, but no guess names the bug." "这些操作破坏了谜题指定的不变式，但没有说对缺陷。" }
+    row_not_solved { "Ten seconds after the last move, the puzzle’s invariant still holds." "最后一步之后十秒，谜题指定的不变式仍然成立。" }
     row_unreadable(line: usize) { "It is in line {line} of the pasted text. Ask for the link again." "它在所粘贴文字的第 {line} 行。请对方重新发送链接。" }
     watch_this_run { "Watch this run" "观看这次运行" }
 }

@@ -29,7 +29,7 @@ texts! {
     not_checked { "Not checked" "未检查" }
     of_package(name: &str) { "Package {name}. " "包 {name}。" }
     rules_checked(judged: usize, all: usize, met: &str) {
-        "{judged} of {all} invariants, across {met}." "{all} 条规则中的 {judged} 条，涉及 {met}。"
+        "{judged} of {all} invariants, across {met}." "{all} 条不变式中的 {judged} 条，涉及 {met}。"
     }
     rules_lack(ids: &str, content: &str, remedy: &str) {
         "{ids}: no {content}; {remedy}. " "{ids}：没有{content}，{remedy}。"
@@ -49,22 +49,22 @@ texts! {
     show_first_in_diagram { "Show it in the diagram" "在时空图中查看" }
     failed_without_rule {
         "The test failed, but no checked invariant was violated"
-        "测试失败了，但能检查的规则都没有被破坏"
+        "测试失败了，但能检查的不变式都没有被破坏"
     }
     counts_steps { "This test has no clock, so time is measured in steps. " "这个测试没有时钟，所以时间按步计算。" }
     staged_by_test {
         "Invariants are not checked where the test itself acts as a peer. "
-        "测试自己扮演节点的部分不检查规则。"
+        "测试自己扮演节点的部分不检查不变式。"
     }
-    no_judged_rule_broken { "No checked invariant was violated" "能检查的规则都没有被破坏" }
+    no_judged_rule_broken { "No checked invariant was violated" "能检查的不变式都没有被破坏" }
     test_has_passed { "The test passed." "测试通过。" }
     test_has_failed { "The test failed." "测试失败。" }
     lessons_on_mistake { "Learn more in a lesson:" "在课程中了解更多：" }
     log_up_to(index: u64) { "log ends at {index}" "日志止于 {index}" }
     latest_note { "The situation: " "当时的情况：" }
     where_to_look { "Where to look: " "去哪里找：" }
-    next_broken_rule(at: usize, all: usize) { "Next violation ({at} of {all})" "下一条被破坏的规则（{at} / {all}）" }
-    first_broken_rule { "First violation" "第一条被破坏的规则" }
+    next_broken_rule(at: usize, all: usize) { "Next violation ({at} of {all})" "下一处违规（{at} / {all}）" }
+    first_broken_rule { "First violation" "第一处违规" }
     copy_a_report { "Copy a report" "复制报告" }
     rule_not_recorded { "cannot be checked" "无法检查" }
     rule_needs(content: &str) { "the recording has no {content}" "运行记录中没有{content}" }

@@ -3,8 +3,8 @@
 use super::texts;
 
 texts! {
-    rules_heading { "Invariants" "规则" }
-    which_rules { "Which invariants" "哪些规则" }
+    rules_heading { "Invariants" "不变式" }
+    which_rules { "Which invariants" "哪些不变式" }
     rules_elections { "Elections" "选举" }
     rules_logs { "Logs" "日志" }
     rules_store { "Store" "存储" }
@@ -20,7 +20,7 @@ texts! {
     rule_broken { "violated" "被破坏" }
     rule_unjudged { "not checked yet" "尚未检查" }
     rule_not_owed { "not guaranteed in this run" "本次运行不作此保证" }
-    rule_stopped { "not checked after the first violation" "未检查：另一条规则先被破坏" }
+    rule_stopped { "not checked after the first violation" "未检查：另一条不变式先被破坏" }
     fact_before { "First" "先是" }
     fact_now { "But then" "然后却" }
     go_to_violation { "Show the moment" "前往那一刻" }
@@ -30,7 +30,7 @@ texts! {
     share_this { "Share" "分享" }
     judge_run { "Check this run" "检查本次运行" }
     judge_again { "Check again" "再次检查" }
-    judge_title { "These checks need the whole run" "这些规则需要整个运行" }
+    judge_title { "These checks need the whole run" "这些检查需要整个运行" }
     judge_hint {
         "The run is replayed, then all faults are healed. Does the cluster recover? Is the history linearizable?"
         "在后台重放本次运行，然后消除所有故障：集群能否恢复？所有回答是否一致？"
@@ -43,7 +43,7 @@ texts! {
     }
     disk_lost {
         "A disk was wiped, rolled back or corrupted, or it lies about syncs. Raft does not tolerate these faults, so the invariants are no longer guaranteed."
-        "有磁盘被清空、回滚、损坏，或谎报同步。Raft 不保证能承受这种情况，因此页面不再声称规则成立。"
+        "有磁盘被清空、回滚、损坏，或谎报同步。Raft 不保证能承受这种情况，因此页面不再声称不变式成立。"
     }
     judge_only { "Only the end-of-run check detects it." "只有运行结束时的检查才能发现。" }
     running_bug(what: &str) { "This run has an injected bug: {what}." "本次运行故意带有缺陷：{what}。" }
@@ -92,15 +92,15 @@ texts! {
     find_keep { "Stop shortening" "停止缩短" }
     find_on { "Keep searching" "继续搜索" }
     find_progress { "Progress of the search" "搜索进度" }
-    find_held(runs: String) { "{runs} runs passed." "{runs} 次运行遵守所有规则。" }
-    find_held_one { "1 run passed." "1 次运行遵守所有规则。" }
+    find_held(runs: String) { "{runs} runs passed." "{runs} 次运行通过。" }
+    find_held_one { "1 run passed." "1 次运行通过。" }
     find_searching { "Searching…" "正在搜索…" }
-    find_failed_run(run: String) { "Run {run} failed." "第 {run} 次违反了规则。" }
+    find_failed_run(run: String) { "Run {run} failed." "第 {run} 次运行失败。" }
     find_searched(of: String, seconds: String, events: String, rate: &str) {
         "{of} runs in total · {events} events · {seconds} s of simulated time · {rate} runs a second"
         "共 {of} 次运行 · {events} 个事件 · 集群时间 {seconds} 秒 · 每秒 {rate} 次"
     }
-    find_ready { "Each run uses a different seed, and so different faults. The first run that violates an invariant is minimised." "每次运行用不同的种子，故障及其时刻都不同。第一个破坏规则的运行会被尽量缩短。" }
+    find_ready { "Each run uses a different seed, and so different faults. The first run that violates an invariant is minimised." "每次运行用不同的种子，故障及其时刻都不同。第一个破坏不变式的运行会被尽量缩短。" }
     find_running { "It goes on while you do something else." "你可以同时做别的事。" }
     find_shrinking(tries: usize) {
         "What can be left out, so that it still happens? {tries} shorter runs tried."
@@ -117,7 +117,7 @@ texts! {
     }
     find_sizes { "Faults and requests, from the first run to the shortest" "故障和请求的数量，从最初到最短" }
     find_nothing { "Nothing found" "没有发现" }
-    find_nothing_hint { "All runs passed. A rare bug may take more runs to find." "所有运行都遵守规则。如果缺陷很少出现，这说明不了什么：请搜索更多运行。" }
+    find_nothing_hint { "All runs passed. A rare bug may take more runs to find." "所有运行都通过了。如果缺陷很少出现，这说明不了什么：请搜索更多运行。" }
     find_cancelled { "Stopped" "已停止" }
     find_failed(why: String) { "The search stopped: {why}" "搜索中止：{why}" }
     find_idle(why: String) {

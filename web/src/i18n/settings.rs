@@ -274,7 +274,7 @@ fn logs(lang: Lang, name: &str) -> Option<Row> {
             say!(lang, &"Index 1 as in the paper, or 6 as in TinyKV", &"论文中为 1，TinyKV 中为 6"),
         ),
         "bug" => (
-            say!(lang, &"Inject a bug", &"故意破坏规则"),
+            say!(lang, &"Inject a bug", &"注入缺陷"),
             say!(lang, &"All peers make this mistake", &"所有节点都犯这个错误"),
         ),
         _ => return None,

@@ -17,11 +17,11 @@ texts! {
     slowed_hint { "This machine cannot keep up with the speed" "这台机器跟不上所选速度" }
     in_the_past { "in the past" "在过去" }
     go_to_present { "Go to the present" "回到现在" }
-    rules_hold_hint { "Raft's invariants are checked after every event" "每个事件之后都检查 Raft 的全部规则" }
-    all_rules_hold { "Invariants hold" "所有规则成立" }
+    rules_hold_hint { "Raft's invariants are checked after every event" "每个事件之后都检查 Raft 的全部不变式" }
+    all_rules_hold { "Invariants hold" "不变式成立" }
     disk_lost_data { "Untrusted disk" "有磁盘不可信" }
-    one_rule_broken { "1 violation" "1 条规则被破坏" }
-    rule_is_broken_in_words(name: &str) { "Invariant violated: {name}." "规则“{name}”被破坏。" }
+    one_rule_broken { "1 violation" "1 处违规" }
+    rule_is_broken_in_words(name: &str) { "Invariant violated: {name}." "不变式“{name}”被破坏。" }
     saved { "saved" "已保存" }
     saved_hint { "Every peer's disk is kept by this browser. Closing the tab is a power cut" "浏览器保存每个节点的磁盘。关闭标签页等于断电" }
     memory_only { "memory only" "仅在内存" }
@@ -78,8 +78,8 @@ texts! {
     tool_store { "Store" "存储" }
     tool_answers { "What clients saw" "客户端看到的结果" }
     tool_faults { "Faults" "故障" }
-    tool_rules { "Invariants" "规则" }
-    tool_bugs { "Inject a bug" "故意破坏规则" }
+    tool_rules { "Invariants" "不变式" }
+    tool_bugs { "Inject a bug" "注入缺陷" }
     tool_search { "Search for a bug" "搜索缺陷" }
     tool_history { "History" "历史" }
     history_story { "Story" "经过" }

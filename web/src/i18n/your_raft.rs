@@ -15,11 +15,11 @@ texts! {
     tool_patterns { "Open a plain log" "打开普通日志" }
     recorded_in(name: &str) { "in {name}" "（{name}）" }
     close_recording { "Close the recording" "关闭运行记录" }
-    rules_broken(count: usize) { "{count} violations" "{count} 条规则被破坏" }
+    rules_broken(count: usize) { "{count} violations" "{count} 处违规" }
     no_rule_broken { "No violations" "未发现违规" }
     no_rule_broken_hint {
         "Invariants are checked only if the recording has the required data"
-        "只根据运行记录中已有的事实检查规则"
+        "只根据运行记录中已有的事实检查不变式"
     }
 
     kind_of_raft { "Your Raft is for" "你的 Raft 属于" }
@@ -62,7 +62,7 @@ texts! {
     see_how { "See how" "查看方法" }
     drop_it_here {
         "Drop it to check for violations. It stays on this computer."
-        "拖入运行记录，查看哪条规则被破坏。文件不会上传。"
+        "拖入运行记录，查看哪条不变式被破坏。文件不会上传。"
     }
     choose_file { "Choose a file" "选择文件" }
     try_example { "Try an example" "试试示例" }
@@ -75,7 +75,7 @@ texts! {
 
     example_task {
         "This Raft has one wrong line, and its test failed. This is the first invariant violation. Why is this commit not safe?"
-        "这个 Raft 有一行写错了，测试因此失败。现在显示的是规则首次被破坏的时刻。这次提交为什么不安全？"
+        "这个 Raft 有一行写错了，测试因此失败。现在显示的是不变式首次被破坏的时刻。这次提交为什么不安全？"
     }
     example_hint_1 { "Look at entry 2 of peer 1. Whose log is the newest?" "看看节点 1 的条目 2。谁的日志最新？" }
     example_hint_2 {
@@ -87,7 +87,7 @@ texts! {
         "领导者统计了旧任期条目的副本数。它还必须检查 {log[N].term == currentTerm}。"
     }
     give_hint { "Give me a hint" "给我提示" }
-    show_broken_rule { "Show violation" "查看被破坏的规则" }
+    show_broken_rule { "Show violation" "查看违规" }
     paste_output {
         "Paste the output of a failed test of 6.5840 or TinyKV."
         "请粘贴 6.5840 或 TinyKV 测试失败时的输出。"

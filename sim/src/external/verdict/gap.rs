@@ -71,11 +71,11 @@ impl Gap {
                 return say!(
                     style,
                     "many invariants were skipped because the run has no {names}",
-                    "许多规则没有检查，因为运行记录中没有{names}"
+                    "许多不变式没有检查，因为运行记录中没有{names}"
                 );
             }
             Self::NoRuleJudged => {
-                say!(style, &"no invariant could be checked", &"没有任何规则可以检查")
+                say!(style, &"no invariant could be checked", &"没有任何不变式可以检查")
             }
             Self::LowCoverage => say!(
                 style,
@@ -85,7 +85,7 @@ impl Gap {
             Self::OnePeer => say!(
                 style,
                 &"only one peer was recorded, but the invariants compare multiple peers",
-                &"只记录了一个节点，而规则需要比较多个节点"
+                &"只记录了一个节点，而不变式需要比较多个节点"
             ),
             Self::HistoryUndecided => {
                 say!(style, &"the client history is too complex to check", &"客户端的历史太难判断")

@@ -16,7 +16,7 @@ texts! {
     inside_has_applied { "applied" "应用了" }
     inside_your_order(time: &str) { "at {time}, in the order of your calls" "{time}，按你的调用顺序" }
     inside_outside { "Outside HandleRaftReady" "在 HandleRaftReady 之外" }
-    inside_wrong_phase { "violation" "违反了规则" }
+    inside_wrong_phase { "violation" "违规" }
     inside_writes_kvdb { "writes kvdb" "写 kvdb" }
     inside_snapshot_at(index: u64) { "snapshot {index}" "快照 {index}" }
     inside_after(phase: &str) { "after {phase}" "“{phase}”之后" }

@@ -136,7 +136,7 @@ impl Lang {
             Armed { .. } => say!(self, &"One can then see what others were promised, and what the disk has kept.", &"这样就能看到它向其他节点承诺了什么，磁盘又保存了什么。"),
             ClockSet { fault: ClockFault::Freeze, .. } => say!(self, &"Without ticks, neither an election timeout nor a heartbeat falls due.", &"时钟不走，选举超时和心跳都不会到期。"),
             ClockSet { .. } => say!(self, &"A peer times its election timeout and its heartbeats by its own clock.", &"节点按自己的时钟计算选举超时和心跳。"),
-            DiskSet { fault, .. } if !fault.is_survivable() => say!(self, &"Raft survives crashes, not disks that forget. Any invariant may now be violated.", &"Raft 能承受崩溃，但承受不了会遗忘的磁盘。此后任何规则都可能被破坏。"),
+            DiskSet { fault, .. } if !fault.is_survivable() => say!(self, &"Raft survives crashes, not disks that forget. Any invariant may now be violated.", &"Raft 能承受崩溃，但承受不了会遗忘的磁盘。此后任何不变式都可能被破坏。"),
             DiskSet { fault: DiskFault::Slow { .. }, .. } => say!(self, &"A peer must save a vote or an entry before it confirms it.", &"节点必须先保存投票或条目，然后才能确认。"),
             DiskSet { fault: DiskFault::Corrupt { .. }, .. } => say!(self, &"A peer that finds a damaged record at its start must stop.", &"节点在启动时发现损坏的记录，就必须停止。"),
             DiskSet { fault: DiskFault::Mend, .. } => say!(self, &"A peer that has stopped still needs a restart.", &"已停止的节点仍然需要重启。"),

@@ -94,7 +94,7 @@ export const SENTENCES = {
   ],
   own_role: (name) => [
     `The cluster view and the invariant checks ignore \`${name}\`. Store the role in \`this.role\`.`,
-    `画面和规则看不到 \`${name}\`。请把角色保存在 \`this.role\` 中。`,
+    `画面和不变式检查看不到 \`${name}\`。请把角色保存在 \`this.role\` 中。`,
   ],
   class_field: () => [
     "Do not declare this field: `Raft` already defines it, and initialises it or restores it from disk.",

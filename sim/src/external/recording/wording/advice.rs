@@ -338,7 +338,7 @@ impl Symptom {
             AppliesDiffer => say!(
                 style,
                 &"the first violation, if there is an earlier one. Otherwise your apply loop: stop at commitIndex, and check the index offset after a snapshot.",
-                &"如果更早还有规则被破坏，先看第一条。否则看应用条目的地方：只能应用到 commitIndex，并注意快照之后的偏移。"
+                &"如果更早还有不变式被破坏，先看第一条。否则看应用条目的地方：只能应用到 commitIndex，并注意快照之后的偏移。"
             ),
             AppliesOutOfOrder => say!(
                 style,

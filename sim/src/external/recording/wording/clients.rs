@@ -329,25 +329,25 @@ pub fn blame_for(
         Some(_) if !recording.coverage.unread_state().is_empty() => say!(
             style,
             &"The bug may be in your service or in your Raft: many Raft invariants could not be checked.",
-            &"问题可能在服务，也可能在 Raft：Raft 的许多规则无法检查。"
+            &"问题可能在服务，也可能在 Raft：Raft 的许多不变式无法检查。"
         ),
         Some(_) if is_first && recording.stall.is_none() && recording.findings[0] != *finding => {
             say!(
                 style,
                 &"The bug is probably in your service or its clerk: the earlier Raft violation did not affect any applied entry.",
-                &"问题多半在服务或它的客户端：Raft 之前违反的规则没有改变任何已应用的内容。"
+                &"问题多半在服务或它的客户端：Raft 之前违反的不变式没有改变任何已应用的内容。"
             )
         }
         Some(_) if is_first && recording.stall.is_none() && recording.origin.tasks => say!(
             style,
             &"The bug is in your store or its read path: the Raft invariants hold up to this \
               point.",
-            &"问题在存储或它的读取方式：到这里为止 Raft 的规则都成立。"
+            &"问题在存储或它的读取方式：到这里为止 Raft 的不变式都成立。"
         ),
         Some(_) if is_first && recording.stall.is_none() => say!(
             style,
             &"The bug is in your service or its clerk: the Raft invariants were checked in the same run and hold up to this point.",
-            &"问题在服务或它的客户端：同一次运行也检查了 Raft 的规则，到此为止它们都成立。"
+            &"问题在服务或它的客户端：同一次运行也检查了 Raft 的不变式，到此为止它们都成立。"
         ),
         _ => say!(
             style,

@@ -119,12 +119,12 @@ impl Coverage {
         let others = others.map(RaftstoreRule::word).collect::<Vec<_>>().join(", ");
         Some(match count == all {
             true => {
-                say!(style, "all {all} raftstore invariants", "raftstore 的全部 {all} 条规则")
+                say!(style, "all {all} raftstore invariants", "raftstore 的全部 {all} 条不变式")
             }
             false => say!(
                 style,
                 "{count} of {all} raftstore invariants; not exercised: {others}",
-                "raftstore 的 {all} 条规则中的 {count} 条；没有可供检查 {others} 的事件"
+                "raftstore 的 {all} 条不变式中的 {count} 条；没有可供检查 {others} 的事件"
             ),
         })
     }

@@ -47,7 +47,7 @@ impl Stall {
             Deadlock { peer } => say!(style, "peer {peer} is deadlocked", "节点 {peer} 死锁了"),
             _ => say!(style, "no leader was elected", "没有选出领导者"),
         };
-        say!(style, "No safety violation, but {what}.", "安全规则都没有被破坏，但{what}。")
+        say!(style, "No safety violation, but {what}.", "没有违反安全性，但{what}。")
     }
 
     /// The peers and the time that the rows are about.
