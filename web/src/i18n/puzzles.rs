@@ -109,7 +109,7 @@ texts! {
     same_moves_as(other: &str) { "same moves as {other}" "与 {other} 的操作相同" }
     line_of_paste(line: usize) { "line {line} of the pasted text" "所粘贴文字的第 {line} 行" }
     result_solved { "Solved" "已解出" }
-    result_without_cause { "Violated, cause not named" "已触发违规，未说出原因" }
+    result_without_cause { "Rule broken, cause not named" "破坏了规则，未说出原因" }
     result_not_solved { "Not solved" "未解出" }
     result_replaying { "Replaying…" "正在重放…" }
     result_cut_short { "the link is cut short or damaged" "链接不完整或已损坏" }
