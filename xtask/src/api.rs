@@ -46,13 +46,14 @@ const NOW_HIDDEN: &str = "_now_doc_hidden";
 const RUSTDOC_FLAGS: &str =
     "-Z unstable-options --document-hidden-items --output-format=json --cap-lints=allow";
 
-/// With the same profile, all versions share their compiled dependencies. Nothing runs, so the C
-/// code of dependencies needs no optimisation.
-const UNOPTIMISED: [&str; 4] = [
-    "profile.dev.debug=false",
-    "profile.dev.opt-level=0",
-    "profile.dev.package.libmimalloc-sys.opt-level=0",
-    "profile.dev.package.rquickjs-sys.opt-level=0",
+/// With the same profile, all versions share their compiled dependencies. It inherits from `release`,
+/// because each version's `dev` has other overrides for packages. Nothing runs, so nothing is optimised.
+const PROFILE: [&str; 5] = [
+    "profile.api.inherits='release'",
+    "profile.api.opt-level=0",
+    "profile.api.lto='off'",
+    "profile.api.codegen-units=16",
+    "profile.api.panic='unwind'",
 ];
 
 #[derive(Clone, Copy, Debug)]
@@ -339,7 +340,8 @@ fn describe(
     for arguments in features.cargo_runs(libraries) {
         let mut cargo = project.cargo();
         cargo.current_dir(source).args(["doc", "--locked", "--no-deps", "--lib", "--target-dir"]);
-        cargo.arg(&target).args(arguments).args(UNOPTIMISED.iter().flat_map(|it| ["--config", it]));
+        cargo.arg(&target).args(arguments).args(["--profile", "api"]);
+        cargo.args(PROFILE.iter().flat_map(|it| ["--config", it]));
         cargo.env("RUSTC_BOOTSTRAP", "1").env("RUSTDOCFLAGS", format!("{RUSTDOC_FLAGS}{private}"));
         sh::run(cargo.env("CARGO_INCREMENTAL", "0"))?;
     }
