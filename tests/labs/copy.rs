@@ -3,6 +3,17 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use tempfile::{Builder, TempDir};
+
+/// A new, empty folder for a lab, with the lowest number that is free.
+///
+/// The key of Go's build cache includes a package's path. With random names, each test would
+/// compile the recorder and the course's packages again.
+pub(crate) fn numbered_temp_dir() -> TempDir {
+    let create = |number| Builder::new().prefix(&format!(".lab-{number}")).rand_bytes(0).tempdir();
+    (0..10_000).find_map(|number| create(number).ok()).expect("the temporary folder is writable")
+}
+
 /// Copies the lab `mit` or `tinykv` into the folder `to`, and returns the folder of its package `raft`.
 ///
 /// `mistake` is the name of a patch in the lab's folder `mistakes`, which the copy does not contain.

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use tempfile::TempDir;
 
-use crate::copy::{copy_lab, replace_once};
+use crate::copy::{copy_lab, numbered_temp_dir, replace_once};
 
 /// The lab's folder in the student's home. Real ones have blanks and Chinese in their names, too.
 pub(crate) const REPOSITORY: &str = "my 实验";
@@ -22,7 +22,7 @@ pub(crate) struct Student {
 
 impl Student {
     pub(crate) fn new(lab: &str, mistake: Option<&str>) -> Self {
-        let home = TempDir::new().unwrap();
+        let home = numbered_temp_dir();
         let raft = copy_lab(lab, mistake, &home.path().join(REPOSITORY));
         Self { home, raft }
     }

@@ -4,9 +4,8 @@ use std::fs;
 use std::path::Path;
 
 use raft_labs::Go;
-use tempfile::TempDir;
 
-use crate::copy::copy_lab;
+use crate::copy::{copy_lab, numbered_temp_dir};
 
 /// Returns the output of the matching tests if they fail.
 fn failure(folder: &Path, tests: &str) -> Option<String> {
@@ -24,7 +23,7 @@ fn all_ten_mistakes_fit_both_rafts() {
     assert_eq!(patches.len(), 10);
     for patch in patches {
         for lab in ["mit", "tinykv"] {
-            copy_lab(lab, patch.file_stem().unwrap().to_str(), TempDir::new().unwrap().path());
+            copy_lab(lab, patch.file_stem().unwrap().to_str(), numbered_temp_dir().path());
         }
     }
 }
@@ -46,7 +45,7 @@ mod with_go_long {
     use super::*;
 
     fn failure_of(lab: &str, mistake: Option<&str>, tests: &str) -> Option<String> {
-        failure(&copy_lab(lab, mistake, TempDir::new().unwrap().path()), tests)
+        failure(&copy_lab(lab, mistake, numbered_temp_dir().path()), tests)
     }
 
     #[test]

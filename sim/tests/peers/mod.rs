@@ -37,7 +37,7 @@ struct Folder(TempDir);
 
 impl Folder {
     fn new() -> Self {
-        Self(TempDir::new().unwrap())
+        Self(crate::copy::numbered_temp_dir())
     }
 
     /// A folder with the Python example, in which some texts are replaced.
