@@ -9,13 +9,12 @@ fn short() -> NemesisSettings {
     NemesisSettings { faults_us: Some(10_000_000), ..NemesisSettings::default() }
 }
 
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn the_scenario_of_an_aimed_run_repeats_it() {
+/// Returns the number of runs with a violation.
+fn replay_aimed_runs(seeds: u64) -> u32 {
     let honest = RunConfig::honest(short());
     let buggy = RunConfig { nemesis: short(), ..Bug::by_id(5).unwrap().trial().unwrap() };
     let mut failures = 0;
-    for seed in 0..12 {
+    for seed in 0..seeds {
         for config in [&honest, &buggy] {
             let aimed = config.run_aimed(seed, seed / 2).unwrap().verdict;
             let again = judge(&aimed.scenario, config.variant).unwrap();
@@ -25,15 +24,26 @@ fn the_scenario_of_an_aimed_run_repeats_it() {
             failures += u32::from(aimed.violation.is_some());
         }
     }
-    assert!(failures >= 3, "{failures}");
+    failures
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test slow"]
-fn a_run_whose_faults_end_early_is_healed_and_repeated_by_its_scenario() {
+fn the_scenario_of_an_aimed_run_repeats_it() {
+    let failures = replay_aimed_runs(12);
+    assert!(failures >= 3, "{failures}");
+}
+
+#[test]
+fn the_scenario_of_one_aimed_run_repeats_it() {
+    replay_aimed_runs(1);
+}
+
+/// Returns the tick at which each run was healed.
+fn replay_healed_runs(seeds: u64) -> Vec<u64> {
     let config = RunConfig::honest(NemesisSettings::default());
     let mut ticks = Vec::new();
-    for seed in 0..12 {
+    for seed in 0..seeds {
         let aimed = config.run_aimed(seed, seed).unwrap().verdict;
         let again = judge(&aimed.scenario, config.variant).unwrap();
         assert_eq!((again.digest, again.events), (aimed.digest, aimed.events), "seed {seed}");
@@ -41,17 +51,28 @@ fn a_run_whose_faults_end_early_is_healed_and_repeated_by_its_scenario() {
         assert_eq!((&last.command, aimed.violation), (&Command::HealAll, None), "seed {seed}");
         ticks.push(last.at_us / aimed.scenario.settings.tick_us);
     }
-    assert!(ticks.contains(&600) && ticks.iter().any(|&ticks| ticks < 500), "{ticks:?}");
+    ticks
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test slow"]
-fn planned_faults_count_only_if_they_have_begun() {
+fn a_run_whose_faults_end_early_is_healed_and_repeated_by_its_scenario() {
+    let ticks = replay_healed_runs(12);
+    assert!(ticks.contains(&600) && ticks.iter().any(|&ticks| ticks < 500), "{ticks:?}");
+}
+
+#[test]
+fn one_run_is_healed_and_repeated_by_its_scenario() {
+    replay_healed_runs(1);
+}
+
+/// Returns the number of clock jumps in all runs.
+fn check_fault_counts(seeds: u64) -> usize {
     let classes = vec![FaultClass::Jumps];
     let config =
         RunConfig::honest(NemesisSettings { classes, peers: Some(9), ..Default::default() });
     let mut all_jumps = 0;
-    for seed in 0..24 {
+    for seed in 0..seeds {
         let verdict = config.run_aimed(seed, seed).unwrap().verdict;
         let commands = verdict.scenario.commands.iter();
         let jumps = commands.filter(|timed| matches!(timed.command, Command::Clock { .. })).count();
@@ -59,7 +80,19 @@ fn planned_faults_count_only_if_they_have_begun() {
         assert_eq!(counted, jumps as u64, "seed {seed}");
         all_jumps += jumps;
     }
+    all_jumps
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn planned_faults_count_only_if_they_have_begun() {
+    let all_jumps = check_fault_counts(24);
     assert!(all_jumps > 5, "{all_jumps}");
+}
+
+#[test]
+fn the_planned_faults_of_one_seed_count_only_if_they_have_begun() {
+    check_fault_counts(1);
 }
 
 #[test]

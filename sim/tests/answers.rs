@@ -99,19 +99,28 @@ fn a_wrong_store_is_noticed_after_many_long_values() {
     assert_eq!(broken(&scenario, StoreBug::MiscountsRange), Some(Invariant::Linearizability));
 }
 
-/// Without sessions each copy of a write takes effect. That is not an error.
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn a_write_that_comes_twice_without_a_session_may_take_effect_twice() {
+fn check_without_sessions(seeds: u64) {
     let mut trial = RunConfig::honest(NemesisSettings {
         faults_us: Some(10_000_000),
         requests_per_second: Some(10),
         ..NemesisSettings::default()
     });
     trial.tweak = |settings| settings.sessions = false;
-    for seed in 0..8 {
+    for seed in 0..seeds {
         assert_eq!(trial.run(seed).unwrap().violation, None, "seed {seed}");
     }
+}
+
+/// Without sessions each copy of a write takes effect. That is not an error.
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn a_write_that_comes_twice_without_a_session_may_take_effect_twice() {
+    check_without_sessions(8);
+}
+
+#[test]
+fn one_seed_without_sessions_has_no_violation() {
+    check_without_sessions(1);
 }
 
 #[test]

@@ -42,6 +42,11 @@ fn the_papers_rules_hold_under_the_same_faults() {
 }
 
 #[test]
+fn the_papers_rules_hold_under_the_faults_of_two_seeds() {
+    assert_eq!(first_violation(Rules::default(), 0..2), None);
+}
+
+#[test]
 fn a_quorum_of_half_elects_two_leaders_or_loses_entries() {
     let half = Rules { quorum: |voters| voters / 2, ..Rules::default() };
     let caught = caught_by(half);

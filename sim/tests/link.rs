@@ -11,6 +11,8 @@ use raft_sim::{
     NemesisSettings, Op, Quantity, Scenario, ScenarioError, SharedRun, TimedCommand,
 };
 
+use crate::support::fixed_cases;
+
 /// A run that a user may share after playing for a while.
 fn typical() -> SharedRun {
     let mut scenario = Scenario::new(271_828);
@@ -285,10 +287,8 @@ fn views_moments_and_scenes_are_bounded() {
     assert_eq!(check(deep), ScenarioError::DeepCheck);
 }
 
-proptest! {
-    #[test]
-    #[ignore = "slow: cargo xtask test slow"]
-    fn a_shared_run_is_read_back_unchanged(seed: u64, short in 0_usize..60, events in 0..1_000_000_000_u64, text in ".{0,80}") {
+fn write_and_read_shared_runs(config: &ProptestConfig) {
+    proptest!(config, |(seed in any::<u64>(), short in 0_usize..60, events in 0..1_000_000_000_u64, text in ".{0,80}")| {
         let settings = NemesisSettings { faults_us: Some(3_000_000), ..NemesisSettings::default() };
         let mut scenario = Nemesis::scenario(seed, &settings);
         scenario.commands.truncate(short);
@@ -304,8 +304,21 @@ proptest! {
         let link = shared.to_link().unwrap();
         prop_assert_eq!(SharedRun::from_link(&link), Ok(shared.clone()));
         prop_assert_eq!(SharedRun::from_json(&shared.to_json()), Ok(shared));
-    }
+    });
+}
 
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn a_shared_run_is_read_back_unchanged() {
+    write_and_read_shared_runs(&ProptestConfig::default());
+}
+
+#[test]
+fn a_few_shared_runs_are_read_back_unchanged() {
+    write_and_read_shared_runs(&fixed_cases(10));
+}
+
+proptest! {
     #[test]
     fn any_text_is_read_or_refused(text in ".{0,300}", bytes: Vec<u8>) {
         let _ = SharedRun::from_link(&text);

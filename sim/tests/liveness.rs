@@ -38,10 +38,8 @@ fn l1_and_l3_accept_a_fresh_cluster() {
     stays_quiet(&mut world, 50).unwrap();
 }
 
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn l1_waits_for_timeouts_that_late_votes_have_lengthened() {
-    for seed in 0..20 {
+fn check_late_votes(seeds: u64) {
+    for seed in 0..seeds {
         let mut scenario = Scenario::new(seed);
         let settings = &mut scenario.settings;
         (settings.pre_vote, settings.check_quorum) = (false, true);
@@ -52,6 +50,17 @@ fn l1_waits_for_timeouts_that_late_votes_have_lengthened() {
         scenario.commands = commands.map(|(at_us, command)| TimedCommand { at_us, command }).into();
         assert_eq!(judge(&scenario, ClusterVariant::default()).unwrap().violation, None, "{seed}");
     }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn l1_waits_for_timeouts_that_late_votes_have_lengthened() {
+    check_late_votes(20);
+}
+
+#[test]
+fn l1_waits_for_lengthened_timeouts_with_one_seed() {
+    check_late_votes(1);
 }
 
 #[test]

@@ -89,12 +89,13 @@ fn every_seed_gives_the_same_digest_twice() {
     assert_ne!(digest(1), digest(2));
 }
 
-/// A store stops if it finds an error in its own records. The next start repairs that, so no other
-/// rule notices it.
 #[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn no_peer_stops_but_for_its_disk() {
-    for seed in 0..seeds() {
+fn one_seed_gives_the_same_digest_twice() {
+    assert_eq!(run(&nemesis(0)).digest(), run(&nemesis(0)).digest());
+}
+
+fn check_reasons_for_stops(seeds: u64) {
+    for seed in 0..seeds {
         let mut scenario = nemesis(seed).scenario;
         // Compact the log early, so that peers often need snapshots.
         (scenario.settings.log_gc_ticks, scenario.settings.log_gc_entries) = (1, 2);
@@ -106,4 +107,17 @@ fn no_peer_stops_but_for_its_disk() {
         let verdict = watch(&scenario, ClusterVariant::default(), false, &mut listener).unwrap();
         assert_eq!(verdict.violation, None, "seed {seed}");
     }
+}
+
+/// A store stops if it finds an error in its own records. The next start repairs that, so no other
+/// rule notices it.
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn no_peer_stops_but_for_its_disk() {
+    check_reasons_for_stops(seeds());
+}
+
+#[test]
+fn no_peer_of_one_seed_stops_but_for_its_disk() {
+    check_reasons_for_stops(1);
 }

@@ -138,14 +138,23 @@ fn settings_that_version_0_1_0_does_not_know_are_written_only_if_they_are_used()
     assert!(World::new(&odd).is_err());
 }
 
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn every_rule_holds_under_faults_if_the_log_begins_at_index_1() {
+fn check_logs_from_index_1(seeds: u64) {
     let tweak = |settings: &mut Settings| settings.first_index = 1;
     let run = RunConfig { tweak, ..RunConfig::honest(NemesisSettings::default()) };
-    for seed in 0..60 {
+    for seed in 0..seeds {
         let verdict = run.run(seed).unwrap();
         assert_eq!(verdict.violation, None, "seed {seed}");
         assert!(verdict.coverage.commits() > 0, "seed {seed}");
     }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn every_rule_holds_under_faults_if_the_log_begins_at_index_1() {
+    check_logs_from_index_1(60);
+}
+
+#[test]
+fn every_rule_holds_for_one_seed_if_the_log_begins_at_index_1() {
+    check_logs_from_index_1(1);
 }

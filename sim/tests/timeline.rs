@@ -170,10 +170,8 @@ fn a_run_stops_when_there_is_no_time_and_goes_on_later() {
     assert_eq!(timeline.world().digest(), other.digest());
 }
 
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn a_command_in_the_past_starts_a_branch() {
-    for seed in 0..6 {
+fn check_branches(seeds: u64) {
+    for seed in 0..seeds {
         let mut dice = Dice::new(seed);
         let mut timeline = timeline(seed);
         run_random_commands(&mut timeline, &mut dice, 40);
@@ -203,6 +201,17 @@ fn a_command_in_the_past_starts_a_branch() {
             }
         }
     }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn a_command_in_the_past_starts_a_branch() {
+    check_branches(6);
+}
+
+#[test]
+fn a_command_in_the_past_of_one_seed_starts_a_branch() {
+    check_branches(1);
 }
 
 #[test]

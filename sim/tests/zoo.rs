@@ -45,12 +45,10 @@ fn every_implemented_bug_has_a_minimal_scenario() {
     });
 }
 
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn the_broken_cluster_breaks_the_stated_rule_whatever_the_seed() {
+fn check_broken_clusters(seeds: u64) {
     check_all(|minimal| {
         let mut scenario = minimal.scenario();
-        let seeds = if BY_CHANCE.contains(&minimal.bug) { 1 } else { 6 };
+        let seeds = if BY_CHANCE.contains(&minimal.bug) { 1 } else { seeds };
         for _ in 0..seeds {
             let violation = broken(minimal.bug, &scenario);
             if !shows_bug(minimal, violation.as_ref()) {
@@ -60,6 +58,17 @@ fn the_broken_cluster_breaks_the_stated_rule_whatever_the_seed() {
         }
         None
     });
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn the_broken_cluster_breaks_the_stated_rule_whatever_the_seed() {
+    check_broken_clusters(6);
+}
+
+#[test]
+fn the_broken_cluster_breaks_the_stated_rule() {
+    check_broken_clusters(1);
 }
 
 #[test]
@@ -108,6 +117,12 @@ fn a_few_seeds_catch_the_selected_bugs() {
         })
         .collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+#[test]
+fn a_few_seeds_catch_the_first_selected_bug() {
+    let bug = Bug::by_id(CANARIES[0]).unwrap();
+    assert!(bug.is_survived(&first_detection(bug, 0, 15).unwrap().scenario));
 }
 
 /// `raft-sim zoo --starts 5 --markdown` prints the table of the page, and the stories in it.

@@ -162,11 +162,9 @@ fn a_leader_whose_disk_hangs_stays_if_the_others_are_no_quorum() {
     }
 }
 
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn elections_end_although_storing_a_vote_takes_longer_than_the_timeout() {
+fn elect_with_slow_disks(seeds: u64) {
     for flushes in [[9, 9], [19, 19], [25, 25], [0, 40]] {
-        for seed in 0..20 {
+        for seed in 0..seeds {
             let mut cluster = Cluster::new(2, |config| {
                 (config.async_persist, config.seed) = (true, seed);
                 (config.pre_vote, config.check_quorum) = (seed & 1 == 0, seed & 2 == 0);
@@ -179,6 +177,17 @@ fn elections_end_although_storing_a_vote_takes_longer_than_the_timeout() {
             }
         }
     }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn elections_end_although_storing_a_vote_takes_longer_than_the_timeout() {
+    elect_with_slow_disks(20);
+}
+
+#[test]
+fn the_elections_of_two_seeds_end_although_storing_a_vote_is_slow() {
+    elect_with_slow_disks(2);
 }
 
 #[test]

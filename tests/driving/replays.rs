@@ -417,6 +417,13 @@ fn a_snapshot_in_a_replay_has_the_right_members_or_ends_the_replay() {
 }
 
 #[test]
+fn a_few_snapshots_in_replays_have_the_right_members_or_end_the_replay() {
+    let runs: Vec<_> = (0..100).filter_map(snapshot_in_replay).collect();
+    assert!(runs.iter().any(|(is_exact, _)| !is_exact), "no snapshot had later members");
+    assert!(runs.iter().all(|(is_exact, result)| *is_exact || result.is_err()));
+}
+
+#[test]
 fn a_storage_that_had_no_snapshot_at_the_start_may_take_one_in_the_replay() {
     let mut history = History::new(3);
     for kind in [AddNode, RemoveNode] {

@@ -3,10 +3,10 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use super::holds;
 use super::server::Command;
 use super::tester::{ELECTION_TIMEOUT_MS, Tester};
 use super::world::Setup;
+use super::{holds, play};
 
 /// MIT TestReliableChurn2C
 #[test]
@@ -20,6 +20,11 @@ fn what_clients_saw_committed_stays_so_while_servers_come_and_go() {
 #[ignore = "slow: cargo xtask test slow"]
 fn what_clients_saw_committed_stays_so_over_an_unreliable_network() {
     holds(Setup::of(5).unreliable(), churn);
+}
+
+#[test]
+fn what_clients_saw_committed_stays_so_with_one_seed() {
+    play(1, &Setup::of(5).unreliable(), churn);
 }
 
 async fn churn(t: Tester) {

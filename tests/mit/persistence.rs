@@ -1,8 +1,8 @@
 //! Part C: data that must survive a crash, and an unreliable network.
 
-use super::holds;
 use super::tester::{ELECTION_TIMEOUT_MS, Tester, number};
 use super::world::Setup;
+use super::{holds, play};
 
 /// Stops a server and starts it again from its disk.
 fn restart(t: &Tester, server: usize) {
@@ -158,6 +158,11 @@ async fn unreliable_agree(t: Tester) {
 #[ignore = "slow: cargo xtask test slow"]
 fn leaders_that_are_cut_off_over_and_over_while_answers_are_late_commit_one_history() {
     holds(Setup::of(5).unreliable(), figure_8_unreliable);
+}
+
+#[test]
+fn figure_8_over_an_unreliable_network_is_safe_with_one_seed() {
+    play(1, &Setup::of(5).unreliable(), figure_8_unreliable);
 }
 
 pub(crate) async fn figure_8_unreliable(t: Tester) {

@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use proptest::prelude::*;
 
 use super::*;
+use crate::tests::harness::{cases, fixed_cases};
 
 const PEERS: u64 = 6;
 const LAST: u64 = 9;
@@ -175,7 +176,7 @@ fn check_progress(tracker: &ProgressTracker, model: &Model, leads: bool) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(crate::tests::harness::cases(3000)))]
+    #![proptest_config(ProptestConfig::with_cases(cases(3000)))]
 
     #[test]
     fn changes_of_members_match_a_model_with_plain_sets(
@@ -194,31 +195,6 @@ proptest! {
                     prop_assert_eq!(next.map(drop), expected.map(drop), "{:?}", step);
                 }
             }
-        }
-    }
-
-    /// The most important property: at no step can the old and the new members make separate
-    /// decisions.
-    #[test]
-    #[ignore = "slow: cargo xtask test slow"]
-    fn neighbouring_configurations_have_no_quorums_apart(
-        steps in prop::collection::vec(any_step(), 0..14),
-    ) {
-        let first = Step::Simple(vec![ConfChangeSingle { change_type: 0, node_id: 1 }]);
-        let (mut tracker, mut model) = (taken(&nobody(false), &first).unwrap(), Model::default());
-        model.alter(&[ConfChangeSingle { change_type: 0, node_id: 1 }]).unwrap();
-        for step in &steps {
-            let Ok(next) = taken(&tracker, step) else { continue };
-            let state = next.conf_state();
-            let set = |ids: &[u64]| ids.iter().copied().collect::<Ids>();
-            let after = Model {
-                voters: set(&state.voters),
-                outgoing: set(&state.voters_outgoing),
-                ..Model::default()
-            };
-            prop_assert!(quorums_overlap(&model, &after), "{:?} then {:?}", model, after);
-            prop_assert!(quorums_overlap(&after, &after), "{:?}", after);
-            (tracker, model) = (next, after);
         }
     }
 
@@ -262,6 +238,40 @@ proptest! {
             prop_assert!(!state.voters.contains(&0) && !state.learners.contains(&0));
         }
     }
+}
+
+fn check_quorum_overlap(config: &ProptestConfig) {
+    proptest!(config, |(steps in prop::collection::vec(any_step(), 0..14))| {
+        let first = Step::Simple(vec![ConfChangeSingle { change_type: 0, node_id: 1 }]);
+        let (mut tracker, mut model) = (taken(&nobody(false), &first).unwrap(), Model::default());
+        model.alter(&[ConfChangeSingle { change_type: 0, node_id: 1 }]).unwrap();
+        for step in &steps {
+            let Ok(next) = taken(&tracker, step) else { continue };
+            let state = next.conf_state();
+            let set = |ids: &[u64]| ids.iter().copied().collect::<Ids>();
+            let after = Model {
+                voters: set(&state.voters),
+                outgoing: set(&state.voters_outgoing),
+                ..Model::default()
+            };
+            prop_assert!(quorums_overlap(&model, &after), "{:?} then {:?}", model, after);
+            prop_assert!(quorums_overlap(&after, &after), "{:?}", after);
+            (tracker, model) = (next, after);
+        }
+    });
+}
+
+/// The most important property: at no step can the old and the new members make separate
+/// decisions.
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn neighbouring_configurations_have_no_quorums_apart() {
+    check_quorum_overlap(&ProptestConfig::with_cases(cases(3000)));
+}
+
+#[test]
+fn a_few_neighbouring_configurations_have_no_quorums_apart() {
+    check_quorum_overlap(&fixed_cases(50));
 }
 
 #[test]

@@ -212,17 +212,16 @@ fn a_file_whose_creation_was_cut_short_is_a_new_store() {
     }
 }
 
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn damage_is_an_error_or_harmless_but_never_other_data() {
-    let dir = Dir::new("damage");
+/// Returns the number of files that were refused.
+fn open_damaged_files(rounds: u32) -> u32 {
+    let dir = Dir::new(&format!("damage_{rounds}"));
     let (store, engines) = filled(&dir.file());
     let crashed = fs::read(dir.file()).unwrap();
     drop(store);
     let closed = fs::read(dir.file()).unwrap();
     let mut rng = Rng::new(1);
     let mut refused = 0;
-    for round in 0..120 {
+    for round in 0..rounds {
         let mut content = if round % 2 == 0 { crashed.clone() } else { closed.clone() };
         if round % 10 < 2 {
             content.truncate(rng.position(content.len()) + 1);
@@ -238,7 +237,19 @@ fn damage_is_an_error_or_harmless_but_never_other_data() {
             Err(error) => panic!("round {round}: {error}"),
         }
     }
+    refused
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn damage_is_an_error_or_harmless_but_never_other_data() {
+    let refused = open_damaged_files(120);
     assert!((24..120).contains(&refused), "{refused} of 120 refused: the test damages too little");
+}
+
+#[test]
+fn a_few_damaged_files_give_no_other_data() {
+    assert!(open_damaged_files(4) > 0);
 }
 
 #[test]

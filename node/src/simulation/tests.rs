@@ -205,11 +205,10 @@ fn a_new_command_is_a_finding_unless_it_names_its_version() {
     assert_eq!(finding.unwrap_err().kind, FindingKind::Panic);
 }
 
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn random_runs_reach_every_outcome_and_repeat() {
+/// Returns the outcomes that the runs have reached.
+fn run_seeds_twice(seeds: u64) -> BTreeSet<&'static str> {
     let mut seen = BTreeSet::new();
-    for seed in 0..100 {
+    for seed in 0..seeds {
         let plan = Plan::random(seed, &[generator(|_| Add(1))]).unwrap();
         let [mut cluster, mut again] = [seed; 2].map(Cluster::empty);
         cluster.run(&plan).and(again.run(&plan)).unwrap();
@@ -231,7 +230,19 @@ fn random_runs_reach_every_outcome_and_repeat() {
         }
         seen.extend((0..6).any(|it| cluster.has_stopped_with(it, "--abandon")).then_some("wiped"));
     }
+    seen
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn random_runs_reach_every_outcome_and_repeat() {
+    let seen = run_seeds_twice(100);
     assert_eq!(seen.len(), 10, "{seen:?}");
+}
+
+#[test]
+fn two_random_runs_repeat() {
+    assert!(run_seeds_twice(2).contains("done"));
 }
 
 #[test]
@@ -336,11 +347,9 @@ fn a_founder_with_another_program_is_refused() {
     assert!(cluster.has_stopped_with(2, "different programs"));
 }
 
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn a_member_of_an_abandoned_cluster_changes_nothing() {
+fn check_members_of_abandoned_clusters(seeds: u64) {
     for (seed, leftover, is_first) in
-        (0..20).map(|it| (it, 2 + usize::from(it % 2 == 0), it % 4 < 2))
+        (0..seeds).map(|it| (it, 2 + usize::from(it % 2 == 0), it % 4 < 2))
     {
         let mut old = Cluster::of_three(seed);
         old.act(3, &Action::Start(0));
@@ -356,6 +365,17 @@ fn a_member_of_an_abandoned_cluster_changes_nothing() {
         assert_eq!(cluster.members().count(), leftover + 1);
         assert!(cluster.status(0).refused_packets > 0);
     }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn a_member_of_an_abandoned_cluster_changes_nothing() {
+    check_members_of_abandoned_clusters(20);
+}
+
+#[test]
+fn a_member_of_an_abandoned_cluster_changes_nothing_with_two_seeds() {
+    check_members_of_abandoned_clusters(2);
 }
 
 #[test]

@@ -69,13 +69,22 @@ mod tests {
     use super::*;
     use crate::bugs::BUGS;
 
-    #[test]
-    #[ignore = "slow: cargo xtask test slow"]
-    fn every_trial_of_a_bug_can_be_run() {
+    fn validate_trials(seeds: u64) {
         for trial in BUGS.iter().filter_map(Bug::trial) {
-            for seed in 0..5 {
+            for seed in 0..seeds {
                 assert_eq!(trial.scenario(seed).validate(), Ok(()));
             }
         }
+    }
+
+    #[test]
+    #[ignore = "slow: cargo xtask test slow"]
+    fn every_trial_of_a_bug_can_be_run() {
+        validate_trials(5);
+    }
+
+    #[test]
+    fn every_trial_of_a_bug_can_be_run_with_one_seed() {
+        validate_trials(1);
     }
 }

@@ -543,17 +543,26 @@ mod tests {
         assert!(watched.is_same_run(&alone) && heard > 1_000, "{heard}");
     }
 
-    #[test]
-    #[ignore = "slow: cargo xtask test slow"]
-    fn a_verdict_is_the_same_twice_and_counting_changes_nothing() {
+    fn compare_verdicts(seeds: u64) {
         let nemesis = NemesisSettings { faults_us: Some(5_000_000), ..NemesisSettings::default() };
         let trial = RunConfig::honest(nemesis);
-        for seed in 0..3 {
+        for seed in 0..seeds {
             let (one, two) = (trial.run(seed).unwrap(), trial.run(seed).unwrap());
             assert_eq!((one.digest, &one.coverage), (two.digest, &two.coverage));
             assert_eq!(trial.run_twice(seed).unwrap().violation, None);
             let plain = judge(&one.scenario, ClusterVariant::default()).unwrap();
             assert_eq!((plain.digest, plain.events), (one.digest, one.events));
         }
+    }
+
+    #[test]
+    #[ignore = "slow: cargo xtask test slow"]
+    fn a_verdict_is_the_same_twice_and_counting_changes_nothing() {
+        compare_verdicts(3);
+    }
+
+    #[test]
+    fn the_verdict_of_one_seed_is_the_same_twice() {
+        compare_verdicts(1);
     }
 }

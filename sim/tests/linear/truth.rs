@@ -8,6 +8,7 @@ use raft_sim::linearizability::{
 
 use super::brute;
 use super::random::{Dice, Mix, Source};
+use crate::support::fixed_cases;
 
 /// Checks a history, and replays the order that the checker returns.
 pub(super) fn verdict(history: &History) -> bool {
@@ -94,16 +95,25 @@ fn a_few_small_histories_with_appends_are_judged_as_by_trying_everything() {
     compare_small_histories_with_appends(500);
 }
 
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn histories_of_many_clients_that_append_are_judged() {
-    for seed in 0..40 {
+fn check_many_appending_clients(seeds: u64) {
+    for seed in 0..seeds {
         let mut source = Source::new(seed, Mix::labs(1_500, 5 + seed));
         let history = source.legal();
         assert!(verdict(&history), "{seed}");
         // The history may still be legal, because no other answer need depend on the damaged one.
         verdict(&source.damaged(&history));
     }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn histories_of_many_clients_that_append_are_judged() {
+    check_many_appending_clients(40);
+}
+
+#[test]
+fn one_history_of_many_clients_that_append_is_judged() {
+    check_many_appending_clients(1);
 }
 
 /// A random call with an answer of the right type, even if no store would give it.
@@ -156,39 +166,64 @@ fn any_history() -> impl Strategy<Value = History> {
     })
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig::with_cases(10_000))]
-
-    #[test]
-    #[ignore = "slow: cargo xtask test slow"]
-    fn any_history_is_judged_as_by_trying_everything(history in any_history()) {
+fn compare_arbitrary_histories(config: &ProptestConfig) {
+    proptest!(config, |(history in any_history())| {
         prop_assert_eq!(verdict(&history), brute::is_linearizable(&history), "{}", told(&history));
-    }
-
-    #[test]
-    #[ignore = "slow: cargo xtask test slow"]
-    fn a_history_means_the_same_after_it_was_written_and_read(history in any_history()) {
-        let read = read_history(write_history(&history).unwrap()).unwrap();
-        prop_assert_eq!(verdict(&read), verdict(&history));
-    }
+    });
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test slow"]
-fn legal_histories_of_every_mix_are_accepted() {
-    for seed in 0..3_000 {
+fn any_history_is_judged_as_by_trying_everything() {
+    compare_arbitrary_histories(&ProptestConfig::with_cases(10_000));
+}
+
+#[test]
+fn a_few_arbitrary_histories_are_judged_as_by_trying_everything() {
+    compare_arbitrary_histories(&fixed_cases(100));
+}
+
+fn write_and_read_histories(config: &ProptestConfig) {
+    proptest!(config, |(history in any_history())| {
+        let read = read_history(write_history(&history).unwrap()).unwrap();
+        prop_assert_eq!(verdict(&read), verdict(&history));
+    });
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn a_history_means_the_same_after_it_was_written_and_read() {
+    write_and_read_histories(&ProptestConfig::with_cases(10_000));
+}
+
+#[test]
+fn a_few_histories_mean_the_same_after_they_were_written_and_read() {
+    write_and_read_histories(&fixed_cases(100));
+}
+
+fn check_legal_histories(seeds: u64) {
+    for seed in 0..seeds {
         let mix = Mix::any(seed);
         let history = Source::new(seed, mix).legal();
         assert!(verdict(&history), "{seed}, {mix:?}{}", told(&history));
     }
 }
 
-/// All answers in an explanation together cause the contradiction, and each of them is needed.
 #[test]
 #[ignore = "slow: cargo xtask test slow"]
-fn an_explanation_is_a_smallest_one() {
+fn legal_histories_of_every_mix_are_accepted() {
+    check_legal_histories(3_000);
+}
+
+#[test]
+fn a_few_legal_histories_are_accepted() {
+    check_legal_histories(30);
+}
+
+/// Returns the number of explanations that were checked.
+fn check_explanations(seeds: u64) -> u32 {
     let mut explained = 0;
-    for seed in 0..500 {
+    for seed in 0..seeds {
         let mut source = Source::new(seed, Mix::any(seed));
         let history = source.legal();
         let history = source.damaged(&history);
@@ -208,7 +243,20 @@ fn an_explanation_is_a_smallest_one() {
             assert!(verdict(&fewer), "{seed}: {needed} is not needed: {why}");
         }
     }
+    explained
+}
+
+/// All answers in an explanation together cause the contradiction, and each of them is needed.
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn an_explanation_is_a_smallest_one() {
+    let explained = check_explanations(500);
     assert!(explained > 80, "{explained}");
+}
+
+#[test]
+fn a_few_explanations_are_smallest_ones() {
+    assert!(check_explanations(15) > 0);
 }
 
 pub(super) fn without_answers(history: &History, which: impl Fn(u64) -> bool) -> History {
@@ -223,13 +271,10 @@ pub(super) fn without_answers(history: &History, which: impl Fn(u64) -> bool) ->
     fewer
 }
 
-/// Long histories cannot be compared with the slow checker. Instead, a refused history must still
-/// be refused when all its times are scaled and its operations are reordered.
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn a_damaged_history_is_judged_the_same_in_any_order() {
+/// Returns the numbers of illegal and of legal histories.
+fn compare_reordered_histories(seeds: u64) -> [u32; 2] {
     let mut seen = [0, 0];
-    for seed in 0..600 {
+    for seed in 0..seeds {
         let mut source = Source::new(seed, Mix::any(seed));
         let history = source.legal();
         let history = source.damaged(&history);
@@ -250,13 +295,25 @@ fn a_damaged_history_is_judged_the_same_in_any_order() {
         assert_eq!(verdict(&other), first, "{seed}");
         seen[usize::from(first)] += 1;
     }
+    seen
+}
+
+/// Long histories cannot be compared with the slow checker. Instead, a refused history must still
+/// be refused when all its times are scaled and its operations are reordered.
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn a_damaged_history_is_judged_the_same_in_any_order() {
+    let seen = compare_reordered_histories(600);
     assert!(seen.iter().all(|count| *count > 100), "illegal, legal: {seen:?}");
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn a_budget_ends_the_search_without_a_false_verdict() {
-    for seed in 0..100 {
+fn a_few_damaged_histories_are_judged_the_same_in_any_order() {
+    assert!(!compare_reordered_histories(15).contains(&0));
+}
+
+fn check_budgets(seeds: u64) {
+    for seed in 0..seeds {
         let mut source = Source::new(seed, Mix::any(seed));
         let history = source.legal();
         let history = source.damaged(&history);
@@ -268,4 +325,15 @@ fn a_budget_ends_the_search_without_a_false_verdict() {
             }
         }
     }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn a_budget_ends_the_search_without_a_false_verdict() {
+    check_budgets(100);
+}
+
+#[test]
+fn a_budget_gives_no_false_verdict_for_a_few_histories() {
+    check_budgets(5);
 }

@@ -260,3 +260,8 @@ fn a_few_small_histories_are_judged_as_by_trying_everything() {
 fn longer_histories_are_judged_as_by_the_search() {
     compare(3_000, |seed| 10 + (seed % 31) as usize, |history| verdict(&in_batches(history)));
 }
+
+#[test]
+fn a_few_longer_histories_are_judged_as_by_the_search() {
+    compare(30, |seed| 10 + (seed % 31) as usize, |history| verdict(&in_batches(history)));
+}

@@ -2,11 +2,11 @@
 
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
-use proptest::test_runner::{Config, RngSeed};
 use raft_sim::internal::verdict::Verdict;
 use raft_sim::recording::Recording;
 
 use crate::recording::{HEALTHY, recorded};
+use crate::support::fixed_cases;
 
 /// Each fails by one line, so that little damage can hide the failure.
 const FAILURES: [&str; 5] = [
@@ -85,13 +85,7 @@ fn a_whole_recording_passes_and_only_its_length_shows_a_lost_failure() {
 }
 
 fn check_damaged_recordings(cases: u32) {
-    let config = Config {
-        cases,
-        rng_seed: RngSeed::Fixed(1),
-        failure_persistence: None,
-        ..Config::default()
-    };
-    proptest!(config, |(
+    proptest!(fixed_cases(cases), |(
         failure in select(&FAILURES[..]),
         is_streamed: bool,
         damages in prop::collection::vec(damage(), 0..3)

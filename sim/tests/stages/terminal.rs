@@ -66,6 +66,11 @@ fn the_solutions_survive_further_seeds() {
 }
 
 #[test]
+fn the_short_solution_survives_one_seed() {
+    assert_eq!(Folder::with(SHORT).json("peer.js --seeds 200..201", 0)["runs"], 1);
+}
+
+#[test]
 fn a_failure_of_the_search_has_its_lines() {
     let code = replaced(SHORT, "(this.votedFor === null || this.votedFor === m.from)", "true");
     assert_has(

@@ -4,10 +4,16 @@
 #![allow(clippy::cast_possible_truncation, reason = "dice are small")]
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test may panic")]
 
+use proptest::test_runner::{Config, RngSeed};
 use raft_core::StateRole;
 use raft_sim::{Command, Op, Outcome, Reply, Scenario, Span, World};
 
 pub(crate) const SECOND: u64 = 1_000_000;
+
+/// Makes a property test try the same `cases` inputs in every run.
+pub(crate) fn fixed_cases(cases: u32) -> Config {
+    Config { cases, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..Config::default() }
+}
 
 /// Asserts that a message contains each of these values and key terms, in any order.
 #[track_caller]

@@ -94,11 +94,10 @@ fn nemesis(seed: u64) -> Scenario {
     Nemesis::scenario(seed, &settings)
 }
 
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn all_happenings_of_200_runs_have_texts() {
+/// Returns the kinds of the core's events in the runs.
+fn check_texts_of_happenings(seeds: u64) -> std::collections::BTreeSet<String> {
     let mut kinds = std::collections::BTreeSet::new();
-    for seed in 0..200 {
+    for seed in 0..seeds {
         let mut world = World::new(&nemesis(seed)).unwrap();
         world.listen();
         for part in 1..=10 {
@@ -121,14 +120,24 @@ fn all_happenings_of_200_runs_have_texts() {
             }
         }
     }
+    kinds
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn all_happenings_of_200_runs_have_texts() {
+    let kinds = check_texts_of_happenings(200);
     // The runs cover nearly all kinds of events.
     assert!(kinds.len() > 35, "{kinds:?}");
 }
 
 #[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn all_commands_of_200_runs_have_texts() {
-    for seed in 0..200 {
+fn all_happenings_of_two_runs_have_texts() {
+    assert!(!check_texts_of_happenings(2).is_empty());
+}
+
+fn check_texts_of_commands(seeds: u64) {
+    for seed in 0..seeds {
         for timed in nemesis(seed).commands {
             let (en, zh) = (Lang::En.command(&timed.command), Lang::Zh.command(&timed.command));
             is_fine(&en);
@@ -136,6 +145,17 @@ fn all_commands_of_200_runs_have_texts() {
             is_chinese(&zh);
         }
     }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn all_commands_of_200_runs_have_texts() {
+    check_texts_of_commands(200);
+}
+
+#[test]
+fn all_commands_of_a_few_runs_have_texts() {
+    check_texts_of_commands(5);
 }
 
 /// Returns one command of each kind.

@@ -126,10 +126,8 @@ fn the_oracle_notices_a_wrong_caption_and_one_that_is_shown_too_long() {
     assert_ne!(faults_with(&mut stays), 0);
 }
 
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn captions_are_short_sentences_in_both_languages() {
-    for (_, caption) in (0..40).flat_map(|seed| Visit::of(seed).captions) {
+fn check_sentences(seeds: u64) {
+    for (_, caption) in (0..seeds).flat_map(|seed| Visit::of(seed).captions) {
         for lang in Lang::ALL {
             let (what, why) = lang.caption(&caption);
             assert!(what.chars().count() < 110 && why.chars().count() <= 160, "{what} {why}");
@@ -141,4 +139,15 @@ fn captions_are_short_sentences_in_both_languages() {
             }
         }
     }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn captions_are_short_sentences_in_both_languages() {
+    check_sentences(40);
+}
+
+#[test]
+fn the_captions_of_one_visit_are_short_sentences() {
+    check_sentences(1);
 }

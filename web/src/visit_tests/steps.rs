@@ -30,10 +30,8 @@ fn a_few_steps_lead_to_a_candidate_and_to_its_win() {
     assert!(presses <= 8, "{presses}");
 }
 
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn steps_back_pass_the_same_moments_as_steps_forward() {
-    for seed in 0..14 {
+fn step_forward_and_back(seeds: u64) {
+    for seed in 0..seeds {
         let mut simulation = Visit::of(seed).simulation;
         let start = simulation.timeline().start();
         simulation.timeline_mut().go_to(start);
@@ -53,6 +51,17 @@ fn steps_back_pass_the_same_moments_as_steps_forward() {
             assert_eq!(simulation.timeline().moment(), moment, "seed {seed}");
         }
     }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn steps_back_pass_the_same_moments_as_steps_forward() {
+    step_forward_and_back(14);
+}
+
+#[test]
+fn steps_back_pass_the_same_moments_in_one_visit() {
+    step_forward_and_back(1);
 }
 
 #[test]

@@ -358,15 +358,12 @@ fn a_second_change_of_members_is_refused_with_its_reason() {
     );
 }
 
-/// All happenings are explained in both languages, and every rule, file and anchor in the
-/// reasoning exists.
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn reasoning_leads_to_places_that_exist() {
+/// Returns the rules that the reasoning has named.
+fn check_reasoning(seeds: u64) -> BTreeSet<&'static str> {
     let page = include_str!("../../../../docs/rules.md");
     let book = include_str!("../../../../core/src/rules.rs");
     let mut rules = BTreeSet::new();
-    for seed in 0..60 {
+    for seed in 0..seeds {
         let settings = NemesisSettings { faults_us: Some(4_000_000), ..NemesisSettings::default() };
         let mut world = World::new(&Nemesis::scenario(seed, &settings)).unwrap();
         world.listen();
@@ -395,5 +392,19 @@ fn reasoning_leads_to_places_that_exist() {
             assert!(en.decision.is_some(), "{}", happening.what);
         }
     }
+    rules
+}
+
+/// All happenings are explained in both languages, and every rule, file and anchor in the
+/// reasoning exists.
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn reasoning_leads_to_places_that_exist() {
+    let rules = check_reasoning(60);
     assert!(rules.len() >= 14, "{rules:?}");
+}
+
+#[test]
+fn the_reasoning_of_two_runs_leads_to_places_that_exist() {
+    assert!(!check_reasoning(2).is_empty());
 }
