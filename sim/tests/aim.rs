@@ -66,13 +66,13 @@ fn one_run_is_healed_and_repeated_by_its_scenario() {
     replay_healed_runs(1);
 }
 
-/// Returns the number of clock jumps in all runs.
-fn check_fault_counts(seeds: u64) -> usize {
+#[test]
+fn planned_faults_count_only_if_they_have_begun() {
     let classes = vec![FaultClass::Jumps];
     let config =
         RunConfig::honest(NemesisSettings { classes, peers: Some(9), ..Default::default() });
     let mut all_jumps = 0;
-    for seed in 0..seeds {
+    for seed in 0..24 {
         let verdict = config.run_aimed(seed, seed).unwrap().verdict;
         let commands = verdict.scenario.commands.iter();
         let jumps = commands.filter(|timed| matches!(timed.command, Command::Clock { .. })).count();
@@ -80,19 +80,7 @@ fn check_fault_counts(seeds: u64) -> usize {
         assert_eq!(counted, jumps as u64, "seed {seed}");
         all_jumps += jumps;
     }
-    all_jumps
-}
-
-#[test]
-#[ignore = "slow: cargo xtask test slow"]
-fn planned_faults_count_only_if_they_have_begun() {
-    let all_jumps = check_fault_counts(24);
     assert!(all_jumps > 5, "{all_jumps}");
-}
-
-#[test]
-fn the_planned_faults_of_one_seed_count_only_if_they_have_begun() {
-    check_fault_counts(1);
 }
 
 #[test]
