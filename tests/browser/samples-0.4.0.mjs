@@ -1,4 +1,4 @@
-// Writes what `window.raft` answers in version 0.4.0: `DIST=page node samples-0.4.0.mjs <folder>`.
+// Writes what `window.raft` answers since version 0.4.0: `DIST=page node samples-0.4.0.mjs <folder>`.
 // See tests/samples/README.md.
 
 import { writeFile } from "node:fs/promises";
