@@ -71,7 +71,7 @@ pub use crate::judge::late_moment::{
 pub use crate::scenario::LATEST_SCENARIO_VERSION;
 use crate::scenario::Scenario;
 pub use crate::timeline::gesture::{apply_gesture, gesture_around};
-pub use crate::world::client::{Attempts, PeerReply, Proposal, ReplyKind, attempts_of};
+pub use crate::world::client::{Attempts, PeerReply, Proposal, ReplyKind, ServedRead, attempts_of};
 pub use crate::world::observer::{Observer, observer_of, set_observer};
 pub use crate::world::requests::rules_out;
 

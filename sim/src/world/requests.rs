@@ -14,7 +14,7 @@ use crate::scenario::faults::ClientFault;
 use crate::scenario::moment::Moment;
 use crate::scenario::outcome::{Outcome, Refusal};
 use crate::world::client::token::{attempt_of, token};
-use crate::world::client::{Next, NextStep, PeerReply, Proposal, ReplyKind, Request, Trip};
+use crate::world::client::{Next, NextStep, PeerReply, Proposal, ReplyKind, Request, ServedRead, Trip};
 use crate::world::driver_bugs::StoreBug;
 use crate::world::events::HappeningKind;
 use crate::world::hardware::node::Node;
@@ -220,6 +220,13 @@ impl World {
         let (request, attempt) = attempt_of(answer.token);
         self.note_in_loop(id, |it, _| it.note_reply(answer.token));
         self.observe_reply(id, request, attempt, &answer);
+        if let Some(read_index) = answer.read_index
+            && let Some(record) = self.clients.open(request).and_then(|it| it.record.as_mut())
+            && let Some(peer) = self.nodes.get(id).and_then(Node::peer)
+        {
+            let applied = peer.storage().applied_index();
+            record.read = Some(ServedRead { peer: id, read_index, applied });
+        }
         self.compare_answer((id, request, attempt), &answer.response);
         self.answer(id, answer.token, Arc::new(answer.response));
     }

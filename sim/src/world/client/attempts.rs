@@ -50,6 +50,17 @@ pub struct Proposal {
     pub reply: Option<PeerReply>,
 }
 
+/// A read that a peer has served without an entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ServedRead {
+    /// The id of the peer's store.
+    pub peer: u64,
+    /// The index that the peer had to apply first.
+    pub read_index: u64,
+    /// The index that it had applied.
+    pub applied: u64,
+}
+
 /// The record of a request's attempts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Attempts {
@@ -57,6 +68,8 @@ pub struct Attempts {
     pub proposals: Vec<Proposal>,
     /// The latest reply to any attempt.
     pub last_reply: Option<PeerReply>,
+    /// The latest attempt that was served as a read before the request ended.
+    pub read: Option<ServedRead>,
     /// An attempt was copied, or came to a paused peer. A peer may get it after the request's end.
     pub may_arrive_late: bool,
     /// The attempts that a peer has taken, and for which the client has received no error.

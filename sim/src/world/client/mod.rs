@@ -26,7 +26,7 @@ mod response;
 mod tests;
 pub(crate) mod token;
 
-pub use self::attempts::{Attempts, PeerReply, Proposal, ReplyKind};
+pub use self::attempts::{Attempts, PeerReply, Proposal, ReplyKind, ServedRead};
 pub(crate) use self::clients::{Clients, NextStep};
 pub(crate) use self::request::Trip;
 pub use self::request::{ClientMessage, Request, attempts_of};
