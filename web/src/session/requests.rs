@@ -14,8 +14,8 @@ pub(super) struct PendingRequest {
 }
 
 impl Session {
-    /// Sends a request. `done` gets its outcome when that is durable, or `None` if the page leaves
-    /// the request's run or branch before.
+    /// Sends a request. `done` gets its outcome when that is durable or cannot be saved, or `None`
+    /// if the page leaves the request's run or branch before.
     ///
     /// # Errors
     /// The request is not possible. It was not sent.
@@ -43,7 +43,7 @@ impl Session {
             |it: &mut PendingRequest| it.branch != branch || self.read(|now| now.is_settled(it.id));
         let over: Vec<_> = self.pending_requests.borrow_mut().extract_if(.., is_over).collect();
         for request in over {
-            let outcome = self.read(|now| now.world().request(request.id)?.outcome.clone());
+            let outcome = self.read(|now| now.outcome_for_user(request.id));
             (request.done)(outcome.filter(|_| request.branch == branch));
         }
     }

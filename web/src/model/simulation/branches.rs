@@ -8,6 +8,7 @@ use raft_sim::timeline::{Branch, Timeline, TimelineError};
 use raft_sim::{Command, Op, Request, World};
 
 use super::Simulation;
+use super::request_saves::RequestSaves;
 
 /// A read on a copy blocks the page, so it gives up after this many events.
 const READ_EVENTS_MAX: usize = 200_000;
@@ -28,6 +29,7 @@ impl Simulation {
             self.kept_branch = self.timeline.branch().id();
             self.kept_workloads = None;
             self.saved_from = u64::MAX;
+            self.saves = RequestSaves::of(self.timeline.head_world());
         }
     }
 

@@ -9,11 +9,13 @@
 //! | `branches.rs` | keeps what is done in the past apart from the saved run |
 //! | `recording.rs` | plays a recording |
 //! | `saving.rs` | starts from what the browser has saved, and says what it has to save |
+//! | `request_saves.rs` | knows which requests are saved |
 
 mod branches;
 mod outcomes;
 mod phases;
 mod recording;
+mod request_saves;
 mod saving;
 mod steps;
 #[cfg(test)]
@@ -29,6 +31,7 @@ use raft_sim::{Command, Scenario, ScenarioError, SharedRun, World};
 pub use self::branches::last_request_of;
 use self::phases::PhaseCursor;
 pub(crate) use self::phases::PhaseMove;
+use self::request_saves::RequestSaves;
 pub use self::saving::LoadError;
 use crate::model::narration::Narration;
 use crate::model::playback::PlaybackClock;
@@ -47,16 +50,11 @@ pub struct Simulation {
     kept_workloads: Option<Workloads>,
     /// The number of the first batch that holds the kept branch.
     saved_from: u64,
-    /// The number of the last batch that was given to the database.
-    pushed: u64,
     /// The number of the last batch that the database has made durable.
     durable: u64,
-    /// Maps the id of each finished request to the number of the batch that must be durable before
-    /// the request's result may be reported.
-    ended: BTreeMap<u64, u64>,
+    saves: RequestSaves,
     /// Peers whose stored records are damaged. They are down until the user wipes their disks.
     damaged: BTreeSet<u64>,
-    happened: u64,
     /// The value of `Timeline::generation` at the last full save. If it differs now, the newest
     /// state is on another branch, and all records must be saved again.
     generation: u64,
@@ -87,11 +85,9 @@ impl Simulation {
             timeline,
             playback: PlaybackClock::new(running),
             saved: false,
-            pushed: 0,
             durable: 0,
-            ended: BTreeMap::new(),
+            saves: RequestSaves::default(),
             damaged: BTreeSet::new(),
-            happened: 0,
             generation: 0,
             stop_us: None,
             workloads: Workloads::default(),

@@ -3,10 +3,11 @@
 use bytes::Bytes;
 use raft_kv::{Batches, Engines, MemEngine};
 use raft_sim::internal::LATEST_SCENARIO_VERSION;
-use raft_sim::{JsonError, Resume, Scenario, ScenarioError, Settings, World, from_json, sorting};
+use raft_sim::{JsonError, Outcome, Resume, Scenario, ScenarioError, Settings, World, from_json, sorting};
 use serde::{Deserialize, Serialize};
 
 use super::Simulation;
+use super::request_saves::{RequestSaves, has_ended};
 use crate::storage::{Batch, Engine, Records, StoredData};
 
 /// The cluster record in the database. The records of the peers are stored separately.
@@ -61,7 +62,8 @@ impl Simulation {
     pub fn start_saving(&mut self, durable: u64) -> Batch {
         self.keep_branch();
         (self.saved, self.saved_from) = (true, durable);
-        (self.pushed, self.durable) = (durable, durable);
+        self.durable = durable;
+        self.saves = RequestSaves::of(self.timeline.head_world());
         self.timeline.keep_journal();
         self.all_records()
     }
@@ -69,7 +71,6 @@ impl Simulation {
     /// Returns all records of the newest state. They replace the stored records.
     fn all_records(&mut self) -> Batch {
         self.generation = self.timeline.generation();
-        (self.ended, self.happened) = Default::default();
         let mut batch = Batch::default();
         for (id, node) in self.timeline.head_world().nodes() {
             for (store, engine) in
@@ -185,26 +186,23 @@ impl Simulation {
     /// Notes that the database has accepted all writes up to `pushed`. Requests that have finished
     /// by now are settled when write `pushed` is durable.
     pub fn set_pushed(&mut self, pushed: u64) {
-        self.pushed = pushed;
         self.saved_from = self.saved_from.min(pushed);
-        let head = self.timeline.head_world();
-        if self.happened == head.happened() {
-            return;
-        }
-        self.happened = head.happened();
-        let oldest = head.requests().next().map_or(0, |request| request.id);
-        self.ended = self.ended.split_off(&oldest);
-        for request in head.requests().filter(|request| request.outcome.is_some()) {
-            self.ended.entry(request.id).or_insert(pushed);
+        if !self.is_on_side_branch() {
+            self.saves.note_pushed(self.timeline.head_world(), pushed);
+            self.saves.note_durable(self.durable);
         }
     }
 
     pub fn set_durable(&mut self, durable: u64) {
         self.durable = durable;
+        self.saves.note_durable(durable);
     }
 
-    /// The cluster continues in memory.
+    /// The cluster continues in memory. The requests that are not saved by now never will be.
     pub fn stop_saving(&mut self) {
+        if !self.is_on_side_branch() && self.saved {
+            self.saves.note_sent(self.timeline.head_world());
+        }
         self.saved = false;
     }
 
@@ -213,18 +211,23 @@ impl Simulation {
         self.saved && !self.is_on_side_branch() && self.saved_from <= self.durable
     }
 
-    /// Returns true if a request has finished, and a power cut cannot undo it any more.
+    /// Returns true if a request has ended, and no longer waits for the database.
     pub fn is_settled(&self, id: u64) -> bool {
-        let known = self.world().request(id);
-        // The world forgets requests some time after they have finished.
-        let is_forgotten = known.is_none() && id <= self.world().last_request();
-        let is_safe = || match self.ended.get(&id) {
-            Some(&write) => write <= self.durable,
-            None if is_forgotten => self.pushed <= self.durable,
-            None => self.is_in_the_past(),
-        };
-        let has_ended = is_forgotten || known.is_some_and(|request| request.outcome.is_some());
-        has_ended && (!self.saved || self.is_on_side_branch() || is_safe())
+        let waits = self.saved && !self.is_on_side_branch() && !self.saves.is_durable(id);
+        has_ended(self.world(), id) && !waits
+    }
+
+    /// Returns true if saving stopped while this request was running, or waiting for the database.
+    pub fn has_failed_to_save(&self, id: u64) -> bool {
+        !self.saved && !self.is_on_side_branch() && self.saves.is_awaited(id)
+    }
+
+    /// The outcome of a settled request. A result that a reload may undo is unknown.
+    pub fn outcome_for_user(&self, id: u64) -> Option<Outcome> {
+        match self.world().request(id)?.outcome.as_ref()? {
+            Outcome::Done(_) if self.has_failed_to_save(id) => Some(Outcome::Unknown),
+            outcome => Some(outcome.clone()),
+        }
     }
 }
 
@@ -299,7 +302,27 @@ mod tests {
         simulation.set_durable(11);
         assert!(simulation.is_settled(1));
         simulation.stop_saving();
-        assert!(simulation.is_settled(1));
+        assert!(simulation.is_settled(1) && !simulation.has_failed_to_save(1));
+    }
+
+    #[test]
+    fn exactly_the_requests_that_waited_for_the_disk_fail_with_it() {
+        let mut simulation = simulation();
+        let _everything = simulation.start_saving(0);
+        for id in 1..=2 {
+            simulation.apply(put()).unwrap();
+            finish(&mut simulation, id);
+            simulation.set_pushed(id);
+        }
+        simulation.set_durable(1);
+        simulation.apply(put()).unwrap();
+        simulation.stop_saving();
+        simulation.apply(put()).unwrap();
+        (3..=4).for_each(|id| finish(&mut simulation, id));
+        let (ok, unknown) = (Some(Outcome::Done(raft_sim::Reply::Written)), Some(Outcome::Unknown));
+        assert_eq!([1, 2, 3, 4].map(|id| simulation.outcome_for_user(id)), [ok.clone(), unknown.clone(), unknown, ok]);
+        let _everything = simulation.start_saving(0);
+        assert!(!simulation.has_failed_to_save(2), "another database has it now");
     }
 
     /// The stored data of a simulation, with `damaged` peers.
