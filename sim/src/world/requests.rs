@@ -14,7 +14,9 @@ use crate::scenario::faults::ClientFault;
 use crate::scenario::moment::Moment;
 use crate::scenario::outcome::{Outcome, Refusal};
 use crate::world::client::token::{attempt_of, token};
-use crate::world::client::{Next, NextStep, PeerReply, Proposal, ReplyKind, Request, ServedRead, Trip};
+use crate::world::client::{
+    Next, NextStep, PeerReply, Proposal, ReplyKind, Request, ServedRead, Trip,
+};
 use crate::world::driver_bugs::StoreBug;
 use crate::world::events::HappeningKind;
 use crate::world::hardware::node::Node;

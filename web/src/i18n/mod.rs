@@ -68,8 +68,10 @@ mod settings;
 mod sharing;
 mod storage;
 mod store;
+mod store_console;
 mod store_details;
 mod store_errors;
+mod store_keys;
 #[cfg(test)]
 mod tests;
 mod timeline;

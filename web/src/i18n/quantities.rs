@@ -7,7 +7,7 @@ use super::{Lang, say};
 
 /// The unit of a value.
 enum Unit {
-    Letters,
+    Bytes,
     /// The value is in microseconds.
     Time,
     Number,
@@ -21,16 +21,12 @@ impl Lang {
     pub(super) fn out_of_range(self, quantity: Quantity, value: u64, min: u64, max: u64) -> String {
         let (name, unit) = words(self, quantity);
         match unit {
-            Unit::Letters if min == 0 => {
-                say!(
-                    self,
-                    "the {name} may have {max} characters at most",
-                    "{name}最多 {max} 个字节"
-                )
+            Unit::Bytes if min == 0 => {
+                say!(self, "the {name} may have {max} bytes at most", "{name}最多 {max} 个字节")
             }
-            Unit::Letters => say!(
+            Unit::Bytes => say!(
                 self,
-                "the {name} must have {min} to {max} characters",
+                "the {name} must have {min} to {max} bytes (a Chinese character has 3)",
                 "{name}须有 {min} 到 {max} 个字节（一个汉字占 3 个）"
             ),
             Unit::Time => {
@@ -55,10 +51,10 @@ impl Lang {
 #[expect(clippy::too_many_lines, reason = "a table")]
 fn words(lang: Lang, quantity: Quantity) -> (&'static str, Unit) {
     use Quantity::*;
-    use Unit::{Letters, Number, Time};
+    use Unit::{Bytes, Number, Time};
     match quantity {
         LongValuesKib => (say!(lang, &"total size in KiB of values over 1 KiB", &"超过 1 KiB 的值的总大小（KiB）"), Number),
-        Answer => (say!(lang, &"answer", &"答案"), Letters),
+        Answer => (say!(lang, &"answer", &"答案"), Bytes),
         AppendsInFlight => (say!(lang, &"number of appends in flight", &"在途追加数"), Number),
         BytesOfDisks => (say!(lang, &"size of the disks in bytes", &"磁盘的字节数"), Number),
         Client => (say!(lang, &"number of the client", &"客户端编号"), Number),
@@ -75,20 +71,20 @@ fn words(lang: Lang, quantity: Quantity) -> (&'static str, Unit) {
         Duplication => (say!(lang, &"duplication in permille", &"重复率（千分之）"), Number),
         ElectionTicks => (say!(lang, &"number of ticks of an election time-out", &"选举超时 tick 数"), Number),
         EndOfTrace => (say!(lang, &"end of a trace", &"轨迹的结束时间"), Time),
-        Explanation => (say!(lang, &"explanation", &"解释"), Letters),
+        Explanation => (say!(lang, &"explanation", &"解释"), Bytes),
         FirstIndex => (say!(lang, &"first index", &"第一个索引"), Number),
         HeartbeatTicks => (say!(lang, &"number of ticks of a heartbeat", &"心跳 tick 数"), Number),
-        KeyLength => (say!(lang, &"key", &"键"), Letters),
-        LanguageCode => (say!(lang, &"language code", &"语言代码"), Letters),
+        KeyLength => (say!(lang, &"key", &"键"), Bytes),
+        LanguageCode => (say!(lang, &"language code", &"语言代码"), Bytes),
         Latency => (say!(lang, &"latency", &"延迟"), Time),
         LatencyOfFarStores => (say!(lang, &"latency of far peers", &"远处节点的延迟"), Time),
         LengthOfRecord => (say!(lang, &"length of a record", &"记录的长度"), Number),
         LengthOfRecordKey => (say!(lang, &"length of a record's key", &"记录的键长"), Number),
-        LengthOfView => (say!(lang, &"value of a view setting", &"视图设置的值"), Letters),
-        LengthOfViewName => (say!(lang, &"name of a view setting", &"视图设置的名称"), Letters),
+        LengthOfView => (say!(lang, &"value of a view setting", &"视图设置的值"), Bytes),
+        LengthOfViewName => (say!(lang, &"name of a view setting", &"视图设置的名称"), Bytes),
         LongestExtraDelay => (say!(lang, &"longest extra delay", &"最长额外延迟"), Time),
         Loss => (say!(lang, &"loss in permille", &"丢失率（千分之）"), Number),
-        NameOfCourse => (say!(lang, &"name of a course", &"课程名称"), Letters),
+        NameOfCourse => (say!(lang, &"name of a course", &"课程名称"), Bytes),
         NumberOfAnswers => (say!(lang, &"number of answers", &"答案数"), Number),
         FirstLineBytes => (say!(lang, &"number of bytes of the first line", &"第一行的字节数"), Number),
         NumberOfChanges => (say!(lang, &"number of changes", &"变更数"), Number),
@@ -112,32 +108,32 @@ fn words(lang: Lang, quantity: Quantity) -> (&'static str, Unit) {
         NumberOfLastRequest => (say!(lang, &"number of the last request", &"最后一个请求的编号"), Number),
         NumberOfViews => (say!(lang, &"number of view settings", &"视图设置数"), Number),
         NumberOfWays => (say!(lang, &"number of directions of links", &"链路方向数"), Number),
-        PartOfCourse => (say!(lang, &"part of a course", &"课程的部分"), Letters),
+        PartOfCourse => (say!(lang, &"part of a course", &"课程的部分"), Bytes),
         PauseBetweenWrites => (say!(lang, &"pause between writes", &"写入间隔"), Time),
-        Question => (say!(lang, &"question", &"问题"), Letters),
-        Reason => (say!(lang, &"reason", &"理由"), Letters),
+        Question => (say!(lang, &"question", &"问题"), Bytes),
+        Reason => (say!(lang, &"reason", &"理由"), Bytes),
         Replay => (say!(lang, &"replay in permille", &"重放率（千分之）"), Number),
         ReplayDelay => (say!(lang, &"delay of a replay", &"重放延迟"), Time),
         RightAnswer => (say!(lang, &"number of the right answer", &"正确答案的编号"), Number),
         Speed => (say!(lang, &"speed in permille", &"速度（千分之）"), Number),
-        Summary => (say!(lang, &"summary", &"简介"), Letters),
-        TaskOfStep => (say!(lang, &"task of a step", &"一步的任务"), Letters),
-        TextOfStep => (say!(lang, &"text of each step", &"每一步的文字"), Letters),
+        Summary => (say!(lang, &"summary", &"简介"), Bytes),
+        TaskOfStep => (say!(lang, &"task of a step", &"一步的任务"), Bytes),
+        TextOfStep => (say!(lang, &"text of each step", &"每一步的文字"), Bytes),
         Tick => (say!(lang, &"tick", &"时钟 tick"), Time),
         TimeOfCommand => (say!(lang, &"time of a command", &"命令的时间"), Time),
         TimeOfFilter => (say!(lang, &"duration of the filter", &"过滤器的持续时间"), Time),
         TimeOfMoment => (say!(lang, &"time of the moment", &"时刻"), Time),
         TimeOfStep => (say!(lang, &"time of a step", &"一步的时长"), Time),
         TimeOfStart => (say!(lang, &"time of the start", &"起始时间"), Time),
-        Title => (say!(lang, &"title", &"标题"), Letters),
-        ValueLength => (say!(lang, &"value", &"值"), Letters),
-        VersionOfProgram => (say!(lang, &"version of the program", &"程序的版本"), Letters),
+        Title => (say!(lang, &"title", &"标题"), Bytes),
+        ValueLength => (say!(lang, &"value", &"值"), Bytes),
+        VersionOfProgram => (say!(lang, &"version of the program", &"程序的版本"), Bytes),
         WaitingTimeOfSolution => (say!(lang, &"waiting time of a solution", &"解答的等待时间"), Time),
         WriteBackTime => (say!(lang, &"write-back time", &"写回时间"), Time),
-        Act => (say!(lang, &"label of a button", &"按钮的文字"), Letters),
-        Chapter => (say!(lang, &"name of a chapter", &"章节名称"), Letters),
+        Act => (say!(lang, &"label of a button", &"按钮的文字"), Bytes),
+        Chapter => (say!(lang, &"name of a chapter", &"章节名称"), Bytes),
         NumberOfWords => (say!(lang, &"number of bold words", &"加粗词语的个数"), Number),
-        SourceOfStep => (say!(lang, &"source of a step", &"一步的出处"), Letters),
-        Word => (say!(lang, &"bold word", &"加粗的词语"), Letters),
+        SourceOfStep => (say!(lang, &"source of a step", &"一步的出处"), Bytes),
+        Word => (say!(lang, &"bold word", &"加粗的词语"), Bytes),
     }
 }

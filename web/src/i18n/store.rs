@@ -1,4 +1,4 @@
-//! Texts for the store's console, its keys, the clients' results and the event list.
+//! Texts for the store's requests, the clients' results and the event list.
 
 use raft_sim::workload::WorkloadKind;
 use raft_sim::{Outcome, Refusal, Reply, abridged};
@@ -10,16 +10,7 @@ texts! {
     asked_peer(peer: u64) { "asked peer {peer}" "询问节点 {peer}" }
     command_field { "Command" "命令" }
     send { "Send" "发送" }
-    unknown_command(word: &str) {
-        "There is no command “{word}”. Try put, get, delete, cas, scan or batch."
-        "没有命令“{word}”。可用：put、get、delete、cas、scan、batch。"
-    }
-    command_usage(command: &str, example: &str) {
-        "{command} is written like this: {example}. Quotes hold words together, and cas takes - for no value."
-        "{command} 的写法：{example}。含空格的内容加引号；cas 中 - 表示没有值。"
-    }
-    open_quote { "A quote is not closed." "引号没有闭合。" }
-    asks_whom { "Ask {peer} as {client}" "以{client}的身份询问{peer}" }
+    asks_whom { "Send to {peer} as {client}" "以{client}发给{peer}" }
     ask_the_leader(request: &str) { "Ask the leader: {request}" "改问领导者：{request}" }
     whom_to_ask { "Whom to ask" "询问谁" }
     who_asks { "Who asks" "谁来询问" }
@@ -33,19 +24,9 @@ texts! {
     requests_list { "Requests" "请求" }
     waiting_for_answer { "waiting for an answer" "等待回答" }
     saving { "saving to this browser's disk" "正在写入本浏览器的磁盘" }
-    done { "done" "完成" }
+    done { "OK" "成功" }
+    save_failed { "not saved: a reload may undo it" "未保存：重新加载后可能丢失" }
     tries(attempts: u32) { "{attempts} tries" "共 {attempts} 次尝试" }
-
-    store_keys { "Keys" "键" }
-    store_has_no_keys { "No keys yet" "还没有键" }
-    key_field { "Key" "键" }
-    value_field { "Value" "值" }
-    column_holders { "Peers that have it" "拥有它的节点" }
-    absent { "nothing" "无" }
-    all_of_them { "all" "全部" }
-    peer_holds(peer: u64, value: &str) { "peer {peer} has {value}" "节点 {peer} 为 {value}" }
-    store_of_leader(peer: u64) { "As leader {peer} has applied it" "领导者 {peer} 已应用的内容" }
-    store_of_peer(peer: u64) { "As peer {peer} has applied it; nobody leads" "节点 {peer} 已应用的内容；没有领导者" }
 
     more_clients { "More clients" "更多客户端" }
     how_many_clients { "Clients" "客户端数" }
@@ -68,7 +49,7 @@ texts! {
         "所有节点必须采用同一方式，因此运行会重新开始，并重做已有的全部操作。"
     }
 
-    answers_are_linearizable { "The history so far is linearizable." "到目前为止的回答是线性一致的。" }
+    answers_are_linearizable { "What clients saw: linearizable" "客户端所见：线性一致" }
     answers_are_undecided { "Linearizability could not be checked" "无法判断这些回答是否相容" }
     answers_disagree { "Not linearizable." "这些回答互相矛盾。" }
     every_key { "all keys" "所有键" }

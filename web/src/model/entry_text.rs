@@ -5,8 +5,12 @@ use raft_core::eraftpb::{Entry, EntryType};
 use raft_core::proto::raft_cmdpb::{RaftCmdRequest, Request};
 use raft_sim::{Op, World, abridged};
 
+use super::fitted_text::fitted_pair;
+
 /// The number of characters that fit on a card.
-const CARD: usize = 9;
+pub(crate) const CARD: usize = 9;
+/// The number of characters that fit on a message.
+pub(crate) const LABEL: usize = 11;
 
 /// The text of the empty entry with which a leader begins its term.
 pub const NO_OP: &str = "no-op";
@@ -15,31 +19,37 @@ pub const GC: &str = "GC";
 
 /// `x=7` for a write.
 pub fn entry_text(entry: &Entry) -> String {
+    entry_text_within(entry, CARD)
+}
+
+/// As [`entry_text`], with room for this many characters.
+pub fn entry_text_within(entry: &Entry, room: usize) -> String {
     if entry.entry_type != i32::from(EntryType::EntryNormal) {
         return "±1".into();
     }
     let Ok(command) = RaftCmdRequest::decode(entry.data.clone()) else { return "…".into() };
-    let text = match &command.requests[..] {
+    match &command.requests[..] {
         [] if entry.data.is_empty() => NO_OP.into(),
         [] if command.admin_request.as_ref().is_some_and(|it| it.compact_log.is_some()) => {
             GC.into()
         }
         [] => "⋯".into(),
-        [one] => request_text(one),
-        [first, rest @ ..] => format!("{}+{}", request_text(first), rest.len()),
-    };
-    shortened(&text, CARD)
+        [one] => request_text(one, room),
+        [first, rest @ ..] => {
+            let more = format!("+{}", rest.len());
+            request_text(first, room.saturating_sub(more.len())) + &more
+        }
+    }
 }
 
 /// The text of a client's request, such as `x=7`.
 pub fn request_label(world: &World, request: u64) -> String {
-    let text = match world.request(request).map(|request| &request.op) {
-        Some(Op::Put { key, value }) => format!("{key}={}", abridged(value)),
-        Some(Op::Get { key }) => format!("{key}?"),
-        Some(Op::Delete { key }) => format!("−{key}"),
+    match world.request(request).map(|request| &request.op) {
+        Some(Op::Put { key, value }) => fitted_pair(key.as_bytes(), "=", value.as_bytes(), LABEL),
+        Some(Op::Get { key }) => fitted_pair(key.as_bytes(), "?", b"", LABEL),
+        Some(Op::Delete { key }) => deletion_text(key.as_bytes(), LABEL),
         _ => "…".into(),
-    };
-    shortened(&text, CARD)
+    }
 }
 
 /// Returns the card text for the command of a recorded entry, or `?` if the command is unknown.
@@ -62,37 +72,25 @@ pub fn written_pair(entry: &Entry) -> Option<(String, String)> {
     Some((text(&put.key), text(&put.value)))
 }
 
-/// Returns the keys that an entry writes, with their new values. `None` means a deletion. A
-/// compare-and-swap is included, although its comparison may fail.
-pub fn writes(entry: &Entry) -> Vec<(String, Option<String>)> {
-    let command = RaftCmdRequest::decode(entry.data.clone()).unwrap_or_default();
-    let write = |request: &Request| {
-        if let Some(put) = &request.put {
-            return Some((text(&put.key), Some(text(&put.value))));
-        }
-        if let Some(swap) = &request.compare_and_swap {
-            return Some((text(&swap.key), (!swap.delete).then(|| text(&swap.value))));
-        }
-        request.delete.as_ref().map(|delete| (text(&delete.key), None))
-    };
-    command.requests.iter().filter_map(write).collect()
-}
-
-fn request_text(request: &Request) -> String {
+fn request_text(request: &Request, room: usize) -> String {
     if let Some(put) = &request.put {
-        return format!("{}={}", text(&put.key), text(&put.value));
+        return fitted_pair(&put.key, "=", &put.value, room);
     }
     if let Some(delete) = &request.delete {
-        return format!("−{}", text(&delete.key));
+        return deletion_text(&delete.key, room);
     }
     if let Some(swap) = &request.compare_and_swap {
-        let new = if swap.delete { "∅".into() } else { text(&swap.value) };
-        return format!("{}⇄{new}", text(&swap.key));
+        let new = if swap.delete { "∅".as_bytes() } else { &swap.value };
+        return fitted_pair(&swap.key, "⇄", new, room);
     }
     if let Some(get) = &request.get {
-        return format!("{}?", text(&get.key));
+        return fitted_pair(&get.key, "?", b"", room);
     }
     "…".into()
+}
+
+fn deletion_text(key: &[u8], room: usize) -> String {
+    format!("−{}", fitted_pair(key, "", b"", room.saturating_sub(1)))
 }
 
 fn text(bytes: &[u8]) -> String {
@@ -122,10 +120,8 @@ mod tests {
         let leader = world.node(world.leader().unwrap()).unwrap().peer().unwrap();
         let entries = leader.raft().log().all_entries().unwrap();
         let texts: Vec<_> = entries.iter().map(entry_text).collect();
-        assert_eq!(texts, ["no-op", "x=7", "colour=b…", "−x", "a=1+1"]);
+        assert_eq!(texts, ["no-op", "x=7", "c…ur=blue", "−x", "a=1+1"]);
         assert_eq!(written_pair(&entries[1]), Some(("x".into(), "7".into())));
         assert_eq!(written_pair(&entries[0]), None);
-        assert_eq!(writes(&entries[3]), [("x".into(), None)]);
-        assert_eq!(writes(&entries[4]).len(), 2);
     }
 }

@@ -1,15 +1,20 @@
 //! The simulation and the data that is derived from it. This module does not use the DOM.
 
 pub mod connectivity;
+pub(crate) mod console;
 pub mod entry_text;
 pub mod first_run;
+pub(crate) mod fitted_text;
 pub(crate) mod inside;
+pub(crate) mod key_writes;
 pub(crate) mod live_faults;
 pub mod narration;
 pub mod peer_history;
 pub mod peer_label;
+pub(crate) mod peer_log;
 pub mod playback;
 pub(crate) mod ptr_eq;
+pub(crate) mod replicas;
 pub mod request_keys;
 pub(crate) mod request_lanes;
 pub mod search_progress;

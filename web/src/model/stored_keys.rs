@@ -1,12 +1,17 @@
 //! The keys on a peer's disk, shortened to fit.
 
 use raft_kv::key_layout;
-use raft_sim::{Node, abridged};
+use raft_sim::Node;
 
-use super::entry_text::{entry_text, shortened, writes};
+use super::entry_text::{LABEL, entry_text_within};
+use super::fitted_text::{columns_of, fitted_pair, fitted_value};
+use super::key_writes::{command_of, named_write};
+use super::replicas::Replica;
 
 /// The number of characters that fit under a peer.
 const LENGTH: usize = 14;
+/// As long as the last write with the word before it.
+const OPEN_KEY_LENGTH: usize = 17;
 /// The number of recent entries that are searched for the last write.
 const SEARCHED: u64 = 20;
 
@@ -15,30 +20,47 @@ pub struct StoredKeys {
     /// `x=3 y=5 z=1`, or the last write if that is too long.
     pub text: String,
     pub is_last_write: bool,
+    /// True for the key that is open in the table of keys.
+    pub is_open_key: bool,
 }
 
 impl StoredKeys {
+    /// One key, with the value that the table of keys shows for this machine.
+    pub fn of_key(id: u64, node: &Node, key: &str) -> Self {
+        let text = match Replica::of(id, node).get(key.as_bytes()) {
+            Some(value) => fitted_pair(key.as_bytes(), "=", value, OPEN_KEY_LENGTH),
+            None => fitted_pair(key.as_bytes(), " ∅", b"", OPEN_KEY_LENGTH),
+        };
+        Self { text, is_last_write: false, is_open_key: true }
+    }
+
     /// Empty for a peer that does not run.
     pub fn of(node: &Node) -> Self {
         let Some(peer) = node.peer() else { return Self::default() };
-        let text = |bytes: &[u8]| abridged(bytes).into_owned();
         // User keys sort after the store's internal keys.
         let from = key_layout::data("default", b"");
         let pairs = node.disk().kv.range(&from, &[0xff]).filter_map(|(key, value)| {
             let (_, key) = key_layout::user_key(key)?;
-            Some(format!("{}={}", text(key), text(value)))
+            Some(fitted_pair(key, "=", value, LENGTH))
         });
         let pairs: Vec<String> = pairs.take(4).collect();
         let all = pairs.join(" ");
-        if all.chars().count() <= LENGTH {
-            return Self { text: all, is_last_write: false };
+        if columns_of(&all) <= LENGTH {
+            return Self { text: all, ..Self::default() };
         }
         let log = peer.raft().log();
         let applied = log.applied();
         let first = log.first_index().unwrap_or(applied).max(applied.saturating_sub(SEARCHED));
         let entries = log.slice(first, applied + 1, u64::MAX).unwrap_or_default();
-        let last = entries.iter().rev().find(|entry| !writes(entry).is_empty()).map(entry_text);
+        let last = entries
+            .iter()
+            .rfind(|entry| command_of(entry).requests.iter().any(|it| named_write(it).is_some()));
+        let last = last.map(|entry| entry_text_within(entry, LABEL));
         let is_last_write = last.is_some();
-        Self { text: last.unwrap_or_else(|| shortened(&all, LENGTH)), is_last_write }
+        Self {
+            text: last.unwrap_or_else(|| fitted_value(&all, LENGTH)),
+            is_last_write,
+            is_open_key: false,
+        }
     }
 }

@@ -10,8 +10,9 @@ use raft_core::eraftpb::MessageType::{
 };
 use raft_sim::internal::{ReplyKind, rules_out};
 use raft_sim::timeline::{FlightRow, Mark, MarkKind, Tape, Timeline};
-use raft_sim::{EventKind, Op, World, abridged, sorting};
+use raft_sim::{EventKind, Op, World, sorting};
 
+use crate::model::fitted_text::{short_key, short_line, short_value};
 use crate::model::narration::{Narration, Quorum};
 use crate::model::request_keys::{proposals_of, request_of_entry};
 use crate::model::selection::Selection;
@@ -285,8 +286,8 @@ fn commit_of<'a>(tape: &'a Tape, world: &World, index: u64) -> Option<&'a Mark> 
 /// Formats a put as `x = 4`, and any other operation in the console's syntax.
 pub(crate) fn op_text(op: &Op) -> String {
     match op {
-        Op::Put { key, value } => format!("{key} = {}", abridged(value)),
-        op => op.to_string(),
+        Op::Put { key, value } => format!("{} = {}", short_key(key), short_value(value)),
+        op => short_line(&op.to_string()),
     }
 }
 

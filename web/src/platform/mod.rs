@@ -10,6 +10,7 @@ pub(crate) mod js_values;
 pub(crate) mod kept;
 pub(crate) mod site;
 pub(crate) mod theme;
+pub(crate) mod typing;
 pub(crate) mod url;
 pub(crate) mod wait;
 pub(crate) mod window;

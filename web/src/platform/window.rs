@@ -62,6 +62,11 @@ pub(crate) fn watch_contrast(changed: Callback<()>) {
     ));
 }
 
+/// Returns true if a focused text field would bring up a keyboard on the screen.
+pub(crate) fn is_touched() -> bool {
+    window().and_then(|it| it.match_media("(pointer: coarse)").ok()?).is_some_and(|it| it.matches())
+}
+
 pub(crate) fn has_popup() -> bool {
     window().and_then(|window| window.document()?.query_selector(POPUPS).ok()?).is_some()
 }

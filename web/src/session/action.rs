@@ -8,6 +8,7 @@ use super::Session;
 use super::draft::DraftAction;
 use super::puzzle::PuzzleAction;
 use crate::lessons::{Lesson, LessonAction};
+use crate::model::console::NumberedCommand;
 use crate::model::simulation::PhaseMove;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -59,6 +60,9 @@ pub(crate) enum SessionAction {
     Command(Command),
     /// Several commands that count as one move, and are undone together.
     Gesture(Vec<Command>),
+    /// Send these requests one after the other.
+    Paste(Vec<NumberedCommand>),
+    StopPaste,
     StartWorkload(WorkloadSettings),
     /// Stop the workload with this id.
     StopWorkload(u64),
@@ -110,6 +114,7 @@ impl SessionAction {
             self,
             Self::Command(_)
                 | Self::Gesture(_)
+                | Self::Paste(_)
                 | Self::StartWorkload(_)
                 | Self::ServeReads(..)
                 | Self::Fork
@@ -121,9 +126,11 @@ impl SessionAction {
     /// Returns true if a pending seek must finish before the action.
     fn waits_for_seek(&self) -> bool {
         match self {
-            Self::Command(_) | Self::Gesture(_) | Self::StartWorkload(_) | Self::ServeReads(..) => {
-                true
-            }
+            Self::Command(_)
+            | Self::Gesture(_)
+            | Self::Paste(_)
+            | Self::StartWorkload(_)
+            | Self::ServeReads(..) => true,
             Self::Lesson(what) => *what != LessonAction::Leave,
             _ => false,
         }
@@ -179,6 +186,8 @@ impl Session {
             SessionAction::StartWorkload(settings) => {
                 self.simulation.borrow_mut().start_workload(settings)?;
             }
+            SessionAction::Paste(commands) => self.simulation.borrow_mut().start_paste(commands)?,
+            SessionAction::StopPaste => self.simulation.borrow_mut().stop_paste(),
             SessionAction::StopWorkload(id) => self.simulation.borrow_mut().stop_workload(id),
             SessionAction::ServeReads(reads, followers) => self.serve_reads(reads, followers)?,
             SessionAction::NextNarrationLine => {

@@ -270,6 +270,7 @@ impl Session {
     /// takes several frames must be listed here, or the page rests before it is done.
     pub(crate) fn has_unfinished_work(&self) -> bool {
         self.is_seeking()
+            || self.read(Simulation::pastes_at_full_speed)
             || self.is_observed_stale()
             || self.read_results(ResultTable::is_checking)
             || self.jobs.read(Comparison::is_behind) == Some(true)
@@ -283,8 +284,8 @@ impl Session {
             self.skip_gap();
         }
         // The user cannot work with the run during a seek, so the seek gets the longer time limit.
-        let fast =
-            self.is_seeking() || self.read(|simulation| simulation.playback().speed() >= FAST);
+        let fast = self.is_seeking()
+            || self.read(|now| now.playback().speed() >= FAST || now.pastes_at_full_speed());
         let deadline = now_ms() + if fast { WORLD_FAST_MS } else { WORLD_MS };
         let in_time = || now_ms() < deadline;
         let moved = match self.seek_target.get() {

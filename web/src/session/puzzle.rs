@@ -164,9 +164,9 @@ impl Session {
     /// Returns true, and says why, if a puzzle is open and `action` has no place in it.
     pub(super) fn puzzle_refuses(&self, action: &SessionAction) -> bool {
         let refuses = match action {
-            SessionAction::StartWorkload(_) | SessionAction::ServeReads(..) => {
-                self.puzzle().is_some()
-            }
+            SessionAction::Paste(_)
+            | SessionAction::StartWorkload(_)
+            | SessionAction::ServeReads(..) => self.puzzle().is_some(),
             _ => !action.commands().is_empty() && !self.allows_move(action.commands()),
         };
         if refuses {

@@ -100,6 +100,8 @@ pub(crate) enum UiAction {
     /// Select something from within a tool, and keep the tool open.
     SelectInTool(Selection),
     Deselect,
+    /// Select nothing, and keep the tool open.
+    DeselectInTool,
     /// Open a tool.
     Show(Tool),
     /// Open the inside of the peer that has replied to the user's write at this moment.

@@ -164,7 +164,17 @@ impl Tool {
         if Self::HISTORY.contains(&self) { Self::History } else { self.parent().unwrap_or(self) }
     }
 
-    /// Returns true if the tool is shown below the logs. Other tools fill the side.
+    /// The selector of the text field that gets what the user types after opening the tool.
+    pub(crate) fn text_field(self) -> Option<&'static str> {
+        match self {
+            Self::Store => Some(".console .ask textarea"),
+            Self::Bugs => Some("#tool .find input"),
+            Self::TestOutput | Self::Patterns => Some(".your-raft textarea"),
+            _ => None,
+        }
+    }
+
+    /// Returns true if the tool leaves the logs in sight. Other tools fill the side.
     pub(crate) fn is_below_logs(self) -> bool {
         matches!(
             self,

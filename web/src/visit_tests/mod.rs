@@ -5,9 +5,10 @@ mod oracle;
 mod outcomes;
 mod steps;
 mod stories;
+mod table;
 mod visit;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Mutex;
 use std::thread;
@@ -80,12 +81,38 @@ fn the_captions_of_two_random_visits_are_true() {
 }
 
 /// `VISITS` sets the number of visits, and `FIRST_VISIT` the first seed.
+fn many_seeds() -> std::ops::Range<u64> {
+    let number = |name, usual| std::env::var(name).map_or(usual, |text| text.parse().unwrap());
+    let first: u64 = number("FIRST_VISIT", 0);
+    first..first + number("VISITS", 140)
+}
+
+fn check_tables(seeds: std::ops::Range<u64>) -> BTreeSet<String> {
+    seeds
+        .flat_map(|seed| {
+            Visit::with_table(seed, Some(table::OpenTable::default())).table.unwrap().seen
+        })
+        .collect()
+}
+
+#[test]
+fn the_table_of_two_random_visits_shows_the_real_stores() {
+    assert!(!check_tables(0..2).is_empty());
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn the_table_of_random_visits_shows_the_real_stores_and_each_reason_to_lag() {
+    let seen = check_tables(many_seeds());
+    for case in ["deleted", "Down", "NoReplica", "NotReceived", "NotCommitted", "NeedsSnapshot"] {
+        assert!(seen.contains(case), "no visit has met {case}: {seen:?}");
+    }
+}
+
 #[test]
 #[ignore = "slow: cargo xtask test slow"]
 fn every_caption_of_random_visits_is_true_and_every_outcome_is_told() {
-    let number = |name, usual| std::env::var(name).map_or(usual, |text| text.parse().unwrap());
-    let first: u64 = number("FIRST_VISIT", 0);
-    let counts = check_visits(first..first + number("VISITS", 140));
+    let counts = check_visits(many_seeds());
     let cases = OUTCOMES
         .map(String::from)
         .into_iter()

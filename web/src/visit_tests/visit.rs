@@ -5,6 +5,7 @@ use raft_sim::{
     MessageKind, Op, Role, Scenario, Settings, Span, World,
 };
 
+use super::table::OpenTable;
 use crate::explain::available_actions::{self as actions, ActionGroup, AvailableAction};
 use crate::i18n::Lang;
 use crate::model::first_run::{first_run, new_scenario};
@@ -22,6 +23,8 @@ pub(super) struct Visit {
     pub(super) captions: Vec<(u64, Caption)>,
     /// What the diagram would have highlighted at the same moments.
     pub(super) ways: Vec<(u64, Way)>,
+    /// Set for a visitor who works with their own keys, and looks at the table instead of the captions.
+    pub(super) table: Option<OpenTable>,
     narrator: Narrator,
     now_ms: f64,
     random: u64,
@@ -31,7 +34,12 @@ pub(super) struct Visit {
 
 impl Visit {
     pub(super) fn of(seed: u64) -> Self {
+        Self::with_table(seed, None)
+    }
+
+    pub(super) fn with_table(seed: u64, table: Option<OpenTable>) -> Self {
         let mut visit = Self {
+            table,
             simulation: Simulation::new(&scenario(seed), false).unwrap(),
             captions: Vec::new(),
             ways: Vec::new(),
@@ -71,6 +79,9 @@ impl Visit {
     }
 
     fn look(&mut self, is_playing: bool) {
+        if let Some(table) = &mut self.table {
+            return table.check(&self.simulation);
+        }
         self.now_ms += 600.0;
         let events = self.world().events_handled();
         let (caption, _) =
@@ -120,7 +131,26 @@ impl Visit {
         }
     }
 
+    fn own_write(&mut self) -> Op {
+        let key = self.pick(vec!["user:1001", "user:1002", "城市", "🙂", "x"]).unwrap().to_owned();
+        let [value, other] =
+            [(); 2].map(|()| self.pick(vec!["", r#"{"name":"Ada"}"#, "杭州"]).unwrap().to_owned());
+        match self.below(10) {
+            0 | 1 => Op::Delete { key },
+            2 => Op::DeleteRange { start: key, end: "y".into() },
+            3 => Op::Cas { key, expected: None, new: Some(value) },
+            4 => {
+                Op::Cas { key, expected: Some(other), new: Some(value).filter(|it| !it.is_empty()) }
+            }
+            _ => Op::Put { key, value },
+        }
+    }
+
     fn gesture(&mut self) -> Vec<Command> {
+        if self.table.is_some() && self.below(2) == 0 {
+            let batch = Op::Batch { ops: vec![self.own_write(), self.own_write()] };
+            return [self.own_write(), batch].map(Command::request).into();
+        }
         let stores = self.world().nodes().count() as u64;
         let [any, other] = [(); 2].map(|()| 1 + self.below(stores));
         let peer = if self.below(3) == 0 { self.world().leader().unwrap_or(any) } else { any };

@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use crate::i18n::language;
 use crate::platform::deferred_code::DeferredCode;
+use crate::platform::typing;
 
 /// Draws the function component `C` once its code is loaded. Components inside `C` are not deferred
 /// with it.
@@ -28,7 +29,23 @@ fn Loaded<C>(props: &C::Properties) -> HtmlResult
 where
     C: FunctionProvider + 'static,
 {
+    use_typed_text();
     use_body::<C>(props)
+}
+
+/// The new component may have the text field that the user is already typing for.
+#[hook]
+fn use_typed_text() {
+    use_effect_with((), |()| typing::hand_over());
+}
+
+/// A callback of a deferred component. The code of an ordinary one is in the first download.
+pub(crate) fn deferred_callback<E>(work: impl Fn(E) + 'static) -> Callback<E> {
+    Callback::from(move |event| {
+        if let Some(code) = DeferredCode::loaded() {
+            code.run(|| work(event));
+        }
+    })
 }
 
 struct Body<'a, C: FunctionProvider>(&'a C::Properties);

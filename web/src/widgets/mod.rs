@@ -17,6 +17,7 @@ pub(crate) mod number_input;
 pub(crate) mod parking;
 pub(crate) mod phrase;
 pub(crate) mod picture;
+pub(crate) mod popup_menu;
 pub(crate) mod quote;
 pub(crate) mod raftstore_finding;
 pub(crate) mod request_lanes;

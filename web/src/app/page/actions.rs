@@ -7,11 +7,11 @@ use raft_sim::Scenario;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 
+use super::typing::Typing;
 use super::{App, tool_that_shows};
 use crate::i18n::language;
 use crate::model::simulation::Simulation;
 use crate::platform::build_info as release;
-use crate::platform::deferred_code::DeferredCode;
 use crate::platform::url;
 use crate::platform::window;
 use crate::session::launch_options::LaunchOptions;
@@ -46,7 +46,10 @@ impl App {
             None | Some(Tool::Logs) => {}
             Some(Tool::Diagram) if !self.narrow => self.diagram = true,
             Some(Tool::Shapes) => self.dialog = Some(Dialog::Help),
-            Some(tool) => self.show(tool),
+            Some(tool) => {
+                self.show(tool);
+                self.typing.set(Typing::Expected);
+            }
         }
         self.shown_messages = view_settings.shown_messages.unwrap_or(self.shown_messages);
         self.phase_of_link = view_settings.phase;
@@ -117,6 +120,22 @@ impl App {
     }
 
     pub(super) fn act(&mut self, session: &Rc<Session>, what: UiAction) {
+        let opens = matches!(
+            what,
+            UiAction::Show(_)
+                | UiAction::CloseTool
+                | UiAction::OpenWhatIf
+                | UiAction::OpenCodeEditor
+        );
+        self.perform(session, what);
+        if opens {
+            self.begin_typing(session);
+        }
+        self.revision = session.revision();
+        self.notices = session.notices();
+    }
+
+    fn perform(&mut self, session: &Rc<Session>, what: UiAction) {
         match what {
             UiAction::Act(action) => self.act_in_session(session, action),
             UiAction::Recordings(action) => {
@@ -131,6 +150,7 @@ impl App {
                 self.selected = None;
                 self.sheet = DrawerState::Closed;
             }
+            UiAction::DeselectInTool => (self.tool, self.selected) = (self.front_tool(), None),
             UiAction::Show(tool) => self.open_tool(session, tool),
             UiAction::ShowReply { peer, moment } => self.show_reply(session, peer, moment),
             UiAction::CloseTool
@@ -181,8 +201,6 @@ impl App {
                 language::choose(lang);
             }
         }
-        self.revision = session.revision();
-        self.notices = session.notices();
     }
 
     fn act_in_session(&mut self, session: &Rc<Session>, action: SessionAction) {
@@ -362,6 +380,9 @@ impl App {
         let element = event.target().and_then(|target| target.dyn_into::<Element>().ok());
         let kept = element.is_some_and(|element| shortcuts::is_handled_by(&element, &key));
         let ctrl = event.ctrl_key() || event.meta_key();
+        if !kept && !ctrl && self.takes_as_text(session, event) {
+            return false;
+        }
         if session.shows_what_if() {
             return self.what_if_key(session, event, kept);
         }
@@ -410,13 +431,6 @@ impl App {
             self.act(session, UiAction::Act(SessionAction::PreviousNarrationLine));
         } else {
             self.act(session, what);
-            if action == ShortcutAction::Console {
-                // Put the cursor into the command line, so that the user can type at once.
-                wasm_bindgen_futures::spawn_local(async {
-                    DeferredCode::load().await;
-                    window::focus_after_render("form.ask input");
-                });
-            }
         }
         true
     }

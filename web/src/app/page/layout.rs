@@ -30,8 +30,9 @@ impl App {
             let shows_tool = self.sheet_tab == SheetTab::Context && self.sheet == DrawerState::Half;
             return shows_tool && matches!(tool, Some(Tool::Store | Tool::Faults));
         }
-        let shows_history = tool.map(Tool::in_rail) == Some(Tool::History);
-        !self.diagram && (shows_history || session.read(has_room_for_stall))
+        let needs_side = tool.map(Tool::in_rail) == Some(Tool::History)
+            || tool == Some(Tool::Store) && !session.shows_recording();
+        !self.diagram && (needs_side || session.read(has_room_for_stall))
     }
 }
 

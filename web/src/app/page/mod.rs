@@ -6,8 +6,10 @@ mod inside;
 mod layout;
 mod lesson;
 mod parking;
+mod typing;
 mod what_if;
 
+use std::cell::Cell;
 use std::rc::Rc;
 
 use wasm_bindgen::JsCast;
@@ -110,6 +112,7 @@ pub(crate) struct App {
     tool: Option<Tool>,
     /// True if the tool covers the details of the selection.
     tool_in_front: bool,
+    typing: Rc<Cell<typing::Typing>>,
     /// The shown phase of a `Ready`, if it lies within an event.
     phase: Option<PhaseMove>,
     /// The phase that a link names, until its run has reached its moment.
@@ -181,6 +184,7 @@ impl Component for App {
             selected: None,
             tool: None,
             tool_in_front: false,
+            typing: typing::watch_pointer(),
             phase: None,
             phase_of_link: None,
             is_opening_recording: false,
@@ -309,6 +313,7 @@ impl Component for App {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
+        self.deliver_typed_text(&ctx.props().session);
         let lists = matches!(self.tool, Some(Tool::YourRaft | Tool::Recordings));
         if !std::mem::replace(&mut self.lists_recordings, lists) && lists {
             ctx.props().session.act_on_recordings(RecordingAction::List);

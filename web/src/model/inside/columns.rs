@@ -5,9 +5,11 @@ use std::ops::RangeInclusive;
 use raft_core::EntryId;
 use raft_core::eraftpb::Entry;
 
-use crate::model::entry_text::entry_text;
+use crate::model::entry_text::entry_text_within;
 
 pub(crate) const COLUMNS: usize = 6;
+/// The length of an entry's tooltip. Its cell shows less.
+const ENTRY_CHARS_MAX: usize = 60;
 
 /// The indices of each column, without gaps. A column with several indices is drawn as "…".
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,7 +43,7 @@ pub(crate) enum EntryState {
 
 impl Cell {
     pub(super) fn of(entry: &Entry, state: EntryState) -> Self {
-        Self::Entry { term: entry.term, text: entry_text(entry), state }
+        Self::Entry { term: entry.term, text: entry_text_within(entry, ENTRY_CHARS_MAX), state }
     }
 }
 

@@ -5,15 +5,16 @@ use std::ops::RangeInclusive;
 use bytes::Bytes;
 use raft_core::eraftpb::Entry;
 use raft_kv::{Engines, key_layout};
+use raft_sim::World;
 use raft_sim::internal::inside::{REGION, ReadySummary, SavedState, StateRecords, disk_contents};
-use raft_sim::{World, abridged};
 
 use super::columns::{Cell, Columns, EntryState};
-use crate::model::entry_text::shortened;
+use crate::model::fitted_text::{columns_of, fitted_pair};
 use crate::model::stores::store_of;
 
 const KEYS_MAX: usize = 6;
 const KEY_CHARS_MAX: usize = 12;
+const ROW_CHARS_MAX: usize = 28;
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Disk {
@@ -73,8 +74,14 @@ impl Disk {
         let last =
             state.last.max(unsynced.filter(|it| it.last > it.truncated).map_or(0, |it| it.last));
         let mut keys = keys(durable, written, ready);
-        let has_more_keys = keys.len() > KEYS_MAX;
-        keys.truncate(KEYS_MAX);
+        let mut chars = 0;
+        let fits = |key: &&StoredKey| {
+            chars += columns_of(&key.text);
+            chars <= ROW_CHARS_MAX
+        };
+        let shown = keys.iter().take(KEYS_MAX).take_while(fits).count();
+        let has_more_keys = keys.len() > shown;
+        keys.truncate(shown);
         Some(Self {
             state,
             unsynced,
@@ -112,7 +119,7 @@ fn keys(durable: &Engines, written: &Engines, ready: &ReadySummary) -> Vec<Store
 /// `x=7` for a record of kvdb.
 pub(crate) fn pair_text(key: &[u8], value: &Bytes) -> String {
     let key = key_layout::user_key(key).map_or(key, |(_, key)| key);
-    shortened(&format!("{}={}", abridged(key), abridged(value)), KEY_CHARS_MAX)
+    fitted_pair(key, "=", value, KEY_CHARS_MAX)
 }
 
 /// The entries that a `Ready` deletes from the start of raftdb's log, and from its end.

@@ -9,9 +9,10 @@ use raft_kv::key_layout;
 use raft_sim::{DiskFault, HappeningKind, Node, Op, Outcome, Request, World};
 
 use super::reach::Count;
-use super::requests::{is_own, short};
+use super::requests::is_own;
 use super::{Caption, Claim, Election, Importance, Log, NamedEntry, Narration, Report};
 use crate::model::entry_text::written_pair;
+use crate::model::fitted_text::{short_key, short_value};
 use crate::model::request_keys::request_of_entry;
 use crate::model::stores::store_of;
 
@@ -22,7 +23,8 @@ const WRITES: usize = 32;
 
 impl NamedEntry {
     pub(super) fn of(entry: &Entry) -> Self {
-        let written = written_pair(entry).map(|(key, value)| (short(&key), short(&value)));
+        let written =
+            written_pair(entry).map(|(key, value)| (short_key(&key), short_value(&value)));
         Self { id: EntryId { index: entry.index, term: entry.term }, written }
     }
 

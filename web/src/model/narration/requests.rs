@@ -6,23 +6,21 @@ use std::sync::Arc;
 use raft_sim::{HappeningKind, Op, Outcome, Refusal, Reply, Request, World};
 
 use super::{Ask, Caption, Claim, Client, Importance, Log, NarrationLine, Operation, Report};
-use crate::model::entry_text::shortened;
-
-/// The number of characters of a key or a value that a caption shows.
-const SHOWN: usize = 16;
-
-pub(super) fn short(text: &str) -> String {
-    shortened(Reply::visible(text), SHOWN)
-}
+use crate::model::console::line_of;
+use crate::model::fitted_text::{short_key, short_line, short_value};
 
 impl Ask {
     pub(super) fn of(request: &Request) -> Self {
         let operation = match &request.op {
-            Op::Put { key, value } => Operation::Put(short(key), short(value)),
+            Op::Put { key, value } => Operation::Put(short_key(key), short_value(value)),
             op @ (Op::Members { .. } | Op::TransferLeader { .. } | Op::OpenSession) => {
                 Operation::OnCluster(op.clone())
             }
-            op => Operation::OnKeys(shortened(&op.to_string(), 2 * SHOWN)),
+            // The console writes the range of a prefix as `keys user:*`.
+            op @ Op::Scan { .. } => {
+                Operation::OnKeys(short_line(&line_of(op, &str::to_owned).unwrap_or_default()))
+            }
+            op => Operation::OnKeys(short_line(&op.to_string())),
         };
         let client = (!request.is_regular()).then_some(request.client);
         Self { request: request.id, client, operation }
@@ -97,7 +95,7 @@ fn ending(
     let took = [Client::Took { request, time_us, attempts: asked.attempts }];
     let caption = match (&asked.op, &asked.outcome) {
         (Op::Get { key }, Some(Outcome::Done(Reply::Value(value)))) => {
-            let (key, value) = (short(key), value.as_deref().map(short));
+            let (key, value) = (short_key(key), value.as_deref().map(short_value));
             Caption::new(Client::Reads { ask, key, value }).because(took)
         }
         (_, Some(Outcome::Done(reply))) => {

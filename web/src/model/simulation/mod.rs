@@ -7,12 +7,14 @@
 //! | `phases.rs` | moves through the phases of a peer's `Ready` |
 //! | `outcomes.rs` | goes to the outcomes of the last gesture |
 //! | `branches.rs` | keeps what is done in the past apart from the saved run |
+//! | `paste.rs` | runs pasted commands in order |
 //! | `recording.rs` | plays a recording |
 //! | `saving.rs` | starts from what the browser has saved, and says what it has to save |
 //! | `request_saves.rs` | knows which requests are saved |
 
 mod branches;
 mod outcomes;
+mod paste;
 mod phases;
 mod recording;
 mod request_saves;
@@ -22,6 +24,7 @@ mod steps;
 mod workload_tests;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use raft_sim::internal::apply_gesture;
 use raft_sim::timeline::{Timeline, TimelineError};
@@ -29,6 +32,7 @@ use raft_sim::workload::{WorkloadSettings, Workloads};
 use raft_sim::{Command, Scenario, ScenarioError, SharedRun, World};
 
 pub use self::branches::last_request_of;
+pub(crate) use self::paste::{Paste, PasteEnd};
 use self::phases::PhaseCursor;
 pub(crate) use self::phases::PhaseMove;
 use self::request_saves::RequestSaves;
@@ -37,7 +41,10 @@ use crate::model::narration::Narration;
 use crate::model::playback::PlaybackClock;
 use crate::model::slow_motion;
 
+static STARTED: AtomicU64 = AtomicU64::new(0);
+
 pub struct Simulation {
+    serial: u64,
     timeline: Timeline,
     phase_cursor: Option<PhaseCursor>,
     playback: PlaybackClock,
@@ -61,6 +68,7 @@ pub struct Simulation {
     /// Playback pauses once when it reaches this time.
     stop_us: Option<u64>,
     workloads: Workloads,
+    pastes: Vec<Paste>,
     /// If set, playback pauses as soon as the narration gets a line after this one.
     last_line: Option<u64>,
     kept_outcomes: Option<outcomes::KeptOutcomes>,
@@ -78,6 +86,7 @@ impl Simulation {
         Narration::start(&mut world);
         let timeline = Timeline::new(world);
         Self {
+            serial: STARTED.fetch_add(1, Ordering::Relaxed),
             phase_cursor: None,
             kept_branch: timeline.branch().id(),
             kept_workloads: None,
@@ -91,6 +100,7 @@ impl Simulation {
             generation: 0,
             stop_us: None,
             workloads: Workloads::default(),
+            pastes: Vec::new(),
             last_line: None,
             kept_outcomes: None,
             is_unfinished: false,
@@ -100,6 +110,11 @@ impl Simulation {
     /// The world at the moment that is shown.
     pub fn world(&self) -> &World {
         self.timeline.world()
+    }
+
+    /// Changes when another run or branch is shown. What was derived from the old one is void then.
+    pub fn history_id(&self) -> (u64, u64) {
+        (self.serial, self.timeline.generation())
     }
 
     pub fn timeline(&self) -> &Timeline {
@@ -168,7 +183,11 @@ impl Simulation {
 
     /// Handles events at once, regardless of the speed. Returns their number.
     pub fn step(&mut self, events: u64) -> u64 {
-        (0..events).take_while(|_| self.timeline.step()).count() as u64
+        let step = |_: &u64| {
+            self.continue_paste();
+            self.timeline.step()
+        };
+        (0..events).take_while(step).count() as u64
     }
 
     /// Returns true if time has passed or a command was given.
@@ -202,7 +221,10 @@ impl Simulation {
         let before = (self.timeline.moment(), self.playback.is_slowed());
         slow_motion::adapt(&mut self.playback, self.timeline.world());
         let advance_us = self.playback.frame(frame_ms);
-        if advance_us > 0 {
+        self.continue_paste();
+        if self.pastes_at_full_speed() {
+            self.hurry_paste(&in_time);
+        } else if advance_us > 0 {
             let target_us = self.world().now_us() + advance_us;
             let stop_us = self.stop_us.or(self.end_us());
             let target_us = stop_us.map_or(target_us, |stop_us| target_us.min(stop_us));

@@ -3,7 +3,9 @@
 use bytes::Bytes;
 use raft_kv::{Batches, Engines, MemEngine};
 use raft_sim::internal::LATEST_SCENARIO_VERSION;
-use raft_sim::{JsonError, Outcome, Resume, Scenario, ScenarioError, Settings, World, from_json, sorting};
+use raft_sim::{
+    JsonError, Outcome, Resume, Scenario, ScenarioError, Settings, World, from_json, sorting,
+};
 use serde::{Deserialize, Serialize};
 
 use super::Simulation;
@@ -204,6 +206,7 @@ impl Simulation {
             self.saves.note_sent(self.timeline.head_world());
         }
         self.saved = false;
+        self.stop_paste();
     }
 
     /// Returns true if a reload would start from the shown branch.
@@ -320,7 +323,10 @@ mod tests {
         simulation.apply(put()).unwrap();
         (3..=4).for_each(|id| finish(&mut simulation, id));
         let (ok, unknown) = (Some(Outcome::Done(raft_sim::Reply::Written)), Some(Outcome::Unknown));
-        assert_eq!([1, 2, 3, 4].map(|id| simulation.outcome_for_user(id)), [ok.clone(), unknown.clone(), unknown, ok]);
+        assert_eq!(
+            [1, 2, 3, 4].map(|id| simulation.outcome_for_user(id)),
+            [ok.clone(), unknown.clone(), unknown, ok]
+        );
         let _everything = simulation.start_saving(0);
         assert!(!simulation.has_failed_to_save(2), "another database has it now");
     }

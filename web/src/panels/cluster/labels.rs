@@ -28,7 +28,7 @@ fn label(peer: &PeerView, layout: &Layout, lang: Lang) -> Html {
         return Html::default();
     }
     if small {
-        let (text, class) = match (strong && !peer.leads(), count) {
+        let (text, class) = match (strong && !peer.leads() && !peer.store.is_open_key, count) {
             (true, _) => (&word, "strong"),
             (false, ..=LABELLED) => (&store, "code"),
             _ => return Html::default(),

@@ -36,6 +36,7 @@ use self::tooltip::{MessagePlaces, use_animation_layer};
 use crate::i18n::Lang;
 
 use crate::model::ptr_eq::PtrEq;
+use crate::model::stored_keys::StoredKeys;
 use crate::model::violations::violation_peers;
 use crate::ui::{PanelProps, Selection, ShownMessages, UiAction, use_view};
 use crate::widgets::canvas::use_element_size;
@@ -81,7 +82,16 @@ pub(crate) fn Cluster(props: &ClusterProps) -> Html {
     let crowded = use_memo((), |()| Cell::new(false));
     let view = use_view(|| {
         let mut view = panel.session.read(|now| {
-            view_of(props.world.as_deref().unwrap_or(now.world()), props.reduced_motion, &crowded)
+            let world = props.world.as_deref().unwrap_or(now.world());
+            let mut view = view_of(world, props.reduced_motion, &crowded);
+            if let (Some(Selection::Key(key)), None) = (&panel.selected, world.recording())
+                && view.peers.len() <= model::LABELLED
+            {
+                for (peer, (id, node)) in view.peers.iter_mut().zip(world.nodes()) {
+                    peer.store = StoredKeys::of_key(id, node, key);
+                }
+            }
+            view
         });
         if let Some(links) = panel.session.read_live(model::links_of) {
             view.links = links;

@@ -7,6 +7,7 @@ use raft_sim::{HappeningKind, MessageInFlight, Node, Outcome, World};
 
 use crate::i18n::Lang;
 use crate::model::entry_text::{NO_OP, entry_text, written_pair};
+use crate::model::fitted_text::{short_key, short_value};
 use crate::model::narration::{NamedEntry, Narration};
 use crate::model::request_keys::request_of;
 use crate::model::stored_keys::StoredKeys;
@@ -285,7 +286,7 @@ fn entry(timeline: &Timeline, index: u64, term: u64, lang: Lang) -> AboutView {
     let written = found.as_ref().and_then(written_pair);
     let card = found.as_ref().map(entry_text).unwrap_or_default();
     let title = match &written {
-        Some((key, value)) => lang.entry_sets(index, key, value),
+        Some((key, value)) => lang.entry_sets(index, &short_key(key), &short_value(value)),
         None => lang.entry_of_term(index, term),
     };
     let peers = world.nodes().filter(|(_, node)| node.peer().is_some() || !node.is_up()).count();

@@ -3,6 +3,8 @@
 use raft_sim::World;
 use yew::prelude::*;
 
+use crate::model::entry_text::LABEL;
+use crate::model::fitted_text::fitted_pair;
 use crate::model::narration::{Operation, Outcome, OutcomeRow};
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, UiAction};
@@ -56,7 +58,9 @@ fn row(row: &OutcomeRow, is_here: bool, world: &World, panel: &PanelProps) -> Ht
 fn sign(outcome: &Outcome) -> Html {
     match outcome {
         Outcome::Write(write) => match &write.ask.operation {
-            Operation::Put(key, value) => html! { <code>{ format!("{key}={value}") }</code> },
+            Operation::Put(key, value) => {
+                html! { <code>{ fitted_pair(key.as_bytes(), "=", value.as_bytes(), LABEL) }</code> }
+            }
             Operation::OnKeys(line) => html! { <code>{ line }</code> },
             Operation::OnCluster(_) => icon(Icon::Request),
         },

@@ -6,9 +6,12 @@ use yew::prelude::*;
 
 use crate::i18n::Lang;
 use crate::model::entry_text::{GC, NO_OP};
+use crate::model::fitted_text::{columns_of, fitted_key, fitted_value};
 use crate::model::inside::columns::{COLUMNS, Cell, Columns, EntryState};
 use crate::widgets::term_class;
 
+/// A write with more characters has its key above its value.
+const CELL_CHARS: usize = 6;
 /// The class of something that is so many columns wide.
 const WIDTHS: [&str; COLUMNS + 1] = ["w0", "w1", "w2", "w3", "w4", "w5", "w6"];
 
@@ -77,7 +80,11 @@ fn entry(term: u64, text: &str, state: EntryState, shows_term: bool, lang: Lang)
     html! {
         <span {class} title={lang.list(&[text.to_owned(), lang.term_is(term)])}>
             if shows_term { <b>{ term }</b> }
-            <span>{ text.to_owned() }</span>
+            if let Some((key, value)) = text.split_once('=').filter(|_| columns_of(text) > CELL_CHARS) {
+                <span class="stacked">{ fitted_key(key, CELL_CHARS) }<br />{ "=" }{ fitted_value(value, 2 * CELL_CHARS) }</span>
+            } else {
+                <span>{ text.to_owned() }</span>
+            }
         </span>
     }
 }

@@ -1,42 +1,39 @@
 //! The logs of all peers, side by side. Only a window of columns is drawn, so long logs cost no
 //! more than short logs.
 
+mod columns;
 mod entries;
 mod model;
 mod recorded;
 
-pub(crate) use self::model::{Cell, LogRow, LogView, saved_term_and_vote};
+pub(crate) use self::model::{Cell, LogRow, LogView};
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
+use self::columns::fitted_view;
 use self::entries::Entries;
 use self::model::Copies;
 use crate::i18n::Lang;
 use crate::model::peer_label::{hidden_number, peer_label};
 use crate::model::ptr_eq::PtrEq;
 use crate::ui::{PanelProps, Selection, UiAction, use_view};
-use crate::widgets::canvas::{ElementSize, use_element_size};
+use crate::widgets::canvas::use_element_size;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::picture::crown;
 use crate::widgets::term_class;
-
-/// The width of the column of peer names, and of the gap between two cells. Both are in layout
-/// units (see `ElementSize::unit`).
-const NAMES: f64 = 58.0;
-const GAP: f64 = 4.0;
 
 #[component]
 pub(crate) fn Logs(props: &PanelProps) -> Html {
     let frame = use_node_ref();
     let size = use_element_size(&frame);
-    let (columns, cell) = columns(size);
     // The index of the first visible column. With `None`, the logs scroll automatically so that the
     // newest entry stays visible.
     let from = use_state_eq(|| None::<u64>);
-    let look = || props.session.read(|simulation| LogView::of(simulation.world(), *from, columns));
-    let view = use_view(look);
+    let (view, cell) = props.session.read(|now| fitted_view(now.world(), *from, size));
+    let columns = view.last + 1 - view.first;
+    let view = use_view(|| view);
     {
         // Scroll to an entry only once, when it is selected. After that the user may scroll away
         // from it.
@@ -87,17 +84,6 @@ fn rem(length: f64) -> String {
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a few units")]
     let thousandths = (length / 16.0 * 1_000.0).round() as u32;
     format!("{}.{:03}", thousandths / 1_000, thousandths % 1_000)
-}
-
-/// Returns the number of columns that fit, and their width.
-fn columns(size: ElementSize) -> (u64, f64) {
-    let width = size.units().0;
-    let (least, inner) = if width < 480.0 { (42.0, width - 32.0) } else { (50.0, width - 48.0) };
-    let free = (inner - NAMES).max(least);
-    let count = (free / (least + GAP)).floor().max(1.0);
-    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a few columns")]
-    let columns = count as u64;
-    (columns, (free / count - GAP).min(64.0))
 }
 
 /// Returns the first column of a window centred on `index`. Returns None if `index` is already
@@ -332,7 +318,9 @@ fn move_focus(event: &KeyboardEvent) {
 
 #[cfg(test)]
 mod tests {
+    use super::columns::{GAP, NAMES, columns};
     use super::*;
+    use crate::widgets::canvas::ElementSize;
 
     #[test]
     fn the_window_moves_only_to_an_entry_that_is_out_of_sight() {

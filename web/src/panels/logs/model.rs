@@ -2,20 +2,15 @@
 
 use std::rc::Rc;
 
-use prost::Message;
 use raft_core::StateRole;
 use raft_core::eraftpb::Entry;
-use raft_core::proto::raft_cmdpb::{RaftCmdRequest, Request};
-use raft_core::proto::raft_serverpb::{RaftApplyState, RaftLocalState};
-use raft_kv::{MemEngine, key_layout};
 use raft_sim::{Node, World};
 
 use super::recorded;
-use crate::model::entry_text::entry_text;
+use crate::model::entry_text::{CARD, entry_text_within};
+use crate::model::key_writes::{command_of, writes_key};
+use crate::model::peer_log::{LogProgress, entries, marks, term_at};
 use crate::model::violations::{finding_here, violation_peers};
-
-/// The cluster has only one region.
-const REGION: u64 = 1;
 
 /// An entry in the log of one peer.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,16 +49,6 @@ pub(crate) struct LogRow {
     pub(crate) marks: LogProgress,
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct LogProgress {
-    /// The last index that is in the snapshot and no longer in the log.
-    pub(crate) truncated: u64,
-    pub(crate) committed: u64,
-    pub(crate) applied: u64,
-    pub(crate) stabled: u64,
-    pub(crate) last: u64,
-}
-
 /// `count` of the `peers` members have the entry at `index` on disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Copies {
@@ -97,6 +82,11 @@ impl LogView {
     /// Builds a view of `columns` log indices that starts at index `from`. If `from` is `None`, the
     /// view shows the newest entries.
     pub(crate) fn of(world: &World, from: Option<u64>, columns: u64) -> Self {
+        Self::with_room(world, from, columns, CARD)
+    }
+
+    /// As [`of`](Self::of), with room for this many characters in a cell.
+    pub(crate) fn with_room(world: &World, from: Option<u64>, columns: u64, room: usize) -> Self {
         let before_first = world.scenario().settings.first_index - 1;
         let marks =
             |(id, node)| world.recorded_peer(id).map_or_else(|| marks(node), recorded::marks);
@@ -110,6 +100,10 @@ impl LogView {
         let last = first + columns - 1;
         let leader = world.leader().and_then(|id| world.node(id));
         let theirs = leader.map_or_else(Vec::new, |node| entries(node, first, last));
+        let with_text = |entry: Entry| {
+            let text = entry_text_within(&entry, room).into();
+            (entry, text)
+        };
         let theirs: Vec<(Entry, Rc<str>)> = theirs.into_iter().map(with_text).collect();
         let lanes = world.nodes().zip(marks).map(|((id, node), marks)| LogRow {
             peer: id,
@@ -120,7 +114,7 @@ impl LogView {
             leader: world.role(id) == Some(StateRole::Leader),
             cells: match world.recorded_peer(id) {
                 Some(peer) => recorded::cells(peer, (first, last)),
-                None => cells(node, marks, (first, last), &theirs),
+                None => cells(node, marks, (first, last), &theirs, room),
             },
             marks,
         });
@@ -150,8 +144,7 @@ impl LogView {
     /// Returns the indices of the visible entries that write or delete `key`.
     pub(crate) fn writers_of(&self, world: &World, key: &str) -> Vec<u64> {
         let writes = |entry: &Entry| {
-            let command = RaftCmdRequest::decode(entry.data.clone());
-            command.is_ok_and(|command| command.requests.iter().any(|r| writes(r, key.as_bytes())))
+            command_of(entry).requests.iter().any(|it| writes_key(it, key.as_bytes()))
         };
         let nodes = world.nodes().flat_map(|(_, node)| entries(node, self.first, self.last));
         let mut columns: Vec<u64> = nodes.filter(writes).map(|entry| entry.index).collect();
@@ -161,53 +154,10 @@ impl LogView {
     }
 }
 
-fn writes(request: &Request, key: &[u8]) -> bool {
-    let named = [
-        request.put.as_ref().map(|put| &put.key),
-        request.delete.as_ref().map(|delete| &delete.key),
-        request.compare_and_swap.as_ref().map(|swap| &swap.key),
-    ];
-    let within = request.delete_range.as_ref().is_some_and(|range| {
-        *key >= *range.start_key && (range.end_key.is_empty() || *key < *range.end_key)
-    });
-    within || named.into_iter().flatten().any(|name| **name == *key)
-}
-
-fn marks(node: &Node) -> LogProgress {
-    if let Some(peer) = node.peer() {
-        let log = peer.raft().log();
-        return LogProgress {
-            truncated: log.first_index().map_or(0, |first| first.saturating_sub(1)),
-            committed: log.committed(),
-            applied: log.applied(),
-            stabled: log.stabled(),
-            last: log.last_index(),
-        };
-    }
-    let entries =
-        node.disk().raft.range(&key_layout::raft_log(REGION, 0), &key_layout::raft_state(REGION));
-    let mut indices = entries.filter_map(|(key, _)| key_layout::raft_log_index(key));
-    let first = indices.next();
-    let apply_state = decoded::<RaftApplyState>(&node.disk().kv, &key_layout::apply_state(REGION));
-    let cut_off = apply_state.truncated_state.map_or(0, |truncated| truncated.index);
-    let last = indices.next_back().or(first).unwrap_or(cut_off);
-    let truncated = first.map_or(last, |first| first.saturating_sub(1));
-    // The commit index on disk may be lower than the one that the peer had in memory.
-    let raft_state = decoded::<RaftLocalState>(&node.disk().raft, &key_layout::raft_state(REGION));
-    let committed = raft_state.hard_state.map_or(0, |hard| hard.commit);
-    LogProgress { truncated, committed, applied: apply_state.applied_index, stabled: last, last }
-}
-
-/// The term and the vote on a peer's disk. A vote of 0 means none.
-pub(crate) fn saved_term_and_vote(node: &Node) -> (u64, u64) {
-    let raft_state = decoded::<RaftLocalState>(&node.disk().raft, &key_layout::raft_state(REGION));
-    raft_state.hard_state.map(|hard| (hard.term, hard.vote)).unwrap_or_default()
-}
-
 fn mark_conflicts(world: &World, lanes: &mut [LogRow]) {
     let commits: Vec<_> = lanes.iter().map(|lane| (lane.peer, lane.marks.committed)).collect();
     let newest = commits.iter().map(|(_, commit)| *commit).max().unwrap_or(0);
-    let term_at = |peer, index| Some(entries(world.node(peer)?, index, index).first()?.term);
+    let term_at = |peer, index| term_at(world.node(peer)?, index);
     for lane in lanes {
         let mut conflict = false;
         for cell in lane.cells.iter_mut().flatten().filter(|cell| !cell.committed) {
@@ -223,38 +173,18 @@ fn mark_conflicts(world: &World, lanes: &mut [LogRow]) {
     }
 }
 
-fn decoded<M: prost::Message + Default>(engine: &MemEngine, key: &raft_kv::Key) -> M {
-    engine.get(key).and_then(|record| M::decode(record.clone()).ok()).unwrap_or_default()
-}
-
-/// Returns the log entries from index `low` to index `high`, inclusive. Reads them from the peer if
-/// it runs, otherwise from its disk.
-fn entries(node: &Node, low: u64, high: u64) -> Vec<Entry> {
-    let marks = marks(node);
-    let (low, high) = (low.max(marks.truncated + 1), high.min(marks.last));
-    if low > high {
-        return Vec::new();
-    }
-    if let Some(peer) = node.peer() {
-        return peer.raft().log().slice(low, high + 1, u64::MAX).unwrap_or_default();
-    }
-    let range = key_layout::raft_log(REGION, low)..key_layout::raft_log(REGION, high + 1);
-    let records = node.disk().raft.range(&range.start, &range.end);
-    records.filter_map(|(_, value)| prost::Message::decode(value.clone()).ok()).collect()
-}
-
-fn with_text(entry: Entry) -> (Entry, Rc<str>) {
-    let text = entry_text(&entry).into();
-    (entry, text)
-}
-
 /// Builds the cell of `entry`. `of_leader` is the leader's entry at the same index, with its text.
-fn cell(entry: Entry, of_leader: Option<&(Entry, Rc<str>)>, marks: LogProgress) -> Cell {
+fn cell(
+    entry: &Entry,
+    of_leader: Option<&(Entry, Rc<str>)>,
+    marks: LogProgress,
+    room: usize,
+) -> Cell {
     let (index, term) = (entry.index, entry.term);
     let text = match of_leader {
         // Nearly all entries equal the leader's, so reuse its text instead of decoding again.
-        Some((theirs, text)) if *theirs == entry => Rc::clone(text),
-        _ => with_text(entry).1,
+        Some((theirs, text)) if theirs == entry => Rc::clone(text),
+        _ => entry_text_within(entry, room).into(),
     };
     Cell {
         index,
@@ -278,7 +208,7 @@ fn copies(world: &World, leader: &Node) -> Option<Copies> {
         on_disk && entries(node, index, index).iter().any(|entry| entry.term == newest.term)
     };
     let (count, peers) = (world.nodes().filter(has).count(), raft.tracker().iter().count());
-    let text = entries(leader, index, index).first().map(entry_text)?;
+    let text = entries(leader, index, index).first().map(|it| entry_text_within(it, 2 * CARD))?;
     (count < peers).then_some(Copies { index, text, count, peers })
 }
 
@@ -287,6 +217,7 @@ fn cells(
     marks: LogProgress,
     (first, last): (u64, u64),
     of_leader: &[(Entry, Rc<str>)],
+    room: usize,
 ) -> Vec<Option<Cell>> {
     let mut cells: Vec<Option<Cell>> = (first..=last).map(|_| None).collect();
     let column = |index: u64| usize::try_from(index.checked_sub(first)?).ok();
@@ -295,7 +226,7 @@ fn cells(
             continue;
         };
         let theirs = of_leader.binary_search_by_key(&entry.index, |(theirs, _)| theirs.index).ok();
-        *place = Some(cell(entry, theirs.map(|at| &of_leader[at]), marks));
+        *place = Some(cell(&entry, theirs.map(|at| &of_leader[at]), marks, room));
     }
     cells
 }

@@ -2,8 +2,9 @@
 
 use raft_sim::recording::RecordedPeer;
 
-use super::model::{Cell, LogProgress};
+use super::model::Cell;
 use crate::model::entry_text::command_text;
+use crate::model::peer_log::LogProgress;
 
 pub(super) fn marks(peer: &RecordedPeer) -> LogProgress {
     let (committed, applied) = (peer.state.commit.unwrap_or(0), peer.applied.unwrap_or(0));

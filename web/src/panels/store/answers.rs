@@ -10,7 +10,7 @@ use yew::prelude::*;
 use super::answers_model::{
     AnswersView, Attempts, LEFT, LinearizedRequest, Pill, Until, Wanted, recent_keys,
 };
-use super::requests_model::{client_name, request_text, result};
+use super::reply_text::{client_name, request_text, result};
 use super::use_verdict;
 use crate::i18n::{capital, format_ms};
 use crate::model::request_keys::keys_of;
@@ -212,11 +212,13 @@ fn pill(
         let request = simulation.world().request(pill.id)?;
         let (text, result) =
             (request_text(request, panel.lang), result(simulation, request, panel.lang));
-        Some(panel.lang.request_of_client(
+        let name = panel.lang.request_of_client(
             &capital(client_name(request, panel.lang)),
             &text,
             &result,
-        ))
+        );
+        // Voice control needs the text as it stands on the button.
+        Some(if pill.text.contains('…') { format!("{name} ({})", pill.text) } else { name })
     });
     let class = classes!(pill.state.class(), pill.is_blamed.then_some("blamed"));
     let effect = html! {

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 
 use raft_sim::judge::Linearizability;
 use raft_sim::timeline::{MarkKind, Timeline};
-use raft_sim::{Op, Outcome, Reply, Request, abridged};
+use raft_sim::{Op, Outcome, Reply, Request};
 
-use super::requests_model::RequestState;
-use crate::model::entry_text::shortened;
+use super::reply_text::RequestState;
+use crate::model::fitted_text::{fitted_pair, fitted_value};
 use crate::model::request_keys::keys_of;
 use crate::model::request_lanes::{Axis, Span, rows, signs_between};
 use crate::model::simulation::Simulation;
@@ -146,7 +146,7 @@ impl AnswersView {
                     .iter()
                     .find(|(id, _)| *id == request.id)
                     .map(|(_, at)| axis.at(*at)),
-                text: shortened(&short_text(request), signs_between(from, to)),
+                text: short_text(request, signs_between(from, to)),
                 state: RequestState::of(simulation, request),
                 is_blamed: blamed.contains(&request.id),
             });
@@ -157,7 +157,7 @@ impl AnswersView {
                 id: *id,
                 effect: axis.at(*at_us),
                 row: row_of[position],
-                text: shortened(&short_text(shown[position]), 8),
+                text: short_text(shown[position], 8),
                 is_write: shown[position].op.is_write(),
             })
         };
@@ -193,28 +193,29 @@ fn is_on_keys(op: &Op) -> bool {
 
 /// Returns a short label for a request, such as `x=3` for a write, or `x? 3` for a read that
 /// returned 3.
-fn short_text(request: &Request) -> String {
+fn short_text(request: &Request, room: usize) -> String {
     let answer = match &request.outcome {
         Some(Outcome::Done(reply)) => Some(reply),
         _ => None,
     };
-    match (&request.op, answer) {
-        (Op::Put { key, value }, _) => format!("{key}={}", abridged(value)),
+    let pair =
+        |key: &str, sign, value: &str| fitted_pair(key.as_bytes(), sign, value.as_bytes(), room);
+    let text = match (&request.op, answer) {
+        (Op::Put { key, value }, _) => pair(key, "=", value),
         (Op::Delete { key }, _) => format!("−{key}"),
         (Op::DeleteRange { start, end }, _) => format!("−{start}..{end}"),
-        (Op::Get { key }, Some(Reply::Value(Some(value)))) => format!("{key}? {}", abridged(value)),
-        (Op::Get { key }, Some(_)) => format!("{key}? ∅"),
-        (Op::Get { key }, None) => format!("{key}?"),
+        (Op::Get { key }, Some(Reply::Value(Some(value)))) => pair(key, "? ", value),
+        (Op::Get { key }, Some(_)) => pair(key, "? ", "∅"),
+        (Op::Get { key }, None) => pair(key, "?", ""),
         (Op::Cas { key, new, .. }, Some(Reply::Swapped { done: false, .. })) => {
-            format!("{key}≠{}", abridged(new.as_deref().unwrap_or("∅")))
+            pair(key, "≠", new.as_deref().unwrap_or("∅"))
         }
-        (Op::Cas { key, new, .. }, _) => {
-            format!("{key}⇄{}", abridged(new.as_deref().unwrap_or("∅")))
-        }
+        (Op::Cas { key, new, .. }, _) => pair(key, "⇄", new.as_deref().unwrap_or("∅")),
         (Op::Scan { start, end, .. }, _) => format!("{start}..{end}?"),
         (Op::Batch { ops }, _) => format!("[{}]", ops.len()),
         _ => "…".into(),
-    }
+    };
+    fitted_value(&text, room)
 }
 
 fn span(request: &Request) -> Span {

@@ -1,40 +1,51 @@
-//! The Store tool: a console, the keys of the store, and the client history.
+//! The Store tool: the table of keys and replicas, a console, and the client history.
 
 mod answers;
 mod answers_model;
-mod command_line;
+mod key_editor;
+mod key_rows;
 mod keys;
 mod keys_model;
 mod more;
+mod open_key;
+mod paste_model;
 mod prompt;
 mod recorded_answers;
+mod reply_text;
 mod requests;
 mod requests_model;
+mod sending;
+mod sent_lines;
 mod verdict;
 
 use raft_sim::judge::{Linearizability, RecentHistory};
+use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 pub(crate) use self::answers::Answers;
-use self::keys::keys;
-use self::keys_model::StoreView;
+use self::key_editor::KeyEditor;
+use self::keys::{KeyTable, use_key_table};
+use self::keys_model::as_commands;
 use self::more::{MoreClients, ReadsChoice};
 use self::prompt::Prompt;
 pub(crate) use self::recorded_answers::RecordedAnswers;
 use self::requests::Requests;
-use self::requests_model::lines;
+use self::requests_model::ConsoleView;
 use self::verdict::use_verdict;
 use crate::i18n::Lang;
-use crate::ui::{PanelProps, Selection, Tool, UiAction, use_view};
-use crate::widgets::deferred::Deferred;
-use crate::widgets::icon::{Icon, icon};
+use crate::model::time_window::TimeWindow;
+use crate::platform::window::focus_after_render;
+use crate::ui::{DrawerState, PanelProps, Tool, UiAction, use_view};
+use crate::widgets::copy::copy;
+use crate::widgets::deferred::{Deferred, deferred_callback};
+use crate::widgets::icon::Icon;
+use crate::widgets::popup_menu::{entry, popup_menu};
 use crate::widgets::tool_frame::ToolFrame;
 
-/// The view that is shown beside the console: the table of keys, the workload form, or the read
-/// settings.
+/// A form above the table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Beside {
-    Keys,
+enum Form {
+    NewKey,
     Clients,
     Reads,
 }
@@ -42,63 +53,107 @@ enum Beside {
 #[component]
 pub(crate) fn Store(panel: &PanelProps) -> Html {
     let lang = panel.lang;
-    let beside = use_state_eq(|| Beside::Keys);
-    let key = match &panel.selected {
-        Some(Selection::Key(key)) => Some(&**key),
-        _ => None,
+    let form = use_state_eq(|| None::<Form>);
+    let copied = use_state(Html::default);
+    // With these properties, a part is not drawn again just because time has passed.
+    let still = PanelProps {
+        revision: 0,
+        is_busy: false,
+        time_window: TimeWindow::default(),
+        ..panel.clone()
     };
-    let requests = use_view(|| panel.session.read(|simulation| lines(simulation, key, lang)));
-    let store = use_view(|| panel.session.read(|simulation| StoreView::of(simulation.world())));
+    let table = use_key_table(&still);
+    let console =
+        use_view(|| panel.session.read(|now| ConsoleView::of(now, panel.selected.as_ref(), lang)));
     let verdict = use_verdict(panel);
-    let (peers, asking) = panel.session.read(|simulation| {
-        let asking: u64 = simulation.workloads().iter().map(|load| load.settings.clients).sum();
-        (simulation.world().scenario().stores(), asking)
+    let (peers, is_saved) =
+        panel.session.read(|now| (now.world().scenario().stores(), now.is_saved()));
+    let close = |opener: &'static str| {
+        let form = form.setter();
+        Callback::from(move |()| {
+            form.set(None);
+            focus_after_render(opener);
+        })
+    };
+    let on_back = close(".store-menu summary").reform(|_| ());
+    let shown_form = form.map(|form| match form {
+        Form::NewKey => {
+            html! { <Deferred<KeyEditor> panel={still.clone()} on_close={close(".add-key")} /> }
+        }
+        Form::Clients => html! { <Deferred<MoreClients> panel={panel.clone()} {on_back} /> },
+        Form::Reads => html! { <Deferred<ReadsChoice> panel={panel.clone()} {on_back} /> },
     });
-    let show = |next: Beside| {
-        let beside = beside.clone();
-        Callback::from(move |_: MouseEvent| beside.set(next))
-    };
-    let content = match *beside {
-        Beside::Keys => {
-            let clients =
-                if asking > 0 { lang.clients_ask(asking) } else { lang.more_clients().into() };
-            html! {
-                <section class="store-keys" aria-label={lang.store_keys()}>
-                    { keys(panel, &store) }
-                    <div class="store-doors">
-                        <button class="soft" onclick={show(Beside::Clients)}>
-                            { icon(Icon::People) }{ clients }
-                        </button>
-                        <button class="soft" onclick={show(Beside::Reads)}>
-                            { icon(Icon::Fields) }{ lang.how_reads() }
-                        </button>
-                    </div>
-                </section>
-            }
-        }
-        Beside::Clients => {
-            html! { <Deferred<MoreClients> panel={panel.clone()} on_back={show(Beside::Keys)} /> }
-        }
-        Beside::Reads => {
-            html! { <Deferred<ReadsChoice> panel={panel.clone()} on_back={show(Beside::Keys)} /> }
-        }
-    };
     let broken = matches!(verdict.order, Linearizability::Violated(_)).then_some("problem");
     let aside = html! {
-        <button class={classes!("link", broken)} onclick={panel.does::<MouseEvent>(UiAction::Show(Tool::Answers))}>
-            { verdict_in_short(&verdict, lang) }
-        </button>
+        <>
+            <span class="key-count">{ lang.key_count(table.matching, table.total, is_saved) }</span>
+            <button class={classes!("link", broken)} onclick={panel.does::<MouseEvent>(UiAction::Show(Tool::Answers))}>
+                { verdict_in_short(&verdict, lang) }
+            </button>
+        </>
     };
     html! {
         <ToolFrame panel={panel.clone()} title={lang.tool_store()} {aside}>
             <div class="store">
+                { key_tools(panel, &table, &form, &copied) }
+                <div class="store-copied" role="status">{ (*copied).clone() }</div>
+                <div class="store-form">{ shown_form }</div>
+                { table.html }
                 <section class="console" aria-label={lang.requests_list()}>
-                    <Deferred<Requests> {requests} selected={panel.selected.clone()} {lang} on={panel.on.clone()} />
-                    <Deferred<Prompt> {peers} {lang} on={panel.on.clone()} />
+                    <Deferred<Requests> {console} panel={still.clone()} />
+                    <Deferred<Prompt> {peers} panel={still} />
                 </section>
-                { content }
             </div>
         </ToolFrame>
+    }
+}
+
+/// The filter, the button that adds a key, and the menu.
+fn key_tools(
+    panel: &PanelProps,
+    table: &KeyTable,
+    form: &UseStateHandle<Option<Form>>,
+    copied: &UseStateHandle<Html>,
+) -> Html {
+    let lang = panel.lang;
+    let show = |next: Form| {
+        let form = form.setter();
+        panel.on.reform(move |_: MouseEvent| {
+            form.set(Some(next));
+            focus_after_render(".store-form :is(input, button)");
+            UiAction::SetDrawer(DrawerState::Full)
+        })
+    };
+    let (session, filter, status) = (panel.session.clone(), table.filter.clone(), copied.clone());
+    let on_copy = deferred_callback(move |_| {
+        copy(session.read(|now| as_commands(now.world(), &filter)), lang, status.clone());
+        focus_after_render(".store-menu summary");
+    });
+    let asking: u64 =
+        panel.session.read(|now| now.workloads().iter().map(|it| it.settings.clients).sum());
+    let asking = html! { if asking > 0 { <small>{ lang.clients_ask(asking) }</small> } };
+    let entries = html! {
+        <>
+            { entry(Icon::Copy, lang.copy_as_commands(), on_copy, Html::default()) }
+            { entry(Icon::People, lang.more_clients(), show(Form::Clients), asking) }
+            { entry(Icon::Fields, lang.how_reads(), show(Form::Reads), Html::default()) }
+        </>
+    };
+    let status = copied.setter();
+    let oninput = table.on_filter.reform(move |event: InputEvent| {
+        status.set(Html::default());
+        event.target_unchecked_into::<HtmlInputElement>().value()
+    });
+    html! {
+        <div class="key-tools">
+            <input
+                class="field" type="search" value={table.filter.clone()} {oninput} spellcheck="false"
+                onclick={panel.does::<MouseEvent>(UiAction::SetDrawer(DrawerState::Full))}
+                autocapitalize="off" placeholder={lang.filter_keys()} aria-label={lang.filter_keys()}
+            />
+            <button class="soft add-key" onclick={show(Form::NewKey)}>{ lang.add_key() }</button>
+            { popup_menu("store-menu", lang.store_menu(), entries, Callback::noop()) }
+        </div>
     }
 }
 

@@ -1,157 +1,222 @@
-//! The console's input line, with a button for each command and the choice of client and peer.
+//! The console's input, with its hints and the choice of client and peer.
+
+use std::cell::RefCell;
 
 use raft_sim::workload::CLIENTS_MAX;
-use web_sys::HtmlInputElement;
+use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 
-use super::command_line::{EXAMPLES, LineError, SentLines, TypedRequest, parse};
+use super::sending::send;
+use super::sent_lines::SentLines;
 use crate::i18n::Lang;
+use crate::model::console::{Sender, Verb, begun, parse};
 use crate::session::SessionAction;
-use crate::ui::UiAction;
+use crate::ui::{DrawerState, PanelProps, UiAction};
+use crate::widgets::deferred::deferred_callback;
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::phrase::{PhrasePart, phrase};
-use raft_sim::Command;
+
+/// The input grows to this many lines, and then scrolls.
+const ROWS_MAX: usize = 4;
+/// The `keyCode` of a key that an input method has used. Safari gives no other sign of it.
+const INPUT_METHOD: u32 = 229;
+
+thread_local! {
+    /// Outlives the tool, which closes whenever the user looks at a peer or an entry.
+    static SENT: RefCell<SentLines> = RefCell::default();
+}
 
 #[derive(Clone, Properties, PartialEq)]
 pub(super) struct PromptProps {
     pub(super) peers: u64,
-    pub(super) lang: Lang,
-    pub(super) on: Callback<UiAction>,
+    pub(super) panel: PanelProps,
 }
 
-/// Draws the input line. The props seldom change, so Yew does not redraw this component in every
-/// frame, which would disturb the user's typing.
+/// The browser owns the text, so that a redraw cannot disturb the typing.
+#[derive(Clone)]
+struct Input {
+    area: NodeRef,
+    /// What stands above the input: an error, or the help. Setting it also redraws the hints.
+    note: UseStateHandle<Html>,
+    sender: Sender,
+    panel: PanelProps,
+}
+
 #[component]
 pub(super) fn Prompt(props: &PromptProps) -> Html {
-    let PromptProps { peers, lang, on } = props;
-    let (peers, lang) = (*peers, *lang);
-    let input = use_node_ref();
-    let sent = use_mut_ref(SentLines::default);
-    let problem = use_state_eq(|| None::<String>);
+    let (peers, lang) = (props.peers, props.panel.lang);
     // The peer that receives the request. 0 means the leader.
-    let target = use_state_eq(|| 0_usize);
-    {
-        // Reset the target if a new run does not have this peer.
-        let target = target.clone();
-        use_effect_with(peers, move |peers| {
-            if *target as u64 > *peers {
-                target.set(0);
-            }
-        });
-    }
-    let client = use_state_eq(|| 0_usize);
-    let onsubmit = {
-        let (input, sent, problem, on) = (input.clone(), sent.clone(), problem.clone(), on.clone());
-        let (client, target) = (*client as u64, (*target > 0).then_some(*target as u64));
-        Callback::from(move |event: SubmitEvent| {
-            event.prevent_default();
-            let Some(input) = input.cast::<HtmlInputElement>() else { return };
-            let line = input.value();
-            match request(&line, client, target, (peers, lang)) {
-                Ok(None) => {}
-                Ok(Some(command)) => {
-                    sent.borrow_mut().add(line);
-                    input.set_value("");
-                    problem.set(None);
-                    on.emit(UiAction::Act(SessionAction::Command(command)));
-                }
-                Err(why) => problem.set(Some(why)),
-            }
-        })
-    };
-    let onkeydown = {
-        let (input, sent) = (input.clone(), sent);
-        Callback::from(move |event: KeyboardEvent| {
-            let Some(input) = input.cast::<HtmlInputElement>() else { return };
-            let line = match event.key().as_str() {
-                "ArrowUp" => sent.borrow_mut().earlier(input.value()),
-                "ArrowDown" => sent.borrow_mut().later(),
-                _ => return,
-            };
-            event.prevent_default();
-            if let Some(line) = line {
-                input.set_value(&line);
-            }
-        })
-    };
-    let oninput = {
-        let problem = problem.clone();
-        Callback::from(move |_: InputEvent| problem.set(None))
-    };
-    let begin = |example: &'static str| {
-        let (input, problem) = (input.clone(), problem.clone());
-        Callback::from(move |_: MouseEvent| {
-            problem.set(None);
-            if let Some(input) = input.cast::<HtmlInputElement>() {
-                write_example(&input, example);
-            }
-        })
-    };
-    let choose = |state: &UseStateHandle<usize>| {
-        let state = state.clone();
-        Callback::from(move |chosen: usize| state.set(chosen))
+    let (target, client) = (use_state_eq(|| 0_usize), use_state_eq(|| 0_usize));
+    let to = Some(*target as u64).filter(|id| (1..=peers).contains(id));
+    let sender = Sender { client: *client as u64, to, peers };
+    let input = Input {
+        area: use_node_ref(),
+        note: use_state(Html::default),
+        sender,
+        panel: props.panel.clone(),
     };
     let part = |name: &str| {
-        let (label, state) = match name {
-            "peer" => (lang.whom_to_ask(), &target),
-            _ => (lang.who_asks(), &client),
+        let (label, state, chosen, choices): (_, _, _, Vec<AttrValue>) = match name {
+            "peer" => {
+                let names = (1..=peers).map(|id| lang.peer(id).into());
+                let choices = std::iter::once(lang.the_leader().into()).chain(names).collect();
+                (lang.whom_to_ask(), target.setter(), to.map_or(0, |_| *target), choices)
+            }
+            _ => {
+                let choices = (0..=CLIENTS_MAX).map(|id| lang.client_number(id).into()).collect();
+                (lang.who_asks(), client.setter(), *client, choices)
+            }
         };
-        let choices: Vec<AttrValue> = match name {
-            "peer" => std::iter::once(lang.the_leader().into())
-                .chain((1..=peers).map(|id| lang.peer(id).into()))
-                .collect(),
-            _ => (0..=CLIENTS_MAX).map(|id| lang.client_number(id).into()).collect(),
-        };
-        html! { <PhrasePart {label} {choices} chosen={**state} on_choose={choose(state)} /> }
+        html! { <PhrasePart {label} {choices} {chosen} on_choose={move |at| state.set(at)} /> }
+    };
+    let onsubmit = input.does(|input, event: SubmitEvent| {
+        event.prevent_default();
+        input.submit();
+    });
+    let text = input.text();
+    let (rows, begun) = (text.split('\n').take(ROWS_MAX).count(), begun(&text));
+    let missing = begun.filter(|_| rows == 1).map(|(verb, given)| {
+        lang.verb_arguments(verb).split(' ').skip(given).collect::<Vec<_>>().join(" ")
+    });
+    let example = |verb: Verb| {
+        html! {
+            <button title={verb.example()} onclick={input.does(move |input, _| input.offer(verb))}>{ verb.name() }</button>
+        }
     };
     html! {
         <>
-            if let Some(problem) = &*problem { <p class="problem" role="alert">{ problem }</p> }
+            <div class="console-note">{ (*input.note).clone() }</div>
             <form class="ask" {onsubmit}>
                 <span aria-hidden="true">{ "›" }</span>
-                <input
-                    ref={input.clone()} {onkeydown} {oninput} aria-label={lang.command_field()}
-                    placeholder={EXAMPLES[0].1} autocomplete="off" autocapitalize="off"
-                    spellcheck="false" enterkeyhint="send"
-                />
+                <div class="command">
+                    <textarea
+                        ref={input.area.clone()} rows={rows.to_string()} wrap="off" aria-label={lang.command_field()}
+                        onkeydown={input.does(|input, event| input.key(&event))}
+                        oninput={input.does(|input, _| input.note.set(Html::default()))}
+                        placeholder={Verb::Put.example()} autocomplete="off" autocapitalize="off"
+                        autocorrect="off" spellcheck="false" enterkeyhint="send"
+                    />
+                    if let Some(missing) = missing.filter(|it| !it.is_empty()) {
+                        <p aria-hidden="true"><span>{ text.trim_end() }{ " " }</span>{ missing }</p>
+                    }
+                </div>
                 <button type="submit" aria-label={lang.send()} aria-keyshortcuts="Enter">
                     <kbd class="wide-only">{ "↵" }</kbd>
                     { icon(Icon::Jump) }
                 </button>
             </form>
-            <p class="chips">
-                { for EXAMPLES.iter().map(|(name, example)| html! {
-                    <button key={*name} title={*example} onclick={begin(example)}>{ *name }</button>
-                }) }
-            </p>
-            <p class="phrase asks-whom">{ phrase(lang.asks_whom(), part) }</p>
+            <div class="console-foot">
+                if let Some((verb, _)) = begun {
+                    <p>{ verb.name() }{ " " }{ lang.verb_effect(verb) }</p>
+                } else if rows > 1 {
+                    <p>{ lang.enter_runs_lines() }</p>
+                } else {
+                    <p class="chips">{ for Verb::ALL.map(example) }</p>
+                }
+                <p class="phrase asks-whom">{ phrase(lang.asks_whom(), part) }</p>
+            </div>
         </>
     }
 }
 
-/// Puts an example into the input and selects its last word, which most users want to change.
-fn write_example(input: &HtmlInputElement, example: &str) {
-    input.set_value(example);
-    let _ = input.focus();
-    let length = u32::try_from(example.len()).unwrap_or_default();
-    let last = example.rfind(' ').and_then(|space| u32::try_from(space + 1).ok());
-    let _ = input.set_selection_range(last.unwrap_or_default(), length);
+impl Input {
+    fn does<E>(&self, work: impl Fn(&Self, E) + 'static) -> Callback<E> {
+        let input = self.clone();
+        deferred_callback(move |event| work(&input, event))
+    }
+
+    fn text(&self) -> String {
+        self.area.cast::<HtmlTextAreaElement>().map(|area| area.value()).unwrap_or_default()
+    }
+
+    fn set_text(&self, text: &str) {
+        self.area.cast::<HtmlTextAreaElement>().inspect(|area| area.set_value(text));
+        self.note.set(Html::default());
+    }
+
+    /// Selects `part`, which follows the text `before`, and scrolls to it.
+    fn select(&self, before: &str, part: &str) {
+        let Some(area) = self.area.cast::<HtmlTextAreaElement>() else { return };
+        let length = |text: &str| u32::try_from(text.encode_utf16().count()).unwrap_or_default();
+        let _ = area.focus();
+        let _ = area.set_selection_range(length(before), length(before) + length(part));
+        let lines = |text: &str| i32::try_from(text.matches('\n').count()).unwrap_or_default();
+        area.set_scroll_top(area.scroll_height() / (lines(&area.value()) + 1) * lines(before));
+    }
+
+    /// Shows an example, and selects its last word, which most users want to change.
+    fn offer(&self, verb: Verb) {
+        self.set_text(verb.example());
+        let (before, last) =
+            verb.example().split_at(verb.example().rfind(' ').map_or(0, |at| at + 1));
+        self.select(before, last);
+        if verb == Verb::Help {
+            self.submit();
+        }
+    }
+
+    fn key(&self, event: &KeyboardEvent) {
+        if event.is_composing() || event.key_code() == INPUT_METHOD || event.shift_key() {
+            return;
+        }
+        let text = self.text();
+        // In several lines, the arrows move the caret.
+        let recalls = !text.contains('\n') || SENT.with_borrow(|sent| sent.is_recalled(&text));
+        let line = match event.key().as_str() {
+            "ArrowUp" if recalls => SENT.with_borrow_mut(|sent| sent.earlier(text)),
+            "ArrowDown" if recalls => SENT.with_borrow_mut(SentLines::later),
+            "Enter" => {
+                self.submit();
+                None
+            }
+            _ => return,
+        };
+        event.prevent_default();
+        if let Some(line) = line {
+            self.set_text(&line);
+        }
+    }
+
+    fn submit(&self) {
+        let text = self.text();
+        if matches!(begun(&text), Some((Verb::Help, _))) {
+            self.set_text("");
+            self.panel.on.emit(UiAction::SetDrawer(DrawerState::Full));
+            return self.note.set(help(self.panel.lang));
+        }
+        match self.run(&text) {
+            Ok(()) => self.set_text(""),
+            Err(why) => self.note.set(html! { <p class="problem" role="alert">{ why }</p> }),
+        }
+    }
+
+    fn run(&self, text: &str) -> Result<(), String> {
+        let lang = self.panel.lang;
+        let mut commands = parse(text, self.sender).map_err(|(line, why)| {
+            if !text.trim().contains('\n') {
+                return lang.line_error(&why);
+            }
+            let (before, rest) =
+                text.split_at(text.split_inclusive('\n').take(line - 1).map(str::len).sum());
+            self.select(before, rest.lines().next().unwrap_or_default());
+            lang.bad_line(line, &lang.line_error(&why))
+        })?;
+        match commands.len() {
+            0 => return Ok(()),
+            1 => send(&self.panel, SessionAction::Command(commands.remove(0).command))?,
+            _ => send(&self.panel, SessionAction::Paste(commands))?,
+        }
+        SENT.with_borrow_mut(|sent| sent.add(text.into()));
+        Ok(())
+    }
 }
 
-/// Parses and validates a line. Returns `Ok(None)` if the line has no command.
-fn request(
-    line: &str,
-    client: u64,
-    target: Option<u64>,
-    (peers, lang): (u64, Lang),
-) -> Result<Option<Command>, String> {
-    let typed = parse(line).map_err(|why| match why {
-        LineError::UnknownCommand(word) => lang.unknown_command(&word),
-        LineError::Usage { command, example } => lang.command_usage(command, example),
-        LineError::OpenQuote => lang.open_quote().into(),
-    })?;
-    let Some(TypedRequest { op, to }) = typed else { return Ok(None) };
-    let command = Command::Request { client, op, to: to.or(target) };
-    command.validate(peers).map_err(|why| lang.reason(&why))?;
-    Ok(Some(command))
+fn help(lang: Lang) -> Html {
+    let row = |verb: Verb| html! { <><dt><code>{ verb.example() }</code></dt><dd>{ lang.verb_effect(verb) }</dd></> };
+    html! {
+        <div class="console-help" role="status" tabindex="0">
+            <dl>{ for Verb::ALL.map(row) }</dl>
+            <p>{ lang.console_grammar() }</p>
+        </div>
+    }
 }

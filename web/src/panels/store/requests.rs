@@ -1,66 +1,122 @@
-//! The requests that were sent, with their answers.
+//! The requests that were sent, with their replies.
 
+use raft_core::EntryId;
+use raft_sim::Outcome;
 use yew::prelude::*;
 
-use super::requests_model::RequestLine;
-use crate::i18n::Lang;
+use super::open_key::entry_link;
+use super::paste_model::PasteLine;
+use super::reply_text::whole_reply;
+use super::requests_model::{ConsoleView, LogPosition, RequestLine};
 use crate::model::entry_text::shortened;
 use crate::model::ptr_eq::PtrEq;
 use crate::session::SessionAction;
-use crate::ui::{Selection, UiAction};
+use crate::ui::{PanelProps, Selection, UiAction};
 use crate::widgets::rows::{move_along, reached};
 
 #[derive(Clone, Properties, PartialEq)]
 pub(super) struct RequestsProps {
-    pub(super) requests: PtrEq<Vec<RequestLine>>,
-    pub(super) selected: Option<Selection>,
-    pub(super) lang: Lang,
-    pub(super) on: Callback<UiAction>,
+    pub(super) console: PtrEq<ConsoleView>,
+    pub(super) panel: PanelProps,
 }
 
 #[component]
 pub(super) fn Requests(props: &RequestsProps) -> Html {
-    let RequestsProps { requests, selected, lang, on } = props;
-    if requests.is_empty() {
-        return html! { <div class="said"><p class="hint">{ lang.console_hint() }</p></div> };
-    }
-    let is_selected = |line: &RequestLine| *selected == Some(Selection::Request(line.id));
-    let any = requests.iter().any(is_selected);
-    let last = requests.last().map(|line| line.id);
-    let row = |line: &RequestLine| {
-        let what = Selection::Request(line.id);
-        let onclick = on.reform(move |_: MouseEvent| UiAction::SelectInTool(what.clone()));
-        let pressed = is_selected(line);
-        html! {
-            <li key={line.id} class={classes!(line.state.class(), line.is_marked.then_some("marked"))}>
-                <button
-                    data-row="" {onclick} aria-pressed={pressed.to_string()}
-                    tabindex={reached(pressed, Some(line.id) == last, any)}
-                >
-                    <code title={line.text.clone()}>{ &line.text }</code>
-                    <span class="answer">
-                        <span>{ &line.result }</span>
-                        if !line.notes.is_empty() { <small>{ " · " }{ &line.notes }</small> }
-                    </span>
-                    <small>{ line.latency_ms.map(|ms| format!("{ms} ms")) }</small>
-                </button>
-            </li>
+    let RequestsProps { console, panel } = props;
+    let (lang, requests) = (panel.lang, &console.requests);
+    let is_selected = |line: &RequestLine| panel.is_selected(&Selection::Request(line.id));
+    let (any, last) = (requests.iter().any(is_selected), requests.last().map(|line| line.id));
+    let (mut rows, mut pastes) = (Vec::new(), console.pastes.iter().peekable());
+    for line in requests {
+        while let Some(paste) = pastes.next_if(|paste| paste.last < line.id) {
+            rows.push(paste_row(paste, panel));
         }
-    };
-    let again = requests.iter().rev().find_map(|line| {
-        let action = SessionAction::Command(line.for_leader.clone()?);
-        let onclick = on.reform(move |_: MouseEvent| UiAction::Act(action.clone()));
-        let label = lang.ask_the_leader(&shortened(&line.text, 18));
-        Some(html! { <button class="soft ask-again" {onclick}>{ label }</button> })
-    });
+        rows.push(request_row(line, reached(is_selected(line), Some(line.id) == last, any), panel));
+    }
+    rows.extend(pastes.map(|paste| paste_row(paste, panel)));
+    let does = |action| panel.does::<MouseEvent>(UiAction::Act(action));
     html! {
         <>
             <div class="said">
-                <ol aria-label={lang.requests_list()} onkeydown={|event| move_along(&event)}>
-                    { for requests.iter().map(row) }
-                </ol>
+                if rows.is_empty() {
+                    <p class="hint">{ lang.console_hint() }</p>
+                } else {
+                    <ol aria-label={lang.requests_list()} onkeydown={|event| move_along(&event)}>{ for rows }</ol>
+                }
             </div>
-            { again }
+            if console.waits_for_play {
+                <p class="console-offer">
+                    { lang.request_waits_for_play() }
+                    <button class="soft" onclick={does(SessionAction::SetRunning(true))}>{ lang.let_time_run() }</button>
+                </p>
+            } else if let Some((command, text)) = &console.again {
+                <p class="console-offer">
+                    <button class="soft" onclick={does(SessionAction::Command(command.clone()))}>
+                        { lang.ask_the_leader(&shortened(text, 18)) }
+                    </button>
+                </p>
+            }
         </>
+    }
+}
+
+fn toggles(id: u64, is_open: bool, panel: &PanelProps) -> Callback<MouseEvent> {
+    panel.does(if is_open {
+        UiAction::DeselectInTool
+    } else {
+        UiAction::SelectInTool(Selection::Request(id))
+    })
+}
+
+/// Tab reaches only the row whose `tabindex` is 0, and its link.
+fn request_row(line: &RequestLine, tabindex: &'static str, panel: &PanelProps) -> Html {
+    let (lang, is_open) = (panel.lang, panel.is_selected(&Selection::Request(line.id)));
+    let position = line.position.map(|LogPosition { index, term, is_read_index }| {
+        let name = if is_read_index { lang.read_index_link(index) } else { lang.entry_link(index) };
+        match term {
+            Some(term) => entry_link(EntryId { index, term }, name, tabindex, panel),
+            None => html! { <small>{ name }</small> },
+        }
+    });
+    let whole = panel.session.read(|now| match &now.world().request(line.id)?.outcome {
+        Some(Outcome::Done(reply)) if is_open && line.has_more => Some(whole_reply(reply, lang)),
+        _ => None,
+    });
+    html! {
+        <li key={line.id} class={classes!(line.state.class(), line.is_marked.then_some("marked"))}>
+            <button class="request" data-row="" onclick={toggles(line.id, is_open, panel)} aria-pressed={is_open.to_string()} {tabindex}>
+                <code title={line.text.clone()}>{ &line.text }</code>
+                <span class="answer">
+                    <span>{ &line.result }</span>
+                    if !line.notes.is_empty() { <small>{ " · " }{ &line.notes }</small> }
+                    if line.has_more { { " " }<u>{ if is_open { lang.hide_reply() } else { lang.show_reply() } }</u> }
+                </span>
+                <small class="wide-only">{ line.latency_ms.map(|ms| format!("{ms} ms")) }</small>
+            </button>
+            { position }
+            if let Some(whole) = whole { <pre tabindex="0" translate="no">{ whole }</pre> }
+        </li>
+    }
+}
+
+fn paste_row(paste: &PasteLine, panel: &PanelProps) -> Html {
+    let lang = panel.lang;
+    let name = lang.pasted_commands(paste.total);
+    let (label, onclick) = match (paste.is_running, paste.is_open) {
+        (true, _) => (lang.stop(), panel.does(UiAction::Act(SessionAction::StopPaste))),
+        (_, true) => (lang.hide_reply(), toggles(paste.last, true, panel)),
+        (_, false) => (lang.show_reply(), toggles(paste.last, false, panel)),
+    };
+    html! {
+        <li key={format!("paste {}", paste.first)} class="paste">
+            <span class="request">
+                <code>{ &name }</code>
+                <span class="answer">{ &paste.result }</span>
+                if paste.is_running {
+                    <progress max={paste.total.to_string()} value={paste.done.to_string()} aria-label={name} />
+                }
+            </span>
+            <button class="link" {onclick}>{ label }</button>
+        </li>
     }
 }

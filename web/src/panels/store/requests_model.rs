@@ -1,51 +1,21 @@
 //! The latest requests, as the console shows them.
 
-use raft_sim::{Command, Op, Outcome, Refusal, Reply, Request};
+use raft_core::EntryId;
+use raft_sim::internal::{ReplyKind, attempts_of};
+use raft_sim::{Command, Op, Outcome, Reads, Refusal, Reply, Request, World};
 
-use super::command_line::line_of;
+use super::paste_model::{PasteLine, paste_of};
+use super::reply_text::{RequestState, client_name, has_more, request_text, result};
 use crate::i18n::Lang;
+use crate::model::peer_log::{marks, term_at};
+use crate::model::request_keys::proposals_of;
 use crate::model::simulation::Simulation;
+use crate::ui::Selection;
 
 /// At most this many requests are shown.
 const SHOWN: usize = 40;
-/// At most this many requests of the automatic client are shown. That client writes all the time,
-/// and its requests would push the user's own requests out of view.
+/// This many requests of the automatic client are shown, until there are others.
 const REGULAR_SHOWN: usize = 2;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum RequestState {
-    Waiting,
-    /// The request has ended, but the browser has not saved the run up to that point yet.
-    Saving,
-    Done,
-    /// The request was refused, so it had no effect.
-    Refused,
-    /// The request may or may not have taken effect.
-    Unknown,
-}
-
-impl RequestState {
-    pub(super) fn of(simulation: &Simulation, request: &Request) -> Self {
-        match &request.outcome {
-            None => Self::Waiting,
-            Some(_) if !simulation.is_settled(request.id) => Self::Saving,
-            Some(Outcome::Done(_)) => Self::Done,
-            Some(Outcome::Refused(_)) => Self::Refused,
-            Some(Outcome::Unknown) => Self::Unknown,
-        }
-    }
-
-    /// The CSS class of this state.
-    pub(super) fn class(self) -> &'static str {
-        match self {
-            Self::Waiting => "waiting",
-            Self::Saving => "saving",
-            Self::Done => "done",
-            Self::Refused => "refused",
-            Self::Unknown => "unknown",
-        }
-    }
-}
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct RequestLine {
@@ -60,74 +30,131 @@ pub(super) struct RequestLine {
     pub latency_ms: Option<u64>,
     /// True if the request reads or writes the selected key.
     pub is_marked: bool,
-    /// The command that sends the same request again, to the leader. It is set only if this is the
-    /// client's latest request, and the peer that the user chose answered that it is not the
-    /// leader.
-    pub for_leader: Option<Command>,
+    pub position: Option<LogPosition>,
+    /// True if the reply has more than the line shows.
+    pub has_more: bool,
 }
 
-/// Returns the lines of the latest requests, oldest first. `key` is the selected key.
-pub(super) fn lines(simulation: &Simulation, key: Option<&str>, lang: Lang) -> Vec<RequestLine> {
-    let mut regular = 0;
-    let is_shown = |request: &&Request| {
-        regular += usize::from(request.is_regular());
-        !request.is_regular() || regular <= REGULAR_SHOWN
-    };
-    let latest = simulation.world().requests().rev().filter(is_shown).take(SHOWN);
-    let line = |request: &Request| RequestLine {
-        id: request.id,
-        text: request_text(request, lang),
-        state: RequestState::of(simulation, request),
-        result: result(simulation, request, lang),
-        notes: notes(request, lang),
-        latency_ms: request.ended_us.map(|end| (end - request.invoked_us) / 1_000),
-        is_marked: key.is_some_and(|key| request.op.touches_key(key)),
-        for_leader: for_leader(simulation, request),
-    };
-    let mut lines: Vec<_> = latest.map(line).collect();
-    lines.reverse();
-    lines
+/// The entry or the read index at which a request took effect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct LogPosition {
+    pub index: u64,
+    /// `None` if no log has the entry any more.
+    pub term: Option<u64>,
+    pub is_read_index: bool,
 }
 
-fn for_leader(simulation: &Simulation, request: &Request) -> Option<Command> {
-    let Some(Refusal::Peer(error)) = &request.refusal else { return None };
-    let latest = simulation.world().requests().rfind(|other| other.client == request.client)?;
-    let is_sent_away =
-        request.only.is_some() && matches!(**error, raft_kv::Error::NotLeader { .. });
-    (is_sent_away && latest.id == request.id).then(|| Command::Request {
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct ConsoleView {
+    /// The latest requests, oldest first. Those of a paste are listed while one of them is selected.
+    pub requests: Vec<RequestLine>,
+    pub pastes: Vec<PasteLine>,
+    /// True if a request cannot end because time is paused.
+    pub waits_for_play: bool,
+    /// The user's last request for the leader, with its text, if it has found none.
+    pub again: Option<(Command, String)>,
+}
+
+impl ConsoleView {
+    pub(super) fn of(simulation: &Simulation, selected: Option<&Selection>, lang: Lang) -> Self {
+        let world = simulation.world();
+        let (key, open_paste) = match selected {
+            Some(Selection::Key(key)) => (Some(&**key), None),
+            Some(Selection::Request(id)) => (None, paste_of(simulation, *id)),
+            _ => (None, None),
+        };
+        let own = || world.requests().rev().filter(|it| !it.is_regular());
+        let is_listed = |it: &&Request| {
+            paste_of(simulation, it.id).is_none_or(|paste| Some(paste) == open_paste)
+        };
+        let latest: Vec<_> = match own().next() {
+            Some(_) => own().filter(is_listed).take(SHOWN).collect(),
+            None => world.requests().rev().take(REGULAR_SHOWN).collect(),
+        };
+        let line = |request: &Request| {
+            let state = RequestState::of(simulation, request);
+            let is_done = state == RequestState::Done;
+            RequestLine {
+                id: request.id,
+                text: request_text(request, lang),
+                state,
+                result: result(simulation, request, lang),
+                notes: notes(world, request, lang),
+                latency_ms: request.ended_us.map(|end| (end - request.invoked_us) / 1_000),
+                is_marked: key.is_some_and(|key| request.op.touches_key(key)),
+                position: position(world, request).filter(|_| is_done),
+                has_more: is_done
+                    && matches!(&request.outcome, Some(Outcome::Done(reply)) if has_more(reply)),
+            }
+        };
+        let is_paused = !simulation.playback().is_running() && world.violation().is_none();
+        let pastes =
+            simulation.pastes().filter_map(|it| PasteLine::of(simulation, it, open_paste, lang));
+        Self {
+            requests: latest.into_iter().rev().map(line).collect(),
+            pastes: pastes.collect(),
+            waits_for_play: is_paused && own().take(SHOWN).any(|it| it.outcome.is_none()),
+            again: last_of_user(simulation)
+                .and_then(|it| Some((for_leader(it)?, request_text(it, lang)))),
+        }
+    }
+}
+
+/// The last request that neither the automatic client nor a running workload has sent.
+pub(super) fn last_of_user(simulation: &Simulation) -> Option<&Request> {
+    let has_workload = simulation.workloads().next_us().is_some();
+    let is_own = |it: &&Request| {
+        !it.is_regular() && it.op != Op::OpenSession && (it.client == 0 || !has_workload)
+    };
+    simulation.world().requests().rfind(is_own)
+}
+
+fn for_leader(request: &Request) -> Option<Command> {
+    let found_none = match request.refusal.as_ref()? {
+        Refusal::Peer(error) => matches!(**error, raft_kv::Error::NotLeader { .. }),
+        Refusal::NoLeader => true,
+    };
+    found_none.then(|| Command::Request {
         client: request.client,
         op: request.op.clone(),
         to: None,
     })
 }
 
-pub(super) fn client_name(request: &Request, lang: Lang) -> String {
-    if request.is_regular() {
-        lang.regular_client().into()
-    } else {
-        lang.client_number(request.client)
-    }
+fn answered_entry(request: &Request) -> Option<EntryId> {
+    let mut proposals = proposals_of(request).iter();
+    Some(proposals.find(|it| it.reply.is_some_and(|reply| reply.kind == ReplyKind::Result))?.id)
 }
 
-pub(super) fn request_text(request: &Request, lang: Lang) -> String {
-    line_of(&request.op).unwrap_or_else(|| lang.op(&request.op))
+fn position(world: &World, request: &Request) -> Option<LogPosition> {
+    let read_index = attempts_of(request)?.read.map(|read| read.read_index);
+    let index = read_index.or_else(|| Some(answered_entry(request)?.index))?;
+    let mut knowing = world.nodes().filter(|(_, node)| marks(node).committed >= index);
+    let term = knowing.find_map(|(_, node)| term_at(node, index));
+    Some(LogPosition { index, term, is_read_index: read_index.is_some() })
 }
 
-/// The answer in a few words.
-pub(super) fn result(simulation: &Simulation, request: &Request, lang: Lang) -> String {
-    match &request.outcome {
-        None => lang.waiting_for_answer().into(),
-        Some(_) if !simulation.is_settled(request.id) => lang.saving().into(),
-        // The leader replies before it knows whether its successor wins.
-        Some(Outcome::Done(_)) if matches!(request.op, Op::TransferLeader { .. }) => {
-            lang.transfer_accepted().into()
-        }
-        Some(Outcome::Done(Reply::Written)) => lang.done().into(),
-        Some(outcome) => lang.answered(outcome, request.refusal.as_ref()),
-    }
+/// The peer that served a read under its lease, and an entry that it lacked although that write was
+/// acknowledged before the read began.
+fn missed_write(world: &World, request: &Request) -> Option<(u64, u64)> {
+    let (Op::Get { key }, Reads::Lease) = (&request.op, world.scenario().settings.reads) else {
+        return None;
+    };
+    let read = attempts_of(request)?.read?;
+    let write = world.requests().rfind(|it| {
+        matches!(
+            it.outcome,
+            Some(Outcome::Done(
+                Reply::Written | Reply::Deleted(1..) | Reply::Swapped { done: true, .. }
+            ))
+        ) && it.ended_us <= Some(request.invoked_us)
+            && it.op.touches_key(key)
+    })?;
+    let index = answered_entry(write)?.index;
+    (index > read.applied).then_some((read.peer, index))
 }
 
-fn notes(request: &Request, lang: Lang) -> String {
+fn notes(world: &World, request: &Request, lang: Lang) -> String {
     let mut notes = Vec::new();
     if request.client > 0 {
         notes.push(client_name(request, lang));
@@ -136,6 +163,7 @@ fn notes(request: &Request, lang: Lang) -> String {
     if request.attempts > 1 {
         notes.push(lang.tries(request.attempts));
     }
+    notes.extend(missed_write(world, request).map(|(peer, index)| lang.stale_read(peer, index)));
     lang.list(&notes)
 }
 
@@ -143,6 +171,32 @@ fn notes(request: &Request, lang: Lang) -> String {
 mod tests {
     use super::*;
     use raft_sim::{Command, Op, Scenario};
+
+    fn lines(simulation: &Simulation, key: Option<&str>, lang: Lang) -> Vec<RequestLine> {
+        let selected = key.map(|key| Selection::Key(key.into()));
+        ConsoleView::of(simulation, selected.as_ref(), lang).requests
+    }
+
+    #[test]
+    fn a_read_under_a_lease_that_has_run_out_names_the_write_that_it_missed() {
+        let mut scenario = Scenario::new(1);
+        (scenario.settings.reads, scenario.settings.check_quorum) = (Reads::Lease, true);
+        let mut world = Simulation::new(&scenario, false).unwrap().world().clone();
+        let run = |world: &mut World, command| {
+            world.apply(command).unwrap();
+            world.run_until(world.now_us() + 3_000_000);
+            missed_write(world, world.request(world.last_request()).unwrap())
+        };
+        run(&mut world, put("k", "old"));
+        let peer = world.leader().unwrap();
+        let get = Command::Request { client: 0, op: Op::Get { key: "k".into() }, to: Some(peer) };
+        assert_eq!(run(&mut world, get.clone()), None);
+        world.apply(Command::Clock { peer, fault: raft_sim::ClockFault::Freeze }).unwrap();
+        run(&mut world, Command::isolate(peer));
+        run(&mut world, put("k", "new"));
+        let entry = answered_entry(world.request(3).unwrap()).unwrap();
+        assert_eq!(run(&mut world, get), Some((peer, entry.index)));
+    }
 
     fn put(key: &str, value: &str) -> Command {
         Command::request(Op::Put { key: key.into(), value: value.into() })
@@ -161,9 +215,9 @@ mod tests {
         simulation.set_durable(1);
         assert_eq!(state(&simulation), RequestState::Done);
         let line = &lines(&simulation, None, Lang::En)[0];
-        assert_eq!((line.text.as_str(), line.result.as_str()), ("put k v", "done"));
+        assert_eq!((line.text.as_str(), line.result.as_str()), ("put k v", "OK"));
         assert!(line.latency_ms.is_some_and(|ms| ms > 0));
-        assert_eq!(lines(&simulation, None, Lang::Zh)[0].result, "完成");
+        assert!(line.position.is_some_and(|it| it.term.is_some() && !it.is_read_index));
     }
 
     #[test]
@@ -182,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn the_client_that_writes_all_the_time_has_a_name_and_leaves_room() {
+    fn the_client_that_writes_all_the_time_leaves_the_console_to_the_user() {
         let mut simulation = Simulation::new(&Scenario::new(1), true).unwrap();
         simulation.step(3_000);
         simulation.apply(put("own", "v")).unwrap();
@@ -190,8 +244,7 @@ mod tests {
         simulation.step(10_000);
         assert!(simulation.world().requests().count() > SHOWN);
         let lines = lines(&simulation, None, Lang::En);
-        assert_eq!((lines.len(), lines[0].text.as_str()), (1 + REGULAR_SHOWN, "put own v"));
-        assert_eq!(lines[1].notes, "automatic client");
+        assert_eq!((lines.len(), lines[0].text.as_str()), (1, "put own v"));
     }
 
     #[test]

@@ -1,7 +1,5 @@
 //! The "⋯" menu, which holds the rarely used actions.
 
-use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 use crate::i18n::Lang;
@@ -9,7 +7,7 @@ use crate::platform::theme::Theme;
 use crate::ui::shortcuts::{ShortcutAction, key_label};
 use crate::ui::{Dialog, PanelProps, ShownMessages, UiAction};
 use crate::widgets::icon::{Icon, icon};
-use crate::widgets::rows::move_along;
+use crate::widgets::popup_menu::{entry, popup_menu};
 use crate::widgets::segments::Segments;
 use crate::widgets::speed::SpeedChoice;
 
@@ -91,43 +89,7 @@ pub(crate) fn LessonMenu(props: &LessonMenuProps) -> Html {
 }
 
 fn popup(entries: Html, ontoggle: Callback<Event>, lang: Lang) -> Html {
-    html! {
-        <details class="more pops-up" onkeydown={|event: KeyboardEvent| leave(&event)} {ontoggle}>
-            <summary class="quiet only-icon" aria-haspopup="true" aria-label={lang.more()} title={lang.more()}>
-                { icon(Icon::More) }
-            </summary>
-            <nav class="menu" aria-label={lang.more()} onkeydown={|event: KeyboardEvent| move_along(&event)}>
-                { entries }
-            </nav>
-        </details>
-    }
-}
-
-/// Closes the menu on Escape and returns the focus to the menu's button. No other handler sees the
-/// key.
-fn leave(event: &KeyboardEvent) {
-    let within = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    let menu = within.and_then(|within| within.closest("details[open]").ok().flatten());
-    let Some(menu) = menu.filter(|_| event.key() == "Escape") else { return };
-    event.stop_propagation();
-    let _ = menu.remove_attribute("open");
-    let summary = menu.query_selector("summary").ok().flatten();
-    if let Some(summary) = summary.and_then(|summary| summary.dyn_into::<HtmlElement>().ok()) {
-        let _ = summary.focus();
-    }
-}
-
-pub(crate) fn entry(
-    sign: Icon,
-    label: &'static str,
-    onclick: Callback<MouseEvent>,
-    aside: Html,
-) -> Html {
-    html! {
-        <button class="verb" data-row="" {onclick}>
-            { icon(sign) }<span>{ label }</span>{ aside }
-        </button>
-    }
+    popup_menu("more", lang.more(), entries, ontoggle)
 }
 
 fn all(props: &MenuProps, show: &impl Fn(Page) -> Callback<MouseEvent>) -> Html {

@@ -2,7 +2,8 @@
 
 mod menu;
 
-pub(crate) use self::menu::{LessonMenu, entry as menu_entry};
+pub(crate) use self::menu::LessonMenu;
+pub(crate) use crate::widgets::popup_menu::entry as menu_entry;
 
 use std::rc::Rc;
 

@@ -6,7 +6,7 @@ use raft_kv::key_layout;
 use raft_sim::internal::inside::{MessageSummary, Phase, REGION, Reply};
 use raft_sim::{Node, Op, World};
 
-use crate::model::entry_text::entry_text;
+use crate::model::entry_text::{entry_text, entry_text_within};
 use crate::model::inside::InsideView;
 use crate::model::inside::caption::InsideClaim;
 use crate::model::inside::columns::{Cell, EntryState};
@@ -45,7 +45,7 @@ pub(super) fn false_part(view: &InsideView, world: &World) -> Option<&'static st
                 (Cell::Folded, _) => column.start() < column.end(),
                 (Cell::Entry { state: EntryState::Unsynced, .. }, _) => node.unsynced().count() > 0,
                 (Cell::Entry { term, text, .. }, found) => {
-                    found.is_some_and(|it| (it.term, &entry_text(&it)) == (*term, text))
+                    found.is_some_and(|it| (it.term, &entry_text_within(&it, 60)) == (*term, text))
                 }
                 (_, found) => found.is_none(),
             }

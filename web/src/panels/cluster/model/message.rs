@@ -5,7 +5,7 @@ use raft_core::proto::raft_serverpb::SnapshotProgress;
 use raft_sim::{ClientMessage, MessageInFlight, MessageKind, World};
 
 use super::{recorded, to_f64};
-use crate::model::entry_text::{entry_text, request_label};
+use crate::model::entry_text::{LABEL, entry_text_within, request_label};
 
 /// A message between peers.
 #[derive(Clone, Debug, PartialEq)]
@@ -81,7 +81,12 @@ pub(super) fn flight_view(
     let parcel = &flight.message;
     let message = parcel.message.as_deref().unwrap_or(&nothing);
     let entries = message.entries.len() as u64;
-    let mut text = message.entries.last().filter(|_| has_text).map(entry_text).unwrap_or_default();
+    let mut text = message
+        .entries
+        .last()
+        .filter(|_| has_text)
+        .map(|it| entry_text_within(it, LABEL))
+        .unwrap_or_default();
     if has_text && entries > 1 {
         text += &format!("+{}", entries - 1);
     }

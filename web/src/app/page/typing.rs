@@ -1,0 +1,105 @@
+//! Decides whether a letter is text or a shortcut, when no text field has the focus.
+//!
+//! After the user opens a tool with text fields, letters are text until they turn to another part of
+//! the page.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::{App, listen};
+use crate::platform::{typing, window};
+use crate::session::Session;
+use crate::ui::Tool;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Typing {
+    Off,
+    /// The user has opened a tool, or clicked into it.
+    Expected,
+    /// They have typed a letter since.
+    Begun,
+}
+
+/// Returns a state that each click sets, depending on whether it was in the open tool.
+pub(super) fn watch_pointer() -> Rc<Cell<Typing>> {
+    let typing = Rc::new(Cell::new(Typing::Off));
+    let state = Rc::clone(&typing);
+    let clicked = move |event: Event| {
+        state.set(if has_target(&event, "#tool, #tool *") {
+            Typing::Expected
+        } else {
+            Typing::Off
+        });
+    };
+    listen("pointerdown", Callback::from(clicked));
+    typing
+}
+
+fn has_target(event: &Event, selector: &str) -> bool {
+    event.target_dyn_into::<Element>().is_some_and(|it| it.matches(selector) == Ok(true))
+}
+
+impl App {
+    fn text_field(&self, session: &Session) -> Option<&'static str> {
+        match self.front_tool().filter(|_| !self.large && !session.is_embedded())? {
+            // These say only that they are not available.
+            Tool::Store | Tool::Bugs if session.shows_recording() => None,
+            Tool::Bugs if session.puzzle().is_some() => None,
+            tool => tool.text_field(),
+        }
+    }
+
+    pub(super) fn begin_typing(&self, session: &Session) {
+        self.typing.set(Typing::Expected);
+        // A keyboard on the screen would cover the tool.
+        if !window::is_touched() {
+            self.focus_text_field(session);
+        }
+    }
+
+    fn focus_text_field(&self, session: &Session) {
+        if let Some((field, tool)) = self.text_field(session).zip(self.front_tool()) {
+            typing::expect_only(Some(field));
+            typing::focus(field, tool.name(self.lang));
+        }
+    }
+
+    pub(super) fn deliver_typed_text(&self, session: &Session) {
+        typing::expect_only(self.text_field(session));
+        typing::hand_over();
+    }
+
+    /// Returns true if the key is no shortcut. It then goes into the tool's field.
+    pub(super) fn takes_as_text(&self, session: &Session, event: &KeyboardEvent) -> bool {
+        let is_character = match self.typing.get() {
+            Typing::Off => false,
+            // No text begins with a space, so that key still plays and pauses.
+            Typing::Expected if event.key() == " " => false,
+            _ => event.key().chars().count() == 1,
+        };
+        if !is_character
+            || self.dialog.is_some()
+            || !has_target(event, "body, .rail *, #tool, #tool *")
+        {
+            return false;
+        }
+        self.typing.set(Typing::Begun);
+        if let Some(field) = self.text_field(session) {
+            self.focus_text_field(session);
+            // After a slow render, yew delivers keys that the browser has already dropped.
+            if event.event_phase() == Event::NONE {
+                typing::type_into(field, &event.key());
+            }
+            return true;
+        }
+        // None of the fields of these views is the obvious one, so the letter does nothing.
+        match self.front_tool() {
+            Some(Tool::Editor) => !session.is_capturing(),
+            Some(tool) => tool == Tool::Search,
+            None => session.shows_code_editor() || session.shows_what_if(),
+        }
+    }
+}

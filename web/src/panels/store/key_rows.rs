@@ -1,0 +1,172 @@
+//! Draws the rows of the table. An empty row of the right height stands for those out of sight.
+
+use bytes::Bytes;
+use raft_sim::Reply;
+use yew::prelude::*;
+
+use super::key_editor::KeyEditor;
+use super::keys_model::{KeyLine, TableView, text};
+use super::open_key::open_key;
+use crate::i18n::Lang;
+use crate::model::console::EditedValue;
+use crate::model::fitted_text::{fitted_value, one_line};
+use crate::model::ptr_eq::PtrEq;
+use crate::model::replicas::{Holding, KeyRow};
+use crate::platform::window::focus_after_render;
+use crate::ui::{DrawerState, PanelProps, Selection, UiAction};
+use crate::widgets::deferred::{Deferred, deferred_callback};
+
+/// More characters than the column of values has on any screen.
+const VALUE_ROOM: usize = 160;
+/// The room of a value that is followed by the next one.
+const OLD_VALUE_ROOM: usize = 14;
+/// The row of a longer value gives its size.
+const LONG_VALUE_BYTES: usize = 1_024;
+/// This many characters at the end of a key stay in sight when its column is too narrow.
+const KEY_END: usize = 6;
+
+#[derive(Clone, Properties, PartialEq)]
+pub(super) struct KeyRowsProps {
+    pub(super) view: PtrEq<TableView>,
+    pub(super) row_px: f64,
+    pub(super) panel: PanelProps,
+}
+
+#[component]
+pub(super) fn KeyRows(props: &KeyRowsProps) -> Html {
+    let KeyRowsProps { view, row_px, panel } = props;
+    let lang = panel.lang;
+    let edited = use_state(|| None::<EditedValue>);
+    let editor = edited.setter();
+    use_effect_with(panel.selected.clone(), move |_| editor.set(None));
+    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "pixels")]
+    let gap = |rows: usize| {
+        // An attribute, because the Content Security Policy forbids `style`.
+        let height = ((rows as f64 * row_px).round() as u64).to_string();
+        html! { if rows > 0 { <tr aria-hidden="true"><td colspan="3" {height} /></tr> } }
+    };
+    let mut drawn = 0;
+    let group = |line: &KeyLine| {
+        let skipped = line.at - std::mem::replace(&mut drawn, line.at + 1);
+        let is_open = !line.holders.is_empty();
+        html! {
+            <tbody key={format!("{:?}", &*line.key)} class={classes!(is_open.then_some("open"), (line.at == view.tab_stop).then_some("cursor"))}>
+                { gap(skipped) }
+                { row(line, view, panel) }
+                if is_open { <tr class="key-details"><td colspan="3">{ details(line, &edited, panel) }</td></tr> }
+            </tbody>
+        }
+    };
+    let groups: Html = view.lines.iter().map(group).collect();
+    html! {
+        <table class={classes!("keys-table", (view.peers.len() > 5).then_some("many-peers"))} aria-label={lang.store_keys()} aria-rowcount={(view.rows + 1).to_string()}>
+            <thead>
+                <tr aria-rowindex="1">
+                    <th scope="col">{ lang.key_field() }</th>
+                    <th scope="col">{ lang.value_field() }</th>
+                    <th scope="col">
+                        <span class="replica-marks" aria-hidden="true">{ for view.peers.iter().map(|(id, _)| html! { <span>{ id }</span> }) }</span>
+                        <span class="replica-count">{ lang.column_holders() }</span>
+                    </th>
+                </tr>
+            </thead>
+            { groups }
+            <tfoot>{ gap(view.rows - drawn) }</tfoot>
+        </table>
+    }
+}
+
+fn row(line: &KeyLine, view: &TableView, panel: &PanelProps) -> Html {
+    let (lang, is_open, holdings) = (panel.lang, !line.holders.is_empty(), &line.row.holdings);
+    let (on, key) = (panel.on.clone(), line.key.clone());
+    let onclick = deferred_callback(move |_: MouseEvent| {
+        on.emit(UiAction::SetDrawer(DrawerState::Full));
+        on.emit(if is_open {
+            UiAction::DeselectInTool
+        } else {
+            UiAction::SelectInTool(Selection::Key(text(&key).into()))
+        });
+    });
+    let name = one_line(&line.key);
+    let (start, end) = name.split_at(
+        name.char_indices()
+            .rev()
+            .take(KEY_END)
+            .take_while(|it| it.1.is_ascii())
+            .last()
+            .map_or(name.len(), |it| it.0),
+    );
+    let marks =
+        holdings.iter().zip(&view.peers).map(|(holding, (_, is_down))| mark(*holding, *is_down));
+    let same = holdings.iter().filter(|it| **it == Holding::Same).count();
+    html! {
+        <tr class={classes!("key-row", line.row.deleted.is_some().then_some("deleted"))} aria-rowindex={(line.at + 2).to_string()} {onclick}>
+            <th scope="row" translate="no">
+                <button
+                    data-at={line.at.to_string()} tabindex={if line.at == view.tab_stop { "0" } else { "-1" }}
+                    aria-expanded={is_open.to_string()} aria-label={name.clone()} title={name.clone()}
+                >
+                    <span>{ start }</span>{ end }
+                </button>
+            </th>
+            <td translate="no">{ value(&line.row, lang) }</td>
+            <td>
+                <span class="replica-marks" aria-hidden="true">{ for marks }</span>
+                <span class={classes!("replica-count", (same < holdings.len()).then_some("older"))}>{ lang.count_of(same, holdings.len()) }</span>
+            </td>
+        </tr>
+    }
+}
+
+/// A write that is not applied yet is grey.
+fn value(row: &KeyRow, lang: Lang) -> Html {
+    let shown = |value: &Bytes, room| fitted_value(Reply::visible(&one_line(value)), room);
+    match (&row.pending, &row.value, &row.deleted) {
+        (Some(next), now, _) => html! {
+            <span class="next">
+                if let Some(now) = now { { shown(now, OLD_VALUE_ROOM) }{ " → " } }
+                { next.value.as_ref().map_or_else(|| lang.key_deleted().into(), |it| shown(it, VALUE_ROOM)) }
+            </span>
+        },
+        (_, Some(value), _) if value.len() > LONG_VALUE_BYTES => {
+            format!("{} ({} B)", shown(value, 2 * OLD_VALUE_ROOM), value.len()).into()
+        }
+        (_, Some(value), _) => shown(value, VALUE_ROOM).into(),
+        (_, _, old) => html! { <del>{ old.as_ref().map(|it| shown(it, VALUE_ROOM)) }</del> },
+    }
+}
+
+fn details(
+    line: &KeyLine,
+    edited: &UseStateHandle<Option<EditedValue>>,
+    panel: &PanelProps,
+) -> Html {
+    let editor = edited.setter();
+    let Some(value) = (**edited).clone() else {
+        let value = line.row.value.clone().or(line.row.deleted.clone()).unwrap_or_default();
+        let on_edit = deferred_callback(move |_| {
+            editor.set(Some(EditedValue::of(&text(&value))));
+            focus_after_render(".key-details textarea");
+        });
+        return open_key(line, on_edit, panel);
+    };
+    let on_close = move |()| {
+        editor.set(None);
+        focus_after_render(".keys-table .open .key-row button");
+    };
+    html! { <Deferred<KeyEditor> panel={panel.clone()} name={Some(text(&line.key))} {value} {on_close} /> }
+}
+
+fn mark(holding: Holding, is_down: bool) -> Html {
+    let shape = match holding {
+        Holding::Same => "same",
+        Holding::Older => "older",
+        Holding::Missing => "missing",
+    };
+    html! { <i class={classes!("replica", shape, is_down.then_some("down"))} /> }
+}
+
+pub(super) fn legend(lang: Lang) -> Html {
+    let item = |holding| html! { <span>{ mark(holding, false) }{ lang.holding(holding) }</span> };
+    html! { <p class="replica-legend" aria-hidden="true">{ for [Holding::Same, Holding::Older, Holding::Missing].map(item) }</p> }
+}

@@ -1,0 +1,25 @@
+//! Sends what the user has typed. After an error, the caller keeps the text.
+
+use raft_sim::timeline::TimelineError;
+
+use crate::i18n::capital;
+use crate::session::SessionAction;
+use crate::ui::{PanelProps, UiAction};
+
+pub(super) fn send(panel: &PanelProps, action: SessionAction) -> Result<(), String> {
+    let (session, lang) = (&panel.session, panel.lang);
+    let refused = |why: TimelineError| Err(lang.with_stop(&capital(lang.reason(&why))));
+    if session.is_observing() {
+        return refused(TimelineError::ReadOnly);
+    }
+    if session.read(|now| now.world().violation().is_some()) {
+        return refused(TimelineError::Broken);
+    }
+    if matches!(action, SessionAction::Paste(_))
+        && session.read(|now| now.running_paste().is_some())
+    {
+        return Err(lang.paste_is_running().into());
+    }
+    panel.on.emit(UiAction::Act(action));
+    Ok(())
+}
