@@ -35,13 +35,13 @@ test("what is put through the store is applied by all five peers and read back",
   const { browser, page } = await start(t);
   await tool(page, "Store");
   await ask(page, "put colour teal");
-  await latest(page).getByText("done", { exact: true }).waitFor({ timeout: PATIENCE_MS });
+  await latest(page).getByText("OK", { exact: true }).waitFor({ timeout: PATIENCE_MS });
   await until(page, ({ peers }) =>
     peers.every((peer) => peer.keys.some(([key, value]) => key === "colour" && value === "teal")));
   await ask(page, "get colour");
   await latest(page).getByText("teal", { exact: true }).waitFor({ timeout: PATIENCE_MS });
   await ask(page, "delete colour");
-  await latest(page).getByText("done", { exact: true }).waitFor({ timeout: PATIENCE_MS });
+  await latest(page).getByText("OK", { exact: true }).waitFor({ timeout: PATIENCE_MS });
   await ask(page, "get colour");
   await latest(page).getByText("not found").waitFor({ timeout: PATIENCE_MS });
   await assertSound(page, browser);

@@ -44,7 +44,7 @@ test("a tool, a dialog, a lesson and the console each wait for their code", asyn
     [(page) => page.locator(".try", { hasText: "Look inside" }).click(), ".inside"],
     [(page) => press(page, "New run"), "dialog .window-body"],
     [(page) => page.goto(`${url}?scene=replication`), ".lesson [data-focus]:focus"],
-    [(page) => page.keyboard.press("k"), "form.ask input:focus"],
+    [(page) => page.keyboard.press("k"), "form.ask textarea:focus"],
   ];
   for (const [act, shown] of ways) {
     const page = await browser.context.newPage();

@@ -31,7 +31,8 @@ for (let seed = FIRST_VISIT; seed < FIRST_VISIT + VISITS; seed += 1) {
     const { page, visit } = await start(t, seed);
     try {
       for (let step = 0; step < STEPS; step += 1) await visit.step();
-      await visit.reload();
+      // A full cluster stays full, so that fault comes only at the end.
+      await visit.failToSave(["abort", "size", "quota"][seed % 3]);
       await until(page, ({ saved }) => saved);
       await visit.assertKeys(visit.writes);
     } finally {

@@ -97,6 +97,16 @@ const share = () => {
   }
 };
 
+/** Runs in the page: some keys, of which two are written while two followers are cut off. */
+const lag = () => {
+  const { raft } = window;
+  const put = (pair) => (raft.put(...pair), raft.step(150));
+  [["user:1", '{"name":"Ada"}'], ["greeting", "hello world"], ["colour", "red"]].forEach(put);
+  raft.partition([raft.state().peers.filter((peer) => peer.role !== "leader").slice(2).map((peer) => peer.id)]);
+  [["colour", "blue"], ["lock", "held by Ada"]].forEach(put);
+};
+const key = (name) => (page) => page.getByRole("button", { name, exact: true }).click();
+
 const line = (name) => (page) =>
   page.getByRole("list", { name: "Events, latest first" }).getByRole("button", { name }).first().click();
 const open = (name) => (page) => tool(page, name);
@@ -110,7 +120,7 @@ const next = async (page) => {
 };
 const answers = async (page) => {
   const store = await tool(page, "Store");
-  await store.getByRole("button", { name: "The history so far is linearizable." }).click();
+  await store.getByRole("button", { name: "What clients saw: linearizable" }).click();
 };
 
 /** Plays the story of a bug until it breaks a rule. */
@@ -181,6 +191,7 @@ const PICTURES = [
   { name: "your-raft", query: "paused=1#recording=example", then: [verdict] },
   { name: "editor", query: "paused=1#write=6", then: [failCheck] },
   { name: "what-if", query: "paused=1#logs=", then: [askVotes] },
+  { name: "store", act: [elect, lag], then: [open("Store"), key("colour")] },
   { name: "clients", act: [elect, share], then: [answers] },
   { name: "chinese", locale: "zh-CN", act: [elect, write, replicate] },
   { name: "phone", size: [375, 812], query: FIRST_VISIT, act: [watch, playInPlace] },

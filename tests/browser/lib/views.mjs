@@ -8,6 +8,7 @@ import { assertSound, leader, open } from "./cluster.mjs";
 import { layoutFaults } from "./layout.mjs";
 import { PATTERN, PLAIN_LOG, drop, recording } from "./recordings.mjs";
 import { serve } from "./server.mjs";
+import { REAL_PAIRS } from "./store.mjs";
 
 /** The tools, as addresses name them. */
 const TOOLS = [
@@ -30,7 +31,7 @@ const TOOLS = [
   "shapes",
   "time",
 ];
-const SELECTED = ["peer 2", "peer 4", "client", "link 1 2", "entry 2 1"];
+const SELECTED = ["peer 2", "peer 4", "client", "link 1 2", "entry 2 1", "entry 8 6", `key ${REAL_PAIRS[1][0]}`];
 
 /** Phones and tablets are touched. A finger needs more room than a pointer. */
 const isTouched = ({ width, height }) => width < 900 || height < 500;
@@ -134,7 +135,7 @@ export async function assertViews(t, { width, height, look, locale, zoom = 1, ax
   });
   const page = await open(browser, await serve(t), "?seed=7&speed=16");
   await leader(page);
-  await page.evaluate(() => window.raft.put("k", "v"));
+  for (const pair of REAL_PAIRS) await page.evaluate((pair) => window.raft.put(...pair), pair);
   // In this order, so that the page always says that it waits.
   await page.evaluate(() => window.raft.pause());
   await page.evaluate(() => window.raft.crash(4));

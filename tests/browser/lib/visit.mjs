@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 
 import { state, until } from "./cluster.mjs";
+import { breakDatabase } from "./store.mjs";
 import { drawn } from "./views.mjs";
 
 /** Presses a button without Playwright's checks of the layout, which take most of a step's time. */
@@ -62,7 +63,7 @@ export class Visit {
 
   /** Each step begins and ends in the present of the saved run. */
   async step() {
-    await this[this.choose("write", "trip", "trip", "branch", "branch", "readPast", "reload")]();
+    await this[this.choose("write", "trip", "trip", "branch", "branch", "readPast", "reload", "failToSave")]();
     await until(this.page, ({ saved }) => saved);
     await this.page.evaluate(() => window.raft.pause());
     await this.assertKeys(this.writes);
@@ -81,6 +82,20 @@ export class Visit {
     const { saved, now_us: atUs } = await state(this.page);
     assert.equal(saved, writes === this.writes);
     writes.push({ key, atUs });
+  }
+
+  /** Writes until the saving ends. No write may be acknowledged that the reload then lacks. */
+  async failToSave(fault = this.choose("quota", "abort")) {
+    // When this is saved, no transaction is left that could fail before the next write is sent.
+    await this.write();
+    if (fault !== "size") await this.page.evaluate(breakDatabase, fault);
+    while (await this.page.getByText("saved", { exact: true }).count()) {
+      const key = `k${this.steps.push("put")}`;
+      const result = await request(this.page, "put", key, "v".repeat(fault === "size" ? 65_536 : 1));
+      if (result === "ok") this.writes.push({ key });
+      else assert.equal(result, "unknown");
+    }
+    await this.reload();
   }
 
   async reload() {

@@ -24,6 +24,11 @@ async function ask(page, line) {
   await page.keyboard.press("Enter");
 }
 
+async function fromMenu(page, name) {
+  await page.locator(".store-menu summary").click();
+  await panel(page).getByRole("button", { name }).click();
+}
+
 const requests = (page) => page.getByRole("list", { name: "Requests" });
 const latest = (page) => requests(page).getByRole("listitem").last();
 
@@ -41,21 +46,22 @@ test("cas writes only if the key holds what is expected, and says what it holds"
 test("the console explains what it does not understand, and remembers lines", async (t) => {
   const { browser, page } = await start(t, "Store");
   const command = page.getByRole("textbox", { name: "Command" });
-  await ask(page, "set x 8");
+  await ask(page, "incr x");
   const problem = panel(page).getByRole("alert");
-  await problem.getByText(/no command.*“set”/).waitFor();
+  await problem.getByText(/no command.*“incr”/).waitFor();
   await command.fill("put x");
   assert.equal(await problem.count(), 0, "a new line is a new try");
   await page.keyboard.press("Enter");
   await problem.getByText(/put .*: put x 8/).waitFor();
   await ask(page, "batch put x 8; get x");
-  await latest(page).getByText("done; 8").waitFor({ timeout: PATIENCE_MS });
+  await latest(page).getByText("OK; 8").waitFor({ timeout: PATIENCE_MS });
   await ask(page, "scan a z @1");
   await page.keyboard.press("ArrowUp");
   await page.keyboard.press("ArrowUp");
   assert.equal(await command.inputValue(), "batch put x 8; get x");
   await page.keyboard.press("ArrowDown");
   assert.equal(await command.inputValue(), "scan a z @1");
+  await command.fill("");
   // An example is ready to be sent, with the word marked that people change.
   await panel(page).getByRole("button", { name: "put", exact: true }).click();
   await page.keyboard.type("9");
@@ -68,16 +74,16 @@ test("a request and its key are selected together wherever they are shown", asyn
   await page.evaluate(() => Promise.all([window.raft.put("a", "1"), window.raft.put("b", "2")]));
   const key = page.getByRole("table", { name: "Keys" }).getByRole("button", { name: "a", exact: true });
   await key.click();
-  assert.equal(await key.getAttribute("aria-pressed"), "true");
+  assert.equal(await key.getAttribute("aria-expanded"), "true");
   const put = requests(page).getByRole("button", { name: "put a 1" });
   await put.click();
   assert.equal(await put.getAttribute("aria-pressed"), "true");
-  assert.equal(await key.getAttribute("aria-pressed"), "false");
+  assert.equal(await key.getAttribute("aria-expanded"), "false");
   // The same request, among what clients saw.
-  await panel(page).getByRole("button", { name: "The history so far is linearizable." }).click();
-  const seen = panel(page).getByRole("button", { name: "Client 0: put a 1, done", pressed: true });
+  await panel(page).getByRole("button", { name: "What clients saw: linearizable" }).click();
+  const seen = panel(page).getByRole("button", { name: "Client 0: put a 1, OK", pressed: true });
   await seen.waitFor();
-  await panel(page).getByRole("heading", { name: "put a 1 → done" }).waitFor();
+  await panel(page).getByRole("heading", { name: "put a 1 → OK" }).waitFor();
   // What was selected in the store goes with it.
   const back = panel(page).getByRole("button", { name: "Back", exact: true });
   await back.click();
@@ -98,21 +104,22 @@ test("a write that no majority has is told as a change to come", async (t) => {
     for (let n = 0; n < 40; n += 1) window.raft.step();
   }, id);
   const row = page.getByRole("table", { name: "Keys" }).getByRole("row").filter({ hasText: "3 → 7" });
-  await row.getByText("1 of 5").waitFor();
+  await row.click();
+  await page.locator(".holders > div", { hasText: "not applied yet" }).getByText(`Peer ${id}`, { exact: true }).waitFor();
   await assertSound(page, browser);
 });
 
 test("a workload runs, one order explains its answers, and it stops", async (t) => {
   const { browser, page } = await start(t, "Store");
   const choose = (name, label) => page.getByRole("combobox", { name, exact: true }).selectOption({ label });
-  await panel(page).getByRole("button", { name: "More clients" }).click();
+  await fromMenu(page, "More clients");
   await choose("What they do", "count one key up (cas)");
   await choose("How often", "every 100 ms");
   // Longer than anybody looks on here.
   await choose("For how long", "10 min");
   await page.getByRole("button", { name: "Start workload" }).click();
   await page.getByRole("button", { name: "Stop: count one key up" }).waitFor();
-  await panel(page).getByRole("button", { name: /The history so far|What clients saw/ }).click();
+  await panel(page).getByRole("button", { name: /What clients saw/ }).click();
   // On a busy machine the first verdict may be of hundreds.
   const verdict = page.getByText(/Linearizable: ([2-9]\d|\d{3,}) operations of 4 clients/);
   await verdict.waitFor({ timeout: PATIENCE_MS });
@@ -127,7 +134,7 @@ test("a workload runs, one order explains its answers, and it stops", async (t) 
   await drawing.getByRole("button", { name: newest, exact: true }).first().waitFor();
 
   await panel(page).getByRole("button", { name: "Back", exact: true }).click();
-  await panel(page).getByRole("button", { name: "4 clients ask" }).click();
+  await fromMenu(page, "4 clients ask");
   await page.getByRole("button", { name: /^Stop: count one key up/ }).click();
   const { commands } = await page.evaluate(() => window.raft.scenario());
   assert.ok(commands.length > 20 && commands.every(({ command }) => command.request.client > 0));
@@ -139,7 +146,7 @@ test("reads are served otherwise from the same moment on", async (t) => {
   const { browser, page } = await start(t, "Store");
   await page.evaluate(() => window.raft.pause());
   const before = (await state(page)).now_us;
-  await panel(page).getByRole("button", { name: "How reads work" }).click();
+  await fromMenu(page, "How reads work");
   await page.getByRole("combobox", { name: "Reads", exact: true }).selectOption("through the log");
   await until(page, ({ now_us }, then) => now_us === then, before);
   await page.getByRole("combobox", { name: "Who serves reads" }).selectOption("Followers answer, too.");
@@ -180,8 +187,8 @@ test("on a phone a request is sent, a workload started, and nothing is wider tha
   const { browser, page } = await start(t, "Store", { viewport: { width: 375, height: 812 } });
   await panel(page).getByRole("button", { name: "put", exact: true }).click();
   await panel(page).getByRole("button", { name: "Send", exact: true }).click();
-  await latest(page).getByText("done", { exact: true }).waitFor({ timeout: PATIENCE_MS });
-  await panel(page).getByRole("button", { name: "More clients" }).click();
+  await latest(page).getByText("OK", { exact: true }).waitFor({ timeout: PATIENCE_MS });
+  await fromMenu(page, "More clients");
   await page.getByRole("button", { name: "Start workload" }).click();
   await page.getByRole("button", { name: /^Stop: / }).waitFor();
   const wide = () => page.evaluate(() => {
@@ -189,7 +196,7 @@ test("on a phone a request is sent, a workload started, and nothing is wider tha
     return [panel.scrollWidth - panel.clientWidth, document.documentElement.scrollWidth - innerWidth];
   });
   assert.ok((await wide()).every((by) => by <= 0), `${await wide()}`);
-  await panel(page).getByRole("button", { name: /The history so far|What clients saw/ }).click();
+  await panel(page).getByRole("button", { name: /What clients saw/ }).click();
   assert.ok((await wide()).every((by) => by <= 0), `${await wide()}`);
   await assertSound(page, browser);
 });

@@ -142,7 +142,7 @@ test("a full disk is no safe place, and the notice saves the cluster as a file",
       throw new DOMException("full", "QuotaExceededError");
     };
   });
-  assert.equal(await put(page, "k", "in memory"), "ok");
+  await put(page, "k", "in memory");
   await notice(page, /full disk.*lose all/).waitFor();
   const [download] = await Promise.all([page.waitForEvent("download"), press(page, "Save as a file")]);
   const buffer = await readFile(await download.path());
