@@ -65,6 +65,8 @@ pub(crate) fn fitted_key(key: &str, room: usize) -> String {
 /// `key=value`. The key gives way to a value that then fits whole. Otherwise each gets half.
 pub(crate) fn fitted_pair(key: &[u8], sign: &str, value: &[u8], room: usize) -> String {
     const KEY_MIN: usize = 3;
+    // Labels are made in each frame, so only the start of a long value is read.
+    let value = &value[..value.len().min(8 * room)];
     let (key, value) = (one_line(key), one_line(value));
     let room = room.saturating_sub(columns_of(sign));
     let beside_value = room.saturating_sub(columns_of(&value));

@@ -129,6 +129,10 @@ impl KeyList {
         for replica in replicas.all.iter().filter(|it| it.id != replicas.newest.id) {
             let mut known = stored.iter().peekable();
             for key in replica.keys() {
+                // Nearly all keys are the same on all replicas.
+                if known.next_if(|it| **it == key).is_some() {
+                    continue;
+                }
                 while known.next_if(|it| **it < key).is_some() {}
                 if known.next_if(|it| **it == key).is_none() && self.matches(key) {
                     set_member(&mut self.keys, key, true);

@@ -218,7 +218,11 @@ fn pill(
             &result,
         );
         // Voice control needs the text as it stands on the button.
-        Some(if pill.text.contains('…') { format!("{name} ({})", pill.text) } else { name })
+        Some(if pill.text.contains('…') {
+            panel.lang.list(&[name, pill.text.clone()])
+        } else {
+            name
+        })
     });
     let class = classes!(pill.state.class(), pill.is_blamed.then_some("blamed"));
     let effect = html! {

@@ -29,13 +29,12 @@ use self::keys_model::as_commands;
 use self::more::{MoreClients, ReadsChoice};
 use self::prompt::Prompt;
 pub(crate) use self::recorded_answers::RecordedAnswers;
-use self::requests::Requests;
-use self::requests_model::ConsoleView;
+use self::requests::{Requests, use_console};
 use self::verdict::use_verdict;
 use crate::i18n::Lang;
 use crate::model::time_window::TimeWindow;
 use crate::platform::window::focus_after_render;
-use crate::ui::{DrawerState, PanelProps, Tool, UiAction, use_view};
+use crate::ui::{DrawerState, PanelProps, Tool, UiAction};
 use crate::widgets::copy::copy;
 use crate::widgets::deferred::{Deferred, deferred_callback};
 use crate::widgets::icon::Icon;
@@ -63,8 +62,7 @@ pub(crate) fn Store(panel: &PanelProps) -> Html {
         ..panel.clone()
     };
     let table = use_key_table(&still);
-    let console =
-        use_view(|| panel.session.read(|now| ConsoleView::of(now, panel.selected.as_ref(), lang)));
+    let console = use_console(panel);
     let verdict = use_verdict(panel);
     let (peers, is_saved) =
         panel.session.read(|now| (now.world().scenario().stores(), now.is_saved()));

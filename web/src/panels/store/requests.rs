@@ -1,5 +1,7 @@
 //! The requests that were sent, with their replies.
 
+use std::cell::RefCell;
+
 use raft_core::EntryId;
 use raft_sim::Outcome;
 use yew::prelude::*;
@@ -10,9 +12,22 @@ use super::reply_text::whole_reply;
 use super::requests_model::{ConsoleView, LogPosition, RequestLine};
 use crate::model::entry_text::shortened;
 use crate::model::ptr_eq::PtrEq;
+use crate::model::simulation::Simulation;
 use crate::session::SessionAction;
 use crate::ui::{PanelProps, Selection, UiAction};
 use crate::widgets::rows::{move_along, reached};
+
+#[hook]
+pub(super) fn use_console(panel: &PanelProps) -> PtrEq<ConsoleView> {
+    let run = (panel.session.read(Simulation::history_id), panel.lang);
+    let last = use_memo(run, |_| RefCell::new(PtrEq::new(ConsoleView::default())));
+    let mut last = last.borrow_mut();
+    let view = panel
+        .session
+        .read(|now| ConsoleView::of(now, panel.selected.as_ref(), &last.requests, panel.lang));
+    last.replace(view);
+    last.clone()
+}
 
 #[derive(Clone, Properties, PartialEq)]
 pub(super) struct RequestsProps {

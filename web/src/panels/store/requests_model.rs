@@ -44,7 +44,7 @@ pub(super) struct LogPosition {
     pub is_read_index: bool,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct ConsoleView {
     /// The latest requests, oldest first. Those of a paste are listed while one of them is selected.
     pub requests: Vec<RequestLine>,
@@ -56,7 +56,13 @@ pub(super) struct ConsoleView {
 }
 
 impl ConsoleView {
-    pub(super) fn of(simulation: &Simulation, selected: Option<&Selection>, lang: Lang) -> Self {
+    /// `known` are earlier lines of the same run, whose commands need not be formatted again.
+    pub(super) fn of(
+        simulation: &Simulation,
+        selected: Option<&Selection>,
+        known: &[RequestLine],
+        lang: Lang,
+    ) -> Self {
         let world = simulation.world();
         let (key, open_paste) = match selected {
             Some(Selection::Key(key)) => (Some(&**key), None),
@@ -74,9 +80,10 @@ impl ConsoleView {
         let line = |request: &Request| {
             let state = RequestState::of(simulation, request);
             let is_done = state == RequestState::Done;
+            let known = known.iter().find(|it| it.id == request.id);
             RequestLine {
                 id: request.id,
-                text: request_text(request, lang),
+                text: known.map_or_else(|| request_text(request, lang), |it| it.text.clone()),
                 state,
                 result: result(simulation, request, lang),
                 notes: notes(world, request, lang),
@@ -174,7 +181,7 @@ mod tests {
 
     fn lines(simulation: &Simulation, key: Option<&str>, lang: Lang) -> Vec<RequestLine> {
         let selected = key.map(|key| Selection::Key(key.into()));
-        ConsoleView::of(simulation, selected.as_ref(), lang).requests
+        ConsoleView::of(simulation, selected.as_ref(), &[], lang).requests
     }
 
     #[test]
