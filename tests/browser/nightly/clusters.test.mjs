@@ -189,15 +189,16 @@ test("where the browser refuses its storage, the page says so and works in memor
 
 test("when the browser has no room left, what was acknowledged stays and the cluster goes on", async (t) => {
   const { browser, page } = await keeps(t, "kept");
-  await page.evaluate(() => {
+  const answer = page.evaluate(() => {
     IDBObjectStore.prototype.put = () => {
       throw new DOMException("No room.", "QuotaExceededError");
     };
+    return window.raft.put("more", "v");
   });
-  const answer = page.evaluate(() => window.raft.put("more", "v"));
   await notice(page, /no room.* cluster/).waitFor();
   await memoryOnly(page).waitFor();
-  assert.equal(await answer, "ok", "in memory");
+  assert.equal(await answer, "unknown");
+  assert.equal(await page.evaluate(() => window.raft.put("later", "v")), "ok", "in memory");
   await press(page, "Reload");
   await page.waitForFunction(() => window.raft !== undefined);
   await saved(page).waitFor();

@@ -184,7 +184,7 @@ impl Component for App {
             selected: None,
             tool: None,
             tool_in_front: false,
-            typing: typing::watch_pointer(),
+            typing: typing::watch_attention(),
             phase: None,
             phase_of_link: None,
             is_opening_recording: false,

@@ -17,24 +17,29 @@ use crate::ui::Tool;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Typing {
     Off,
-    /// The user has opened a tool, or clicked into it.
+    /// The user has opened a tool.
     Expected,
+    /// They have clicked into the tool, or have been in one of its fields.
+    InTool,
     /// They have typed a letter since.
     Begun,
 }
 
-/// Returns a state that each click sets, depending on whether it was in the open tool.
-pub(super) fn watch_pointer() -> Rc<Cell<Typing>> {
+/// Returns a state that follows the clicks and the focus.
+pub(super) fn watch_attention() -> Rc<Cell<Typing>> {
     let typing = Rc::new(Cell::new(Typing::Off));
     let state = Rc::clone(&typing);
     let clicked = move |event: Event| {
-        state.set(if has_target(&event, "#tool, #tool *") {
-            Typing::Expected
-        } else {
-            Typing::Off
-        });
+        state.set(if has_target(&event, "#tool, #tool *") { Typing::InTool } else { Typing::Off });
     };
     listen("pointerdown", Callback::from(clicked));
+    let state = Rc::clone(&typing);
+    let focused = move |event: Event| {
+        if has_target(&event, "input, textarea, [contenteditable]") && state.get() != Typing::Off {
+            state.set(Typing::InTool);
+        }
+    };
+    listen("focusin", Callback::from(focused));
     typing
 }
 
@@ -77,7 +82,7 @@ impl App {
         let is_character = match self.typing.get() {
             Typing::Off => false,
             // No text begins with a space, so that key still plays and pauses.
-            Typing::Expected if event.key() == " " => false,
+            Typing::Expected | Typing::InTool if event.key() == " " => false,
             _ => event.key().chars().count() == 1,
         };
         if !is_character
@@ -86,16 +91,21 @@ impl App {
         {
             return false;
         }
-        self.typing.set(Typing::Begun);
         if let Some(field) = self.text_field(session) {
             self.focus_text_field(session);
+            self.typing.set(Typing::Begun);
             // After a slow render, yew delivers keys that the browser has already dropped.
             if event.event_phase() == Event::NONE {
                 typing::type_into(field, &event.key());
             }
             return true;
         }
-        // None of the fields of these views is the obvious one, so the letter does nothing.
+        // None of the fields of these views is the obvious one. So a letter does nothing until the
+        // user has found their way, and then they need the shortcuts.
+        if self.typing.get() == Typing::InTool {
+            return false;
+        }
+        self.typing.set(Typing::Begun);
         match self.front_tool() {
             Some(Tool::Editor) => !session.is_capturing(),
             Some(tool) => tool == Tool::Search,
