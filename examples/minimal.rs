@@ -15,6 +15,8 @@ pub(crate) struct Peer {
     reads: Vec<ReadState>,
     /// The context of each finished read, and its result.
     pub(crate) replies: Vec<(Bytes, String)>,
+    /// The context of each read that has failed, for example in an election. Its client may retry.
+    pub(crate) failed_reads: Vec<Bytes>,
 }
 
 /// The state machine in a snapshot, and its applied index.
@@ -41,7 +43,8 @@ impl Peer {
         };
         // This refuses a storage without members or data: a lost disk.
         let raft = RawNode::restart(&config, storage)?;
-        Ok(Self { raft, text, applied, reads: Vec::new(), replies: Vec::new() })
+        let (reads, replies, failed_reads) = Default::default();
+        Ok(Self { raft, text, applied, reads, replies, failed_reads })
     }
 
     /// Call this after ticks, messages and requests: once for all that are waiting, so that they
@@ -74,7 +77,8 @@ impl Peer {
                 }
                 self.applied = entry.index;
             }
-            // 4. Reply to the reads whose index is applied.
+            // 4. Reply to the reads whose index is applied, and hand back those that were dropped.
+            self.failed_reads.extend(ready.dropped_reads.drain(..).map(|read| read.context));
             self.reads.append(&mut ready.read_states);
             for read in self.reads.extract_if(.., |read| read.index <= self.applied) {
                 self.replies.push((read.context, self.text.clone()));
@@ -101,17 +105,34 @@ fn run(peers: &mut [Peer]) -> Result<()> {
     }
 }
 
+/// Lets time pass. Heartbeats and elections need it, so a real peer ticks for as long as it runs,
+/// for example every 100 ms.
+fn tick(peers: &mut [Peer], ticks: u32) -> Result<()> {
+    for _ in 0..ticks {
+        peers.iter_mut().try_for_each(|peer| peer.raft.tick())?;
+        run(peers)?;
+    }
+    Ok(())
+}
+
 fn main() -> Result<()> {
     let mut peers = Vec::new();
     for id in 1..=3 {
         peers.push(Peer::start(id, MemStorage::with_voters([1, 2, 3]))?);
     }
-    peers[0].raft.campaign()?;
-    run(&mut peers)?;
+    // The peers elect a leader. A follower forwards requests to it.
+    tick(&mut peers, 50)?;
     peers[0].raft.propose("hello")?;
     run(&mut peers)?;
-    peers[1].raft.read_index("read 1")?;
+
+    // The leader crashes. A read fails, and its retry succeeds with the next leader.
+    let leader = peers[0].raft.status().soft_state.leader;
+    peers.retain(|peer| peer.raft.raft().id() != leader);
+    peers[0].raft.read_index("read 1")?;
+    tick(&mut peers, 50)?;
+    assert_eq!(peers[0].failed_reads, ["read 1"]);
+    peers[0].raft.read_index("read 2")?;
     run(&mut peers)?;
-    assert_eq!(peers[1].replies, [("read 1".into(), "hello".into())]);
+    assert_eq!(peers[0].replies, [("read 2".into(), "hello".into())]);
     Ok(())
 }

@@ -56,6 +56,9 @@ pub struct Config {
     pub id: u64,
     /// The first members, if the storage contains none. If it does, the stored members are used,
     /// because they include all later changes.
+    ///
+    /// Do not update this list when the members change. A leader whose storage lacks the first
+    /// members tells it to new peers, unless the log contradicts it.
     pub peers: Vec<u64>,
     /// The number of ticks without a leader after which a peer campaigns. The actual time-out is
     /// random, in `election_tick..2 * election_tick` (paper section 5.2). It may differ among

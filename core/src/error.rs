@@ -197,6 +197,10 @@ pub enum StorageError {
     /// A stored record cannot be decoded or has a wrong checksum.
     #[error("corrupt record: {0}")]
     Corrupt(&'static str),
+    /// The storage could not read its disk. The value is the operating system's error code, if
+    /// there is one: `StorageError::Io(error.raw_os_error())`.
+    #[error("I/O error{}", .0.map(|code| alloc::format!(" (os error {code})")).unwrap_or_default())]
+    Io(Option<i32>),
 }
 
 /// The reason why a proposal, a read or a membership change was dropped. It has no effect.

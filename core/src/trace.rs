@@ -567,4 +567,13 @@ pub enum Event {
         /// The number of election time-outs that the leader has waited.
         timeouts: u32,
     },
+    /// A new peer needs a snapshot, because this leader cannot tell it the first members. See
+    /// [`RawNode::awaited_snapshots`](crate::RawNode::awaited_snapshots).
+    #[non_exhaustive]
+    SnapshotAwaited {
+        /// The new peer.
+        by: u64,
+        /// The index that the snapshot must reach.
+        index: u64,
+    },
 }

@@ -143,7 +143,8 @@ fn voters(ids: impl Into<Vec<u64>>) -> ConfState {
 
 #[test]
 fn the_manual_shows_the_functions_that_are_tested_here() {
-    let manual = include_str!("../../docs/library.md");
+    let (_, manual) =
+        include_str!("../../docs/library.md").split_once("## A lost majority").unwrap();
     let code = manual.split("```rust\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
     assert!(code.contains("fn choose_survivor") && code.contains("fn recover"));
     assert!(include_str!("recovery.rs").contains(code));

@@ -22,7 +22,7 @@ use std::time::Instant;
 
 use prost::Message as _;
 use raft_core::eraftpb::{ConfState, Entry, Message, Snapshot, SnapshotMetadata};
-use raft_test_support::Rng;
+use raft_test_support::{Liberty, Rng};
 
 use self::cluster::{Mistakes, Modes};
 
@@ -127,6 +127,39 @@ fn clusters_in_every_mode_lose_nothing_fall_silent_and_recover() {
 #[test]
 fn a_few_clusters_lose_nothing_fall_silent_and_recover() {
     check_clusters(0, 10);
+}
+
+/// The storages take turns, so the number of a cluster also names its storage.
+fn check_storages(first: u64, count: u64) {
+    let liberty = |number| Liberty::ALL[usize::try_from(number).unwrap() % Liberty::ALL.len()];
+    let fails = |&(number, liberty): &(u64, Liberty)| {
+        let input = cluster_input(number);
+        catch_unwind(|| cluster::run_on(Some(liberty), &input, Mistakes::default())).is_err()
+    };
+    let failed = Vec::from_iter((first..first + count).map(|it| (it, liberty(it))).filter(fails));
+    assert!(failed.is_empty(), "FUZZ_CLUSTERS=1 FUZZ_FIRST=… repeats one of {failed:?}");
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn clusters_on_every_storage_lose_nothing_and_admit_new_peers() {
+    check_storages(setting("FUZZ_FIRST", 0), setting("FUZZ_CLUSTERS", CLUSTERS));
+}
+
+#[test]
+fn a_cluster_on_each_storage_loses_nothing_and_admits_new_peers() {
+    check_storages(0, Liberty::ALL.len() as u64);
+}
+
+#[test]
+fn a_replay_finds_the_members_in_a_snapshot_that_earlier_members_ignores() {
+    check_storages(3_002, 1);
+}
+
+#[test]
+fn the_kit_rejects_only_the_storages_that_have_nothing_for_a_new_peer() {
+    let rejected = Liberty::ALL.into_iter().filter(|&it| !cluster::kit::passes_the_kit(it));
+    assert_eq!(Vec::from_iter(rejected), [Liberty::NoFirstSnapshot, Liberty::EmptyFirstSnapshot]);
 }
 
 /// A message with random values in all fields.

@@ -231,6 +231,9 @@ fn membership(id: u64, event: &Event) -> Line {
         Event::ConfChangeNotApplied { index } => {
             error(format!("{id:x} was not given the committed conf change {index} to apply"))
         }
+        Event::SnapshotAwaited { by, index } => warn(format!(
+            "{id:x} does not know the first members, so {by:x} needs a snapshot at index {index} or later"
+        )),
         Event::MembersNotStored { index, stored, .. } => warn(format!(
             "{id:x} has applied conf change {index}, stored are {}",
             conf_state(stored)

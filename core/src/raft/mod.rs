@@ -192,7 +192,7 @@ pub struct Raft<S, T = ()> {
     /// peer has answered a heartbeat, or has restarted and may have answered one.
     promised_until: u64,
     pub(crate) changes: PendingChanges,
-    /// True if, as far as this peer knows, no membership change was applied before it started.
+    /// True if the members with which this peer started cannot contain a change.
     starts_with_first_members: bool,
     /// True if the disk contains a term of this peer. After a restart the peer then knows that it
     /// ran before. A term that the peer has taken from its log must be written first.

@@ -42,6 +42,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             // The error concerns only this follower. The other followers must not wait for it.
             Err(error) => {
                 self.trace(|_| Event::SnapshotUnavailable { to, error });
+                self.await_snapshot(to, error);
                 self.pause_until_heard(to);
                 return Ok(false);
             }
@@ -66,6 +67,19 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         let snapshot = Some(Box::new(snapshot));
         self.send(Message { msg_type, to, snapshot, ..Message::default() });
         Ok(true)
+    }
+
+    /// See [`RawNode::awaited_snapshots`](crate::RawNode::awaited_snapshots).
+    fn await_snapshot(&mut self, to: u64, error: StorageError) {
+        let oldest = match error {
+            // Only a new snapshot replaces one that is unusable.
+            StorageError::Corrupt(_) => self.log.applied(),
+            _ => self.log.first_index().map_or(0, |first| first.saturating_sub(1)),
+        };
+        if let Some(progress) = self.tracker.get_mut(to) {
+            progress.awaited_snapshot =
+                oldest.max(progress.requested_snapshot).max(progress.matched);
+        }
     }
 
     /// Adds the members to a snapshot from an application that does not store them. The current
@@ -158,6 +172,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if self.changes.next_due().is_some() {
             self.superseded = self.log.applying_index();
         }
+        // A storage may keep its log, from which this peer may later serve a new one.
+        self.note_first_members();
         self.log.restore(snapshot);
         self.changes.replace_by_snapshot();
         if id.index >= self.requested_snapshot {

@@ -315,6 +315,17 @@ impl<S: Storage, T: Tracer> RawNode<S, T> {
         self.raft.is_replaying()
     }
 
+    /// On a leader, the peers that cannot catch up until the application creates a snapshot,
+    /// each with the index that the snapshot must reach. The leader sends it by itself.
+    ///
+    /// A new peer waits like this if the storage has neither a [snapshot](Storage::snapshot) nor
+    /// the first members. Any peer does if the snapshot is too old for it, or unusable.
+    pub fn awaited_snapshots(&self) -> impl Iterator<Item = (u64, u64)> {
+        let members = (0..).map_while(|position| self.raft.tracker.at(position));
+        let awaited = members.map(|(id, progress)| (id, progress.awaited_snapshot));
+        awaited.filter(|&(_, index)| index > 0)
+    }
+
     /// Refuses a committed membership change. The members stay the same. Every peer must refuse the
     /// same changes. Calling [`apply_conf_change`](Self::apply_conf_change) with a change of peer 0
     /// has the same effect.

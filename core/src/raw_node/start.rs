@@ -5,6 +5,7 @@ use crate::config::Config;
 use crate::error::{Result, StartError};
 use crate::proto::eraftpb::{ConfState, HardState};
 use crate::storage::{RaftState, Storage};
+use crate::trace::Tracer;
 
 /// # Starting a peer
 ///
@@ -25,14 +26,7 @@ impl<S: Storage> RawNode<S> {
     /// Returns [`StartError`] if the storage contains no members, or already contains a term or
     /// entries. See also [`new`](Self::new).
     pub fn first_start(config: &Config, storage: S) -> Result<Self> {
-        let found = Found::of(&storage)?;
-        if found.past {
-            return Err(StartError::NotEmpty.into());
-        }
-        if !found.members {
-            return Err(StartError::NoMembers.into());
-        }
-        Self::new(config, storage)
+        Self::first_start_with_tracer(config, storage, ())
     }
 
     /// Restarts a peer from its storage. [`Config::applied`] is the last index that its state
@@ -42,16 +36,12 @@ impl<S: Storage> RawNode<S> {
     /// Returns [`StartError::Empty`] if the storage is empty. The peer has then lost its disk, and
     /// must [`join`](Self::join) with a new id. See also [`new`](Self::new).
     pub fn restart(config: &Config, storage: S) -> Result<Self> {
-        let found = Found::of(&storage)?;
-        if !found.past && !found.members {
-            return Err(StartError::Empty.into());
-        }
-        Self::new(config, storage)
+        Self::restart_with_tracer(config, storage, ())
     }
 
     /// Starts a new peer of a running cluster. It waits until a leader sends the log or a snapshot,
-    /// and learns the members from there. The leader may need a snapshot to tell them. If the
-    /// storages never have one, use [`new`](Self::new) with the first members of the cluster.
+    /// and learns the members from there. A leader whose storage has neither the first members nor
+    /// a snapshot lists the peer in [`awaited_snapshots`](Self::awaited_snapshots).
     ///
     /// The cluster must never have used [`Config::id`], and this function cannot check that. A peer
     /// that has lost its disk has forgotten its votes and the entries that it has acknowledged, but
@@ -61,11 +51,60 @@ impl<S: Storage> RawNode<S> {
     /// # Errors
     /// Returns [`StartError::NotEmpty`] if the storage is not empty. See also [`new`](Self::new).
     pub fn join(config: &Config, storage: S) -> Result<Self> {
+        Self::join_with_tracer(config, storage, ())
+    }
+}
+
+/// # Starting a peer that logs
+///
+/// ```
+/// # use raft_core::{Config, Event, MemStorage, RawNode, describe};
+/// # let (config, storage) = (Config::new(1), MemStorage::with_voters([1]));
+/// let mut peer = RawNode::restart_with_tracer(&config, storage, Vec::<Event>::new())?;
+/// // After each `Ready`:
+/// for (level, line) in peer.tracer_mut().drain(..).filter_map(|it| describe::log_line(config.id, &it)) {
+///     eprintln!("{level} {line}");
+/// }
+/// # Ok::<(), raft_core::Error>(())
+/// ```
+impl<S: Storage, T: Tracer> RawNode<S, T> {
+    /// Like [`first_start`](RawNode::first_start), with a tracer that receives all events of this peer.
+    ///
+    /// # Errors
+    /// See [`first_start`](RawNode::first_start).
+    pub fn first_start_with_tracer(config: &Config, storage: S, tracer: T) -> Result<Self> {
+        let found = Found::of(&storage)?;
+        if found.past {
+            return Err(StartError::NotEmpty.into());
+        }
+        if !found.members {
+            return Err(StartError::NoMembers.into());
+        }
+        Self::with_tracer(config, storage, tracer)
+    }
+
+    /// Like [`restart`](RawNode::restart), with a tracer that receives all events of this peer.
+    ///
+    /// # Errors
+    /// See [`restart`](RawNode::restart).
+    pub fn restart_with_tracer(config: &Config, storage: S, tracer: T) -> Result<Self> {
+        let found = Found::of(&storage)?;
+        if !found.past && !found.members {
+            return Err(StartError::Empty.into());
+        }
+        Self::with_tracer(config, storage, tracer)
+    }
+
+    /// Like [`join`](RawNode::join), with a tracer that receives all events of this peer.
+    ///
+    /// # Errors
+    /// See [`join`](RawNode::join).
+    pub fn join_with_tracer(config: &Config, storage: S, tracer: T) -> Result<Self> {
         let found = Found::of(&storage)?;
         if found.past || found.members {
             return Err(StartError::NotEmpty.into());
         }
-        Self::new(&Config { peers: [].into(), ..config.clone() }, storage)
+        Self::with_tracer(&Config { peers: [].into(), ..config.clone() }, storage, tracer)
     }
 }
 

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use bytes::Bytes;
 
-use super::members::{in_snapshot, log_explains, members_at};
+use super::members::{changes_of, in_snapshot, log_explains, may_contain, members_at};
 use super::{RaftState, Storage, count_within};
 use crate::EntryId;
 use crate::error::StorageError;
@@ -36,6 +36,8 @@ struct Members {
     is_indexed: bool,
     /// The members at the last entry that was removed from the log.
     truncated: ConfState,
+    /// True if `truncated` are only the oldest known members, and may contain changes of the log.
+    lacks_first: bool,
 }
 
 impl MemStorage {
@@ -63,7 +65,7 @@ impl MemStorage {
             return;
         }
         if index == 0 {
-            self.set_conf_state(stored.clone());
+            self.start_with(stored.clone());
         }
         let old = self.members();
         // A replay behind members from `set_conf_state` may return members with later changes.
@@ -73,23 +75,25 @@ impl MemStorage {
 
     /// Replaces the members without naming their index. Call it with the first members before the
     /// peer starts for the first time. After a change, prefer [`set_members`](Self::set_members).
+    ///
+    /// Members that are set before the first entry count as the first ones. To load a storage from
+    /// a disk, therefore set later members only after the entries.
     pub fn set_conf_state(&mut self, conf_state: ConfState) {
         if self.last() == 0 {
             // The peer has not started yet, so these are the first members.
-            self.snapshot.metadata.get_or_insert_default().conf_state = Some(conf_state);
-            self.members = None;
-            return;
+            return self.start_with(conf_state);
         }
         let mut members = self.members();
         (members.stored, members.stored_up_to, members.is_indexed) =
             (conf_state, self.last(), false);
         let Members { truncated: before, stored, .. } = &members;
-        let has_refused =
-            || !before.voters.is_empty() && log_explains(before, &self.entries, stored);
+        let changes = changes_of(&self.entries);
+        let has_refused = || !before.voters.is_empty() && log_explains(before, &changes, stored);
         if self.members_at(self.last(), &members).is_none() && !has_refused() {
+            members.lacks_first = changes.iter().any(|change| may_contain(stored, change));
             members.truncated = members.stored.clone();
             if self.snapshot_index() == 0 {
-                let first_members = Some(members.stored.clone());
+                let first_members = (!members.lacks_first).then(|| members.stored.clone());
                 self.snapshot.metadata.get_or_insert_default().conf_state = first_members;
             }
         }
@@ -100,8 +104,16 @@ impl MemStorage {
     /// contains members.
     pub fn set_first_members(&mut self, conf_state: ConfState) {
         if self.members().stored == ConfState::default() {
-            self.set_conf_state(conf_state);
+            self.start_with(conf_state);
         }
+    }
+
+    fn start_with(&mut self, first_members: ConfState) {
+        if self.snapshot_index() > 0 {
+            return self.set_conf_state(first_members);
+        }
+        self.snapshot.metadata.get_or_insert_default().conf_state = Some(first_members);
+        self.members = None;
     }
 
     fn snapshot_members(&self) -> Option<&ConfState> {
@@ -117,6 +129,7 @@ impl MemStorage {
 
     fn keep_members(&mut self, members: Members) {
         let known = !members.is_indexed
+            && !members.lacks_first
             && self.snapshot_members() == Some(&members.stored)
             && members.truncated == members.stored
             && members.stored_up_to <= self.snapshot_index();
@@ -343,6 +356,10 @@ impl Storage for MemStorage {
     }
 
     fn earlier_members(&self, index: u64) -> Option<(u64, ConfState)> {
-        in_snapshot(self, index).or_else(|| Some((self.truncated.index, self.members().truncated)))
+        in_snapshot(self, index).or_else(|| {
+            let (at, Members { truncated, lacks_first, .. }) =
+                (self.truncated.index, self.members());
+            (at > 0 || !lacks_first).then_some((at, truncated))
+        })
     }
 }

@@ -9,6 +9,7 @@ mod members;
 use alloc::vec::Vec;
 
 pub use self::mem::MemStorage;
+pub(crate) use self::members::{first_members, may_contain, precede, stated_members};
 use crate::EntryId;
 use crate::error::StorageError;
 use crate::proto::eraftpb::{ConfState, Entry, HardState, Snapshot};
@@ -25,7 +26,8 @@ pub struct RaftState {
 /// The log and the state of one peer on disk (TinyKV's `Storage`).
 ///
 /// The log contains the entries `first_index()..=last_index()` without gaps. The term of the entry
-/// `first_index() - 1` is also known.
+/// `first_index() - 1` is also known. Any method that cannot read the disk returns
+/// [`StorageError::Io`]. Test an implementation with the [`storage_kit`](crate::storage_kit).
 pub trait Storage {
     /// The term, vote, commit index and members as they were last written.
     ///
@@ -61,6 +63,15 @@ pub trait Storage {
     fn last_index(&self) -> Result<u64, StorageError>;
 
     /// The latest snapshot.
+    ///
+    /// The log does not contain the first members of the cluster, and a new peer needs them. So
+    /// until the first real snapshot, **return one with index 0, no data and the first members**:
+    /// those with which the storage was created, or
+    /// [`Ready::first_members`](crate::Ready::first_members). Keep them when the members change.
+    /// Otherwise new peers [wait for a snapshot](crate::RawNode::awaited_snapshots).
+    ///
+    /// A storage may instead create a snapshot when it is asked for one. If its state machine can
+    /// restart behind the stored members, it then needs a [`members_index`](Self::members_index).
     ///
     /// # Errors
     /// Returns [`StorageError::SnapshotTemporarilyUnavailable`] while the snapshot is being

@@ -282,3 +282,31 @@ fn the_same_snapshot_may_be_applied_again_and_keeps_the_entries_after_it() {
     assert_eq!((storage.first_index(), storage.last_index()), (Ok(5), Ok(5)));
     assert_eq!(storage.apply_snapshot(Snapshot::default()), Err(SnapshotOutOfDate));
 }
+
+#[test]
+fn members_that_may_contain_a_change_are_the_first_ones_only_if_the_application_says_so() {
+    type Store = fn(&mut MemStorage, ConfState);
+    let rows: [(Store, &[u64], bool); 4] = [
+        (MemStorage::set_conf_state, &[1, 2, 3], true),
+        (MemStorage::set_conf_state, &[1, 2, 3, 4], false),
+        (MemStorage::set_first_members, &[1, 2, 3, 4], true),
+        (|storage, members| storage.set_members(0, members), &[1, 2, 3, 4], true),
+    ];
+    for (store, voters, are_first) in rows {
+        let mut storage = MemStorage::new();
+        storage.append(&changing().all_entries()[..3]).unwrap();
+        store(&mut storage, conf_state(voters));
+        let expected = are_first.then(|| conf_state(voters));
+        assert_eq!(super::first_members(&storage), expected);
+        storage.create_snapshot(3, None, "").unwrap();
+        assert_eq!(super::first_members(&storage), expected);
+        storage.compact(2).unwrap();
+        assert_eq!(storage.earlier_members(2), Some((2, conf_state(&[1, 2, 3, 4]))));
+    }
+}
+
+#[test]
+fn an_io_error_shows_its_code_if_it_has_one() {
+    let texts = [Some(5), None].map(|code| alloc::format!("{}", StorageError::Io(code)));
+    assert_eq!(texts, ["I/O error (os error 5)", "I/O error"]);
+}

@@ -94,7 +94,7 @@ impl<'a, S: Storage> Comparison<'a, S> {
         let term = succeeds(MODEL, self.expected.term(id.index))?;
         equal(&format!("{call}.metadata.term"), &term, &id.term)?;
         let members = sorted(members_of(snapshot));
-        // A snapshot at index 0 is never sent, but a leader gives its members to new peers.
+        // `Check::FirstMembers` decides whether the storage can do without them.
         if id.index == 0 && members == ConfState::default() {
             return Ok(());
         }

@@ -460,7 +460,7 @@ pub(crate) fn node(id: u64, peers: &[u64]) -> TestNode {
 }
 
 /// Writes the data of a `Ready` to the storage.
-pub(crate) fn persist(node: &mut TestNode, ready: &Ready) {
+pub(crate) fn persist(node: &mut RawNode<MemStorage, impl crate::Tracer>, ready: &Ready) {
     persist_to(node.store_mut(), ready);
 }
 
@@ -476,7 +476,7 @@ pub(crate) fn persist_to(storage: &mut MemStorage, ready: &Ready) {
 }
 
 /// Handles one `Ready` in the synchronous mode and returns its content.
-pub(crate) fn turn(node: &mut TestNode) -> Ready {
+pub(crate) fn turn(node: &mut RawNode<MemStorage, impl crate::Tracer>) -> Ready {
     let ready = node.ready().unwrap();
     persist(node, &ready);
     for entry in &ready.committed_entries {
@@ -491,7 +491,7 @@ pub(crate) fn turn(node: &mut TestNode) -> Ready {
 }
 
 /// Handles `Ready`s until there are none left. Returns all their messages.
-pub(crate) fn settle(node: &mut TestNode) -> Vec<Message> {
+pub(crate) fn settle(node: &mut RawNode<MemStorage, impl crate::Tracer>) -> Vec<Message> {
     let mut messages = Vec::new();
     for _ in 0..100 {
         if !node.has_ready() {

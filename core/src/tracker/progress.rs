@@ -63,6 +63,9 @@ pub struct Progress {
     pub(crate) repeated: bool,
     /// True if the follower does not know the members. Appends then contain them.
     pub(crate) lacks_members: bool,
+    /// If the storage had no snapshot for this follower, the index that one must reach. Otherwise
+    /// 0. Unlike `requested_snapshot`, it stays between the follower's requests.
+    pub(crate) awaited_snapshot: u64,
     /// The highest read position that the follower has answered.
     pub(crate) read_position: u64,
     /// The commit index in the last message to the follower.
@@ -103,6 +106,7 @@ impl Progress {
             append_due: false,
             repeated: false,
             lacks_members: false,
+            awaited_snapshot: 0,
             read_position: 0,
             sent_commit: 0,
             denials: 0,
@@ -161,6 +165,7 @@ impl Progress {
         self.enter(ProgressState::Snapshot);
         self.append_due = false;
         self.requested_snapshot = 0;
+        self.awaited_snapshot = 0;
         self.pending_snapshot = index;
         self.next = (index + 1).max(self.matched + 1);
         self.sent_commit = index;
@@ -182,6 +187,7 @@ impl Progress {
         self.next = self.next.max(index + 1);
         self.paused = false;
         self.lacks_members = false;
+        self.awaited_snapshot = 0;
         self.snapshots = 0;
         true
     }

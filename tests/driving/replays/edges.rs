@@ -137,9 +137,11 @@ impl Restart {
 
     /// The first members that the peer tells peer 2, when it leads after the replay.
     fn told(&self) -> Option<String> {
-        let history = self.history();
-        let mut node = self.start(&history);
-        self.replay(&mut node, &history, &mut Vec::new()).ok()?;
+        self.told_by(&mut self.start(&self.history()))
+    }
+
+    fn told_by(&self, node: &mut RawNode<Disk>) -> Option<String> {
+        self.replay(node, &self.history(), &mut Vec::new()).ok()?;
         node.campaign().ok()?;
         let vote = Message { term: 2, ..from_peer_2(MsgRequestVoteResponse) };
         let context = "MembersUnknown".into();
@@ -171,21 +173,59 @@ fn with_snapshot(voters: u64, log: &'static str) -> Restart {
 }
 
 #[test]
-fn the_stored_members_are_the_first_ones_only_if_nothing_was_applied() {
-    assert_eq!(Restart { stored: 0, ..after(1, "v2") }.told().unwrap(), "1");
-    assert_eq!(Restart { applied: 1, ..after(1, "v2") }.told(), None);
+fn the_stored_members_are_the_first_ones_only_if_they_cannot_contain_a_change() {
+    for names_index in [false, true] {
+        for log in [". .", ". v3", ". l4", ". r3", ". [l3]"] {
+            let voters = if log == ". v3" { 2 } else { 3 };
+            let restart = Restart { names_index, ..after(voters, log) };
+            let first = text(restart.history().at(0));
+            for applied in 0..=2 {
+                let expected = (log == ". .").then(|| first.clone());
+                assert_eq!(Restart { applied, ..restart }.told(), expected, "{restart:?}");
+            }
+            assert_eq!(Restart { stored: 1, ..restart }.told(), Some(first), "{restart:?}");
+        }
+    }
+}
+
+#[test]
+fn a_peer_that_started_with_the_first_members_tells_them_without_asking_for_a_snapshot() {
+    let restart = Restart { names_index: true, stored: 0, ..after(1, "v2") };
+    let mut node = restart.start(&restart.history());
+    assert_eq!(restart.told_by(&mut node).unwrap(), "1");
+    assert_eq!(node.store().snapshots_read.get(), 0);
+}
+
+#[test]
+fn configured_peers_that_were_updated_are_not_taken_for_the_first_members() {
+    for applied in [0, 5] {
+        let told = |peers| Restart { applied, peers, ..after(3, ". l4 v4 r3 l5") }.told();
+        assert_eq!(told(&[1, 2, 3]).unwrap(), "1 2 3");
+        for peers in [&[1, 2, 4][..], &[1, 2, 3, 4], &[1, 2], &[1, 3], &[1, 2, 3, 9]] {
+            assert_eq!(told(peers), None, "{peers:?}");
+        }
+    }
+    assert_eq!(after(1, ". v1 v2").told(), None);
+}
+
+#[test]
+fn the_first_members_from_a_replay_outlast_a_snapshot() {
+    let restart = Restart { names_index: true, snapshot_at: 1, ..with_snapshot(1, ". v2") };
+    for (one_by_one, uncommitted) in [(false, 0), (true, 0), (false, 1)] {
+        assert_eq!(Restart { one_by_one, uncommitted, ..restart }.told().unwrap(), "1");
+    }
 }
 
 #[test]
 fn a_replay_from_the_start_finds_the_first_members_before_an_uncommitted_change() {
-    assert_eq!(Restart { uncommitted: 1, ..with_snapshot(1, "v2") }.told().unwrap(), "1");
+    let restart = Restart { uncommitted: 1, snapshot_at: 1, ..with_snapshot(1, "v2") };
+    assert_eq!(restart.told().unwrap(), "1");
 }
 
 #[test]
 fn the_configured_peers_are_the_first_members_if_the_log_leads_from_them_to_the_stored_ones() {
     let restart = Restart { names_index: true, peers: &[1, 2], ..after(2, ". v3") };
     assert_eq!(restart.told().unwrap(), "1 2");
-    // The first batch has to find them, because the replay may have no change.
     assert_eq!(Restart { stored: 1, one_by_one: true, ..restart }.told().unwrap(), "1 2");
 }
 
@@ -200,10 +240,8 @@ fn a_replay_of_one_batch_without_a_change_reads_no_snapshot() {
 
 #[test]
 fn a_snapshot_that_the_replay_has_not_reached_says_nothing_about_the_members_before_it() {
-    assert_eq!(
-        Restart { names_index: true, old_snapshot: 1, ..with_snapshot(1, "v2 v3") }.told(),
-        None
-    );
+    let restart = Restart { names_index: true, old_snapshot: 1, ..with_snapshot(1, "v2 v3") };
+    assert_eq!((restart.told(), &*restart.run()), (None, "1 2 3, 1 2 3 => 1 2 3"));
     let restart = Restart { old_snapshot: 3, peers: &[1], ..with_snapshot(1, "l3! v1 l3") };
     assert_eq!(restart.run(), "1 + 3, 1 + 3 => 1 + 3");
 }

@@ -2,8 +2,9 @@
 
 use raft_core::eraftpb::{ConfChangeV2, Entry};
 use raft_core::{ConfChangeError, Error, Storage as _, conf_change_of};
-use raft_test_support::{App, Methods, Snapshots};
+use raft_test_support::{App, Liberty, Methods, Snapshots};
 
+use super::kit::passes_the_kit;
 use super::peer::{Output, Peer};
 use super::{Mode, trace};
 
@@ -41,12 +42,7 @@ impl Peer {
                 Some(change) => match self.apply_change(entry, &change, out) {
                     Ok(()) => {}
                     Err(Error::ConfChange(ConfChangeError::Superseded(_))) => return false,
-                    Err(
-                        Error::MembersIndexUnknown(_)
-                        | Error::ConfChange(ConfChangeError::NoVoters),
-                    ) if entry.index <= self.replays_until
-                        && self.habits.methods != Methods::All =>
-                    {
+                    Err(error) if self.lacks_index_for(entry.index, &error) => {
                         self.crash(0);
                         self.replay_failed = true;
                         return false;
@@ -57,6 +53,21 @@ impl Peer {
             out.applied.push(self.store().app.clone());
         }
         true
+    }
+
+    /// Returns true if the documentation says that only `members_index` prevents this error.
+    fn lacks_index_for(&self, index: u64, error: &Error) -> bool {
+        self.habits.methods != Methods::All
+            && match error {
+                Error::MembersIndexUnknown(_) | Error::ConfChange(ConfChangeError::NoVoters) => {
+                    index <= self.replays_until
+                }
+                Error::SnapshotDuringReplay(_) => {
+                    self.habits.liberty == Some(Liberty::SnapshotOnDemand)
+                        && self.store().members_beside_log
+                }
+                _ => false,
+            }
     }
 
     fn apply_change(
@@ -120,6 +131,17 @@ impl Peer {
         self.saved_app = self.store().app.clone();
     }
 
+    /// Creates the snapshot that a follower waits for. With a storage that passes the
+    /// kit, a new peer must get along without this.
+    pub(super) fn create_awaited_snapshot(&mut self) {
+        let Some(node) = self.node() else { return };
+        let serves_new_peers =
+            self.habits.stores_first_members && self.habits.liberty.is_some_and(passes_the_kit);
+        if node.awaited_snapshots().any(|(_, index)| index > 1 || !serves_new_peers) {
+            self.compact(2);
+        }
+    }
+
     /// Creates a snapshot of the applied entries and removes all but `keep` entries before it.
     pub(super) fn compact(&mut self, keep: u64) {
         let knows_members = self.knows_members_at(self.store().app.index);
@@ -128,7 +150,7 @@ impl Peer {
         let disk = node.store_mut();
         if disk.snapshots == Snapshots::Stored
             && knows_members
-            && disk.app.index > App::of(&disk.snapshot().unwrap()).index
+            && disk.app.index > App::of(&disk.log().snapshot().unwrap()).index
         {
             trace(|| format!("peer {} takes a snapshot at {}", self.config.id, disk.app.index));
             disk.store_app(Some(disk.app.index.saturating_sub(keep))).unwrap();

@@ -14,6 +14,7 @@ type Life = (u64, u64);
 /// Facts about all peers since the start of the run.
 #[derive(Default)]
 pub(super) struct Checker {
+    first_members: ConfState,
     /// For each term the peer that has sent messages as its leader.
     leaders: BTreeMap<u64, Life>,
     /// For each voter and term the candidate.
@@ -33,6 +34,10 @@ pub(super) struct Checker {
 }
 
 impl Checker {
+    pub(super) fn new(first_members: ConfState) -> Self {
+        Self { first_members, ..Self::default() }
+    }
+
     /// The highest index that a peer has applied.
     pub(super) fn applied(&self) -> u64 {
         self.apps.last_key_value().map_or(0, |(&index, _)| index)
@@ -58,6 +63,10 @@ impl Checker {
     /// Checks a peer and what it has just done.
     pub(super) fn check(&mut self, peer: &Peer, out: &Output) {
         out.messages.iter().for_each(|message| self.check_message(peer.life(), message));
+        for mut members in out.first_members.iter().cloned() {
+            members.voters.sort_unstable();
+            assert_eq!(members, self.first_members, "wrong first members: {}", peer.describe());
+        }
         let term = peer.node().map_or(u64::MAX, |node| node.raft().term());
         self.first_change = self.first_change.or(out.changes.first().copied());
         self.last_change = out.changes.iter().copied().fold(self.last_change, u64::max);
@@ -103,6 +112,11 @@ impl Checker {
                 let leader = *self.leaders.entry(term).or_insert(sender);
                 assert_eq!(leader, sender, "two leaders of term {term}");
                 self.check_log_matching(message);
+                if let Some(App { index: 0, members, .. }) =
+                    message.snapshot.as_deref().map(App::of)
+                {
+                    assert_eq!(members, self.first_members, "{sender:?} sends wrong first members");
+                }
             }
             MsgRequestVote => {
                 assert!(

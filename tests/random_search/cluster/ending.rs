@@ -119,8 +119,7 @@ impl Cluster<'_> {
                     self.call(at, |node| is_accepted(node.propose("command")));
                 }
             } else if round % 3 == 0 {
-                // A new peer may need a snapshot.
-                self.peers.iter_mut().for_each(|peer| peer.compact(2));
+                self.peers.iter_mut().for_each(Peer::create_awaited_snapshot);
             }
         }
         // A driver that does not store the first members depends on a leader that tells them again.
@@ -174,8 +173,7 @@ impl Cluster<'_> {
             if !raft.tracker().configuration().voters.contains(raft.id()) {
                 assert!(!peer.config.step_down_on_removal, "a removed peer leads");
                 self.modes.note(Mode::RemovedLeaderStays, true);
-                peer.shut_down();
-                peer.start();
+                peer.restart();
             }
         }
     }

@@ -112,8 +112,7 @@ impl Cluster<'_> {
             // Without its first members a peer could not campaign.
             let peer = &mut self.peers[at];
             if peer.habits.stores_first_members || !peer.config.peers.is_empty() {
-                peer.shut_down();
-                peer.start();
+                peer.restart();
             }
         }
     }

@@ -10,6 +10,7 @@
 //! | --- | --- |
 //! | `settings.rs` | every field of `Config`, and the ways to drive a peer |
 //! | `peer.rs`, `writes.rs`, `apply.rs` | a driver, and how it writes and applies a `Ready` |
+//! | `kit.rs` | which storages pass the storage kit |
 //! | `events.rs` | requests, ticks and random faults |
 //! | `work.rs` | the drivers and the network do some of their work |
 //! | `aim.rs` | aimed faults |
@@ -24,6 +25,7 @@ mod apply;
 mod checks;
 mod ending;
 mod events;
+pub(crate) mod kit;
 mod load;
 mod modes;
 mod peer;
@@ -38,7 +40,7 @@ use std::sync::LazyLock;
 
 use raft_core::eraftpb::{ConfState, Message};
 use raft_core::{Config, RawNode, Ready, Rules, StateRole, describe};
-use raft_test_support::{Disk, Network};
+use raft_test_support::{Disk, Liberty, Network};
 
 use self::checks::Checker;
 use self::ending::Ending;
@@ -64,7 +66,12 @@ pub(crate) struct Mistakes {
 
 /// Runs the cluster that `data` describes. Panics if a property is violated.
 pub(crate) fn run(data: &[u8], mistakes: Mistakes) -> Modes {
-    let mut cluster = Cluster::new(Bytes::new(data), mistakes);
+    run_on(None, data, mistakes)
+}
+
+/// Like [`run`]. With a `liberty`, the storages are not built on `MemStorage`.
+pub(crate) fn run_on(liberty: Option<Liberty>, data: &[u8], mistakes: Mistakes) -> Modes {
+    let mut cluster = Cluster::new(Bytes::new(data), liberty, mistakes);
     if cluster.slowness.during_faults {
         cluster.slow_down();
     }
@@ -106,8 +113,8 @@ struct Cluster<'a> {
 }
 
 impl<'a> Cluster<'a> {
-    fn new(mut bytes: Bytes<'a>, mistakes: Mistakes) -> Self {
-        let shared = Shared::draw(&mut bytes);
+    fn new(mut bytes: Bytes<'a>, liberty: Option<Liberty>, mistakes: Mistakes) -> Self {
+        let shared = Shared::draw(&mut bytes, liberty);
         let members = ConfState { voters: (1..=shared.voters).collect(), ..ConfState::default() };
         let mut peer = |id| {
             let (config, habits) = shared.draw_peer(&mut bytes, id, mistakes);
@@ -131,7 +138,7 @@ impl<'a> Cluster<'a> {
             old_messages: VecDeque::new(),
             recent: VecDeque::new(),
             spare: Ready::default(),
-            checker: Checker::default(),
+            checker: Checker::new(members),
         }
     }
 

@@ -25,6 +25,7 @@ pub(super) struct Output {
     pub(super) applied: Vec<App>,
     /// The indices of the entries that changed the members.
     pub(super) changes: Vec<u64>,
+    pub(super) first_members: Vec<ConfState>,
 }
 
 /// A `Ready` that is not advanced or reported yet.
@@ -76,7 +77,10 @@ impl Peer {
         let first_members =
             if habits.stores_first_members { members } else { ConfState::default() };
         let app = App { members: first_members.clone(), ..App::default() };
-        let mut disk = Disk::new(app, habits.snapshots);
+        let mut disk = match habits.liberty {
+            Some(liberty) => Disk::plain(app.members, liberty),
+            None => Disk::new(app, habits.snapshots),
+        };
         disk.methods = habits.methods;
         disk.members_beside_log = habits.machine == Machine::Replayed;
         let mut peer = Self {
@@ -179,6 +183,11 @@ impl Peer {
         self.crash(0);
     }
 
+    pub(super) fn restart(&mut self) {
+        self.shut_down();
+        self.start();
+    }
+
     /// The id of this peer and the number of its starts.
     pub(super) fn life(&self) -> (u64, u64) {
         (self.config.id, self.starts)
@@ -204,6 +213,9 @@ impl Peer {
         self.now += 1;
         if self.replay_failed {
             self.start();
+        }
+        if self.store().is_creating_snapshot() {
+            self.compact(u64::MAX);
         }
         self.disk_stalls_for = self.disk_stalls_for.saturating_sub(1);
         self.apply_stalls_for = self.apply_stalls_for.saturating_sub(1);
@@ -259,6 +271,7 @@ impl Peer {
         } else {
             node.ready().unwrap()
         };
+        out.first_members.extend(ready.first_members.as_deref().cloned());
         out.reads.append(&mut ready.read_states);
         out.dropped_reads.append(&mut ready.dropped_reads);
         if in_background {

@@ -1,7 +1,7 @@
 //! The random settings of a run: every field of [`Config`], and the habits of each driver.
 
 use raft_core::{Appends, Config, ReadOnly, SelfAck};
-use raft_test_support::{Methods, Snapshots};
+use raft_test_support::{Liberty, Methods, Snapshots};
 
 use super::Bytes;
 use super::peer::Peer;
@@ -23,6 +23,9 @@ pub(super) struct Shared {
     pub(super) drops_entry_context: bool,
     /// False if no peer ever has a snapshot.
     pub(super) has_snapshots: bool,
+    /// False if the drivers create only the snapshots that they are asked for.
+    pub(super) compacts: bool,
+    liberty: Option<Liberty>,
     /// True if all peers use `async_persist`. Otherwise about half of them do.
     all_async: bool,
     refuses_changes: bool,
@@ -82,13 +85,14 @@ pub(super) struct Habits {
     pub(super) refuses_changes: bool,
     pub(super) sets_start_id: bool,
     pub(super) methods: Methods,
+    pub(super) liberty: Option<Liberty>,
     pub(super) snapshots: Snapshots,
     pub(super) early_vote_requests: bool,
     pub(super) other_config: Option<fn(&mut Config)>,
 }
 
 impl Shared {
-    pub(super) fn draw(bytes: &mut Bytes<'_>) -> Self {
+    pub(super) fn draw(bytes: &mut Bytes<'_>, liberty: Option<Liberty>) -> Self {
         let (check_quorum, in_step) =
             (bytes.pick([true, true, false]), bytes.pick([true, true, false]));
         Self {
@@ -98,7 +102,9 @@ impl Shared {
             aim: bytes.pick([0, 16, 64, 128]),
             validate_conf_changes: bytes.pick([true, true, true, false]),
             drops_entry_context: bytes.below(8) == 1,
-            has_snapshots: bytes.below(8) != 1,
+            has_snapshots: bytes.below(8) != 1 || liberty.is_some(),
+            compacts: liberty.is_none() || bytes.flag(),
+            liberty,
             refuses_changes: bytes.flag(),
             all_async: bytes.below(4) == 1,
             pre_vote: bytes.flag(),
@@ -127,11 +133,17 @@ impl Shared {
             ]),
             borrows: bytes.flag(),
             sleeps: bytes.flag(),
-            stores_first_members: bytes.flag(),
+            // A log that starts late has its members in a snapshot.
+            stores_first_members: bytes.flag() || self.liberty == Some(Liberty::LateStart),
             skips_stored_changes: bytes.below(3) == 1,
             refuses_changes: self.refuses_changes,
             sets_start_id: bytes.flag(),
-            methods: bytes.pick([Methods::Required, Methods::AllButMembersIndex, Methods::All]),
+            methods: match self.liberty {
+                Some(Liberty::None) => Methods::Required,
+                Some(Liberty::MembersIndex) => Methods::All,
+                _ => bytes.pick([Methods::Required, Methods::AllButMembersIndex, Methods::All]),
+            },
+            liberty: self.liberty,
             snapshots: if self.has_snapshots { Snapshots::Stored } else { no_snapshot },
             early_vote_requests: mistakes.early_vote_requests,
             other_config: mistakes.other_config,

@@ -2,7 +2,7 @@
 
 use raft_core::eraftpb::{ConfState, Entry, MessageType};
 use raft_core::{Ready, SnapshotStatus, Storage as _};
-use raft_test_support::{Disk, Write};
+use raft_test_support::{App, Disk, Write};
 
 use super::peer::Peer;
 use super::{Mode, trace};
@@ -78,7 +78,7 @@ impl Peer {
         {
             trace(|| format!("peer {} stores the first members {members:?}", self.config.id));
             self.first_members = members.clone();
-            disk.set_members(members.clone());
+            disk.set_first_members(members.clone());
         }
     }
 
@@ -109,7 +109,8 @@ fn parts_of(disk: &Disk, ready: &Ready) -> Vec<Write> {
     let snapshot = ready.snapshot.as_deref();
     // The first half would remove the entries of the second half that an earlier `Ready` has
     // written, so skip those that are in the log. A new snapshot leaves none there.
-    let log_stays = snapshot.is_none_or(|snapshot| disk.snapshot().as_ref() == Ok(snapshot));
+    let log_stays = snapshot
+        .is_none_or(|snapshot| App::of(&disk.log().snapshot().unwrap()) == App::of(snapshot));
     let stored = |entry: &&Entry| log_stays && disk.term(entry.index) == Ok(entry.term);
     let entries = &ready.entries[ready.entries.iter().take_while(stored).count()..];
     let halves = <[_; 2]>::from(entries.split_at(entries.len() / 2));

@@ -29,7 +29,8 @@ impl App {
     pub fn of(snapshot: &Snapshot) -> Self {
         let metadata = snapshot.metadata.clone().unwrap_or_default();
         let (index, term) = (metadata.index, metadata.term);
-        let members = metadata.conf_state.unwrap_or_default();
+        let mut members = metadata.conf_state.unwrap_or_default();
+        lists_of(&mut members).into_iter().for_each(|ids| ids.sort_unstable());
         Self { index, term, members, data: snapshot.data.clone() }
     }
 
@@ -52,6 +53,11 @@ impl App {
         assert_eq!(entry.index, self.index + 1, "entries are applied in order, each of them once");
         (self.index, self.term, self.data) = (entry.index, entry.term, data.into());
     }
+}
+
+pub(crate) fn lists_of(members: &mut ConfState) -> [&mut Vec<u64>; 4] {
+    let ConfState { voters, learners, voters_outgoing, learners_next, .. } = members;
+    [voters, learners, voters_outgoing, learners_next]
 }
 
 /// A hash of the content of an entry, without its index and term.

@@ -12,6 +12,7 @@ use raft_core::{MemStorage, RaftState, Ready, Storage, StorageError};
 
 use crate::app::App;
 use crate::bare::Bare;
+use crate::plain::{Liberty, PlainLog};
 
 /// A write to a disk.
 #[derive(Clone, Debug)]
@@ -35,6 +36,16 @@ impl Write {
         let entries = (!ready.entries.is_empty()).then(|| Self::Entries(ready.entries.clone()));
         let hard_state = ready.hard_state.map(Self::HardState);
         [snapshot, entries, hard_state].into_iter().flatten().collect()
+    }
+
+    fn apply_to_plain(&self, log: &mut PlainLog) {
+        match self {
+            Self::HardState(_) => {}
+            Self::Entries(entries) => log.append(entries),
+            Self::Snapshot(snapshot) => log.install(App::of(snapshot)),
+            Self::Checkpoint(app) => log.save(app.clone()),
+            Self::Compact(index) => log.compact(*index),
+        }
     }
 
     fn apply_to(self, log: &mut MemStorage) -> Result<(), StorageError> {
@@ -92,6 +103,9 @@ pub struct Disk {
     log: MemStorage,
     /// The data that no crash can undo.
     synced: MemStorage,
+    /// If there is one, the peer reads it instead of `log`, which then serves only the checks.
+    plain: Option<PlainLog>,
+    plain_synced: Option<PlainLog>,
     /// The writes that are not synced yet, in order, grouped with the number of their `Ready`. A
     /// crash keeps or loses a group as a whole.
     unsynced: VecDeque<(u64, Vec<Write>)>,
@@ -125,6 +139,29 @@ impl Disk {
             snapshots,
             ..Self::default()
         }
+    }
+
+    /// A disk whose peer reads a storage with this liberty instead of a `MemStorage`.
+    pub fn plain(members: ConfState, liberty: Liberty) -> Self {
+        let mut app = App { members, ..App::default() };
+        if liberty == Liberty::LateStart && !app.members.voters.is_empty() {
+            (app.index, app.term) = (5, 5);
+        }
+        let plain = Some(PlainLog::new(liberty, app.clone()));
+        Self { plain_synced: plain.clone(), plain, ..Self::new(app, Snapshots::Stored) }
+    }
+
+    /// Returns true if the storage has begun a snapshot, which `store_app` completes.
+    pub fn is_creating_snapshot(&self) -> bool {
+        self.plain.as_ref().is_some_and(|plain| plain.is_snapshot_wanted.get())
+    }
+
+    /// Stores `Ready::first_members` on a disk that has no members.
+    pub fn set_first_members(&mut self, members: ConfState) {
+        for plain in self.plain.iter_mut().chain(&mut self.plain_synced) {
+            plain.saved.members = members.clone();
+        }
+        self.set_members(members);
     }
 
     /// Writes and syncs the hard state.
@@ -169,6 +206,7 @@ impl Disk {
     pub fn write(&mut self, number: u64, writes: Vec<Write>) -> Result<(), StorageError> {
         for write in &writes {
             write.clone().apply_to(&mut self.log)?;
+            self.plain.iter_mut().for_each(|plain| write.apply_to_plain(plain));
         }
         self.unsynced.push_back((number, writes));
         Ok(())
@@ -177,8 +215,15 @@ impl Disk {
     /// Syncs all writes up to the `Ready` with this number.
     pub fn sync(&mut self, number: u64) {
         while let Some((_, writes)) = self.unsynced.pop_front_if(|(of, _)| *of <= number) {
-            complete(&mut self.synced, writes);
+            self.make_durable(writes);
         }
+    }
+
+    fn make_durable(&mut self, writes: Vec<Write>) {
+        if let Some(plain) = &mut self.plain_synced {
+            writes.iter().for_each(|write| write.apply_to_plain(plain));
+        }
+        complete(&mut self.synced, writes);
     }
 
     /// Stores the state machine, and removes the log entries up to index `compact`.
@@ -195,10 +240,10 @@ impl Disk {
     /// the oldest.
     pub fn crash(&mut self, pick: usize) {
         let left = pick % (self.unsynced.len() + 1);
-        for (_, writes) in self.unsynced.drain(..).take(left) {
-            complete(&mut self.synced, writes);
+        for (_, writes) in std::mem::take(&mut self.unsynced).into_iter().take(left) {
+            self.make_durable(writes);
         }
-        self.log = self.synced.clone();
+        (self.log, self.plain) = (self.synced.clone(), self.plain_synced.clone());
         self.app = App::of(&self.log.snapshot().unwrap());
     }
 
@@ -230,29 +275,39 @@ fn complete(log: &mut MemStorage, writes: Vec<Write>) {
 
 impl Storage for Disk {
     fn initial_state(&self) -> Result<RaftState, StorageError> {
-        if self.members_beside_log && self.methods != Methods::Required {
-            return self.log.initial_state();
-        }
-        Ok(RaftState { hard_state: self.hard_state(), conf_state: self.stored_members().1 })
+        let conf_state = match &self.plain {
+            Some(plain) => plain.in_own_order(self.stored_members().1),
+            None if self.members_beside_log && self.methods != Methods::Required => {
+                return self.log.initial_state();
+            }
+            None => self.stored_members().1,
+        };
+        Ok(RaftState { hard_state: self.hard_state(), conf_state })
     }
 
     fn entries(&self, low: u64, high: u64, max_size: u64) -> Result<Vec<Entry>, StorageError> {
-        self.log.entries(low, high, max_size)
+        match &self.plain {
+            Some(plain) => plain.entries(low, high, max_size),
+            None => self.log.entries(low, high, max_size),
+        }
     }
 
     fn term(&self, index: u64) -> Result<u64, StorageError> {
-        self.log.term(index)
+        self.plain.as_ref().map_or_else(|| self.log.term(index), |plain| plain.term(index))
     }
 
     fn first_index(&self) -> Result<u64, StorageError> {
-        self.log.first_index()
+        Ok(self.plain.as_ref().map_or(self.log.truncated(), |plain| plain.truncated).index + 1)
     }
 
     fn last_index(&self) -> Result<u64, StorageError> {
-        self.log.last_index()
+        Ok(self.plain.as_ref().map_or(self.last(), PlainLog::last_index))
     }
 
     fn snapshot(&self) -> Result<Snapshot, StorageError> {
+        if let Some(plain) = &self.plain {
+            return plain.snapshot(&self.app);
+        }
         match self.snapshots {
             Snapshots::Current => Ok(self.app.snapshot()),
             Snapshots::Stored => self.log.snapshot(),
@@ -263,17 +318,21 @@ impl Storage for Disk {
 
     fn members_index(&self) -> Option<u64> {
         match self.methods {
-            Methods::All if self.members_beside_log => self.log.members_index(),
-            Methods::All => Some(self.app.index),
+            Methods::All if self.members_beside_log && self.plain.is_none() => {
+                self.log.members_index()
+            }
+            Methods::All => Some(self.stored_members().0),
             Methods::Required | Methods::AllButMembersIndex => Bare(self).members_index(),
         }
     }
 
     fn earlier_members(&self, index: u64) -> Option<(u64, ConfState)> {
-        if self.methods == Methods::Required {
-            Bare(self).earlier_members(index)
-        } else {
-            self.log.earlier_members(index)
+        match &self.plain {
+            Some(plain) if plain.liberty == Liberty::OwnEarlierMembers => {
+                Some((0, plain.first_members()?))
+            }
+            None if self.methods != Methods::Required => self.log.earlier_members(index),
+            _ => Bare(self).earlier_members(index),
         }
     }
 }

@@ -14,6 +14,7 @@ mod broken_rules;
 mod disk;
 mod network;
 mod peer;
+mod plain;
 mod rng;
 mod safety;
 
@@ -22,5 +23,6 @@ pub use broken_rules::BrokenRule;
 pub use disk::{Disk, Methods, Snapshots, Write, persist};
 pub use network::Network;
 pub use peer::{Change, Fatal, Role, View, Work};
+pub use plain::Liberty;
 pub use rng::{Rng, mix};
 pub use safety::{SafetyChecker, all_members};

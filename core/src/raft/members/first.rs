@@ -6,20 +6,25 @@
 //! requests the members from the leader. The leader sends them with its next append. A leader that
 //! does not know them, and every raft-rs leader, sends a snapshot, which contains the members.
 //!
+//! Wrong first members could make the new peer its own only voter, so a leader sends only those
+//! that it was told: by its own leader, by its storage, or by `Config::peers`. The stored members
+//! count only if they cannot contain a change.
+//!
 //! The new peer hands them to its application in
 //! [`Ready::first_members`](crate::Ready::first_members). If the application does not store them, a
 //! restart may leave the peer with entries but without members, and it asks again. A snapshot must
 //! then reach the end of its log, because it replaces entries that the peer has acknowledged.
 
 use alloc::boxed::Box;
+use alloc::vec::Vec;
 
 use crate::EntryId;
 use crate::error::Result;
 use crate::outcome::{Ignored, Outcome};
 use crate::proto::eraftpb::{ConfState, Entry, Message, MessageType, Snapshot, SnapshotMetadata};
 use crate::raft::Raft;
-use crate::storage::Storage;
-use crate::trace::Tracer;
+use crate::storage::{self, Storage, may_contain, precede};
+use crate::trace::{Event, Tracer};
 
 /// The context of a rejected append whose sender does not know the members.
 const MEMBERS_UNKNOWN: &[u8] = b"MembersUnknown";
@@ -31,6 +36,17 @@ pub(in crate::raft) fn is_members_request(message: &Message) -> bool {
 
 fn names_members(first: &[Entry]) -> bool {
     first.first().is_some_and(|entry| entry.entry_type != 0)
+}
+
+/// The members with which a peer has restarted. Only the log shows whether some of them are the
+/// first ones, and the peer does not read it until a new peer asks.
+#[derive(Clone, Debug)]
+pub(super) struct MembersAtStart {
+    pub(super) stored: ConfState,
+    /// `stored` contains no change after this index.
+    pub(super) up_to: u64,
+    /// The members from `Config::peers`.
+    pub(super) given: ConfState,
 }
 
 impl<S: Storage, T: Tracer> Raft<S, T> {
@@ -112,20 +128,33 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
 
     /// Returns the first members, if this peer knows them and its log still starts at index 1.
     /// Otherwise a new peer needs a snapshot.
-    fn first_members(&self) -> Option<ConfState> {
-        if self.log.first_index().ok()? != 1 {
-            return None;
+    fn first_members(&self) -> Option<&ConfState> {
+        self.changes.first_members().filter(|_| self.log.first_index() == Ok(1))
+    }
+
+    /// Looks for the first members, unless the peer already knows them.
+    fn find_first_members(&mut self) {
+        self.note_first_members();
+        let known = self.changes.get().first_members.take();
+        let found = known.or_else(|| storage::first_members(self.log.storage()));
+        self.changes.get().first_members = found.or_else(|| self.first_members_at_start());
+    }
+
+    /// Reads the log once, or again after an error.
+    fn first_members_at_start(&mut self) -> Option<ConfState> {
+        let up_to = self.changes.get().at_start.as_ref()?.up_to.min(self.log.last_index());
+        let changes = self.decoded_changes_in(1..up_to + 1).map(|found| Some(found.ok()?.1));
+        let changes: Vec<_> = changes.collect::<Option<_>>()?;
+        let MembersAtStart { stored, given, .. } = *self.changes.get().at_start.take()?;
+        if !changes.iter().any(|change| may_contain(&stored, change)) {
+            return Some(stored);
         }
-        self.changes.first_members().cloned().or_else(|| {
-            let stored =
-                self.log.snapshot().ok()?.metadata.filter(|metadata| metadata.index == 0)?;
-            stored.conf_state.filter(|members| !members.voters.is_empty())
-        })
+        precede(&given, &changes, &stored).then_some(given)
     }
 
     /// Remembers the current members as the first members. It does so only once, and only if no
     /// membership change was applied before this peer started.
-    pub(super) fn note_first_members(&mut self) {
+    pub(in crate::raft) fn note_first_members(&mut self) {
         if self.starts_with_first_members {
             self.changes.get().first_members.get_or_insert_with(|| self.tracker.conf_state());
         }
@@ -143,12 +172,16 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if sent >= index.max(1) {
             return Ok(self.ignore(from, Ignored::SnapshotOnItsWay { to: from, index: sent }));
         }
-        self.note_first_members();
+        self.find_first_members();
         let known = self.first_members().is_some();
         if let Some(progress) = self.tracker.get_mut(from) {
             progress.become_probe();
             progress.lacks_members = known;
-            progress.requested_snapshot = if known { 0 } else { index.max(1) };
+            let index = if known { 0 } else { index.max(1) };
+            progress.requested_snapshot = index;
+            if progress.awaited_snapshot < index {
+                self.trace(|_| Event::SnapshotAwaited { by: from, index });
+            }
         }
         self.schedule_append(from);
         self.send_if_eager()?;
@@ -159,7 +192,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
     /// members, so they travel in a snapshot with index 0 and no data.
     pub(in crate::raft) fn members_for(&self, to: u64) -> Option<Box<Snapshot>> {
         self.tracker.get(to).filter(|progress| progress.lacks_members)?;
-        let conf_state = Some(self.first_members()?);
+        let conf_state = Some(self.first_members()?.clone());
         let metadata = Some(SnapshotMetadata { conf_state, index: 0, term: 0 });
         Some(Box::new(Snapshot { metadata, ..Snapshot::default() }))
     }

@@ -47,7 +47,7 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         if self.superseded > 0 {
             return Err(ConfChangeError::Superseded(self.superseded).into());
         }
-        // A leader that never stored the first members hands out those after the first change.
+        // A leader of version 0.5.0 or older may hand out first members that contain the change.
         let is_in_effect = replayed.is_some() || was_due && is_entered_by(&self.tracker, change);
         if !is_in_effect {
             self.switch_to(self.changed_by(change)?)?;

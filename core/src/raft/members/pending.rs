@@ -7,6 +7,7 @@
 use alloc::boxed::Box;
 use alloc::collections::VecDeque;
 
+use super::first::MembersAtStart;
 use super::replay::Replay;
 use crate::confchange::restore;
 use crate::error::{Error, Result};
@@ -36,6 +37,7 @@ pub(super) struct Changes {
     unstored: u64,
     /// The members before the first change, if the peer started with them or has learned them.
     pub(super) first_members: Option<ConfState>,
+    pub(super) at_start: Option<Box<MembersAtStart>>,
     /// The tick at which a peer without members last accepted an append.
     pub(super) accepted_at: u64,
     pub(super) replay: Option<Replay>,

@@ -7,6 +7,7 @@
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use super::first::MembersAtStart;
 use super::unindexed::{UnindexedReplay, changed};
 use crate::confchange::restore;
 use crate::error::Result;
@@ -57,8 +58,13 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             self.log.commit_to(index);
         }
         self.restore_members(stored)?;
-        self.starts_with_first_members = after == 0 && index.unwrap_or(0) == 0;
         let up_to = index.unwrap_or(last);
+        if up_to == 0 {
+            self.starts_with_first_members = true;
+        } else if self.log.first_index() == Ok(1) {
+            let at_start = MembersAtStart { stored: stored.clone(), up_to, given: given.clone() };
+            self.changes.get().at_start = Some(at_start.into());
+        }
         if after < up_to {
             let unindexed = index.is_none().then(|| UnindexedReplay::new(&self.tracker));
             let (committed, given) = (self.log.committed(), given.clone());
@@ -129,10 +135,8 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
             needs_path.then(|| self.path_from(before.clone(), next..replay.up_to + 1)).flatten();
         let counts = is_certain || path.is_some();
         replay.historic = (counts || replay.is_uncertain).then(|| before.clone());
-        if !counts {
-            return;
-        }
-        if replay.after == 0 {
+        // The next snapshot will replace them in the storage.
+        if is_stated && at == 0 {
             self.changes.get().first_members = Some(base);
         }
         if let Some(unindexed) = &mut replay.unindexed {
@@ -201,7 +205,9 @@ impl<S: Storage, T: Tracer> Raft<S, T> {
         let differs = historic.map_or(replay.is_uncertain, |it| it != self.tracker.configuration());
         let previous = replay.previous.filter(|_| differs && replay.unindexed.is_some())?;
         let (at, members) = self.log.storage().earlier_members(index - 1)?;
-        (at >= previous && members == self.tracker.conf_state()).then_some(at)
+        // The storage may list them in any order.
+        let members = restore(&self.tracker, &members, 0).ok()?;
+        (at >= previous && members.configuration() == self.tracker.configuration()).then_some(at)
     }
 
     /// Handles a change that the application has refused.

@@ -19,7 +19,7 @@ use crate::confchange::{Changer, enters_joint, leaves_joint, restore};
 use crate::error::{ConfChangeError, Error, Result};
 use crate::proto::eraftpb::{ConfChangeType, ConfChangeV2, ConfState};
 use crate::raft::Raft;
-use crate::storage::Storage;
+use crate::storage::{Storage, stated_members};
 use crate::trace::{Event, Tracer};
 use crate::tracker::{Configuration, ProgressTracker};
 use crate::types::{NONE, StateRole};
@@ -194,7 +194,7 @@ impl UnindexedReplay {
             }
         }
         let compacted = || {
-            let (_, members) = raft.log.storage().earlier_members(rest.start - 1)?;
+            let (_, members) = stated_members(raft.log.storage(), rest.start - 1)?;
             Some(self.is_stored(&restore(&self.stored, &members, 0).ok()?))
         };
         Ok(!before.or_else(compacted).ok_or(Error::MembersIndexUnknown(rest.start))?)

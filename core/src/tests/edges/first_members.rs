@@ -3,8 +3,9 @@
 use bytes::Bytes;
 
 use super::*;
+use crate::eraftpb::ConfState;
 use crate::error::{Error, StartError};
-use crate::{Ignored, Outcome, ProgressState};
+use crate::{Event, Ignored, Outcome, ProgressState, describe};
 
 const REFUSED: Result<Outcome, Error> = Ok(Outcome::Ignored(Ignored::MembersUnknown));
 
@@ -89,4 +90,72 @@ fn a_request_for_the_members_does_not_interrupt_a_snapshot() {
     node.raft_mut().tracker.get_mut(2).unwrap().become_snapshot(1);
     node.step(members_request(2)).unwrap();
     assert_eq!(node.raft().progress(2).unwrap().state, ProgressState::Snapshot);
+}
+
+/// A leader that has restarted after it added peer 3, on a storage without the first members.
+fn leader_without_first_members() -> RawNode<MemStorage, Vec<Event>> {
+    let mut storage = MemStorage::new();
+    storage.append(&append(0, &[empty(), add(3).into()], 0).entries).unwrap();
+    storage.set_members(2, ConfState { voters: [1, 2, 3].into(), ..ConfState::default() });
+    let config = Config { applied: 2, ..config(1, &[]) };
+    let mut node = RawNode::with_tracer(&config, storage, Vec::new()).unwrap();
+    node.campaign().unwrap();
+    settle(&mut node);
+    node.step(vote_answer(2, 2, true)).unwrap();
+    settle(&mut node);
+    node
+}
+
+#[test]
+fn a_leader_reports_a_join_that_waits_for_a_snapshot_until_it_has_sent_one() {
+    let mut node = leader_without_first_members();
+    let awaited_after = |node: &mut RawNode<_, _>, message| {
+        node.step(Message { term: 2, ..message }).unwrap();
+        settle(node);
+        Vec::from_iter(node.awaited_snapshots())
+    };
+    for message in [members_request(3), from(3, MsgHeartbeatResponse), members_request(3)] {
+        assert_eq!(awaited_after(&mut node, message), [(3, 1)]);
+        let lines = node.tracer().iter().filter_map(|event| describe::log_line(1, event));
+        assert_eq!(lines.filter(|(level, _)| *level == describe::Level::Warn).count(), 1);
+    }
+    assert_eq!(awaited_after(&mut node.clone(), ack(3, 1)), []);
+    assert_eq!(awaited_after(&mut node.clone(), members_request(2)), [(2, 1), (3, 1)]);
+    let mut deposed = node.clone();
+    deposed.learn_term(2, 3);
+    assert_eq!(deposed.awaited_snapshots().count(), 0);
+    node.store_mut().create_snapshot(2, None, "").unwrap();
+    assert_eq!(awaited_after(&mut node, members_request(3)), []);
+    assert_eq!(node.raft().progress(3).unwrap().state, ProgressState::Snapshot);
+}
+
+#[test]
+fn a_start_with_a_tracer_checks_the_storage_and_is_traced() {
+    let (empty, new, used) = (MemStorage::new, || MemStorage::with_voters([1]), || terms(&[1]));
+    type Start =
+        fn(&Config, MemStorage, Vec<Event>) -> Result<RawNode<MemStorage, Vec<Event>>, Error>;
+    let rows: [(Start, _, _, _); 3] = [
+        (RawNode::first_start_with_tracer, new(), empty(), StartError::NoMembers),
+        (RawNode::restart_with_tracer, used(), empty(), StartError::Empty),
+        (RawNode::join_with_tracer, empty(), used(), StartError::NotEmpty),
+    ];
+    for (start, right, wrong, error) in rows {
+        let start = |storage| start(&Config::new(1), storage, Vec::new());
+        assert!(matches!(start(right).unwrap().tracer().last(), Some(Event::Started { .. })));
+        assert_eq!(start(wrong).err(), Some(error.into()));
+    }
+}
+
+#[test]
+fn a_leader_asks_for_a_snapshot_that_replaces_a_missing_or_an_unusable_one() {
+    for (has_one_without_members, index) in [(false, 1), (true, 2)] {
+        let mut node = leader_without_first_members();
+        if has_one_without_members {
+            node.store_mut().create_snapshot(1, Some(ConfState::default()), "").unwrap();
+        }
+        node.store_mut().compact(1).unwrap();
+        node.step(Message { term: 2, reject: true, ..ack(3, 2) }).unwrap();
+        settle(&mut node);
+        assert_eq!(Vec::from_iter(node.awaited_snapshots()), [(3, index)]);
+    }
 }

@@ -22,6 +22,11 @@ impl Lang {
                 "has applied the change of members in entry {index}, but its disk has the old members",
                 "已应用条目 {index} 中的成员变更，但磁盘上仍是原来的成员"
             ),
+            Event::SnapshotAwaited { by, .. } => say!(
+                self,
+                "does not know the first members, so peer {by} needs a snapshot",
+                "不知道最初的成员，因此节点 {by} 需要快照"
+            ),
             Event::ConfChangeRefused { reason, .. } => {
                 let reason = self.reason(reason);
                 say!(self, "refuses a change of members: {reason}", "拒绝一次成员变更：{reason}")
