@@ -27,6 +27,7 @@ mod machine;
 mod member;
 mod node;
 mod options;
+mod overlay;
 mod rng;
 mod simulation;
 mod start;

@@ -3,7 +3,6 @@
 //! A command's writes go to an overlay over the store, so an error can undo them. A row's key is
 //! the table's name and the encoded key. Its value is JSON with sorted fields.
 
-use std::collections::BTreeMap;
 use std::marker::PhantomData;
 use std::ops::{Bound, RangeBounds};
 use std::time::{Duration, SystemTime};
@@ -14,6 +13,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::key::{Key, encode_text};
+use crate::overlay::{Overlay, Undo, successor};
 use crate::rng::Rng;
 
 /// The column family of the user's tables.
@@ -21,15 +21,12 @@ pub(crate) const USER_FAMILY: &str = "default";
 /// The column family for what belongs to one cluster, and is left out of a backup.
 pub(crate) const CLUSTER_FAMILY: &str = "lock";
 
-/// `None` is a deletion.
-type Write = Option<Bytes>;
-
 /// All tables at one point of the log.
 pub struct State<'a> {
     stored: &'a MemEngine,
-    overlay: BTreeMap<Vec<u8>, Write>,
+    overlay: Overlay,
     /// What the running command has replaced in the overlay.
-    undo: Vec<(Vec<u8>, Option<Write>)>,
+    undo: Vec<Undo>,
     /// Why a value of the running command could not be stored.
     failure: Option<String>,
     now_ms: u64,
@@ -62,12 +59,9 @@ impl<'a> State<'a> {
         let result = change(self);
         let result = self.failure.take().map_or(result, Err);
         while result.is_err()
-            && let Some((key, before)) = self.undo.pop()
+            && let Some(undo) = self.undo.pop()
         {
-            match before {
-                Some(write) => self.overlay.insert(key, write),
-                None => self.overlay.remove(&key),
-            };
+            self.overlay.undo(self.stored, undo);
         }
         result
     }
@@ -78,23 +72,16 @@ impl<'a> State<'a> {
     }
 
     pub(crate) fn into_writes(self) -> WriteBatch {
-        let mut batch = WriteBatch::default();
-        for (key, write) in self.overlay {
-            match write {
-                Some(value) => batch.put(key.as_slice().into(), value),
-                None => batch.delete(key.as_slice().into()),
-            }
-        }
-        batch
+        self.overlay.into_writes(self.stored)
     }
 
-    pub(crate) fn get(&self, key: &[u8]) -> Option<&Bytes> {
-        self.overlay.get(key).map_or_else(|| self.stored.get(key), Option::as_ref)
+    fn get(&self, key: &[u8]) -> Option<Bytes> {
+        self.overlay.get(self.stored, key).cloned()
     }
 
-    pub(crate) fn write(&mut self, key: Vec<u8>, write: Write) {
-        let before = self.overlay.insert(key.clone(), write);
-        self.undo.push((key, before));
+    /// `None` deletes the row.
+    pub(crate) fn write(&mut self, key: Vec<u8>, value: Option<Bytes>) {
+        self.undo.push(self.overlay.write(self.stored, key, value));
     }
 
     /// Takes the first or the last row off the range `start..end`.
@@ -102,29 +89,16 @@ impl<'a> State<'a> {
         &self,
         (start, end): &mut (Vec<u8>, Vec<u8>),
         last: bool,
-    ) -> Option<(&[u8], &Bytes)> {
-        while start < end {
-            let mut stored = self.stored.range(start, end).map(|(key, _)| &key[..]);
-            let mut written =
-                self.overlay.range::<Vec<u8>, _>(&*start..&*end).map(|(key, _)| &key[..]);
-            let key;
-            if last {
-                key = stored.next_back().max(written.next_back())?;
-                *end = key.to_vec();
-            } else {
-                key = stored.next().into_iter().chain(written.next()).min()?;
-                *start = successor(key);
-            }
-            if let Some(value) = self.get(key) {
-                return Some((key, value));
-            }
+    ) -> Option<(Vec<u8>, Bytes)> {
+        let row = self.overlay.outer_row(self.stored, (start, end), last);
+        let (key, value) = row.map(|(key, value)| (key.to_vec(), value.clone()))?;
+        if last {
+            end.clone_from(&key);
+        } else {
+            *start = successor(&key);
         }
-        None
+        Some((key, value))
     }
-}
-
-fn successor(key: &[u8]) -> Vec<u8> {
-    [key, &[0]].concat()
 }
 
 /// JSON that is the same on all members, even for a `HashMap`, and that is known to decode.
@@ -160,7 +134,7 @@ impl<K: Key, V: Serialize + DeserializeOwned> Table<K, V> {
 
     /// The value of `key`.
     pub fn get(&self, state: &State<'_>, key: &K) -> Option<V> {
-        state.get(&self.row_key(key)).map(|value| self.decoded(serde_json::from_slice(value)))
+        state.get(&self.row_key(key)).map(|value| self.decoded(serde_json::from_slice(&value)))
     }
 
     /// Sets the value of `key`. A value that JSON cannot hold, such as NaN, fails the command.
@@ -244,7 +218,7 @@ impl<K: Key, V: Serialize + DeserializeOwned> Rows<'_, K, V> {
         let (key, value) = self.state.take_row(&mut self.range, last)?;
         let mut rest = &key[self.prefix_len..];
         let key = K::decode(&mut rest).filter(|_| rest.is_empty()).ok_or("its key does not decode");
-        Some((self.table.decoded(key), self.table.decoded(serde_json::from_slice(value))))
+        Some((self.table.decoded(key), self.table.decoded(serde_json::from_slice(&value))))
     }
 }
 
@@ -253,6 +227,10 @@ impl<K: Key, V: Serialize + DeserializeOwned> Iterator for Rows<'_, K, V> {
 
     fn next(&mut self) -> Option<(K, V)> {
         self.take_row(false)
+    }
+
+    fn last(mut self) -> Option<(K, V)> {
+        self.next_back()
     }
 }
 
@@ -264,6 +242,8 @@ impl<K: Key, V: Serialize + DeserializeOwned> DoubleEndedIterator for Rows<'_, K
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeMap;
+
     use super::*;
 
     type Pair = (Vec<u8>, i8);
