@@ -1,9 +1,9 @@
 //! What a member's thread is doing. Other threads can read it while that one hangs.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
-use crate::limits::{ELECTION_TICKS, REQUEST_TICKS};
+use crate::limits::{ELECTION_TICKS, SHUTDOWN_TICKS};
 use crate::status::Status;
 
 /// Work that takes longer is reported as a stall.
@@ -21,20 +21,28 @@ pub(crate) enum Work {
 struct Current {
     work: Work,
     since: Instant,
-    /// The commands of a round are one piece of work. This is when the last of them began.
-    command_since: Instant,
 }
 
 pub(crate) struct Activity {
     current: Mutex<Current>,
+    /// When a long round was last known to run, here or with this member's writes at the leader.
+    long_round_at: Mutex<Instant>,
+    shutdown_at: OnceLock<Instant>,
     pub(crate) tick: Duration,
+}
+
+/// Ignores poison: the member stops after a panic of its own, and needs these locks to do so.
+pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Activity {
     pub(crate) fn new(tick: Duration) -> Self {
         let since = Instant::now();
         Self {
-            current: Mutex::new(Current { work: Work::Other, since, command_since: since }),
+            current: Mutex::new(Current { work: Work::Other, since }),
+            long_round_at: Mutex::new(since),
+            shutdown_at: OnceLock::new(),
             tick,
         }
     }
@@ -43,42 +51,54 @@ impl Activity {
         self.begin_at(work, Instant::now());
     }
 
-    fn begin_at(&self, work: Work, now: Instant) {
-        let mut current = self.current();
-        let continues_round = work == Work::Commands && current.work == work;
-        let since = if continues_round { current.since } else { now };
-        *current = Current { work, since, command_since: now };
+    fn begin_at(&self, work: Work, since: Instant) {
+        *lock(&self.current) = Current { work, since };
     }
 
-    fn current(&self) -> MutexGuard<'_, Current> {
-        self.current.lock().unwrap_or_else(PoisonError::into_inner)
+    pub(crate) fn note_long_round(&self) {
+        *lock(&self.long_round_at) = Instant::now();
+    }
+
+    pub(crate) fn time_since_long_round(&self) -> Duration {
+        lock(&self.long_round_at).elapsed()
+    }
+
+    pub(crate) fn note_shutdown(&self) {
+        self.shutdown_at.get_or_init(Instant::now);
+    }
+
+    pub(crate) fn is_shutdown_overdue(&self) -> bool {
+        self.shutdown_at.get().is_some_and(|at| at.elapsed() >= SHUTDOWN_TICKS * self.tick)
     }
 
     /// Returns true if the current work has taken a tick or more.
     pub(crate) fn is_busy(&self) -> bool {
-        let Current { work, since, .. } = *self.current();
+        let Current { work, since } = *lock(&self.current);
         work != Work::Idle && since.elapsed() >= self.tick
     }
 
-    /// Returns true while the leader is in a slow round, unless one command outlasts a request.
+    /// Returns true while the leader is in a long round.
     pub(crate) fn needs_heartbeats(&self) -> bool {
-        let Current { work, since, command_since } = *self.current();
-        work == Work::Commands
-            && since.elapsed() >= self.tick
-            && command_since.elapsed() < REQUEST_TICKS * self.tick
+        let Current { work, since } = *lock(&self.current);
+        work == Work::Commands && since.elapsed() >= self.tick
     }
 
-    /// Adds a stall to a status from before the current work.
-    pub(crate) fn amend(&self, mut status: Status) -> Status {
-        let Current { work, since, .. } = *self.current();
-        let time = since.elapsed();
+    /// The work that has stalled the member, and when it began.
+    pub(crate) fn stall(&self) -> Option<(&'static str, Instant)> {
+        let Current { work, since } = *lock(&self.current);
         let work = match work {
-            _ if time < STALL => return status,
-            Work::Idle => return status,
+            Work::Idle => return None,
             Work::Flush => "a flush of its disk",
             Work::Commands => "a command",
             Work::Other => "a read or its log",
         };
+        (since.elapsed() >= STALL).then_some((work, since))
+    }
+
+    /// Adds a stall to a status from before the current work.
+    pub(crate) fn amend(&self, mut status: Status) -> Status {
+        let Some((work, since)) = self.stall() else { return status };
+        let time = since.elapsed();
         status.stalled_on = Some(work.into());
         status.stalled_ms = u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
         // The others may have elected another leader by now.
@@ -97,15 +117,5 @@ fn a_stalled_member_names_its_work_and_claims_no_leadership_that_it_may_have_los
     };
     assert_eq!(after(Work::Idle, 3), (false, Some(1)));
     assert_eq!(after(Work::Flush, 3), (true, None));
-    assert_eq!(after(Work::Commands, 3), (true, Some(1)));
-    assert_eq!(after(Work::Commands, 41), (true, None));
-}
-
-#[test]
-fn heartbeats_go_on_through_a_long_round_of_short_commands() {
-    let activity = Activity::new(Duration::from_millis(200));
-    activity.begin_at(Work::Commands, Instant::now() - Duration::from_secs(41));
-    assert!(!activity.needs_heartbeats());
-    activity.begin(Work::Commands);
-    assert!(activity.needs_heartbeats());
+    assert_eq!(after(Work::Commands, 41), (true, Some(1)));
 }

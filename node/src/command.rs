@@ -18,7 +18,8 @@ pub trait Command: Serialize + DeserializeOwned + Send + 'static {
     /// So it must depend only on `self` and `state`, and change only `state`.
     ///
     /// # Errors
-    /// An error or a panic undoes the command's writes. The writer gets it as
+    /// An error, a panic or [a timeout](crate::Options::command_timeout) undoes the command's
+    /// writes. The writer gets it as
     /// [`Error::Refused`](crate::Error::Refused).
     fn apply(self, state: &mut State<'_>) -> Result<Self::Reply, String>;
 

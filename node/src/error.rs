@@ -10,7 +10,7 @@ pub type Result<T, E = Error> = std::result::Result<T, E>;
 #[derive(Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {
-    /// The command returned this error or panicked, or the request is not allowed.
+    /// The command returned this error, panicked or ran too long, or the request is not allowed.
     #[error("{0}")]
     Refused(String),
     /// This member cannot serve the request now. It is safe to retry, here or at another member.

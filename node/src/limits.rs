@@ -34,6 +34,12 @@ pub(crate) const IDEMPOTENCY_KEY_BYTES: usize = 128;
 pub(crate) const ELECTION_TICKS: u32 = 10;
 pub(crate) const RETRY_TICKS: u64 = ELECTION_TICKS as u64;
 pub(crate) const REQUEST_TICKS: u32 = 20 * ELECTION_TICKS;
+/// The default for one command, unless a request has longer.
+pub(crate) const COMMAND_TIMEOUT: Duration = Duration::from_secs(60);
+/// For the waiting requests and the transfer of the leadership.
+pub(crate) const SHUTDOWN_TICKS: u32 = 4 * ELECTION_TICKS;
+/// After those, for the last flush.
+pub(crate) const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 /// A new cluster of one listens this long, in which members of an earlier one greet it twice.
 pub(crate) const LISTEN_TICKS: u64 = 2 * RETRY_TICKS + 2;
 

@@ -9,6 +9,7 @@
 //! So a member finds its replies in its own state, whichever leader appended the batch, and even if
 //! it gets a snapshot instead of the entry. Unlike the store's sessions, these never expire.
 
+use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use bytes::{Buf as _, BufMut as _, Bytes};
@@ -21,6 +22,7 @@ use crate::command::Command;
 use crate::identity::WRITES_FORMAT;
 use crate::limits::IDEMPOTENCY_KEYS;
 use crate::state::{CLUSTER_FAMILY, State, Table, USER_FAMILY, to_json};
+use crate::stored::Stored;
 use crate::wire::{Batch, Call};
 use crate::writes;
 
@@ -81,23 +83,40 @@ pub(crate) struct Round {
     pub(crate) term: u64,
     pub(crate) now_ms: u64,
     pub(crate) seed: u64,
+    /// The errors of the calls that ran out of time in an earlier attempt, by their position.
+    pub(crate) timed_out: BTreeMap<usize, String>,
 }
 
 impl Round {
-    /// The writes of all commands, with their replies. No batch may be a repetition.
+    pub(crate) fn calls(&self) -> impl Iterator<Item = &Call> {
+        self.batches.iter().flat_map(|batch| &batch.calls)
+    }
+
+    /// The writes of all commands, with their replies. No batch may be a repetition. `set_running`
+    /// gets the position of each call that begins to run, and `None` when it has ended.
     pub(crate) fn run(
         &self,
         program: Program,
-        stored: &MemEngine,
-        mut begin_command: impl FnMut(),
+        stored: &dyn Stored,
+        set_running: impl Fn(Option<usize>),
     ) -> Result<WriteBatch, String> {
         let mut state = begin(stored, self.now_ms, self.seed);
-        if !logs_writes(stored) {
+        if !stored.read(logs_writes) {
             FORMAT.put(&mut state, &(), &WRITES_FORMAT);
         }
+        let mut position = 0;
         let mut run = |call: &Call, state: &mut State<'_>| {
-            begin_command();
-            Ok(run_once(call, state, |state| self.execute(program, call, state)).flatten())
+            let outcome = run_once(call, state, |state| {
+                if let Some(error) = self.timed_out.get(&position) {
+                    return Ok(Err(error.clone()));
+                }
+                set_running(Some(position));
+                let outcome = self.execute(program, call, state);
+                set_running(None);
+                outcome
+            });
+            position += 1;
+            Ok(outcome.flatten())
         };
         self.batches.iter().try_for_each(|batch| run_batch(batch, &mut state, &mut run))?;
         Ok(state.into_writes())
@@ -174,10 +193,10 @@ fn apply_batch(entry: &[u8], stored: &MemEngine, run: RunCall<'_>) -> Result<Wri
     Ok(state.into_writes())
 }
 
-fn begin(stored: &MemEngine, now_ms: u64, seed: u64) -> State<'_> {
-    let mut state = State::new(stored, now_ms, seed);
+fn begin(stored: &dyn Stored, now_ms: u64, seed: u64) -> State<'_> {
+    let mut state = State::over(stored, now_ms, seed);
     // The first random number that the members agree on names their cluster.
-    if seed != 0 && cluster_id(stored).is_none() {
+    if seed != 0 && stored.read(cluster_id).is_none() {
         CLUSTER_ID.put(&mut state, &(), &seed);
     }
     state

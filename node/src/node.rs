@@ -15,7 +15,9 @@ use crate::backup::Origin;
 use crate::command::Command;
 use crate::driver::{Callback, Event};
 use crate::error::{Error, Result};
-use crate::limits::{COMMAND_BYTES, IDEMPOTENCY_KEY_BYTES, queue_share};
+use crate::limits::{
+    CLOSE_TIMEOUT, COMMAND_BYTES, IDEMPOTENCY_KEY_BYTES, SHUTDOWN_TICKS, queue_share,
+};
 use crate::member::{Member, Request};
 use crate::state::{State, to_json};
 use crate::status::{MemberStatus, Status};
@@ -46,7 +48,7 @@ pub(crate) struct Shared {
     pub(crate) activity: Arc<Activity>,
     /// Closed when the driver has ended, after `end` is set.
     pub(crate) applied: watch::Receiver<u64>,
-    pub(crate) end: OnceLock<Result<()>>,
+    pub(crate) end: Arc<OnceLock<Result<()>>>,
     /// Closed when the listeners are.
     pub(crate) listening: watch::Receiver<()>,
     /// For a driver that is stuck, and so cannot time out its requests.
@@ -56,11 +58,28 @@ pub(crate) struct Shared {
     pub(crate) monitor_address: Option<SocketAddr>,
 }
 
-struct Owner(Sender<Event>);
+impl Shared {
+    fn begin_shutdown(&self) {
+        self.activity.note_shutdown();
+        let _ = self.events.send(Event::Shutdown);
+    }
+
+    /// Waits until a driver that is not stuck would have replied.
+    async fn time_out(&self, is_write: bool) {
+        tokio::time::sleep(self.timeout).await;
+        while is_write
+            && let Some(rest) = self.timeout.checked_sub(self.activity.time_since_long_round())
+        {
+            tokio::time::sleep(rest).await;
+        }
+    }
+}
+
+struct Owner(Arc<Shared>);
 
 impl Drop for Owner {
     fn drop(&mut self) {
-        let _ = self.0.send(Event::Shutdown);
+        self.0.begin_shutdown();
     }
 }
 
@@ -78,7 +97,7 @@ impl<C> std::fmt::Debug for Node<C> {
 
 impl<C: Command> Node<C> {
     pub(crate) fn new(shared: Arc<Shared>) -> Self {
-        Self { owner: Some(Arc::new(Owner(shared.events.clone()))), shared, command: PhantomData }
+        Self { owner: Some(Arc::new(Owner(shared.clone()))), shared, command: PhantomData }
     }
 
     pub(crate) fn without_ownership(&self) -> Self {
@@ -301,6 +320,7 @@ impl<C: Command> Node<C> {
             result = self.stopped() => return result,
             signal = termination() => signal.map_err(|error| Error::io("signals", &error))?,
         }
+        tracing::info!("shutting down");
         self.shutdown().await
     }
 
@@ -308,9 +328,17 @@ impl<C: Command> Node<C> {
     /// timeouts. Then closes the file and the sockets. The node stays a member.
     ///
     /// # Errors
-    /// See [`stopped`](Self::stopped).
+    /// [`Error::Io`] if a flush or a read still blocks the member five seconds later. The node then
+    /// stops when that ends, and it is safe to exit before. See also [`stopped`](Self::stopped).
     pub async fn shutdown(&self) -> Result<()> {
-        let _ = self.shared.events.send(Event::Shutdown);
+        self.shared.begin_shutdown();
+        let limit = SHUTDOWN_TICKS * self.shared.activity.tick + CLOSE_TIMEOUT;
+        if tokio::time::timeout(limit, self.driver_ended()).await.is_err() {
+            let work = self.shared.activity.stall().map_or("its requests", |(work, _)| work);
+            let reason = format!("the shutdown timed out: the member is blocked on {work}");
+            tracing::error!("{reason}");
+            return Err(Error::Io(reason));
+        }
         self.stopped().await
     }
 
@@ -340,6 +368,7 @@ impl<C: Command> Node<C> {
         finish: impl FnOnce(String, &Member) -> T + Send + 'static,
     ) -> Result<T> {
         let has_effect = !matches!(request, None | Some(Request::Read));
+        let is_write = matches!(request, Some(Request::Write(_)));
         let bytes = if let Some(Request::Write(call)) = &request { call.json.len() } else { 0 };
         let room = if request.is_some() { &self.shared.room } else { &self.shared.local_room };
         let share = room.clone().try_acquire_many_owned(queue_share(bytes));
@@ -350,13 +379,16 @@ impl<C: Command> Node<C> {
             let _ = sender.send(catch_unwind(AssertUnwindSafe(|| Ok(finish(result?, member)))));
         });
         self.shared.events.send(Event::Call(request, callback)).map_err(|_| self.stop_reason())?;
-        let error = match tokio::time::timeout(self.shared.timeout, receiver).await {
-            Ok(Ok(result)) => return result.unwrap_or_else(|panic| resume_unwind(panic)),
-            Ok(Err(_)) => {
+        let error = tokio::select! {
+            biased;
+            reply = receiver => {
+                if let Ok(result) = reply {
+                    return result.unwrap_or_else(|panic| resume_unwind(panic));
+                }
                 self.driver_ended().await;
                 self.stop_reason()
             }
-            Err(_) => {
+            () = self.shared.time_out(is_write) => {
                 Error::Unavailable("the member is blocked on a command or on disk I/O".into())
             }
         };

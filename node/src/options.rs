@@ -8,7 +8,7 @@ use clap::{Arg, ArgAction, ArgGroup, ArgMatches, value_parser};
 
 use crate::address;
 use crate::error::{Error, Result};
-use crate::limits::MEMBERS;
+use crate::limits::{COMMAND_TIMEOUT, ELECTION_TICKS, MEMBERS, REQUEST_TICKS};
 
 pub(crate) const FILE_NAME: &str = "node.redb";
 
@@ -88,6 +88,9 @@ pub struct Options {
     pub abandon_cluster: Option<u64>,
     /// The [name](crate::Command::name) of another program, whose data this one takes over.
     pub adopt_data_of: Option<String>,
+    /// A command that runs longer on this member fails, and has no effect. The default is a minute,
+    /// or twenty election timeouts if that is longer.
+    pub command_timeout: Option<Duration>,
 }
 
 impl Options {
@@ -106,6 +109,7 @@ impl Options {
             monitor: None,
             abandon_cluster: None,
             adopt_data_of: None,
+            command_timeout: None,
         }
     }
 
@@ -156,7 +160,7 @@ impl Options {
             })
         };
         let defaults = Self::new(path("data").unwrap_or_default(), start);
-        let timeout = matches.get_one("election-timeout-ms").copied().map(Duration::from_millis);
+        let duration = |name| matches.get_one(name).copied().map(Duration::from_millis);
         Self {
             listen: text("listen"),
             advertise: text("advertise"),
@@ -166,13 +170,19 @@ impl Options {
             adopt_data_of: text("adopt-data-of"),
             tls: tls(),
             insecure: matches.get_flag("insecure"),
-            election_timeout: timeout.unwrap_or(defaults.election_timeout),
+            command_timeout: duration("command-timeout-ms"),
+            election_timeout: duration("election-timeout-ms").unwrap_or(defaults.election_timeout),
             ..defaults
         }
     }
 
     pub(crate) fn file(&self) -> PathBuf {
         self.data.join(&self.file_name)
+    }
+
+    pub(crate) fn command_limit(&self) -> Duration {
+        let of_request = self.election_timeout * (REQUEST_TICKS / ELECTION_TICKS);
+        self.command_timeout.unwrap_or(COMMAND_TIMEOUT.max(of_request))
     }
 
     pub(crate) fn peers(&self) -> &[String] {
@@ -225,6 +235,9 @@ impl Options {
             _ if !(50..=10_000).contains(&self.election_timeout.as_millis()) => {
                 refuse("the election timeout must be between 50 and 10000 ms".into())
             }
+            _ if self.command_timeout == Some(Duration::ZERO) => {
+                refuse("the command timeout must be greater than 0".into())
+            }
             _ => Ok(()),
         }
     }
@@ -271,6 +284,7 @@ fn command_line() -> clap::Command {
             .requires("tls-cert"),
         flag("insecure", "Allow non-loopback addresses without TLS"),
         number("election-timeout-ms", "Election timeout; must match on all members [default: 500]"),
+        number("command-timeout-ms", "Time limit for running one command [default: 60000 or more]"),
         text("log", "LEVEL", "Log level: error, warn, info or debug [default: info]")
             .value_parser(value_parser!(tracing::Level)),
     ];

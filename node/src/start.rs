@@ -1,28 +1,28 @@
 //! Starts a node: its sockets, its file, its thread and its tasks.
 
 use std::net::SocketAddr;
-use std::sync::{Arc, OnceLock, mpsc};
+use std::sync::{Arc, mpsc};
 
 use tokio::net::TcpListener;
 use tokio::sync::{Semaphore, watch};
 
 use crate::activity::Activity;
 use crate::command::Command;
-use crate::driver::{Driver, Event, now_ms};
+use crate::driver::{Channels, Driver, Event, now_ms};
 use crate::error::{Error, Result};
 use crate::http::{self, Routes};
 use crate::limits::{
     ELECTION_TICKS, HTTP_BACKUPS, LISTEN_TICKS, LOG_ENTRIES, PART_BYTES, QUEUE_BYTES,
     REQUEST_TICKS, RESPONSE_BYTES,
 };
-use crate::machine::{Program, catch_panic};
+use crate::machine::Program;
 use crate::member::{Config, Member};
 use crate::node::{Node, Shared};
 use crate::options::{Options, Start};
 use crate::rng::random_id;
 use crate::tls::Security;
 use crate::transport::{self, Links};
-use crate::{address, data};
+use crate::{address, data, watchdog};
 
 const DEFAULT_ADDRESS: &str = "127.0.0.1:7100";
 
@@ -47,6 +47,7 @@ impl<C: Command> Node<C> {
         let probes = Security::for_probes(&options);
         let config = config(&options, address, Program::of::<C>())?;
         let (tick, joins) = (options.election_timeout / ELECTION_TICKS, config.join.is_some());
+        let command_timeout = options.command_limit();
         let open = tokio::task::spawn_blocking(move || {
             let (disk, engines) = data::open(&options, config.program)?;
             Member::start(config, &engines, now_ms()).map(|member| (disk, member))
@@ -68,7 +69,7 @@ impl<C: Command> Node<C> {
             backup_room: Arc::new(Semaphore::new(HTTP_BACKUPS)),
             activity: Arc::new(Activity::new(tick)),
             status,
-            end: OnceLock::new(),
+            end: Arc::default(),
             timeout: 2 * REQUEST_TICKS * tick,
             applied,
             listening,
@@ -77,15 +78,15 @@ impl<C: Command> Node<C> {
             monitor_address,
         });
         let node = Self::new(shared.clone());
-        let driver = Driver::new(disk, Links::new(peers.clone()), shared.activity.clone());
-        let thread = std::thread::Builder::new().name("raft-node".into()).spawn(move || {
-            let end = catch_panic(|| driver.run(member, &inbox, &publisher, &reporter));
-            let end = end.map_err(Error::Apply).flatten();
-            let _ = shared.end.set(end.inspect_err(|error| tracing::error!("stopped: {error}")));
-            // Whoever learns of the end must find the inbox closed.
-            drop((inbox, publisher));
-        });
-        thread.map_err(|error| Error::io("cannot start a thread", &error))?;
+        let watched =
+            watchdog::spawn(Links::new(peers.clone()), &shared.activity, command_timeout)?;
+        let channels = Channels {
+            events: inbox,
+            applied: publisher,
+            status: reporter,
+            end: shared.end.clone(),
+        };
+        Driver::new(member, Program::of::<C>(), disk, watched, channels).spawn(None)?;
 
         let inner = node.without_ownership();
         tokio::spawn(async move {
@@ -99,15 +100,20 @@ impl<C: Command> Node<C> {
             tokio::select! { () = transport::listen(listener, peers, deliver) => {}, () = until_end => {} }
             drop(is_listening);
         });
-        tracing::info!("listening for peers on {address}");
-        http_address.inspect(|address| tracing::info!("listening for HTTP on {address}"));
-        monitor_address.inspect(|address| tracing::info!("listening for probes on {address}"));
+        node.log_addresses();
         if let Some(index) = awaited_index
             && let Err(error) = node.applied_after(index).await
         {
             return node.stopped().await.and(Err(error));
         }
         Ok(node)
+    }
+
+    fn log_addresses(&self) {
+        tracing::info!("listening for peers on {}", self.address());
+        self.http_address().inspect(|address| tracing::info!("listening for HTTP on {address}"));
+        self.monitor_address()
+            .inspect(|address| tracing::info!("listening for probes on {address}"));
     }
 }
 

@@ -15,6 +15,7 @@ use serde::de::DeserializeOwned;
 use crate::key::{Key, encode_text};
 use crate::overlay::{Overlay, Undo, successor};
 use crate::rng::Rng;
+use crate::stored::Stored;
 
 /// The column family of the user's tables.
 pub(crate) const USER_FAMILY: &str = "default";
@@ -23,7 +24,7 @@ pub(crate) const CLUSTER_FAMILY: &str = "lock";
 
 /// All tables at one point of the log.
 pub struct State<'a> {
-    stored: &'a MemEngine,
+    stored: &'a dyn Stored,
     overlay: Overlay,
     /// What the running command has replaced in the overlay.
     undo: Vec<Undo>,
@@ -35,6 +36,10 @@ pub struct State<'a> {
 
 impl<'a> State<'a> {
     pub(crate) fn new(stored: &'a MemEngine, now_ms: u64, seed: u64) -> Self {
+        Self::over(stored, now_ms, seed)
+    }
+
+    pub(crate) fn over(stored: &'a dyn Stored, now_ms: u64, seed: u64) -> Self {
         let (overlay, undo, failure) = Default::default();
         Self { stored, overlay, undo, failure, now_ms, rng: Rng::new(seed) }
     }
@@ -61,27 +66,27 @@ impl<'a> State<'a> {
         while result.is_err()
             && let Some(undo) = self.undo.pop()
         {
-            self.overlay.undo(self.stored, undo);
+            self.stored.read(|stored| self.overlay.undo(stored, undo));
         }
         result
     }
 
     /// The tables as they are now.
     pub(crate) fn copy(&self) -> Self {
-        Self { overlay: self.overlay.clone(), ..Self::new(self.stored, self.now_ms, 0) }
+        Self { overlay: self.overlay.clone(), ..Self::over(self.stored, self.now_ms, 0) }
     }
 
     pub(crate) fn into_writes(self) -> WriteBatch {
-        self.overlay.into_writes(self.stored)
+        self.stored.read(|stored| self.overlay.into_writes(stored))
     }
 
     fn get(&self, key: &[u8]) -> Option<Bytes> {
-        self.overlay.get(self.stored, key).cloned()
+        self.stored.read(|stored| self.overlay.get(stored, key).cloned())
     }
 
     /// `None` deletes the row.
     pub(crate) fn write(&mut self, key: Vec<u8>, value: Option<Bytes>) {
-        self.undo.push(self.overlay.write(self.stored, key, value));
+        self.undo.push(self.stored.read(|stored| self.overlay.write(stored, key, value)));
     }
 
     /// Takes the first or the last row off the range `start..end`.
@@ -90,8 +95,10 @@ impl<'a> State<'a> {
         (start, end): &mut (Vec<u8>, Vec<u8>),
         last: bool,
     ) -> Option<(Vec<u8>, Bytes)> {
-        let row = self.overlay.outer_row(self.stored, (start, end), last);
-        let (key, value) = row.map(|(key, value)| (key.to_vec(), value.clone()))?;
+        let (key, value) = self.stored.read(|stored| {
+            let row = self.overlay.outer_row(stored, (start, end), last);
+            row.map(|(key, value)| (key.to_vec(), value.clone()))
+        })?;
         if last {
             end.clone_from(&key);
         } else {

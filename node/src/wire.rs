@@ -37,6 +37,18 @@ pub(crate) struct Call {
     pub(crate) since_version: u32,
 }
 
+impl Call {
+    /// For the log: the JSON up to the name of the variant, or of the first field.
+    pub(crate) fn name(&self) -> String {
+        self.json
+            .chars()
+            .take_while(|it| !":,".contains(*it))
+            .take(60)
+            .chain("...".chars())
+            .collect()
+    }
+}
+
 /// The commands that were waiting at one member. It is also a log entry: with commands in the format
 /// of release 0.4.0, and without any as a probe.
 #[derive(Clone, PartialEq, Message)]
@@ -138,6 +150,8 @@ pub(crate) struct Greeting {
     pub(crate) abandoned: BTreeSet<u64>,
     /// The sender's applied index, and the digest of its state there.
     pub(crate) digest: Option<(u64, u64)>,
+    /// The sequence number of the receiver's batch, while the sender runs it in a long round.
+    pub(crate) running: Option<(u64, u64)>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -87,6 +87,7 @@ impl Member {
         }
         self.learn(from, greeting);
         self.forget_earlier_cluster();
+        greeting.running.inspect(|&batch| self.extend_deadlines(batch));
         self.digests.received.extend(greeting.digest.map(|digest| (from, digest)));
         if self.is_former_member(from) {
             self.refuse(&greeting.own, was_removed(from), false);
@@ -156,6 +157,7 @@ impl Member {
             program: self.identity.program.clone(),
             abandoned: self.identity.abandoned.clone(),
             digest: self.digest(),
+            running: None,
         }
     }
 

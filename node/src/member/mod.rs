@@ -53,7 +53,7 @@ use crate::address::is_connectable;
 use crate::bootstrap::REGION;
 use crate::error::{Error, Result};
 use crate::identity::Identity;
-use crate::limits::{ELECTION_TICKS, FRAME_BYTES, LOG_BYTES, RETRY_TICKS};
+use crate::limits::{ELECTION_TICKS, FRAME_BYTES, LOG_BYTES, RETRY_TICKS, SHUTDOWN_TICKS};
 use crate::machine::{self, Program, Round};
 use crate::rng::Rng;
 use crate::wire::{Batch, Body, Control, Header, Packet};
@@ -62,7 +62,6 @@ pub(crate) type Peer = raft_kv::Peer<LogLines>;
 
 /// For proposals. Their effect is read from the state, so the store's answer is not needed.
 const NO_TOKEN: Token = Token(0);
-const SHUTDOWN_TICKS: u64 = 4 * RETRY_TICKS;
 
 /// The world around a member.
 pub(crate) trait Io {
@@ -74,10 +73,6 @@ pub(crate) trait Io {
     fn send(&mut self, address: &str, packet: Packet);
     /// Ends a request. After a read's `Ok`, the state of `member` is new enough for it.
     fn reply(&mut self, request: u64, result: Result<String>, member: &Member);
-    /// The leader begins to run the next command of a round, which may take long.
-    fn begin_command(&mut self) {}
-    /// The writes of `round` take effect with the entry at `index`, if they were appended.
-    fn end_round(&mut self, round: Round, index: Option<u64>);
     /// Shows work before anything of it is written or sent.
     fn observe(&mut self, _work: &DriverWork, _peer: &Peer) {}
 }
@@ -237,7 +232,10 @@ impl Member {
     }
 
     /// Does all work that is due. After an error the member must be dropped.
-    pub(crate) fn drive(&mut self, io: &mut dyn Io) -> Result<()> {
+    ///
+    /// Returns early with a round. The caller must run it on [`state`](Self::state), call
+    /// [`finish_round`](Self::finish_round) and drive again, before it hands over anything else.
+    pub(crate) fn drive(&mut self, io: &mut dyn Io) -> Result<Option<Round>> {
         loop {
             self.now_ms = io.now_ms();
             if self.identity.cluster == 0 {
@@ -252,10 +250,12 @@ impl Member {
             self.failure.take().map_or(Ok(()), Err)?;
             if self.waits_to_found() {
                 self.deliver(io);
-                return Ok(());
+                return Ok(None);
             }
             self.advance_requests();
-            self.propose_held(io)?;
+            if let Some(round) = self.next_round() {
+                return Ok(Some(round));
+            }
             self.advance_changes();
             self.advance_guard();
             if self.is_removed() {
@@ -264,7 +264,7 @@ impl Member {
             let outbox = self.store.take_outbox();
             self.send_messages(outbox.messages);
             self.deliver(io);
-            let Some(work) = self.store.handle_ready()? else { return Ok(()) };
+            let Some(work) = self.store.handle_ready()? else { return Ok(None) };
             self.perform(work, io)?;
         }
     }
@@ -312,7 +312,7 @@ impl Member {
 
     /// Refuses new requests, finishes the others, and hands the leadership over.
     pub(crate) fn shut_down(&mut self) {
-        self.shutdown_at.get_or_insert(self.ticks + SHUTDOWN_TICKS);
+        self.shutdown_at.get_or_insert(self.ticks + u64::from(SHUTDOWN_TICKS));
     }
 
     fn hand_over(&mut self) {

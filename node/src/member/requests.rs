@@ -47,6 +47,7 @@ pub(super) struct Requests {
     /// The requests at the end of `batch` that have no reply yet.
     sent: VecDeque<(u64, u64)>,
     write_attempt: Attempt,
+    were_deadlines_extended: bool,
     reads: VecDeque<(u64, u64)>,
     /// The last read that `read_attempt` covers.
     last_read: u64,
@@ -174,6 +175,20 @@ impl Member {
                 self.replies.push((request, outcome.map_err(error_of)));
             }
         }
+    }
+
+    /// A write does not time out while the leader runs it, so its caller learns how it ends.
+    pub(super) fn extend_deadlines(&mut self, running: (u64, u64)) {
+        if running == self.requests.batch.sequence() {
+            let deadline = self.ticks + u64::from(REQUEST_TICKS);
+            self.requests.sent.iter_mut().for_each(|it| it.0 = deadline);
+            self.requests.were_deadlines_extended = true;
+        }
+    }
+
+    /// Returns true if that has happened since the last call.
+    pub(crate) fn has_extended_deadlines(&mut self) -> bool {
+        std::mem::take(&mut self.requests.were_deadlines_extended)
     }
 
     pub(super) fn expire_requests(&mut self) {

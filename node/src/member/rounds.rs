@@ -10,12 +10,13 @@
 use std::collections::BTreeMap;
 use std::mem::take;
 
+use raft_kv::WriteBatch;
+
+use super::Member;
 use super::group_commit::GroupCommit;
-use super::{Io, Member};
-use crate::error::{Error, Result};
 use crate::identity::{Contact, WRITES_FORMAT};
 use crate::machine::{self, Round};
-use crate::wire::Batch;
+use crate::wire::{Batch, Body, Control, Greeting, Packet};
 use crate::writes;
 
 pub(super) const TOO_OLD: &str =
@@ -26,6 +27,8 @@ pub(super) struct Rounds {
     /// Each member's batch that waits for the next round.
     held: BTreeMap<u64, Batch>,
     pub(super) group: GroupCommit,
+    /// The member does its other work between two rounds, even if the first was not appended.
+    has_just_finished: bool,
 }
 
 impl Member {
@@ -36,33 +39,51 @@ impl Member {
         }
     }
 
-    pub(super) fn propose_held(&mut self, io: &mut dyn Io) -> Result<()> {
+    pub(super) fn next_round(&mut self) -> Option<Round> {
         let Some(peer) = self.store.peer().filter(|_| self.is_leader()) else {
             self.rounds = Rounds::default();
-            return Ok(());
+            return None;
         };
-        if peer.storage().applied_index() < peer.raft().log().last_index() {
-            return Ok(());
+        if take(&mut self.rounds.has_just_finished)
+            || peer.storage().applied_index() < peer.raft().log().last_index()
+        {
+            return None;
         }
         let may_log_writes = self.member_of_old_release().is_none();
         let switches = may_log_writes && !self.identity.logs_writes;
-        let Rounds { held, group } = &mut self.rounds;
+        let Rounds { held, group, .. } = &mut self.rounds;
         held.retain(|_, batch| !machine::is_repetition(peer.kv(), batch));
         if !group.start(held.len(), self.now_ms) && !switches {
-            return Ok(());
+            return None;
         }
         let batches = take(held).into_values();
         if !may_log_writes {
             batches.for_each(|batch| _ = self.propose(batch));
-            return Ok(());
+            return None;
         }
         let (term, now_ms, seed) = (self.term(), self.now_ms, self.rng.number());
-        let round = Round { batches: batches.collect(), term, now_ms, seed };
-        let written = round.run(self.config.program, peer.kv(), || io.begin_command());
-        let entries = writes::entries(&written.map_err(Error::Apply)?, self.config.part_bytes);
-        let last = entries.into_iter().try_fold(0, |_, entry| self.append(entry));
-        io.end_round(round, last);
-        Ok(())
+        Some(Round { batches: batches.collect(), term, now_ms, seed, ..Round::default() })
+    }
+
+    /// Returns the index of the entry with which the writes take effect, if they were appended.
+    pub(crate) fn finish_round(&mut self, written: &WriteBatch) -> Option<u64> {
+        self.rounds.has_just_finished = true;
+        let entries = writes::entries(written, self.config.part_bytes);
+        entries.into_iter().try_fold(0, |_, entry| self.append(entry))
+    }
+
+    /// The packets that tell other members that their batches are running, each with its address.
+    pub(crate) fn progress_reports(&self, round: &Round) -> Vec<(String, Packet)> {
+        let report = |batch: &Batch| {
+            let contact = self.identity.others.get(&batch.member)?;
+            let greeting = Greeting { running: Some(batch.sequence()), ..self.greeting() };
+            let header = self.header(batch.member, contact.disk);
+            Some((
+                contact.address.clone(),
+                Packet { header, body: Body::Control(Control::Greeting(greeting)) },
+            ))
+        };
+        round.batches.iter().filter_map(report).collect()
     }
 
     /// A member for which the log must still carry commands. A founder that has never started is

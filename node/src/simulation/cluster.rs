@@ -17,7 +17,7 @@ use crate::entrance::{self, Sources};
 use crate::error::{Error, Result};
 use crate::identity::Identity;
 use crate::limits::{LISTEN_TICKS, REQUEST_TICKS};
-use crate::machine::{Program, Round};
+use crate::machine::Program;
 use crate::member::{Config, Io, Member, Peer, Request};
 use crate::options::{Options, Start};
 use crate::rng::Rng;
@@ -229,7 +229,13 @@ impl<'a> Cluster<'a> {
         if self.ticks_now(self.current) {
             member.tick()?;
         }
-        member.drive(self)?;
+        while let Some(round) = member.drive(self)? {
+            let (program, empty) = (self.program(self.current), MemEngine::default());
+            let written = round.run(program, member.state().unwrap_or(&empty), |_| ());
+            if let Some(index) = member.finish_round(&written.map_err(Error::Apply)?) {
+                self.oracle.proposed(index, program, round);
+            }
+        }
         self.machines[self.current].has_work = member.is_delaying();
         Ok(())
     }
@@ -346,12 +352,6 @@ impl Io for Cluster<'_> {
 
     fn reply(&mut self, request: u64, result: Result<String>, member: &Member) {
         self.judge(|oracle| oracle.replied(request, result, member));
-    }
-
-    fn end_round(&mut self, round: Round, index: Option<u64>) {
-        if let Some(index) = index {
-            self.oracle.proposed(index, self.program(self.current), round);
-        }
     }
 
     fn observe(&mut self, work: &DriverWork, peer: &Peer) {

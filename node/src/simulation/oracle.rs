@@ -101,6 +101,7 @@ impl<'a> Oracle<'a> {
                 now_ms: batch.now_ms,
                 seed: batch.seed,
                 batches: vec![batch],
+                ..Round::default()
             },
         ))
     }

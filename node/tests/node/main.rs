@@ -6,6 +6,7 @@ mod heavy_commands;
 #[cfg(unix)]
 mod learners;
 mod library;
+mod long_commands;
 #[cfg(unix)]
 mod process;
 #[cfg(unix)]
