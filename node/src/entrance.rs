@@ -72,7 +72,7 @@ pub(crate) fn first_records(
 
 pub(crate) fn check_own_data(options: &Options, program: Program, engines: &Engines) -> Result<()> {
     check_program(options, program, owner(engines, program)?.as_deref())?;
-    check_start(&options.start, engines)
+    check_start(options, engines)
 }
 
 fn check_program(options: &Options, program: Program, owner: Option<&str>) -> Result<()> {
@@ -104,8 +104,11 @@ fn owner(engines: &Engines, program: Program) -> Result<Option<String>> {
     Ok(is_foreign.then(|| "unknown".into()))
 }
 
-fn check_start(start: &Start, engines: &Engines) -> Result<()> {
-    let identity = Identity::load(engines)?;
+fn check_start(options: &Options, engines: &Engines) -> Result<()> {
+    let (start, identity) = (&options.start, Identity::load(engines)?);
+    let address = options.advertise.as_ref().or(options.listed_address());
+    let has_replaced_founder = !(1..=options.peers().len() as u64).contains(&identity.id)
+        && address == Some(&identity.own.address);
     let is_joining =
         identity.cluster == 0 && store_ident(engines)?.is_some_and(|it| it.store_id != identity.id);
     let was_always_alone = !is_joining
@@ -123,6 +126,7 @@ fn check_start(start: &Start, engines: &Engines) -> Result<()> {
         Start::New | Start::Existing if is_joining && identity.id == 0 => Err(Error::Config(
             "this node has not finished joining: pass --join again, or use an empty folder".into(),
         )),
+        Start::Fixed(..) if has_replaced_founder => Ok(()),
         Start::Fixed(id, _) | Start::Wait(id) if *id != identity.id => Err(Error::Config(format!(
             "the data belongs to member {}, not member {id}",
             identity.id

@@ -76,6 +76,9 @@ pub(crate) struct Identity {
     /// The ids of the clusters whose data the operator has given up.
     #[serde(default)]
     pub(crate) abandoned: BTreeSet<u64>,
+    /// Their addresses. Members that join later learn them too.
+    #[serde(default)]
+    pub(crate) removed_founders: BTreeSet<String>,
     /// True after the switch to [`WRITES_FORMAT`]. It is stored as the record's first byte, so that
     /// release 0.4.0 refuses the file from then on.
     #[serde(skip)]

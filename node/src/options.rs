@@ -19,7 +19,8 @@ pub(crate) const FILE_NAME: &str = "node.redb";
 pub enum Start {
     /// It creates a cluster of one.
     New,
-    /// It has this id among first members with these addresses, which count from 1.
+    /// It has this id among first members with these addresses, which count from 1. If their
+    /// cluster has removed the member at its address, it joins with a new id.
     Fixed(u64, Vec<String>),
     /// It joins through the member with this address, and gets an id.
     Join(String),
@@ -256,7 +257,7 @@ fn command_line() -> clap::Command {
         path("data", "DIR", "Folder for this member's data").required(true),
         flag("new", "On first start, create a single-member cluster"),
         text("join", "ADDRESS", "On first start, join the cluster through this member"),
-        text("peers", "A,B,C", "On first start, create a cluster with these members")
+        text("peers", "A,B,C", "Without data, create a cluster of these members, or rejoin it")
             .value_delimiter(',')
             .requires("id"),
         number("id", "This member's position in --peers, starting at 1")

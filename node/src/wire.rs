@@ -148,6 +148,8 @@ pub(crate) struct Greeting {
     pub(crate) program: Option<String>,
     #[serde(default)]
     pub(crate) abandoned: BTreeSet<u64>,
+    #[serde(default)]
+    pub(crate) removed_founders: BTreeSet<String>,
     /// The sender's applied index, and the digest of its state there.
     pub(crate) digest: Option<(u64, u64)>,
     /// The sequence number of the receiver's batch, while the sender runs it in a long round.

@@ -76,6 +76,9 @@ impl Member {
     }
 
     pub(super) fn receive_greeting(&mut self, header: Header, greeting: &Greeting) {
+        if self.answer_removed_founder(header, greeting) {
+            return;
+        }
         let Header { from, .. } = header;
         let is_new = !self.is_reachable(from)
             || self.contact(from).is_none_or(|known| known.start < greeting.own.start);
@@ -102,6 +105,7 @@ impl Member {
 
     pub(super) fn learn(&mut self, from: u64, greeting: &Greeting) {
         self.identity.abandoned.extend(&greeting.abandoned);
+        self.identity.removed_founders.extend(greeting.removed_founders.iter().cloned());
         for (&id, contact) in greeting.others.iter().chain([(&from, &greeting.own)]) {
             if id != self.id() {
                 let known = self.identity.others.entry(id).or_default();
@@ -137,7 +141,11 @@ impl Member {
     }
 
     pub(super) fn greet_all(&mut self) {
+        self.note_removed_founders();
         let greeting = self.greeting();
+        for address in &greeting.removed_founders {
+            self.greet_if_vacant(address);
+        }
         for &id in greeting.others.keys() {
             self.send(id, Body::Control(Control::Greeting(greeting.clone())));
         }
@@ -156,6 +164,7 @@ impl Member {
             others,
             program: self.identity.program.clone(),
             abandoned: self.identity.abandoned.clone(),
+            removed_founders: self.identity.removed_founders.clone(),
             digest: self.digest(),
             running: None,
         }
@@ -177,7 +186,7 @@ fn was_removed(id: u64) -> String {
 }
 
 /// An address that is not known yet agrees with any other.
-fn lists_agree(one: &[String], other: &[String]) -> bool {
+pub(super) fn lists_agree(one: &[String], other: &[String]) -> bool {
     let agree = |(a, b): (&String, &String)| a == b || !is_connectable(a) || !is_connectable(b);
     !one.is_empty() && one.len() == other.len() && one.iter().zip(other).all(agree)
 }

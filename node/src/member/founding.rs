@@ -109,7 +109,8 @@ pub(super) fn check_restart(identity: &Identity) -> Result<()> {
 fn error(cluster: u64, reason: &str) -> Error {
     Error::Config(format!(
         "{reason:.400}. To keep the data of cluster {cluster:016x}, remove this member from it \
-         and --join with an empty folder, or --recover from the surviving members. Either option \
+         and start again with an empty folder and the same --peers or --join, or --recover \
+         from the surviving members. Either option \
          loses any writes that this node acknowledged in a new cluster, so keep its folder, which \
          --recover can read. To discard the earlier cluster's data instead, pass --abandon-cluster \
          {cluster:016x}"

@@ -190,8 +190,6 @@ impl Member {
             }
             Change::Promote(_) | Change::Remove(_) => return None,
         };
-        let has_address =
-            |it: &Peer| self.contact(it.id).is_some_and(|it| it.address == new.address);
         if self.member(id).is_some() {
             Some(format!("node {id} is already a member"))
         } else if self.is_too_old(new) {
@@ -200,7 +198,7 @@ impl Member {
             Some(format!("id {id} has already been used: choose a new one"))
         } else if new.disk != 0 && self.identity.others.values().any(|it| it.disk == new.disk) {
             Some("the node was removed: use an empty folder to rejoin".into())
-        } else if let Some(Peer { id, .. }) = self.members().find(has_address) {
+        } else if let Some(Peer { id, .. }) = self.member_at(&new.address) {
             Some(format!(
                 "member {id} already uses address {}; if it is dead, remove it first",
                 new.address

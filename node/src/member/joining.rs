@@ -20,8 +20,14 @@ impl Member {
     }
 
     pub(super) fn ask_to_join(&mut self) {
-        let Some(address) = self.config.join.clone() else { return };
-        if self.ticks == u64::from(REQUEST_TICKS) {
+        let is_late = self.ticks == u64::from(REQUEST_TICKS);
+        let Some(address) = self.config.join.clone() else {
+            if is_late {
+                self.warn("still joining: waiting for a member of the cluster to connect".into());
+            }
+            return;
+        };
+        if is_late {
             self.warn(format!(
                 "still joining: is {address} the peer address of a member with a leader, and can that member connect to {}?", self.identity.own.address
             ));
@@ -31,7 +37,7 @@ impl Member {
         }
     }
 
-    fn send_join(&mut self, address: String) {
+    pub(super) fn send_join(&mut self, address: String) {
         let (contact, program) = (self.identity.own.clone(), self.config.program.name.into());
         self.send_to(
             address,
@@ -55,7 +61,9 @@ impl Member {
                 self.learn(header.from, &greeting);
                 self.greet_all();
             }
-            Control::Refusal(Refusal { reason, .. }) if is_reply && self.config.join.is_some() => {
+            Control::Refusal(Refusal { reason, .. })
+                if is_reply && (self.id() == 0 || self.config.join.is_some()) =>
+            {
                 return Err(Error::Config(format!(
                     "the cluster rejected this node: {reason:.300}"
                 )));

@@ -8,6 +8,7 @@
 //! | `admission.rs` | tells members from strangers, and learns addresses |
 //! | `founding.rs` | keeps a new cluster from taking the place of one with data |
 //! | `joining.rs` | a new node's way into the cluster |
+//! | `vacancies.rs` | the way back for a founder that was wiped and removed |
 //! | `requests.rs` | forwards and repeats writes and reads |
 //! | `rounds.rs` | the leader runs commands, and logs their writes |
 //! | `digests.rs` | compares the state with that of the others |
@@ -27,6 +28,7 @@ mod report;
 mod requests;
 mod rounds;
 mod unflushed;
+mod vacancies;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::mem::take;
@@ -127,25 +129,7 @@ impl Member {
     pub(crate) fn start(config: Config, engines: &Engines, now_ms: u64) -> Result<Self> {
         let saved_identity = Identity::load(engines)?;
         let identity = identity_at_start(saved_identity.clone(), &config, now_ms)?;
-        let store_id = store_ident(engines)?.unwrap_or_default().store_id;
-        let peer = PeerConfig {
-            election_tick: ELECTION_TICKS,
-            seed: config.seed,
-            pre_vote: true,
-            check_quorum: true,
-            log_gc: LogGc { count_limit: config.log_entries, ..LogGc::default() },
-            log_bytes_max: LOG_BYTES,
-            store_rules: StoreRules { compact_to, ..StoreRules::default() },
-            max_command_bytes: FRAME_BYTES,
-            // Only one round is uncommitted at a time, and it must fit whole.
-            max_uncommitted_size: u64::MAX,
-            ..PeerConfig::new(metapb::Peer { id: identity.id, store_id, role: 0 }, REGION)
-        };
-        let mut store = Store::open(&StoreConfig { peer }, engines, LogLines)?;
-        store.set_procedure(config.program.procedure);
-        if let Some(peer) = store.peer_mut() {
-            peer.set_start_id(identity.own.start);
-        }
+        let store = open_store(&config, &identity, engines)?;
         Ok(Self {
             rng: Rng::new(config.seed),
             config,
@@ -197,6 +181,9 @@ impl Member {
     /// Fails only on a node that has never been part of a cluster, when it learns that it cannot be.
     pub(crate) fn receive(&mut self, Packet { header, body }: Packet) -> Result<()> {
         match body {
+            Body::Control(Control::Greeting(greeting)) if header.to == 0 => {
+                self.receive_vacancy(header, &greeting)?;
+            }
             Body::Control(control) if self.is_joining() => {
                 self.receive_as_joiner(header, control)?;
             }
@@ -439,9 +426,36 @@ impl Member {
         self.members().filter(|member| member.role() != PeerRole::Learner)
     }
 
+    fn member_at(&self, address: &str) -> Option<metapb::Peer> {
+        self.members().find(|it| self.contact(it.id).is_some_and(|it| it.address == address))
+    }
+
     fn member(&self, id: u64) -> Option<metapb::Peer> {
         self.members().find(|member| member.id == id)
     }
+}
+
+fn open_store(config: &Config, identity: &Identity, engines: &Engines) -> Result<Store<LogLines>> {
+    let store_id = store_ident(engines)?.unwrap_or_default().store_id;
+    let peer = PeerConfig {
+        election_tick: ELECTION_TICKS,
+        seed: config.seed,
+        pre_vote: true,
+        check_quorum: true,
+        log_gc: LogGc { count_limit: config.log_entries, ..LogGc::default() },
+        log_bytes_max: LOG_BYTES,
+        store_rules: StoreRules { compact_to, ..StoreRules::default() },
+        max_command_bytes: FRAME_BYTES,
+        // Only one round is uncommitted at a time, and it must fit whole.
+        max_uncommitted_size: u64::MAX,
+        ..PeerConfig::new(metapb::Peer { id: identity.id, store_id, role: 0 }, REGION)
+    };
+    let mut store = Store::open(&StoreConfig { peer }, engines, LogLines)?;
+    store.set_procedure(config.program.procedure);
+    if let Some(peer) = store.peer_mut() {
+        peer.set_start_id(identity.own.start);
+    }
+    Ok(store)
 }
 
 fn identity_at_start(mut identity: Identity, config: &Config, now_ms: u64) -> Result<Identity> {
@@ -458,8 +472,10 @@ fn identity_at_start(mut identity: Identity, config: &Config, now_ms: u64) -> Re
     identity.program = Some(config.program.name.into());
     identity.abandoned.extend(config.abandon_cluster);
     identity.own.address.clone_from(&config.address);
+    // A node that has taken a founder's place learns from the cluster who is at the other places.
+    let is_listed = (1..=config.peers.len() as u64).contains(&identity.id);
     for (id, address) in (1..).zip(&config.peers) {
-        if id != identity.id && is_connectable(address) {
+        if is_listed && id != identity.id && is_connectable(address) {
             identity.others.entry(id).or_default().address.clone_from(address);
         }
     }

@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use raft_kv::{MemEngine, PeerStorage, StoreRules};
 
-use super::cluster::Cluster;
-use super::finding::Verdict;
+use super::cluster::{Cluster, Machine};
+use super::finding::{Verdict, ensure};
 use super::network::address;
 use super::plan::{MACHINES, TICK_MS};
 use crate::backup::{self, Origin};
@@ -116,6 +116,7 @@ impl Cluster<'_> {
         };
         self.end_recording("disks are wiped");
         (0..MACHINES).filter(|it| !survivors.contains(it)).for_each(|it| self.wipe(it));
+        let lines = self.machines.each_ref().map(|it| it.start.clone());
         if restores && let Some(&first) = wiped.first() {
             self.back_up(survivor);
             self.machines[first].start = self.start_from_backup();
@@ -134,14 +135,46 @@ impl Cluster<'_> {
             }
             self.pass(ticks)?;
         }
-        wiped.iter().for_each(|&machine| self.wipe(machine));
+        // Some keep what those starts have left on their disks. But a majority of the founders may
+        // have begun a cluster, whose folders only the operator can give up.
+        let listed = wiped.iter().filter(|&&it| matches!(lines[it], Start::Fixed(..))).count();
+        let wipes_all = restores
+            || survivors.len() <= wiped.len()
+            || 2 * listed > self.identity(survivor).founders.len();
+        wiped
+            .iter()
+            .filter(|&it| wipes_all || it % 2 == survivor % 2)
+            .for_each(|&it| self.wipe(it));
+        wiped.iter().for_each(|&it| self.crash(it));
         if survivors.len() <= wiped.len() {
             self.recover(survivor);
             return Ok(());
         }
         wiped.iter().for_each(|&it| _ = self.request(survivor, Request::Remove(ids[it])));
-        self.settle()?;
-        wiped.iter().for_each(|&it| self.start_newest(it, Start::Join(address(survivor))));
+        self.pass(FOUNDING_TICKS)?;
+        wiped.iter().for_each(|&it| self.machines[it].start = lines[it].clone());
+        self.replace_with_old_command_lines(&wiped, survivor)
+    }
+
+    /// A removed member with a list of peers must join again by itself. A lone founder must serve
+    /// nothing, and the operator tells it to join.
+    fn replace_with_old_command_lines(&mut self, removed: &[usize], survivor: usize) -> Verdict {
+        for &machine in removed {
+            self.machines[machine].version = self.versions.len() - 1;
+            self.start(machine, self.machines[machine].start.clone());
+            self.request(machine, Request::Read);
+        }
+        self.pass(3 * FOUNDING_TICKS)?;
+        for &machine in removed {
+            if self.machines[machine].member.as_ref().is_none_or(|it| it.applied() == 0) {
+                let Machine { start, error, .. } = &self.machines[machine];
+                ensure(!matches!(start, Start::Fixed(..)), || {
+                    format!("node {} did not rejoin after its removal: {error:?}", machine + 1)
+                })?;
+                self.wipe(machine);
+                self.start_newest(machine, Start::Join(address(survivor)));
+            }
+        }
         Ok(())
     }
 

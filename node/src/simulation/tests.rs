@@ -584,6 +584,89 @@ fn a_member_that_lost_its_disk_stops_and_is_replaced_at_its_address() {
 }
 
 #[test]
+fn each_member_is_replaced_twice_with_its_first_command_line() {
+    let mut cluster = Cluster::of_three(0);
+    for (machine, id) in THREE.into_iter().cycle().zip(4..10) {
+        let (old, other) = (cluster.status(machine).id, (machine + 1) % 3);
+        cluster.found(machine, &THREE);
+        if id % 2 == 0 {
+            // A supervisor starts it before the operator has removed it.
+            cluster.pass(30).unwrap();
+            assert!(cluster.machines[machine].member.is_none());
+        }
+        cluster.crash(machine);
+        cluster.ask(other, Request::Remove(old)).unwrap();
+        cluster.pass(2).unwrap();
+        // It restarts at each stage of its way back.
+        for ticks in [1, 1, 10, 10, 40] {
+            cluster.restart(machine);
+            cluster.pass(ticks).unwrap();
+            cluster.crash(machine);
+        }
+        assert_eq!(cluster.settle().unwrap().members.len(), 3);
+        assert_eq!(cluster.status(machine).id, id);
+        assert_eq!(cluster.ask(machine, write(0)).unwrap(), (id - 2).to_string());
+    }
+}
+
+#[test]
+fn a_member_that_has_joined_at_a_listed_address_starts_with_that_position_only() {
+    let mut cluster = Cluster::of_three(0);
+    cluster.wipe(2);
+    cluster.ask(0, Request::Remove(3)).unwrap();
+    cluster.act(2, &Action::Start(0));
+    cluster.ask(2, write(0)).unwrap();
+    for position in [2, 3] {
+        cluster.crash(2);
+        cluster.machines[2].start = Start::Fixed(position, THREE.map(address).into());
+        cluster.restart(2);
+        assert_eq!(cluster.machines[2].member.is_some(), position == 3);
+    }
+    assert_eq!(cluster.ask(2, write(0)).unwrap(), "3");
+}
+
+#[test]
+fn removed_founders_found_nothing_beside_a_member_that_never_met_them() {
+    for founders in [&THREE[..1], &THREE] {
+        let mut cluster = Cluster::running(&[Program::of::<Add>()], founders);
+        for (new, old) in [(3, founders), (4, &[3])] {
+            cluster.act(new, &Action::Start(old[0]));
+            cluster.pass(50).unwrap();
+            for &machine in old {
+                cluster.ask(new, Request::Remove(cluster.identity(machine).id)).unwrap();
+                cluster.pass(20).unwrap();
+                cluster.wipe(machine);
+            }
+        }
+        for &machine in founders {
+            cluster.found(machine, founders);
+            cluster.request(machine, Request::Read);
+        }
+        cluster.pass(100).unwrap();
+        let is_alone = founders.len() == 1;
+        assert_eq!(cluster.has_stopped_with(0, "--abandon-cluster"), is_alone);
+        assert_eq!(cluster.status(4).members.len(), if is_alone { 1 } else { 4 });
+    }
+}
+
+#[test]
+fn a_founder_of_another_cluster_at_a_vacant_address_does_not_join_and_may_abandon_it() {
+    let mut cluster = Cluster::of_three(0);
+    cluster.wipe(2);
+    cluster.ask(0, Request::Remove(3)).unwrap();
+    cluster.found(2, &[2, 3]);
+    cluster.pass(30).unwrap();
+    assert!(cluster.has_stopped_with(2, "--abandon-cluster"));
+    cluster.machines[2].abandon_cluster = cluster.oracle.cluster();
+    cluster.restart(2);
+    cluster.found(3, &[2, 3]);
+    cluster.pass(80).unwrap();
+    assert!(cluster.status(2).leader.is_some());
+    assert_ne!(cluster.status(2).cluster, cluster.status(0).cluster);
+    assert_eq!((cluster.status(0).members.len(), cluster.status(0).warning), (2, None));
+}
+
+#[test]
 fn a_refused_node_in_a_restart_loop_holds_up_no_other_change() {
     for (seed, refused) in (0..4).flat_map(|seed| THREE.map(|machine| (seed, machine))) {
         let mut cluster = Cluster::of_three(seed);
