@@ -31,7 +31,7 @@ use crate::status::Status;
 use crate::tls::Security;
 use crate::transport::LastWarning;
 use crate::write_timeout::WriteTimeout;
-use crate::{address, transport};
+use crate::{address, fingerprint, transport};
 
 const HEADER_BYTES: usize = 64 << 10;
 /// The number of connections limits responses up to this size well enough.
@@ -96,7 +96,14 @@ pub(crate) fn bad_request(reason: impl Display) -> Failure {
 
 pub(crate) async fn route<C: Command>(node: Node<C>, request: Request) -> Reply {
     Ok(match (request.method().as_str(), request.uri().path()) {
-        ("POST", "/command") => json(&write(&node, &request, parse(&request)?).await?),
+        ("POST", "/command") => {
+            let command: C = parse(&request)?;
+            let key = idempotency_key(&request)?.map(|key| {
+                let sent = fingerprint::of_request(request.body());
+                (key, fingerprint::of_command(&command).into_iter().chain([sent]).collect())
+            });
+            json(&node.submit(key, None, command).await?)
+        }
         ("GET", "/status") => json(&node.status().await?),
         ("GET", "/backup") => backup(&node, request.uri().query().unwrap_or_default()).await?,
         ("GET", "/members") => json(&node.members().await?),
@@ -181,14 +188,9 @@ fn count_response<C>(node: &Node<C>, response: Response, is_read: bool) -> Reply
     }
 }
 
-pub(crate) async fn write<C: Command>(
-    node: &Node<C>,
-    request: &Request,
-    command: C,
-) -> Result<C::Reply, Failure> {
+pub(crate) fn idempotency_key(request: &Request) -> Result<Option<String>, Failure> {
     let key = request.headers().get("idempotency-key").map(|key| key.to_str().map(str::to_owned));
-    let key = key.transpose().map_err(|_| bad_request("the idempotency key must be ASCII"))?;
-    Ok(node.submit(key, None, command).await?)
+    key.transpose().map_err(|_| bad_request("the idempotency key must be ASCII"))
 }
 
 pub(crate) fn parse<T: DeserializeOwned>(request: &Request) -> Result<T, Failure> {

@@ -107,7 +107,9 @@ async fn route(node: Node<KeyValue>, request: Request) -> Reply {
         "POST" => KeyValue::Swap(key, http::parse(&request)?),
         _ => return Ok(http::method_not_allowed("GET, HEAD, PUT, DELETE, POST")),
     };
-    Ok(http::json(&http::write(&node, &request, command).await?))
+    // The same request always gives the same JSON, so it needs no fingerprints.
+    let key = http::idempotency_key(&request)?.map(|key| (key, Vec::new()));
+    Ok(http::json(&node.submit(key, None, command).await?))
 }
 
 #[derive(Default)]

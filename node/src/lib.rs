@@ -17,6 +17,7 @@ mod data;
 mod driver;
 mod entrance;
 mod error;
+mod fingerprint;
 mod http;
 mod identity;
 mod import;

@@ -43,6 +43,10 @@ const FORMAT: Table<(), u8> = Table::in_family(CLUSTER_FAMILY, "format");
 const JOINERS: Table<u64, String> = Table::in_family(CLUSTER_FAMILY, "joiners");
 /// The checksum and the outcome of the command with each idempotency key.
 const OUTCOMES: Table<String, (u32, Outcome)> = Table::in_family(IDEMPOTENCY_FAMILY, "outcomes");
+/// The checksum and the fingerprints of the same commands. A leader of release 0.5.0 may expire and
+/// reuse a key without touching this table, so a row counts only if its checksum is the same.
+const FINGERPRINTS: Table<String, (u32, Vec<u32>)> =
+    Table::in_family(IDEMPOTENCY_FAMILY, "fingerprints");
 const KEYS_BY_AGE: Table<u64, String> = Table::in_family(IDEMPOTENCY_FAMILY, "ages");
 
 /// A [`Command`] without its type, so that the node is compiled once.
@@ -228,21 +232,38 @@ pub(crate) fn run_once<E>(
     let Some(key) = &call.idempotency_key else { return run(state) };
     let checksum = Crc32::of(call.json.as_bytes());
     match OUTCOMES.get(state, key) {
-        Some((first, outcome)) if first == checksum => return Ok(outcome),
+        Some((first, outcome))
+            if first == checksum || shares_fingerprint(call, key, first, state) =>
+        {
+            return Ok(outcome);
+        }
         Some(_) => return Ok(Err(KEY_REUSED.into())),
         None => {}
     }
     let outcome = run(state)?;
     let number = KEYS_BY_AGE.last(state).map_or(0, |(last, _)| last + 1);
     OUTCOMES.put(state, key, &(checksum, outcome.clone()));
+    if !call.fingerprints.is_empty() {
+        FINGERPRINTS.put(state, key, &(checksum, call.fingerprints.clone()));
+    }
     KEYS_BY_AGE.put(state, &number, key);
     if let Some(oldest) = number.checked_sub(IDEMPOTENCY_KEYS)
         && let Some(key) = KEYS_BY_AGE.get(state, &oldest)
     {
         OUTCOMES.delete(state, &key);
+        // A member of release 0.4.0, which runs the same command, would keep a row from a backup.
+        if FORMAT.get(state, &()).is_some() {
+            FINGERPRINTS.delete(state, &key);
+        }
         KEYS_BY_AGE.delete(state, &oldest);
     }
     Ok(outcome)
+}
+
+/// Returns true if `call` repeats the command with the checksum `first`, although its JSON differs.
+fn shares_fingerprint(call: &Call, key: &String, first: u32, state: &State<'_>) -> bool {
+    let (_, stored) = FINGERPRINTS.get(state, key).filter(|row| row.0 == first).unwrap_or_default();
+    call.fingerprints.iter().any(|it| *it == first || stored.contains(it))
 }
 
 fn session_key(member: u64) -> raft_kv::Key {
@@ -297,4 +318,40 @@ pub(crate) fn payload(entry: &Entry) -> Option<Bytes> {
         return None;
     }
     Some(RaftCmdRequest::decode(entry.data.clone()).ok()?.requests.pop()?.put?.value)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::fingerprint;
+
+    fn run(state: &mut State<'_>, key: &str, json: &str, fingerprints: &[u32]) -> Outcome {
+        let (idempotency_key, fingerprints) = (Some(key.into()), fingerprints.into());
+        let call = Call { json: json.into(), idempotency_key, fingerprints, ..Call::default() };
+        run_once(&call, state, |_| Ok(Ok(json.into()))).flatten()
+    }
+
+    #[test]
+    fn a_key_from_a_release_without_fingerprints_matches_what_its_client_sent() {
+        let stored = MemEngine::default();
+        let state = &mut State::new(&stored, 0, 0);
+        run(state, "k", "0", &[7]).unwrap();
+        // That release expires the key, and stores it for another command.
+        OUTCOMES.delete(state, &"k".into());
+        let first = run(state, "k", r#"{"a":1,"b":2}"#, &[]);
+        let sent = fingerprint::of_request(br#"{ "b": 2, "a": 1 }"#);
+        assert_eq!(run(state, "k", r#"{"a":1,"b":2,"c":3}"#, &[sent]), first);
+        assert_eq!(run(state, "k", "0", &[7]), Err(KEY_REUSED.into()));
+    }
+
+    #[test]
+    fn fingerprints_expire_with_their_key() {
+        let stored = MemEngine::default();
+        let state = &mut State::new(&stored, 0, 0);
+        FORMAT.put(state, &(), &WRITES_FORMAT);
+        run(state, "old", "1", &[1]).unwrap();
+        KEYS_BY_AGE.put(state, &(IDEMPOTENCY_KEYS - 1), &"other".into());
+        run(state, "new", "2", &[2]).unwrap();
+        assert_eq!(Vec::from_iter(FINGERPRINTS.iter(state).map(|row| row.0)), ["new"]);
+    }
 }

@@ -22,7 +22,7 @@ use crate::member::{Member, Request};
 use crate::state::{State, to_json};
 use crate::status::{MemberStatus, Status};
 use crate::wire::Call;
-use crate::{address, backup};
+use crate::{address, backup, fingerprint};
 
 /// One member of a cluster that replicates commands of type `C`. Clones share it, and it shuts
 /// down when the last one is dropped.
@@ -114,12 +114,14 @@ impl<C: Command> Node<C> {
     }
 
     /// Like [`write`](Self::write), but safe to retry after any error, at any member: a command
-    /// with one of the last 100,000 idempotency keys only gets its first result again.
+    /// with one of the last 100,000 idempotency keys only gets its first result again. The retry
+    /// may have its `HashSet`s in another order, and new fields that are `None`, zero or empty.
     ///
     /// # Errors
     /// Also [`Error::Refused`] if the key was used for another command, or has not 1 to 128 bytes.
     pub async fn write_with_key(&self, idempotency_key: &str, command: C) -> Result<C::Reply> {
-        self.submit(Some(idempotency_key.into()), None, command).await
+        let fingerprints = Vec::from_iter(fingerprint::of_command(&command));
+        self.submit(Some((idempotency_key.into(), fingerprints)), None, command).await
     }
 
     /// Like [`write`](Self::write), but only while this member leads in `term`. So the command
@@ -133,10 +135,12 @@ impl<C: Command> Node<C> {
 
     pub(crate) async fn submit(
         &self,
-        idempotency_key: Option<String>,
+        key_and_fingerprints: Option<(String, Vec<u32>)>,
         term: Option<u64>,
         command: C,
     ) -> Result<C::Reply> {
+        let (idempotency_key, fingerprints) = key_and_fingerprints.unzip();
+        let fingerprints = fingerprints.unwrap_or_default();
         let json = to_json(&command).map_err(Error::Refused)?;
         if json.len() > COMMAND_BYTES {
             return Err(Error::Refused(format!(
@@ -152,8 +156,14 @@ impl<C: Command> Node<C> {
             )));
         }
         let since_version = command.since_version();
-        let request =
-            Request::Write(Call { request: 0, json, idempotency_key, term, since_version });
+        let request = Request::Write(Call {
+            request: 0,
+            json,
+            idempotency_key,
+            term,
+            since_version,
+            fingerprints,
+        });
         let reply = self.call(Some(request), |reply, _| reply).await?;
         serde_json::from_str(&reply)
             .map_err(|error| Error::Unknown(format!("cannot decode the reply: {error}")))

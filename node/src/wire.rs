@@ -35,6 +35,9 @@ pub(crate) struct Call {
     pub(crate) term: Option<u64>,
     #[prost(uint32, tag = "5")]
     pub(crate) since_version: u32,
+    /// With an idempotency key: further checksums by which a retry is recognised.
+    #[prost(fixed32, repeated, tag = "6")]
+    pub(crate) fingerprints: Vec<u32>,
 }
 
 impl Call {

@@ -58,7 +58,11 @@ impl Member {
         }
         let batches = take(held).into_values();
         if !may_log_writes {
-            batches.for_each(|batch| _ = self.propose(batch));
+            for mut batch in batches {
+                // All members must recognise the same retries.
+                batch.calls.iter_mut().for_each(|call| call.fingerprints.clear());
+                self.propose(batch);
+            }
             return None;
         }
         let (term, now_ms, seed) = (self.term(), self.now_ms, self.rng.number());

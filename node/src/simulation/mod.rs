@@ -20,6 +20,7 @@ pub use self::finding::{Finding, FindingKind};
 use self::plan::{Generator, Plan};
 use self::reference::{Demands, Execution, Rule};
 use crate::command::Command;
+use crate::fingerprint;
 use crate::machine::Program;
 use crate::rng::Rng;
 use crate::state::{State, to_json};
@@ -186,6 +187,7 @@ fn generator<C: Command>(generate: impl Fn(&mut Rng) -> C + 'static) -> Generato
         let command = generate(rng);
         Ok(Call {
             json: to_json(&command)?,
+            fingerprints: Vec::from_iter(fingerprint::of_command(&command)),
             since_version: command.since_version(),
             ..Call::default()
         })

@@ -14,6 +14,8 @@ mod proxy;
 #[cfg(unix)]
 mod released;
 #[cfg(unix)]
+mod retries;
+#[cfg(unix)]
 mod server;
 mod tls;
 #[cfg(unix)]

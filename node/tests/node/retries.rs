@@ -1,0 +1,69 @@
+//! A retry gets the first reply, although its command is serialised in another way.
+
+use std::collections::HashSet;
+use std::path::Path;
+
+use raft_node::{Command, Error, Node, Start, State};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use tempfile::tempdir;
+
+use crate::library::options;
+use crate::process::{Client, HANG};
+
+/// Each run has another reply.
+#[derive(Serialize, Deserialize)]
+struct Order<T>(T);
+
+impl<T: Serialize + DeserializeOwned + Send + 'static> Command for Order<T> {
+    type Reply = u64;
+
+    fn apply(self, state: &mut State<'_>) -> Result<u64, String> {
+        Ok(state.random())
+    }
+
+    fn name() -> &'static str {
+        "Order"
+    }
+}
+
+#[derive(Serialize, Deserialize)]
+struct Old {
+    items: HashSet<u32>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct New {
+    items: HashSet<u32>,
+    note: Option<String>,
+    #[serde(default = "std::process::id")]
+    clerk: u32,
+}
+
+async fn start<C: Command>(folder: &Path) -> Node<C> {
+    let mut options = options(folder, "1", Start::New);
+    options.http = options.listen.clone();
+    Node::start(options).await.unwrap()
+}
+
+fn post(node: &Node<impl Command>, body: &str) -> (u16, String) {
+    let mut client = Client::connect(node.http_address().unwrap(), HANG).unwrap();
+    client.call("POST /command", "idempotency-key: http\r\n", body.as_bytes()).unwrap()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_command_with_a_set_is_the_same_after_an_upgrade_that_adds_fields() {
+    let (folder, items) = (tempdir().unwrap(), || HashSet::from_iter(0..20));
+    let body = r#"{"items":[1,2,3,4,5,6,7,8,9]}"#;
+    let node = start(folder.path()).await;
+    let first =
+        (node.write_with_key("call", Order(Old { items: items() })).await, post(&node, body));
+    assert!(first.0.is_ok() && first.1.0 == 200, "{first:?}");
+    node.shutdown().await.unwrap();
+
+    let node = start(folder.path()).await;
+    let write = |note| node.write_with_key("call", Order(New { items: items(), note, clerk: 0 }));
+    assert_eq!((write(None).await, post(&node, body)), first);
+    assert!(matches!(write(Some(String::new())).await, Err(Error::Refused(_))));
+    assert_eq!(post(&node, r#"{"items":[1]}"#).0, 422);
+}
