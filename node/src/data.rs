@@ -41,13 +41,15 @@ pub(crate) fn open(options: &Options, program: Program) -> Result<(Disk, Engines
     }
     // It can take longer than an election timeout, so a running member never does it.
     if store.is_worth_compacting().is_ok_and(|worth| worth) {
+        tracing::info!("compacting {}", path.display());
         store.compact().map_err(|error| disk_error(&path, &error))?;
     }
     Ok((Disk { store, path }, engines))
 }
 
 fn open_existing(path: &Path) -> Result<(NativeStore, Engines)> {
-    fs::metadata(path).map_err(|error| Error::io(path.display(), &error))?;
+    let bytes = fs::metadata(path).map_err(|error| Error::io(path.display(), &error))?.len();
+    tracing::info!("loading {} ({bytes} bytes)", path.display());
     let (store, engines) = NativeStore::open(path).map_err(|error| disk_error(path, &error))?;
     if engines.kv.is_empty() {
         return Err(Error::Damaged(format!("the contents of {} have been lost", path.display())));
@@ -57,6 +59,7 @@ fn open_existing(path: &Path) -> Result<(NativeStore, Engines)> {
 
 impl Sources for Options {
     fn backup(&self, file: &Path) -> Result<Vec<u8>> {
+        tracing::info!("loading the backup {}", file.display());
         fs::read(file).map_err(|error| Error::io(file.display(), &error))
     }
 

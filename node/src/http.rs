@@ -24,10 +24,13 @@ use tokio::time::timeout;
 
 use crate::command::Command;
 use crate::error::Error;
-use crate::limits::{HTTP_BODY_BYTES, HTTP_CONNECTIONS, RESPONSE_BYTES, SOCKET_TIMEOUT};
+use crate::limits::{
+    HTTP_BACKUPS, HTTP_BODY_BYTES, HTTP_CONNECTIONS, RESPONSE_BYTES, SOCKET_TIMEOUT,
+};
 use crate::machine::KEY_REUSED;
 use crate::node::Node;
 use crate::status::Status;
+use crate::throttle::warn_throttled;
 use crate::tls::Security;
 use crate::transport::LastWarning;
 use crate::write_timeout::WriteTimeout;
@@ -152,8 +155,10 @@ async fn backup<C: Command>(node: &Node<C>, query: &str) -> Reply {
     let stale = form_urlencoded::parse(query.as_bytes()).find(|(name, _)| name == "stale");
     let is_stale = stale.map_or(Ok(false), |(_, value)| value.parse());
     let is_stale = is_stale.map_err(|_| bad_request("stale must be true or false"))?;
-    let share =
-        node.shared.backup_room.clone().try_acquire_owned().map_err(|_| Error::Overloaded)?;
+    let share = node.shared.backup_room.clone().try_acquire_owned().map_err(|_| {
+        warn_throttled!("rejected a backup: reached the limit of {HTTP_BACKUPS} at a time");
+        Error::Overloaded
+    })?;
     // The share must last while the file is made, even if the client hangs up.
     let node = node.clone();
     let made = tokio::spawn(async move {
@@ -181,7 +186,8 @@ fn count_response<C>(node: &Node<C>, response: Response, is_read: bool) -> Reply
         return Ok(response);
     }
     let share = u32::try_from(bytes.min(RESPONSE_BYTES)).unwrap_or(u32::MAX);
-    match node.shared.response_room.clone().try_acquire_many_owned(share) {
+    let share = node.shared.response_room.clone().try_acquire_many_owned(share);
+    match share.inspect_err(|_| warn_throttled!("dropped a response: the reply buffer is full")) {
         Ok(_share) => Ok(response.map(|bytes| Bytes::from_owner(CountedBody { bytes, _share }))),
         Err(_) if is_read => Err(Error::Overloaded.into()),
         Err(_) => Err(Error::Unknown("the reply buffer is full".into()).into()),
@@ -237,7 +243,7 @@ async fn serve_connection<C: Command>(
     let stream = match timeout(SOCKET_TIMEOUT, security.accept(socket)).await {
         Ok(Ok(stream)) => WriteTimeout::new(stream, SOCKET_TIMEOUT),
         Ok(Err(error)) => return reported.connection_failed(&error),
-        Err(_) => return,
+        Err(_) => return warn_throttled!("connection closed: the TLS handshake timed out"),
     };
     let service = service_fn(|request| async {
         let reply = async {
@@ -252,10 +258,19 @@ async fn serve_connection<C: Command>(
     builder.timer(TokioTimer::new()).header_read_timeout(SOCKET_TIMEOUT).max_buf_size(HEADER_BYTES);
     let mut connection = pin!(builder.serve_connection(TokioIo::new(stream), service));
     tokio::select! {
-        _ = connection.as_mut() => return,
+        result = connection.as_mut() => return result.unwrap_or_else(|error| log_limit(&error)),
         () = node.driver_ended() => connection.as_mut().graceful_shutdown(),
     }
     let _ = connection.await;
+}
+
+fn log_limit(error: &hyper::Error) {
+    if error.is_parse_too_large() {
+        warn_throttled!("rejected a request: its headers exceed the limit of {HEADER_BYTES} bytes");
+    } else if error.is_timeout() {
+        // Each idle connection ends like this.
+        tracing::debug!("connection closed: no request within {SOCKET_TIMEOUT:?}");
+    }
 }
 
 async fn receive(
@@ -279,10 +294,14 @@ async fn receive(
     }
     match timeout(SOCKET_TIMEOUT, Limited::new(body, HTTP_BODY_BYTES).collect()).await {
         Ok(Ok(body)) => Ok(Request::from_parts(head, body.to_bytes())),
-        Ok(Err(error)) if error.is::<LengthLimitError>() => Err(Failure(
-            StatusCode::PAYLOAD_TOO_LARGE,
-            format!("request body exceeds the limit of {HTTP_BODY_BYTES} bytes"),
-        )),
-        _ => Err(bad_request("incomplete request body")),
+        Ok(Err(error)) if error.is::<LengthLimitError>() => {
+            let reason = format!("request body exceeds the limit of {HTTP_BODY_BYTES} bytes");
+            warn_throttled!("{reason}");
+            Err(Failure(StatusCode::PAYLOAD_TOO_LARGE, reason))
+        }
+        _ => {
+            warn_throttled!("rejected a request: its body was cut off or timed out");
+            Err(bad_request("incomplete request body"))
+        }
     }
 }

@@ -250,6 +250,11 @@ pub(crate) fn run_once<E>(
     if let Some(oldest) = number.checked_sub(IDEMPOTENCY_KEYS)
         && let Some(key) = KEYS_BY_AGE.get(state, &oldest)
     {
+        if oldest.is_multiple_of(IDEMPOTENCY_KEYS) {
+            tracing::info!(
+                "{number} idempotency keys were used; all but the last {IDEMPOTENCY_KEYS} expire"
+            );
+        }
         OUTCOMES.delete(state, &key);
         // A member of release 0.4.0, which runs the same command, would keep a row from a backup.
         if FORMAT.get(state, &()).is_some() {

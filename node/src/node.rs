@@ -21,6 +21,7 @@ use crate::limits::{
 use crate::member::{Member, Request};
 use crate::state::{State, to_json};
 use crate::status::{MemberStatus, Status};
+use crate::throttle::warn_throttled;
 use crate::wire::Call;
 use crate::{address, backup, fingerprint};
 
@@ -143,9 +144,9 @@ impl<C: Command> Node<C> {
         let fingerprints = fingerprints.unwrap_or_default();
         let json = to_json(&command).map_err(Error::Refused)?;
         if json.len() > COMMAND_BYTES {
-            return Err(Error::Refused(format!(
-                "command exceeds the limit of {COMMAND_BYTES} bytes"
-            )));
+            let reason = format!("command exceeds the limit of {COMMAND_BYTES} bytes");
+            warn_throttled!("{reason}");
+            return Err(Error::Refused(reason));
         }
         if idempotency_key
             .as_ref()
@@ -382,10 +383,14 @@ impl<C: Command> Node<C> {
         let bytes = if let Some(Request::Write(call)) = &request { call.json.len() } else { 0 };
         let room = if request.is_some() { &self.shared.room } else { &self.shared.local_room };
         let share = room.clone().try_acquire_many_owned(queue_share(bytes));
-        let share = share.map_err(|_| Error::Overloaded)?;
+        let share =
+            share.map_err(|_| Error::Overloaded).inspect_err(|error| warn_throttled!("{error}"))?;
         let (sender, receiver) = oneshot::channel();
         let callback: Callback = Box::new(move |result, member| {
             drop(share);
+            if let Err(error @ (Error::Unavailable(_) | Error::Unknown(_))) = &result {
+                warn_throttled!("a request failed: {error}");
+            }
             let _ = sender.send(catch_unwind(AssertUnwindSafe(|| Ok(finish(result?, member)))));
         });
         self.shared.events.send(Event::Call(request, callback)).map_err(|_| self.stop_reason())?;
@@ -411,13 +416,13 @@ fn with_state<T>(member: &Member, read: impl FnOnce(&State<'_>) -> T) -> T {
 }
 
 #[cfg(unix)]
-async fn termination() -> std::io::Result<()> {
+pub(crate) async fn termination() -> std::io::Result<()> {
     use tokio::signal::unix::{SignalKind, signal};
     let mut terminate = signal(SignalKind::terminate())?;
     tokio::select! { result = tokio::signal::ctrl_c() => result, _ = terminate.recv() => Ok(()) }
 }
 
 #[cfg(not(unix))]
-async fn termination() -> std::io::Result<()> {
+pub(crate) async fn termination() -> std::io::Result<()> {
     tokio::signal::ctrl_c().await
 }

@@ -35,7 +35,7 @@ pub enum Start {
     Recover(Vec<PathBuf>),
 }
 
-/// PEM files for mutual TLS.
+/// PEM files for mutual TLS. Each new connection uses their current content.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Tls {
@@ -114,8 +114,8 @@ impl Options {
         }
     }
 
-    /// Reads the program's command line, and exits after `--help`. Also sends log lines to standard
-    /// error, unless the program has set a `tracing` subscriber.
+    /// Reads the program's command line, and exits after `--help` or `--version`. Also sends log
+    /// lines to standard error, unless the program has set a `tracing` subscriber.
     ///
     /// # Errors
     /// [`Error::Config`] if the command line is wrong.
@@ -290,6 +290,8 @@ fn command_line() -> clap::Command {
             .value_parser(value_parser!(tracing::Level)),
     ];
     clap::Command::new("node")
+        .display_name(env!("CARGO_PKG_NAME"))
+        .version(env!("CARGO_PKG_VERSION"))
         .about(
             "Runs one member of a Raft group. Each member keeps the full state in memory and \
                 on disk.",

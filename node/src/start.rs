@@ -4,10 +4,11 @@ use std::net::SocketAddr;
 use std::sync::{Arc, mpsc};
 
 use tokio::net::TcpListener;
-use tokio::sync::{Semaphore, watch};
+use tokio::sync::{Semaphore, oneshot, watch};
 
 use crate::activity::Activity;
 use crate::command::Command;
+use crate::data::Disk;
 use crate::driver::{Channels, Driver, Event, now_ms};
 use crate::error::{Error, Result};
 use crate::http::{self, Routes};
@@ -15,9 +16,9 @@ use crate::limits::{
     ELECTION_TICKS, HTTP_BACKUPS, LISTEN_TICKS, LOG_ENTRIES, PART_BYTES, QUEUE_BYTES,
     REQUEST_TICKS, RESPONSE_BYTES,
 };
-use crate::machine::Program;
+use crate::machine::{Program, catch_panic};
 use crate::member::{Config, Member};
-use crate::node::{Node, Shared};
+use crate::node::{Node, Shared, termination};
 use crate::options::{Options, Start};
 use crate::rng::random_id;
 use crate::tls::Security;
@@ -38,6 +39,17 @@ impl<C: Command> Node<C> {
     }
 
     pub(crate) async fn start_with(options: Options, routes: Routes<C>) -> Result<Self> {
+        // Until `serve` handles them, signals end a process by default. But the first process of a
+        // container has no such default.
+        tokio::select! {
+            node = Self::launch(options, routes) => node,
+            Ok(()) = termination(), if std::process::id() == 1 => {
+                Err(Error::Unavailable("a signal interrupted the start".into()))
+            }
+        }
+    }
+
+    async fn launch(options: Options, routes: Routes<C>) -> Result<Self> {
         options.check()?;
         let (peers, clients) = (Security::for_peers(&options)?, Security::for_clients(&options)?);
         let listen = options.listen.as_ref().or(options.listed_address());
@@ -48,11 +60,7 @@ impl<C: Command> Node<C> {
         let config = config(&options, address, Program::of::<C>())?;
         let (tick, joins) = (options.election_timeout / ELECTION_TICKS, config.join.is_some());
         let command_timeout = options.command_limit();
-        let open = tokio::task::spawn_blocking(move || {
-            let (disk, engines) = data::open(&options, config.program)?;
-            Member::start(config, &engines, now_ms()).map(|member| (disk, member))
-        });
-        let (disk, member) = open.await.map_err(|error| Error::Io(error.to_string()))??;
+        let (disk, member) = open(options, config).await?;
 
         let first = member.status();
         let founds_alone = first.cluster.is_none() && first.members.len() == 1;
@@ -115,6 +123,18 @@ impl<C: Command> Node<C> {
         self.monitor_address()
             .inspect(|address| tracing::info!("listening for probes on {address}"));
     }
+}
+
+/// It has a thread of its own, because a runtime would wait for a blocking task before it exits.
+async fn open(options: Options, config: Config) -> Result<(Disk, Member)> {
+    let (sender, opened) = oneshot::channel();
+    let open = move || {
+        let (disk, engines) = data::open(&options, config.program)?;
+        Member::start(config, &engines, now_ms()).map(|member| (disk, member))
+    };
+    let thread = std::thread::Builder::new().spawn(|| drop(sender.send(catch_panic(open))));
+    thread.map_err(|error| Error::io("cannot start a thread", &error))?;
+    opened.await.map_err(|error| error.to_string()).flatten().map_err(Error::Io)?
 }
 
 async fn bind(address: &str) -> Result<(TcpListener, SocketAddr)> {

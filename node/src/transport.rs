@@ -18,6 +18,7 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 use crate::limits::{FRAME_BYTES, PEER_CONNECTIONS, QUEUE_BYTES, SOCKET_TIMEOUT, queue_share};
+use crate::throttle::warn_throttled;
 use crate::tls::Security;
 use crate::wire::{Body, PREAMBLE, Packet};
 
@@ -88,10 +89,16 @@ impl Links {
             self.runtime.spawn(run_link(address.to_owned(), self.security.clone(), frames));
             self.links.insert(address.to_owned(), (queue, Arc::new(Semaphore::new(QUEUE_BYTES))));
         }
-        let Some((queue, room)) = self.links.get(address) else { return };
+        let Some((queue, room)) = self.links.get(address) else {
+            return warn_throttled!(
+                "dropping packets for {address:.300}: reached the limit of {limit} connections"
+            );
+        };
         let frame = packet.encode();
         if let Ok(share) = room.clone().try_acquire_many_owned(queue_share(frame.len())) {
             let _ = queue.send((frame, share));
+        } else {
+            warn_throttled!("dropping packets for {address}: its send queue is full");
         }
     }
 }
@@ -187,7 +194,10 @@ pub(crate) async fn accept<F: Future<Output = ()> + Send + 'static>(
         match accepted {
             Ok((socket, _)) if tasks.len() < limit => drop(tasks.spawn(serve(socket))),
             Ok((_, from)) => {
-                tracing::debug!("rejected connection from {from}: too many connections");
+                let port = listener.local_addr().map_or(0, |it| it.port());
+                warn_throttled!(
+                    "rejected connection from {from}: port {port} has reached its limit of {limit} connections"
+                );
             }
             Err(error) => {
                 tracing::warn!("cannot accept a connection: {error}");
@@ -235,6 +245,9 @@ async fn read_frames(
         timeout(KEEPALIVE_TIMEOUT, read_preamble(&mut reader)).await??;
         loop {
             let frame = timeout(SOCKET_TIMEOUT, read_frame(&mut reader)).await??;
+            if room.available_permits() < queue_share(frame.len()) as usize {
+                warn_throttled!("not reading from peers: the receive queue is full");
+            }
             let share = room.clone().acquire_many_owned(queue_share(frame.len())).await;
             let packet = Packet::decode(frame.into()).ok_or_else(|| invalid("corrupt frame"))?;
             deliver(packet, share.map_err(io::Error::other)?);

@@ -8,6 +8,8 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Sleep, sleep};
 
+use crate::throttle::warn_throttled;
+
 /// A reader must take this much within the timeout, so a byte now and then does not keep it alive.
 const STEP_BYTES: usize = 1 << 20;
 
@@ -28,7 +30,9 @@ impl<S> WriteTimeout<S> {
             return poll;
         }
         let (timer, _) = self.timer.get_or_insert_with(|| (Box::pin(sleep(self.timeout)), 0));
-        timer.as_mut().poll(cx).map(|()| Err(io::ErrorKind::TimedOut.into()))
+        ready!(timer.as_mut().poll(cx));
+        warn_throttled!("connection closed: the client reads its response too slowly");
+        Poll::Ready(Err(io::ErrorKind::TimedOut.into()))
     }
 }
 

@@ -15,6 +15,9 @@ use crate::identity::Identity;
 use crate::machine::{has_rows, has_sessions};
 use crate::wire::{Greeting, Header, Refusal};
 
+pub(super) const WAITS_FOR_ALL: &str =
+    "this node has detected an earlier cluster and is waiting for all nodes in --peers";
+
 impl Member {
     /// Returns true while this founder must take no part in Raft.
     pub(super) fn waits_to_found(&self) -> bool {

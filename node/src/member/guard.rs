@@ -233,6 +233,7 @@ impl Member {
     }
 
     fn refuse_change(&mut self, probe: &Probe, reason: String) {
+        tracing::info!("refused a membership change: {reason:.400}");
         if let Some(sequence) = probe.sequence {
             self.guard.refusals.insert(probe.from, (sequence, reason));
             self.send_refusal(probe.from);

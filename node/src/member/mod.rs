@@ -55,7 +55,9 @@ use crate::address::is_connectable;
 use crate::bootstrap::REGION;
 use crate::error::{Error, Result};
 use crate::identity::Identity;
-use crate::limits::{ELECTION_TICKS, FRAME_BYTES, LOG_BYTES, RETRY_TICKS, SHUTDOWN_TICKS};
+use crate::limits::{
+    ELECTION_TICKS, FRAME_BYTES, LOG_BYTES, REQUEST_TICKS, RETRY_TICKS, SHUTDOWN_TICKS,
+};
 use crate::machine::{self, Program, Round};
 use crate::rng::Rng;
 use crate::wire::{Batch, Body, Control, Header, Packet};
@@ -164,6 +166,9 @@ impl Member {
         self.ticks += 1;
         self.expire_requests();
         if self.waits_to_found() {
+            if self.ticks == u64::from(REQUEST_TICKS) {
+                self.warn(founding::WAITS_FOR_ALL.into());
+            }
             return Ok(());
         }
         self.store.tick()?;

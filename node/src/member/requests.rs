@@ -8,6 +8,7 @@ use std::collections::VecDeque;
 use raft_kv::{Answer, Token, command};
 
 use super::Member;
+use super::founding::WAITS_FOR_ALL;
 use super::group_commit::GroupCommit;
 use crate::error::Error;
 use crate::limits::{BATCH_BYTES, BATCH_COMMANDS, REQUEST_TICKS, RETRY_TICKS};
@@ -195,7 +196,7 @@ impl Member {
         let reason = if self.is_joining() {
             "this node is not a member yet"
         } else if self.waits_to_found() {
-            "this node has detected an earlier cluster and is waiting for all nodes in --peers"
+            WAITS_FOR_ALL
         } else {
             "timed out waiting for a reply from a leader"
         };

@@ -3,7 +3,7 @@
 use std::io::{Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream};
 
-use crate::process::{Client, HANG, Server, find};
+use crate::process::{Client, HANG, PROGRAM, Server, find};
 
 #[test]
 fn each_route_replies_as_the_manual_says() {
@@ -42,6 +42,7 @@ fn each_route_replies_as_the_manual_says() {
         let found = server.call(request, headers, body);
         assert!(found.0 == status && found.1.contains(reply), "{request}: {found:?}");
     }
+    find(&server.log, "1048576 bytes");
     server.signal("TERM");
     assert!(server.child.wait().unwrap().success());
 }
@@ -57,6 +58,7 @@ fn a_connection_beyond_the_limit_is_closed_and_the_others_go_on() {
     };
     let mut clients = Vec::from_iter(std::iter::from_fn(connect).take(600));
     assert_eq!(clients.len(), 512);
+    find(&server.log, "512 connections");
     assert_eq!(clients[0].call("PUT /kv/a", "", b"1").unwrap().0, 200);
 }
 
@@ -106,7 +108,7 @@ fn clients_that_do_not_read_hold_only_a_few_large_responses() {
     // As JSON it has six times this size, so a response is larger than a socket's buffers.
     let value = "\u{1}".repeat(1 << 20);
     (0..3).for_each(|key| assert_eq!(server.call(&format!("PUT /kv/{key}"), "", &value).0, 200));
-    for (request, limit) in [("GET /backup", 2), ("GET /kv", 3)] {
+    for (request, limit, line) in [("GET /backup", 2, "backup"), ("GET /kv", 3, "reply buffer")] {
         let begin = || {
             let (mut socket, mut status) = (send(server.http, request), [0; 12]);
             socket.read_exact(&mut status).unwrap();
@@ -114,6 +116,7 @@ fn clients_that_do_not_read_hold_only_a_few_large_responses() {
         };
         let mut held = Vec::from_iter(std::iter::from_fn(begin).take(9));
         assert_eq!(held.len(), limit);
+        find(&server.log, line);
         assert_eq!(server.call("PUT /kv/small", "", "1").0, 200);
         held[0].read_to_end(&mut Vec::new()).unwrap();
         assert!(begin().is_some());
@@ -150,4 +153,11 @@ fn the_data_and_the_backup_of_each_format_open() {
         let swap = r#"{"expected":"red","new":"blue"}"#;
         assert!(server.call("POST /kv/colour", "idempotency-key: 1\r\n", swap).1.contains("true"));
     }
+}
+
+#[test]
+fn the_version_needs_no_other_option() {
+    let output = std::process::Command::new(PROGRAM).arg("--version").output().unwrap();
+    let expected = concat!("raft-node ", env!("CARGO_PKG_VERSION"), "\n");
+    assert_eq!((output.status.code(), &output.stdout[..]), (Some(0), expected.as_bytes()));
 }

@@ -83,3 +83,33 @@ async fn each_listener_takes_only_certificates_of_its_authority() {
         assert!(!gets_a_reply(address, request, &peer, None).await);
     }
 }
+
+#[tokio::test]
+async fn renewed_files_serve_new_connections_and_unusable_ones_change_nothing() {
+    let folder = tempfile::tempdir().unwrap();
+    let [live, old, new] = ["live", "old", "new"].map(|name| issue(folder.path(), name));
+    let install = |from: &Tls| {
+        fs::copy(&from.certificate, &live.certificate).unwrap();
+        fs::copy(&from.key, &live.key).unwrap();
+        fs::copy(&from.ca, &live.ca).unwrap();
+    };
+    let start = |name, start| {
+        let mut options = options(folder.path(), name, start);
+        (options.tls, options.http) = (Some(live.clone()), options.listen.clone());
+        Node::<Push>::start(options)
+    };
+    install(&old);
+    let first = start("1", Start::New).await.unwrap();
+    let http = first.http_address().unwrap();
+    let serves = |tls| gets_a_reply(http, "GET /status HTTP/1.1\r\n\r\n", tls, Some(tls));
+    fs::copy(&new.key, &live.key).unwrap();
+    assert!(serves(&old).await);
+    fs::write(&live.certificate, "").unwrap();
+    assert!(serves(&old).await);
+    fs::remove_file(&live.ca).unwrap();
+    assert!(serves(&old).await);
+    install(&new);
+    assert_eq!((serves(&old).await, serves(&new).await), (false, true));
+    // A join needs connections in both directions.
+    assert_eq!(start("2", through(&first)).await.unwrap().write(push("a")).await, Ok(1));
+}
