@@ -119,9 +119,9 @@ fn the_arguments_that_have_begun_are_counted() {
     assert_eq!(counts, [Some(0), Some(1), Some(2), Some(2), None]);
 }
 
-/// At most 60 bytes, and mostly of what means something to the parser.
-const TEXT: &str =
-    r#"([ab12 ]|[-"'\\;=@$*#{\[“”‘’；＝＠键 \t\n\r\x00\u{3000}\u{a0}]|\.\.|\$'|.){1,15}"#;
+/// At most 60 bytes, and mostly of what means something to the parser. Half of the texts have only
+/// the signs that decide between the kinds of quote.
+const TEXT: &str = r#"([ab12 ]|[-"'\\;=@$*#{\[“”‘’；＝＠键 \t\n\r\x00\u{3000}\u{a0}]|\.\.|\$'|.){1,15}|[a "'\\;]{1,4}"#;
 
 fn in_text_area(text: &str) -> String {
     text.replace("\r\n", "\n").replace('\r', "\n")
