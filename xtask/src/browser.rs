@@ -17,7 +17,7 @@ use crate::tools;
 pub(crate) const BROWSER: Package = Package {
     name: "Chromium with chromedriver",
     packages: &[
-        (System::Debian, "chromium chromium-driver"),
+        (System::Debian, "chromium chromium-driver chromium-headless-shell"),
         (System::Fedora, "chromium chromedriver"),
         (System::Arch, "chromium"),
     ],
@@ -41,10 +41,18 @@ const MAC_CHROME: &str = "/Applications/Google Chrome.app/Contents/MacOS/Google 
 /// Chromium (or Chrome) and the program that remote-controls it.
 #[derive(Debug)]
 pub(crate) struct Browser {
-    /// The browser itself, for the end-to-end tests.
-    pub(crate) chromium: PathBuf,
+    chromium: PathBuf,
     /// chromedriver, for the tests that are compiled to wasm.
     pub(crate) driver: PathBuf,
+}
+
+impl Browser {
+    /// The program for the end-to-end tests. Each of them starts a browser, and the headless shell
+    /// saves the two seconds of CPU that Chromium spends on a window that nobody sees.
+    pub(crate) fn for_flows(self) -> PathBuf {
+        let shell = sh::which("chromium-headless-shell");
+        named_by("CHROMIUM").or(shell).unwrap_or(self.chromium)
+    }
 }
 
 /// Finds both programs. Installs them first if they are missing and that is possible.

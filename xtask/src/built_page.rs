@@ -48,6 +48,6 @@ pub(crate) fn script_without_page(project: &Project, name: &str) -> Result<Comma
     let (browser, node) = (browser::ensure()?, node::ensure()?);
     node.install_packages(&scripts(project))?;
     let mut script = sh::command(&node.npm, &scripts(project));
-    script.args(["run", name, "--silent"]).env("CHROMIUM", browser.chromium);
+    script.args(["run", name, "--silent"]).env("CHROMIUM", browser.for_flows());
     Ok(script)
 }

@@ -9,7 +9,7 @@ import { defer } from "./cleanup.mjs";
 
 export { temporaryProfile } from "./cleanup.mjs";
 
-const NAMES = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
+const NAMES = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
 
 // One list for both kinds of browser tests; Playwright has its own word for headless.
 const WEBDRIVER = JSON.parse(readFileSync(new URL("../webdriver.json", import.meta.url)));
