@@ -83,7 +83,7 @@ impl World {
 }
 
 mod directed {
-    use crate::external::driver::Directed;
+    use crate::checker::driver::Directed;
 
     impl Directed {
         /// The scenarios of version 0.2.0. [`TABLE`](Self::TABLE) has all.

@@ -3,63 +3,16 @@
 
 pub use crate::bugs::table::{bug_explanation, bug_mistake};
 #[cfg(not(target_arch = "wasm32"))]
-pub use crate::external::driver::process::system as process_group;
+pub use crate::checker::driver::process::system as process_group;
 #[cfg(not(target_arch = "wasm32"))]
-pub use crate::external::driver::{
+pub use crate::checker::driver::{
     check::{announced_stage, scenarios_for},
     process::{at_stage, shrink_keeping},
 };
-pub use crate::external::driver::{
+pub use crate::checker::driver::{
     directed::{Feature, all_scenarios, needs_of},
     replay::{ReplayDifference, program_of, verify_answers},
     run::features_of,
-};
-pub use crate::external::go_test;
-pub use crate::external::import::doubts::{
-    doubts_about, is_arrival_assumed, lines_understood, log_lines_of,
-};
-pub use crate::external::import::etcd_sentences::is_etcd_log;
-pub use crate::external::import::pattern::event_names;
-pub use crate::external::import::plain_log::translate as translate_logs;
-pub use crate::external::import::proposal::{draft_pattern, is_proposal_comment, propose_patterns};
-pub use crate::external::import::runs::{Run, runs_in};
-pub use crate::external::import::template::placeholder_names;
-pub use crate::external::recording::clients::browse::{
-    CallEnd, LogIndexes, RequestCall, calls_of, is_about_clients, peer_behind, requests_in,
-    tied_request,
-};
-pub use crate::external::recording::clients::history::history_of;
-pub use crate::external::recording::clients::{
-    Cause, ClientFinding, RequestEntry, Server, TiedRequest, client_finding,
-};
-pub use crate::external::recording::coverage::{Coverage, Met, coverage_of};
-pub use crate::external::recording::facts::{
-    Panic, expect_only_elections, package_of, panic_in, stage_of, stall_in,
-};
-pub use crate::external::recording::harm::{
-    is_harmless, is_saved_for_panic, main_finding, named_finding, opening_moment,
-};
-pub use crate::external::recording::raftstore::{
-    RaftstoreFinding, RaftstoreRule, last_timeout, raftstore_findings, region_of,
-};
-pub use crate::external::recording::reaction::{Reaction, RecordedInput, inputs_of, reaction_of};
-pub use crate::external::recording::read::read_recorded;
-pub use crate::external::recording::ready::{
-    PhaseWork, RecordedDisk, RecordedPhase, RecordedReady,
-};
-pub use crate::external::recording::source::{Quote, add_quotes, quotes_of};
-pub use crate::external::recording::stall::{
-    Diagnosis, Exchange, Refusal, RowStatus, Stall, StallRow,
-};
-pub use crate::external::recording::steps::{Step, last_steps, step_of_fact};
-pub use crate::external::recording::wording::advice::advice_on;
-pub use crate::external::recording::wording::clients::blame_for;
-pub use crate::external::recording::wording::coverage::caution_on;
-pub use crate::external::recording::wording::stall::{Explanation, quoted_action};
-pub use crate::external::recording::write::first_line_opening_at;
-pub use crate::external::recording::wrong_message::{
-    MessageRule, WrongMessage, stage_of_broken_task, wrong_message_behind,
-    wrong_message_behind_stall,
 };
 pub use crate::input::colour::without_colours;
 pub use crate::invariants::row::{
@@ -68,12 +21,59 @@ pub use crate::invariants::row::{
 pub use crate::judge::late_moment::{
     is_late_moment, moment_after, shrink_to_moment, watch_to_moment,
 };
+pub use crate::log_import::doubts::{
+    doubts_about, is_arrival_assumed, lines_understood, log_lines_of,
+};
+pub use crate::log_import::etcd_sentences::is_etcd_log;
+pub use crate::log_import::pattern::event_names;
+pub use crate::log_import::plain_log::translate as translate_logs;
+pub use crate::log_import::proposal::{draft_pattern, is_proposal_comment, propose_patterns};
+pub use crate::log_import::runs::{Run, runs_in};
+pub use crate::log_import::template::placeholder_names;
+pub use crate::recording::clients::browse::{
+    CallEnd, LogIndexes, RequestCall, calls_of, is_about_clients, peer_behind, requests_in,
+    tied_request,
+};
+pub use crate::recording::clients::history::history_of;
+pub use crate::recording::clients::{
+    Cause, ClientFinding, RequestEntry, Server, TiedRequest, client_finding,
+};
+pub use crate::recording::coverage::{Coverage, Met, coverage_of};
+pub use crate::recording::facts::{
+    Panic, expect_only_elections, package_of, panic_in, stage_of, stall_in,
+};
+pub use crate::recording::harm::{
+    is_harmless, is_saved_for_panic, main_finding, named_finding, opening_moment,
+};
+pub use crate::recording::raftstore::{
+    RaftstoreFinding, RaftstoreRule, last_timeout, raftstore_findings, region_of,
+};
+pub use crate::recording::reaction::{Reaction, RecordedInput, inputs_of, reaction_of};
+pub use crate::recording::read::read_recorded;
+pub use crate::recording::ready::{PhaseWork, RecordedDisk, RecordedPhase, RecordedReady};
+pub use crate::recording::source::{Quote, add_quotes, quotes_of};
+pub use crate::recording::stall::{Diagnosis, Exchange, Refusal, RowStatus, Stall, StallRow};
+pub use crate::recording::steps::{Step, last_steps, step_of_fact};
+pub use crate::recording::wording::advice::advice_on;
+pub use crate::recording::wording::clients::blame_for;
+pub use crate::recording::wording::coverage::caution_on;
+pub use crate::recording::wording::stall::{Explanation, quoted_action};
+pub use crate::recording::write::first_line_opening_at;
+pub use crate::recording::wrong_message::{
+    MessageRule, WrongMessage, stage_of_broken_task, wrong_message_behind,
+    wrong_message_behind_stall,
+};
 pub use crate::scenario::LATEST_SCENARIO_VERSION;
 use crate::scenario::Scenario;
 pub use crate::timeline::gesture::{apply_gesture, gesture_around};
 pub use crate::world::client::{Attempts, PeerReply, Proposal, ReplyKind, ServedRead, attempts_of};
 pub use crate::world::observer::{Observer, observer_of, set_observer};
 pub use crate::world::requests::rules_out;
+
+/// The output of `go test`.
+pub mod go_test {
+    pub use crate::go_test::*;
+}
 
 /// The inside of a simulated peer: its last `Ready`, and the world between the phases of one.
 pub mod inside {
@@ -89,14 +89,14 @@ pub mod inside {
 
 /// The one verdict of all commands and of the page.
 pub mod verdict {
-    pub use crate::external::verdict::cause::{Cause, Harm, Signature};
-    pub use crate::external::verdict::causes::{Causes, FailedRun, Group};
-    pub use crate::external::verdict::fix::{Baseline, Observation};
-    pub use crate::external::verdict::gap::Gap;
-    pub use crate::external::verdict::regions::region_to_show;
-    pub use crate::external::verdict::scenarios::{Asked, Searched};
-    pub use crate::external::verdict::test_run::{TestFacts, TestResult};
-    pub use crate::external::verdict::{Colour, Evidence, Failure, Presentation, Verdict};
+    pub use crate::checker::verdict::cause::{Cause, Harm, Signature};
+    pub use crate::checker::verdict::causes::{Causes, FailedRun, Group};
+    pub use crate::checker::verdict::fix::{Baseline, Observation};
+    pub use crate::checker::verdict::gap::Gap;
+    pub use crate::checker::verdict::regions::region_to_show;
+    pub use crate::checker::verdict::scenarios::{Asked, Searched};
+    pub use crate::checker::verdict::test_run::{TestFacts, TestResult};
+    pub use crate::checker::verdict::{Colour, Evidence, Failure, Presentation, Verdict};
 
     /// The verdict on a simulated run that the judge has finished.
     pub fn of_judged(run: &crate::judge::Verdict) -> Verdict {
@@ -117,16 +117,16 @@ pub mod verdict {
 /// The stages in which a learner writes a Raft in JavaScript, and their checks.
 pub mod stages {
     #[cfg(all(feature = "cli", not(target_arch = "wasm32")))]
-    pub use crate::external::driver::javascript::quickjs::QuickJs;
-    pub use crate::external::driver::javascript::{
+    pub use crate::checker::driver::javascript::quickjs::QuickJs;
+    pub use crate::checker::driver::javascript::{
         CODE_BYTES_MAX, Engine, FILE, LIMITS, Limits, Script, StartEngine, runtime, with_sources,
     };
-    pub use crate::external::driver::stages::job::{Job, JobUpdate, do_job, outcome_of};
-    pub use crate::external::driver::stages::live::{LIVE_PEERS, LIVE_US_MAX};
-    pub use crate::external::driver::stages::shown::Shown;
-    pub use crate::external::driver::stages::tally::{Outcome, Tally};
-    pub use crate::external::driver::stages::{STAGES, StageCheck};
-    pub use crate::external::driver::{mistake::Mistake, text::Text};
+    pub use crate::checker::driver::stages::job::{Job, JobUpdate, do_job, outcome_of};
+    pub use crate::checker::driver::stages::live::{LIVE_PEERS, LIVE_US_MAX};
+    pub use crate::checker::driver::stages::shown::Shown;
+    pub use crate::checker::driver::stages::tally::{Outcome, Tally};
+    pub use crate::checker::driver::stages::{STAGES, StageCheck};
+    pub use crate::checker::driver::{mistake::Mistake, text::Text};
 }
 
 /// Answers about any logs: can they occur, who can win, what is safe, and how are they repaired?

@@ -14,7 +14,10 @@
 //! | `judge/` | runs a scenario and checks it, also after its faults are healed |
 //! | `search/` | runs seeds until one breaks an invariant |
 //! | `bugs/` | the bug zoo: clusters with one deliberate bug each |
-//! | `external/` | other people's Rafts: runs them, reads their recordings and logs, and judges them |
+//! | `recording/`, `go_test/` | what another Raft did, and its checks; the output of `go test` |
+//! | `checker/` | runs other people's Rafts, and decides the verdict |
+//! | `log_import/` | converts debug logs and etcd's traces to recordings |
+//! | `what_if/` | answers questions about typed logs |
 //! | `timeline/` | going back in time, branches, and a second run with one setting changed |
 //! | `sharing/` | links, files, lessons, traces and reports |
 //! | `input/` | reading files and links from strangers |
@@ -36,14 +39,17 @@
 //! ```
 
 pub mod bugs;
+mod checker;
 mod compat;
 mod digest;
-mod external;
+mod go_test;
 mod input;
 mod invariants;
 pub mod judge;
 pub mod linearizability;
+mod log_import;
 mod network;
+pub mod recording;
 mod scenario;
 pub mod sharing;
 pub mod timeline;
@@ -55,30 +61,6 @@ pub mod lesson {
     pub use crate::sharing::lesson::*;
 }
 
-/// A recording of any Raft: what its peers did, one event a line (`docs/recording.md`).
-///
-/// [`World::playing`] plays it. In events, peers have the user's *numbers*.
-/// In a world and in violations they have *ids*, which count from 1.
-///
-/// ```
-/// use raft_sim::recording::{Recording, Symptom};
-///
-/// let recording = Recording::read(
-///     r#"{"at":10,"peer":0,"do":"state","term":1,"role":"leader"}
-///        {"at":20,"peer":1,"do":"state","term":1,"role":"leader"}"#,
-/// )?;
-/// assert_eq!(recording.findings()[0].symptom, Symptom::TwoLeaders);
-/// # Ok::<(), raft_sim::recording::RecordingError>(())
-/// ```
-pub mod recording {
-    pub use crate::external::recording::*;
-
-    #[doc(hidden)]
-    pub mod import {
-        pub use crate::external::import::*;
-    }
-}
-
 // The page and the command line are other crates, so their plumbing must be public. What follows
 // was released and keeps compiling, but is not meant for other users. New plumbing goes into
 // `internal`.
@@ -88,7 +70,7 @@ pub mod comparison {
 }
 #[doc(hidden)]
 pub mod foreign {
-    pub use crate::external::driver::*;
+    pub use crate::checker::driver::*;
 }
 #[doc(hidden)]
 pub mod search;

@@ -8,8 +8,8 @@ use super::records::{
     EventRow, FROM_OUTSIDE, Fate, FlightRow, Leadership, Mark, MarkKind, TermRow,
 };
 use super::tape::{ROWS_MAX, Tape, ends};
-use crate::external::recording::{Action, Observation};
 use crate::network::MessageInFlight;
+use crate::recording::{Action, Observation};
 use crate::scenario::outcome::Outcome;
 use crate::world::World;
 use crate::world::events::{EventKind, HappeningKind, NextEvent};

@@ -7,8 +7,8 @@ use raft_core::proto::errorpb;
 use raft_core::{CommitBasis, EntryId, StateRole, describe};
 use thiserror::Error;
 
-use crate::external::recording::{Observation, Recording};
 use crate::network::MessageInFlight;
+use crate::recording::{Observation, Recording};
 use crate::scenario::Op;
 use crate::scenario::faults::{
     ClientFault, ClockFault, CrashPoint, DiskFault, FlightFault, LinkFault, Links, Millis,

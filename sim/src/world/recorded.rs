@@ -10,11 +10,11 @@ use raft_core::proto::raft_serverpb::RaftMessage;
 use super::events::{EventKind, HappeningKind};
 use super::queue::ScheduledEvent;
 use super::{Resume, World};
-use crate::external::recording::{
+use crate::network::MessageInFlight;
+use crate::recording::{
     Action, Finding, Flight, Message, MessageType, Observation, RecordedPeer, Recording, STEP_US,
     position,
 };
-use crate::network::MessageInFlight;
 use crate::scenario::Scenario;
 use crate::world::variant::ClusterVariant;
 

@@ -48,7 +48,7 @@ fn each_mistake_has_its_kind_and_its_line() {
 
 #[test]
 fn each_sentence_of_the_runtime_has_a_script() {
-    let sentences = include_str!("../../src/external/driver/javascript/sentences.js")
+    let sentences = include_str!("../../src/checker/driver/javascript/sentences.js")
         .lines()
         .take_while(|line| !line.contains("const SLIPS"))
         .filter(|line| line.starts_with("  "));

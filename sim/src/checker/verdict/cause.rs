@@ -1,0 +1,305 @@
+//! What went wrong in one run: each violation, panic, stall and complaint of the tester.
+
+use std::fmt::Debug;
+
+use crate::checker::driver::{ChildError, Defect, Run};
+use crate::go_test;
+use crate::invariants::Invariant;
+use crate::recording::facts::{Panic, panic_in, places_of_panic, service_fault_behind, stall_in};
+use crate::recording::harm::is_harmless;
+use crate::recording::raftstore::{RaftstoreFinding, RaftstoreRule, raftstore_findings};
+use crate::recording::source::{Quote, quotes_of};
+use crate::recording::stall::Diagnosis;
+use crate::recording::wrong_message::{
+    MessageRule, WrongMessage, wrong_message_behind, wrong_message_behind_stall,
+};
+use crate::recording::{Finding, Recording, Symptom};
+use crate::scenario::wording::TextStyle;
+
+const STYLE: TextStyle = TextStyle::English;
+/// So many lines of a stack tell two panics apart. Outer ones only say how the same
+/// faulty caller was reached.
+const FRAMES_COMPARED: usize = 3;
+
+/// How much a failure hurts the users of a cluster, from the worst to the least.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Harm {
+    /// A client or a state machine got wrong data, or committed data was lost.
+    WrongResult,
+    /// A panic, an exit or a data race.
+    Crash,
+    /// A stall, a hang, a flood, or a test that waited in vain.
+    NoProgress,
+    /// A violation that can lead to the above, and did not in these runs.
+    Latent,
+    /// A violation that does no harm by itself.
+    Minor,
+}
+
+impl Harm {
+    fn of(recording: &Recording, finding: &Finding) -> Self {
+        use Invariant::*;
+        match (finding.symptom, finding.violation.invariant) {
+            _ if is_harmless(recording, finding) => Self::Minor,
+            (_, invariant) if invariant.is_liveness() => Self::NoProgress,
+            (_, StateMachineSafety | SnapshotFidelity | Truncation | LeaderCompleteness)
+            | (_, ExactlyOnce | ReadFreshness | AcknowledgedWrites | Linearizability)
+            | (Symptom::TwoLeaders, _) => Self::WrongResult,
+            _ => Self::Latent,
+        }
+    }
+}
+
+/// Failures with equal signatures are reported once.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Signature {
+    /// A violation, and the function that committed it.
+    Violation(Symptom, Option<String>),
+    /// A fault of the service, whichever wrong reply it leads to.
+    Service(String),
+    /// A violation of a rule of TinyKV's raftstore.
+    Raftstore(RaftstoreRule),
+    /// A wrong message, whatever it has led to, and the function that sent or handled it.
+    WrongMessage(MessageRule, Option<String>),
+    /// A stall with this diagnosis.
+    Stall(String),
+    /// A panic, with its place and its callers.
+    Panic(Vec<String>),
+    /// A data race, with the line of its first access.
+    Race(String),
+    /// The first words of the tester's message, without numbers.
+    Message(String),
+    /// A child process has hung, flooded, died or broken the protocol.
+    Child(String),
+}
+
+/// One thing that went wrong in a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Cause {
+    /// What it shares with failures that are like it.
+    pub signature: Signature,
+    /// Its own harm, without that of its consequences.
+    pub harm: Harm,
+    /// Its position among the findings of the recording, if it is one.
+    pub finding: Option<usize>,
+    /// What happened and where, in one line.
+    pub line: String,
+    /// The source line that did it.
+    pub quote: Option<Quote>,
+}
+
+impl Cause {
+    /// What went wrong in a run of the driver, in the order of time.
+    pub fn all_in_run(run: &Run) -> Vec<Self> {
+        let mut causes = Self::all_in(&run.recording);
+        if let Some(Defect::Child(error)) = &run.defect
+            && !(matches!(error, ChildError::Panic { .. }) && panic_in(&run.recording).is_some())
+        {
+            causes.push(Self::of_child(error));
+        }
+        // No failed run may be left without a cause, or a search would pass.
+        if let Some(Defect::Rule(symptom)) = run.defect.as_ref().filter(|_| causes.is_empty()) {
+            let line = format!("a violation of {}", symptom.invariant());
+            causes.push(Self::new(Signature::Violation(*symptom, None), Harm::Latent, line));
+        }
+        causes
+    }
+
+    /// The findings, the stall and the panic of a recording, in the order of time.
+    pub(super) fn all_in(recording: &Recording) -> Vec<Self> {
+        let findings = recording.findings().iter().enumerate();
+        let mut causes: Vec<_> =
+            findings.map(|(position, it)| Self::of_finding(recording, position, it)).collect();
+        for (earlier, finding) in raftstore_findings(recording).iter().enumerate() {
+            let of_raft = recording.findings().iter().filter(|it| it.moment() < finding.moment);
+            causes.insert(earlier + of_raft.count(), Self::of_raftstore(finding));
+        }
+        if let Some(stall) = Self::of_stall(recording) {
+            // The diagnosis says more than the deadline that was missed.
+            match causes.iter_mut().find(|cause| cause.harm == Harm::NoProgress) {
+                Some(missed) => *missed = Self { finding: missed.finding, ..stall },
+                None => causes.push(stall),
+            }
+        }
+        causes.extend(Self::of_panic(recording));
+        causes
+    }
+
+    /// False if no later failure of the run can follow from it. A message that is sent too early
+    /// hurts only after a crash before the write, which no test of TinyKV has.
+    pub(super) fn has_consequences(&self) -> bool {
+        self.harm != Harm::Minor
+            && self.signature != Signature::Raftstore(RaftstoreRule::SentBeforeSaved)
+    }
+
+    fn new(signature: Signature, harm: Harm, line: String) -> Self {
+        Self { signature, harm, finding: None, line, quote: None }
+    }
+
+    fn at(signature: Signature, harm: Harm, headline: &str, quote: Option<Quote>) -> Self {
+        Self { signature, harm, finding: None, line: with_place(headline, quote.as_ref()), quote }
+    }
+
+    /// False if only the tester's message is known.
+    pub fn is_explained(&self) -> bool {
+        !matches!(self.signature, Signature::Message(_))
+    }
+
+    /// Its line without the place of its quote.
+    pub fn headline(&self) -> &str {
+        self.line.strip_suffix(&with_place("", self.quote.as_ref())).unwrap_or(&self.line)
+    }
+
+    /// Names the wrong message in place of its effect, if there is a certain one.
+    fn traced_to(self, message: Option<&WrongMessage>, recording: &Recording) -> Self {
+        let Some(message) = message.filter(|it| it.is_certain(recording)) else { return self };
+        let quote = message.quote(recording);
+        let function = quote.as_ref().and_then(|quote| quote.functions.first().cloned());
+        let line = with_place(&message.headline(recording, STYLE), quote.as_ref());
+        Self { signature: Signature::WrongMessage(message.rule, function), line, quote, ..self }
+    }
+
+    fn of_finding(recording: &Recording, position: usize, finding: &Finding) -> Self {
+        let [earlier, later] = quotes_of(recording, finding);
+        let function = later.as_ref().and_then(|quote| quote.functions.first().cloned());
+        let (headline, quote) = (recording.headline(finding, STYLE), later.or(earlier));
+        Self {
+            signature: match service_fault_behind(recording, finding) {
+                Some(fault) => Signature::Service(word_of(fault)),
+                None => Signature::Violation(finding.symptom, function),
+            },
+            harm: Harm::of(recording, finding),
+            finding: Some(position),
+            line: with_place(&headline, quote.as_ref()),
+            quote,
+        }
+        .traced_to(wrong_message_behind(recording, finding), recording)
+    }
+
+    fn of_raftstore(RaftstoreFinding { rule, quote, .. }: &RaftstoreFinding<'_>) -> Self {
+        let harm = if rule.is_wrong_result() { Harm::WrongResult } else { Harm::Latent };
+        Self::at(Signature::Raftstore(*rule), harm, rule.headline(STYLE), quote.clone())
+    }
+
+    fn of_stall(recording: &Recording) -> Option<Self> {
+        let stall = stall_in(recording)?;
+        let row = &stall.rows[stall.chosen];
+        let diagnosis = match &row.diagnosis {
+            Diagnosis::Refused { why, .. } => format!("refused-{}", word_of(why)),
+            other => word_of(other),
+        };
+        let explanation = row.explanation(recording, STYLE);
+        let headline = explanation.map_or_else(|| stall.headline(STYLE), |it| it.headline);
+        let quote = row.quoted(recording).into_iter().next().map(|(_, quote)| quote);
+        Some(
+            Self::at(Signature::Stall(diagnosis), Harm::NoProgress, &headline, quote)
+                .traced_to(wrong_message_behind_stall(recording), recording),
+        )
+    }
+
+    fn of_panic(recording: &Recording) -> Option<Self> {
+        let Panic { error, quote, .. } = panic_in(recording)?;
+        let Some(quote) = quote else { return Some(Self::of_stack(error)) };
+        // A lab's child ends its message with the places that the quote has, too.
+        let message = first_line(error).split(" (at ").next().unwrap_or_default();
+        let signature = panic_at(places_of_panic(recording));
+        Some(Self::at(signature, Harm::Crash, message, Some(quote)))
+    }
+
+    /// A crash of which only the program's own report is known.
+    fn of_stack(text: &str) -> Self {
+        let message = text.lines().find(|line| go_test::begins_crash(line.trim_start()));
+        let message = message.unwrap_or_else(|| first_line(text)).trim();
+        // A recorded panic has neither the line that started the goroutine nor the course's network.
+        let stack = text.split("created by ").next().unwrap_or(text);
+        let places = go_test::own_lines(stack).filter(|place| !place.contains("labrpc/"));
+        let places: Vec<String> =
+            places.take(FRAMES_COMPARED).map(|place| place.trim().into()).collect();
+        if places.is_empty() {
+            let words = message.replace(|it: char| it.is_ascii_digit(), "");
+            return Self::new(Signature::Panic(vec![words]), Harm::Crash, message.into());
+        }
+        let line = format!("{message} ({})", places.join(", called from "));
+        Self {
+            quote: frame_at(&places[0], stack),
+            ..Self::new(panic_at(&places), Harm::Crash, line)
+        }
+    }
+
+    fn of_child(error: &ChildError) -> Self {
+        let text = error.to_string();
+        let harm = match error {
+            ChildError::Panic { error, .. } => return Self::of_stack(error),
+            ChildError::Died { prints, .. } if go_test::first_own_line(prints).is_some() => {
+                return Self::of_stack(prints);
+            }
+            ChildError::Died { .. } | ChildError::Protocol { .. } => Harm::Crash,
+            _ => Harm::NoProgress,
+        };
+        Self::new(Signature::Child(word_of(error)), harm, first_line(&text).into())
+    }
+
+    /// The failure of a test, by what it has printed.
+    pub(super) fn of_test(output: &str) -> Self {
+        match go_test::Failure::of(output) {
+            go_test::Failure::Race(place) => {
+                let line = format!("a data race at {place}");
+                Self {
+                    quote: frame_at(&place, output),
+                    ..Self::new(Signature::Race(place), Harm::Crash, line)
+                }
+            }
+            go_test::Failure::Panic(_) => Self::of_stack(output),
+            go_test::Failure::Message(words) => {
+                let is_wrong = go_test::shows_wrong_data(output);
+                let harm = if is_wrong { Harm::WrongResult } else { Harm::NoProgress };
+                Self::new(Signature::Message(words), harm, first_line(output).into())
+            }
+        }
+    }
+}
+
+/// Go's stack and a recording write places differently. Both have the file's name and the line.
+fn panic_at(places: &[impl AsRef<str>]) -> Signature {
+    let places = places.iter().take(FRAMES_COMPARED);
+    let lines = places.filter_map(|place| place.as_ref().split(' ').next()?.rsplit('/').next());
+    Signature::Panic(lines.map(String::from).collect())
+}
+
+/// The frame of Go's `stack` with this `place`. Its function stands in the line above.
+fn frame_at(place: &str, stack: &str) -> Option<Quote> {
+    let (file, number) = place.rsplit_once(':')?;
+    let above = stack.lines().take_while(|line| go_test::first_own_line(line) != Some(place));
+    // As in `6.5840/raft.(*Raft).send.func1(0xc000)`.
+    let function = above.last().and_then(|call| {
+        let path = call.rsplit_once('(')?.0.rsplit('/').next()?;
+        path.split('.').skip(1).find(|part| !part.starts_with('(')).map(String::from)
+    });
+    let (number, functions) = (number.parse().ok()?, Vec::from_iter(function));
+    Some(Quote { file: file.into(), number, functions, around: Vec::new() })
+}
+
+/// The name of an enum's variant, as `two-votes` for `TwoVotes`.
+pub(super) fn word_of(variant: &dyn Debug) -> String {
+    let mut word = String::new();
+    for letter in format!("{variant:?}").chars().take_while(char::is_ascii_alphabetic) {
+        word.extend((letter.is_ascii_uppercase() && !word.is_empty()).then_some('-'));
+        word.push(letter.to_ascii_lowercase());
+    }
+    word
+}
+
+fn first_line(text: &str) -> &str {
+    text.lines().next().unwrap_or_default()
+}
+
+fn with_place(text: &str, quote: Option<&Quote>) -> String {
+    quote.map_or_else(|| text.into(), |quote| format!("{text} ({})", quote.place()))
+}
+
+#[test]
+fn a_panic_in_a_test_and_the_same_in_a_search_are_one_cause() {
+    let stack = "panic: boom\nraft.send()\nraft/a.go:5 +0x6\nlabrpc/labrpc.go:7\ncreated by raft.Make\nraft/a.go:9 +0x1";
+    assert_eq!(Cause::of_test(stack).signature, panic_at(&["a.go:5 send"]));
+    assert_eq!(Cause::of_test(stack).key(), "panic/send");
+}

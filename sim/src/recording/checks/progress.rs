@@ -1,0 +1,48 @@
+//! Healthy peers elect a leader and apply a command in time.
+
+use super::applies::{Applies, sees_all_snapshots};
+use super::{EventAtPeer, Findings};
+use crate::invariants::Evidence;
+use crate::invariants::evidence::{Peer, Peers};
+use crate::recording::{Action, Content, RecordedPeer, Symptom, position};
+
+/// If the event is an `Expect` line, checks that one of the line's peers leads, and that all of
+/// them have applied the line's command.
+pub(super) fn check_deadline(
+    event: u64,
+    applies: &Applies,
+    cluster: &[RecordedPeer],
+    findings: &mut Findings<'_>,
+) {
+    let recording = findings.recording;
+    let line = recording.lines_of(event).start;
+    let Action::Expect { since_us, peers, command } = &recording.events[line].action else {
+        return;
+    };
+    let ids: Vec<u64> =
+        peers.iter().map(|peer| recording.id_of(*peer)).filter(|id| *id != 0).collect();
+    let healed =
+        recording.changes.partition_point(|line| recording.events[*line].at_us <= *since_us);
+    let before = (
+        EventAtPeer { event: event.min(healed as u64), id: 0 },
+        Evidence::Healthy { peers: Peers(ids.clone()) },
+    );
+    let peer = |id: &u64| &cluster[position(*id)];
+    if recording.has(Content::Roles) && !ids.iter().map(peer).any(RecordedPeer::leads) {
+        return findings.add(
+            Symptom::NoLeader,
+            None,
+            [before, (EventAtPeer { event, id: 0 }, Evidence::NoneOfThemLeads {})],
+        );
+    }
+    let Some(command) = command else { return };
+    let index = applies.index_of(command);
+    let reached = |peer: &RecordedPeer| match sees_all_snapshots(recording) {
+        true => peer.applied.unwrap_or(0),
+        false => peer.applied.unwrap_or(0).max(peer.log.snapshot_index()),
+    };
+    if let Some(&id) = ids.iter().find(|id| index.is_none_or(|index| reached(peer(id)) < index)) {
+        let now = Evidence::HasNotApplied { peer: Peer(id), command: command.to_string() };
+        findings.add(Symptom::NoAgreement, index, [before, (EventAtPeer { event, id }, now)]);
+    }
+}
