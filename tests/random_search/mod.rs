@@ -157,6 +157,11 @@ fn a_replay_finds_the_members_in_a_snapshot_that_earlier_members_ignores() {
 }
 
 #[test]
+fn a_cluster_recovers_when_a_removed_peer_deposes_its_leader() {
+    check_storages(17_238, 1);
+}
+
+#[test]
 fn the_kit_rejects_only_the_storages_that_have_nothing_for_a_new_peer() {
     let rejected = Liberty::ALL.into_iter().filter(|&it| !cluster::kit::passes_the_kit(it));
     assert_eq!(Vec::from_iter(rejected), [Liberty::NoFirstSnapshot, Liberty::EmptyFirstSnapshot]);

@@ -80,13 +80,21 @@ impl Cluster<'_> {
                 return self.note_slowness(leader.0);
             }
             assert!(
-                !must_stay,
+                !must_stay || self.is_deposed_by_removed_peer(leader.1),
                 "leader {} gives way to no better one: {}",
                 first + 1,
                 self.states()
             );
         }
         panic!("no leader stays: {}", self.states());
+    }
+
+    /// A removed peer with the whole log wins a pre-vote. Only `check_quorum` protects the leader
+    /// of `term` from it (dissertation 4.2.3).
+    fn is_deposed_by_removed_peer(&self, term: u64) -> bool {
+        let states = self.members().map(|node| node.raft().hard_state());
+        let mut votes = states.filter(|it| it.term > term && it.vote != 0).map(|it| it.vote);
+        !self.peers[0].config.check_quorum && votes.any(|id| !self.is_member(id))
     }
 
     pub(super) fn chosen_peer(&self) -> usize {
