@@ -72,6 +72,11 @@ impl Answers {
         0..self.input.logs.len()
     }
 
+    /// The user's number for `index`.
+    pub(super) fn shown(&self, index: usize) -> i128 {
+        self.input.first_index.shown(index)
+    }
+
     pub(super) fn majority(&self) -> usize {
         majority(&self.input.logs)
     }

@@ -16,6 +16,20 @@ pub struct Logs {
     pub(super) logs: Vec<Log>,
     /// One for each log.
     pub(super) peers: Vec<Peer>,
+    pub(super) first_index: FirstIndex,
+}
+
+/// The user's index of the first entry. Only texts use it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct FirstIndex(pub(super) u64);
+
+impl FirstIndex {
+    pub(super) const ONE: Self = Self(1);
+
+    /// The user's number for `index`. Before an entry 0 it is -1.
+    pub(super) fn shown(self, index: usize) -> i128 {
+        i128::from(self.0) + index as i128 - 1
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -27,7 +41,7 @@ pub(super) struct Peer {
 
 impl Logs {
     pub(super) fn unnamed(logs: Vec<Log>) -> Self {
-        Self { peers: vec![Peer::default(); logs.len()], logs }
+        Self { peers: vec![Peer::default(); logs.len()], logs, first_index: FirstIndex::ONE }
     }
 
     /// Adds peers with empty logs, until there are `count`.
@@ -72,6 +86,12 @@ impl Logs {
 impl fmt::Display for Logs {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let has_names = self.peers.iter().any(|peer| !peer.name.is_empty());
+        if self.first_index != FirstIndex::ONE {
+            // One number would not count up.
+            let width = self.logs.iter().map(Vec::len).fold(2, usize::max);
+            let indexes = (1..=width).map(|index| self.first_index.shown(index).to_string());
+            writeln!(f, "index: {}", Vec::from_iter(indexes).join(" "))?;
+        }
         for (log, peer) in self.logs.iter().zip(&self.peers) {
             if has_names {
                 write!(f, "{}: ", peer.name)?;

@@ -2,24 +2,31 @@
 
 use super::answers::Answers;
 use super::history::History;
-use super::logs::{Log, common_length};
+use super::logs::{FirstIndex, Log, common_length};
 use super::repair::Pair;
 use super::round::{Round, gets_vote};
 use super::wording::{capital, entries, numbered, plural};
 use crate::scenario::wording::{TextStyle, say};
 
 impl Answers {
-    /// Says which number each of the user's names has in a run.
+    /// Says which number each of the user's names has in a run, and where its logs begin.
     pub(super) fn numbers_of_names(&self, style: TextStyle) -> String {
         let named = (1..).zip(&self.input.peers).filter(|(_, peer)| !peer.name.is_empty());
         let pairs: Vec<_> =
             named.map(|(number, peer)| format!("{number}: {}", peer.name)).collect();
         let pairs = pairs.join(", ");
-        if pairs.is_empty() {
-            pairs
-        } else {
-            say!(style, " The peers are {pairs}.", "各节点为 {pairs}。")
+        let (mut text, first) = (String::new(), self.shown(1));
+        if !pairs.is_empty() {
+            text += &say!(style, " The peers are {pairs}.", "各节点为 {pairs}。");
         }
+        if first != 1 {
+            text += &say!(
+                style,
+                " This cluster's entry 1 is your entry {first}.",
+                "此集群的条目 1 对应你的条目 {first}。"
+            );
+        }
+        text
     }
 
     /// One paragraph for each leader in the history of the logs.
@@ -27,7 +34,9 @@ impl Answers {
         let History::Found(rounds) = &self.history else { return Vec::new() };
         let mut logs = vec![Log::new(); self.peers().len()];
         let tell = |round: &Round| {
-            let text = election(round, &logs, &[], style) + " " + &replication(round, &logs, style);
+            let text = election(round, &logs, &[], style)
+                + " "
+                + &replication(round, &logs, self.input.first_index, style);
             round.apply(&mut logs);
             text
         };
@@ -81,14 +90,19 @@ pub(super) fn election(round: &Round, logs: &[Log], down: &[usize], style: TextS
     text
 }
 
-pub(super) fn replication(round: &Round, before: &[Log], style: TextStyle) -> String {
+pub(super) fn replication(
+    round: &Round,
+    before: &[Log],
+    first: FirstIndex,
+    style: TextStyle,
+) -> String {
     let mut logs = before.to_vec();
     round.apply(&mut logs);
     let (leader, length) = (round.leader + 1, logs[round.leader].len());
     let mut text = if round.appended == 0 {
         say!(style, "Peer {leader} sends only old entries.", "节点 {leader} 只发送旧条目。")
     } else {
-        let entries = entries(length + 1 - round.appended, length, style);
+        let entries = entries(first.shown(length + 1 - round.appended), first.shown(length), style);
         say!(style, "Peer {leader} appends {entries}.", "节点 {leader} 追加{entries}。")
     };
     let changed = || (0..logs.len()).filter(|&it| it != round.leader && logs[it] != before[it]);
@@ -96,7 +110,8 @@ pub(super) fn replication(round: &Round, before: &[Log], style: TextStyle) -> St
         let peers: Vec<_> = changed().filter(|&peer| logs[peer].len() == index).collect();
         let (names, s) =
             (capital(numbered(&peers, style)), if peers.len() == 1 { "s" } else { "" });
-        text += &match index == length {
+        let (is_whole, index) = (index == length, first.shown(index));
+        text += &match is_whole {
             _ if peers.is_empty() => continue,
             true => say!(style, " {names} get{s} its whole log.", "{names} 收到它的全部日志。"),
             false => say!(

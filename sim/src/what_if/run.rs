@@ -7,7 +7,7 @@
 use raft_core::StateRole;
 
 use super::answers::Answers;
-use super::logs::{Log, common_length};
+use super::logs::{FirstIndex, Log, common_length};
 use super::narration;
 use super::repair::{Method, Pair};
 use super::round::Round;
@@ -87,7 +87,7 @@ impl Run {
         let (commands, play_us) = self.replication(round, &before)?;
         play(&mut self.world, &commands, play_us)?;
         let (step, ..) = self.steps.last_mut()?;
-        let text = |style| narration::replication(round, &before, style);
+        let text = |style| narration::replication(round, &before, FirstIndex::ONE, style);
         let act = |style: TextStyle| say!(style, "Replicate", "复制日志");
         step.reveal = Some(Reveal { commands, play_us, text: text(TextStyle::English) });
         step.act = act(TextStyle::English);
@@ -196,7 +196,7 @@ impl Run {
             self.steps.last_mut()?.0.picture = Some(Picture::Both);
         }
         self.step(vec![Command::ClearRules { id: None }], 0, &|style| {
-            repair.outcome(&numbered(&[pair.follower], style), style)
+            repair.outcome(&numbered(&[pair.follower], style), FirstIndex::ONE, style)
         })?;
         (log_of(&self.world, pair.follower) == log_of(&self.world, pair.leader)).then_some(())
     }

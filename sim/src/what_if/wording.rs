@@ -46,7 +46,7 @@ pub(super) fn numbered(peers: &[usize], style: TextStyle) -> String {
     say!(style, "peer{s} {numbers}", "节点 {numbers}")
 }
 
-pub(super) fn entries(first: usize, last: usize, style: TextStyle) -> String {
+pub(super) fn entries(first: i128, last: i128, style: TextStyle) -> String {
     match last - first {
         0 => say!(style, "entry {first}", "条目 {first}"),
         1 => say!(style, "entries {first} and {last}", "条目 {first} 和 {last}"),
@@ -128,7 +128,7 @@ impl Answers {
         let (answer, reason) = match *conflict {
             Conflict::FallingTerm((peer, index)) => {
                 let (term, before) = (term_of((peer, index)), term_of((peer, index - 1)));
-                let peer = self.named(&[peer], style);
+                let (peer, index) = (self.named(&[peer], style), self.shown(index));
                 (
                     say!(style, "No: terms never decrease (§5.1)", "不可能：任期不会减小（§5.1）"),
                     say!(
@@ -140,6 +140,7 @@ impl Answers {
             }
             Conflict::LogMatching { peers, shared, differing } => {
                 let (term, peers) = (term_of((peers[0], shared)), self.named(&peers, style));
+                let (shared, differing) = (self.shown(shared), self.shown(differing));
                 (
                     say!(style, "No: Log Matching (§5.3)", "不可能：日志匹配（§5.3）"),
                     say!(
@@ -152,6 +153,7 @@ impl Answers {
             Conflict::TwoLeaders([(a, one), (b, other)]) => {
                 let (term, a, b) =
                     (term_of((a, one)), self.named(&[a], style), self.named(&[b], style));
+                let (one, other) = (self.shown(one), self.shown(other));
                 (
                     say!(style, "No: Election Safety (§5.2)", "不可能：选举安全（§5.2）"),
                     say!(
@@ -163,7 +165,7 @@ impl Answers {
             }
             Conflict::NoMajority { first, ref newer } => {
                 let (term, index, count, all) =
-                    (term_of(first), first.1, newer.len(), self.peers().len());
+                    (term_of(first), self.shown(first.1), newer.len(), self.peers().len());
                 let peers: Vec<_> = newer.iter().map(|(peer, _)| *peer).collect();
                 let peers = self.named(&peers, style);
                 let reason = say!(
@@ -282,7 +284,10 @@ impl Answers {
         let logs = &self.input.logs;
         let (answer, mut reason) = match logs.iter().position(|log| log.starts_with(safe)) {
             Some(peer) if !safe.is_empty() => {
-                let (entries, peer) = (entries(1, safe.len(), style), self.named(&[peer], style));
+                let (entries, peer) = (
+                    entries(self.shown(1), self.shown(safe.len()), style),
+                    self.named(&[peer], style),
+                );
                 (say!(style, "{entries} of {peer}", "{peer} 的{entries}"), safe_reason(style))
             }
             _ => (
@@ -296,6 +301,7 @@ impl Answers {
         };
         let (best, next) = (ranking(logs)[0], safe.len() + 1);
         if next <= logs[best].len() && self.loss((best, next)).is_none() {
+            let next = self.shown(next);
             reason += &say!(style, " Entry {next} is undecided.", "条目 {next} 无法判定。");
         }
         AnswerText { question, answer: capital(answer), reason }
@@ -303,7 +309,7 @@ impl Answers {
 
     /// Says whether one entry of logs that may occur is safe.
     pub(super) fn entry_text(&self, entry: Cell, style: TextStyle) -> AnswerText {
-        let (index, term) = (entry.1, last_term(self.prefix(entry)));
+        let (index, term) = (self.shown(entry.1), last_term(self.prefix(entry)));
         let question = say!(
             style,
             "Is entry {index} from term {term} safe?",

@@ -18,6 +18,12 @@ pub(super) struct Body {
     /// True if words follow the entries without brackets or an arrow, as in a sentence.
     pub(super) has_loose_words: bool,
     pub(super) has_commands: bool,
+    /// True if a dash or a word marks a cell as empty.
+    pub(super) has_filler: bool,
+    /// A word that stands where an entry could.
+    pub(super) stray: Option<String>,
+    /// The first word that has a cell of its own, and the position of that cell.
+    pub(super) word_cell: Option<(usize, String)>,
     /// True if the entries stand in one pair of brackets.
     pub(super) is_list: bool,
     /// True for a list such as `(1, 2)`, which may as well be one entry with its index.
@@ -45,6 +51,11 @@ impl Body {
                 body.add_remark(&text[..list.start]);
                 body.add_cells(content, false);
                 body.is_pair = body.cells.len() == 2 && !list.text.starts_with('[');
+                if let Some(next) =
+                    items(&text[list.end()..]).first().filter(|it| !it.text.starts_with('('))
+                {
+                    body.note_stray(next.text.trim_matches(['[', ']']), false);
+                }
                 body.add_remark(&text[list.end()..]);
             }
             None => body.add_cells(text, context.is_table),
@@ -95,13 +106,14 @@ impl Body {
                     // Between two entries stands a command, and before the first a remark.
                     for aside in std::mem::take(&mut asides) {
                         match self.cells.iter().any(Option::is_some) {
-                            true => self.has_commands = true,
+                            true => self.add_command(aside),
                             false => self.add_remark(aside),
                         }
                     }
                     self.cells.push(Some(entry));
                     count += 1;
                 } else if is_filler(item.text) {
+                    self.has_filler = true;
                     self.cells.push(None);
                 } else if item.text == "..." && self.cells.is_empty() {
                     self.begins_with_dots = true;
@@ -109,11 +121,15 @@ impl Body {
                 } else if is_down_mark(item.text) && !all.get(at + 1).is_some_and(is_word) {
                     self.is_down = true;
                 } else if group(item.text).is_some() || count > 0 && is_assignment(item.text) {
+                    self.note_stray(item.text, count == 0);
                     asides.push(item.text);
                 } else if count == 1 && (position < last_with_entry || self.has_commands) {
-                    self.has_commands = true;
+                    self.add_command(&cell[item.start..]);
                     break;
                 } else {
+                    self.note_stray(item.text, true);
+                    let is_cell = at == 0 && position > 0 && self.cells.len() == position;
+                    self.word_cell = is_cell.then(|| (position, item.text.into()));
                     asides.push(&text[start + item.start..]);
                     self.add_loose_words(&text[start + item.start..]);
                     counts.push(count);
@@ -128,11 +144,33 @@ impl Body {
         if self.entries().count() == 1 && asides.iter().any(is_entry) {
             self.problem.get_or_insert(Problem::Groups);
         }
-        let last_command = self.has_commands && !self.has_loose_words && !asides.is_empty();
-        for text in asides.into_iter().skip(last_command.into()) {
-            self.add_remark(text);
+        if self.has_commands && asides.len() > usize::from(self.has_loose_words) {
+            self.add_command(asides.remove(0));
         }
+        asides.into_iter().for_each(|text| self.add_remark(text));
         self.check_cells(counts, is_table);
+    }
+
+    pub(super) fn add_command(&mut self, text: &str) {
+        self.has_commands = true;
+        if let Some(entry) = self.cells.iter_mut().flatten().last() {
+            entry.command += text;
+        }
+    }
+
+    /// A list holds only entries. Elsewhere, a symbol such as `P`, `e3` or `?` may be one, if it has
+    /// the brackets of the entries.
+    fn note_stray(&mut self, item: &str, stands_alone: bool) {
+        let bracket = |text: &str| group(text).map(|(bracket, _)| bracket);
+        let word = group(item).map_or(item, |(_, content)| content.trim());
+        let letters = word.trim_end_matches(|c: char| c.is_ascii_digit() || c == '′');
+        let is_symbol = word.starts_with('?')
+            || word.starts_with("..")
+            || matches!(letters.as_bytes(), [b'a'..=b'z' | b'A'..=b'Z']);
+        let is_alike = self.entries().all(|entry| bracket(&entry.text) == bracket(item));
+        if self.is_list && stands_alone || is_symbol && is_alike {
+            self.stray.get_or_insert_with(|| word.into());
+        }
     }
 
     /// Words end the log. A number among them may be a further entry after a typo.
@@ -169,7 +207,7 @@ impl Body {
     }
 }
 
-fn is_assignment(word: &str) -> bool {
+pub(super) fn is_assignment(word: &str) -> bool {
     word.split_once('=').is_some_and(|(key, value)| !key.is_empty() && !value.is_empty())
 }
 

@@ -21,6 +21,8 @@ pub(super) enum Field {
 #[derive(Clone, Debug)]
 pub(super) struct Entry {
     pub(super) text: String,
+    /// The command that follows it after a space.
+    pub(super) command: String,
     fields: Vec<(Field, u64)>,
 }
 
@@ -34,7 +36,11 @@ impl Entry {
             return Some(Self { text: item.into(), ..inner });
         }
         let content = group(item).map(|(_, content)| content);
-        let entry = Self { text: item.into(), fields: fields(content.unwrap_or(item)) };
+        let entry = Self {
+            text: item.into(),
+            command: String::new(),
+            fields: fields(content.unwrap_or(item)),
+        };
         let has_term = entry.fields.iter().any(|(field, _)| *field != Field::Index);
         let label = item.split(|c: char| c.is_ascii_digit() || " :=".contains(c)).next()?;
         let begins_with_it =

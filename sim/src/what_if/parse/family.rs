@@ -1,6 +1,9 @@
 //! Finds the lines that are written alike: by the pattern of their names, or else by their delimiter.
 
+use std::ops::RangeInclusive;
+
 use super::line::{Delimiter, Line};
+use crate::what_if::logs::PEERS_MAX;
 
 /// What the lines of a family have in common.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,7 +30,7 @@ impl Family {
             _ if line.is_comment || line.name.is_index() => false,
             // With a name like the others, even a line with a mistake is meant as a log.
             Self::Pattern(_) => *self == Self::by_name(line),
-            Self::Roles => line.name.has_role() && !line.name.is_variable() && is_log,
+            Self::Roles => line.name.has_role() && !line.name.mentions_variable() && is_log,
             Self::Unnamed => line.name.text.is_empty() && is_log,
             Self::Delimiter(own) => line.delimiter == *own && !line.name.is_variable() && is_log,
         }
@@ -46,7 +49,7 @@ impl Family {
             let first = own.first()?;
             let is_clear = match family {
                 Self::Pattern(_) => {
-                    !first.name.is_variable() && own.iter().any(|it| it.name != first.name)
+                    !first.name.mentions_variable() && own.iter().any(|it| it.name != first.name)
                 }
                 _ => true,
             };
@@ -65,4 +68,40 @@ impl Family {
         let ranked = families.into_iter().filter_map(|family| Some((rank(&family)?, family)));
         ranked.max_by_key(|(rank, _)| *rank).map(|(_, family)| family)
     }
+}
+
+/// The positions from the line before the logs to the line after them. A blank line ends the block,
+/// unless the logs themselves are so far apart.
+pub(super) fn block(
+    lines: &[Line],
+    members: &[usize],
+    head: Option<usize>,
+) -> RangeInclusive<usize> {
+    let (first, last) = (members[0], members[members.len() - 1]);
+    let distance = |at: usize| match lines[at].number {
+        number if Some(number) == head => 1,
+        number => lines[at + 1].number - number,
+    };
+    let spacing = (first..last).map(distance).min().unwrap_or(1).max(1);
+    let is_row = |at: usize| {
+        let line = &lines[at];
+        line.delimiter == lines[first].delimiter
+            && (line.has_log() || line.is_blank())
+            && !line.is_phrase()
+            && !line.name.is_corner()
+            && !line.name.is_variable()
+            || members.contains(&at)
+    };
+    let above = (0..first).rev().take_while(|&at| distance(at) <= spacing && is_row(at + 1));
+    let below =
+        (last + 1..lines.len()).take_while(|&at| distance(at - 1) <= spacing && is_row(at - 1));
+    above.last().unwrap_or(first)..=below.last().unwrap_or(last)
+}
+
+/// For each line, the part of its name that is numbered or lettered as most logs are.
+pub(super) fn ids(lines: &[Line], members: &[usize]) -> Vec<Option<String>> {
+    let patterns = members.iter().take(PEERS_MAX).filter_map(|at| lines[*at].name.id_pattern());
+    let ids = patterns.map(|pattern| Vec::from_iter(lines.iter().map(|it| it.name.id(&pattern))));
+    let count = |ids: &Vec<Option<String>>| ids.iter().flatten().count();
+    ids.max_by_key(count).filter(|ids| count(ids) > 1).unwrap_or_else(|| vec![None; lines.len()])
 }

@@ -14,7 +14,12 @@ pub(super) type Numbered = (usize, String);
 pub(super) fn numbered_names(lines: &[Line]) -> Result<Vec<usize>, ParseError> {
     let (mut numbered, mut of_roles) = (Vec::new(), Vec::new());
     for (at, line) in lines.iter().enumerate() {
-        let is_alike = |other: &&Line| other.name == line.name && other.loose_number().is_some();
+        let last_word = line.name.text.rsplit(' ').next();
+        let is_alike = |other: &&Line| {
+            (other.name == line.name
+                || other.name.text.rsplit(' ').next() == last_word && other.name.ends_in_noun())
+                && other.loose_number().is_some()
+        };
         if lines[..at].iter().any(|earlier| is_alike(&earlier)) {
             continue;
         }
@@ -109,7 +114,10 @@ pub(super) fn name_by_headings(
     let heading = |at: usize| {
         let after = at.checked_sub(1).map_or(0, |before| peers[before].number);
         let is_between = |line: &&Line| (after + 1..peers[at].number).contains(&line.number);
-        texts.iter().filter(is_between).rfind(|line| !line.is_comment && !line.name.is_variable())
+        texts
+            .iter()
+            .filter(is_between)
+            .rfind(|line| !line.is_comment && !line.name.mentions_variable())
     };
     let headings: Vec<Option<Line>> = (0..peers.len()).map(|at| heading(at).cloned()).collect();
     if headings.iter().any(Option::is_none) {

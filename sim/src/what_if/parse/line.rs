@@ -7,6 +7,7 @@ use super::tokens::{
     Item, SEPARATORS, counts_up, group, is_down_mark, is_filler, is_number, items, outside, plain,
     starts_with_digit,
 };
+use crate::what_if::logs::TERM_MAX;
 
 /// What stands between a name and its entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,6 +27,8 @@ pub(super) struct Hints {
     pub(super) numbered: Vec<usize>,
     /// The brackets that enclose single entries.
     pub(super) tuple_brackets: Vec<char>,
+    /// True if a log has its name in a cell of its own.
+    pub(super) has_name_cells: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -58,7 +61,11 @@ impl Line {
         let text = text.strip_suffix('.').filter(|_| has_full_stop).unwrap_or(text);
         let parts = split_peers(text);
         let line = |part: &&str| {
-            let (name, delimiter, rest) = split_name(part, hints.numbered.contains(&number));
+            let (name, delimiter, rest) = split_name(
+                part,
+                hints.numbered.contains(&number),
+                hints.has_name_cells || part.starts_with('|'),
+            );
             let (name, is_down) = Name::read(name);
             let mut body = Body::read(rest, context);
             body.is_down |= is_down;
@@ -85,9 +92,24 @@ impl Line {
 
     /// Returns true if the body reads as a log, which may be empty.
     pub(super) fn has_log(&self) -> bool {
-        let Body { cells, is_list, is_down, problem, remarks, .. } = &self.body;
-        let is_blank_row = self.delimiter == Delimiter::Cell && remarks.is_empty();
-        problem.is_none() && (!cells.is_empty() || is_blank_row || *is_list || *is_down)
+        let Body { has_filler, is_list, is_down, problem, .. } = &self.body;
+        // A spreadsheet pads its title with blank cells, but a Markdown table has no title.
+        let is_drawn = self.is_blank() && self.text.trim_start().starts_with(['|', '│']);
+        let is_marked = *has_filler || *is_list || *is_down || is_drawn;
+        problem.is_none() && (self.body.entries().next().is_some() || is_marked)
+    }
+
+    /// Returns true if no entry and no word follows the name.
+    pub(super) fn is_blank(&self) -> bool {
+        self.body.entries().next().is_none() && self.body.remarks.is_empty()
+    }
+
+    /// Returns true if two terms follow each other anywhere in the line.
+    pub(super) fn has_terms(&self) -> bool {
+        let text = plain(&self.text).replace(['[', ']'], " ");
+        let is_term = |item: &Item<'_>| item.text.parse().is_ok_and(|it: u64| it <= TERM_MAX);
+        let all = items(text.trim_end_matches(['.', ' ']));
+        self.numbers().len() > 1 || all.windows(2).any(|two| two.iter().all(is_term))
     }
 
     pub(super) fn counts_up(&self) -> bool {
@@ -96,9 +118,27 @@ impl Line {
         self.has_log() && has_only_numbers && numbers.len() > 1 && counts_up(&numbers)
     }
 
+    /// For each number: whether several spaces precede it, as they do a column.
+    pub(super) fn wide_gaps(&self) -> Vec<bool> {
+        let numbers =
+            items(&self.text).into_iter().filter(|it| is_number(it.text) || it.text == "-");
+        numbers.map(|it| self.text[..it.start].ends_with("  ")).collect()
+    }
+
+    pub(super) fn is_sentence(&self) -> bool {
+        const SHORT_WORDS_MAX: usize = 6;
+        let words =
+            items(&self.text).into_iter().filter(|it| it.text.starts_with(char::is_alphabetic));
+        self.has_full_stop
+            || self.name.words() > 2
+            || self.numbers().len() < 2 && words.count() > SHORT_WORDS_MAX
+    }
+
     /// Returns true for words around at most one number, such as "Consider 3 servers" or "(4 points)".
     pub(super) fn is_phrase(&self) -> bool {
-        let has_long_name = self.delimiter != Delimiter::Colon && self.name.words() > 2;
+        let has_long_name = self.delimiter == Delimiter::Space
+            && self.name.words() > 2
+            && !self.wide_gaps().contains(&true);
         let is_remark = |it: &Entry| {
             it.text.starts_with('(') && it.text.contains(' ') && !it.text.contains([',', ':', '='])
         };
@@ -155,7 +195,7 @@ fn is_cell(item: &str) -> bool {
 }
 
 /// Splits off a name such as `S1:`, `(a)`, `2.`, `Server 3 =` or `leader of term 4`.
-fn split_name(text: &str, is_numbered: bool) -> (&str, Delimiter, &str) {
+fn split_name(text: &str, is_numbered: bool, has_name_cell: bool) -> (&str, Delimiter, &str) {
     let after_cell = |rest| str::strip_prefix(rest, SEPARATORS);
     if let Some(at) = name_colon(text).or_else(|| name_equals(text)) {
         let (name, rest) = (&text[..at], text[at + 1..].trim_start());
@@ -168,7 +208,16 @@ fn split_name(text: &str, is_numbered: bool) -> (&str, Delimiter, &str) {
         };
         return (name, Delimiter::Colon, after_cell(rest).unwrap_or(rest));
     }
-    let (name, rest) = text.split_at(name_length(text, is_numbered));
+    let mut length = name_length(text, is_numbered);
+    if has_name_cell && length > 0 {
+        let end =
+            outside(&text[length..]).find(|(_, c)| SEPARATORS.contains(c)).map_or(0, |it| it.0);
+        let is_log = items(&text[length..][..end])
+            .windows(2)
+            .any(|two| two.iter().all(|it| is_number(it.text)));
+        length += if is_log || text[length..][..end].contains('[') { 0 } else { end };
+    }
+    let (name, rest) = text.split_at(length);
     match after_cell(rest.trim_start_matches(' ')) {
         _ if name.is_empty() => (name, Delimiter::NoName, rest.strip_prefix('|').unwrap_or(rest)),
         Some(rest) => (name, Delimiter::Cell, rest),
@@ -191,6 +240,7 @@ fn name_colon(text: &str) -> Option<usize> {
             Some(_) => true,
         };
     let follows_entries = earlier.first().is_some_and(|first| is_number(first.text))
+        && !(after.starts_with(' ') && next.first().is_some_and(|it| is_cell(it.text)))
         || earlier.windows(2).any(|two| two.iter().all(|item| is_number(item.text)));
     (!is_within_entry && !follows_entries).then_some(at)
 }
@@ -203,7 +253,9 @@ fn name_equals(text: &str) -> Option<usize> {
     let stands_alone = rest.starts_with([' ', '[']) && !name.contains(SEPARATORS);
     let is_one_word = items(name).len() == 1;
     let is_entry = items(name).first().is_some_and(|it| starts_with_digit(it.text));
-    (!is_entry && (stands_alone || is_one_word)).then_some(at)
+    (!is_entry && (stands_alone || is_one_word)
+        || stands_alone && (is_number(name) || rest.starts_with(" [")))
+    .then_some(at)
 }
 
 /// The length of the words before the first entry, and of their number if `is_numbered`.

@@ -2,7 +2,11 @@
 //!
 //! The reader goes by the shape that the lines share. It knows only a few words, which are Raft's
 //! own: the roles, the variables of Figure 2, and the marks for an empty log and a peer that is down.
-//! It reports all that it skips, and refuses a line for which two readings remain.
+//! It reports all that it skips, and refuses a line for which two readings remain. Three rules hold:
+//!
+//! - A list of terms beside the logs is never prose.
+//! - Nothing that tells two logs apart is discarded.
+//! - An empty log needs a mark, or a name like the others.
 //!
 //! | file | what it reads |
 //! | --- | --- |
@@ -10,10 +14,12 @@
 //! | `line.rs`, `name.rs`, `body.rs`, `entry.rs` | one line by itself |
 //! | `family.rs`, `shape.rs` | which lines are logs |
 //! | `columns.rs`, `layout.rs` | peers as columns, as numbers, and under headings |
+//! | `commands.rs` | what stands beside the terms |
 //! | `report.rs` | notes and errors as sentences |
 
 mod body;
 mod columns;
+mod commands;
 mod entry;
 mod family;
 mod layout;
@@ -25,10 +31,10 @@ mod tokens;
 
 use self::entry::{Entry, term_and_index};
 use self::layout::Numbered;
-use self::line::{Hints, Line};
+use self::line::{Delimiter, Hints, Line};
 use self::report::{LINES_MAX, ParseError, Problem, Reading, Skipped, TEXT_BYTES_MAX};
 use self::shape::Kind;
-use super::logs::{ENTRIES_MAX, Log, Logs, PEERS_MAX, Peer, TERM_MAX};
+use super::logs::{ENTRIES_MAX, FirstIndex, Log, Logs, PEERS_MAX, Peer, TERM_MAX};
 use crate::scenario::wording::TextStyle;
 
 /// The logs in a text, and how they were found.
@@ -64,6 +70,12 @@ pub fn parse(text: &str) -> Result<Parsed, ParseError> {
     if texts.len() > LINES_MAX {
         return Err(Problem::LongText.at(0));
     }
+    // These may be pairs of index and term, or logs.
+    if let [(number, text)] = &texts[..]
+        && text.trim_start().starts_with("[[")
+    {
+        return Err(Problem::Groups.at(*number));
+    }
     let columns = columns::turn_into_lines(&mut texts)?;
     let lines = read_lines(&texts)?;
     // Columns that have become lines share the number of their head, which is then no header.
@@ -81,13 +93,19 @@ pub fn parse(text: &str) -> Result<Parsed, ParseError> {
     }
     let mut readings: Vec<_> = match columns {
         Some(reading) => vec![reading],
-        None => headers.iter().map(|line| Reading::Indexes(line.number)).collect(),
+        None => headers
+            .iter()
+            .filter(|it| !it.name.is_index())
+            .map(|line| Reading::Indexes(line.number))
+            .collect(),
     };
     let width = headers.first().map(|line| line.numbers().len());
     readings.extend(layout::number_unnamed(&mut peers, width)?);
     layout::name_by_headings(&mut peers, &mut others)?;
     readings.extend(split_digits(&mut peers));
-    let logs = terms(&peers, &headers, &mut readings)?;
+    commands::read_ends(&mut peers)?;
+    let (logs, first_index) = terms(&peers, &headers, &mut readings)?;
+    commands::compare(&peers, &logs)?;
 
     let whole = others.iter().map(|line| (line.number, line.text.trim()));
     let remarks = peers
@@ -98,7 +116,7 @@ pub fn parse(text: &str) -> Result<Parsed, ParseError> {
         whole.chain(remarks).map(|(line, text)| Skipped { line, text: text.into() }).collect();
     crate::sorting::sort_by_key(&mut skipped, |skipped| skipped.line);
     let peer = |line: &Line| Peer { name: line.name.short(), is_down: line.body.is_down };
-    let logs = Logs { logs, peers: peers.iter().map(peer).collect() };
+    let logs = Logs { logs, peers: peers.iter().map(peer).collect(), first_index };
     Ok(Parsed { logs, lines: peers.iter().map(|line| line.number).collect(), readings, skipped })
 }
 
@@ -141,8 +159,25 @@ fn content_lines(text: &str) -> (Vec<Numbered>, Option<usize>) {
             texts.retain(|(_, text)| !text.trim().is_empty());
         }
     }
+    drop_outer_brackets(&mut texts);
     // With a rule under each row, none is a head.
     (texts, heads.pop().filter(|_| heads.is_empty()))
+}
+
+/// Opens the JSON object or the list that holds all logs.
+fn drop_outer_brackets(texts: &mut Vec<Numbered>) {
+    let whole = texts.iter().map(|(_, text)| text.trim()).collect::<Vec<_>>().join("\n");
+    let is_outer = whole.starts_with('{') || whole.starts_with('[') && texts.len() > 1;
+    if is_outer && tokens::outside(&whole).count() == 1 && whole[1..].contains('[') {
+        let inner = tokens::group(&whole).map_or("", |(_, content)| content);
+        let members = |((number, _), line): (&Numbered, &str)| {
+            Vec::from_iter(
+                tokens::split_outside(line, &[',']).into_iter().map(|it| (*number, it.into())),
+            )
+        };
+        *texts = texts.iter().zip(inner.split('\n')).flat_map(members).collect();
+        texts.retain(|(_, text)| !text.trim().is_empty());
+    }
 }
 
 /// Reads the lines by themselves, and again with what they tell about each other.
@@ -156,8 +191,14 @@ fn read_lines(texts: &[Numbered]) -> Result<Vec<Line>, ParseError> {
         return Err(Problem::LongText.at(0));
     }
     hints.numbered = layout::numbered_names(&lines)?;
+    let lines = read(&hints);
+    let is_row = |it: &Line| {
+        it.delimiter == Delimiter::Cell
+            && (it.has_log() && !it.is_phrase() || it.is_blank() && it.name.is_label())
+    };
+    hints.has_name_cells = lines.iter().any(is_row);
     // `(1, 5)` is a whole log, unless another line has several entries in such brackets.
-    let logs = read(&hints).into_iter().filter(|line| line.has_log() && !line.body.is_list);
+    let logs = lines.into_iter().filter(|line| line.has_log() && !line.body.is_list);
     hints.tuple_brackets =
         logs.filter_map(|it| it.body.entries().nth(1)?.tuple_bracket()).collect();
     Ok(read(&hints))
@@ -179,12 +220,12 @@ fn split_digits(peers: &mut [Line]) -> Option<Reading> {
     reading
 }
 
-/// The terms of each peer's entries.
+/// The terms of each peer's entries, and the index of the first.
 fn terms(
     peers: &[Line],
     headers: &[Line],
     readings: &mut Vec<Reading>,
-) -> Result<Vec<Log>, ParseError> {
+) -> Result<(Vec<Log>, FirstIndex), ParseError> {
     let mut logs = peers.iter().filter(|line| !line.numbers().is_empty());
     if let Some(first) = logs.clone().next().filter(|_| logs.all(|line| line.body.is_pair)) {
         return Err(Problem::Groups.at(first.number));
@@ -204,7 +245,6 @@ fn terms(
     let first = first.or_else(|| index_above(peers, headers.first()?));
     let first = first.map(|index| index.saturating_add(has_dummy.into()));
     readings.extend(has_dummy.then_some(Reading::DummyEntry));
-    readings.extend(first.filter(|index| *index != 1).map(Reading::FirstIndex));
     let mut all = entries.iter().flat_map(|log| &log[usize::from(has_dummy)..]);
     let has_commands = peers.iter().any(|line| line.body.has_commands);
     let example = all.rfind(|entry| has_commands || !entry.is_number());
@@ -219,7 +259,8 @@ fn terms(
             log => log.iter().map(checked).collect(),
         }
     };
-    entries.iter().zip(peers).map(log).collect()
+    let logs = entries.iter().zip(peers).map(log).collect::<Result<_, _>>()?;
+    Ok((logs, first.map_or(FirstIndex::ONE, FirstIndex)))
 }
 
 /// The index that a header has above the first entries.

@@ -35,6 +35,8 @@ pub(in crate::what_if) enum Problem {
     RepeatedName(String),
     TextBetween,
     Columns,
+    /// An entry of this line, and the one with its index and term in an earlier log.
+    Commands([String; 2]),
 }
 
 /// How an ambiguous text was read.
@@ -44,8 +46,6 @@ pub enum Reading {
     Digits(String),
     /// The line with this number has indexes.
     Indexes(usize),
-    /// The logs begin at this index.
-    FirstIndex(u64),
     /// Each log begins with a dummy entry of term 0.
     DummyEntry,
     /// This entry has this term. The rest of it is an index or a command.
@@ -103,6 +103,7 @@ impl ParseError {
 }
 
 impl Problem {
+    #[expect(clippy::too_many_lines, reason = "a table")]
     fn text(&self, style: TextStyle) -> String {
         match self {
             Self::NoLogs => say!(
@@ -127,13 +128,13 @@ impl Problem {
             ),
             Self::TwoReadings => say!(
                 style,
-                "cannot tell whether this is a peer's log. Name it like the other peers, or start the line with # to skip it.",
-                "无法判断此行是不是节点的日志。请按其他节点的方式命名，或在行首加 # 跳过此行。"
+                "cannot tell whether this is a peer's log. If so, name it like the other peers, as in S3: 1 1 2, with - for an empty log. If not, start the line with #.",
+                "无法判断此行是不是节点的日志。如果是，请按其他节点的方式命名，例如 S3: 1 1 2，空日志写 -；如果不是，请在行首加 #。"
             ),
             Self::NameOrTerm => say!(
                 style,
-                "the first number may be a term or the peer's name. Write a name and a colon before each log.",
-                "第一个数字可能是任期，也可能是节点的名称。请在每份日志前写上名称和冒号。"
+                "the first number may be a term or the peer's name. Write a name and a colon before each log, as in S1: 1 1 2.",
+                "第一个数字可能是任期，也可能是节点的名称。请在每份日志前写上名称和冒号，例如 S1: 1 1 2。"
             ),
             Self::RepeatedName(name) => say!(
                 style,
@@ -148,23 +149,28 @@ impl Problem {
             ),
             Self::Columns => say!(
                 style,
-                "the peers appear to be in columns. Separate them with commas, or write one line per peer.",
-                "节点似乎按列排列。请用逗号分隔各列，或每个节点写一行。"
+                "the peers appear to be in columns. Separate them with commas, or write one line per peer, as in S1: 1 1 2.",
+                "节点似乎按列排列。请用逗号分隔各列，或每个节点写一行，例如 S1: 1 1 2。"
             ),
             Self::Groups => say!(
                 style,
-                "cannot tell which numbers are terms. Write one log per line, with only its terms.",
-                "无法判断哪些数字是任期。每行只写一份日志，并且只写任期。"
+                "cannot tell which numbers are terms. Write one log per line, with only its terms, as in S1: 1 1 2.",
+                "无法判断哪些数字是任期。每行只写一份日志，并且只写任期，例如 S1: 1 1 2。"
             ),
             Self::Hole => say!(
                 style,
-                "a log cannot have a gap, because a follower accepts an entry only if it has the preceding one (§5.3).",
-                "日志不能有空洞，因为跟随者只有拥有前一个条目时才接受新条目（§5.3）。"
+                "a log cannot have a gap, because a follower accepts an entry only if it has the preceding one (§5.3). Write every term from the first index on, as in S1: 1 1 2.",
+                "日志不能有空洞，因为跟随者只有拥有前一个条目时才接受新条目（§5.3）。请从第一个索引起写出每个任期，例如 S1: 1 1 2。"
             ),
             Self::NoTerm(word) => say!(
                 style,
-                "“{word}” is not a term. Write a number from 1 to {TERM_MAX} for each entry.",
-                "“{word}”不是任期。每个条目请写一个 1 到 {TERM_MAX} 的数字。"
+                "“{word}” is not a term. Write a number from 1 to {TERM_MAX} for each entry, as in S1: 1 1 2 # remark.",
+                "“{word}”不是任期。每个条目请写一个 1 到 {TERM_MAX} 的数字，例如 S1: 1 1 2 # 备注。"
+            ),
+            Self::Commands([own, theirs]) => say!(
+                style,
+                "“{own:.60}” and “{theirs:.60}” have the same index and term. If their commands differ, these logs violate Log Matching (§5.3). Otherwise write both alike.",
+                "“{own:.60}”和“{theirs:.60}”的索引和任期相同。如果命令不同，这些日志就违反了日志匹配（§5.3）；否则请把两者写成一样。"
             ),
         }
     }
@@ -183,17 +189,12 @@ impl Reading {
             Self::Indexes(line) => {
                 say!(style, "Line {line} was parsed as indexes.", "第 {line} 行被读作索引。")
             }
-            Self::FirstIndex(index) => say!(
-                style,
-                "The answers number entries from 1, so entry 1 is your index {index}.",
-                "答案中的索引从 1 开始，因此条目 1 对应你的索引 {index}。"
-            ),
             Self::TermOf(entry, term) => {
                 let entry = quoted(entry);
                 say!(
                     style,
-                    "“{entry}” was parsed as an entry with term {term}. Commands are ignored.",
-                    "“{entry}”被读作任期 {term} 的条目，命令已忽略。"
+                    "“{entry}” was parsed as an entry with term {term}.",
+                    "“{entry}”被读作任期 {term} 的条目。"
                 )
             }
             Self::FirstColumn => say!(

@@ -1,13 +1,16 @@
 //! Decides which lines are the logs of peers.
 //!
 //! The lines of the [`Family`] are logs. Each other line needs evidence. It is a header if it counts
-//! up, a row of totals if it sums the columns, a peer if it has a role or an id, and text if it has no
-//! list of numbers. Otherwise two readings remain, which the functions here return as `None`.
+//! up, a row of totals if it sums the columns, and a peer if it has a role or an id, or stands between
+//! logs. Otherwise two readings may remain, which the functions here return as `None`.
 
-use super::family::Family;
+use std::ops::RangeInclusive;
+
+use super::columns::cells;
+use super::family::{Family, block, ids};
 use super::line::{Delimiter, Line};
 use super::report::{ParseError, Problem};
-use super::tokens::items;
+use super::tokens::separator_of;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
@@ -23,6 +26,10 @@ struct Table<'a> {
     members: Vec<usize>,
     /// The number of the line above the rule of a Markdown table.
     head: Option<usize>,
+    /// The logs, and the lines that touch them.
+    block: RangeInclusive<usize>,
+    /// The part of each line's name that is numbered like the other logs.
+    ids: Vec<Option<String>>,
 }
 
 /// The kind of each line.
@@ -44,7 +51,8 @@ pub(super) fn kinds(lines: &[Line], head: Option<usize>) -> Result<Vec<Kind>, Pa
     {
         members.remove(0);
     }
-    let table = Table { lines, family, members, head };
+    let (block, ids) = (block(lines, &members, head), ids(lines, &members));
+    let table = Table { lines, family, members, head, block, ids };
     let kind = |(at, line): (usize, &Line)| {
         let kind = if table.members.contains(&at) { table.member(at) } else { table.other(at) };
         kind.ok_or_else(|| {
@@ -55,6 +63,9 @@ pub(super) fn kinds(lines: &[Line], head: Option<usize>) -> Result<Vec<Kind>, Pa
     let peers: Vec<&Line> = (lines.iter().zip(&kinds))
         .filter_map(|(line, kind)| (*kind == Kind::Peer).then_some(line))
         .collect();
+    if peers.is_empty() {
+        return Err(Problem::NoLogs.at(0));
+    }
     doubtful_number(&peers).or_else(|| repeated_name(&peers)).map_or(Ok(kinds), Err)
 }
 
@@ -64,9 +75,17 @@ fn doubtful_number(peers: &[&Line]) -> Option<ParseError> {
         let is_akin = |other: &&Line| {
             other.number != line.number && (other.name.has_role() || other.name == line.name)
         };
-        line.name.is_plain_word()
-            && line.loose_number().is_some()
-            && (peers.len() == 1 || peers.iter().any(is_akin))
+        // In `Follower 1  1 2`, the spaces set the log apart.
+        let is_apart = line.wide_gaps().starts_with(&[false, true])
+            && !peers.iter().any(|it| it.wide_gaps().ends_with(&[true; 2]));
+        let may_be_value = line.delimiter == Delimiter::Space
+            && line.has_separator
+            && line.name.mentions_variable()
+            && !line.body.is_list
+            && !line.name.text.ends_with('s')
+            && !line.name.is_variable();
+        let is_word = line.name.is_plain_word() && (peers.len() == 1 || peers.iter().any(is_akin));
+        may_be_value || line.loose_number().is_some() && (is_word || is_apart)
     };
     Some(Problem::NameOrTerm.at(peers.iter().find(is_doubtful)?.number))
 }
@@ -94,8 +113,6 @@ impl Table<'_> {
     fn member(&self, at: usize) -> Option<Kind> {
         let line = &self.lines[at];
         let is_first = at == self.members[0];
-        let is_odd_word = line.name.is_plain_word()
-            && self.others(at).filter(|it| !it.name.is_plain_word()).count() > 1;
         let is_doubtful = match self.family {
             _ if self.members.len() == 1 => false,
             // `S1: votes for S2` says more about a peer that has its log in another line.
@@ -105,7 +122,8 @@ impl Table<'_> {
             // `S3: (slow)` does not say that its log is empty, and `Server 1` may be a header.
             Family::Pattern(_) => {
                 let may_be_header = is_first && line.delimiter == Delimiter::Space;
-                !line.has_log() && (may_be_header || !line.body.remarks.is_empty())
+                !line.has_log()
+                    && (may_be_header || !line.is_blank() && line.body.word_cell.is_none())
             }
             // `Leader sends: [2]`, further down, is not a second leader.
             Family::Roles => {
@@ -116,8 +134,7 @@ impl Table<'_> {
             Family::Unnamed => {
                 let (numbers, may_be_header) =
                     (line.numbers(), is_first && line.counts_up() && self.is_as_wide(at));
-                let is_shared =
-                    |length| self.others(at).any(|it| it.numbers().starts_with(&numbers[..length]));
+                let is_shared = |length| self.shares(at, length);
                 match numbers[..] {
                     // No entry has term 0.
                     [0, ..] if may_be_header && !is_shared(1) => {
@@ -130,19 +147,21 @@ impl Table<'_> {
                     _ => false,
                 }
             }
-            Family::Delimiter(_) if line.name.has_role() || line.name.is_id() => false,
+            Family::Delimiter(_) if line.name.mentions_variable() => return self.other(at),
+            Family::Delimiter(_) if self.is_named_as_peer(at) || line.name.is_id() => false,
             Family::Delimiter(Delimiter::Space) if line.numbers().len() == 1 => {
                 if is_first && !self.touches_family(at) {
                     return Some(Kind::Text);
                 }
-                is_first || !self.fits(at)
+                is_first || !self.shares(at, 1)
             }
-            Family::Delimiter(_) if is_odd_word => true,
+            Family::Delimiter(_) if !self.is_between(at) && self.stands_out(at) => true,
             Family::Delimiter(delimiter) => {
                 // `alice: 1 2 3` is a log among its like.
                 let is_typed = delimiter == Delimiter::Colon
-                    && self.fits(at)
-                    && self.others(at).all(|it| it.name.is_plain_word());
+                    && self.shares(at, 1)
+                    && !line.name.is_corner()
+                    && !self.others(at).all(|it| it.name.is_label());
                 self.is_total(at)
                     || is_first && line.counts_up() && self.is_as_wide(at) && !is_typed
             }
@@ -150,78 +169,224 @@ impl Table<'_> {
         (!is_doubtful).then_some(Kind::Peer)
     }
 
+    /// Returns true if a title or a summary could look like this line, unlike the other logs.
+    fn stands_out(&self, at: usize) -> bool {
+        let (line, names) = (&self.lines[at], Vec::from_iter(self.others(at).map(|it| &it.name)));
+        let are_words = names.iter().all(|it| it.is_word_like(names[0]));
+        let is_odd_number = line.numbers().len() == 1 && !line.name.is_word_like(names[0]);
+        line.name.is_plain_word() && names.iter().filter(|it| it.is_label()).count() > 1
+            || names.len() > 1
+                && are_words
+                && is_odd_number
+                && line.name.text.starts_with(char::is_uppercase)
+    }
+
     /// A line outside of the family.
     fn other(&self, at: usize) -> Option<Kind> {
         let (line, is_named) = (&self.lines[at], self.is_named_as_peer(at));
-        let (name, count) = (&line.name, line.numbers().len());
-        let may_be_header = line.counts_up() && at < self.members[0] && self.is_as_wide(at);
+        let (name, is_above) = (&line.name, at <= self.members[0]);
+        let may_be_header = line.counts_up() && is_above && self.is_as_wide(at);
         let is_head = Some(line.number) == self.head;
+        let has_list = line.numbers().len() > 1 || line.body.is_list;
         match line.delimiter {
             _ if line.is_comment => Some(Kind::Text),
             // The table's editor writes a new peer like this.
             Delimiter::Colon if name.text.is_empty() && line.has_log() => Some(Kind::Peer),
-            _ if line.counts_up() && name.is_index() => Some(Kind::Indexes),
-            _ if name.is_variable() || is_head && !line.has_log() => Some(Kind::Text),
-            _ if is_head && line.counts_up() => (!is_named).then_some(Kind::Indexes),
-            Delimiter::NoName if line.counts_up() => Some(Kind::Indexes),
-            _ if may_be_header && !is_named => Some(Kind::Indexes),
-            Delimiter::Cell if may_be_header && !name.has_role() => None,
-            _ if !is_named && self.is_total(at) => Some(Kind::Text),
-            _ if line.body.problem.is_some() || line.is_phrase() => self.with_words(at),
-            // `Follower:` is a heading, or an empty log.
-            _ if !line.has_log() => {
-                (!(is_named && self.is_alike(at) && name.is_label())).then_some(Kind::Text)
+            _ if line.has_log()
+                && self.is_alike(at)
+                && self.has_new_id(at)
+                && !line.is_phrase() =>
+            {
+                Some(Kind::Peer)
             }
-            _ if count > 1 || line.body.is_list => {
-                (is_named && (name.is_label() || self.touches_family(at))).then_some(Kind::Peer)
+            _ if line.counts_up() && (name.is_index() || name.has_index() && is_above) => {
+                Some(Kind::Indexes)
+            }
+            _ if self.is_variable(at) => Some(Kind::Text),
+            _ if is_head && line.counts_up() => (!is_named).then_some(Kind::Indexes),
+            _ if self.may_name_columns(at) => None,
+            _ if is_head && !line.has_log() && !is_named && !line.has_terms() => Some(Kind::Text),
+            // Below a log, such a line may continue it.
+            Delimiter::NoName if line.counts_up() => {
+                let is_repeated =
+                    self.lines[..at].iter().any(|it| it.name == *name && it.counts_up());
+                (is_above || is_repeated || self.is_as_wide(at)).then_some(Kind::Indexes)
+            }
+            _ if may_be_header && !is_named => {
+                let length = if line.delimiter == Delimiter::Colon { 1 } else { 2 };
+                (name.is_corner() || !self.shares(at, length)).then_some(Kind::Indexes)
+            }
+            Delimiter::Cell if may_be_header && !name.has_role() => None,
+            _ if !is_named && self.is_total(at) => {
+                (!self.members.contains(&at)).then_some(Kind::Text)
+            }
+            _ if !line.has_log() && line.is_blank() => self.without_entries(at),
+            _ if !line.has_log() || line.is_phrase() => self.with_words(at),
+            _ if self.is_row_between(at) => Some(Kind::Peer),
+            _ if name.mentions_variable() => {
+                let is_apart = !self.is_beside(at) && self.ids[at].is_none();
+                (is_apart || !has_list && !self.is_alike(at)).then_some(Kind::Text)
+            }
+            _ if has_list => {
+                (is_named && (name.is_label() || self.is_beside(at))).then_some(Kind::Peer)
             }
             _ => self.with_one_number(at),
         }
     }
 
+    /// Returns true for a word above each column of a table whose rows have no names.
+    fn may_name_columns(&self, at: usize) -> bool {
+        let names = cells(&self.lines[at].text);
+        let fits = |row: &Line| row.name.text.is_empty() && row.numbers().len() <= names.len();
+        at + 1 == self.members[0]
+            && separator_of(&self.lines[at].text) == separator_of(&self.lines[at + 1].text)
+            && separator_of(&self.lines[at].text).is_some()
+            && names.iter().filter(|name| name.contains(char::is_alphabetic)).count() > 1
+            && self.others(at).all(fits)
+    }
+
+    /// A heading, or an empty log without a mark. That needs a name like the others.
+    fn without_entries(&self, at: usize) -> Option<Kind> {
+        let (line, is_below) = (&self.lines[at], at > self.members[0]);
+        let (name, is_row) = (&line.name, line.delimiter == Delimiter::Cell);
+        let is_like = self.others(at).any(|it| it.name.is_word_like(name));
+        let is_title =
+            name.text.ends_with(['.', '?']) || !is_below && name.text.ends_with(char::is_numeric);
+        let may_be_name = !is_title && (is_below || matches!(self.family, Family::Delimiter(_)));
+        match self.is_alike(at) && (line.delimiter != Delimiter::Space || name.is_label()) {
+            false => Some(Kind::Text),
+            _ if is_row && (name.has_role() && name.is_label() || self.has_new_id(at)) => {
+                Some(Kind::Peer)
+            }
+            _ if is_row && is_like && self.is_between(at) => Some(Kind::Peer),
+            _ if self.is_named_as_peer(at)
+                && (name.is_label() || is_row && is_below && self.is_beside(at)) =>
+            {
+                None
+            }
+            _ if is_row => {
+                (!(self.is_between(at) || self.is_beside(at) && may_be_name)).then_some(Kind::Text)
+            }
+            _ => (!(self.is_beside(at) && is_like && is_below)).then_some(Kind::Text),
+        }
+    }
+
     /// A line with words among its numbers: a sentence, or a log with a remark or a typo.
     fn with_words(&self, at: usize) -> Option<Kind> {
-        const SHORT_WORDS_MAX: usize = 6;
         let (line, is_named) = (&self.lines[at], self.is_named_as_peer(at));
-        let count = line.numbers().len();
-        let words =
-            items(&line.text).into_iter().filter(|it| it.text.starts_with(char::is_alphabetic));
-        let is_long = line.name.words() > 2 || count < 2 && words.count() > SHORT_WORDS_MAX;
+        let (count, is_beside) = (line.numbers().len(), self.is_beside(at));
+        let is_row = self.is_alike(at)
+            && line.delimiter != Delimiter::Space
+            && line.delimiter != Delimiter::NoName;
         let has_typo = line.body.problem.is_some() && count > 0;
         match line.delimiter {
             Delimiter::Colon if is_named && line.has_log() => Some(Kind::Peer),
-            _ if line.name.is_label() && line.has_log() && count == 0 => None,
+            _ if is_beside && line.has_terms() => None,
+            _ if line.name.is_label()
+                && count == 0
+                && (line.has_log()
+                    || is_named && self.is_alike(at) && line.body.problem.is_none()) =>
+            {
+                None
+            }
             // Among logs without names, `- is behind` may be an empty one.
             Delimiter::NoName if line.has_log() && count == 0 && self.is_alike(at) => None,
-            _ if line.has_full_stop || is_long => Some(Kind::Text),
+            _ if is_beside
+                && self.has_new_id(at)
+                && (line.has_log() || is_row)
+                && !line.has_full_stop =>
+            {
+                None
+            }
+            _ if line.is_sentence() => Some(Kind::Text),
+            _ if is_row && is_beside && (line.has_log() || self.is_row_between(at)) => None,
             _ if line.body.problem == Some(Problem::Groups) => None,
             _ if !self.is_alike(at) && !is_named => Some(Kind::Text),
-            _ => (!has_typo && (count == 0 || !self.touches_family(at))).then_some(Kind::Text),
+            _ => (!has_typo && (count == 0 || !is_beside)).then_some(Kind::Text),
         }
     }
 
     /// "Question 3" is a title, but a peer with at most one entry can look the same.
     fn with_one_number(&self, at: usize) -> Option<Kind> {
-        let (line, first) = (&self.lines[at], self.members[0]);
-        let (is_empty, touches) = (line.numbers().is_empty(), self.touches_family(at));
-        let is_row = line.name.has_role() || line.has_separator && at > first;
+        let line = &self.lines[at];
+        let (is_empty, is_beside) = (line.numbers().is_empty(), self.is_beside(at));
+        let is_row = line.name.has_role()
+            || self.has_new_id(at)
+            || line.has_separator && at > self.members[0];
         match line.delimiter {
-            _ if self.is_named_as_peer(at) && self.is_alike(at) => {
-                (is_empty || self.fits(at)).then_some(Kind::Peer)
-            }
-            _ if is_row && touches || (first..*self.members.last()?).contains(&at) => None,
-            Delimiter::Space => Some(Kind::Text),
-            Delimiter::Cell | Delimiter::NoName if is_empty => Some(Kind::Text),
-            _ => (!(self.is_alike(at) && touches)).then_some(Kind::Text),
+            _ if self.is_named_as_peer(at) && self.is_alike(at) => (is_empty
+                || self.shares(at, 1)
+                || line.name.has_role() && line.delimiter == Delimiter::Colon)
+                .then_some(Kind::Peer),
+            _ if is_row && is_beside || self.is_between(at) => None,
+            Delimiter::Space if !is_empty && !line.wide_gaps().contains(&true) => Some(Kind::Text),
+            _ => (!(self.is_alike(at) && is_beside)).then_some(Kind::Text),
         }
+    }
+
+    /// Returns true for `commitIndex: 2`, and for a variable of a role or of a peer with a log.
+    fn is_variable(&self, at: usize) -> bool {
+        let (line, name) = (&self.lines[at], &self.lines[at].name);
+        let may_be_log = (line.has_terms() || line.body.is_list) && !name.is_progress();
+        match name.is_variable() {
+            true => !(may_be_log && (name.has_role() || name.text.contains('('))),
+            false => name.mentions_variable() && !may_be_log && self.is_about_other(at),
+        }
+    }
+
+    /// Returns true if the name contains that of another log, as `S1 sends` does.
+    fn is_about_other(&self, at: usize) -> bool {
+        let text = self.lines[at].name.text.to_lowercase();
+        let has = |name: &str| {
+            text.match_indices(name).any(|(start, _)| {
+                let after = text[start + name.len()..].trim_start_matches('s');
+                let is_part = |c: char| c.is_ascii_alphanumeric();
+                !text[..start].ends_with(is_part) && !after.starts_with(is_part)
+            })
+        };
+        self.others(at).any(|it| !it.name.text.is_empty() && has(&it.name.text.to_lowercase()))
     }
 
     /// Returns true for a role, and for an id that belongs to no second list, such as one of answers.
     fn is_named_as_peer(&self, at: usize) -> bool {
         let name = &self.lines[at].name;
         let is_lone =
-            self.lines.iter().filter(|it| it.name.pattern() == name.pattern()).count() == 1;
-        name.has_role() || name.is_id() && (is_lone || self.family == Family::Roles)
+            || self.lines.iter().filter(|it| it.name.pattern() == name.pattern()).count() == 1;
+        name.has_role()
+            || name.is_id() && (self.family == Family::Roles || is_lone())
+            || self.has_new_id(at)
+    }
+
+    /// Returns true for `S3 led term 2` beside `S1` and `S2`, unless `S3` has another line.
+    fn has_new_id(&self, at: usize) -> bool {
+        let is_taken = |other: usize| {
+            other != at
+                && self.lines[other].has_log()
+                && self.ids[other] == self.ids[at]
+                && (other < at && self.is_alike(other) || self.members.contains(&other))
+        };
+        self.ids[at].is_some() && self.is_beside(at) && !(0..self.lines.len()).any(is_taken)
+    }
+
+    fn is_between(&self, at: usize) -> bool {
+        self.members[0] < at && self.members.last() > Some(&at)
+    }
+
+    /// Returns true for a line between logs that is written like them, and belongs to none of them.
+    fn is_row_between(&self, at: usize) -> bool {
+        let line = &self.lines[at];
+        let is_lone =
+            || self.lines.iter().filter(|it| it.name.pattern() == line.name.pattern()).count() == 1;
+        let has_label = line.delimiter != Delimiter::Space || line.numbers().len() > 1;
+        self.is_between(at)
+            && self.is_alike(at)
+            && has_label
+            && is_lone()
+            && !self.is_about_other(at)
+    }
+
+    fn is_beside(&self, at: usize) -> bool {
+        self.block.contains(&at)
     }
 
     fn is_alike(&self, at: usize) -> bool {
@@ -233,9 +398,10 @@ impl Table<'_> {
         self.others(at).any(|other| other.number.abs_diff(self.lines[at].number) <= 1)
     }
 
-    /// Returns true if another log begins with the same term.
-    fn fits(&self, at: usize) -> bool {
-        self.others(at).any(|other| other.numbers().first() == self.lines[at].numbers().first())
+    /// Returns true if another log begins with the same `length` terms.
+    fn shares(&self, at: usize, length: usize) -> bool {
+        self.others(at)
+            .any(|it| it.numbers().get(..length) == self.lines[at].numbers().get(..length))
     }
 
     fn is_as_wide(&self, at: usize) -> bool {

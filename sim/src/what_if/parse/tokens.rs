@@ -4,6 +4,7 @@ use crate::input::colour::without_colours;
 
 /// The characters between the cells of a table. A line uses the first of them that it has.
 pub(super) const SEPARATORS: [char; 4] = ['|', ';', ',', '\t'];
+pub(super) const INDEXES: &str = "index indices idx slot 索引 下标";
 const OPENERS: [char; 3] = ['(', '[', '{'];
 const CLOSERS: [char; 3] = [')', ']', '}'];
 
@@ -38,9 +39,18 @@ pub(super) fn plain(line: &str) -> String {
         '→' => ' ',
         c => c,
     };
-    let line: String = line.chars().map(ascii).filter(|c| !"*`'".contains(*c)).collect();
+    let line: String =
+        with_primes(line).chars().map(ascii).filter(|c| !"*`'".contains(*c)).collect();
     let line = line.replace('…', "...").replace('←', "<-").replace("->", " ").replace("=>", " ");
     without_quotes(&with_braces(&with_assignments(&line)))
+}
+
+/// Keeps the mark of `2'`, which is another entry than `2`, if the line opens no quotation.
+fn with_primes(line: &str) -> String {
+    let is_prime = line.split_once(['\'', '’']).is_some_and(|(before, after)| {
+        before.ends_with(char::is_alphanumeric) && !after.starts_with(char::is_alphabetic)
+    });
+    if is_prime { line.replace(['\'', '’'], "′") } else { line.into() }
 }
 
 /// Writes the command `x <- 3` as `x=3`. Any other arrow begins a remark.
@@ -122,7 +132,7 @@ pub(super) fn items(text: &str) -> Vec<Item<'_>> {
         }
         let labels_it = |last: &mut Item<'_>| {
             is_term_label(last.text.trim_end_matches([':', '=']))
-                && text[last.end()..start].trim_matches(' ').is_empty()
+                && matches!(&text[last.end()..start], "" | " ")
                 && starts_with_digit(&text[start..at])
         };
         start = items.pop_if(labels_it).map_or(start, |label| label.start);
@@ -152,7 +162,7 @@ pub(super) fn is_term_label(word: &str) -> bool {
 
 pub(super) fn has_index_label(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
-    ["index", "indices", "idx", "slot", "索引", "下标"].iter().any(|label| text.contains(label))
+    INDEXES.split(' ').any(|label| text.contains(label))
 }
 
 /// Returns true for the word that marks a peer as down.

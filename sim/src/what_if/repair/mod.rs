@@ -10,7 +10,6 @@ use std::ops::RangeInclusive;
 use serde::{Deserialize, Serialize};
 
 use super::answers::Answers;
-use super::conflict::Conflict;
 use super::logs::{common_length, last_term};
 use super::parse::names_leader;
 use super::round::{can_win, ranking};
@@ -94,7 +93,8 @@ impl Repair {
             if success {
                 break;
             }
-            next_index = hint.map_or(prev_log_index, |hint| hint.next_index(&leader));
+            next_index =
+                hint.map_or(prev_log_index, |hint| hint.next_index(&leader[..prev_log_index]));
         }
         let indexes = |range: RangeInclusive<usize>| range.collect::<Vec<_>>();
         let rest = indexes(common + 1..=follower.len());
@@ -111,7 +111,8 @@ impl Method {
             (Self::FastBackup, None) => Hint::Length { x_len: follower.len() + 1 },
             (Self::FastBackup, Some(prefix)) => {
                 let x_term = last_term(prefix);
-                Hint::Term { x_term, x_index: 1 + prefix.partition_point(|it| *it < x_term) }
+                let before = prefix.iter().rposition(|it| *it != x_term);
+                Hint::Term { x_term, x_index: before.map_or(1, |at| at + 2) }
             }
             (Self::Core, _) => {
                 let hint_index = last_up_to(follower, index, term);
@@ -135,7 +136,7 @@ impl Hint {
 
 /// The last index up to `index` whose term is at most `term`.
 fn last_up_to(log: &[u64], index: usize, term: u64) -> usize {
-    log.partition_point(|own| *own <= term).min(index)
+    log.iter().take(index).rposition(|own| *own <= term).map_or(0, |at| at + 1)
 }
 
 /// A leader and one of its followers, counted from 0.
@@ -170,10 +171,11 @@ impl Answers {
         Some(Pair { leader, follower: chosen.or_else(|| followers().rev().max_by_key(work))? })
     }
 
-    /// `None` if the two logs contradict each other.
+    /// `None` if the two logs violate Log Matching, on which each method relies.
     pub fn repair(&self, pair: Pair, method: Method) -> Option<Repair> {
         let logs = [pair.leader, pair.follower].map(|peer| self.input.logs[peer].clone());
-        let fit = Conflict::of_each(&logs).iter().all(Option::is_none);
+        let mut rest = logs[0].iter().zip(&logs[1]).skip(common_length(&logs[0], &logs[1]));
+        let fit = rest.all(|(one, other)| one != other);
         fit.then(|| Repair::of(&logs[0], &logs[1], self.next_term(), method))
     }
 }

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::{Hint, Method, Pair, Repair, RoundTrip};
 use crate::scenario::wording::{TextStyle, say};
 use crate::what_if::answers::Answers;
+use crate::what_if::logs::FirstIndex;
 use crate::what_if::wording::{AnswerText, capital, entries, plural};
 
 /// The round trips of one method, in the user's language.
@@ -30,22 +31,33 @@ impl Method {
     }
 }
 
-fn span(indexes: &[usize], style: TextStyle) -> Option<String> {
-    Some(entries(*indexes.first()?, *indexes.last()?, style))
+fn span(indexes: &[usize], first: FirstIndex, style: TextStyle) -> Option<String> {
+    Some(entries(first.shown(*indexes.first()?), first.shown(*indexes.last()?), style))
+}
+
+/// Logs that begin at a later index do not show the term before it.
+fn known_term(term: u64, first: FirstIndex) -> String {
+    if term == 0 && first.0 > 1 { "?".into() } else { term.to_string() }
 }
 
 impl RoundTrip {
-    fn reply(&self, style: TextStyle) -> String {
+    fn reply(&self, first: FirstIndex, style: TextStyle) -> String {
         let hint = match self.hint {
             _ if self.success => return say!(style, "success", "成功"),
             None => return say!(style, "rejected", "拒绝"),
-            Some(Hint::Length { x_len }) => format!("XLen {x_len}"),
-            Some(Hint::Term { x_term, x_index }) => format!("XTerm {x_term}, XIndex {x_index}"),
-            Some(Hint::Entry { hint_index, hint_term }) => say!(
-                style,
-                "may match up to index {hint_index}, term {hint_term}",
-                "最多匹配到索引 {hint_index}，任期 {hint_term}"
-            ),
+            Some(Hint::Length { x_len }) => format!("XLen {}", first.shown(x_len)),
+            Some(Hint::Term { x_term, x_index }) => {
+                format!("XTerm {x_term}, XIndex {}", first.shown(x_index))
+            }
+            Some(Hint::Entry { hint_index, hint_term }) => {
+                let (hint_index, hint_term) =
+                    (first.shown(hint_index), known_term(hint_term, first));
+                say!(
+                    style,
+                    "may match up to index {hint_index}, term {hint_term}",
+                    "最多匹配到索引 {hint_index}，任期 {hint_term}"
+                )
+            }
         };
         say!(style, "rejected: {hint}", "拒绝：{hint}")
     }
@@ -53,7 +65,7 @@ impl RoundTrip {
     /// The request and its reply, for a step of a run.
     pub(in crate::what_if) fn text(&self, style: TextStyle) -> String {
         let Self { next_index, prev_log_index, prev_log_term, .. } = self;
-        let reply = self.reply(style);
+        let reply = self.reply(FirstIndex::ONE, style);
         say!(
             style,
             "With nextIndex {next_index}, the AppendEntries has prevLogIndex {prev_log_index} and prevLogTerm {prev_log_term}. Reply: {reply}.",
@@ -64,9 +76,14 @@ impl RoundTrip {
 
 impl Repair {
     /// What happens to the log of `follower`, which is a name.
-    pub(in crate::what_if) fn outcome(&self, follower: &str, style: TextStyle) -> String {
+    pub(in crate::what_if) fn outcome(
+        &self,
+        follower: &str,
+        first: FirstIndex,
+        style: TextStyle,
+    ) -> String {
         let [deleted, copied, kept] =
-            [&self.deleted, &self.copied, &self.kept].map(|it| span(it, style));
+            [&self.deleted, &self.copied, &self.kept].map(|it| span(it, first, style));
         capital(match (deleted, copied, kept) {
             (Some(deleted), Some(copied), _) => say!(
                 style,
@@ -138,20 +155,27 @@ impl Answers {
         method: Method,
         style: TextStyle,
     ) -> Option<RepairTable> {
-        let repair = self.repair(pair, method)?;
+        let (repair, first) = (self.repair(pair, method)?, self.input.first_index);
         let row = |trip: &RoundTrip| {
-            let numbers = [trip.next_index as u64, trip.prev_log_index as u64, trip.prev_log_term];
+            let [next, previous] =
+                [trip.next_index, trip.prev_log_index].map(|it| first.shown(it).to_string());
             let sent = match trip.entries {
                 0 => say!(style, "none", "无"),
-                1 => trip.next_index.to_string(),
-                count => format!("{}–{}", trip.next_index, trip.prev_log_index + count),
+                1 => next.clone(),
+                count => format!("{next}–{}", first.shown(trip.prev_log_index + count)),
             };
-            numbers.map(|it| it.to_string()).into_iter().chain([sent, trip.reply(style)]).collect()
+            vec![
+                next,
+                previous,
+                known_term(trip.prev_log_term, first),
+                sent,
+                trip.reply(first, style),
+            ]
         };
         let (name, count) = (method.name(style), repair.round_trips.len());
-        let mut outcome = repair.outcome(&self.named(&[pair.follower], style), style);
+        let mut outcome = repair.outcome(&self.named(&[pair.follower], style), first, style);
         if method == Method::Core {
-            let index = self.input.logs[pair.leader].len() + 1;
+            let index = first.shown(self.input.logs[pair.leader].len() + 1);
             outcome += &say!(
                 style,
                 " Entry {index} is the leader's no-op.",

@@ -33,9 +33,102 @@ fn typed_logs_are_read() {
         ("0 1 1\n0", "1 1/-"),
         ("After the leader has crashed:\nS1: [1][2][ ]\nS2: [1][ ][ ]", "S1: 1 2/S2: 1"),
         ("Leader: [1,2] - new\nFollower: [1] - behind", "Leader: 1 2/Follower: 1"),
-        ("- 0 1 2\n- 1 2\n- 1", "1 2/1"),
+        ("- 0 1 2\n- 1 2\n- 1", "index: 0 1/1 2/1"),
         ("// S1: 1 2\n// S2: 1", "S1: 1 2/S2: 1"),
         ("- **S1**: `1 2`\n- **S2**: `1`", "S1: 1 2/S2: 1"),
+    ]);
+}
+
+fn check_refused(cases: &[(&str, usize)]) {
+    let wrong: Vec<_> = (cases.iter())
+        .map(|(text, line)| (text, line, parse(text).map(|it| it.logs.to_string())))
+        .filter(|(_, line, read)| !read.as_ref().is_err_and(|it| it.line == **line))
+        .collect();
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn a_label_may_have_any_words() {
+    for text in [
+        "S1: 1 3/S2 led term 2: 1 2/S3: 1",
+        "S1 lacks index 3: 1 2/S2: 1/S3: 1",
+        "S1: 1/S2: 1/S3 voted: 2",
+        "S1: 1/S2: 1/stale S3: 1 2/S4 at commit 0: -",
+        "(a): 1/(b): 1/(c) missed a term: 1 2",
+        "S1: 1/the slow one: 1 2/S3: 1",
+        "ann: 1/terminus: 1 1/committee: 1/slotnik: 1 2",
+        "ann: 1/ben led term 2: 1 2/eve is slow: 1",
+        "Leader of term 3: 3/Follower 1: 1/Follower 2 committed: 1",
+    ] {
+        check(&[(&text.replace('/', "\n"), text)]);
+    }
+}
+
+#[test]
+fn json_may_enclose_the_logs() {
+    check(&[
+        ("{\"n1\": [1, 2],\n \"n2\": []}", "n1: 1 2/n2: -"),
+        ("{\n\"ann\": [1, 2],\n\"ben\": [1]\n}", "ann: 1 2/ben: 1"),
+        (r#"{"a": [1, 2], "b": [1]}"#, "a: 1 2/b: 1"),
+        ("[[1, 2],\n [1]]", "1 2/1"),
+    ]);
+}
+
+#[test]
+fn a_list_of_terms_beside_the_logs_is_never_prose() {
+    check_refused(&[
+        ("S1: 1\nS2: 1\nThe third one has 1 1 2 since 3 days.", 3),
+        ("S1: 1\n\nS2: 1\n\nThe third one has [1, 2] or 3.", 5),
+        ("S1: 1\nS2: 1\nlost a term: 1 2", 3),
+        ("ann: 1\nben: 1\ntheir terms: 3 3", 3),
+        ("Leader terms: 1 1 2\nS1: 1\nS2: 1", 1),
+        ("primary: 1 2 3\nS1: 1 2\nS2: 1", 1),
+        ("S1: 1 1 1\nS2: 1 1 1\n2 3", 3),
+    ]);
+    for variable in ["nextIndex: 2 2", "S1 matchIndex: [1, 1]", "Leader's term: 3", "当前任期：3"]
+    {
+        check(&[(&format!("S1: 1\nS2: 1\n{variable}"), "S1: 1/S2: 1")]);
+    }
+}
+
+#[test]
+fn nothing_that_tells_logs_apart_is_discarded() {
+    for [one, other] in [
+        ["1:x=1 2:x=5", "1:x=1 2:x=9"],
+        ["1a 2b", "1a 2c"],
+        ["1 2", "1 2'"],
+        ["1 x←3 | 2 y←1", "1 x←3 | 2 y←2"],
+        ["1 add, 2 mov", "1 sub"],
+        ["[1 add, 2 mov]", "[1 sub]"],
+        ["1 2 (x=5)", "1 2 (x=9)"],
+        ["(term 2, put a)", "(term 2, put b)"],
+        ["[a(term=1)]", "[b(term=1)]"],
+    ] {
+        check_refused(&[(&format!("A: {one}\nB: {other}"), 2)]);
+        assert!(parse(&format!("A: {one}\nB: {one}")).is_ok(), "{one}");
+    }
+    for log in ["[1, P, Q]", "[1 more]", "[1, ...]", "1 P Q", "1 ?", "[1][P]", "1, noop"] {
+        check_refused(&[(&format!("A: 1, 3, 3\nB: {log}"), 2)]);
+    }
+    check(&[
+        ("A: 1 2 commit=2\nB: 1 2 commit=1", "A: 1 2/B: 1 2"),
+        ("A: 1:x=1 2:y\nB: 1 2", "A: 1 2/B: 1 2"),
+        ("A,1,2,fast\nB,1,,slow\nC,1,null", "A: 1 2/B: 1/C: 1"),
+    ]);
+}
+
+#[test]
+fn an_empty_log_needs_a_mark_or_a_name_like_the_others() {
+    check(&[
+        ("Raft homework,,\n,,\nann,1,1\nben,,\neve,-,", "ann: 1 1/ben: -/eve: -"),
+        ("Leader election,,\nS1,1,2\nS2,,", "S1: 1 2/S2: -"),
+        ("Leader,1,2\nFollower,,", "Leader: 1 2/Follower: -"),
+    ]);
+    check_refused(&[
+        ("homework,,\nann,1,1\nben,1,", 1),
+        ("ann,1,1\nben,1,\neve,,", 3),
+        ("ann: 1 1\nben: 1\neve:", 3),
+        ("Q3,,\nS1,1,1\nS2,1,", 1),
     ]);
 }
 
@@ -46,6 +139,9 @@ fn a_number_may_belong_to_a_name() {
         ("Replica 1,1,2\nReplica 2,1,", "Replica 1: 1 2/Replica 2: 1"),
         ("| Host 7 | 1 | 2 |\n| Host 3 | 1 | |", "Host 7: 1 2/Host 3: 1"),
         ("Leader 1 2\nFollower 1 1 2\nFollower 2 1", "Leader: 1 2/Follower 1: 1 2/Follower 2: 1"),
+        ("Leader,1,2\nFollower 1 at commit 2,1,", "Leader: 1 2/Follower 1 at commit 2: 1"),
+        ("old peer 1 1\nnew peer 2 2 2", "old peer 1: 1/new peer 2: 2 2"),
+        ("1 = [1, 2]\n2 = [1]", "1: 1 2/2: 1"),
         ("id,1,2\n1,1,2\n2,2,\n3,3,3", "1: 1 2/2: 2/3: 3 3"),
         ("1 1 2\n2 1 2\n3 1", "1: 1 2/2: 1 2/3: 1"),
     ]);
@@ -68,7 +164,7 @@ fn entries_may_have_commands_and_indexes() {
         ("A: [1x] [2y] matchIndex = 2\nB: [1x] conflict at 2", "A: 1 2/B: 1"),
         ("A: T1 T1 T2\nB: T1", "A: 1 1 2/B: 1"),
         ("S0: [{0 <nil>} {1 101} {1 102}]\nS1: [{0 <nil>}]", "S0: 1 1/S1: -"),
-        (r#"a: [{"index": 7, "term": 2}] b: [{"index": 7, "term": 3}]"#, "a: 2/b: 3"),
+        (r#"a: [{"index": 7, "term": 2}] b: [{"index": 7, "term": 3}]"#, "index: 7 8/a: 2/b: 3"),
         ("S1 term=3 log=[1,1,2]\nS2 term=2 log=[1]", "S1: 1 1 2/S2: 1"),
     ]);
 }
@@ -78,7 +174,7 @@ fn tables_are_read_without_their_headers_and_totals() {
     check(&[
         ("| index | 1 | 2 |\n|---|---|---|\n| a | 1 | 1 |\n| b | | |", "a: 1 1/b: -"),
         ("|Server|1|2|\n|-|-|-|\n|A|1|1|\n|B|1||down|", "A: 1 1/B: 1 down"),
-        ("    10 11 12\nS1: 3\nS2: 3 3 4", "S1: 3/S2: 3 3 4"),
+        ("    10 11 12\nS1: 3\nS2: 3 3 4", "index: 10 11 12/S1: 3/S2: 3 3 4"),
         ("sep=,\nQuestion 3,,\nServer,1,2\nS1,1,2\nS2,1,\nTotal,2,2", "S1: 1 2/S2: 1"),
         ("\"S1\";\"1,2\"\n\"S2\";\"1\"", "S1: 1 2/S2: 1"),
         ("index,S1,S2\n1,1,1\n2,2,", "S1: 1 2/S2: 1"),
@@ -101,8 +197,11 @@ fn all_that_is_skipped_or_ambiguous_is_reported() {
         skipped,
         [(1, "Question 3"), (3, "(slowed down, lost a slot)"), (4, "mine"), (5, "commitIndex: 1")]
     );
-    assert_eq!(parsed.readings, [Reading::Indexes(2), Reading::FirstIndex(10)]);
-    assert_eq!((&*parsed.logs.to_string(), &*parsed.lines), ("S1: 1 1\nS2: 1\n", &[3, 4][..]));
+    assert_eq!(parsed.readings, [Reading::Indexes(2)]);
+    assert_eq!(
+        (&*parsed.logs.to_string(), &*parsed.lines),
+        ("index: 10 11\nS1: 1 1\nS2: 1\n", &[3, 4][..])
+    );
     for (text, reading) in [
         ("1114\n11", Reading::Digits("1114".into())),
         ("0 1\n0", Reading::DummyEntry),
@@ -148,6 +247,8 @@ fn a_mistake_or_a_second_reading_is_refused_with_its_line() {
         ("Entry 1,Entry 2\n1,2\n1,1", 1, Problem::TwoReadings),
         ("No.,S1,S2\n1,1,1\n2,2,", 1, Problem::TwoReadings),
         ("index,S1,S2,\n1,1,1,1\n2,2,,", 1, Problem::TwoReadings),
+        ("ann,ben\n1,1\n2,", 1, Problem::TwoReadings),
+        ("Leader  1 1 2\nFollower 1  1 2", 2, Problem::NameOrTerm),
         ("peer 1 1 2", 1, Problem::NameOrTerm),
         ("S1 S2\n1 1\n2", 1, Problem::Columns),
         (&many_peers, 10, Problem::ManyPeers),

@@ -57,6 +57,38 @@ fn logs_that_contradict_each_other_have_no_repair() {
     assert_eq!(answers("1 1 3/1 2 3").repair(Pair { leader: 0, follower: 1 }, Method::Core), None);
 }
 
+#[test]
+fn any_two_logs_that_satisfy_log_matching_have_a_repair() {
+    let log =
+        |code: u64| Vec::from_iter((0..4).map(|at| code >> (2 * at) & 3).filter(|it| *it > 0));
+    for (leader, follower) in (0..256 * 256).map(|code| (log(code / 256), log(code % 256))) {
+        let shared = common_length(&leader, &follower);
+        if leader.iter().zip(&follower).skip(shared).all(|(one, other)| one != other) {
+            for method in Method::ALL {
+                let next = next_indexes(&Repair::of(&leader, &follower, 4, method));
+                assert!(next.is_sorted_by(|a, b| a > b) && next[next.len() - 1] <= shared + 1);
+            }
+        }
+    }
+    let repair = answers("1 1 2/1 2").repair(Pair { leader: 0, follower: 1 }, Method::FastBackup);
+    assert_eq!(next_indexes(&repair.unwrap()), [4, 3, 2]);
+}
+
+#[test]
+fn tables_have_the_indexes_of_the_text() {
+    for (indexes, rows) in
+        [("20 21", ["22 21 3", "21 20 3", "20 19 ?"]), ("0 1", ["2 1 3", "1 0 3", "0 -1 0"])]
+    {
+        let answers = answers(&format!("index: {indexes}/S1: 3 3/S2: 2"));
+        let table = answers.repair_table(
+            Pair { leader: 0, follower: 1 },
+            Method::Figure2,
+            crate::TextStyle::English,
+        );
+        assert_eq!(Vec::from_iter(table.unwrap().rows.iter().map(|row| row[..3].join(" "))), rows);
+    }
+}
+
 fn random_pair(seed: u64) -> (Answers, Pair) {
     let rng = &mut WorldRng::new(seed);
     let (peers, terms) = (2 + rng.position(4), rng.below(10));

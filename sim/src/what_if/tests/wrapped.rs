@@ -11,6 +11,9 @@ use crate::what_if::parse::parse;
 /// `#` stands for a peer's number, and `@` for its letter.
 const NAMES: [&str; 9] =
     ["S#", "s#", "Server #", "Host #", "(@)", "@", "node-#", "节点#", "Replica @"];
+/// Any of these may follow a name.
+const WORDS: &str = "old slow led lost was terms commit committed voted applied index slot log \
+    entries determined 落后 任期内";
 /// `T` stands for the term, `I` for the index, and `N` for any number.
 const ENTRIES: [&str; 12] = [
     "T",
@@ -74,8 +77,14 @@ fn table(rng: &mut WorldRng, logs: &[Log], has_cells: bool) -> Vec<Vec<String>> 
         let name = if has_leader && number == 1 { "Leader" } else { name };
         let mut row =
             vec![name.replace('#', &number.to_string()).replace('@', &letter.to_string())];
+        if rng.chance(60) {
+            let words = Vec::from_iter(WORDS.split(' '));
+            (0..=rng.below(2)).for_each(|_| row[0] += &format!(" {}", rng.pick(&words)));
+        }
         for (index, term) in (first..).zip(log) {
-            let text = filled(rng, &[entry]).replace('T', &term.to_string());
+            // Entries with the same index and term have the same command.
+            let text = filled(&mut WorldRng::new(index * 100 + term), &[entry])
+                .replace('T', &term.to_string());
             row.push(text.replace('I', &index.to_string()));
         }
         rows.push(row);

@@ -127,7 +127,8 @@ impl Guesses {
                 say!(style, "Select each peer that can win.", "选出所有能当选的节点。"),
             ),
             _ => (
-                self.last_safe.map(|(_, index)| entries(1, index, style)),
+                self.last_safe
+                    .map(|(_, index)| entries(answers.shown(1), answers.shown(index), style)),
                 say!(
                     style,
                     "Select the last entry that every future leader has, if there is one.",

@@ -31,7 +31,7 @@ impl Worksheet {
     }
 
     fn edit(&mut self, key: &str, was_typing: bool) -> Option<()> {
-        let Logs { mut logs, mut peers } = self.logs()?;
+        let Logs { mut logs, mut peers, first_index } = self.logs()?;
         let (mut peer, mut index) = self.selected.or((key == "n").then_some((0, 0)))?;
         let term = last_term(logs.get(peer)?.get(..index)?);
         match (key, index) {
@@ -64,7 +64,7 @@ impl Worksheet {
                 self.is_typing = true;
             }
         }
-        self.write(text_of(Logs { logs, peers }));
+        self.write(text_of(Logs { logs, peers, first_index }));
         self.select((peer, index));
         Some(())
     }

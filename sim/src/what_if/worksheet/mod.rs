@@ -15,7 +15,7 @@ use super::answers::Answers;
 use super::claims::Claim;
 use super::conflict::Cell;
 use super::exercise::exercise;
-use super::logs::{ENTRIES_MAX, Logs};
+use super::logs::{ENTRIES_MAX, FirstIndex, Logs};
 use super::parse::report::TEXT_BYTES_MAX;
 use super::parse::{parse, text_of};
 use super::repair::Method;
@@ -129,14 +129,9 @@ impl Worksheet {
                 );
             }
             Action::TakeCluster(text, first) => {
-                self.write(parse(&text).map_or(text, |parsed| text_of(parsed.logs)));
-                if first > 1 {
-                    self.remark = say!(
-                        style,
-                        "Entry 1 is entry {first} in your cluster. All logs match before it.",
-                        "条目 1 对应你的集群的条目 {first}，此前所有节点的日志一致。"
-                    );
-                }
+                let logs =
+                    parse(&text).map(|it| Logs { first_index: FirstIndex(first), ..it.logs });
+                self.write(logs.map_or(text, text_of));
             }
             Action::Exercise(seed) => {
                 self.write(text_of(exercise(seed)));

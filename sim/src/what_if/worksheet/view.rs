@@ -29,6 +29,8 @@ pub struct View {
     pub selected: Option<(usize, usize)>,
     /// One for each peer.
     pub rows: Vec<Row>,
+    /// The user's index of each row's first entry.
+    pub first_index: u64,
     /// The heading of the rows' answers.
     pub heading: String,
     /// What the marks mean.
@@ -95,9 +97,11 @@ impl Worksheet {
             is_hidden: self.guesses.is_some(),
             selected: self.selected,
             question: self.question,
+            first_index: 1,
             ..View::default()
         };
         if let Ok(Parsed { logs: input, .. }) = parse(&self.valid_text) {
+            view.first_index = input.first_index.0;
             for (log, peer) in input.logs.into_iter().zip(input.peers) {
                 let entries = log.into_iter().map(|term| (term, Vec::new())).collect();
                 view.rows.push(Row {
@@ -151,7 +155,7 @@ impl Worksheet {
         let conflicts = Conflict::of_each(&answers.input.logs);
         match self.selected {
             None if self.is_shown(OCCURRENCE) && conflicts.iter().any(Option::is_some) => {
-                view.add_conflicts(&conflicts, style);
+                view.add_conflicts(answers, &conflicts, style);
             }
             _ if !self.is_shown(ELECTION) => {
                 guesses.winners.iter().for_each(|&peer| view.rows[peer].is_chosen = true);
@@ -177,15 +181,22 @@ impl View {
         is_used
     }
 
-    fn add_conflicts(&mut self, conflicts: &[Option<Conflict>], style: TextStyle) {
+    fn add_conflicts(
+        &mut self,
+        answers: &Answers,
+        conflicts: &[Option<Conflict>],
+        style: TextStyle,
+    ) {
         self.heading = say!(style, "Fits the valid logs above?", "与上方有效的日志相容？");
         for (row, conflict) in self.rows.iter_mut().zip(conflicts) {
             row.answer = Some(conflict.is_none());
             row.reason = match conflict {
                 Some(Conflict::FallingTerm((_, index))) => {
+                    let index = answers.shown(*index);
                     say!(style, "the term decreases at index {index}", "任期在索引 {index} 处减小")
                 }
                 Some(Conflict::LogMatching { shared, .. }) => {
+                    let shared = answers.shown(*shared);
                     say!(style, "Log Matching at index {shared}", "索引 {shared} 违反日志匹配")
                 }
                 Some(Conflict::TwoLeaders(_)) => {

@@ -51,7 +51,7 @@ pub(crate) fn table(view: &View, lang: Lang, act: Option<&Callback<Action>>) -> 
             class="log-table" role="grid" aria-label={lang.log_label()} tabindex={(act.is_some() || view.repair.is_some()).then_some("0")}
             aria-activedescendant={selected.map(|_| SELECTED)} onkeydown={act.cloned().map(on_key)}
         >
-            { index_row(1..=columns as u64, &[], Some(&*view.heading).filter(|it| !it.is_empty()), lang) }
+            { index_row(view.first_index..=view.first_index.saturating_add(columns as u64 - 1), &[], Some(&*view.heading).filter(|it| !it.is_empty()), lang) }
             { for rows().map(row) }
         </div>
     }

@@ -1,0 +1,70 @@
+//! The answers use only terms. These checks refuse logs that anything else tells apart.
+
+use super::body::is_assignment;
+use super::entry::Entry;
+use super::line::Line;
+use super::name::Name;
+use super::report::{ParseError, Problem};
+use crate::what_if::logs::{Log, common_length};
+
+/// What programs and people write into a cell without an entry.
+const NO_ENTRY: [&str; 7] = ["n/a", "na", "nan", "null", "nil", "none", "missing"];
+
+/// Decides whether the text after each log is its last command, a remark or a further entry.
+///
+/// # Errors
+/// It may be an entry.
+pub(super) fn read_ends(peers: &mut [Line]) -> Result<(), ParseError> {
+    let has_commands = peers.iter().any(|line| line.body.has_commands);
+    let last = peers.iter().filter_map(|it| it.body.cells.iter().rposition(Option::is_some)).max();
+    for Line { number, body, .. } in peers {
+        // A single entry does not show that commands follow the terms.
+        let lacks_command = has_commands && body.entries().count() == 1 && body.word_cell.is_none();
+        let is_bare = !body.has_commands && body.entries().all(Entry::is_number);
+        if let Some(text) = body.remarks.first().filter(|_| is_bare).cloned() {
+            let name = Name { text: text.replace(char::is_numeric, "") };
+            let is_write = is_assignment(&text) && !name.mentions_variable() && !name.has_role();
+            if lacks_command || is_write && !body.is_list {
+                body.add_command(&text);
+            }
+        }
+        let in_column = body.word_cell.as_ref().filter(|(at, _)| Some(*at) <= last);
+        let stray = body.stray.as_ref().filter(|_| !lacks_command).or(in_column.map(|it| &it.1));
+        if let Some(word) = stray.filter(|it| !NO_ENTRY.contains(&&*it.to_ascii_lowercase())) {
+            return Err(Problem::no_term(word).at(*number));
+        }
+    }
+    Ok(())
+}
+
+/// # Errors
+/// Two entries differ, although the terms of their logs are equal up to there.
+pub(super) fn compare(peers: &[Line], logs: &[Log]) -> Result<(), ParseError> {
+    let entries = |at: usize| {
+        let dummies = peers[at].body.entries().count() - logs[at].len();
+        peers[at].body.entries().skip(dummies)
+    };
+    for (a, b) in (0..peers.len()).flat_map(|b| (0..b).map(move |a| (a, b))) {
+        let mut shared = entries(a).zip(entries(b)).take(common_length(&logs[a], &logs[b]));
+        if let Some((theirs, own)) = shared.find(|(one, other)| differ(one, other)) {
+            return Err(Problem::Commands([own, theirs].map(written)).at(peers[b].number));
+        }
+    }
+    Ok(())
+}
+
+fn written(entry: &Entry) -> String {
+    format!("{} {}", entry.text, entry.command).trim_end().into()
+}
+
+/// A bare term says nothing about its command.
+fn differ(one: &Entry, other: &Entry) -> bool {
+    let content = |entry: &Entry| -> String {
+        let text = written(entry).replace("Term", "").replace("term", "");
+        let words = text.split(|c| " ,:=()[]{}".contains(c));
+        words.collect::<String>().trim_start_matches(['t', 'T']).into()
+    };
+    let texts = [one, other].map(content);
+    let is_bare = [one, other].iter().any(|it| it.is_number() && it.command.is_empty());
+    texts[0] != texts[1] && (!is_bare || texts.concat().contains('′'))
+}
