@@ -21,6 +21,7 @@ pub use crate::invariants::row::{
 pub use crate::judge::late_moment::{
     is_late_moment, moment_after, shrink_to_moment, watch_to_moment,
 };
+pub use crate::linearizability::read::load_history_with_warning;
 pub use crate::log_import::doubts::{
     doubts_about, is_arrival_assumed, lines_understood, log_lines_of,
 };
@@ -45,6 +46,7 @@ pub use crate::recording::facts::{
 pub use crate::recording::harm::{
     is_harmless, is_saved_for_panic, main_finding, named_finding, opening_moment,
 };
+pub use crate::recording::peer_name::{Notation, PeerName};
 pub use crate::recording::raftstore::{
     RaftstoreFinding, RaftstoreRule, last_timeout, raftstore_findings, region_of,
 };

@@ -86,7 +86,7 @@ pub(crate) enum Action {
     Record(RecordArgs),
     /// Run those tests many times in virtual time, and reproduce a flaky one
     Stress(StressArgs),
-    /// Check a recording of your own Raft and show what happened
+    /// Check a debug log or a recording of your Raft, and show what happened
     Play(PlayArgs),
     /// Inject faults into your own Raft until a run fails
     Peers(PeersArgs),
@@ -116,7 +116,7 @@ pub(crate) enum Action {
     Bench(BenchArgs),
     /// Check whether a client history is linearizable
     CheckHistory(HistoryArgs),
-    /// Analyse Raft logs: validity, possible leaders, safe entries and log repair
+    /// Solve an exercise on log terms: who can win, what is safe, log repair
     Logs(LogsArgs),
     /// Download a Go version that supports virtual time, if yours is too old or new
     GetGo(GetGoArgs),

@@ -12,7 +12,7 @@ use raft_sim::{
 };
 
 use crate::args::{RunSelection, SeedOptions};
-use crate::formats::Format;
+use crate::formats::{Format, or_debug_log};
 
 /// The maximum size of a file. It is larger than the limit of the page, because a sweep may write
 /// longer scenarios.
@@ -84,11 +84,15 @@ pub(crate) fn name(path: &Path) -> String {
     if path == Path::new("-") { "standard input".into() } else { path.display().to_string() }
 }
 
-/// Opens a file, or the standard input, for a command that reads the formats `own`.
+/// Lets `parse` read a file, or the standard input, for a command that reads the formats `own`.
 ///
 /// # Errors
-/// The file cannot be opened, or is for another command.
-pub(crate) fn open(path: &Path, own: &[Format]) -> Result<Box<dyn BufRead>, String> {
+/// The file cannot be opened, is for another command, or `parse` refuses it.
+pub(crate) fn parse_stream<T>(
+    path: &Path,
+    own: &[Format],
+    parse: impl FnOnce(Box<dyn BufRead>) -> Result<T, String>,
+) -> Result<T, String> {
     let (name, mut start) = (name(path), Vec::new());
     let failed = |error: io::Error| format!("{name}: {error}");
     let mut file: Box<dyn BufRead> = match path == Path::new("-") {
@@ -96,18 +100,19 @@ pub(crate) fn open(path: &Path, own: &[Format]) -> Result<Box<dyn BufRead>, Stri
         false => Box::new(BufReader::new(File::open(path).map_err(failed)?)),
     };
     let length = file.by_ref().take(START_BYTES).read_to_end(&mut start).map_err(failed)?;
-    match Format::of(&start, (length as u64) < START_BYTES) {
-        Some(format) if !own.contains(&format) => Err(format.advice(&name)),
-        _ => Ok(Box::new(Cursor::new(start).chain(file))),
-    }
+    let may_be_for_play = match Format::of(&start, (length as u64) < START_BYTES) {
+        Some(format) if !own.contains(&format) => return Err(format.advice(&name)),
+        format => {
+            format.is_none() && !start.trim_ascii().is_empty() && !own.contains(&Format::EtcdLog)
+        }
+    };
+    parse(Box::new(Cursor::new(start).chain(file)))
+        .map_err(|reason| if may_be_for_play { or_debug_log(&reason) } else { reason })
 }
 
-/// Reads a whole file, as [`open`] opens it.
-///
-/// # Errors
-/// As [`open`], or the file is too large. Only a pipe is read before that is known.
-pub(crate) fn read_bytes(path: &Path, own: &[Format], bytes_max: u64) -> Result<Vec<u8>, String> {
-    let (file, name, mut bytes) = (open(path, own)?, name(path), Vec::new());
+/// Only a pipe is read before it is known to be too large.
+fn read_bytes(file: impl BufRead, path: &Path, bytes_max: u64) -> Result<Vec<u8>, String> {
+    let (name, mut bytes) = (name(path), Vec::new());
     let (limit, unit) =
         if bytes_max < 1 << 20 { (bytes_max >> 10, "KiB") } else { (bytes_max >> 20, "MiB") };
     let fits = |length: u64| match length <= bytes_max {
@@ -120,18 +125,25 @@ pub(crate) fn read_bytes(path: &Path, own: &[Format], bytes_max: u64) -> Result<
 }
 
 /// # Errors
-/// As [`read_bytes`], or the file is no text.
-pub(crate) fn read_text(path: &Path, own: &[Format], bytes_max: u64) -> Result<String, String> {
-    let bytes = read_bytes(path, own, bytes_max)?;
-    text::decode(&bytes).map_err(|error| format!("{}: {error}", name(path)))
+/// As [`parse_stream`], or the file is too large or no text.
+pub(crate) fn parse_text<T>(
+    path: &Path,
+    own: Format,
+    bytes_max: u64,
+    parse: impl FnOnce(String) -> Result<T, String>,
+) -> Result<T, String> {
+    parse_stream(path, &[own], |file| {
+        let text = text::decode(&read_bytes(file, path, bytes_max)?);
+        parse(text.map_err(|error| format!("{}: {error}", name(path)))?)
+    })
 }
 
-/// As [`read_text`], but a damaged byte affects only its own line.
+/// Reads a text in which a damaged byte affects only its own line.
 ///
 /// # Errors
-/// As [`read_bytes`], or the file does not even begin like text.
+/// As [`parse_stream`], or the file is too large or does not even begin like text.
 pub(crate) fn read_log(path: &Path, own: &[Format], bytes_max: u64) -> Result<String, String> {
-    let bytes = read_bytes(path, own, bytes_max)?;
+    let bytes = parse_stream(path, own, |file| read_bytes(file, path, bytes_max))?;
     text::decode_damaged(&bytes).map_err(|error| format!("{}: {error}", name(path)))
 }
 
@@ -140,8 +152,9 @@ fn read(path: &Path) -> Result<SharedRun, String> {
     if let Some(link) = path.to_str().filter(|text| looks_like_link(text) && !path.exists()) {
         return SharedRun::from_link(link).map_err(|error| refused("the link", &error));
     }
-    let text = read_text(path, &[Format::Scenario], FILE_BYTES_MAX)?;
-    SharedRun::from_text(&text).map_err(|error| refused(&name(path), &error))
+    parse_text(path, Format::Scenario, FILE_BYTES_MAX, |text| {
+        SharedRun::from_text(&text).map_err(|error| refused(&name(path), &error))
+    })
 }
 
 fn refused(name: &str, error: &LinkError) -> String {

@@ -22,6 +22,11 @@ pub(crate) enum Format {
     NativeStore,
 }
 
+/// Adds the likely command to the reason why a file of no known format is refused.
+pub(crate) fn or_debug_log(reason: &str) -> String {
+    format!("{}. If this is a debug log, use `raft-sim play`", reason.trim_end_matches('.'))
+}
+
 impl Format {
     /// `start` is the whole file if `is_whole`. `None` for any other file, such as a lab's log.
     pub(crate) fn of(start: &[u8], is_whole: bool) -> Option<Self> {

@@ -1,7 +1,8 @@
 //! The command `check-history`.
 
+use raft_sim::internal::load_history_with_warning;
 use raft_sim::internal::verdict::{self, Gap};
-use raft_sim::linearizability::{Answer, Explanation, History, Verdict, check, load_history};
+use raft_sim::linearizability::{Answer, Explanation, History, Verdict, check};
 use serde_json::json;
 
 use crate::args::HistoryArgs;
@@ -11,8 +12,9 @@ use crate::output::{Colour, Output, counted};
 
 pub(crate) fn judge(args: &HistoryArgs, out: &Output) -> Result<u8, String> {
     let name = files::name(&args.file);
-    let lines = files::open(&args.file, &[Format::History])?;
-    let history = load_history(lines).map_err(|error| format!("{name}: {error}"))?;
+    let (history, warning) = files::parse_stream(&args.file, &[Format::History], |lines| {
+        load_history_with_warning(lines).map_err(|error| format!("{name}: {error}"))
+    })?;
     let history = if args.empty_is_missing { history.without_empty_values() } else { history };
     let operations = history.operations().len();
     if history.operations().iter().all(|operation| operation.answer().is_none()) {
@@ -26,16 +28,16 @@ pub(crate) fn judge(args: &HistoryArgs, out: &Output) -> Result<u8, String> {
         Verdict::Linearizable { witness } => {
             let text = format!("linearizable: {}", counted(operations as u64, "operation"));
             out.say(&out.paint(Colour::Green, &text));
+            warning.iter().for_each(|it| out.say(&out.paint(Colour::Yellow, it)));
             if args.witness {
                 let ids: Vec<_> = witness.iter().map(ToString::to_string).collect();
                 out.say(&format!("linearization order: {}", ids.join(" ")));
             }
             let witness = args.witness.then_some(witness);
-            out.tell(&json!({
-                "verdict": "linearizable",
-                "operations": operations,
-                "witness": witness,
-            }));
+            let mut json =
+                json!({ "verdict": "linearizable", "operations": operations, "witness": witness });
+            warning.into_iter().for_each(|text| json["warning"] = text.into());
+            out.tell(&json);
             exit_code(false, None)
         }
         Verdict::NotLinearizable(why) => {

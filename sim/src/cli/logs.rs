@@ -16,8 +16,10 @@ const FILE_BYTES_MAX: u64 = 4 * TEXT_BYTES_MAX as u64;
 
 pub(crate) fn answer(args: &LogsArgs, out: &Output) -> Result<u8, String> {
     let name = files::name(&args.file);
-    let text = files::read_text(&args.file, &[Format::TypedLogs], FILE_BYTES_MAX)?;
-    let parsed = parse(&text).map_err(|error| format!("{name}: {}", error.text(English)))?;
+    let (parsed, text) =
+        files::parse_text(&args.file, Format::TypedLogs, FILE_BYTES_MAX, |text| {
+            Ok((parse(&text).map_err(|error| format!("{name}: {}", error.text(English)))?, text))
+        })?;
     let (logs, answers) = (&parsed.logs, Answers::of(parsed.logs.clone()));
     let (leader, follower) =
         (peer(logs, args.leader.as_deref())?, peer(logs, args.follower.as_deref())?);

@@ -163,10 +163,14 @@ const FILE_BYTES_MAX: u64 = 512 << 20;
 /// Reads the results in a file. The file has no result if the machine stopped early. It has several
 /// results if files were concatenated.
 fn read(path: &Path) -> Result<Vec<Part>, String> {
-    let name = files::name(path);
-    let text = files::read_text(path, &[Format::SweepPart], FILE_BYTES_MAX)?;
+    files::parse_text(path, Format::SweepPart, FILE_BYTES_MAX, |text| {
+        parts_in(&text, &files::name(path))
+    })
+}
+
+fn parts_in(text: &str, name: &str) -> Result<Vec<Part>, String> {
     let mut parts = Vec::new();
-    for part in serde_json::Deserializer::from_str(&text).into_iter() {
+    for part in serde_json::Deserializer::from_str(text).into_iter() {
         match part {
             Ok(part) => parts.push(part),
             // The file is truncated, so this part has to be run again.

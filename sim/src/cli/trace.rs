@@ -44,8 +44,15 @@ fn code(trace: &Trace) -> u8 {
 }
 
 pub(crate) fn verify(args: &VerifyArgs, out: &Output) -> Result<u8, String> {
+    files::parse_stream(&args.file, &[Format::Trace], |from| verify_stream(from, args, out))
+}
+
+fn verify_stream(
+    from: Box<dyn std::io::BufRead>,
+    args: &VerifyArgs,
+    out: &Output,
+) -> Result<u8, String> {
     let name = files::name(&args.file);
-    let from = files::open(&args.file, &[Format::Trace])?;
     let bytes = args.file.metadata().ok().map(|file| file.len()).filter(|bytes| *bytes > 0);
     let verified = out.reading(from, bytes, |from| {
         raft_sim::sharing::trace::verify(&mut TextReader::new(BufReader::new(from)))

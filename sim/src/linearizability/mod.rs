@@ -58,12 +58,13 @@ mod jepsen_log;
 mod key_effects;
 mod partition;
 mod possible_states;
-mod read;
+pub(crate) mod read;
 mod reason;
 mod replay;
 mod search;
 mod texts;
 mod unique_values;
+mod value_types;
 mod witness;
 
 use crate::sorting;

@@ -6,6 +6,7 @@ use std::io::BufRead;
 use super::entries::{Entries, Syntax};
 use super::format::{F, FormatError, LineError, OPERATIONS_MAX, Type};
 use super::history::{Answer, Call, History, Operation, Outcome};
+use super::value_types::ValueTypes;
 use crate::input::json::{Decimal, JsonError, Node, Value};
 use crate::input::text::TextReader;
 
@@ -230,6 +231,7 @@ struct Reader {
     operations: usize,
     /// True if the file has porcupine's format, in which a missing key has an empty value.
     is_porcupine: bool,
+    value_types: ValueTypes,
 }
 
 impl Reader {
@@ -244,6 +246,7 @@ impl Reader {
             return Ok(());
         }
         let node = from_jepsen(node)?;
+        self.value_types.note(&node);
         let missing = |field: &str| {
             FormatError::json(&JsonError::new(line, format!("missing field `{field}`")))
         };
@@ -370,6 +373,17 @@ pub fn read_history<S: AsRef<str>>(
 ///
 /// Returns the first event that is not valid or cannot be read.
 pub fn load_history(from: impl BufRead) -> Result<History, FormatError> {
+    load_history_with_warning(from).map(|(history, _)| history)
+}
+
+/// Like [`load_history`], and says if the file has one value as a number and as a string.
+///
+/// # Errors
+///
+/// See [`load_history`].
+pub fn load_history_with_warning(
+    from: impl BufRead,
+) -> Result<(History, Option<String>), FormatError> {
     let mut from = TextReader::new(from);
     let (mut entries, mut reader) = (Entries::default(), Reader::default());
     let mut add = |node: Node<'_>, syntax| reader.add(node, syntax);
@@ -384,5 +398,6 @@ pub fn load_history(from: impl BufRead) -> Result<History, FormatError> {
         from.consume(length);
     }
     entries.finish(&mut add)?;
-    reader.finish()
+    let warning = reader.value_types.warning.take();
+    Ok((reader.finish()?, warning))
 }

@@ -8,6 +8,7 @@
 //! - An election whose term contradicts the peer's other lines is assumed to be late output from a
 //!   killed peer. The report shows the first one. A candidate's vote for itself is not counted.
 
+use crate::recording::peer_name::ETCD_LOG;
 use crate::recording::{Action, Finding, Recording, Symptom};
 use crate::scenario::wording::{TextStyle, say};
 
@@ -45,7 +46,7 @@ impl Doubt {
     pub(super) fn key(self) -> &'static str {
         match self {
             Self::Proposed => "proposed",
-            Self::EtcdLog => "etcd_log",
+            Self::EtcdLog => ETCD_LOG,
             Self::TimeJumpsBack => "time_jumps_back",
             Self::SeveralRuns => "several_runs",
             Self::OrderUnknown => "order_unknown",
@@ -157,19 +158,7 @@ pub fn doubts_about(recording: &Recording, style: TextStyle) -> Vec<String> {
         Some(doubt.sentence(recording.origin.doubts.get(doubt.key())?, first.is_some(), style))
     };
     let gap = first.and_then(|finding| likely_gap(recording, finding, style));
-    gap.into_iter()
-        .chain(Doubt::ALL.into_iter().filter_map(sentence))
-        .chain(members(recording, style))
-        .collect()
-}
-
-/// A recording numbers its peers in decimal, and etcd's sentences name them in hexadecimal.
-fn members(recording: &Recording, style: TextStyle) -> Option<String> {
-    recording.origin.doubts.get(Doubt::EtcdLog.key())?;
-    let peers = recording.header().peers.iter().filter(|peer| **peer > 9);
-    let ids = peers.map(|peer| format!("{peer} = {peer:x}")).collect::<Vec<_>>().join(", ");
-    (!ids.is_empty())
-        .then(|| say!(style, "Peers and their member ids: {ids}.", "节点及其成员 ID：{ids}。"))
+    gap.into_iter().chain(Doubt::ALL.into_iter().filter_map(sentence)).collect()
 }
 
 /// Names the lines whose absence from the patterns would explain a finding.

@@ -24,7 +24,7 @@ pub(super) struct Time<'a> {
     pub(super) us: u64,
     /// The text after the digits.
     pub(super) rest: &'a str,
-    /// The text after the unit, or after AM or PM.
+    /// The text after the unit, AM or PM, or a zone that a space sets apart.
     pub(super) after_suffix: &'a str,
 }
 
@@ -50,7 +50,7 @@ pub(super) fn stamp_in(line: &str) -> Option<u64> {
     };
     let dated = |(_, text): (&str, &str)| {
         let (clock_text, time) = (date(text)?.1, clock(text)?);
-        let written = &clock_text[..clock_text.len() - time.rest.len()];
+        let written = &clock_text[..clock_text.len() - time.after_suffix.len()];
         time.us.checked_add_signed(-zone_us(written).unwrap_or(0))
     };
     // zap's default is a floating-point number of seconds, which its console prints as `1.7e+09`.
@@ -98,9 +98,20 @@ fn clock(text: &str) -> Option<Time<'_>> {
         _ => 0,
     };
     let rest = &text[zone..];
-    let (hours, after_suffix) = half_of_day(hours, rest).unwrap_or((hours, rest));
+    let (hours, after_suffix) =
+        half_of_day(hours, rest).unwrap_or((hours, after_spaced_zone(rest, days)));
     let minute_us = (days * DAY_S + hours * 3_600 + minutes * 60) * SECOND_US;
     Some(Time { us: minute_us.checked_add(seconds_us)?, rest, after_suffix })
+}
+
+/// Skips the ` +08:00` of TiKV or the ` -0700` of Go, which follow a date.
+fn after_spaced_zone(text: &str, days: u64) -> &str {
+    let zone = text.strip_prefix(" +").or_else(|| text.strip_prefix(" -")).filter(|_| days > 0);
+    match zone.map(|zone| (digits(zone), zone)) {
+        Some((4, zone)) => &zone[4..],
+        Some((2, zone)) if zone[2..].strip_prefix(':').map(digits) == Some(2) => &zone[5..],
+        _ => text,
+    }
 }
 
 /// Reads AM or PM. Returns the hours since midnight.

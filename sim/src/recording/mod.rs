@@ -53,6 +53,7 @@ mod message;
 mod note;
 mod order;
 mod peer;
+pub(crate) mod peer_name;
 mod problem;
 pub(crate) mod raftstore;
 mod raftstore_rule;

@@ -8,6 +8,7 @@ use raft_core::{CommitBasis, EntryId, StateRole, describe};
 use thiserror::Error;
 
 use crate::network::MessageInFlight;
+use crate::recording::peer_name::Notation;
 use crate::recording::{Observation, Recording};
 use crate::scenario::Op;
 use crate::scenario::faults::{
@@ -399,12 +400,15 @@ impl HappeningKind {
 
     /// Describes this happening in `style`, for a world that plays `recording`.
     pub fn in_recording(&self, recording: &Recording, style: TextStyle) -> String {
+        let notation = Notation::of(recording);
         let message = |flight: &MessageInFlight| {
             let recorded = recording.message(flight.id);
-            recorded.map(|(from, message)| message.sentence(from, style)).unwrap_or_default()
+            recorded
+                .map(|(from, message)| notation.message(message, from, style))
+                .unwrap_or_default()
         };
         match self {
-            Self::Recorded { observation, .. } => observation.sentence(style),
+            Self::Recorded { observation, .. } => notation.observation(observation, style),
             Self::Delivered(flight) => message(flight),
             Self::Lost(flight) => message(flight) + say!(style, &" ✗ not received", &" ✗ 无人收到"),
             other => other.to_string(),

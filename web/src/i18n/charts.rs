@@ -12,7 +12,7 @@ texts! {
     chart_half_under { "half of them under " "一半低于 " }
     chart_no_answer { "no request was answered" "没有请求得到回答" }
     chart_who_leads { "Who leads, who follows" "谁领导，谁跟随" }
-    chart_peer_leads(peer: u64, term: u64) { "peer {peer} leads term {term}" "节点 {peer} 是任期 {term} 的领导者" }
+    chart_peer_leads(peer: raft_sim::internal::PeerName, term: u64) { "peer {peer} leads term {term}" "节点 {peer} 是任期 {term} 的领导者" }
     leads_term(term: u64) { "leads term {term}" "任期 {term} 的领导者" }
     chart_messages { "Messages a second" "每秒消息数" }
     chart_highest { "the number is the highest" "数字为最高值" }

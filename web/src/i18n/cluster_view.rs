@@ -1,5 +1,7 @@
 //! Texts of the cluster's picture, the logs and the table of peers.
 
+use std::fmt::Display;
+
 use super::{Lang, say, texts};
 
 texts! {
@@ -15,8 +17,8 @@ texts! {
     paused { "paused" "已暂停" }
     no_peer { "no peer" "无节点" }
     term_is(term: u64) { "term {term}" "任期 {term}" }
-    peer_down(id: u64) { "Peer {id}, down" "节点 {id}，停机" }
-    peer_stopped(id: u64, reason: &str) { "Peer {id}, stopped: {reason}" "节点 {id}，已停止：{reason}" }
+    peer_down(id: impl Display) { "Peer {id}, down" "节点 {id}，停机" }
+    peer_stopped(id: impl Display, reason: &str) { "Peer {id}, stopped: {reason}" "节点 {id}，已停止：{reason}" }
     peer_sentence(id: u64, role: &str, term: u64, last: u64, committed: u64) {
         "Peer {id}, {role}, term {term}, log ends at {last}, committed {committed}"
         "节点 {id}，{role}，任期 {term}，日志到 {last}，已提交到 {committed}"

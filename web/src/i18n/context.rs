@@ -1,5 +1,7 @@
 //! Texts for the selected object (name, next step, facts) and for suggestions.
 
+use std::fmt::Display;
+
 use super::{Lang, say, texts};
 use crate::model::suggestions::Suggestion;
 
@@ -48,10 +50,10 @@ texts! {
     held_back { "held back" "被扣住" }
 
     peer_follows(id: u64, leader: u64) { "Peer {id} follows peer {leader}" "节点 {id} 跟随节点 {leader}" }
-    peer_leads(id: u64, term: u64) { "Peer {id} leads term {term}" "节点 {id} 是任期 {term} 的领导者" }
-    peer_campaigns(id: u64) { "Peer {id} wants to lead" "节点 {id} 想成为领导者" }
+    peer_leads(id: impl Display, term: u64) { "Peer {id} leads term {term}" "节点 {id} 是任期 {term} 的领导者" }
+    peer_campaigns(id: impl Display) { "Peer {id} wants to lead" "节点 {id} 想成为领导者" }
     peer_has_no_leader(id: u64) { "Peer {id} knows no leader" "节点 {id} 不知道谁是领导者" }
-    peer_is_down(id: u64) { "Peer {id} is down" "节点 {id} 已停机" }
+    peer_is_down(id: impl Display) { "Peer {id} is down" "节点 {id} 已停机" }
     next_heartbeat(ms: u64) { "Its next heartbeat is due in {ms} ms." "下一次心跳在 {ms} 毫秒后到期。" }
     next_waits { "Its election timeout is more than a minute away." "它的选举超时还有一分钟以上。" }
     next_campaign(ms: u64) { "If no heartbeat comes for another {ms} ms, it asks for votes." "如果再过 {ms} 毫秒没有心跳，它会请求投票。" }
@@ -64,7 +66,7 @@ texts! {
     error_at_stop(reason: &str) { "Its error was: “{reason}”." "当时的错误：“{reason}”。" }
     next_paused { "It is paused: it hears and says nothing." "它已暂停：既不接收也不发送。" }
     next_learner { "It has no vote, so it never asks for any." "它没有投票权，所以不会请求投票。" }
-    peer_has_stopped(id: u64) { "Peer {id} has failed" "节点 {id} 自行停止了" }
+    peer_has_stopped(id: impl Display) { "Peer {id} has failed" "节点 {id} 自行停止了" }
     message_not_sent { "It is not sent yet." "它还没有发出。" }
     stop_in_a_log { "It is in a log" "已写入日志" }
     next_frozen { "Its clock stands still, so no timeout runs out." "它的时钟停走，所以没有任何超时。" }
@@ -72,7 +74,7 @@ texts! {
 
     client_title { "Clients" "客户端" }
     client_line { "They write and read keys, and ask again if no answer comes." "它们写入和读取键，没有回答就再问一次。" }
-    link_title(a: u64, b: u64) { "The link between peers {a} and {b}" "节点 {a} 与 {b} 之间的链路" }
+    link_title(a: impl Display, b: impl Display) { "The link between peers {a} and {b}" "节点 {a} 与 {b} 之间的链路" }
     client_waits { "The client waits for an answer" "客户端在等待回答" }
     client_waits_for(peer: u64, ms: u64) {
         "It last asked peer {peer}, and has waited for {ms} ms in all."

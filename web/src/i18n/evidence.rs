@@ -5,6 +5,7 @@
 
 use raft_core::EntryId;
 use raft_sim::evidence::{Value, Wording};
+use raft_sim::internal::Notation;
 use raft_sim::linearizability::{self, Operation, Reason};
 use raft_sim::{Evidence, Outcome, Reply};
 
@@ -37,6 +38,19 @@ impl Wording for Lang {
     }
 }
 
+/// The wording for etcd's log, whose evidence has only peers and terms.
+pub(super) struct HexadecimalPeers(pub(super) Lang);
+
+impl Wording for HexadecimalPeers {
+    fn peer(&self, id: u64) -> String {
+        self.0.peer(Notation::Hexadecimal.name(id))
+    }
+
+    fn entry(&self, id: EntryId) -> String {
+        self.0.at(id)
+    }
+}
+
 /// Makes [`Lang::evidence`] from rows `Name { value } "中文 {value}"`. The English sentences are in
 /// `sim/src/invariants/evidence.rs`.
 macro_rules! evidence {
@@ -44,10 +58,15 @@ macro_rules! evidence {
         impl Lang {
             /// One of the two facts of a violation.
             pub fn evidence(self, evidence: &Evidence) -> String {
+                self.evidence_with(evidence, &self)
+            }
+
+            /// The same, with another wording of its values.
+            pub(super) fn evidence_with(self, evidence: &Evidence, wording: &dyn Wording) -> String {
                 match (self, evidence) {
-                    (Self::En, _) => evidence.in_english(&self),
+                    (Self::En, _) => evidence.in_english(wording),
                     $((Self::Zh, Evidence::$name { $($value),* }) => {
-                        $(let $value = $value.show(&self);)*
+                        $(let $value = $value.show(wording);)*
                         format!($zh)
                     })+
                 }

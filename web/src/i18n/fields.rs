@@ -1,10 +1,12 @@
 //! Texts of the panel that shows every field of the selected object.
 
+use std::fmt::Display;
+
 use super::{Lang, texts};
 use crate::model::selection::Selection;
 
 texts! {
-    peer_number(id: u64) { "Peer {id}" "节点 {id}" }
+    peer_number(id: impl Display) { "Peer {id}" "节点 {id}" }
     entry_number(index: u64, term: u64) { "Entry {index} of term {term}" "任期 {term} 的条目 {index}" }
     key_named(key: &str) { "Key {key}" "键 {key}" }
     request_number(id: u64) { "Request {id}" "请求 {id}" }

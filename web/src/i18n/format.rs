@@ -55,7 +55,7 @@ pub(crate) fn percent(permille: u32) -> String {
 
 impl Lang {
     /// Names a peer in the middle of a sentence: `peer 3`.
-    pub fn peer(self, id: u64) -> String {
+    pub fn peer(self, id: impl std::fmt::Display) -> String {
         say!(self, "peer {id}", "节点 {id}")
     }
 

@@ -1,9 +1,13 @@
 //! Texts that the panels show for a recording. The sentences for a recording's events and findings
 //! are in `raft_sim::recording`, because the terminal prints them, too.
 
+use std::fmt::Display;
+
+use raft_sim::internal::Notation;
 use raft_sim::recording::{Finding, Recording};
 use raft_sim::{HappeningKind, World};
 
+use super::evidence::HexadecimalPeers;
 use super::format::clock_time;
 use super::{Lang, capital, format_ms, say, texts};
 use crate::model::stores::happening_by_stores;
@@ -12,7 +16,7 @@ texts! {
     not_recorded { "not recorded" "未记录" }
     role_unknown { "role unknown" "角色未知" }
     term_unknown { "term ?" "任期 ?" }
-    recorded_peer_sentence(number: u64, role: &str, term: &str) {
+    recorded_peer_sentence(number: impl Display, role: &str, term: &str) {
         "Peer {number}, {role}, {term}" "节点 {number}，{role}，{term}"
     }
     in_snapshot { "in its snapshot" "在快照中" }
@@ -121,7 +125,10 @@ impl Lang {
             Self::Zh => {
                 let mut fact = fact.clone();
                 fact.rename_peers(&|id| recording.number_of(id));
-                self.evidence(&fact)
+                match Notation::of(recording) {
+                    Notation::Decimal => self.evidence(&fact),
+                    Notation::Hexadecimal => self.evidence_with(&fact, &HexadecimalPeers(self)),
+                }
             }
         })
     }

@@ -1,5 +1,7 @@
 //! Texts of the tools for the rules, the bugs and the bug search.
 
+use std::fmt::Display;
+
 use super::texts;
 
 texts! {
@@ -25,7 +27,7 @@ texts! {
     fact_now { "But then" "然后却" }
     go_to_violation { "Show the moment" "前往那一刻" }
     before_violation { "One event before" "前一个事件" }
-    select_peer(id: u64) { "Peer {id}" "节点 {id}" }
+    select_peer(id: impl Display) { "Peer {id}" "节点 {id}" }
     select_entry(entry: &str) { "Entry {entry}" "条目 {entry}" }
     share_this { "Share" "分享" }
     judge_run { "Check this run" "检查本次运行" }

@@ -1,9 +1,12 @@
 //! Finds the store of a peer, and the peers that vote.
 
+use crate::model::peer_label::peer_name;
+
 use std::sync::Arc;
 
 use raft_core::rules::VoteVerdict;
 use raft_core::{Event, Ignored, Rejected};
+use raft_sim::internal::PeerName;
 use raft_sim::{HappeningKind, Node, World};
 
 /// Returns the id of the store that holds `peer`. The page shows store ids, because a peer that is
@@ -71,6 +74,6 @@ pub fn hearing(world: &World, store: u64) -> Vec<u64> {
 }
 
 /// The numbers that are shown for the machines, in the order of their ids.
-pub fn peer_numbers(world: &World) -> Vec<u64> {
-    world.nodes().map(|(id, _)| world.peer_number(id)).collect()
+pub fn peer_numbers(world: &World) -> Vec<PeerName> {
+    world.nodes().map(|(id, _)| peer_name(world, id)).collect()
 }

@@ -12,6 +12,7 @@ use crate::model::entry_text::shortened;
 use crate::model::narration::{
     Claim, Election, Fault, Importance, Narration, NarrationLine, Narrator,
 };
+use crate::model::peer_label::notation_of;
 use crate::model::violations::{finding_here, violation_of};
 use crate::platform::animation_frame::now_ms;
 use crate::ui::{Dialog, UiAction};
@@ -131,7 +132,7 @@ impl NarrationView {
         let others = all().filter(|other| main.is_some_and(|main| main.number != other.number));
         let sent = world.flights().filter(|flight| flight.sent_by == event).filter_map(|flight| {
             let (from, message) = world.recording()?.message(flight.id)?;
-            Some(lang.sent_message(&message.sentence(from, lang.into())))
+            Some(lang.sent_message(&notation_of(world).message(message, from, lang.into())))
         });
         let mut texts = main.into_iter().chain(others).map(text).chain(sent);
         let (what, why) = match texts.next() {

@@ -1,5 +1,6 @@
 //! Small pictures of peers and clusters.
 
+use raft_sim::internal::PeerName;
 use yew::prelude::*;
 
 use crate::model::peer_label::peer_label;
@@ -47,10 +48,10 @@ pub(crate) fn small_peer(
     (x, y): (i32, i32),
     radius: i32,
     look: SmallPeer,
-    (id, term, wrong): (Option<u64>, u64, bool),
+    (id, term, wrong): (Option<PeerName>, u64, bool),
 ) -> Html {
     let label = id.map(peer_label);
-    let size = if id > Some(99) { radius * 3 / 5 } else { radius };
+    let size = if id.is_some_and(|it| it.number > 99) { radius * 3 / 5 } else { radius };
     html! {
         <g class={classes!("peer", look.class(), term_class(term))} transform={format!("translate({x} {y})")}>
             if wrong { <circle class="wrong" r={(radius + 5).to_string()} /> }

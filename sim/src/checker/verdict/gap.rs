@@ -84,8 +84,8 @@ impl Gap {
             ),
             Self::OnePeer => say!(
                 style,
-                &"only one peer was recorded, but the invariants compare multiple peers",
-                &"只记录了一个节点，而不变式需要比较多个节点"
+                &"only one peer's term or role was recorded, but the invariants compare multiple peers",
+                &"只记录了一个节点的任期或角色，而不变式需要比较多个节点"
             ),
             Self::HistoryUndecided => {
                 say!(style, &"the client history is too complex to check", &"客户端的历史太难判断")

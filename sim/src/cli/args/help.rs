@@ -9,10 +9,11 @@ use clap_complete::Shell;
 use super::Args;
 
 /// The commands under their headings. clap knows only one heading for all of them.
-const GROUPS: [(&str, &[&str]); 6] = [
+const GROUPS: [(&str, &[&str]); 7] = [
     ("Start here", &["check", "open"]),
     ("Debug your Raft", &["record", "stress", "peers", "get-go"]),
-    ("Check another program's output", &["play", "check-history", "logs"]),
+    ("Check another program's output", &["play", "check-history"]),
+    ("Study", &["logs"]),
     ("Simulate one run", &["run", "replay", "shrink", "workload", "compare"]),
     ("Share a run", &["trace", "verify", "report"]),
     ("Simulate many runs", &["sweep", "merge", "zoo", "bench"]),

@@ -279,8 +279,9 @@ const ANSWERS_BYTES_MAX: u64 = 512 << 20;
 
 fn read(path: &Path) -> Result<StoredRun, String> {
     let name = path.display();
-    let text = files::read_text(path, &[Format::StoredAnswers], ANSWERS_BYTES_MAX)?;
     let refuse =
         |reason| printable_lines(&format!("cannot parse {name} as an .answers file: {reason}"));
-    StoredRun::read(&text).map_err(refuse)
+    files::parse_text(path, Format::StoredAnswers, ANSWERS_BYTES_MAX, |text| {
+        StoredRun::read(&text).map_err(refuse)
+    })
 }

@@ -3,26 +3,59 @@
 use raft_core::{EntryId, StateRole};
 
 use super::{known, listed};
+use crate::recording::peer_name::{Notation, PeerName};
 use crate::recording::{Action, Blockage, Message, MessageType, Observation};
 use crate::scenario::wording::{TextStyle, say};
 
 impl Observation {
     /// The observation as a sentence without a full stop.
     pub fn sentence(&self, style: TextStyle) -> String {
+        Notation::Decimal.observation(self, style)
+    }
+
+    fn subject(&self) -> Option<u64> {
         match self {
-            Self::Started { peer, again: false } => {
+            Self::Started { peer, .. }
+            | Self::Role { peer, .. }
+            | Self::Voted { peer, .. }
+            | Self::Committed { peer, .. }
+            | Self::Removed { peer, .. }
+            | Self::Appended { peer, .. } => Some(*peer),
+            Self::Line(action) => action.peer(),
+        }
+    }
+}
+
+impl Notation {
+    /// [`Message::sentence`] in this notation.
+    pub fn message(self, message: &Message, from: u64, style: TextStyle) -> String {
+        let (from, to, details) =
+            (self.name(from), self.name(message.to), message.details(style).join(", "));
+        format!("{from} → {to} {}{}", message.title(style), after_colon(Some(&details)))
+    }
+
+    /// [`Observation::sentence`] in this notation.
+    pub fn observation(self, seen: &Observation, style: TextStyle) -> String {
+        let peer = self.name(seen.subject().unwrap_or(0));
+        match seen {
+            Observation::Started { again: false, .. } => {
                 say!(style, "Peer {peer} starts", "节点 {peer} 启动")
             }
-            Self::Started { peer, again: true } => {
+            Observation::Started { again: true, .. } => {
                 say!(style, "Peer {peer} restarts", "节点 {peer} 重启")
             }
-            Self::Role { peer, term, from, to } => role(*peer, &known(*term), (*from, *to), style),
-            Self::Voted { peer, candidate } => say!(
-                style,
-                "Peer {peer} has voted for peer {candidate}",
-                "节点 {peer} 的票记在节点 {candidate}"
-            ),
-            Self::Committed { peer, index, leads: true, entry } => {
+            Observation::Role { term, from, to, .. } => {
+                role(peer, &known(*term), (*from, *to), style)
+            }
+            Observation::Voted { candidate, .. } => {
+                let candidate = self.name(*candidate);
+                say!(
+                    style,
+                    "Peer {peer} has voted for peer {candidate}",
+                    "节点 {peer} 的票记在节点 {candidate}"
+                )
+            }
+            Observation::Committed { index, leads: true, entry, .. } => {
                 let command =
                     after_colon(entry.as_ref().and_then(|entry| entry.command.as_deref()));
                 say!(
@@ -31,17 +64,17 @@ impl Observation {
                     "节点 {peer} 提交条目 {index}{command}"
                 )
             }
-            Self::Committed { peer, index, .. } => say!(
+            Observation::Committed { index, .. } => say!(
                 style,
                 "Peer {peer} sets its commit index to {index}",
                 "节点 {peer} 把提交索引设为 {index}"
             ),
-            Self::Removed { peer, first: EntryId { index, term } } => say!(
+            Observation::Removed { first: EntryId { index, term }, .. } => say!(
                 style,
                 "Peer {peer} truncates its log from entry {index} (term {term})",
                 "节点 {peer} 删除从 {index}（任期 {term}）起的条目"
             ),
-            Self::Appended { peer, first, last, entry } if first == last => {
+            Observation::Appended { first, last, entry, .. } if first == last => {
                 let (term, command) = (entry.term, after_colon(entry.command.as_deref()));
                 say!(
                     style,
@@ -49,18 +82,18 @@ impl Observation {
                     "节点 {peer} 存下条目 {last}（任期 {term}）{command}"
                 )
             }
-            Self::Appended { peer, first, last, .. } => say!(
+            Observation::Appended { first, last, .. } => say!(
                 style,
                 "Peer {peer} appends entries {first} to {last}",
                 "节点 {peer} 存下条目 {first} 至 {last}"
             ),
-            Self::Line(action) => line(action, style),
+            Observation::Line(action) => line(action, peer, style),
         }
     }
 }
 
 fn role(
-    peer: u64,
+    peer: PeerName,
     term: &str,
     roles: (Option<StateRole>, Option<StateRole>),
     style: TextStyle,
@@ -126,36 +159,36 @@ impl Blockage {
     }
 }
 
-fn line(action: &Action, style: TextStyle) -> String {
+fn line(action: &Action, peer: PeerName, style: TextStyle) -> String {
     match action {
-        Action::Crash { peer, error: None } => {
+        Action::Crash { error: None, .. } => {
             say!(style, "Peer {peer} crashes", "节点 {peer} 崩溃")
         }
-        Action::Crash { peer, error } => {
+        Action::Crash { error, .. } => {
             say!(style, "Peer {peer} stops", "节点 {peer} 停止") + &after_colon(error.as_deref())
         }
-        Action::Snapshot { peer, index, .. } => say!(
+        Action::Snapshot { index, .. } => say!(
             style,
             "Peer {peer} has a snapshot up to entry {index}",
             "节点 {peer} 有了到条目 {index} 为止的快照"
         ),
-        Action::Apply { peer, index: 0, snapshot: true, .. } => {
+        Action::Apply { index: 0, snapshot: true, .. } => {
             say!(style, "Peer {peer} has no snapshot to load", "节点 {peer} 没有可加载的快照")
         }
-        Action::Apply { peer, index, snapshot: true, .. } => say!(
+        Action::Apply { index, snapshot: true, .. } => say!(
             style,
             "Peer {peer} applies a snapshot up to entry {index}",
             "节点 {peer} 应用到条目 {index} 为止的快照"
         ),
-        Action::Apply { peer, index, command, .. } => {
+        Action::Apply { index, command, .. } => {
             say!(style, "Peer {peer} applies entry {index}", "节点 {peer} 应用条目 {index}")
                 + &after_colon(command.as_deref())
         }
-        Action::Propose { peer, command } => {
+        Action::Propose { command, .. } => {
             say!(style, "Peer {peer} receives a command", "节点 {peer} 收到命令")
                 + &after_colon(Some(command))
         }
-        Action::Timeout { peer } => {
+        Action::Timeout { .. } => {
             say!(style, "Peer {peer}'s election timer expires", "节点 {peer} 选举超时")
         }
         Action::Partition { groups } => {
@@ -272,7 +305,6 @@ impl Message {
 
     /// Describes the message: its sender, its receiver, its kind and its numbers.
     pub fn sentence(&self, from: u64, style: TextStyle) -> String {
-        let details = self.details(style).join(", ");
-        format!("{from} → {} {}{}", self.to, self.title(style), after_colon(Some(&details)))
+        Notation::Decimal.message(self, from, style)
     }
 }

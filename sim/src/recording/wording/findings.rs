@@ -2,6 +2,7 @@
 
 use super::known;
 use crate::invariants::Evidence;
+use crate::recording::peer_name::PeerName;
 use crate::recording::{Finding, Recording, Symptom};
 use crate::scenario::wording::{TextStyle, say};
 
@@ -14,7 +15,7 @@ impl Recording {
         if let Some(headline) = super::clients::headline(self, finding, style) {
             return headline;
         }
-        let [other, peer] = finding.sightings.each_ref().map(|seen| self.number_of(seen.id));
+        let [other, peer] = finding.sightings.each_ref().map(|seen| PeerName::of(self, seen.id));
         let (term, index) = (known(finding.sightings[1].peer.state.term), known(finding.index));
         match finding.symptom {
             Symptom::CommitsDiffer | Symptom::AppliesDiffer if other == peer => say!(
@@ -29,7 +30,11 @@ impl Recording {
 }
 
 /// The headline if the bytes of a snapshot are missing altogether.
-fn empty_snapshot(finding: &Finding, [other, peer]: [u64; 2], style: TextStyle) -> Option<String> {
+fn empty_snapshot(
+    finding: &Finding,
+    [other, peer]: [PeerName; 2],
+    style: TextStyle,
+) -> Option<String> {
     use Evidence::{GetsSnapshotBytes, RestartsWithoutSnapshot, SavesSnapshotBytes};
     Some(match (finding.symptom, &*finding.violation.evidence) {
         (Symptom::SnapshotNotSaved, [RestartsWithoutSnapshot { .. }, _]) => say!(
@@ -58,8 +63,8 @@ fn empty_snapshot(finding: &Finding, [other, peer]: [u64; 2], style: TextStyle) 
 fn headline(
     symptom: Symptom,
     style: TextStyle,
-    other: u64,
-    peer: u64,
+    other: PeerName,
+    peer: PeerName,
     term: &str,
     index: &str,
 ) -> String {

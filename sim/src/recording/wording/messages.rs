@@ -2,6 +2,7 @@
 
 use super::advice::in_names_of;
 use super::stages;
+use crate::recording::peer_name::{Notation, PeerName};
 use crate::recording::wrong_message::{MessageRule, WrongMessage};
 use crate::recording::{MessageType, Recording};
 use crate::scenario::wording::{TextStyle, say};
@@ -12,7 +13,7 @@ impl WrongMessage {
         let Some((from, _, message)) = recording.events[self.send].action.sent() else {
             return String::new();
         };
-        let peers = [recording.number_of(self.id), from];
+        let peers = [recording.number_of(self.id), from].map(|it| Notation::of(recording).name(it));
         let text = headline(self.rule, message.kind.rpc(), peers, self.numbers, style);
         in_names_of(recording.course(), &text)
     }
@@ -67,7 +68,7 @@ impl MessageType {
 fn headline(
     rule: MessageRule,
     rpc: &str,
-    [peer, from]: [u64; 2],
+    [peer, from]: [PeerName; 2],
     [told, own]: [u64; 2],
     style: TextStyle,
 ) -> String {

@@ -14,6 +14,7 @@ use raft_core::EntryId;
 
 use super::{Content, Recording, STEP_US};
 use crate::invariants::evidence::Wording;
+use crate::recording::peer_name::PeerName;
 use crate::scenario::wording::{TextStyle, say};
 
 /// A value, or a question mark if it was not recorded.
@@ -21,8 +22,8 @@ fn known(value: Option<u64>) -> String {
     value.map_or_else(|| "?".into(), |value| value.to_string())
 }
 
-fn listed(numbers: &[u64]) -> String {
-    numbers.iter().map(u64::to_string).collect::<Vec<_>>().join(", ")
+fn listed(numbers: &[impl ToString]) -> String {
+    numbers.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
 }
 
 impl Recording {
@@ -39,11 +40,11 @@ impl Recording {
 /// Writes the evidence of a violation in English, with the user's numbers of the peers.
 impl Wording for Recording {
     fn peer(&self, id: u64) -> String {
-        format!("peer {}", self.number_of(id))
+        format!("peer {}", PeerName::of(self, id))
     }
 
     fn peers(&self, ids: &[u64]) -> String {
-        listed(&ids.iter().map(|id| self.number_of(*id)).collect::<Vec<_>>())
+        listed(&ids.iter().map(|id| PeerName::of(self, *id)).collect::<Vec<_>>())
     }
 
     fn entry(&self, id: EntryId) -> String {

@@ -3,6 +3,8 @@
 mod caption;
 mod recorded;
 
+use std::fmt::Display;
+
 use std::ops::RangeInclusive;
 
 use raft_core::eraftpb::{HardState, MessageType};
@@ -13,7 +15,7 @@ use super::{Lang, say, texts};
 texts! {
     look_inside { "Look inside" "查看内部" }
     group_inside { "Inside a peer" "节点内部" }
-    inside_peer(id: u64) { "Inside peer {id}" "节点 {id} 内部" }
+    inside_peer(id: impl Display) { "Inside peer {id}" "节点 {id} 内部" }
     inside_follows(id: u64) { "Follower of peer {id}" "跟随节点 {id}" }
     inside_came_in { "Came in" "输入" }
     inside_ask(write: &str) { "Send it {write}" "向它发送 {write}" }

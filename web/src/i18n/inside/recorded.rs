@@ -1,7 +1,7 @@
 //! Texts of the view inside a recorded peer.
 
 use raft_sim::internal::inside::Phase;
-use raft_sim::internal::{PhaseWork, RecordedInput};
+use raft_sim::internal::{Notation, PhaseWork, RecordedInput};
 use raft_sim::recording::{Message, State, Vote};
 
 use crate::i18n::{Lang, say, texts};
@@ -36,7 +36,11 @@ impl Lang {
         })
     }
 
-    pub(crate) fn inside_recorded_input(self, input: RecordedInput<'_>) -> String {
+    pub(crate) fn inside_recorded_input(
+        self,
+        input: RecordedInput<'_>,
+        notation: Notation,
+    ) -> String {
         match input {
             RecordedInput::Start => say!(self, "the peer has started", "节点已启动"),
             RecordedInput::Timeout => say!(self, "an election timeout", "选举超时"),
@@ -45,7 +49,7 @@ impl Lang {
                 say!(self, "a proposal: {command}", "一个提案：{command}")
             }
             RecordedInput::Message(from, message) => {
-                let name = message.title(self.into());
+                let (name, from) = (message.title(self.into()), notation.name(from));
                 let mut parts =
                     vec![say!(self, "{name}, from peer {from}", "{name}，来自节点 {from}")];
                 parts.extend(message.details(self.into()));
@@ -55,17 +59,25 @@ impl Lang {
     }
 
     /// The name of the messages, and their receivers.
-    pub(crate) fn inside_recorded_sent(self, (kind, peers): &Sent<'_>) -> [String; 2] {
+    pub(crate) fn inside_recorded_sent(
+        self,
+        (kind, peers): &Sent<'_>,
+        notation: Notation,
+    ) -> [String; 2] {
         let name = Message { kind: (*kind).clone(), ..Message::default() }.title(self.into());
-        let peers = self.list(&Vec::from_iter(peers.iter().map(u64::to_string)));
+        let peers =
+            self.list(&Vec::from_iter(peers.iter().map(|it| notation.name(*it).to_string())));
         [name, say!(self, "to {peers}", "发给 {peers}")]
     }
 
     /// Unlike a simulated peer, a recorded one may have the number 0.
-    pub(crate) fn inside_recorded_term_and_vote(self, state: State) -> String {
+    pub(crate) fn inside_recorded_term_and_vote(self, state: State, notation: Notation) -> String {
         let vote = state.vote.map(|vote| match vote {
             Vote::Nobody => say!(self, "no vote", "未投票"),
-            Vote::For(peer) => say!(self, "vote {peer}", "投给 {peer}"),
+            Vote::For(peer) => {
+                let peer = notation.name(peer);
+                say!(self, "vote {peer}", "投给 {peer}")
+            }
         });
         let term = state.term.map(|term| self.term_is(term));
         self.list(&Vec::from_iter(term.into_iter().chain(vote)))

@@ -60,7 +60,9 @@ impl Lang {
             Claim::Fault(claim) => self.fault_claim(claim),
             Claim::Outlook(claim) => self.outlook(claim),
             Claim::Decision(peer, event) => self.with_stop(&self.inside(*peer, event)),
-            Claim::Recorded(seen) => self.with_stop(&seen.sentence(self.into())),
+            Claim::Recorded(seen, notation) => {
+                self.with_stop(&notation.observation(seen, self.into()))
+            }
         }
     }
 

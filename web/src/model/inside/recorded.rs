@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use raft_sim::World;
 use raft_sim::internal::{
-    RaftstoreFinding, Reaction, RecordedInput, RecordedReady, inputs_of, reaction_of,
+    Notation, RaftstoreFinding, Reaction, RecordedInput, RecordedReady, inputs_of, reaction_of,
 };
 use raft_sim::recording::{Action, MessageType, RecordedPeer};
 
@@ -16,6 +16,7 @@ use crate::model::violations::raftstore_finding_here;
 pub(crate) struct RecordedInside<'a> {
     /// The user's number of the peer.
     pub(crate) number: u64,
+    pub(crate) notation: Notation,
     pub(crate) peer: &'a RecordedPeer,
     pub(crate) columns: Columns,
     /// What caused the work, the latest first.
@@ -65,7 +66,15 @@ impl<'a> RecordedInside<'a> {
         let (saved, saved_applied) = disk.map(|disk| (disk.last_index, disk.applied)).unzip();
         let marks = [peer.log.last_index(), saved, peer.state.commit, peer.applied, saved_applied];
         let columns = Columns::around(&marks.map(Option::unwrap_or_default));
-        Some(Self { number, peer, columns, inputs, work, finding })
+        Some(Self {
+            number,
+            notation: Notation::of(recording),
+            peer,
+            columns,
+            inputs,
+            work,
+            finding,
+        })
     }
 
     /// The indices of the log in memory, and its cells. None if it is not recorded.

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use raft_sim::World;
+use raft_sim::internal::Notation;
 use raft_sim::recording::Observation;
 
 use super::{Client, Election, Fault, Log, Membership, Message, Network, Outlook};
@@ -21,7 +22,7 @@ pub enum Claim {
     /// A decision of a peer, as its core has traced it.
     Decision(u64, Arc<raft_core::Event>),
     /// An observation from a recording.
-    Recorded(Arc<Observation>),
+    Recorded(Arc<Observation>, Notation),
 }
 
 macro_rules! claim_from {
@@ -80,7 +81,7 @@ impl Caption {
     /// Adds what the present state means for this event.
     pub fn with_outlook(&self, world: &World) -> Self {
         let outlook = match &self.what {
-            Claim::Recorded(_) => return self.clone(),
+            Claim::Recorded(..) => return self.clone(),
             // A leader beside an old one is a greater surprise than its election.
             Claim::Election(Election::Wins { .. }) if Outlook::has_rivals(world) => {
                 return Self::of_state(world);

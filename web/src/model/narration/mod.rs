@@ -35,6 +35,8 @@ mod quorums;
 mod reach;
 mod requests;
 
+use crate::model::peer_label::notation_of;
+
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -231,7 +233,8 @@ impl Narration {
                 if let HappeningKind::Recorded { observation, .. } = &happening.what
                     && let Some(importance) = Importance::of_observation(observation)
                 {
-                    let caption = Caption::new(Claim::Recorded(Arc::clone(observation)));
+                    let caption =
+                        Caption::new(Claim::Recorded(Arc::clone(observation), notation_of(world)));
                     report.tell(Some(happening), importance, caption);
                 }
             }

@@ -2,6 +2,7 @@
 
 use raft_core::eraftpb::MessageType;
 use raft_sim::MessageKind;
+use raft_sim::internal::PeerName;
 use raft_sim::timeline::{Leadership, MarkKind, Tape, Timeline};
 
 use crate::model::peer_history::{TimeSpan, TimeSpanKind, time_spans};
@@ -61,7 +62,7 @@ pub(super) struct ChartsView {
     pub medians: Vec<Option<u64>>,
     /// The intervals without a leader.
     pub leaderless: Vec<(u64, u64)>,
-    pub lanes: Vec<u64>,
+    pub lanes: Vec<PeerName>,
     pub spans: Vec<TimeSpan>,
     pub rates: Vec<Rates>,
     /// The leader's term in each column, or 0 if there was no leader.
@@ -339,7 +340,7 @@ pub(super) mod tests {
         timeline.apply(Command::Crash { peer: leader }).unwrap();
         timeline.run_until(14 * SECOND, || true);
         let view = ChartsView::of(&timeline, true);
-        assert_eq!(view.lanes, [1, 2, 3, 4, 5]);
+        assert_eq!(view.lanes, [1, 2, 3, 4, 5].map(PeerName::from));
         let leads = view.spans.iter().filter(|span| matches!(span.kind, TimeSpanKind::Leads(_)));
         assert_eq!(leads.count(), 2);
         assert_eq!(view.leaderless.len(), 2, "at first, and after the crash");

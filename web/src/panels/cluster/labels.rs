@@ -84,9 +84,10 @@ fn word(peer: &PeerView, lang: Lang) -> (String, bool) {
         return (trouble_word(trouble, lang).into(), true);
     }
     let strong = peer.power != PeerStatus::Up || peer.leads() || peer.campaigns();
-    if let Some(vote) = peer.vote.filter(|vote| !strong && peer.leader == 0 && *vote != peer.number)
+    if let Some(vote) =
+        peer.vote.filter(|vote| !strong && peer.leader == 0 && *vote != peer.number.number)
     {
-        return (capital(lang.voted_for(&peer_label(vote))), false);
+        return (capital(lang.voted_for(&peer_label(peer.number.notation.name(vote)))), false);
     }
     (peer.role_label(lang), strong)
 }

@@ -18,6 +18,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use raft_sim::World;
+use raft_sim::internal::Notation;
 
 use yew::prelude::*;
 
@@ -119,9 +120,9 @@ pub(crate) fn Cluster(props: &ClusterProps) -> Html {
 
 fn message_text(world: &World, id: u64, lang: Lang) -> Option<String> {
     match world.recording() {
-        Some(recording) => {
-            recording.message(id).map(|(from, message)| message.sentence(from, lang.into()))
-        }
+        Some(recording) => recording
+            .message(id)
+            .map(|(from, message)| Notation::of(recording).message(message, from, lang.into())),
         None => world.flight(id).map(|flight| lang.flight_with_entries(flight)),
     }
 }

@@ -5,6 +5,7 @@ use yew::prelude::*;
 
 use super::about_model::{AboutView, Stop, link};
 use crate::explain::available_actions::{ActionGroup, AvailableAction};
+use crate::model::peer_label::peer_name;
 use crate::model::simulation::Simulation;
 use crate::ui::{PanelProps, Selection, Tool, UiAction, use_view};
 use crate::widgets::actions::{FOLDED, action_button, group_name, is_folded};
@@ -95,7 +96,7 @@ fn has_long_verbs(selected: &Selection) -> bool {
 /// Draws the selected object as it looks in the cluster picture.
 fn picture(view: &AboutView, selected: &Selection, panel: &PanelProps) -> Html {
     let number =
-        |id: &u64| Some(panel.session.read(|simulation| simulation.world().peer_number(*id)));
+        |id: &u64| Some(panel.session.read(|simulation| peer_name(simulation.world(), *id)));
     match selected {
         Selection::Peer(id) => {
             // Use the peer's own role, not `World::leader`. A leader that is cut off still acts as

@@ -2,7 +2,7 @@
 
 use raft_core::StateRole;
 use raft_sim::World;
-use raft_sim::internal::{is_arrival_assumed, stage_of};
+use raft_sim::internal::{Notation, PeerName, is_arrival_assumed, stage_of};
 use raft_sim::recording::{RecordedPeer, Recording, Vote};
 use raft_sim::timeline::Timeline;
 
@@ -25,21 +25,21 @@ pub(super) fn about(
         Selection::Peer(id) => {
             // A learner's Raft reports each apply, so without one it has applied nothing.
             let applied = stage_of(recording).map(|_| 0);
-            Some(peer(world.recorded_peer(id)?, world.peer_number(id), applied, lang))
+            Some(peer(world.recorded_peer(id)?, PeerName::of(recording, id), applied, lang))
         }
         Selection::Flight(id) => message(timeline, recording, id, lang),
         Selection::Entry { index, term } => Some(entry(world, index, term, lang)),
         Selection::Link(a, b) => {
             let line =
                 if world.is_connected(a, b) { lang.no_cut_recorded() } else { lang.link_is_cut() };
-            let title = lang.link_title(world.peer_number(a), world.peer_number(b));
+            let title = lang.link_title(PeerName::of(recording, a), PeerName::of(recording, b));
             Some(AboutView { title, line: line.into(), ..AboutView::default() })
         }
         Selection::Client | Selection::Key(_) | Selection::Event(_) | Selection::Request(_) => None,
     }
 }
 
-fn peer(peer: &RecordedPeer, number: u64, applied: Option<u64>, lang: Lang) -> AboutView {
+fn peer(peer: &RecordedPeer, number: PeerName, applied: Option<u64>, lang: Lang) -> AboutView {
     let state = peer.state;
     let (title, line) = match (&peer.error, state.role, state.term) {
         (Some(error), ..) => (lang.peer_has_stopped(number), shortened(error, TEXT_MAX)),
@@ -52,7 +52,7 @@ fn peer(peer: &RecordedPeer, number: u64, applied: Option<u64>, lang: Lang) -> A
     let entry = |index: Option<u64>| known(index.map(|index| lang.entry_at(index)));
     let vote = state.vote.map(|vote| match vote {
         Vote::Nobody => lang.nobody().into(),
-        Vote::For(candidate) => lang.peer(candidate),
+        Vote::For(candidate) => lang.peer(number.notation.name(candidate)),
     });
     let mut facts = vec![
         (lang.fact_term(), known(state.term.map(|term| term.to_string()))),
@@ -69,11 +69,12 @@ fn peer(peer: &RecordedPeer, number: u64, applied: Option<u64>, lang: Lang) -> A
 
 fn message(timeline: &Timeline, recording: &Recording, id: u64, lang: Lang) -> Option<AboutView> {
     let ((from, message), flight) = (recording.message(id)?, timeline.tape().flight(id)?);
+    let notation = Notation::of(recording);
     let time = |at_us| recording.time(at_us, lang.into());
     let arrives = flight.ended_us.filter(|_| !flight.fate.is_lost());
     let mut line = lang.list(&message.details(lang.into()));
     if let Some(request) = recording.request(id) {
-        let request = lang.answers_request(&request.sentence(message.to, lang.into()));
+        let request = lang.answers_request(&notation.message(request, message.to, lang.into()));
         line =
             if line.is_empty() { request } else { format!("{} {request}", lang.with_stop(&line)) };
     }
@@ -83,8 +84,8 @@ fn message(timeline: &Timeline, recording: &Recording, id: u64, lang: Lang) -> O
         None => lang.never_received().into(),
     };
     let facts = vec![
-        (lang.fact_from(), lang.peer(from)),
-        (lang.fact_to(), lang.peer(message.to)),
+        (lang.fact_from(), lang.peer(notation.name(from))),
+        (lang.fact_to(), lang.peer(notation.name(message.to))),
         (lang.fact_sent(), time(flight.sent_us)),
         (lang.fact_arrives(), arrival),
     ];

@@ -104,7 +104,12 @@ fn figure(fact: &Fact) -> Html {
     let peer = |(at, &(id, leads)): (i32, &(u64, bool))| {
         let look = if leads { SmallPeer::Leader } else { SmallPeer::Follower };
         let wrong = id == fact.culprit || fact.culprit == 0;
-        small_peer((130 + (2 * at - count + 1) * 38, 46), 18, look, (Some(id), fact.term, wrong))
+        small_peer(
+            (130 + (2 * at - count + 1) * 38, 46),
+            18,
+            look,
+            (Some(id.into()), fact.term, wrong),
+        )
     };
     // Make the picture only as wide as its peers, so that they are large on a phone.
     let half = 38 * count.max(1);

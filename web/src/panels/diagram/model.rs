@@ -2,6 +2,7 @@
 
 use raft_core::eraftpb::MessageType;
 use raft_sim::MessageKind;
+use raft_sim::internal::PeerName;
 use raft_sim::timeline::{Fate, FlightRow, Mark, MarkKind, Tape, Timeline};
 
 use crate::model::peer_history::{TimeSpan, time_spans};
@@ -56,7 +57,7 @@ pub(super) struct DiagramView {
     pub lanes: Vec<u64>,
     /// The number that is shown for the peer of each row. A recording uses the peer numbers of the
     /// user's program.
-    pub numbers: Vec<u64>,
+    pub numbers: Vec<PeerName>,
     /// False for a recording, because a recording has no clients.
     pub has_clients: bool,
     /// True for a recording that has no clock. Then the time axis shows step numbers, not seconds.

@@ -4,6 +4,7 @@ mod model;
 
 use std::rc::Rc;
 
+use raft_sim::internal::PeerName;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
@@ -126,7 +127,7 @@ fn use_details(panel: &PanelProps, chosen: Option<u64>) -> Rc<Option<EventDetail
     })
 }
 
-fn peer_choice(only: &UseStateHandle<Option<u64>>, peers: &[u64], lang: Lang) -> Html {
+fn peer_choice(only: &UseStateHandle<Option<u64>>, peers: &[PeerName], lang: Lang) -> Html {
     let names = std::iter::once(lang.all_peers().into())
         .chain(peers.iter().map(|number| AttrValue::from(lang.peer_number(*number))))
         .collect::<Vec<AttrValue>>();

@@ -10,6 +10,7 @@ use raft_sim::{Happening, HappeningKind, MessageInFlight, MessageKind, World, so
 
 use crate::i18n::Lang;
 use crate::model::narration::{Claim, Election, Fault, Importance, Log, NamedEntry, Narration};
+use crate::model::peer_label::notation_of;
 use crate::widgets::icon::Icon;
 
 /// The list keeps fewer than this many lines for each level of importance.
@@ -186,7 +187,20 @@ fn forgotten(timeline: &Timeline, lang: Lang) -> Vec<Rc<EventLine>> {
 fn of_mark(world: &World, mark: &Mark, lang: Lang) -> Option<(String, Topic, Icon)> {
     let (peer, term) = (world.peer_number(mark.peer.into()), mark.term);
     let narrate = |what: Fault| without_stop(&lang.claim(&what.into()));
+    let notation = notation_of(world);
+    let observed = |seen| notation.observation(&seen, lang.into());
     Some(match mark.kind {
+        MarkKind::Leader if world.recording().is_some() => {
+            let (term, to) = (Some(term), Some(StateRole::Leader));
+            (
+                observed(Observation::Role { peer, term, from: None, to }),
+                Topic::Elections,
+                Icon::Crown,
+            )
+        }
+        MarkKind::Start if mark.event > 0 && world.recording().is_some() => {
+            (observed(Observation::Started { peer, again: true }), Topic::Faults, Icon::Play)
+        }
         MarkKind::Leader => {
             let (from, to) = (StateRole::Candidate, StateRole::Leader);
             let elected = HappeningKind::Role { peer, term, from, to };

@@ -28,7 +28,7 @@ pub(crate) fn RecordedTool(panel: &PanelProps) -> Html {
             return html! { <ToolFrame panel={panel.clone()} title={lang.look_inside()}>{ missing(lang) }</ToolFrame> };
         };
         let (work, saved) = match view.work {
-            Work::Outputs(ref all) => (outputs(all, lang), None),
+            Work::Outputs(ref all) => (outputs(all, view.notation, lang), None),
             Work::Ready { ready, wrong } => {
                 let (here, setter) = ((id, world.events_handled()), clicked.setter());
                 let chosen = clicked.filter(|(place, _)| *place == here).map(|(_, at)| at);
@@ -48,7 +48,7 @@ pub(crate) fn RecordedTool(panel: &PanelProps) -> Html {
             </>
         };
         html! {
-            <ToolFrame panel={panel.clone()} title={lang.inside_peer(view.number)} {aside}>
+            <ToolFrame panel={panel.clone()} title={lang.inside_peer(view.notation.name(view.number))} {aside}>
                 { view.finding.as_ref().map(|it| headline(it, lang)) }
                 <div class="inside of-recording">
                     { came_in(&view, lang) }
@@ -90,10 +90,9 @@ fn role(peer: &RecordedPeer, lang: Lang) -> Html {
 fn came_in(view: &RecordedInside<'_>, lang: Lang) -> Html {
     let text = match view.inputs[..] {
         [] => lang.inside_nothing_recorded().into(),
-        [only] => lang.inside_recorded_input(only),
-        [last, ref more @ ..] => {
-            lang.list(&[lang.inside_recorded_input(last), lang.inside_more(more.len())])
-        }
+        [only] => lang.inside_recorded_input(only, view.notation),
+        [last, ref more @ ..] => lang
+            .list(&[lang.inside_recorded_input(last, view.notation), lang.inside_more(more.len())]),
     };
     html! { <div class="came-in"><h3>{ lang.inside_came_in() }</h3><p>{ text }</p></div> }
 }
@@ -115,7 +114,7 @@ fn memory(view: &RecordedInside<'_>, lang: Lang) -> Html {
         <div class="inside-part inside-memory">
             <header><h3>{ lang.inside_memory() }</h3><small>{ lang.inside_memory_hint() }</small></header>
             { range.map(|range| indices(columns, *range.start(), *range.end())) }
-            { row("of-log", "RaftLog", log, html! { { lang.inside_recorded_term_and_vote(peer.state) } }) }
+            { row("of-log", "RaftLog", log, html! { { lang.inside_recorded_term_and_vote(peer.state, view.notation) } }) }
             { known("committed", peer.state.commit) }
             { known("applied", peer.applied) }
         </div>

@@ -1,6 +1,6 @@
 //! What a recorded peer did: the phases of its `Ready`, or else what it sent and applied.
 
-use raft_sim::internal::{PhaseWork, RecordedPhase, RecordedReady};
+use raft_sim::internal::{Notation, PhaseWork, RecordedPhase, RecordedReady};
 use yew::prelude::*;
 
 use crate::i18n::Lang;
@@ -71,7 +71,10 @@ fn details(phase: &RecordedPhase, lang: Lang) -> Vec<String> {
         ],
         PhaseWork::Send { messages } => {
             let sent = by_type(messages.iter().map(|(kind, to)| (kind, *to)));
-            return sent.iter().flat_map(|it| lang.inside_recorded_sent(it)).collect();
+            return sent
+                .iter()
+                .flat_map(|it| lang.inside_recorded_sent(it, Notation::Decimal))
+                .collect();
         }
         PhaseWork::Apply => vec![
             Some(lang.inside_writes_kvdb().into()),
@@ -86,7 +89,7 @@ fn details(phase: &RecordedPhase, lang: Lang) -> Vec<String> {
     lines.into_iter().flatten().collect()
 }
 
-pub(super) fn outputs(outputs: &Outputs<'_>, lang: Lang) -> Html {
+pub(super) fn outputs(outputs: &Outputs<'_>, notation: Notation, lang: Lang) -> Html {
     let part = |name: &str, lines: Vec<String>| {
         html! {
             <div class={classes!("inside-work", lines.is_empty().then_some("idle"))}>
@@ -98,7 +101,7 @@ pub(super) fn outputs(outputs: &Outputs<'_>, lang: Lang) -> Html {
             </div>
         }
     };
-    let sent = outputs.sent.iter().map(|it| lang.inside_recorded_sent(it).join(" "));
+    let sent = outputs.sent.iter().map(|it| lang.inside_recorded_sent(it, notation).join(" "));
     let snapshot = outputs.snapshot.map(|index| lang.inside_snapshot_at(index));
     let entries = outputs.applied.iter().map(|it| lang.inside_entries(it));
     html! {

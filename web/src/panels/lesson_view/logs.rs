@@ -168,7 +168,7 @@ fn row(
     html! {
         <div class={classes!("log-row", (!lane.up).then_some("off"), notes.is_cut_off.then_some("cut-off"))} role="row">
             <span class={classes!("log-peer", term_class(lane.term.unwrap_or(0)))} role="rowheader">
-                <i class={classes!(notes.role, is_ringed.then_some("ringed"))}>{ lane.number }</i>
+                <i class={classes!(notes.role, is_ringed.then_some("ringed"))}>{ lane.number.to_string() }</i>
                 if lane.leader { { crown() }<span class="sr-only">{ lang.leader() }</span> }
             </span>
             if props.is_disks {

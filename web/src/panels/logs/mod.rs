@@ -8,6 +8,7 @@ mod recorded;
 
 pub(crate) use self::model::{Cell, LogRow, LogView};
 
+use raft_sim::internal::PeerName;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -235,7 +236,7 @@ fn row_of(lane: &LogRow, props: &GridProps) -> Html {
 #[derive(Properties, PartialEq)]
 struct RowHeaderProps {
     peer: u64,
-    number: u64,
+    number: PeerName,
     up: bool,
     marked: bool,
     selected: bool,
@@ -252,7 +253,7 @@ struct RowHeaderProps {
 fn RowHeader(props: &RowHeaderProps) -> Html {
     let RowHeaderProps { peer, number, up, marked, selected, leads, is_recorded, lang, .. } =
         *props;
-    let long = (number > 99).then_some("long");
+    let long = (number.number > 99).then_some("long");
     let down_hint = if is_recorded { lang.state_before_crash() } else { lang.lane_down() };
     html! {
         <div role="rowheader">

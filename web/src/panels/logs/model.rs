@@ -4,11 +4,13 @@ use std::rc::Rc;
 
 use raft_core::StateRole;
 use raft_core::eraftpb::Entry;
+use raft_sim::internal::PeerName;
 use raft_sim::{Node, World};
 
 use super::recorded;
 use crate::model::entry_text::{CARD, entry_text_within};
 use crate::model::key_writes::{command_of, writes_key};
+use crate::model::peer_label::peer_name;
 use crate::model::peer_log::{LogProgress, entries, marks, term_at};
 use crate::model::violations::{finding_here, violation_peers};
 
@@ -35,7 +37,7 @@ pub(crate) struct Cell {
 pub(crate) struct LogRow {
     pub(crate) peer: u64,
     /// The peer number that is shown. A recording uses the numbers of the user's program.
-    pub(crate) number: u64,
+    pub(crate) number: PeerName,
     /// True if an invariant is broken and this peer is involved in the violation.
     pub(crate) marked: bool,
     /// False if the peer is down. Then the row shows the log on the peer's disk.
@@ -107,7 +109,7 @@ impl LogView {
         let theirs: Vec<(Entry, Rc<str>)> = theirs.into_iter().map(with_text).collect();
         let lanes = world.nodes().zip(marks).map(|((id, node), marks)| LogRow {
             peer: id,
-            number: world.peer_number(id),
+            number: peer_name(world, id),
             marked: culprits.contains(&id),
             up: world.recorded_peer(id).map_or(node.peer().is_some(), |peer| !peer.is_down),
             term: world.term(id),

@@ -12,6 +12,7 @@ use yew::prelude::*;
 use super::model::{ChecksView, InvariantLine, InvariantState, ViolationView, group_name};
 use super::{does, refusal};
 use crate::i18n::{Lang, ViolationWords, capital, grouped};
+use crate::model::peer_label::peer_name;
 use crate::model::simulation::Simulation;
 use crate::session::SessionAction;
 use crate::session::background_jobs::{self, VerdictState};
@@ -207,7 +208,7 @@ fn broken_invariant(broken: &ViolationView, panel: &PanelProps) -> Html {
         let world = simulation.world();
         (words_of(world, violation, lang), lang.exact_time_in(world, violation.at_us))
     });
-    let number = |id| panel.session.read(|simulation| simulation.world().peer_number(id));
+    let number = |id| panel.session.read(|simulation| peer_name(simulation.world(), id));
     let act = |action| panel.does::<MouseEvent>(UiAction::Act(action));
     let select = |what| panel.does::<MouseEvent>(UiAction::SelectInTool(what));
     let entry = violation.entry.map(|id| {

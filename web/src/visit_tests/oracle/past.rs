@@ -46,7 +46,7 @@ impl Oracle {
                 self.happenings.iter().any(|it| matches!(it, Kind::Inside { peer: own, event: traced } if own == peer && named_by_stores(&self.world, traced) == **event))
             }
             // A line must not store the present, and these runs are no recordings.
-            Claim::Outlook(_) | Claim::Recorded(_) => false,
+            Claim::Outlook(_) | Claim::Recorded(..) => false,
         }
     }
 

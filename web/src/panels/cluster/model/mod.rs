@@ -6,9 +6,11 @@ mod message;
 mod recorded;
 
 use raft_core::StateRole;
+use raft_sim::internal::PeerName;
 use raft_sim::{DiskState, HappeningKind, Node, World};
 
 use crate::i18n::{Lang, capital};
+use crate::model::peer_label::peer_name;
 use crate::model::stored_keys::StoredKeys;
 use crate::model::stores::store_of;
 
@@ -52,7 +54,7 @@ pub(crate) enum Member {
 pub(crate) struct PeerView {
     pub(crate) id: u64,
     /// The peer number that is shown. A recording uses the numbers of the user's program.
-    pub(crate) number: u64,
+    pub(crate) number: PeerName,
     /// Says whether the recording contains the peer's role and term. `None` for a simulated peer,
     /// whose state is fully known.
     pub(crate) recorded: Option<recorded::Known>,
@@ -343,7 +345,7 @@ fn peer(world: &World, id: u64, node: &Node, has_label: bool) -> PeerView {
         member: Member::Outsider,
         term: 0,
         vote: None,
-        number: world.peer_number(id),
+        number: peer_name(world, id),
         recorded: None,
         leader: 0,
         committed: 0,

@@ -30,7 +30,7 @@ pub(super) fn peer(world: &World, peer: &RecordedPeer, mut view: PeerView) -> Pe
     }
     view.leader = world.leader().filter(|leader| world.term(*leader) == state.term).unwrap_or(0);
     if view.role == StateRole::Candidate {
-        let own = (view.vote == Some(view.number)).then_some((view.id, true));
+        let own = (view.vote == Some(view.number.number)).then_some((view.id, true));
         let answer =
             |id| peer.votes.iter().chain(&own).find(|vote| vote.0 == id).map(|vote| vote.1);
         view.votes = world.nodes().map(|(id, _)| (id, answer(id))).collect();

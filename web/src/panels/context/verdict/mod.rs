@@ -12,8 +12,9 @@ use std::sync::Arc;
 use raft_core::{EntryId, StateRole};
 use raft_sim::internal::verdict::Verdict::{Fail, Inconclusive, Pass};
 use raft_sim::internal::{
-    Panic, advice_on, blame_for, caution_on, is_about_clients, is_saved_for_panic, main_finding,
-    named_finding, panic_in, quotes_of, raftstore_findings, stage_of, stall_in, verdict,
+    Panic, PeerName, advice_on, blame_for, caution_on, is_about_clients, is_saved_for_panic,
+    main_finding, named_finding, panic_in, quotes_of, raftstore_findings, stage_of, stall_in,
+    verdict,
 };
 use raft_sim::recording::{Finding, Recording, Sighting};
 use yew::prelude::*;
@@ -244,7 +245,7 @@ fn figure(
             peer: *id,
         })
     });
-    let named = (Some(recording.number_of(*id)), peer.state.term.unwrap_or(0), false);
+    let named = (Some(PeerName::of(recording, *id)), peer.state.term.unwrap_or(0), false);
     html! {
         <button onclick={go_to(moment.events, panel)}>
             <span>{ shortened(fact, 120) }</span>
