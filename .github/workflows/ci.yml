@@ -1,11 +1,13 @@
 name: CI
 
 on:
-  push:
-    branches: [main]
   pull_request:
-  # release.yml publishes only what has passed.
+  # pages.yml and release.yml publish only what has passed.
   workflow_call:
+    inputs:
+      upload-page:
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -28,7 +30,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 22
-      # Built tools; pages.yml restores the same.
+      # Built tools.
       - uses: actions/cache@v6
         with:
           path: |
@@ -48,3 +50,7 @@ jobs:
           key: target-${{ runner.os }}-${{ hashFiles('rust-toolchain.toml', 'Cargo.lock') }}
           restore-keys: target-${{ runner.os }}-
       - run: .ci/run
+      - if: inputs.upload-page
+        uses: actions/upload-pages-artifact@v5
+        with:
+          path: dist

@@ -1,56 +1,53 @@
 name: Pages
 
-# Publishes the page below https://<owner>.github.io/<repository>/ once CI has passed. The
-# repository's Pages must have "GitHub Actions" as their source.
+# Tests each push to main, and publishes the page that has passed. Both happen in one run, because
+# GitHub names a deployment after its run's commit, and may keep an older one of the same name.
 on:
-  workflow_run:
-    workflows: [CI]
+  push:
     branches: [main]
-    types: [completed]
   workflow_dispatch:
 
 permissions:
   contents: read
 
-# One at a time, and never stopped half-way: what is published must be one build.
+# One at a time, so that an older push cannot finish last.
 concurrency:
   group: pages
   cancel-in-progress: false
 
 jobs:
-  build:
-    # `branches` above is the name of a branch in any fork; only a push here may be published.
-    if: >-
-      github.event_name == 'workflow_dispatch' ||
-      (github.event.workflow_run.conclusion == 'success' &&
-      github.event.workflow_run.event == 'push')
+  ci:
+    uses: ./.github/workflows/ci.yml
+    with:
+      upload-page: true
+
+  site:
+    needs: ci
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 5
+    permissions:
+      pages: read
+    outputs:
+      source: ${{ steps.ask.outputs.source }}
     steps:
-      - uses: actions/checkout@v7
-        with:
-          # What CI has tested, even if main has moved on since.
-          ref: ${{ github.event.workflow_run.head_sha || github.sha }}
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 22
-      # CI has saved it: a run that another workflow triggers may read the cache, not write it.
-      - uses: actions/cache/restore@v6
-        with:
-          path: |
-            ~/.cache/raft-playground/tools
-            ~/.cargo/registry
-          key: tools-${{ runner.os }}-${{ hashFiles('rust-toolchain.toml', 'Cargo.lock', 'xtask/src/tools.rs') }}
-          restore-keys: tools-${{ runner.os }}-
-      - run: rustup which rustc || rustup toolchain install
-      - run: cargo xtask dist
-      - uses: actions/upload-pages-artifact@v5
-        with:
-          path: dist
+      - id: ask
+        name: Ask whether Pages has "GitHub Actions" as its source
+        # Only a 404 means that Pages is off. Any other error must not look like a success.
+        run: |
+          if source=$(gh api "repos/$GITHUB_REPOSITORY/pages" --jq .build_type 2>error.txt); then
+            echo "source=$source" >> "$GITHUB_OUTPUT"
+          else
+            cat error.txt
+            grep -q 'HTTP 404' error.txt
+          fi
+        env:
+          GH_TOKEN: ${{ github.token }}
 
   publish:
-    needs: build
+    needs: site
+    if: needs.site.outputs.source == 'workflow'
     runs-on: ubuntu-latest
+    timeout-minutes: 15
     permissions:
       pages: write
       id-token: write

@@ -1,6 +1,6 @@
 name: Release
 
-# Builds `raft-sim` for people without Rust. A tag such as v0.3.0 publishes the programs, if it is
+# Builds `raft-sim` for people without Rust. A tag vX.Y.Z publishes the programs, if it is
 # the version of Cargo.toml and CI passes. A manual run only builds and tries them.
 on:
   push:
@@ -117,8 +117,9 @@ jobs:
           path: target/packages
           if-no-files-found: error
 
+  # A platform that has failed uploads no package. If none has passed, `sha256sum` fails.
   publish:
-    if: github.event_name == 'push'
+    if: ${{ !cancelled() && needs.ci.result == 'success' }}
     needs: [ci, build]
     runs-on: ubuntu-latest
     timeout-minutes: 10

@@ -75,7 +75,7 @@ test("the manual loads on first use, and then without a network", async (t) => {
   await manual.getByRole("search").getByRole("link", { name: "Reproduce a flaky test" }).waitFor();
 });
 
-test("the page links to a repository only if its build has named one", async (t) => {
+test("the page links to the install guide, because a fork may have no release", async (t) => {
   const browser = await launch(t);
   const links = async (attribute) => {
     const html = (body) =>
@@ -87,11 +87,9 @@ test("the page links to a repository only if its build has named one", async (t)
     return Promise.all(all.map((link) => link.getAttribute("href")));
   };
   const manual = "manual/your-raft.html";
-  assert.deepEqual(await links(""), [`${manual}#1-get-raft-sim`, manual]);
-  assert.deepEqual(await links('data-repository="https://example.org/raft"'), [
-    "https://example.org/raft/releases/latest",
-    manual,
-  ]);
+  for (const attribute of ["", 'data-repository="https://example.org/raft"']) {
+    assert.deepEqual(await links(attribute), [`${manual}#1-get-raft-sim`, manual]);
+  }
 });
 
 test("files are compressed for a client that accepts it", async (t) => {

@@ -33,7 +33,6 @@ texts! {
         "It records your own Raft, and changes none of your files."
         "它记录你自己的 Raft，不改动你的任何文件。"
     }
-    download { "Download" "下载" }
     how_to_install { "How to install" "安装方法" }
     has_program {
         "You have it: it serves this page. It changes none of your files."

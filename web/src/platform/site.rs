@@ -21,11 +21,6 @@ pub(crate) fn source(path: &str) -> Option<String> {
     }
 }
 
-/// The address at which `raft-sim` can be downloaded. None if the repository is unknown.
-pub(crate) fn download() -> Option<String> {
-    Some(format!("{}/releases/latest", repository()?))
-}
-
 /// The address of the lessons and puzzles. Only trunk leaves it without a checksum.
 pub(crate) fn gallery() -> String {
     attribute("data-gallery").unwrap_or_else(|| "gallery.txt".into())

@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use super::{YourRaftContext, button, link, manual_link, paragraph};
+use super::{YourRaftContext, button, manual_link, paragraph};
 use crate::platform::site;
 use crate::session::RecordingAction;
 use crate::ui::{Tool, UiAction};
@@ -78,10 +78,7 @@ impl YourRaftContext<'_> {
         let mut get = if site::is_served_by_program() {
             vec![paragraph(lang.has_program())]
         } else {
-            let source = match site::download() {
-                Some(address) => link("soft", lang.download(), address),
-                None => manual_link("soft", lang.how_to_install(), "your-raft.md#1-get-raft-sim"),
-            };
+            let source = manual_link("soft", lang.how_to_install(), "your-raft.md#1-get-raft-sim");
             vec![paragraph(lang.get_program()), source]
         };
         get.push(self.other_way(lang.use_one_file()));
