@@ -2,7 +2,7 @@
 
 use raft_core::Rules;
 
-use crate::invariants::Violation;
+use crate::invariants::{Invariant, Violation};
 use crate::judge::RunConfig;
 use crate::scenario::message_filter::ActiveFilter;
 use crate::scenario::{Scenario, ScenarioError};
@@ -47,6 +47,11 @@ pub mod zoo {
     };
     pub use crate::judge::judge_with_named_bug as play;
     pub use crate::search::{Detection as Kill, first_detection as hunt};
+}
+
+impl Invariant {
+    /// The invariants of version 0.5.0. [`TABLE`](Self::TABLE) has all.
+    pub const ALL: [Self; 24] = *Self::TABLE.first_chunk().unwrap();
 }
 
 impl RunConfig {

@@ -13,7 +13,8 @@ const MARK: &str = "<!-- The rest comes from sim/src/invariants/table.rs. -->\n"
 fn list() -> String {
     let kinds = [(InvariantKind::Safety, "Safety"), (InvariantKind::Liveness, "Liveness")];
     let sections = kinds.map(|(kind, heading)| {
-        let all = Invariant::ALL.into_iter().filter(|each| InvariantRow::of(*each).kind == kind);
+        let all =
+            Invariant::TABLE.iter().copied().filter(|each| InvariantRow::of(*each).kind == kind);
         let all: Vec<_> = all.collect();
         let (first, last) = (all[0].id(), all[all.len() - 1].id());
         let entries: String = all.into_iter().map(entry).collect();

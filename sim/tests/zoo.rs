@@ -1,7 +1,7 @@
 //! Each bug of the zoo has a minimal scenario. The broken cluster must break the stated rule in it,
 //! and a correct cluster none. Each command must be necessary.
 
-use raft_sim::bugs::{BUGS, Bug, MinimalScenario};
+use raft_sim::bugs::{Bug, MinimalScenario, ZOO};
 use raft_sim::judge::judge;
 use raft_sim::search::first_detection;
 use raft_sim::{ClusterVariant, Scenario, Violation};
@@ -31,7 +31,7 @@ fn check_all(wrong: impl Fn(&'static MinimalScenario) -> Option<String>) {
 
 #[test]
 fn every_implemented_bug_has_a_minimal_scenario() {
-    let made = BUGS.iter().filter(|bug| bug.trial().is_some()).map(|bug| bug.id);
+    let made = ZOO.iter().filter(|bug| bug.trial().is_some()).map(|bug| bug.id);
     let missing: Vec<_> = made.filter(|&bug| MinimalScenario::of(bug).is_none()).collect();
     assert_eq!(missing, WITHOUT);
     let mut minimal: Vec<_> = MinimalScenario::all().map(|minimal| minimal.bug).collect();
@@ -129,6 +129,6 @@ fn a_few_seeds_catch_the_first_selected_bug() {
 #[test]
 fn the_docs_list_every_bug() {
     let page = include_str!("../../docs/zoo.md");
-    let rows = BUGS.iter().filter(|bug| page.contains(&format!("\n| {} | {} |", bug.id, bug.name)));
-    assert_eq!(rows.count(), BUGS.len());
+    let rows = ZOO.iter().filter(|bug| page.contains(&format!("\n| {} | {} |", bug.id, bug.name)));
+    assert_eq!(rows.count(), ZOO.len());
 }

@@ -21,7 +21,12 @@ use crate::scenario::{Reads, Scenario, ScenarioError, Settings};
 use crate::world::variant::ClusterVariant;
 
 pub use self::minimal_scenarios::MinimalScenario;
-pub use self::table::{ALL, BUGS};
+pub use self::table::ZOO;
+
+/// The bugs of version 0.1.0. [`ZOO`] has all.
+pub const ALL: [Bug; 57] = *ZOO.first_chunk().unwrap();
+/// The bugs of version 0.5.0. [`ZOO`] has all.
+pub const BUGS: [Bug; 90] = *ZOO.first_chunk().unwrap();
 
 /// A mistake that an implementation of Raft may have.
 #[derive(Clone, Copy, Debug)]
@@ -68,7 +73,7 @@ pub struct BrokenCluster {
 impl Bug {
     /// The bug with this number.
     pub fn by_id(id: u32) -> Option<&'static Self> {
-        BUGS.iter().find(|bug| bug.id == id)
+        ZOO.iter().find(|bug| bug.id == id)
     }
 
     /// Returns true if the bug shows only as a difference between two runs of one scenario.
@@ -130,13 +135,13 @@ mod tests {
 
     #[test]
     fn the_catalogue_is_whole_and_every_bug_is_named_once() {
-        let ids: Vec<_> = BUGS.iter().map(|bug| bug.id).collect();
-        assert_eq!(ids, (1..).take(BUGS.len()).collect::<Vec<_>>());
-        let mut names: Vec<_> = BUGS.iter().map(|bug| bug.name).collect();
+        let ids: Vec<_> = ZOO.iter().map(|bug| bug.id).collect();
+        assert_eq!(ids, (1..).take(ZOO.len()).collect::<Vec<_>>());
+        let mut names: Vec<_> = ZOO.iter().map(|bug| bug.name).collect();
         names.sort_unstable();
         assert!(names.windows(2).all(|pair| pair[0] != pair[1]));
-        assert!(BUGS.iter().all(|bug| !bug.expected.is_empty()));
-        let broken = BUGS.iter().filter(|bug| bug.is_made()).count();
+        assert!(ZOO.iter().all(|bug| !bug.expected.is_empty()));
+        let broken = ZOO.iter().filter(|bug| bug.is_made()).count();
         assert!(broken >= 55, "{broken}");
     }
 }

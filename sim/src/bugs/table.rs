@@ -148,13 +148,7 @@ fn slow_network(settings: &mut Settings) {
 const NO_ROLL_BACK: &str =
     "membership changes take effect when applied, and applied entries are never truncated";
 
-/// The bugs of version 0.1.0. Programs written for that version expect an array of this length.
-pub const ALL: [Bug; 57] = match BUGS.first_chunk() {
-    Some(first) => *first,
-    None => panic!("bugs are only added"),
-};
-
-/// Makes [`BUGS`] and the texts of the bugs from one row for each bug:
+/// Makes [`ZOO`] and the texts of the bugs from one row for each bug:
 ///
 /// ```text
 /// bug(number, &[invariants that may catch it], implementation)
@@ -169,8 +163,8 @@ macro_rules! bugs {
         $explanation:literal $explanation_zh:literal;
     )+) => {
         /// All bugs, in the order of their numbers.
-        pub const BUGS: [Bug; [$($id),+].len()] =
-            [$(Bug { id: $id, name: $mistake, expected: $expected, make: $make }),+];
+        pub const ZOO: &[Bug] =
+            &[$(Bug { id: $id, name: $mistake, expected: $expected, make: $make }),+];
 
         /// The mistake of a bug as a clause for newcomers: "a peer votes twice in a term".
         pub const fn bug_mistake(id: u32, style: TextStyle) -> Option<&'static str> {

@@ -206,7 +206,7 @@ pub(crate) fn say_unjudged(recording: &Recording, out: &Output) {
 /// Prints what was met, which invariants were not judged, and what would turn them on.
 pub(crate) fn say_coverage(coverage: &Coverage, package: &str, out: &Output) {
     let package = if package.is_empty() { String::new() } else { format!("package {package}, ") };
-    let (judged, all) = (coverage.judged().len(), Invariant::ALL.len());
+    let (judged, all) = (coverage.judged().len(), Invariant::TABLE.len());
     let met = coverage.met.sentence(STYLE);
     out.say(&printable(&format!("checked: {package}{judged} of {all} invariants, in {met}")));
     coverage.raftstore_sentence(STYLE).iter().for_each(|it| out.say(&format!("checked: {it}")));
@@ -273,8 +273,10 @@ pub(crate) fn json(recording: &Recording) -> Value {
             "where_to_look": rule.advice(STYLE),
         })
     };
-    let unjudged =
-        Invariant::ALL.into_iter().filter(|invariant| recording.missing_for(*invariant).is_some());
+    let unjudged = Invariant::TABLE
+        .iter()
+        .copied()
+        .filter(|invariant| recording.missing_for(*invariant).is_some());
     let json = json!({
         "stall": stall_in(recording).map(|stall| stall_json(recording, stall)),
         "panic": panic_in(recording).map(|Panic { peer, error, quote }| {

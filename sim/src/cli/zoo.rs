@@ -4,7 +4,7 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
 use raft_sim::Invariant;
-use raft_sim::bugs::{BUGS, Bug, Implementation, MinimalScenario};
+use raft_sim::bugs::{Bug, Implementation, MinimalScenario, ZOO};
 use raft_sim::search::{Detection, first_aimed_detection, first_detection};
 use serde_json::{Value, json};
 
@@ -17,7 +17,7 @@ use crate::{DONE, MISMATCH, files};
 const START: u64 = 1_000_000_000;
 
 pub(crate) fn zoo(args: &ZooArgs, out: &Output) -> Result<u8, String> {
-    let bugs: Vec<&Bug> = if args.id.is_empty() { BUGS.iter().collect() } else { args.id.clone() };
+    let bugs: Vec<&Bug> = if args.id.is_empty() { ZOO.iter().collect() } else { args.id.clone() };
     let starts = args.starts.get() as u64;
     files::prepare(args.out.as_deref())?;
     // Do not print panics: a buggy core may fail its own assertions.

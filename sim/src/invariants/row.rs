@@ -105,7 +105,7 @@ pub enum Citation {
     File(&'static str),
 }
 
-/// Makes [`Invariant`], [`Invariant::ALL`] and [`InvariantRow::of`] from the rows of `table.rs`.
+/// Makes [`Invariant`], [`Invariant::TABLE`] and [`InvariantRow::of`] from the rows of `table.rs`.
 macro_rules! invariants {
     ($($variant:ident $id:literal $name:literal {
         kind: $kind:ident, timing: $timing:ident, group: $group:ident, sections: $sections:expr,
@@ -123,7 +123,7 @@ macro_rules! invariants {
 
         impl Invariant {
             /// All invariants.
-            pub const ALL: [Self; [$($id),+].len()] = [$(Self::$variant),+];
+            pub const TABLE: &'static [Self] = &[$(Self::$variant),+];
         }
 
         impl super::row::InvariantRow {
@@ -174,7 +174,7 @@ impl Invariant {
 
     /// The invariant with this id.
     pub(crate) fn with_id(id: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|invariant| invariant.id() == id)
+        Self::TABLE.iter().copied().find(|invariant| invariant.id() == id)
     }
 }
 
@@ -193,8 +193,8 @@ mod tests {
     #[test]
     fn the_ids_of_each_kind_count_from_one() {
         for (kind, letter) in [(InvariantKind::Safety, 'I'), (InvariantKind::Liveness, 'L')] {
-            let rows = Invariant::ALL.map(InvariantRow::of);
-            for (number, row) in (1..).zip(rows.iter().filter(|row| row.kind == kind)) {
+            let rows = Invariant::TABLE.iter().copied().map(InvariantRow::of);
+            for (number, row) in (1..).zip(rows.filter(|row| row.kind == kind)) {
                 assert_eq!(row.id, format!("{letter}{number}"));
             }
         }
@@ -203,13 +203,16 @@ mod tests {
     #[test]
     fn no_two_invariants_have_the_same_name_or_statement() {
         for text in [Invariant::name, Invariant::statement] {
-            assert_eq!(BTreeSet::from(Invariant::ALL.map(text)).len(), Invariant::ALL.len());
+            assert_eq!(
+                BTreeSet::from_iter(Invariant::TABLE.iter().copied().map(text)).len(),
+                Invariant::TABLE.len()
+            );
         }
     }
 
     #[test]
     fn kind_timing_and_group_of_each_row_fit_together() {
-        for row in Invariant::ALL.map(InvariantRow::of) {
+        for row in Invariant::TABLE.iter().copied().map(InvariantRow::of) {
             let is_liveness = row.kind == InvariantKind::Liveness;
             assert_eq!(is_liveness, row.timing == CheckTiming::AfterTheHeal, "{}", row.id);
             let is_last = row.group == InvariantGroup::AtTheEnd;

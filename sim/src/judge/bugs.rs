@@ -67,10 +67,10 @@ pub fn judge_with_named_bug(scenario: &Scenario) -> Result<Verdict, ScenarioErro
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bugs::BUGS;
+    use crate::bugs::ZOO;
 
     fn validate_trials(seeds: u64) {
-        for trial in BUGS.iter().filter_map(Bug::trial) {
+        for trial in ZOO.iter().filter_map(Bug::trial) {
             for seed in 0..seeds {
                 assert_eq!(trial.scenario(seed).validate(), Ok(()));
             }

@@ -157,13 +157,17 @@ impl Coverage {
 
     /// The invariants that were judged.
     pub fn judged(&self) -> Vec<Invariant> {
-        Invariant::ALL.into_iter().filter(|it| self.contents.missing_for(*it).is_none()).collect()
+        Invariant::TABLE
+            .iter()
+            .copied()
+            .filter(|it| self.contents.missing_for(*it).is_none())
+            .collect()
     }
 
     /// The other invariants, grouped by the kind of facts that is missing for them.
     pub fn unjudged(&self) -> Vec<(Content, Vec<Invariant>)> {
         let mut groups: Vec<(Content, Vec<Invariant>)> = Vec::new();
-        for invariant in Invariant::ALL {
+        for &invariant in Invariant::TABLE {
             let Some(missing) = self.contents.missing_for(invariant) else { continue };
             match groups.iter_mut().find(|(content, _)| *content == missing) {
                 Some((_, invariants)) => invariants.push(invariant),

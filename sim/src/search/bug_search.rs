@@ -189,7 +189,7 @@ impl BugSearch {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bugs::BUGS;
+    use crate::bugs::ZOO;
     use crate::world::World;
 
     fn settings(bug: Option<u32>) -> BugSearchSettings {
@@ -275,7 +275,7 @@ mod tests {
     #[test]
     fn invalid_search_settings_are_refused() {
         assert_eq!(BugSearch::new(&settings(Some(99))).err(), Some(ScenarioError::NoBug(99)));
-        let missing = BUGS.iter().find(|bug| bug.trial().is_none()).unwrap();
+        let missing = ZOO.iter().find(|bug| bug.trial().is_none()).unwrap();
         assert!(BugSearch::new(&settings(Some(missing.id))).is_err());
     }
 }

@@ -251,7 +251,7 @@ impl Lang {
                 say!(self, "an invariant is violated", "有不变式被破坏")
             }
             Check::Violation { rule: Some(rule) } => {
-                let known = Invariant::ALL.iter().find(|known| known.id() == rule);
+                let known = Invariant::TABLE.iter().find(|known| known.id() == rule);
                 let name = known.map_or("", |known| self.invariant(*known).name);
                 say!(self, "invariant {rule} is violated: {name}", "不变式 {rule} 被破坏：{name}")
             }

@@ -232,7 +232,7 @@ fn every_command_gets_a_caption_with_a_reason() {
 
 #[test]
 fn every_invariant_has_texts_in_both_languages() {
-    for invariant in Invariant::ALL {
+    for &invariant in Invariant::TABLE {
         let (en, zh) = (Lang::En.invariant(invariant), Lang::Zh.invariant(invariant));
         for text in [en.name, en.says, en.broken] {
             is_fine(text);
@@ -243,7 +243,7 @@ fn every_invariant_has_texts_in_both_languages() {
         }
         assert_eq!((en.id, en.section), (zh.id, zh.section));
     }
-    let names = Invariant::ALL.map(|invariant| Lang::Zh.invariant(invariant).broken);
+    let names = Vec::from_iter(Invariant::TABLE.iter().map(|it| Lang::Zh.invariant(*it).broken));
     let unique: std::collections::BTreeSet<_> = names.iter().collect();
     assert_eq!(unique.len(), names.len());
 }
@@ -252,7 +252,7 @@ fn every_invariant_has_texts_in_both_languages() {
 #[ignore = "slow: cargo xtask test slow"]
 fn violations_of_the_zoo_are_explained_in_chinese() {
     let mut told = 0;
-    for bug in &bugs::BUGS {
+    for bug in bugs::ZOO {
         for lang in Lang::ALL {
             is_fine(lang.bug(bug.id).unwrap());
         }

@@ -200,7 +200,7 @@ fn slow_down_state_machines(settings: &mut Settings) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bugs::{BUGS, Bug};
+    use crate::bugs::{Bug, ZOO};
 
     #[test]
     fn every_style_gives_a_valid_scenario() {
@@ -215,7 +215,7 @@ mod tests {
     /// The search for a bug would skip an invalid scenario, and so count a seed that it never ran.
     #[test]
     fn every_style_fits_the_settings_of_every_bug() {
-        for mut config in BUGS.iter().filter_map(Bug::trial) {
+        for mut config in ZOO.iter().filter_map(Bug::trial) {
             config.nemesis.faults_us = Some(1);
             for style in 0..200 {
                 let scenario = Style::draw(&config, style).plan.scenario;

@@ -1,6 +1,6 @@
 //! The settings in which a second run can differ.
 
-use crate::bugs::BUGS;
+use crate::bugs::ZOO;
 use crate::scenario::{Reads, Scenario, Span};
 
 /// A latency that is high enough to disturb elections.
@@ -57,7 +57,7 @@ impl SettingChange {
     /// Returns the changes of `all`, followed by one change for each implemented bug that the
     /// scenario does not have.
     pub fn choices(scenario: &Scenario) -> Vec<Self> {
-        let made = BUGS.iter().filter(|bug| bug.is_made());
+        let made = ZOO.iter().filter(|bug| bug.is_made());
         let others = made.filter(|bug| scenario.bug != Some(bug.id));
         let bugs = others.map(|bug| Self::Bug(Some(bug.id)));
         Self::all(scenario).into_iter().chain(bugs).collect()

@@ -140,7 +140,7 @@ fn control(row: Row, label: &'static str, editor: &Editor) -> Html {
             })
         }
         Control::Bug => {
-            let made = bugs::BUGS.iter().filter(|bug| bug.is_made());
+            let made = bugs::ZOO.iter().filter(|bug| bug.is_made());
             let ids: Vec<Option<u32>> =
                 [None].into_iter().chain(made.map(|bug| Some(bug.id))).collect();
             let names: Vec<String> = ids

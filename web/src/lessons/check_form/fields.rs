@@ -208,7 +208,7 @@ impl FieldBuilder {
 /// The choices for an invariant, as id and label. The first choice has no id and means "any
 /// invariant".
 pub(crate) fn invariants(lang: Lang) -> Vec<(Option<String>, String)> {
-    let named = Invariant::ALL.iter().map(|invariant| {
+    let named = Invariant::TABLE.iter().map(|invariant| {
         let id = invariant.id();
         (Some(id.into()), format!("{id}: {}", lang.invariant(*invariant).name))
     });

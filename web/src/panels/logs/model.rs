@@ -321,7 +321,7 @@ mod tests {
 
     #[test]
     fn a_broken_invariant_marks_its_peers_and_its_entry() {
-        let broken = raft_sim::bugs::BUGS.iter().find_map(|bug| {
+        let broken = raft_sim::bugs::ZOO.iter().find_map(|bug| {
             let scenario = raft_sim::bugs::MinimalScenario::of(bug.id)?.scenario();
             let mut world = World::new(&scenario).ok()?;
             world.run_until(10_000_000);

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use raft_sim::bugs::BUGS;
+use raft_sim::bugs::ZOO;
 use raft_sim::internal::{CheckTiming, InvariantGroup, InvariantRow};
 use raft_sim::search::{RunVerdict, with_final_heal};
 use raft_sim::{Invariant, Violation, World};
@@ -335,7 +335,7 @@ fn doors(is_narrow: bool, panel: &PanelProps) -> Html {
     };
     html! {
         <div class={classes!("doors", is_narrow.then_some("slim"))}>
-            { door(Tool::Bugs, differ, lang.break_door(BUGS.len())) }
+            { door(Tool::Bugs, differ, lang.break_door(ZOO.len())) }
             { door(Tool::Search, html! { <g class="runs">{ for (0..40).map(dot) }</g> }, lang.search_door().into()) }
         </div>
     }

@@ -104,7 +104,7 @@ impl ChecksView {
             }
         };
         let line = |invariant| InvariantLine { invariant, state: state(invariant) };
-        let invariants = Invariant::ALL.into_iter().map(line).collect();
+        let invariants = Invariant::TABLE.iter().copied().map(line).collect();
         Self { invariants, broken, lost, events: timeline.head().events, bug: world.scenario().bug }
     }
 
@@ -129,7 +129,7 @@ impl ChecksView {
             }
         };
         let (invariants, events) =
-            (Invariant::ALL.map(line).to_vec(), recording.events().len() as u64);
+            (Invariant::TABLE.iter().copied().map(line).collect(), recording.events().len() as u64);
         Self { invariants, broken: found.collect(), lost: false, events, bug: None }
     }
 }
@@ -219,7 +219,7 @@ pub(super) fn bugs(settings: Settings) -> Vec<BugRow> {
             other_settings,
         }
     };
-    bugs::BUGS.iter().map(line).collect()
+    bugs::ZOO.iter().map(line).collect()
 }
 
 #[cfg(test)]
@@ -241,7 +241,7 @@ mod tests {
         let mut timeline = timeline(&Scenario::new(1));
         timeline.run_until(2_000_000, || true);
         let view = ChecksView::of(&timeline, None);
-        assert_eq!((view.invariants.len(), view.broken.len()), (Invariant::ALL.len(), 0));
+        assert_eq!((view.invariants.len(), view.broken.len()), (Invariant::TABLE.len(), 0));
         for line in &view.invariants {
             let holds = !needs_judge(line.invariant);
             let expected = if holds { InvariantState::Holds } else { InvariantState::NotJudged };
@@ -321,7 +321,7 @@ mod tests {
     #[test]
     fn every_bug_has_a_line_and_those_that_cannot_be_made_say_why() {
         let lines = bugs(Settings::default());
-        assert_eq!(lines.len(), bugs::BUGS.len());
+        assert_eq!(lines.len(), bugs::ZOO.len());
         assert!(lines.iter().all(|line| !line.has_scenario || line.missing.is_none()));
         let without_scenario =
             lines.iter().filter(|line| !line.has_scenario && line.missing.is_none());
@@ -339,7 +339,7 @@ mod tests {
             let has = |row: &&BugRow| row.has(words, Lang::En);
             all.iter().filter(has).map(|row| row.id).collect::<Vec<_>>()
         };
-        assert_eq!(found("").len(), bugs::BUGS.len());
+        assert_eq!(found("").len(), bugs::ZOO.len());
         assert!(found("votes twice").contains(&4));
         assert!(found("i14").contains(&45) && !found("i14").contains(&1));
         assert!(found("47").contains(&47));

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use raft_sim::bugs::BUGS;
+use raft_sim::bugs::ZOO;
 use raft_sim::search::{BugSearchSettings, FailingRun, ShrunkRun};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -145,7 +145,7 @@ fn choice(
 
 fn bug_choice(props: &SearchSentenceProps) -> Html {
     fn made() -> impl Iterator<Item = u32> {
-        let made = BUGS.iter().filter(|bug| bug.is_made());
+        let made = ZOO.iter().filter(|bug| bug.is_made());
         made.map(|bug| bug.id)
     }
     let lang = props.lang;

@@ -26,7 +26,7 @@ pub(super) fn checked(recording: &Recording, lang: Lang) -> String {
     };
     let met = coverage.met.sentence(lang.into());
     let answers = if recording.has(Content::Clients) { lang.answers_checked() } else { "" };
-    let rules = lang.rules_checked(coverage.judged().len(), Invariant::ALL.len(), &met);
+    let rules = lang.rules_checked(coverage.judged().len(), Invariant::TABLE.len(), &met);
     let raftstore = coverage.raftstore_sentence(lang.into()).map(|text| format!(" ({text})"));
     package + answers + &rules + &raftstore.unwrap_or_default()
 }
