@@ -35,7 +35,7 @@ pub enum Error {
     /// The folder has no Raft of a known course.
     #[error(
         "no 6.824, 6.5840 or TinyKV Raft found in {}. Specify the folder that contains your raft.go, such as src/raft.",
-        .0.display()
+        std::path::absolute(.0).as_ref().unwrap_or(.0).display()
     )]
     NoLab(PathBuf),
     /// The folder has more than one Raft.

@@ -23,11 +23,13 @@ const START_BYTES: u64 = 64 << 10;
 /// The configuration for runs from seeds.
 ///
 /// # Errors
-/// The bug has no implementation yet.
+/// The core's design rules the bug out.
 pub(crate) fn trial(drawn: &SeedOptions) -> Result<RunConfig, String> {
     let mut trial = match drawn.bug {
         None => RunConfig::honest(NemesisSettings::default()),
-        Some(bug) => bug.trial().ok_or_else(|| format!("bug {} is not implemented yet", bug.id))?,
+        Some(bug) => bug
+            .trial()
+            .ok_or_else(|| format!("bug {} cannot occur in this core (docs/zoo.md)", bug.id))?,
     };
     trial.nemesis = drawn.adapt(trial.nemesis);
     Ok(trial)

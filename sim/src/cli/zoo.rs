@@ -62,7 +62,7 @@ pub(crate) fn zoo(args: &ZooArgs, out: &Output) -> Result<u8, String> {
     let shown = results.iter().filter(|result| result.shows_bug()).count();
     if !args.markdown {
         out.say(&format!(
-            "{caught} caught, {free} not caught, {missing} not implemented yet; {shown} \
+            "{caught} caught, {free} not caught, {missing} impossible; {shown} \
              reproduced by their minimal scenarios"
         ));
     }

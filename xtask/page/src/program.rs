@@ -64,6 +64,14 @@ pub(crate) fn compile(profile: Profile) -> Result<PathBuf> {
     if profile != Profile::Development {
         cargo.arg("--locked");
     }
+    // Panic messages have the paths of dependencies. A hook must keep trunk's flags, to reuse its build.
+    if profile == Profile::Release
+        && env::var_os("TRUNK_STAGING_DIR").is_none()
+        && let Some(home) = env::home_dir()
+    {
+        let flag = format!("--remap-path-prefix={}=~", home.display());
+        cargo.arg("--config").arg(format!("target.{TARGET}.rustflags=[{flag:?}]"));
+    }
     let status = cargo.status().context("cannot start cargo")?;
     ensure!(status.success(), "failed to compile the playground");
     done("compiled the wasm module", start);
