@@ -148,7 +148,7 @@ impl<'a> BugResult<'a> {
         }
         let Bug { id, name, expected, .. } = self.bug;
         let verdict = match (self.missing, self.median()) {
-            (Some(reason), _) => out.paint(Colour::Yellow, &format!("not implemented: {reason}")),
+            (Some(reason), _) => out.paint(Colour::Yellow, &format!("impossible: {reason}")),
             (None, None) => out.paint(Colour::Red, "not caught"),
             (None, Some(Detection { violation, seeds, seed, .. })) => {
                 let invariant = violation.invariant;
@@ -182,7 +182,7 @@ impl<'a> BugResult<'a> {
     fn row(&self) -> String {
         let Bug { id, name, .. } = self.bug;
         let (invariant, seeds) = match (self.missing, self.median()) {
-            (Some(reason), _) => (format!("not implemented: {reason}"), String::new()),
+            (Some(reason), _) => (format!("impossible: {reason}"), String::new()),
             (None, None) => ("not caught".into(), format!("> {}", self.tried)),
             (None, Some(detection)) => {
                 (detection.violation.invariant.to_string(), detection.seeds.to_string())

@@ -20,7 +20,7 @@ impl ValueTypes {
         match &node.value {
             _ if self.warning.is_some() => {}
             Value::Object(_) => {
-                FIELDS.iter().filter_map(|it| node.get(it)).for_each(|it| self.note(it))
+                FIELDS.iter().filter_map(|it| node.get(it)).for_each(|it| self.note(it));
             }
             Value::List(items) => items.iter().for_each(|it| self.note(it)),
             Value::Text(text) if node.number().is_none() && text.parse::<bool>().is_err() => {}

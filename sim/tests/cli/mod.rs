@@ -188,7 +188,7 @@ fn wrong_arguments_are_refused_by_name() {
         ("sweep --seeds 0..9 --faults rain", "loss, "),
         ("sweep --seeds 0..9 --jobs 0", "--jobs"),
         ("sweep --seeds 0..9 --peers 10", "--peers"),
-        ("sweep --seeds 0..9 --bug 47", "not implemented"),
+        ("sweep --seeds 0..9 --bug 47", "cannot occur"),
         ("zoo --id 9999", "unknown bug"),
         ("run", "SCENARIO"),
         ("run file --seed 1", "cannot be used with"),

@@ -5,6 +5,7 @@ use super::entry::Entry;
 use super::line::Line;
 use super::name::Name;
 use super::report::{ParseError, Problem};
+use super::tokens::is_number;
 use crate::what_if::logs::{Log, common_length};
 
 /// What programs and people write into a cell without an entry.
@@ -28,7 +29,10 @@ pub(super) fn read_ends(peers: &mut [Line]) -> Result<(), ParseError> {
                 body.add_command(&text);
             }
         }
-        let in_column = body.word_cell.as_ref().filter(|(at, _)| Some(*at) <= last);
+        let in_column = body
+            .word_cell
+            .as_ref()
+            .filter(|(at, word)| Some(*at) <= last && !Name::read(word).0.has_role());
         let stray = body.stray.as_ref().filter(|_| !lacks_command).or(in_column.map(|it| &it.1));
         if let Some(word) = stray.filter(|it| !NO_ENTRY.contains(&&*it.to_ascii_lowercase())) {
             return Err(Problem::no_term(word).at(*number));
@@ -65,6 +69,9 @@ fn differ(one: &Entry, other: &Entry) -> bool {
         words.collect::<String>().trim_start_matches(['t', 'T']).into()
     };
     let texts = [one, other].map(content);
-    let is_bare = [one, other].iter().any(|it| it.is_number() && it.command.is_empty());
+    let is_bare = [one, other].iter().any(|it| {
+        it.command.is_empty()
+            && (it.is_number() || is_number(it.text.trim_start_matches(['t', 'T'])))
+    });
     texts[0] != texts[1] && (!is_bare || texts.concat().contains('′'))
 }

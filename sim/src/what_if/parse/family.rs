@@ -27,7 +27,7 @@ impl Family {
     pub(super) fn has(&self, line: &Line) -> bool {
         let is_log = line.has_log() && !line.is_phrase();
         match self {
-            _ if line.is_comment || line.name.is_index() => false,
+            _ if line.is_comment || line.name.is_index() || line.is_header() => false,
             // With a name like the others, even a line with a mistake is meant as a log.
             Self::Pattern(_) => *self == Self::by_name(line),
             Self::Roles => line.name.has_role() && !line.name.mentions_variable() && is_log,
@@ -39,7 +39,14 @@ impl Family {
     /// The family with the most lines. Names that differ only in their numbers go before any other
     /// likeness. `None` if no line is a log.
     pub(super) fn of(lines: &[Line]) -> Option<Self> {
-        let logs = || lines.iter().filter(|line| line.has_log() && !line.is_phrase());
+        let may_be_log = |line: &&Line| match line.name.is_variable() {
+            true => line.has_log() && (line.has_terms() || line.body.is_list),
+            false => {
+                line.has_log() && !line.is_phrase()
+                    || line.is_blank_row() && line.name.id_pattern().is_some()
+            }
+        };
+        let logs = || lines.iter().filter(may_be_log);
         let has_names = logs().any(|line| !line.name.text.is_empty() && line.numbers().len() > 1);
         let rank = |family: &Self| {
             let is_header =
@@ -87,7 +94,7 @@ pub(super) fn block(
         let line = &lines[at];
         line.delimiter == lines[first].delimiter
             && (line.has_log() || line.is_blank())
-            && !line.is_phrase()
+            && (!line.is_phrase() || line.delimiter == Delimiter::Colon)
             && !line.name.is_corner()
             && !line.name.is_variable()
             || members.contains(&at)

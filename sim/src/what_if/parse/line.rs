@@ -94,7 +94,9 @@ impl Line {
     pub(super) fn has_log(&self) -> bool {
         let Body { has_filler, is_list, is_down, problem, .. } = &self.body;
         // A spreadsheet pads its title with blank cells, but a Markdown table has no title.
-        let is_drawn = self.is_blank() && self.text.trim_start().starts_with(['|', '│']);
+        let is_drawn = self.is_blank()
+            && !self.body.cells.is_empty()
+            && self.text.trim_start().starts_with(['|', '│']);
         let is_marked = *has_filler || *is_list || *is_down || is_drawn;
         problem.is_none() && (self.body.entries().next().is_some() || is_marked)
     }
@@ -104,12 +106,24 @@ impl Line {
         self.body.entries().next().is_none() && self.body.remarks.is_empty()
     }
 
+    pub(super) fn is_blank_row(&self) -> bool {
+        self.delimiter == Delimiter::Cell && self.is_blank()
+    }
+
     /// Returns true if two terms follow each other anywhere in the line.
     pub(super) fn has_terms(&self) -> bool {
         let text = plain(&self.text).replace(['[', ']'], " ");
         let is_term = |item: &Item<'_>| item.text.parse().is_ok_and(|it: u64| it <= TERM_MAX);
         let all = items(text.trim_end_matches(['.', ' ']));
         self.numbers().len() > 1 || all.windows(2).any(|two| two.iter().all(is_term))
+    }
+
+    /// Returns true for `index: 1 2 3` and `S1 index: 1 2 3`.
+    pub(super) fn is_header(&self) -> bool {
+        self.counts_up()
+            && self.name.has_index()
+            && self.name.mentions_variable()
+            && !self.name.is_progress()
     }
 
     pub(super) fn counts_up(&self) -> bool {
@@ -215,7 +229,10 @@ fn split_name(text: &str, is_numbered: bool, has_name_cell: bool) -> (&str, Deli
         let is_log = items(&text[length..][..end])
             .windows(2)
             .any(|two| two.iter().all(|it| is_number(it.text)));
-        length += if is_log || text[length..][..end].contains('[') { 0 } else { end };
+        // `S1 1,1,2` has its number already.
+        let is_entry =
+            text[..length].ends_with(char::is_numeric) && is_number(text[length..][..end].trim());
+        length += if is_log || is_entry || text[length..][..end].contains('[') { 0 } else { end };
     }
     let (name, rest) = text.split_at(length);
     match after_cell(rest.trim_start_matches(' ')) {

@@ -12,7 +12,7 @@
 //! | --- | --- |
 //! | `tokens.rs` | characters, brackets and words |
 //! | `line.rs`, `name.rs`, `body.rs`, `entry.rs` | one line by itself |
-//! | `family.rs`, `shape.rs` | which lines are logs |
+//! | `family.rs`, `shape/` | which lines are logs |
 //! | `columns.rs`, `layout.rs` | peers as columns, as numbers, and under headings |
 //! | `commands.rs` | what stands beside the terms |
 //! | `report.rs` | notes and errors as sentences |
@@ -194,7 +194,9 @@ fn read_lines(texts: &[Numbered]) -> Result<Vec<Line>, ParseError> {
     let lines = read(&hints);
     let is_row = |it: &Line| {
         it.delimiter == Delimiter::Cell
-            && (it.has_log() && !it.is_phrase() || it.is_blank() && it.name.is_label())
+            && !it.is_header()
+            && (it.has_log() && !it.is_phrase()
+                || it.is_blank() && (it.name.is_label() || it.name.id_pattern().is_some()))
     };
     hints.has_name_cells = lines.iter().any(is_row);
     // `(1, 5)` is a whole log, unless another line has several entries in such brackets.

@@ -10,7 +10,7 @@ pub(super) const NAME_CHARS_MAX: usize = 24;
 const ROLES: [&str; 7] = ["leader", "领导", "follower", "跟随", "candidate", "候选", "voter"];
 /// The names of Figure 2's variables consist of one of these, and of `QUALIFIERS`.
 const VARIABLES: &str = "term committed commit voted applied 任期 提交";
-const QUALIFIERS: &str = "current last next match prev log entry for the is number \
+const QUALIFIERS: &str = "current highest last next match prev log entry for the is number \
     s es 当前 日志 号";
 /// The first cell of a header says what the rows or the columns are.
 const CORNERS: &str = "server peer node replica host name id log entry entries position pos number \
@@ -26,7 +26,8 @@ impl Name {
     /// Also returns true if the name ends in a mark such as `(down)`.
     pub(super) fn read(text: &str) -> (Self, bool) {
         let text = text.trim_matches(|c| " >•#/".contains(c) || SEPARATORS.contains(&c));
-        let is_mark = |word| is_down_mark(group(word).map_or(word, |(_, content)| content));
+        let is_mark =
+            |word| is_down_mark(group(word).and_then(|it| it.1.rsplit(',').next()).unwrap_or(word));
         // A lead-in may end in such a word, too.
         let mut all = items(text);
         let mark =
@@ -102,7 +103,7 @@ impl Name {
     }
 
     pub(super) fn is_corner(&self) -> bool {
-        consists_of(&self.word_list().concat(), &[CORNERS])
+        !self.text.is_empty() && consists_of(&self.word_list().concat(), &[CORNERS])
     }
 
     /// Returns true if the name says nothing but a variable, such as `currentTerm`.
@@ -119,7 +120,8 @@ impl Name {
             })
         };
         // With a role, only `Leader commit` and its like leave a doubt.
-        let skipped = if self.has_role() { words.len().saturating_sub(1) } else { 0 };
+        let skipped =
+            if self.has_role() && !self.has_index() { words.len().saturating_sub(1) } else { 0 };
         words.iter().enumerate().skip(skipped).any(|(at, word)| is_variable(word) && !has_value(at))
     }
 
@@ -151,7 +153,12 @@ impl Name {
     }
 
     fn word_list(&self) -> Vec<String> {
-        let stem = self.stem();
+        // Chinese has no space after a number.
+        let mut stem = String::new();
+        for c in self.stem().chars() {
+            stem.extend((!c.is_ascii() && stem.ends_with(char::is_numeric)).then_some(' '));
+            stem.push(c);
+        }
         let words = stem.split(|c: char| !c.is_alphanumeric()).filter(|it| !it.is_empty());
         words.map(String::from).collect()
     }

@@ -103,7 +103,6 @@ impl ParseError {
 }
 
 impl Problem {
-    #[expect(clippy::too_many_lines, reason = "a table")]
     fn text(&self, style: TextStyle) -> String {
         match self {
             Self::NoLogs => say!(

@@ -55,6 +55,7 @@ fn a_label_may_have_any_words() {
         "S1: 1/S2: 1/S3 voted: 2",
         "S1: 1/S2: 1/stale S3: 1 2/S4 at commit 0: -",
         "(a): 1/(b): 1/(c) missed a term: 1 2",
+        "节点1: 1/节点2: 1/节点3任期落后: 1 2",
         "S1: 1/the slow one: 1 2/S3: 1",
         "ann: 1/terminus: 1 1/committee: 1/slotnik: 1 2",
         "ann: 1/ben led term 2: 1 2/eve is slow: 1",
@@ -84,6 +85,7 @@ fn a_list_of_terms_beside_the_logs_is_never_prose() {
         ("Leader terms: 1 1 2\nS1: 1\nS2: 1", 1),
         ("primary: 1 2 3\nS1: 1 2\nS2: 1", 1),
         ("S1: 1 1 1\nS2: 1 1 1\n2 3", 3),
+        ("Leader: [1, 2]\nAppendEntries: [2]\nFollower: [1]", 2),
     ]);
     for variable in ["nextIndex: 2 2", "S1 matchIndex: [1, 1]", "Leader's term: 3", "当前任期：3"]
     {
@@ -140,7 +142,7 @@ fn a_number_may_belong_to_a_name() {
         ("| Host 7 | 1 | 2 |\n| Host 3 | 1 | |", "Host 7: 1 2/Host 3: 1"),
         ("Leader 1 2\nFollower 1 1 2\nFollower 2 1", "Leader: 1 2/Follower 1: 1 2/Follower 2: 1"),
         ("Leader,1,2\nFollower 1 at commit 2,1,", "Leader: 1 2/Follower 1 at commit 2: 1"),
-        ("old peer 1 1\nnew peer 2 2 2", "old peer 1: 1/new peer 2: 2 2"),
+        ("old peer 1 1 1\nnew peer 2 2 2", "old peer 1: 1 1/new peer 2: 2 2"),
         ("1 = [1, 2]\n2 = [1]", "1: 1 2/2: 1"),
         ("id,1,2\n1,1,2\n2,2,\n3,3,3", "1: 1 2/2: 2/3: 3 3"),
         ("1 1 2\n2 1 2\n3 1", "1: 1 2/2: 1 2/3: 1"),
@@ -178,6 +180,9 @@ fn tables_are_read_without_their_headers_and_totals() {
         ("sep=,\nQuestion 3,,\nServer,1,2\nS1,1,2\nS2,1,\nTotal,2,2", "S1: 1 2/S2: 1"),
         ("\"S1\";\"1,2\"\n\"S2\";\"1\"", "S1: 1 2/S2: 1"),
         ("index,S1,S2\n1,1,1\n2,2,", "S1: 1 2/S2: 1"),
+        ("S1 index: 1 2\nS1 term: 1 1\nS2 index: 1 2\nS2 term: 1 3", "S1 term: 1 1/S2 term: 1 3"),
+        ("index,1,2\nS1 1,1\nS2 1,", "S1: 1 1/S2: 1"),
+        ("|Node|Log|\n|-|-|\n|ann|1 1|\n|ben (old, down)|1|", "ann: 1 1/ben: 1 down"),
         ("index,S1,S2,,\n1,1,1,,\n2,2,,,", "S1: 1 2/S2: 1"),
         ("| Leader | Follower |\n|--|--|\n| 1 | 1 |\n| 2 | |", "Leader: 1 2/Follower: 1"),
         (

@@ -77,9 +77,11 @@ fn table(rng: &mut WorldRng, logs: &[Log], has_cells: bool) -> Vec<Vec<String>> 
         let name = if has_leader && number == 1 { "Leader" } else { name };
         let mut row =
             vec![name.replace('#', &number.to_string()).replace('@', &letter.to_string())];
-        if rng.chance(60) {
+        // `Leader commit: 1` would be a variable.
+        if name != "Leader" && rng.chance(60) {
             let words = Vec::from_iter(WORDS.split(' '));
-            (0..=rng.below(2)).for_each(|_| row[0] += &format!(" {}", rng.pick(&words)));
+            (0..=rng.below(2))
+                .for_each(|_| row[0] += &format!(" {}", words[rng.position(words.len())]));
         }
         for (index, term) in (first..).zip(log) {
             // Entries with the same index and term have the same command.

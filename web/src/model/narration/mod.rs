@@ -86,7 +86,7 @@ impl Claim {
             Self::Log(claim) => claim.is_current(world),
             Self::Client(claim) => claim.is_current(world),
             Self::Fault(claim) => claim.is_current(world),
-            Self::Message(_) | Self::Outlook(_) | Self::Decision(..) | Self::Recorded(_) => true,
+            Self::Message(_) | Self::Outlook(_) | Self::Decision(..) | Self::Recorded(..) => true,
         }
     }
 }
@@ -233,8 +233,10 @@ impl Narration {
                 if let HappeningKind::Recorded { observation, .. } = &happening.what
                     && let Some(importance) = Importance::of_observation(observation)
                 {
-                    let caption =
-                        Caption::new(Claim::Recorded(Arc::clone(observation), notation_of(world)));
+                    let caption = Caption::new(Claim::Recorded(
+                        Arc::clone(observation),
+                        notation_of(report.world),
+                    ));
                     report.tell(Some(happening), importance, caption);
                 }
             }

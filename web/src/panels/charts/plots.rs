@@ -159,7 +159,7 @@ pub(super) fn Leaders(props: &PlotProps) -> Html {
         <>
             <svg class="scale peers-scale" aria-hidden="true">
                 { for view.lanes.iter().enumerate().map(|(at, peer)| html! {
-                    <text key={*peer} y={format!("{:.1}%", middle(at))} dy="4.2">
+                    <text key={peer.number} y={format!("{:.1}%", middle(at))} dy="4.2">
                         { peer_label(*peer) }
                     </text>
                 }) }

@@ -73,7 +73,7 @@ pub(super) fn picture(view: &DiagramView, (width, height): (f64, f64), lang: Lan
                 <text
                     key={format!("peer {peer}")} x={f(layout.left * 0.4)}
                     y={f(layout.y(at) + 5.0)}
-                    class={classes!("lane-name", (*peer > 99).then_some("long"))}
+                    class={classes!("lane-name", (peer.number > 99).then_some("long"))}
                 >
                     { peer_label(*peer) }
                 </text>
