@@ -69,7 +69,7 @@ impl Cluster<'_> {
         let flush_ticks = |at: usize| self.peers[at].flusher.ticks;
         let others_do_better = self.is_quorum(|at| flush_ticks(at) < flush_ticks(first));
         // Heartbeats pause once when a network becomes slow.
-        let must_stay =
+        let mut must_stay =
             self.load.restart == Restart::Nobody && !others_do_better && self.latency_ticks <= 1;
         for _ in 0..LEADERS {
             let Some(leader) = self.elect() else { return };
@@ -79,8 +79,9 @@ impl Cluster<'_> {
                 result.unwrap_or_else(|what| panic!("{what}: {}", self.states()));
                 return self.note_slowness(leader.0);
             }
+            must_stay &= !self.is_deposed_by_removed_peer(leader.1);
             assert!(
-                !must_stay || self.is_deposed_by_removed_peer(leader.1),
+                !must_stay,
                 "leader {} gives way to no better one: {}",
                 first + 1,
                 self.states()
