@@ -11,6 +11,18 @@ use crate::what_if::logs::{Log, common_length};
 /// What programs and people write into a cell without an entry.
 const NO_ENTRY: [&str; 7] = ["n/a", "na", "nan", "null", "nil", "none", "missing"];
 
+/// # Errors
+/// A word before the terms stands in a column in which another log has an entry.
+pub(super) fn check_starts(peers: &[Line]) -> Result<(), ParseError> {
+    let logs = || peers.iter().filter(|line| line.body.entries().next().is_some());
+    let first = logs().map(|line| line.name_cells.len()).min().unwrap_or(0);
+    let error = |line: &Line| {
+        let word = line.name_cells.get(first).filter(|it| !Name::read(it).0.has_role())?;
+        Some(Problem::no_term(word).at(line.number))
+    };
+    logs().find_map(error).map_or(Ok(()), Err)
+}
+
 /// Decides whether the text after each log is its last command, a remark or a further entry.
 ///
 /// # Errors

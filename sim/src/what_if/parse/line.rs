@@ -5,7 +5,7 @@ use super::entry::{Entry, Field};
 use super::name::Name;
 use super::tokens::{
     Item, SEPARATORS, counts_up, group, is_down_mark, is_filler, is_number, items, outside, plain,
-    starts_with_digit,
+    separator_of, split_outside, starts_with_digit,
 };
 use crate::what_if::logs::TERM_MAX;
 
@@ -38,6 +38,8 @@ pub(super) struct Line {
     /// As the user wrote it.
     pub(super) text: String,
     pub(super) name: Name,
+    /// The further cells of a table that were taken for the name, such as a role.
+    pub(super) name_cells: Vec<String>,
     pub(super) delimiter: Delimiter,
     pub(super) body: Body,
     /// True if a separator stands between its entries, or after the only one.
@@ -66,12 +68,26 @@ impl Line {
                 hints.numbered.contains(&number),
                 hints.has_name_cells || part.starts_with('|'),
             );
+            let cells =
+                split_outside(name, separator_of(part).as_slice()).into_iter().map(str::trim);
+            let cells = cells.filter(|it| delimiter != Delimiter::Colon && !it.is_empty());
+            let name_cells = cells.skip(1).map(String::from).collect();
             let (name, is_down) = Name::read(name);
             let mut body = Body::read(rest, context);
             body.is_down |= is_down;
             let text = if parts.len() == 1 { written } else { part }.to_owned();
             let has_separator = rest.contains(SEPARATORS);
-            Self { number, text, name, delimiter, body, has_separator, is_comment, has_full_stop }
+            Self {
+                number,
+                text,
+                name,
+                name_cells,
+                delimiter,
+                body,
+                has_separator,
+                is_comment,
+                has_full_stop,
+            }
         };
         let mut lines: Vec<Self> = parts.iter().map(line).collect();
         lines.iter_mut().rev().take(1).for_each(|last| last.body.add_remark(remark));

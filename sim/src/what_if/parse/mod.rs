@@ -103,6 +103,7 @@ pub fn parse(text: &str) -> Result<Parsed, ParseError> {
     readings.extend(layout::number_unnamed(&mut peers, width)?);
     layout::name_by_headings(&mut peers, &mut others)?;
     readings.extend(split_digits(&mut peers));
+    commands::check_starts(&peers)?;
     commands::read_ends(&mut peers)?;
     let (logs, first_index) = terms(&peers, &headers, &mut readings)?;
     commands::compare(&peers, &logs)?;

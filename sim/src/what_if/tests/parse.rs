@@ -123,6 +123,7 @@ fn nothing_that_tells_logs_apart_is_discarded() {
 fn an_empty_log_needs_a_mark_or_a_name_like_the_others() {
     check(&[
         ("Raft homework,,\n,,\nann,1,1\nben,,\neve,-,", "ann: 1 1/ben: -/eve: -"),
+        ("name,first,second,\nann,1,1,\nben,1,,", "ann: 1 1/ben: 1"),
         ("Leader election,,\nS1,1,2\nS2,,", "S1: 1 2/S2: -"),
         ("Leader,1,2\nFollower,,", "Leader: 1 2/Follower: -"),
     ]);
@@ -227,6 +228,7 @@ fn a_mistake_or_a_second_reading_is_refused_with_its_line() {
         ("Who can win?", 0, Problem::NoLogs),
         ("1\n\n1 x 2", 3, no_term("x")),
         ("S1: 1\nS2: 1 x 2\nS3: 1", 2, no_term("x")),
+        ("S1,NaN,1\nS2,1,1", 1, no_term("NaN")),
         ("1 -1", 1, no_term("-1")),
         ("1 0", 1, no_term("0")),
         ("1 1000", 1, no_term("1000")),

@@ -81,7 +81,8 @@ impl Table<'_> {
         let is_like = self.others(at).any(|it| it.name.is_word_like(name));
         let is_title =
             name.text.ends_with(['.', '?']) || !is_below && name.text.ends_with(char::is_numeric);
-        let may_be_name = !is_title && (is_below || matches!(self.family, Family::Delimiter(_)));
+        let is_plain = matches!(self.family, Family::Delimiter(_)) && line.name_cells.is_empty();
+        let may_be_name = !is_title && (is_below || is_plain);
         match self.is_alike(at) && (line.delimiter != Delimiter::Space || name.is_label()) {
             false => Some(Kind::Text),
             _ if is_row && (name.has_role() && name.is_label() || self.has_new_id(at)) => {
