@@ -30,7 +30,7 @@ test("text and cells edit one value, which a mistake and a reload keep", async (
   await page.evaluate(() => window.raft.put("k", "v"));
   await press(page, "What if");
   await press(page, "From my cluster");
-  await says(page, "Entries 1 and 2 of");
+  await says(page, "Entries 6 and 7 of");
 
   await textBox(page).clear();
   await textBox(page).pressSequentially("1 1 3\n1 2 3\n1 x 2");
