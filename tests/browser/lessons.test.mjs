@@ -53,6 +53,14 @@ test("an embedded story has its picture, and restarts its peers without a reload
   assert.deepEqual(browser.errors, []);
 });
 
+test("a click on a chapter's name goes to its first step", async (t) => {
+  const page = await open(await launch(t), await serve(t), "?scene=five-minutes");
+  const chapter = page.locator(".lesson-progress .chapter").filter({ hasText: "The log" });
+  const firstStep = await chapter.locator("i").first().getAttribute("title");
+  await chapter.getByText("The log").click();
+  await page.getByRole("img", { name: firstStep }).waitFor();
+});
+
 test("PageDown alone leads through a lesson in the large view, and stops at its end", async (t) => {
   const browser = await launch(t);
   const page = await open(browser, await serve(t), "?scene=commit-rule&large=1");

@@ -134,7 +134,8 @@ fn next(view: &StepView, props: &LessonViewProps) -> Html {
     }
 }
 
-/// One dash for each step, in chapters. A click on a dash goes to its step.
+/// One dash for each step, in chapters. A click on a dash goes to its step, and a click on a
+/// chapter's name to its first step.
 fn progress(now: usize, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let names = panel.session.read_lesson(|player| player.chapters(lang)).unwrap_or_default();
@@ -148,7 +149,7 @@ fn progress(now: usize, panel: &PanelProps) -> Html {
         let steps = start..starts.get(at + 1).copied().unwrap_or(names.len());
         html! {
             <span class={classes!("chapter", steps.contains(&now).then_some("now"))}>
-                <small>{ &names[start] }</small>
+                <small onclick={does::<MouseEvent>(LessonAction::GoTo(start), panel)}>{ &names[start] }</small>
                 <span>{ for steps.map(dash) }</span>
             </span>
         }
