@@ -56,7 +56,7 @@ test("a scan answers in key order, and a follower refuses and says why", async (
   });
   assert.deepEqual(pairs, { pairs: [["a", "1"], ["b", "2"]] });
   await tool(page, "Store");
-  await page.getByRole("combobox", { name: "Whom to ask" }).selectOption(`peer ${(id % 5) + 1}`);
+  await page.getByRole("combobox", { name: "Target peer" }).selectOption(`peer ${(id % 5) + 1}`);
   await ask(page, "get a");
   await latest(page).getByText(/refused: .*not lead.*peer \d/).waitFor({ timeout: PATIENCE_MS });
   await ask(page, "put d 4");
@@ -89,7 +89,7 @@ test("cut off with one other, the leader never acknowledges; after healing the l
   // Else the others would elect a leader between the two.
   await page.evaluate(() => window.raft.pause());
   for (const peer of [old, friend]) {
-    await faults.getByRole("button", { name: `Move peer ${peer} to the other part` }).click();
+    await faults.getByRole("button", { name: `Move peer ${peer} to the other side` }).click();
   }
   await page.evaluate(() => window.raft.play());
   const lost = page.evaluate((old) => window.raft.put("k", "minority", old), old);
@@ -100,7 +100,7 @@ test("cut off with one other, the leader never acknowledges; after healing the l
   const cut = values(await state(page), "k");
   assert.deepEqual([cut[old - 1], cut[friend - 1]], [undefined, undefined]);
 
-  await faults.getByRole("button", { name: "whole", exact: true }).click();
+  await faults.getByRole("button", { name: "full mesh", exact: true }).click();
   await until(page, ({ peers }) => {
     const logs = peers.map((peer) => JSON.stringify([peer.log, peer.committed, peer.keys]));
     return logs.every((log) => log === logs[0]) && peers[0].keys[0]?.[1] === "majority";
@@ -190,9 +190,13 @@ test("what is typed while time runs stays as it is typed", async (t) => {
   const dialog = page.getByRole("dialog", { name: "New run" });
   await dialog.getByRole("button", { name: /^More settings/ }).click();
   await dialog.getByRole("button", { name: "Logs and members" }).click();
-  await type(dialog.getByRole("textbox", { name: "Peers", exact: true }), "7");
+  await dialog.getByRole("textbox", { name: "Spare machines" }).waitFor();
+  assert.equal(await dialog.getByLabel("Peers", { exact: true }).count(), 1);
+  await dialog.getByRole("radio", { name: /^One country/ }).check({ force: true });
+  await dialog.getByRole("combobox", { name: "Peers", exact: true }).selectOption("7");
   await dialog.getByRole("button", { name: "Start", exact: true }).click();
   await until(page, ({ peers }) => peers.length === 7);
+  assert.equal(await page.evaluate(() => window.raft.scenario().settings.far_stores), 2);
   await assertSound(page, browser);
 });
 

@@ -14,7 +14,7 @@ import { serve } from "./lib/server.mjs";
 test("a learner sees why a check fails, mends it, and finds the draft again", async (t) => {
   const browser = await launch(t);
   const page = await open(browser, await serve(t), "?quiet=1");
-  await tool(page, "Write it");
+  await tool(page, "Code");
 
   await runChecks(page);
   await check(page, "The first election, without").getByText("No new elections").waitFor();

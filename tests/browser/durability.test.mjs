@@ -105,7 +105,7 @@ test("a new run is saved with its settings, beside the old cluster", async (t) =
   const browser = await launch(t);
   const page = await open(browser, await serve(t), QUERY);
   await toolbar(page, "New run");
-  await page.getByRole("radio", { name: "3", exact: true }).click();
+  await page.getByRole("combobox", { name: "Peers", exact: true }).selectOption("3");
   await press(page, /^More settings/);
   await press(page, "Logs and members");
   await page.getByRole("combobox", { name: "Entries per message" }).selectOption("one");

@@ -40,7 +40,7 @@ test("drafts and the moves in a puzzle that 0.3.0 kept in the browser are still 
   const page = await open(browser, url, "?memory=1&paused=1");
   await page.evaluate((texts) => void Object.assign(localStorage, texts), JSON.parse(read("local-storage.json")));
   await page.reload();
-  await tool(page, "Write it");
+  await tool(page, "Code");
   await assertShowsTheCode(page);
 
   const puzzle = await open(browser, url, "?memory=1&puzzle=small-circle");

@@ -192,11 +192,11 @@ bugs! {
         "Peer 1 is re-elected and finds an entry from an earlier term on a majority. It commits the entry, but another leader can still overwrite it: Figure 8 of the paper."
         "节点 1 再次当选，发现一个旧任期的条目已在多数节点上，便认为它已提交。但别的领导者仍可能覆盖它，这就是论文的图 8。";
     bug(2, &[VoteOnce, DiskMirror], under_all_faults(rules::forgets_votes))
-        "a vote is not persisted" "选票没有落盘"
+        "a vote is not persisted" "选票没有持久化"
         "A peer grants its vote and crashes. It restarts with no record of the vote, and may vote for another peer in the same term."
         "节点投票后崩溃。它重启后已忘记这一票，可能在同一任期再投给别的节点。";
     bug(3, &[Outbox, VoteOnce, Monotonicity, DiskMirror], under_all_faults(rules::forgets_terms))
-        "the term is not persisted" "任期没有落盘"
+        "the term is not persisted" "任期没有持久化"
         "A peer starts an election and crashes. It restarts in the old term, and may enter the new one a second time."
         "节点发起选举后崩溃。它重启后回到旧任期，可能把新任期再经历一次。";
     bug(4, &[VoteOnce, ElectionSafety], under_all_faults(rules::votes_twice))
@@ -230,12 +230,12 @@ bugs! {
         "心跳不比较日志。它告诉节点 1 领导者提交到了哪里，节点 1 就在同一位置提交了自己的旧条目。";
     bug(11, &[ReadFreshness, Linearizability],
         with_settings(rules::reads_before_own_commit, index_reads))
-        "a new leader serves reads too early" "新领导者过早回答读请求"
+        "a new leader serves reads too early" "新领导者过早处理读请求"
         "A new leader does not yet know which entries are committed. It serves a read immediately, and the read misses an acknowledged write."
-        "新领导者还不知道哪些条目已提交。它立即回答读请求，漏掉了已向客户端确认的写入。";
+        "新领导者还不知道哪些条目已提交。它立即处理读请求，漏掉了已向客户端确认的写入。";
     bug(12, &[ReadFreshness, Linearizability],
         busy_cluster(DEPOSED_UNAWARE, rules::reads_without_quorum, quick_retries))
-        "a leader confirms reads with only one peer" "领导者只问一个节点就回答读请求"
+        "a leader confirms reads with only one peer" "领导者只问一个节点就处理读请求"
         "Peers 1 and 2 are partitioned from the rest, which elect a new leader. Peer 1 confirms its leadership with peer 2 alone, and returns a stale value."
         "节点 1、2 被隔离，其余节点选出了新领导者。节点 1 只向节点 2 确认自己仍是领导者，便返回了旧值。";
     bug(13, &[ReadFreshness, Linearizability],
@@ -259,11 +259,11 @@ bugs! {
         "Peer 2 is missing an entry and rejects an AppendEntries. The leader treats the reply as a success, and commits an entry that peer 2 never had."
         "节点 2 缺少一个条目并拒绝追加。领导者却把回复计为一个副本，提交了节点 2 从未有过的条目。";
     bug(17, &[Outbox, VoteOnce, CommitDurability], under_all_faults(rules::acknowledges_too_early))
-        "messages are sent before state is persisted" "承诺落盘之前消息就已发出"
+        "messages are sent before state is persisted" "承诺持久化之前消息就已发出"
         "Peer 1 requests votes before its own vote is on disk. If it crashes now, it loses that vote and may vote for another peer."
-        "节点 1 自己的选票还没有落盘，就去请求投票。如果此时崩溃，它会忘记这一票，可能再投给别人。";
+        "节点 1 自己的选票还没有持久化，就去请求投票。如果此时崩溃，它会忘记这一票，可能再投给别人。";
     bug(18, &[CommitDurability], under_all_faults(rules::counts_unwritten_entries))
-        "a leader counts its own entry before persisting it" "领导者在落盘之前就计入自己的副本"
+        "a leader counts its own entry before persisting it" "领导者在持久化之前就计入自己的副本"
         "The leader's disk is slow. It counts itself and one follower, and commits an entry that is on only one disk."
         "领导者的磁盘很慢。它把自己和一个跟随者计入，提交了一个只在一块磁盘上的条目。";
     bug(19, &[ElectionSafety, LeaderCompleteness],
@@ -310,7 +310,7 @@ bugs! {
         "All peers time out together and vote for themselves, so every term ends in a split vote."
         "所有节点同时请求投票，并都投给自己，每个任期都是如此。";
     bug(29, &[Convergence, MajorityProgress], with_settings(rules::keeps_term, no_pre_vote))
-        "a candidate retries in the same term" "候选人在同一任期重复请求投票"
+        "a candidate retries in the same term" "候选者在同一任期重复请求投票"
         "Two candidates split the vote evenly. They retry without incrementing the term, and get the same replies forever."
         "两个节点同时请求投票，各得一半。它们不进入新任期就再次请求，得到的回复永远一样。";
     bug(30, &[ReadFreshness, Linearizability],
@@ -320,7 +320,7 @@ bugs! {
         }))
         "a read does not wait for the last write" "读请求不等最后的写入生效"
         "The leader has committed six writes, but has applied only some of them. It serves a read without waiting for the rest."
-        "领导者知道六个写入已提交，但存储中只应用了一部分，它却立即从存储中回答。";
+        "领导者知道六个写入已提交，但存储中只应用了一部分，它却立即从存储中回复。";
     bug(31, &[ReadFreshness, Linearizability],
         busy_cluster(CLOGS_AND_CAMPAIGNS, rules::read_joins_older_round, quick_retries))
         "a read reuses an old leadership check" "读请求沿用更早的确认"
@@ -372,13 +372,13 @@ bugs! {
         "Peer 1 has stale entries and receives a snapshot. It keeps the entries that follow the snapshot, even though the leader never had them."
         "节点 1 有旧条目，又收到快照。它保留了快照末尾之后的条目，而领导者从未有过这些条目。";
     bug(41, &[DiskMirror, LeaderCompleteness], under_all_faults(rules::keeps_tails))
-        "truncated entries reappear after a restart" "已删除的条目在重启后重现"
+        "truncated entries reappear after a restart" "已删除的条目在重启后再次出现"
         "Peer 1 replaces two stale entries with one new entry. The second stale entry stays on disk, and reappears after a restart."
         "节点 1 用一个新条目替换了两个旧条目。第二个旧条目仍留在磁盘上，重启后再次出现。";
     bug(42, &[Outbox], with_settings(rules::mixes_up_snapshots, short_logs))
-        "saving an old snapshot acknowledges a new one" "旧快照的落盘确认了新快照"
+        "saving an old snapshot acknowledges a new one" "旧快照的持久化确认了新快照"
         "Peer 4 receives two snapshots. Once the first is persisted, it acknowledges the second, which is not yet on disk."
-        "节点 4 先后收到两份快照。第一份落盘后，它却确认了尚未落盘的第二份。";
+        "节点 4 先后收到两份快照。第一份持久化后，它却确认了尚未持久化的第二份。";
     bug(43, &[CommitDurability], under_all_faults(rules::unsorted_quorum_index))
         "match indexes are not sorted for commit" "从未排序的列表读取多数派位置"
         "Three peers have match indexes 4, 9 and 5. The median is 5, which a majority has. Without sorting, the middle value is 9, which only the leader has."
@@ -411,14 +411,14 @@ bugs! {
     bug(50, &[Undisturbed, Convergence], with_settings(rules::pre_vote_raises_term, only_pre_vote))
         "a pre-vote increments the term" "预投票提高了任期"
         "Peer 3 reconnects after a partition and starts a pre-vote. The pre-vote alone increments the term and deposes a healthy leader."
-        "节点 3 被隔离后回来，只是询问谁会投票给它。仅仅这一询问就提高了任期，使正常工作的领导者退位。";
+        "节点 3 被隔离后回来，只是发起预投票。仅仅这一询问就提高了任期，使正常工作的领导者退位。";
     bug(51, &[Undisturbed, Quiet, Convergence],
         with_settings(rules::pre_votes_without_log_check, only_pre_vote))
         "a pre-vote skips the up-to-date check" "预投票不看日志新旧"
         "Peer 3 missed a write but still wins the pre-vote. It starts an election that it cannot win, and deposes a healthy leader."
-        "节点 3 缺少写入。它询问谁会投票给它，得到同意，于是发起一场赢不了的选举，使正常工作的领导者退位。";
+        "节点 3 缺少写入。它发起预投票，得到同意，于是发起一场赢不了的选举，使正常工作的领导者退位。";
     bug(52, &[Convergence], with_settings(rules::checks_no_quorum, check_quorum))
-        "a leader with no quorum never steps down" "收不到响应的领导者不退位"
+        "a leader with no quorum never steps down" "收不到回复的领导者不退位"
         "The leader can send messages but not receive them. Its heartbeats prevent a new election, and no write ever completes."
         "领导者能发送却收不到任何消息。它的心跳使其他节点无法选出新领导者，写入永远无法完成。";
     bug(53, &[Convergence], with_settings(rules::sends_no_snapshots, short_logs))
@@ -432,14 +432,14 @@ bugs! {
     bug(55, &[Determinism], under_all_faults(rules::sends_in_map_order))
         "message order is nondeterministic" "发送次序由偶然决定"
         "The program sends messages in a different order each time it runs, so neither runs nor bugs can be reproduced."
-        "程序每次启动后的发送次序都不同。同一运行无法重放，缺陷也就无法重现。";
+        "程序每次启动后的发送次序都不同。同一运行无法重放，错误也就无法复现。";
     bug(56, &[Determinism], under_all_faults(rules::sends_in_hash_order))
         "message order depends on the CPU architecture" "发送次序由处理器字长决定"
         "The same scenario runs differently in the browser and on a server, so a bug found on one does not reproduce on the other."
-        "浏览器中的运行与服务器上的不同，在那里发现的缺陷在这里无法重现。";
+        "浏览器中的运行与服务器上的不同，在那里发现的错误在这里无法复现。";
     bug(57, &[DiskMirror, Monotonicity, Convergence],
         under_all_faults(rules::writes_engines_separately))
-        "the log and store are not saved atomically" "日志与存储先后分别落盘"
+        "the log and store are not saved atomically" "日志与存储先后分别持久化"
         "Peer 4 crashes while persisting a snapshot. Its log records the entries as present, but its store has none of them."
         "节点 4 在保存快照时崩溃。日志显示条目已在，存储中却一个也没有。";
     bug(58, &[Linearizability, AcknowledgedWrites], under_all_faults(rules::loses_end_of_batch))
@@ -467,15 +467,15 @@ bugs! {
         "A compare-and-swap fails because the key has a different value. The reply should include that value, but reports that the key does not exist."
         "客户端想替换一个值，但键的值已不同。它应得知现有的值，却被告知没有这个键。";
     bug(64, &[ExactlyOnce], under_all_faults(rules::forgets_answers))
-        "a retried request gets an empty reply" "重复的请求得到空的回答"
+        "a retried request gets an empty reply" "重复的请求得到空的回复"
         "The reply to a write is lost, and the client retries. The store detects the duplicate, but has not cached the reply."
-        "写入的回复丢失，客户端再次请求。存储知道已执行过，却没有保留当时的回答。";
+        "写入的回复丢失，客户端重试。存储知道已执行过，却没有保留当时的回复。";
     bug(65, &[AcknowledgedWrites], under_all_faults(rules::acknowledges_lost_writes))
         "an overwritten entry is acknowledged" "已被替换的写入仍被确认"
         "Peer 1 is disconnected with an unreplicated write. The new leader overwrites the entry, but peer 1 still reports success to its client."
         "节点 1 被隔离，手中的写入别人都没有。新领导者在同一位置写入了别的条目，节点 1 却告诉客户端写入完成。";
     bug(66, &[ExactlyOnce], under_all_faults(rules::hides_lost_writes))
-        "an overwritten entry gets no reply" "已被替换的写入得不到回答"
+        "an overwritten entry gets no reply" "已被替换的写入得不到回复"
         "Peer 1 is disconnected with a pending write, and the entry is overwritten. The client should get an error, but waits forever."
         "节点 1 被隔离，手中的写入被别的条目取代。客户端应得知写入已丢失，却一直等待。";
     bug(67, &[AcknowledgedWrites, StateMachineSafety, SnapshotFidelity, Linearizability],
@@ -501,9 +501,9 @@ bugs! {
         "成员变更期间，新旧成员都必须同意。节点 1 只问了新成员，旧成员可能选出缺少该条目的领导者。";
     bug(72, &[ReadFreshness, Linearizability],
         under_all_faults(rules::takes_late_heartbeat_answers))
-        "a stale heartbeat reply counts" "旧任期的心跳回答被计入"
+        "a stale heartbeat reply counts" "旧任期的心跳回复被计入"
         "A delayed reply from an earlier term reaches peer 1. Peer 1 treats it as proof that it is still the leader, and serves a stale value."
-        "更早任期的回答迟到了。节点 1 以此认定自己仍是领导者，返回了旧值。";
+        "更早任期的回复迟到了。节点 1 以此认定自己仍是领导者，返回了旧值。";
     bug(73, &[ReadFreshness, Linearizability], under_all_faults(rules::forgets_promise))
         "a restarted peer ignores the leader's lease" "重启后忘记对领导者的承诺"
         "The followers must not vote during peer 1's lease. They restart and vote immediately, while peer 1 is still serving lease reads."
@@ -519,9 +519,9 @@ bugs! {
         "四个节点被分成两半。节点 1 只靠另一个节点就当选并提交，另一半也能这样做。";
     bug(76, &[ElectionSafety, Membership, LeaderCompleteness],
         under_all_faults(rules::counts_answers))
-        "a majority of replies is enough to win" "多数回答同意就算当选"
+        "a majority of replies is enough to win" "多数回复同意就算当选"
         "Peer 1 has replies from three of five peers, and two grant their vote. It becomes leader, while three peers elect peer 3 in the same term."
-        "五个节点中节点 1 得到三个回答，其中两个是赞成票。它成为领导者，而同一任期里三个节点选出了节点 3。";
+        "五个节点中节点 1 得到三个回复，其中两个是赞成票。它成为领导者，而同一任期里三个节点选出了节点 3。";
     bug(77, &[ExactlyOnce, Linearizability], under_all_faults(rules::executes_old_copies))
         "a stale duplicate request is executed again" "请求的旧副本被再次执行"
         "A client writes twice. A duplicate of the first write arrives after the second, and restores the old value."
@@ -534,20 +534,20 @@ bugs! {
     bug(79, &[ReadFreshness, Linearizability], under_all_faults(rules::confirms_all_reads))
         "one confirmed read releases all others" "一个读请求得到确认就放行全部"
         "Delayed replies confirm an old read on peer 1. It also serves a newer read, even though another peer is now the leader."
-        "迟到的回答确认了节点 1 较早的读请求。它连较新的读请求也一并处理，而此时领导者已是别的节点。";
+        "迟到的回复确认了节点 1 较早的读请求。它连较新的读请求也一并处理，而此时领导者已是别的节点。";
     bug(80, &[ReadFreshness, Linearizability], under_all_faults(rules::serves_one_entry_early))
-        "a read is served one entry too early" "读请求早了一个条目就被回答"
+        "a read is served one entry too early" "读请求早了一个条目就被处理"
         "Peer 1 has one committed write left to apply. It serves a read first, and the read misses the write."
-        "节点 1 还有一个已提交的写入没有应用。它提前回答了读请求，结果漏掉了这次写入。";
+        "节点 1 还有一个已提交的写入没有应用。它提前回复了读请求，结果漏掉了这次写入。";
     bug(81, &[VoteOnce, ElectionSafety], under_all_faults(rules::new_role_clears_vote))
         "a role change clears the vote" "角色一变就清空选票"
         "Peer 1 wins and clears its own vote. A losing candidate does the same, and may vote again in the same term."
-        "节点 1 当选后忘了自己投过票。落选的候选人也会忘记，可能在同一任期再投一票。";
+        "节点 1 当选后忘了自己投过票。落选的候选者也会忘记，可能在同一任期再投一票。";
     bug(82, &[Convergence, MajorityProgress, Quiet, Undisturbed],
         under_all_faults(rules::misses_terms_of_answers))
-        "a higher term in a reply is ignored" "忽略回答中更新的任期"
+        "a higher term in a reply is ignored" "忽略回复中更新的任期"
         "Peer 3 is a term ahead, but cannot win. Peer 1 sees the higher term in a reply but does not step down, so peer 3 never catches up."
-        "节点 3 的任期更新，却无法当选。节点 1 收到它的回答后不退位，节点 3 永远追不上。";
+        "节点 3 的任期更新，却无法当选。节点 1 收到它的回复后不退位，节点 3 永远追不上。";
     bug(83, &[Monotonicity, Convergence, Quiet], under_all_faults(rules::takes_late_rejections))
         "a stale rejection lowers matchIndex" "过时的拒绝让领导者回退"
         "A duplicate rejection arrives after peer 2 has caught up. Peer 1 forgets what peer 2 has acknowledged."
@@ -559,9 +559,9 @@ bugs! {
         "五个节点中只有两个有这次写入，心跳却让节点 2 提交它。";
     bug(85, &[CommitRule, Convergence, MajorityProgress],
         under_all_faults(rules::commits_one_entry))
-        "a reply commits only one entry" "一个回答只提交一个条目"
+        "a reply commits only one entry" "一个回复只提交一个条目"
         "One reply acknowledges several writes. Peer 1 commits only one entry per reply, so the last write waits forever."
-        "一个回答确认了多次写入。节点 1 每个回答只提交一个条目，最后的写入永远等不到提交。";
+        "一个回复确认了多次写入。节点 1 每个回复只提交一个条目，最后的写入永远等不到提交。";
     bug(86, &[ReadFreshness, Linearizability], under_all_faults(rules::takes_late_transfers))
         "a stale leadership transfer is accepted" "服从旧任期的领导权转移"
         "A stale leadership transfer request reaches peer 2. It is elected immediately, while peer 3 is still serving lease reads."
@@ -581,7 +581,7 @@ bugs! {
         under_all_faults(rules::takes_gap_for_repeat))
         "a request after a gap counts as a duplicate" "跳号的请求被当作重复"
         "A client gives up on a lost write. Its next write skips a sequence number, and gets an old reply without being executed."
-        "客户端放弃了一次丢失的写入。下一次写入跳过一个序号，没有执行就得到了旧的回答。";
+        "客户端放弃了一次丢失的写入。下一次写入跳过一个序号，没有执行就得到了旧的回复。";
     bug(90, &[LeaderCompleteness, ElectionSafety, Membership, CommitDurability, StateMachineSafety],
         under_all_faults(rules::campaigns_with_old_members))
         "a peer campaigns with stale membership" "节点按过时的成员名单竞选"

@@ -22,6 +22,9 @@ pub struct InvariantRow {
     pub sections: &'static [Citation],
     /// The invariant in a few everyday words, as the page lists it.
     pub title: fn(TextStyle) -> &'static str,
+    /// What a violator did, as a sentence without its subject: `sent before persisting`. The subject
+    /// is a peer, or the cluster if only the judge checks the invariant.
+    pub violation: fn(TextStyle) -> &'static str,
     /// The invariant in full sentences.
     pub statement: fn(TextStyle) -> &'static str,
     /// What goes wrong if the invariant is broken.
@@ -110,6 +113,7 @@ macro_rules! invariants {
     ($($variant:ident $id:literal $name:literal {
         kind: $kind:ident, timing: $timing:ident, group: $group:ident, sections: $sections:expr,
         title: $title:literal $title_zh:literal,
+        violation: $violation:literal $violation_zh:literal,
         statement: $statement:literal $statement_zh:literal,
         if_broken: $if_broken:literal $if_broken_zh:literal,
     })+) => {
@@ -139,6 +143,7 @@ macro_rules! invariants {
                     group: InvariantGroup::$group,
                     sections: &$sections,
                     title: |style| say!(style, &$title, &$title_zh),
+                    violation: |style| say!(style, &$violation, &$violation_zh),
                     statement: |style| say!(style, &$statement, &$statement_zh),
                     if_broken: |style| say!(style, &$if_broken, &$if_broken_zh),
                 }),+];

@@ -213,7 +213,7 @@ describe! {
         if machine.is_paused;
     Campaign
         "Let {peer} ask for votes" "让{peer} 请求投票" ["Ask for votes now" "立即请求投票"]
-        "{peer}'s election timer expires" "{peer} 的选举计时器到期"
+        "{peer}'s election timer expires" "{peer} 的选举定时器到期"
         if machine.may_campaign;
 }
 
@@ -252,7 +252,7 @@ describe! {
         if machine.has_peer;
     AfterAnswers
         "Written, all sent" "已写入，全部发出"
-        "after the write, its messages and its answers" "下一次写入、消息和回答都发出之后"
+        "after the write, its messages and its answers" "下一次写入、消息和回复都发出之后"
         if machine.has_peer;
 }
 
@@ -342,7 +342,7 @@ describe! {
 
     Slow { sync: span = Span { min_us: 100_000, max_us: 300_000 } }
         "Slow the disk" "放慢磁盘"
-        "needs {sync} for a sync" "每次落盘需要 {sync}";
+        "needs {sync} for a sync" "每次同步需要 {sync}";
     Full
         "Fill the disk" "写满磁盘"
         "is full" "已满"
@@ -352,17 +352,17 @@ describe! {
         "will fail its next write" "下一次写入将失败"
         if !machine.disk.failing;
     FailSync
-        "Fail the next sync" "使下一次落盘失败"
-        "will fail its next sync" "下一次落盘将失败"
+        "Fail the next sync" "使下一次同步失败"
+        "will fail its next sync" "下一次同步将失败"
         if !machine.disk.failing;
     Tear
         "Tear the next write" "使下一次写入只写一半"
         "will tear its next write" "下一次写入将只写一半"
         if !machine.disk.failing;
     Lie
-        "Lie about syncs" "谎报落盘"
+        "Lie about syncs" "谎报同步"
         "reports syncs as done and loses them in a crash: outside Raft's model, anything may break"
-        "谎报落盘完成，崩溃时全部丢失：超出 Raft 的模型，什么都可能被破坏"
+        "谎报同步完成，崩溃时全部丢失：超出 Raft 的模型，任何不变式都可能被违反"
         if !machine.disk.failing, survivable: false;
     Corrupt { record: number = 4 }
         "Corrupt a record" "损坏一条记录"
@@ -377,12 +377,12 @@ describe! {
     RollBack
         "Roll back to the copy" "回退到副本"
         "is rolled back to an old copy: outside Raft's model, anything may break"
-        "回退到旧副本：超出 Raft 的模型，什么都可能被破坏"
+        "回退到旧副本：超出 Raft 的模型，任何不变式都可能被违反"
         if machine.disk.has_image, survivable: false;
     Wipe
         "Wipe the disk" "清空磁盘"
         "is wiped, the peer forgets all its promises: outside Raft's model, anything may break"
-        "被清空，节点忘记所有承诺：超出 Raft 的模型，什么都可能被破坏"
+        "被清空，节点忘记所有承诺：超出 Raft 的模型，任何不变式都可能被违反"
         if true, survivable: false;
 }
 
@@ -422,8 +422,8 @@ describe! {
     ClientFault;
 
     Loss { permille: share = 100 }
-        "Drop {permille} of requests and replies" "丢失 {permille} 的请求和回答"
-        "clients lose {permille} of their requests and answers" "客户端丢失 {permille} 的请求和回答";
+        "Drop {permille} of requests and replies" "丢失 {permille} 的请求和回复"
+        "clients lose {permille} of their requests and answers" "客户端丢失 {permille} 的请求和回复";
     Duplicate { permille: share = 100 }
         "Duplicate {permille} of requests" "使 {permille} 的请求到达两次"
         "{permille} of the clients' requests arrive twice" "客户端 {permille} 的请求到达两次";

@@ -77,7 +77,9 @@ impl MessageKind {
     pub fn name(self, style: TextStyle) -> &'static str {
         match self {
             Self::Appends => say!(style, &"appends", &"追加消息"),
-            Self::Answers => say!(style, &"answers to appends", &"追加的回答"),
+            // Traces contain the terminal's name.
+            Self::Answers if matches!(style, TextStyle::Terminal) => "answers to appends",
+            Self::Answers => say!(style, &"append replies", &"追加的回复"),
             Self::Heartbeats => say!(style, &"heartbeats", &"心跳"),
             Self::Votes => say!(style, &"votes", &"投票消息"),
             Self::Snapshots => say!(style, &"snapshots", &"快照"),

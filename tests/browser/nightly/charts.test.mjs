@@ -25,7 +25,7 @@ async function start(t, options = {}) {
 
 test("charts show figures after a second of load, and lead to their time", async (t) => {
   const { browser, page, charts } = await start(t);
-  await charts.getByText(/^half .*under \d+ ms$/).waitFor();
+  await charts.getByText(/^median \d+ ms$/).waitFor();
   await charts.getByText("All numbers as a table").click();
   const table = charts.getByRole("group", { name: "All numbers as a table" }).getByRole("table");
   await table.waitFor();
@@ -33,18 +33,18 @@ test("charts show figures after a second of load, and lead to their time", async
   const rows = await table.getByRole("row").evaluateAll((all) =>
     all.slice(1).map((row) => [...row.cells].map((cell) => Number.parseFloat(cell.textContent))));
   const names =
-    ["Commits", "Latency p50, ms", "Latency p99, ms", "Term", "Appends", "Heartbeats and answers"];
+    ["Commits", "Latency p50, ms", "Latency p99, ms", "Term", "Appends", "Heartbeats and replies"];
   for (const name of names) {
     const column = columns.indexOf(name);
     assert.ok(rows.some((row) => row[column] > 0), `${name}: ${rows.map((row) => row[column])}`);
   }
   const highest = (name) => Math.max(...rows.map((row) => row[columns.indexOf(name)] || 0));
-  const count = highest("Heartbeats and answers");
-  await charts.getByRole("radio", { name: "Bytes a second" }).click();
-  await charts.getByRole("radio", { name: "Bytes a second", checked: true }).waitFor();
+  const count = highest("Heartbeats and replies");
+  await charts.getByRole("radio", { name: "Bytes per second" }).click();
+  await charts.getByRole("radio", { name: "Bytes per second", checked: true }).waitFor();
   const bytes = await table.getByRole("row").evaluateAll((all, at) =>
     all.slice(1).map((row) => Number.parseFloat(row.cells[at].textContent) || 0),
-  columns.indexOf("Heartbeats and answers"));
+  columns.indexOf("Heartbeats and replies"));
   assert.ok(Math.max(...bytes) > 10 * count, `${bytes} bytes of ${count} messages`);
   await assertSound(page, browser);
 });

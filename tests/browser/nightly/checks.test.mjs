@@ -139,7 +139,7 @@ test("a rule says where it comes from, and what this run does not promise", asyn
 async function search(rules, { bug, runs, seconds }) {
   if (bug) await rules.getByLabel("Which Raft").selectOption({ label: bug });
   await rules.getByLabel("How many runs").selectOption({ label: runs });
-  await rules.getByLabel("How long there are faults").selectOption({ label: seconds });
+  await rules.getByLabel("Duration of faults").selectOption({ label: seconds });
   await rules.getByLabel("How many peers").selectOption({ label: "3 peers" });
   await rules.getByRole("button", { name: "Search", exact: true }).click();
 }

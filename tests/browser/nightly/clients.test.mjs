@@ -113,12 +113,12 @@ test("a workload runs, one order explains its answers, and it stops", async (t) 
   const { browser, page } = await start(t, "Store");
   const choose = (name, label) => page.getByRole("combobox", { name, exact: true }).selectOption({ label });
   await fromMenu(page, "More clients");
-  await choose("What they do", "count one key up (cas)");
+  await choose("What they do", "increment one key (cas)");
   await choose("How often", "every 100 ms");
   // Longer than anybody looks on here.
   await choose("For how long", "10 min");
   await page.getByRole("button", { name: "Start workload" }).click();
-  await page.getByRole("button", { name: "Stop: count one key up" }).waitFor();
+  await page.getByRole("button", { name: "Stop: increment one key" }).waitFor();
   await panel(page).getByRole("button", { name: /What clients saw/ }).click();
   // On a busy machine the first verdict may be of hundreds.
   const verdict = page.getByText(/Linearizable: ([2-9]\d|\d{3,}) operations of 4 clients/);
@@ -135,7 +135,7 @@ test("a workload runs, one order explains its answers, and it stops", async (t) 
 
   await panel(page).getByRole("button", { name: "Back", exact: true }).click();
   await fromMenu(page, "4 clients ask");
-  await page.getByRole("button", { name: /^Stop: count one key up/ }).click();
+  await page.getByRole("button", { name: /^Stop: increment one key/ }).click();
   const { commands } = await page.evaluate(() => window.raft.scenario());
   assert.ok(commands.length > 20 && commands.every(({ command }) => command.request.client > 0));
   assert.equal(await page.getByRole("button", { name: /^Stop: / }).count(), 0);
@@ -149,7 +149,7 @@ test("reads are served otherwise from the same moment on", async (t) => {
   await fromMenu(page, "How reads work");
   await page.getByRole("combobox", { name: "Reads", exact: true }).selectOption("through the log");
   await until(page, ({ now_us }, then) => now_us === then, before);
-  await page.getByRole("combobox", { name: "Who serves reads" }).selectOption("Followers answer, too.");
+  await page.getByRole("combobox", { name: "Who serves reads" }).selectOption("Followers serve reads, too.");
   await until(page, ({ now_us }, then) => now_us === then, before);
   const { settings } = await page.evaluate(() => window.raft.scenario());
   assert.deepEqual([settings.reads, settings.follower_reads], ["log", true]);

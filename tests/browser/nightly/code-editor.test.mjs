@@ -298,7 +298,7 @@ test("the editor follows the page into Chinese", async (t) => {
   await page.getByText("中文").click();
   await page.keyboard.press("Escape");
   await page.getByRole("heading", { name: "第 1 阶段" }).waitFor();
-  await check(page, "两个候选人").click();
+  await check(page, "两个候选者").click();
   assert.doesNotMatch(await page.locator(".run-head").innerText(), /\b[a-z]{3,} [a-z]{3,}\b/);
 });
 
@@ -307,7 +307,7 @@ test("in Chinese, the skeleton and the situation of a failure are Chinese, too",
   await codeBox(page).getByText("每个节点都运行这个类").waitFor();
   await write(page, VOTES_TWICE);
   await page.keyboard.press("Control+Enter");
-  await check(page, "两个候选人").filter({ hasText: "失败" }).click();
+  await check(page, "两个候选者").filter({ hasText: "失败" }).click();
   await page.locator(".sightings").waitFor();
   for (const text of await page.locator(".own-run .advice").allInnerTexts()) assert.doesNotMatch(text, /\b[a-z]{3,} [a-z]{3,}\b/);
 });

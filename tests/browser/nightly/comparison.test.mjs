@@ -13,8 +13,8 @@ async function compare(t, options = {}) {
   const browser = await launch(t, options);
   const page = await open(browser, await serve(t), `?seed=7&speed=4&${QUIET}`);
   await more(page, "Compare");
-  await page.getByRole("dialog").getByRole("button", { name: /^Peers ask first/ }).click();
-  const parting = page.getByRole("button", { name: /^They part at / });
+  await page.getByRole("dialog").getByRole("button", { name: /^Pre-vote is on/ }).click();
+  const parting = page.getByRole("button", { name: /^They diverge at / });
   await parting.waitFor({ timeout: PATIENCE_MS });
   return { browser, page, parting, other: page.getByRole("region", { name: "The other run" }) };
 }

@@ -36,9 +36,9 @@ test("the end of a leader and the election after it are told with their reasons"
   const why = page.locator(".why-lens");
   await why.getByText("is as new as").waitFor();
   for (const log of await why.locator("figure").allInnerTexts()) assert.match(log, /^Log of peer \d/);
-  await why.getByText(/votes once.* term/).waitFor();
+  await why.getByText(/one candidate per term/).waitFor();
   const causes = why.getByRole("list", { name: "What led to it" });
-  assert.match(await causes.innerText(), /^You crashed peer \d\s+peer \d heard no leader\s+peer \d asked for votes$/);
+  assert.match(await causes.innerText(), /^You crashed peer \d\s+peer \d timed out\s+peer \d asked for votes$/);
   // A cause is explained in its turn, and one more click leads to its moment.
   await causes.getByRole("button", { name: `You crashed peer ${old}` }).click();
   await lines(page).filter({ has: page.locator("[aria-pressed=true]") }).getByText("crashed").waitFor();

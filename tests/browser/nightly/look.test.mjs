@@ -66,7 +66,7 @@ test("a new run takes place, peers and settings, and says in words what cannot b
   const press = (name) => dialog.getByRole("button", { name }).click();
   await dialog.getByText(/only in memory[^.]* ends/).waitFor();
   await dialog.getByRole("radio", { name: /^Continents/ }).check({ force: true });
-  await dialog.getByRole("radio", { name: "3", exact: true }).click();
+  await dialog.getByRole("combobox", { name: "Peers", exact: true }).selectOption("3");
   await dialog.getByRole("textbox", { name: "Seed" }).fill("99");
   await press(/^More settings/);
   const heartbeat = dialog.getByRole("textbox", { name: "Heartbeat" });
@@ -80,8 +80,8 @@ test("a new run takes place, peers and settings, and says in words what cannot b
   await dialog.getByRole("alert").getByText(/^Heartbeat: clocks tick/).waitFor();
   await heartbeat.and(page.locator(":focus")).waitFor();
   await heartbeat.fill("220");
-  await dialog.getByText("1 is not as usual").waitFor();
-  await press("Heartbeat: back to the usual 200");
+  await dialog.getByText("1 changed").waitFor();
+  await press("Heartbeat: reset to 200");
   assert.equal(await heartbeat.inputValue(), "200");
   await press("Start");
   await until(page, ({ seed, peers, running }) => seed === "99" && peers.length === 3 && running);

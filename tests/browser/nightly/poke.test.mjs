@@ -44,8 +44,8 @@ test("everything can be done to a peer, and only what makes sense is offered", a
   const item = (name) => menu.getByRole("menuitem", { name, exact: true });
   const role = (role) => ({ request: { client: 0, op: { members: { changes: [{ store: id, role }] } }, to: null } });
   for (const [names, command] of [
-    [["Role", "Hand leadership to it"], { request: { client: 0, op: { transfer_leader: { to: id } }, to: null } }],
-    [["Role", "Make it a learner"], role("learner")],
+    [["Role", "Transfer leadership"], { request: { client: 0, op: { transfer_leader: { to: id } }, to: null } }],
+    [["Role", "Demote to learner"], role("learner")],
     [[`Pause peer ${id}`], { pause: { peer: id } }],
     [[`Resume peer ${id}`], { resume: { peer: id } }],
     [["Clock", "Freeze the clock"], { clock: { peer: id, fault: "freeze" } }],
@@ -67,7 +67,7 @@ test("everything can be done to a peer, and only what makes sense is offered", a
   await drawn(page, id).click({ button: "right" });
   assert.equal(await item(`Restart peer ${id}`).count(), 0, "it is up");
   await item("Disk").click();
-  await menu.getByText("not survive", { exact: false }).waitFor();
+  await menu.getByText("not tolerate", { exact: false }).waitFor();
   await assertSound(page, browser);
 });
 
@@ -84,12 +84,12 @@ test("links are cut by the table, peer by peer, and as whole networks", async (t
   await faults.getByRole("button", { name: "Cut 2 → 4" }).waitFor();
   await press(page, "Cut all from 3");
   assert.deepEqual(await last(page), { link: { on: { from: { peer: 3 } }, fault: "cut" } });
-  await press(page, "a ring");
+  await press(page, "ring");
   await faults.getByRole("button", { name: "Repair 1 → 3" }).waitFor();
-  assert.equal(await faults.getByRole("button", { name: "a ring" }).getAttribute("aria-pressed"), "true");
-  await press(page, "whole");
+  assert.equal(await faults.getByRole("button", { name: "ring", exact: true }).getAttribute("aria-pressed"), "true");
+  await press(page, "full mesh");
   await faults.getByText("Nothing is broken.").waitFor();
-  for (const id of [1, 2]) await press(page, `Move peer ${id} to the other part of the network`);
+  for (const id of [1, 2]) await press(page, `Move peer ${id} to the other side of the partition`);
   assert.deepEqual(await last(page), { partition: { groups: [[1, 2]] } });
   await faults.getByText(/1 and 2 .*not reach.* 3, 4 and 5/).waitFor();
   await press(page, "Heal: Peers 1 and 2 do not reach 3, 4 and 5");
@@ -131,7 +131,7 @@ test("each thing that is broken is healed by its own button, or all at once", as
 test("a message on its way is selected, and held, doubled, moved or lost", async (t) => {
   const { browser, page } = await poke(t);
   await page.evaluate(() => void window.raft.put("k", "v"));
-  const list = page.getByRole("list", { name: "Messages on their way" });
+  const list = page.getByRole("list", { name: "Messages in the picture" });
   const message = list.getByRole("button").first();
   for (let n = 0; n < 400 && (await message.count()) === 0; n += 1) {
     await page.evaluate(() => window.raft.step());

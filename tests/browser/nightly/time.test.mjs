@@ -218,7 +218,7 @@ async function diagram(t, options = {}) {
 
 test("the diagram tells how a write came to its answer, and leads to any moment", async (t) => {
   const { browser, page, shown } = await diagram(t);
-  await shown.getByText(/^x = 4, .*answer: \d+ ms$/).waitFor();
+  await shown.getByText(/^x = 4, .*reply: \d+ ms$/).waitFor();
   await shown.getByText("Six messages decided it.").waitFor();
   assert.equal(await shown.locator(".way").count(), 6);
   const picture = shown.getByRole("img", { name: /^Space-time diagram/ });

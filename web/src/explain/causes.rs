@@ -116,7 +116,7 @@ mod tests {
             let (chain, old, peer) = of_election_after_crash(seed);
             let texts: Vec<_> = chain.iter().map(|cause| cause.text.as_str()).collect();
             assert_eq!(texts[0], format!("you crashed peer {old}"), "seed {seed}: {texts:?}");
-            assert_eq!(texts[1], format!("peer {peer} heard no leader"), "seed {seed}: {texts:?}");
+            assert_eq!(texts[1], format!("peer {peer} timed out"), "seed {seed}: {texts:?}");
             assert!(chain.is_sorted_by_key(|cause| cause.event), "{chain:?}");
         }
     }

@@ -82,7 +82,7 @@ mod tests {
             details.effects.iter().find(|effect| effect.text.contains(" leads term ")).unwrap();
         assert!(!role.why.facts.is_empty(), "{role:?}");
         assert!(role.causes.iter().all(|cause| cause.event <= elected), "{role:?}");
-        assert!(role.causes[0].text.ends_with(" heard no leader"), "{role:?}");
+        assert!(role.causes[0].text.ends_with(" timed out"), "{role:?}");
     }
 
     #[test]

@@ -7,17 +7,17 @@ use crate::model::connectivity::peer_cut_off_by;
 
 texts! {
     write_a_key { "Write a key" "写入一个键" }
-    go_on_writing_keys { "Write all the time" "持续写入" }
+    go_on_writing_keys { "Write continuously" "持续写入" }
     stop_writing { "Stop writing" "停止持续写入" }
     drop_all_like_this { "Drop all like this" "丢弃所有同类消息" }
     heal_network { "Heal the network" "恢复网络" }
     write_as_another { "Let another client write" "让另一个客户端写入" }
-    group_noise { "Twice or late" "重复或迟到" }
+    group_noise { "Duplicate or delay" "重复或迟到" }
     group_role { "Role" "角色" }
     group_clock { "Clock" "时钟" }
     group_disk { "Disk" "磁盘" }
     outside_model {
-        "Wiped or set back, a peer breaks its promises. Raft does not survive that."
+        "A wiped or rolled-back disk loses persisted state. Raft does not tolerate that."
         "磁盘被清空或回退后，节点会违背承诺。Raft 无法承受这种情况。"
     }
 }
@@ -26,10 +26,10 @@ impl Lang {
     /// Describes the writes that a client sends automatically from now on.
     pub(super) fn regular_writes(self, every_us: u64) -> String {
         match every_us {
-            0 => say!(self, "a client stops writing all the time", "客户端停止持续写入"),
+            0 => say!(self, "Automatic writes stop", "自动写入停止"),
             _ => {
                 let ms = every_us / 1_000;
-                say!(self, "a client writes every {ms} ms", "客户端每 {ms} 毫秒写入一次")
+                say!(self, "A client writes every {ms} ms", "客户端每 {ms} 毫秒写入一次")
             }
         }
     }
@@ -48,7 +48,7 @@ impl Lang {
                 Some(say!(self, &"Cut off from the others", &"与其他节点隔离"))
             }
             Command::Request { op: Op::TransferLeader { .. }, .. } => {
-                Some(say!(self, &"Hand leadership to it", &"把领导权交给它"))
+                Some(say!(self, &"Transfer leadership", &"把领导权转移给它"))
             }
             _ => None,
         }

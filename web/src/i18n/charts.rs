@@ -3,35 +3,35 @@
 use super::texts;
 
 texts! {
-    charts_window { "How much time" "时间范围" }
+    charts_window { "Time range" "时间范围" }
     charts_seconds(seconds: u64) { "{seconds} s" "{seconds} 秒" }
     charts_all { "All" "全部" }
     charts_moment { "Moment in the charts" "图表中的时刻" }
     charts_at(seconds: &str) { "at {seconds} s" "在 {seconds} 秒" }
-    chart_how_long { "How long a request takes" "请求耗时" }
-    chart_half_under { "half of them under " "一半低于 " }
-    chart_no_answer { "no request was answered" "没有请求得到回答" }
-    chart_who_leads { "Who leads, who follows" "谁领导，谁跟随" }
+    chart_how_long { "Request latency" "请求耗时" }
+    chart_half_under { "median " "中位数 " }
+    chart_no_answer { "no request got a reply" "没有请求得到回复" }
+    chart_who_leads { "Roles" "角色" }
     chart_peer_leads(peer: raft_sim::internal::PeerName, term: u64) { "peer {peer} leads term {term}" "节点 {peer} 是任期 {term} 的领导者" }
     leads_term(term: u64) { "leads term {term}" "任期 {term} 的领导者" }
-    chart_messages { "Messages a second" "每秒消息数" }
-    chart_highest { "the number is the highest" "数字为最高值" }
+    chart_messages { "Messages per second" "每秒消息数" }
+    chart_highest { "the number is the peak" "数字为最高值" }
     chart_entries { "Entries" "条目" }
-    chart_answers { "Answers" "响应" }
+    chart_answers { "Replies" "回复" }
     chart_beats { "Heartbeats" "心跳" }
     chart_lost { "Lost" "丢失" }
 
     charts_table { "All numbers as a table" "全部数字的表格" }
     charts_measure { "Messages by" "消息按" }
-    charts_count { "Number a second" "每秒数量" }
-    charts_bytes { "Bytes a second" "每秒字节" }
+    charts_count { "Count per second" "每秒数量" }
+    charts_bytes { "Bytes per second" "每秒字节" }
     column_time { "Time" "时间" }
     chart_commits { "Commits" "提交" }
     chart_latency(of_100: usize) { "Latency p{of_100}, ms" "延迟 p{of_100}，毫秒" }
     chart_term { "Term" "任期" }
     chart_appends { "Appends" "追加（Append）" }
-    chart_append_responses { "Answers to appends" "追加的响应" }
-    chart_heartbeats { "Heartbeats and answers" "心跳及响应" }
+    chart_append_responses { "Append replies" "追加的回复" }
+    chart_heartbeats { "Heartbeats and replies" "心跳及回复" }
     chart_votes { "Votes" "投票" }
     chart_reads { "Read indexes" "读索引" }
     chart_snapshots { "Snapshots" "快照" }

@@ -4,7 +4,7 @@ use super::texts;
 
 texts! {
     write_your_raft { "Write your Raft" "编写你的 Raft" }
-    write_it { "Write it" "动手写" }
+    write_it { "Code" "代码" }
     playing_live { "playing live" "实时运行中" }
     leave_code_editor { "Close the editor" "关闭编辑器" }
     code_editor_loads { "Loading the editor…" "正在加载编辑器…" }

@@ -28,7 +28,7 @@ impl Lang {
             Command::Partition { groups } => self.partition(groups),
             Command::OnlyLinks { ways } => self.only_links(ways),
             Command::Heal => say!(self, "Repair all links", "修复所有链路"),
-            Command::HealAll => say!(self, "Take every fault away", "消除所有故障"),
+            Command::HealAll => say!(self, "Heal all faults", "消除所有故障"),
             Command::Campaign { peer } => ProcessFault::Campaign.verb(style, *peer),
             Command::SetLoss { permille } => {
                 say!(self, "Drop {permille}‰ of messages", "丢失 {permille}‰ 的消息")
@@ -73,7 +73,7 @@ impl Lang {
                 self.list(&changes)
             }
             Op::TransferLeader { to } => {
-                say!(self, "transfer leadership to peer {to}", "把领导权移交给节点 {to}")
+                say!(self, "transfer leadership to peer {to}", "把领导权转移给节点 {to}")
             }
             Op::OpenSession => say!(self, "open a session", "打开会话"),
             Op::Batch { ops } => {

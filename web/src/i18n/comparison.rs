@@ -12,24 +12,24 @@ texts! {
         "把同一次运行再运行一遍，只改变一处，与当前运行并列。你在这里的操作对两者都生效。"
     }
     compare_settings { "Change a setting" "改变一个设置" }
-    compare_bugs { "Build in a bug" "植入一个缺陷" }
-    bug_number(id: u32) { "bug {id}" "缺陷 {id}" }
+    compare_bugs { "Inject a bug" "注入错误" }
+    bug_number(id: u32) { "bug {id}" "错误 {id}" }
     compare_refused(why: String) { "The two cannot be compared: {why}" "无法对比：{why}" }
     this_run { "This run" "当前运行" }
     other_run { "The other run" "另一次运行" }
     same_but { "The same, but {change}" "相同，但{change}" }
     compare_change { "What is changed" "改变了什么" }
     compare_stop { "Stop comparing" "停止对比" }
-    compare_behind { "The other run is on its way…" "另一次运行正在赶来…" }
+    compare_behind { "The other run is catching up…" "另一次运行正在赶来…" }
     compare_alike { "No difference so far" "目前没有差异" }
-    compare_forgotten { "Their beginning is forgotten" "开头已被遗忘" }
+    compare_forgotten { "Early events were discarded" "开头已被遗忘" }
     compare_forgotten_hint {
-        "This run is so long that its first events are no longer in memory. So nobody can tell where the two part."
+        "This run is so long that its first events are no longer in memory, so the point of divergence is unknown."
         "本次运行太长，最早的事件已不在内存中，因此无法说明两者在何处分开。"
     }
-    they_part_at { "They part at " "两者分开于 " }
+    they_part_at { "They diverge at " "两者分歧始于 " }
     they_part_in(event: u64) { "The first difference is in event {event}" "最早的差异在第 {event} 个事件" }
-    compare_ended { "It has come to its end." "它已经结束。" }
+    compare_ended { "It has ended." "它已经结束。" }
     switched_on { "on" "开" }
     switched_off { "off" "关" }
 }
@@ -38,44 +38,46 @@ impl Lang {
     /// Describes the change, as a continuation of "The same, but".
     pub fn change_in_words(self, change: SettingChange) -> String {
         match change {
-            SettingChange::PreVote(true) => say!(self, "peers ask first", "节点先询问再竞选"),
-            SettingChange::PreVote(false) => say!(self, "peers campaign at once", "节点直接竞选"),
+            SettingChange::PreVote(true) => say!(self, "pre-vote is on", "开启预投票"),
+            SettingChange::PreVote(false) => say!(self, "pre-vote is off", "关闭预投票"),
             SettingChange::CheckQuorum(true) => {
-                say!(self, "leaders without a majority step down", "失去多数派的领导者退位")
+                say!(self, "check-quorum is on", "失去多数派的领导者退位")
             }
             SettingChange::CheckQuorum(false) => {
-                say!(self, "leaders without a majority stay", "失去多数派的领导者不退位")
+                say!(self, "check-quorum is off", "失去多数派的领导者不退位")
             }
             SettingChange::Reads(Reads::Index) => {
-                say!(self, "reads ask a majority", "读取先询问多数派")
+                say!(self, "reads use ReadIndex", "读取先询问多数派")
             }
             SettingChange::Reads(Reads::Lease) => {
-                say!(self, "reads trust the clock", "读取信任时钟")
+                say!(self, "reads use a lease", "读取信任时钟")
             }
-            SettingChange::Reads(Reads::Log) => say!(self, "reads go into the log", "读取经过日志"),
+            SettingChange::Reads(Reads::Log) => {
+                say!(self, "reads go through the log", "读取经过日志")
+            }
             SettingChange::FollowerReads(true) => {
-                say!(self, "followers answer reads", "跟随者也回答读取")
+                say!(self, "followers serve reads", "跟随者也处理读请求")
             }
             SettingChange::FollowerReads(false) => {
-                say!(self, "only leaders answer reads", "只有领导者回答读取")
+                say!(self, "only leaders serve reads", "只有领导者处理读请求")
             }
             SettingChange::Fifo(true) => {
-                say!(self, "no message overtakes another", "消息按顺序到达")
+                say!(self, "messages arrive in order", "消息按顺序到达")
             }
             SettingChange::Fifo(false) => {
-                say!(self, "messages may overtake each other", "消息可能乱序到达")
+                say!(self, "messages may be reordered", "消息可能乱序到达")
             }
             SettingChange::Sessions(true) => {
-                say!(self, "repeated writes count once", "重复的写入只生效一次")
+                say!(self, "retries are deduplicated", "重复的写入只生效一次")
             }
             SettingChange::Sessions(false) => {
-                say!(self, "repeated writes count again", "重复的写入会再次生效")
+                say!(self, "retries are not deduplicated", "重复的写入会再次生效")
             }
             SettingChange::BroadcastCommit(true) => {
-                say!(self, "commits are told at once", "提交立即通知")
+                say!(self, "commits are broadcast at once", "提交立即通知")
             }
             SettingChange::BroadcastCommit(false) => {
-                say!(self, "commits are told later", "提交稍后通知")
+                say!(self, "commits are piggybacked", "提交稍后通知")
             }
             SettingChange::Loss(0) => say!(self, "nothing is lost", "消息不丢失"),
             SettingChange::Loss(permille) => {
@@ -86,10 +88,10 @@ impl Lang {
                 let (min, max) = (span.min_us / 1_000, span.max_us / 1_000);
                 say!(self, "messages take {min}–{max} ms", "消息需要 {min}–{max} 毫秒")
             }
-            SettingChange::Bug(None) => say!(self, "without the bug", "没有缺陷"),
+            SettingChange::Bug(None) => say!(self, "without the bug", "没有错误"),
             SettingChange::Bug(Some(id)) => {
                 let bug = self.bug(id).unwrap_or_default();
-                say!(self, "with bug {id}: {bug}", "带有缺陷 {id}：{bug}")
+                say!(self, "with bug {id}: {bug}", "带有错误 {id}：{bug}")
             }
         }
     }
@@ -137,11 +139,11 @@ impl Lang {
             }
             EventKind::Arrival => say!(
                 self,
-                "a message for peer {peer} ends its way",
+                "a message for peer {peer} arrives or is lost",
                 "发给节点 {peer} 的消息到达终点"
             ),
             EventKind::Synced => {
-                say!(self, "the disk of peer {peer} has synced", "节点 {peer} 的磁盘完成落盘")
+                say!(self, "the disk of peer {peer} has synced", "节点 {peer} 的磁盘完成同步")
             }
             EventKind::Flush => {
                 say!(self, "the disk of peer {peer} writes back", "节点 {peer} 的磁盘写回")
@@ -149,21 +151,21 @@ impl Lang {
             EventKind::Asked => {
                 say!(self, "a client's request reaches peer {peer}", "客户端请求到达节点 {peer}")
             }
-            EventKind::Answered => say!(self, "an answer reaches a client", "回答到达客户端"),
+            EventKind::Answered => say!(self, "a reply reaches a client", "回复到达客户端"),
             EventKind::Impatience => {
-                say!(self, "a client has waited long enough", "客户端等待已久")
+                say!(self, "a client times out", "客户端超时")
             }
             EventKind::Deadline => say!(self, "a client gives up", "客户端放弃"),
             EventKind::Recorded => say!(self, "a recorded change", "运行记录的变化"),
             EventKind::RegularWrite => say!(self, "a client writes", "客户端写入"),
-            EventKind::Retry => say!(self, "a client asks again", "客户端再次请求"),
+            EventKind::Retry => say!(self, "a client retries", "客户端重试"),
             EventKind::Command => {
-                say!(self, "something is done from outside", "外部执行了操作")
+                say!(self, "an external command runs", "外部执行了操作")
             }
             EventKind::RuleEnd => say!(self, "a message filter ends", "消息过滤器到期"),
         };
         for (kind, to) in sent {
-            let what = kind.map_or(say!(self, &"a piece of a snapshot", &"快照片段"), message_name);
+            let what = kind.map_or(say!(self, &"a snapshot chunk", &"快照片段"), message_name);
             let to = self.peers(to);
             text += &say!(self, "; {what} goes to {to}", "；{what} 发往{to}");
         }

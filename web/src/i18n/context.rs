@@ -16,7 +16,7 @@ texts! {
     }
     own_log_is_newer(own: &str, theirs: &str) {
         "Its log was newer: it ended with entry {own}, that of the candidate with entry {theirs}."
-        "它的日志较新：以条目 {own}结尾，而候选人的以条目 {theirs}结尾。"
+        "它的日志较新：以条目 {own}结尾，而候选者的以条目 {theirs}结尾。"
     }
     try_this { "Try this" "试一试" }
     begins_branch { "What you do here begins a new branch of the run. The old one stays." "在这里所做的操作会开始新的分支，原来的分支保留。" }
@@ -36,11 +36,11 @@ texts! {
     entries_from_to(first: u64, last: u64) { "entries {first}–{last}" "条目 {first}–{last}" }
     in_term(peer: &str, term: u64) { "{peer}, term {term}" "{peer}，任期 {term}" }
     fact_arrives { "Arrives" "到达" }
-    fact_delay { "Usual delay" "通常延迟" }
-    fact_loss { "Lost on the way" "途中丢失" }
+    fact_delay { "Typical latency" "通常延迟" }
+    fact_loss { "Packet loss" "途中丢失" }
     fact_requests { "Requests" "请求" }
     fact_answered { "Ended" "已结束" }
-    fact_writes { "Writes by itself" "自动写入" }
+    fact_writes { "Automatic writes" "自动写入" }
     nobody { "nobody" "无" }
     nothing { "nothing" "空" }
     never { "never" "从不" }
@@ -51,9 +51,9 @@ texts! {
 
     peer_follows(id: u64, leader: u64) { "Peer {id} follows peer {leader}" "节点 {id} 跟随节点 {leader}" }
     peer_leads(id: impl Display, term: u64) { "Peer {id} leads term {term}" "节点 {id} 是任期 {term} 的领导者" }
-    peer_campaigns(id: impl Display) { "Peer {id} wants to lead" "节点 {id} 想成为领导者" }
+    peer_campaigns(id: impl Display) { "Peer {id} is campaigning" "节点 {id} 想成为领导者" }
     peer_has_no_leader(id: u64) { "Peer {id} knows no leader" "节点 {id} 不知道谁是领导者" }
-    peer_is_down(id: impl Display) { "Peer {id} is down" "节点 {id} 已停机" }
+    peer_is_down(id: impl Display) { "Peer {id} is down" "节点 {id} 已宕机" }
     next_heartbeat(ms: u64) { "Its next heartbeat is due in {ms} ms." "下一次心跳在 {ms} 毫秒后到期。" }
     next_waits { "Its election timeout is more than a minute away." "它的选举超时还有一分钟以上。" }
     next_campaign(ms: u64) { "If no heartbeat comes for another {ms} ms, it asks for votes." "如果再过 {ms} 毫秒没有心跳，它会请求投票。" }
@@ -64,24 +64,24 @@ texts! {
         "新配置中它需要 {need} 票，已有 {have} 票。旧配置中需要 {need_old} 票，已有 {have_old} 票。"
     }
     error_at_stop(reason: &str) { "Its error was: “{reason}”." "当时的错误：“{reason}”。" }
-    next_paused { "It is paused: it hears and says nothing." "它已暂停：既不接收也不发送。" }
+    next_paused { "It is paused: it neither receives nor sends." "它已暂停：既不接收也不发送。" }
     next_learner { "It has no vote, so it never asks for any." "它没有投票权，所以不会请求投票。" }
     peer_has_stopped(id: impl Display) { "Peer {id} has failed" "节点 {id} 自行停止了" }
     message_not_sent { "It is not sent yet." "它还没有发出。" }
     stop_in_a_log { "It is in a log" "已写入日志" }
-    next_frozen { "Its clock stands still, so no timeout runs out." "它的时钟停走，所以没有任何超时。" }
+    next_frozen { "Its clock is frozen, so no timer fires." "它的时钟停走，所以没有任何超时。" }
     next_restart { "A restart begins with what is on its disk." "重启时从磁盘上的内容开始。" }
 
     client_title { "Clients" "客户端" }
-    client_line { "They write and read keys, and ask again if no answer comes." "它们写入和读取键，没有回答就再问一次。" }
+    client_line { "They write and read keys, and retry if no reply comes." "它们写入和读取键，没有回复就再问一次。" }
     link_title(a: impl Display, b: impl Display) { "The link between peers {a} and {b}" "节点 {a} 与 {b} 之间的链路" }
-    client_waits { "The client waits for an answer" "客户端在等待回答" }
+    client_waits { "The client waits for a reply" "客户端在等待回复" }
     client_waits_for(peer: u64, ms: u64) {
         "It last asked peer {peer}, and has waited for {ms} ms in all."
         "它最近问的是节点 {peer}，总共已等待 {ms} 毫秒。"
     }
-    fact_half_within { "Half of them within" "半数用时不超过" }
-    link_is_clogged { "Messages wait until it is freed." "消息等到链路疏通。" }
+    fact_half_within { "Median latency" "延迟中位数" }
+    link_is_clogged { "Messages queue until it is unclogged." "消息等到链路疏通。" }
     link_is_slow(ms: u64) { "A message takes up to {ms} ms." "一条消息最多需要 {ms} 毫秒。" }
     link_is_lossy(percent: u32) { "{percent} % of the messages get lost." "{percent} % 的消息丢失。" }
     link_is_whole { "It is open in both directions." "链路双向连通。" }
@@ -100,13 +100,13 @@ texts! {
         "没有运行中的节点知道它已提交。提交需要多数节点保存领导者本任期的条目：就是这一条，或其后的某一条。"
     }
     entry_asked_again {
-        "The request was repeated, or the network copied it. So it may stand in the log twice."
+        "The request was retried, or the network duplicated it. So it may be in the log twice."
         "这个请求被重发过，或被网络复制过，所以它可能在日志中出现两次。"
     }
     stop_asked { "The client asked" "客户端发出请求" }
     stop_written(leader: u64) { "Peer {leader} appended it" "节点 {leader} 追加到日志" }
     stop_majority { "It is committed" "已提交" }
-    stop_answered { "The client got its answer" "客户端得到回答" }
+    stop_answered { "The client got its reply" "客户端得到回复" }
     stop_all { "All know of the commit" "所有节点都知道它已提交" }
     count_of(count: usize, all: usize) { "{count} of {all}" "{count} / {all}" }
 

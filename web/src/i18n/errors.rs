@@ -60,7 +60,7 @@ impl InWords for TimelineError {
     fn in_words(&self, lang: Lang) -> String {
         match self {
             Self::Command(error) => error.in_words(lang),
-            Self::Broken => say!(lang, "{self}", "有不变式被破坏：不再发生任何事情"),
+            Self::Broken => say!(lang, "{self}", "有不变式被违反：不再发生任何事情"),
             Self::Branches => say!(lang, "{self}", "已有 {BRANCHES_MAX} 个分支：请先删除一个"),
             Self::Commands => say!(lang, "{self}", "命令太多：请重新开始"),
             Self::NoBranch(id) => say!(lang, "{self}", "没有分支 {id}"),
@@ -95,8 +95,8 @@ impl InWords for ScenarioError {
             Self::TwoGroups(id) => say!(lang, "{self}", "节点 {id} 在两个分组里"),
             Self::LeaseWithoutQuorum => say!(lang, "{self}", "租约读需要 check_quorum"),
             Self::Batch => say!(lang, "{self}", "批量为空、太大，或含有键操作以外的操作"),
-            Self::NoBug(id) => say!(lang, "{self}", "没有缺陷 {id}"),
-            Self::UnmadeBug { bug, .. } => say!(lang, "{self}", "缺陷 {bug} 无法制造"),
+            Self::NoBug(id) => say!(lang, "{self}", "没有错误 {id}"),
+            Self::UnmadeBug { bug, .. } => say!(lang, "{self}", "错误 {bug} 无法制造"),
             Self::NoPlainText(what) => {
                 let what = self.quantity().map_or(*what, |it| lang.quantity(it));
                 say!(lang, "{self}", "{what} 不是纯文本")

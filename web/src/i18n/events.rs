@@ -69,7 +69,7 @@ impl Lang {
                 let reason = self.reason(&**error);
                 say!(
                     self,
-                    "Peer {peer} refuses a message: {reason}",
+                    "Peer {peer} rejects a message: {reason}",
                     "节点 {peer} 拒绝一条消息：{reason}"
                 )
             }
@@ -107,11 +107,11 @@ impl Lang {
                 "节点 {peer} 开始任期 {term} 并请求投票"
             ),
             (_, StateRole::PreCandidate) => {
-                say!(self, "Peer {peer} asks who would vote for it", "节点 {peer} 询问谁会投票给它")
+                say!(self, "Peer {peer} starts a pre-vote", "节点 {peer} 发起预投票")
             }
             (StateRole::Leader, _) => say!(
                 self,
-                "Peer {peer} no longer leads: it follows in term {term}",
+                "Peer {peer} steps down, and follows in term {term}",
                 "节点 {peer} 退位，在任期 {term} 成为跟随者"
             ),
             _ => say!(
@@ -129,8 +129,8 @@ impl Lang {
             }
             HappeningKind::Crashed { peer, .. } => say!(
                 self,
-                "Peer {peer} crashed and lost a write that was not saved yet",
-                "节点 {peer} 崩溃，丢失一次未落盘的写入"
+                "Peer {peer} crashed and lost an unsynced disk write",
+                "节点 {peer} 崩溃，丢失一次未同步的写入"
             ),
             HappeningKind::Armed { peer, point } => {
                 let point = point.sentence(self.into());
@@ -164,14 +164,14 @@ impl Lang {
                 let all = kept + lost;
                 say!(
                     self,
-                    "The disk of peer {peer} lost {lost} of {all} writes that were not saved yet",
-                    "节点 {peer} 的磁盘丢失了 {all} 次未落盘写入中的 {lost} 次"
+                    "The disk of peer {peer} lost {lost} of {all} unsynced writes",
+                    "节点 {peer} 的磁盘丢失了 {all} 次未同步写入中的 {lost} 次"
                 )
             }
             HappeningKind::Torn { peer } => {
                 say!(
                     self,
-                    "The disk of peer {peer} has only half of a write",
+                    "The disk of peer {peer} has a torn write",
                     "节点 {peer} 的磁盘上只有半次写入"
                 )
             }
@@ -229,7 +229,7 @@ impl Lang {
             HappeningKind::WritesSet { every_us } => self.regular_writes(*every_us),
             HappeningKind::AttemptLost { request, target } => say!(
                 self,
-                "Request {request} to peer {target} is lost on its way",
+                "Request {request} to peer {target} is lost in transit",
                 "请求 {request} 在去往节点 {target} 的路上丢失"
             ),
             HappeningKind::AttemptCopied { request, target } => say!(
@@ -238,7 +238,7 @@ impl Lang {
                 "请求 {request} 第二次发往节点 {target}"
             ),
             HappeningKind::AnswerLost { request } => {
-                say!(self, "The answer to request {request} is lost", "请求 {request} 的回答丢失")
+                say!(self, "The reply to request {request} is lost", "请求 {request} 的回复丢失")
             }
             HappeningKind::Declined { request, target, error, refusal } => {
                 let error = match refusal {
@@ -247,7 +247,7 @@ impl Lang {
                 };
                 say!(
                     self,
-                    "Peer {target} refuses request {request}: {error}",
+                    "Peer {target} rejects request {request}: {error}",
                     "节点 {target} 拒绝请求 {request}：{error}"
                 )
             }
@@ -255,8 +255,8 @@ impl Lang {
                 let waited = Ms(*waited_us);
                 say!(
                     self,
-                    "Peer {target} has not answered request {request} for {waited}",
-                    "节点 {target} 已有 {waited} 没有回答请求 {request}"
+                    "Peer {target} has not replied to request {request} for {waited}",
+                    "节点 {target} 已有 {waited} 没有回复请求 {request}"
                 )
             }
             HappeningKind::Retried { request, target } => say!(
@@ -282,8 +282,8 @@ impl Lang {
             }
             Outcome::Unknown => say!(
                 self,
-                "no answer: it may or may not have taken effect",
-                "没有回答：可能已生效，也可能没有"
+                "no reply: it may or may not have taken effect",
+                "没有回复：可能已生效，也可能没有"
             ),
         }
     }

@@ -29,7 +29,7 @@ impl Wording for Lang {
     }
 
     fn outcome(&self, outcome: Option<&Outcome>) -> String {
-        let none = || say!(self, "no reply", "没有回答");
+        let none = || say!(self, "no reply", "没有回复");
         outcome.map_or_else(none, |outcome| Self::outcome(*self, outcome, None))
     }
 
@@ -110,7 +110,7 @@ impl Lang {
             linearizability::Outcome::Unknown => say!(
                 self,
                 "client {client}'s {call} sent at {from} s, no reply (#{id})",
-                "客户端 {client} 的 {call} 发于 {from} 秒，从未得到回答（#{id}）"
+                "客户端 {client} 的 {call} 发于 {from} 秒，从未得到回复（#{id}）"
             ),
         }
     }
@@ -132,7 +132,7 @@ fn reason_in_chinese(reason: &Reason, tell: &dyn Fn(&Operation) -> String) -> St
         (shown, more) => format!("，在 {} 和另外 {more} 个之后", shown.join("、")),
     };
     match reason {
-        Reason::NoStoreAnswersSo => "没有存储会这样回答".into(),
+        Reason::NoStoreAnswersSo => "没有存储会这样回复".into(),
         Reason::PartsDisagree { operation, key } => {
             format!("{}：它的各部分对 {key} 说法不一", tell(operation))
         }
@@ -194,9 +194,9 @@ evidence! {
     HadTerm { peer, value } "{peer} 原来的任期是 {value}"
     HadCommit { peer, value } "{peer} 原来的提交索引是 {value}"
     HadApplied { peer, value } "{peer} 原来的应用索引是 {value}"
-    HadDurableTerm { peer, value } "{peer} 已落盘的任期是 {value}"
-    HadDurableCommit { peer, value } "{peer} 已落盘的提交索引是 {value}"
-    HadDurableApplied { peer, value } "{peer} 已落盘的应用索引是 {value}"
+    HadDurableTerm { peer, value } "{peer} 已持久化的任期是 {value}"
+    HadDurableCommit { peer, value } "{peer} 已持久化的提交索引是 {value}"
+    HadDurableApplied { peer, value } "{peer} 已持久化的应用索引是 {value}"
     HadMatch { peer, of, value } "{peer} 原来记录的{of} 的匹配索引是 {value}"
     HasNow { value } "现在却是 {value}"
     KnowsMatch { peer, of, index } "{peer} 知道{of} 持有到 {index} 为止的全部条目"
@@ -206,15 +206,15 @@ evidence! {
     Sends { peer, message, term } "{peer} 发送任期 {term} 的 {message}"
     DiskLogEnds { peer, last } "{peer} 磁盘上的日志末尾是 {last}"
     Acknowledges { peer, entry } "{peer} 确认到 {entry} 为止的全部条目"
-    DurableUpTo { peer, index } "{peer} 已落盘：条目到 {index}"
+    DurableUpTo { peer, index } "{peer} 已持久化：条目到 {index}"
     StateSaysUpTo { index } "状态记录却说到 {index}"
     DurableState { peer, base, last, term, vote, applied }
-        "{peer} 已落盘：{base} 之后到 {last} 的日志，任期 {term}，选票 {vote}，已应用 {applied}"
+        "{peer} 已持久化：{base} 之后到 {last} 的日志，任期 {term}，选票 {vote}，已应用 {applied}"
     StartsWithState { base, last, term, vote, applied }
         "它启动时是：{base} 之后到 {last} 的日志，任期 {term}，选票 {vote}，已应用 {applied}"
-    DurableEntry { peer, entry } "{peer} 已落盘：条目 {entry}"
+    DurableEntry { peer, entry } "{peer} 已持久化：条目 {entry}"
     StartsWithEntry { entry } "它启动时是：{entry}"
-    DurableLog { peer, last, term, vote } "{peer} 已落盘：日志到 {last}，任期 {term}，选票 {vote}"
+    DurableLog { peer, last, term, vote } "{peer} 已持久化：日志到 {last}，任期 {term}，选票 {vote}"
     LogInMemory { last, term, vote } "它没有要写的，而内存中是：日志到 {last}，任期 {term}，选票 {vote}"
 
     CommitsOtherTerm { entry } "它提交 {entry}，而那是别的任期的条目"
@@ -261,23 +261,23 @@ evidence! {
     CommittedUpToEntry { last } "{last} 之后没有已提交的条目"
     AcknowledgedAs { request, entry } "请求 {request} 被确认为 {entry}"
     TookEffect { sequence, client, index, reply }
-        "客户端 {client} 的第 {sequence} 个命令在 {index} 生效，回答 {reply}"
-    TakesEffectAgain { index, reply } "它在 {index} 再次生效，回答 {reply}"
-    IsAnswered { index, reply } "它在 {index} 得到的回答是 {reply}"
-    OwesNoAnswer { store, attempt, request } "{store} 不欠请求 {request} 第 {attempt} 次尝试的回答"
-    AnswersOnceMore {} "它又回答了一次"
-    OwesAnswers { store, answers, request } "{store} 欠 {answers} 个回答，第一个是请求 {request}"
+        "客户端 {client} 的第 {sequence} 个命令在 {index} 生效，回复 {reply}"
+    TakesEffectAgain { index, reply } "它在 {index} 再次生效，回复 {reply}"
+    IsAnswered { index, reply } "它在 {index} 得到的回复是 {reply}"
+    OwesNoAnswer { store, attempt, request } "{store} 不欠请求 {request} 第 {attempt} 次尝试的回复"
+    AnswersOnceMore {} "它又回复了一次"
+    OwesAnswers { store, answers, request } "{store} 欠 {answers} 个回复，第一个是请求 {request}"
     WillGive { answers } "它只会给出 {answers} 个"
 
-    AnswerAfter { version, answer } "在条目 {version} 之后，回答是：{answer}"
-    AnswerByLog { entry, answer } "按日志，条目 {entry} 的回答是：{answer}"
-    SessionIsForgotten { entry } "按日志，条目 {entry} 的回答是：它的会话已被忘记"
-    SessionHasGoneOn { entry } "按日志，条目 {entry} 的回答是：它的会话已执行后来的命令"
+    AnswerAfter { version, answer } "在条目 {version} 之后，回复是：{answer}"
+    AnswerByLog { entry, answer } "按日志，条目 {entry} 的回复是：{answer}"
+    SessionIsForgotten { entry } "按日志，条目 {entry} 的回复是：它的会话已被忘记"
+    SessionHasGoneOn { entry } "按日志，条目 {entry} 的回复是：它的会话已执行后来的命令"
     EntryNotCommitted { entry } "按日志，条目 {entry} 没有提交"
-    Answers { store, answer } "{store} 却回答：{answer}"
-    AnswersNoSession { store, session } "{store} 却回答：会话 {session} 未知或已过期"
-    AnswersOlder { store, last, session } "{store} 却回答：会话 {session} 的第 {last} 个命令已执行过，这个更旧"
-    AnswersForgotten { store, last, session } "{store} 却回答：会话 {session} 的第 {last} 个命令已执行过，其结果已不再保留"
+    Answers { store, answer } "{store} 却回复：{answer}"
+    AnswersNoSession { store, session } "{store} 却回复：会话 {session} 未知或已过期"
+    AnswersOlder { store, last, session } "{store} 却回复：会话 {session} 的第 {last} 个命令已执行过，这个更旧"
+    AnswersForgotten { store, last, session } "{store} 却回复：会话 {session} 的第 {last} 个命令已执行过，其结果已不再保留"
     KeyShouldHold { version, key, value } "在条目 {version} 之后，键 {key} 的值是：{value}"
     KeyHolds { store, value } "在{store} 上它的值却是：{value}"
     RunEndedWith { digest, events } "{events} 个事件之后摘要是 {digest}"
@@ -306,7 +306,7 @@ evidence! {
     WriteEnds { outcome } "一个写的结果：{outcome}"
     QuestionAsked {} "提出了问题"
     NoSuchPeer { peer } "一个命令被拒绝：没有节点 {peer}"
-    OnlyRecorded {} "一个命令被拒绝：已录制的内容无法更改"
+    OnlyRecorded {} "一个命令被拒绝：已记录的内容无法更改"
     CommandRefused {} "一个命令被拒绝"
     WasInTerm { peer, term, leader } "{peer} 在任期 {term}，领导者是 {leader}"
     NeedMessages { heartbeats, followers, messages }

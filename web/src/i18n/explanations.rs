@@ -35,7 +35,7 @@ texts! {
         "选择一个事件，查看它为什么发生。按 Enter 前往那一刻。"
     }
     which_events { "Which events" "哪些事件" }
-    events_that_matter { "What matters" "重要" }
+    events_that_matter { "Important" "重要" }
     events_elections { "Elections" "选举" }
     events_entries { "Entries" "条目" }
     events_faults { "Faults" "故障" }
@@ -49,7 +49,7 @@ texts! {
         "{purpose} Name: {name}."
         "{purpose}名称：{name}。"
     }
-    etcd_hint { "The same in the words of etcd's log" "etcd 日志中的说法" }
+    etcd_hint { "The same event in etcd's log format" "etcd 日志中的说法" }
     term(term: u64) { "term {term}" "任期 {term}" }
     log_of(peer: u64) { "Log of peer {peer}" "节点 {peer} 的日志" }
     log_ends_at(index: u64) { "ends at entry {index}" "末尾条目 {index}" }
@@ -69,16 +69,16 @@ texts! {
     has_other_term(term: u64) { "has term {term} there" "此处是任期 {term} 的条目" }
     in_the_snapshot { "in the snapshot" "在快照中" }
     has_no_entry { "does not have it" "没有此条目" }
-    fate_flying { "on its way" "在途中" }
+    fate_flying { "in flight" "在途中" }
     fate_delivered { "delivered" "已送达" }
     fate_waiting { "waits at a paused peer" "在暂停的节点处等待" }
-    fate_lost_on_the_way { "lost on the way" "途中丢失" }
+    fate_lost_on_the_way { "lost in transit" "途中丢失" }
     fate_lost_at_a_cut { "lost at a cut link" "在断开的链路处丢失" }
-    fate_lost_at_the_peer { "lost at the peer" "在停机的节点处丢失" }
+    fate_lost_at_the_peer { "lost at the peer" "在宕机的节点处丢失" }
     lost_in { "Lost in" "丢失于" }
     arrived_in { "Arrived in" "到达于" }
     message_title { "Message" "消息" }
-    flight_title { "Flight" "飞行" }
+    flight_title { "Delivery" "投递" }
 }
 
 impl Lang {
@@ -140,11 +140,9 @@ impl Lang {
             (MessageType::MsgRequestVote, _) => {
                 say!(self, "peer {from} asked for votes", "节点 {from} 请求投票")
             }
-            (MessageType::MsgRequestPreVote, _) => say!(
-                self,
-                "peer {from} asked who would vote for it",
-                "节点 {from} 询问谁会投票给它"
-            ),
+            (MessageType::MsgRequestPreVote, _) => {
+                say!(self, "peer {from} started a pre-vote", "节点 {from} 发起预投票")
+            }
             (MessageType::MsgRequestVoteResponse, false) => {
                 say!(self, "peer {from} voted for peer {to}", "节点 {from} 投票给节点 {to}")
             }
@@ -162,18 +160,14 @@ impl Lang {
     fn cause_inside(self, peer: u64, event: &Event) -> Option<String> {
         Some(match event {
             Event::ElectionTimedOut { .. } => {
-                say!(self, "peer {peer} heard no leader", "节点 {peer} 没有收到领导者的消息")
+                say!(self, "peer {peer} timed out", "节点 {peer} 没有收到领导者的消息")
             }
             Event::CampaignStarted { .. }
             | Event::VoteRequested { ballot: raft_core::Ballot::Vote, .. } => {
                 say!(self, "peer {peer} asked for votes", "节点 {peer} 请求投票")
             }
             Event::VoteRequested { .. } => {
-                say!(
-                    self,
-                    "peer {peer} asked who would vote for it",
-                    "节点 {peer} 询问谁会投票给它"
-                )
+                say!(self, "peer {peer} started a pre-vote", "节点 {peer} 发起预投票")
             }
             Event::VoteCast(facts) if facts.ballot == raft_core::Ballot::Vote => {
                 let candidate = facts.candidate;
@@ -184,14 +178,14 @@ impl Lang {
                 )
             }
             Event::QuorumLost { .. } => {
-                say!(self, "peer {peer} heard no majority", "节点 {peer} 没有收到多数派的消息")
+                say!(self, "peer {peer} lost its quorum", "节点 {peer} 没有收到多数派的消息")
             }
             Event::Acknowledged { from, index } => {
                 say!(self, "peer {from} stored entry {index}", "节点 {from} 保存了条目 {index}")
             }
             Event::AppendRefused { previous, .. } => {
                 let next = previous.index + 1;
-                say!(self, "peer {peer} refused entry {next}", "节点 {peer} 拒绝了条目 {next}")
+                say!(self, "peer {peer} rejected entry {next}", "节点 {peer} 拒绝了条目 {next}")
             }
             Event::TimeoutNowReceived { from, .. } => {
                 say!(
@@ -217,73 +211,73 @@ impl Lang {
         Some(match rule {
             "election_timeout" => say!(
                 self,
-                &"A peer that hears no leader for a while asks for votes. How long it waits is drawn by lot, so that two rarely ask at once.",
+                &"A peer that hears from no leader for an election timeout starts an election. The timeout is random, so that split votes are rare.",
                 &"一段时间收不到领导者的消息，节点就请求投票。等待时间是随机的，因此很少有两个节点同时请求。"
             ),
             "may_campaign" => say!(
                 self,
-                &"Only a peer that has a vote, and knows the present members, may ask for votes.",
+                &"Only a voter that knows the current configuration may start an election.",
                 &"只有拥有投票权并知道当前成员的节点才能请求投票。"
             ),
             "grant_vote" => say!(
                 self,
-                &"A peer votes once in a term, and only for a log that is at least as new as its own.",
-                &"节点在一个任期只投一票，而且只投给日志不比自己旧的候选人。"
+                &"A peer votes for at most one candidate per term, whose log must be at least as up-to-date as its own. It may repeat that vote.",
+                &"节点在一个任期至多投给一个候选者，且对方的日志不能比自己的旧。这一票可以重复发出。"
             ),
             "answer_counts" => say!(
                 self,
-                &"Only the first answer of each voter counts.",
+                &"Only the first reply of each voter counts.",
                 &"每个投票者只有第一次回复有效。"
             ),
             "tally" => say!(
                 self,
-                &"With the votes of a majority a candidate leads.",
-                &"得到多数票的候选人成为领导者。"
+                &"A candidate with the votes of a majority becomes leader.",
+                &"得到多数票的候选者成为领导者。"
             ),
             "compare_terms" => say!(
                 self,
-                &"A higher term makes everybody a follower. A message of an older term is not obeyed.",
+                &"A peer that sees a higher term becomes a follower. A message from a stale term is rejected or ignored.",
                 &"节点一旦发现更高的任期就转为跟随者；旧任期的消息不会被执行。"
             ),
             "lease_in_force" => say!(
                 self,
-                &"With check quorum on, a peer that hears from a leader votes for nobody else.",
+                &"With check-quorum on, a peer that hears from a leader votes for nobody else.",
                 &"开启 check quorum 时，仍能收到领导者消息的节点不投票给别人。"
             ),
             "quorum" => say!(
                 self,
-                &"With check quorum on, a leader that hears from no majority steps down.",
+                &"With check-quorum on, a leader that hears from no majority steps down.",
                 &"开启 check quorum 时，收不到多数派消息的领导者会退位。"
             ),
             "log_matches" => say!(
                 self,
-                &"With each entry the leader says which one comes before it. A follower that has another one there says no.",
+                &"AppendEntries names the preceding entry (prevLogIndex, prevLogTerm). A follower without that entry rejects it.",
                 &"追加时会附带前一个条目的信息。跟随者在那里的条目不同就会拒绝。"
             ),
             "conflicts" => say!(
                 self,
-                &"Where the leader has another entry, the follower deletes its own and all after it.",
+                &"A follower deletes an entry that conflicts with the leader's, and all that follow it.",
                 &"与领导者不同的条目，连同其后的全部条目，都会被跟随者删除。"
             ),
             "append_acknowledged" => say!(
                 self,
-                &"A follower confirms only what the leader has sent, not the end of its log.",
+                &"A follower acknowledges only what the leader has sent, not the end of its log.",
                 &"跟随者只确认领导者发来的条目，而不是自己日志的末尾。"
             ),
             "is_acknowledgement" => say!(
                 self,
-                &"Only a yes says that a follower has stored an entry.",
+                &"Only a successful reply shows that a follower has stored an entry.",
                 &"只有肯定的回复才说明跟随者已保存条目。"
             ),
             "next_after_rejection" => say!(
                 self,
-                &"After a no the leader tries an earlier entry, until both logs agree.",
+                &"After a rejection, the leader lowers nextIndex and retries until the logs match.",
                 &"被拒绝后，领导者改发更早的条目，直到双方日志一致。"
             ),
             "pause_lifted" => say!(
                 self,
-                &"An answered heartbeat allows one more try.",
-                &"心跳得到回应后可以再试一次。"
+                &"A heartbeat reply allows one more probe.",
+                &"心跳得到回复后可以再试一次。"
             ),
             "common_index" => say!(
                 self,
@@ -292,7 +286,7 @@ impl Lang {
             ),
             "leader_commit" => say!(
                 self,
-                &"A leader counts only copies of entries of its own term. Older entries are committed along with them.",
+                &"A leader counts replicas only for entries of its own term. Older entries are committed along with them.",
                 &"领导者只统计当前任期条目的副本，更早的条目随之提交。"
             ),
             "follower_commit" => say!(
@@ -312,7 +306,7 @@ impl Lang {
             ),
             "answers_read" => say!(
                 self,
-                &"An answer confirms no read that was asked later.",
+                &"A reply confirms no read that arrived after its heartbeat was sent.",
                 &"回复不能确认在它的请求之后才发起的读取。"
             ),
             "accept_snapshot" => say!(
@@ -327,23 +321,23 @@ impl Lang {
             ),
             "may_change_membership" => say!(
                 self,
-                &"A change of members waits until the one before it is applied.",
+                &"A membership change waits until the previous one is applied.",
                 &"前一次成员变更应用之后，才能进行下一次。"
             ),
             "may_read" => say!(
                 self,
-                &"A leader answers reads only after it has committed an entry of its own term.",
-                &"领导者提交了自己任期的条目之后，才能回答读请求。"
+                &"A leader serves reads only after it has committed an entry of its own term.",
+                &"领导者提交了自己任期的条目之后，才能处理读请求。"
             ),
             "read_position" => say!(
                 self,
-                &"Each read asks anew whether the leader still leads.",
+                &"Each read needs a new confirmation of leadership.",
                 &"每个读请求都要重新确认领导者仍在任。"
             ),
             "reads_confirmed" => say!(
                 self,
-                &"A read is answered only after a majority has said that this leader still leads.",
-                &"多数派确认领导者仍在任之后，才能回答读请求。"
+                &"A leader serves a read only after a majority has confirmed its leadership.",
+                &"多数派确认领导者仍在任之后，才能处理读请求。"
             ),
             "vote_in_term" => {
                 say!(self, &"A vote holds until its term ends.", &"选票在其任期结束前一直有效。")

@@ -6,14 +6,14 @@ use super::format::{capital, percent};
 use super::{Lang, say, texts};
 
 texts! {
-    transfer_to(id: u64) { "Transfer leadership to {id}" "把领导权移交给 {id}" }
+    transfer_to(id: u64) { "Transfer leadership to {id}" "把领导权转移给 {id}" }
     add_learner { "Add as a learner" "添加为学习者" }
     add_voter { "Add as a voter" "添加为投票者" }
     promote { "Promote to voter" "提升为投票者" }
-    demote { "Make it a learner" "降为学习者" }
+    demote { "Demote to learner" "降为学习者" }
     remove_peer(id: u64) { "Remove peer {id}" "移除节点 {id}" }
     isolate_peer(id: u64) { "Cut off peer {id}" "隔离节点 {id}" }
-    connect_peer(id: u64) { "Connect peer {id} again" "重新连接节点 {id}" }
+    connect_peer(id: u64) { "Reconnect peer {id}" "重新连接节点 {id}" }
 
     deliver_now { "Deliver now" "立即送达" }
     earlier { "Earlier" "提前" }
@@ -29,7 +29,7 @@ texts! {
     end_it { "End" "结束" }
     peer_is_paused(id: u64) { "Peer {id} is paused" "节点 {id} 已暂停" }
     peer_will_crash(id: u64, when: &str) { "Peer {id} will crash {when}" "节点 {id} 将在{when}崩溃" }
-    disk_has_half_a_write(id: u64) { "The disk of peer {id} has only half of a write" "节点 {id} 的磁盘只写入了一半" }
+    disk_has_half_a_write(id: u64) { "The disk of peer {id} has a torn write" "节点 {id} 的磁盘有一次写入不完整" }
     disk_may_lose_a_write(id: u64) { "The disk of peer {id} may lose what is written next" "节点 {id} 的磁盘可能丢失接下来写入的内容" }
     does_not_reach(from: u64, to: u64) { "Peer {from} does not reach peer {to}" "节点 {from} 的消息到不了节点 {to}" }
     do_not_reach_each_other(a: u64, b: u64) { "Peers {a} and {b} do not reach each other" "节点 {a} 与 {b} 互不相通" }
@@ -46,14 +46,14 @@ texts! {
     cut_into(id: u64) { "Cut all to {id}" "切断通往 {id} 的全部链路" }
     mend_from(id: u64) { "Repair all from {id}" "修复 {id} 发出的全部链路" }
     mend_into(id: u64) { "Repair all to {id}" "修复通往 {id} 的全部链路" }
-    move_to_other_part(id: u64) { "Move peer {id} to the other part of the network" "把节点 {id} 移到网络的另一部分" }
-    make_network { "Make it" "改成" }
-    network_whole { "whole" "完整" }
-    network_two_parts { "two parts" "两部分" }
-    network_one_alone { "one alone" "一个孤立" }
-    network_bridge { "a bridge" "桥" }
-    network_ring { "a ring" "环" }
-    network_chain { "a chain" "链" }
+    move_to_other_part(id: u64) { "Move peer {id} to the other side of the partition" "把节点 {id} 移到分区的另一侧" }
+    make_network { "Topology" "拓扑" }
+    network_whole { "full mesh" "全连通" }
+    network_two_parts { "partition" "分区" }
+    network_one_alone { "one isolated" "隔离一个" }
+    network_bridge { "bridge" "桥接" }
+    network_ring { "ring" "环形" }
+    network_chain { "chain" "链式" }
     bridge_over(id: u64) { "Bridge over {id}" "以 {id} 为桥" }
     faults_elsewhere {
         "For a single peer, link or message, select it in the picture: its buttons appear there."
@@ -107,8 +107,8 @@ impl Lang {
                 let parts = parts.join(" | ");
                 say!(
                     self,
-                    "The network is in {count} parts: {parts}",
-                    "网络分成 {count} 部分：{parts}"
+                    "The network has {count} partitions: {parts}",
+                    "网络有 {count} 个分区：{parts}"
                 )
             }
         }
@@ -136,7 +136,7 @@ impl Lang {
                 let part = percent(permille);
                 say!(
                     self,
-                    "{links} – {part} of the messages come very late",
+                    "{links} – {part} of the messages have a long delay",
                     "{links}：{part} 的消息严重迟到"
                 )
             }
@@ -144,7 +144,7 @@ impl Lang {
                 let part = percent(permille);
                 say!(
                     self,
-                    "{links} – {part} of the messages come again later",
+                    "{links} – {part} of the messages are replayed later",
                     "{links}：{part} 的消息稍后再次到达"
                 )
             }

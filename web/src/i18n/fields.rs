@@ -13,7 +13,7 @@ texts! {
     every_field_of(name: &str) { "Every field of {name}" "{name} 的全部字段" }
     known_of_others { "What it knows of the others" "它对其他节点的了解" }
     changed_by_last_event { "changed by the last event" "由上一个事件改变" }
-    no_fields { "There is nothing to show: the peer is down, or what you selected is too old." "没有可显示的内容：节点已停机，或所选内容已太旧。" }
+    no_fields { "There is nothing to show: the peer is down, or what you selected is too old." "没有可显示的内容：节点已宕机，或所选内容已太旧。" }
     why_it_happened { "Why it happened" "为什么发生" }
     event_title { "Event" "事件" }
     effects_title { "What it did" "它做了什么" }

@@ -10,14 +10,14 @@ impl Lang {
         self.ignored_for_terms_and_votes(reason)
             .or_else(|| self.ignored_in_replication(reason))
             .or_else(|| self.ignored_for_leadership_and_reads(reason))
-            .unwrap_or_else(|| say!(self, "there is no use for it", "没有用处"))
+            .unwrap_or_else(|| say!(self, "it does not apply", "没有用处"))
     }
 
     fn ignored_for_terms_and_votes(self, reason: &Ignored) -> Option<String> {
         Some(match reason {
             Ignored::LowerTerm { theirs, own, .. } => say!(
                 self,
-                "it is of the old term {theirs}, this is term {own}",
+                "it is from stale term {theirs}, and the current term is {own}",
                 "它属于旧任期 {theirs}，现在是任期 {own}"
             ),
             Ignored::LeaseInForce { ballot, leader: 0, remaining, .. } => {
@@ -41,30 +41,26 @@ impl Lang {
                 "it does not know the members yet, and asks for them",
                 "它还不知道成员有哪些，正在询问"
             ),
-            Ignored::NotMember(id) => say!(self, "peer {id} is no member", "节点 {id} 不是成员"),
-            Ignored::NotVoter(id) => say!(self, "peer {id} has no vote", "节点 {id} 没有投票权"),
+            Ignored::NotMember(id) => say!(self, "peer {id} is not a member", "节点 {id} 不是成员"),
+            Ignored::NotVoter(id) => say!(self, "peer {id} is not a voter", "节点 {id} 没有投票权"),
             Ignored::RepeatedVote { from, granted: true, .. } => {
-                say!(self, "peer {from} has said yes before", "节点 {from} 之前已经赞成")
+                say!(self, "peer {from} has already granted its vote", "节点 {from} 之前已经赞成")
             }
             Ignored::RepeatedVote { from, .. } => {
-                say!(self, "peer {from} has said no before", "节点 {from} 之前已经反对")
+                say!(self, "peer {from} has already denied its vote", "节点 {from} 之前已经反对")
             }
             Ignored::NotForRole { kind, role } => {
                 let (kind, role) = (self.short_paper_name(*kind), self.role(*role));
-                say!(
-                    self,
-                    "it is a {role} and has no use for this {kind}",
-                    "它是{role}，不需要 {kind}"
-                )
+                say!(self, "a {role} does not handle this {kind}", "它是{role}，不需要 {kind}")
             }
             Ignored::NotPromotable => say!(
                 self,
                 "it has no vote, or a snapshot waits to be saved",
-                "它不是投票者，或有快照等待落盘"
+                "它不是投票者，或有快照等待持久化"
             ),
             Ignored::UnappliedConfChange { applied, committed } => say!(
                 self,
-                "a change of members between entries {applied} and {committed} is not applied yet",
+                "a membership change between entries {applied} and {committed} is not applied yet",
                 "{applied} 与 {committed} 之间有一次成员变更已提交但未应用"
             ),
             Ignored::NoTermLeft(term) => {
@@ -120,17 +116,17 @@ impl Lang {
             }
             Ignored::StaleAcknowledgement { index, matched } => say!(
                 self,
-                "it has stored entry {index}, which is no news: {matched} is known to be there",
-                "它已保存条目 {index}，这并非新消息：早已得知到 {matched}"
+                "it acknowledges entry {index}, but matchIndex is already {matched}",
+                "它确认了条目 {index}，但 matchIndex 已经是 {matched}"
             ),
             Ignored::StaleRejection { rejected, matched, next } => say!(
                 self,
-                "it refuses entry {rejected}, which is an old answer: the logs agree up to {matched}, entry {next} is next",
-                "它拒绝条目 {rejected}，这是过时的响应：双方到 {matched} 为止一致，下一条是 {next}"
+                "its rejection of entry {rejected} is stale: matchIndex is {matched}, and nextIndex is {next}",
+                "它拒绝条目 {rejected}，这是过时的回复：matchIndex 是 {matched}，nextIndex 是 {next}"
             ),
             Ignored::DeniedEntry { from, matched } => say!(
                 self,
-                "peer {from} refuses entry {matched}, which it had stored, and will be asked again",
+                "peer {from} rejects entry {matched}, which it had acknowledged, and will be probed again",
                 "节点 {from} 拒绝了它确认过的 {matched}，稍后会再问一次"
             ),
             Ignored::NoSnapshotPending(id) => {
@@ -165,7 +161,7 @@ impl Lang {
         Some(match reason {
             Ignored::NoLeader(kind) => {
                 let kind = kind.as_str_name();
-                say!(self, "there is no leader to send {kind} on to", "没有领导者可转发 {kind}")
+                say!(self, "there is no leader to forward {kind} to", "没有领导者可转发 {kind}")
             }
             Ignored::TransferToLearner(id) => {
                 say!(
@@ -175,7 +171,11 @@ impl Lang {
                 )
             }
             Ignored::TransferInProgress(id) => {
-                say!(self, "it hands over to peer {id} already", "已在向节点 {id} 移交")
+                say!(
+                    self,
+                    "a leadership transfer to peer {id} is already in progress",
+                    "已在向节点 {id} 转移"
+                )
             }
             Ignored::TransferToSelf => {
                 say!(self, "the target leads already", "目标已是领导者")
@@ -187,13 +187,13 @@ impl Lang {
             ),
             Ignored::UnknownRead { position, sent } => say!(
                 self,
-                "it confirms round {position} of reads, and only {sent} were asked",
+                "it confirms read round {position}, but only {sent} were sent",
                 "它确认了第 {position} 轮读，而只发出过 {sent} 轮"
             ),
             Ignored::ReadWithoutContext(count) => say!(
                 self,
-                "an answer to a read has {count} entries, not one",
-                "读响应带有 {count} 个条目，而不是一个"
+                "a ReadIndex reply has {count} entries, not one",
+                "读回复带有 {count} 个条目，而不是一个"
             ),
             Ignored::OutdatedRead => {
                 say!(self, "it belongs to a read that no longer waits", "它对应的读请求已不再等待")

@@ -41,6 +41,18 @@ impl Lang {
         }
     }
 
+    /// Says who violated the invariant, and how: `Peer 1 sent before persisting.` `peer` is 0 if the
+    /// peer is unknown.
+    pub(crate) fn violation_title(self, invariant: Invariant, peer: u64) -> String {
+        let row = InvariantRow::of(invariant);
+        let did = (row.violation)(self.into());
+        match peer {
+            _ if row.timing.needs_judge() => say!(self, "The cluster {did}.", "集群{did}。"),
+            0 => say!(self, "A peer {did}.", "某个节点{did}。"),
+            _ => say!(self, "Peer {peer} {did}.", "节点 {peer} {did}。"),
+        }
+    }
+
     /// The texts for a violation.
     pub fn violation(self, violation: &Violation) -> ViolationWords {
         let Violation { invariant, at_us, peer, entry, evidence, .. } = violation;
@@ -50,12 +62,12 @@ impl Lang {
             0 => say!(
                 self,
                 "Invariant violated at {at}: {name} ({id})",
-                "{at} 时不变式被破坏：{name}（{id}）"
+                "{at} 时不变式被违反：{name}（{id}）"
             ),
             _ => say!(
                 self,
                 "Peer {peer} violates an invariant at {at}: {name} ({id})",
-                "节点 {peer} 在 {at} 破坏了不变式：{name}（{id}）"
+                "节点 {peer} 在 {at} 违反了不变式：{name}（{id}）"
             ),
         };
         let entry = entry.map(|id| self.at(id));

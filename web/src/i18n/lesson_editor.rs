@@ -12,8 +12,8 @@ texts! {
     lesson_labs { "Helps with these labs" "相关实验" }
     lesson_speed { "Speed" "速度" }
     speed_as_before { "as before" "保持原速" }
-    speed_always { "always the same" "固定速度" }
-    speed_ms { "Milliseconds in a second" "每秒的毫秒数" }
+    speed_always { "constant" "固定速度" }
+    speed_ms { "Milliseconds per second" "每秒的毫秒数" }
     texts_language { "Language of the texts" "文字的语言" }
     own_texts { "Your texts" "原文" }
 
@@ -33,7 +33,7 @@ texts! {
     highlight_entry(peer: u64, index: u64) { "entry {index} of peer {peer}" "节点 {peer} 的条目 {index}" }
     highlight_key(key: &str) { "key {key}" "键 {key}" }
 
-    goes_on_from_last { "Goes on from the step before" "从上一步继续" }
+    goes_on_from_last { "Continues from the previous step" "从上一步继续" }
     begins_at(time: &str) { "Begins at {time}" "从 {time} 开始" }
     goes_on_at(time: &str) { "Goes on at {time}" "到 {time} 继续" }
     go_on_now { "Go on at this time" "到此刻继续" }
@@ -42,7 +42,7 @@ texts! {
     time_runs_for(time: &str) { "time runs for {time}" "时间运行 {time}" }
     time_runs_on { "time runs on" "时间一直运行" }
     take_moment { "Begin with this picture" "从当前画面开始" }
-    drop_moment { "Go on from the step before" "改为从上一步继续" }
+    drop_moment { "Continue from the previous step" "改为从上一步继续" }
     time_of_step { "Then" "然后" }
     play_ms { "Milliseconds" "毫秒" }
     end_rule { "The run ends when this breaks" "违反此不变式时运行结束" }
@@ -107,7 +107,7 @@ texts! {
     copy_lesson_link { "Copy link to the lesson" "复制课程链接" }
     save_lesson { "Save lesson as file" "将课程保存为文件" }
     lesson_too_long { "The lesson is too long for a link: save it as a file" "课程太长，无法放进链接：请保存为文件" }
-    throw_draft { "Throw draft away" "丢弃草稿" }
+    throw_draft { "Discard draft" "丢弃草稿" }
     close_draft { "Stop writing" "停止编写" }
     lesson_refused(why: &str) { "The lesson cannot be shared yet: {why}" "课程还不能分享：{why}" }
 
@@ -153,7 +153,7 @@ impl Lang {
             Check::Leads { .. } => say!(self, &"a peer leads", &"某节点领导"),
             Check::Leaders { .. } => say!(self, &"the number of leaders", &"领导者个数"),
             Check::Role { .. } => say!(self, &"a peer has a role", &"某节点的角色"),
-            Check::SplitVote { .. } => say!(self, &"a split vote", &"选票瓜分"),
+            Check::SplitVote { .. } => say!(self, &"a split vote", &"平票"),
             Check::Term { .. } => say!(self, &"the term is at least", &"任期至少为"),
             Check::Value { .. } => say!(self, &"a key has a value", &"键有某个值"),
             Check::Committed { .. } => say!(self, &"a peer has committed up to", &"某节点提交到"),
@@ -165,19 +165,19 @@ impl Lang {
             Check::LastEntry { .. } => say!(self, &"a log ends with an entry", &"日志以某条目结尾"),
             Check::Agree => say!(self, &"all logs agree", &"所有日志一致"),
             Check::Truncated { .. } => {
-                say!(self, &"a peer has dropped its log", &"某节点截断了日志")
+                say!(self, &"a peer has compacted its log", &"某节点压缩了日志")
             }
             Check::Sending { .. } => say!(self, &"how the leader sends", &"领导者的发送方式"),
             Check::Up { .. } => say!(self, &"a peer runs", &"某节点在运行"),
-            Check::Down { .. } => say!(self, &"a peer is down", &"某节点已停机"),
-            Check::Started { .. } => say!(self, &"a peer has started again", &"某节点重新启动过"),
+            Check::Down { .. } => say!(self, &"a peer is down", &"某节点已宕机"),
+            Check::Started { .. } => say!(self, &"a peer has restarted", &"某节点重新启动过"),
             Check::Cut { .. } => say!(self, &"a link is cut", &"某链路断开"),
             Check::Member { .. } => say!(self, &"a peer is a member", &"某节点的成员身份"),
             Check::Joint => say!(self, &"the configuration is joint", &"处于联合配置"),
             Check::Read { .. } => say!(self, &"a read gave a value", &"读到某个值"),
             Check::Requests { .. } => say!(self, &"the number of requests", &"请求个数"),
             Check::Unanswered { .. } => say!(self, &"a read waits", &"有读请求在等待"),
-            Check::Violation { .. } => say!(self, &"an invariant is violated", &"有不变式被破坏"),
+            Check::Violation { .. } => say!(self, &"an invariant is violated", &"有不变式被违反"),
             Check::Time { .. } => say!(self, &"time has passed", &"时间已到"),
             Check::Voted { .. } => say!(self, &"a peer has voted", &"某节点投过票"),
             Check::All { .. } => say!(self, &"all of these hold", &"以下全部成立"),

@@ -71,14 +71,14 @@ texts! {
     preview_of_embed { "How it looks in a web page" "在网页中的样子" }
     the_server { "Server" "服务器" }
     server(id: u64) { "Server {id}" "服务器 {id}" }
-    no_answer { "no answer" "没有回答" }
+    no_answer { "no reply" "没有回复" }
     column_answer { "vote?" "投票？" }
     column_vote { "vote" "投给" }
     on_the_disks { "On disk" "磁盘上" }
     disks_in_indexed_db { "Five disks, in this browser’s IndexedDB" "五个磁盘，在此浏览器的 IndexedDB 中" }
     story_disks {
-        "Every peer saves its term, vote and log before it answers. Here, the five disks are in your browser’s IndexedDB."
-        "每个节点都先保存任期、投票和日志，然后才回答。这里的五个磁盘就在你浏览器的 IndexedDB 中。"
+        "Every peer persists its term, vote and log before it replies. Here, the five disks are in your browser’s IndexedDB."
+        "每个节点都先保存任期、投票和日志，然后才回复。这里的五个磁盘就在你浏览器的 IndexedDB 中。"
     }
     story_reload { "Cut the power to all five: reload the page." "让五个节点同时断电：刷新页面。" }
     story_restored {
@@ -132,7 +132,7 @@ impl Lang {
             Check::SplitVote { at_least } => say!(
                 self,
                 "{at_least} candidates of one term, and no leader of it",
-                "同一任期有 {at_least} 个候选人而没有领导者"
+                "同一任期有 {at_least} 个候选者而没有领导者"
             ),
             Check::Term { peer: None, at_least, at_most } => {
                 let range = self.at_least_at_most(*at_least, *at_most);
@@ -196,8 +196,8 @@ impl Lang {
             Check::Agree => say!(self, "all logs are the same", "所有日志一致"),
             Check::Truncated { peer, at_least } => say!(
                 self,
-                "peer {peer} has dropped its log up to {at_least} or further",
-                "节点 {peer} 的日志至少截断到 {at_least}"
+                "peer {peer} has compacted its log up to {at_least} or further",
+                "节点 {peer} 的日志至少压缩到 {at_least}"
             ),
             Check::Sending { to, by } => {
                 let by = self.sending(*by);
@@ -208,7 +208,7 @@ impl Lang {
                 )
             }
             Check::Up { peer } => say!(self, "peer {peer} runs", "节点 {peer} 在运行"),
-            Check::Down { peer } => say!(self, "peer {peer} is down", "节点 {peer} 已停机"),
+            Check::Down { peer } => say!(self, "peer {peer} is down", "节点 {peer} 已宕机"),
             Check::Started { peer, at_least } => say!(
                 self,
                 "peer {peer} has started {at_least} times or more",
@@ -244,16 +244,16 @@ impl Lang {
                 say!(
                     self,
                     "a read has waited for peer {peer} for {ms} ms or longer",
-                    "有读请求等待节点 {peer} 回答至少 {ms} 毫秒"
+                    "有读请求等待节点 {peer} 回复至少 {ms} 毫秒"
                 )
             }
             Check::Violation { rule: None } => {
-                say!(self, "an invariant is violated", "有不变式被破坏")
+                say!(self, "an invariant is violated", "有不变式被违反")
             }
             Check::Violation { rule: Some(rule) } => {
                 let known = Invariant::TABLE.iter().find(|known| known.id() == rule);
                 let name = known.map_or("", |known| self.invariant(*known).name);
-                say!(self, "invariant {rule} is violated: {name}", "不变式 {rule} 被破坏：{name}")
+                say!(self, "invariant {rule} is violated: {name}", "不变式 {rule} 被违反：{name}")
             }
             Check::Time { at_least_us } => {
                 let ms = at_least_us / 1_000;
@@ -308,8 +308,8 @@ impl Lang {
     pub(crate) fn peer_role(self, role: PeerRole) -> &'static str {
         match role {
             PeerRole::Follower => say!(self, &"follower", &"跟随者"),
-            PeerRole::PreCandidate => say!(self, &"pre-candidate", &"预候选人"),
-            PeerRole::Candidate => say!(self, &"candidate", &"候选人"),
+            PeerRole::PreCandidate => say!(self, &"pre-candidate", &"预候选者"),
+            PeerRole::Candidate => say!(self, &"candidate", &"候选者"),
             PeerRole::Leader => say!(self, &"leader", &"领导者"),
         }
     }

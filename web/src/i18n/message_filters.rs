@@ -36,7 +36,7 @@ texts! {
     effect_delay { "Delay" "延迟" }
     effect_slow { "Slow" "放慢" }
     effect_duplicate { "Duplicate" "复制" }
-    effect_storm { "Start a storm" "发起请求风暴" }
+    effect_storm { "Retry storm" "发起请求风暴" }
     every_message { "every" "每条" }
     next_message { "the next" "下一条" }
     next_messages(count: u32) { "the next {count}" "接下来 {count} 条" }
@@ -78,7 +78,7 @@ impl Lang {
         }
         match kind {
             MessageKind::Appends => say!(self, &"append", &name),
-            MessageKind::Answers => say!(self, &"answer to an append", &name),
+            MessageKind::Answers => say!(self, &"append reply", &name),
             MessageKind::Heartbeats => say!(self, &"heartbeat", &name),
             MessageKind::Votes => say!(self, &"vote", &name),
             MessageKind::Snapshots => say!(self, &"snapshot", &name),

@@ -23,13 +23,13 @@ impl Lang {
             (MsgAppendResponse, true) => {
                 say!(
                     self,
-                    "Peer {from} says no: the entry before does not match",
+                    "Peer {from} rejects: the previous entry does not match",
                     "节点 {from} 拒绝：前一个条目不符"
                 )
             }
             (MsgHeartbeat, _) => say!(self, "Heartbeat to peer {to}", "发给节点 {to} 的心跳"),
             (MsgHeartbeatResponse, _) => {
-                say!(self, "Peer {from} has heard the heartbeat", "节点 {from} 收到了心跳")
+                say!(self, "Peer {from} acknowledges the heartbeat", "节点 {from} 收到了心跳")
             }
             (MsgRequestVote, _) => {
                 say!(
@@ -40,14 +40,14 @@ impl Lang {
             }
             (MsgRequestPreVote, _) => say!(
                 self,
-                "Peer {from} asks whether peer {to} would vote for it",
+                "Peer {from} asks peer {to} for a pre-vote",
                 "节点 {from} 询问节点 {to} 是否会投票给它"
             ),
             (MsgRequestVoteResponse | MsgRequestPreVoteResponse, false) => {
-                say!(self, "Peer {from} says yes to peer {to}", "节点 {from} 同意节点 {to}")
+                say!(self, "Peer {from} grants peer {to}’s request", "节点 {from} 同意节点 {to}")
             }
             (MsgRequestVoteResponse | MsgRequestPreVoteResponse, true) => {
-                say!(self, "Peer {from} says no to peer {to}", "节点 {from} 拒绝节点 {to}")
+                say!(self, "Peer {from} denies peer {to}’s request", "节点 {from} 拒绝节点 {to}")
             }
             (MsgSnapshot, _) => say!(self, "Snapshot for peer {to}", "发给节点 {to} 的快照"),
             (MsgTimeoutNow, _) => {
@@ -91,58 +91,58 @@ impl Lang {
             (Some(MsgAppend), _) if message.is_some_and(|message| !message.entries.is_empty()) => {
                 say!(
                     self,
-                    &"A copy of what the leader has written down.",
-                    &"领导者所写内容的副本。"
+                    &"The leader replicates entries of its log.",
+                    &"领导者复制自己日志中的条目。"
                 )
             }
             (Some(MsgAppend | MsgHeartbeat), _) => say!(
                 self,
-                &"It says that the leader is there, and up to where the log is committed.",
+                &"It shows that the leader is alive, and carries its commit index.",
                 &"它表示领导者还在，并告知日志已提交到哪里。"
             ),
             (Some(MsgHeartbeatResponse), _) => say!(
                 self,
-                &"It says that the peer is there, and still follows this leader.",
+                &"It shows that the peer is alive, and still follows this leader.",
                 &"它表示该节点还在，并仍跟随这个领导者。"
             ),
             (Some(MsgAppendResponse), false) => say!(
                 self,
-                &"Once a majority has stored an entry of the leader's own term, the leader commits it.",
-                &"多数派保存了当前任期的条目后，领导者就提交它。"
+                &"It raises the follower's matchIndex, from which the leader computes what is committed.",
+                &"它提高跟随者的 matchIndex，领导者据此算出哪些条目已提交。"
             ),
             (Some(MsgAppendResponse), true) => say!(
                 self,
-                &"The leader tries again with an earlier entry.",
+                &"The leader lowers nextIndex and retries.",
                 &"领导者会用更早的条目再试一次。"
             ),
             (Some(MsgRequestVote), _) => say!(
                 self,
-                &"A peer says yes once a term, and only to a log that is at least as new as its own.",
-                &"每个节点在一个任期内只同意一次，而且对方的日志不能比自己的旧。"
+                &"It carries the candidate's term, and the index and term of its last entry.",
+                &"它带有候选者的任期，以及其最后一个条目的索引和任期。"
             ),
             (Some(MsgRequestPreVote), _) => say!(
                 self,
-                &"The answer binds nobody: only with a majority does a real election begin.",
-                &"回答没有约束力：得到多数同意后才开始真正的选举。"
+                &"A pre-vote changes no term or vote. The election starts only if a majority grants it.",
+                &"回复没有约束力：得到多数同意后才开始真正的选举。"
             ),
             (Some(MsgRequestVoteResponse), false) => say!(
                 self,
-                &"With a majority of these the candidate leads.",
-                &"得到多数同意后，候选人成为领导者。"
+                &"The candidate adds this vote to its count.",
+                &"候选者把这一票计入票数。"
             ),
             (Some(MsgRequestVoteResponse), true) => say!(
                 self,
-                &"It has voted or knows a leader in this term, or its log is newer.",
-                &"它在本任期已投过票或已有领导者，或它的日志较新。"
+                &"It has voted for another peer or knows a leader in this term, or its log is more up-to-date.",
+                &"它在本任期已投给其他节点或已有领导者，或它的日志较新。"
             ),
             (Some(MsgRequestPreVoteResponse), _) => say!(
                 self,
-                &"With a majority of yeses a real election begins.",
+                &"The election starts once a majority grants the pre-vote.",
                 &"得到多数同意后，真正的选举才开始。"
             ),
             (Some(MsgSnapshot), _) => say!(
                 self,
-                &"Everything up to an entry at once, for a peer that lacks too much.",
+                &"The state up to an entry, for a peer that needs entries that were compacted.",
                 &"把某个条目之前的全部状态一次发给落后太多的节点。"
             ),
             _ => say!(self, &"Messages between peers.", &"节点之间的消息。"),

@@ -37,27 +37,27 @@ impl Lang {
         use MessageType::*;
         match kind {
             MsgAppend => "AppendEntries",
-            MsgAppendResponse => say!(self, &"AppendEntries reply", &"AppendEntries 响应"),
+            MsgAppendResponse => say!(self, &"AppendEntries reply", &"AppendEntries 回复"),
             MsgHeartbeat => say!(
                 self,
                 &"heartbeat (in the paper an empty AppendEntries, which also checks the log)",
                 &"心跳（论文中是空的 AppendEntries，并会检查日志）"
             ),
-            MsgHeartbeatResponse => say!(self, &"heartbeat reply", &"心跳响应"),
+            MsgHeartbeatResponse => say!(self, &"heartbeat reply", &"心跳回复"),
             MsgRequestVote => "RequestVote",
-            MsgRequestVoteResponse => say!(self, &"RequestVote reply", &"RequestVote 响应"),
+            MsgRequestVoteResponse => say!(self, &"RequestVote reply", &"RequestVote 回复"),
             MsgRequestPreVote => {
                 say!(self, &"Pre-Vote (thesis 9.6)", &"预投票（Pre-Vote，博士论文 9.6）")
             }
-            MsgRequestPreVoteResponse => say!(self, &"Pre-Vote reply", &"预投票响应"),
+            MsgRequestPreVoteResponse => say!(self, &"Pre-Vote reply", &"预投票回复"),
             MsgSnapshot => "InstallSnapshot",
             MsgTimeoutNow => {
                 say!(self, &"TimeoutNow (thesis 3.10)", &"TimeoutNow（博士论文 3.10）")
             }
-            MsgTransferLeader => say!(self, &"leadership transfer", &"领导权移交"),
+            MsgTransferLeader => say!(self, &"leadership transfer", &"领导权转移"),
             MsgReadIndex => say!(self, &"read index", &"读索引（read index）"),
-            MsgReadIndexResp => say!(self, &"read index reply", &"读索引响应"),
-            MsgPropose => say!(self, &"proposal", &"提议"),
+            MsgReadIndexResp => say!(self, &"read index reply", &"读索引回复"),
+            MsgPropose => say!(self, &"proposal", &"提案"),
             MsgHup => say!(self, &"campaign (local)", &"竞选（本地）"),
             MsgBeat => say!(self, &"send heartbeats (local)", &"发送心跳（本地）"),
             MsgCheckQuorum => say!(self, &"check the quorum (local)", &"检查多数派（本地）"),
@@ -108,7 +108,7 @@ impl Lang {
             let (number, end) = (chunk.number + 1, At(EntryId::new(chunk.term, chunk.index)));
             return say!(
                 self,
-                "Snapshot piece {number} {from}→{to}, up to {end}",
+                "Snapshot chunk {number} {from}→{to}, up to {end}",
                 "快照第 {number} 片 {from}→{to}，到 {end} 为止"
             );
         }
@@ -117,24 +117,24 @@ impl Lang {
             let what = match SnapshotProgress::try_from(ack.progress) {
                 Ok(SnapshotProgress::Complete) => say!(self, "it is complete", "已完整"),
                 Ok(SnapshotProgress::Refused) => say!(self, "it is refused", "被拒绝"),
-                _ => say!(self, "piece {next} is next", "下一片是第 {next} 片"),
+                _ => say!(self, "chunk {next} is next", "下一片是第 {next} 片"),
             };
             return say!(
                 self,
-                "Snapshot answer {from}→{to}: {what}",
-                "快照回应 {from}→{to}：{what}"
+                "Snapshot reply {from}→{to}: {what}",
+                "快照回复 {from}→{to}：{what}"
             );
         }
         if envelope.is_tombstone {
             return say!(
                 self,
-                "Word {from}→{to} that the receiver was removed",
+                "Notice {from}→{to}: the receiver was removed",
                 "通知 {from}→{to}：接收者已被移除"
             );
         }
         say!(
             self,
-            "Question {from}→{to}: was the sender removed?",
+            "Query {from}→{to}: was the sender removed?",
             "询问 {from}→{to}：发送者是否已被移除？"
         )
     }
@@ -179,7 +179,7 @@ impl Lang {
                 if reject { say!(self, &"no", &"反对") } else { say!(self, &"yes", &"赞成") }.into()
             }
             (Ok(MsgHeartbeat), true) => {
-                say!(self, "commit {commit}, no majority answers", "提交 {commit}，没有多数派应答")
+                say!(self, "commit {commit}, no quorum replies", "提交 {commit}，没有多数派回复")
             }
             (Ok(MsgHeartbeat), false) => say!(self, "commit {commit}", "提交 {commit}"),
             (Ok(MsgHeartbeatResponse), true) => {
@@ -198,7 +198,7 @@ impl Lang {
             (Ok(MsgPropose), _) => self.entries(count),
             (Ok(MsgTransferLeader), _) => {
                 let heir = message.from;
-                say!(self, "to peer {heir}", "移交给节点 {heir}")
+                say!(self, "to peer {heir}", "转移给节点 {heir}")
             }
             _ => String::new(),
         }
@@ -242,7 +242,7 @@ impl Lang {
             add(say!(self, &"commit term", &"提交条目的任期"), term);
         }
         if message.reject && message.msg_type == i32::from(MessageType::MsgHeartbeat) {
-            add(say!(self, &"majority answers", &"多数派应答"), say!(self, "no", "否"));
+            add(say!(self, &"quorum replies", &"多数派回复"), say!(self, "no", "否"));
         } else if message.reject {
             add(say!(self, &"reject", &"拒绝"), say!(self, "yes", "是"));
             add(say!(self, &"reject hint", &"拒绝提示"), message.reject_hint.to_string());
@@ -384,7 +384,7 @@ impl Lang {
     fn proposed_by_admin(self, admin: &AdminRequest) -> String {
         if let Some(compact) = &admin.compact_log {
             let end = At(EntryId::new(compact.compact_term, compact.compact_index));
-            return say!(self, "drop the log up to {end}", "丢弃到 {end} 为止的日志");
+            return say!(self, "compact the log up to {end}", "把日志压缩到 {end}");
         }
         if admin.change_peer.is_some() || admin.change_peer_v2.is_some() {
             return say!(self, "membership change", "成员变更");

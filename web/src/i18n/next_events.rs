@@ -9,14 +9,14 @@ texts! {
     up_to_you { "What happens next is up to you" "接下来发生什么，由你决定" }
     take_step { "Step" "单步" }
     messages_in_flight { "Messages in flight" "在途消息" }
-    no_message_in_flight { "No message is on its way between the peers." "节点之间没有在途消息。" }
+    no_message_in_flight { "No message is in flight between the peers." "节点之间没有在途消息。" }
     later_messages(count: usize) { "and {count} more" "还有 {count} 条" }
     deliver_message { "Deliver" "送达" }
     hold_message { "Hold" "扣住" }
     message_is_held { "Held" "已扣住" }
     drop_message { "Drop" "丢弃" }
     obstacle_cut { "the link is cut" "链路已切断" }
-    obstacle_down { "the receiver is down" "接收方已停机" }
+    obstacle_down { "the receiver is down" "接收方已宕机" }
     obstacle_loss { "will be lost" "将会丢失" }
     or_time_out { "Or let an election timeout run out" "或者让一个节点选举超时" }
     time_out_peer(id: u64) { "Election timeout of peer {id}" "让节点 {id} 选举超时" }
@@ -42,7 +42,7 @@ impl Lang {
             return (self.paper_name(MsgSnapshot), format!("lastIncludedIndex {}", chunk.index));
         }
         if envelope.snapshot_ack.is_some() {
-            return (say!(self, &"InstallSnapshot reply", &"InstallSnapshot 响应"), String::new());
+            return (say!(self, &"InstallSnapshot reply", &"InstallSnapshot 回复"), String::new());
         }
         let Some(message) = envelope.message.as_deref() else { return ("", self.flight(flight)) };
         let (kind, index, term) = (message.msg_type(), message.index, message.term);

@@ -9,15 +9,15 @@ texts! {
     puzzles { "Puzzles" "谜题" }
     puzzles_hint {
         "Each cluster has a hidden bug. Provoke it, then name it."
-        "每个集群都藏着一个缺陷。先让它暴露，再说出它是什么。"
+        "每个集群都藏着一个错误。先让它暴露，再说出它是什么。"
     }
     puzzle_number(number: usize) { "Puzzle {number}" "谜题 {number}" }
     puzzle_title(number: usize, title: &str) { "Puzzle {number}: {title}" "谜题 {number}：{title}" }
-    with_hidden_bug { "with a hidden bug" "藏着一个缺陷" }
+    with_hidden_bug { "with a hidden bug" "藏着一个错误" }
     leave_puzzle { "Leave the puzzle" "离开谜题" }
     back_to_puzzle { "Back to the puzzle" "回到谜题" }
     no_puzzle(id: &str) { "there is no puzzle {id}" "没有谜题 {id}" }
-    puzzle_hides_bugs { "The list of bugs is closed during a puzzle." "解谜期间不能查看缺陷列表。" }
+    puzzle_hides_bugs { "The list of bugs is closed during a puzzle." "解谜期间不能查看错误列表。" }
     not_in_puzzle(moves: usize) {
         "A puzzle takes up to {moves} single moves in your own run, after its set-up, and no fault that breaks even a correct Raft."
         "谜题只接受你在自己的运行中、在布置完成之后的单个操作，最多 {moves} 步，也不接受连正确的 Raft 都承受不了的故障。"
@@ -35,21 +35,21 @@ texts! {
     undo_last_move { "Undo the last move" "撤销最后一步" }
     show_hint { "Show a hint" "显示一条提示" }
     show_last_hint { "Show the last hint" "显示最后一条提示" }
-    what_is_the_bug { "Invariant violated. What is the bug?" "不变式被破坏了。缺陷是什么？" }
+    what_is_the_bug { "Invariant violated. What is the bug?" "不变式被违反了。错误是什么？" }
     cause_breaks_nothing(key: &str) {
         "Not {key}: with that bug, your moves violate no invariant."
-        "不是 {key}：如果是那个缺陷，你的操作不会破坏任何不变式。"
+        "不是 {key}：如果是那个错误，你的操作不会违反任何不变式。"
     }
     cause_breaks_other(key: &str, rule: &str) {
         "Not {key}: with that bug, your moves violate only a different invariant: {rule}."
-        "不是 {key}：如果是那个缺陷，你的操作只会破坏另一条不变式：{rule}。"
+        "不是 {key}：如果是那个错误，你的操作只会违反另一条不变式：{rule}。"
     }
     cause_breaks_same(key: &str) {
         "Not {key}, although your moves would expose that bug too. Fewer moves tell the two apart."
-        "不是 {key}，不过你的操作也会暴露那个缺陷。用更少的操作就能区分两者。"
+        "不是 {key}，不过你的操作也会暴露那个错误。用更少的操作就能区分两者。"
     }
     watch_that_run { "Watch that run" "观看那次运行" }
-    watching_other_bug { "Your moves, on a Raft with this bug instead:" "你的操作，换到有这个缺陷的 Raft 上：" }
+    watching_other_bug { "Your moves, on a Raft with this bug instead:" "你的操作，换到有这个错误的 Raft 上：" }
     watching_correct_raft { "Your moves, on a correct Raft" "你的操作，在正确的 Raft 上" }
     back_to_my_run { "Back to my run" "回到我的运行" }
     play_on_correct_raft { "Play my moves on a correct Raft" "在正确的 Raft 上重放我的操作" }
@@ -109,7 +109,7 @@ texts! {
     same_moves_as(other: &str) { "same moves as {other}" "与 {other} 的操作相同" }
     line_of_paste(line: usize) { "line {line} of the pasted text" "所粘贴文字的第 {line} 行" }
     result_solved { "Solved" "已解出" }
-    result_without_cause { "Rule broken, cause not named" "破坏了规则，未说出原因" }
+    result_without_cause { "Rule broken, cause not named" "违反了不变式，未说出原因" }
     result_not_solved { "Not solved" "未解出" }
     result_replaying { "Replaying…" "正在重放…" }
     result_cut_short { "the link is cut short or damaged" "链接不完整或已损坏" }
@@ -127,8 +127,8 @@ texts! {
         "the run has more than {moves} moves or {minutes} minutes"
         "运行超过了 {moves} 步或 {minutes} 分钟"
     }
-    row_solved { "The moves violate the puzzle’s invariant, and the cause is right." "这些操作破坏了谜题指定的不变式，原因也说对了。" }
-    row_without_cause { "The moves violate the puzzle’s invariant, but no guess names the bug." "这些操作破坏了谜题指定的不变式，但没有说对缺陷。" }
+    row_solved { "The moves violate the puzzle’s invariant, and the cause is right." "这些操作违反了谜题指定的不变式，原因也说对了。" }
+    row_without_cause { "The moves violate the puzzle’s invariant, but no guess names the bug." "这些操作违反了谜题指定的不变式，但没有说对错误。" }
     row_not_solved { "Ten seconds after the last move, the puzzle’s invariant still holds." "最后一步之后十秒，谜题指定的不变式仍然成立。" }
     row_unreadable(line: usize) { "It is in line {line} of the pasted text. Ask for the link again." "它在所粘贴文字的第 {line} 行。请对方重新发送链接。" }
     watch_this_run { "Watch this run" "观看这次运行" }
@@ -179,17 +179,17 @@ impl Lang {
         match bug {
             1 => say!(self, &"A leader commits entries of earlier terms by counting replicas.", &"领导者靠数副本来提交之前任期的条目。"),
             4 => say!(self, &"A peer can vote twice in one term.", &"节点可以在一个任期内投两次票。"),
-            5 => say!(self, &"Voters do not look at the candidate’s log.", &"投票者不看候选人的日志。"),
+            5 => say!(self, &"Voters do not look at the candidate’s log.", &"投票者不看候选者的日志。"),
             6 => say!(self, &"Voters compare only the lengths of two logs.", &"投票者只比较两份日志的长度。"),
             7 => say!(self, &"Voters compare only the last terms of two logs.", &"投票者只比较两份日志最后的任期。"),
             8 => say!(self, &"Each AppendEntries deletes the entries after its own.", &"每个 AppendEntries 都删除它所带条目之后的条目。"),
-            11 => say!(self, &"A new leader answers reads before its no-op is committed.", &"新领导者在空条目提交之前就回答读请求。"),
-            12 => say!(self, &"A leader answers reads without hearing from a majority.", &"领导者没有得到多数派的确认就回答读请求。"),
+            11 => say!(self, &"A new leader serves reads before its no-op is committed.", &"新领导者在空条目提交之前就处理读请求。"),
+            12 => say!(self, &"A leader serves reads without hearing from a majority.", &"领导者没有得到多数派的确认就处理读请求。"),
             16 => say!(self, &"A leader counts a rejected AppendEntries as stored.", &"领导者把被拒绝的 AppendEntries 算作已保存。"),
-            19 => say!(self, &"A candidate counts a vote from an earlier term.", &"候选人把之前任期的选票也算上。"),
+            19 => say!(self, &"A candidate counts a vote from an earlier term.", &"候选者把之前任期的选票也算上。"),
             23 => say!(self, &"A follower keeps entries that conflict with the leader’s.", &"跟随者保留与领导者冲突的条目。"),
             25 => say!(self, &"The consistency check ignores prevLogTerm.", &"一致性检查忽略 prevLogTerm。"),
-            30 => say!(self, &"A read is answered before earlier writes are applied.", &"之前的写入还没应用，读请求就得到了回答。"),
+            30 => say!(self, &"A read is served before earlier writes are applied.", &"之前的写入还没应用，读请求就得到了回复。"),
             35 => say!(self, &"A vote that arrives twice is counted twice.", &"到达两次的选票被算了两次。"),
             84 => say!(self, &"A heartbeat makes a follower commit all that it has.", &"心跳让跟随者提交它拥有的全部条目。"),
             _ => "",

@@ -14,29 +14,29 @@ texts! {
     request_and_answer(client: &str, request: &str, answer: &str) {
         "{client}: {request} → {answer}" "{client}：{request} → {answer}"
     }
-    has_no_answer { "no reply" "没有回答" }
+    has_no_answer { "no reply" "没有回复" }
     at_time(time: &str) { "at {time}" "{time} 时" }
     asked_at(time: &str) { "Sent at {time}." "在 {time} 发出。" }
     asked_and_answered_at(from: &str, to: &str) {
-        "Sent at {from}, reply at {to}." "在 {from} 发出，在 {to} 得到回答。"
+        "Sent at {from}, reply at {to}." "在 {from} 发出，在 {to} 得到回复。"
     }
     calls_made(count: usize) { "Calls: {count}." "调用次数：{count}。" }
     read_here { "read here" "在这里读取" }
     read_without_entry { "read here, with no entry" "在这里读取，没有条目" }
-    answered_here { "replied here" "在这里回答" }
+    answered_here { "replied here" "在这里回复" }
     snapshot_word { "snapshot" "快照" }
-    answers_checked { "All replies to clients. " "给客户端的全部回答。" }
+    answers_checked { "All replies to clients. " "给客户端的全部回复。" }
     rules_without_internals(ids: &str) {
         "{ids}: the recording lacks the required data. " "{ids}：运行记录中没有所需的内容。"
     }
-    answers_not_judged { "The replies were not checked" "这些回答没有被检查" }
+    answers_not_judged { "The replies were not checked" "这些回复没有被检查" }
     answers_not_judged_hint {
         "The recording is incomplete, no request got a reply, or too many requests overlap."
-        "运行记录缺少一些行、没有请求得到回答，或者同时进行的请求太多。"
+        "运行记录缺少一些行、没有请求得到回复，或者同时进行的请求太多。"
     }
     choose_a_request {
         "Click a request to jump to its reply. A line connects each write to its entry."
-        "点击请求可前往它的回答。细线从写入连到它的条目。"
+        "点击请求可前往它的回复。细线从写入连到它的条目。"
     }
     back_to_finding { "Show the finding" "查看发现的问题" }
 }

@@ -39,7 +39,7 @@ texts! {
         "{ids}: no {content}; {remedy}. " "{ids}：没有{content}，{remedy}。"
     }
     rules_never_recorded(ids: &str) {
-        "{ids}: the recording shows no clients, disks or timers. " "{ids}：运行记录不包含客户端、磁盘和计时器。"
+        "{ids}: the recording shows no clients, disks or timers. " "{ids}：运行记录不包含客户端、磁盘和定时器。"
     }
     in_functions(names: &str) { "In {names}" "位于 {names}" }
     stalled_badge { "Stalled" "停滞" }
@@ -53,14 +53,14 @@ texts! {
     show_first_in_diagram { "Show it in the diagram" "在时空图中查看" }
     failed_without_rule {
         "The test failed, but no checked invariant was violated"
-        "测试失败了，但能检查的不变式都没有被破坏"
+        "测试失败了，但能检查的不变式都没有被违反"
     }
     counts_steps { "This test has no clock, so time is measured in steps. " "这个测试没有时钟，所以时间按步计算。" }
     staged_by_test {
         "Invariants are not checked where the test itself acts as a peer. "
         "测试自己扮演节点的部分不检查不变式。"
     }
-    no_judged_rule_broken { "No checked invariant was violated" "能检查的不变式都没有被破坏" }
+    no_judged_rule_broken { "No checked invariant was violated" "能检查的不变式都没有被违反" }
     test_has_passed { "The test passed." "测试通过。" }
     test_has_failed { "The test failed." "测试失败。" }
     lessons_on_mistake { "Learn more in a lesson:" "在课程中了解更多：" }
@@ -79,7 +79,7 @@ texts! {
     fact_stored_on { "Stored on" "保存于" }
     fact_committed_on { "Committed on" "已提交于" }
     never_received { "never received" "无人收到" }
-    answers_request(request: &str) { "In reply to: {request}" "它回答的是：{request}" }
+    answers_request(request: &str) { "In reply to: {request}" "它回复的是：{request}" }
     no_cut_recorded { "The recording shows no partition here." "运行记录中这里没有被切断。" }
     no_reason_recorded {
         "A recording shows what a peer did, not why. These are its lines:"

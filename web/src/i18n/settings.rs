@@ -47,14 +47,10 @@ fn elections(lang: Lang, name: &str) -> Option<Row> {
     Some(match name {
         "heartbeat_tick" => (
             say!(lang, &"Heartbeat", &"心跳间隔"),
-            say!(
-                lang,
-                &"How often the leader says that it is there",
-                &"领导者每隔多久表明自己还在"
-            ),
+            say!(lang, &"How often the leader sends heartbeats", &"领导者每隔多久表明自己还在"),
         ),
         "election_tick" => (
-            say!(lang, &"Election time-out", &"选举超时"),
+            say!(lang, &"Election timeout", &"选举超时"),
             say!(
                 lang,
                 &"How long a peer waits for a leader before it asks for votes",
@@ -62,19 +58,19 @@ fn elections(lang: Lang, name: &str) -> Option<Row> {
             ),
         ),
         "pre_vote" => (
-            say!(lang, &"Ask first", &"预投票"),
+            say!(lang, &"Pre-vote", &"预投票"),
             say!(
                 lang,
-                &"A peer first asks whether it would win, so one that returns disturbs nobody (pre-vote)",
+                &"A peer checks that it could win before it raises its term, so rejoining is not disruptive",
                 &"节点先询问能否当选，这样归来的节点不会干扰集群（pre-vote）"
             ),
         ),
         "check_quorum" => (
-            say!(lang, &"Give up without a majority", &"失去多数派时退位"),
+            say!(lang, &"Check-quorum", &"失去多数派时退位"),
             say!(
                 lang,
-                &"A leader steps down if too few peers answer it (check quorum)",
-                &"领导者得不到多数派的回应时主动退位（check quorum）"
+                &"A leader steps down if it does not hear from a majority",
+                &"领导者得不到多数派的回复时主动退位（check quorum）"
             ),
         ),
         _ => return None,
@@ -84,7 +80,7 @@ fn elections(lang: Lang, name: &str) -> Option<Row> {
 fn network(lang: Lang, name: &str) -> Option<Row> {
     Some(match name {
         "latency" => (
-            say!(lang, &"Delay", &"网络延迟"),
+            say!(lang, &"Latency", &"网络延迟"),
             say!(
                 lang,
                 &"How long a message travels between two peers",
@@ -100,7 +96,7 @@ fn network(lang: Lang, name: &str) -> Option<Row> {
             ),
         ),
         "far_latency" => (
-            say!(lang, &"Delay to far peers", &"到远处节点的延迟"),
+            say!(lang, &"Latency to far peers", &"到远处节点的延迟"),
             say!(
                 lang,
                 &"How long a message from or to them travels",
@@ -108,7 +104,7 @@ fn network(lang: Lang, name: &str) -> Option<Row> {
             ),
         ),
         "loss_permille" => (
-            say!(lang, &"Lost messages", &"丢包率"),
+            say!(lang, &"Packet loss", &"丢包率"),
             say!(
                 lang,
                 &"How many of the messages between peers never arrive",
@@ -116,10 +112,10 @@ fn network(lang: Lang, name: &str) -> Option<Row> {
             ),
         ),
         "fifo" => (
-            say!(lang, &"Keep the order", &"保持顺序"),
+            say!(lang, &"FIFO links", &"保持顺序"),
             say!(
                 lang,
-                &"No message overtakes an earlier one on its link",
+                &"Each link delivers its messages in order",
                 &"同一链路上，后发的消息不会先到"
             ),
         ),
@@ -134,7 +130,7 @@ fn network(lang: Lang, name: &str) -> Option<Row> {
 fn disks(lang: Lang, name: &str) -> Option<Row> {
     Some(match name {
         "sync" => (
-            say!(lang, &"Writing to disk", &"落盘时间"),
+            say!(lang, &"Disk sync time", &"磁盘同步时间"),
             say!(
                 lang,
                 &"How long a disk takes to make a write durable",
@@ -142,15 +138,15 @@ fn disks(lang: Lang, name: &str) -> Option<Row> {
             ),
         ),
         "write_back_us" => (
-            say!(lang, &"Late writes", &"延迟写回"),
+            say!(lang, &"Write-back delay", &"延迟写回"),
             say!(
                 lang,
-                &"How long a write that is not urgent may wait; a crash loses it",
+                &"How long an unsynced disk write may stay buffered; a crash loses it",
                 &"不必立即持久化的写入最多等待多久；崩溃会丢失它们"
             ),
         ),
         "apply_bytes_max" => (
-            say!(lang, &"Entries applied at once", &"单次应用的条目数"),
+            say!(lang, &"Apply batch size", &"单次应用的条目数"),
             say!(
                 lang,
                 &"How many committed entries go into the store with one write",
@@ -164,7 +160,7 @@ fn disks(lang: Lang, name: &str) -> Option<Row> {
 fn clients(lang: Lang, name: &str) -> Option<Row> {
     Some(match name {
         "write_every_us" => (
-            say!(lang, &"A client writes every", &"客户端写入间隔"),
+            say!(lang, &"Write interval", &"客户端写入间隔"),
             say!(
                 lang,
                 &"One key after the other; 0: only when you ask it to",
@@ -172,16 +168,16 @@ fn clients(lang: Lang, name: &str) -> Option<Row> {
             ),
         ),
         "client_timeout_us" => (
-            say!(lang, &"Asks another peer after", &"客户端超时"),
+            say!(lang, &"Client timeout", &"客户端超时"),
             say!(
                 lang,
-                &"How long a client waits for one answer",
-                &"客户端等待一次回答的时间，之后换一个节点询问"
+                &"How long a client waits for a reply before it tries another peer",
+                &"客户端等待一次回复的时间，之后换一个节点询问"
             ),
         ),
         "client_deadline_us" => (
-            say!(lang, &"Gives up after", &"客户端期限"),
-            say!(lang, &"How long a client tries in all", &"客户端总共尝试多久"),
+            say!(lang, &"Client deadline", &"客户端期限"),
+            say!(lang, &"How long a client retries before it gives up", &"客户端总共尝试多久"),
         ),
         "sessions" => (
             say!(lang, &"Sessions", &"会话"),
@@ -193,18 +189,14 @@ fn clients(lang: Lang, name: &str) -> Option<Row> {
         ),
         "reads" => (
             say!(lang, &"Reads", &"读方式"),
-            say!(
-                lang,
-                &"How a leader makes sure that an answer is not too old",
-                &"领导者如何保证读到的不是旧值"
-            ),
+            say!(lang, &"How a leader prevents stale reads", &"领导者如何保证读到的不是旧值"),
         ),
         "follower_reads" => (
-            say!(lang, &"Reads at followers", &"跟随者读"),
+            say!(lang, &"Follower reads", &"跟随者读"),
             say!(
                 lang,
-                &"The peer that is asked answers, leader or not",
-                &"被询问的节点自己回答，不论是否为领导者"
+                &"Any peer serves reads, not only the leader",
+                &"被询问的节点自己回复，不论是否为领导者"
             ),
         ),
         _ => return None,
@@ -213,14 +205,6 @@ fn clients(lang: Lang, name: &str) -> Option<Row> {
 
 fn logs(lang: Lang, name: &str) -> Option<Row> {
     Some(match name {
-        "peers" => (
-            say!(lang, &"Peers", &"节点数"),
-            say!(
-                lang,
-                &"Any number from 1 to 9, also an even one",
-                &"1 到 9 之间的任意数目，也可以是偶数"
-            ),
-        ),
         "spares" => (
             say!(lang, &"Spare machines", &"备用机器数"),
             say!(
@@ -230,10 +214,10 @@ fn logs(lang: Lang, name: &str) -> Option<Row> {
             ),
         ),
         "broadcast_commit" => (
-            say!(lang, &"Tell of commits at once", &"立即通知提交"),
+            say!(lang, &"Broadcast commits", &"立即通知提交"),
             say!(
                 lang,
-                &"Otherwise followers learn of them with the next message",
+                &"Otherwise followers learn of them from the next message",
                 &"否则跟随者随下一条消息得知提交"
             ),
         ),
@@ -246,35 +230,35 @@ fn logs(lang: Lang, name: &str) -> Option<Row> {
             ),
         ),
         "appends_in_flight_max" => (
-            say!(lang, &"Messages ahead", &"在途追加数"),
+            say!(lang, &"In-flight limit", &"在途追加数"),
             say!(
                 lang,
-                &"How many a leader sends to one follower before an answer comes",
-                &"得到回应之前，领导者最多向一个跟随者连续发送多少条消息"
+                &"How many AppendEntries a leader sends to one follower before a reply comes",
+                &"得到回复之前，领导者最多向一个跟随者连续发送多少条消息"
             ),
         ),
         "log_gc_ticks" => (
-            say!(lang, &"Shorten the log every", &"日志回收间隔"),
+            say!(lang, &"Log GC interval", &"日志压缩间隔"),
             say!(
                 lang,
-                &"How often a leader looks at the length of its log",
+                &"How often a leader checks whether to compact its log",
                 &"领导者每隔多久检查一次日志长度"
             ),
         ),
         "log_gc_entries" => (
-            say!(lang, &"Entries that stay", &"保留的条目数"),
+            say!(lang, &"Log GC limit", &"保留的条目数"),
             say!(
                 lang,
-                &"A peer that lacks older ones gets a snapshot",
+                &"Entries kept in the log. A peer that needs older ones gets a snapshot",
                 &"缺少更早条目的节点会收到快照"
             ),
         ),
         "first_index" => (
-            say!(lang, &"The log begins at", &"日志起始索引"),
+            say!(lang, &"First log index", &"日志起始索引"),
             say!(lang, &"Index 1 as in the paper, or 6 as in TinyKV", &"论文中为 1，TinyKV 中为 6"),
         ),
         "bug" => (
-            say!(lang, &"Inject a bug", &"注入缺陷"),
+            say!(lang, &"Inject a bug", &"注入错误"),
             say!(lang, &"All peers make this mistake", &"所有节点都犯这个错误"),
         ),
         _ => return None,
@@ -283,12 +267,13 @@ fn logs(lang: Lang, name: &str) -> Option<Row> {
 
 texts! {
     new_run_lead {
-        "Where do the peers stand? The farther apart, the longer a message takes."
+        "Where are the peers? The farther apart, the higher the latency."
         "节点在哪里？相距越远，消息传输越久。"
     }
     place { "Place" "地点" }
     card_rack { "One rack" "同一机架" }
     card_city { "One city" "同一城市" }
+    card_country { "One country" "同一国家" }
     card_continents { "Continents" "跨越大洲" }
     card_wifi { "Bad Wi-Fi" "信号差的 Wi-Fi" }
     card_disk { "Failing disk" "故障磁盘" }
@@ -301,30 +286,30 @@ texts! {
     seed_hint { "The same seed gives the same run, event for event." "相同的种子得到相同的运行，每个事件都一样。" }
     more_settings { "More settings" "更多设置" }
     more_settings_hint { "timeouts, network, disks, clients, logs, engine" "超时、网络、磁盘、客户端、日志、引擎" }
-    as_present_run { "as in the present run" "与当前运行相同" }
-    one_unusual { "1 is not as usual" "有 1 项不同于常用值" }
-    many_unusual(count: usize) { "{count} are not as usual" "有 {count} 项不同于常用值" }
+    as_present_run { "as in the current run" "与当前运行相同" }
+    one_unusual { "1 changed" "有 1 项已修改" }
+    many_unusual(count: usize) { "{count} changed" "有 {count} 项已修改" }
     settings_elections { "Elections" "选举" }
     settings_network { "Network and disks" "网络与磁盘" }
     settings_clients { "Clients and reads" "客户端与读" }
     settings_logs { "Logs and members" "日志与成员" }
     settings_engine { "Engine" "引擎" }
     group_changed(group: &str) { "{group}, changed" "{group}，有改动" }
-    usual(value: &str) { "usual: {value}" "常用：{value}" }
-    usual_of(label: &str, value: &str) { "{label}: back to the usual {value}" "{label}：恢复为常用值 {value}" }
+    usual(value: &str) { "default: {value}" "默认：{value}" }
+    usual_of(label: &str, value: &str) { "{label}: reset to {value}" "{label}：恢复为默认值 {value}" }
     span_to { "to" "到" }
     shortest { "shortest" "最短" }
     longest { "longest" "最长" }
-    asks_for_votes { "somebody asks for votes" "有节点请求投票" }
+    asks_for_votes { "an election starts" "有节点请求投票" }
     message_arrives { "a message arrives" "消息到达" }
     far_message_arrives { "one from far away" "远处的消息到达" }
-    no_bug { "none: an honest cluster" "不破坏：正确的集群" }
+    no_bug { "none: a correct Raft" "无：正确的 Raft" }
     start_run { "Start" "开始" }
     cancel { "Cancel" "取消" }
 
-    run_stays { "The present run stays in your clusters." "当前运行保留在你的集群中。" }
-    run_goes_on_elsewhere { "The other tab goes on with the present run." "另一个标签页会继续当前运行。" }
-    run_ends { "The present run is only in memory, and ends." "当前运行仅在内存中，将会结束。" }
+    run_stays { "The current run stays in your clusters." "当前运行保留在你的集群中。" }
+    run_goes_on_elsewhere { "The other tab continues the current run." "另一个标签页会继续当前运行。" }
+    run_ends { "The current run is only in memory, and ends." "当前运行仅在内存中，将会结束。" }
     keep_run_first { "Save it first" "先保存它" }
 
     not_so(label: &str, why: &str) { "{label}: {why}" "{label}：{why}" }
@@ -338,8 +323,8 @@ texts! {
         "时钟每 {tick} ms 走一步：可用 {below} 或 {above}"
     }
     span_reversed { "the second time is the longer one" "第二个时间不能短于第一个" }
-    within_heartbeat { "longer than a heartbeat, or peers vote all the time" "须长于心跳间隔，否则节点会不停地选举" }
-    within_timeout { "not before the client has asked once" "不能短于一次询问的超时" }
-    lease_without_quorum { "a lease needs “Give up without a majority”" "租约读需要开启“失去多数派时退位”" }
+    within_heartbeat { "longer than the heartbeat interval, or elections never stop" "须长于心跳间隔，否则节点会不停地选举" }
+    within_timeout { "at least the client timeout" "不能短于一次询问的超时" }
+    lease_without_quorum { "a lease needs check-quorum" "租约读需要开启“失去多数派时退位”" }
     no_seed { "a seed is a whole number" "种子须为整数" }
 }

@@ -16,14 +16,14 @@ texts! {
         "链接打开的是 {at} 秒处，即打开此窗口时的时刻。"
     }
     share_earlier { "Begin 5 s earlier, and play" "从 5 秒前开始播放" }
-    share_otherwise { "Or take it along as" "或以其他形式带走" }
+    share_otherwise { "Or export it as" "或以其他形式带走" }
     share_file { "File" "文件" }
     share_file_hint { "to open here again" "可在此重新打开" }
     share_more_hint { "report, Rust test, trace" "报告、Rust 测试、轨迹" }
     share_report { "Report" "报告" }
     share_report_hint { "for an issue, as text" "Markdown 文本，可贴到 issue" }
     share_test { "Rust test" "Rust 测试" }
-    share_test_hint { "does what the run does" "重现此次运行" }
+    share_test_hint { "reproduces the run" "复现此次运行" }
     share_trace { "Trace" "轨迹" }
     share_trace_hint { "one line for each event" "每个事件一行" }
     share_page { "Web page" "网页" }
@@ -36,12 +36,12 @@ texts! {
         "可以是运行、链接或轨迹：在内存中打开；轨迹会重新执行并逐行比较。"
     }
     share_too_long(why: &str) {
-        "This run is too much for a link: {why}. Hand it on as a file."
+        "This run is too large for a link: {why}. Share it as a file."
         "此次运行无法放入链接：{why}。请以文件形式分享。"
     }
     share_bytes(count: usize) { "{count} characters" "{count} 个字符" }
     copied { "Copied" "已复制" }
-    copy_refused { "The browser lets this page copy nothing. Copy it by hand:" "浏览器不允许本页面复制内容。请手动复制：" }
+    copy_refused { "The browser blocks the clipboard. Copy it by hand:" "浏览器不允许本页面复制内容。请手动复制：" }
     link_opened {
         "You opened a shared run. It is kept in memory only; what you saved is untouched"
         "你打开了一个分享的运行，它仅保存在内存中；你保存的内容没有改动"
@@ -82,7 +82,7 @@ texts! {
         "无法打开文件：{why}。没有任何改动"
     }
     trace_verified(lines: u64) {
-        "The trace was executed anew: all {lines} lines are the same"
+        "The trace was replayed: all {lines} lines are the same"
         "轨迹已重新执行：全部 {lines} 行一致"
     }
     open_mine { "Open my cluster" "打开我的集群" }
@@ -152,8 +152,8 @@ texts! {
     about_version { "Version" "版本" }
     about_commit { "Commit" "提交" }
     about_wasm { "SHA-256 of the wasm that runs" "正在运行的 wasm 的 SHA-256" }
-    about_seeds { "Seeds that every change has to survive" "每次改动都必须通过的种子" }
-    about_offline { "Without a network" "没有网络时" }
+    about_seeds { "Regression seeds" "每次改动都必须通过的种子" }
+    about_offline { "Offline" "没有网络时" }
     about_kept { "opens as well: this browser has kept the whole page" "也能打开：此浏览器已保存整个页面" }
     about_not_kept(why: &str) {
         "does not open, since this browser could not keep the page. With a network all is well. The reason: {why}"

@@ -91,7 +91,7 @@ texts! {
 
     warning_rolled_back(remembered: &str, found: &str) {
         "The browser has lost the end of the saved cluster: {remembered} was safe, and the disk ends at {found}. The peers go on from there; acknowledged writes may be missing"
-        "浏览器丢失了保存的集群的末尾：{remembered} 曾已落盘，而磁盘止于 {found}。各节点从那里继续；已确认的写入可能缺失"
+        "浏览器丢失了保存的集群的末尾：{remembered} 曾已持久化，而磁盘止于 {found}。各节点从那里继续；已确认的写入可能缺失"
     }
     warning_emptied(remembered: &str) {
         "The browser has lost the whole saved cluster, last at {remembered}. The peers start with empty disks"
@@ -111,10 +111,10 @@ texts! {
     }
     warning_damaged(peer: u64, kind: &str) {
         "The disk of peer {peer} is damaged: {kind}. Its records were kept as they are, and it stays down: a peer that forgets what it promised must not vote. The others go on. To repair it as one would a real server, remove it, wipe its disk, and add it again, so that it learns everything from the leader; or export the cluster as it is"
-        "节点 {peer} 的磁盘已损坏：{kind}。其记录保持原样，该节点保持停机：忘记了承诺的节点不得投票。其他节点继续运行。要像修复真实服务器那样修复它：移除该节点，清空其磁盘，再重新加入，让它从领导者处重新获得一切；也可以按原样导出集群"
+        "节点 {peer} 的磁盘已损坏：{kind}。其记录保持原样，该节点保持宕机：忘记了承诺的节点不得投票。其他节点继续运行。要像修复真实服务器那样修复它：移除该节点，清空其磁盘，再重新加入，让它从领导者处重新获得一切；也可以按原样导出集群"
     }
     damaged_record(store: &str, key: &str) {
-        "the {store} record at key {key} does not fit its checksum"
+        "the {store} record at key {key} fails its checksum"
         "{store} 中键 {key} 的记录与校验和不符"
     }
     damaged_peer_checksum(found: u64, written: u64) {
@@ -139,7 +139,7 @@ texts! {
         "文件的版本为 {version}，由本页面的更新版本写入。没有任何改动。请重新加载以获得新版页面"
     }
     file_damaged {
-        "The file does not fit its checksum: it was cut short or changed. Nothing was changed here. Copy or download it again"
+        "The file fails its checksum: it was cut short or changed. Nothing was changed here. Copy or download it again"
         "文件与校验和不符：它被截断或改动过。这里没有任何改动。请重新复制或下载"
     }
     file_nonsense(part: &str) {

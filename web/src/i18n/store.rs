@@ -12,8 +12,8 @@ texts! {
     send { "Send" "发送" }
     asks_whom { "Send to {peer} as {client}" "以{client}发给{peer}" }
     ask_the_leader(request: &str) { "Ask the leader: {request}" "改问领导者：{request}" }
-    whom_to_ask { "Whom to ask" "询问谁" }
-    who_asks { "Who asks" "谁来询问" }
+    whom_to_ask { "Target peer" "目标节点" }
+    who_asks { "Sending client" "发送的客户端" }
     the_leader { "the leader" "领导者" }
     regular_client { "automatic client" "自动客户端" }
     client_number(id: u64) { "client {id}" "客户端 {id}" }
@@ -22,7 +22,7 @@ texts! {
         "写入一个键，让领导者崩溃，再读回来：任何多数派中都有节点保存着它。"
     }
     requests_list { "Requests" "请求" }
-    waiting_for_answer { "waiting for an answer" "等待回答" }
+    waiting_for_answer { "waiting for a reply" "等待回复" }
     saving { "saving to this browser's disk" "正在写入本浏览器的磁盘" }
     done { "OK" "成功" }
     save_failed { "not saved: a reload may undo it" "未保存：重新加载后可能丢失" }
@@ -42,16 +42,16 @@ texts! {
     reads_setting { "Reads" "读方式" }
     reads_phrase { "Reads: {way}. {who}" "读：{way}。{who}" }
     who_serves_reads { "Who serves reads" "由谁处理读" }
-    leader_answers { "Only the leader answers." "只有领导者回答。" }
-    followers_answer { "Followers answer, too." "跟随者也回答。" }
+    leader_answers { "Only the leader serves reads." "只有领导者处理读请求。" }
+    followers_answer { "Followers serve reads, too." "跟随者也处理读请求。" }
     reads_hint {
         "All peers must do the same, so the run starts again and repeats all that was done."
         "所有节点必须采用同一方式，因此运行会重新开始，并重做已有的全部操作。"
     }
 
     answers_are_linearizable { "What clients saw: linearizable" "客户端所见：线性一致" }
-    answers_are_undecided { "Linearizability could not be checked" "无法判断这些回答是否相容" }
-    answers_disagree { "Not linearizable." "这些回答互相矛盾。" }
+    answers_are_undecided { "Linearizability could not be checked" "无法检查线性一致性" }
+    answers_disagree { "Not linearizable." "不满足线性一致性。" }
     every_key { "all keys" "所有键" }
     earlier_requests { "Earlier requests" "更早的请求" }
     latest_requests { "Latest" "最新" }
@@ -66,10 +66,10 @@ texts! {
     }
     request_took(ms: u64) { "It took {ms} ms." "用时 {ms} 毫秒。" }
     attempts_told(again: usize, lost: usize, answers: usize) {
-        "Sent again: {again}. Lost on the way: {lost}. Answers lost: {answers}."
-        "重试 {again} 次，途中丢失 {lost} 次，回答丢失 {answers} 次。"
+        "Retries: {again}. Requests lost: {lost}. Replies lost: {answers}."
+        "重试 {again} 次，途中丢失 {lost} 次，回复丢失 {answers} 次。"
     }
-    request_forgotten { "This request is too long ago." "这个请求过于久远。" }
+    request_forgotten { "This request is too old to show." "这个请求过于久远。" }
     back_to_all { "Close" "关闭" }
 
     nothing_to_judge { "Nothing to check yet" "还没有可判断的" }
@@ -77,14 +77,14 @@ texts! {
         "Write and read a key in the store, or let more clients ask."
         "在存储中写入并读取一个键，或让更多客户端发出请求。"
     }
-    one_order { "One order explains every reply" "有一个顺序能解释所有回答" }
+    one_order { "One order explains every reply" "有一个顺序能解释所有回复" }
     one_order_hint {
         "Each request took effect once, at its dot: between its call and its reply. So it looks as if there were one machine. That is called linearizable."
-        "每个请求只在圆点处生效一次：在提问之后、回答之前。所以看起来就像只有一台机器。这称为线性一致（linearizable）。"
+        "每个请求只在圆点处生效一次：在调用之后、回复之前。所以看起来就像只有一台机器。这称为线性一致（linearizable）。"
     }
     no_order(operations: usize) {
         "Not linearizable: {operations} replies that no order explains"
-        "非线性一致：有 {operations} 个回答无法用任何顺序解释"
+        "非线性一致：有 {operations} 个回复无法用任何顺序解释"
     }
     order_undecided {
         "Too many requests overlap or are no longer recorded."
@@ -92,7 +92,7 @@ texts! {
     }
     order_unpromised {
         "Writes were sent more than once. Without sessions each copy may take effect: Raft alone does not deduplicate (section 8)."
-        "有写请求被发送多次。没有会话（session）时每个副本都可能生效：本来就没有别的承诺（第 8 节）。"
+        "有写请求被发送多次。没有会话（session）时每个副本都可能生效：Raft 本身不去重（第 8 节）。"
     }
 
     events_list { "Events, latest first" "事件，最新的在前" }
@@ -172,7 +172,7 @@ impl Lang {
     pub(crate) fn pattern(self, pattern: WorkloadKind) -> &'static str {
         match pattern {
             WorkloadKind::Conflict => say!(self, &"read and write one key", &"读写同一个键"),
-            WorkloadKind::Counter => say!(self, &"count one key up (cas)", &"用 cas 递增同一个键"),
+            WorkloadKind::Counter => say!(self, &"increment one key (cas)", &"用 cas 递增同一个键"),
             WorkloadKind::Readers => say!(self, &"read three keys", &"读三个键"),
             WorkloadKind::Writers => say!(self, &"write three keys", &"写三个键"),
         }

@@ -24,7 +24,7 @@ texts! {
     read_index_link(index: u64) { "read index {index}" "读索引 {index}" }
     stale_read(peer: u64, index: u64) {
         "stale: a leader trusted its lease, and peer {peer} replied without entry {index}"
-        "过期读：领导者信任了自己的租约，节点 {peer} 回答时还没有条目 {index}"
+        "过期读：领导者信任了自己的租约，节点 {peer} 回复时还没有条目 {index}"
     }
 }
 

@@ -16,7 +16,7 @@ impl Lang {
             OpenSessionNotAlone => say!(self, &english, &"打开会话必须是单独的命令"),
             NoReceiver => say!(self, &english, &"消息没有接收者"),
             OtherRegion => say!(self, &english, &"消息属于另一个区域"),
-            NoTransferTarget => say!(self, &english, &"没有可移交的节点"),
+            NoTransferTarget => say!(self, &english, &"没有可转移的节点"),
             NoMember => say!(self, &english, &"该节点不是成员"),
             LearnerCannotLead => say!(self, &english, &"学习者不能当领导者"),
             RemovedId => say!(self, &english, &"该编号属于一个已移除的节点"),

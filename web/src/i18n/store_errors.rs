@@ -114,7 +114,7 @@ impl InWords for CoreError {
             }
             Self::ProposalDropped(reason) => {
                 let reason = reason.in_words(lang);
-                say!(lang, "{self}", "提议被丢弃：{reason}")
+                say!(lang, "{self}", "提案被丢弃：{reason}")
             }
             Self::ReadDropped(reason) => {
                 let reason = reason.in_words(lang);
@@ -162,8 +162,8 @@ impl InWords for DropReason {
                 say!(lang, "{self}", "领导者是 {leader}，而转发已关闭")
             }
             Self::NotMember => say!(lang, "{self}", "领导者已不是成员"),
-            Self::Transferring(to) => say!(lang, "{self}", "正在把领导权移交给 {to}"),
-            Self::Empty => say!(lang, "{self}", "提议没有条目"),
+            Self::Transferring(to) => say!(lang, "{self}", "正在把领导权转移给 {to}"),
+            Self::Empty => say!(lang, "{self}", "提案没有条目"),
             Self::ConfChange(error) => error.in_words(lang),
             Self::UncommittedSize { proposed, uncommitted, max } => {
                 say!(
@@ -262,7 +262,7 @@ impl InWords for DiskError {
             Self::Full => say!(lang, "{self}", "磁盘已满"),
             Self::PowerLost => say!(lang, "{self}", "写到一半时磁盘断电"),
             Self::Write => say!(lang, "{self}", "磁盘写入失败"),
-            Self::Sync => say!(lang, "{self}", "磁盘落盘失败，谁也不知道哪些已持久"),
+            Self::Sync => say!(lang, "{self}", "磁盘同步失败，无法确定哪些已持久化"),
             Self::Torn { there, of } => {
                 say!(
                     lang,

@@ -2,6 +2,8 @@
 
 #![allow(clippy::literal_string_with_formatting_args, reason = "braces are what must not be left")]
 
+use std::path::{Path, PathBuf};
+
 use raft_sim::evidence::Peer;
 use raft_sim::{
     ClientFault, ClockFault, Command, CrashPoint, DiskFault, Evidence, FaultClass, FilterAction,
@@ -242,6 +244,8 @@ fn every_invariant_has_texts_in_both_languages() {
             is_chinese(text);
         }
         assert_eq!((en.id, en.section), (zh.id, zh.section));
+        is_fine(&Lang::En.violation_title(invariant, 1));
+        is_all_chinese(&Lang::Zh.violation_title(invariant, 1));
     }
     let names = Vec::from_iter(Invariant::TABLE.iter().map(|it| Lang::Zh.invariant(*it).broken));
     let unique: std::collections::BTreeSet<_> = names.iter().collect();
@@ -393,4 +397,63 @@ fn texts_hold_their_arguments_in_both_languages() {
     assert_eq!(Lang::En.isolate_peer(3), "Cut off peer 3");
     assert_eq!(Lang::Zh.isolate_peer(3), "隔离节点 3");
     assert_ne!(Lang::En.play(), Lang::Zh.play());
+}
+
+/// The Chinese terms of the manual, each with the synonyms that no text may use.
+const CHINESE_TERMS: [(&str, &[&str]); 13] = [
+    ("错误", &["缺陷"]),
+    ("回复", &["回答", "响应", "回应", "应答", "答复"]),
+    ("宕机", &["停机"]),
+    ("领导者", &["领导人"]),
+    ("候选者", &["候选人"]),
+    ("跟随者", &["追随者"]),
+    ("持久化", &["落盘", "写盘"]),
+    ("定时器", &["计时器"]),
+    ("转移", &["移交"]),
+    ("不变式", &["不变量"]),
+    ("违反", &["被破坏"]),
+    ("复现", &["重现"]),
+    ("平票", &["选票瓜分"]),
+];
+
+/// Returns `path` if it is a file, or else all files below it.
+fn files_at(path: &Path) -> Vec<PathBuf> {
+    if path.is_file() {
+        return vec![path.to_owned()];
+    }
+    let entries = std::fs::read_dir(path).unwrap();
+    entries.flat_map(|entry| files_at(&entry.unwrap().path())).collect()
+}
+
+#[test]
+fn the_chinese_uses_one_term_for_one_thing() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    let places = [
+        "docs/zh",
+        "sim/src/bugs/table.rs",
+        "sim/src/checker",
+        "sim/src/invariants/table.rs",
+        "sim/src/recording/wording",
+        "sim/src/scenario",
+        "web/editor/src",
+        "web/src/i18n",
+        "web/src/lessons/gallery",
+        "web/src/puzzles/gallery",
+        "www/index.html",
+    ];
+    let files = places.into_iter().flat_map(|place| files_at(&root.join(place)));
+    let mut found = Vec::new();
+    for file in files.filter(|file| !file.ends_with("i18n/tests.rs")) {
+        let bytes = std::fs::read(&file).unwrap();
+        let text = String::from_utf8_lossy(&bytes);
+        // An anchor keeps the address of a released heading.
+        for line in text.lines().filter(|line| !line.starts_with("<a id=")) {
+            for (term, synonyms) in CHINESE_TERMS {
+                if let Some(synonym) = synonyms.iter().find(|synonym| line.contains(**synonym)) {
+                    found.push(format!("{}: {term}, not {synonym}: {line}", file.display()));
+                }
+            }
+        }
+    }
+    assert!(found.is_empty(), "{found:#?}");
 }

@@ -12,7 +12,7 @@ texts! {
         "时空图：{peers} 个节点之间的 {messages} 条消息；事件列表内容相同"
     }
     close_diagram { "Close the diagram" "关闭时空图" }
-    what_matters { "What matters" "重要的" }
+    what_matters { "Important" "重要的" }
     all_messages { "All" "全部" }
     zoom { "Zoom" "缩放" }
     zoom_in { "Zoom in" "放大" }
@@ -20,17 +20,17 @@ texts! {
     follow { "Follow" "跟随" }
     follow_hint { "Show the present again, and go on with it" "重新显示当前时刻并跟随" }
     shown_part { "Part in the diagram" "时空图显示的部分" }
-    shown_from { "Begin of the part in the diagram" "时空图显示部分的起点" }
+    shown_from { "Start of the part in the diagram" "时空图显示部分的起点" }
     shown_to { "End of the part in the diagram" "时空图显示部分的终点" }
     left_out(count: usize) { "{count} more messages are not drawn: zoom in" "还有 {count} 条消息未画出：请放大" }
     leads { "leads" "领导" }
     crashed { "crashed" "已崩溃" }
     paused_word { "paused" "已暂停" }
 
-    question_to_answer(what: &str, ms: u64) { "{what}, from question to answer: {ms} ms" "{what}，从提问到回答：{ms} 毫秒" }
+    question_to_answer(what: &str, ms: u64) { "{what}, from request to reply: {ms} ms" "{what}，从请求到回复：{ms} 毫秒" }
     failed_after(what: &str, ms: u64) { "{what} failed after {ms} ms" "{what} 在 {ms} 毫秒后失败" }
     no_answer_after(what: &str, ms: u64) { "{what} got no result: given up after {ms} ms" "{what} 没有得到结果：{ms} 毫秒后放弃" }
-    waits_for_answer(what: &str) { "{what} waits for its answer" "{what} 正在等待回答" }
+    waits_for_answer(what: &str) { "{what} waits for its reply" "{what} 正在等待回复" }
     committed_after(index: u64, ms: u64) { "Entry {index} was committed after {ms} ms" "条目 {index} 在 {ms} 毫秒后提交" }
     not_committed(index: u64) { "Entry {index} is not committed yet" "条目 {index} 尚未提交" }
     committed_earlier(index: u64) { "Entry {index} is committed" "条目 {index} 已提交" }

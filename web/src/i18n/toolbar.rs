@@ -21,7 +21,6 @@ texts! {
     all_rules_hold { "Invariants hold" "不变式成立" }
     disk_lost_data { "Untrusted disk" "有磁盘不可信" }
     one_rule_broken { "1 violation" "1 处违规" }
-    rule_is_broken_in_words(name: &str) { "Invariant violated: {name}." "不变式“{name}”被破坏。" }
     saved { "saved" "已保存" }
     saved_hint { "Every peer's disk is kept by this browser. Closing the tab is a power cut" "浏览器保存每个节点的磁盘。关闭标签页等于断电" }
     memory_only { "memory only" "仅在内存" }
@@ -60,7 +59,7 @@ texts! {
     next_sentence { "On to the next sentence" "前进到下一句" }
     last_sentence { "Back by one sentence" "后退一句" }
     language { "Language" "语言" }
-    reset_ask { "Throw this cluster away?" "要丢弃这个集群吗？" }
+    reset_ask { "Discard this cluster?" "要丢弃这个集群吗？" }
     reset_no { "Keep" "保留" }
     where_buttons_went {
         "This page has a new order. Clusters, Help, language and theme are in the menu ⋯ at the upper right. The tabs stand at the left, and what can be done to a peer stands beside it once you select it."
@@ -79,8 +78,8 @@ texts! {
     tool_answers { "What clients saw" "客户端看到的结果" }
     tool_faults { "Faults" "故障" }
     tool_rules { "Invariants" "不变式" }
-    tool_bugs { "Inject a bug" "注入缺陷" }
-    tool_search { "Search for a bug" "搜索缺陷" }
+    tool_bugs { "Inject a bug" "注入错误" }
+    tool_search { "Search for a bug" "搜索错误" }
     tool_history { "History" "历史" }
     history_story { "Story" "经过" }
     tool_events { "Events" "事件" }
@@ -99,17 +98,17 @@ texts! {
     key_tick { "One tick" "一个 tick" }
     key_speed { "Slower, faster" "减速、加速" }
     key_ends { "Beginning, present" "开始、现在" }
-    key_undo { "Before my last act" "我上次操作之前" }
+    key_undo { "Before my last action" "我上次操作之前" }
     key_fork { "Branch off here" "从此处分叉" }
     key_select { "Select a peer" "选择节点" }
     key_power { "Crash or restart" "崩溃或重启" }
-    key_pause { "Pause or go on" "暂停或继续" }
-    key_partition { "Cut off, or heal" "隔离或恢复" }
+    key_pause { "Pause or resume" "暂停或继续" }
+    key_partition { "Cut off or reconnect" "隔离或恢复" }
     key_campaign { "Ask for votes" "请求投票" }
     key_restart_leader { "Restart the leader" "重启领导者" }
-    key_bring_up { "Bring all up" "启动全部节点" }
-    key_spread { "Spread the timers" "错开选举定时器" }
-    key_align { "Align them: a split vote" "对齐定时器：选票瓜分" }
+    key_bring_up { "Restart all that are down" "启动全部节点" }
+    key_spread { "Stagger election timers" "错开选举定时器" }
+    key_align { "Align them: a split vote" "对齐定时器：平票" }
     key_request { "A client writes" "客户端写入" }
     key_duplicate { "Duplicate a message" "使消息到达两次" }
     key_hold { "Hold or release a message" "扣住或放行消息" }
@@ -133,6 +132,6 @@ texts! {
 
     select_hint { "Select a peer, a message or an entry: every view shows it" "选择节点、消息或日志条目，所有视图都会标出它" }
     select_peer_first { "select a peer first" "请先选择一个节点" }
-    select_message_first { "select a message on its way first" "请先选择一条在途消息" }
+    select_message_first { "select a message in flight first" "请先选择一条在途消息" }
     nothing_to_do(what: String) { "That cannot be done: {what}" "无法执行：{what}" }
 }

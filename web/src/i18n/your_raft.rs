@@ -61,7 +61,7 @@ texts! {
     see_how { "See how" "查看方法" }
     drop_it_here {
         "Drop it to check for violations. It stays on this computer."
-        "拖入运行记录，查看哪条不变式被破坏。文件不会上传。"
+        "拖入运行记录，查看哪条不变式被违反。文件不会上传。"
     }
     choose_file { "Choose a file" "选择文件" }
     try_example { "Try an example" "试试示例" }
@@ -74,7 +74,7 @@ texts! {
 
     example_task {
         "This Raft has one wrong line, and its test failed. This is the first invariant violation. Why is this commit not safe?"
-        "这个 Raft 有一行写错了，测试因此失败。现在显示的是不变式首次被破坏的时刻。这次提交为什么不安全？"
+        "这个 Raft 有一行写错了，测试因此失败。现在显示的是不变式首次被违反的时刻。这次提交为什么不安全？"
     }
     example_hint_1 { "Look at entry 2 of peer 1. Whose log is the newest?" "看看节点 1 的条目 2。谁的日志最新？" }
     example_hint_2 {

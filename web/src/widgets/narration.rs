@@ -48,7 +48,8 @@ impl NarrationView {
         let world = timeline.world();
         if let Some(violation) = violation_of(world) {
             let words = lang.invariant(violation.invariant);
-            let (what, why) = (lang.rule_is_broken_in_words(words.name), words.broken.to_owned());
+            let what = lang.violation_title(violation.invariant, violation.peer);
+            let why = words.broken.to_owned();
             let subject = Some(Subject { event: world.events_handled(), happening: None });
             return Self { what, why, subject, broken: true, ..Self::default() };
         }

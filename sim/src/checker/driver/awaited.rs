@@ -26,30 +26,30 @@ pub(super) fn explain(awaited: Awaited) -> Text {
     match awaited {
         Awaited::Leader => Text::new(
             "A connected majority failed to elect a leader within 12 s. When its election timer expires, a follower or candidate must start a new election with a new random timeout.",
-            "互相连通的多数节点在 12 秒内没有选出领导者。跟随者或候选者的计时器到期时必须发起新的选举，每次重新随机选取超时。",
+            "互相连通的多数节点在 12 秒内没有选出领导者。跟随者或候选者的定时器到期时必须发起新的选举，每次重新随机选取超时。",
         ),
         Awaited::Winner(peer) => Text::new(
             format!(
                 "Only peer {peer} could receive votes and its log was up-to-date, but it did not win within 12 s. Check how voters compare logs and what resets the election timer."
             ),
             format!(
-                "只有节点 {peer} 能收到选票，它的日志也足够新，但它在 12 秒内没有当选。请检查投票者如何比较日志，以及哪些情况会重置选举计时器。"
+                "只有节点 {peer} 能收到选票，它的日志也足够新，但它在 12 秒内没有当选。请检查投票者如何比较日志，以及哪些情况会重置选举定时器。"
             ),
         ),
         Awaited::Feature => Text::new(
             "The program's reply to `hello` does not declare a feature that this check requires, such as `snapshots`.",
-            "程序对 `hello` 的回答没有声明这项检查需要的功能，例如 `snapshots`。",
+            "程序对 `hello` 的回复没有声明这项检查需要的功能，例如 `snapshots`。",
         ),
         Awaited::SteadyLeader => Text::new(
             "The leader was deposed even though no faults were injected. Every AppendEntries from the current leader, with or without entries, must reset the follower's election timer.",
-            "没有任何故障，领导者却失去了地位。现任领导者的每个 AppendEntries，无论是否带有条目，都必须重置跟随者的计时器。",
+            "没有任何故障，领导者却失去了地位。现任领导者的每个 AppendEntries，无论是否带有条目，都必须重置跟随者的定时器。",
         ),
         Awaited::StepDown(peer) => Text::new(
             format!(
                 "Peer {peer} is still leader in its old term after 12 s. The other peers must reply to its AppendEntries with `success: false` and their higher term, and it must step down when it sees a higher term in a reply."
             ),
             format!(
-                "12 秒之后，节点 {peer} 仍在领导它的旧任期。其他节点必须用 `success: false` 和自己更新的任期回答它的 AppendEntries；带有更新任期的回复必须让它变成跟随者。"
+                "12 秒之后，节点 {peer} 仍在领导它的旧任期。其他节点必须用 `success: false` 和自己更新的任期回复它的 AppendEntries；带有更新任期的回复必须让它变成跟随者。"
             ),
         ),
         Awaited::Apply => Text::new(

@@ -39,7 +39,7 @@ pub(super) fn heal_and_expect(cluster: &mut Cluster<'_>, seed: u64) -> Result<()
         note!(
             cluster,
             "Fault injection has ended. Every client must now receive a reply.",
-            "故障已经结束。所有客户端都必须得到回答。"
+            "故障已经结束。所有客户端都必须得到回复。"
         );
         return expect_answers(cluster, &peers);
     }

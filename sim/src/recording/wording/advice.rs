@@ -127,7 +127,7 @@ fn for_situation(
             say!(
                 style,
                 &"handleSnapshot. A snapshot may be stale: if it ends at or before RaftLog.committed, or the log contains its last entry, the follower must keep its log and just reply.",
-                &"handleSnapshot。快照可能迟到：如果它不超过 RaftLog.committed，或者日志里已有它的最后一个条目，跟随者必须保留日志，只作回答。"
+                &"handleSnapshot。快照可能迟到：如果它不超过 RaftLog.committed，或者日志里已有它的最后一个条目，跟随者必须保留日志，只作回复。"
             )
         }
         CommitFalls | CommittedEntryCut | LeaderCutsLog | LogsDiffer | TermsOutOfOrder
@@ -236,7 +236,7 @@ fn for_tinykv(symptom: Symptom, style: TextStyle) -> Option<&'static str> {
         CommitWithoutMajority => say!(
             style,
             &"how the leader updates and counts matchIndex: ignore replies from older terms, and reset it after an election. Or a follower acknowledges more than it was sent, or drops acknowledged entries on a stale AppendEntries or in handleSnapshot.",
-            &"领导者设置和统计 matchIndex 的地方：忽略旧任期的回答，当选后重置。也可能是跟随者确认了超出本次追加的条目，或因迟到的追加、在 handleSnapshot 中丢掉了已确认的条目。"
+            &"领导者设置和统计 matchIndex 的地方：忽略旧任期的回复，当选后重置。也可能是跟随者确认了超出本次追加的条目，或因迟到的追加、在 handleSnapshot 中丢掉了已确认的条目。"
         ),
         TermFalls => say!(
             style,
@@ -246,7 +246,7 @@ fn for_tinykv(symptom: Symptom, style: TextStyle) -> Option<&'static str> {
         NoAgreement => say!(
             style,
             &"how the leader decreases nextIndex after a rejection and retries lost messages: a heartbeat reply must trigger the retry. Every AppendEntries and snapshot needs a reply.",
-            &"领导者在被拒绝后降低 nextIndex、在消息丢失后重发的地方：心跳的回答必须触发重发。每个追加和快照都需要回答。"
+            &"领导者在被拒绝后降低 nextIndex、在消息丢失后重发的地方：心跳的回复必须触发重发。每个追加和快照都需要回复。"
         ),
         TailKept => say!(
             style,
@@ -266,7 +266,7 @@ impl Symptom {
             TwoLeaders => say!(
                 style,
                 &"how a candidate counts votes. It needs a majority of all peers, must count each peer once, and must ignore replies to requests from earlier terms.",
-                &"候选者计票的地方。它需要超过半数节点的票，每个节点只算一次，并且必须忽略对旧任期请求的回答。"
+                &"候选者计票的地方。它需要超过半数节点的票，每个节点只算一次，并且必须忽略对旧任期请求的回复。"
             ),
             TwoVotes => say!(
                 style,
@@ -276,7 +276,7 @@ impl Symptom {
             VoteLost => say!(
                 style,
                 &"how you persist and restore votedFor. Persist it after every change, before sending the reply.",
-                &"保存和读取 votedFor 的地方。每次改变后，都必须在发出回答之前保存。"
+                &"保存和读取 votedFor 的地方。每次改变后，都必须在发出回复之前保存。"
             ),
             TermLost => say!(
                 style,
@@ -286,7 +286,7 @@ impl Symptom {
             EntriesLost => say!(
                 style,
                 &"how a follower appends entries. It must persist them before replying with success, and restore all of them on startup.",
-                &"跟随者追加条目的地方。它必须先保存条目再回答成功，启动时要全部读回。"
+                &"跟随者追加条目的地方。它必须先保存条目再回复成功，启动时要全部读回。"
             ),
             TermFalls => say!(
                 style,
@@ -326,7 +326,7 @@ impl Symptom {
             CommitWithoutMajority => say!(
                 style,
                 &"how the leader updates and counts matchIndex: set it from the request, ignore replies from older terms, and reset it after an election. Or a follower acknowledges more than it was sent, or truncates on a stale AppendEntries.",
-                &"领导者设置和统计 matchIndex 的地方：按发出的内容计算，忽略旧任期的回答，当选后重置。也可能是跟随者确认了超出本次追加的条目，或因迟到的追加截断了日志。"
+                &"领导者设置和统计 matchIndex 的地方：按发出的内容计算，忽略旧任期的回复，当选后重置。也可能是跟随者确认了超出本次追加的条目，或因迟到的追加截断了日志。"
             ),
             FollowerCommitsAlone | CommitsDiffer => say!(
                 style,
@@ -336,7 +336,7 @@ impl Symptom {
             AppliesDiffer => say!(
                 style,
                 &"the first violation, if there is an earlier one. Otherwise your apply loop: stop at commitIndex, and check the index offset after a snapshot.",
-                &"如果更早还有不变式被破坏，先看第一条。否则看应用条目的地方：只能应用到 commitIndex，并注意快照之后的偏移。"
+                &"如果更早还有不变式被违反，先看第一条。否则看应用条目的地方：只能应用到 commitIndex，并注意快照之后的偏移。"
             ),
             AppliesOutOfOrder => say!(
                 style,
@@ -346,7 +346,7 @@ impl Symptom {
             NoLeader => say!(
                 style,
                 &"your election timer. Reset it only when you hear from the current leader, grant a vote or start an election, each time with a new random timeout.",
-                &"重置选举计时器的地方：只在收到现任领导者的消息、同意投票和自己参选时重置，每次重新取随机时长。"
+                &"重置选举定时器的地方：只在收到现任领导者的消息、同意投票和自己参选时重置，每次重新取随机时长。"
             ),
             NoAgreement => say!(
                 style,
@@ -401,7 +401,7 @@ impl Symptom {
             EndlessElections => say!(
                 style,
                 &"your timers. A leader must not start elections, and must send heartbeats well within the election timeout. Every heartbeat must reset the follower's timer.",
-                &"计时器。领导者不能参选，心跳间隔必须远小于选举超时，每次心跳都要重置跟随者的计时器。"
+                &"定时器。领导者不能参选，心跳间隔必须远小于选举超时，每次心跳都要重置跟随者的定时器。"
             ),
             WriteTwice
             | WriteMissed

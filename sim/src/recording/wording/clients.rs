@@ -132,7 +132,7 @@ pub(super) fn headline(
         (Symptom::ClientWaits, ..) => say!(
             style,
             "Client {client} gets no reply even after all faults have healed.",
-            "故障已经结束，客户端 {client} 却得不到回答。"
+            "故障已经结束，客户端 {client} 却得不到回复。"
         ),
         (symptom, ..) => symptom.headline_for_clients(style).into(),
     })
@@ -171,12 +171,12 @@ impl Symptom {
                 &"客户端放弃重试，返回了错误。"
             ),
             Self::ClientWaits => {
-                say!(style, &"A client never gets a reply.", &"客户端得不到回答。")
+                say!(style, &"A client never gets a reply.", &"客户端得不到回复。")
             }
             _ => say!(
                 style,
                 &"The client history is not linearizable.",
-                &"没有任何请求顺序能解释这些回答。"
+                &"没有任何请求顺序能解释这些回复。"
             ),
         }
     }
@@ -259,7 +259,7 @@ impl Cause {
             Self::ReadBeforeApply { peer, applied, index } => say!(
                 style,
                 "how a handler waits for its entry. Peer {peer} replied when it had applied only up to entry {applied}, but the write is entry {index}. A handler may return a result only after its own entry is applied, never on a timeout.",
-                "处理函数等待自己条目的地方。节点 {peer} 回答时只应用到条目 {applied}，而那次写入是条目 {index}。处理函数只能在自己的条目被应用之后回答，不能因超时而回答。"
+                "处理函数等待自己条目的地方。节点 {peer} 回复时只应用到条目 {applied}，而那次写入是条目 {index}。处理函数只能在自己的条目被应用之后回复，不能因超时而回复。"
             ),
             Self::SnapshotLacksWrite { peer, index } => say!(
                 style,
@@ -305,7 +305,7 @@ impl Cause {
             Self::LeaderAskedInVain { leader, calls } => say!(
                 style,
                 "the handler's reply, and how your clerk handles it. The leader, peer {leader}, was called {calls} times without success. A duplicate request still needs its reply. The clerk needs a fresh reply struct for each call: gob does not overwrite a field with a zero value.",
-                "处理函数的回复，以及客户端如何理解它。节点 {leader} 是领导者，却被白白调用了 {calls} 次。重发的请求也需要回答。客户端每次调用都要用新的 reply 结构体，因为 gob 不会用空值覆盖字段。"
+                "处理函数的回复，以及客户端如何理解它。节点 {leader} 是领导者，却被白白调用了 {calls} 次。重发的请求也需要回复。客户端每次调用都要用新的 reply 结构体，因为 gob 不会用空值覆盖字段。"
             ),
             _ => return None,
         })

@@ -40,7 +40,7 @@ impl Met {
         let Self { answers, undecided, .. } = self;
         if *answers > 0 {
             let answered = counted(answers, "reply", "replies");
-            text += &say!(style, ", {answered} to clients", "，给客户端的 {answers} 个回答");
+            text += &say!(style, ", {answered} to clients", "，给客户端的 {answers} 个回复");
         }
         if *undecided > 0 {
             let histories = counted(undecided, "history", "histories");
@@ -102,6 +102,6 @@ pub fn caution_on(recording: &Recording, style: TextStyle) -> Option<String> {
     Some(say!(
         style,
         "This may be caused by the patterns, which match {understood} of {all} lines. If they miss or misread a line, such as a restart, a correct Raft can appear to violate an invariant.",
-        "这可能是模式造成的：它们读懂了 {all} 行中的 {understood} 行。如果漏掉或读错某一行（比如重启），正确的 Raft 也可能看起来破坏了不变式。"
+        "这可能是模式造成的：它们读懂了 {all} 行中的 {understood} 行。如果漏掉或读错某一行（比如重启），正确的 Raft 也可能看起来违反了不变式。"
     ))
 }

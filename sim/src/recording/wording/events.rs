@@ -261,7 +261,7 @@ impl Message {
             (PreVoteResponse, Some(false)) => say!(style, &"Pre-vote granted", &"同意预投票"),
             (PreVoteResponse, Some(true)) => say!(style, &"Pre-vote denied", &"拒绝预投票"),
             (VoteResponse | PreVoteResponse, None) => {
-                say!(style, &"Vote reply", &"给候选者的回答")
+                say!(style, &"Vote reply", &"给候选者的回复")
             }
             (Append, _) if self.entries == Some(0) => {
                 say!(style, &"Empty AppendEntries", &"空的追加")
@@ -269,11 +269,11 @@ impl Message {
             (Append, _) => say!(style, &"AppendEntries", &"追加"),
             (AppendResponse, Some(false)) => say!(style, &"AppendEntries accepted", &"接受追加"),
             (AppendResponse, Some(true)) => say!(style, &"AppendEntries rejected", &"拒绝追加"),
-            (AppendResponse, None) => say!(style, &"AppendEntries reply", &"追加的回答"),
+            (AppendResponse, None) => say!(style, &"AppendEntries reply", &"追加的回复"),
             (Heartbeat, _) => say!(style, &"Heartbeat", &"心跳"),
-            (HeartbeatResponse, _) => say!(style, &"Heartbeat reply", &"心跳的回答"),
+            (HeartbeatResponse, _) => say!(style, &"Heartbeat reply", &"心跳的回复"),
             (Snapshot, _) => say!(style, &"InstallSnapshot", &"快照"),
-            (SnapshotResponse, _) => say!(style, &"InstallSnapshot reply", &"快照的回答"),
+            (SnapshotResponse, _) => say!(style, &"InstallSnapshot reply", &"快照的回复"),
             (TimeoutNow, _) => say!(style, &"TimeoutNow", &"立即参选的指令"),
             (Other(name), _) => return first_line(name),
         };

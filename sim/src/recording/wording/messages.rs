@@ -277,7 +277,7 @@ fn advice(rule: MessageRule, style: TextStyle) -> &'static str {
         VoteRefused => say!(
             style,
             &"how you grant votes. On a newer term, clear votedFor before checking it. An equal log counts as up-to-date, and a candidate that retries must be granted the vote again.",
-            &"投票的地方。遇到更新的任期，要先清空 votedFor 再检查它；日志一样新就够了；同一个候选人再次请求时要再次同意。"
+            &"投票的地方。遇到更新的任期，要先清空 votedFor 再检查它；日志一样新就够了；同一个候选者再次请求时要再次同意。"
         ),
         VoteForOlderLog => say!(
             style,
@@ -322,7 +322,7 @@ fn advice(rule: MessageRule, style: TextStyle) -> &'static str {
         TimerNotReset => say!(
             style,
             &"how you grant votes. Granting a vote must reset the election timer.",
-            &"投票的地方。投出赞成票时必须重置选举计时器。"
+            &"投票的地方。投出赞成票时必须重置选举定时器。"
         ),
         NoOwnVote => say!(
             style,
@@ -352,22 +352,22 @@ fn advice(rule: MessageRule, style: TextStyle) -> &'static str {
         FirstHeartbeatLate => say!(
             style,
             &"how a candidate becomes leader. It must send AppendEntries to all other peers immediately, before their timers expire.",
-            &"候选者成为领导者的地方。它必须立即向所有其他节点发送 AppendEntries，赶在它们的计时器到期之前。"
+            &"候选者成为领导者的地方。它必须立即向所有其他节点发送 AppendEntries，赶在它们的定时器到期之前。"
         ),
         LeaderNotHeard => say!(
             style,
             &"how you handle messages from the leader. Each must reset the election timer, including heartbeats, rejected AppendEntries and snapshots.",
-            &"处理领导者消息的地方。每条消息都必须重置选举计时器：心跳、被你拒绝的追加，以及快照。"
+            &"处理领导者消息的地方。每条消息都必须重置选举定时器：心跳、被你拒绝的追加，以及快照。"
         ),
         TimerHeldBack => say!(
             style,
             &"every place that resets the election timer. Do not reset it when you deny a vote or receive a message from an older term.",
-            &"每个重置选举计时器的地方。被你拒绝的拉票和任期更旧的消息都不能重置它。"
+            &"每个重置选举定时器的地方。被你拒绝的拉票和任期更旧的消息都不能重置它。"
         ),
         CampaignTooSoon | TimeoutNotRandom => say!(
             style,
             &"how you start an election. Each election must reset the timer to a new random timeout of at least three ticks.",
-            &"发起选举的地方。每次选举都必须用新的随机超时重置计时器，超时至少为三个 tick。"
+            &"发起选举的地方。每次选举都必须用新的随机超时重置定时器，超时至少为三个 tick。"
         ),
     }
 }

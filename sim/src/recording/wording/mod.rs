@@ -71,10 +71,10 @@ impl Content {
             ),
             Self::Members => say!(style, &"list of members", &"成员列表"),
             Self::Deadlines => say!(style, &"deadlines for healthy peers", &"健康节点的期限"),
-            Self::Clients => say!(style, &"replies to clients", &"给客户端的回答"),
+            Self::Clients => say!(style, &"replies to clients", &"给客户端的回复"),
             Self::Snapshots => say!(style, &"snapshots", &"快照"),
             Self::Clock => say!(style, &"clock", &"时钟"),
-            Self::Internals => say!(style, &"disks, timers or settings", &"磁盘、计时器和设置"),
+            Self::Internals => say!(style, &"disks, timers or settings", &"磁盘、定时器和设置"),
         }
     }
 }

@@ -20,9 +20,9 @@ impl RaftstoreRule {
             EpochReused => say!(style, &"Two different regions share the same epoch.", &"同一个 epoch 对应两个不同的 Region。"),
             ReplicasDiffer => say!(style, &"Replicas with the same applied index have different data.", &"应用索引相同的副本数据不同。"),
             StaleRead => say!(style, &"A stale read misses an acknowledged write.", &"过期的读没有看到已确认的写。"),
-            NeverAnswered => say!(style, &"An entry is applied, but its callback never reports success.", &"条目已应用，但它的回调没有得到成功的响应。"),
-            AnsweredTwice => say!(style, &"A callback is completed twice.", &"回调被响应了两次。"),
-            WrongResponse => say!(style, &"A reply does not match its request.", &"响应与请求不符。"),
+            NeverAnswered => say!(style, &"An entry is applied, but its callback never reports success.", &"条目已应用，但它的回调没有得到成功的回复。"),
+            AnsweredTwice => say!(style, &"A callback is completed twice.", &"回调被回复了两次。"),
+            WrongResponse => say!(style, &"A reply does not match its request.", &"回复与请求不符。"),
             BatchWrittenTwice => say!(style, &"A WriteBatch is written again without Reset.", &"WriteBatch 没有 Reset 就被再次写入。"),
         }
     }
@@ -84,7 +84,7 @@ impl RaftstoreRule {
             StaleRead => say!(
                 style,
                 &"how you serve Get and Snap. A leader may be deposed without knowing it, so reads must go through the log. Flush the batch of earlier entries before you read, and check the epoch and key range at apply time.",
-                &"响应 Get 和 Snap 的地方。领导者可能已被取代而不自知，所以读必须经过日志。读之前先写入包含之前条目的 WriteBatch，并在应用时检查 epoch 和键的范围。"
+                &"回复 Get 和 Snap 的地方。领导者可能已被取代而不自知，所以读必须经过日志。读之前先写入包含之前条目的 WriteBatch，并在应用时检查 epoch 和键的范围。"
             ),
             NeverAnswered => say!(
                 style,
@@ -94,12 +94,12 @@ impl RaftstoreRule {
             AnsweredTwice => say!(
                 style,
                 &"these two calls to Done. Return after an error, and remove a proposal from d.proposals when you reply to it. A second reply may overwrite the first, and a third blocks the store forever.",
-                &"这两次 Done 调用。出错后要返回，响应之后要把 proposal 从 d.proposals 中移除。第二次响应可能覆盖第一次，第三次会使 store 永远阻塞。"
+                &"这两次 Done 调用。出错后要返回，回复之后要把 proposal 从 d.proposals 中移除。第二次回复可能覆盖第一次，第三次会使 store 永远阻塞。"
             ),
             WrongResponse => say!(
                 style,
                 &"how you match an entry against d.proposals: both index and term must be equal. Each request needs one reply with the same CmdType.",
-                &"把条目与 d.proposals 对应起来的地方：索引和任期都必须相等。每个请求都需要一个 CmdType 相同的响应。"
+                &"把条目与 d.proposals 对应起来的地方：索引和任期都必须相等。每个请求都需要一个 CmdType 相同的回复。"
             ),
             BatchWrittenTwice => say!(
                 style,

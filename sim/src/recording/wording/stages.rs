@@ -48,7 +48,7 @@ pub(super) fn for_symptom(
         WriteMissed if stage >= stage::READS => say!(
             style,
             &"how your store serves a get. A leader may reply only after it has committed and applied an entry from its current term, even if it was leader before. Otherwise check your snapshots: they must save and restore all data.",
-            &"存储回答 get 的地方。领导者必须先提交并应用一个当前任期的条目才能回答，即使它以前当过领导者。否则请检查快照：它必须保存并恢复全部数据。"
+            &"存储回复 get 的地方。领导者必须先提交并应用一个当前任期的条目才能回复，即使它以前当过领导者。否则请检查快照：它必须保存并恢复全部数据。"
         ),
         ValueNeverWritten => say!(
             style,
@@ -112,18 +112,18 @@ pub(super) fn for_cause(stage: u64, cause: Cause, style: TextStyle) -> Option<St
                 true => say!(
                     style,
                     &"A leader may serve a read only after it has committed an entry from its own term, a majority has replied to messages sent after the read arrived, and it has applied everything committed by then.",
-                    &"领导者必须满足三个条件才能回答：已提交一个本任期的条目；多数节点回复了它在读请求到达之后发出的消息；已应用当时已提交的全部条目。"
+                    &"领导者必须满足三个条件才能回复：已提交一个本任期的条目；多数节点回复了它在读请求到达之后发出的消息；已应用当时已提交的全部条目。"
                 ),
                 false => say!(
                     style,
                     &"A peer that thinks it is the leader may have been deposed. Append the get to the log and reply in onApply, or confirm leadership as in stage 11.",
-                    &"自认为是领导者的节点可能已被取代。请把 get 写入日志并在 onApply 中回答，或者像第 11 阶段那样确认它。"
+                    &"自认为是领导者的节点可能已被取代。请把 get 写入日志并在 onApply 中回复，或者像第 11 阶段那样确认它。"
                 ),
             };
             say!(
                 style,
                 "how your store serves a get. Peer {peer} had applied only up to entry {applied}, but the write is entry {index}. {remedy}",
-                "存储回答 get 的地方。节点 {peer} 只应用到条目 {applied}，而这次写入是条目 {index}。{remedy}"
+                "存储回复 get 的地方。节点 {peer} 只应用到条目 {applied}，而这次写入是条目 {index}。{remedy}"
             )
         }
         Cause::AppliedWithoutEffect { peer, index } => say!(

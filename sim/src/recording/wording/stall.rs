@@ -129,7 +129,7 @@ impl Stall {
                         say!(
                             style,
                             "The same {what} got no reply {count} times",
-                            "同一个{what}有 {count} 次没有回答"
+                            "同一个{what}有 {count} 次没有回复"
                         )
                     }
                     _ => say!(
@@ -215,7 +215,7 @@ fn for_tinykv(diagnosis: Diagnosis, style: TextStyle) -> Option<&'static str> {
         VotesUnanswered => say!(
             style,
             &"how a candidate sends MsgRequestVote to every peer in Prs, and how Step handles it. A peer must reply regardless of its role.",
-            &"候选者向 Prs 中所有节点发送 MsgRequestVote 的地方，以及 Step 处理它的地方。节点在任何角色下都必须回答。"
+            &"候选者向 Prs 中所有节点发送 MsgRequestVote 的地方，以及 Step 处理它的地方。节点在任何角色下都必须回复。"
         ),
         Unanswered { .. } => say!(
             style,
@@ -264,7 +264,7 @@ fn of_leaders(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
             ),
         ],
         NobodyCampaigns => [
-            say!(style, "No election timer expires.", "选举计时器从不超时。"),
+            say!(style, "No election timer expires.", "选举定时器从不超时。"),
             say!(
                 style,
                 "The latest term has no leader, and no peer is requesting votes.",
@@ -273,7 +273,7 @@ fn of_leaders(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
             say!(
                 style,
                 "your election timer. Reset it only when you hear from the current leader, grant a vote or start an election. The timer must also run for candidates.",
-                "重置选举计时器的地方：只在收到当前任期领导者的消息、同意投票和自己参选时重置。候选者的计时器也必须运行。"
+                "重置选举定时器的地方：只在收到当前任期领导者的消息、同意投票和自己参选时重置。候选者的定时器也必须运行。"
             ),
         ],
         CandidateWaits { candidate } => [
@@ -286,7 +286,7 @@ fn of_leaders(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
             say!(
                 style,
                 "how you handle an election timeout. It must trigger a new election for candidates too, without waiting for replies from the previous one.",
-                "选举计时器超时的地方。候选者超时后也必须发起新的选举，不能等待上一次选举的回答。"
+                "选举定时器超时的地方。候选者超时后也必须发起新的选举，不能等待上一次选举的回复。"
             ),
         ],
         VotesUncounted { candidate } => [
@@ -303,7 +303,7 @@ fn of_leaders(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
             say!(
                 style,
                 "how a candidate counts votes. Its own vote counts, and it must become leader as soon as it has a majority, without waiting for the remaining replies.",
-                "候选者计票的地方。它自己的票也要算，一旦得到多数票就必须成为领导者，不能等待其余的回答。"
+                "候选者计票的地方。它自己的票也要算，一旦得到多数票就必须成为领导者，不能等待其余的回复。"
             ),
         ],
         VotesRefused => [
@@ -316,11 +316,11 @@ fn of_leaders(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
             say!(
                 style,
                 "how you grant votes: a newer term must clear votedFor, and the log with the later last term wins regardless of length. Also check the election timer: pick a new random timeout each time, and do not reset it when you deny a vote.",
-                "同意投票的地方：更新的任期必须清空 votedFor；最后一个条目任期更大的日志，无论长短都更新。还有选举计时器：每次等待都要重新取随机时长，被拒绝的请求不能重置它。"
+                "同意投票的地方：更新的任期必须清空 votedFor；最后一个条目任期更大的日志，无论长短都更新。还有选举定时器：每次等待都要重新取随机时长，被拒绝的请求不能重置它。"
             ),
         ],
         VotesUnanswered => [
-            say!(style, "Candidates receive no replies.", "候选者得不到回答。"),
+            say!(style, "Candidates receive no replies.", "候选者得不到回复。"),
             say!(
                 style,
                 "Peers start elections, but too few replies arrive in time.",
@@ -329,7 +329,7 @@ fn of_leaders(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
             say!(
                 style,
                 "how a candidate sends RequestVote, and how voters reply. Send the requests in parallel, and do not hold a lock during an RPC.",
-                "候选者发出请求和投票者回答的地方。必须同时询问每个节点，不能等待其他节点；等待调用时不能持有锁。"
+                "候选者发出请求和投票者回复的地方。必须同时询问每个节点，不能等待其他节点；等待调用时不能持有锁。"
             ),
         ],
         WaitsForRemoved { peer, removed } => [
@@ -359,7 +359,7 @@ fn of_leaders(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
             say!(
                 style,
                 "how you handle an election timeout. A leader must not start an election, and must not step down unless it sees a newer term.",
-                "选举计时器超时的地方。领导者不能参选，没有更新的任期也不能退位。"
+                "选举定时器超时的地方。领导者不能参选，没有更新的任期也不能退位。"
             ),
         ],
         LeaderSilent { for_us } => {
@@ -398,7 +398,7 @@ fn of_leaders(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
                 say!(
                     style,
                     "how a follower handles messages from the leader. Each must reset the election timer, including heartbeats, rejected AppendEntries and snapshots.",
-                    "跟随者处理领导者消息的地方。心跳、被拒绝的追加和快照，每一条都必须重置选举计时器。"
+                    "跟随者处理领导者消息的地方。心跳、被拒绝的追加和快照，每一条都必须重置选举定时器。"
                 ),
             ]
         }
@@ -482,7 +482,7 @@ fn refused(exchange: Exchange, why: Refusal, style: TextStyle) -> [String; 3] {
             say!(
                 style,
                 "how the leader handles an InstallSnapshot reply. Set matchIndex from the original request: the leader may have a newer snapshot by then.",
-                "领导者处理快照回答的地方。matchIndex 要取自被回答的那个请求：此时领导者可能已经有了更新的快照。"
+                "领导者处理快照回复的地方。matchIndex 要取自被回复的那个请求：此时领导者可能已经有了更新的快照。"
             ),
         ],
         Refusal::BelowSnapshot { snapshot } => [
@@ -525,12 +525,12 @@ fn refused(exchange: Exchange, why: Refusal, style: TextStyle) -> [String; 3] {
             say!(
                 style,
                 "{request} Every reply carries a newer term.",
-                "{request}每个回答都带有更新的任期。"
+                "{request}每个回复都带有更新的任期。"
             ),
             say!(
                 style,
                 "how the leader handles replies. If a reply carries a newer term, the leader must become a follower.",
-                "领导者处理回答的地方。如果回答的任期更新，领导者必须变成跟随者。"
+                "领导者处理回复的地方。如果回复的任期更新，领导者必须变成跟随者。"
             ),
         ],
         Refusal::HasTheEntry => [
@@ -567,12 +567,12 @@ fn of_entries(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
     use Diagnosis::*;
     Some(match diagnosis {
         Unanswered { exchange } => [
-            say!(style, "The follower does not reply.", "跟随者不回答。"),
+            say!(style, "The follower does not reply.", "跟随者不回复。"),
             request(exchange, style),
             say!(
                 style,
                 "the follower's handler for that request. It must reply on every path, even if it already has the entries or the snapshot, and must not block forever.",
-                "跟随者处理该请求的地方。每条路径都必须回答，即使它已经有这些条目或快照，而且不能永远等待。"
+                "跟随者处理该请求的地方。每条路径都必须回复，即使它已经有这些条目或快照，而且不能永远等待。"
             ),
         ],
         AcceptedInVain { exchange } => [
@@ -586,12 +586,12 @@ fn of_entries(diagnosis: Diagnosis, style: TextStyle) -> Option<[String; 3]> {
                 true => say!(
                     style,
                     "how the leader handles an InstallSnapshot reply: it must advance nextIndex past the snapshot. Also check that the follower installs it.",
-                    "领导者处理快照回答的地方：必须把 nextIndex 移到快照之后。另请检查跟随者是否安装了快照。"
+                    "领导者处理快照回复的地方：必须把 nextIndex 移到快照之后。另请检查跟随者是否安装了快照。"
                 ),
                 false => say!(
                     style,
                     "how the leader handles a successful reply: it must advance nextIndex past the entries it sent. Also check that the follower appends them and overwrites conflicting entries.",
-                    "领导者处理成功回答的地方：必须把 nextIndex 移到已发送的内容之后。另请检查跟随者是否存下了条目，并替换了不一致的条目。"
+                    "领导者处理成功回复的地方：必须把 nextIndex 移到已发送的内容之后。另请检查跟随者是否存下了条目，并替换了不一致的条目。"
                 ),
             },
         ],

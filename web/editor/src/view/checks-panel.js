@@ -177,7 +177,7 @@ export function runHead(workspace) {
   return [
     element("header", {}, back, element("h2", {}, titleOf(chosen)), sign(standing), element("small", {}, wordFor(standing))),
     awaited && box("stopped", awaited),
-    result?.isRuledOut && box("info", say("Your Raft never reaches this situation and violates no invariant, so the check passes.", "你的 Raft 不会进入这种情形，也没有破坏任何不变式。这算作通过。")),
+    result?.isRuledOut && box("info", say("Your Raft never reaches this situation and violates no invariant, so the check passes.", "你的 Raft 不会进入这种情形，也没有违反任何不变式。这算作通过。")),
     result?.mistake && mistakeBox(workspace, mistake ?? result.mistake),
     ...slipBoxes(workspace),
   ];

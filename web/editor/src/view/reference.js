@@ -12,7 +12,7 @@ export const reference = () => [
     title: say("What you write", "你要编写的部分"),
     intro: say(
       "Each peer runs your `class Peer extends Raft`. A method runs to its end before the next is called. There are no timers, promises or `async`. Add any fields and methods that you like; a crash loses them.",
-      "每个节点都运行你的 `class Peer extends Raft`。一个方法执行完毕后，才会调用下一个。这里没有计时器、Promise 和 `async`。你可以随意添加字段和方法，崩溃时它们会丢失。",
+      "每个节点都运行你的 `class Peer extends Raft`。一个方法执行完毕后，才会调用下一个。这里没有定时器、Promise 和 `async`。你可以随意添加字段和方法，崩溃时它们会丢失。",
     ),
     rows: [
       ["constructor()", say("Runs at the start, and after each crash. Call `super()` first.", "在启动时和每次崩溃后运行。请先调用 `super()`。")],
@@ -43,7 +43,7 @@ export const reference = () => [
       ["this.save()", say("Writes `currentTerm`, `votedFor` and the log with its snapshot to the disk, and then goes on. Before stage 7 this happens by itself.", "把 `currentTerm`、`votedFor` 和日志（连同快照）写入磁盘，然后继续执行。第 7 阶段之前会自动保存。")],
       ["this.applySnapshot(index, data)", say("Replaces the state of the service by a snapshot. The next entry to apply is `index + 1`.", "用快照替换服务的状态。下一个要应用的条目是 `index + 1`。")],
       ["console.log(…)", say("Shows at its line when you step through a run, and under History, Events.", "逐步查看运行时显示在对应的代码行旁，也会出现在“历史”的“事件”中。")],
-      ["Math.random()", say("Comes from the run's seed, so each run can be repeated.", "由本次运行的种子决定，因此每次运行都可以重现。")],
+      ["Math.random()", say("Comes from the run's seed, so each run can be repeated.", "由本次运行的种子决定，因此每次运行都可以复现。")],
     ],
   },
   {
@@ -83,7 +83,7 @@ export const reference = () => [
       ["takeSnapshot()", say("Returns the whole state as a text, which `onCompact` gets as `data`.", "以文本形式返回全部状态，`onCompact` 会把它作为 `data` 收到。")],
       ["onSnapshot(index, data)", say("Your Raft has called `this.applySnapshot`.", "你的 Raft 调用了 `this.applySnapshot`。")],
       ["this.raft", say("This peer's `Peer`. Call `this.raft.onPropose(command)` with a text or a plain object, or any method of your own. It may keep a function of yours, and call it later.", "本节点的 `Peer`。可以用文本或普通对象调用 `this.raft.onPropose(command)`，也可以调用你自己的任何方法。它也可以保存你的函数，稍后再调用。")],
-      ["this.reply(request, value?)", say("Answers the request with this `client` and `seq`, if it waits at this peer. Otherwise it does nothing. `value` is what a get has read.", "如果具有这个 `client` 和 `seq` 的请求正在本节点等待，就回答它，否则什么也不做。`value` 是 get 读到的值。")],
+      ["this.reply(request, value?)", say("Replies to the request with this `client` and `seq`, if it waits at this peer. Otherwise it does nothing. `value` is what a get has read.", "如果具有这个 `client` 和 `seq` 的请求正在本节点等待，就回复它，否则什么也不做。`value` 是 get 读到的值。")],
       ["this.refuse(request)", say("Sends the client on to the next peer.", "让客户端去尝试下一个节点。")],
     ],
   },

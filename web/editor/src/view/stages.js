@@ -27,8 +27,8 @@ export const stages = () => [
         "Count votes from zero in each campaign, and lead once a majority has voted for you. A reply may arrive twice.",
       ],
       [
-        "计时器到期时成为候选人：开始新任期，给自己投票，重新随机一个超时时间，并向其他节点发送 RequestVote。",
-        "请求的任期更新时，采用该任期，成为尚未投票的跟随者。每个任期只投给一个候选人，它再次请求就再次同意；不给旧任期投票。投出选票后重置计时器，拒绝投票时不重置。",
+        "定时器到期时成为候选者：开始新任期，给自己投票，重新随机一个超时时间，并向其他节点发送 RequestVote。",
+        "请求的任期更新时，采用该任期，成为尚未投票的跟随者。每个任期只投给一个候选者，它再次请求就再次同意；不给旧任期投票。投出选票后重置定时器，拒绝投票时不重置。",
         "每次竞选都从零开始计票，得到多数节点的选票后成为领导者。同一个回复可能到达两次。",
       ],
     ),
@@ -43,8 +43,8 @@ export const stages = () => [
         "A peer that gets one of its term is a follower, keeps its vote, and resets its timer. It sends an AppendEntriesReply with `success: true`.",
       ],
       [
-        "领导者当选后立即发送不含条目的 AppendEntries，之后要赶在任何计时器到期之前再次发送：每两个 tick 一次正合适。目前只需要 `type` 和 `term`。",
-        "收到本任期 AppendEntries 的节点成为跟随者，保留自己的投票，并重置计时器。它发送带 `success: true` 的 AppendEntriesReply。",
+        "领导者当选后立即发送不含条目的 AppendEntries，之后要赶在任何定时器到期之前再次发送：每两个 tick 一次正合适。目前只需要 `type` 和 `term`。",
+        "收到本任期 AppendEntries 的节点成为跟随者，保留自己的投票，并重置定时器。它发送带 `success: true` 的 AppendEntriesReply。",
       ],
     ),
     sections: "§5.2",
@@ -59,7 +59,7 @@ export const stages = () => [
       ],
       [
         "任何任期更新的消息（包括回复）都会让你成为该任期的跟随者，且尚未投票。",
-        "任期更旧的消息一律无效，也不会重置计时器。如果它是请求，就拒绝它，让发送者得知你的任期。",
+        "任期更旧的消息一律无效，也不会重置定时器。如果它是请求，就拒绝它，让发送者得知你的任期。",
       ],
     ),
     sections: "§5.1",
@@ -75,7 +75,7 @@ export const stages = () => [
       ],
       [
         "领导者在 `onPropose` 中追加命令，每个 AppendEntries 都带上从该跟随者的 `nextIndex` 开始的条目。",
-        "跟随者遵守 AppendEntries 的五条规则；即使日志不吻合，也要重置计时器。回复中带上 `matchIndex`，即该请求覆盖的最后一个索引。",
+        "跟随者遵守 AppendEntries 的五条规则；即使日志不吻合，也要重置定时器。回复中带上 `matchIndex`，即该请求覆盖的最后一个索引。",
         "领导者提交多数节点已存储的条目。每个节点按顺序对已提交的条目调用 `this.apply`。",
       ],
     ),
@@ -91,7 +91,7 @@ export const stages = () => [
       ],
       [
         "跟随者拒绝追加时，减小它的 `nextIndex` 并重试，直到两份日志吻合。",
-        "RequestVote 现在带上 `lastLogIndex` 和 `lastLogTerm`。只给日志至少和你一样新的候选人投票：先比较最后一个条目的任期，再比较日志长度。",
+        "RequestVote 现在带上 `lastLogIndex` 和 `lastLogTerm`。只给日志至少和你一样新的候选者投票：先比较最后一个条目的任期，再比较日志长度。",
       ],
     ),
     sections: "§5.3, §5.4.1",
@@ -140,7 +140,7 @@ export const stages = () => [
       [
         "在 `onCompact` 中压缩日志。启动时，应用已保存的快照。",
         "如果跟随者需要 `this.log.base` 及之前的条目，就发送 InstallSnapshot。跟随者压缩日志、保存并应用快照，除非它已经提交到了那里。只有日志中有快照的最后一个条目时，其后的条目才保留。",
-        "任期、计时器和回复的处理与 AppendEntries 相同。",
+        "任期、定时器和回复的处理与 AppendEntries 相同。",
         "迟到的追加请求可能从你的快照内部开始。",
       ],
     ),
@@ -149,7 +149,7 @@ export const stages = () => [
   },
   {
     name: say("Serve", "服务"),
-    goal: say("answer clients", "回答客户端"),
+    goal: say("reply to clients", "回复客户端"),
     steps: say(
       [
         "Write `class Store extends Service`. In `onRequest`, a leader proposes the request as a command, also a get. Any other peer refuses it at once.",
@@ -175,7 +175,7 @@ export const stages = () => [
         "`takeSnapshot` returns the data and that table as a text. `onSnapshot` replaces both.",
       ],
       [
-        "从现在起，客户端会重发写入直到得到回答，所以一次写入可能在日志中出现两次。只执行一次，但每次都要回复。",
+        "从现在起，客户端会重发写入直到得到回复，所以一次写入可能在日志中出现两次。只执行一次，但每次都要回复。",
         "在 `onApply` 中记住每个 `client` 最后的 `seq`，这样所有节点的判断才一致。",
         "`takeSnapshot` 以文本形式返回数据和这张表。`onSnapshot` 把两者都替换掉。",
       ],

@@ -9,7 +9,7 @@ use super::units::{NoNumber, Unit};
 use crate::model::first_run::{first_run, is_first_run, new_scenario};
 
 /// The maximum number of stores in a cluster.
-const STORES_MAX: u64 = 9;
+pub(super) const STORES_MAX: u64 = 9;
 const HOUR_US: u64 = 3_600_000_000;
 /// The bounds of a number that a scenario does not limit.
 const ANY: (u64, u64) = (0, u64::MAX);
@@ -350,7 +350,9 @@ impl Draft {
                 settings = known;
             }
         }
-        let scenario = Scenario { settings, ..scenario.clone() };
+        // The form can show no other number of peers.
+        let peers = scenario.peers.clamp(1, STORES_MAX);
+        let scenario = Scenario { peers, settings, ..scenario.clone() };
         let form = NewRunForm::of(&scenario);
         Self { usual: form.clone(), form, preset }
     }

@@ -13,11 +13,11 @@ use raft_sim::Span;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use self::form::{Draft, Number};
+use self::form::{Draft, Number, STORES_MAX};
 use self::pictures::preset_picture;
 use self::presets::Preset;
 use self::rows::{Group, changed_count, first_problem};
-use self::settings::MoreSettings;
+use self::settings::{MoreSettings, select};
 use self::units::Unit;
 use super::{DialogProps, PresentRun};
 use crate::i18n::Lang;
@@ -26,10 +26,6 @@ use crate::session::random_seed;
 use crate::ui::{Dialog, UiAction};
 use crate::widgets::deferred::Deferred;
 use crate::widgets::icon::{Icon, icon};
-use crate::widgets::segments::Segments;
-
-/// The numbers of peers that have a button. Other numbers can be typed under "More settings".
-const PEERS: [&str; 4] = ["3", "5", "7", "9"];
 
 /// The draft that the user fills in, with callbacks that change it.
 #[derive(Clone, PartialEq)]
@@ -168,6 +164,7 @@ fn name(preset: Preset, lang: Lang) -> &'static str {
     match preset {
         Preset::Rack => lang.card_rack(),
         Preset::City => lang.card_city(),
+        Preset::Country => lang.card_country(),
         Preset::Continents => lang.card_continents(),
         Preset::Wifi => lang.card_wifi(),
         Preset::FailingDisk => lang.card_disk(),
@@ -184,6 +181,10 @@ fn details(preset: Preset, lang: Lang) -> String {
             let one_in = 1_000 / settings.loss_permille.max(1);
             lang.place_loses(&Unit::Ms.text(min_us), &Unit::Ms.text(max_us), one_in)
         }
+        Preset::Country => {
+            let far = u64::midpoint(settings.far_latency.min_us, settings.far_latency.max_us);
+            lang.place_takes(&format!("{middle}–{}", Unit::Ms.text(far)))
+        }
         Preset::FailingDisk => lang.place_stalls(&middle),
         _ => lang.place_takes(&middle),
     }
@@ -192,8 +193,11 @@ fn details(preset: Preset, lang: Lang) -> String {
 /// The number of peers, and the seed.
 fn basics(editor: &Editor) -> Html {
     let Editor { draft, lang } = editor;
-    let peers = draft.form.text(Number::Peers);
-    let choose = editor.edit(|draft, at: usize| draft.form.write(Number::Peers, PEERS[at].into()));
+    let counts: Vec<String> = (1..=STORES_MAX).map(|count| count.to_string()).collect();
+    let chosen = counts.iter().position(|count| count.as_str() == draft.form.text(Number::Peers));
+    let choose = |draft: &mut Draft, at: usize| {
+        draft.form.write(Number::Peers, (at + 1).to_string());
+    };
     let seed = editor.edit(|draft, event: InputEvent| draft.form.seed = typed(&event));
     let another = editor.edit(|draft, _: MouseEvent| draft.form.seed = random_seed().to_string());
     let is_wrong = draft.form.seed().is_none();
@@ -201,10 +205,7 @@ fn basics(editor: &Editor) -> Html {
         <div class="basics">
             <div>
                 <h3>{ lang.number_of_peers() }</h3>
-                <Segments
-                    label={lang.number_of_peers()} names={PEERS.map(AttrValue::from).to_vec()}
-                    chosen={PEERS.iter().position(|offered| *offered == peers)} on_choose={choose}
-                />
+                { select(lang.number_of_peers(), &counts, chosen, editor, choose) }
             </div>
             <div>
                 <h3 id="seed-label">{ lang.seed() }</h3>

@@ -3,6 +3,8 @@
 
 use raft_sim::{Command, DiskFault, Scenario, Settings, Span, TimedCommand};
 
+use crate::model::first_run::first_run;
+
 /// The peer whose disk stalls in `Preset::FailingDisk`.
 pub(super) const SICK_PEER: u64 = 3;
 
@@ -10,6 +12,8 @@ pub(super) const SICK_PEER: u64 = 3;
 pub(crate) enum Preset {
     Rack,
     City,
+    /// The network of a first visit.
+    Country,
     Continents,
     Wifi,
     FailingDisk,
@@ -20,8 +24,8 @@ const fn span(min_us: u64, max_us: u64) -> Span {
 }
 
 impl Preset {
-    pub(super) const ALL: [Self; 5] =
-        [Self::Rack, Self::City, Self::Continents, Self::Wifi, Self::FailingDisk];
+    pub(super) const ALL: [Self; 6] =
+        [Self::Rack, Self::City, Self::Country, Self::Continents, Self::Wifi, Self::FailingDisk];
 
     /// Returns the settings of this preset. The election time-out is much longer than the latency,
     /// because otherwise two peers would often campaign at once. A client writes regularly, so that
@@ -54,6 +58,7 @@ impl Preset {
         match self {
             Self::Rack => Settings { latency: span(250, 350), ..near },
             Self::City | Self::FailingDisk => near,
+            Self::Country => first_run().settings,
             Self::Continents => far,
             Self::Wifi => {
                 Settings { latency: span(5_000, 200_000), loss_permille: 50, fifo: false, ..far }
@@ -129,6 +134,11 @@ mod tests {
             scenario.settings.loss_permille += 1;
             assert_eq!(Preset::of(&scenario), None);
         }
+    }
+
+    #[test]
+    fn a_first_visit_has_a_preset() {
+        assert_eq!(Preset::of(&first_run()), Some(Preset::Country));
     }
 
     #[test]

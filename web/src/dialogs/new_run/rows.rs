@@ -69,7 +69,6 @@ const CLIENTS: &[Row] = &[
 ];
 
 const LOGS: &[Row] = &[
-    row("peers", Control::Number(Number::Peers)),
     row("spares", Control::Number(Number::Spares)),
     row("append_bytes_max", Control::EntryLimit(|settings| &mut settings.append_bytes_max)),
     row("log_gc_entries", Control::Number(Number::LogGcEntries)),
@@ -116,12 +115,11 @@ impl Row {
         lang.setting(self.name).map_or(self.name, |words| words.label)
     }
 
-    /// Returns true if the setting differs from its default. The number of peers has no default.
+    /// Returns true if the setting differs from its default.
     pub(super) fn is_changed(self, draft: &Draft) -> bool {
         let Draft { form, usual, .. } = draft;
         let differs = |number| form.value(number) != usual.value(number);
         match self.control {
-            Control::Number(Number::Peers) => false,
             Control::Number(number) | Control::Timeout(number) => differs(number),
             Control::Span(min, max) => differs(min) || differs(max),
             Control::Switch(field) => form.chosen(field) != usual.chosen(field),
@@ -252,7 +250,7 @@ mod tests {
         for name in fields.keys() {
             assert!(names.contains(&name.as_str()), "{name}");
         }
-        assert_eq!(names.len(), fields.len() + ["peers", "spares", "bug"].len());
+        assert_eq!(names.len(), fields.len() + ["spares", "bug"].len());
         for lang in Lang::ALL {
             assert!(names.iter().all(|name| lang.setting(name).is_some()));
         }

@@ -184,7 +184,7 @@ fn number_input(number: Number, label: String, editor: &Editor) -> Html {
     }
 }
 
-fn select(
+pub(super) fn select(
     label: &'static str,
     names: &[String],
     chosen: Option<usize>,

@@ -1,7 +1,7 @@
 //! Explains elections: time-outs, votes, terms and leases.
 
 use raft_core::rules::VoteVerdict;
-use raft_core::{EntryId, Event, Ignored, Rejected, StateRole, VoteCount, VoteFacts};
+use raft_core::{Ballot, EntryId, Event, Ignored, Rejected, StateRole, VoteCount, VoteFacts};
 use raft_sim::{Happening, HappeningKind};
 
 use super::{
@@ -194,12 +194,16 @@ fn last_entries(candidate: (u64, EntryId), voter: (u64, EntryId), lang: Lang) ->
 }
 
 fn votes(lang: Lang, voter: u64, facts: &VoteFacts) -> Vec<Fact> {
-    let VoteFacts { candidate, candidate_last, own_last, vote, .. } = *facts;
+    let VoteFacts { ballot, candidate, candidate_last, own_last, vote, .. } = *facts;
     let mut all = vec![last_entries((candidate, candidate_last), (voter, own_last), lang)];
     if vote != 0 {
         let cast = (lang.fact_its_vote_in_this_term(), Shown::Peer(vote));
         let relation = Relation::same(&vote, &candidate);
         all.push(fact(cast, relation, (lang.fact_candidate(), Shown::Peer(candidate))));
+        // The earlier vote explains why a duplicate request is granted, so it comes first.
+        if ballot == Ballot::Vote && vote == candidate {
+            all.reverse();
+        }
     }
     all
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use raft_core::rules::VoteVerdict;
 use raft_core::{
     Ballot, CommitBasis, ConfChangeError, DropReason, EntryId, Event, Ignored, QuorumProgress,
-    ReadBasis, Rejected, StateRole, VoteCount,
+    ReadBasis, Rejected, StateRole, VoteCount, VoteFacts,
 };
 use raft_sim::{Command, Happening, HappeningKind, Nemesis, NemesisSettings, Op, Scenario, World};
 
@@ -62,6 +62,50 @@ fn a_denied_vote_names_the_two_last_entries() {
     assert_eq!((why.rule, why.section), (Some("grant_vote"), Some(&[Paper("5.4.1")][..])));
     assert_eq!(why.function, Some("Raft.Step (MsgRequestVote)"));
     assert_eq!(why.source.as_deref(), Some("docs/rules.md#grant_vote"));
+}
+
+#[test]
+fn a_duplicate_vote_request_is_explained_by_the_earlier_vote() {
+    let granted = |vote| {
+        let last = EntryId::new(1, 4);
+        of(&Event::VoteCast(VoteFacts {
+            ballot: Ballot::Vote,
+            candidate: 2,
+            candidate_last: last,
+            own_last: last,
+            vote,
+            term: 2,
+        }))
+    };
+    let (first, again) = (granted(0), granted(2));
+    assert_eq!(
+        facts(&again)[0],
+        compared(
+            (En.fact_its_vote_in_this_term(), "peer 2"),
+            Equal,
+            (En.fact_candidate(), "peer 2")
+        )
+    );
+    assert_eq!(again.facts[1..], first.facts[..]);
+    assert_ne!(again.decision, first.decision);
+}
+
+#[test]
+fn the_purpose_of_a_vote_request_does_not_repeat_its_rule() {
+    let mut world = listening(7);
+    world.run_until(2_000_000);
+    let requests: Vec<Reasoning> = world
+        .happenings()
+        .filter(|happening| matches!(happening.what, HappeningKind::Delivered(_)))
+        .map(|happening| Reasoning::of(happening, &world, En))
+        .filter(|why| why.rule == Some("grant_vote"))
+        .collect();
+    assert!(!requests.is_empty());
+    let rule: Vec<&str> = En.rule_of_core("grant_vote").unwrap().split(' ').collect();
+    for why in requests {
+        let purpose = why.decision.unwrap();
+        assert!(!rule.windows(3).any(|words| purpose.contains(&words.join(" "))), "{purpose}");
+    }
 }
 
 #[test]

@@ -36,20 +36,16 @@ impl Lang {
             }
             Event::ElectionTimedOut { elapsed, .. } => say!(
                 self,
-                "has heard no leader for {elapsed} ticks, so it wants to lead",
+                "has heard from no leader for {elapsed} ticks: its election timeout expires",
                 "已有 {elapsed} 个 tick 没有收到领导者的消息，于是竞选"
             ),
             Event::CampaignStarted { term } => {
                 let next = term.saturating_add(1);
-                say!(
-                    self,
-                    "begins to seek support for leading term {next}",
-                    "开始为领导任期 {next} 争取支持"
-                )
+                say!(self, "starts to campaign for term {next}", "开始为领导任期 {next} 争取支持")
             }
             Event::HigherTerm { from, theirs, .. } => say!(
                 self,
-                "sees term {theirs} in a message of peer {from}, takes it over and becomes a follower",
+                "sees term {theirs} in a message from peer {from}, adopts it and becomes a follower",
                 "从节点 {from} 的消息发现更高的任期 {theirs}，更新自己的任期并转为跟随者"
             ),
             Event::QuorumLost { active, voters, .. } => say!(
@@ -80,7 +76,7 @@ impl Lang {
             ),
             Event::VoteRequested { to, term, .. } => say!(
                 self,
-                "asks peer {to}: would you vote for me in term {term}?",
+                "asks peer {to} for a pre-vote for term {term}",
                 "询问节点 {to} 是否会在任期 {term} 投票给它"
             ),
             Event::VoteCast(facts) => self.vote_cast(facts),
@@ -89,17 +85,17 @@ impl Lang {
             }
             Event::VoteIgnored(VoteFacts { candidate, .. }, remaining) => say!(
                 self,
-                "does not answer peer {candidate}: it relies on its leader for {remaining} more ticks",
-                "不回应节点 {candidate}：它在 {remaining} 个 tick 内仍相信领导者在任"
+                "ignores peer {candidate}: its leader's lease lasts {remaining} more ticks",
+                "不回复节点 {candidate}：它在 {remaining} 个 tick 内仍相信领导者在任"
             ),
             Event::VoteReceived { ballot: Ballot::Vote, from, granted: true, .. } => {
                 say!(self, "gets the vote of peer {from}", "得到节点 {from} 的选票")
             }
             Event::VoteReceived { from, granted: true, .. } => {
-                say!(self, "hears that peer {from} would vote for it", "得知节点 {from} 会投票给它")
+                say!(self, "gets the pre-vote of peer {from}", "得知节点 {from} 会投票给它")
             }
             Event::VoteReceived { from, .. } => {
-                say!(self, "hears a no from peer {from}", "被节点 {from} 拒绝")
+                say!(self, "is rejected by peer {from}", "被节点 {from} 拒绝")
             }
             Event::VotesCounted { ballot, halves, .. } => {
                 let counts: Vec<String> =
@@ -119,7 +115,7 @@ impl Lang {
             }
             Ballot::PreVote => say!(
                 self,
-                "hears that {granted} of {voters} would vote for it",
+                "has {granted} of {voters} pre-votes",
                 "得知 {voters} 个节点中有 {granted} 个会投票给它"
             ),
         };
@@ -139,6 +135,9 @@ impl Lang {
     pub(super) fn vote_cast(self, facts: &VoteFacts) -> String {
         let candidate = facts.candidate;
         match facts.ballot {
+            Ballot::Vote if facts.vote == facts.candidate => {
+                say!(self, "repeats its vote for peer {candidate}", "再次投票给节点 {candidate}")
+            }
             Ballot::Vote => say!(self, "votes for peer {candidate}", "投票给节点 {candidate}"),
             Ballot::PreVote => {
                 say!(self, "would vote for peer {candidate}", "愿意投票给节点 {candidate}")
@@ -160,7 +159,7 @@ impl Lang {
     /// Why a vote was refused.
     pub(crate) fn verdict(self, verdict: VoteVerdict) -> String {
         match verdict {
-            VoteVerdict::Grant => say!(self, "nothing speaks against it", "没有理由反对"),
+            VoteVerdict::Grant => say!(self, "all checks pass", "没有理由反对"),
             VoteVerdict::AlreadyVoted(other) => {
                 say!(self, "it has voted for peer {other} in this term", "本任期已投给节点 {other}")
             }
@@ -168,10 +167,10 @@ impl Lang {
                 say!(self, "peer {leader} leads this term", "本任期的领导者是节点 {leader}")
             }
             VoteVerdict::LogBehind { .. } => {
-                say!(self, "the log of the candidate is older", "候选人的日志更旧")
+                say!(self, "the log of the candidate is older", "候选者的日志更旧")
             }
             VoteVerdict::LowPriority { .. } => {
-                say!(self, "the candidate has a lower priority", "候选人的优先级更低")
+                say!(self, "the candidate has a lower priority", "候选者的优先级更低")
             }
         }
     }

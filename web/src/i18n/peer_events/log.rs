@@ -9,40 +9,40 @@ impl Lang {
         Some(match event {
             Event::Conflict { index, .. } => say!(
                 self,
-                "deletes its log from entry {index} on: the leader has another entry there",
+                "truncates its log from entry {index}: that entry conflicts with the leader's",
                 "删除从条目 {index} 起的日志：领导者在那里是另一个条目"
             ),
             Event::UnstableReplaced { from } => say!(
                 self,
                 "has new entries from {from} on, which it must still save",
-                "从 {from} 起是新的条目，还需要落盘"
+                "从 {from} 起是新的条目，还需要持久化"
             ),
             Event::UnstableTruncated { before } => say!(
                 self,
                 "replaces the entries from {before} on, which it had not saved yet",
-                "替换从 {before} 起尚未落盘的条目"
+                "替换从 {before} 起尚未持久化的条目"
             ),
             Event::StalePersist { theirs, own } => say!(
                 self,
                 "has saved something of term {theirs}, which does not count in term {own}",
-                "完成了任期 {theirs} 的一次落盘，但在任期 {own} 不再算数"
+                "完成了任期 {theirs} 的一次持久化，但在任期 {own} 不再算数"
             ),
             Event::PersistMissing { index } => say!(
                 self,
                 "has saved entry {index}, but no longer waits for that write",
-                "条目 {index} 已落盘，但已不再等待这次写入"
+                "条目 {index} 已持久化，但已不再等待这次写入"
             ),
             Event::PersistOfSnapshot { index } => say!(
                 self,
                 "has saved entry {index}, but a snapshot has taken its place",
-                "条目 {index} 已落盘，但快照已取代了它"
+                "条目 {index} 已持久化，但快照已取代了它"
             ),
             Event::PersistMismatch { theirs, own } => {
                 let (theirs, own) = (self.at(*theirs), self.at(*own));
                 say!(
                     self,
                     "has saved entry {theirs}, but entry {own} has taken its place",
-                    "条目 {theirs} 已落盘，但那里现在是 {own}"
+                    "条目 {theirs} 已持久化，但那里现在是 {own}"
                 )
             }
             Event::ProposalDropped { reason, .. } => {
@@ -52,7 +52,11 @@ impl Lang {
             Event::AppendRefused { from, previous, own_term } => {
                 let own_term = Some(*own_term).filter(|term| *term > 0);
                 let why = self.append_refused(*previous, own_term);
-                say!(self, "refuses entries of peer {from}: {why}", "拒绝节点 {from} 的条目：{why}")
+                say!(
+                    self,
+                    "rejects entries from peer {from}: {why}",
+                    "拒绝节点 {from} 的条目：{why}"
+                )
             }
             _ => return None,
         })
@@ -81,7 +85,7 @@ impl Lang {
                 } else {
                     say!(
                         self,
-                        "counts the copies, and commits nothing after entry {committed}",
+                        "counts the replicas, and commits nothing after entry {committed}",
                         "统计了副本，没有提交条目 {committed} 之后的内容"
                     )
                 }
@@ -156,7 +160,7 @@ impl Lang {
                 )
             }
             CommitBasis::Read => {
-                say!(self, "the leader's answer to a read says so", "领导者的读响应表明了这一点")
+                say!(self, "the leader's ReadIndex reply says so", "领导者的读回复表明了这一点")
             }
             _ => say!(self, "it was told so", "它被告知如此"),
         }
@@ -166,12 +170,12 @@ impl Lang {
         Some(match event {
             Event::ReadDropped { reason, .. } => {
                 let reason = self.reason(reason);
-                say!(self, "cannot answer a read: {reason}", "不能回答读请求：{reason}")
+                say!(self, "cannot serve a read: {reason}", "不能处理读请求：{reason}")
             }
             Event::ReadConfirmed { from, index, basis, .. } => {
                 let why = match basis {
                     ReadBasis::Quorum => {
-                        say!(self, "it has counted the replies to a heartbeat", "已统计心跳的响应")
+                        say!(self, "it has counted the replies to a heartbeat", "已统计心跳的回复")
                     }
                     ReadBasis::Lease { age, length } => say!(
                         self,
@@ -184,8 +188,8 @@ impl Lang {
                 };
                 say!(
                     self,
-                    "concludes that it still leads ({why}). The read of peer {from} is answered once entry {index} is applied",
-                    "认定自己仍是领导者（{why}）。应用到条目 {index} 后即可回答节点 {from} 的读请求"
+                    "confirms that it still leads ({why}). The read of peer {from} is served once entry {index} is applied",
+                    "认定自己仍是领导者（{why}）。应用到条目 {index} 后即可回复节点 {from} 的读请求"
                 )
             }
             Event::ReadPostponed { term, .. } => say!(

@@ -14,12 +14,12 @@ impl Lang {
             ),
             Event::ConfChangeNotApplied { index } => say!(
                 self,
-                "has not applied the change of members in entry {index}, which is committed",
+                "has not applied the membership change in entry {index}, which is committed",
                 "没有应用条目 {index} 中已提交的成员变更"
             ),
             Event::MembersNotStored { index, .. } => say!(
                 self,
-                "has applied the change of members in entry {index}, but its disk has the old members",
+                "has applied the membership change in entry {index}, but its disk has the old members",
                 "已应用条目 {index} 中的成员变更，但磁盘上仍是原来的成员"
             ),
             Event::SnapshotAwaited { by, .. } => say!(
@@ -29,7 +29,7 @@ impl Lang {
             ),
             Event::ConfChangeRefused { reason, .. } => {
                 let reason = self.reason(reason);
-                say!(self, "refuses a change of members: {reason}", "拒绝一次成员变更：{reason}")
+                say!(self, "rejects a membership change: {reason}", "拒绝一次成员变更：{reason}")
             }
             Event::ConfigurationChanged(members) => {
                 let members = self.members(members);
@@ -37,14 +37,14 @@ impl Lang {
             }
             Event::AutoLeave { refused: None, .. } => say!(
                 self,
-                "begins to leave out the old members (end of the joint configuration)",
+                "starts to leave the joint configuration",
                 "开始去掉原来的成员（退出联合配置，joint configuration）"
             ),
             Event::AutoLeave { refused: Some(reason), .. } => {
                 let reason = self.reason(reason);
                 say!(
                     self,
-                    "cannot leave out the old members yet: {reason}",
+                    "cannot leave the joint configuration yet: {reason}",
                     "还不能去掉原来的成员（退出联合配置）：{reason}"
                 )
             }
@@ -73,29 +73,31 @@ impl Lang {
     pub(super) fn of_transfer(self, event: &Event) -> Option<String> {
         Some(match event {
             Event::TransferStarted { to, .. } => {
-                say!(self, "wants peer {to} to take over", "开始让节点 {to} 接任领导者")
+                say!(
+                    self,
+                    "starts a leadership transfer to peer {to}",
+                    "开始让节点 {to} 接任领导者"
+                )
             }
             Event::TransferAborted { to, .. } => say!(
                 self,
-                "no longer hands over to peer {to}: another peer was asked for since",
+                "aborts the leadership transfer to peer {to}: a later request names another peer",
                 "不再让节点 {to} 接任：更新的请求指定了别的节点"
             ),
             Event::TransferEnded { to, .. } => {
-                say!(self, "stops handing over to peer {to}", "结束向节点 {to} 的移交")
+                say!(self, "ends the leadership transfer to peer {to}", "结束向节点 {to} 的转移")
             }
             Event::TimeoutNowSent { to, after_catch_up: false } => {
-                say!(self, "tells peer {to} to ask for votes at once", "通知节点 {to} 立即竞选")
+                say!(self, "sends TimeoutNow to peer {to}", "通知节点 {to} 立即竞选")
             }
             Event::TimeoutNowSent { to, .. } => say!(
                 self,
-                "tells peer {to} to ask for votes at once: its log is complete now",
+                "sends TimeoutNow to peer {to}, which has now caught up",
                 "通知节点 {to} 立即竞选：它的日志现已追上"
             ),
-            Event::TimeoutNowReceived { from, .. } => say!(
-                self,
-                "is told by peer {from} to ask for votes at once",
-                "被节点 {from} 通知立即竞选"
-            ),
+            Event::TimeoutNowReceived { from, .. } => {
+                say!(self, "gets TimeoutNow from peer {from}", "被节点 {from} 通知立即竞选")
+            }
             _ => return None,
         })
     }

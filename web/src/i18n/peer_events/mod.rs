@@ -42,8 +42,8 @@ impl Lang {
     pub fn role(self, role: StateRole) -> &'static str {
         match role {
             StateRole::Follower => say!(self, &"follower", &"跟随者"),
-            StateRole::PreCandidate => say!(self, &"pre-candidate", &"预候选人"),
-            StateRole::Candidate => say!(self, &"candidate", &"候选人"),
+            StateRole::PreCandidate => say!(self, &"pre-candidate", &"预候选者"),
+            StateRole::Candidate => say!(self, &"candidate", &"候选者"),
             StateRole::Leader => say!(self, &"leader", &"领导者"),
         }
     }
@@ -57,18 +57,14 @@ impl Lang {
             }
             Rejected::Append { previous, own_term } => {
                 let why = self.append_refused(*previous, *own_term);
-                say!(
-                    self,
-                    "Peer {peer} refuses new entries: {why}",
-                    "节点 {peer} 拒绝新条目：{why}"
-                )
+                say!(self, "Peer {peer} drops a proposal: {why}", "节点 {peer} 拒绝新条目：{why}")
             }
             Rejected::LowerTerm { from, theirs, own, .. } => say!(
                 self,
                 "Peer {peer} tells peer {from}: this is term {own}, not {theirs}",
                 "节点 {peer} 告诉节点 {from} 现在是任期 {own}，不是 {theirs}"
             ),
-            _ => say!(self, "Peer {peer} refuses a message", "节点 {peer} 拒绝一条消息"),
+            _ => say!(self, "Peer {peer} rejects a message", "节点 {peer} 拒绝一条消息"),
         }
     }
 
@@ -92,7 +88,7 @@ impl Lang {
         }
         say!(
             self,
-            "Peer {peer} ignores a message of peer {from}: {why}",
+            "Peer {peer} ignores a message from peer {from}: {why}",
             "节点 {peer} 忽略节点 {from} 的一条消息：{why}"
         )
     }

@@ -19,15 +19,15 @@ impl Lang {
                 let next = progress.next;
                 say!(
                     self,
-                    "tries an earlier entry for peer {to}: entry {next}",
-                    "改为向节点 {to} 发送更早的条目 {next}"
+                    "lowers nextIndex for peer {to} to {next}",
+                    "把节点 {to} 的 nextIndex 回退到 {next}"
                 )
             }
             Event::Unreachable { to, progress } => {
                 let next = progress.next;
                 say!(
                     self,
-                    "cannot reach peer {to}, and will go on with entry {next}",
+                    "cannot reach peer {to}, and will retry from entry {next}",
                     "联系不上节点 {to}，将从条目 {next} 起再试"
                 )
             }

@@ -10,8 +10,7 @@ use crate::lessons::words::pieces;
 /// The longest text, with its question, that fits the narrator on a phone.
 const TEXT_MAX: usize = 230;
 /// Chinese words to avoid, each with the word that the page uses instead.
-const OTHER_WORDS: [(&str, &str); 7] = [
-    ("候选者", "候选人"),
+const OTHER_WORDS: [(&str, &str); 6] = [
     ("下台", "退位"),
     ("谢绝", "拒绝"),
     ("停顿", "暂停"),

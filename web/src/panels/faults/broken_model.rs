@@ -315,11 +315,11 @@ mod tests {
             ),
             (
                 link(Links::From { peer: 2 }, LinkFault::Tail { permille: 10, max_us: 9 }),
-                "All links from peer 2 – 1 % of the messages come very late",
+                "All links from peer 2 – 1 % of the messages have a long delay",
             ),
             (
                 link(Links::All, LinkFault::Replay { permille: 20, delay: span }),
-                "All links – 2 % of the messages come again later",
+                "All links – 2 % of the messages are replayed later",
             ),
             (Command::Crash { peer: 2 }, "Peer 2 is down"),
             (Command::Pause { peer: 2 }, "Peer 2 is paused"),

@@ -39,7 +39,7 @@ pub(super) fn narrator(
                 </p>
                 <p class="narrator-notes">
                     if let Some(broken) = broken {
-                        <span class="problem">{ icon(Icon::Alert) }{ lang.rule_is_broken_in_words(lang.invariant(broken.invariant).name) }</span>
+                        <span class="problem">{ icon(Icon::Alert) }{ lang.violation_title(broken.invariant, broken.peer) }</span>
                     }
                     { why(view, panel) }
                     if !view.source.is_empty() { <cite>{ &view.source }</cite> }

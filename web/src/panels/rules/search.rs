@@ -345,12 +345,12 @@ fn found_run(
     }
 }
 
-/// Draws the heading that names the invariant that the found run breaks.
+/// Draws the heading that names the violation in the found run. It names no peer, because the
+/// run is not on screen yet.
 fn headline(found: &FailingRun, lang: Lang) -> Html {
-    let invariant = lang.invariant(found.finding.invariant);
     html! {
         <>
-            <h3>{ lang.rule_is_broken_in_words(invariant.name) }</h3>
+            <h3>{ lang.violation_title(found.finding.invariant, 0) }</h3>
             if !found.alone { <p>{ lang.judge_only() }</p> }
         </>
     }

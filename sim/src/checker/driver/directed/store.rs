@@ -41,7 +41,7 @@ impl Cluster<'_> {
     /// Lets the leader commit a request whose result is lost. The client is then cut off.
     fn lose_answer(&mut self, leader: u64, client: u64, wish: Wish) -> Step {
         let commit = self.peer(leader).commit;
-        note!(self, "The reply to client {client} is lost.", "给客户端 {client} 的回答丢失了。");
+        note!(self, "The reply to client {client} is lost.", "给客户端 {client} 的回复丢失了。");
         self.lose_results(client);
         self.request(client, wish)?;
         // A service may answer a read without an entry.

@@ -251,7 +251,7 @@ export const SENTENCES = {
   ],
   unconfirmed_read: (count, size, sender) => [
     `This line replies to a get, but at most ${count} of ${size} peers (including this one) have confirmed leadership. Another leader may have committed a write in the meantime. Count only replies to messages sent after the get arrived, count each peer once, and ignore earlier terms.${sender ? ` The message just received from peer ${sender} is a reply to one sent before the get. Does it echo a number from an older term, or from before a crash?` : ""}`,
-    `这一行回答了一个 get，但 ${size} 个节点中最多只有 ${count} 个（包括自己）确认过它。在此期间，另一个领导者可能已经提交了写入。只能统计对 get 到达之后发出的消息的回复，每个节点只算一次，更早任期的都不算。${sender ? `刚从节点 ${sender} 收到的消息，回复的是 get 到达之前的消息。它是否带回了更旧任期或崩溃之前的编号？` : ""}`,
+    `这一行回复了一个 get，但 ${size} 个节点中最多只有 ${count} 个（包括自己）确认过它。在此期间，另一个领导者可能已经提交了写入。只能统计对 get 到达之后发出的消息的回复，每个节点只算一次，更早任期的都不算。${sender ? `刚从节点 ${sender} 收到的消息，回复的是 get 到达之前的消息。它是否带回了更旧任期或崩溃之前的编号？` : ""}`,
   ],
   read_in_log: () => [
     "This line appends an entry even though clients are only reading. In this stage, a leader confirms a read with a round of messages. It needs only one entry from its own term.",
