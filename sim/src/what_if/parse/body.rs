@@ -7,6 +7,9 @@ use super::tokens::{
     split_outside, starts_with_digit,
 };
 
+/// After a log, these stand for leader, follower and candidate.
+const ROLE_LETTERS: [&str; 3] = ["L", "F", "C"];
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct Body {
     /// `None` for a blank cell or a dash.
@@ -127,7 +130,13 @@ impl Body {
                     self.add_command(&cell[item.start..]);
                     break;
                 } else {
-                    self.note_stray(item.text, true);
+                    let is_remark = match all.get(at + 1) {
+                        Some(next) => item.text == "a" && next.text.len() > 1 && is_word(next),
+                        None => position + 1 == cells.len() && ROLE_LETTERS.contains(&item.text),
+                    };
+                    if !is_remark || self.is_list {
+                        self.note_stray(item.text, true);
+                    }
                     let is_cell = at == 0 && position > 0 && self.cells.len() == position;
                     self.word_cell = is_cell.then(|| (position, item.text.into()));
                     asides.push(&text[start + item.start..]);

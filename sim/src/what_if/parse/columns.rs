@@ -36,7 +36,10 @@ pub(super) fn turn_into_lines(texts: &mut Vec<Numbered>) -> Result<Option<Readin
         // Only a role or a column of indexes tells `S1,S2` from the header `Entry 1,Entry 2`.
         let has_role = names.iter().any(|name| Name::read(name).0.has_role());
         let has_corner = names[0].is_empty() || Name::read(&names[0]).0.is_index();
-        if !(has_indexes && (has_corner || has_role) || peers.start == 0 && has_role) {
+        let may_be_peer = Name::read(&names[0]).0.has_role();
+        if !(has_indexes && !may_be_peer && (has_corner || has_role)
+            || peers.start == 0 && has_role)
+        {
             return Err(Problem::TwoReadings.at(number));
         }
         let line = |(column, name): (usize, &String)| {

@@ -11,6 +11,9 @@ use crate::what_if::logs::{Log, common_length};
 /// What programs and people write into a cell without an entry.
 const NO_ENTRY: [&str; 7] = ["n/a", "na", "nan", "null", "nil", "none", "missing"];
 
+/// These describe a peer, as its variables do. Any other assignment after a log may be a command.
+const PEER_FIELDS: [&str; 5] = ["role=", "state=", "status=", "len=", "length="];
+
 /// # Errors
 /// A word before the terms stands in a column in which another log has an entry.
 pub(super) fn check_starts(peers: &[Line]) -> Result<(), ParseError> {
@@ -35,8 +38,11 @@ pub(super) fn read_ends(peers: &mut [Line]) -> Result<(), ParseError> {
         let lacks_command = has_commands && body.entries().count() == 1 && body.word_cell.is_none();
         let is_bare = !body.has_commands && body.entries().all(Entry::is_number);
         if let Some(text) = body.remarks.first().filter(|_| is_bare).cloned() {
-            let name = Name { text: text.replace(char::is_numeric, "") };
-            let is_write = is_assignment(&text) && !name.mentions_variable() && !name.has_role();
+            let name = Name::new(&text.replace(char::is_numeric, ""));
+            let is_of_peer = name.mentions_variable()
+                || name.has_role()
+                || PEER_FIELDS.iter().any(|it| text.starts_with(it));
+            let is_write = is_assignment(&text) && !is_of_peer;
             if lacks_command || is_write && !body.is_list {
                 body.add_command(&text);
             }

@@ -1,6 +1,8 @@
 //! Layouts in which a peer's name does not simply stand before its entries.
 
+use super::entry::Entry;
 use super::line::{Delimiter, Hints, Line};
+use super::name::Name;
 use super::report::{ParseError, Problem, Reading};
 use super::tokens::counts_up;
 
@@ -27,6 +29,7 @@ pub(super) fn numbered_names(lines: &[Line]) -> Result<Vec<usize>, ParseError> {
         // `Server 1 2 3` may be the header above `Server 1 1 1 2`.
         if let [first, rest @ ..] = &alike[..]
             && first.counts_up()
+            && !first.wide_gaps().starts_with(&[false, true])
             && !rest.is_empty()
             && rest.iter().all(|it| it.numbers().len() <= first.numbers().len() + 1)
         {
@@ -41,7 +44,11 @@ pub(super) fn numbered_names(lines: &[Line]) -> Result<Vec<usize>, ParseError> {
             true => ids.is_sorted_by(|a, b| a < b),
             false => ids.iter().enumerate().all(is_distinct),
         };
-        if are_ids && ids.len() > 1 {
+        // `Server 2 slow 1 1` and `Server 2  1 1` have no other reading.
+        let is_forced = line.name.ends_in_noun()
+            && line.has_terms()
+            && (line.body.problem.is_some() || line.wide_gaps().starts_with(&[false, true, false]));
+        if are_ids && (ids.len() > 1 || is_forced) {
             numbered.extend(alike.iter().map(|line| line.number));
             of_roles.extend(ids.into_iter().filter(|_| line.name.has_role()));
         }
@@ -59,7 +66,7 @@ pub(super) fn numbered_names(lines: &[Line]) -> Result<Vec<usize>, ParseError> {
 
 fn take_number(line: &mut Line) {
     let number = line.body.cells.remove(0).map(|entry| entry.text).unwrap_or_default();
-    line.name.text = format!("{} {number}", line.name.text).trim_start().into();
+    line.name = Name::new(format!("{} {number}", line.name.text).trim_start());
 }
 
 /// Reads a first column that counts the peers as their names. `header` is the number of indexes
@@ -150,4 +157,43 @@ pub(super) fn indented_log<'a>(peers: &'a [Line], header: &Line) -> Option<&'a L
     };
     let is_aligned = |line: &Line| is_drawn(line) && at_column(line).is_some_and(char::is_numeric);
     peers.iter().find(is_indented).filter(|_| peers.iter().any(is_aligned))
+}
+
+/// Alone, beside a `Leader` or beside itself, a word such as `Host` may not be the whole name.
+pub(super) fn doubtful_number(peers: &[Line]) -> Option<ParseError> {
+    let is_doubtful = |line: &&Line| {
+        let is_akin = |other: &Line| {
+            other.number != line.number && (other.name.has_role() || other.name == line.name)
+        };
+        // In `Follower 1  1 2`, the spaces set the log apart.
+        let is_apart = line.wide_gaps().starts_with(&[false, true])
+            && !peers.iter().any(|it| it.wide_gaps().ends_with(&[true; 2]));
+        let may_be_value = line.delimiter == Delimiter::Space
+            && line.has_separator
+            && line.body.entries().all(Entry::is_number)
+            && line.name.mentions_variable()
+            && !line.body.is_list
+            && !line.name.text.ends_with('s')
+            && !line.name.is_variable();
+        let is_joined = !matches!(line.wide_gaps()[..], [true] | [true, false, ..]);
+        let is_word = is_joined
+            && line.name.is_plain_word()
+            && (peers.len() == 1 || peers.iter().any(is_akin));
+        may_be_value || line.loose_number().is_some() && (is_word || is_apart)
+    };
+    Some(Problem::NameOrTerm.at(peers.iter().find(is_doubtful)?.number))
+}
+
+/// A name that comes again begins a second example. Only followers need no names of their own.
+pub(super) fn repeated_name(peers: &[Line]) -> Option<ParseError> {
+    if peers.iter().all(|line| line.name == peers[0].name) {
+        return None;
+    }
+    let repeats = |(at, line): &(usize, &Line)| {
+        let name = &line.name;
+        let is_own = name.is_leader() || !name.pattern().is_empty();
+        is_own && peers[..*at].iter().any(|earlier| earlier.name == *name)
+    };
+    let (_, line) = peers.iter().enumerate().find(repeats)?;
+    Some(Problem::RepeatedName(line.name.short()).at(line.number))
 }

@@ -59,7 +59,10 @@ impl Line {
         let is_table = text.trim_start().starts_with('|') || written.contains(['"', '\t']);
         let context = Context { is_table, tuple_brackets: &hints.tuple_brackets };
         let text = without_bullet(text);
-        let has_full_stop = text.ends_with(['.', ':', '?', '!']) && !text.ends_with("..");
+        // A spreadsheet pads a sentence with blank cells. A lone `?` stands for an entry.
+        let is_gap = |c| c == ' ' || SEPARATORS.contains(&c);
+        let sentence = text.trim_end_matches(is_gap).strip_suffix(['.', ':', '?', '!']);
+        let has_full_stop = sentence.is_some_and(|it| !it.ends_with(is_gap) && !it.ends_with('.'));
         let text = text.strip_suffix('.').filter(|_| has_full_stop).unwrap_or(text);
         let parts = split_peers(text);
         let line = |part: &&str| {
@@ -86,7 +89,8 @@ impl Line {
                 body,
                 has_separator,
                 is_comment,
-                has_full_stop,
+                has_full_stop: has_full_stop
+                    && !(delimiter == Delimiter::Colon && rest.chars().all(is_gap)),
             }
         };
         let mut lines: Vec<Self> = parts.iter().map(line).collect();
@@ -103,7 +107,8 @@ impl Line {
     pub(super) fn loose_number(&self) -> Option<u64> {
         let first = self.body.cells.first()?.as_ref().filter(|entry| is_number(&entry.text))?;
         let is_loose = self.delimiter == Delimiter::Space && !self.name.is_variable();
-        (is_loose && !self.name.text.contains(char::is_numeric)).then(|| first.first_number())
+        let has_id = self.name.text.contains(char::is_numeric) || self.name.text.starts_with('(');
+        (is_loose && !has_id).then(|| first.first_number())
     }
 
     /// Returns true if the body reads as a log, which may be empty.
@@ -112,6 +117,7 @@ impl Line {
         // A spreadsheet pads its title with blank cells, but a Markdown table has no title.
         let is_drawn = self.is_blank()
             && !self.body.cells.is_empty()
+            && self.name_cells.is_empty()
             && self.text.trim_start().starts_with(['|', '│']);
         let is_marked = *has_filler || *is_list || *is_down || is_drawn;
         problem.is_none() && (self.body.entries().next().is_some() || is_marked)
@@ -134,12 +140,44 @@ impl Line {
         self.numbers().len() > 1 || all.windows(2).any(|two| two.iter().all(is_term))
     }
 
+    pub(super) fn has_one_number(&self) -> bool {
+        self.numbers().len() == 1 && !self.body.is_list
+    }
+
+    /// Returns true for `Question 3`.
+    pub(super) fn is_title(&self) -> bool {
+        self.delimiter == Delimiter::Space && self.has_one_number() && self.name.is_title()
+    }
+
+    /// Returns true if the body may be the value of a variable that is no list.
+    pub(super) fn is_value(&self) -> bool {
+        self.has_one_number() && self.body.entries().all(Entry::is_number)
+    }
+
+    /// Returns true if a colon or the end of a cell follows the name.
+    pub(super) fn is_row(&self) -> bool {
+        matches!(self.delimiter, Delimiter::Colon | Delimiter::Cell)
+    }
+
+    /// Returns true if the name says nothing but a variable. `terms (S1): 1 2` says more.
+    pub(super) fn is_variable(&self) -> bool {
+        self.name.is_variable()
+            && (self.is_value() || self.name.is_progress() || !self.name.text.contains('('))
+    }
+
+    /// Returns true for a line such as `S1 commitIndex: 2`, which may be a variable of a peer.
+    pub(super) fn is_state(&self) -> bool {
+        self.name.mentions_variable() && self.is_value() || self.name.is_progress()
+    }
+
     /// Returns true for `index: 1 2 3` and `S1 index: 1 2 3`.
     pub(super) fn is_header(&self) -> bool {
-        self.counts_up()
-            && self.name.has_index()
-            && self.name.mentions_variable()
-            && !self.name.is_progress()
+        let name = &self.name;
+        let mentions_index = name.has_index()
+            && name.mentions_variable()
+            && !self.is_variable()
+            && !name.is_progress();
+        self.counts_up() && (name.is_index() || mentions_index)
     }
 
     pub(super) fn counts_up(&self) -> bool {
@@ -159,16 +197,13 @@ impl Line {
         const SHORT_WORDS_MAX: usize = 6;
         let words =
             items(&self.text).into_iter().filter(|it| it.text.starts_with(char::is_alphabetic));
-        self.has_full_stop
-            || self.name.words() > 2
-            || self.numbers().len() < 2 && words.count() > SHORT_WORDS_MAX
+        self.has_full_stop || self.numbers().len() < 2 && words.count() > SHORT_WORDS_MAX
     }
 
-    /// Returns true for words around at most one number, such as "Consider 3 servers" or "(4 points)".
+    /// Returns true for words around at most one number, such as "Consider 3 servers".
     pub(super) fn is_phrase(&self) -> bool {
-        let has_long_name = self.delimiter == Delimiter::Space
-            && self.name.words() > 2
-            && !self.wide_gaps().contains(&true);
+        let is_long = self.name.words() > 2 && !self.text.contains("  ");
+        let has_long_name = self.delimiter == Delimiter::Space && is_long;
         let is_remark = |it: &Entry| {
             it.text.starts_with('(') && it.text.contains(' ') && !it.text.contains([',', ':', '='])
         };

@@ -12,7 +12,7 @@
 //! | --- | --- |
 //! | `tokens.rs` | characters, brackets and words |
 //! | `line.rs`, `name.rs`, `body.rs`, `entry.rs` | one line by itself |
-//! | `family.rs`, `shape/` | which lines are logs |
+//! | `rows.rs` | which lines are logs |
 //! | `columns.rs`, `layout.rs` | peers as columns, as numbers, and under headings |
 //! | `commands.rs` | what stands beside the terms |
 //! | `report.rs` | notes and errors as sentences |
@@ -21,19 +21,18 @@ mod body;
 mod columns;
 mod commands;
 mod entry;
-mod family;
 mod layout;
 mod line;
 mod name;
 pub(crate) mod report;
-mod shape;
+mod rows;
 mod tokens;
 
 use self::entry::{Entry, term_and_index};
 use self::layout::Numbered;
 use self::line::{Delimiter, Hints, Line};
 use self::report::{LINES_MAX, ParseError, Problem, Reading, Skipped, TEXT_BYTES_MAX};
-use self::shape::Kind;
+use self::rows::Kind;
 use super::logs::{ENTRIES_MAX, FirstIndex, Log, Logs, PEERS_MAX, Peer, TERM_MAX};
 use crate::scenario::wording::TextStyle;
 
@@ -80,11 +79,17 @@ pub fn parse(text: &str) -> Result<Parsed, ParseError> {
     let lines = read_lines(&texts)?;
     // Columns that have become lines share the number of their head, which is then no header.
     let head = head.filter(|head| texts.iter().filter(|(number, _)| number == head).count() == 1);
-    let kinds = shape::kinds(&lines, head)?;
+    let kinds = rows::kinds(&lines, head)?;
     let of_kind = |kind: Kind| -> Vec<Line> {
         lines.iter().zip(&kinds).filter(|(_, own)| **own == kind).map(|it| it.0.clone()).collect()
     };
     let [mut peers, headers, mut others] = [Kind::Peer, Kind::Indexes, Kind::Text].map(of_kind);
+    if peers.is_empty() {
+        return Err(Problem::NoLogs.at(0));
+    }
+    if let Some(error) = layout::doubtful_number(&peers).or_else(|| layout::repeated_name(&peers)) {
+        return Err(error);
+    }
     if let Some(error) = peers.iter().find_map(|it| Some(it.body.problem.clone()?.at(it.number))) {
         return Err(error);
     }
@@ -192,7 +197,7 @@ fn read_lines(texts: &[Numbered]) -> Result<Vec<Line>, ParseError> {
         return Err(Problem::LongText.at(0));
     }
     hints.numbered = layout::numbered_names(&lines)?;
-    let lines = read(&hints);
+    let lines = if hints.numbered.is_empty() { lines } else { read(&hints) };
     let is_row = |it: &Line| {
         it.delimiter == Delimiter::Cell
             && !it.is_header()

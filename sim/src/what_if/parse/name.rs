@@ -1,4 +1,4 @@
-//! The name of a line, and the pattern that it shares with the names of other peers.
+//! The name of a line, and the id that it shares with the names of other peers.
 
 use super::tokens::{
     INDEXES, SEPARATORS, group, has_index_label, is_down_mark, is_number, items, outside,
@@ -6,23 +6,49 @@ use super::tokens::{
 
 pub(super) const NAME_CHARS_MAX: usize = 24;
 
-/// A line with one of Raft's roles in its name is a peer, however the others are named.
 const ROLES: [&str; 7] = ["leader", "领导", "follower", "跟随", "candidate", "候选", "voter"];
-/// The names of Figure 2's variables consist of one of these, and of `QUALIFIERS`.
-const VARIABLES: &str = "term committed commit voted applied 任期 提交";
-const QUALIFIERS: &str = "current highest last next match prev log entry for the is number \
-    s es 当前 日志 号";
+/// The name of a variable consists of one of these, and of `QUALIFIERS`.
+const VARIABLES: &str = "term committed commit voted vote applied timeout 任期 提交";
+const QUALIFIERS: &str = "current highest last next match prev log entry entries for the is \
+    number s es 当前 日志 号";
 /// The first cell of a header says what the rows or the columns are.
-const CORNERS: &str = "server peer node replica host name id log entry entries position pos number \
-    no s 序号 位置 节点 服务器 日志 条目";
+const CORNERS: &str = "server peer node replica host machine member name id raft log entry \
+    entries position pos number no of the i s es 号 序号 位置 节点 服务器 日志 条目";
+/// The only variables of a peer that are lists.
+const PROGRESS: [&str; 2] = ["nextindex", "matchindex"];
+const TOTALS: &str = "total totals sum 合计 总计";
+/// A line with one of these words may be a title or a summary.
+const HEADINGS: &str = "question problem exercise homework assignment lab quiz exam part \
+    week figure fig table example scenario case step given sheet task test title lecture \
+    tutorial chapter section page slide points marks score note notes answer result expected \
+    safe majority quorum logs election replication cluster appendentries sends 第 题 图 页 作业 \
+    答案";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Name {
     /// Empty if the line has none.
     pub(super) text: String,
+    /// In lower case, without an addition in brackets.
+    words: Vec<String>,
 }
 
 impl Name {
+    pub(super) fn new(text: &str) -> Self {
+        let (mut stem, mut previous) = (String::new(), ' ');
+        // The brackets of `(a)` hold the name itself.
+        let mut all = outside(text.trim_start_matches(['(', '[', '{'])).map(|it| it.1).peekable();
+        while let Some(c) = all.next() {
+            // No space stands before the letter of `ServerA`, or after a number in Chinese.
+            let is_last = !all.peek().is_some_and(char::is_ascii_alphanumeric);
+            let is_letter = c.is_ascii_uppercase() && is_last && !previous.is_ascii_uppercase();
+            stem.extend((is_letter || !c.is_ascii() && previous.is_numeric()).then_some(' '));
+            stem.push(c.to_ascii_lowercase());
+            previous = c;
+        }
+        let words = stem.split(|c: char| !c.is_alphanumeric()).filter(|it| !it.is_empty());
+        Self { text: text.into(), words: words.map(String::from).collect() }
+    }
+
     /// Also returns true if the name ends in a mark such as `(down)`.
     pub(super) fn read(text: &str) -> (Self, bool) {
         let text = text.trim_matches(|c| " >•#/".contains(c) || SEPARATORS.contains(&c));
@@ -35,7 +61,7 @@ impl Name {
         let text = &text[..mark.map_or(text.len(), |mark| mark.start)];
         let words: Vec<_> = text.split([' ', '|', '\t']).filter(|it| !it.is_empty()).collect();
         let text = Some(words.join(" ")).filter(|it| it.contains(char::is_alphanumeric));
-        (Self { text: text.unwrap_or_default() }, mark.is_some())
+        (Self::new(&text.unwrap_or_default()), mark.is_some())
     }
 
     /// At most `NAME_CHARS_MAX` characters.
@@ -43,20 +69,36 @@ impl Name {
         self.text.chars().take(NAME_CHARS_MAX).collect::<String>().trim_end().into()
     }
 
-    /// The name in lower case, without an addition in brackets.
-    fn stem(&self) -> String {
-        // The brackets of `(a)` hold the name itself.
-        let text = self.text.trim_start_matches(['(', '[', '{']);
-        outside(text).map(|(_, c)| c.to_ascii_lowercase()).collect()
-    }
-
     pub(super) fn words(&self) -> usize {
-        self.stem().split(' ').filter(|word| word.contains(char::is_alphanumeric)).count()
+        self.words.len()
     }
 
     /// What `S1` shares with `S2`, and `(a)` with `(b)`: `s0` and `a`. Roles are left out.
     pub(super) fn pattern(&self) -> String {
-        pattern_of(&self.stem())
+        pattern_of(&self.words)
+    }
+
+    /// The pattern of the first id, such as `S1`, `Server 1` or `a`. `term 2` is no id.
+    pub(super) fn id_pattern(&self) -> Option<String> {
+        let words = &self.words;
+        let end = words.iter().position(|it| it.len() == 1 || it.ends_with(char::is_numeric))?;
+        let start =
+            end.saturating_sub(usize::from(words[end].len() == 1 || is_number(&words[end])));
+        let is_noun =
+            start == 0 && !is_variable(&words[0]) || consists_of(&words[start], &[CORNERS]);
+        (start == end || is_noun).then(|| pattern_of(&words[start..=end]))
+    }
+
+    /// The part of the name that has this pattern: `s3` in `S3 led term 2`.
+    pub(super) fn id(&self, pattern: &str) -> Option<String> {
+        let words = &self.words;
+        // In the middle, a letter or a number is no id.
+        let may_start =
+            |at: &usize| pattern.len() > 1 || *at == 0 || pattern == "a" && at + 1 == words.len();
+        let parts = (0..words.len())
+            .filter(may_start)
+            .flat_map(|at| [words.get(at..=at), words.get(at..=at + 1)]);
+        parts.flatten().find(|it| pattern_of(it) == pattern).map(|it| it.join(" "))
     }
 
     /// Returns true for a letter, a number, or a letter with a number.
@@ -64,15 +106,21 @@ impl Name {
         matches!(self.pattern().as_bytes(), [b'a' | b'0'] | [_, b'0'])
     }
 
-    /// Returns true for one word that says nothing of a peer, such as `Total` or `alice`.
-    pub(super) fn is_plain_word(&self) -> bool {
-        self.text.chars().all(char::is_alphabetic) && !self.has_role() && !self.is_id()
+    /// Returns true if the name is only a role or an id, such as `Leader log` or `Server 2`.
+    pub(super) fn is_label(&self) -> bool {
+        matches!(self.owner(), [word] if has_role(word))
+            || self.id_pattern() == Some(self.pattern())
     }
 
-    /// Returns true if the name is little more than a role or an id, unlike a sentence about one.
-    pub(super) fn is_label(&self) -> bool {
-        let is_short = self.text.len() <= "candidate 10".len();
-        self.is_id() && !self.has_role() || self.has_role() && is_short && self.words() < 3
+    /// Returns true for one word that says nothing of a peer, such as `Total` or `alice`.
+    pub(super) fn is_plain_word(&self) -> bool {
+        self.text.chars().all(char::is_alphabetic)
+            && !self.has_role()
+            && self.id_pattern().is_none()
+    }
+
+    pub(super) fn is_lower_case(&self) -> bool {
+        self.text.starts_with(char::is_lowercase)
     }
 
     pub(super) fn has_role(&self) -> bool {
@@ -83,90 +131,102 @@ impl Name {
         ROLES[..2].iter().any(|role| self.text.to_ascii_lowercase().contains(role))
     }
 
-    pub(super) fn has_index(&self) -> bool {
-        self.word_list().iter().any(|word| is_variable(word) && has_index_label(word))
-    }
-
-    pub(super) fn is_index(&self) -> bool {
-        self.has_index() && consists_of(&self.word_list().concat(), &[INDEXES, QUALIFIERS, CORNERS])
-    }
-
-    /// Returns true for `nextIndex` and `matchIndex`, the only variables that are lists.
-    pub(super) fn is_progress(&self) -> bool {
-        self.has_index() && ["next", "match"].iter().any(|it| self.stem().contains(it))
+    /// Returns true for `Leader's term` and `Leader sends` after `Leader` or `Leader log`.
+    pub(super) fn extends(&self, other: &Self) -> bool {
+        let (own, theirs) = (self.words.join(" "), other.owner().join(" "));
+        let rest = own.strip_prefix(&theirs).filter(|_| !theirs.is_empty() && self != other);
+        rest.is_some_and(|it| it.starts_with(' ') || it.starts_with("s "))
     }
 
     /// Returns true if a peer's number may follow.
     pub(super) fn ends_in_noun(&self) -> bool {
-        let last = self.word_list().pop().unwrap_or_default();
-        ["server", "peer", "node", "节点", "服务器"].contains(&&*last)
+        self.words
+            .last()
+            .is_some_and(|it| ["server", "peer", "node", "节点", "服务器"].contains(&&**it))
     }
 
     pub(super) fn is_corner(&self) -> bool {
-        !self.text.is_empty() && consists_of(&self.word_list().concat(), &[CORNERS])
+        !self.text.is_empty() && consists_of(&self.words.concat(), &[CORNERS])
+    }
+
+    /// Returns true if the name, such as `log` or `terms`, does not say whose log follows.
+    pub(super) fn is_unspecific(&self) -> bool {
+        self.text.is_empty() || self.is_corner() || self.is_variable()
+    }
+
+    pub(super) fn is_total(&self) -> bool {
+        self.words.len() == 1 && self.has_word(TOTALS)
+    }
+
+    pub(super) fn is_heading(&self) -> bool {
+        self.has_word(HEADINGS) || self.has_word(TOTALS) || self.is_corner()
+    }
+
+    /// Returns true for `Question 3` and `Raft homework`, which say nothing else.
+    pub(super) fn is_title(&self) -> bool {
+        let is_known =
+            |it: &String| is_number(it) || has_word(it, HEADINGS) || consists_of(it, &[CORNERS]);
+        self.has_word(HEADINGS) && !self.is_lower_case() && self.words.iter().all(is_known)
+    }
+
+    pub(super) fn has_index(&self) -> bool {
+        self.words.iter().any(|word| has_index_label(word) && is_variable(word))
+    }
+
+    /// Returns true if the name says nothing but that indexes follow.
+    pub(super) fn is_index(&self) -> bool {
+        self.has_index() && consists_of(&self.words.concat(), &[INDEXES, CORNERS])
+    }
+
+    pub(super) fn is_progress(&self) -> bool {
+        PROGRESS.iter().any(|it| self.words.concat().contains(it)) && self.mentions_variable()
     }
 
     /// Returns true if the name says nothing but a variable, such as `currentTerm`.
     pub(super) fn is_variable(&self) -> bool {
-        self.is_index() || is_variable(&self.word_list().concat())
+        // `Leader commit` may name a log, unlike `Leader commitIndex` and `Leader's commit`.
+        let is_progress = |word: &String| PROGRESS.contains(&&**word);
+        let is_short = |word: &String| word.len() <= "committed".len() && !is_progress(word);
+        match self.words.first() {
+            Some(first) if first == "leader" && self.words.iter().all(is_short) => false,
+            first => {
+                first.is_some_and(is_progress)
+                    || self.is_index()
+                    || is_variable(&self.words.concat())
+            }
+        }
     }
 
     /// Returns true if the line's numbers may be a variable's value. `led term 2` has its own.
     pub(super) fn mentions_variable(&self) -> bool {
-        let words = self.word_list();
+        let words = &self.words;
         let has_value = |at: usize| {
             words.get(at + 1).is_some_and(|next| {
                 is_number(next) || next == "for" && words[at] == "voted" && at + 2 < words.len()
             })
         };
-        // With a role, only `Leader commit` and its like leave a doubt.
-        let skipped =
-            if self.has_role() && !self.has_index() { words.len().saturating_sub(1) } else { 0 };
-        words.iter().enumerate().skip(skipped).any(|(at, word)| is_variable(word) && !has_value(at))
+        words.iter().enumerate().any(|(at, word)| is_variable(word) && !has_value(at))
     }
 
-    /// The pattern of the first id, such as `S1`, `Server 1` or `a`.
-    pub(super) fn id_pattern(&self) -> Option<String> {
-        let words = self.word_list();
-        let end = words.iter().position(|it| it.len() == 1 || it.ends_with(char::is_numeric))?;
-        let start =
-            end.saturating_sub(usize::from(words[end].len() == 1 || is_number(&words[end])));
-        Some(pattern_of(&words[start..=end].join(" "))).filter(|it| !it.is_empty())
+    /// The words without a final `log`.
+    fn owner(&self) -> &[String] {
+        &self.words
+            [..self.words.len() - usize::from(self.words.last().is_some_and(|it| it == "log"))]
     }
 
-    /// The part of the name that has this pattern: `s3` in `S3 led term 2`.
-    pub(super) fn id(&self, pattern: &str) -> Option<String> {
-        let words = self.word_list();
-        // In the middle, a letter or a number is no id.
-        let may_start =
-            |at: &usize| pattern.len() > 1 || *at == 0 || pattern == "a" && at + 1 == words.len();
-        let parts = (0..words.len())
-            .filter(may_start)
-            .flat_map(|at| [words.get(at..=at), words.get(at..=at + 1)]);
-        parts.flatten().map(|it| it.join(" ")).find(|it| pattern_of(it) == pattern)
-    }
-
-    /// Returns true if both are plain words, with a capital or without.
-    pub(super) fn is_word_like(&self, other: &Self) -> bool {
-        let has_capital = |name: &Self| name.text.starts_with(char::is_uppercase);
-        self.is_plain_word() && other.is_plain_word() && has_capital(self) == has_capital(other)
-    }
-
-    fn word_list(&self) -> Vec<String> {
-        // Chinese has no space after a number.
-        let mut stem = String::new();
-        for c in self.stem().chars() {
-            stem.extend((!c.is_ascii() && stem.ends_with(char::is_numeric)).then_some(' '));
-            stem.push(c);
-        }
-        let words = stem.split(|c: char| !c.is_alphanumeric()).filter(|it| !it.is_empty());
-        words.map(String::from).collect()
+    fn has_word(&self, list: &str) -> bool {
+        self.words.iter().any(|word| has_word(word, list))
     }
 }
 
-fn pattern_of(stem: &str) -> String {
+/// Chinese has no spaces between its words.
+fn has_word(text: &str, list: &str) -> bool {
+    list.split(' ').any(|known| text == known || !known.is_ascii() && text.contains(known))
+}
+
+fn pattern_of(words: &[String]) -> String {
     let mut pattern = String::new();
-    for word in stem.split(|c: char| !c.is_alphanumeric()).filter(|word| !has_role(word)) {
+    for word in words.iter().filter(|word| !has_role(word)) {
         for c in word.chars() {
             match c {
                 '0'..='9' if pattern.ends_with('0') => {}

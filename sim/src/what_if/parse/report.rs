@@ -127,8 +127,8 @@ impl Problem {
             ),
             Self::TwoReadings => say!(
                 style,
-                "cannot tell whether this is a peer's log. If so, name it like the other peers, as in S3: 1 1 2, with - for an empty log. If not, start the line with #.",
-                "无法判断此行是不是节点的日志。如果是，请按其他节点的方式命名，例如 S3: 1 1 2，空日志写 -；如果不是，请在行首加 #。"
+                "cannot tell whether this is a peer's log. If so, name all peers alike, as in S3: 1 1 2, with - for an empty log. If not, start the line with #.",
+                "无法判断此行是不是节点的日志。如果是，请用同一种方式命名所有节点，例如 S3: 1 1 2，空日志写 -；如果不是，请在行首加 #。"
             ),
             Self::NameOrTerm => say!(
                 style,

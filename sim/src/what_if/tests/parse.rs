@@ -66,6 +66,105 @@ fn a_label_may_have_any_words() {
 }
 
 #[test]
+fn a_peer_is_not_taken_for_a_variable_or_a_header() {
+    check(&[
+        ("Leader slow applied  1:put(a,6)\nS2  -\nS3  -", "Leader slow applied: 1/S2: -/S3: -"),
+        ("Leader terms: 1 1 2\nS1: 1\nS2: 1", "Leader terms: 1 1 2/S1: 1/S2: 1"),
+        ("ann: 1\nben: 1\neve missed a term: 1 2", "ann: 1/ben: 1/eve missed a term: 1 2"),
+        ("S1: 1\nS2 with nextIndex 2: 1 1", "S1: 1/S2 with nextIndex 2: 1 1"),
+        (
+            "ann: 1\nben has 2 disks: 1\neve has 3 disks: 1",
+            "ann: 1/ben has 2 disks: 1/eve has 3 disks: 1",
+        ),
+        ("Leader: 1 2\nLeader of term 1: 1 1", "Leader: 1 2/Leader of term 1: 1 1"),
+        ("S1: 1\nS2: 1\nLeader nextIndex: 2 2", "S1: 1/S2: 1"),
+        ("    1\nann: t1\nben: t1", "ann: 1/ben: 1"),
+        ("Raft log index: 4 5\nS1: 1 2\nS2: 1", "index: 4 5/S1: 1 2/S2: 1"),
+        ("S1: 1 2\nS2: 1\nlast index: 2 3", "S1: 1 2/S2: 1"),
+    ]);
+    check_refused(&[
+        ("ann slot: 1 2 3\nben: 1 2\neve: 1", 1),
+        ("Leader index: 1 2 3\nS2: 1 2\nS3: 1", 1),
+        ("Leader commit: 1\nS2: 1 2\nS3: 1", 1),
+        ("S1: 1\nS2: 1\n\nold term holder: 1 1", 4),
+        ("S1: 1\nS2: 1\nspare -", 3),
+        ("S1: 1\nS2: 1\nS3 has 1 entry.", 3),
+        ("  1 is behind\n  -\n  1", 1),
+        ("Leader,,\nben next to index,1,2", 2),
+        ("Host 1,1\nHost 2,1\nHost 3 week,\nHost 4 is slow,", 4),
+        ("Leader of old;S2;S3\n1;1;", 1),
+        ("primary,1,2,3\nS2,1,1,\nS3,1,,", 1),
+    ]);
+}
+
+#[test]
+fn a_title_or_a_summary_is_not_taken_for_a_peer() {
+    check_refused(&[
+        ("Week: 3\nAnn: 1 1\nBen: 1 2", 1),
+        ("Sprint: 1\nAnn: 1 1\nBen: 1 2", 1),
+        ("Ann: 1 1\nBen: 1 2\nPoints: 1", 3),
+        ("ann: 1 1\nben: 1 2\nanswer: 1 1", 3),
+        ("Leader election: 1\nS1: 1\nS2: 1", 1),
+        ("Leader: 1 2\nFollower: 1\nLeader sends: 1 2", 3),
+        ("S1: 1 1\nS2: 1 1\nspare: 2 2", 3),
+        ("S1 1 1\nS2 1 1\nspare 1", 3),
+        ("(a) 1 1\n(b) 1\n\n(a) 3", 4),
+        ("| Leader | S2 very slow |\n|-|-|\n| 1 | |\n| 2 | |", 1),
+    ]);
+    check(&[
+        ("Sprint: 8\n\n1 2\n1 2", "1 2/1 2"),
+        ("Question 3\nS1 1 1\nS2 1\nPage 1", "S1: 1 1/S2: 1"),
+        ("Ann: 1 1\nBen: 1 2\nEve: 1", "Ann: 1 1/Ben: 1 2/Eve: 1"),
+    ]);
+}
+
+#[test]
+fn what_earlier_versions_read_rightly_is_read_again() {
+    check(&[
+        ("ann: 1 1\nben 1 1", "ann: 1 1/ben: 1 1"),
+        ("S1: 1 1\n1 1", "S1: 1 1/: 1 1"),
+        ("ann 1\nben 1 1", "ann: 1/ben: 1 1"),
+        ("db1: 1 1\ndb2: 1\ncache1: 1 2", "db1: 1 1/db2: 1/cache1: 1 2"),
+        ("10.0.0.1: 1 1\n10.0.0.2: 1", "10.0.0.1: 1 1/10.0.0.2: 1"),
+        ("ServerA: 1\nServerB: 1 1", "ServerA: 1/ServerB: 1 1"),
+        ("Server 1  2\nServer 2  2", "Server 1: 2/Server 2: 2"),
+        ("Leader  1 1\nServer 2 slow  1 1", "Leader: 1 1/Server 2 slow: 1 1"),
+        ("index,1,2\nann,,\nben,1,1", "ann: -/ben: 1 1"),
+        ("S1 slow,,\nS2,1,1\nS3,1,", "S1 slow: -/S2: 1 1/S3: 1"),
+        ("LSN,10,11\nS1,1,1\nS2,1,", "index: 10 11/S1: 1 1/S2: 1"),
+        ("S1: 1 1\nS2: 1\nLeader: S1\nLeader commitIndex: 1", "S1: 1 1/S2: 1"),
+        ("S1: 1 1\nS2: 1\n\n(a) 3\n(b) 2", "S1: 1 1/S2: 1"),
+    ]);
+}
+
+/// Earlier versions chose one of the two readings.
+#[test]
+fn a_text_that_two_authors_could_write_is_refused() {
+    for (text, line) in [
+        // An odd name, or a title or a summary.
+        ("S1: 1 1\nS2: 1\nspare: 1 1", 3),
+        ("Backup 2\nS1 1 1\nS2 1", 1),
+        ("Ann: 1\nBen: 1 1", 1),
+        ("Ann: 1 1\nBen: 1\nEve: 2", 3),
+        ("ann: 1\nben: 1\neve for election: 1 1", 3),
+        // An empty log, or a title or a note.
+        ("Exported data,,\nS1,1,1\nS2,1,", 1),
+        ("Ann 1 1\nBen 1\nThanks", 3),
+        ("S1,1\nspare,\nS3,1", 2),
+        // A log, or indexes.
+        ("ann,1,2\nben,1,", 1),
+        ("|ann|1|2|\n|-|-|-|\n|ben|1||", 1),
+        // A second peer, or the same one later.
+        ("S1 before: 1 1\nS1 after: 1 2", 2),
+        ("S1: 1 1\nS2: 1\nS2 is down", 3),
+        // A command, or a remark.
+        ("S1: 1 2 load=3\nS2: 1 2 load=1", 2),
+    ] {
+        check_refused(&[(text, line)]);
+    }
+}
+
+#[test]
 fn json_may_enclose_the_logs() {
     check(&[
         ("{\"n1\": [1, 2],\n \"n2\": []}", "n1: 1 2/n2: -"),
@@ -82,7 +181,6 @@ fn a_list_of_terms_beside_the_logs_is_never_prose() {
         ("S1: 1\n\nS2: 1\n\nThe third one has [1, 2] or 3.", 5),
         ("S1: 1\nS2: 1\nlost a term: 1 2", 3),
         ("ann: 1\nben: 1\ntheir terms: 3 3", 3),
-        ("Leader terms: 1 1 2\nS1: 1\nS2: 1", 1),
         ("primary: 1 2 3\nS1: 1 2\nS2: 1", 1),
         ("S1: 1 1 1\nS2: 1 1 1\n2 3", 3),
         ("Leader: [1, 2]\nAppendEntries: [2]\nFollower: [1]", 2),
@@ -114,6 +212,8 @@ fn nothing_that_tells_logs_apart_is_discarded() {
     }
     check(&[
         ("A: 1 2 commit=2\nB: 1 2 commit=1", "A: 1 2/B: 1 2"),
+        ("A: 1 2 votes=3\nB: 1 2 votes=1", "A: 1 2/B: 1 2"),
+        ("A: 1 2 L\nB: 1 2 a stale one", "A: 1 2/B: 1 2"),
         ("A: 1:x=1 2:y\nB: 1 2", "A: 1 2/B: 1 2"),
         ("A,1,2,fast\nB,1,,slow\nC,1,null", "A: 1 2/B: 1/C: 1"),
     ]);
@@ -124,7 +224,7 @@ fn an_empty_log_needs_a_mark_or_a_name_like_the_others() {
     check(&[
         ("Raft homework,,\n,,\nann,1,1\nben,,\neve,-,", "ann: 1 1/ben: -/eve: -"),
         ("name,first,second,\nann,1,1,\nben,1,,", "ann: 1 1/ben: 1"),
-        ("Leader election,,\nS1,1,2\nS2,,", "S1: 1 2/S2: -"),
+        ("Figure 7,,\nS1,1,2\nS2,,", "S1: 1 2/S2: -"),
         ("Leader,1,2\nFollower,,", "Leader: 1 2/Follower: -"),
     ]);
     check_refused(&[
@@ -132,6 +232,11 @@ fn an_empty_log_needs_a_mark_or_a_name_like_the_others() {
         ("ann,1,1\nben,1,\neve,,", 3),
         ("ann: 1 1\nben: 1\neve:", 3),
         ("Q3,,\nS1,1,1\nS2,1,", 1),
+        ("Leader election,,\nS1,1,2\nS2,,", 1),
+        ("Ann,1,1\nBen next week,,", 2),
+        ("Primary,,\nS1,1,1\nS2,1,", 1),
+        ("the new one,,\nS1,1,1\nS2,1,", 1),
+        ("eve:\nann: 1 1\nben: 1", 1),
     ]);
 }
 

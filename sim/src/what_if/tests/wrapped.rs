@@ -11,9 +11,10 @@ use crate::what_if::parse::parse;
 /// `#` stands for a peer's number, and `@` for its letter.
 const NAMES: [&str; 9] =
     ["S#", "s#", "Server #", "Host #", "(@)", "@", "node-#", "节点#", "Replica @"];
-/// Any of these may follow a name.
+const PLAIN_NAMES: [&str; 7] = ["ann", "ben", "eve", "kim", "oslo", "paris", "red"];
+/// Labels and titles consist of these, and of random letters.
 const WORDS: &str = "old slow led lost was terms commit committed voted applied index slot log \
-    entries determined 落后 任期内";
+    entries determined week election next match votes 落后 任期内";
 /// `T` stands for the term, `I` for the index, and `N` for any number.
 const ENTRIES: [&str; 12] = [
     "T",
@@ -29,7 +30,13 @@ const ENTRIES: [&str; 12] = [
     "{index: I, term: T}",
     "<I, T>",
 ];
-const BEFORE: [&str; 12] = [
+/// `%` stands for any words.
+const BEFORE: [&str; 17] = [
+    "%",
+    "%:",
+    "% N",
+    "%: N",
+    "% N: %",
     "Question N",
     "Homework N:",
     "Figure N",
@@ -62,27 +69,59 @@ const REMARKS: [&str; 8] = [
     " is behind",
 ];
 
+fn random_word(rng: &mut WorldRng) -> String {
+    (0..7).filter_map(|_| ('a'..='z').nth(rng.position(26))).collect()
+}
+
+fn words(rng: &mut WorldRng) -> String {
+    let known = Vec::from_iter(WORDS.split(' '));
+    let count = 1 + rng.below(2);
+    let mut word = || match rng.chance(500) {
+        true => known[rng.position(known.len())].to_owned(),
+        false => random_word(rng),
+    };
+    Vec::from_iter((0..count).map(|_| word())).join(" ")
+}
+
+fn capitalised(text: &str) -> String {
+    text.chars().take(1).flat_map(char::to_uppercase).chain(text.chars().skip(1)).collect()
+}
+
 fn filled(rng: &mut WorldRng, texts: &[&str]) -> String {
     let text = texts[rng.position(texts.len())];
-    let number = |c: char| if c == 'N' { (1 + rng.below(12)).to_string() } else { c.into() };
-    text.chars().map(number).collect()
+    let fill = |c: char| match c {
+        'N' => (1 + rng.below(12)).to_string(),
+        '%' => capitalised(&words(rng)),
+        c => c.into(),
+    };
+    text.chars().map(fill).collect()
+}
+
+/// Names of one kind. The first may be `Leader`, and any may have other words or further ones.
+fn names(rng: &mut WorldRng, count: usize) -> Vec<String> {
+    let (pattern, kind, has_leader) = (rng.pick(&NAMES), rng.below(8), rng.chance(150));
+    let name = |(at, letter): (usize, char)| {
+        let name = match kind {
+            _ if has_leader && at == 0 => "Leader".into(),
+            // A name that is only `commit` is a variable, so each has a random word.
+            _ if rng.chance(8) => random_word(rng),
+            _ if rng.chance(8) => format!("{} {}", words(rng), random_word(rng)),
+            0 => PLAIN_NAMES[at].into(),
+            1 => capitalised(PLAIN_NAMES[at]),
+            _ => pattern.replace('#', &(at + 1).to_string()).replace('@', &letter.to_string()),
+        };
+        if rng.chance(60) { format!("{name} {}", words(rng)) } else { name }
+    };
+    (0..count).zip('a'..).map(name).collect()
 }
 
 /// The cells of a table: its name and entries for each peer, perhaps with a header and totals.
-fn table(rng: &mut WorldRng, logs: &[Log], has_cells: bool) -> Vec<Vec<String>> {
-    let (name, entry, first) = (rng.pick(&NAMES), rng.pick(&ENTRIES), rng.pick(&[1, 1, 0, 10]));
-    let (has_leader, width) = (rng.chance(150), logs.iter().map(Vec::len).max().unwrap_or(0));
+fn table(rng: &mut WorldRng, logs: &[Log], entry: &str, has_cells: bool) -> Vec<Vec<String>> {
+    let first = rng.pick(&[1, 1, 0, 10]);
+    let width = logs.iter().map(Vec::len).max().unwrap_or(0);
     let mut rows = Vec::new();
-    for ((number, letter), log) in (1..).zip('a'..).zip(logs) {
-        let name = if has_leader && number == 1 { "Leader" } else { name };
-        let mut row =
-            vec![name.replace('#', &number.to_string()).replace('@', &letter.to_string())];
-        // `Leader commit: 1` would be a variable.
-        if name != "Leader" && rng.chance(60) {
-            let words = Vec::from_iter(WORDS.split(' '));
-            (0..=rng.below(2))
-                .for_each(|_| row[0] += &format!(" {}", words[rng.position(words.len())]));
-        }
+    for (name, log) in names(rng, logs.len()).into_iter().zip(logs) {
+        let mut row = vec![name];
         for (index, term) in (first..).zip(log) {
             // Entries with the same index and term have the same command.
             let text = filled(&mut WorldRng::new(index * 100 + term), &[entry])
@@ -127,12 +166,15 @@ fn wrapped(rng: &mut WorldRng, logs: &[Log], layout: Layout) -> String {
         Layout::Columns => rng.pick(&[",", ";", "\t", "|"]),
         _ => rng.pick(&["colon", "colon", "list", "spaces", ",", ";", "\t", "|"]),
     };
+    // A typed text has bare terms and no prose.
+    let is_typed = rng.chance(300);
+    let (entry, prose) = if is_typed { ("T", 1) } else { (rng.pick(&ENTRIES), 3) };
     let rows = match layout {
-        Layout::Rows => table(rng, logs, form.len() == 1),
-        Layout::Columns => transposed(&table(rng, logs, true)),
+        Layout::Rows => table(rng, logs, entry, form.len() == 1),
+        Layout::Columns => transposed(&table(rng, logs, entry, true)),
         // Without names, nothing would tell a header or totals from a log.
         Layout::RowsWithoutNames => {
-            let mut rows = table(rng, logs, false);
+            let mut rows = table(rng, logs, entry, false);
             rows.drain(..rows.len() - logs.len());
             for row in &mut rows {
                 row.extend((row.len() == 1).then(|| "-".into()));
@@ -142,12 +184,16 @@ fn wrapped(rng: &mut WorldRng, logs: &[Log], layout: Layout) -> String {
         }
     };
     let width = rows.iter().map(Vec::len).max().unwrap_or(0);
-    let mut lines: Vec<String> = (0..rng.below(3)).map(|_| filled(rng, &BEFORE)).collect();
+    // A spreadsheet pads its titles with blank cells.
+    let is_padded = [",", ";", "\t"].contains(&form) && rng.chance(500);
+    let padding = if is_padded { form.repeat(width - 1) } else { String::new() };
+    let mut lines = Vec::from_iter((0..rng.below(prose)).map(|_| filled(rng, &BEFORE) + &padding));
     lines.extend(rng.chance(300).then(String::new));
     let has_head = layout != Layout::RowsWithoutNames;
     for (at, mut cells) in rows.into_iter().enumerate() {
         let (name, entries) = (cells[0].clone(), cells[1..].to_vec());
-        let remark = if rng.chance(200) { filled(rng, &REMARKS) } else { String::new() };
+        let remark =
+            if !is_typed && rng.chance(200) { filled(rng, &REMARKS) } else { String::new() };
         let spaced = if entries.is_empty() { "-".into() } else { entries.join(" ") };
         cells.resize(width, String::new());
         let quoted =
@@ -163,20 +209,25 @@ fn wrapped(rng: &mut WorldRng, logs: &[Log], layout: Layout) -> String {
         lines.extend((form == "|" && at == 0 && has_head).then(|| "|---".repeat(width) + "|"));
     }
     lines.extend(rng.chance(300).then(String::new));
-    lines.extend((0..rng.below(3)).map(|_| filled(rng, &AFTER)));
+    lines.extend((0..rng.below(prose)).map(|_| filled(rng, &AFTER)));
     lines.join(rng.pick(&["\n", "\r\n"]))
 }
 
 fn check_texts(seeds: Range<u64>) {
-    assert!(refusals(&seeds, Layout::Rows) * 10 < seeds.end);
-    assert!(refusals(&seeds, Layout::RowsWithoutNames) * 5 < seeds.end);
+    let mut wrong = Vec::new();
+    let [rows, unnamed, columns] = [Layout::Rows, Layout::RowsWithoutNames, Layout::Columns]
+        .map(|layout| refusals(&seeds, layout, &mut wrong));
+    let samples = wrong[..wrong.len().min(8)].join("\n");
+    assert!(wrong.is_empty(), "{} are misread:\n{samples}", wrong.len());
+    // Many titles and odd names can be read in two ways.
+    assert!(rows * 5 < seeds.end && unnamed * 5 < seeds.end);
     // Columns without a role or labelled indexes have two readings, and most have neither.
-    assert!(refusals(&seeds, Layout::Columns) * 6 < seeds.end * 5);
+    assert!(columns * 10 < seeds.end * 9);
 }
 
-/// Fails if a text is misread.
-fn refusals(seeds: &Range<u64>, layout: Layout) -> u64 {
-    let (mut refused, mut wrong) = (0, Vec::new());
+/// Adds each text that is misread, or refused without a line, to `wrong`.
+fn refusals(seeds: &Range<u64>, layout: Layout, wrong: &mut Vec<String>) -> u64 {
+    let mut refused = 0;
     for seed in seeds.clone() {
         let rng = &mut WorldRng::new(seed);
         let (peers, terms) = (2 + rng.position(6), 1 + rng.below(7));
@@ -186,19 +237,11 @@ fn refusals(seeds: &Range<u64>, layout: Layout) -> u64 {
             Ok(read)
                 if read.logs.logs == logs && read.logs.rows().all(|(.., is_down)| !is_down) => {}
             Ok(read) => wrong.push(format!("seed {seed}:\n{text}\nwas read as\n{}", read.logs)),
-            Err(error) => {
-                assert!(error.line > 0, "seed {seed}:\n{text}");
-                refused += 1;
-            }
+            Err(error) if error.line > 0 => refused += 1,
+            Err(error) => wrong.push(format!("seed {seed}:\n{text}\n{error:?}")),
         }
     }
     println!("{layout:?}: {refused} of {seeds:?} refused");
-    assert!(
-        wrong.is_empty(),
-        "{} are misread:\n{}",
-        wrong.len(),
-        wrong[..wrong.len().min(8)].join("\n")
-    );
     refused
 }
 
