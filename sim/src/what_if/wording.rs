@@ -92,11 +92,18 @@ impl Answers {
         let (answer, reason) = match &self.history {
             History::Found(rounds) => {
                 let (count, s) = (rounds.len(), plural(rounds.len()));
-                let mut reason = say!(
-                    style,
-                    "It takes {count} election{s}, starting from empty logs.",
-                    "从空日志开始，需要 {count} 次选举。"
-                );
+                let mut reason = match self.input.first_index.0 {
+                    0 | 1 => say!(
+                        style,
+                        "It takes {count} election{s}, starting from empty logs.",
+                        "从空日志开始，需要 {count} 次选举。"
+                    ),
+                    first => say!(
+                        style,
+                        "It takes {count} election{s}, starting from equal logs that end just before index {first}.",
+                        "从索引 {first} 之前的条目都相同的日志开始，需要 {count} 次选举。"
+                    ),
+                };
                 if let Some(round) = rounds.iter().find(|round| round.appended == 0) {
                     let term = round.term;
                     reason += &say!(

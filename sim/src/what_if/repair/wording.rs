@@ -46,6 +46,10 @@ impl RoundTrip {
             _ if self.success => return say!(style, "success", "成功"),
             None => return say!(style, "rejected", "拒绝"),
             Some(Hint::Length { x_len }) => format!("XLen {}", first.shown(x_len)),
+            // The term may begin before the entries that the text shows.
+            Some(Hint::Term { x_term, x_index: 1 }) if first.0 > 1 => {
+                format!("XTerm {x_term}, XIndex ≤ {}", first.0)
+            }
             Some(Hint::Term { x_term, x_index }) => {
                 format!("XTerm {x_term}, XIndex {}", first.shown(x_index))
             }

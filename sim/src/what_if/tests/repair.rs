@@ -89,6 +89,18 @@ fn tables_have_the_indexes_of_the_text() {
     }
 }
 
+#[test]
+fn answers_claim_nothing_about_the_entries_before_the_first_index() {
+    let (style, pair) = (crate::TextStyle::English, Pair { leader: 0, follower: 1 });
+    for (first, x_index, is_empty) in [("1 2", "XIndex 1", true), ("20 21", "XIndex ≤ 20", false)]
+    {
+        let answers = answers(&format!("index: {first}/S1: 3 3/S2: 2 2/S3: -"));
+        let table = answers.repair_table(pair, Method::FastBackup, style).unwrap();
+        assert!(table.rows[0][4].ends_with(x_index), "{table:?}");
+        assert_eq!(answers.texts(style)[0].reason.contains("empty logs"), is_empty);
+    }
+}
+
 fn random_pair(seed: u64) -> (Answers, Pair) {
     let rng = &mut WorldRng::new(seed);
     let (peers, terms) = (2 + rng.position(4), rng.below(10));
