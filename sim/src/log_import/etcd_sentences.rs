@@ -95,6 +95,15 @@ pub(super) fn events(line: &str) -> Option<Vec<LogEvent>> {
     })
 }
 
+/// Writes the members of one of the [`events`] in hexadecimal, as its line does.
+pub(super) fn restore_ids(event: &mut LogEvent) {
+    for (name, value) in &mut event.fields {
+        if let ("peer" | "to" | "from" | "vote", Ok(id)) = (*name, value.parse::<u64>()) {
+            *value = format!("{id:x}");
+        }
+    }
+}
+
 /// Returns true if a line has different sentences, of which [`events`] reads only the first.
 pub(super) fn has_several(line: &str) -> bool {
     let mut all = sentences(line, line.len()).map(|(_, meaning, values)| (meaning, values));

@@ -73,11 +73,16 @@ impl Patterns {
     /// The meaning of a line by the first pattern that matches it.
     pub fn meaning(&self, line: &str) -> LineMeaning {
         let line = without_colours(line);
-        match self.find(&line).map(|found| found.events) {
+        let found = self.find(&line);
+        let is_etcd = found.as_ref().is_some_and(|it| Some(it.pattern_line) == self.etcd_line);
+        match found.map(|found| found.events) {
             None if begins_test(&line) => LineMeaning::Events("case".into()),
             None => LineMeaning::Unknown,
             Some(Err(error)) => LineMeaning::Invalid(error),
-            Some(Ok(events)) => {
+            Some(Ok(mut events)) => {
+                if is_etcd {
+                    events.iter_mut().for_each(etcd_sentences::restore_ids);
+                }
                 let events: Vec<String> = events.iter().map(ToString::to_string).collect();
                 LineMeaning::Events(events.join("; "))
             }

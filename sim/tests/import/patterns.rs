@@ -73,6 +73,13 @@ fn placeholders_take_their_values() {
 }
 
 #[test]
+fn the_meaning_of_a_line_of_etcd_has_its_hexadecimal_ids() {
+    let line = "INFO: 3c1f9a7b received MsgVoteResp from ff at term 12";
+    let events = meaning("use etcd", line);
+    assert!(events.starts_with("receive peer=3c1f9a7b term=12 from=ff "), "{events}");
+}
+
+#[test]
 fn many_wildcards_do_not_multiply_the_work() {
     assert_eq!(
         meaning(&format!("{}b => case", "a{*}".repeat(50)), &"a".repeat(100_000)),
