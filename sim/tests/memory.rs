@@ -135,6 +135,19 @@ fn branches_share_the_memory_of_their_past() {
     assert!(many < few + few, "{few} bytes, {many} bytes");
 }
 
+/// A first visit has a short log. Its copies are small, but each keeps messages alive.
+#[test]
+#[ignore = "slow: cargo xtask test slow"]
+fn a_short_log_does_not_make_the_history_larger() {
+    let mut scenario = Scenario::new(1);
+    (scenario.settings.log_gc_entries, scenario.settings.write_every_us) = (20, 450_000);
+    let mut world = World::new(&scenario).unwrap();
+    world.listen();
+    let mut timeline = Timeline::new(world);
+    let info = allocation_counter::measure(|| _ = timeline.run_until(30 * MINUTE, || true));
+    assert!(info.bytes_max < 190 << 20, "{} bytes, {:?}", info.bytes_max, timeline.kept());
+}
+
 /// The reported memory of the copies is roughly the measured one.
 #[test]
 #[ignore = "slow: cargo xtask test slow"]

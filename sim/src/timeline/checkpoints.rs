@@ -3,8 +3,9 @@
 use super::Moment;
 use crate::world::World;
 
-/// Maximum number of checkpoints.
-const COUNT_MAX: usize = 512;
+/// Maximum number of checkpoints. Each keeps the messages of its happenings alive: up to a megabyte
+/// that the budget does not count, and more than all the rest if the logs are short.
+const COUNT_MAX: usize = 96;
 /// Lower bound for the wanted number of events between two checkpoints.
 const DENSE: u64 = 64;
 /// Lower and upper bound for the number of events between two checkpoints far from the cursor.
