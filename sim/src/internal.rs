@@ -82,6 +82,7 @@ pub mod inside {
     pub use crate::timeline::phases::{AtPosition, crash_at_position, world_at_position};
     pub use crate::world::breakpoint::{disk_contents, ready_loop};
     pub use crate::world::hardware::node::REGION;
+    pub use crate::world::ready_loop::changes::{Change, Effect, Field};
     pub use crate::world::ready_loop::summary::{
         Input, Marks, MessageSummary, Phase, Position, ReadySummary, Reply, SavedState,
         StateRecords,

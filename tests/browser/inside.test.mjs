@@ -58,7 +58,7 @@ test("the keyboard steps through a Ready, and each crash leaves the disk that wa
     await button(page, "Crash here").waitFor();
     await page.keyboard.press("ArrowRight");
   }
-  await button(page, "Step through this Ready").waitFor();
+  await button(page, /^Step through/).waitFor();
   await page.keyboard.press("ArrowLeft");
   await isBefore(page, "advance");
   await assertSound(page, browser);
@@ -69,6 +69,33 @@ test("a crash that is undone at once leaves the run saved", async (t) => {
   for (const name of ["Step", "Step", "Crash here", "Undo"]) await press(page, name);
   await isBefore(page, "send");
   await until(page, ({ saved, peers }) => saved && peers[2].up);
+});
+
+test("stepping through a Ready keeps the run saved, and a crash tells what becomes of the write", async (t) => {
+  const page = await open(await launch(t), await serve(t), "?paused=1");
+  await page.evaluate(() => window.raft.step(600));
+  await page.locator(".try", { hasText: "Look inside" }).click();
+  await press(page, "Step through next Ready");
+  await isBefore(page, "persist");
+  await press(page, "Send it a=1");
+  const committed = page.locator(".stage .what", { hasText: "(a=1) is committed" });
+  for (let step = 0; step < 30 && (await committed.count()) === 0; step += 1) await press(page, "Step");
+  await press(page, "Crash here");
+  await page.locator(".stage .sentence", { hasText: /before applying .*a = 1 survives/s }).waitFor();
+  await until(page, ({ saved }) => saved);
+});
+
+test("a name says what it is for and what last changed it, and “Why?” lists all names", async (t) => {
+  const { browser, page } = await afterWrite(t, { phase: "done" });
+  await press(page, "stabled");
+  const dialog = page.getByRole("dialog", { name: "Why?" });
+  await dialog.getByText(/stabled went from 1 to 2.*Advance/).waitFor();
+  await press(dialog, "Explain that event");
+  await press(dialog, "CommittedEntries");
+  await dialog.getByText(/Ready \d+ had CommittedEntries.*MsgAppendResponse/).waitFor();
+  await installAxe(page);
+  assert.deepEqual(await axeFaults(page), []);
+  await assertSound(page, browser);
 });
 
 test("the address and an embedded page keep the peer and the phase", async (t) => {

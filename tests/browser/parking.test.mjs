@@ -11,6 +11,7 @@ import { goToStep, press } from "./lib/lessons.mjs";
 import { QUIET } from "./lib/page.mjs";
 import { clusters } from "./lib/saved.mjs";
 import { serve } from "./lib/server.mjs";
+import { translateForEver } from "./lib/translator.mjs";
 import { TRIPS, Visit, arrive, request, returnButton } from "./lib/visit.mjs";
 
 const FIRST_VISIT = Number(process.env.FIRST_VISIT ?? 1);
@@ -40,6 +41,42 @@ for (let seed = FIRST_VISIT; seed < FIRST_VISIT + VISITS; seed += 1) {
     }
   });
 }
+
+test("under a translator, a random visit works and a lesson's text follows", async (t) => {
+  const { browser, page, visit } = await start(t, FIRST_VISIT + VISITS);
+  await browser.context.addInitScript(translateForEver);
+  await page.evaluate(translateForEver);
+  for (let step = 0; step < STEPS / 2; step += 1) await visit.step();
+  await press(page, "Lessons");
+  await page.getByRole("button", { name: /Raft in five minutes/ }).first().click();
+  const text = page.locator(".narrator-text");
+  for (let step = 2; step <= 8; step += 1) {
+    await text.locator("font").first().waitFor();
+    const before = await text.locator("font").first().innerText();
+    await goToStep(page, step);
+    await text.getByText(before, { exact: true }).waitFor({ state: "detached" });
+  }
+  assert.equal(await page.locator("#crash").isVisible(), false);
+  assert.deepEqual(browser.errors.filter((error) => error.startsWith("exception")), []);
+});
+
+test("a lesson returns to the branch or the recording that it has replaced", async (t) => {
+  const { browser, page, visit } = await start(t, 1);
+  await visit.goToPast();
+  await page.evaluate(() => window.raft.crash(1));
+  const branch = await visit.digest();
+  await page.keyboard.press("l");
+  await page.locator(".in-lesson .parked").getByRole("button").click();
+  await page.locator(".parked .main").waitFor();
+  assert.equal(await visit.digest(), branch);
+
+  await TRIPS.recording[0](page);
+  await arrive(page, TRIPS.recording[1]);
+  await page.keyboard.press("l");
+  await page.locator(".lesson .leave").click();
+  await page.locator(TRIPS.recording[1]).waitFor();
+  assert.deepEqual(browser.errors, []);
+});
 
 test("Back from each other view finds the run with its faults, and Forward finds the view", async (t) => {
   const { browser, page, visit } = await start(t, 1);

@@ -8,8 +8,9 @@ use raft_kv::Engines;
 
 use super::World;
 use super::hardware::node::{Node, REGION};
+use super::ready_loop::ReadyLoop;
 use super::ready_loop::summary::{Phase, Position, StateRecords};
-use super::ready_loop::{ReadyLoop, marks_of};
+use crate::scenario::moment::Moment;
 
 #[derive(Clone, Debug)]
 pub(super) struct Breakpoint {
@@ -50,16 +51,17 @@ impl World {
 
     /// Begins to follow the loop of a peer that has just started.
     pub(super) fn start_ready_loop(&mut self, id: u64) {
+        let now = Moment { events: self.events_handled, at_us: self.now_us };
         let Some(node) = self.nodes.get_mut(id).filter(|_| self.listens) else { return };
-        let serial = node.ready_loop.as_ref().map_or(0, |old| old.last.serial + 1);
         // The world may begin to listen when the peer has already taken its first `Ready`s.
         let saved = node
             .disk
             .unsynced()
             .fold(StateRecords::of(node.disk(), REGION), |it, write| it.after(write, REGION));
-        let mut started = ReadyLoop::start(serial, self.events_handled, saved, REGION);
+        let mut started =
+            ReadyLoop::start(node.ready_loop.as_deref(), now, saved, REGION, node.peer());
         if let Some(work) = node.work() {
-            started.note_ready(work, marks_of(node.peer()), self.events_handled);
+            started.note_ready(work, node.peer());
         }
         node.ready_loop = Some(Box::new(started));
         self.check_breakpoint(id);
@@ -73,6 +75,7 @@ impl World {
         }
         let Some(node) = self.nodes.get_mut(id) else { return };
         let Some(mut ready_loop) = node.ready_loop.take() else { return };
+        ready_loop.set_now(Moment { events: self.events_handled, at_us: self.now_us });
         note(&mut ready_loop, node);
         node.ready_loop = Some(ready_loop);
         self.check_breakpoint(id);

@@ -239,8 +239,7 @@ impl World {
     /// Otherwise the work is finished, or the peer has stopped.
     fn start_write(&mut self, id: u64, work: &mut DriverWork) -> bool {
         self.change_batches(id, &mut work.batches);
-        let event = self.events_handled;
-        self.note_in_loop(id, |it, node| it.note_ready(work, marks_of(node.peer()), event));
+        self.note_in_loop(id, |it, node| it.note_ready(work, node.peer()));
         if work.batches.is_empty() {
             self.finish(id, work, None);
             return false;

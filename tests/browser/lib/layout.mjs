@@ -90,7 +90,8 @@ function find([crowded, touch]) {
     // What scrolls may stand behind what stays.
     if (isCovered && !part.scrolls) faults.add(`covered: ${name(control)} by ${name(top)}`);
     // A link in a text is as high as the text.
-    const isInText = getComputedStyle(control).display === "inline";
+    // "Why?" has a large button for each name inside a peer.
+    const isInText = getComputedStyle(control).display === "inline" || control.matches(".inside-name");
     const sizes = [control, own].map((each) => each.getBoundingClientRect());
     const size = Math.max(...sizes.map(({ width, height }) => Math.min(width, height)));
     if (touch && !isInText && size < touch - 0.5) faults.add(`small: ${name(control)}, ${Math.round(size)} px`);

@@ -139,16 +139,24 @@ export class Visit {
     } else if (end === "reload") {
       await this.reload();
     } else if (end === "trip") {
-      // An entered address is an entry of its own in the history, so Back would lead to the branch.
-      await this.trip(present, ["lesson", "whatIf", "scenario"]);
+      const branch = await this.digest();
+      const [start, shown] = TRIPS[this.choose("lesson", "whatIf", "scenario")];
+      await start(this.page);
+      await arrive(this.page, shown);
+      const isBack = this.choose("back", "return") === "back";
+      await (isBack ? this.page.goBack() : returnButton(this.page).dispatchEvent("click"));
+      await this.page.locator(".parked .main").waitFor();
+      assert.equal(await this.digest(), branch);
+      await returnButton(this.page).dispatchEvent("click");
+      await this.assertReturned(present);
     } else {
       await this.leave(present, ".parked .main");
     }
   }
 
-  async trip(present, names = Object.keys(TRIPS)) {
-    present ??= await this.digest();
-    const name = this.choose(...names);
+  async trip() {
+    const present = await this.digest();
+    const name = this.choose(...Object.keys(TRIPS));
     const [start, shown] = TRIPS[name];
     await start(this.page);
     await arrive(this.page, shown);

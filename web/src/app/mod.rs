@@ -28,10 +28,10 @@ pub fn run() {
         let launch = LaunchOptions::parse(&query.unwrap_or_default(), url::fragment().as_deref());
         if launch.needs_gallery() && !gallery_file::load().await {
             // A page that started would overwrite the address, which the user needs to try again.
-            return fail("the lessons and puzzles could not be loaded");
+            return fail_to_load("the lessons and puzzles could not be loaded");
         }
         if launch.needs_deferred_code() && DeferredCode::load().await.is_none() {
-            return fail("the code for recordings could not be loaded");
+            return fail_to_load("the code for recordings could not be loaded");
         }
         match Session::open(&launch).await {
             Ok(session) => show(session, knows_old_page),
@@ -50,9 +50,18 @@ fn show(session: Rc<Session>, knows_old_page: bool) {
     yew::Renderer::<App>::with_root_and_props(root, AppProps { session, knows_old_page }).render();
 }
 
+/// Makes `www/start.js` show the box for a missing part, which offers to load the page again.
+fn fail_to_load(reason: &str) {
+    call("raftFailedToLoad", reason);
+}
+
 /// Reports an error to `www/boot.js`, which shows it.
 fn fail(reason: &str) {
-    js_sys::Reflect::get(&js_sys::global(), &"reportError".into())
+    call("reportError", reason);
+}
+
+fn call(function: &str, reason: &str) {
+    js_sys::Reflect::get(&js_sys::global(), &function.into())
         .ok()
         .and_then(|report| wasm_bindgen::JsCast::dyn_into::<js_sys::Function>(report).ok())
         .map(|report| report.call1(&js_sys::global(), &js_sys::Error::new(reason).into()));

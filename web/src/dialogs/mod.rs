@@ -9,6 +9,7 @@ mod preview;
 mod results;
 mod share;
 mod why;
+mod why_inside;
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlDialogElement, HtmlElement};
@@ -24,6 +25,7 @@ use share::{Share, ShareLogs, share_recording};
 use self::preview::Preview;
 use self::results::Results;
 use self::why::Why;
+use self::why_inside::WhyInside;
 use crate::model::simulation::Simulation;
 use crate::ui::{Dialog, PanelProps, UiAction, ViewSettings};
 use crate::widgets::deferred::Deferred;
@@ -88,6 +90,9 @@ pub(crate) fn dialog(open: Dialog, panel: &PanelProps, view_settings: ViewSettin
         }
         Dialog::Why(subject) => {
             (lang.ask_why(), html! { <Deferred<Why> dialog={props} {subject} /> })
+        }
+        Dialog::WhyInside(question) => {
+            (lang.ask_why(), html! { <Deferred<WhyInside> dialog={props} {question} /> })
         }
         Dialog::Preview => (lang.preview(), html! { <Deferred<Preview> ..panel.clone() /> }),
         Dialog::Results => {

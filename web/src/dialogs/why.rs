@@ -11,6 +11,9 @@ use crate::widgets::event_details;
 pub(super) struct WhyProps {
     pub(super) dialog: super::DialogProps,
     pub(super) subject: Subject,
+    /// Stands below the explanation.
+    #[prop_or_default]
+    pub(super) children: Html,
 }
 
 #[component]
@@ -54,6 +57,7 @@ pub(super) fn Why(props: &WhyProps) -> Html {
                 } else {
                     <p>{ lang.why_forgotten() }</p>
                 }
+                { props.children.clone() }
             </div>
             <footer class="window-foot">
                 if trail.len() > 1 { <button class="soft" onclick={back}>{ lang.back() }</button> }

@@ -1,9 +1,11 @@
 //! Chooses the happening that "Why?" explains.
 
 use raft_core::Event;
+use raft_sim::internal::inside::Phase;
 use raft_sim::timeline::Timeline;
 use raft_sim::{Happening, HappeningKind};
 
+use crate::model::inside::names::Name;
 use crate::model::narration::{Claim, Client, Election, Importance, Narration, NarrationLine};
 
 /// How many of the newest happenings are looked at.
@@ -15,6 +17,16 @@ pub(crate) struct Subject {
     pub(crate) event: u64,
     /// The number of the happening. None means the last one of the event.
     pub(crate) happening: Option<u64>,
+}
+
+/// What "Why?" asks about inside a peer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct InsideQuestion {
+    pub(crate) peer: u64,
+    /// The phase that a lesson shows, if the timeline does not stand there.
+    pub(crate) phase: Option<Phase>,
+    /// None asks about the event that led to the shown `Ready`.
+    pub(crate) name: Option<Name>,
 }
 
 impl Subject {

@@ -8,9 +8,13 @@ texts! {
     playing_live { "playing live" "实时运行中" }
     leave_code_editor { "Close the editor" "关闭编辑器" }
     code_editor_loads { "Loading the editor…" "正在加载编辑器…" }
+    code_editor_builds {
+        "The editor is still being built. It opens here when it is ready."
+        "编辑器仍在构建，完成后会在这里打开。"
+    }
     code_editor_not_loaded {
-        "The editor could not be loaded. Check the connection, and reload the page."
-        "编辑器加载失败。请检查网络连接，然后重新加载页面。"
+        "The editor could not be loaded. Check the connection."
+        "编辑器加载失败。请检查网络连接。"
     }
     code_editor_not_built {
         "This page was built without the editor, which needs Node.js. Install Node.js 20 or newer, and build the page again."

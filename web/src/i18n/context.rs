@@ -143,7 +143,7 @@ impl Lang {
             ),
             Suggestion::AskOldLeader(id) => (
                 say!(self, "Write to peer {id}", "向节点 {id} 写入"),
-                say!(self, &"Does an answer come?", &"会有回答吗？"),
+                say!(self, &"Does a reply come?", &"会有回复吗？"),
             ),
             Suggestion::Write => (
                 self.write_a_key().into(),

@@ -1,4 +1,4 @@
-//! Texts about the part of the program that is loaded on first use.
+//! Texts about the part of the program that is loaded after the first screen.
 
 use super::texts;
 

@@ -13,7 +13,7 @@ use raft_sim::{
 };
 
 use super::Lang;
-use crate::model::narration::Narrator;
+use crate::model::narration::{Narration, Scope};
 use crate::model::simulation::Simulation;
 
 /// Substrings that reveal debug output or a missing part in a text.
@@ -223,8 +223,7 @@ fn every_command_gets_a_caption_with_a_reason() {
         let mut simulation = Simulation::new(&Scenario::new(1), false).unwrap();
         simulation.timeline_mut().run_until(1_000_000, || true);
         simulation.apply(command.clone()).unwrap();
-        let mut narrator = Narrator::default();
-        let (caption, line) = narrator.caption(simulation.timeline(), 0, false, 0.0);
+        let (caption, line) = Narration::caption(simulation.world(), Scope::Steps);
         assert_eq!(line.map(|line| line.at_us), Some(1_000_000), "{command:?} is silent");
         let (what, why) = Lang::Zh.caption(&caption);
         is_all_chinese(&what);

@@ -14,6 +14,7 @@ pub mod peer_label;
 pub(crate) mod peer_log;
 pub mod playback;
 pub(crate) mod ptr_eq;
+pub mod reader;
 pub(crate) mod replicas;
 pub mod request_keys;
 pub(crate) mod request_lanes;

@@ -21,11 +21,27 @@ pub(super) fn adapt(playback: &mut PlaybackClock, world: &World) {
     }
     let settings = &world.scenario().settings;
     let latency_us = u64::midpoint(settings.latency.min_us, settings.latency.max_us);
-    let timeout_us = settings.tick_us * u64::from(settings.election_tick) * 3 / 2;
     match is_eventful(world) {
         true => playback.stretch(latency_us, FLIGHT_US),
-        false => playback.stretch(timeout_us, TIMEOUT_US),
+        false => playback.stretch(timeout_us(world), TIMEOUT_US),
     }
+}
+
+/// No speed that [`adapt`] chooses for this world is higher.
+pub(super) fn top_speed(world: &World) -> f64 {
+    #[expect(clippy::cast_precision_loss, reason = "a few seconds")]
+    let speed = |span_us: u64, viewed_us: u64| span_us as f64 / viewed_us as f64;
+    let latency_us = world.scenario().settings.latency.max_us;
+    match world.recording() {
+        Some(_) => 1.0,
+        None => speed(timeout_us(world), TIMEOUT_US).max(speed(latency_us, FLIGHT_US)).min(1.0),
+    }
+}
+
+/// The average election time-out.
+fn timeout_us(world: &World) -> u64 {
+    let settings = &world.scenario().settings;
+    settings.tick_us * u64::from(settings.election_tick) * 3 / 2
 }
 
 /// Adapts the speed for a recording. In a real program, a message may travel for only a thousandth

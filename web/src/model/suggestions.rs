@@ -2,6 +2,7 @@
 
 use raft_sim::{Command, Op, World, sorting};
 
+use super::simulation::Simulation;
 use super::stores::{hearing, voters};
 
 /// The interval between two automatic writes.
@@ -37,6 +38,27 @@ pub enum Suggestion {
 }
 
 impl Suggestion {
+    /// The cards of the page. `comes_from_story` is true for the cluster that the story hands over.
+    pub fn offered(simulation: &Simulation, comes_from_story: bool) -> Vec<Self> {
+        let world = simulation.world();
+        let mut cards = Vec::from(Self::of(world));
+        if let Some(crash) = Self::after_story(world).filter(|_| comes_from_story) {
+            cards[0] = crash;
+        }
+        if !cards.iter().any(|card| matches!(card, Self::Write | Self::AskOldLeader(_))) {
+            cards.insert(2, Self::Write);
+        }
+        // During an experiment, the cards only say how it can go on.
+        if matches!(cards[1], Self::Cut { .. }) {
+            cards.push(Self::LookInside);
+            match world.writes_every_us() {
+                0 => cards.extend((world.last_request() > 0).then_some(Self::KeepWriting)),
+                _ => cards.extend(Self::after_own_write(world).filter(|_| simulation.is_saved())),
+            }
+        }
+        cards
+    }
+
     /// Three suggestions that fit the present state of the cluster.
     pub fn of(world: &World) -> [Self; 3] {
         let up: Vec<u64> =
@@ -63,28 +85,23 @@ impl Suggestion {
         }
         let first = leader.or_else(|| up.first().copied()).unwrap_or(1);
         let other = neighbour(world, first);
-        let write = if world.writes_every_us() > 0 || world.last_request() == 0 {
-            Self::Write
-        } else {
-            Self::KeepWriting
-        };
         if world.nodes().count() <= 2 {
             // No peer could replace the leader, and neither side of a cut would be a majority.
-            return [Self::Lesson("leader-crash"), Self::Lesson("partition"), write];
+            return [Self::Lesson("leader-crash"), Self::Lesson("partition"), Self::Write];
         }
         let crash = leader.map_or(Self::AwaitLeader, Self::CrashLeader);
-        [crash, Self::Cut { apart: [first, other] }, write]
+        [crash, Self::Cut { apart: [first, other] }, Self::Write]
     }
 
     /// The question with which the story ends, while all five peers run.
-    pub fn after_story(world: &World) -> Option<Self> {
+    fn after_story(world: &World) -> Option<Self> {
         let is_whole = world.nodes().count() == 5 && world.nodes().all(|(_, node)| node.is_up());
         let leader = world.leader().filter(|_| is_whole && !is_cut(world))?;
         Some(Self::CrashThree([0, 1, 2].map(|step| (leader - 1 + step) % 5 + 1)))
     }
 
     /// Suggests a reload once the user has written something that can survive it.
-    pub fn after_own_write(world: &World) -> Option<Self> {
+    fn after_own_write(world: &World) -> Option<Self> {
         let is_own = |request: &raft_sim::Request| {
             request.outcome.is_some()
                 && matches!(&request.op, Op::Put { key, .. } if key == OWN_KEY)
@@ -187,6 +204,6 @@ mod tests {
         assert!(matches!(ask, Suggestion::AskOldLeader(_)));
         apply(&mut world, &ask);
         apply(&mut world, &heal);
-        assert_eq!(Suggestion::of(&world)[2], Suggestion::KeepWriting, "there were requests");
+        assert_eq!(Suggestion::of(&world)[2], Suggestion::Write, "it stays after its first use");
     }
 }

@@ -90,8 +90,8 @@ impl Way {
     }
 
     /// Returns the `Way` of the selected event, message, request or entry. For any other selection,
-    /// returns the `Way` of the last request that was answered in the window. If there is no such
-    /// request, uses the last request that was answered within `RECENT_US`.
+    /// returns the `Way` of the user's open request, or else of the last request that was answered
+    /// in the window, or else within `RECENT_US`.
     pub(crate) fn of(
         timeline: &Timeline,
         selected: Option<&Selection>,
@@ -112,6 +112,10 @@ impl Way {
                 Some(Self::of_entry(tape, world, EntryId { index: *index, term: *term }))
             }
             _ => {
+                let own = Narration::own_request(world).filter(|own| own.outcome.is_none());
+                if let Some(way) = own.and_then(|own| Self::of_request(tape, world, own.id)) {
+                    return Some(way);
+                }
                 let last = |from_us, to_us| {
                     let marks = tape.requests_between(from_us, world.now_us().min(to_us));
                     marks
@@ -419,7 +423,8 @@ mod tests {
             (Topic::Entry(EntryId { index: 6, term: 6 }), 4)
         );
         timeline.go_to_time(1_520_000);
-        assert_eq!(Way::of(&timeline, None, ALL), None, "nothing is answered yet");
+        let open = Way::of(&timeline, None, ALL).unwrap();
+        assert_eq!(open.ending, Ending::Open, "the user's request is the subject");
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The part of the program that is loaded on first use.
+//! The part of the program that is loaded after the first screen.
 //!
 //! The first screen needs no tool, dialog, lesson or recording. So `xtask/page/src/split.rs` moves each
 //! function that is called only inside [`DeferredCode::run`] into a second wasm file. One call from

@@ -31,6 +31,11 @@ pub(crate) fn is_served_by_program() -> bool {
     attribute("data-raft-sim").is_some()
 }
 
+/// Returns true while `cargo xtask serve` is building the editor and the manual.
+pub(crate) fn is_being_built() -> bool {
+    attribute("data-building").is_some()
+}
+
 fn repository() -> Option<String> {
     attribute("data-repository")
 }

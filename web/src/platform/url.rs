@@ -21,6 +21,14 @@ pub(crate) fn fragment() -> Option<String> {
     (!text.is_empty()).then_some(text)
 }
 
+/// Goes to this fragment as if the user had entered it, without a new entry in the history.
+pub(crate) fn enter_fragment(fragment: &str) {
+    if let Some(window) = window() {
+        // A fragment of the page's own address is always allowed.
+        let _ = window.location().replace(&format!("#{fragment}"));
+    }
+}
+
 /// Encodes names and values for a fragment: `tab=events&selected=peer%203`.
 pub(crate) fn encode_pairs(pairs: &BTreeMap<String, String>) -> String {
     let pairs = pairs.iter().map(|(name, text)| format!("{name}={}", escaped(text)));

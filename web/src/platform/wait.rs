@@ -95,7 +95,7 @@ pub(crate) fn call_after(ms: i32, call: &Function) {
 }
 
 /// Passes a callback to `start`, and resolves when this callback is called.
-async fn until_called(start: impl FnOnce(&Function)) {
+pub(crate) async fn until_called(start: impl FnOnce(&Function)) {
     let mut start = Some(start);
     let promise = Promise::new(&mut |resolve, _| {
         if let Some(start) = start.take() {

@@ -223,8 +223,7 @@ impl Session {
         // The later steps of a lesson may count on its automatic client.
         let is_scripted = self.shows_lesson();
         let mut simulation = self.simulation.borrow_mut();
-        let stop = simulation.stop_of_writer(commands).filter(|_| !is_scripted);
-        simulation.apply_all(&[stop.as_slice(), commands].concat())
+        if is_scripted { simulation.apply_all(commands) } else { simulation.apply_own(commands) }
     }
 
     /// Fails if the shown run does not allow the action. Finishes a seek that the action needs.

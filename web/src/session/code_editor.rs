@@ -58,9 +58,8 @@ impl Session {
         match DeferredCode::loaded() {
             Some(code) => code.run(|| self.show_empty_code_editor()),
             None => spawn_local(async move {
-                if session.load_deferred_code().await.is_some() {
-                    session.open_code_editor();
-                }
+                session.load_deferred_code().await;
+                session.open_code_editor();
             }),
         }
     }
@@ -107,10 +106,9 @@ impl Session {
             self.skip_gap();
             return false;
         }
-        let mut simulation = self.simulation.borrow_mut();
-        let before = simulation.world().events_handled();
-        let moved = simulation.frame(frame_ms, in_time);
-        simulation.stop_at_finding(before);
+        let before = self.read(|now| now.world().events_handled());
+        let moved = self.play(frame_ms, in_time);
+        self.simulation.borrow_mut().stop_at_finding(before);
         moved
     }
 

@@ -1,8 +1,11 @@
 //! Loads the deferred code for an action, and tells the user why that action waits or fails.
 
+use wasm_bindgen::JsValue;
+
 use super::launch_options::LaunchOptions;
-use super::{NoticeKind, RecordingAction, Session, WRITE};
+use super::{Notice, NoticeKind, RecordingAction, Session, WRITE};
 use crate::platform::deferred_code::DeferredCode;
+use crate::platform::wait;
 
 impl LaunchOptions {
     pub(crate) fn needs_deferred_code(&self) -> bool {
@@ -15,15 +18,32 @@ impl Session {
         self.notices.borrow().iter().any(|notice| notice.kind == NoticeKind::CodeLoads)
     }
 
-    pub(super) async fn load_deferred_code(&self) -> Option<DeferredCode> {
-        self.remove_notice(&NoticeKind::CodeNotLoaded);
-        if DeferredCode::loaded().is_none() {
-            self.show_notice(NoticeKind::CodeLoads);
-            if DeferredCode::load().await.is_none() {
-                self.show_notice(NoticeKind::CodeNotLoaded);
+    /// After a failure, waits until the user tries again. Only the latest action goes on then.
+    pub(super) async fn load_deferred_code(&self) -> DeferredCode {
+        loop {
+            self.remove_notice(&NoticeKind::CodeNotLoaded);
+            if let Some(code) = DeferredCode::loaded() {
+                return code;
             }
+            self.show_notice(NoticeKind::CodeLoads);
+            let has_failed = DeferredCode::load().await.is_none();
             self.remove_notice(&NoticeKind::CodeLoads);
+            if has_failed {
+                self.show_notice(NoticeKind::CodeNotLoaded);
+                wait::until_called(|resume| drop(self.retry_loading.replace(Some(resume.clone()))))
+                    .await;
+            }
         }
-        DeferredCode::loaded()
+    }
+
+    /// Loads the part that `notice` reports as missing.
+    pub(crate) fn retry_loading(&self, notice: &Notice) {
+        self.dismiss(notice);
+        if notice.kind == NoticeKind::NoGallery {
+            self.want_gallery();
+        } else if let Some(resume) = self.retry_loading.take() {
+            // It resolves a promise, which cannot throw.
+            let _ = resume.call0(&JsValue::NULL);
+        }
     }
 }

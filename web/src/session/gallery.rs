@@ -75,11 +75,13 @@ impl Session {
                 true => GalleryState::Loaded,
                 false => GalleryState::Failed,
             });
-            match session.gallery.waiting.take() {
+            let waiting = session.gallery.waiting.borrow_mut().take_if(|_| is_loaded);
+            if let Some(action) = waiting {
+                session.remove_notice(&NoticeKind::NoGallery);
                 // Tests start every lesson and puzzle, and a bad result shows its own notice.
-                Some(action) if is_loaded => drop(session.act(action)),
-                Some(_) => session.show_notice(NoticeKind::NoGallery),
-                None => {}
+                drop(session.act(action));
+            } else if session.gallery.waiting.borrow().is_some() {
+                session.show_notice(NoticeKind::NoGallery);
             }
             session.mark_changed();
         });

@@ -6,7 +6,7 @@ use raft_sim::internal::inside::{Phase, Position};
 use raft_sim::timeline::TimelineError;
 
 use super::{Session, SessionAction};
-use crate::model::simulation::{PhaseMove, Simulation};
+use crate::model::simulation::PhaseMove;
 
 /// The view setting with a phase, such as `send`. The page adds the serial number of the `Ready`.
 const PHASE: &str = "phase";
@@ -21,21 +21,11 @@ impl Session {
         Ok(())
     }
 
-    /// Returns to the phase at which `peer` was crashed. That starts a branch, because the next
-    /// step would otherwise replay the crash.
+    /// Returns to the phase at which `peer` was crashed.
     pub(super) fn undo_crash(&self, peer: u64) -> Result<(), TimelineError> {
         let Some(position) = self.read(|now| now.position_of_crash(peer)) else { return Ok(()) };
-        let kept_us = self.read(|now| (!now.is_on_side_branch()).then(|| now.kept_head_us()));
         self.act(SessionAction::Undo)?;
-        if self.read(Simulation::is_in_the_past) {
-            self.act(SessionAction::Fork)?;
-        }
-        self.act(SessionAction::MoveInReady(peer, PhaseMove::To(position)))?;
-        // If the user's run ended with the crash, the new branch lacks nothing else.
-        if kept_us == Some(self.read(|now| now.world_inside(peer).now_us())) {
-            self.act(SessionAction::KeepBranch)?;
-        }
-        Ok(())
+        self.simulation.borrow_mut().return_to_phase(peer, position)
     }
 }
 
@@ -54,7 +44,7 @@ impl PhaseMove {
         let text = match self {
             Self::To(Position { serial, phase }) => format!("{} {serial}", phase.code()),
             Self::ToPhase(phase) => phase.code().into(),
-            Self::Forward | Self::Back | Self::ToReply => return,
+            Self::Forward | Self::Back | Self::ToNextSave | Self::ToReply => return,
         };
         view.insert(PHASE.into(), text);
     }

@@ -4,6 +4,7 @@
 //! page about changes.
 
 mod action;
+mod audience;
 pub(crate) mod background_jobs;
 mod code_editor;
 mod deferred_code;
@@ -32,6 +33,7 @@ use raft_sim::timeline::TimelineError;
 use raft_sim::{Moment, Origin, Request, ScenarioError, Settings, SharedRun};
 
 pub(crate) use self::action::SessionAction;
+pub(crate) use self::audience::Audience;
 pub(crate) use self::code_editor::{OwnRun, WRITE};
 pub(crate) use self::draft::DraftAction;
 pub(crate) use self::gallery::GalleryState;
@@ -71,11 +73,16 @@ pub(crate) const PLAY: &str = "play";
 
 pub(crate) struct Session {
     simulation: RefCell<Simulation>,
+    audience: Cell<Option<Audience>>,
     parked: RefCell<Option<ParkedRun>>,
     saved_cluster: SavedCluster,
     notices: RefCell<Vec<Notice>>,
     pending_requests: RefCell<Vec<PendingRequest>>,
+    /// The address of what the open lesson has replaced, unless that was the user's own run.
+    before_lesson: RefCell<Option<String>>,
     past_read: RefCell<Option<Request>>,
+    /// Wakes the action that waits for another try to load the deferred code.
+    retry_loading: RefCell<Option<js_sys::Function>>,
     on_change: RefCell<Option<Rc<dyn Fn()>>>,
     times: RefCell<FrameTimes>,
     revision: Cell<u64>,
@@ -128,11 +135,14 @@ impl Session {
         }
         let session = Rc::new(Self {
             simulation: RefCell::new(simulation),
+            audience: Cell::new(None),
             parked: RefCell::new(None),
             saved_cluster: SavedCluster::new(),
             notices: RefCell::new(Vec::new()),
             pending_requests: RefCell::new(Vec::new()),
+            before_lesson: RefCell::new(None),
             past_read: RefCell::new(None),
+            retry_loading: RefCell::new(None),
             on_change: RefCell::new(None),
             times: RefCell::new(FrameTimes::default()),
             revision: Cell::new(0),
@@ -291,7 +301,7 @@ impl Session {
         let moved = match self.seek_target.get() {
             Some(moment) => self.continue_seek(moment, in_time),
             None if self.shows_code_editor() => self.play_own_run(frame_ms, in_time),
-            None => self.simulation.borrow_mut().frame(frame_ms, in_time),
+            None => self.play(frame_ms, in_time),
         };
         // Do not check the lesson's task during a seek. The seek may pass a moment at which the
         // task's condition is true, and the task would count as done.

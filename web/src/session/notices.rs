@@ -62,6 +62,8 @@ pub(crate) struct Notice {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum NoticeAction {
     Reload,
+    /// Load a part of the page again, and go on with the action that needs it.
+    TryAgain,
     /// Load the newer version.
     Update,
     OpenSavedCluster,
@@ -137,10 +139,9 @@ impl NoticeKind {
             | Self::OtherVersion(_)
             | Self::Recording(_)
             | Self::NotInPuzzle
-            | Self::NoGallery
             | Self::CodeLoads
-            | Self::CodeNotLoaded
             | Self::Opening => &[],
+            Self::NoGallery | Self::CodeNotLoaded => &[NoticeAction::TryAgain],
             Self::SavedClusterFree => &[NoticeAction::OpenSavedCluster, NoticeAction::ShowClusters],
             Self::NotOpened(OpenError::Held) | Self::DiskLost(DiskLost::Fenced) => {
                 &[NoticeAction::Observe, NoticeAction::TakeOver]
@@ -165,6 +166,7 @@ impl NoticeAction {
     pub(crate) fn label(self, lang: Lang) -> &'static str {
         match self {
             Self::Reload | Self::Update => lang.reload(),
+            Self::TryAgain => lang.load_code_again(),
             Self::OpenSavedCluster => lang.open_mine(),
             Self::Observe => lang.watch(),
             Self::TakeOver => lang.take_over(),

@@ -2,8 +2,9 @@
 //!
 //! A lesson, a puzzle, a link, a recording and the code editor each need the page's simulation.
 //! The user's run waits in memory meanwhile, and keeps its saved cluster open. Only one run is ever
-//! parked. A side branch and "What if" need no other simulation, but the user returns from them in
-//! the same way.
+//! parked, on the branch that was shown. A side branch and "What if" need no other simulation, but
+//! the user returns from them in the same way. If a lesson replaces any other view, it returns to
+//! the address of that view.
 
 use std::rc::Rc;
 
@@ -47,16 +48,23 @@ impl Session {
         id.filter(|_| self.shows_own_run())
     }
 
-    /// The time at which the user's run waits. None if it is shown, or has not begun.
+    /// The time at which the user's run waits, for the bar that leads back to it. None if the run is
+    /// shown or has not begun, or if a lesson needs only its close button.
     pub(crate) fn parked_us(&self) -> Option<u64> {
-        if let Some(parked) = &*self.parked.borrow() {
-            return Some(parked.simulation.world().now_us());
+        if let Some(ParkedRun { simulation, .. }) = &*self.parked.borrow() {
+            let is_no_loss = simulation.is_untouched() || self.before_lesson.borrow().is_some();
+            return (!(self.shows_lesson() && is_no_loss)).then(|| simulation.world().now_us());
         }
-        let waits_us = self.read(|now| match now.is_on_side_branch() {
-            true => Some(now.kept_head_us()),
-            false => (self.shows_what_if() && now.has_begun()).then(|| now.world().now_us()),
+        let waits_us = self.read(|now| match self.shows_what_if() {
+            true => now.has_begun().then(|| now.world().now_us()),
+            false => now.is_on_side_branch().then(|| now.kept_head_us()),
         });
         waits_us.filter(|_| self.simulates_own_run())
+    }
+
+    /// Sets the address that a lesson returns to, and returns the previous one.
+    pub(crate) fn replace_before_lesson(&self, address: Option<String>) -> Option<String> {
+        self.before_lesson.replace(address)
     }
 
     /// Calls `edit` with the run that the saved cluster belongs to.
@@ -74,7 +82,7 @@ impl Session {
         let (seek_target, comes_from_story) = (self.seek_target.get(), self.comes_from_story());
         let mut simulation = self.replace(next);
         if parks {
-            simulation.return_to_kept_branch();
+            simulation.set_running(false);
             self.parked.replace(Some(ParkedRun { simulation, seek_target, comes_from_story }));
         }
         self.detach_shown_run();
@@ -88,9 +96,12 @@ impl Session {
         }
     }
 
-    /// Shows the user's own run, paused. If there is none in memory, opens their saved cluster.
+    /// Shows the user's own run as they have left it, paused. From a side branch, goes to the kept
+    /// one. If there is no run in memory, opens their saved cluster.
     pub(crate) fn return_to_own_run(self: &Rc<Self>) {
+        let was_covered = self.shows_what_if();
         self.close_what_if();
+        self.before_lesson.take();
         if let Some(parked) = self.parked.take() {
             let playback = parked.simulation.playback().clone();
             self.replace(parked.simulation);
@@ -99,6 +110,8 @@ impl Session {
             self.comes_from_story.set(parked.comes_from_story);
             self.remove_notices_about_run();
             self.count_run();
+        } else if self.simulates_own_run() && was_covered {
+            self.simulation.borrow_mut().set_running(false);
         } else if self.simulates_own_run() {
             self.simulation.borrow_mut().return_to_kept_branch();
             self.forget_past_read();

@@ -114,9 +114,11 @@ impl Session {
         self.simulation.borrow_mut().set_running(true);
         self.comes_from_story.set(true);
         // A new cluster ends the parked run, so that must be on the disk or hold nothing of the user's.
-        if !self.is_parked()
-            || self.with_saved_run(|own| own.is_saved() || !own.was_changed_by_user())
-        {
+        let can_end = |own: &mut Simulation| {
+            own.return_to_kept_branch();
+            own.is_saved() || !own.was_changed_by_user()
+        };
+        if !self.is_parked() || self.with_saved_run(can_end) {
             self.save_as_new_cluster(name);
         }
     }

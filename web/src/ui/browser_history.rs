@@ -1,8 +1,8 @@
 //! Makes the browser's Back return to the user's own run.
 //!
-//! The page adds an entry to the history when it leaves that run, and when it returns by a button.
-//! All that is opened in between shares one entry, so one Back is enough. Each entry holds its
-//! [`Place`] as its state, because the address cannot tell a run from a copy of it.
+//! The page adds an entry to the history when it leaves that run or its kept branch, and when it
+//! returns by a button. All that is opened in between shares one entry, so one Back is enough. Each
+//! entry holds its [`Place`] as its state, because the address cannot tell a run from a copy of it.
 
 use wasm_bindgen::JsValue;
 use web_sys::{History, window};
@@ -43,8 +43,13 @@ impl Place {
         }
     }
 
-    fn is_kept_branch(&self) -> bool {
-        matches!(self, Self::OwnRun { side_branch: None, .. })
+    /// Places of the same depth share an entry of the history.
+    fn depth(&self) -> u8 {
+        match self {
+            Self::OwnRun { side_branch: None, .. } => 0,
+            Self::OwnRun { .. } => 1,
+            Self::Elsewhere => 2,
+        }
     }
 }
 
@@ -60,8 +65,7 @@ impl BrowserHistory {
         if self.shown.as_ref() == Some(&place) {
             return false;
         }
-        let adds =
-            Place::of_entry().is_some_and(|it| it.is_kept_branch() != place.is_kept_branch());
+        let adds = Place::of_entry().is_some_and(|entry| entry.depth() != place.depth());
         write(session, &place, adds);
         self.shown = Some(place);
         adds

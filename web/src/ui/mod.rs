@@ -65,6 +65,8 @@ pub(crate) enum Dialog {
     About,
     /// The causes of a happening.
     Why(crate::explain::Subject),
+    /// The same for the inside of a peer, and what its names mean.
+    WhyInside(crate::explain::InsideQuestion),
     /// The results of puzzles that a teacher has pasted.
     Results,
     /// A step of the draft, in each size.

@@ -1,8 +1,10 @@
 //! Tests of what a visitor does and reads: gestures, steps and captions, without a browser.
 
+mod cards;
 mod inside;
 mod oracle;
 mod outcomes;
+mod pacing;
 mod steps;
 mod stories;
 mod table;
@@ -19,7 +21,7 @@ use crate::i18n::Lang;
 use crate::model::narration::{Caption, Claim, Election, Log, Outlook};
 
 /// What the random visits must meet, so that the test cannot pass for lack of cases.
-const OUTCOMES: [&str; 19] = [
+const OUTCOMES: [&str; 24] = [
     "a lost election",
     "a vote refused for an older log",
     "a retry",
@@ -39,6 +41,11 @@ const OUTCOMES: [&str; 19] = [
     "a refusal is final",
     "Log::Repeated",
     "Log::NeverCommitted",
+    "Log::Compacts",
+    "a new leader is the headline",
+    "the open request is the subject",
+    "a crash tells the fate",
+    "a write survives",
 ];
 
 /// Holds these visits against the oracle, on all cores. Returns how often each claim was made.

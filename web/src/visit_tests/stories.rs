@@ -2,22 +2,20 @@
 
 use raft_sim::{Command, LinkFault, Links, Op, Scenario, Settings};
 
+use crate::explain::caption::cluster_words;
 use crate::i18n::Lang;
 use crate::model::first_run::first_run;
-use crate::model::narration::{Narration, Narrator};
+use crate::model::narration::{Narration, Scope};
 use crate::model::simulation::Simulation;
 use crate::model::suggestions::Suggestion;
 
 struct Reader {
     simulation: Simulation,
-    narrator: Narrator,
-    now_ms: f64,
 }
 
 impl Reader {
     fn of(scenario: &Scenario) -> Self {
-        let simulation = Simulation::new(scenario, false).unwrap();
-        Self { simulation, narrator: Narrator::default(), now_ms: 0.0 }
+        Self { simulation: Simulation::new(scenario, false).unwrap() }
     }
 
     /// Peer 1 leads, and nobody times out.
@@ -29,26 +27,23 @@ impl Reader {
         reader
     }
 
-    fn reads(&mut self, is_playing: bool) -> String {
-        let timeline = self.simulation.timeline();
-        let caption = self.narrator.caption(timeline, 0, is_playing, self.now_ms).0;
-        let (what, why) = Lang::En.caption_to_read(&caption, &mut self.narrator, self.now_ms);
-        format!("{what} {why}")
+    fn reads(&self, scope: Scope) -> String {
+        let words = cluster_words(self.simulation.world(), scope, Lang::En);
+        format!("{} {}", words.headline, words.explanation)
     }
 
     fn does(&mut self, commands: &[Command]) -> String {
-        self.simulation.apply_all(commands).unwrap();
-        self.reads(false)
+        self.simulation.apply_own(commands).unwrap();
+        self.reads(Scope::Steps)
     }
 
-    /// Plays at a thirtieth of real time, and returns the captions, one to a line.
+    /// Plays, and returns the captions, one to a line.
     fn watches(&mut self, virtual_ms: u64) -> String {
         let mut captions = Vec::new();
-        for _ in 0..virtual_ms / 10 {
-            let until_us = self.simulation.world().now_us() + 10_000;
+        for _ in 0..virtual_ms {
+            let until_us = self.simulation.world().now_us() + 1_000;
             self.simulation.timeline_mut().run_until(until_us, || true);
-            self.now_ms += 300.0;
-            captions.push(self.reads(true));
+            captions.push(self.reads(Scope::Events));
         }
         captions.dedup();
         captions.join("\n")
@@ -91,8 +86,8 @@ fn a_drawn_line_is_told_as_the_partition_that_it_makes() {
     assert_says(&caption, "network…peers 1 and 5 | peers 2, 3 and 4.");
     assert_says(&caption, "2 of 5 voters…leader 1…no majority");
     assert_eq!(Narration::lines(reader.simulation.world()).count(), lines + 1);
-    let later = reader.watches(1_000);
-    assert_says(&later, "Peer 1 still leads");
+    let later = reader.watches(1_600);
+    assert_says(&later, "Peer 1 leads");
     assert_says(&later, "heartbeats…not…peers 2, 3 and 4.");
 }
 
@@ -110,28 +105,48 @@ fn a_candidate_with_a_short_log_loses_and_the_voters_say_why() {
 }
 
 #[test]
-fn a_caption_stays_to_be_read_unless_the_user_acts() {
+fn old_news_gives_way_to_the_state_and_the_future_is_not_told() {
     let mut reader = Reader::led(5);
     reader.does(&[put("1")]);
     reader.watches(200);
-    let safe = reader.reads(true);
+    let safe = reader.reads(Scope::Events);
     assert_says(&safe, "a = 1 is safe");
-    reader.now_ms += 60_000.0;
-    assert_eq!(reader.reads(false), safe, "a pause keeps it");
-    assert_says(&reader.reads(true), "Peer 1 still leads");
-    reader.simulation.apply(Command::Crash { peer: 1 }).unwrap();
-    assert_says(&reader.reads(true), "leader…peer 1…crashed…timeouts…long");
+    assert_says(
+        &reader.does(&[Command::Crash { peer: 1 }]),
+        "leader…peer 1…crashed…a = 1 survives",
+    );
     reader.simulation.timeline_mut().undo();
-    assert_eq!(reader.reads(false), safe, "the future is not told");
+    assert_eq!(reader.reads(Scope::Events), safe);
+    reader.simulation.leave_future();
+    assert_says(&reader.watches(1_500), "Peer 1 leads");
 }
 
 #[test]
-fn what_a_gesture_sets_off_at_once_is_told_when_the_run_plays_on() {
-    let mut reader = Reader::led(5);
-    reader.does(&[Command::Pause { peer: 1 }, Command::Campaign { peer: 2 }]);
-    reader.watches(500);
-    assert_says(&reader.does(&[Command::Resume { peer: 1 }]), "Peer 1 resumes.");
-    assert_says(&reader.watches(500), "Peer 1 no longer…learned…term 2");
+fn a_fast_run_describes_its_state_except_for_what_the_user_has_done() {
+    let (mut reader, fast) = (Reader::of(&first_run()), Scope::State { own_us: 4_000_000 });
+    reader.watches(2_000);
+    assert_says(&reader.reads(fast), "Peer 3 leads");
+    reader.does(&[Command::Crash { peer: 3 }]);
+    assert_says(&reader.reads(fast), "peer 3, crashed");
+    reader.watches(1_000);
+    let leader = reader.simulation.world().leader().unwrap();
+    assert_says(&reader.reads(fast), &format!("Peer {leader} leads"));
+}
+
+#[test]
+fn the_open_request_of_the_user_stays_the_subject() {
+    let mut reader = Reader::of(&first_run());
+    reader.watches(1_500);
+    for (card, ms) in [(1, 1_500), (1, 3_000)] {
+        let world = reader.simulation.world();
+        reader.does(&Suggestion::of(world)[card].commands(world));
+        reader.watches(ms);
+    }
+    assert_says(&reader.reads(Scope::Events), "a = 1…at peer 3");
+    assert_says(
+        &reader.does(&[Command::Crash { peer: 4 }]),
+        "crashed…a = 1 is not committed…peers 3 and 4",
+    );
 }
 
 #[test]
@@ -141,26 +156,14 @@ fn a_write_no_longer_waits_once_its_retry_is_committed() {
     reader.watches(1_000);
     reader.does(&[put("1")]);
     assert_says(&reader.watches(100), "a = 1 waits at peer 1");
-    // Virtual time passes faster than anybody reads.
-    reader.simulation.timeline_mut().run_until(3_000_000, || true);
-    assert_says(&reader.reads(true), "a = 1 is safe");
+    let later = reader.watches(2_000);
+    assert_says(&later, "a = 1 is safe");
+    assert!(!later.rsplit_once("is safe").unwrap().1.contains("waits"), "{later}");
 }
 
 #[test]
-fn each_caption_of_a_burst_stays_for_its_length() {
-    let mut reader = Reader::led(5);
-    reader.does(&[Command::isolate(1), put("1"), Command::Campaign { peer: 2 }]);
-    reader.watches(500);
-    reader.does(&[Command::Heal]);
-    reader.reads(true);
-    reader.simulation.timeline_mut().run_until(1_400_000, || true);
-    for _ in 0..3 {
-        let (caption, since_ms) = (reader.reads(true), reader.now_ms);
-        while reader.reads(true) == caption {
-            reader.now_ms += 100.0;
-            assert!(reader.now_ms < since_ms + 30_000.0, "{caption}");
-        }
-        let words = caption.split(' ').filter(|word| *word != "=");
-        assert!(reader.now_ms - since_ms >= words.map(|_| 240.0).sum(), "{caption}");
-    }
+fn log_gc_is_told() {
+    let mut reader = Reader::of(&first_run());
+    reader.simulation.timeline_mut().run_until(11_000_000, || true);
+    assert_says(&reader.watches(3_000), "Log GC compacts…snapshot");
 }

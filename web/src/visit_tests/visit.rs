@@ -9,7 +9,7 @@ use super::table::OpenTable;
 use crate::explain::available_actions::{self as actions, ActionGroup, AvailableAction};
 use crate::i18n::Lang;
 use crate::model::first_run::{first_run, new_scenario};
-use crate::model::narration::{Caption, Narrator};
+use crate::model::narration::{Caption, Narration, Scope};
 use crate::model::selection::Selection;
 use crate::model::simulation::Simulation;
 use crate::model::suggestions::Suggestion;
@@ -25,8 +25,6 @@ pub(super) struct Visit {
     pub(super) ways: Vec<(u64, Way)>,
     /// Set for a visitor who works with their own keys, and looks at the table instead of the captions.
     pub(super) table: Option<OpenTable>,
-    narrator: Narrator,
-    now_ms: f64,
     random: u64,
     /// After a wiped disk nothing is called safe, so most visitors leave that alone.
     breaks_disks: bool,
@@ -43,8 +41,6 @@ impl Visit {
             simulation: Simulation::new(&scenario(seed), false).unwrap(),
             captions: Vec::new(),
             ways: Vec::new(),
-            narrator: Narrator::default(),
-            now_ms: 0.0,
             random: seed,
             breaks_disks: seed.is_multiple_of(5),
         };
@@ -52,8 +48,7 @@ impl Visit {
         visit.play(12);
         for _ in 0..GESTURES {
             let commands = visit.gesture();
-            let stop = visit.simulation.stop_of_writer(&commands);
-            if visit.simulation.apply_all(&[stop.as_slice(), &commands].concat()).is_err() {
+            if visit.simulation.apply_own(&commands).is_err() {
                 break;
             }
             let is_playing = visit.below(2) == 0;
@@ -82,10 +77,13 @@ impl Visit {
         if let Some(table) = &mut self.table {
             return table.check(&self.simulation);
         }
-        self.now_ms += 600.0;
         let events = self.world().events_handled();
-        let (caption, _) =
-            self.narrator.caption(self.simulation.timeline(), 0, is_playing, self.now_ms);
+        let scope = match is_playing {
+            true if events.is_multiple_of(4) => Scope::State { own_us: 1_000_000 },
+            true => Scope::Events,
+            false => Scope::Steps,
+        };
+        let (caption, _) = Narration::caption(self.world(), scope);
         self.captions.retain(|(at, _)| *at <= events);
         self.captions.push((events, caption));
         self.look_at_diagram();

@@ -2,19 +2,18 @@
 
 use raft_sim::internal::stall_in;
 use raft_sim::recording::{Observation, Symptom};
-use raft_sim::timeline::Timeline;
 use raft_sim::{Happening, HappeningKind, World};
 use yew::prelude::*;
 
 use crate::explain::Subject;
+use crate::explain::caption::words_of;
 use crate::i18n::Lang;
 use crate::model::entry_text::shortened;
-use crate::model::narration::{
-    Claim, Election, Fault, Importance, Narration, NarrationLine, Narrator,
-};
+use crate::model::narration::{Claim, Election, Fault, Importance, Narration, NarrationLine};
 use crate::model::peer_label::notation_of;
+use crate::model::reader::Words;
+use crate::model::simulation::Simulation;
 use crate::model::violations::{finding_here, violation_of};
-use crate::platform::animation_frame::now_ms;
 use crate::ui::{Dialog, UiAction};
 use crate::widgets::icon::{Icon, icon};
 
@@ -37,15 +36,8 @@ pub(crate) struct NarrationView {
 }
 
 impl NarrationView {
-    /// What to narrate at the moment of the timeline.
-    pub(crate) fn of(
-        narrator: &mut Narrator,
-        timeline: &Timeline,
-        run_id: u64,
-        is_playing: bool,
-        lang: Lang,
-    ) -> Self {
-        let world = timeline.world();
+    /// What to narrate about `world`, which is that of `simulation` or of a run compared with it.
+    pub(crate) fn of(world: &World, simulation: &Simulation, lang: Lang) -> Self {
         if let Some(violation) = violation_of(world) {
             let words = lang.invariant(violation.invariant);
             let what = lang.violation_title(violation.invariant, violation.peer);
@@ -53,19 +45,19 @@ impl NarrationView {
             let subject = Some(Subject { event: world.events_handled(), happening: None });
             return Self { what, why, subject, broken: true, ..Self::default() };
         }
-        let (caption, line) = narrator.caption(timeline, run_id, is_playing, now_ms());
-        let line = line.cloned();
-        let (what, why) = lang.caption_to_read(&caption, narrator, now_ms());
+        let (caption, line) = Narration::caption(world, simulation.scope());
+        let Words { headline: what, explanation: why, .. } =
+            simulation.abridged(words_of(&caption, world, lang));
         if world.recording().is_some() {
             let failure = Self::of_stall(world, lang).or_else(|| Self::of_finding(world, lang));
             // Describe every event while paused, and only important ones while playing.
-            return failure.unwrap_or_else(|| match line.filter(|_| is_playing) {
+            return failure.unwrap_or_else(|| match line.filter(|_| simulation.is_running()) {
                 Some(_) => Self { what: shortened(&what, WHAT_MAX), ..Self::default() },
                 None => Self::of_recorded_event(world, lang),
             });
         }
         // Without a line the caption tells who leads, and the last change of roles explains that.
-        let line = line.as_ref().or_else(|| Narration::lines(world).find(|line| is_of_roles(line)));
+        let line = line.or_else(|| Narration::lines(world).find(|line| is_of_roles(line)));
         Self { what, why, subject: line.and_then(Subject::of_line), ..Self::default() }
     }
 

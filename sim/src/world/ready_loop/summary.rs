@@ -124,6 +124,13 @@ impl MessageSummary {
     pub(super) fn is_heartbeat(&self) -> bool {
         matches!(self.kind, Some(MessageType::MsgHeartbeat | MessageType::MsgHeartbeatResponse))
     }
+
+    /// Returns true for a heartbeat, an AppendEntries without entries, or a consent to either.
+    pub(super) fn is_routine(&self) -> bool {
+        let is_append =
+            matches!(self.kind, Some(MessageType::MsgAppend | MessageType::MsgAppendResponse));
+        self.is_heartbeat() || is_append && self.entries == 0 && !self.reject
+    }
 }
 
 /// A peer's reply to a client.
@@ -197,6 +204,11 @@ impl StateRecords {
         }
     }
 
+    /// Whether `RaftLocalState` differs, and whether `RaftApplyState` does.
+    pub(super) fn differ_from(&self, other: &Self) -> [bool; 2] {
+        [self.raft != other.raft, self.apply != other.apply]
+    }
+
     /// A missing or unreadable record gives zeros.
     pub fn decode(&self) -> SavedState {
         let raft = RaftLocalState::decode(self.raft.clone()).unwrap_or_default();
@@ -222,14 +234,18 @@ pub struct Marks {
 /// One turn of a peer's loop: an input, and the `Ready` that follows from it.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ReadySummary {
-    /// Counts the summaries of this machine. Unlike `number`, it goes on after a restart.
+    /// Grows from summary to summary of this machine. Unlike `number`, it goes on after a restart.
     pub serial: u64,
+    /// The serial number of the summary before this one.
+    pub previous: Option<u64>,
     /// The number of the `Ready`. None for a start or a refusal, which have no `Ready`.
     pub number: Option<u64>,
     /// The event in which the peer took the `Ready`.
     pub event: u64,
     /// The cause. If several inputs came during the previous write, the most important one.
     pub input: Input,
+    /// True if the role or the leader has changed.
+    pub has_soft_state: bool,
     /// The state before the write.
     pub before: StateRecords,
     /// The state after the write.

@@ -106,6 +106,7 @@ impl App {
                     session.export(cluster).await;
                 });
             }
+            NoticeAction::TryAgain => return session.retry_loading(notice),
             NoticeAction::Update => return release::take_update(),
             NoticeAction::Reload => return window::reload(),
             NoticeAction::OpenSavedCluster => OpenOptions::default(),
@@ -213,6 +214,9 @@ impl App {
                 | SessionAction::Open(_)
                 | SessionAction::Puzzle(PuzzleAction::Start(_))
         );
+        if opens {
+            self.remember_place(session, matches!(action, SessionAction::StartLesson(_)));
+        }
         let is_command = !action.commands().is_empty();
         if is_command {
             self.explore_unless_task(session);

@@ -1,8 +1,8 @@
-//! Where the logs and the diagram go, so that no view covers another.
+//! Where the logs, the diagram and the caption go, so that no view covers another.
 
 use super::App;
 use crate::model::simulation::Simulation;
-use crate::session::Session;
+use crate::session::{Audience, Session};
 use crate::ui::{DrawerState, SheetTab, Tool};
 
 impl App {
@@ -14,10 +14,22 @@ impl App {
         self.diagram && has_side && has_tool && !session.jobs().is_comparing()
     }
 
-    /// Returns true if nothing takes the place of the suggestions and the list of outcomes.
-    pub(super) fn has_outcomes(&self, session: &Session) -> bool {
-        let has_room = if self.narrow { self.sheet_tab == SheetTab::Context } else { !self.large };
-        has_room && !session.is_embedded() && self.selected.is_none() && self.front_tool().is_none()
+    /// The caption that is in view, if one is. The style sheets hide it in these layouts.
+    pub(super) fn audience(&self, session: &Session) -> Option<Audience> {
+        let (inside, tool) = (self.inside_peer(session), self.front_tool());
+        let is_covered = match self.narrow {
+            _ if session.shows_code_editor() => tool.is_some(),
+            true => self.sheet == DrawerState::Full && inside.is_none(),
+            false => self.diagram && !self.large && !self.has_diagram_on_stage(session),
+        };
+        let lists_outcomes = self.narrow
+            && (self.sheet, self.sheet_tab) == (DrawerState::Closed, SheetTab::Context)
+            && session.read(|now| !now.outcomes().rows.is_empty());
+        (!is_covered && !session.shows_lesson() && !session.shows_what_if()).then_some(Audience {
+            lang: self.lang,
+            inside,
+            sees_explanation: !lists_outcomes,
+        })
     }
 
     /// Returns true if the logs move below the ring, because another view needs their place.

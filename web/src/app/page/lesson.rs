@@ -8,7 +8,7 @@ use super::App;
 use crate::lessons::{Lesson, LessonAction, LessonPlayer, progress};
 use crate::model::simulation::Simulation;
 use crate::panels::lesson_view::LessonView;
-use crate::platform::window;
+use crate::platform::{url, window};
 use crate::session::{Notice, PuzzleAction, Session, SessionAction, StoryDisks};
 use crate::ui::{DrawerState, PanelProps, Tool, UiAction};
 use crate::widgets::answers::answer_of_key;
@@ -84,28 +84,31 @@ impl App {
         let is_reveal = session.read_lesson(LessonPlayer::is_reveal) == Some(true);
         if is_next && !is_reveal && disks == StoryDisks::Saved {
             // The address must name the story, however fast the reader has come here.
-            self.url_sync.reset();
-            self.url_sync.update(session, &self.view_settings(), f64::MAX);
+            self.update_address(session);
             window::reload();
         }
         is_next && !is_reveal && matches!(disks, StoryDisks::Saving | StoryDisks::Saved)
     }
 
     /// After the story, its cluster is the reader's. After another lesson of the page, the reader
-    /// is back at their own cluster. A user's lesson leaves its cluster to play with.
+    /// is back where they were. A user's lesson leaves its cluster to play with.
     pub(super) fn leave_lesson(&mut self, session: &Rc<Session>, is_finished: bool) {
         if session.comes_from_what_if() {
             return self.act(session, UiAction::OpenWhatIf);
-        }
-        if !is_finished && session.lesson_returns_to_parked_run() {
-            return self.return_to_own_run(session);
         }
         let lesson = session.read_lesson(LessonPlayer::lesson).flatten();
         if let Some(lesson) = lesson.filter(|_| is_finished) {
             progress::add(lesson.id);
         }
         self.set_large(false);
-        if lesson.is_some_and(|lesson| !is_finished || lesson != Lesson::story()) {
+        let is_left = lesson.is_some_and(|lesson| !is_finished || lesson != Lesson::story());
+        if let Some(address) = session.replace_before_lesson(None).filter(|_| is_left) {
+            return url::enter_fragment(&address);
+        }
+        if !is_finished && session.lesson_returns_to_parked_run() {
+            return self.return_to_own_run(session);
+        }
+        if is_left {
             return self.return_to_list(session);
         }
         self.act(session, UiAction::Act(SessionAction::Lesson(LessonAction::Leave)));

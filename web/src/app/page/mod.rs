@@ -445,7 +445,7 @@ impl App {
                 } else if self.inside_peer(&props.session).is_some() && !self.is_broken && !props.session.is_seeking() {
                     <InsideCaption revision={self.schedule.revision(PagePart::Context)} ..words />
                 } else {
-                    <NarrationPanel panel={words} has_outcomes={self.has_outcomes(&props.session)} />
+                    <NarrationPanel panel={words} />
                 }
             </section>
         }
@@ -562,7 +562,13 @@ impl App {
 
     fn frame(&mut self, session: &Rc<Session>, frame_ms: f64) -> bool {
         let began_ms = animation_frame::now_ms();
+        let captions = session.read(Simulation::captions_shown);
+        session.set_audience(self.audience(session));
         session.frame(frame_ms);
+        let has_new_caption = session.read(Simulation::captions_shown) != captions;
+        if has_new_caption {
+            self.frame_rate.wake();
+        }
         self.follow_inside(session);
         self.follow_place(session);
         self.url_sync.update(session, &self.view_settings(), began_ms);
@@ -581,8 +587,11 @@ impl App {
         let was_busy = self.is_busy;
         self.is_busy = self.pace.is_busy(newest, began_ms) && is_playing;
         // Each frame redraws only one part. So the page may need to draw even if nothing is new,
-        // because a part may still show an older revision.
-        let part_is_old = self.schedule.next(self.revision, began_ms, self.is_busy);
+        // because a part may still show an older revision. A caption comes with its whole picture.
+        let part_is_old = match has_new_caption {
+            true => self.schedule.all(self.revision),
+            false => self.schedule.next(self.revision, began_ms, self.is_busy),
+        };
         let changed = part_is_old || news || self.is_busy != was_busy;
         if changed {
             // `rendered` records the frame's duration after drawing.

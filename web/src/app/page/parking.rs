@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use super::App;
-use crate::platform::{animation_frame, window};
+use crate::platform::{animation_frame, url, window};
 use crate::session::launch_options::LaunchOptions;
 use crate::session::{Session, SessionAction};
 use crate::ui::{Place, ViewSettings};
@@ -19,6 +19,24 @@ impl App {
             self.url_sync.reset();
             self.url_sync.update(session, &self.view_settings(), animation_frame::now_ms());
         }
+    }
+
+    /// Notes what a lesson is about to replace. `is_lesson` is false for any other run that opens.
+    pub(super) fn remember_place(&mut self, session: &Session, is_lesson: bool) {
+        if session.read_lesson(|_| ()).is_none() {
+            let is_elsewhere = is_lesson && !session.shows_own_run() && !session.is_embedded();
+            if is_elsewhere {
+                self.update_address(session);
+            }
+            session.replace_before_lesson(url::fragment().filter(|_| is_elsewhere));
+        }
+    }
+
+    /// Brings the address up to date now, however recently it has changed.
+    pub(super) fn update_address(&mut self, session: &Session) {
+        self.url_sync.reset();
+        self.url_sync.update(session, &self.view_settings(), f64::MAX);
+        self.url_sync.reset();
     }
 
     /// Shows the user's run with the tool and the selection that it had.
@@ -52,7 +70,10 @@ impl App {
         if !is_in_memory && address.shared.is_some() {
             return false;
         }
-        if !session.shows_own_run() || session.side_branch().is_some() {
+        if !session.shows_own_run() {
+            self.return_to_own_run(session);
+        }
+        if session.side_branch().is_some_and(|shown| Some(shown) != side_branch) {
             self.return_to_own_run(session);
         }
         if !is_in_memory && session.is_detached() {

@@ -1,6 +1,7 @@
 //! Texts of the view inside a peer. Names from TinyKV's code stay as they are in both languages.
 
 mod caption;
+mod names;
 mod recorded;
 
 use std::fmt::Display;
@@ -26,7 +27,7 @@ texts! {
     inside_forgot_clients { "It will never reply to" "它再也不会回复" }
     inside_no_peer { "No peer runs on this machine" "这台机器上没有节点" }
     inside_stabled { "saved by this peer" "本节点已保存" }
-    inside_stabled_later { "once it is written" "写入后才算数" }
+    inside_stabled_later { "once it is saved" "保存后才算数" }
     inside_committed { "saved by a majority" "多数派已保存" }
     inside_applied { "executed" "已执行" }
     inside_waiting { "waiting" "等待中" }
@@ -36,10 +37,11 @@ texts! {
     inside_clients(count: usize) { "{count} requests" "{count} 个请求" }
     inside_compacted { "compacted" "已压缩" }
     inside_snapshot(index: u64, term: u64) { "snapshot up to entry {index} of term {term}" "快照，截至任期 {term} 的条目 {index}" }
-    inside_ready_hint { "what Raft asks the peer to do" "Raft 要求节点做的事" }
     inside_no_ready { "No Ready" "没有 Ready" }
-    inside_one_write { "one write" "一次写入" }
-    inside_apply_hint { "TinyKV applies after sending, in a second write." "TinyKV 在发送之后才应用，用的是第二次写入。" }
+    inside_one_write { "one batch" "同一批" }
+    inside_names { "Names inside a peer" "节点内部的名称" }
+    inside_that_event { "Explain that event" "解释该事件" }
+    inside_field_is_empty { "empty" "为空" }
     inside_the_snapshot { "the snapshot:" "快照：" }
     inside_to_all { "to all" "发给所有节点" }
     inside_to(peers: &str) { "to {peers}" "发给{peers}" }
@@ -51,6 +53,8 @@ texts! {
     inside_step { "Step" "单步" }
     inside_step_back { "Previous phase" "上一阶段" }
     inside_step_through { "Step through this Ready" "单步查看这个 Ready" }
+    inside_step_through_next { "Step through next Ready" "单步查看下一个 Ready" }
+    inside_step_through_write { "Step through a write" "单步查看一次写入" }
     inside_crash_here { "Crash here" "在此崩溃" }
     inside_crashed { "Crashed" "已崩溃" }
     inside_undo { "Undo" "撤销" }
@@ -73,7 +77,7 @@ impl Lang {
         match phase {
             Phase::Persist => say!(self, &"Persist", &"持久化"),
             Phase::Send => say!(self, &"Send", &"发送"),
-            Phase::Answer => say!(self, &"Answer", &"回复"),
+            Phase::Answer => say!(self, &"Reply", &"回复"),
             Phase::Advance => "Advance",
             Phase::Done => say!(self, &"Done", &"完成"),
         }
@@ -91,11 +95,20 @@ impl Lang {
         }
     }
 
-    pub(crate) fn inside_term_and_vote(self, HardState { term, vote, .. }: HardState) -> String {
-        match vote {
-            0 => say!(self, "term {term}, no vote", "任期 {term}，未投票"),
-            _ => say!(self, "term {term}, vote {vote}", "任期 {term}，投给 {vote}"),
-        }
+    pub(crate) fn inside_term_and_vote(self, state: HardState) -> String {
+        let (term, vote) = self.inside_term_then_vote(state);
+        term + self.comma() + &vote
+    }
+
+    pub(crate) fn inside_term_then_vote(
+        self,
+        HardState { term, vote, .. }: HardState,
+    ) -> (String, String) {
+        let vote = match vote {
+            0 => say!(self, "no vote", "未投票"),
+            _ => say!(self, "vote {vote}", "投给 {vote}"),
+        };
+        (say!(self, "term {term}", "任期 {term}"), vote)
     }
 
     /// `entry 5`, or `entries 5–7`.
@@ -124,13 +137,13 @@ impl Lang {
                 (say!(self, "the order to start an election", "发起选举的命令"), "Campaign()")
             }
             Input::Advance => {
-                (say!(self, "the end of the previous Ready", "上一个 Ready 处理完毕"), "Advance()")
+                (say!(self, "the end of a Ready", "一个 Ready 处理完毕"), "Advance()")
             }
             Input::Propose(_) => (say!(self, "from the client", "来自客户端"), "Propose()"),
             Input::Refused(reply) => {
                 let error = reply.error.unwrap_or_default();
                 (
-                    say!(self, "from the client, refused: {error}", "来自客户端，被拒绝：{error}"),
+                    say!(self, "from the client, rejected: {error}", "来自客户端，被拒绝：{error}"),
                     "Propose()",
                 )
             }

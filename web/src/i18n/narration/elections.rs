@@ -10,7 +10,7 @@ impl Lang {
         match claim {
             Election::Campaigns { peer, is_pre_vote: true, .. } => say!(self, "Peer {peer} asks who would vote for it.", "节点 {peer} 询问谁会投票给它。"),
             Election::Campaigns { peer, .. } => say!(self, "Peer {peer} asks for votes.", "节点 {peer} 请求投票。"),
-            Election::BeginsTerm { term, has_timed_out: true, .. } => say!(self, "Its election timeout ran out, so it starts term {term} and votes for itself.", "它的选举超时耗尽，于是开始任期 {term}，并投票给自己。"),
+            Election::BeginsTerm { term, has_timed_out: true, .. } => say!(self, "Its election timeout starts term {term}.", "它的选举超时耗尽，于是开始任期 {term}。"),
             Election::BeginsTerm { term, .. } => say!(self, "It starts term {term} and votes for itself.", "它开始任期 {term}，并投票给自己。"),
             Election::KeepsTerm { term, .. } => say!(self, "It is still in term {term}: a pre-vote starts no term.", "它仍在任期 {term}：预投票不会开始新任期。"),
             Election::Split { term, candidates } => {
@@ -28,13 +28,16 @@ impl Lang {
             Election::Object { candidate, term, voters, objection } => self.objection(*candidate, *term, voters, *objection),
             Election::Loses { peer, is_pre_vote: true, .. } => say!(self, "Peer {peer} gave up its pre-vote.", "节点 {peer} 放弃了预投票。"),
             Election::Loses { peer, term, .. } => say!(self, "Peer {peer} lost the election of term {term}.", "节点 {peer} 在任期 {term} 的选举中落选。"),
-            Election::Wins { peer, term } => say!(self, "Peer {peer} leads term {term}.", "节点 {peer} 成为任期 {term} 的领导者。"),
+            Election::Wins { peer, term } => say!(self, "Peer {peer} leads term {term}.", "节点 {peer} 是任期 {term} 的领导者。"),
             Election::Votes { count, .. } => {
                 let (peers, votes, voters) = (self.peers(&count.peers), count.peers.len(), count.voters);
                 let majority = self.majority_or_not(count);
-                say!(self, "It counted the votes of {peers}: {votes} of {voters} is {majority}.", "它计入了{peers} 的选票：{voters} 个中的 {votes} 个，{majority}。")
+                match count.is_majority {
+                    true => say!(self, "It has {votes} of {voters} votes: {majority}.", "它得到 {voters} 票中的 {votes} 票，{majority}。"),
+                    false => say!(self, "It counted the votes of {peers}: {votes} of {voters} is {majority}.", "它计入了{peers} 的选票：{voters} 个中的 {votes} 个，{majority}。"),
+                }
             }
-            Election::BeginsWithNoOp { .. } => say!(self, "It begins its term with a no-op, an empty entry.", "它用一个空条目（no-op）开始自己的任期。"),
+            Election::BeginsWithNoOp { .. } => say!(self, "It appends a no-op, an empty entry.", "它追加一个空条目（no-op）。"),
             Election::StepsDown { peer } => say!(self, "Peer {peer} no longer leads.", "节点 {peer} 不再是领导者。"),
             Election::HeardTerm { term, .. } => say!(self, "It learned of term {term}, which was newer than its own.", "它得知了任期 {term}，比自己的任期更新。"),
             Election::HeardLeader { leader, .. } => say!(self, "It heard from a leader, peer {leader}.", "它收到了领导者节点 {leader} 的消息。"),
@@ -53,9 +56,9 @@ impl Lang {
             }
             Membership::Leaves { peer } => say!(self, "Peer {peer} has left the cluster.", "节点 {peer} 已离开集群。"),
             Membership::Erased { .. } => say!(self, "It learned that it was removed, and deleted its log.", "它得知自己已被移除，并删除了日志。"),
-            Membership::HandsOver { leader, to } => say!(self, "Peer {leader} began to hand its leadership to peer {to}.", "节点 {leader} 开始把领导权移交给节点 {to}。"),
+            Membership::HandsOver { leader, to } => say!(self, "Peer {leader} began to hand its leadership to peer {to}.", "节点 {leader} 开始把领导权转移给节点 {to}。"),
             Membership::AskedToLeave { .. } => say!(self, "It is to be removed from the voters. Here a leader leaves that change to its successor.", "它将被移出投票者。在这里，领导者把这项变更留给继任者。"),
-            Membership::TransferFails { leader, to } => say!(self, "Peer {leader} gave up handing over to peer {to}.", "节点 {leader} 放弃了向节点 {to} 移交领导权。"),
+            Membership::TransferFails { leader, to } => say!(self, "Peer {leader} gave up handing over to peer {to}.", "节点 {leader} 放弃了向节点 {to} 转移领导权。"),
             Membership::Voters { voters, old, .. } => {
                 let (new, former) = (self.peers(voters), self.peers(old));
                 match old.is_empty() {

@@ -25,7 +25,7 @@ impl Lang {
                 let (peers, majority) = (self.peers(&count.peers), self.majority_or_not(count));
                 say!(self, "The leader committed entry {index} when it counted copies on {peers}: {majority}.", "领导者数到{peers} 上的副本时提交了条目 {index}：{majority}。")
             }
-            Log::NoGuarantee { has_bug: true } => say!(self, "This Raft has a bug, so nothing is guaranteed.", "这个 Raft 有缺陷，所以没有任何保证。"),
+            Log::NoGuarantee { has_bug: true } => say!(self, "This Raft has a bug, so nothing is guaranteed.", "这个 Raft 有错误，所以没有任何保证。"),
             Log::NoGuarantee { .. } => say!(self, "Raft guarantees nothing once disks forget what they confirmed.", "磁盘一旦丢掉已确认的内容，Raft 就不再有任何保证。"),
             Log::Inherits { leader, older } => say!(self, "Peer {leader} commits the older entries up to {older}.", "节点 {leader} 提交了直到 {older} 的旧条目。"),
             Log::Repeated { other, .. } => {
@@ -45,6 +45,8 @@ impl Lang {
             }
             Log::Conflict { index, .. } => say!(self, "The leader's entries replace its own from index {index} on.", "从索引 {index} 起，领导者的条目取代了它自己的。"),
             Log::NeverCommitted(_) => say!(self, "That entry had not been committed.", "该条目尚未提交。"),
+            Log::Compacts { index, .. } => say!(self, "Log GC compacts the log up to entry {index}.", "日志 GC 把日志压缩到条目 {index}。"),
+            Log::EffectStays { .. } => say!(self, "The entries are deleted, and their effect stays in the store. A peer that lacks them gets a snapshot.", "这些条目被删除，其效果留在存储中。缺少它们的节点会收到快照。"),
             Log::CatchesUp { peer, by_snapshot } => self.peers_caught_up(&[*peer], *by_snapshot),
             Log::HasUpTo { id: EntryId { index, .. }, .. } => say!(self, "It got the committed entries that it had missed, up to entry {index}.", "它得到了错过的已提交条目，直到条目 {index}。"),
             Log::Keeps { entry, .. } => {

@@ -15,7 +15,7 @@ impl Lang {
     pub(super) fn fault_claim(self, claim: &Fault) -> String {
         match claim {
             Fault::Begins { peers: 1 } => say!(self, "One peer starts.", "一个节点启动。"),
-            Fault::Begins { peers } => say!(self, "{peers} peers start. None of them leads.", "{peers} 个节点启动，还没有领导者。"),
+            Fault::Begins { peers } => say!(self, "{peers} peers start without a leader.", "{peers} 个节点启动，还没有领导者。"),
             Fault::Restored { disks: 1 } => say!(self, "Power cut: the disk is restored from IndexedDB.", "断电：磁盘已从 IndexedDB 恢复。"),
             Fault::Restored { disks } => say!(self, "Power cut: {disks} disks are restored from IndexedDB.", "断电：{disks} 个磁盘已从 IndexedDB 恢复。"),
             Fault::RolesAreNotSaved => say!(self, "Leaving a cluster cuts its power. Terms, votes, logs and keys are back; who led was not saved.", "离开集群就等于给它断电。任期、投票、日志和键都回来了；谁是领导者没有保存。"),
@@ -51,7 +51,7 @@ impl Lang {
             Fault::Writer { .. } => say!(self, "The automatic client begins no more writes.", "自动客户端不再发起新的写入。"),
             Fault::Changed(HappeningKind::DiskSet { peer, fault: DiskFault::Wipe }) => say!(self, "The disk of peer {peer} is wiped.", "节点 {peer} 的磁盘被清空。"),
             Fault::Changed(HappeningKind::DiskSet { peer, fault: DiskFault::RollBack }) => say!(self, "The disk of peer {peer} is rolled back to its copy.", "节点 {peer} 的磁盘回退到副本。"),
-            Fault::Changed(HappeningKind::DiskSet { peer, fault: DiskFault::Lie }) => say!(self, "The disk of peer {peer} lies about its syncs.", "节点 {peer} 的磁盘谎报落盘。"),
+            Fault::Changed(HappeningKind::DiskSet { peer, fault: DiskFault::Lie }) => say!(self, "The disk of peer {peer} lies about its syncs.", "节点 {peer} 的磁盘谎报同步。"),
             Fault::Changed(HappeningKind::Failed { peer, .. }) => self.with_stop(&self.peer_has_stopped(*peer)),
             Fault::Changed(what) => self.with_stop(&capital(self.happening(what))),
             Fault::Meaning(HappeningKind::Failed { failure, .. }) => self.with_stop(&capital(self.reason(&**failure))),
@@ -128,7 +128,7 @@ impl Lang {
     fn meaning_of_fault(self, what: &HappeningKind) -> &'static str {
         use HappeningKind::{Armed, ClientsSet, ClockSet, DiskSet, LinkSet, Meddled, RuleSet};
         match what {
-            LinkSet { fault: LinkFault::Loss { .. }, .. } | Meddled { fault: FlightFault::Drop, .. } => say!(self, &"Raft expects losses: leaders send entries again, and candidates try a new term.", &"Raft 预料到消息会丢失：领导者会重发条目，候选人会尝试新的任期。"),
+            LinkSet { fault: LinkFault::Loss { .. }, .. } | Meddled { fault: FlightFault::Drop, .. } => say!(self, &"Raft expects losses: leaders send entries again, and candidates try a new term.", &"Raft 预料到消息会丢失：领导者会重发条目，候选者会尝试新的任期。"),
             LinkSet { fault: LinkFault::Duplicate { .. } | LinkFault::Replay { .. }, .. } | Meddled { fault: FlightFault::Duplicate { .. }, .. } => say!(self, &"A correct Raft tolerates copies: a message names its term, and where its entries belong.", &"正确的 Raft 能容忍副本：消息都写明任期，以及条目的位置。"),
             Meddled { fault: FlightFault::Hold, .. } => say!(self, &"Until it is released, it is as if it were lost.", &"在放行之前，就像它丢失了一样。"),
             LinkSet { .. } | Meddled { .. } => say!(self, &"A correct Raft stays safe however late messages come. Progress needs them in time.", &"无论消息多迟，正确的 Raft 都是安全的。但要有进展，消息必须及时到达。"),
@@ -136,14 +136,14 @@ impl Lang {
             Armed { .. } => say!(self, &"One can then see what others were promised, and what the disk has kept.", &"这样就能看到它向其他节点承诺了什么，磁盘又保存了什么。"),
             ClockSet { fault: ClockFault::Freeze, .. } => say!(self, &"Without ticks, neither an election timeout nor a heartbeat falls due.", &"时钟不走，选举超时和心跳都不会到期。"),
             ClockSet { .. } => say!(self, &"A peer times its election timeout and its heartbeats by its own clock.", &"节点按自己的时钟计算选举超时和心跳。"),
-            DiskSet { fault, .. } if !fault.is_survivable() => say!(self, &"Raft survives crashes, not disks that forget. Any invariant may now be violated.", &"Raft 能承受崩溃，但承受不了会遗忘的磁盘。此后任何不变式都可能被破坏。"),
+            DiskSet { fault, .. } if !fault.is_survivable() => say!(self, &"Raft survives crashes, not disks that forget. Any invariant may now be violated.", &"Raft 能承受崩溃，但承受不了会遗忘的磁盘。此后任何不变式都可能被违反。"),
             DiskSet { fault: DiskFault::Slow { .. }, .. } => say!(self, &"A peer must save a vote or an entry before it confirms it.", &"节点必须先保存投票或条目，然后才能确认。"),
             DiskSet { fault: DiskFault::Corrupt { .. }, .. } => say!(self, &"A peer that finds a damaged record at its start must stop.", &"节点在启动时发现损坏的记录，就必须停止。"),
             DiskSet { fault: DiskFault::Mend, .. } => say!(self, &"A peer that has stopped still needs a restart.", &"已停止的节点仍然需要重启。"),
             DiskSet { fault: DiskFault::KeepImage, .. } => say!(self, &"You can go back to this copy later.", &"之后可以回退到这份副本。"),
-            ClientsSet { fault: ClientFault::Loss { .. } } => say!(self, &"A client that hears nothing asks again, until its deadline.", &"没有收到响应的客户端会重试，直到期限为止。"),
+            ClientsSet { fault: ClientFault::Loss { .. } } => say!(self, &"A client that hears nothing asks again, until its deadline.", &"没有收到回复的客户端会重试，直到期限为止。"),
             ClientsSet { .. } => say!(self, &"It takes a session to make a write that comes twice take effect once.", &"要让重复到达的写入只生效一次，需要使用会话。"),
-            _ => say!(self, &"A peer whose write fails must stop: it cannot promise what its disk does not keep.", &"写入失败的节点必须停止：不能承诺磁盘没有保存的内容。"),
+            _ => say!(self, &"A peer whose disk fails must stop: it cannot promise what is not saved.", &"磁盘出错的节点必须停止：不能承诺没有保存的内容。"),
         }
     }
 }

@@ -16,7 +16,7 @@ impl Lang {
                     None => say!(self, "Peer {from} sends its {kind} to {to}.", "节点 {from} 向{to} 发送{kind}。"),
                 }
             }
-            Message::AfterSync { .. } => say!(self, "It waited for its disk before sending.", "它等磁盘写完之后才发送。"),
+            Message::AfterSync { .. } => say!(self, "It waited for its disk before sending.", "它等磁盘保存之后才发送。"),
             Message::Arrives { message, is_late } => {
                 let (from, to, kind) = (message.from, message.to, self.kind_of(*message));
                 let late = if *is_late { say!(self, &"late ", &"迟到") } else { "" };

@@ -9,7 +9,7 @@ mod outlook;
 mod requests;
 
 use super::{Lang, say, texts};
-use crate::model::narration::{Caption, Claim, Count, Election, Log, NamedEntry, Narrator};
+use crate::model::narration::{Caption, Claim, Count, Election, Log, NamedEntry};
 
 /// The room below a headline, in Latin letters. A Chinese character takes two.
 const WHY_WIDTH: usize = 150;
@@ -33,21 +33,6 @@ impl Lang {
             }
         }
         (self.claim(&caption.what), why)
-    }
-
-    /// As [`caption`](Self::caption), and tells the narrator how much there is to read.
-    pub fn caption_to_read(
-        self,
-        caption: &Caption,
-        narrator: &mut Narrator,
-        now_ms: f64,
-    ) -> (String, String) {
-        let shown = self.caption(caption);
-        let rows = narrator.listed().map(|row| self.outcome_row(&row.outcome));
-        let texts: Vec<String> =
-            rows.chain([shown.clone()]).flat_map(<[String; 2]>::from).collect();
-        narrator.allow_for(&texts, now_ms);
-        shown
     }
 
     pub fn claim(self, claim: &Claim) -> String {

@@ -83,7 +83,7 @@ impl Lang {
             (Fate::NotSwapped, _) => say!(self, "The key did not hold the expected value", "该键不是预期的值"),
             (Fate::Done { .. } | Fate::Refused, Some(reply)) => capital(reply),
             (Fate::Done { .. }, None) => say!(self, "No result was sent", "结果尚未发出"),
-            (Fate::Refused, None) => say!(self, "No peer replied", "没有节点响应"),
+            (Fate::Refused, None) => say!(self, "No peer replied", "没有节点回复"),
             (Fate::Lost, Some(reply)) => say!(self, "{reached}; {reply}", "{reached}；{reply}"),
             (Fate::Lost | Fate::Unknown, _) => say!(self, "{reached}; the client gave up", "{reached}；客户端已放弃"),
         };

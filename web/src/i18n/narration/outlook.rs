@@ -2,7 +2,7 @@
 
 use super::by_number;
 use crate::i18n::{Lang, Ms, capital, say};
-use crate::model::narration::{Outlook, Reception};
+use crate::model::narration::{Fate, Outlook, Reception};
 
 impl Lang {
     #[rustfmt::skip]
@@ -10,7 +10,7 @@ impl Lang {
         match claim {
             Outlook::Leaders(leaders) => match leaders[..] {
                 [] => say!(self, "Nobody leads.", "现在没有领导者。"),
-                [(peer, term)] => say!(self, "Peer {peer} still leads term {term}.", "节点 {peer} 仍是任期 {term} 的领导者。"),
+                [(peer, term)] => say!(self, "Peer {peer} leads term {term}.", "节点 {peer} 是任期 {term} 的领导者。"),
                 [(new, term), (old, before)] => say!(self, "Two leaders: peer {new} in term {term}, peer {old} in term {before}.", "两个领导者：任期 {term} 的节点 {new}，任期 {before} 的节点 {old}。"),
                 [(new, term), ..] => {
                     let count = leaders.len();
@@ -53,6 +53,7 @@ impl Lang {
                 say!(self, "{peers} {wait} for votes. It takes a majority to lead.", "{peers} 在等待选票。得到多数票才能成为领导者。")
             }
             Outlook::AwaitsTimeout => say!(self, "The first peer whose election timeout (the grey ring) runs out asks for votes.", "选举超时（灰色圆环）最先耗尽的节点会请求投票。"),
+            Outlook::TimersRun => say!(self, "Grey rings are election timeouts.", "灰色圆环是选举超时。"),
             Outlook::AwaitsUser => say!(self, "Election timeouts are very long here. Select a peer to make it ask for votes.", "这里的选举超时非常长。选中一个节点，让它请求投票。"),
             Outlook::ClocksFrozen => say!(self, "The clocks of the running voters stand still, so no election timeout runs out.", "运行中的投票者的时钟都停住了，所以选举超时不会耗尽。"),
             Outlook::SentTo { peer, reception, .. } => match reception {
@@ -62,6 +63,17 @@ impl Lang {
                 Reception::Down => say!(self, "It has asked peer {peer}, and cannot know that this peer is down.", "它问的是节点 {peer}，却无从得知该节点已宕机。"),
             },
             Outlook::Queued { .. } => say!(self, "The request waits its turn: a client with a session sends one at a time.", "请求在排队：使用会话的客户端一次只发一个。"),
+            Outlook::Write { ask, fate, logs, is_guaranteed } => {
+                let (what, peers) = (self.asker(ask).1, self.peers(logs));
+                match fate {
+                    Fate::Done { .. } if *is_guaranteed => say!(self, "{what} survives: it is committed, so a majority has it.", "{what} 不会丢失：它已提交，多数节点都有它。"),
+                    Fate::Done { .. } => say!(self, "{what} is committed, but this run guarantees nothing.", "{what} 已提交，但这次运行没有任何保证。"),
+                    Fate::Lost | Fate::Refused | Fate::NotSwapped => say!(self, "{what} was not committed, and never will be.", "{what} 没有提交，以后也不会提交。"),
+                    _ if !logs.is_empty() => say!(self, "{what} is not committed yet, so its fate is open. It is in the log of {peers}.", "{what} 尚未提交，结果未定。它在{peers} 的日志里。"),
+                    Fate::Unknown => say!(self, "No log has {what}, and the client has given up.", "没有日志保存着 {what}，客户端已放弃。"),
+                    _ => say!(self, "No log has {what}, but its request is still open.", "没有日志保存着 {what}，但请求尚未结束。"),
+                }
+            }
         }
     }
 }

@@ -17,19 +17,19 @@ impl Lang {
             }
             Client::NoReply { peer, waited_us, .. } => {
                 let waited = Ms(*waited_us);
-                say!(self, "No reply came from peer {peer} in {waited}.", "{waited} 内没有收到节点 {peer} 的响应。")
+                say!(self, "No reply came from peer {peer} in {waited}.", "{waited} 内没有收到节点 {peer} 的回复。")
             }
             Client::MayRepeat { .. } => say!(self, "Without a session, a write that is sent again may take effect twice.", "没有会话时，重发的写入可能生效两次。"),
             Client::TurnedAway { ask, peer } => {
                 let (_, what) = self.asker(ask);
-                say!(self, "Peer {peer} refused {what}.", "节点 {peer} 拒绝了 {what}。")
+                say!(self, "Peer {peer} rejected {what}.", "节点 {peer} 拒绝了 {what}。")
             }
             Client::Error { peer, error, refusal, .. } => {
                 let reason = match refusal {
                     Some(refusal) if error.not_leader.is_none() => self.reason(&**refusal),
                     _ => self.error(error),
                 };
-                self.with_stop(&say!(self, "Peer {peer} replied: {reason}", "节点 {peer} 的响应：{reason}"))
+                self.with_stop(&say!(self, "Peer {peer} replied: {reason}", "节点 {peer} 的回复：{reason}"))
             }
             Client::Reads { ask, key, value } => match (self.asker(ask).0, value) {
                 (who, Some(value)) => say!(self, "{who} reads {key} = {value}.", "{who}读到 {key} = {value}。"),
@@ -37,9 +37,9 @@ impl Lang {
             },
             Client::Answered(ask) => {
                 let (who, what) = self.asker(ask);
-                say!(self, "{who} gets the reply to {what}.", "{who}收到了 {what} 的响应。")
+                say!(self, "{who} gets the reply to {what}.", "{who}收到了 {what} 的回复。")
             }
-            Client::NotSwapped { .. } => say!(self, "The reply says that the key did not hold the expected value.", "响应表明该键不是预期的值。"),
+            Client::NotSwapped { .. } => say!(self, "The reply says that the key did not hold the expected value.", "回复表明该键不是预期的值。"),
             Client::Took { time_us, attempts, .. } => match (time_us / 1_000, attempts) {
                 (ms, 1) => say!(self, "The request took {ms} ms.", "请求用了 {ms} ms。"),
                 (ms, _) => say!(self, "The request took {ms} ms and {attempts} attempts.", "请求用了 {ms} ms，尝试了 {attempts} 次。"),
@@ -55,7 +55,7 @@ impl Lang {
     }
 
     /// Who asks, and for what.
-    fn asker(self, ask: &Ask) -> (String, String) {
+    pub(super) fn asker(self, ask: &Ask) -> (String, String) {
         let who = match ask.client {
             None => say!(self, "the automatic client", "自动客户端"),
             Some(0) => say!(self, "the client", "客户端"),

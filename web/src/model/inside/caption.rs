@@ -1,4 +1,4 @@
-//! What the caption claims about the peer whose inside is shown. `visit_tests/inside.rs` holds each
+//! What the caption claims about the peer whose inside is shown. `visit_tests/inside/` holds each
 //! claim against the world.
 
 use std::ops::RangeInclusive;
@@ -11,6 +11,7 @@ use raft_sim::internal::inside::{
 };
 
 use super::disk::{deleted_entries, has_write_of};
+use super::{is_own, main_reply};
 use crate::model::entry_text::{GC, entry_text};
 use crate::model::narration::{Claim, Log, Narration};
 
@@ -61,15 +62,18 @@ pub(crate) enum InsideClaim {
     Saved(u64),
     StateSaved,
     Down,
-    /// The peer stopped, its write is not on the disk, and nothing of its `Ready` has left.
-    WriteLost,
+    /// The peer stopped, its batch is not on the disk, and nothing of its `Ready` has left. The
+    /// batch had new entries up to this index, or else only a state or a snapshot.
+    CrashedBeforeSaving(Option<u64>),
+    /// The same for a batch that would have applied the entries up to this index.
+    CrashedBeforeApplying(u64),
     /// The peer stopped after it had saved the effect of this request, and before it replied.
     ReplyLost {
         request: u64,
         has_session: bool,
     },
-    /// The peer stopped after its write, and before this phase.
-    WriteSurvived(Phase),
+    /// The peer stopped after it had saved its batch, and before this phase.
+    CrashedAfterSaving(Phase),
 }
 
 impl InsideClaim {
@@ -87,7 +91,9 @@ impl InsideClaim {
         if !node.is_up() {
             return Some(match (ready.is_interrupted, is_saved) {
                 (true, true) => Self::after_saved_crash(shown, ready),
-                (true, false) if !has_told && ready.before != ready.after => Self::WriteLost,
+                (true, false) if !has_told && ready.before != ready.after => {
+                    Self::after_unsaved_crash(shown, ready)
+                }
                 _ => Self::Down,
             });
         }
@@ -98,7 +104,7 @@ impl InsideClaim {
             return Some(Self::NoPeer);
         };
         let snapshot = ready.messages.iter().find(|it| it.kind == Some(MessageType::MsgSnapshot));
-        Some(match (ready.next_phase(), ready.replies.first(), snapshot) {
+        Some(match (ready.next_phase(), main_reply(shown, ready), snapshot) {
             _ if ready.number.is_none() => match ready.input {
                 Input::Refused(reply) => Self::Refused(reply),
                 _ => Self::Started,
@@ -120,6 +126,23 @@ impl InsideClaim {
             (Phase::Send, ..) if !has_told => Self::SavedUntold,
             _ => Self::after_write(ready),
         })
+    }
+
+    /// Returns true if the peer is down.
+    pub(crate) fn is_of_crash(&self) -> bool {
+        use InsideClaim::{CrashedAfterSaving, CrashedBeforeApplying, CrashedBeforeSaving};
+        matches!(
+            self,
+            Self::Down
+                | Self::ReplyLost { .. }
+                | CrashedBeforeSaving(_)
+                | CrashedBeforeApplying(_)
+                | CrashedAfterSaving(_)
+        )
+    }
+
+    pub(crate) fn is_of_own_reply(&self, world: &World) -> bool {
+        matches!(self, Self::ReplyLost { request, .. } if is_own(world, *request))
     }
 
     fn before_write(
@@ -155,13 +178,23 @@ impl InsideClaim {
         }
     }
 
+    fn after_unsaved_crash(world: &World, ready: &ReadySummary) -> Self {
+        let applies_own = ready.replies.iter().any(|reply| is_own(world, reply.request));
+        match (&ready.appended, &ready.applied) {
+            (Some(new), _) if !applies_own => Self::CrashedBeforeSaving(Some(*new.end())),
+            (_, Some(applied)) => Self::CrashedBeforeApplying(*applied.end()),
+            _ => Self::CrashedBeforeSaving(None),
+        }
+    }
+
     fn after_saved_crash(world: &World, ready: &ReadySummary) -> Self {
         let unsent =
             ready.replies.iter().filter(|it| it.error.is_none() && ready.is_pending(Phase::Answer));
-        let mut requests = unsent.filter_map(|reply| world.request(reply.request));
-        match requests.find(|it| matches!(it.op, raft_sim::Op::Put { .. })) {
+        let requests = unsent.filter_map(|reply| world.request(reply.request));
+        let puts = requests.filter(|it| matches!(it.op, raft_sim::Op::Put { .. }));
+        match puts.min_by_key(|it| !is_own(world, it.id)) {
             Some(it) => Self::ReplyLost { request: it.id, has_session: it.session.is_some() },
-            None => Self::WriteSurvived(ready.next_phase()),
+            None => Self::CrashedAfterSaving(ready.next_phase()),
         }
     }
 

@@ -5,19 +5,22 @@
 
 pub(crate) mod caption;
 pub(crate) mod columns;
+pub(crate) mod controls;
 pub(crate) mod disk;
+pub(crate) mod names;
 pub(crate) mod recorded;
 
 use raft_core::eraftpb::HardState;
 use raft_core::{EntryId, StateRole};
 use raft_kv::Peer;
-use raft_sim::internal::inside::{Input, ReadySummary, ready_loop};
+use raft_sim::internal::inside::{Input, ReadySummary, Reply, ready_loop};
 use raft_sim::{EventBuffer, World};
 
 use self::columns::{Cell, Columns, EntryState};
 use self::disk::Disk;
 use super::entry_text::request_label;
-use super::narration::has_timeouts;
+use super::narration::{self, has_timeouts};
+use super::request_keys::proposals_of;
 use super::stores::store_of;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -27,7 +30,7 @@ pub(crate) struct InsideView {
     pub(crate) columns: Columns,
     /// None if no peer runs on the machine.
     pub(crate) memory: Option<Memory>,
-    /// The clients that wait. If the peer is down, those that it has forgotten.
+    /// The clients that wait, the user first. If the peer is down, those that it has forgotten.
     pub(crate) waiting: Vec<Client>,
     /// True if the peer leads, or led until it stopped.
     pub(crate) leads: bool,
@@ -36,8 +39,8 @@ pub(crate) struct InsideView {
     pub(crate) saved_vote: u64,
     /// The label of the request that came in, if one did.
     pub(crate) asked: Option<String>,
-    /// The label of the first request that the `Ready` replies to.
-    pub(crate) answered: Option<String>,
+    /// The reply that the picture names, and the label of its request.
+    pub(crate) reply: Option<(Reply, String)>,
     /// The number of the other machines.
     pub(crate) others: usize,
     pub(crate) disk: Disk,
@@ -83,7 +86,9 @@ impl InsideView {
             ]),
             None => Columns::around(&[saved.last, saved.hard.commit, saved.applied]),
         };
-        let waiting = ready_loop.waiting.iter();
+        let (own, others): (Vec<&_>, Vec<&_>) =
+            ready_loop.waiting.iter().partition(|it| is_own(world, it.request));
+        let waiting = own.into_iter().chain(others);
         let asked = match ready.input {
             Input::Propose(request) => Some(request),
             Input::Refused(reply) => Some(reply.request),
@@ -102,13 +107,30 @@ impl InsideView {
             leads: ready_loop.leads,
             saved_vote: store_of(world, ready.after.decode().hard.vote),
             asked: asked.map(|request| request_label(world, request)),
-            answered: ready.replies.first().map(|reply| request_label(world, reply.request)),
+            reply: main_reply(world, ready).map(|it| (*it, request_label(world, it.request))),
             others: world.nodes().count() - 1,
             disk: Disk::of(world, id, &columns, ready)?,
             ready: ready.clone(),
             columns,
         })
     }
+}
+
+fn is_own(world: &World, request: u64) -> bool {
+    world.request(request).is_some_and(narration::is_own)
+}
+
+/// The reply to the user's latest request, or else the first one.
+fn main_reply<'a>(world: &World, ready: &'a ReadySummary) -> Option<&'a Reply> {
+    ready.replies.iter().rfind(|reply| is_own(world, reply.request)).or(ready.replies.first())
+}
+
+/// The label of the request that an entry was made of, if it is a recent one of the user.
+pub(crate) fn own_label(world: &World, id: EntryId) -> Option<String> {
+    const SEARCHED: usize = 32;
+    let mut own = world.requests().rev().take(SEARCHED).filter(|it| narration::is_own(it));
+    let request = own.find(|it| proposals_of(it).iter().any(|proposal| proposal.id == id))?;
+    Some(request_label(world, request.id))
 }
 
 impl Memory {

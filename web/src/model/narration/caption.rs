@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use raft_sim::World;
 use raft_sim::internal::Notation;
 use raft_sim::recording::Observation;
+use raft_sim::{HappeningKind, World};
 
-use super::{Client, Election, Fault, Log, Membership, Message, Network, Outlook};
+use super::{Client, Election, Fault, Log, Membership, Message, Narration, Network, Outlook};
 use crate::model::stores::named_by_stores;
 
 /// What one sentence asserts. Peers are named by their stores, as in the picture.
@@ -91,6 +91,16 @@ impl Caption {
                 if Outlook::has_rivals(world) =>
             {
                 return self.clone().because(Outlook::of_latest_leader(world));
+            }
+            Claim::Fault(Fault::Begins { .. })
+                if Outlook::of_cluster(world) == [Outlook::AwaitsTimeout] =>
+            {
+                Some(Outlook::TimersRun)
+            }
+            Claim::Fault(Fault::Crashed { .. } | Fault::Changed(HappeningKind::Failed { .. })) => {
+                let cluster = self.why.is_empty().then(|| Outlook::of_cluster(world));
+                let caption = Self::new(self.what.clone()).because(Narration::fate_of_write(world));
+                return caption.because(self.why.clone()).because(cluster.into_iter().flatten());
             }
             Claim::Election(Election::Campaigns { peer, .. }) => {
                 Outlook::of_candidate(world, *peer)

@@ -206,6 +206,16 @@ pub enum Log {
         index: u64,
     },
     NeverCommitted(EntryId),
+    /// A leader has deleted the start of its log, up to the entry at this index.
+    Compacts {
+        leader: u64,
+        index: u64,
+    },
+    /// The peer has applied the entries up to this index, so its store has their effect.
+    EffectStays {
+        peer: u64,
+        index: u64,
+    },
     /// A peer has got committed entries that it had missed.
     CatchesUp {
         peer: u64,

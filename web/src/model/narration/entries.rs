@@ -1,4 +1,4 @@
-//! Claims about log entries: committed, waiting, replaced, or lost with the disks.
+//! Claims about log entries: committed, waiting, replaced, compacted, or lost with the disks.
 
 use std::collections::VecDeque;
 
@@ -8,12 +8,14 @@ use raft_core::{CommitBasis, EntryId, Event, StateRole};
 use raft_kv::key_layout;
 use raft_sim::{DiskFault, HappeningKind, Node, Op, Outcome, Request, World};
 
+use super::headline::is_entry_of;
 use super::reach::Count;
 use super::requests::is_own;
 use super::{Caption, Claim, Election, Importance, Log, NamedEntry, Narration, Report};
-use crate::model::entry_text::written_pair;
+use crate::model::entry_text::{GC, entry_text, written_pair};
 use crate::model::fitted_text::{short_key, short_value};
-use crate::model::request_keys::request_of_entry;
+use crate::model::key_writes::{command_of, named_write, writes_key};
+use crate::model::request_keys::{proposals_of, request_of_entry};
 use crate::model::stores::store_of;
 
 /// The simulator's only region.
@@ -37,12 +39,32 @@ impl NamedEntry {
     pub(super) fn at(world: &World, peer: u64, index: u64) -> Option<Self> {
         entries(world, peer, index.checked_sub(1)?, index).first().map(Self::of)
     }
+
+    /// Returns true if a later committed entry may have changed the key of this one.
+    fn is_overwritten(&self, world: &World) -> bool {
+        let newest = world.nodes().map(|(peer, node)| (commit_of(node), peer)).max();
+        let (commit, peer) = newest.unwrap_or_default();
+        if self.written.is_none() || commit <= self.id.index {
+            return false;
+        }
+        // If the log no longer has the entry, it cannot show that the value still holds.
+        let known = entries(world, peer, self.id.index - 1, commit);
+        let Some((own, later)) = known.split_first().filter(|it| EntryId::of(it.0) == self.id)
+        else {
+            return true;
+        };
+        let own = command_of(own);
+        let mut requests = later.iter().flat_map(|entry| command_of(entry).requests);
+        let key = own.requests.first().and_then(named_write);
+        key.is_none_or(|(key, _)| requests.any(|request| writes_key(&request, key)))
+    }
 }
 
 impl Log {
     pub(super) fn is_current(&self, world: &World) -> bool {
         match self {
-            Self::Safe { .. } => !has_bad_disk(world),
+            Self::Safe { entry, .. } => !has_bad_disk(world) && !entry.is_overwritten(world),
+            Self::Commits { entry, .. } => !entry.is_overwritten(world),
             Self::Waits { leader, entry, count } => {
                 // A retry may have brought the write to a later leader.
                 let is_overtaken = Narration::lines(world).any(|line| {
@@ -77,6 +99,8 @@ pub(super) struct Entries {
     waiting: Option<Log>,
     /// The disks that lie about their syncs.
     lying: Vec<u64>,
+    /// A leader, its term and the first index of its log, at its last event.
+    log_start: (u64, u64, u64),
 }
 
 impl Entries {
@@ -111,7 +135,7 @@ impl Entries {
                     Event::Conflict { index, existing: term, .. } => {
                         self.conflict(world, peer, EntryId { index, term })
                     }
-                    Event::CommitCounted { .. } => self.stall(world, peer),
+                    Event::CommitCounted { .. } => self.stall(report, peer),
                     _ => None,
                 },
                 HappeningKind::DiskSet { peer, fault: it @ (DiskFault::Lie | DiskFault::Mend) } => {
@@ -125,6 +149,21 @@ impl Entries {
                 report.tell(Some(happening), importance, caption);
             }
         }
+        if let Some(caption) = self.compaction(world, report.event.peer) {
+            report.tell(None, Importance::Major, caption);
+        }
+    }
+
+    /// Followers compact too, but that is no more news. Only log GC shortens a leader's log.
+    fn compaction(&mut self, world: &World, leader: u64) -> Option<Caption> {
+        let raft = world.node(leader)?.peer()?.raft();
+        let first = raft.log().first_index().ok().filter(|_| raft.role() == StateRole::Leader)?;
+        let before = std::mem::replace(&mut self.log_start, (leader, raft.term(), first));
+        let index = first - 1;
+        ((before.0, before.1) == (leader, raft.term()) && before.2 < first).then(|| {
+            Caption::new(Log::Compacts { leader, index })
+                .because([Log::EffectStays { peer: leader, index }])
+        })
     }
 
     pub(super) fn doubt(&self, world: &World) -> Option<Log> {
@@ -144,10 +183,15 @@ impl Entries {
         let committed = entries(world, leader, from, id.index);
         let last = committed.last().filter(|last| last.term == id.term)?;
         self.remember(&committed, world.now_us());
-        let entry = NamedEntry::of(last);
+        let is_own =
+            |it: &&Entry| report.own_request.is_some_and(|own| is_entry_of(own, EntryId::of(it)));
+        let is_of_client =
+            |it: &&Entry| it.term == id.term && !it.data.is_empty() && entry_text(it) != GC;
+        let named = committed.iter().rfind(is_own).or_else(|| committed.iter().rfind(is_of_client));
+        let entry = NamedEntry::of(named.unwrap_or(last));
         let count = count_at_commit(report, leader, id.index)?;
         let counted = Log::Counted { leader, id, count: count.clone() };
-        if last.data.is_empty() {
+        if named.is_none() {
             let older = committed.iter().rfind(|it| !it.data.is_empty() && it.term < id.term);
             let (importance, what) = match older {
                 Some(older) => (Importance::Major, Log::Inherits { leader, older: older.index }),
@@ -189,10 +233,15 @@ impl Entries {
         self.writes.iter().find(|(other, _)| other.id != entry.id && other.written == entry.written)
     }
 
-    /// Tells of a leader's last entry when all peers that it reaches have it, and are too few.
-    fn stall(&mut self, world: &World, leader: u64) -> Option<(Importance, Caption)> {
+    /// Tells of the user's entry, or else the leader's last one, when all peers that the leader
+    /// reaches have it, and are too few.
+    fn stall(&mut self, report: &Report<'_>, leader: u64) -> Option<(Importance, Caption)> {
+        let world = report.world;
         let reached = Count::reached_by_leader(world, leader).filter(|it| !it.is_majority)?;
-        let index = world.node(leader)?.peer()?.raft().log().last_index();
+        let log = world.node(leader)?.peer()?.raft().log();
+        let mut own = report.own_request.map_or(&[][..], proposals_of).iter().map(|it| it.id);
+        let own = own.rfind(|id| log.holds(*id) && id.index > log.committed());
+        let index = own.map_or(log.last_index(), |id| id.index);
         let count = counted(world, leader, index).filter(|count| !count.is_majority)?;
         let is_complete = reached.peers.iter().all(|peer| count.peers.contains(peer));
         let what = Log::Waits { leader, entry: NamedEntry::at(world, leader, index)?, count };

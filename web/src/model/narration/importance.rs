@@ -3,8 +3,8 @@
 use raft_core::StateRole;
 use raft_sim::recording::{Action, Observation};
 
-/// The importance of an event, the lowest first. Of two recent events, the page narrates the more
-/// important.
+/// The importance of an event, the lowest first. Of two events in the same microsecond, the more
+/// important is the headline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Importance {
     /// Told only to a user who steps through the run, such as the arrival of a heartbeat.

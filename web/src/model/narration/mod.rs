@@ -16,7 +16,7 @@
 //! | `outcomes.rs`, `own_write.rs` | the list of what the last gesture has led to |
 //! | `quorums.rs` | the replies that decided a commit or a read |
 //! | `outlook.rs`, `reach.rs` | the present state |
-//! | `narrator.rs` | chooses the caption to show |
+//! | `headline.rs` | chooses the caption of a moment |
 
 mod caption;
 mod catching_up;
@@ -24,10 +24,10 @@ mod claims;
 mod elections;
 mod entries;
 mod faults;
+mod headline;
 mod importance;
 mod members;
 mod messages;
-mod narrator;
 mod outcomes;
 mod outlook;
 mod own_write;
@@ -41,20 +41,21 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use raft_sim::internal::{Observer, observer_of, set_observer};
-use raft_sim::{EventKind, Happening, HappeningKind, NextEvent, World};
+use raft_sim::{EventKind, Happening, HappeningKind, NextEvent, Op, Request, World};
 
 pub use self::caption::{Caption, Claim};
 pub use self::claims::{
     Ask, Client, Election, Envelope, Fault, Log, Membership, Message, NamedEntry, Network,
     Objection, Operation,
 };
+pub use self::headline::Scope;
 pub use self::importance::Importance;
-pub use self::narrator::Narrator;
 pub use self::outcomes::{Gesture, Outcome, OutcomeList, OutcomeRow};
 pub use self::outlook::{Outlook, Reception, has_timeouts};
 pub use self::own_write::{Fate, OwnWrite};
 pub use self::quorums::Quorum;
 pub use self::reach::Count;
+pub use self::requests::is_own;
 
 /// The maximum number of lines in a narration.
 const KEPT: usize = 200;
@@ -72,9 +73,29 @@ pub struct NarrationLine {
     pub happening: Option<u64>,
     pub at_us: u64,
     pub importance: Importance,
-    /// True if the line answers a gesture of the user, who expects to read it at once.
+    /// True if the line answers a gesture of the user.
     pub is_gesture: bool,
+    /// True if the line tells of a gesture, a fault or a request of the user.
+    pub is_own: bool,
+    /// False if only the story and the steps have the line.
+    pub is_headline: bool,
     pub caption: Caption,
+}
+
+impl NarrationLine {
+    fn new(event: u64, at_us: u64, importance: Importance, caption: Caption) -> Self {
+        Self {
+            number: 0,
+            event,
+            happening: None,
+            at_us,
+            importance,
+            is_gesture: false,
+            is_own: true,
+            is_headline: true,
+            caption,
+        }
+    }
 }
 
 impl Claim {
@@ -96,20 +117,21 @@ struct Report<'a> {
     world: &'a World,
     event: NextEvent,
     happenings: &'a [&'a Happening],
+    /// The user's last request.
+    own_request: Option<&'a Request>,
     lines: Vec<NarrationLine>,
 }
 
 impl<'a> Report<'a> {
     fn tell(&mut self, of: Option<&Happening>, importance: Importance, caption: Caption) {
         let NextEvent { number: event, at_us, kind, .. } = self.event;
-        // A resumed peer catches up within the command, but that news can wait for its turn.
+        // A resumed peer catches up within the command, but the gesture is the news.
         let is_gesture = kind == EventKind::Command
             && importance > Importance::Detail
             && !matches!(caption.what, Claim::Log(Log::CatchesUp { .. }));
         let happening = of.map(|happening| happening.number);
-        let line =
-            NarrationLine { number: 0, event, happening, at_us, importance, is_gesture, caption };
-        self.lines.push(line);
+        let line = NarrationLine::new(event, at_us, importance, caption);
+        self.lines.push(NarrationLine { happening, is_gesture, ..line });
     }
 
     /// What `peer` has decided in this event.
@@ -130,6 +152,8 @@ pub struct Narration {
     lines: VecDeque<Arc<NarrationLine>>,
     step: Option<Arc<NarrationLine>>,
     happened: u64,
+    /// The id of the user's last request.
+    own_request: Option<u64>,
     elections: elections::Elections,
     entries: entries::Entries,
     faults: faults::Faults,
@@ -157,10 +181,8 @@ impl Narration {
         if world.recording().is_none() {
             narration.messages.remember(world);
             let (importance, caption) = faults::beginning(world);
-            let (event, at_us) = (world.events_handled(), world.now_us());
-            let (number, happening, is_gesture) = (0, None, false);
             let line =
-                NarrationLine { number, event, happening, at_us, importance, is_gesture, caption };
+                NarrationLine::new(world.events_handled(), world.now_us(), importance, caption);
             narration.step = Some(narration.add(line));
         }
         narration
@@ -190,6 +212,23 @@ impl Narration {
     /// What the user's last gesture has led to, up to the moment of `world`.
     pub fn outcomes(world: &World) -> OutcomeList {
         observer_of::<Self>(world).map(|it| it.outcomes.list()).unwrap_or_default()
+    }
+
+    /// The user's last request, while the world remembers it.
+    pub fn own_request(world: &World) -> Option<&Request> {
+        world.request(observer_of::<Self>(world)?.own_request?)
+    }
+
+    /// Returns true if the last thing that the user has done is a request, and they wait for it.
+    pub fn awaits_reply(world: &World) -> bool {
+        observer_of::<Self>(world).is_some_and(|it| it.outcomes.gesture() == Gesture::Request)
+            && Self::own_request(world).is_some_and(|request| request.outcome.is_none())
+    }
+
+    /// What a crash means for the user's last write, if that is still a question.
+    pub fn fate_of_write(world: &World) -> Option<Outlook> {
+        let narration = observer_of::<Self>(world)?;
+        narration.outcomes.write()?.outlook(world, narration.entries.doubt(world).is_none())
     }
 
     /// Entries up to this term were on the disks when the run began.
@@ -264,8 +303,17 @@ impl Observer for Narration {
         }
         let happenings: Vec<&Happening> = world.happenings_after(self.happened).collect();
         self.happened = world.happened();
-        let mut report = Report { world, event, happenings: &happenings, lines: Vec::new() };
+        let invoked = happenings.iter().filter_map(|happening| match happening.what {
+            HappeningKind::Invoked { request, .. } => world.request(request),
+            _ => None,
+        });
+        let mut own = invoked.filter(|it| is_own(it) && it.op != Op::OpenSession);
+        self.own_request = own.next_back().map(|request| request.id).or(self.own_request);
+        let own_request = self.own_request.and_then(|id| world.request(id));
+        let mut report =
+            Report { world, event, happenings: &happenings, own_request, lines: Vec::new() };
         self.report(&mut report);
+        report.lines.iter_mut().for_each(|line| line.classify(own_request));
         let lines: Vec<_> = report.lines.into_iter().map(|line| self.add(line)).collect();
         let current = lines.into_iter().filter(|line| line.caption.what.is_current(world));
         let Some(main) = current.max_by_key(|line| line.importance) else { return };

@@ -2,15 +2,16 @@
 //!
 //! A caption goes when the next one comes. An outcome stays listed until the next gesture, so its
 //! claim is about the past. The exception is the user's last write: it comes first, changes in
-//! place, and outlives gestures until it has ended.
+//! place, and outlives gestures until it has ended. A committed write also outlives crashes, which
+//! raise the question of whether it survives.
 
 use raft_core::{EntryId, Event};
 use raft_sim::{EventKind, HappeningKind, LinkFault, Moment, Node, World};
 
-use super::own_write::{FollowedWrite, OwnWrite};
+use super::own_write::{Fate, FollowedWrite, OwnWrite};
 use super::reach::in_order;
 use super::requests::{changes_keys, is_own};
-use super::{Caption, Claim, Client, Election, Log, Report};
+use super::{Caption, Claim, Election, Log, Report};
 
 /// The maximum number of rows, with that of the write.
 const ROWS_MAX: usize = 4;
@@ -89,25 +90,6 @@ impl Outcome {
         *peers = in_order([&peers[..], more].concat());
         true
     }
-
-    /// Returns true if this caption would only repeat the row. That of an election adds the votes.
-    pub(super) fn is_repeated_by(&self, caption: &Caption) -> bool {
-        match (self, &caption.what) {
-            (Self::SteppedDown { newer_term: Some(_), .. }, _) => {
-                Self::of(caption).as_ref() == Some(self)
-            }
-            (Self::Deleted { peers, first, last }, Claim::Log(Log::Drops { peer, entry })) => {
-                peers.contains(peer) && (first.index..=last.index).contains(&entry.id.index)
-            }
-            (Self::CaughtUp { peers, .. }, Claim::Log(Log::CatchesUp { peer, .. })) => {
-                peers.contains(peer)
-            }
-            (Self::Write(write), Claim::Client(Client::TurnedAway { ask, .. })) => {
-                write.ask == *ask && !write.reached.is_empty()
-            }
-            _ => false,
-        }
-    }
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -144,7 +126,15 @@ impl Outcomes {
             due_us: 0,
         };
         let rows = self.write.iter().map(row).chain(self.rows.iter().cloned()).take(ROWS_MAX);
-        OutcomeList { gesture: self.gesture.unwrap_or_default().0, rows: rows.collect() }
+        OutcomeList { gesture: self.gesture(), rows: rows.collect() }
+    }
+
+    pub(super) fn gesture(&self) -> Gesture {
+        self.gesture.unwrap_or_default().0
+    }
+
+    pub(super) fn write(&self) -> Option<&FollowedWrite> {
+        self.write.as_ref()
     }
 
     pub(super) fn follow(&mut self, report: &Report<'_>) {
@@ -180,9 +170,8 @@ impl Outcomes {
         use HappeningKind as Kind;
         let (world, now_us) = (report.world, report.event.at_us);
         let mut all = report.happenings.iter().map(|happening| &happening.what);
-        let gesture = match all
-            .find(|it| !matches!(it, Kind::Inside { .. } | Kind::Unsynced { .. }))
-        {
+        let first = all.find(|it| !matches!(it, Kind::Inside { .. } | Kind::Unsynced { .. }));
+        let gesture = match first {
             Some(Kind::Invoked { request, .. }) => {
                 let Some(request) = world.request(*request).filter(|it| is_own(it)) else { return };
                 if changes_keys(&request.op) {
@@ -203,7 +192,13 @@ impl Outcomes {
         // The commands of one gesture share their microsecond.
         if self.gesture.replace((gesture, now_us)).is_none_or(|(_, at_us)| at_us < now_us) {
             self.rows.clear();
-            self.write.take_if(|write| write.has_ended());
+            let is_crash = matches!(first, Some(Kind::Crashed { .. } | Kind::Armed { .. }));
+            self.write.take_if(|write| {
+                let is_open =
+                    world.request(write.claim.ask.request).is_some_and(|it| it.outcome.is_none());
+                let is_at_stake = is_crash && matches!(write.claim.fate, Fate::Done { .. });
+                write.has_ended() && !is_open && !is_at_stake
+            });
         }
     }
 

@@ -4,6 +4,7 @@ use raft_core::StateRole;
 use raft_sim::{MessageKind, Node, World, sorting};
 
 use super::reach::{Count, is_awake, passes};
+use super::{Ask, Fate};
 
 /// Nobody waits for an election timeout of so many ticks. The puzzles have one.
 const NEVER_TICKS: u32 = 5_000;
@@ -59,6 +60,8 @@ pub enum Outlook {
     /// These peers wait for votes.
     Candidates(Vec<u64>),
     AwaitsTimeout,
+    /// The same in fewer words, because the first election is near.
+    TimersRun,
     /// Election timeouts are so long that nobody waits for them.
     AwaitsUser,
     ClocksFrozen,
@@ -71,6 +74,14 @@ pub enum Outlook {
     /// A request waits for the session or an earlier request of its client.
     Queued {
         request: u64,
+    },
+    /// The fate of the user's last write, and the peers whose logs have it now. A run with a bug or
+    /// a bad disk guarantees nothing.
+    Write {
+        ask: Ask,
+        fate: Fate,
+        logs: Vec<u64>,
+        is_guaranteed: bool,
     },
 }
 

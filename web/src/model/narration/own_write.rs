@@ -7,7 +7,7 @@ use raft_sim::{HappeningKind, Moment, Node, Outcome, Reply, Request, World};
 
 use super::entries::is_in_stored_log;
 use super::reach::in_order;
-use super::{Ask, Report};
+use super::{Ask, Outlook, Report};
 use crate::model::request_keys::proposals_of;
 
 /// What has become of a write.
@@ -65,6 +65,15 @@ impl FollowedWrite {
 
     pub(super) fn has_ended(&self) -> bool {
         matches!(self.claim.fate, Fate::Done { .. } | Fate::NotSwapped | Fate::Refused | Fate::Lost)
+    }
+
+    /// None for a failed swap, which has nothing to lose.
+    pub(super) fn outlook(&self, world: &World, is_guaranteed: bool) -> Option<Outlook> {
+        let OwnWrite { ask, fate, .. } = self.claim.clone();
+        let proposals = world.request(ask.request).map_or(&[][..], proposals_of);
+        let has_it = |(_, node): &(u64, &Node)| proposals.iter().any(|it| holds(node, it.id));
+        let logs = world.nodes().filter(has_it).map(|(peer, _)| peer).collect();
+        (fate != Fate::NotSwapped).then_some(Outlook::Write { ask, fate, logs, is_guaranteed })
     }
 
     pub(super) fn follow(&mut self, report: &Report<'_>, request: &Request) {

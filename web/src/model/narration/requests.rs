@@ -122,7 +122,7 @@ fn ending(
 }
 
 /// Returns true for a request of the user. Workloads have clients with other numbers.
-pub(super) fn is_own(request: &Request) -> bool {
+pub fn is_own(request: &Request) -> bool {
     request.client == 0
 }
 

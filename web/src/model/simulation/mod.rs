@@ -3,6 +3,7 @@
 //! | file | what it does |
 //! | --- | --- |
 //! | `mod.rs` | time, commands and clients |
+//! | `captions.rs` | waits for the reader of a caption |
 //! | `steps.rs` | moves from step to step, and from caption to caption |
 //! | `phases.rs` | moves through the phases of a peer's `Ready` |
 //! | `outcomes.rs` | goes to the outcomes of the last gesture |
@@ -13,6 +14,7 @@
 //! | `request_saves.rs` | knows which requests are saved |
 
 mod branches;
+mod captions;
 mod outcomes;
 mod paste;
 mod phases;
@@ -39,15 +41,18 @@ use self::request_saves::RequestSaves;
 pub use self::saving::LoadError;
 use crate::model::narration::Narration;
 use crate::model::playback::PlaybackClock;
+use crate::model::reader::{Describe, Reader};
 use crate::model::slow_motion;
 
 static STARTED: AtomicU64 = AtomicU64::new(0);
 
+#[cfg_attr(test, derive(Clone))]
 pub struct Simulation {
     serial: u64,
     timeline: Timeline,
     phase_cursor: Option<PhaseCursor>,
     playback: PlaybackClock,
+    reader: Reader,
     /// The cluster is being saved. Requests then count as finished only when their results are
     /// durable.
     saved: bool,
@@ -93,6 +98,7 @@ impl Simulation {
             saved_from: 0,
             timeline,
             playback: PlaybackClock::new(running),
+            reader: Reader::default(),
             saved: false,
             durable: 0,
             saves: RequestSaves::default(),
@@ -169,6 +175,11 @@ impl Simulation {
         stops.then_some(Command::WriteEvery { every_us: 0 })
     }
 
+    /// Applies a gesture of the user, and stops the automatic client if it would be in their way.
+    pub fn apply_own(&mut self, commands: &[Command]) -> Result<(), TimelineError> {
+        self.apply_all(&[self.stop_of_writer(commands).as_slice(), commands].concat())
+    }
+
     /// The run and the moment that is shown, for a link or a file. `view` holds view settings.
     pub fn shared(&self, view: BTreeMap<String, String>) -> SharedRun {
         let mut shared = SharedRun {
@@ -218,17 +229,33 @@ impl Simulation {
     /// Advances virtual time for one frame, while `in_time` returns true. Returns true if anything
     /// changed.
     pub fn frame(&mut self, frame_ms: f64, in_time: impl Fn() -> bool) -> bool {
+        self.frame_with_caption(frame_ms, None, in_time)
+    }
+
+    /// As [`frame`](Self::frame), and in slow motion waits until the caption has been read.
+    pub fn frame_with_caption(
+        &mut self,
+        frame_ms: f64,
+        describe: Option<Describe<'_>>,
+        in_time: impl Fn() -> bool,
+    ) -> bool {
         let before = (self.timeline.moment(), self.playback.is_slowed());
         slow_motion::adapt(&mut self.playback, self.timeline.world());
-        let advance_us = self.playback.frame(frame_ms);
+        let describe = describe.filter(|_| self.playback.is_slow_motion());
         self.continue_paste();
+        let allowance_us = describe.map_or(u64::MAX, |it| self.allowance_us(it, frame_ms));
+        let advance_us = self.playback.frame(frame_ms).min(allowance_us);
         if self.pastes_at_full_speed() {
             self.hurry_paste(&in_time);
         } else if advance_us > 0 {
             let target_us = self.world().now_us() + advance_us;
             let stop_us = self.stop_us.or(self.end_us());
             let target_us = stop_us.map_or(target_us, |stop_us| target_us.min(stop_us));
-            let reached = self.stop_at_news(target_us) || self.run_until(target_us, in_time);
+            let reached = self.stop_at_news(target_us)
+                || match describe {
+                    Some(describe) => self.run_to_caption(target_us, describe, in_time),
+                    None => self.run_until(target_us, in_time),
+                };
             self.playback.set_slowed(!reached);
             let waits = self.is_unfinished && self.stop_us.is_none();
             if !waits && stop_us.is_some_and(|stop_us| self.world().now_us() >= stop_us) {
@@ -290,6 +317,11 @@ impl Simulation {
 
     pub fn stop_us(&self) -> Option<u64> {
         self.stop_us
+    }
+
+    /// Returns true during a first visit, until the user does something to the cluster.
+    pub fn is_untouched(&self) -> bool {
+        self.world().writes_every_us() > 0 && !self.was_changed_by_user()
     }
 
     /// Returns true if there were commands since the cluster was started or loaded.

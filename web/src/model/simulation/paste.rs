@@ -13,6 +13,7 @@ const WATCHED_MAX: usize = 5;
 /// The console lists the requests of older pastes one by one.
 const KEPT_MAX: usize = 40;
 
+#[derive(Clone)]
 pub(crate) struct Paste {
     branch: u64,
     waiting: VecDeque<NumberedCommand>,
@@ -122,8 +123,7 @@ impl Simulation {
     }
 
     fn send_pasted(&mut self, pasted: &NumberedCommand) -> Result<u64, TimelineError> {
-        let command = std::slice::from_ref(&pasted.command);
-        self.apply_all(&[self.stop_of_writer(command).as_slice(), command].concat())?;
+        self.apply_own(std::slice::from_ref(&pasted.command))?;
         Ok(match pasted.command {
             raft_sim::Command::Request { client, .. } => last_request_of(self.world(), client),
             _ => 0,

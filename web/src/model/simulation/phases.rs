@@ -7,6 +7,7 @@
 use raft_sim::internal::inside::{
     AtPosition, Phase, Position, crash_at_position, ready_loop, world_at_position,
 };
+use raft_sim::timeline::TimelineError;
 use raft_sim::{Command, Moment, World};
 
 use super::Simulation;
@@ -16,6 +17,8 @@ use crate::model::ptr_eq::PtrEq;
 const SEARCH_US: u64 = 10_000_000;
 /// How many requests of workloads a step sends on its way.
 const REQUESTS_MAX: usize = 200;
+/// How many `Ready`s that save nothing a step passes over.
+const READYS_MAX: usize = 20;
 
 /// A world from the middle of an event. It is shown while the timeline stays where it was.
 #[derive(Clone)]
@@ -34,6 +37,8 @@ pub(crate) enum PhaseMove {
     /// To this phase of the shown `Ready`, or to the next one that has work.
     ToPhase(Phase),
     To(Position),
+    /// To the start of the next `Ready` that saves something. It never goes back.
+    ToNextSave,
     /// To the end of the `Ready` that has replied to a client in the last event.
     ToReply,
 }
@@ -65,8 +70,12 @@ impl Simulation {
 
     /// If the peer has no such phase, this takes an ordinary step instead.
     pub(crate) fn move_in_ready(&mut self, peer: u64, how: PhaseMove) {
-        let found = self.target_of(peer, how).and_then(|position| self.find(peer, position));
-        self.phase_cursor = None;
+        let found = self.target_of(peer, how).and_then(|position| match how {
+            PhaseMove::ToNextSave => self.find_save(peer, position),
+            _ => self.find(peer, position),
+        });
+        // Without a target, the shown phase stays.
+        self.phase_cursor.take_if(|_| found.is_some() || how != PhaseMove::ToNextSave);
         let AtPosition { world, lasts } = match (found, how) {
             (Some(found), _) => found,
             (None, PhaseMove::Forward) => return self.step_forward(),
@@ -93,6 +102,8 @@ impl Simulation {
             PhaseMove::Forward => here.next(),
             PhaseMove::ToPhase(phase) => Position { phase, ..here },
             PhaseMove::To(position) => position,
+            PhaseMove::ToNextSave if here.phase == Phase::Persist => return None,
+            PhaseMove::ToNextSave => Position { phase: Phase::Done, ..here }.next(),
             PhaseMove::ToReply => {
                 // The peer may have taken its next `Ready` in the same event.
                 let before = ready_loop(&self.timeline.previous_world()?, peer)?.last.clone();
@@ -112,10 +123,22 @@ impl Simulation {
                     Phase::ALL.into_iter().filter(|it| *it < here.phase && ready.has_work_in(*it));
                 match earlier.map(|phase| Position { phase, ..here }).rfind(was_there) {
                     Some(position) => position,
-                    None => Position { serial: here.serial.checked_sub(1)?, phase: Phase::Done },
+                    None => Position { serial: ready.previous?, phase: Phase::Done },
                 }
             }
         })
+    }
+
+    fn find_save(&mut self, peer: u64, mut position: Position) -> Option<AtPosition> {
+        for _ in 0..READYS_MAX {
+            let found = self.find(peer, position)?;
+            let there = ready_loop(&found.world, peer)?.last.position();
+            if there.phase == Phase::Persist {
+                return Some(found);
+            }
+            position = Position { phase: Phase::Done, ..there }.next();
+        }
+        None
     }
 
     /// A copy of the world knows nothing of the workloads, so it never looks past their next request.
@@ -148,5 +171,24 @@ impl Simulation {
         let is_crash = matches!(last.command, Command::Crash { peer: id } | Command::CrashAt { peer: id, .. } if id == peer);
         (is_crash && ready.is_interrupted)
             .then(|| Position { serial: ready.serial, phase: ready.next_phase() })
+    }
+
+    /// Returns to the phase of a crash that the timeline has just undone. That starts a branch,
+    /// because the next step would otherwise replay the crash.
+    pub(crate) fn return_to_phase(
+        &mut self,
+        peer: u64,
+        position: Position,
+    ) -> Result<(), TimelineError> {
+        let kept_us = (!self.is_on_side_branch()).then(|| self.kept_head_us());
+        if self.is_in_the_past() {
+            self.timeline.fork()?;
+        }
+        self.move_in_ready(peer, PhaseMove::To(position));
+        // If the user's run ended with the crash, the new branch lacks nothing else.
+        if kept_us == Some(self.world_inside(peer).now_us()) {
+            self.keep_branch();
+        }
+        Ok(())
     }
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use raft_sim::World;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct RequestSaves {
     /// All requests up to this id are saved.
     saved_until: u64,

@@ -19,6 +19,7 @@ use yew::prelude::*;
 use crate::model::live_faults::typed_request;
 use crate::platform::deferred_code::DeferredCode;
 use crate::platform::js_values::set;
+use crate::platform::site;
 use crate::session::{OwnRun, Session};
 use crate::ui::{PanelProps, UiAction};
 
@@ -27,9 +28,10 @@ pub(crate) fn CodeEditor(panel: &PanelProps) -> Html {
     let host = use_node_ref();
     // None while the scripts load.
     let listener = use_state(|| None);
+    let attempts = use_state(|| 0_u32);
     {
         let (host, listener, panel) = (host.clone(), listener.clone(), panel.clone());
-        use_effect_with((), move |()| {
+        use_effect_with(*attempts, move |_| {
             let element = host.get();
             spawn_local(async move { listener.set(Some(load(&host, &panel).await)) });
             // The scripts then end their workers, and stop listening to the window.
@@ -48,15 +50,26 @@ pub(crate) fn CodeEditor(panel: &PanelProps) -> Html {
         }
     });
     let status = match *listener {
+        None if site::is_being_built() => Some(panel.lang.code_editor_builds()),
         None => Some(panel.lang.code_editor_loads()),
         Some(Err(_)) => Some(panel.lang.code_editor_not_loaded()),
         Some(Ok(None)) => Some(panel.lang.code_editor_not_built()),
         Some(Ok(Some(_))) => None,
     };
+    let has_failed = matches!(*listener, Some(Err(_)));
+    let retry = move |_| {
+        listener.set(None);
+        attempts.set(*attempts + 1);
+    };
     html! {
         <>
             <div class="code-editor" ref={host} />
-            if let Some(status) = status { <p class="code-editor-status" role="status">{ status }</p> }
+            if let Some(status) = status {
+                <p class="code-editor-status" role="status">
+                    { status }
+                    if has_failed { { " " }<button class="soft" onclick={retry}>{ panel.lang.load_code_again() }</button> }
+                </p>
+            }
         </>
     }
 }

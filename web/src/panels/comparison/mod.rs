@@ -7,7 +7,6 @@ use raft_sim::timeline::Timeline;
 use yew::prelude::*;
 
 use crate::i18n::{Lang, capital};
-use crate::model::narration::Narrator;
 use crate::session::{SessionAction, background_jobs};
 use crate::ui::{PanelProps, UiAction, use_view};
 use crate::widgets::icon::{Icon, icon};
@@ -89,15 +88,12 @@ pub(crate) struct ComparedNarrationProps {
 #[component]
 pub(crate) fn ComparedNarration(props: &ComparedNarrationProps) -> Html {
     let ComparedNarrationProps { panel, other } = props;
-    let narrator = use_mut_ref(Narrator::default);
     let lang = panel.lang;
     let view = use_view(|| {
-        let (run_id, jobs) = (panel.session.run_id(), panel.session.jobs());
-        let (is_playing, event) = panel
-            .session
-            .read(|simulation| (simulation.is_running(), simulation.world().events_handled()));
+        let jobs = panel.session.jobs();
+        let event = panel.session.read(|simulation| simulation.world().events_handled());
         let follow = |timeline: &Timeline| {
-            NarrationView::of(&mut narrator.borrow_mut(), timeline, run_id, is_playing, lang)
+            panel.session.read(|now| NarrationView::of(timeline.world(), now, lang))
         };
         let latest = match other {
             true => jobs.read(|run| follow(run.timeline())).unwrap_or_default(),

@@ -22,38 +22,20 @@ pub(super) fn TryThis(panel: &PanelProps) -> Html {
     let view = use_view(|| {
         panel.session.read(|simulation| {
             let world = simulation.world();
-            let mut suggestions = Suggestion::of(world);
-            if let Some(crash) =
-                Suggestion::after_story(world).filter(|_| panel.session.comes_from_story())
-            {
-                suggestions[0] = crash;
-            }
-            let has_written = simulation.is_saved() && suggestions[2] == Suggestion::Write;
-            if let Some(reload) = Suggestion::after_own_write(world).filter(|_| has_written) {
-                suggestions[2] = reload;
-            }
-            // During an experiment, the cards only say how it can go on.
-            let inside =
-                matches!(suggestions[1], Suggestion::Cut { .. }).then_some(Suggestion::LookInside);
-            let suggestions: Vec<_> = suggestions
-                .into_iter()
-                .chain(inside)
-                .map(|each| (term(world, &each), each))
-                .collect();
+            let offered = Suggestion::offered(simulation, panel.session.comes_from_story());
+            let suggestions: Vec<_> =
+                offered.into_iter().map(|each| (term(world, &each), each)).collect();
             (suggestions, simulation.is_in_the_past(), next_text(world))
         })
     });
     let (suggestions, is_past, write) = &*view;
     let knows_story = use_memo((), |()| progress::finished().contains(&Lesson::story()));
-    // The offer stays until the visitor acts. A cluster from an earlier visit has been acted on.
-    let is_untouched =
-        |now: &Simulation| now.world().writes_every_us() > 0 && !now.was_changed_by_user();
     let is_paused =
         waits_for_user(&panel.session) && !panel.session.read(Simulation::is_at_outcome);
     let offers = !is_paused
         && !*knows_story
         && !panel.session.is_detached()
-        && panel.session.read(is_untouched);
+        && panel.session.read(Simulation::is_untouched);
     html! {
         <>
             { outcomes(panel, is_paused) }

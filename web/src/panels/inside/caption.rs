@@ -6,8 +6,9 @@ use raft_sim::bugs::MinimalScenario;
 use raft_sim::internal::inside::ready_loop;
 use yew::prelude::*;
 
-use crate::explain::Subject;
-use crate::model::inside::caption::InsideClaim;
+use crate::explain::InsideQuestion;
+use crate::explain::caption::{cluster_words, inside_words};
+use crate::model::narration::Scope;
 use crate::session::background_jobs;
 use crate::ui::{Dialog, PanelProps, UiAction};
 
@@ -21,31 +22,26 @@ pub(crate) fn Caption(panel: &PanelProps) -> Html {
 
 pub(super) fn caption(panel: &PanelProps) -> Html {
     let (lang, peer) = (panel.lang, panel.inside_peer());
-    let told = panel.session.read(|now| {
+    let (words, is_crash, is_running) = panel.session.read(|now| {
         let shown = now.world_inside(peer);
-        let claim = InsideClaim::of(shown, now.world(), peer)?;
-        // The timeline can explain only an event that it has reached.
-        let event = ready_loop(shown, peer)?.last.event;
-        let is_known = (1..=now.world().events_handled()).contains(&event);
-        let subject = is_known.then_some(Subject { event, happening: None });
-        Some((lang.inside_headline(&claim, shown, peer), claim, subject, now.is_running()))
+        let words = match now.scope() {
+            // Each `Ready` is over before anybody could read about it.
+            scope @ Scope::State { .. } => cluster_words(shown, scope, lang),
+            _ => inside_words(shown, now.world(), peer, lang),
+        };
+        let is_crash = ready_loop(shown, peer).is_some_and(|it| it.last.is_interrupted);
+        (now.abridged(words), is_crash, now.is_running())
     });
-    let Some((headline, claim, subject, is_running)) = told else { return Html::default() };
-    let is_crash = matches!(
-        claim,
-        InsideClaim::WriteLost | InsideClaim::ReplyLost { .. } | InsideClaim::WriteSurvived(_)
-    );
+    let why = Dialog::WhyInside(InsideQuestion { peer, phase: None, name: None });
     html! {
         <div class="sentence" role="status" aria-live={is_running.then_some("off")}>
             <div>
-                if let Some(subject) = subject {
-                    <button class="soft ask-why" aria-haspopup="dialog" onclick={panel.does::<MouseEvent>(UiAction::Open(Some(Dialog::Why(subject))))}>
-                        { lang.ask_why() }
-                    </button>
-                }
-                <p class="what">{ headline }</p>
+                <button class="soft ask-why" aria-haspopup="dialog" onclick={panel.does::<MouseEvent>(UiAction::Open(Some(why)))}>
+                    { lang.ask_why() }
+                </button>
+                <p class="what">{ words.headline }</p>
                 <p class="why">
-                    { lang.inside_explanation(&claim) }
+                    { words.explanation }
                     if is_crash && panel.session.puzzle().is_none() && !panel.session.is_embedded() {
                         { " " }<button class="link" onclick={open_bug(panel)}>{ lang.inside_see_sending_first() }</button>
                     }

@@ -5,6 +5,7 @@ use raft_sim::{Command, Op};
 use yew::prelude::*;
 
 use crate::model::inside::InsideView;
+use crate::model::inside::controls::Control;
 use crate::model::simulation::{PhaseMove, Simulation};
 use crate::model::suggestions::next_write;
 use crate::platform::window;
@@ -33,21 +34,22 @@ pub(super) fn use_controls(view: Option<&InsideView>, panel: &PanelProps) -> Con
     let Some(view) = view else { return Controls::default() };
     let crash = html! {
         if *can_crash {
-            <button class="inside-crash" aria-keyshortcuts="X" onclick={does(SessionAction::CrashAtPhase(view.peer), panel)}>
+            <button class="inside-crash" aria-keyshortcuts="X" onclick={does(vec![SessionAction::CrashAtPhase(view.peer)], panel)}>
                 { icon(Icon::Crash) }{ panel.lang.inside_crash_here() }
             </button>
         }
     };
-    Controls { ask: ask(view, panel), crash, steps: steps(view, is_paused, panel) }
+    Controls { ask: ask(view, panel), crash, steps: steps(view.peer, panel) }
 }
 
 /// For a button that goes away when it is pressed. The keyboard's focus moves on to the main one.
-fn does(action: SessionAction, panel: &PanelProps) -> Callback<MouseEvent> {
-    panel.on.reform(move |event: MouseEvent| {
+fn does(actions: Vec<SessionAction>, panel: &PanelProps) -> Callback<MouseEvent> {
+    let on = panel.on.clone();
+    Callback::from(move |event: MouseEvent| {
         if event.detail() == 0 {
             window::focus_after_render(".inside-controls .main");
         }
-        UiAction::Act(action.clone())
+        actions.iter().for_each(|action| on.emit(UiAction::Act(action.clone())));
     })
 }
 
@@ -65,36 +67,43 @@ fn ask(view: &InsideView, panel: &PanelProps) -> Html {
     }
 }
 
-fn steps(view: &InsideView, is_paused: bool, panel: &PanelProps) -> Html {
-    let (lang, peer) = (panel.lang, view.peer);
-    if !view.is_up {
-        return html! {
-            <>
-                if panel.session.read(|now| now.position_of_crash(peer)).is_some() {
-                    <button class="soft" onclick={does(SessionAction::UndoCrash(peer), panel)}>{ lang.inside_undo() }</button>
-                }
-                <button class="main" onclick={does(SessionAction::Command(Command::Restart { peer }), panel)}>{ lang.inside_restart(peer) }</button>
-            </>
-        };
-    }
-    let go = |how| SessionAction::MoveInReady(peer, how);
-    let is_over = view.ready.next_phase() == Phase::Done && view.ready.number.is_some();
-    html! {
-        <>
-            if !is_paused || is_over {
-                <button class="soft inside-again" onclick={does(go(PhaseMove::ToPhase(Phase::Persist)), panel)}>{ lang.inside_step_through() }</button>
-            }
-            if is_paused {
-                <button
-                    class="soft only-icon" aria-label={lang.inside_step_back()} aria-keyshortcuts="ArrowLeft"
-                    onclick={panel.does::<MouseEvent>(UiAction::Act(go(PhaseMove::Back)))}
-                >
-                    { icon(Icon::Left) }
-                </button>
-                <button class="main" aria-keyshortcuts="ArrowRight" onclick={does(go(PhaseMove::Forward), panel)}>
-                    { lang.inside_step() }{ icon(Icon::Right) }
-                </button>
-            }
-        </>
-    }
+fn steps(peer: u64, panel: &PanelProps) -> Html {
+    let (lang, go) = (panel.lang, |how| SessionAction::MoveInReady(peer, how));
+    let through = |actions, label: &str| {
+        html! { <button key="through" class="soft inside-again" onclick={does(actions, panel)}>{ label.to_owned() }</button> }
+    };
+    let button = |control| match control {
+        Control::StepThroughThis => {
+            through(vec![go(PhaseMove::ToPhase(Phase::Persist))], lang.inside_step_through())
+        }
+        Control::StepThroughNext => {
+            through(vec![go(PhaseMove::ToNextSave)], lang.inside_step_through_next())
+        }
+        Control::StepThroughWrite => {
+            let write = SessionAction::Command(panel.session.read(|now| next_write(now.world())));
+            through(vec![write, go(PhaseMove::ToNextSave)], lang.inside_step_through_write())
+        }
+        Control::Back => html! {
+            <button
+                key="back" class="soft only-icon" aria-label={lang.inside_step_back()} aria-keyshortcuts="ArrowLeft"
+                onclick={panel.does::<MouseEvent>(UiAction::Act(go(PhaseMove::Back)))}
+            >
+                { icon(Icon::Left) }
+            </button>
+        },
+        Control::Step => html! {
+            <button key="step" class="main" aria-keyshortcuts="ArrowRight" onclick={does(vec![go(PhaseMove::Forward)], panel)}>
+                { lang.inside_step() }{ icon(Icon::Right) }
+            </button>
+        },
+        Control::Undo => html! {
+            <button key="undo" class="soft" onclick={does(vec![SessionAction::UndoCrash(peer)], panel)}>{ lang.inside_undo() }</button>
+        },
+        Control::Restart => html! {
+            <button key="restart" class="main" onclick={does(vec![SessionAction::Command(Command::Restart { peer })], panel)}>
+                { lang.inside_restart(peer) }
+            </button>
+        },
+    };
+    panel.session.read(|now| Control::offered(now, peer)).into_iter().map(button).collect()
 }

@@ -7,12 +7,14 @@
 //! | `state.rs` | the memory and the disk |
 //! | `ready.rs` | the phases of the `Ready` |
 //! | `rows.rs` | rows in the log's six columns |
+//! | `names.rs` | names that "Why?" explains |
 //! | `controls.rs` | Step, Crash here and the other buttons |
 //! | `recorded.rs`, `recorded_work.rs` | the same parts of a recorded peer |
 //! | `caption.rs` | the caption about this peer |
 
 mod caption;
 mod controls;
+mod names;
 mod ready;
 mod recorded;
 mod recorded_work;
@@ -20,11 +22,14 @@ mod rows;
 mod state;
 
 use raft_core::StateRole;
+use raft_sim::internal::inside::Input;
 use yew::prelude::*;
 
 use self::controls::{Controls, use_controls};
+use self::names::{name, on_name};
 use crate::i18n::{Lang, capital};
 use crate::model::inside::InsideView;
+use crate::model::inside::names::Name;
 use crate::model::ptr_eq::PtrEq;
 use crate::ui::{PanelProps, Tool, UiAction};
 use crate::widgets::deferred::Deferred;
@@ -54,9 +59,9 @@ pub(crate) fn InsideTool(panel: &PanelProps) -> Html {
     };
     html! {
         <ToolFrame panel={panel.clone()} title={lang.inside_peer(peer)} {aside}>
-            { picture(&view, controls, lang) }
             // On a phone the tool covers the stage, which has the caption elsewhere.
             <div class="inside-caption">{ caption::caption(panel) }</div>
+            { picture(&view, controls, on_name(peer, None, panel), lang) }
         </ToolFrame>
     }
 }
@@ -76,10 +81,11 @@ pub(crate) fn InsideInLesson(props: &InLessonProps) -> Html {
     let view =
         panel.session.read(|now| InsideView::of(world.as_deref().unwrap_or(now.world()), *peer));
     let Some(view) = view else { return Html::default() };
+    let phase = world.as_ref().map(|_| view.ready.position().phase);
     html! {
         <>
             <header><h2>{ panel.lang.inside_peer(*peer) }</h2>{ role(&view, panel.lang) }</header>
-            { picture(&view, Controls::default(), panel.lang) }
+            { picture(&view, Controls::default(), on_name(*peer, phase, panel), panel.lang) }
         </>
     }
 }
@@ -103,15 +109,22 @@ fn role(view: &InsideView, lang: Lang) -> Html {
     }
 }
 
-fn picture(view: &InsideView, controls: Controls, lang: Lang) -> Html {
+fn picture(
+    view: &InsideView,
+    controls: Controls,
+    onclick: Callback<MouseEvent>,
+    lang: Lang,
+) -> Html {
     let (input, call) = lang.inside_input(view.ready.input);
+    let call =
+        if view.ready.input == Input::Start { call.into() } else { format!("RawNode.{call}") };
     html! {
-        <div class="inside">
+        <div class="inside" {onclick}>
             <div class="came-in">
-                <h3>{ lang.inside_came_in() }</h3>
+                <h3>{ name(Name::Input, lang.inside_came_in()) }</h3>
                 <p>{ for view.asked.as_deref().map(rows::request) }{ " " }{ input }</p>
             </div>
-            <div class="inside-flow"><code>{ call }</code>{ controls.ask }</div>
+            <div class="inside-flow"><code>{ name(Name::RawNode, &call) }</code>{ controls.ask }</div>
             { state::memory(view, lang) }
             { ready::ready(view, &controls.crash, lang) }
             <div class="inside-controls">{ controls.steps }</div>

@@ -4,17 +4,19 @@ use raft_core::eraftpb::HardState;
 use raft_sim::internal::inside::{MessageSummary, Phase, ReadySummary, StateRecords};
 use yew::prelude::*;
 
-use super::rows::request;
+use super::names::name;
+use super::rows::{heading, request};
 use crate::i18n::Lang;
 use crate::model::entry_text::entry_text;
 use crate::model::inside::InsideView;
 use crate::model::inside::disk::{deleted_entries, pair_text};
+use crate::model::inside::names::Name;
 use crate::widgets::icon::{Icon, icon};
 
 /// `crash` is the button that hangs on the cursor.
 pub(super) fn ready(view: &InsideView, crash: &Html, lang: Lang) -> Html {
     let ready = &view.ready;
-    let work = |phase, name, lines: Vec<Html>, hint: Option<&'static str>| {
+    let work = |phase, name, lines: Vec<Html>| {
         let status = match (lines.is_empty(), ready.is_pending(phase), ready.is_interrupted) {
             (true, ..) => None,
             (_, false, _) => Some(lang.inside_finished()),
@@ -22,9 +24,9 @@ pub(super) fn ready(view: &InsideView, crash: &Html, lang: Lang) -> Html {
             (_, true, true) => Some(lang.inside_never()),
         };
         html! {
-            <div class={classes!("inside-work", status.is_none().then_some("idle"))} title={hint}>
+            <div class={classes!("inside-work", status.is_none().then_some("idle"))}>
                 <h4>
-                    { name }
+                    { heading(name, lang) }
                     if status.is_some() && !ready.is_pending(phase) { { icon(Icon::Check) } }
                     if let Some(status) = status { <span class="sr-only">{ lang.comma() }{ status }</span> }
                 </h4>
@@ -32,7 +34,7 @@ pub(super) fn ready(view: &InsideView, crash: &Html, lang: Lang) -> Html {
             </div>
         }
     };
-    let phase = |phase: Phase, lines: Vec<Html>, second: Option<Html>| {
+    let phase = |phase: Phase, name, lines: Vec<Html>, second: Option<Html>| {
         let is_next = ready.next_phase() == phase;
         let is_ahead =
             ready.is_pending(phase) || !ready.has_work_in(phase) && ready.next_phase() < phase;
@@ -43,7 +45,7 @@ pub(super) fn ready(view: &InsideView, crash: &Html, lang: Lang) -> Html {
         );
         html! {
             <li {class} aria-current={is_next.then_some("step")}>
-                { work(phase, lang.inside_phase(phase), lines, None) }
+                { work(phase, name, lines) }
                 { for second }
                 if is_next && ready.is_interrupted {
                     <b class="inside-crash">{ icon(Icon::Crash) }{ lang.inside_crashed() }</b>
@@ -53,27 +55,44 @@ pub(super) fn ready(view: &InsideView, crash: &Html, lang: Lang) -> Html {
             </li>
         }
     };
-    let apply = work(
-        Phase::Persist,
-        lang.inside_apply(),
-        apply(ready, lang),
-        Some(lang.inside_apply_hint()),
-    );
+    let apply = work(Phase::Persist, Name::Apply, apply(ready, lang));
+    let number = ready.number.filter(|number| *number > 0);
+    let title = number.map_or(lang.inside_no_ready().into(), |number| format!("Ready {number}"));
     html! {
         <>
             <div class="inside-flow to-ready">
-                <h3>{ ready.number.filter(|number| *number > 0).map_or(lang.inside_no_ready().into(), |number| format!("Ready {number}")) }</h3>
-                if ready.number > Some(0) { <small>{ lang.inside_ready_hint() }</small> }
+                <h3>{ name(Name::Ready, &title) }</h3>
+                { fields(ready, lang) }
             </div>
             <ol class={classes!("inside-phases", ready.is_interrupted.then_some("interrupted"))}>
-                { phase(Phase::Persist, persist(view, lang), Some(apply)) }
-                { phase(Phase::Send, send(view, lang), None) }
-                { phase(Phase::Answer, answer(view, lang), None) }
-                { phase(Phase::Advance, advance(ready), None) }
+                { phase(Phase::Persist, Name::Persist, persist(view, lang), Some(apply)) }
+                { phase(Phase::Send, Name::Send, send(view, lang), None) }
+                { phase(Phase::Answer, Name::Reply, reply(view, lang), None) }
+                { phase(Phase::Advance, Name::Advance, advance(ready), None) }
             </ol>
             <div class="inside-flow to-disk"><small>{ lang.inside_one_write() }</small></div>
         </>
     }
+}
+
+/// The fields of TinyKV's `Ready`. Those that this one lacks are faint.
+fn fields(ready: &ReadySummary, lang: Lang) -> Html {
+    let fields = [
+        (Name::SoftState, ready.has_soft_state),
+        (Name::HardState, ready.before.decode().hard != ready.after.decode().hard),
+        (Name::Entries, ready.appended.is_some()),
+        (Name::CommittedEntries, ready.applied.is_some()),
+        (Name::Messages, !ready.messages.is_empty()),
+    ];
+    let field = |(name, is_there): (Name, bool)| {
+        html! {
+            <li class={is_there.then_some("present")}>
+                { heading(name, lang) }
+                if !is_there { <span class="sr-only">{ lang.comma() }{ lang.inside_field_is_empty() }</span> }
+            </li>
+        }
+    };
+    html! { <ul class="ready-fields" translate="no">{ for fields.map(field) }</ul> }
 }
 
 fn line(text: String) -> Html {
@@ -142,12 +161,11 @@ fn send(view: &InsideView, lang: Lang) -> Vec<Html> {
     [words.0.into(), lang.list(&[words.1, to])].into_iter().chain(rest).map(line).collect()
 }
 
-fn answer(view: &InsideView, lang: Lang) -> Vec<Html> {
-    let (Some(label), [first, more @ ..]) = (&view.answered, &view.ready.replies[..]) else {
-        return Vec::new();
-    };
-    let more = (!more.is_empty()).then(|| line(lang.inside_more(more.len())));
-    [request(label), line(first.error.unwrap_or("ok").into())].into_iter().chain(more).collect()
+fn reply(view: &InsideView, lang: Lang) -> Vec<Html> {
+    let Some((reply, label)) = &view.reply else { return Vec::new() };
+    let more = view.ready.replies.len() - 1;
+    let more = (more > 0).then(|| line(lang.inside_more(more)));
+    [request(label), line(reply.error.unwrap_or("ok").into())].into_iter().chain(more).collect()
 }
 
 fn advance(ready: &ReadySummary) -> Vec<Html> {

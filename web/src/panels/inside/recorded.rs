@@ -6,10 +6,12 @@ use raft_sim::internal::{RaftstoreFinding, RecordedDisk};
 use raft_sim::recording::RecordedPeer;
 use yew::prelude::*;
 
+use super::names::on_name;
 use super::recorded_work::{Cursor, outputs, phases};
-use super::rows::{bar, cells, indices, mark, row};
+use super::rows::{bar, cells, heading, indices, mark, row};
 use crate::i18n::{Lang, capital};
 use crate::model::inside::columns::Columns;
+use crate::model::inside::names::Name;
 use crate::model::inside::recorded::{RecordedInside, Work};
 use crate::ui::{PanelProps, UiAction};
 use crate::widgets::icon::{Icon, icon};
@@ -50,7 +52,7 @@ pub(crate) fn RecordedTool(panel: &PanelProps) -> Html {
         html! {
             <ToolFrame panel={panel.clone()} title={lang.inside_peer(view.notation.name(view.number))} {aside}>
                 { view.finding.as_ref().map(|it| headline(it, lang)) }
-                <div class="inside of-recording">
+                <div class="inside of-recording" onclick={on_name(id, None, panel)}>
                     { came_in(&view, lang) }
                     { memory(&view, lang) }
                     { work }
@@ -94,7 +96,7 @@ fn came_in(view: &RecordedInside<'_>, lang: Lang) -> Html {
         [last, ref more @ ..] => lang
             .list(&[lang.inside_recorded_input(last, view.notation), lang.inside_more(more.len())]),
     };
-    html! { <div class="came-in"><h3>{ lang.inside_came_in() }</h3><p>{ text }</p></div> }
+    html! { <div class="came-in"><h3>{ heading(Name::Input, lang) }</h3><p>{ text }</p></div> }
 }
 
 fn memory(view: &RecordedInside<'_>, lang: Lang) -> Html {
@@ -105,8 +107,8 @@ fn memory(view: &RecordedInside<'_>, lang: Lang) -> Html {
         };
     }
     let known = |name, index: Option<u64>| match index {
-        Some(index) => mark(name, index, "", false, columns),
-        None => row("of-mark", name, missing(lang), Html::default()),
+        Some(index) => mark(heading(name, lang), index, "", false, columns),
+        None => row("of-mark", heading(name, lang), missing(lang), Html::default()),
     };
     let (range, log) = view.log().unzip();
     let log = log.map_or_else(|| missing(lang), |log| cells(&log, lang));
@@ -114,9 +116,9 @@ fn memory(view: &RecordedInside<'_>, lang: Lang) -> Html {
         <div class="inside-part inside-memory">
             <header><h3>{ lang.inside_memory() }</h3><small>{ lang.inside_memory_hint() }</small></header>
             { range.map(|range| indices(columns, *range.start(), *range.end())) }
-            { row("of-log", "RaftLog", log, html! { { lang.inside_recorded_term_and_vote(peer.state, view.notation) } }) }
-            { known("committed", peer.state.commit) }
-            { known("applied", peer.applied) }
+            { row("of-log", heading(Name::RaftLog, lang), log, html! { { lang.inside_recorded_term_and_vote(peer.state, view.notation) } }) }
+            { known(Name::Committed, peer.state.commit) }
+            { known(Name::Applied, peer.applied) }
         </div>
     }
 }
@@ -134,8 +136,8 @@ fn disk(saved: Option<(RecordedDisk, &str)>, columns: &Columns, lang: Lang) -> H
         let named = |name, index| bar(format!("{name} {index}"), index, false, columns);
         html! {
             <>
-                { row("of-saved", "raftdb", named("last", last_index), raft_state) }
-                { row("of-saved", "kvdb", named("applied", applied), html! { { format!("truncated {truncated}") } }) }
+                { row("of-saved", heading(Name::RaftDb, lang), named("last", last_index), raft_state) }
+                { row("of-saved", heading(Name::KvDb, lang), named("applied", applied), html! { { format!("truncated {truncated}") } }) }
             </>
         }
     };

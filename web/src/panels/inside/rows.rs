@@ -4,10 +4,12 @@ use std::ops::RangeInclusive;
 
 use yew::prelude::*;
 
+use super::names::name;
 use crate::i18n::Lang;
 use crate::model::entry_text::{GC, NO_OP};
 use crate::model::fitted_text::{columns_of, fitted_key, fitted_value};
 use crate::model::inside::columns::{COLUMNS, Cell, Columns, EntryState};
+use crate::model::inside::names::Name;
 use crate::widgets::term_class;
 
 /// A write with more characters has its key above its value.
@@ -15,28 +17,37 @@ const CELL_CHARS: usize = 6;
 /// The class of something that is so many columns wide.
 const WIDTHS: [&str; COLUMNS + 1] = ["w0", "w1", "w2", "w3", "w4", "w5", "w6"];
 
-pub(super) fn row(class: &'static str, name: &str, columns: Html, note: Html) -> Html {
+pub(super) fn row(class: &'static str, label: Html, columns: Html, note: Html) -> Html {
     html! {
         <div class={classes!("inside-row", class)}>
-            <span>{ name.to_owned() }</span>
+            <span>{ label }</span>
             <div class="inside-columns">{ columns }</div>
             <div class="inside-note">{ note }</div>
         </div>
     }
 }
 
+pub(super) fn heading(what: Name, lang: Lang) -> Html {
+    name(what, lang.inside_name(what))
+}
+
 /// The index of each column. If the log begins further left, the row's name says where.
 pub(super) fn indices(columns: &Columns, first: u64, last: u64) -> Html {
     let label = |column: &RangeInclusive<u64>| match *column.start() {
         index if index < *column.end() => html! { <span class="w1">{ "…" }</span> },
-        index if index == last => html! { <b class="w1">{ format!("last {last}") }</b> },
-        index if index == first => html! { <b class="w1">{ format!("first {first}") }</b> },
+        index if index == last => {
+            html! { <b class="w1">{ name(Name::Last, &format!("last {last}")) }</b> }
+        }
+        index if index == first => {
+            html! { <b class="w1">{ name(Name::First, &format!("first {first}")) }</b> }
+        }
         index => html! { <span class="w1">{ index }</span> },
     };
     let is_labelled = first != last && columns.0.contains(&(first..=first));
-    let elsewhere = if is_labelled { String::new() } else { format!("first {first}") };
-    let (name, note) = if first > last { ("", &*elsewhere) } else { (&*elsewhere, "") };
-    row("of-indices", name, columns.0.iter().map(label).collect(), html! { { note.to_owned() } })
+    let elsewhere = html! { if !is_labelled { { name(Name::First, &format!("first {first}")) } } };
+    let (start, note) =
+        if first > last { (Html::default(), elsewhere) } else { (elsewhere, Html::default()) };
+    row("of-indices", start, columns.0.iter().map(label).collect(), note)
 }
 
 /// The cells of a log. What is compacted, or in a snapshot, is one block.
@@ -91,13 +102,13 @@ fn entry(term: u64, text: &str, state: EntryState, shows_term: bool, lang: Lang)
 
 /// A bar up to the entry that a mark of the log points at.
 pub(super) fn mark(
-    name: &str,
+    label: Html,
     index: u64,
     note: &'static str,
     is_dashed: bool,
     columns: &Columns,
 ) -> Html {
-    row("of-mark", name, bar(index.to_string(), index, is_dashed, columns), html! { { note } })
+    row("of-mark", label, bar(index.to_string(), index, is_dashed, columns), html! { { note } })
 }
 
 pub(super) fn bar(label: String, index: u64, is_dashed: bool, columns: &Columns) -> Html {

@@ -3,27 +3,31 @@
 use raft_sim::internal::inside::SavedState;
 use yew::prelude::*;
 
-use super::rows::{cells, indices, mark, request, row};
+use super::names::name;
+use super::rows::{cells, heading, indices, mark, request, row};
 use crate::i18n::Lang;
 use crate::model::inside::columns::COLUMNS;
 use crate::model::inside::disk::{Disk, StoredKey};
+use crate::model::inside::names::Name;
 use crate::model::inside::{Client, InsideView};
 
 pub(super) fn memory(view: &InsideView, lang: Lang) -> Html {
     let Some(memory) = &view.memory else { return lost_memory(view, lang) };
     let (columns, is_unwritten) = (&view.columns, memory.has_unwritten_snapshot);
     let stabled = if is_unwritten { lang.inside_stabled_later() } else { lang.inside_stabled() };
+    let (term, vote) = lang.inside_term_then_vote(memory.hard);
+    let hard_state = html! { <span>{ name(Name::Term, &term) }{ lang.comma() }{ name(Name::Vote, &vote) }</span> };
     html! {
         <div class="inside-part inside-memory">
             <header>
-                <h3>{ lang.inside_memory() }</h3><small>{ lang.inside_memory_hint() }</small>
-                <span>{ for memory.ticks_left.map(|ticks| lang.inside_timer(view.leads, ticks)) }</span>
+                <h3>{ heading(Name::Memory, lang) }</h3><small>{ lang.inside_memory_hint() }</small>
+                <span>{ for memory.ticks_left.map(|ticks| name(Name::Timer, &lang.inside_timer(view.leads, ticks))) }</span>
             </header>
             { indices(columns, memory.first, memory.last) }
-            { row("of-log", "RaftLog", cells(&memory.cells, lang), html! { { lang.inside_term_and_vote(memory.hard) } }) }
-            { mark("stabled", memory.stabled, stabled, is_unwritten, columns) }
-            { mark("committed", memory.hard.commit, lang.inside_committed(), false, columns) }
-            { mark("applied", memory.applied, lang.inside_applied(), false, columns) }
+            { row("of-log", heading(Name::RaftLog, lang), cells(&memory.cells, lang), hard_state) }
+            { mark(heading(Name::Stabled, lang), memory.stabled, stabled, is_unwritten, columns) }
+            { mark(heading(Name::Committed, lang), memory.hard.commit, lang.inside_committed(), false, columns) }
+            { mark(heading(Name::Applied, lang), memory.applied, lang.inside_applied(), false, columns) }
             { waiting(view, lang) }
         </div>
     }
@@ -54,7 +58,7 @@ fn waiting(view: &InsideView, lang: Lang) -> Html {
         [] => {
             return row(
                 "of-clients",
-                lang.inside_waiting(),
+                heading(Name::Waiting, lang),
                 html! { <small>{ lang.inside_no_client() }</small> },
                 Html::default(),
             );
@@ -65,7 +69,7 @@ fn waiting(view: &InsideView, lang: Lang) -> Html {
     };
     row(
         "of-clients",
-        lang.inside_waiting(),
+        heading(Name::Waiting, lang),
         (1..=COLUMNS).map(column).collect(),
         html! { { note } },
     )
@@ -82,29 +86,29 @@ fn group<'a>(mut clients: impl Iterator<Item = &'a Client>) -> Option<Html> {
 
 pub(super) fn disk(disk: &Disk, lang: Lang) -> Html {
     // An unsynced value follows the durable one.
-    let field = |record: &'static str, name: &str, value: &dyn Fn(SavedState) -> String| {
+    let field = |record: Name, prefix: &str, value: &dyn Fn(SavedState) -> String| {
         let durable = value(disk.state);
         let is_changed = disk.before.is_some_and(|before| value(before) != durable);
         let unsynced = disk.unsynced.map(value).filter(|unsynced| *unsynced != durable);
         html! {
-            <span class={is_changed.then_some("changed")} title={record}>
+            <span class={is_changed.then_some("changed")} title={lang.inside_name(record)}>
                 if is_changed { <i class="fresh" role="img" aria-label={lang.inside_changed()} /> }
-                { name.to_owned() }{ durable }
+                { name(record, &format!("{prefix}{durable}")) }
                 if let Some(unsynced) = unsynced { { " " }<span class="striped">{ "→ " }{ unsynced }</span> }
             </span>
         }
     };
     let raft_state = html! {
         <>
-            { field("RaftLocalState", "", &|state| lang.inside_term_and_vote(state.hard)) }
-            { field("RaftLocalState", "commit ", &|state| state.hard.commit.to_string()) }
+            { field(Name::RaftLocalState, "", &|state| lang.inside_term_and_vote(state.hard)) }
+            { field(Name::RaftLocalState, "commit ", &|state| state.hard.commit.to_string()) }
         </>
     };
     let apply_state = html! {
         <>
-            { field("RaftApplyState", "applied ", &|state| state.applied.to_string()) }
+            { field(Name::RaftApplyState, "applied ", &|state| state.applied.to_string()) }
             if disk.unsynced.unwrap_or(disk.state).truncated > 0 {
-                { field("RaftApplyState", "truncated ", &|state| state.truncated.to_string()) }
+                { field(Name::RaftApplyState, "truncated ", &|state| state.truncated.to_string()) }
             }
         </>
     };
@@ -126,11 +130,11 @@ pub(super) fn disk(disk: &Disk, lang: Lang) -> Html {
     html! {
         <div class="inside-part inside-disk">
             <header>
-                <h3>{ lang.inside_disk() }</h3><small>{ lang.inside_disk_hint() }</small>
+                <h3>{ heading(Name::Disk, lang) }</h3><small>{ lang.inside_disk_hint() }</small>
                 if disk.unsynced.is_some() { <span class="striped">{ lang.inside_unsynced() }</span> }
             </header>
-            { row("of-log", "raftdb", cells(&disk.cells, lang), raft_state) }
-            { row("of-keys", "kvdb", keys, apply_state) }
+            { row("of-log", heading(Name::RaftDb, lang), cells(&disk.cells, lang), raft_state) }
+            { row("of-keys", heading(Name::KvDb, lang), keys, apply_state) }
         </div>
     }
 }

@@ -36,7 +36,7 @@ pub(super) fn head(view: &StepView, props: &LessonViewProps) -> Html {
                     </button>
                 }
                 <LessonMenu panel={panel.clone()} {theme}>{ menu(can_explore, panel) }</LessonMenu>
-                if props.is_large || !panel.session.lesson_returns_to_parked_run() {
+                if props.is_large || !panel.session.lesson_returns_to_parked_run() || panel.session.parked_us().is_none() {
                     <button class="quiet only-icon leave" onclick={panel.does::<MouseEvent>(leave)} aria-label={label} title={label}>
                         { icon(Icon::Close) }
                     </button>

@@ -208,7 +208,10 @@ impl EntrySlot {
         self.element.set_class_name(gap);
         match gap {
             "" => self.element.remove_attribute("title"),
-            "compacted" => self.element.set_attribute("title", lang.in_snapshot()),
+            "compacted" => {
+                self.element.set_attribute("data-label", lang.inside_compacted())?;
+                self.element.set_attribute("title", lang.in_snapshot())
+            }
             _ => self.element.set_attribute("title", lang.not_recorded()),
         }
     }

@@ -132,11 +132,13 @@ fn window_tools(
 fn legend(view: &LogView, lang: Lang) -> Html {
     let replaced = view.lanes.iter().flat_map(|lane| &lane.cells).flatten();
     let replaced = replaced.clone().any(|cell| cell.conflict);
+    let is_compacted = view.lanes.iter().any(|lane| lane.marks.truncated >= view.first);
     html! {
         <p class="legend">
-            // The legend has space for only three items. So if an entry is in conflict, the item
-            // for conflicts replaces the item for terms.
-            if !replaced { <i class="term" aria-hidden="true">{ 1 }</i>{ lang.legend_term() } }
+            // The legend has space for only three items. So the item for conflicts, or that for
+            // compacted entries, replaces the item for terms.
+            if !replaced && is_compacted { <i class="cell compacted" />{ lang.inside_compacted() } }
+            if !replaced && !is_compacted { <i class="term" aria-hidden="true">{ 1 }</i>{ lang.legend_term() } }
             <i class="cell stored" />{ lang.legend_stored() }
             <i class="cell committed end" />{ lang.legend_committed() }
             if replaced { <i class="cell stored doomed" />{ lang.legend_conflict() } }
@@ -195,7 +197,7 @@ fn Grid(props: &GridProps) -> Html {
     html! {
         <div
             class={classes!("grid", class, is_blank.then_some("blank"))}
-            role="grid" aria-label={lang.log_label()} ref={grid}
+            role="grid" translate="no" aria-label={lang.log_label()} ref={grid}
             onclick={select} onkeydown={Callback::from(|event| move_focus(&event))}
         >
             <div class="row indices" role="row">

@@ -137,7 +137,8 @@ impl Session {
     pub(super) async fn finish_recording_action(self: &Rc<Self>, action: RecordingAction) {
         if action == RecordingAction::List {
             self.load_recordings().await;
-        } else if let Some(code) = self.load_deferred_code().await {
+        } else {
+            let code = self.load_deferred_code().await;
             self.remove_recording_notices(|notice| !notice.is_about_shown());
             code.finish(self.run_recording_action(action)).await;
         }

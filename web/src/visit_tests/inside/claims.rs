@@ -3,13 +3,14 @@
 use raft_core::eraftpb::Entry;
 use raft_core::proto::raft_serverpb::{RaftApplyState, RaftLocalState};
 use raft_kv::key_layout;
-use raft_sim::internal::inside::{MessageSummary, Phase, REGION, Reply};
+use raft_sim::internal::inside::{Effect, MessageSummary, Phase, REGION, Reply};
 use raft_sim::{Node, Op, World};
 
 use crate::model::entry_text::{entry_text, entry_text_within};
 use crate::model::inside::InsideView;
 use crate::model::inside::caption::InsideClaim;
 use crate::model::inside::columns::{Cell, EntryState};
+use crate::model::inside::names::Name;
 
 fn on_disk(node: &Node, index: u64) -> Option<Entry> {
     node.disk().raft.get_message(&key_layout::raft_log(REGION, index)).ok()?
@@ -55,6 +56,7 @@ pub(super) fn false_part(view: &InsideView, world: &World) -> Option<&'static st
     let unsent = if ready.is_pending(Phase::Answer) { ready.replies.len() } else { 0 };
     let held = node.work().map(|work| &work.messages);
     let summary = |it| MessageSummary::of(it, it.to_peer.unwrap().store_id);
+    let is_own = |reply: &Reply| world.request(reply.request).is_some_and(|it| it.client == 0);
     let checks = [
         ("memory", view.memory.as_ref().is_none_or(|memory| is_drawn(&memory.cells, in_memory))),
         ("raftdb", !has_honest_disk(node) || is_drawn(&view.disk.cells, on_disk)),
@@ -66,9 +68,35 @@ pub(super) fn false_part(view: &InsideView, world: &World) -> Option<&'static st
                     && held.iter().all(|it| ready.messages.contains(&summary(it)))
             }),
         ),
+        (
+            "reply",
+            view.reply
+                .as_ref()
+                .is_none_or(|(it, _)| is_own(it) || !ready.replies.iter().any(is_own)),
+        ),
+        ("last change", !node.is_up() || has_true_changes(view, world)),
         ("write", !node.is_writing() || ready.is_pending(Phase::Persist)),
     ];
     checks.into_iter().find(|(_, holds)| !holds).map(|(part, _)| part)
+}
+
+/// The last change of a number has led to the number that is shown.
+fn has_true_changes(view: &InsideView, world: &World) -> bool {
+    let Some(memory) = &view.memory else { return true };
+    let shown = [
+        (Name::Term, memory.hard.term),
+        (Name::Committed, memory.hard.commit),
+        (Name::First, memory.first),
+        (Name::Last, memory.last),
+        (Name::Stabled, memory.stabled),
+        (Name::Applied, memory.applied),
+        (Name::Waiting, view.waiting.len() as u64),
+    ];
+    shown.into_iter().all(|(name, value)| {
+        name.last_change(world, view.peer).is_none_or(|(_, change)| {
+            matches!(change.effect, Effect::Number(from, to) if from != to && to == value)
+        })
+    })
 }
 
 pub(super) fn holds(claim: &InsideClaim, view: &InsideView, world: &World) -> bool {
@@ -133,8 +161,9 @@ pub(super) fn holds(claim: &InsideClaim, view: &InsideView, world: &World) -> bo
         }
         Applied(index) => applied == *index,
         Saved(index) => on_disk(node, *index).is_some() && applied < *index,
-        WriteLost => !node.is_up() && (!is_saved || ready.appended.is_some()),
+        CrashedBeforeSaving(_) => !node.is_up() && (!is_saved || ready.appended.is_some()),
+        CrashedBeforeApplying(index) => !node.is_up() && applied < *index,
         ReplyLost { request, .. } => !node.is_up() && is_saved && waits(*request),
-        WriteSurvived(_) => !node.is_up() && is_saved,
+        CrashedAfterSaving(_) => !node.is_up() && is_saved,
     }
 }

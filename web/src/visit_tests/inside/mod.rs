@@ -12,10 +12,11 @@ use crate::i18n::Lang;
 use crate::model::first_run::first_run;
 use crate::model::inside::InsideView;
 use crate::model::inside::caption::InsideClaim;
+use crate::model::inside::names::Name;
 use crate::model::simulation::{PhaseMove, Simulation};
 
 /// What the visits must meet, so that the test cannot pass for lack of cases.
-pub(super) const CASES: [&str; 16] = [
+pub(super) const CASES: [&str; 17] = [
     "crash before Persist",
     "crash before Send",
     "crash before Answer",
@@ -29,13 +30,19 @@ pub(super) const CASES: [&str; 16] = [
     "NotDurable",
     "Replied",
     "OnlyMessages",
-    "WriteLost",
+    "CrashedBeforeSaving",
+    "CrashedBeforeApplying",
     "ReplyLost",
-    "WriteSurvived",
+    "CrashedAfterSaving",
 ];
 
 /// Checks the picture and the caption, and adds the name of the claim to `met`.
-fn look(shown: &World, now: &World, peer: u64, met: &mut BTreeSet<String>) -> InsideView {
+pub(super) fn look(
+    shown: &World,
+    now: &World,
+    peer: u64,
+    met: &mut BTreeSet<String>,
+) -> InsideView {
     let (view, claim) =
         (InsideView::of(shown, peer).unwrap(), InsideClaim::of(shown, now, peer).unwrap());
     let seed = shown.scenario().seed;
@@ -149,6 +156,37 @@ fn each_phase_of_a_first_visit_can_be_reached_both_ways_and_crashed_at() {
     for view in views.iter().rev() {
         simulation.move_in_ready(3, PhaseMove::Back);
         assert_eq!(InsideView::of(simulation.world_inside(3), 3).as_ref(), Some(view));
+    }
+}
+
+#[test]
+fn the_view_rests_on_a_ready_that_saves_while_a_leader_only_serves_writes() {
+    let mut simulation = Simulation::new(&first_run(), false).unwrap();
+    for until_us in (1_000_000..8_000_000).step_by(10_000) {
+        simulation.timeline_mut().run_until(until_us, || true);
+        let ready = &ready_loop(simulation.world(), 3).unwrap().last;
+        let carries_entries = ready.messages.iter().any(|it| it.entries > 0);
+        assert!(ready.has_work_in(Phase::Persist) || carries_entries, "{ready:?}");
+    }
+}
+
+#[test]
+fn each_name_is_explained_in_two_sentences() {
+    let mut world = Simulation::new(&first_run(), false).unwrap().world().clone();
+    world.run_until(12_000_000);
+    for name in Name::ALL {
+        assert_eq!(name.last_change(&world, 3).is_some(), !name.fields().is_empty(), "{name:?}");
+        for lang in Lang::ALL {
+            let change = lang.last_change_of(name, &world, 3).unwrap();
+            for text in [lang.purpose_of(name), &change] {
+                assert!(text.ends_with(lang.full_stop()), "{text}");
+                assert_eq!(
+                    text.matches(". ").chain(text.matches('。').skip(1)).count(),
+                    0,
+                    "{text}"
+                );
+            }
+        }
     }
 }
 

@@ -7,7 +7,7 @@ use raft_sim::{DiskFault, EventKind, HappeningKind, MessageInFlight};
 use super::Oracle;
 use super::past::content;
 use crate::model::narration::{
-    Caption, Claim, Client, Election, Log, Membership, Message, Objection, Outlook,
+    Caption, Claim, Client, Election, Fault, Log, Membership, Message, Objection, Outlook,
 };
 
 /// Returns true if a caption has such a headline, and a reason: any, or the one given.
@@ -47,6 +47,32 @@ impl Oracle {
             }
             _ => None,
         }));
+        demands
+    }
+
+    /// What the headline must be now. It tells a line of the time `at_us`, or else the state.
+    #[rustfmt::skip]
+    pub(super) fn demands_of_headline(&self, caption: &Caption, at_us: Option<u64>) -> Vec<(&'static str, bool)> {
+        let mut demands = Vec::new();
+        if self.is_blind() {
+            return demands;
+        }
+        let is_new = at_us == Some(self.world.now_us());
+        if self.now.iter().any(|(peer, now)| now.leads() && !self.before[peer].leads()) {
+            demands.push(("a new leader is the headline", is_new));
+        }
+        let own = self.world.requests().rfind(|it| it.client == 0 && it.op != raft_sim::Op::OpenSession);
+        let Some(open) = own.filter(|it| it.outcome.is_none()) else { return demands };
+        let is_of_others = match &caption.what {
+            Claim::Client(_) | Claim::Log(Log::Safe { .. } | Log::Commits { .. } | Log::Waits { .. } | Log::Drops { .. }) => !caption.what.is_about(open),
+            _ => false,
+        };
+        // A message that the user has touched is told whatever it does.
+        let has_meddled = self.commands().any(|it| matches!(it, raft_sim::Command::Flight { .. }));
+        demands.push(("the open request is the subject", !is_of_others || has_meddled));
+        if matches!(caption.what, Claim::Fault(Fault::Crashed { .. })) && matches!(open.op, raft_sim::Op::Put { .. }) {
+            demands.push(("a crash tells the fate", matches!(caption.why.first(), Some(Claim::Outlook(Outlook::Write { .. })))));
+        }
         demands
     }
 

@@ -20,7 +20,7 @@ use raft_kv::{PeerStorage, StoreRules, key_layout};
 use raft_sim::{EventKind, HappeningKind, MessageInFlight, Scenario, World};
 
 use crate::model::entry_text::written_pair;
-use crate::model::narration::{Caption, Claim, Log, NamedEntry, Narration, Outcome};
+use crate::model::narration::{Caption, Claim, Log, NamedEntry, Narration, Outcome, Scope};
 use crate::model::way::Way;
 
 #[derive(Clone, Debug, Default)]
@@ -80,6 +80,8 @@ struct Ledger {
     /// The ids of requests.
     called_lost: BTreeSet<u64>,
     refused: BTreeSet<u64>,
+    /// The entries that were said to survive, each with the latest term that had a leader by then.
+    survivors: BTreeMap<(u64, u64), u64>,
     /// `(request, peer, event)`
     replies: BTreeSet<(u64, u64, u64)>,
     /// The ids of messages.
@@ -113,9 +115,24 @@ impl Oracle {
     pub(super) fn of(scenario: &Scenario, shown: &[(u64, Caption)], ways: &[(u64, Way)]) -> Self {
         let mut world = World::new(scenario).unwrap();
         Narration::start(&mut world);
+        let mut oracle = Self::new(world);
+        oracle.check_event();
+        oracle.play(shown, ways);
+        oracle
+    }
+
+    /// Returns true if the picture of `world` bears out all that a caption says about the present.
+    pub(super) fn fits(world: &World, caption: &Caption) -> bool {
+        let mut oracle = Self::new(world.clone());
+        oracle.observe();
+        let is_so = |claim: &Claim| !matches!(claim, Claim::Outlook(it) if !oracle.is_so(it));
+        oracle.is_still_true(&caption.what) && caption.why.iter().chain([&caption.what]).all(is_so)
+    }
+
+    fn new(world: World) -> Self {
         let (before, now, ledger, happenings, proven, tried, counts, faults) = Default::default();
         let kind = EventKind::Tick;
-        let mut oracle = Self {
+        Self {
             world,
             before,
             now,
@@ -127,30 +144,31 @@ impl Oracle {
             tried,
             counts,
             faults,
-        };
-        oracle.check_event();
+        }
+    }
+
+    fn play(&mut self, shown: &[(u64, Caption)], ways: &[(u64, Way)]) {
         let mut ways = ways.iter().peekable();
         for (events, caption) in shown {
-            while oracle.world.events_handled() < *events {
-                let happened = oracle.world.happened();
-                let next = oracle.world.upcoming().unwrap();
-                (oracle.kind, oracle.subject) = (next.kind, next.subject);
+            while self.world.events_handled() < *events {
+                let happened = self.world.happened();
+                let next = self.world.upcoming().unwrap();
+                (self.kind, self.subject) = (next.kind, next.subject);
                 // The page tells a violation in place of a caption.
-                if !oracle.world.step() {
-                    return oracle;
+                if !self.world.step() {
+                    return;
                 }
-                let happenings = oracle.world.happenings_after(happened);
-                oracle.happenings = happenings.map(|it| it.what.clone()).collect();
-                if !oracle.is_idle_tick(next.peer) {
-                    oracle.check_event();
+                let happenings = self.world.happenings_after(happened);
+                self.happenings = happenings.map(|it| it.what.clone()).collect();
+                if !self.is_idle_tick(next.peer) {
+                    self.check_event();
                 }
             }
-            oracle.check_shown(caption);
+            self.check_shown(caption);
             while let Some((_, way)) = ways.next_if(|(at, _)| at == events) {
-                oracle.check_way(way);
+                self.check_way(way);
             }
         }
-        oracle
     }
 
     fn is_idle_tick(&self, peer: u64) -> bool {
@@ -194,11 +212,22 @@ impl Oracle {
         for (outcome, is_told) in self.demands(&told) {
             self.note(outcome, is_told, &told);
         }
+        self.check_headline();
         self.check_outcomes();
         self.check_quorums();
         self.check_happenings();
         if self.kind == EventKind::Command {
             self.tried.clear();
+        }
+    }
+
+    /// Checks the caption that slow motion shows after this event.
+    fn check_headline(&mut self) {
+        let (caption, line) = Narration::caption(&self.world, Scope::Events);
+        let at_us = line.map(|line| line.at_us);
+        self.note("the headline is true", self.is_still_true(&caption.what), &caption);
+        for (demand, is_met) in self.demands_of_headline(&caption, at_us) {
+            self.note(demand, is_met, &caption);
         }
     }
 
@@ -215,6 +244,7 @@ impl Oracle {
                 continue;
             };
             self.note(&name_of(claim), self.is_so(outlook), caption);
+            self.note_promise(outlook);
             if !self.tried.contains(claim) {
                 self.tried.push(claim.clone());
                 if let Some(holds) = self.try_out(outlook) {

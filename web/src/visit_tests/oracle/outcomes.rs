@@ -8,7 +8,9 @@ use raft_sim::{
 
 use super::Oracle;
 use crate::i18n::Lang;
-use crate::model::narration::{Claim, Election, Fate, Gesture, Log, Narration, Outcome, OwnWrite};
+use crate::model::narration::{
+    Ask, Claim, Election, Fate, Gesture, Log, Narration, Outcome, Outlook, OwnWrite,
+};
 use crate::model::request_keys::proposals_of;
 
 impl Oracle {
@@ -40,6 +42,54 @@ impl Oracle {
         self.note("the write comes first", self.lists_open_write(is.first()), &list);
         self.note("the gesture", self.is_gesture(list.gesture), &list);
         self.check_refusals();
+        self.check_survivors();
+    }
+
+    /// Checks what a caption says about the user's write after a crash.
+    pub(super) fn is_fate_now(
+        &self,
+        ask: &Ask,
+        fate: Fate,
+        logs: &[u64],
+        is_guaranteed: bool,
+    ) -> bool {
+        let listed = Narration::outcomes(&self.world).rows.remove(0).outcome;
+        let proposals = proposals_of(self.world.request(ask.request).unwrap());
+        let is_told = |(peer, state): (&u64, &super::PeerState)| {
+            state.role.is_none()
+                || logs.contains(peer) == proposals.iter().any(|it| state.has(it.id))
+        };
+        matches!(listed, Outcome::Write(write) if (&write.ask, write.fate) == (ask, fate))
+            && (matches!(fate, Fate::Done { .. })
+                || self.now.iter().all(is_told)
+                || self.has_ambiguous_entries())
+            && !(is_guaranteed && (self.has_bug() || self.ledger.has_lost_data))
+    }
+
+    /// Remembers that a caption has promised that the user's write survives.
+    pub(super) fn note_promise(&mut self, outlook: &Outlook) {
+        if let Outlook::Write { ask, fate: Fate::Done { index }, is_guaranteed: true, .. } = outlook
+        {
+            let ids = proposals_of(self.world.request(ask.request).unwrap()).iter().map(|it| it.id);
+            let mut committed = ids.filter(|id| self.ledger.committed.contains(&(*index, id.term)));
+            let id = committed.find(|id| id.index == *index).unwrap();
+            let term = self.ledger.leaders.iter().map(|(_, term)| *term).max().unwrap();
+            self.ledger.survivors.insert((id.index, id.term), term);
+        }
+    }
+
+    /// Each later leader has such a write, and so has each peer that commits its index.
+    fn check_survivors(&mut self) {
+        for ((index, term), told_in) in self.ledger.survivors.clone() {
+            let keeps = |state: &super::PeerState| {
+                let must_have = state.commit >= index || state.leads() && state.term > told_in;
+                let has_compacted =
+                    state.commit >= index && state.log.first().is_none_or(|it| it.index > index);
+                !must_have || has_compacted || state.has(EntryId { index, term })
+            };
+            let holds = self.now.values().all(keeps) || self.ledger.has_lost_data;
+            self.note("a write survives", holds, &(index, term));
+        }
     }
 
     fn last_gesture(&self) -> Option<&Command> {

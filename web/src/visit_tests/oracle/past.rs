@@ -155,6 +155,8 @@ impl Oracle {
                 (before[&peer].role.is_some() || by_snapshot) && before[&peer].last != now[&peer].last && (!by_snapshot || got_snapshot()) || self.has_ambiguous_entries()
             }
             Log::HasUpTo { peer, id } => was_committed(id) && !before[&peer].has(id) && (now[&peer].has(id) || now[&peer].commit >= id.index) || self.has_ambiguous_entries(),
+            Log::Compacts { leader, index } => now[&leader].leads() && before[&leader].log.iter().any(|it| it.index <= index) && now[&leader].log.iter().all(|it| it.index > index),
+            Log::EffectStays { peer, index } => self.world.node(peer).unwrap().peer().unwrap().storage().applied_index() >= index,
             Log::NeverCommitted(id) => !was_committed(id),
             Log::Copies { ref entry, .. } | Log::Lacks { ref entry, .. } => was_committed(entry.id) && self.is_named_rightly(entry) && self.is_still_true(&claim.clone().into()),
         }

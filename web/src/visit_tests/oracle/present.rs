@@ -2,12 +2,13 @@
 
 use raft_core::StateRole;
 use raft_core::eraftpb::MessageType;
+use raft_kv::key_layout;
 use raft_sim::{Command, HappeningKind, Op, Scenario, World};
 
 use super::Oracle;
 use super::past::{adds_up, content};
 use crate::model::narration::{
-    Claim, Client, Count, Election, Fault, Log, Membership, Network, Outlook, Reception,
+    Claim, Client, Count, Election, Fault, Log, Membership, NamedEntry, Network, Outlook, Reception,
 };
 
 impl Oracle {
@@ -23,7 +24,8 @@ impl Oracle {
             Claim::Election(Election::Wins { peer, term }) => is(peer, StateRole::Leader, *term),
             Claim::Election(Election::StepsDown { peer }) => !now[peer].leads(),
             Claim::Membership(Membership::Changed { removed, .. }) => now.values().any(|it| it.role.is_some() && !removed.iter().any(|gone| it.members.contains(gone))),
-            Claim::Log(Log::Safe { .. }) => !self.ledger.has_lost_data,
+            Claim::Log(Log::Safe { entry, .. }) => !self.ledger.has_lost_data && self.is_latest_value(entry),
+            Claim::Log(Log::Commits { entry, .. }) => self.is_latest_value(entry) || self.has_ambiguous_entries() || self.has_bug(),
             Claim::Log(Log::Waits { leader, entry, .. }) => now[leader].leads() && now[leader].has(entry.id) && now[leader].commit < entry.id.index,
             Claim::Log(Log::Copies { entry, disks }) => now.keys().all(|it| self.is_on_disk(*it, entry.id).is_none_or(|has| has == disks.contains(it))),
             Claim::Log(Log::Lacks { leader, entry }) => now[leader].leads() && !now[leader].has(entry.id),
@@ -38,6 +40,16 @@ impl Oracle {
             Claim::Fault(Fault::Writer { is_on }) => (world.writes_every_us() > 0) == *is_on,
             _ => true,
         }
+    }
+
+    /// Returns false if a peer has applied a later entry, and shows another value for the key.
+    fn is_latest_value(&self, entry: &NamedEntry) -> bool {
+        let Some((key, value)) = &entry.written else { return true };
+        let peers = self.world.nodes().filter_map(|(_, node)| node.peer());
+        peers.filter(|peer| peer.storage().applied_index() >= entry.id.index).all(|peer| {
+            let stored = peer.kv().get(&key_layout::data("default", key.as_bytes()));
+            stored.is_some_and(|it| it == value.as_bytes())
+        })
     }
 
     pub(super) fn has_network(&self, network: &Network) -> bool {
@@ -85,7 +97,8 @@ impl Oracle {
                 timeout_us < round_trip_us && u64::from(ticks) * node(peer).tick_us() == *timeout_us && now.keys().any(|it| delay(*peer, *it) + delay(*it, *peer) == *round_trip_us)
             }
             Outlook::Candidates(peers) => peers.iter().all(|it| matches!(now[it].role, Some(StateRole::Candidate | StateRole::PreCandidate))),
-            Outlook::NoMajority | Outlook::AwaitsTimeout => is_vacant,
+            Outlook::NoMajority | Outlook::AwaitsTimeout | Outlook::TimersRun => is_vacant,
+            Outlook::Write { ask, fate, logs, is_guaranteed } => self.is_fate_now(ask, *fate, logs, *is_guaranteed),
             Outlook::AwaitsUser => is_vacant && world.scenario().settings.election_tick > 1_000,
             Outlook::ClocksFrozen => now.keys().all(|id| !world.machine_state(*id).unwrap().may_campaign || node(id).is_frozen()),
             Outlook::SentTo { request, peer, reception } => world.request(*request).unwrap().target == *peer && match reception {

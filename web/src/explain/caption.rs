@@ -1,0 +1,36 @@
+//! The words of the caption, for the cluster and for the inside of a peer.
+
+use raft_sim::World;
+
+use crate::i18n::Lang;
+use crate::model::inside::caption::InsideClaim;
+use crate::model::narration::{Caption, Claim, Narration, Outlook, Scope};
+use crate::model::reader::Words;
+
+pub(crate) fn cluster_words(world: &World, scope: Scope, lang: Lang) -> Words {
+    words_of(&Narration::caption(world, scope).0, world, lang)
+}
+
+pub(crate) fn words_of(caption: &Caption, world: &World, lang: Lang) -> Words {
+    let (headline, explanation) = lang.caption(caption);
+    let tells_fate = matches!(caption.why.first(), Some(Claim::Outlook(Outlook::Write { .. })));
+    let is_repeated = tells_fate || matches!(caption.what, Claim::Outlook(_));
+    Words { headline, explanation, is_repeated, is_urgent: Narration::awaits_reply(world) }
+}
+
+/// `shown` may be from the middle of an event. `now` is the world of the timeline.
+pub(crate) fn inside_words(shown: &World, now: &World, peer: u64, lang: Lang) -> Words {
+    let Some(claim) = InsideClaim::of(shown, now, peer) else { return Words::default() };
+    let fate = Narration::fate_of_write(now).filter(|_| claim.is_of_crash());
+    Words {
+        headline: lang.inside_headline(&claim, shown, peer),
+        is_repeated: fate.is_some(),
+        explanation: match fate {
+            // The headline has told the fate already.
+            Some(_) if claim.is_of_own_reply(now) => lang.inside_explanation(&claim),
+            Some(fate) => lang.claim(&fate.into()),
+            None => lang.inside_explanation(&claim),
+        },
+        is_urgent: false,
+    }
+}

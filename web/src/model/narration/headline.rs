@@ -1,0 +1,130 @@
+//! Chooses the caption of a moment.
+//!
+//! The choice depends only on the world and the speed, so the words cannot fall behind the picture.
+//! The newest event is the headline for as long as it is true and recent. While a request of the
+//! user is open, it gives way only to faults, elections and changes of members. To give a reader
+//! time, [`reader`](crate::model::reader) slows the run down.
+
+use raft_core::EntryId;
+use raft_sim::{Request, World};
+
+use super::{Caption, Claim, Client, Election, Importance, Log, Narration, NarrationLine};
+use crate::model::playback::PlaybackClock;
+use crate::model::request_keys::proposals_of;
+
+/// After this much virtual time without news, the caption describes the state of the cluster.
+const NEWS_US: u64 = 1_500_000;
+/// At higher fixed speeds, events follow each other too quickly to be read.
+const EVENTS_SPEED_MAX: f64 = 1.0 / 16.0;
+/// At those speeds, the result of the user's own action stays for this much real time.
+const OWN_NEWS_US: f64 = 4_000_000.0;
+
+/// What captions tell.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Scope {
+    /// Each step, such as a single message. Time stands still.
+    Steps,
+    Events,
+    /// The state of the cluster, and for `own_us` of virtual time what the user has done.
+    State {
+        own_us: u64,
+    },
+}
+
+impl Scope {
+    pub fn of(playback: &PlaybackClock) -> Self {
+        #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "of SPEEDS")]
+        let own_us = (OWN_NEWS_US * playback.speed()) as u64;
+        match playback.is_running() {
+            false => Self::Steps,
+            true if playback.is_slow_motion() || playback.speed() <= EVENTS_SPEED_MAX => {
+                Self::Events
+            }
+            true => Self::State { own_us },
+        }
+    }
+}
+
+impl Narration {
+    /// The caption for the moment of `world`, and the line that it tells.
+    pub fn caption(world: &World, scope: Scope) -> (Caption, Option<&NarrationLine>) {
+        let is_current = |line: &&NarrationLine| line.caption.what.is_current(world);
+        let step = Self::step(world)
+            .filter(|step| scope == Scope::Steps && step.at_us == world.now_us())
+            .filter(is_current);
+        let of_open_request = || {
+            let request = Self::own_request(world).filter(|request| request.outcome.is_none())?;
+            Self::lines(world).filter(|line| line.caption.what.is_about(request)).find(is_current)
+        };
+        match step.or_else(|| news(world, scope)).or_else(of_open_request) {
+            Some(line) => (line.caption.with_outlook(world), Some(line)),
+            None => (Caption::of_state(world), None),
+        }
+    }
+}
+
+/// The line of the latest moment with news, if it is recent and still true.
+fn news(world: &World, scope: Scope) -> Option<&NarrationLine> {
+    // A recording has no caption for its state.
+    let (only_own, recent_us) = match scope {
+        _ if world.recording().is_some() => (false, u64::MAX),
+        Scope::State { own_us } => (true, own_us),
+        Scope::Steps | Scope::Events => (false, NEWS_US),
+    };
+    let is_win =
+        |line: &NarrationLine| matches!(line.caption.what, Claim::Election(Election::Wins { .. }));
+    let lines = || {
+        let recent = Narration::lines(world).take_while(|it| world.now_us() - it.at_us < recent_us);
+        recent.filter(|line| line.is_headline && (!only_own || line.is_own || is_win(line)))
+    };
+    let at_us = lines().next()?.at_us;
+    lines()
+        .take_while(|line| line.at_us == at_us)
+        .filter(|line| line.caption.what.is_current(world))
+        .max_by_key(|it| (it.is_gesture.then_some(it.event), it.is_own, it.importance, it.number))
+        .filter(|line| !only_own || line.is_own)
+}
+
+impl NarrationLine {
+    /// Decides whether a new line becomes the headline. `own` is the user's last request.
+    pub(super) fn classify(&mut self, own: Option<&Request>) {
+        let what = &self.caption.what;
+        self.is_own = self.is_gesture
+            || self.importance == Importance::Fault
+            || own.is_some_and(|request| what.is_about(request));
+        let is_of_leadership = matches!(what, Claim::Election(_) | Claim::Membership(_));
+        // The picture says enough about a request that the automatic client sends.
+        let is_news = self.importance != Importance::Request
+            && (is_of_leadership || own.is_none_or(|request| request.outcome.is_some()));
+        self.is_headline = self.is_own || is_news;
+    }
+}
+
+impl Claim {
+    /// Returns true if this headline tells of `request`, or of an entry that was made of it.
+    pub fn is_about(&self, request: &Request) -> bool {
+        use Client::{Answered, Asks, GivesUp, Reads, Retries, TurnedAway};
+        use Log::{Commits, Drops, Safe, Waits};
+        match self {
+            Self::Client(
+                Asks(ask)
+                | Answered(ask)
+                | GivesUp(ask)
+                | Reads { ask, .. }
+                | Retries { ask, .. }
+                | TurnedAway { ask, .. },
+            ) => ask.request == request.id,
+            Self::Log(
+                Safe { entry, .. }
+                | Commits { entry, .. }
+                | Waits { entry, .. }
+                | Drops { entry, .. },
+            ) => is_entry_of(request, entry.id),
+            _ => false,
+        }
+    }
+}
+
+pub(super) fn is_entry_of(request: &Request, id: EntryId) -> bool {
+    proposals_of(request).iter().any(|proposal| proposal.id == id)
+}
