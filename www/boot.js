@@ -164,7 +164,10 @@
   // This key is in sessionStorage from an automatic reload until the program starts. It prevents a
   // second automatic reload.
   var ANEW = "raft-playground-anew";
+  var hasStarted = false;
   function mayLoadAnew() {
+    // A part that a link needs fails after the start, when the key is gone.
+    if (hasStarted) return false;
     try {
       if (sessionStorage.getItem(ANEW)) return false;
       sessionStorage.setItem(ANEW, "1");
@@ -174,6 +177,7 @@
     }
   }
   addEventListener("TrunkApplicationStarted", function () {
+    hasStarted = true;
     try {
       sessionStorage.removeItem(ANEW);
     } catch (_) {

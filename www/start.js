@@ -1,6 +1,6 @@
 // Loads the wasm program and shows the progress. Refuses a program whose hash is not the published
-// one. Registers the service worker, which caches the page. `boot.js` shows the errors of this
-// script.
+// one. Then loads the deferred code, and registers the service worker, which caches the page.
+// `boot.js` shows the errors of this script.
 //
 // `cargo xtask dist` describes the release in attributes of <html>. A development build has no hash
 // there, so this script checks no hash and registers no service worker.
@@ -281,6 +281,60 @@ function serviceWorkers() {
   }
 }
 
+/**
+ * Lets the program work beside a browser's translator.
+ *
+ * A translator replaces text nodes by its own nodes, and may merge or reorder them. yew still holds
+ * the old ones. So before yew touches one, this undoes what the translator did to its parent. The
+ * translator then sees new text, and translates that.
+ */
+function tolerateTranslators() {
+  const { insertBefore, removeChild } = Node.prototype;
+  /** @type {WeakMap<Node, MutationRecord[]>} For a removed node, all that its parent went through then. */
+  const removals = new WeakMap();
+  /** @type {(record: MutationRecord) => boolean} */
+  const removesProse = ({ target, removedNodes }) =>
+    target.translate && [...removedNodes].some((node) => node instanceof Text);
+  new MutationObserver((records) => {
+    for (const parent of new Set(records.filter(removesProse).map(({ target }) => target))) {
+      const changes = records.filter(({ target }) => target === parent);
+      for (const { removedNodes } of changes) for (const node of removedNodes) removals.set(node, changes);
+    }
+  }).observe(document.body, { childList: true, subtree: true });
+
+  /** @param {Node | null} node */
+  const putBack = (node) => {
+    // An inline element may have left the document with its text.
+    if (node?.isConnected === false) putBack(node.parentNode);
+    const changes = node && removals.get(node);
+    if (!changes?.length || node.parentNode === changes[0].target) return;
+    for (const { target, addedNodes, removedNodes, nextSibling } of changes.splice(0).reverse()) {
+      for (const added of addedNodes) if (added.parentNode === target) removeChild.call(target, added);
+      putBack(nextSibling);
+      const next = nextSibling?.parentNode === target ? nextSibling : null;
+      for (const removed of removedNodes) if (!removed.contains(target)) insertBefore.call(target, removed, next);
+    }
+  };
+  // Whatever else a translator has done, these two must not throw.
+  Node.prototype.insertBefore = function (node, next) {
+    putBack(next ?? this);
+    putBack(node);
+    return insertBefore.call(this, node, next?.parentNode === this ? next : null);
+  };
+  Node.prototype.removeChild = function (node) {
+    putBack(node);
+    return node.parentNode ? removeChild.call(node.parentNode, node) : node;
+  };
+  const nodeValue = Object.getOwnPropertyDescriptor(Node.prototype, "nodeValue");
+  Object.defineProperty(Node.prototype, "nodeValue", {
+    ...nodeValue,
+    set(text) {
+      putBack(this);
+      nodeValue.set.call(this, text);
+    },
+  });
+}
+
 async function start() {
   const bindings = import(at(parts.module)).catch((cause) => Promise.reject(failure(cause)));
   const [{ default: init }, module] = await Promise.all([bindings, load()]);
@@ -291,14 +345,20 @@ async function start() {
   window.raftEditorWorker = () =>
     new Worker(scriptUrl(`${editorFolder}worker.js`), { type: "module", name: "checks" });
   const container = serviceWorkers();
+  window.raftFailedToLoad = (error) => dispatchEvent(new CustomEvent("raft-failed", { detail: failure(error) }));
+  tolerateTranslators();
   if (release.deferred) window.raftDeferredCode = once(() => linkDeferredCode(started));
   const started = init({ module_or_path: module });
+  // The first click should not wait. After a failure, whatever needs the code loads it again.
+  const deferredCode = window.raftDeferredCode?.().catch(() => {});
   const wasm = await started;
   performance.mark("raft-started");
   dispatchEvent(new CustomEvent("TrunkApplicationStarted", { detail: { wasm } }));
   const embedded = new URLSearchParams(location.search).get("embed") === "1";
   // `raft-sim open` needs no network. A cached page would only hide that of a newer `raft-sim`.
   if (!release.wasmSha256 || embedded || release.raftSim !== undefined) return;
+  // The service worker's downloads would slow that one down.
+  await deferredCode;
   // Some browsers cannot cache the page, for example in private mode. The page still works.
   if (container) await keep(container).catch((error) => tellKept(String(error)));
   else tellKept("no service workers");

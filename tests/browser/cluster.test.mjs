@@ -119,6 +119,15 @@ test("on a first visit a client writes, and the page suggests to cut the network
   await assertSound(page, browser);
 });
 
+test("in slow motion, the headline tells of a leader in the frame that draws its crown", async (t) => {
+  const { page } = await start(t, "");
+  const headline = await page.evaluate(async () => {
+    while (!document.querySelector(".ring [aria-label*=', leader']")) await new Promise(requestAnimationFrame);
+    return document.querySelector(".sentence .what").textContent;
+  });
+  assert.match(headline, /^Peer 3 leads/);
+});
+
 test("time stands still when paused, and moves by step and by tick", async (t) => {
   const { browser, page } = await start(t, "?seed=7&paused=1");
   const before = await state(page);
@@ -128,7 +137,7 @@ test("time stands still when paused, and moves by step and by tick", async (t) =
   assert.equal((await state(page)).events_handled, before.events_handled);
   await page.getByRole("button", { name: "Step forward" }).click();
   assert.ok((await state(page)).peers.some((peer) => peer.role === "candidate"));
-  await page.locator(".sentence").getByText(/Its election timeout.* out/i).waitFor();
+  await page.locator(".sentence").getByText(/Its election timeout starts term/i).waitFor();
   await page.getByRole("button", { name: "Back one step" }).click();
   await until(page, (state, events) => state.events_handled === events, before.events_handled);
   const now = (await state(page)).now_us;

@@ -1,4 +1,4 @@
-// What a visitor gets before the program, and what is loaded only on first use.
+// What a visitor gets before the program, and what is loaded after it.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -12,6 +12,9 @@ import { serve } from "./lib/server.mjs";
 
 const DEFERRED = /deferred.*\.wasm$/;
 
+/** Resolves to the page's request for the deferred code, which then waits. */
+const held = (page) => new Promise((resolve) => void page.route(DEFERRED, resolve, { times: 1 }));
+
 test("the page says what Raft is before its program arrives", async (t) => {
   for (const [locale, question] of Object.entries({ en: "What is Raft?", zh: "什么是 Raft？" })) {
     const page = await (await launch(t, { locale })).context.newPage();
@@ -22,14 +25,16 @@ test("the page says what Raft is before its program arrives", async (t) => {
   }
 });
 
-test("the cluster needs no deferred code, and a first recording opens offline", async (t) => {
+test("the deferred code comes before the service worker, and a first recording opens offline", async (t) => {
   const browser = await launch(t, { serviceWorkers: "allow" });
   const page = await browser.context.newPage();
+  const asked = held(page);
   await page.goto(`${await serve(t)}?speed=16`);
   await page.locator(".try").first().waitFor();
   await leader(page);
-  const loaded = await page.evaluate("performance.getEntriesByType('resource').map(({ name }) => name).join()");
-  assert.doesNotMatch(loaded, /deferred/);
+  assert.equal(await page.evaluate("navigator.serviceWorker.getRegistration()"), undefined);
+  await (await asked).continue();
+  await page.unroute(DEFERRED);
   await kept(page);
   await browser.context.setOffline(true);
   await page.reload();
@@ -43,14 +48,17 @@ test("a tool, a dialog, a lesson and the console each wait for their code", asyn
   const ways = [
     [(page) => page.locator(".try", { hasText: "Look inside" }).click(), ".inside"],
     [(page) => press(page, "New run"), "dialog .window-body"],
-    [(page) => page.goto(`${url}?scene=replication`), ".lesson [data-focus]:focus"],
+    [(page) => page.keyboard.press("l"), ".lesson [data-focus]:focus"],
     [(page) => page.keyboard.press("k"), "form.ask textarea:focus"],
   ];
   for (const [act, shown] of ways) {
     const page = await browser.context.newPage();
+    const asked = held(page);
     await page.goto(`${url}?paused=1&memory=1`);
     await page.locator(".try").first().waitFor();
     await act(page);
+    await page.locator(".deferred").first().waitFor();
+    await (await asked).continue();
     await page.locator(shown).waitFor();
     await page.close();
   }
@@ -64,7 +72,7 @@ test("deferred code that is not the published one is refused, and can be loaded 
   await browser.context.route(DEFERRED, (/** @type {import("playwright-core").Route} */ route) => route.fulfill({ body }));
   const linked = await browser.context.newPage();
   await linked.goto(`${url}#recording=example`);
-  await linked.getByText(/code for recordings.* not .*loaded/i).waitFor();
+  await linked.locator("#failed").getByText(/code for recordings.* not .*loaded/i).waitFor();
   assert.match(linked.url(), /#recording=example$/);
 
   const page = await browser.context.newPage();
@@ -73,6 +81,19 @@ test("deferred code that is not the published one is refused, and can be loaded 
   await drop(page, { "a.jsonl": recording("TestLate") });
   await page.locator(".notice").getByText("could not be loaded").waitFor();
   await browser.context.unroute(DEFERRED);
-  await press(page, "Try again");
+  await press(page.locator(".deferred"), "Try again");
   await page.locator(".your-raft").waitFor();
+  await press(page.locator(".notice"), "Try again");
+  await shown(page, "TestLate");
+});
+
+test("a link to a lesson that cannot be loaded offers to load it again", async (t) => {
+  const browser = await launch(t);
+  await browser.context.route(/gallery/, (route) => route.fulfill({ status: 503 }));
+  const page = await browser.context.newPage();
+  await page.goto(`${await serve(t)}?scene=replication`);
+  await page.locator("#failed").waitFor();
+  await browser.context.unroute(/gallery/);
+  await press(page, "Reload");
+  await page.locator(".lesson").waitFor();
 });
