@@ -20,15 +20,16 @@ const START_TIMEOUT_MS = 30_000;
 
 /**
  * Starts Chromium for the test `t`, at whose end it is closed. With `profile`, a folder, what the
- * page stores outlives this browser and is there for the next one; without, it does not. Further
- * options are Playwright's for a browser context, such as `viewport` or `colorScheme`.
+ * page stores outlives this browser and is there for the next one; without, it does not. `whole`
+ * asks for all of Chromium, for what its headless shell lacks. Further options are Playwright's for
+ * a browser context, such as `viewport` or `colorScheme`.
  *
  * `errors` collects, as one line each, everything that a page should not do: errors on the
  * console, uncaught exceptions, requests that fail. A test ends by asserting that it is empty.
  */
-export async function launch(t, { profile, ...contextOptions } = {}) {
+export async function launch(t, { profile, whole, ...contextOptions } = {}) {
   // What the page keeps for later visits is for the tests of that; they say `allow`.
-  const { browser, context } = await start(profile, { serviceWorkers: "block", ...contextOptions });
+  const { browser, context } = await start(profile, whole, { serviceWorkers: "block", ...contextOptions });
   const errors = [];
   watch(context, errors);
   const close = async () => {
@@ -48,8 +49,8 @@ export async function launch(t, { profile, ...contextOptions } = {}) {
   };
 }
 
-async function start(profile, contextOptions) {
-  const options = { executablePath: await executable(), headless: true, args: ARGS };
+async function start(profile, whole, contextOptions) {
+  const options = { executablePath: await executable(whole), headless: true, args: ARGS };
   if (profile) {
     const both = { ...options, ...contextOptions };
     const context = await chromium.launchPersistentContext(profile, both);
@@ -110,11 +111,12 @@ function signal(pid) {
   }
 }
 
-/** `CHROMIUM`, else the first one on `PATH`. */
-export async function executable() {
-  if (process.env.CHROMIUM) return process.env.CHROMIUM;
+/** `CHROMIUM`, else the first one on `PATH`. With `whole`, the headless shell does not count. */
+export async function executable(whole = false) {
+  const fits = (name) => !(whole && name.includes("headless-shell"));
+  if (process.env.CHROMIUM && fits(process.env.CHROMIUM)) return process.env.CHROMIUM;
   const folders = (process.env.PATH ?? "").split(delimiter);
-  for (const file of NAMES.flatMap((name) => folders.map((folder) => join(folder, name)))) {
+  for (const file of NAMES.filter(fits).flatMap((name) => folders.map((folder) => join(folder, name)))) {
     if (await access(file, constants.X_OK).then(() => true, () => false)) return file;
   }
   throw new Error("no Chromium on PATH; install one, or name it in the variable CHROMIUM");

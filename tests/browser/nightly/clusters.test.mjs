@@ -72,7 +72,7 @@ test("a cluster goes into a file and comes back as one of its own; other files a
   const damaged = Buffer.from(bytes);
   damaged[damaged.length >> 1] ^= 1;
   await choose(damaged);
-  await dialog.getByText(/not .*checksum/).waitFor();
+  await dialog.getByText(/fails its checksum/).waitFor();
   assert.equal(await dialog.getByRole("listitem").count(), 1);
 
   await choose(bytes);

@@ -151,7 +151,7 @@ test("who clears the site's data is offered no newer version", async (t) => {
 });
 
 test("two deployments on one origin are two apps", async (t) => {
-  const browser = await launchKeeping(t);
+  const browser = await launch(t, { serviceWorkers: "allow", whole: true });
   const id = async (base) => {
     const page = await open(browser, await serve(t, { base }), QUERY);
     const session = await browser.context.newCDPSession(page);

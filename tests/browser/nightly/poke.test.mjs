@@ -44,7 +44,7 @@ test("everything can be done to a peer, and only what makes sense is offered", a
   const item = (name) => menu.getByRole("menuitem", { name, exact: true });
   const role = (role) => ({ request: { client: 0, op: { members: { changes: [{ store: id, role }] } }, to: null } });
   for (const [names, command] of [
-    [["Role", "Transfer leadership"], { request: { client: 0, op: { transfer_leader: { to: id } }, to: null } }],
+    [["Role", `Transfer leadership to ${id}`], { request: { client: 0, op: { transfer_leader: { to: id } }, to: null } }],
     [["Role", "Demote to learner"], role("learner")],
     [[`Pause peer ${id}`], { pause: { peer: id } }],
     [[`Resume peer ${id}`], { resume: { peer: id } }],
