@@ -2,7 +2,8 @@
 //! commands do not have to wait until it is compiled.
 
 use std::process::Command;
-use std::time::Instant;
+use std::thread;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
 
@@ -19,7 +20,7 @@ pub(crate) fn tool(project: &Project) -> Command {
         println!("compiling the playground's build tool (about a minute, first run only)");
     }
     let mut cargo = project.cargo();
-    cargo.args(["run", "--quiet"]).args(TOOL).arg("--");
+    cargo.args(["run"]).args(TOOL).arg("--");
     cargo
 }
 
@@ -44,12 +45,21 @@ pub(crate) fn prepare(project: &Project) -> Result<()> {
     println!("compiling the playground and its build tool (a few minutes, first run only)");
     let start = Instant::now();
     let mut page = project.cargo();
-    page.args(["build", "--package", "raft-web", "--package", "raft-checks"]);
+    page.args(["build", "--package", "raft-web", "--bin", "raft-web"]);
     page.args(["--target", rust::WASM, "--profile", "page-dev"]);
     let mut page = page.spawn().context("cannot start cargo")?;
-    let tool = project.cargo().args(["build", "--quiet"]).args(TOOL).status()?;
+    let tool = project.cargo().arg("build").args(TOOL).status()?;
     println!("compiled the tool in {} s", start.elapsed().as_secs());
-    page.wait()?;
+    // One crate can take minutes.
+    for tick in 1_u32.. {
+        if page.try_wait()?.is_some() {
+            break;
+        }
+        if tick % 300 == 0 {
+            println!("  still compiling after {} s", start.elapsed().as_secs());
+        }
+        thread::sleep(Duration::from_millis(100));
+    }
     ensure!(tool.success(), "failed to compile the playground's build tool");
     Ok(())
 }

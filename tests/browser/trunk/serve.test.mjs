@@ -40,5 +40,8 @@ test("trunk builds and serves the page", async (t) => {
   const page = await open(browser, url);
   await leader(page);
   assert.match(await (await fetch(`${url}manual/contents.html`)).text(), /<h1 id="manual">/);
+  for (const name of ["raft-worker.js", "raft-worker_bg.wasm", "editor/index.js", "gallery.txt", "mit/recorder.go"]) {
+    assert.doesNotMatch((await fetch(url + name)).headers.get("content-type"), /html/, name);
+  }
   assert.deepEqual(browser.errors, []);
 });

@@ -40,16 +40,19 @@ fn repository_in(variable: impl Fn(&str) -> Option<String>) -> Option<String> {
     Some(url.trim_end_matches('/').to_owned())
 }
 
-/// The files of the manual by their paths in the page. `root` is the folder of the repository.
-/// Links to source files lead to `repository`. Without it they lead to copies.
+/// The [`pages`] and all files that they need, by their paths in the page. `root` is the folder of
+/// the repository.
 ///
 /// # Errors
-/// A file cannot be read, or the list of contents is malformed.
-pub fn files(root: &Path, repository: Option<&str>) -> Result<BTreeMap<String, Vec<u8>>> {
+/// A file cannot be read.
+pub fn files<'a>(
+    root: &Path,
+    pages: impl IntoIterator<Item = (&'a str, &'a str)>,
+) -> Result<BTreeMap<String, Vec<u8>>> {
     let read =
         |path: &str| fs::read(root.join(path)).with_context(|| format!("cannot read {path}"));
     let mut files = BTreeMap::new();
-    for (name, html) in pages(&sources(root)?, repository)? {
+    for (name, html) in pages {
         for picture in html.split("src=\"pictures/").skip(1) {
             let path = format!("pictures/{}", picture.split('"').next().unwrap_or_default());
             files.insert(path.clone(), read(&format!("docs/{path}"))?);
@@ -60,7 +63,7 @@ pub fn files(root: &Path, repository: Option<&str>) -> Result<BTreeMap<String, V
                 files.insert(format!("{folder}/{path}.txt"), read(path)?);
             }
         }
-        files.insert(name, html.into());
+        files.insert(name.into(), html.into());
     }
     let style = [read("www/style/tokens.css")?, read("www/manual/manual.css")?].concat();
     files.insert("manual.css".into(), style);
@@ -71,7 +74,10 @@ pub fn files(root: &Path, repository: Option<&str>) -> Result<BTreeMap<String, V
 }
 
 /// The text of each Markdown file that has not moved, by its path from `root`.
-fn sources(root: &Path) -> Result<BTreeMap<String, String>> {
+///
+/// # Errors
+/// A file cannot be read.
+pub fn sources(root: &Path) -> Result<BTreeMap<String, String>> {
     let mut paths = links::OTHER_PAGES.map(str::to_owned).to_vec();
     for folder in Language::ALL.map(Language::folder) {
         for file in
@@ -89,8 +95,12 @@ fn sources(root: &Path) -> Result<BTreeMap<String, String>> {
     paths.into_iter().map(read).collect()
 }
 
-/// The name and the HTML of each page.
-fn pages(
+/// The name and the HTML of each page. Links to source files lead to `repository`. Without it they
+/// lead to copies.
+///
+/// # Errors
+/// The list of contents is malformed.
+pub fn pages(
     sources: &BTreeMap<String, String>,
     repository: Option<&str>,
 ) -> Result<Vec<(String, String)>> {

@@ -5,16 +5,21 @@
 //! says what to install.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::fs;
+use std::path::Path;
 use std::process::Command;
 use std::time::Instant;
-use std::{env, fs};
 
 use anyhow::{Context as _, Result, ensure};
 use bytes::Bytes;
 
 use crate::checksum::Checksum;
 use crate::program::{self, Profile};
+use crate::reuse;
+
+const FOLDER: &str = "web/editor";
+/// What the bundle is made of in that folder.
+const SOURCES: [&str; 3] = ["bundle.mjs", "package-lock.json", "src"];
 
 /// Takes the place of `web/editor/src/index.js`.
 const STAND_IN: &str = "export const missing = \"Node.js\";\n";
@@ -29,7 +34,6 @@ impl Editor {
     /// # Errors
     /// A script has a mistake, or a release cannot get its tools.
     pub(crate) fn build(linked: &Path, profile: Profile) -> Result<Self> {
-        let start = Instant::now();
         match node("install.mjs", &[]) {
             Ok(()) => {}
             Err(error) if profile == Profile::Release => return Err(error),
@@ -41,13 +45,19 @@ impl Editor {
         }
         let [bindings, bundled] = ["checks", "editor"].map(|name| linked.with_file_name(name));
         program::bind(&linked.with_file_name("raft_checks.wasm"), &bindings, profile)?;
-        node("bundle.mjs", &[&bindings, &bundled])?;
+        let sources = SOURCES.map(|name| Path::new(FOLDER).join(name));
+        let bound = ["raft_checks.js", "raft_checks_bg.wasm"].map(|name| bindings.join(name));
+        reuse::make_once(&bundled, &reuse::listing(&[&sources[..], &bound].concat())?, || {
+            let start = Instant::now();
+            node("bundle.mjs", &[&bindings, &bundled])?;
+            program::done("built the editor", start);
+            Ok(())
+        })?;
         let mut files = BTreeMap::new();
         for file in fs::read_dir(&bundled)? {
             let file = file?;
             files.insert(file.file_name().display().to_string(), program::read(&file.path())?);
         }
-        program::done("built the editor", start);
         if profile == Profile::Release {
             let small = program::optimise(&bindings.join("raft_checks_bg.wasm"))?;
             files.insert("checks.wasm".into(), program::read(&small)?);
@@ -62,29 +72,14 @@ impl Editor {
         format!("editor-{}", Checksum::new(checksums.as_bytes()).short())
     }
 
-    pub(crate) fn files(&self) -> impl Iterator<Item = (&String, &Bytes)> {
-        self.0.iter()
+    pub(crate) fn files_in(self, folder: &str) -> impl Iterator<Item = (String, Bytes)> {
+        self.0.into_iter().map(move |(name, bytes)| (format!("{folder}/{name}"), bytes))
     }
-}
-
-/// Writes the editor into the folder in which trunk assembles the page.
-///
-/// # Errors
-/// As [`Editor::build`], or trunk has not started this program.
-pub(crate) fn add_for_trunk() -> Result<()> {
-    let page = env::var_os("TRUNK_STAGING_DIR").context("must be run as a trunk hook")?;
-    let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
-    // Compile as trunk has, to reuse its build. The rest must work without `wasm-opt`.
-    let profile = if is_release { Profile::Release } else { Profile::Development };
-    let editor = Editor::build(&program::compile(profile)?, Profile::Development)?;
-    let folder = PathBuf::from(page).join("editor");
-    fs::create_dir_all(&folder)?;
-    editor.files().try_for_each(|(name, bytes)| Ok(fs::write(folder.join(name), bytes)?))
 }
 
 /// Runs a script of the folder `editor`.
 fn node(script: &str, args: &[&Path]) -> Result<()> {
-    let status = Command::new("node").arg(Path::new("web/editor").join(script)).args(args).status();
-    ensure!(status.context("cannot start Node.js")?.success(), "web/editor/{script} failed");
+    let status = Command::new("node").arg(Path::new(FOLDER).join(script)).args(args).status();
+    ensure!(status.context("cannot start Node.js")?.success(), "{FOLDER}/{script} failed");
     Ok(())
 }

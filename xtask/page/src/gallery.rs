@@ -1,8 +1,8 @@
 //! Joins the built-in lessons and puzzles into one file, which the page loads after its start.
 
 use std::fmt::Write as _;
-use std::path::{Path, PathBuf};
-use std::{env, fs};
+use std::fs;
+use std::path::Path;
 
 use anyhow::{Context as _, Result};
 
@@ -32,15 +32,6 @@ pub(crate) fn text(sources: &Path) -> Result<String> {
         }
     }
     Ok(text)
-}
-
-/// Writes the file into the folder in which trunk assembles the page.
-///
-/// # Errors
-/// As [`text`], or trunk has not started this program.
-pub(crate) fn add_for_trunk() -> Result<()> {
-    let page = env::var_os("TRUNK_STAGING_DIR").context("must be run as a trunk hook")?;
-    Ok(fs::write(PathBuf::from(page).join(NAME), text(Path::new("web/src"))?)?)
 }
 
 #[cfg(test)]

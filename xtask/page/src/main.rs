@@ -5,8 +5,7 @@
 //!   again when a file changes;
 //! - `raft-page dist FOLDER SEEDS` writes the release into `FOLDER`. `SEEDS` is the range of
 //!   simulator seeds that CI tests; the page shows it.
-//! - `raft-page gallery`, `recorder` and `editor`, hooks of `Trunk.toml`, add the lessons and
-//!   puzzles, the recorder for 6.824, and the editor to trunk's page.
+//! - `raft-page trunk`, the hook of `Trunk.toml`, adds the parts that trunk does not build.
 //!
 //! `sim/build.rs` runs `raft-page install FOLDER`, which is like `dist`, but quicker, and needs only Rust.
 
@@ -21,13 +20,16 @@ use crate::program::Profile;
 mod checksum;
 mod editor;
 mod gallery;
+mod later;
+mod manual;
 mod page;
 mod program;
 mod recorder;
 mod release;
+mod reuse;
 mod serve;
-mod sources;
 mod split;
+mod trunk;
 
 fn main() -> ExitCode {
     match run() {
@@ -48,11 +50,9 @@ fn run() -> Result<()> {
             let profile = if has("--release") { Profile::Release } else { Profile::Development };
             serve::serve(port.parse()?, profile, has("--open"))
         }
-        ["gallery"] => gallery::add_for_trunk(),
         ["dist", folder, seeds] => release::build(Path::new(folder), seeds, Profile::Release),
         ["install", folder] => release::build(Path::new(folder), "", Profile::Installed),
-        ["recorder"] => recorder::add_for_trunk(),
-        ["editor"] => editor::add_for_trunk(),
+        ["trunk"] => trunk::add_parts(),
         _ => bail!("use `cargo xtask serve` or `cargo xtask dist`"),
     }
 }

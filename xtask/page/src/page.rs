@@ -10,7 +10,6 @@ use bytes::Bytes;
 pub(crate) use raft_server::INDEX;
 
 use crate::checksum::Checksum;
-use crate::editor::Editor;
 use crate::program::Program;
 use crate::{gallery, recorder};
 
@@ -40,40 +39,18 @@ const POLICY: [&str; 12] = [
 const FORBIDDEN: [&str; 7] =
     ["<script>", "<style", " style=\"", " onclick=\"", " onload=\"", " onerror=\"", "javascript:"];
 
-/// Builds the page with its editor and its manual from the current folder, which is the repository.
-///
-/// # Errors
-/// As [`assemble`].
-pub(crate) fn with_manual(
-    program: &Program,
-    editor: &Editor,
-    attributes: &[(&str, String)],
-) -> Result<Files> {
-    let repository = raft_manual::repository();
-    let manual = raft_manual::files(Path::new("."), repository.as_deref())?;
-    let mut attributes = attributes.to_vec();
-    attributes.extend(repository.map(|url| ("data-repository", url.replace('"', "%22"))));
-    let folder = editor.folder();
-    attributes.push(("data-editor", format!("./{folder}/")));
-    let mut files = Files::new();
-    if let Some(wasm) = &program.deferred_wasm {
-        let deferred = add_hashed(&mut files, "raft-web_deferred.wasm", wasm.clone());
-        attributes.push(("data-deferred", format!("./{}", deferred.name)));
-        attributes.push(("data-deferred-integrity", deferred.checksum.integrity()));
-    }
-    files.extend(assemble(Path::new("www"), program, &attributes)?);
-    files.extend(editor.files().map(|(name, bytes)| (format!("{folder}/{name}"), bytes.clone())));
-    files.extend(manual.into_iter().map(|(name, bytes)| (name, bytes.into())));
-    Ok(files)
-}
-
-/// Builds all files of the page from the folder `www` and from `program`. `attributes` describe the
-/// build and are added to `<html>`.
+/// Builds the page's own files from the folder `www` and from `program`. `attributes` describe the
+/// build and are added to `<html>`. Without a `worker`, the page expects the one of [`later`](crate::later).
 ///
 /// # Errors
 /// A file cannot be read, or `index.html` has something that this function or the policy does not
 /// allow.
-fn assemble(www: &Path, program: &Program, attributes: &[(&str, String)]) -> Result<Files> {
+pub(crate) fn assemble(
+    www: &Path,
+    program: &Program,
+    worker: Option<&Program>,
+    attributes: &[(&str, String)],
+) -> Result<Files> {
     let html = without_comments(&read_text(www, INDEX)?)?;
     if let Some(text) = FORBIDDEN.iter().find(|text| html.contains(**text)) {
         bail!(
@@ -89,9 +66,16 @@ fn assemble(www: &Path, program: &Program, attributes: &[(&str, String)]) -> Res
     // until it has all styles.
     let style = add_hashed(&mut files, "style.css", styles.join("\n").into());
     let module = add_hashed(&mut files, "raft-web.js", program.script.clone());
-    let wasm = add_hashed(&mut files, "raft-web.wasm", program.wasm.clone());
-    let worker_module = add_hashed(&mut files, "raft-worker.js", program.worker_script.clone());
-    let worker_wasm = add_hashed(&mut files, "raft-worker.wasm", program.worker_wasm.clone());
+    let wasm = add_named(&mut files, "raft-web.wasm", program.wasm.clone(), program.checksum);
+    let worker_program = add_worker(&mut files, worker);
+    let mut attributes = attributes.to_vec();
+    let repository = raft_manual::repository();
+    attributes.extend(repository.map(|url| ("data-repository", url.replace('"', "%22"))));
+    if let Some(wasm) = &program.deferred_wasm {
+        let deferred = add_hashed(&mut files, "raft-web_deferred.wasm", wasm.clone());
+        attributes.push(("data-deferred", format!("./{}", deferred.name)));
+        attributes.push(("data-deferred-integrity", deferred.checksum.integrity()));
+    }
     let gallery = gallery::text(&www.with_file_name("web/src"))?;
     let gallery = add_hashed(&mut files, gallery::NAME, gallery.into());
     let [boot, start, worker] = ["boot.js", "start.js", "worker.js"].map(|name| {
@@ -106,8 +90,7 @@ fn assemble(www: &Path, program: &Program, attributes: &[(&str, String)]) -> Res
          <link rel=\"preload\" href=\"./{}\" crossorigin=\"anonymous\" as=\"fetch\" \
          type=\"application/wasm\">\n    \
          <script type=\"module\" src=\"./{}\" {} data-module=\"./{}\" data-wasm=\"./{}\" \
-         data-worker=\"./{}\" data-worker-module=\"./{}\" data-worker-wasm=\"./{}\" \
-         data-worker-integrity=\"{}\"></script>\n  </head>",
+         data-worker=\"./{}\" {worker_program}></script>\n  </head>",
         style.name,
         style.check(),
         module.name,
@@ -118,9 +101,6 @@ fn assemble(www: &Path, program: &Program, attributes: &[(&str, String)]) -> Res
         module.name,
         wasm.name,
         worker.name,
-        worker_module.name,
-        worker_wasm.name,
-        worker_wasm.checksum.integrity(),
     );
     let policy = format!(
         "<head>\n    <meta http-equiv=\"Content-Security-Policy\" content=\"{}\">",
@@ -142,6 +122,20 @@ fn assemble(www: &Path, program: &Program, attributes: &[(&str, String)]) -> Res
     }
     files.insert(INDEX.to_owned(), html.into());
     Ok(files)
+}
+
+/// Adds the workers' program, and returns the attributes that name it.
+fn add_worker(files: &mut Files, worker: Option<&Program>) -> String {
+    let Some(Program { script, wasm, checksum, .. }) = worker else {
+        return r#"data-worker-module="./raft-worker.js" data-worker-wasm="./raft-worker_bg.wasm""#
+            .to_owned();
+    };
+    format!(
+        r#"data-worker-module="./{}" data-worker-wasm="./{}" data-worker-integrity="{}""#,
+        add_hashed(files, "raft-worker.js", script.clone()).name,
+        add_named(files, "raft-worker.wasm", wasm.clone(), *checksum).name,
+        checksum.integrity(),
+    )
 }
 
 /// Returns the files that the links copy, and the texts of their styles.
@@ -183,6 +177,10 @@ impl Hashed {
 /// `style-0123456789abcdef.css`.
 fn add_hashed(files: &mut Files, name: &str, bytes: Bytes) -> Hashed {
     let checksum = Checksum::new(&bytes);
+    add_named(files, name, bytes, checksum)
+}
+
+fn add_named(files: &mut Files, name: &str, bytes: Bytes, checksum: Checksum) -> Hashed {
     let name = name.replace('.', &format!("-{}.", checksum.short()));
     files.insert(name.clone(), bytes);
     Hashed { name, checksum }
@@ -253,14 +251,7 @@ mod tests {
     use super::*;
 
     fn program() -> Program {
-        let (script, wasm) = (Bytes::from("start()"), Bytes::from("\0asm"));
-        Program {
-            worker_script: script.clone(),
-            worker_wasm: wasm.clone(),
-            script,
-            wasm,
-            deferred_wasm: None,
-        }
+        Program::new("start()".into(), "\0asm".into())
     }
 
     fn www() -> PathBuf {
@@ -269,7 +260,8 @@ mod tests {
 
     #[test]
     fn the_page_names_each_file_by_its_content_and_checks_it() {
-        let files = assemble(&www(), &program(), &[("data-x", "1".to_owned())]).unwrap();
+        let files =
+            assemble(&www(), &program(), Some(&program()), &[("data-x", "1".to_owned())]).unwrap();
         let html = str::from_utf8(&files[INDEX]).unwrap();
         assert!(html.contains("<html data-x=\"1\" data-gallery=\"./gallery-"), "{html}");
         assert!(!html.contains("data-trunk") && !html.contains("<!--"), "{html}");
@@ -303,7 +295,7 @@ mod tests {
         fs::create_dir_all(&folder).unwrap();
         fs::write(folder.join(INDEX), "<html><head></head><p style=\"color: red\"></p></html>")
             .unwrap();
-        let error = assemble(&folder, &program(), &[]).unwrap_err().to_string();
+        let error = assemble(&folder, &program(), None, &[]).unwrap_err().to_string();
         fs::remove_dir_all(&folder).unwrap();
         assert!(error.contains("style=") && error.contains("forbids"), "{error}");
     }

@@ -5,13 +5,16 @@ use std::env;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::time::Instant;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::thread;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, bail, ensure};
 use bytes::Bytes;
 use wasm_bindgen_cli_support::Bindgen;
 
 use crate::checksum::Checksum;
+use crate::reuse;
 use crate::split::split;
 
 const TARGET: &str = "wasm32-unknown-unknown";
@@ -33,11 +36,24 @@ pub(crate) struct Program {
     pub(crate) script: Bytes,
     /// The wasm.
     pub(crate) wasm: Bytes,
+    /// The checksum of the wasm. It takes long, so an edit of a style does not calculate it again.
+    pub(crate) checksum: Checksum,
     /// The code that is loaded on first use. None if `wasm` has it.
     pub(crate) deferred_wasm: Option<Bytes>,
-    /// The script and the wasm of the workers' program.
-    pub(crate) worker_script: Bytes,
-    pub(crate) worker_wasm: Bytes,
+}
+
+impl Program {
+    pub(crate) fn new(script: Bytes, wasm: Bytes) -> Self {
+        Self { script, checksum: Checksum::new(&wasm), wasm, deferred_wasm: None }
+    }
+}
+
+/// What cargo compiles.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Parts {
+    FirstScreen,
+    /// Also the workers' program and the editor's checks, which then lie beside the page's program.
+    All,
 }
 
 impl Profile {
@@ -51,15 +67,16 @@ impl Profile {
     }
 }
 
-/// Compiles the program, and returns the file that the linker has written. The editor's checks are
-/// compiled with it, and lie beside that file.
+/// Compiles the program, and returns the file that the linker has written.
 ///
 /// # Errors
 /// The program does not compile; cargo has printed why.
-pub(crate) fn compile(profile: Profile) -> Result<PathBuf> {
-    let start = Instant::now();
+pub(crate) fn compile(profile: Profile, parts: Parts) -> Result<PathBuf> {
     let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    cargo.args(["build", "--package", "raft-web", "--package", "raft-checks"]);
+    cargo.args(["build", "--package", "raft-web"]).args(match parts {
+        Parts::FirstScreen => ["--bin", "raft-web"],
+        Parts::All => ["--package", "raft-checks"],
+    });
     cargo.args(["--target", TARGET, "--profile", profile.name()]);
     if profile != Profile::Development {
         cargo.arg("--locked");
@@ -72,9 +89,8 @@ pub(crate) fn compile(profile: Profile) -> Result<PathBuf> {
         let flag = format!("--remap-path-prefix={}=~", home.display());
         cargo.arg("--config").arg(format!("target.{TARGET}.rustflags=[{flag:?}]"));
     }
-    let status = cargo.status().context("cannot start cargo")?;
+    let status = with_progress("compiling", || cargo.status()).context("cannot start cargo")?;
     ensure!(status.success(), "failed to compile the playground");
-    done("compiled the wasm module", start);
     // Find cargo's target folder: this executable is in `<target>/<profile>/`.
     let own = env::current_exe()?;
     let target = own.ancestors().nth(2).context("this program is not in cargo's target folder")?;
@@ -87,11 +103,8 @@ pub(crate) fn compile(profile: Profile) -> Result<PathBuf> {
 /// # Errors
 /// A file cannot be read or written, or one of the tools fails.
 pub(crate) fn join_to_javascript(linked: &Path, profile: Profile) -> Result<Program> {
-    let start = Instant::now();
     let folder = linked.with_file_name("page");
     bind(linked, &folder, profile)?;
-    bind(&linked.with_file_name("raft-worker.wasm"), &folder, profile)?;
-    done("generated the JavaScript bindings", start);
     let whole = read(&folder.join("raft-web_bg.wasm"))?;
     let shrink = |name: &str, wasm: Vec<u8>| {
         fs::write(folder.join(name), wasm)?;
@@ -103,13 +116,18 @@ pub(crate) fn join_to_javascript(linked: &Path, profile: Profile) -> Result<Prog
     } else {
         (whole, None)
     };
-    Ok(Program {
-        script: read(&folder.join("raft-web.js"))?,
-        wasm,
-        deferred_wasm,
-        worker_script: read(&folder.join("raft-worker.js"))?,
-        worker_wasm: read(&folder.join("raft-worker_bg.wasm"))?,
-    })
+    Ok(Program { deferred_wasm, ..Program::new(read(&folder.join("raft-web.js"))?, wasm) })
+}
+
+/// Like [`join_to_javascript`], for the workers' program.
+///
+/// # Errors
+/// As [`bind`].
+pub(crate) fn worker(linked: &Path, profile: Profile) -> Result<Program> {
+    let folder = linked.with_file_name("page");
+    bind(&linked.with_file_name("raft-worker.wasm"), &folder, profile)?;
+    let [script, wasm] = ["raft-worker.js", "raft-worker_bg.wasm"].map(|it| read(&folder.join(it)));
+    Ok(Program::new(script?, wasm?))
 }
 
 /// Writes the bindings of a linked file into `folder`: `NAME.js` and `NAME_bg.wasm`.
@@ -117,6 +135,17 @@ pub(crate) fn join_to_javascript(linked: &Path, profile: Profile) -> Result<Prog
 /// # Errors
 /// A file cannot be read or written, or wasm-bindgen fails.
 pub(crate) fn bind(linked: &Path, folder: &Path, profile: Profile) -> Result<()> {
+    let name = linked.file_stem().unwrap_or_default().display();
+    let inputs = format!("{profile:?} {}", reuse::listing(&[linked])?);
+    reuse::make_once(&folder.join(format!("{name}_bg.wasm")), &inputs, || {
+        let start = Instant::now();
+        with_progress("generating bindings", || generate_bindings(linked, folder, profile))?;
+        done(&format!("generated the bindings of {name}"), start);
+        Ok(())
+    })
+}
+
+fn generate_bindings(linked: &Path, folder: &Path, profile: Profile) -> Result<()> {
     let mut output = Bindgen::new()
         .input_path(linked)
         .web(true)?
@@ -141,23 +170,33 @@ const OPTIMISATIONS: [&str; 2] = ["-O1", "--reorder-functions-by-name"];
 /// run takes a minute or more, so the last output is reused if the input and the options are the
 /// same.
 pub(crate) fn optimise(wasm: &Path) -> Result<PathBuf> {
-    let start = Instant::now();
     let small = wasm.with_extension("small.wasm");
-    let source = wasm.with_extension("small.source");
-    let present = format!("{} {}", Checksum::new(&read(wasm)?).hex(), OPTIMISATIONS.join(" "));
-    if small.is_file() && fs::read_to_string(&source).is_ok_and(|last| last == present) {
-        return Ok(small);
-    }
-    // Remove the record of the last run first, so that the output of an interrupted run is never
-    // reused.
-    let _ = fs::remove_file(&source);
-    // On Windows, npm installs it as a script.
-    let program = if cfg!(windows) { "wasm-opt.cmd" } else { "wasm-opt" };
-    let status = Command::new(program).args(OPTIMISATIONS).arg(wasm).arg("-o").arg(&small).status();
-    ensure!(status.context("cannot start wasm-opt")?.success(), "wasm-opt failed");
-    fs::write(&source, present)?;
-    done("optimised for size", start);
+    let inputs = format!("{} {OPTIMISATIONS:?}", Checksum::new(&read(wasm)?).hex());
+    reuse::make_once(&small, &inputs, || {
+        let start = Instant::now();
+        // On Windows, npm installs it as a script.
+        let mut tool = Command::new(if cfg!(windows) { "wasm-opt.cmd" } else { "wasm-opt" });
+        tool.args(OPTIMISATIONS).arg(wasm).arg("-o").arg(&small);
+        let status = with_progress("optimising", || tool.status());
+        ensure!(status.context("cannot start wasm-opt")?.success(), "wasm-opt failed");
+        done("optimised for size", start);
+        Ok(())
+    })?;
     Ok(small)
+}
+
+/// Does `work`, and prints a line every half minute, because one crate can take several.
+fn with_progress<T>(doing: &str, work: impl FnOnce() -> T) -> T {
+    let (start, (working, ended)) = (Instant::now(), mpsc::channel::<()>());
+    thread::scope(|scope| {
+        scope.spawn(move || {
+            while ended.recv_timeout(Duration::from_secs(30)) == Err(RecvTimeoutError::Timeout) {
+                println!("  still {doing} after {} s", start.elapsed().as_secs());
+            }
+        });
+        let _working = working;
+        work()
+    })
 }
 
 pub(crate) fn read(path: &Path) -> Result<Bytes> {

@@ -7,7 +7,7 @@
 //! index.html ─ boot.js          checks the browser, shows errors
 //!      ├────── start.js ─ wasm  loads the program, checks its hash, shows progress
 //!      │           ├───── worker.js ─ wasm  the judge and the search, from the first task on
-//!      │           ├───── deferred wasm     recordings and the lesson editor, on first use
+//!      │           ├───── deferred wasm     tools, dialogs and recordings, right after the program
 //!      │           └───── gallery.txt       lessons and puzzles, once the page runs
 //!      ├────── editor-…/        "Write your Raft", loaded on first use
 //!      ├────── manual/          docs/ as HTML
@@ -32,8 +32,9 @@ use anyhow::{Context as _, Result, ensure};
 
 use crate::checksum::Checksum;
 use crate::editor::Editor;
+use crate::manual;
 use crate::page::{self, Files, INDEX};
-use crate::program::{self, Profile, Program};
+use crate::program::{self, Parts, Profile, Program};
 
 /// The file name of the service worker. It gets no checksum, because browsers look for updates
 /// under the same name.
@@ -52,10 +53,15 @@ const NO_RELEASE: &str = "{ version: \"\", files: {} }";
 /// # Errors
 /// The program does not compile, or a file cannot be read or written.
 pub(crate) fn build(folder: &Path, seeds: &str, profile: Profile) -> Result<()> {
-    let linked = program::compile(profile)?;
+    let linked = program::compile(profile, Parts::All)?;
     let program = program::join_to_javascript(&linked, profile)?;
     let editor = Editor::build(&linked, profile)?;
-    let mut files = page::with_manual(&program, &editor, &describe(&program, seeds))?;
+    let (worker, editor_folder) = (program::worker(&linked, profile)?, editor.folder());
+    let mut attributes = describe(&program, seeds);
+    attributes.push(("data-editor", format!("./{editor_folder}/")));
+    let mut files = page::assemble(Path::new("www"), &program, Some(&worker), &attributes)?;
+    files.extend(editor.files_in(&editor_folder));
+    files.extend(manual::files(&linked)?);
     list_in_worker(&mut files)?;
     write(folder, &files).with_context(|| format!("cannot write to {}", folder.display()))
 }
@@ -65,7 +71,7 @@ pub(crate) fn build(folder: &Path, seeds: &str, profile: Profile) -> Result<()> 
 fn describe(program: &Program, seeds: &str) -> Vec<(&'static str, String)> {
     let changed = git(&["status", "--porcelain"]).is_some_and(|changes| !changes.is_empty());
     let commit = git(&["rev-parse", "HEAD"]).unwrap_or_else(|| "unknown".to_owned());
-    let checksum = Checksum::new(&program.wasm);
+    let checksum = program.checksum;
     vec![
         ("data-version", env!("CARGO_PKG_VERSION").to_owned()),
         ("data-commit", if changed { format!("{commit}-dirty") } else { commit }),

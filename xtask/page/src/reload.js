@@ -27,5 +27,10 @@ function follow() {
   waitForAnother(waiting);
 }
 
+// The editor says that it is still being built for as long as the page has this attribute.
+if (document.documentElement.hasAttribute("data-building")) {
+  fetch("built").then(() => document.documentElement.removeAttribute("data-building"), () => {});
+}
+
 document.addEventListener("visibilitychange", follow);
 follow();

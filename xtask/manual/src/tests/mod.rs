@@ -27,7 +27,9 @@ fn percent_encoded(text: &str) -> String {
 }
 
 fn manual(repository: Option<&str>) -> BTreeMap<String, String> {
-    let files = files(root(), repository).unwrap().into_iter();
+    let pages = pages(&sources(root()).unwrap(), repository).unwrap();
+    let files = files(root(), pages.iter().map(|(name, html)| (&**name, &**html)));
+    let files = files.unwrap().into_iter();
     files.map(|(name, bytes)| (name, String::from_utf8_lossy(&bytes).into())).collect()
 }
 
