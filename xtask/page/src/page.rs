@@ -51,7 +51,7 @@ pub(crate) fn assemble(
     worker: Option<&Program>,
     attributes: &[(&str, String)],
 ) -> Result<Files> {
-    let html = without_comments(&read_text(www, INDEX)?)?;
+    let html = without_comments(&read_text(www, INDEX)?, ["<!--", "-->"]).context(INDEX)?;
     if let Some(text) = FORBIDDEN.iter().find(|text| html.contains(**text)) {
         bail!(
             "www/index.html contains `{}`, which the Content Security Policy forbids",
@@ -144,7 +144,10 @@ fn read_links(www: &Path, links: &[Link]) -> Result<(Files, Vec<String>)> {
     let mut styles = Vec::new();
     for Link { rel, href, folder } in links {
         match rel.as_str() {
-            "css" => styles.push(read_text(www, href)?),
+            "css" => {
+                let style = without_comments(&read_text(www, href)?, ["/*", "*/"]);
+                styles.push(style.with_context(|| href.clone())?);
+            }
             "copy-file" => {
                 let name = href.rsplit('/').next().unwrap_or(href);
                 let path =
@@ -221,15 +224,14 @@ fn take_links(html: &str) -> Result<(String, Vec<Link>)> {
     Ok((rest, links))
 }
 
-/// Removes the HTML comments, which visitors do not need to download.
-fn without_comments(html: &str) -> Result<String> {
-    let mut parts = html.split("<!--");
-    let mut rest = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        let (_, after) = part.split_once("-->").context("unterminated comment in index.html")?;
-        rest.push_str(after);
+/// Removes the comments, which visitors do not need to download.
+fn without_comments(mut text: &str, [start, end]: [&str; 2]) -> Result<String> {
+    let mut kept = String::new();
+    while let Some((before, comment)) = text.split_once(start) {
+        kept.push_str(before);
+        (_, text) = comment.split_once(end).context("unterminated comment")?;
     }
-    Ok(rest)
+    Ok(kept + text)
 }
 
 fn read(folder: &Path, name: &str) -> Result<Bytes> {
@@ -287,6 +289,13 @@ mod tests {
         assert_eq!(rest, "<head>\n  <link rel=\"icon\" />\n");
         assert_eq!(links, [Link { rel: "css".into(), href: "a.css".into(), folder: None }]);
         assert!(take_links("<link data-trunk rel=\"css\">").is_err());
+    }
+
+    #[test]
+    fn comments_are_removed_and_an_open_one_is_refused() {
+        let without = |css| without_comments(css, ["/*", "*/"]);
+        assert_eq!(without("a{}/* b/*.css */c{}/**/").unwrap(), "a{}c{}");
+        assert!(without("a{} /* b").is_err());
     }
 
     #[test]
