@@ -87,6 +87,8 @@ for (const [name, engine] of Object.entries(ENGINES)) {
           request.onerror = (event) => resolve(event.preventDefault());
         }),
     );
+    // WebKit reports an error if a reload interrupts the download of the service worker.
+    await tab.until(() => navigator.serviceWorker.controller !== null);
     await tab.reload();
     await isSaved(tab);
     await tab.press("Clusters");
