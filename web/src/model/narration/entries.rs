@@ -15,6 +15,7 @@ use super::{Caption, Claim, Election, Importance, Log, NamedEntry, Narration, Re
 use crate::model::entry_text::{GC, entry_text, written_pair};
 use crate::model::fitted_text::{short_key, short_value};
 use crate::model::key_writes::{command_of, named_write, writes_key};
+use crate::model::replicas::FAMILY;
 use crate::model::request_keys::{proposals_of, request_of_entry};
 use crate::model::stores::store_of;
 
@@ -44,7 +45,7 @@ impl NamedEntry {
     fn is_overwritten(&self, world: &World) -> bool {
         let newest = world.nodes().map(|(peer, node)| (commit_of(node), peer)).max();
         let (commit, peer) = newest.unwrap_or_default();
-        if self.written.is_none() || commit <= self.id.index {
+        if commit <= self.id.index {
             return false;
         }
         // If the log no longer has the entry, it cannot show that the value still holds.
@@ -58,13 +59,32 @@ impl NamedEntry {
         let key = own.requests.first().and_then(named_write);
         key.is_none_or(|(key, _)| requests.any(|request| writes_key(&request, key)))
     }
+
+    /// Returns true if a peer has applied this entry, and holds another value. A session ignores
+    /// the copy of a write that it has applied before, whatever was written in between.
+    fn is_without_effect(&self, world: &World) -> bool {
+        world.nodes().any(|(id, node)| {
+            let applied = node.peer().filter(|it| it.storage().applied_index() >= self.id.index);
+            let Some(peer) = applied else { return false };
+            let own = entries(world, id, self.id.index - 1, self.id.index);
+            let own = own.first().filter(|it| EntryId::of(it) == self.id).map(command_of);
+            own.and_then(|mut command| command.requests.pop()?.put).is_some_and(|put| {
+                peer.kv().get(&key_layout::data(FAMILY, &put.key)) != Some(&put.value)
+            })
+        })
+    }
+
+    /// Returns true if a headline may name this committed entry: its value is the latest of its key.
+    fn is_latest(&self, world: &World) -> bool {
+        self.written.is_none() || !(self.is_overwritten(world) || self.is_without_effect(world))
+    }
 }
 
 impl Log {
     pub(super) fn is_current(&self, world: &World) -> bool {
         match self {
-            Self::Safe { entry, .. } => !has_bad_disk(world) && !entry.is_overwritten(world),
-            Self::Commits { entry, .. } => !entry.is_overwritten(world),
+            Self::Safe { entry, .. } => !has_bad_disk(world) && entry.is_latest(world),
+            Self::Commits { entry, .. } => entry.is_latest(world),
             Self::Waits { leader, entry, count } => {
                 // A retry may have brought the write to a later leader.
                 let is_overtaken = Narration::lines(world).any(|line| {
@@ -99,8 +119,8 @@ pub(super) struct Entries {
     waiting: Option<Log>,
     /// The disks that lie about their syncs.
     lying: Vec<u64>,
-    /// A leader, its term and the first index of its log, at its last event.
-    log_start: (u64, u64, u64),
+    /// Each leader, its term and the first index of its log, after the last event.
+    log_starts: Vec<(u64, u64, u64)>,
 }
 
 impl Entries {
@@ -149,21 +169,25 @@ impl Entries {
                 report.tell(Some(happening), importance, caption);
             }
         }
-        if let Some(caption) = self.compaction(world, report.event.peer) {
+        if let Some(caption) = self.compaction(world) {
             report.tell(None, Importance::Major, caption);
         }
     }
 
     /// Followers compact too, but that is no more news. Only log GC shortens a leader's log.
-    fn compaction(&mut self, world: &World, leader: u64) -> Option<Caption> {
-        let raft = world.node(leader)?.peer()?.raft();
-        let first = raft.log().first_index().ok().filter(|_| raft.role() == StateRole::Leader)?;
-        let before = std::mem::replace(&mut self.log_start, (leader, raft.term(), first));
+    /// Any event may do that: a peer that resumes catches up within the user's command.
+    fn compaction(&mut self, world: &World) -> Option<Caption> {
+        let starts = world.nodes().filter_map(|(peer, node)| {
+            let raft = Some(node.peer()?.raft()).filter(|it| it.role() == StateRole::Leader)?;
+            Some((peer, raft.term(), raft.log().first_index().ok()?))
+        });
+        let before = std::mem::replace(&mut self.log_starts, starts.collect());
+        let &(leader, _, first) = self.log_starts.iter().find(|(peer, term, first)| {
+            before.iter().any(|old| (old.0, old.1) == (*peer, *term) && old.2 < *first)
+        })?;
         let index = first - 1;
-        ((before.0, before.1) == (leader, raft.term()) && before.2 < first).then(|| {
-            Caption::new(Log::Compacts { leader, index })
-                .because([Log::EffectStays { peer: leader, index }])
-        })
+        let caption = Caption::new(Log::Compacts { leader, index });
+        Some(caption.because([Log::EffectStays { peer: leader, index }]))
     }
 
     pub(super) fn doubt(&self, world: &World) -> Option<Log> {

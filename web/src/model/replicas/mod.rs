@@ -19,7 +19,7 @@ use super::key_writes::{command_of, named_write};
 use super::peer_log::{LogProgress, entries, marks, term_at};
 
 /// The only column family that clients use.
-const FAMILY: &str = "default";
+pub(crate) const FAMILY: &str = "default";
 
 #[derive(Clone, Copy)]
 pub(crate) struct Replica<'a> {

@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use raft_core::eraftpb::Entry;
 use raft_core::proto::raft_serverpb::RaftLocalState;
-use raft_core::{EntryId, StateRole, Storage};
+use raft_core::{Ballot, EntryId, Event, StateRole, Storage};
 use raft_kv::{PeerStorage, StoreRules, key_layout};
 use raft_sim::{EventKind, HappeningKind, MessageInFlight, Scenario, World};
 
@@ -314,6 +314,7 @@ impl Oracle {
 
     /// Notes the replies to clients, and what a peer has done in the event that has stopped it.
     fn observe_within_event(&mut self) {
+        let is_blind = self.is_blind();
         let (world, ledger) = (&self.world, &mut self.ledger);
         for reply in
             world.client_messages().filter(|it| it.is_answer && it.sent_us == world.now_us())
@@ -323,6 +324,16 @@ impl Oracle {
                 self.happenings.iter().filter(|it| matches!(it, HappeningKind::Resumed { .. }));
             let peers = resumed.filter_map(HappeningKind::peer).chain([reply.peer]);
             ledger.replies.extend(peers.map(|peer| (reply.request, peer, world.events_handled())));
+        }
+        // A peer that handles many inputs at once may vote, and leave that term again.
+        for happening in self.happenings.iter().filter(|_| is_blind) {
+            if let HappeningKind::Inside { peer, ref event } = *happening
+                && let Event::VoteCast(vote) = **event
+                && vote.ballot == Ballot::Vote
+            {
+                let candidate = ledger.stores.get(&vote.candidate).unwrap_or(&vote.candidate);
+                ledger.votes.insert((peer, vote.term, *candidate));
+            }
         }
         for happening in &self.happenings {
             let Some(peer) = happening.peer().filter(|it| self.now[it].role.is_none()) else {
