@@ -176,8 +176,15 @@ pub(super) fn doubtful_number(peers: &[Line]) -> Option<ParseError> {
             && !line.name.text.ends_with('s')
             && !line.name.is_variable();
         let is_joined = !matches!(line.wide_gaps()[..], [true] | [true, false, ..]);
+        // Two peers have two numbers, so one that `ann` and `ben` share is a term.
+        let shares_number = |other: &Line| {
+            other.name != line.name
+                && other.name.is_plain_word()
+                && other.loose_number() == line.loose_number()
+        };
         let is_word = is_joined
             && line.name.is_plain_word()
+            && !peers.iter().any(shares_number)
             && (peers.len() == 1 || peers.iter().any(is_akin));
         may_be_value || line.loose_number().is_some() && (is_word || is_apart)
     };

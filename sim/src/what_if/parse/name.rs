@@ -35,8 +35,11 @@ pub(super) struct Name {
 impl Name {
     pub(super) fn new(text: &str) -> Self {
         let (mut stem, mut previous) = (String::new(), ' ');
-        // The brackets of `(a)` hold the name itself.
-        let mut all = outside(text.trim_start_matches(['(', '[', '{'])).map(|it| it.1).peekable();
+        // The brackets of `(a)` and `stale (a)` hold the name itself.
+        let has_letter = |(_, rest): &(&str, &str)| matches!(rest.as_bytes(), [b'a'..=b'z', b')']);
+        let opened = text.split_once(" (").filter(has_letter).map(|it| [it.0, it.1].join(" "));
+        let opened = opened.as_deref().unwrap_or(text).trim_start_matches(['(', '[', '{']);
+        let mut all = outside(opened).map(|it| it.1).peekable();
         while let Some(c) = all.next() {
             // No space stands before the letter of `ServerA`, or after a number in Chinese.
             let is_last = !all.peek().is_some_and(char::is_ascii_alphanumeric);

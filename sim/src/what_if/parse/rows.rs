@@ -31,6 +31,9 @@ struct Row<'a> {
     is_lone: bool,
     /// True above the rule of a Markdown table.
     is_head: bool,
+    is_below_header: bool,
+    /// True if the next line is a log, and no further away than the logs are from each other.
+    is_above_log: bool,
     /// True if no log and no header is above it, so that it may be a title.
     is_first: bool,
     is_last: bool,
@@ -80,6 +83,8 @@ pub(super) fn kinds(lines: &[Line], head: Option<usize>) -> Result<Vec<Kind>, Pa
             has_owner: owned[at],
             is_lone: lines.iter().filter(|it| it.name.pattern() == pattern).count() == 1,
             is_head: is_head(at),
+            is_below_header: lines[..at.min(*first)].iter().any(Line::counts_up),
+            is_above_log: logs.contains(&(at + 1)) && gap(at) <= spacing,
             is_first: at <= *first && !(at > 0 && (is_head(at - 1) || lines[at - 1].counts_up())),
             is_last: at >= *last,
             is_alike: Some(line.delimiter) == delimiter,
@@ -283,7 +288,11 @@ impl Row<'_> {
             _ if self.may_be_header() => line.delimiter == Delimiter::Colon && self.fits(1),
             _ if !line.has_one_number() => true,
             _ if has_commands(line) && self.others.iter().any(|it| has_commands(it)) => true,
-            _ if self.is_first => name.is_lower_case() && fits,
+            // `Sprint 1` has the form of a title, and `Ann: 1` that of a log.
+            _ if self.is_first => {
+                let is_row = line.is_row() && self.is_above_log && self.is_named_alike();
+                fits && (name.is_lower_case() || is_row)
+            }
             _ => self.has_case_of_others() && (fits || name.is_lower_case() && line.is_row()),
         }
     }
@@ -378,7 +387,7 @@ impl Row<'_> {
 
     fn may_be_header(&self) -> bool {
         let is_above = self.others.first().is_some_and(|it| it.number > self.line.number);
-        is_above && self.line.counts_up() && self.is_as_wide()
+        is_above && !self.is_below_header && self.line.counts_up() && self.is_as_wide()
     }
 
     fn is_as_wide(&self) -> bool {

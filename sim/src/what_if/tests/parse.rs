@@ -101,7 +101,9 @@ fn a_peer_is_not_taken_for_a_variable_or_a_header() {
 fn a_title_or_a_summary_is_not_taken_for_a_peer() {
     check_refused(&[
         ("Week: 3\nAnn: 1 1\nBen: 1 2", 1),
-        ("Sprint: 1\nAnn: 1 1\nBen: 1 2", 1),
+        ("Week: 1\nAnn: 1 1\nBen: 1 2", 1),
+        ("Sprint: 2\nAnn: 1 1\nBen: 1 2", 1),
+        ("Sprint: 1\n\nAnn: 1 1\nBen: 1 2", 1),
         ("Ann: 1 1\nBen: 1 2\nPoints: 1", 3),
         ("ann: 1 1\nben: 1 2\nanswer: 1 1", 3),
         ("Leader election: 1\nS1: 1\nS2: 1", 1),
@@ -124,6 +126,11 @@ fn what_earlier_versions_read_rightly_is_read_again() {
         ("ann: 1 1\nben 1 1", "ann: 1 1/ben: 1 1"),
         ("S1: 1 1\n1 1", "S1: 1 1/: 1 1"),
         ("ann 1\nben 1 1", "ann: 1/ben: 1 1"),
+        ("Ann: 1\nBen: 1 1", "Ann: 1/Ben: 1 1"),
+        ("Ann,1,\nBen,1,1", "Ann: 1/Ben: 1 1"),
+        ("Leader 1 2\nben 1 1\neve 1", "Leader: 1 2/ben: 1 1/eve: 1"),
+        ("(a): 1\n(b): 1\nstale (c): 2", "(a): 1/(b): 1/stale (c): 2"),
+        ("  10 11\nann 1 2\nben 1 2", "index: 10 11/ann: 1 2/ben: 1 2"),
         ("db1: 1 1\ndb2: 1\ncache1: 1 2", "db1: 1 1/db2: 1/cache1: 1 2"),
         ("10.0.0.1: 1 1\n10.0.0.2: 1", "10.0.0.1: 1 1/10.0.0.2: 1"),
         ("ServerA: 1\nServerB: 1 1", "ServerA: 1/ServerB: 1 1"),
@@ -144,7 +151,7 @@ fn a_text_that_two_authors_could_write_is_refused() {
         // An odd name, or a title or a summary.
         ("S1: 1 1\nS2: 1\nspare: 1 1", 3),
         ("Backup 2\nS1 1 1\nS2 1", 1),
-        ("Ann: 1\nBen: 1 1", 1),
+        ("Ann 1\nBen 1 1", 1),
         ("Ann: 1 1\nBen: 1\nEve: 2", 3),
         ("ann: 1\nben: 1\neve for election: 1 1", 3),
         // An empty log, or a title or a note.
@@ -154,6 +161,8 @@ fn a_text_that_two_authors_could_write_is_refused() {
         // A log, or indexes.
         ("ann,1,2\nben,1,", 1),
         ("|ann|1|2|\n|-|-|-|\n|ben|1||", 1),
+        // A term, or the number of a peer.
+        ("Leader 1 2\nben 1 2", 2),
         // A second peer, or the same one later.
         ("S1 before: 1 1\nS1 after: 1 2", 2),
         ("S1: 1 1\nS2: 1\nS2 is down", 3),
