@@ -91,6 +91,8 @@ async function loadWith(cache) {
     // A damaged program does not compile either, but its wrong hash is the better explanation.
     module.catch(() => {});
     const bytes = await read(copy);
+    // The network is free while the program compiles and starts.
+    if (release.deferred) compileDeferredCode().catch(() => {});
     if (hash && subtle) found = hex(await subtle.digest("SHA-256", bytes));
   } catch (cause) {
     throw failure(cause);
@@ -126,13 +128,14 @@ async function compile(path, integrity) {
 }
 
 const loadWorkerProgram = once(() => compile(parts.workerWasm, parts.workerIntegrity));
+const compileDeferredCode = once(() => compile(release.deferred, release.deferredIntegrity));
 
 /**
  * Adds the deferred code to the running program, see `xtask/page/src/split.rs`.
  * @param {Promise<{ deferred_table: WebAssembly.Table }>} started the exports of that program
  */
 async function linkDeferredCode(started) {
-  const [module, state] = await Promise.all([compile(release.deferred, release.deferredIntegrity), started]);
+  const [module, state] = await Promise.all([compileDeferredCode(), started]);
   const table = state.deferred_table;
   const slots = Array.from({ length: table.length }, (_, slot) => table.get(slot));
   await WebAssembly.instantiate(module, { state, slots });
