@@ -2,20 +2,22 @@
 
 use std::collections::BTreeSet;
 
+/// The name of a source, and its text.
 macro_rules! source {
     ($name:literal) => {
-        include_str!(concat!("../go/recorder/mit/", $name))
+        ($name, include_str!(concat!("../go/recorder/mit/", $name)))
     };
 }
 
 /// The part that the packages of the tester and of the clerks need, too.
-pub(crate) const FILE: &str = source!("file.go");
+pub(crate) const FILE: &str = source!("file.go").1;
 
-const HEAD: &str = source!("recorder.go");
-const PARTS: &[&str] = &[
+/// The first is the head of the file.
+pub(crate) const SOURCES: [(&str, &str); 18] = [
+    source!("recorder.go"),
     source!("lock.go"),
     source!("cluster.go"),
-    FILE,
+    source!("file.go"),
     source!("output.go"),
     source!("commands.go"),
     source!("names.go"),
@@ -34,9 +36,14 @@ const PARTS: &[&str] = &[
 
 /// Returns `recorder.go` for 6.824 and 6.5840, which needs no other file of ours.
 pub fn mit_recorder() -> String {
+    join(SOURCES.map(|(_, text)| text))
+}
+
+/// Joins the texts of [`SOURCES`].
+pub(crate) fn join([head, parts @ ..]: [&str; SOURCES.len()]) -> String {
     let (mut imports, mut code, mut in_imports) = (BTreeSet::new(), Vec::new(), false);
     // The parts are as gofmt writes them.
-    for line in PARTS.iter().flat_map(|part| part.lines().chain([""])) {
+    for line in parts.iter().flat_map(|part| part.lines().chain([""])) {
         match (line, line.strip_prefix("import ")) {
             ("package raft", _) => {}
             (_, Some("(")) => in_imports = true,
@@ -50,7 +57,7 @@ pub fn mit_recorder() -> String {
         }
     }
     // The first paragraph is for those who read the head in the repository.
-    let head: Vec<_> = HEAD.lines().skip_while(|line| !line.is_empty()).skip(1).collect();
+    let head: Vec<_> = head.lines().skip_while(|line| !line.is_empty()).skip(1).collect();
     let imports = Vec::from_iter(imports).join("\n\t");
     format!("{}\n\nimport (\n\t{imports}\n)\n\n{}", head.join("\n"), code.join("\n"))
 }

@@ -1,18 +1,44 @@
-// `trunk serve` makes the same page of `www/index.html` as `cargo xtask serve` does.
+// In a fresh clone of the last commit, both `serve` commands build the page, and serve an edit of
+// each kind of source. The times of the builds are printed, and never asserted.
 
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
+import { readFile, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
+import { join } from "node:path";
 import { test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 
-import { launch } from "../lib/browser.mjs";
+import { launch, temporaryProfile } from "../lib/browser.mjs";
 import { defer } from "../lib/cleanup.mjs";
-import { leader, open } from "../lib/cluster.mjs";
+import { leader, open, state } from "../lib/cluster.mjs";
+import { check, runChecks } from "../lib/code-editor.mjs";
+import { tool } from "../lib/page.mjs";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
-const ASK_EVERY_MS = 500;
+const ASK_EVERY_MS = 200;
+
+/** The page's program and its styles have a checksum in their names, so the page has to name them. */
+const PROGRAM = /data-wasm="([^"]+)"/g;
+const STYLES = /href="([^"]+\.css)"/g;
+
+/** Each command, with the arguments that choose it. `--` hands over to trunk. */
+const COMMANDS = { "cargo xtask serve": [], "trunk serve": ["--"] };
+
+/** A source, a text in it, what an edit puts before that text, and the file that must then have the mark. */
+const EDITS = [
+  ["www/style/base.css", /^/, (mark) => `body { --edit: ${mark}; }\n`, STYLES],
+  ["www/start.js", /^/, (mark) => `// ${mark}\n`, "start.js"],
+  ["www/index.html", "Raft playground</title>", (mark) => mark, ""],
+  ["docs/glossary.md", /$/, (mark) => `\n${mark}\n`, "manual/glossary.html"],
+  ["labs/go/recorder/mit/vote.go", /$/, (mark) => `\n// ${mark}\n`, "mit/recorder.go"],
+  ["web/editor/src/skeleton.js", /^/, (mark) => `// ${mark}\n`, "editor/index.js"],
+  ["web/editor/checks/src/lib.rs", '"fuel":', (mark) => `"${mark}":0,`, "editor/checks.wasm"],
+  ["web/src/lessons/gallery/log-gc.json", /(?<="title": ")/, (mark) => mark, "gallery.txt"],
+  ["web/src/i18n/narration/elections.rs", "Peer {peer} leads term {term}.", (mark) => `${mark} `, PROGRAM],
+];
 
 async function freePort() {
   const server = createServer().listen(0, "127.0.0.1");
@@ -23,25 +49,70 @@ async function freePort() {
   return port;
 }
 
-test("trunk builds and serves the page", async (t) => {
-  const port = await freePort();
-  // `--` hands over to trunk: to end this process is to end trunk.
-  const args = ["xtask", "serve", "--port", String(port), "--"];
-  const trunk = spawn("cargo", args, { cwd: ROOT, stdio: ["ignore", "inherit", "inherit"] });
-  defer(t, () => trunk.kill());
+/** The text of a file, or of all files that the page names like this. Empty while nothing is served. */
+async function served(url, file) {
+  const text = (name) => fetch(new URL(name, url)).then((it) => (it.ok ? it.text() : "")).catch(() => "");
+  if (typeof file === "string") return text(file);
+  const names = Array.from((await text("")).matchAll(file), ([, name]) => name);
+  return (await Promise.all(names.map(text))).join("");
+}
 
+async function editFile(path, change) {
+  const text = await readFile(path, "utf8");
+  assert.notEqual(change(text), text, `${path} no longer has the text that this test edits`);
+  await writeFile(path, change(text));
+}
+
+async function serveAndEdit(t, clone, args, number) {
+  const port = await freePort();
   const url = `http://127.0.0.1:${port}/`;
-  // It listens once the page is built.
-  while (!(await fetch(url).catch(() => null))?.ok) {
-    assert.equal(trunk.exitCode, null, "trunk has ended");
-    await new Promise((resolve) => setTimeout(resolve, ASK_EVERY_MS));
+  const env = { ...process.env, CARGO_TARGET_DIR: undefined };
+  const options = { cwd: clone, env, stdio: ["ignore", "inherit", "inherit"] };
+  const server = spawn("cargo", ["xtask", "serve", "--port", String(port), ...args], options);
+  defer(t, () => server.kill());
+  const waitUntil = async (what, holds) => {
+    const start = performance.now();
+    while (!(await holds())) {
+      assert.equal(server.exitCode, null, "the server has ended");
+      await pause(ASK_EVERY_MS);
+    }
+    t.diagnostic(`${what}: ${((performance.now() - start) / 1_000).toFixed(1)} s`);
+  };
+  const has = async (file, text) => (await served(url, file)).includes(text);
+  await waitUntil("the first page", () => has("", "data-wasm="));
+  await waitUntil("the other parts", () => has("manual/contents.html", '<h1 id="manual">'));
+
+  const markOf = (at) => `edit${number}x${at}`;
+  for (const [at, [source, place, addition, file]] of EDITS.entries()) {
+    await editFile(join(clone, source), (text) => text.replace(place, (old) => addition(markOf(at)) + old));
+    await waitUntil(source, () => has(file, markOf(at)));
   }
+  const programs = [PROGRAM, "raft-worker_bg.wasm"];
+  const before = await Promise.all(programs.map((file) => served(url, file)));
+  const step = 1_000 * number;
+  const campaign = /(?<=fn campaign_term.*\n\s*term\.saturating_add\()\d+/;
+  await editFile(join(clone, "core/src/rules.rs"), (text) => text.replace(campaign, step));
+  await waitUntil("core/src/rules.rs", async () => ![before[0], ""].includes(await served(url, PROGRAM)));
+  await waitUntil("the workers' program", async () => ![before[1], ""].includes(await served(url, programs[1])));
+
   const browser = await launch(t);
-  const page = await open(browser, url);
-  await leader(page);
-  assert.match(await (await fetch(`${url}manual/contents.html`)).text(), /<h1 id="manual">/);
-  for (const name of ["raft-worker.js", "raft-worker_bg.wasm", "editor/index.js", "gallery.txt", "mit/recorder.go"]) {
-    assert.doesNotMatch((await fetch(url + name)).headers.get("content-type"), /html/, name);
+  const page = await open(browser, url, "?quiet=1");
+  await page.locator(".what", { hasText: markOf(EDITS.length - 1) }).waitFor({ timeout: 120_000 });
+  const id = await leader(page);
+  assert.ok((await state(page)).peers[id - 1].term >= step, "the edited core runs");
+  const style = await page.evaluate(() => getComputedStyle(document.body).getPropertyValue("--edit"));
+  assert.match(style, /^edit/);
+  await tool(page, "Code");
+  await runChecks(page);
+  await check(page, "The first election, without").getByText("No new elections").waitFor();
+  // The request that waits for the next build ends with the page.
+  assert.deepEqual(browser.errors.filter((line) => !line.includes("/changed?")), []);
+}
+
+test("both serve commands follow each kind of source", async (t) => {
+  const clone = await temporaryProfile(t);
+  execFileSync("git", ["clone", "--quiet", ROOT, clone]);
+  for (const [at, [name, args]] of Object.entries(COMMANDS).entries()) {
+    await t.test(name, (t) => serveAndEdit(t, clone, args, at + 1));
   }
-  assert.deepEqual(browser.errors, []);
 });

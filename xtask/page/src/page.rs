@@ -60,7 +60,7 @@ pub(crate) fn assemble(
     }
     let (mut html, links) = take_links(&html)?;
     let (mut files, styles) = read_links(www, &links)?;
-    files.insert(recorder::PATH.to_owned(), recorder::text().into());
+    files.insert(recorder::PATH.to_owned(), recorder::text(&www.join(".."))?.into());
 
     // Join all styles into one file. A browser loads only six files at a time, and paints nothing
     // until it has all styles.

@@ -22,7 +22,7 @@ pub(crate) fn add_parts() -> Result<()> {
     };
     let mut files = later::files(&program::compile(compiled, Parts::All)?, bound)?;
     files.insert(gallery::NAME.into(), gallery::text(Path::new("web/src"))?.into());
-    files.insert(recorder::PATH.into(), recorder::text().into());
+    files.insert(recorder::PATH.into(), recorder::text(Path::new("."))?.into());
     for (name, bytes) in files {
         let path = PathBuf::from(&page).join(name);
         fs::create_dir_all(path.with_file_name(""))?;

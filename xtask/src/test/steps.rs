@@ -62,7 +62,7 @@ pub(super) const STEPS: &[Step] = &[
     long("engines", "test the main user flows and persistence in Firefox and WebKitGTK", long::engines).on_page().needs(&[&NODE]),
     long("long-e2e", "test all other flows, every size, theme and language, and performance", long::e2e).on_page().needs(FOR_FLOWS),
     long("long-install", "check that the archive, wheel and cargo install builds each report a finding", long::install).on_page().needs(&[&GIT, &NODE, &PIP, &BROWSER]),
-    long("long-readme", "check that trunk serve and cargo run --example tcp work", long::readme).in_browser().needs(FOR_FLOWS),
+    long("long-readme", "check that both serve commands follow edits, and that cargo run --example tcp works", long::readme).in_browser().needs(FOR_FLOWS),
     long("deny", "audit dependency licences, sources and advisories", long::deny),
     long("long-api", "check the public API against every release; run cargo-semver-checks", long::api).needs(&[&GIT]),
     long("long-core", "run the core's MIT, fuzz and replay tests with more seeds", long::core),
