@@ -14,7 +14,7 @@ test("a lost write is listed first, and a row pauses at its moment without losin
   const page = await open(await launch(t), await serve(t), "?seed=7&paused=1");
   await page.evaluate((scenario) => window.raft.open({ scenario, moment: { at_us: 2_000_000 } }), scenario);
   const rows = page.getByRole("list", { name: "Since you healed the network" }).getByRole("button");
-  await rows.getByText("Your write is lost.").waitFor();
+  await page.locator(".outcomes.brief").getByText("Your write is lost.").waitFor();
   assert.equal(await rows.count(), 1, "a pause leaves room for the messages");
   await page.evaluate(() => window.raft.play());
   await rows.nth(3).waitFor();
