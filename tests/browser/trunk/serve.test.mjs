@@ -18,7 +18,9 @@ import { check, runChecks } from "../lib/code-editor.mjs";
 import { tool } from "../lib/page.mjs";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
-const ASK_EVERY_MS = 200;
+const ASK_EVERY_MS = 300;
+/** Enough for a first build on a slow machine. After that, the file counts as stale. */
+const PATIENCE_MS = 30 * 60_000;
 
 /** The page's program and its styles have a checksum in their names, so the page has to name them. */
 const PROGRAM = /data-wasm="([^"]+)"/g;
@@ -37,7 +39,7 @@ const EDITS = [
   ["web/editor/src/skeleton.js", /^/, (mark) => `// ${mark}\n`, "editor/index.js"],
   ["web/editor/checks/src/lib.rs", '"fuel":', (mark) => `"${mark}":0,`, "editor/checks.wasm"],
   ["web/src/lessons/gallery/log-gc.json", /(?<="title": ")/, (mark) => mark, "gallery.txt"],
-  ["web/src/i18n/narration/elections.rs", "Peer {peer} leads term {term}.", (mark) => `${mark} `, PROGRAM],
+  ["web/src/i18n/narration/outlook.rs", "Peer {peer} leads term {term}.", (mark) => `${mark} `, PROGRAM],
 ];
 
 async function freePort() {
@@ -49,12 +51,20 @@ async function freePort() {
   return port;
 }
 
+/** To fetch the program again and again would slow its build down. */
+const byChecksum = new Map();
+
 /** The text of a file, or of all files that the page names like this. Empty while nothing is served. */
 async function served(url, file) {
   const text = (name) => fetch(new URL(name, url)).then((it) => (it.ok ? it.text() : "")).catch(() => "");
-  if (typeof file === "string") return text(file);
-  const names = Array.from((await text("")).matchAll(file), ([, name]) => name);
-  return (await Promise.all(names.map(text))).join("");
+  const page = await text("");
+  if (typeof file === "string") {
+    // Only `cargo xtask serve` puts a checksum into the names of the other files.
+    return text(page.match(`\\./${file.replace(".", "-[0-9a-f]{16}\\.")}(?=")`)?.[0] ?? file);
+  }
+  const names = Array.from(page.matchAll(file), ([, name]) => name);
+  for (const name of names) if (!byChecksum.get(name)) byChecksum.set(name, await text(name));
+  return names.map((name) => byChecksum.get(name)).join("");
 }
 
 async function editFile(path, change) {
@@ -74,9 +84,10 @@ async function serveAndEdit(t, clone, args, number) {
     const start = performance.now();
     while (!(await holds())) {
       assert.equal(server.exitCode, null, "the server has ended");
+      assert.ok(performance.now() - start < PATIENCE_MS, `${what} is not served`);
       await pause(ASK_EVERY_MS);
     }
-    t.diagnostic(`${what}: ${((performance.now() - start) / 1_000).toFixed(1)} s`);
+    console.log(`${what}: ${((performance.now() - start) / 1_000).toFixed(1)} s`);
   };
   const has = async (file, text) => (await served(url, file)).includes(text);
   await waitUntil("the first page", () => has("", "data-wasm="));
@@ -87,17 +98,18 @@ async function serveAndEdit(t, clone, args, number) {
     await editFile(join(clone, source), (text) => text.replace(place, (old) => addition(markOf(at)) + old));
     await waitUntil(source, () => has(file, markOf(at)));
   }
-  const programs = [PROGRAM, "raft-worker_bg.wasm"];
-  const before = await Promise.all(programs.map((file) => served(url, file)));
+  const worker = "raft-worker_bg.wasm";
+  const isNew = async (file, old) => ![old, ""].includes(await served(url, file));
+  const [oldWorker, oldProgram] = [await served(url, worker), await served(url, PROGRAM)];
   const step = 1_000 * number;
   const campaign = /(?<=fn campaign_term.*\n\s*term\.saturating_add\()\d+/;
   await editFile(join(clone, "core/src/rules.rs"), (text) => text.replace(campaign, step));
-  await waitUntil("core/src/rules.rs", async () => ![before[0], ""].includes(await served(url, PROGRAM)));
-  await waitUntil("the workers' program", async () => ![before[1], ""].includes(await served(url, programs[1])));
+  await waitUntil("core/src/rules.rs", () => isNew(PROGRAM, oldProgram));
+  await waitUntil("the workers' program", () => isNew(worker, oldWorker));
 
   const browser = await launch(t);
   const page = await open(browser, url, "?quiet=1");
-  await page.locator(".what", { hasText: markOf(EDITS.length - 1) }).waitFor({ timeout: 120_000 });
+  await page.locator(".what", { hasText: markOf(EDITS.length - 1) }).waitFor();
   const id = await leader(page);
   assert.ok((await state(page)).peers[id - 1].term >= step, "the edited core runs");
   const style = await page.evaluate(() => getComputedStyle(document.body).getPropertyValue("--edit"));
