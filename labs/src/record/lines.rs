@@ -144,7 +144,7 @@ impl Cluster {
     fn add_all(&mut self, events: &str, failure: Option<&str>) -> bool {
         // A recorder sees that a peer panics, but only Go's output has the reason.
         let panic = failure.and_then(|text| text.lines().find(|line| line.starts_with("panic: ")));
-        let panic = format!(r#""error":{}"#, json!(panic.unwrap_or("panic")));
+        let panic = format!(":{}", json!(panic.unwrap_or("panic")));
         // The test may end during a write, and two daemons that start at once both write a header.
         let whole = events.rsplit_once('\n').unwrap_or_default().0;
         for mut text in whole.lines().filter(|text| !text.starts_with(r#"{"recording":"#)) {
@@ -155,7 +155,7 @@ impl Cluster {
             let line = serde_json::from_str::<Line<'_>>(text);
             let (Ok(line), Some((_, rest))) = (line, text.split_once(',')) else { return false };
             match line.action {
-                "crash" => self.add(&line, &rest.replace(r#""error":"panic""#, &panic)),
+                "crash" | "note" => self.add(&line, &rest.replace(r#":"panic""#, &panic)),
                 _ => self.add(&line, rest),
             }
             if line.kind == Some("lines_lost") {

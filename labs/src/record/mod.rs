@@ -3,6 +3,7 @@
 //! Each test gets its own process. So a test that ends with `log.Fatalf` or a panic does not stop
 //! the others, and no goroutine of one test writes into the recording of the next.
 
+mod assertions;
 mod failure;
 mod lines;
 mod mit;
@@ -12,6 +13,7 @@ mod regions;
 mod seeded;
 mod service;
 mod tinykv;
+mod unit_test;
 
 use std::env::consts::EXE_SUFFIX;
 use std::fs::{self, File};
@@ -179,6 +181,14 @@ impl Recorder {
     /// Go is missing, the lab does not compile, or no test matches.
     pub fn build_raft_package(lab: &Lab, clock: Clock, options: &TestOptions) -> Result<Self> {
         Self::build_packages(lab, None, &|package| package == lab.package, clock, options)
+    }
+
+    /// Builds the packages that [`build_raft_package`](Self::build_raft_package) leaves out.
+    ///
+    /// # Errors
+    /// Go is missing, the lab does not compile, or no test matches.
+    pub fn build_other_packages(lab: &Lab, clock: Clock, options: &TestOptions) -> Result<Self> {
+        Self::build_packages(lab, None, &|package| package != lab.package, clock, options)
     }
 
     fn build_packages(

@@ -1,6 +1,6 @@
 //! Adds the recorder to TinyKV. Every edit stays within its line.
 
-use super::raftstore;
+use super::{assertions, raftstore};
 use crate::error::Result;
 use crate::hooks::{Hook, hook};
 use crate::lab::STORE_TESTS;
@@ -39,6 +39,9 @@ pub(super) fn add_recorder(overlay: &mut Overlay, marks: Marks) -> Result<Vec<St
     let lab = overlay.lab().clone();
     let (raft, store) = (lab.package.clone(), lab.sibling(STORE_TESTS));
     tinykv_reader::add(overlay, marks)?;
+    if marks == Marks::With {
+        assertions::add(overlay)?;
+    }
     for (package, hooks) in [(&raft, &RAFT_HOOKS[..]), (&store, &STORE_HOOKS[..])] {
         for hook in hooks {
             hook.add(overlay, &lab.go_files(package))?;

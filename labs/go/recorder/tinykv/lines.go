@@ -9,19 +9,24 @@ import (
 
 func init() {
 	if recPackage != "" {
-		recNewLines = func(r *Raft) recLines { return &recMarkedLines{raft: r} }
+		recNewLines = func(r *Raft) recLines { return recLinesOf(r, recWatched) }
 	}
 }
 
-var recWatched = [...]*recField{recTerm, recVote, recRole, recCommit, recApplied, recLog, recPending, recOutbox}
+var recWatched = []*recField{recTerm, recVote, recRole, recCommit, recApplied, recLog, recPending, recOutbox}
 
 type recMarkedLines struct {
 	raft    *Raft
-	watches [len(recWatched)]recWatch
+	fields  []*recField
+	watches []recWatch
+}
+
+func recLinesOf(r *Raft, fields []*recField) *recMarkedLines {
+	return &recMarkedLines{r, fields, make([]recWatch, len(fields))}
 }
 
 func (l *recMarkedLines) follow() {
-	for i, field := range recWatched {
+	for i, field := range l.fields {
 		if v := field.in(l.raft); v.IsValid() {
 			l.watches[i].restart(v, v.UnsafeAddr())
 		}
@@ -29,7 +34,7 @@ func (l *recMarkedLines) follow() {
 }
 
 func (l *recMarkedLines) watch(field *recField) *recWatch {
-	for i, watched := range recWatched {
+	for i, watched := range l.fields {
 		if watched == field {
 			return &l.watches[i]
 		}

@@ -52,6 +52,9 @@ var RecDescribe = func(data []byte) string { return string(data) }
 // recGivenFile is set by `raft-sim record`, which runs one test and adds more hooks.
 var recGivenFile = os.Getenv("RAFT_RECORDING")
 
+// recIsOff is true while `raft-sim check` only asks whether a unit test passes.
+var recIsOff = os.Getenv("RAFT_SIM_UNRECORDED") != ""
+
 var recBytesMax = 64 << 20 // ends the recording of an endless loop
 var recIsDriven bool       // true under `raft-sim peers`, which calls the reader itself and needs no file
 
@@ -68,6 +71,8 @@ var rec struct {
 	lastID     int64
 	group      *recGroup
 	isolated   map[uint64]bool
+
+	isAskingLog bool // true while the reader calls the student's LastIndex
 }
 
 // A recGroup is the peers of one Raft. Under `raft-sim`, each region of the raftstore has its own.
@@ -97,7 +102,7 @@ type recPeer struct {
 
 // recCall runs before a method of the student, and its result after it. m may be nil.
 func recCall(r *Raft, m *pb.Message) func() {
-	if recIsDriven || r == nil || recLog.path != nil && !recLog.in(r).IsValid() { // newRaft is not written yet
+	if recIsDriven || recIsOff || r == nil || recLog.path != nil && !recLog.in(r).IsValid() { // newRaft is not written yet
 		return func() {}
 	}
 	rec.Lock()
@@ -275,6 +280,8 @@ func (p *recPeer) input(m *pb.Message) {
 		recEvent(`%s"do":"note","text":"Peer %d is asked to transfer leadership to peer %d."`, p.group.field, p.id, content.from)
 	case m.From != 0:
 		p.receive(content)
+	case !rec.hasClock:
+		recEvent(`"do":"note","text":"The test gives peer %d this message: %s."`, p.id, content.text("from", 0))
 	}
 }
 
@@ -418,7 +425,12 @@ func (f *recField) complaint() string {
 		return fmt.Sprintf("the named field is missing: Raft has no field `%s` with a suitable type for `%s`.", f.names, f.key)
 	}
 	return fmt.Sprintf("%s are not recorded because Raft has no field that looks like `%s`. Specify the field in "+
-		"raft-sim.fields, next to your raft.go: `%s = NAME`.", f.without, strings.Split(f.names, "|")[0], f.key)
+		"raft-sim.fields, next to your raft.go: `%s = NAME`.", f.without, f.name(), f.key)
+}
+
+func (f *recField) name() string {
+	name := strings.Split(f.names, "|")[0]
+	return name[strings.LastIndex(name, ".")+1:]
 }
 
 // in returns the field of a Raft. The result is invalid if the field is missing or behind nil.
@@ -608,7 +620,8 @@ func recEntriesAfter(index uint64, entries []pb.Entry) []pb.Entry {
 
 // lastIndex asks the student's log. It returns 0 if that has no answer.
 func (r *recReader) lastIndex() uint64 {
-	defer func() { _ = recover() }() // the Raft's own call will show the panic
+	rec.isAskingLog = true
+	defer func() { rec.isAskingLog, _ = false, recover() }() // the Raft's own call will show the panic
 	return recRaftLog.value(r.raft).(interface{ LastIndex() uint64 }).LastIndex()
 }
 
@@ -744,15 +757,34 @@ type recMessage struct {
 	reject                                 bool
 }
 
-func (r *recReader) content(m *pb.Message, from, to uint64) recMessage {
+func recContentOf(m *pb.Message, from, to uint64) recMessage {
 	content := recMessage{m.MsgType, from, to, m.Term, m.Index, m.LogTerm, m.Commit, len(m.Entries), m.Reject}
 	if m.Snapshot != nil && m.Snapshot.Metadata != nil {
 		content.index, content.logTerm = m.Snapshot.Metadata.Index, m.Snapshot.Metadata.Term
 	}
+	return content
+}
+
+func (r *recReader) content(m *pb.Message, from, to uint64) recMessage {
+	content := recContentOf(m, from, to)
 	if m.MsgType == pb.MessageType_MsgTransferLeader {
 		content.from = r.numberOf(m.From) // a follower passes it on as it is
 	}
 	return content
+}
+
+// text has the names of eraftpb.proto, and leaves out the fields that are 0.
+func (m recMessage) text(direction string, peer uint64) string {
+	text, names := m.kind.String(), []string{" " + direction, ", term", ", index", ", log_term", ", entries", ", commit"}
+	for i, value := range []uint64{peer, m.term, m.index, m.logTerm, uint64(m.entries), m.commit} {
+		if value != 0 {
+			text += fmt.Sprint(names[i], " ", value)
+		}
+	}
+	if m.reject {
+		text += ", reject"
+	}
+	return text
 }
 
 func (m recMessage) isResponse() bool { return strings.HasSuffix(m.kind.String(), "Response") }
