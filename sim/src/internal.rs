@@ -31,6 +31,9 @@ pub use crate::log_import::plain_log::translate as translate_logs;
 pub use crate::log_import::proposal::{draft_pattern, is_proposal_comment, propose_patterns};
 pub use crate::log_import::runs::{Run, runs_in};
 pub use crate::log_import::template::placeholder_names;
+pub use crate::recording::assertion::{
+    AssertionFact, AssertionFactKind, FailedAssertion, failed_assertion,
+};
 pub use crate::recording::clients::browse::{
     CallEnd, LogIndexes, RequestCall, calls_of, is_about_clients, peer_behind, requests_in,
     tied_request,
@@ -44,7 +47,7 @@ pub use crate::recording::facts::{
     Panic, expect_only_elections, package_of, panic_in, stage_of, stall_in,
 };
 pub use crate::recording::harm::{
-    is_harmless, is_saved_for_panic, main_finding, named_finding, opening_moment,
+    is_about_stall, is_harmless, is_saved_for_panic, main_finding, named_finding, opening_moment,
 };
 pub use crate::recording::peer_name::{Notation, PeerName};
 pub use crate::recording::raftstore::{

@@ -24,9 +24,7 @@ pub(crate) fn copy_lab(lab: &str, mistake: Option<&str>, to: &Path) -> PathBuf {
         fs::remove_dir_all(to.join("kv")).expect("the copy is whole");
     }
     if let Some(name) = mistake {
-        let patch = fs::read_to_string(from.join(format!("mistakes/{name}.patch")))
-            .expect("the mistake exists");
-        apply_patch(&patch, to);
+        assert!(add_mistake(lab, name, to), "{name} does not fit");
     }
     to.join(if lab == "mit" { "src/raft" } else { "raft" })
 }
@@ -37,8 +35,7 @@ pub(crate) fn add_raftstore(mistake: Option<&str>, to: &Path) {
     let from = lab_folder("tinykv");
     copy_folder(&from.join("kv"), &to.join("kv"));
     if let Some(name) = mistake {
-        let patch = fs::read_to_string(from.join(format!("mistakes/raftstore/{name}.patch")));
-        apply_patch(&patch.expect("the mistake exists"), to);
+        assert!(add_mistake("tinykv", &format!("raftstore/{name}"), to), "{name} does not fit");
     }
 }
 
@@ -71,8 +68,11 @@ fn copy_folder(from: &Path, to: &Path) {
     }
 }
 
-/// Applies a unified diff of one file, without the program `patch`, which Windows lacks.
-fn apply_patch(patch: &str, folder: &Path) {
+/// Applies a mistake's diff of one file, without the program `patch`, which Windows lacks. Returns
+/// false if it does not fit, as after another mistake in the same lines.
+pub(crate) fn add_mistake(lab: &str, name: &str, folder: &Path) -> bool {
+    let patch = fs::read_to_string(lab_folder(lab).join(format!("mistakes/{name}.patch")))
+        .expect("the mistake exists");
     let file =
         patch.lines().find_map(|line| line.strip_prefix("+++ b/")).expect("the patch names a file");
     for hunk in patch.split("\n@@").skip(1) {
@@ -80,8 +80,13 @@ fn apply_patch(patch: &str, folder: &Path) {
             let lines = hunk.lines().skip(1).filter(|line| !line.starts_with(sign));
             lines.flat_map(|line| [line.get(1..).unwrap_or_default(), "\n"]).collect()
         };
+        let text = fs::read_to_string(folder.join(file)).expect("the file is readable");
+        if !text.replace("\r\n", "\n").contains(&without('+')) {
+            return false;
+        }
         replace_once(&folder.join(file), &without('+'), &without('-'));
     }
+    true
 }
 
 /// Turns a copy of `mit` into a lab of 2025 or 2026, and returns the new folder of its Raft.

@@ -28,7 +28,7 @@ pub(crate) use self::logs::LogsArgs;
 pub(crate) use self::open::OpenArgs;
 pub(crate) use self::peers::PeersArgs;
 pub(crate) use self::record::{RecordArgs, with_go_flags};
-pub(crate) use self::stress::StressArgs;
+pub(crate) use self::stress::{Packages, StressArgs};
 pub(crate) use self::workload::WorkloadArgs;
 
 const THREADS_MAX: usize = 1_024;

@@ -1,8 +1,11 @@
 //! The few lines about a cause that `check` shows without `-v`.
 
 use raft_sim::TextStyle;
+use raft_sim::internal::go_test::first_own_line;
 use raft_sim::internal::verdict::{Cause, Harm, Signature};
-use raft_sim::internal::{advice_on, raftstore_findings, stall_in};
+use raft_sim::internal::{
+    FailedAssertion, advice_on, failed_assertion, raftstore_findings, stall_in,
+};
 use raft_sim::recording::Recording;
 
 const STYLE: TextStyle = TextStyle::English;
@@ -12,17 +15,41 @@ pub(crate) struct Excerpt {
     pub(crate) cause: Cause,
     pub(crate) facts: Vec<String>,
     pub(crate) advice: Option<String>,
+    /// Set if the cause is the failure of a unit test.
+    pub(crate) assertion: Option<FailedAssertion>,
 }
 
 impl Excerpt {
     /// `failure` is what the test or the program has printed. Its first line is the cause's headline.
     pub(crate) fn new(cause: &Cause, recording: Option<&Recording>, failure: Option<&str>) -> Self {
         let (facts, advice) = recording.and_then(|it| explanation(cause, it)).unzip();
-        let printed = failure.unwrap_or_default().lines().skip(1).map(str::trim);
-        let facts = facts
-            .unwrap_or_else(|| printed.filter(|it| !it.is_empty()).map(String::from).collect());
-        Self { cause: cause.clone(), facts, advice }
+        let assertion = recording.and_then(failed_assertion).filter(|_| facts.is_none());
+        let facts = facts.unwrap_or_else(|| match &assertion {
+            // Later lines of the output are about other assertions.
+            Some(assertion) if cause.is_unit_test() => {
+                let is_timeout = assertion.message.starts_with("panic: ");
+                let place = assertion.quote.iter().filter(|_| is_timeout);
+                let place = place.map(|it| format!("still running at {}", it.place()));
+                place.chain(after_headline(&assertion.message)).collect()
+            }
+            _ => after_headline(failure.unwrap_or_default()),
+        });
+        Self { cause: cause.clone(), facts, advice, assertion }
     }
+}
+
+/// The lines of a failure after its first. Of a stack, only the lab's own frames remain.
+fn after_headline(failure: &str) -> Vec<String> {
+    let lines = Vec::from_iter(failure.lines().skip(1).map(str::trim).filter(|it| !it.is_empty()));
+    let stack = lines.iter().position(|line| line.starts_with("goroutine "));
+    let (message, stack) = lines.split_at(stack.unwrap_or(lines.len()));
+    let frame = |pair: &[&str]| {
+        // As in `6.5840/raft.(*Raft).send(0xc000)`.
+        let path = pair[0].strip_suffix(')')?.rsplit_once('(')?.0.rsplit('/').next()?;
+        let function = path.split('.').skip(1).find(|part| !part.starts_with('('))?;
+        Some(format!("{}, in {}", first_own_line(pair[1])?, function.replace("recStep", "Step")))
+    };
+    message.iter().map(|line| (*line).into()).chain(stack.windows(2).filter_map(frame)).collect()
 }
 
 /// The facts and the advice that a recording has for a cause.

@@ -2,15 +2,16 @@
 
 use raft_sim::internal::verdict::{Cause, Signature, Verdict};
 use raft_sim::internal::{
-    ClientFinding, Coverage, Panic, Quote, RaftstoreFinding, RowStatus, Stall, StallRow,
-    TiedRequest, advice_on, blame_for, caution_on, client_finding, coverage_of, last_timeout,
-    main_finding, package_of, panic_in, quoted_action, quotes_of, raftstore_findings, region_of,
-    stage_of_broken_task, stall_in,
+    AssertionFact, ClientFinding, Coverage, FailedAssertion, Panic, Quote, RaftstoreFinding,
+    RowStatus, Stall, StallRow, TiedRequest, advice_on, blame_for, caution_on, client_finding,
+    coverage_of, failed_assertion, last_timeout, main_finding, package_of, panic_in, quoted_action,
+    quotes_of, raftstore_findings, region_of, stage_of_broken_task, stall_in,
 };
 use raft_sim::recording::{Content, Finding, Recording, Symptom};
 use raft_sim::{Invariant, TextStyle};
 use serde_json::{Value, json};
 
+use crate::assertion;
 use crate::output::{Colour, Output, joined, verdict_json};
 
 const STYLE: TextStyle = TextStyle::English;
@@ -21,6 +22,14 @@ const INDENT: &str = "            ";
 /// findings in a line each. Also prints which parts of the file were left out.
 pub(crate) fn say(recording: &Recording, cause: Option<&Cause>, out: &Output) {
     let findings = recording.findings();
+    if let Some(failed) = failed_assertion(recording) {
+        let (time, message) =
+            (recording.time(failed.moment.at_us, STYLE), failed.message.lines().next());
+        let text = format!("The test first fails at {time}: {}", message.unwrap_or_default());
+        out.say(&out.paint(Colour::Red, &printable(&text)));
+        failed.quote.iter().for_each(|quote| say_quote(quote, out));
+        assertion::lines(&failed, usize::MAX).iter().for_each(|line| out.say(line));
+    }
     if let Some(region) = region_of(recording) {
         out.say(&format!("In region {region} (peers are numbered by store ID):"));
     }
@@ -282,6 +291,7 @@ pub(crate) fn json(recording: &Recording) -> Value {
         "panic": panic_in(recording).map(|Panic { peer, error, quote }| {
             json!({ "peer": peer, "error": error, "line": quote.as_ref().map(quote_json) })
         }),
+        "assertion": failed_assertion(recording).as_ref().map(assertion_json),
         "covered": coverage_json(coverage_of(recording), package_of(recording)),
         "peers": recording.header().peers,
         "events": recording.events().len(),
@@ -293,6 +303,22 @@ pub(crate) fn json(recording: &Recording) -> Value {
         "problems": recording.problems().iter().map(ToString::to_string).collect::<Vec<_>>(),
     });
     joined(json, verdict_json(&Verdict::of(recording)))
+}
+
+fn assertion_json(
+    FailedAssertion { moment, message, quote, peer, facts }: &FailedAssertion,
+) -> Value {
+    let fact = |AssertionFact { kind, text, is_asserted, places }: &AssertionFact| {
+        let line = places.first().map(quote_json);
+        json!({ "is": kind.word(), "text": text, "asserted": is_asserted, "line": line })
+    };
+    json!({
+        "at_us": moment.at_us,
+        "message": message,
+        "line": quote.as_ref().map(quote_json),
+        "peer": peer,
+        "facts": Vec::from_iter(facts.iter().map(fact)),
+    })
 }
 
 fn stall_json(recording: &Recording, stall: &Stall) -> Value {

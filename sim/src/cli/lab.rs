@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use raft_labs::{Error, Lab, Part, Progress, Service};
+use raft_labs::{Course, Error, Lab, Part, Progress, Service};
 use raft_sim::internal::{add_quotes, expect_only_elections};
 use raft_sim::recording::Recording;
 
@@ -131,6 +131,11 @@ impl Code {
     /// False if only the tester judges the runs.
     pub(crate) fn is_recorded(&self) -> bool {
         self.service.as_ref().is_none_or(Service::is_recorded)
+    }
+
+    /// True for TinyKV's package `raft`, whose tests have no clock and call the Raft directly.
+    pub(crate) fn has_unit_tests_in(&self, package: &str) -> bool {
+        self.lab.course == Course::TinyKv && package == self.lab.package
     }
 
     /// The package whose tests run.

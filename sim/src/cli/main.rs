@@ -31,6 +31,7 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod args;
+mod assertion;
 mod bench;
 mod check;
 mod compare;

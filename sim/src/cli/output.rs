@@ -2,6 +2,7 @@
 
 mod printable;
 mod progress;
+pub(crate) mod rows;
 
 use std::io::{self, IsTerminal as _, Write as _};
 use std::path::PathBuf;
@@ -190,6 +191,14 @@ impl Output {
         match names.iter().filter(|used| *used == name).count() {
             1 => name.into(),
             uses => format!("{name}-{uses}"),
+        }
+    }
+
+    /// Makes this the file to open, unless it is among them.
+    pub(crate) fn open_instead(&self, file: &str) {
+        let mut files = self.to_open.lock().unwrap_or_else(PoisonError::into_inner);
+        if !files.contains(&file.into()) {
+            *files = vec![file.into()];
         }
     }
 

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use raft_sim::internal::go_test::failure_in;
 use raft_sim::internal::verdict::{Cause, Failure, Verdict};
 use raft_sim::internal::{
-    Run, doubts_about, lines_understood, propose_patterns, raftstore_findings, runs_in,
-    translate_logs,
+    Run, doubts_about, failed_assertion, lines_understood, opening_moment, propose_patterns,
+    raftstore_findings, runs_in, translate_logs,
 };
 use raft_sim::recording::import::{self, LineMeaning, Patterns};
 use raft_sim::recording::{Finding, Recording};
@@ -218,7 +218,12 @@ fn not_understood((name, text): TextFile<'_>) -> String {
 fn say_events(recording: &Arc<Recording>, args: &PlayArgs, out: &Output) -> World {
     let of_raftstore = raftstore_findings(recording).first().map(|first| first.moment);
     let first = recording.findings().first().map(Finding::moment).into_iter().chain(of_raftstore);
-    let until = first.min().map_or(u64::MAX, |moment| moment.events);
+    // A recording that was saved for one of its failures tells the way to that one.
+    let is_named = Cause::named_in(recording).is_some() || failed_assertion(recording).is_some();
+    let until = opening_moment(recording)
+        .filter(|_| is_named)
+        .or(first.min())
+        .map_or(u64::MAX, |moment| moment.events);
     let mut world = World::playing(Arc::clone(recording));
     let (mut latest, mut told) = (VecDeque::new(), 0);
     while world.step() {

@@ -6,7 +6,6 @@ use std::path::Path;
 use std::rc::Rc;
 use std::time::Instant;
 
-use raft_sim::Invariant;
 use raft_sim::internal::Coverage;
 use raft_sim::internal::verdict::{
     self, Cause, Causes, FailedRun, Gap, Observation, Signature, TestResult, Verdict,
@@ -39,14 +38,19 @@ pub(crate) struct Outcome {
     pub(crate) result: Option<TestResult>,
     pub(crate) has_leader: bool,
     pub(crate) observation: Observation,
+    /// Why a unit test has failed.
+    pub(crate) unit_test: Option<Excerpt>,
 }
 
 /// Follows a search while it runs.
 pub(crate) trait Listener {
     /// Returns false if a cause of the present run is to be left out.
     fn counts(&self, cause: &Cause) -> bool;
-    /// `found` includes the causes of this run.
-    fn hear(&mut self, outcome: Outcome, found: &Found);
+    fn hear(&mut self, outcome: Outcome);
+    /// The seeds with which to repeat the latest run before its causes are announced.
+    fn seeds_to_confirm(&self, found: &Found) -> Vec<u64>;
+    /// Prints the causes that are new.
+    fn announce(&mut self, found: &Found);
 }
 
 /// Further runs of one test or scenario.
@@ -54,21 +58,19 @@ pub(crate) struct Reruns<'a> {
     pub(crate) name: &'a str,
     pub(crate) seeds: Vec<u64>,
     pub(crate) deadline: Option<Instant>,
+    /// False if a run that passes need not be recorded.
+    pub(crate) needs_recording: bool,
 }
 
 impl Outcome {
     pub(crate) fn new(
         name: &str,
         seed: u64,
-        causes: Vec<Cause>,
-        is_complete: bool,
+        observation: Observation,
         coverage: Option<&Coverage>,
     ) -> Self {
-        let invariants =
-            coverage.into_iter().flat_map(Coverage::judged).map(Invariant::id).collect();
         let has_leader = coverage.is_some_and(|it| it.met.elections > 0);
-        let observation = Observation { causes, is_complete, invariants };
-        Self { name: name.into(), seed, result: None, has_leader, observation }
+        Self { name: name.into(), seed, result: None, has_leader, observation, unit_test: None }
     }
 }
 
@@ -84,6 +86,8 @@ pub(crate) struct Listed {
     pub(crate) harm: &'static str,
     pub(crate) file: Option<String>,
     pub(crate) excerpt: Excerpt,
+    /// The first test of the course that has failed with it.
+    pub(crate) failed_test: Option<String>,
 }
 
 /// What the runs of one or more searches have shown.
@@ -110,7 +114,7 @@ pub(crate) struct Conclusion {
     /// An object with `verdict`, `gaps`, `covered` and `ended_early`.
     pub(crate) json: Value,
     pub(crate) causes: Vec<Value>,
-    /// The same causes.
+    /// The same causes, and then the failed unit tests that are their consequences.
     pub(crate) listed: Vec<Listed>,
 }
 
@@ -130,8 +134,16 @@ impl Summary {
             self.causes.add(&causes, &run, &example);
         }
         if let Some(listener) = &self.listener {
-            listener.borrow_mut().hear(outcome, &self.causes);
+            listener.borrow_mut().hear(outcome);
         }
+    }
+
+    pub(crate) fn seeds_to_confirm(&self) -> Vec<u64> {
+        self.listener.iter().flat_map(|it| it.borrow().seeds_to_confirm(&self.causes)).collect()
+    }
+
+    pub(crate) fn announce(&self) {
+        self.listener.iter().for_each(|it| it.borrow_mut().announce(&self.causes));
     }
 
     /// Returns true if adding this run would make it the example of one of its causes.
@@ -178,14 +190,15 @@ impl Summary {
         }
         let in_full = if are_all_in_full { groups.len() } else { 1 };
         let how = if is_unrecorded { "-v shows all" } else { "`raft-sim play FILE` shows one" };
-        let (causes, listed) = say_causes(&groups, &self.file_stems, in_full, how, out);
+        let (mut causes, listed) = say_causes(&groups, &self.file_stems, in_full, how, out);
+        causes.truncate(groups.iter().filter(|it| !it.is_consequence).count());
         out.say("");
         for reason in early_ends.iter().filter(|_| !groups.is_empty()) {
             out.say(&out.paint(Colour::Yellow, &format!("there may be more causes: {reason}")));
         }
         let details = match groups.len() {
             0 => format!(" in {}{extent}", counted(runs, "run")),
-            count => format!(": {} in {}", counted(count as u64, "cause"), counted(runs, "run")),
+            _ => format!(": {} in {}", counted_causes(&listed), counted(runs, "run")),
         };
         out.say_verdict(&verdict, &(details + judge));
         let mut json = verdict_json(&verdict);
@@ -194,6 +207,19 @@ impl Summary {
         json["ended_early"] = json!(early_ends);
         Conclusion { verdict, json, causes, listed }
     }
+}
+
+/// Such as `2 failed tests and 1 cause`. Unit tests are counted apart, as one bug can fail many.
+pub(crate) fn counted_causes(listed: &[Listed]) -> String {
+    let tests = listed.iter().filter(|it| it.excerpt.cause.is_unit_test()).count();
+    let counts = [(tests, "failed test"), (listed.len() - tests, "cause")];
+    let counts = counts.into_iter().filter(|(count, _)| *count > 0);
+    Vec::from_iter(counts.map(|(count, noun)| counted(count as u64, noun))).join(" and ")
+}
+
+/// Returns false for a test that `raft-sim` adds to those of the course.
+pub(crate) fn is_of_course(test: &str) -> bool {
+    !test.starts_with("TestRaftSim")
 }
 
 /// Prints so many causes in full, and the others in a line each, with `how` to see more of them.
@@ -230,7 +256,10 @@ fn say_causes(
         }
         (json["harm"], json["cause"]) = (json!(harm), json!(group.cause.line));
         (json["consequences"], json["count"]) = (json!(consequences), json!(group.runs.len()));
-        all.push((json, Listed { harm, file, excerpt }));
+        let failed = group.runs.iter().find(|run| run.fails_test && is_of_course(&run.name));
+        let failed_test = failed.map(|run| run.name.clone());
+        json["fails_test"] = json!(failed_test);
+        all.push((json, Listed { harm, file, excerpt, failed_test }));
     }
     if !lines.is_empty() {
         out.say(&format!("\nother causes, most severe first; {how} in full:"));

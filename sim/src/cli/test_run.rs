@@ -97,6 +97,7 @@ impl JudgedTest {
         (run.recording, run.other_regions) = (shown.map(|at| texts.remove(at)), texts);
         let facts = TestFacts {
             failure: run.failure.as_deref(),
+            unit_test: code.has_unit_tests_in(test.package()).then_some(&test.name),
             is_skipped: run.is_skipped,
             is_interrupted: run.is_interrupted,
             is_stuck: run.is_stuck(),

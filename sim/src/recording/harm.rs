@@ -1,8 +1,8 @@
 //! Tells the findings that damage a cluster from those that it survives.
 //!
-//! What follows a harmful finding is its consequence. A harmless one must hide nothing: a run goes
-//! on after it, and later findings have their own causes.
+//! A harmless one must hide nothing: a run goes on after it, and nothing is its consequence.
 
+use super::assertion::failed_assertion;
 use super::raftstore::raftstore_findings;
 use super::{Finding, Recording, Symptom};
 use crate::scenario::moment::Moment;
@@ -41,18 +41,37 @@ pub fn is_saved_for_panic(recording: &Recording) -> bool {
 /// The moment that shows best what went wrong.
 pub fn opening_moment(recording: &Recording) -> Option<Moment> {
     let of_raftstore = raftstore_findings(recording);
+    let assertion = failed_assertion(recording).map(|it| it.moment);
     if let Some(cause) =
         recording.origin.cause.as_ref().filter(|_| named_finding(recording).is_none())
     {
         let named = of_raftstore.iter().find(|it| it.rule.word() == cause);
-        return Some(named.map_or(recording.end(), |it| it.moment));
+        return Some(named.map(|it| it.moment).or(assertion).unwrap_or(recording.end()));
     }
-    (main_finding(recording).map(Finding::moment))
+    (named_finding(recording).map(Finding::moment))
+        .or(assertion)
+        .or(main_finding(recording).map(Finding::moment))
         .or(of_raftstore.first().map(|it| it.moment))
         .or(recording.stall.as_ref().map(|_| recording.end()))
 }
 
+/// Returns true if the recording has a stall, and nothing worse that it was saved for.
+pub fn is_about_stall(recording: &Recording) -> bool {
+    let finding = match recording.origin.cause {
+        Some(_) => named_finding(recording),
+        None => recording.first_harmful().filter(|_| !recording.origin.tasks),
+    };
+    recording.stall.is_some() && finding.is_none_or(|it| it.violation.invariant.is_liveness())
+}
+
 impl Recording {
+    /// The first finding that is a stall, or that accounts for one. The driver stops at any harmful
+    /// finding, but a test goes on.
+    pub(super) fn first_obstacle(&self) -> Option<&Finding> {
+        let mut harmful = self.findings.iter().filter(|finding| !is_harmless(self, finding));
+        harmful.find(|it| self.origin.hidden_faults || it.symptom.can_stall())
+    }
+
     pub(super) fn first_harmful(&self) -> Option<&Finding> {
         self.findings.iter().find(|finding| !is_harmless(self, finding))
     }

@@ -27,14 +27,17 @@
 // | `stall/`, `connected.rs` | why a run without a broken safety invariant made no progress |
 // | `wrong_message.rs` | the message that has caused a finding or a stall |
 // | `witnesses.rs` | whether messages and applies confirm the logs that a recorder has guessed |
-// | `harm.rs` | which findings a cluster survives |
+// | `harm.rs`, `chains.rs` | which findings a cluster survives, and which follow from others |
+// | `assertion.rs` | where a unit test has failed, and the calls that led there |
 // | `facts.rs`, `coverage.rs`, `note.rs` | what a verdict needs: how the run ended, what it covers, what its recorder missed |
 // | `course.rs` | the course that a Raft was written for |
 // | `stage.rs` | what a Raft that is not finished need not do yet |
 // | `source.rs`, `steps.rs` | the user's lines behind a fact or an event |
 // | `wording/` | events and findings in both languages, for the terminal and the page |
 
+pub(crate) mod assertion;
 mod causality;
+mod chains;
 mod checks;
 pub(crate) mod client_action;
 pub(crate) mod clients;
@@ -137,6 +140,8 @@ pub struct Recording {
     wrong_messages: WrongMessages,
     /// The position of the first `Crash` with an error.
     first_panic: Option<usize>,
+    /// The position of the note of a failed assertion.
+    assertion_line: Option<usize>,
     /// The position of the first violation of each rule of the raftstore.
     raftstore_lines: Vec<(usize, raftstore::RaftstoreRule)>,
 }
@@ -186,6 +191,8 @@ impl Recording {
             first_panic: events
                 .iter()
                 .position(|it| matches!(it.action, Action::Crash { error: Some(_), .. })),
+            assertion_line: (origin.assertion.as_ref())
+                .and_then(|note| events.iter().position(|it| note.is_of(&it.action))),
             contents: Contents::new(&events, &header),
             header,
             origin,

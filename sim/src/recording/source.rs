@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::assertion::{AssertionNote, failed_assertion};
 use super::raftstore::{RaftstoreRule, raftstore_findings};
 use super::ready::Readys;
 use super::{Action, Event, Finding, MessageType, Recording, State, Symptom};
@@ -52,6 +53,8 @@ pub(crate) struct Origin {
     pub(crate) quotes: BTreeMap<String, String>,
     /// The Readys of a raftstore. Each has a line of its own.
     pub(crate) readys: Readys,
+    /// The first failed assertion of a unit test. It is written with its note.
+    pub(crate) assertion: Option<AssertionNote>,
 }
 
 impl Origin {
@@ -176,7 +179,11 @@ impl Subject {
 impl Recording {
     /// The source of the event at this position.
     pub(crate) fn quote(&self, line: usize) -> Option<Quote> {
-        let mut places = self.sources.get(line)?.as_deref()?.iter().filter_map(|it| split(it));
+        self.quote_of(self.sources.get(line)?.as_deref()?)
+    }
+
+    pub(super) fn quote_of(&self, source: &[Box<str>]) -> Option<Quote> {
+        let mut places = source.iter().filter_map(|it| split(it));
         let (file, number, function) = places.next()?;
         let functions = [function].into_iter().chain(places.map(|(_, _, caller)| caller));
         let mut functions: Vec<String> =
@@ -245,8 +252,11 @@ pub fn add_quotes(
     let of_raftstore = raftstore_findings(recording).into_iter().filter_map(|it| it.quote);
     let quotes: Vec<Quote> =
         of_findings.chain(of_raftstore).chain(rows.flat_map(|row| row.quotes(recording))).collect();
-    for quote in quotes.into_iter().chain(recording.first_panic.and_then(|it| recording.quote(it)))
-    {
+    let of_panic = recording.first_panic.and_then(|it| recording.quote(it));
+    let of_assertion = failed_assertion(recording)
+        .into_iter()
+        .flat_map(|it| it.facts.into_iter().flat_map(|fact| fact.places).chain(it.quote));
+    for quote in quotes.into_iter().chain(of_panic).chain(of_assertion) {
         let text = read(&quote.file).unwrap_or_default();
         let wanted = |(number, _): &(u64, &str)| quote.numbers().any(|it| it == *number);
         for (number, line) in (1..).zip(text.lines()).filter(wanted) {

@@ -5,6 +5,7 @@ use std::fmt::{self, Display, Write as _};
 
 use raft_core::StateRole;
 
+use super::assertion::AssertionNote;
 use super::note::NoteKind;
 use super::ready::{Culprit, PhaseWork, RecordedDisk, RecordedPhase, RecordedReady};
 use super::source::Origin;
@@ -207,6 +208,21 @@ fn ready_line(ready: &RecordedReady) -> String {
     format!(r#"{{"at":{}{}}}"#, ready.at_us, fields.0)
 }
 
+fn places(source: &[Box<str>]) -> String {
+    list(source, |place| quoted(place))
+}
+
+fn assertion(note: &AssertionNote) -> String {
+    let facts = list(&note.facts, |fact| {
+        let fields = Fields::default()
+            .text("text", Some(&fact.text))
+            .flag("asserted", fact.is_asserted)
+            .json("source", &places(&fact.places));
+        format!(r#"{{"is":"{}"{}}}"#, fact.kind.word(), fields.0)
+    });
+    format!(r#"{{"peer":{},"facts":{facts}}}"#, note.peer)
+}
+
 fn about(culprit: &Culprit) -> String {
     let (ready, phase) = culprit.phase.unzip();
     let fields = Fields::default().known("ready", ready).known("phase", phase);
@@ -283,7 +299,8 @@ impl Display for Recording {
         }
         let readys = &self.origin.readys;
         self.events.iter().zip(&self.sources).try_for_each(|(event, source)| {
-            let source = source.as_deref().map(|places| list(places, |place| quoted(place)));
+            let source = source.as_deref().map(places);
+            let note = self.origin.assertion.as_ref().filter(|it| it.is_of(&event.action));
             let kind = self.notes.of(&event.action).map(NoteKind::word);
             let about = match &event.action {
                 Action::Note { text } => readys.culprits.get(text).map(about),
@@ -292,6 +309,7 @@ impl Display for Recording {
             let fields = fields(&event.action)
                 .text("kind", kind)
                 .known("about", about)
+                .known("assertion", note.map(assertion))
                 .known("source", source);
             writeln!(f, "{{\"at\":{}{}}}", event.at_us, fields.0)
         })?;

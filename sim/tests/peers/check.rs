@@ -29,12 +29,20 @@ impl Folder {
 }
 
 /// The name and the status of each cause, found or not.
-fn statuses(result: &Value) -> Vec<(&str, &str)> {
+pub(super) fn statuses(result: &Value) -> Vec<(&str, &str)> {
     let list = |key: &str| result[key].as_array().unwrap().iter();
     let found = list("causes").map(|it| (&it["name"], it["status"].as_str().unwrap()));
     let absent =
         list("fixed").map(|it| (it, "fixed")).chain(list("not_seen").map(|it| (it, "not seen")));
     found.chain(absent).map(|(name, status)| (name.as_str().unwrap(), status)).collect()
+}
+
+#[track_caller]
+pub(super) fn assert_last_screen_fits(text: &str) -> &str {
+    let screen = text.split_once("\n\n").unwrap().1;
+    let is_narrow = screen.lines().all(|it| it.chars().count() <= 80);
+    assert!(screen.lines().count() < 24 && is_narrow, "{text}");
+    screen
 }
 
 #[test]
@@ -80,6 +88,47 @@ mod with_go {
 
         folder.edit(COMMITS_OLD_TERM);
         assert_eq!(statuses(&folder.result(RETRY, 1)), [(CAUSE, "new")]);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    #[cfg(unix)]
+    fn a_cause_can_be_fixed_after_a_check_that_was_interrupted_when_it_was_printed() {
+        use std::io::{BufRead as _, BufReader};
+        use std::process::{Command, Stdio};
+
+        use raft_sim::internal::process_group;
+
+        let (folder, mut command) =
+            (lab(&[COMMITS_OLD_TERM]), Command::new(env!("CARGO_BIN_EXE_raft-sim")));
+        process_group::new_group(command.args([
+            "check",
+            "src/raft",
+            "--run",
+            "old-entries|Figure8",
+        ]));
+        let mut child = command.current_dir(&folder.0).stdout(Stdio::piped()).spawn().unwrap();
+        let mut lines = BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap);
+        assert!(lines.any(|line| line.contains(CAUSE)));
+        process_group::interrupt(child.id());
+        lines.for_each(drop);
+        child.wait().unwrap();
+        folder.undo(COMMITS_OLD_TERM);
+        assert_eq!(statuses(&folder.result(RETRY, 0)), [(CAUSE, "fixed")]);
+    }
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn the_last_screen_names_the_situation_of_a_cause_and_the_scenarios_that_were_not_reached() {
+        let text = lab(&[COMMITS_OLD_TERM]).run(&format!("{FIND} --count 1"), 1);
+        assert_has(assert_last_screen_fits(&text), &["no course test ran; found in old-entries"]);
+        let never_compacts = (
+            "snapshot.go",
+            "Snapshot(index int, snapshot []byte) {",
+            "Snapshot(index int, snapshot []byte) { if index > 0 { return }",
+        );
+        let text = lab(&[never_compacts]).run("check src/raft --run ^late- --count 1", 0);
+        assert_has(assert_last_screen_fits(&text), &["Not reached   late-snapshot"]);
     }
 
     #[test]
@@ -132,11 +181,7 @@ mod with_go {
         let folder = lab(&[("raft.go", locked, "return rf.currentTerm,")]);
         let text = folder.run("check src/raft --run Election --count 1", 1);
         assert_has(&text, &["race/", "3A 2/2"]);
-        let screen = text.split_once("\n\n").unwrap().1;
-        assert!(
-            screen.lines().count() < 24 && screen.lines().all(|it| it.chars().count() <= 80),
-            "{text}"
-        );
+        assert_last_screen_fits(&text);
     }
 
     #[test]

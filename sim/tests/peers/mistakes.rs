@@ -8,10 +8,10 @@ use raft_sim::recording::Symptom;
 use crate::copy::copy_lab;
 use crate::peers::Folder;
 
-const LABS: [&str; 2] = ["mit", "tinykv"];
+pub(super) const LABS: [&str; 2] = ["mit", "tinykv"];
 
 /// Each mistake with the scenario that shows it, and its symptom.
-fn mistakes(lab: &str) -> [(&'static str, &'static str, Symptom); 10] {
+pub(super) fn mistakes(lab: &str) -> [(&'static str, &'static str, Symptom); 10] {
     // Two mistakes are in different places in the two shapes.
     let either = |mit, tinykv| if lab == "mit" { mit } else { tinykv };
     [

@@ -8,9 +8,11 @@ mod layouts;
 mod mistakes;
 mod mutants;
 mod one_verdict;
+mod pairs;
 mod released;
 mod tinykv;
 mod unfinished;
+mod unit_tests;
 mod variants;
 mod verdicts;
 

@@ -8,12 +8,14 @@ use crate::recording::{HEALTHY, recorded};
 
 const COMMIT_FALLS: &str = "0 state commit=0";
 const TERM_FALLS: &str = "1 state term=0";
+const EARLY_COMMIT: &str = "0 log after=1 entries=[[1,'b']]; state commit=2";
 const WRONG_APPLY: &str = "1 state commit=1; apply index=1 command='b'";
 
 /// The causes of a run with these further lines, in which the tester may have printed a failure.
 fn judged(lines: &[&str], failure: Option<&str>) -> (Recording, Vec<Cause>) {
     let facts = TestFacts {
         failure,
+        unit_test: None,
         is_skipped: false,
         is_interrupted: false,
         is_stuck: false,
@@ -57,13 +59,22 @@ fn panic_from(caller: u32) -> String {
 
 #[test]
 fn a_chain_is_one_cause_with_the_harm_of_its_end() {
-    assert_eq!(listed(&[&[TERM_FALLS]]), [(Harm::Latent, 1)]);
-    assert_eq!(listed(&[&[TERM_FALLS], &[TERM_FALLS, WRONG_APPLY]]), [(Harm::WrongResult, 2)]);
+    assert_eq!(listed(&[&[EARLY_COMMIT]]), [(Harm::Latent, 1)]);
+    assert_eq!(listed(&[&[EARLY_COMMIT], &[EARLY_COMMIT, WRONG_APPLY]]), [(Harm::WrongResult, 2)]);
+}
+
+#[test]
+fn a_later_failure_without_a_known_link_is_a_cause_and_the_test_fails_by_that() {
+    let groups = grouped([(&[TERM_FALLS, WRONG_APPLY][..], Some("get wrong value"))]);
+    let found = Vec::from_iter(groups.iter().map(|it| (it.harm, it.failed_test())));
+    assert_eq!(found, [(Harm::WrongResult, Some("Test")), (Harm::Latent, None)]);
+    let unsaved = "- note kind='raft_state_unsaved' text='entry'";
+    assert_eq!(listed(&[&[EARLY_COMMIT, unsaved]]), [(Harm::Latent, 1); 2]);
 }
 
 #[test]
 fn a_failure_that_also_comes_alone_is_a_cause_of_its_own() {
-    let runs: [&[&str]; 3] = [&[TERM_FALLS], &[TERM_FALLS, WRONG_APPLY], &[WRONG_APPLY]];
+    let runs: [&[&str]; 3] = [&[EARLY_COMMIT], &[EARLY_COMMIT, WRONG_APPLY], &[WRONG_APPLY]];
     assert_eq!(listed(&runs), [(Harm::WrongResult, 1), (Harm::Latent, 2)]);
 }
 
@@ -97,11 +108,11 @@ fn panics_are_told_apart_by_their_callers_and_never_hidden() {
 fn an_explained_failure_of_a_test_comes_before_a_worse_and_more_frequent_message() {
     let bare = (&[][..], Some("get wrong value"));
     let names = |failure| {
-        let groups = grouped([bare, bare, (&[TERM_FALLS], failure)]);
+        let groups = grouped([bare, bare, (&[EARLY_COMMIT], failure)]);
         Vec::from_iter(groups.iter().map(|group| group.cause.name("Test")))
     };
-    assert_eq!(names(Some("no agreement")), ["term-falls", "test/Test"]);
-    assert_eq!(names(None), ["test/Test", "term-falls"]);
+    assert_eq!(names(Some("no agreement")), ["commit-without-majority", "test/Test"]);
+    assert_eq!(names(None), ["test/Test", "commit-without-majority"]);
 }
 
 #[test]

@@ -56,7 +56,7 @@ impl Defect {
 /// A finished run of foreign peers.
 #[derive(Debug)]
 pub struct Run {
-    /// The events, up to shortly after the defect.
+    /// The events, up to shortly after the last violation that follows from no earlier one.
     pub recording: Recording,
     /// None if all went well.
     pub defect: Option<Defect>,
@@ -73,6 +73,10 @@ pub struct Run {
     /// The Chinese for the texts of notes.
     pub(super) translations: BTreeMap<String, String>,
     features: Vec<Feature>,
+    /// All violations, also those after the end of the recording.
+    pub(crate) symptoms: Vec<Symptom>,
+    /// True if the peers got their time to recover. A harmful finding ends a run before that.
+    pub(crate) has_recovery: bool,
 }
 
 /// The optional parts of the protocol that the run's program has announced.
@@ -100,7 +104,8 @@ impl Run {
         let is_complete = result == Ok(true);
         let events_of_faults = cluster.history.events.len();
         let mut found = Found::so_far(&cluster.history, plan, ends_run);
-        if result.is_ok() && found.ending.is_none() {
+        let has_recovery = result.is_ok() && found.ending.is_none();
+        if has_recovery {
             result = heal_and_expect(&mut cluster, plan.seed()).and(result);
             found = Found::so_far(&cluster.history, plan, ends_run);
         }
@@ -111,7 +116,13 @@ impl Run {
             result => result.err(),
         };
         let mut history = cluster.history;
+        let mut longer = None;
         if let Some((symptom, at_us)) = found.ending {
+            // A stage reports one mistake at a time.
+            longer = found
+                .last_root_us
+                .filter(|_| history.hello.stage.is_none())
+                .map(|root_us| recording_until(&history, plan, root_us + AFTERMATH_US));
             let aftermath_us =
                 if history.hello.tasks { AFTERMATH_OF_TASKS_US } else { AFTERMATH_US };
             cut_after(&mut history, plan, ends_run, symptom, at_us + aftermath_us);
@@ -119,15 +130,23 @@ impl Run {
             history.events.truncate(FLOOD_EVENTS_MAX);
         } else if history.awaited.is_some()
             && error.is_none()
-            && found.first.is_none()
+            && found.symptoms.is_empty()
             && history.hello.stage.is_some()
         {
             // The check has failed where it gave up. The recovery would only hide that moment.
             history.events.truncate(events_of_faults);
         }
         let defect = found.ending.map(|(symptom, _)| Defect::Rule(symptom));
-        let defect = defect.or(error.map(Defect::Child)).or(found.first.map(Defect::Rule));
-        Ok(Self::finish(history, plan, defect, is_complete))
+        let defect = defect.or(error.map(Defect::Child)).or(found
+            .symptoms
+            .first()
+            .copied()
+            .map(Defect::Rule));
+        // The digest is released, so it covers only the events up to the first defect.
+        let run = Self::finish(history, plan, defect, is_complete);
+        let shows_more = |it: &Recording| it.findings().len() > run.recording.findings().len();
+        let recording = longer.filter(shows_more).unwrap_or(run.recording);
+        Ok(Self { recording, symptoms: found.symptoms, has_recovery, ..run })
     }
 
     pub(super) fn finish(
@@ -173,6 +192,8 @@ impl Run {
             awaited,
             translations,
             features,
+            symptoms: Vec::new(),
+            has_recovery: false,
         }
     }
 
@@ -242,23 +263,40 @@ fn judged(header: Header, hello: &Hello, plan: &Plan, events: Vec<Line>) -> Reco
     Recording::of_lines(header, origin, events, Vec::new())
 }
 
-/// Returns true for a finding after which the rest of a run would only show its consequences.
+fn recording_until(history: &History, plan: &Plan, end_us: u64) -> Recording {
+    let mut events =
+        Vec::from_iter(history.events.iter().take_while(|it| it.at_us <= end_us).cloned());
+    let at_us = events.last().map_or(0, |last| last.at_us);
+    events.push(Line::new(at_us, Action::End { passed: false, text: String::new() }));
+    judged(header(history, plan), &history.hello, plan, events)
+}
+
+/// Returns true for a finding after which the peers need not recover.
 type EndsRun = fn(&Recording, &Finding) -> bool;
 
 /// The findings of a run that may not be over.
 struct Found {
-    first: Option<Symptom>,
+    symptoms: Vec<Symptom>,
     /// The first that ends the run, with its time.
     ending: Option<(Symptom, u64)>,
+    /// The time of the last further violation of safety that follows from no earlier one.
+    last_root_us: Option<u64>,
 }
 
 impl Found {
     fn so_far(history: &History, plan: &Plan, ends_run: EndsRun) -> Self {
         let recording = judged(header(history, plan), &history.hello, plan, history.events.clone());
-        let ending = recording.findings().iter().find(|it| ends_run(&recording, it));
+        let ending =
+            Vec::from_iter(recording.findings().iter().filter(|it| ends_run(&recording, it)));
+        let is_root = |at: &usize| {
+            let later = ending[*at].symptom;
+            !later.invariant().is_liveness()
+                && !ending[..*at].iter().any(|it| it.symptom.leads_to(later))
+        };
         Self {
-            first: recording.findings().first().map(|it| it.symptom),
-            ending: ending.map(|it| (it.symptom, it.violation.at_us)),
+            symptoms: recording.findings().iter().map(|it| it.symptom).collect(),
+            ending: ending.first().map(|it| (it.symptom, it.violation.at_us)),
+            last_root_us: (1..ending.len()).rfind(is_root).map(|at| ending[at].violation.at_us),
         }
     }
 }

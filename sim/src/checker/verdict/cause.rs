@@ -69,6 +69,8 @@ pub enum Signature {
     Race(String),
     /// The first words of the tester's message, without numbers.
     Message(String),
+    /// A failed unit test, with its name. Many of them print the same words.
+    UnitTest(String),
     /// A child process has hung, flooded, died or broken the protocol.
     Child(String),
 }
@@ -86,6 +88,10 @@ pub struct Cause {
     pub line: String,
     /// The source line that did it.
     pub quote: Option<Quote>,
+    /// The symptom of its finding.
+    pub(super) symptom: Option<Symptom>,
+    /// The number of the event in which that showed.
+    pub(super) event: Option<u64>,
 }
 
 impl Cause {
@@ -133,16 +139,22 @@ impl Cause {
     }
 
     fn new(signature: Signature, harm: Harm, line: String) -> Self {
-        Self { signature, harm, finding: None, line, quote: None }
+        Self { signature, harm, finding: None, line, quote: None, symptom: None, event: None }
     }
 
     fn at(signature: Signature, harm: Harm, headline: &str, quote: Option<Quote>) -> Self {
-        Self { signature, harm, finding: None, line: with_place(headline, quote.as_ref()), quote }
+        let line = with_place(headline, quote.as_ref());
+        Self { quote, ..Self::new(signature, harm, line) }
     }
 
     /// False if only the tester's message is known.
     pub fn is_explained(&self) -> bool {
-        !matches!(self.signature, Signature::Message(_))
+        !matches!(self.signature, Signature::Message(_) | Signature::UnitTest(_))
+    }
+
+    /// True if it is a failed unit test, of which one bug may have many.
+    pub fn is_unit_test(&self) -> bool {
+        matches!(self.signature, Signature::UnitTest(_))
     }
 
     /// Its line without the place of its quote.
@@ -170,6 +182,8 @@ impl Cause {
             },
             harm: Harm::of(recording, finding),
             finding: Some(position),
+            symptom: Some(finding.symptom),
+            event: Some(finding.moment().events),
             line: with_place(&headline, quote.as_ref()),
             quote,
         }
@@ -261,7 +275,9 @@ impl Cause {
 
 /// Go's stack and a recording write places differently. Both have the file's name and the line.
 fn panic_at(places: &[impl AsRef<str>]) -> Signature {
-    let places = places.iter().take(FRAMES_COMPARED);
+    // Many tests reach the same faulty line.
+    let callers = places.iter().skip(1).take_while(|place| !place.as_ref().contains("_test.go:"));
+    let places = places.first().into_iter().chain(callers).take(FRAMES_COMPARED);
     let lines = places.filter_map(|place| place.as_ref().split(' ').next()?.rsplit('/').next());
     Signature::Panic(lines.map(String::from).collect())
 }

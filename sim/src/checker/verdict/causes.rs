@@ -1,14 +1,15 @@
 //! Groups the failures of many runs, and orders them by harm.
 //!
 //! One mistake often shows as a chain: a second vote, two leaders, different applies, a failed test.
-//! The first link is the *cause*, and the others are its *consequences*. A cause counts as harmful
-//! as its worst consequence, unless other runs show that consequence without any earlier failure.
-//! A minor violation begins no chain, and a crash is always listed, so neither hides nor is hidden.
+//! The first link is the *cause*, and the others are its *consequences*; `chains.rs` knows the links.
+//! A cause counts as harmful as its worst consequence, unless other runs show that one by itself.
+//! A crash and a failed unit test are always listed.
 
 use std::cmp::Reverse;
 
 use super::Failure;
 use super::cause::{Cause, Harm, Signature};
+use super::chains::roots;
 
 /// A run that has failed.
 #[derive(Clone, Debug)]
@@ -44,6 +45,8 @@ pub struct Group<E> {
     pub example: E,
     /// The verdict on the example.
     pub failure: Failure,
+    /// True for a failed unit test that is also the consequence of a listed cause.
+    pub is_consequence: bool,
     example_rank: Rank,
 }
 
@@ -64,15 +67,21 @@ impl<E> Default for Causes<E> {
 impl<E: Clone> Causes<E> {
     /// Adds what went wrong in one run, in the order of time.
     pub fn add(&mut self, causes: &[Cause], run: &FailedRun, example: &E) {
-        let first = causes.iter().position(Cause::has_consequences);
+        let roots = roots(causes);
+        // The test's own failure comes last.
+        let last = causes.len().saturating_sub(1);
         for (position, cause) in causes.iter().enumerate() {
-            if Some(position) == first {
-                self.add_one(cause, &causes[position + 1..], position, run.clone(), example);
-            } else if cause.harm == Harm::Crash {
-                self.add_one(cause, &[], position, run.clone(), example);
-            } else if first.is_none_or(|first| position < first) {
-                let run = FailedRun { fails_test: false, ..run.clone() };
-                self.add_one(cause, &[], position, run, example);
+            if roots[position] == position || cause.harm == Harm::Crash || cause.is_unit_test() {
+                let later = (position + 1..causes.len()).filter(|at| roots[*at] == position);
+                let later = Vec::from_iter(later.map(|at| causes[at].clone()));
+                let fails_test = run.fails_test && [last, roots[last]].contains(&position);
+                self.add_one(
+                    cause,
+                    &later,
+                    position,
+                    FailedRun { fails_test, ..run.clone() },
+                    example,
+                );
             }
         }
     }
@@ -112,6 +121,7 @@ impl<E: Clone> Causes<E> {
             runs: Vec::new(),
             example: example.clone(),
             failure: run.failure,
+            is_consequence: false,
             example_rank: rank,
         }));
         let group = &mut self.0[at];
@@ -149,8 +159,13 @@ impl<E: Clone> Causes<E> {
     pub fn by_harm(self) -> Vec<Group<E>> {
         let mut groups = self.0;
         let listed: Vec<Signature> = groups.iter().map(|it| it.cause.signature.clone()).collect();
+        let consequences = groups.iter().flat_map(|it| &it.consequences);
+        let explained = Vec::from_iter(
+            consequences.filter(|it| it.is_unit_test()).map(|it| it.signature.clone()),
+        );
         for group in &mut groups {
-            group.consequences.retain(|later| !listed.contains(&later.signature));
+            group.is_consequence = explained.contains(&group.cause.signature);
+            group.consequences.retain(|it| it.is_unit_test() || !listed.contains(&it.signature));
             group.consequences.sort_by_key(|later| later.harm);
             group.harm = group.consequences.iter().map(|it| it.harm).fold(group.harm, Harm::min);
         }
@@ -158,6 +173,7 @@ impl<E: Clone> Causes<E> {
         let explains_test = |it: &Group<E>| it.cause.is_explained() && it.failed_test().is_some();
         let end = groups.iter().rposition(explains_test).map_or(0, |last| last + 1);
         groups[..end].sort_by_key(|it| !it.cause.is_explained());
+        groups.sort_by_key(|it| it.is_consequence);
         groups
     }
 }
@@ -175,7 +191,7 @@ impl<E> Group<E> {
         }
     }
 
-    /// The first of the course's tests that has failed with this cause.
+    /// The first test that has failed with this cause.
     pub fn failed_test(&self) -> Option<&str> {
         self.runs.iter().find(|run| run.fails_test).map(|run| run.name.as_str())
     }

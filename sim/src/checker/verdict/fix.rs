@@ -2,16 +2,26 @@
 //!
 //! Any edit changes what a seed does, so one passing run proves nothing. The same test or scenario
 //! runs with several seeds before and after the edit. The cause is fixed only if it was so frequent
-//! before that luck cannot explain its absence now.
+//! before that luck cannot explain its absence now. A run in which another bug shows counts, too,
+//! unless that bug may have hidden the cause.
 
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
 use super::cause::{Cause, Harm};
+use super::chains::roots;
+use crate::checker::driver::{Faults, Run};
+use crate::invariants::Invariant;
+use crate::recording::Symptom;
+use crate::recording::coverage::{Coverage, coverage_of};
 
 /// The highest accepted probability that the runs have missed a cause which is as frequent as before.
 const PROBABILITY_MAX: f64 = 0.01;
+/// A unit test has no seed. If it has never passed before, so many passes show that it does now.
+const UNIT_TEST_PASSES_MIN: u16 = 10;
+/// Stands for all invariants of liveness, because a run has at most one stall.
+const LIVENESS: &str = "liveness";
 
 /// What one run says about any cause.
 #[derive(Clone, Debug)]
@@ -21,7 +31,12 @@ pub struct Observation {
     /// False if it was cut short or set aside, or never reached the situation of its scenario.
     pub is_complete: bool,
     /// The ids of the invariants that were checked in it.
-    pub invariants: Vec<&'static str>,
+    invariants: Vec<&'static str>,
+    /// Those that were violated. Only the first violation of each is found.
+    violated: Vec<&'static str>,
+    is_directed: bool,
+    /// False if the driver has ended it right after the faults.
+    has_recovery: bool,
 }
 
 /// How reliably some runs have shown a cause.
@@ -33,23 +48,77 @@ pub struct Baseline {
     failures: u16,
     /// The invariants that were checked in each run with the cause.
     invariants: BTreeSet<String>,
+    /// Version 0.5.0 did not store them.
+    #[serde(default)]
+    circumstances: Option<Circumstances>,
+}
+
+/// Tells which other failures cannot hide a cause.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct Circumstances {
+    /// The invariants that the cause has violated.
+    violated: BTreeSet<String>,
+    /// True if it has shown in a run that got as far as the recovery.
+    needs_recovery: bool,
+    /// The keys of the other root causes in its runs.
+    beside: BTreeSet<String>,
+    /// The keys of all other causes that the lab had.
+    known: BTreeSet<String>,
+    is_unit_test: bool,
 }
 
 impl Observation {
+    /// A run of a test.
+    pub fn new(causes: Vec<Cause>, is_complete: bool, coverage: Option<&Coverage>) -> Self {
+        let invariants =
+            coverage.into_iter().flat_map(Coverage::judged).map(Invariant::id).collect();
+        let violated = causes.iter().filter_map(invariant_of).collect();
+        Self { causes, is_complete, invariants, violated, is_directed: false, has_recovery: true }
+    }
+
+    /// A run of the driver.
+    pub fn of_run(run: &Run, causes: Vec<Cause>) -> Self {
+        let mut new = Self::new(causes, run.is_complete, Some(coverage_of(&run.recording)));
+        new.violated.extend(run.symptoms.iter().copied().map(invariant_of_symptom));
+        let is_directed = matches!(run.stored.plan.faults, Faults::Directed { .. });
+        Self { is_directed, has_recovery: run.has_recovery, ..new }
+    }
+
     /// Returns true if the run has the cause with this [key](Cause::key).
     pub fn shows(&self, key: &str) -> bool {
         self.causes.iter().any(|cause| cause.key() == key)
     }
+
+    /// The keys of the root causes of the failures that `counts` accepts.
+    fn roots_of(&self, counts: impl Fn(&Cause) -> bool) -> BTreeSet<String> {
+        let all = self.causes.iter().zip(roots(&self.causes));
+        all.filter(|(cause, _)| counts(cause)).map(|(_, root)| self.causes[root].key()).collect()
+    }
 }
 
 impl Baseline {
-    /// The run in which the cause was found must be among the `runs`.
-    pub fn new(key: String, runs: &[&Observation]) -> Self {
+    /// The run in which the cause was found must be among the `runs`. `found` are all causes of the lab.
+    pub fn new(cause: &Cause, runs: &[&Observation], found: &[&Cause]) -> Self {
+        let key = cause.key();
         let failed = Vec::from_iter(runs.iter().filter(|run| run.shows(&key)));
         let ids = failed.iter().flat_map(|run| &run.invariants);
         let shared = ids.filter(|id| failed.iter().all(|run| run.invariants.contains(id)));
         let invariants = shared.map(|id| (*id).to_owned()).collect();
-        Self { runs: count(runs.len()), failures: count(failed.len()), invariants, key }
+        let own = failed.iter().flat_map(|run| &run.causes).filter(|it| it.key() == key);
+        let circumstances = Some(Circumstances {
+            violated: own.filter_map(invariant_of).map(String::from).collect(),
+            needs_recovery: failed.iter().any(|run| run.has_recovery),
+            beside: failed.iter().flat_map(|run| run.roots_of(|_| true)).collect(),
+            known: found.iter().map(|it| it.key()).collect(),
+            is_unit_test: cause.is_unit_test(),
+        });
+        let (runs, failures) = (count(runs.len()), count(failed.len()));
+        Self { key, runs, failures, invariants, circumstances }
+    }
+
+    /// Returns false if the tester alone can see the cause.
+    pub fn needs_recording(&self) -> bool {
+        rule_of(&self.key) != "test"
     }
 
     /// Returns true if these runs of the same test or scenario prove that the cause is gone.
@@ -57,21 +126,57 @@ impl Baseline {
         if runs.iter().any(|run| run.shows(&self.key)) {
             return false;
         }
-        let clean = f64::from(count(runs.iter().filter(|run| self.is_clean(run)).count()));
+        let clean = count(runs.iter().filter(|run| self.could_show_in(run)).count());
+        let is_unit_test = self.circumstances.as_ref().is_some_and(|it| it.is_unit_test);
+        if is_unit_test && self.failures == self.runs && clean >= UNIT_TEST_PASSES_MIN {
+            return true;
+        }
         // Fisher's exact test. It leaves out the first failure, for which the runs were chosen.
         let earlier = (1..self.failures.min(self.runs)).map(|drawn| f64::from(self.runs - drawn));
-        earlier.map(|left| left / (left + clean)).product::<f64>() <= PROBABILITY_MAX
+        earlier.map(|left| left / (left + f64::from(clean))).product::<f64>() <= PROBABILITY_MAX
     }
 
-    /// A harmful failure may hide the cause, and one of its own rule may be it, in a renamed function.
-    fn is_clean(&self, run: &Observation) -> bool {
-        let is_unrelated = |cause: &Cause| {
-            cause.harm == Harm::Minor && cause.key().split('/').next() != self.key.split('/').next()
-        };
-        run.is_complete
-            && run.causes.iter().all(is_unrelated)
-            && self.invariants.iter().all(|id| run.invariants.contains(&id.as_str()))
+    fn could_show_in(&self, run: &Observation) -> bool {
+        if !self.needs_recording() {
+            return run.is_complete;
+        }
+        let is_checked = self.invariants.iter().all(|id| run.invariants.contains(&id.as_str()));
+        // A cause of the same rule may be this one, in a renamed function.
+        let is_renamed = run.causes.iter().any(|it| rule_of(&it.key()) == rule_of(&self.key));
+        let is_clean = run.is_complete && run.causes.iter().all(|it| it.harm == Harm::Minor);
+        is_checked
+            && !is_renamed
+            && (is_clean || self.circumstances.as_ref().is_some_and(|it| it.hold_in(run)))
     }
+}
+
+impl Circumstances {
+    fn hold_in(&self, run: &Observation) -> bool {
+        // After these, the peers may not have got to the faulty code.
+        let stops = run
+            .roots_of(|it| !it.is_explained() || matches!(it.harm, Harm::Crash | Harm::NoProgress));
+        let got_as_far = match run.is_directed && !self.needs_recovery {
+            true => run.is_complete && stops.is_subset(&self.known),
+            false if stops.is_empty() => run.is_complete,
+            false => stops.is_subset(&self.beside),
+        };
+        got_as_far
+            && (run.has_recovery || !self.needs_recovery)
+            && run.violated.iter().all(|id| !self.violated.contains(*id))
+    }
+}
+
+fn rule_of(key: &str) -> &str {
+    key.split('/').next().unwrap_or(key)
+}
+
+fn invariant_of(cause: &Cause) -> Option<&'static str> {
+    let is_stall = cause.harm == Harm::NoProgress;
+    cause.symptom.map(invariant_of_symptom).or(is_stall.then_some(LIVENESS))
+}
+
+fn invariant_of_symptom(symptom: Symptom) -> &'static str {
+    if symptom.invariant().is_liveness() { LIVENESS } else { symptom.invariant().id() }
 }
 
 fn count(runs: usize) -> u16 {
@@ -81,16 +186,33 @@ fn count(runs: usize) -> u16 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::checker::verdict::cause::Signature;
     use crate::scenario::rng::WorldRng;
 
-    fn run(failure: Option<&str>) -> Observation {
-        let causes = Vec::from_iter(failure.map(Cause::of_test));
-        Observation { causes, is_complete: true, invariants: vec!["I1"] }
+    const OWN: Symptom = Symptom::TwoVotes;
+
+    fn run(symptoms: impl IntoIterator<Item = Symptom>) -> Observation {
+        let cause = |symptom: Symptom| Cause {
+            signature: Signature::Violation(symptom, None),
+            harm: if symptom.invariant().is_liveness() { Harm::NoProgress } else { Harm::Latent },
+            symptom: Some(symptom),
+            ..Cause::of_test("")
+        };
+        let causes = symptoms.into_iter().map(cause).collect();
+        Observation { invariants: vec!["I1"], ..Observation::new(causes, true, None) }
     }
 
     fn baseline(failures: usize) -> Baseline {
-        let runs = Vec::from_iter((0..20).map(|at| run((at < failures).then_some("no leader"))));
-        Baseline::new(runs[0].causes[0].key(), &Vec::from_iter(&runs))
+        let runs = Vec::from_iter((0..20).map(|at| run((at < failures).then_some(OWN))));
+        Baseline::new(&runs[0].causes[0], &Vec::from_iter(&runs), &[])
+    }
+
+    #[test]
+    fn a_fix_shows_beside_another_bug_unless_that_newly_stops_the_run() {
+        assert!(baseline(20).is_fixed_in(&[&run([Symptom::AppliesOutOfOrder]); 20]));
+        let (both, stalled) = (run([OWN, Symptom::NoAgreement]), run([Symptom::NoAgreement]));
+        assert!(Baseline::new(&both.causes[0], &[&both; 4], &[]).is_fixed_in(&[&stalled; 20]));
+        assert!(!baseline(20).is_fixed_in(&[&stalled; 20]));
     }
 
     #[test]
@@ -106,14 +228,16 @@ mod tests {
     fn a_run_that_could_not_show_the_cause_is_no_evidence() {
         let incomplete = Observation { is_complete: false, ..run(None) };
         let unchecked = Observation { invariants: Vec::new(), ..run(None) };
-        for run in [incomplete, unchecked, run(Some("another failure"))] {
+        let ended = Observation { has_recovery: false, ..run([Symptom::AppliesOutOfOrder]) };
+        let same_invariant = run([Symptom::VoteLost]);
+        for run in [incomplete, unchecked, ended, same_invariant] {
             assert!(!baseline(20).is_fixed_in(&[&run; 20]));
         }
     }
 
     #[test]
     fn an_edit_that_only_changes_the_seeds_is_hardly_ever_a_fix() {
-        let (rng, clean, failed) = (&mut WorldRng::new(0), run(None), run(Some("no leader")));
+        let (rng, clean, failed) = (&mut WorldRng::new(0), run(None), run([OWN]));
         for per_mille in [10, 50, 150, 300, 600] {
             let is_called_fixed = |_: &u32| {
                 let before = baseline(1 + (1..20).filter(|_| rng.chance(per_mille)).count());

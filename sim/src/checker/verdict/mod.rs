@@ -9,6 +9,7 @@
 //! | --- | --- |
 //! | `gap.rs` | why runs without a failure prove too little |
 //! | `cause.rs` | what went wrong in one run, and how much harm it does |
+//! | `chains.rs` | which failures of one run follow from which |
 //! | `causes.rs` | which failures of many runs are alike, and which comes first |
 //! | `name.rs`, `fix.rs` | what a cause is called, and whether an edit has fixed it |
 //! | `test_run.rs` | whether a failed test counts against the lab |
@@ -17,6 +18,7 @@
 
 pub(crate) mod cause;
 pub(crate) mod causes;
+mod chains;
 pub(crate) mod fix;
 pub(crate) mod gap;
 mod name;

@@ -19,7 +19,7 @@ impl Cause {
             Signature::Stall(diagnosis) => ("stall".into(), Some(diagnosis)),
             Signature::Panic(_) => ("panic".into(), own),
             Signature::Race(_) => ("race".into(), own),
-            Signature::Message(words) => ("test".into(), Some(words)),
+            Signature::Message(words) | Signature::UnitTest(words) => ("test".into(), Some(words)),
             Signature::Child(error) => ("process".into(), Some(error)),
         };
         detail.map_or_else(|| rule.clone(), |detail| format!("{rule}/{detail}"))

@@ -6,12 +6,15 @@
 use super::cause::{Cause, Harm, Signature};
 use crate::go_test;
 use crate::recording::Recording;
+use crate::recording::assertion::failed_assertion;
 
 /// What is known of a test's run beside its recording.
 #[derive(Clone, Copy, Debug)]
 pub struct TestFacts<'a> {
     /// What the test has printed about its failure.
     pub failure: Option<&'a str>,
+    /// Its name, if it is a unit test.
+    pub unit_test: Option<&'a str>,
     /// The test has skipped itself.
     pub is_skipped: bool,
     /// The user has stopped it.
@@ -56,7 +59,8 @@ impl TestFacts<'_> {
         let failure = self.failure.filter(|output| !is_cut_short && self.counts(output));
         let is_panic = |cause: &Cause| matches!(cause.signature, Signature::Panic(_));
         let has_panic = causes.iter().any(is_panic);
-        causes.extend(failure.map(Cause::of_test).filter(|it| !(has_panic && is_panic(it))));
+        let of_test = failure.map(|output| self.cause_of(output, recording.as_deref()));
+        causes.extend(of_test.filter(|it| !(has_panic && is_panic(it))));
         let (result, set_aside) = match failure {
             Some(_) => (TestResult::Failed, None),
             None if !causes.is_empty() => (TestResult::Broken, None),
@@ -74,6 +78,18 @@ impl TestFacts<'_> {
             recording.origin.set_aside = set_aside.map(String::from);
         }
         (result, causes)
+    }
+
+    fn cause_of(self, output: &str, recording: Option<&Recording>) -> Cause {
+        // The lines of `t.Log` look like those of a failure, and may come before it.
+        let message = recording.and_then(failed_assertion).map(|it| it.message).unwrap_or_default();
+        let found = message.lines().next().and_then(|first| output.find(first.trim()));
+        let start = output[..found.unwrap_or(0)].rfind('\n').map_or(0, |at| at + 1);
+        let cause = Cause::of_test(&output[start..]);
+        match self.unit_test.filter(|_| !cause.is_explained()) {
+            Some(name) => Cause { signature: Signature::UnitTest(name.into()), ..cause },
+            None => cause,
+        }
     }
 
     fn counts(self, output: &str) -> bool {

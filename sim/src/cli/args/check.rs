@@ -14,9 +14,9 @@ const TRIES: usize = 40;
 const SEARCH_TIME: Duration = Duration::from_secs(60);
 
 const EXAMPLES: &str = "\
-Detects which parts you have implemented, retries the causes from your last check, then runs `peers`
-and `stress`. In the Raft folder, only Raft is checked; anywhere else in the lab, the key-value
-service is checked too. Your lab's files are not modified. See docs/your-raft.md.
+Detects which parts you have implemented, runs TinyKV's unit tests, retries the causes from your last
+check, then runs `peers` and `stress`. In the Raft folder, only Raft is checked; anywhere else in the
+lab, the key-value service is checked too. Your lab's files are not modified. See docs/your-raft.md.
 
 Examples:
   raft-sim check                    in any folder of your lab
@@ -38,8 +38,9 @@ pub(crate) struct CheckArgs {
     /// Run only the tests, scenarios and known causes whose names match
     #[arg(long, value_name = "REGEX")]
     pub(crate) run: Option<Regex>,
-    /// How long to search; each test and scenario runs at least once. With --count or CSV output,
-    /// this is a hard limit per lab [default: 1m, or 10m for CSV]
+    /// How long to search. Builds, retries, the first run of each test and scenario, and the race
+    /// detector can take longer. With --count or CSV output, this is a hard limit per lab [default:
+    /// 1m, or 10m for CSV]
     #[arg(long, value_name = "TIME", value_parser = duration)]
     pub(crate) time: Option<Duration>,
     /// Run each test and scenario with N seeds, without retrying known causes [default for CSV: 3]
@@ -57,7 +58,7 @@ pub(crate) struct CheckArgs {
     /// Specify a Raft field that was not detected automatically, such as vote=favourite
     #[arg(long = "field", value_name = "PART=NAME")]
     pub(crate) fields: Vec<FieldName>,
-    /// Open the most severe cause in a browser when done, like `raft-sim open`
+    /// Open the first failed unit test, or else the most severe cause, in a browser when done
     #[arg(long)]
     pub(crate) open: bool,
     /// Output folder for recordings and the known causes that the next check retries

@@ -87,13 +87,23 @@ pub(crate) struct StressArgs {
     pub(crate) out: PathBuf,
     /// Set by `check`, for a course whose tests are in several packages.
     #[arg(skip)]
-    pub(crate) only_raft_package: bool,
+    pub(crate) packages: Packages,
     /// Set by `check`: the real time that each test gets with `-race`.
     #[arg(skip)]
     pub(crate) race_limit: Option<Duration>,
     /// Set by `check --run`: all tests are built, and the search runs those that match.
     #[arg(skip)]
     pub(crate) only: Option<regex_lite::Regex>,
+}
+
+/// The packages whose tests run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Packages {
+    #[default]
+    All,
+    /// TinyKV's package `raft`, with the time that each of the course's tests gets.
+    UnitTests(Duration),
+    WithoutUnitTests,
 }
 
 impl StressArgs {

@@ -1,16 +1,17 @@
 //! The check of one lab, step by step.
 
+mod report;
+
 use std::cell::RefCell;
 use std::cmp::Reverse;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-use raft_sim::internal::verdict::{Baseline, Cause, Gap, Signature, TestResult};
+use raft_labs::Part;
+use raft_sim::internal::verdict::{Baseline, Cause, Gap};
 use serde_json::{Value, json};
 
-use super::known::{Folder, Known, RERUNS, Reproducer, file_stem};
-use super::score::Score;
-use super::screen::{Races, Screen};
+use super::known::{Folder, Known, RERUNS, Reproducer};
 use super::search::{Command, Search};
 use super::tracker::{Named, Status, Tracker};
 use crate::args::CheckArgs;
@@ -42,6 +43,8 @@ pub(super) struct Checker<'a> {
     stops: Vec<(String, Stop)>,
     /// All tests and scenarios, each with its command and package.
     listed: Vec<(Command, String, String)>,
+    /// The names of TinyKV's unit tests.
+    unit_tests: Vec<String>,
     /// Why races were not looked for.
     race_obstacle: Option<String>,
 }
@@ -55,8 +58,8 @@ impl<'a> Checker<'a> {
         out: &'a Output,
     ) -> Self {
         let folder = Folder::new(&args.out, &code.lab.root);
-        let known = folder.read(out);
-        let tracker = Rc::new(RefCell::new(Tracker::new(known, folder.clone(), out)));
+        let tracker = Rc::new(RefCell::new(Tracker::new(&code.lab, folder.clone(), out)));
+        tracker.borrow_mut().remembers = args.count.is_none();
         let mut summary = Summary::heard_by(tracker.clone());
         summary.add_gaps([refusal]);
         let searches = Search::all(code, args.search_time());
@@ -73,24 +76,48 @@ impl<'a> Checker<'a> {
             results,
             stops,
             listed,
+            unit_tests: Vec::new(),
             race_obstacle,
         }
     }
 
     pub(super) fn run(mut self) -> Result<u8, Stop> {
+        self.out.say("Press Ctrl-C to stop early and see the report.");
+        let unit_tests = self.searches.iter().position(|it| it.is_of_unit_tests);
+        if let Some(at) = unit_tests {
+            self.list_unit_tests(at);
+            self.search(at);
+        }
+        // In JSON, the searches keep the order in which they are listed.
+        let of_unit_tests = std::mem::take(&mut self.results);
         let known = if self.args.count.is_some() { Vec::new() } else { self.due_known() };
-        self.out.say(&match known.iter().filter(|it| !it.is_fixed).count() as u64 {
-            0 => "Press Ctrl-C to stop early and see the report.".into(),
-            count => format!("Retrying {} first.", counted(count, "known cause")),
-        });
+        let count = known.iter().filter(|it| !it.is_fixed).count() as u64;
+        if count > 0 {
+            self.out.say(&format!("Retrying {}.", counted(count, "known cause")));
+        }
         self.retry(known);
-        (0..self.searches.len()).for_each(|at| self.search(at));
+        (0..unit_tests.unwrap_or(self.searches.len())).for_each(|at| self.search(at));
+        self.results.extend(of_unit_tests);
         self.account_for_stops()?;
         self.drop_causes_of_a_wrong_start();
         if self.args.count.is_none() {
             self.remember();
         }
         Ok(self.report())
+    }
+
+    fn list_unit_tests(&mut self, at: usize) {
+        // A failed build is reported with its search.
+        let built = self.searches[at].built(self.args, &mut self.summary, self.out);
+        self.unit_tests = built.map(|it| it.names()).unwrap_or_default();
+        // Version 0.5.0 knew a failed unit test by the words of its message, and named it after the
+        // first test that printed them.
+        for Known { name, reproducer, baseline, .. } in &mut self.tracker.borrow_mut().known {
+            let test = name.strip_prefix("test/").map(|it| it.split('-').next().unwrap_or(it));
+            if let Some(test) = self.unit_tests.iter().find(|it| Some(it.as_str()) == test) {
+                (baseline.key, reproducer.test) = (format!("test/{test}"), test.clone());
+            }
+        }
     }
 
     /// The known causes within the parts, packages and names that are checked now.
@@ -111,20 +138,35 @@ impl<'a> Checker<'a> {
         }
     }
 
-    fn search_of(&self, Reproducer { command, package, .. }: &Reproducer) -> Option<usize> {
-        self.searches.iter().position(|it| it.command == *command && it.package() == package)
+    fn search_of(&self, Reproducer { command, package, test, .. }: &Reproducer) -> Option<usize> {
+        let is_unit_test = *command == Command::Stress && self.unit_tests.contains(test);
+        self.searches.iter().position(|it| {
+            (it.command, it.package(), it.is_of_unit_tests) == (*command, package, is_unit_test)
+        })
     }
 
     fn retry(&mut self, mut known: Vec<Known>) {
-        known.sort_by_key(|it| (it.is_fixed, self.search_of(&it.reproducer)));
-        let time = self.rerun_time(known.iter().filter(|it| !it.is_fixed).count());
+        self.tracker.borrow_mut().phase = ("known causes".into(), None);
+        known.sort_by_key(|it| {
+            let is_unit_test = self.unit_tests.contains(&it.reproducer.test);
+            // Recorded reruns also serve a cause that needs no recording.
+            (
+                it.is_fixed,
+                !is_unit_test,
+                self.search_of(&it.reproducer),
+                !it.baseline.needs_recording(),
+            )
+        });
+        let is_slow = |it: &&Known| !it.is_fixed && !self.unit_tests.contains(&it.reproducer.test);
+        let time = self.rerun_time(known.iter().filter(is_slow).count());
         for known in known {
-            self.rerun(&known.reproducer, 1, time);
+            let needs_recording = known.baseline.needs_recording();
+            self.rerun(&known.reproducer, 1, time, needs_recording);
             if known.is_fixed {
                 continue;
             }
             if !self.tracker.borrow().has_seen(&known) {
-                self.rerun(&known.reproducer, RERUNS, time);
+                self.rerun(&known.reproducer, RERUNS, time, needs_recording);
             }
             let tracker = self.tracker.borrow();
             let runs = tracker.observations(&known.reproducer).len() as u64;
@@ -159,10 +201,19 @@ impl<'a> Checker<'a> {
     }
 
     /// Runs a reproducer with those of its first `count` seeds that have not run yet.
-    fn rerun(&mut self, reproducer: &Reproducer, count: u64, time: Duration) {
+    fn rerun(
+        &mut self,
+        reproducer: &Reproducer,
+        count: u64,
+        time: Duration,
+        needs_recording: bool,
+    ) {
         let Some(at) = self.search_of(reproducer).filter(|_| !interrupt::has_happened()) else {
             return;
         };
+        // A unit test that fails is always recorded, and may need its time limit.
+        let needs_recording = needs_recording
+            && !self.tracker.borrow().failed_unit_tests().any(|(test, _)| *test == reproducer.test);
         let is_due = |seed: &u64| self.tracker.borrow().observation(reproducer, *seed).is_none();
         let seeds =
             (0..count).zip(reproducer.seeds()).map(|(_, seed)| seed).filter(is_due).collect();
@@ -170,7 +221,11 @@ impl<'a> Checker<'a> {
         // A failed build is reported with its search.
         if let Ok(built) = self.searches[at].built(self.args, &mut self.summary, self.out) {
             let deadline = Instant::now().checked_add(time);
-            built.rerun(&Reruns { name: &reproducer.test, seeds, deadline }, &mut self.summary);
+            built.rerun(
+                &Reruns { name: &reproducer.test, seeds, deadline, needs_recording },
+                &mut self.summary,
+            );
+            self.summary.announce();
         }
     }
 
@@ -185,7 +240,11 @@ impl<'a> Checker<'a> {
             Ok(None) => {}
             Ok(Some(_)) if command == Command::Race => {}
             Ok(Some(mut json)) => {
-                self.summary.not_done.extend(Gap::all_in(&self.summary.coverage));
+                // The unit tests and those of the raftstore have one recorder.
+                if !(self.searches[at].is_of_unit_tests && self.code.progress.has(Part::Raftstore))
+                {
+                    self.summary.not_done.extend(Gap::all_in(&self.summary.coverage));
+                }
                 json["command"] = line.into();
                 self.results.push(json);
             }
@@ -197,7 +256,10 @@ impl<'a> Checker<'a> {
     /// Returns none if the search has nothing to run.
     fn try_search(&mut self, at: usize) -> Result<Option<Value>, Stop> {
         let Self { args, out, summary, listed, .. } = self;
+        let steps = self.searches.len();
+        let step = (at + usize::from(self.searches[steps - 1].is_of_unit_tests)) % steps + 1;
         let search = &mut self.searches[at];
+        let (phase, time) = (format!("{step}/{steps} {}", search.title()), search.time);
         let (command, package) = (search.command, search.package().to_owned());
         let has_tests = listed
             .iter()
@@ -220,6 +282,8 @@ impl<'a> Checker<'a> {
             listed.extend(names.into_iter().map(|name| (command, package.clone(), name)));
         }
         self.tracker.borrow_mut().search = (command, package);
+        self.tracker.borrow_mut().phase =
+            (phase, time.and_then(|it| Instant::now().checked_add(it)));
         is_selected.then(|| built.search(summary, out)).transpose()
     }
 
@@ -256,18 +320,20 @@ impl<'a> Checker<'a> {
             self.summary.early_ends.push(NOT_STARTED.into());
             self.summary.not_done.insert(0, Gap::Other(NOT_STARTED.into()));
         }
-        self.summary.causes.found().for_each(|cause| tracker.announce(cause));
+        self.summary.causes.found().for_each(|cause| tracker.name(cause));
     }
 
     /// Measures how reliably each cause shows, which the next check needs to call it fixed.
     fn remember(&mut self) {
-        let (count, mut at) = (self.tracker.borrow().found.len(), 0);
+        let (count, mut at) =
+            (self.tracker.borrow().found.iter().filter(|it| !it.cause.is_unit_test()).count(), 0);
+        self.tracker.borrow_mut().phase = ("rerunning the causes".into(), None);
         // The reruns may find further causes.
         while let Some(Named { name, cause, .. }) = self.found(at) {
             at += 1;
             let Some(reproducer) = self.measure(&cause, self.rerun_time(count)) else { continue };
             let mut tracker = self.tracker.borrow_mut();
-            self.summary.causes.found().for_each(|cause| tracker.announce(cause));
+            self.summary.causes.found().for_each(|cause| tracker.name(cause));
             // Its files are written anew, and may be of another kind now.
             if self.folder.has(&name) {
                 self.folder.delete_recording(&name);
@@ -275,7 +341,8 @@ impl<'a> Checker<'a> {
             // A measurement that Ctrl-C has cut short must not replace a whole one.
             let is_measured = tracker.known.iter().any(|it| it.name == name && !it.is_fixed);
             if !(is_measured && interrupt::has_happened()) {
-                let baseline = Baseline::new(cause.key(), &tracker.observations(&reproducer));
+                let found = Vec::from_iter(tracker.found.iter().map(|it| &it.cause));
+                let baseline = Baseline::new(&cause, &tracker.observations(&reproducer), &found);
                 let part = self.part_of(&reproducer).map(String::from);
                 self.folder
                     .write(Known { name, part, reproducer, baseline, is_fixed: false }, self.out);
@@ -299,7 +366,16 @@ impl<'a> Checker<'a> {
         let (candidates, start) = (self.tracker.borrow().reproducers(cause), Instant::now());
         let mut measured = Vec::new();
         for reproducer in candidates.into_iter().take(REPRODUCERS_TRIED) {
-            self.rerun(&reproducer, RERUNS, time.saturating_sub(start.elapsed()));
+            let always_fails = self
+                .tracker
+                .borrow()
+                .observations(&reproducer)
+                .iter()
+                .all(|it| it.shows(&cause.key()));
+            if cause.is_unit_test() && always_fails {
+                return Some(reproducer);
+            }
+            self.rerun(&reproducer, RERUNS, time.saturating_sub(start.elapsed()), true);
             let tracker = self.tracker.borrow();
             let failures = tracker
                 .observations(&reproducer)
@@ -316,85 +392,5 @@ impl<'a> Checker<'a> {
 
     fn found(&self, at: usize) -> Option<Named> {
         self.tracker.borrow().found.get(at).cloned()
-    }
-
-    fn races(&self) -> Races {
-        let tracker = self.tracker.borrow();
-        let all = || tracker.runs.iter().filter(|it| it.command == Command::Race);
-        let passed = all().filter(|it| it.outcome.result == Some(TestResult::Passed));
-        let (runs, unfinished) =
-            (all().count() as u64, passed.filter(|it| !it.outcome.observation.is_complete).count());
-        let found =
-            tracker.found.iter().filter(|it| matches!(it.cause.signature, Signature::Race(_)));
-        let reason = match self.searches.iter().any(|it| it.command == Command::Race) {
-            true => "no test ran with -race",
-            false => "the tests are single-threaded before part 2B",
-        };
-        let not_checked = self.race_obstacle.clone().or_else(|| (runs == 0).then(|| reason.into()));
-        Races { unfinished, runs, found: found.count(), not_checked }
-    }
-
-    fn report(self) -> u8 {
-        let [fixed, not_seen] = [Status::Fixed, Status::NotSeen].map(|status| {
-            let known = self.retried.iter().filter(|it| self.status_of(it) == status);
-            Vec::from_iter(known.map(|it| it.name.clone()))
-        });
-        let races = self.races();
-        let Self { args, code, out, mut summary, tracker, results, listed, .. } = self;
-        let Tracker { found, runs, .. } = &*tracker.borrow();
-        let has_run = |(command, package, name): &&(Command, String, String)| {
-            runs.iter()
-                .any(|it| (&it.command, &it.package, &it.outcome.name) == (command, package, name))
-        };
-        let selection =
-            args.run.as_ref().map(|_| (listed.iter().filter(has_run).count(), listed.len()));
-        let tests = listed
-            .iter()
-            .filter(|it| it.0 == Command::Stress && (args.selects(&it.2) || has_run(it)));
-        let of_tests = runs.iter().filter(|it| it.command == Command::Stress);
-        let score = Score::new(
-            tests.map(|it| (&*it.1, &*it.2)),
-            &Vec::from_iter(of_tests.map(|it| (&*it.package, &it.outcome))),
-        );
-        summary.is_unrecorded =
-            !runs.is_empty() && runs.iter().all(|it| it.command == Command::Race);
-        summary.file_stems =
-            found.iter().map(|it| (it.cause.signature.clone(), file_stem(&it.name))).collect();
-        let (runs, early_ends, notes) =
-            (summary.runs, summary.early_ends.clone(), summary.coverage.notes.clone());
-        out.show_status("saving the recordings".into());
-        let mut conclusion = summary.conclude(args.verbose, &code.extent(), &out.for_details());
-        out.clear_status();
-        let mut names = Vec::new();
-        for (json, listed) in conclusion.causes.iter_mut().zip(&conclusion.listed) {
-            let named =
-                found.iter().find(|it| it.cause.signature == listed.excerpt.cause.signature);
-            (json["name"], json["status"]) =
-                (json!(named.map(|it| &it.name)), json!(named.map(|it| it.status.word())));
-            names.push(named.map_or("", |it| &it.name));
-        }
-        let mut json = conclusion.json.take();
-        (json["causes"], json["searches"]) = (json!(conclusion.causes), results.into());
-        (json["fixed"], json["not_seen"]) = (json!(fixed), json!(not_seen));
-        (json["course_tests"], json["races"]) = (score.json(), json!(races));
-        json["part"] = json!(code.progress.reached());
-        out.tell(&json);
-        let (fixed, not_seen) = (fixed.len(), not_seen.len());
-        let notes = Vec::from_iter(notes);
-        let screen = Screen {
-            code,
-            conclusion,
-            names,
-            score,
-            races,
-            runs,
-            fixed,
-            not_seen,
-            selection,
-            early_ends,
-            notes,
-        };
-        screen.say(args.verbose, out);
-        screen.conclusion.verdict.exit_code()
     }
 }

@@ -21,6 +21,9 @@ const ENDINGS: [&str; 3] = ["jsonl", "answers", "log"];
 const SEED_DISTANCE: u64 = 1_000_000 * Noise::KINDS;
 /// The number of runs that decide whether a cause is fixed.
 pub(super) const RERUNS: u64 = 20;
+/// A new cause is rerun so often before it is printed. If it shows each time, that is enough to prove
+/// its fix later, so Ctrl-C loses nothing.
+pub(super) const CONFIRMATIONS: usize = 3;
 
 /// The run that shows a cause.
 #[derive(Clone, Serialize, Deserialize)]

@@ -1,7 +1,7 @@
 //! The command `check`: a student's edit-and-run loop. It judges nothing itself.
 //!
-//! It retries the causes of earlier checks, runs `peers` and `stress` on all that the lab has written,
-//! and looks for data races. Each cause is printed when it is found.
+//! It runs the unit tests, retries the causes of earlier checks, runs `peers` and `stress` on all that
+//! the lab has written, and looks for data races. Each cause is printed when it is found.
 //!
 //! | file | what it does |
 //! | --- | --- |
@@ -9,11 +9,13 @@
 //! | `search.rs` | builds and runs one command on one package |
 //! | `tracker.rs` | hears of each run, names the causes, and prints their status |
 //! | `known.rs` | the causes that are kept for the next check |
+//! | `details.rs` | one cause in a few rows |
 //! | `score.rs`, `screen.rs` | the score of the course's tests, and the last screen |
 //! | `class.rs`, `time_limit.rs` | several labs as one CSV, each in a process with a time limit |
 
 mod checker;
 mod class;
+mod details;
 mod known;
 mod score;
 mod screen;

@@ -8,7 +8,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::output::counted;
-use crate::summary::Outcome;
+use crate::summary::{Outcome, is_of_course};
 
 pub(super) struct Score(Vec<TestScore>);
 
@@ -45,7 +45,7 @@ impl Score {
                 failed,
             })
         };
-        Self(tests.filter_map(score).collect())
+        Self(tests.filter(|(_, test)| is_of_course(test)).filter_map(score).collect())
     }
 
     /// Such as `3A 3/3   3B 9/10   TestRejoin3B failed 2 of 6 runs`.
@@ -69,6 +69,16 @@ impl Score {
         if texts.is_empty() { "not run".into() } else { texts.join("   ") }
     }
 
+    /// What the tests say about a cause that was seen to fail `failed_test`, or none.
+    pub(super) fn effect(&self, failed_test: Option<&str>) -> String {
+        match failed_test {
+            Some(test) => format!("fails {test}"),
+            None if self.0.iter().all(|it| it.runs == 0) => "no course test ran".into(),
+            None if self.0.iter().any(|it| it.failed > 0) => "not tied to a failed test".into(),
+            None => "no course test failed".into(),
+        }
+    }
+
     pub(super) fn json(&self) -> Value {
         let (passed, others): (Vec<_>, Vec<_>) = self.0.iter().partition(|it| it.has_passed());
         json!({ "passed": passed.len(), "tests": self.0.len(), "not_passed": others })
@@ -77,12 +87,15 @@ impl Score {
 
 #[cfg(test)]
 mod tests {
+    use raft_sim::internal::verdict::Observation;
+
     use super::*;
 
     #[test]
     fn a_run_with_a_violation_passes_only_if_the_test_has_finished() {
         for is_complete in [false, true] {
-            let outcome = Outcome::new("TestOne", 0, Vec::new(), is_complete, None);
+            let outcome =
+                Outcome::new("TestOne", 0, Observation::new(Vec::new(), is_complete, None), None);
             let run = Outcome { result: Some(TestResult::Broken), ..outcome };
             let score = Score::new([("raft", "TestOne")].into_iter(), &[("raft", &run)]);
             assert_eq!(score.json()["passed"], u64::from(is_complete));

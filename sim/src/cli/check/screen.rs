@@ -1,19 +1,23 @@
-//! The last screen of a check. It fits a terminal of 80 × 24, with the worst cause in `rustc`'s form.
+//! The last screen of a check. It fits a terminal of 80 × 24.
+//!
+//! It shows the first failed unit test in detail, or else the worst cause.
 
 use raft_sim::TextStyle;
 use raft_sim::internal::verdict::{Cause, Presentation, Verdict};
 use serde::Serialize;
 
+use super::details::details;
 use super::score::Score;
-use crate::excerpt::Excerpt;
 use crate::findings::printable;
 use crate::lab::Code;
+use crate::output::rows::{cut, wrapped};
 use crate::output::{COLUMNS, Colour, Output, counted, quoted};
-use crate::summary::{Conclusion, Listed};
+use crate::summary::{Conclusion, Listed, counted_causes};
 
 /// The prompt takes the last row.
 const ROWS: usize = 23;
-const CAUSES_MAX: usize = 5;
+/// Further causes are listed until they take so many rows.
+const OTHER_CAUSES_ROWS: usize = 4;
 
 #[derive(Serialize)]
 pub(super) struct Races {
@@ -29,6 +33,12 @@ pub(super) struct Screen<'a> {
     pub(super) conclusion: Conclusion,
     /// The names of its causes.
     pub(super) names: Vec<&'a str>,
+    /// The position of the cause that is shown in detail.
+    pub(super) shown: usize,
+    /// The run in which that was found.
+    pub(super) found_in: String,
+    /// The scenarios that never got into their situation.
+    pub(super) not_reached: Vec<String>,
     pub(super) score: Score,
     pub(super) races: Races,
     pub(super) runs: u64,
@@ -48,9 +58,9 @@ impl Screen<'_> {
         if !is_verbose {
             self.say_warnings(out);
         }
-        if let Some(worst) = self.conclusion.listed.first().filter(|_| !is_verbose) {
+        if let Some(shown) = self.conclusion.listed.get(self.shown).filter(|_| !is_verbose) {
             let rows = ROWS.saturating_sub(lines.len() + 1);
-            lines = [self.worst(worst, rows, out), vec![String::new()], lines].concat();
+            lines = [self.in_detail(shown, rows, out), lines].concat();
         }
         out.say("");
         lines.iter().for_each(|line| out.say(line));
@@ -64,35 +74,44 @@ impl Screen<'_> {
         }
     }
 
-    fn worst(
-        &self,
-        Listed { harm, excerpt, .. }: &Listed,
-        rows: usize,
-        out: &Output,
-    ) -> Vec<String> {
-        let Excerpt { cause, facts, advice } = excerpt;
-        let mut lines = vec![out.paint(Colour::Red, &format!("{harm}: {}", self.names[0]))];
-        lines.extend(cut(wrapped("", cause.headline()), 2));
-        if let Some(quote) = &cause.quote {
-            lines.extend(cut(wrapped(" --> ", &quote.place()), 1));
-            let source = self.code.lab.source(&quote.file).unwrap_or_default();
-            let line = (1..).zip(source.lines()).find(|(number, _)| *number == quote.number);
-            lines.extend(
-                line.into_iter().flat_map(|(_, text)| cut(wrapped("  |  ", text.trim()), 1)),
-            );
+    fn in_detail(&self, shown: &Listed, rows: usize, out: &Output) -> Vec<String> {
+        let Listed { harm, excerpt, failed_test, .. } = shown;
+        let title = out.paint(Colour::Red, &format!("{harm}: {}", self.names[self.shown]));
+        let effect = self.score.effect(failed_test.as_deref());
+        let effect = match failed_test {
+            _ if !excerpt.cause.is_explained() => Vec::new(),
+            Some(_) => row("This cause", &effect),
+            None => row("This cause", &format!("{effect}; found in {}", self.found_in)),
+        };
+        let details = details(excerpt, &self.code.lab, rows.saturating_sub(1 + effect.len()));
+        [vec![title], details, vec![String::new()], effect].concat()
+    }
+
+    fn other_causes(&self) -> Vec<String> {
+        let all = self.conclusion.listed.iter().zip(&self.names).enumerate();
+        let others = all.filter(|(at, _)| *at != self.shown).map(|(_, it)| it);
+        let (tests, causes): (Vec<_>, Vec<_>) =
+            others.partition(|(it, _)| it.excerpt.cause.is_unit_test());
+        let mut lines = Vec::new();
+        if !tests.is_empty() {
+            let names = tests.iter().map(|(_, name)| name.trim_start_matches("test/"));
+            lines.extend(row("Also failing", &Vec::from_iter(names).join(", ")));
         }
-        let advice = Vec::from_iter(
-            advice.iter().flat_map(|it| wrapped("", &format!("Where to look: {it}"))),
-        );
-        let left = rows.saturating_sub(lines.len());
-        let facts = facts.iter().flat_map(|fact| wrapped("  = ", fact)).collect();
-        lines.extend(cut(facts, left.saturating_sub(advice.len()).max(left / 3)));
-        lines.extend(cut(advice, rows.saturating_sub(lines.len())));
+        for (at, (cause, name)) in causes.iter().enumerate() {
+            if lines.len() >= OTHER_CAUSES_ROWS {
+                lines.extend(row("", &format!("and {} more; -v shows all", causes.len() - at)));
+                break;
+            }
+            let mut text = format!("{}: {name}", cause.harm);
+            if cause.excerpt.cause.is_explained() {
+                text += &format!(" ({})", self.score.effect(cause.failed_test.as_deref()));
+            }
+            lines.extend(row(if at == 0 { "Other causes" } else { "" }, &text));
+        }
         lines
     }
 
     fn figures(&self) -> Vec<String> {
-        let row = |title: &str, text: &str| cut(wrapped(&format!("{title:14}"), text), 2);
         let races = match &self.races {
             Races { found: 0, not_checked: Some(reason), .. } => format!("not checked: {reason}"),
             Races { found: 0, runs, unfinished: 0, .. } => {
@@ -112,24 +131,19 @@ impl Screen<'_> {
             ));
         }
         let listed = &self.conclusion.listed;
-        for (at, (cause, name)) in
-            listed.iter().zip(&self.names).enumerate().take(CAUSES_MAX).skip(1)
-        {
-            lines.extend(cut(
-                row(if at == 1 { "Other causes" } else { "" }, &format!("{}: {name}", cause.harm)),
-                1,
-            ));
+        if listed.is_empty() && !self.not_reached.is_empty() {
+            lines.extend(titled("Not reached", &self.not_reached.join(", ")));
         }
-        if listed.len() > CAUSES_MAX {
-            lines.extend(row("", &format!("and {} more; -v shows all", listed.len() - CAUSES_MAX)));
+        lines.extend(self.other_causes());
+        if let Some(file) = listed.get(self.shown).and_then(|shown| shown.file.as_deref()) {
+            let (title, text) = match file.ends_with(".jsonl") {
+                true => ("See it", format!("raft-sim open {}", quoted(file))),
+                false => ("Test output", file.into()),
+            };
+            // A command is not wrapped, so that it can be copied.
+            let line = format!("{title:14}{text}");
+            lines.push(if line.chars().count() <= COLUMNS { line } else { text });
         }
-        // A command is not wrapped, so that it can be copied.
-        lines.extend(listed.first().and_then(|worst| worst.file.as_deref()).map(|file| {
-            match file.ends_with(".jsonl") {
-                true => format!("{:14}raft-sim open {}", "See it", quoted(file)),
-                false => format!("{:14}{file}", "Test output"),
-            }
-        }));
         lines
     }
 
@@ -138,7 +152,7 @@ impl Screen<'_> {
         let Presentation { words, colour, .. } = verdict.presentation();
         let mut texts = match verdict {
             Verdict::Fail(_) => {
-                vec![format!("{words}: {} in {runs}", counted(self.names.len() as u64, "cause"))]
+                vec![format!("{words}: {} in {runs}", counted_causes(&self.conclusion.listed))]
             }
             Verdict::Pass(_) => vec![format!("{words} in {runs}{}", self.code.extent())],
             Verdict::Inconclusive(gaps) => gaps
@@ -161,26 +175,16 @@ impl Screen<'_> {
     }
 }
 
+fn titled(title: &str, text: &str) -> Vec<String> {
+    wrapped(&format!("{title:14}"), text)
+}
+
+fn row(title: &str, text: &str) -> Vec<String> {
+    cut(titled(title, text), 2)
+}
+
 /// Such as `raft.go:245`. Empty if no line is known.
 pub(super) fn place_of(cause: &Cause) -> String {
     let Some(quote) = &cause.quote else { return String::new() };
     printable(&format!("{}:{}", quote.file.rsplit('/').next().unwrap_or_default(), quote.number))
-}
-
-/// The lines of a text behind a margin, which only the first line shows.
-fn wrapped(margin: &str, text: &str) -> Vec<String> {
-    let blanks = " ".repeat(margin.len());
-    // One column stays free for the mark of a cut.
-    let options =
-        textwrap::Options::new(COLUMNS - 1).word_splitter(textwrap::WordSplitter::NoHyphenation);
-    let options = options.initial_indent(margin).subsequent_indent(&blanks);
-    textwrap::wrap(&printable(text), options).into_iter().map(String::from).collect()
-}
-
-fn cut(mut lines: Vec<String>, rows: usize) -> Vec<String> {
-    if lines.len() > rows {
-        lines.truncate(rows);
-        lines.last_mut().into_iter().for_each(|last| last.push('…'));
-    }
-    lines
 }

@@ -8,17 +8,17 @@ use raft_labs::{Course, Part, Service};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::args::CheckArgs;
+use crate::args::{CheckArgs, Packages};
 use crate::lab::{self, Code, Stop};
 use crate::output::{Output, quoted};
 use crate::peers::Scenarios;
 use crate::stress::Tests;
 use crate::summary::{Reruns, Summary};
 
-/// Under the race detector, a busy test can take minutes. So each gets one of so many shares of the
-/// check's time, and at least [`RACE_LIMIT_MIN`].
-const RACE_SHARES: u32 = 12;
-const RACE_LIMIT_MIN: Duration = Duration::from_secs(5);
+/// A unit test may loop for ever, and under the race detector a busy test can take minutes. So each
+/// gets one of so many shares of the check's time, and at least [`TEST_LIMIT_MIN`].
+const TEST_SHARES: u32 = 12;
+const TEST_LIMIT_MIN: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -31,8 +31,9 @@ pub(super) enum Command {
 
 pub(super) struct Search {
     pub(super) command: Command,
+    pub(super) is_of_unit_tests: bool,
     code: Arc<Code>,
-    time: Option<Duration>,
+    pub(super) time: Option<Duration>,
     built: Option<Result<Built, Stop>>,
 }
 
@@ -43,7 +44,7 @@ pub(super) enum Built {
 
 impl Search {
     /// The searches for the parts that are written, from the Raft upwards. They share `time`. Those
-    /// for races come last, because their first build is slow.
+    /// for races come late, because their first build is slow. The unit tests are listed last, and run first.
     pub(super) fn all(Code { lab, service, progress }: &Code, time: Option<Duration>) -> Vec<Self> {
         let mut all = vec![(Command::Peers, None), (Command::Stress, None)];
         if let Some(service) = service {
@@ -61,9 +62,29 @@ impl Search {
         }
         let search = |(command, service)| {
             let code = Arc::new(Code { lab: lab.clone(), service, progress: progress.clone() });
-            Self { command, code, time, built: None }
+            let time = time.filter(|_| command != Command::Race);
+            Self { command, is_of_unit_tests: false, code, time, built: None }
         };
-        all.into_iter().map(search).collect()
+        let mut all = Vec::from_iter(all.into_iter().map(search));
+        if lab.course == Course::TinyKv {
+            all.retain(|it| it.command != Command::Stress || progress.has(Part::Raftstore));
+            all.push(Self {
+                is_of_unit_tests: true,
+                time: None,
+                ..search((Command::Stress, None))
+            });
+        }
+        all
+    }
+
+    /// What it runs, for the status line.
+    pub(super) fn title(&self) -> &'static str {
+        match self.command {
+            _ if self.is_of_unit_tests => "unit tests",
+            Command::Peers => "scenarios",
+            Command::Stress => "tests",
+            Command::Race => "races",
+        }
     }
 
     pub(super) fn package(&self) -> &str {
@@ -95,11 +116,11 @@ impl Search {
             return Scenarios::build(code, &args.for_peers(folder, self.time), out)
                 .map(Built::Scenarios);
         }
-        let race_limit = args.search_time().map(|time| (time / RACE_SHARES).max(RACE_LIMIT_MIN));
+        let limit = args.search_time().map(|time| (time / TEST_SHARES).max(TEST_LIMIT_MIN));
         let mut args = args.for_stress(folder, self.time);
         if self.command == Command::Race {
             (args.race, args.time, args.count) = (true, None, Some(NonZeroUsize::MIN));
-            args.race_limit = race_limit;
+            args.race_limit = limit;
             // These tests of TinyKV are single-threaded.
             args.skip = (code.lab.course == Course::TinyKv).then(|| "(2A[ABC]|3A)$".into());
             let service = Some(Service::without_recorder(&code.lab, self.package())?);
@@ -107,10 +128,12 @@ impl Search {
             return Tests::build(&code.into(), &args, summary, &out.for_details())
                 .map(Built::Tests);
         }
-        if code.lab.course == Course::TinyKv && !code.progress.has(Part::Raftstore) {
-            // The tests of its package `raft` have no clock, so a second round adds nothing.
+        if self.is_of_unit_tests {
+            // They have no clock, so a second round adds nothing.
             (args.real_time, args.count) = (true, Some(NonZeroUsize::MIN));
-            args.only_raft_package = true;
+            args.packages = Packages::UnitTests(limit.unwrap_or(TEST_LIMIT_MIN));
+        } else if code.lab.course == Course::TinyKv {
+            args.packages = Packages::WithoutUnitTests;
         }
         Tests::build(code, &args, summary, out).map(Built::Tests)
     }

@@ -4,13 +4,20 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::time::Instant;
 
+use raft_labs::Lab;
 use raft_sim::internal::verdict::{Cause, Observation, Signature};
 
-use super::known::{Folder, Known, Reproducer, file_stem, shortened};
+use super::details::details;
+use super::known::{CONFIRMATIONS, Folder, Known, Reproducer, file_stem, shortened};
 use super::screen::place_of;
 use super::search::Command;
+use crate::excerpt::Excerpt;
+use crate::output::rows::{cut, wrapped};
 use crate::output::{Colour, Output, counted};
 use crate::summary::{Found, Listener, Outcome};
+
+/// The rows for the first failed unit test. The others get one for their message.
+const FIRST_TEST_ROWS: usize = 18;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Status {
@@ -43,6 +50,13 @@ pub(super) struct Tracker {
     pub(super) search: (Command, String),
     pub(super) has_leader_in_scenarios: bool,
     pub(super) has_leader_in_tests: bool,
+    /// What runs now and what follows, and when its share of `--time` ends.
+    pub(super) phase: (String, Option<Instant>),
+    /// False if no causes are kept for the next check.
+    pub(super) remembers: bool,
+    /// The unit tests whose failure is printed.
+    printed_tests: Vec<String>,
+    lab: Lab,
     folder: Folder,
     start: Instant,
     out: Output,
@@ -60,6 +74,11 @@ impl Status {
 }
 
 impl Run {
+    fn reproducer(&self) -> Reproducer {
+        let (package, test) = (self.package.clone(), self.outcome.name.clone());
+        Reproducer { command: self.command, package, test, seed: self.outcome.seed }
+    }
+
     fn has(&self, signature: &Signature) -> bool {
         self.outcome.observation.causes.iter().any(|it| it.signature == *signature)
     }
@@ -72,36 +91,55 @@ impl Listener for Tracker {
         self.search.0 != Command::Race || is_race || self.found.is_empty()
     }
 
-    fn hear(&mut self, outcome: Outcome, found: &Found) {
+    fn hear(&mut self, outcome: Outcome) {
         let (command, package) = self.search.clone();
         match command {
             Command::Peers => self.has_leader_in_scenarios |= outcome.has_leader,
             Command::Stress | Command::Race => self.has_leader_in_tests |= outcome.has_leader,
         }
-        self.out.show_status(format!(
-            "{}, {}",
-            counted(self.runs.len() as u64 + 1, "run"),
-            outcome.name
-        ));
+        let (phase, end) = &self.phase;
+        let time = match end.map(|end| end.saturating_duration_since(Instant::now()).as_secs()) {
+            None => "not limited by --time".into(),
+            Some(0) => "finishing".into(),
+            Some(seconds) => format!("{seconds} s left"),
+        };
+        let runs = counted(self.runs.len() as u64 + 1, "run");
+        self.out.show_status(format!("{phase} ({time}): {runs}, {}", outcome.name));
         self.runs.push(Run { command, package, outcome });
+    }
+
+    fn seeds_to_confirm(&self, found: &Found) -> Vec<u64> {
+        let has_new =
+            |run: &&Run| found.found().any(|it| run.has(&it.signature) && self.is_due(it));
+        let Some(run) = self.runs.last().filter(|_| self.remembers).filter(has_new) else {
+            return Vec::new();
+        };
+        run.reproducer().seeds().skip(1).take(CONFIRMATIONS).collect()
+    }
+
+    fn announce(&mut self, found: &Found) {
         for cause in found.found() {
-            // Until a scenario has a leader, we may have started the Raft wrongly.
-            if self.has_leader_in_scenarios || self.is_in_tests(cause) {
-                self.announce(cause);
+            if self.is_due(cause) {
+                self.name(cause);
             }
         }
+        self.say_new_unit_test();
     }
 }
 
 impl Tracker {
-    pub(super) fn new(known: Vec<Known>, folder: Folder, out: &Output) -> Self {
+    pub(super) fn new(lab: &Lab, folder: Folder, out: &Output) -> Self {
         Self {
-            known,
+            known: folder.read(out),
             found: Vec::new(),
             runs: Vec::new(),
             search: (Command::Peers, String::new()),
             has_leader_in_scenarios: false,
             has_leader_in_tests: false,
+            phase: (String::new(), None),
+            remembers: true,
+            printed_tests: Vec::new(),
+            lab: lab.clone(),
             folder,
             start: Instant::now(),
             out: out.clone(),
@@ -109,8 +147,8 @@ impl Tracker {
     }
 
     /// Names a cause and prints it, unless that is done.
-    pub(super) fn announce(&mut self, cause: &Cause) {
-        if self.found.iter().any(|it| it.cause.signature == cause.signature) {
+    pub(super) fn name(&mut self, cause: &Cause) {
+        if self.named(cause).is_some() {
             return;
         }
         let is_it =
@@ -122,6 +160,35 @@ impl Tracker {
         };
         self.say(status, &name, &place_of(cause));
         self.found.push(Named { name, status, cause: cause.clone() });
+    }
+
+    pub(super) fn named(&self, cause: &Cause) -> Option<&Named> {
+        self.found.iter().find(|it| it.cause.signature == cause.signature)
+    }
+
+    /// Each failed run of a unit test, with the name of the test.
+    pub(super) fn failed_unit_tests(&self) -> impl Iterator<Item = (&String, &Excerpt)> {
+        self.runs.iter().filter_map(|it| Some((&it.outcome.name, it.outcome.unit_test.as_ref()?)))
+    }
+
+    fn say_new_unit_test(&mut self) {
+        let new = self.failed_unit_tests().find(|(test, _)| !self.printed_tests.contains(test));
+        let Some((test, excerpt)) = new else { return };
+        // One panic may fail many tests, and has a name of its own.
+        if !excerpt.cause.is_unit_test() {
+            self.say_line(Colour::Red, "failed", test, "");
+        }
+        let lines = match self.printed_tests.is_empty() {
+            true => details(excerpt, &self.lab, FIRST_TEST_ROWS),
+            false => cut(wrapped("       ", excerpt.cause.headline()), 1),
+        };
+        lines.iter().for_each(|line| self.out.say(line));
+        self.printed_tests.push(test.clone());
+    }
+
+    /// Until a scenario has a leader, we may have started the Raft wrongly.
+    fn is_due(&self, cause: &Cause) -> bool {
+        self.named(cause).is_none() && (self.has_leader_in_scenarios || self.is_in_tests(cause))
     }
 
     /// A second panic in one function gets a number.
@@ -153,7 +220,11 @@ impl Tracker {
             Status::Fixed => Colour::Green,
             Status::NotSeen => Colour::Yellow,
         };
-        let word = self.out.paint(colour, &format!("{:11}", status.word()));
+        self.say_line(colour, status.word(), name, detail);
+    }
+
+    fn say_line(&self, colour: Colour, word: &str, name: &str, detail: &str) {
+        let word = self.out.paint(colour, &format!("{word:11}"));
         let line = format!("{:4}s  {word}  {name:36}  {detail}", self.start.elapsed().as_secs());
         self.out.say(line.trim_end());
     }
@@ -171,10 +242,7 @@ impl Tracker {
         let mut tests = Vec::from_iter(by_test.into_values());
         tests.sort_by_cached_key(|runs| Reverse(per_mille(runs)));
         let reproducer = |runs: Vec<&Run>| {
-            let Run { command, package, outcome } =
-                runs.iter().find(|it| it.has(&cause.signature))?;
-            let (package, test) = (package.clone(), outcome.name.clone());
-            Some(Reproducer { command: *command, package, test, seed: outcome.seed })
+            runs.into_iter().find(|it| it.has(&cause.signature)).map(Run::reproducer)
         };
         tests.into_iter().filter_map(reproducer).collect()
     }

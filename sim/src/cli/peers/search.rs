@@ -9,7 +9,7 @@ use std::time::Instant;
 
 use raft_sim::foreign::{ChildError, Defect, Directed, Faults, Plan, Run};
 use raft_sim::internal::stages::with_sources;
-use raft_sim::internal::verdict::{Asked, Cause, FailedRun, Failure, Searched};
+use raft_sim::internal::verdict::{Asked, Cause, FailedRun, Failure, Observation, Searched};
 use raft_sim::internal::{Feature, coverage_of, needs_of, scenarios_for};
 use serde_json::{Value, json};
 
@@ -225,7 +225,15 @@ impl Search<'_> {
         self.runs += 1;
         self.virtual_us += run.recording.end_us();
         self.failed += u64::from(Failure::of(&run.recording).is_some());
+        let is_slow = run.defect.as_ref().is_some_and(Defect::is_slow);
+        let name = &name_of(&run.stored.plan).to_owned();
         add_to_summary(run, self.subject, self.summary);
+        let seeds = self.summary.seeds_to_confirm();
+        if !is_slow && !seeds.is_empty() {
+            let reruns = Reruns { name, seeds, deadline: None, needs_recording: true };
+            rerun(self.subject, &reruns, self.summary);
+        }
+        self.summary.announce();
         Ok(())
     }
 }
@@ -257,15 +265,19 @@ fn random_plan(seed: u64, args: &PeersArgs) -> Plan {
     }
 }
 
+fn name_of(plan: &Plan) -> &str {
+    match &plan.faults {
+        Faults::Directed { name, .. } => name,
+        Faults::Timed(_) => RANDOM,
+    }
+}
+
 fn add_to_summary(run: Run, subject: &Rc<Subject>, summary: &mut Summary) {
     let (plan, coverage) = (&run.stored.plan, coverage_of(&run.recording));
     let (seed, failure) = (plan.seed(), Failure::of(&run.recording));
-    let scenario = match &plan.faults {
-        Faults::Directed { name, .. } => name,
-        Faults::Timed(_) => RANDOM,
-    };
     let causes = failure.map(|_| Cause::all_in_run(&run)).unwrap_or_default();
-    let outcome = Outcome::new(scenario, seed, causes, run.is_complete, Some(coverage));
+    let outcome =
+        Outcome::new(name_of(plan), seed, Observation::of_run(&run, causes), Some(coverage));
     summary.coverage.add(coverage);
     let (name, fails_test, has_pauses) = (plan.to_string(), false, false);
     let failed = failure.map(|failure| {

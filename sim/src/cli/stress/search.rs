@@ -7,17 +7,19 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use raft_labs::record::{Clock, Test};
-use raft_labs::{Error, Noise};
+use raft_labs::{Error, Noise, label_of};
 use raft_sim::internal::Coverage;
-use raft_sim::internal::verdict::TestResult;
+use raft_sim::internal::verdict::{Observation, TestResult};
 
 use super::report::{Failed, Results, Run};
 use super::suite::Suite;
 use super::table::Table;
 use crate::args::StressArgs;
+use crate::excerpt::Excerpt;
 use crate::output::{Output, counted};
 use crate::parallel;
 use crate::summary::{Example, Outcome, Reruns, Summary};
+use crate::test_run::JudgedTest;
 
 const DEFAULT_TIME: Duration = Duration::from_secs(60);
 /// In real time the tests mostly sleep. Many more would make them miss their deadlines.
@@ -64,11 +66,14 @@ pub(super) fn search(
     let (first, mut error) = (seeds(args).next().unwrap_or_default(), None);
     let mut results = Results { table: Table::new(tests), others: Vec::new(), seeds: first..first };
 
+    let (failed_early, passed_early) =
+        find_failing_unit_tests(shared, tests, &mut results, summary)?;
     let deadline = time(args).and_then(|time| Instant::now().checked_add(time));
     let goes_on = |(seed, _): &(u64, usize)| {
         !suite.is_interrupted() && (*seed == first || deadline.is_none_or(|it| Instant::now() < it))
     };
     let runs = seeds(args).flat_map(|seed| (0..tests.len()).map(move |row| (seed, row)));
+    let runs = runs.filter(|(_, row)| !failed_early.contains(row));
     // Results arrive in their order, so one slow test would hold up a table of them.
     let (live, live_table) = (out.live_text(), Mutex::new(Table::new(tests)));
     live.set_message(results.table.live_text(out));
@@ -91,6 +96,12 @@ pub(super) fn search(
         }
     });
     live.finish_and_clear();
+    // After Ctrl-C, these still count for the score.
+    for step in passed_early.into_iter().filter(|_| suite.is_interrupted()) {
+        if results.table.rows[step.row].1.runs() == 0 {
+            add(step, shared, &mut results, summary)?;
+        }
+    }
     summary.early_ends.extend(match error {
         Some(error) if !has_failed(&results) => return Err(error),
         Some(error) => Some(format!("the tests ended early ({error})")),
@@ -104,10 +115,42 @@ pub(super) fn search(
     Ok(results)
 }
 
+/// Adds the unit tests that fail, before any time goes into recording the others. Returns their rows,
+/// and the unrecorded runs of the others.
+fn find_failing_unit_tests(
+    shared: &Rc<Suite>,
+    tests: &[Test],
+    results: &mut Results,
+    summary: &mut Summary,
+) -> Result<(Vec<usize>, Vec<Step>), Error> {
+    let (suite, mut failed, mut others, mut error) = (&**shared, Vec::new(), Vec::new(), None);
+    let mut rows =
+        Vec::from_iter((0..tests.len()).filter(|it| suite.limit_of(&tests[*it]).is_some()));
+    // A mistake in an early part also fails the tests of later parts.
+    rows.sort_by_key(|row| label_of(&tests[*row].name));
+    let work = |row: usize| Ok((row, suite.run_for_result(&tests[row], 0)?));
+    let rows = rows.into_iter().take_while(|_| !suite.is_interrupted());
+    parallel::in_order(rows, suite.args.jobs, None, work, |run: Result<_, Error>| {
+        let add_failed = |(row, test): (usize, JudgedTest)| {
+            let run = Run { test, seed: 0, reproduces: None };
+            if run.test.result != TestResult::Failed {
+                others.push(Step::new(row, run, false));
+                return Ok(());
+            }
+            failed.push(row);
+            add(Step::new(row, run, true), shared, results, summary)
+        };
+        error = run.and_then(add_failed).err();
+        if error.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+    });
+    error.map_or(Ok((failed, others)), Err)
+}
+
 /// Adds further runs of one test to `summary`. An error ends them, and is left to the search to report.
 pub(super) fn rerun(shared: &Rc<Suite>, test: &Test, reruns: &Reruns<'_>, summary: &mut Summary) {
     let (suite, seeds) = (&**shared, reruns.seeds.iter().copied());
-    let work = |seed| suite.run(test, seed).map(|test| Run { test, seed, reproduces: None });
+    let run = if reruns.needs_recording { Suite::run } else { Suite::run_for_result };
+    let work = |seed| run(suite, test, seed).map(|test| Run { test, seed, reproduces: None });
     parallel::in_order(seeds, suite.args.jobs, reruns.deadline, work, |run| match run {
         Ok(run) if !matches!(run.test.result, TestResult::Interrupted | TestResult::Stuck) => {
             summary.runs += 1;
@@ -191,20 +234,41 @@ fn add(
         _ => {}
     }
     results.seeds.end = seed.saturating_add(1);
-    add_to_summary(step, &results.table.rows[row].0, suite, summary);
+    let test = &results.table.rows[row].0;
+    let is_quick = (suite.clock == Clock::Virtual || suite.limit_of(test).is_some())
+        && !suite.args.race
+        && step.run.as_ref().is_some_and(|run| run.test.run.timeout().is_none());
+    add_to_summary(step, test, suite, summary);
+    let (seeds, needs_recording) = (summary.seeds_to_confirm(), result != TestResult::Failed);
+    if is_quick && !seeds.is_empty() {
+        rerun(
+            suite,
+            test,
+            &Reruns { name: &test.name, seeds, deadline: None, needs_recording },
+            summary,
+        );
+    }
+    summary.announce();
     Ok(())
 }
 
 fn add_to_summary(step: Step, test: &Test, suite: &Rc<Suite>, summary: &mut Summary) {
     let Step { seed, result, is_complete, coverage, run, .. } = step;
     let causes = run.as_ref().map(|run| run.test.causes.clone()).unwrap_or_default();
+    let has_failed_unit_test =
+        result == TestResult::Failed && suite.code.has_unit_tests_in(test.package());
+    let unit_test =
+        run.as_ref().zip(causes.last()).filter(|_| has_failed_unit_test).map(|(run, cause)| {
+            Excerpt::new(cause, run.test.recording.as_ref(), run.test.run.failure.as_deref())
+        });
     let failed = run.filter(|_| !causes.is_empty()).map(|run| {
         let failed = run.test.as_failed(seed, run.reproduces);
         (failed, Rc::new(Failed { run, suite: Rc::clone(suite) }) as Rc<dyn Example>)
     });
-    let outcome = Outcome::new(&test.name, seed, causes, is_complete, coverage.as_ref());
+    let observation = Observation::new(causes, is_complete, coverage.as_ref());
+    let outcome = Outcome::new(&test.name, seed, observation, coverage.as_ref());
     coverage.iter().for_each(|coverage| summary.coverage.add(coverage));
-    summary.add_run(Outcome { result: Some(result), ..outcome }, failed);
+    summary.add_run(Outcome { result: Some(result), unit_test, ..outcome }, failed);
 }
 
 /// What was asked for and has not happened.

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
-use raft_labs::Error;
 use raft_labs::record::{Clock, Recorder, Test, TestOptions};
+use raft_labs::{Error, label_of};
 
-use crate::args::StressArgs;
+use crate::args::{Packages, StressArgs};
 use crate::lab::Code;
 use crate::output::{Output, quoted};
 use crate::test_run::JudgedTest;
@@ -35,6 +36,9 @@ impl Suite {
             args.debug.as_ref().map(|_| format!("-gcflags={}/...=-N -l", lab.module)),
             // Only a debugger needs debug information, and the linker is much faster without it.
             args.debug.is_none().then(|| "-ldflags=-w".to_owned()),
+            // Unit tests take longer to optimise than to run.
+            matches!(args.packages, Packages::UnitTests(_))
+                .then(|| "-gcflags=-N -l -dwarf=false".to_owned()),
         ];
         let options = TestOptions {
             run: args.run.clone().unwrap_or_default(),
@@ -42,9 +46,10 @@ impl Suite {
             test_flags: vec![format!("-test.timeout={}ms", args.timeout.as_millis())],
             race_limit: args.race_limit,
         };
-        let mut recorder = code.build(out, || match args.only_raft_package {
-            true => Recorder::build_raft_package(lab, clock, &options),
-            false => Recorder::build_for(lab, service.as_ref(), clock, &options),
+        let mut recorder = code.build(out, || match args.packages {
+            Packages::WithoutUnitTests => Recorder::build_other_packages(lab, clock, &options),
+            Packages::UnitTests(_) => Recorder::build_raft_package(lab, clock, &options),
+            Packages::All => Recorder::build_for(lab, service.as_ref(), clock, &options),
         })?;
         recorder.name_fields(&args.fields);
         Ok(Self { code: Arc::clone(code), recorder, clock, args: args.clone(), interrupted })
@@ -59,6 +64,19 @@ impl Suite {
         let run = self.recorder.run_seed(test, seed, &self.interrupted)?;
         let noise = (self.clock == Clock::Virtual).then(|| self.recorder.noise(test, seed));
         Ok(JudgedTest::new(&self.code, test, run, noise))
+    }
+
+    /// The short time limit of a unit test of the course. A student's own tests may take long.
+    pub(super) fn limit_of(&self, test: &Test) -> Option<Duration> {
+        let Packages::UnitTests(limit) = self.args.packages else { return None };
+        label_of(&test.name).and(Some(limit))
+    }
+
+    /// As [`run`](Self::run), but a unit test that passes is not recorded.
+    pub(super) fn run_for_result(&self, test: &Test, seed: u64) -> Result<JudgedTest, Error> {
+        let Some(limit) = self.limit_of(test) else { return self.run(test, seed) };
+        let run = self.recorder.run_unit_test(test, limit, &self.interrupted)?;
+        Ok(JudgedTest::new(&self.code, test, run, None))
     }
 
     /// The name of a run's files, without their extensions.

@@ -1,5 +1,6 @@
 //! Reads the lines of a recording.
 
+mod assertion;
 mod ready;
 
 use std::sync::Arc;
@@ -127,6 +128,10 @@ impl Reader {
                         && let Some(culprit) = ready::culprit(&node)
                     {
                         self.origin.readys.culprits.entry(text.clone()).or_insert(culprit);
+                    }
+                    if matches!(line.action, Action::Note { .. }) && self.origin.assertion.is_none()
+                    {
+                        self.origin.assertion = assertion::of_note(&node);
                     }
                     self.events.push(Line { at_us: required(&node, "at", time)?, ..line });
                 }

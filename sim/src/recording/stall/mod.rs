@@ -158,7 +158,7 @@ impl StallRow {
 }
 
 impl Stall {
-    /// Returns none if a safety invariant broke first, if nothing failed, or if no row has trouble.
+    /// Returns none if a violation accounts for it, if nothing failed, or if no row has trouble.
     pub(super) fn find(recording: &Recording) -> Option<Self> {
         let window = Window::of(recording)?;
         let rows = [
@@ -173,7 +173,7 @@ impl Stall {
             _ if row.rank().is_none() || recording.is_service_stuck() => false,
             // The finding on a waiting client says better why its command does not arrive.
             Diagnosis::NoCommands if !recording.clients.is_empty() => false,
-            _ if recording.first_harmful().is_some() => true,
+            _ if recording.first_obstacle().is_some() => true,
             Diagnosis::Refused { .. } if row.ticks.len() >= REFUSALS_IN_ANY_CASE => true,
             _ if recording.origin.hidden_faults => false,
             Diagnosis::NoCommands => window.until_us - window.since_us >= WITHOUT_COMMANDS_US,

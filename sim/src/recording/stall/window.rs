@@ -187,7 +187,7 @@ impl<'a> Window<'a> {
 
 /// The positions of the window's events, and its peers.
 fn bounds(recording: &Recording) -> Option<(Range<usize>, Vec<u64>)> {
-    if let Some(first) = recording.first_harmful() {
+    if let Some(first) = recording.first_obstacle() {
         let Evidence::Healthy { peers } = &first.violation.evidence[0] else { return None };
         let [from, to] = first.sightings.each_ref().map(|seen| seen.moment.events.max(1));
         let peers = peers.0.iter().map(|id| recording.number_of(*id)).collect();

@@ -1,0 +1,100 @@
+//! Finds the root cause of each failure of a run.
+//!
+//! A failure has another as its root only along known links. `recording/chains.rs` has those between
+//! Raft's invariants, and this file adds the raftstore, stalls and the tester's message.
+
+use std::cmp::Reverse;
+
+use super::cause::{Cause, Harm, Signature};
+use crate::recording::Symptom;
+use crate::recording::raftstore::RaftstoreRule::{self, *};
+
+/// For each of a run's failures, which come in the order of time, the position of its root cause.
+pub(super) fn roots(causes: &[Cause]) -> Vec<usize> {
+    let mut roots = Vec::new();
+    for (position, later) in causes.iter().enumerate() {
+        let links = (0..position).filter(|at| causes[*at].leads_to(later));
+        let link = links.min_by_key(|at| (causes[*at].harm, Reverse(*at)));
+        roots.push(link.map_or(position, |at| roots[at]));
+    }
+    roots
+}
+
+impl Cause {
+    fn leads_to(&self, later: &Self) -> bool {
+        let (symptom, rule) = (self.symptom, self.raftstore_rule());
+        let can_stall = symptom.is_some_and(Symptom::can_stall)
+            || rule.is_some_and(RaftstoreRule::can_stall)
+            || matches!(self.harm, Harm::NoProgress | Harm::Crash);
+        match (later.symptom, later.raftstore_rule()) {
+            _ if self.signature == later.signature => true,
+            _ if !self.has_consequences() => false,
+            // One step of one peer can violate several invariants.
+            _ if self.event.is_some() && self.event == later.event => true,
+            (Some(later), _) if !later.invariant().is_liveness() => {
+                symptom.is_some_and(|it| it.leads_to(later))
+                    || rule.is_some_and(|it| it.leads_to_symptom(later))
+            }
+            (_, Some(later)) => {
+                symptom.is_some_and(|it| later.follows_symptom(it))
+                    || rule.is_some_and(|it| it.leads_to(later))
+            }
+            _ if later.is_explained() => can_stall,
+            // A tester sees what is committed and what clients get, but no vote.
+            _ => {
+                can_stall
+                    || self.harm == Harm::WrongResult
+                    || rule.is_some()
+                    || symptom.is_some_and(Symptom::commits_early)
+            }
+        }
+    }
+
+    fn raftstore_rule(&self) -> Option<RaftstoreRule> {
+        let Signature::Raftstore(rule) = self.signature else { return None };
+        Some(rule)
+    }
+}
+
+impl RaftstoreRule {
+    fn leads_to(self, later: Self) -> bool {
+        match later {
+            RaftStateUnsaved => self == StateFalls,
+            StateFalls => matches!(self, RaftStateUnsaved | ApplyStateUnsaved | RegionUnsaved),
+            StoreMetaDiffers | MembersDiffer | EpochReused => self.damages_region(),
+            ReplicasDiffer => self.damages_region() || self == ApplyStateUnsaved,
+            StaleRead => self.damages_region() || self == ReplicasDiffer,
+            _ => false,
+        }
+    }
+
+    fn leads_to_symptom(self, later: Symptom) -> bool {
+        use Symptom::*;
+        match self {
+            RaftStateUnsaved => matches!(later, TermLost | VoteLost | EntriesLost),
+            StateFalls => matches!(later, TermLost | VoteLost | TermFalls | CommitFalls),
+            ApplyStateUnsaved => {
+                matches!(later, AppliesOutOfOrder | AppliesBehindSnapshot | SnapshotGoesBack)
+            }
+            // Peers that disagree about the members count different majorities.
+            _ => self.damages_region() && (later == TwoLeaders || TwoLeaders.leads_to(later)),
+        }
+    }
+
+    fn follows_symptom(self, earlier: Symptom) -> bool {
+        use Symptom::*;
+        match self {
+            StateFalls => matches!(earlier, TermFalls | TermLost | SnapshotGoesBack),
+            ReplicasDiffer | StaleRead | EpochReused => earlier.damages_data(),
+            _ => false,
+        }
+    }
+
+    fn can_stall(self) -> bool {
+        self.damages_region() || self == NeverAnswered
+    }
+
+    fn damages_region(self) -> bool {
+        matches!(self, RegionUnsaved | StoreMetaDiffers | MembersDiffer | EpochReused)
+    }
+}

@@ -1,0 +1,103 @@
+//! Which violations are known to follow from which.
+//!
+//! Real labs have several bugs, so a later violation is not the consequence of an earlier one just
+//! because it is later. It is one only if correct code would show it, too, once the earlier one has
+//! happened. The links follow the proof of safety: terms and votes give one leader, one leader gives
+//! matching logs, and these give equal state machines.
+
+use super::Symptom::{self, *};
+
+impl Symptom {
+    /// Returns true if correct code may show `later` after this.
+    pub(crate) fn leads_to(self, later: Self) -> bool {
+        let forgets = matches!(self, TermLost | VoteLost | EntriesLost);
+        match later {
+            _ if self.is_harmless() => false,
+            // One missing write loses all three.
+            TermLost | VoteLost => forgets,
+            EntriesLost => forgets || self.damages_logs(),
+            TwoVotes | OwnVoteGivenAway => forgets || self == TermFalls,
+            TwoLeaders => forgets || matches!(self, TermFalls | TwoVotes),
+            // No other peer can make a peer do these.
+            TermFalls | OldTermCommitted => false,
+            LeaderCutsLog | LogsDiffer | TermsOutOfOrder | TailKept | CommitWithoutMajority => {
+                self.damages_logs() || matches!(self, TermLost | TermFalls)
+            }
+            LeaderLacksEntry | CommittedEntryCut | CommitsDiffer | FollowerCommitsAlone
+            | CommitFalls => {
+                self.damages_logs() || self.commits_early() || matches!(self, TermLost | TermFalls)
+            }
+            AppliesDiffer => self.damages_data() || self.commits_early(),
+            AppliesOutOfOrder
+            | AppliesBehindSnapshot
+            | SnapshotNotApplied
+            | SnapshotGoesBack
+            | SnapshotNotSaved
+            | SnapshotErased
+            | WrongSnapshotSent
+            | WrongSnapshotApplied => self.damages_data(),
+            WriteTwice
+            | WriteMissed
+            | WriteLost
+            | ValueNeverWritten
+            | RefusedPutTakesEffect
+            | AnswersContradict => self.damages_data() || self.is_wrong_reply(),
+            NoLeader | NoAgreement | EndlessElections | RequestFails | ClientWaits => {
+                self.can_stall()
+            }
+        }
+    }
+
+    /// Returns true if a cluster of correct peers may not recover from it.
+    pub(crate) fn can_stall(self) -> bool {
+        self.damages_data() || self.invariant().is_liveness()
+    }
+
+    /// Returns true if a log, a snapshot or a state machine may be wrong after it.
+    pub(crate) fn damages_data(self) -> bool {
+        self.damages_logs()
+            || matches!(
+                self,
+                AppliesDiffer
+                    | AppliesOutOfOrder
+                    | AppliesBehindSnapshot
+                    | SnapshotNotApplied
+                    | WrongSnapshotSent
+                    | WrongSnapshotApplied
+            )
+    }
+
+    pub(crate) fn commits_early(self) -> bool {
+        matches!(self, OldTermCommitted | CommitWithoutMajority | FollowerCommitsAlone)
+    }
+
+    fn damages_logs(self) -> bool {
+        matches!(
+            self,
+            TwoLeaders
+                | EntriesLost
+                | LeaderCutsLog
+                | LogsDiffer
+                | TermsOutOfOrder
+                | TailKept
+                | LeaderLacksEntry
+                | CommittedEntryCut
+                | CommitsDiffer
+                | SnapshotGoesBack
+                | SnapshotNotSaved
+                | SnapshotErased
+        )
+    }
+
+    fn is_wrong_reply(self) -> bool {
+        matches!(
+            self,
+            WriteTwice
+                | WriteMissed
+                | WriteLost
+                | ValueNeverWritten
+                | RefusedPutTakesEffect
+                | AnswersContradict
+        )
+    }
+}

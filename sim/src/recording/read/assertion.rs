@@ -1,0 +1,28 @@
+//! Reads the field `assertion` of a note, such as `{"peer":1,"facts":[…]}`.
+//!
+//! Each fact has `is` (a word of [`AssertionFactKind`]), `text`, and optionally `asserted` and `source`.
+
+use super::{Result, choice, flag, list, number, optional, required, source, text};
+use crate::input::json::Node;
+use crate::recording::assertion::{AssertionFact, AssertionFactKind, AssertionNote};
+use crate::recording::line::Source;
+
+const FACTS_MAX: usize = 100;
+
+/// Version 0.5.0 skipped this field, so a value of another form is no damage.
+pub(super) fn of_note(note: &Node<'_>) -> Option<AssertionNote> {
+    let assertion = note.get("assertion")?;
+    let mut facts = required(assertion, "facts", |all| list(all, fact)).ok()?;
+    facts.truncate(FACTS_MAX);
+    let peer = required(assertion, "peer", number).ok()?;
+    Some(AssertionNote { text: required(note, "text", text).ok()?, peer, facts })
+}
+
+fn fact(node: &Node<'_>) -> Result<AssertionFact<Source>> {
+    Ok(AssertionFact {
+        kind: AssertionFactKind::ALL[choice(node, "is", AssertionFactKind::WORDS)?],
+        text: required(node, "text", text)?,
+        is_asserted: optional(node, "asserted", flag)? == Some(true),
+        places: node.get("source").and_then(source).unwrap_or_default(),
+    })
+}

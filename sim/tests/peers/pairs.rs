@@ -1,0 +1,77 @@
+//! Plants two independent mistakes. `check` must list both, and tell which of them an edit has fixed.
+//!
+//! The oracle is the check of each mistake alone. `FIRST_PAIR` and `PAIRS` choose the long search's pairs.
+
+use std::collections::BTreeMap;
+
+use crate::copy::{add_mistake, copy_lab};
+use crate::peers::Folder;
+use crate::peers::check::statuses;
+use crate::peers::mistakes::{LABS, mistakes};
+
+/// A mistake, and the scenario that shows it.
+type Mistake = (&'static str, &'static str);
+
+/// Plants the mistakes anew. Returns the status of each cause, or none if their patches overlap.
+fn check(
+    folder: &Folder,
+    lab: &str,
+    planted: &[Mistake],
+    options: &str,
+) -> Option<BTreeMap<String, String>> {
+    copy_lab(lab, None, folder.0.path());
+    planted.iter().all(|(name, _)| add_mistake(lab, name, folder.0.path())).then_some(())?;
+    let raft = if lab == "mit" { "src/raft" } else { "raft" };
+    let result = folder.result(&format!("check {raft} {options}"), 1);
+    Some(statuses(&result).into_iter().map(|(name, status)| (name.into(), status.into())).collect())
+}
+
+/// Returns what is wrong.
+fn fault_with(lab: &str, [mended, kept]: [Mistake; 2]) -> Option<String> {
+    let (folder, run) = (Folder::new(), format!("--run ^({}|{})$", mended.1, kept.1));
+    let alone = |it: Mistake| {
+        check(&folder, lab, &[it], &format!("--run ^{}$ --count 3 --out alone", it.1))
+    };
+    let both = check(&folder, lab, &[mended, kept], &run)?;
+    let (of_mended, of_kept) = (alone(mended)?, alone(kept)?);
+    let after = check(&folder, lab, &[kept], &run)?;
+    let has = |own: &BTreeMap<String, String>, status: &str| {
+        own.keys()
+            .any(|name| both.contains_key(name) && after.get(name).is_some_and(|it| it == status))
+    };
+    let is_right =
+        has(&of_mended, "fixed") && has(&of_kept, "still there") && !has(&of_kept, "fixed");
+    println!("{lab}: {mended:?} and {kept:?}: {is_right}");
+    (!is_right)
+        .then(|| format!("{lab}: {of_mended:?} and {of_kept:?} give {both:?}, then {after:?}"))
+}
+
+mod with_go {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test labs"]
+    fn one_of_two_mistakes_is_fixed() {
+        let pair = [("commit-old-term", "old-entries"), ("vote-twice", "two-candidates")];
+        assert_eq!(fault_with("tinykv", pair), None);
+    }
+}
+
+mod with_go_long {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs Go: cargo xtask test long-labs"]
+    fn each_pair_is_listed_and_fixed_one_by_one() {
+        let number = |name, default| std::env::var(name).map_or(default, |it| it.parse().unwrap());
+        let fault = |draw: usize| {
+            // Each lab has 90 ordered pairs, and this stride visits all of them.
+            let (lab, pair) = (LABS[draw % 2], draw * 37 / 2 % 90);
+            let positions = [pair % 10, (pair % 10 + 1 + pair / 10) % 10];
+            fault_with(lab, positions.map(|at| (mistakes(lab)[at].0, mistakes(lab)[at].1)))
+        };
+        let draws = (number("FIRST_PAIR", 0)..).take(number("PAIRS", 20));
+        let faults = Vec::from_iter(draws.filter_map(fault));
+        assert!(faults.is_empty(), "{}", faults.join("\n"));
+    }
+}
