@@ -36,6 +36,30 @@ test("a recording and a plain log open at their broken rule", async (t) => {
   assert.deepEqual(browser.errors, []);
 });
 
+test("a failed unit test opens inside its peer, at the assertion", async (t) => {
+  const setup = withBuiltPage(await temporaryProfile(t));
+  const facts = [
+    { is: "call", text: "becomeLeader()" },
+    { is: "changed", text: "Lead 0 → <b>3</b>", asserted: true, source: ["raft.go:7 becomeLeader"] },
+  ];
+  const lines = [
+    { recording: 1, made_by: "TinyKV", test: "TestLead2AA", steps: true },
+    { at: 0, peer: 1, do: "state", term: 1, role: "follower" },
+    { at: 1000, peer: 2, do: "state", term: 1, role: "leader" },
+    { at: 2000, do: "note", text: "lead = 3, want 2", assertion: { peer: 2, facts } },
+    { at: 3000, do: "case" },
+    { at: 4000, do: "end", passed: false, text: "raft_test.go:9: lead = 3, want 2" },
+  ];
+  await writeFile(join(setup.cwd, "run.jsonl"), lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+  const page = await open(await launch(t), await served(t, setup, [...OPEN, "run.jsonl"]));
+  await page.getByRole("heading", { name: "Inside peer 2" }).waitFor();
+  assert.equal((await state(page)).now_us, 2000);
+  assert.equal(await page.locator(".assertion strong").innerText(), facts[1].text);
+  await page.getByRole("button", { name: "Whole verdict" }).click();
+  await page.getByRole("button", { name: "Show the moment" }).click();
+  await page.getByText("raft.go:7").waitFor();
+});
+
 test("a scenario, its trace and its link open at their broken rule", async (t) => {
   const setup = withBuiltPage(await temporaryProfile(t));
   const sweep = "sweep --seeds 0..100 --bug 4 --stop-after 1 --json --out .".split(" ");

@@ -1,6 +1,8 @@
 //! The broken invariant of a run, and the peers that are involved.
 
-use raft_sim::internal::{RaftstoreFinding, peer_behind, raftstore_findings};
+use raft_sim::internal::{
+    FailedAssertion, RaftstoreFinding, failed_assertion, peer_behind, raftstore_findings,
+};
 use raft_sim::recording::Finding;
 use raft_sim::search::loses_durable_data;
 use raft_sim::timeline::Timeline;
@@ -22,9 +24,15 @@ pub(crate) fn raftstore_finding_here(world: &World) -> Option<RaftstoreFinding<'
     all.find(|finding| finding.moment.events == world.events_handled())
 }
 
-/// The machine of the peer that [`raftstore_finding_here`] names.
-pub(crate) fn raftstore_culprit(world: &World) -> Option<u64> {
-    Some(world.recording()?.id_of(raftstore_finding_here(world)?.peer?))
+/// The assertion of a unit test that fails in the last event of a recording.
+pub(crate) fn assertion_here(world: &World) -> Option<FailedAssertion> {
+    failed_assertion(world.recording()?).filter(|it| it.moment.events == world.events_handled())
+}
+
+/// The machine of the peer that [`raftstore_finding_here`] or [`assertion_here`] names.
+pub(crate) fn culprit_here(world: &World) -> Option<u64> {
+    let of_test = assertion_here(world).map(|it| it.peer);
+    Some(world.recording()?.id_of(of_test.or_else(|| raftstore_finding_here(world)?.peer)?))
 }
 
 /// The finding whose lines the code editor marks. Live play does not show one before its time.
@@ -43,7 +51,7 @@ pub(crate) fn violation_peers(world: &World) -> Vec<u64> {
         });
         return serving.map_or_else(|| finding.violation.peers(), |id| vec![id]);
     }
-    if let Some(peer) = raftstore_culprit(world) {
+    if let Some(peer) = culprit_here(world) {
         return vec![peer];
     }
     violation_of(world).map_or_else(Vec::new, |violation| peers_of(&violation, world))

@@ -2,6 +2,7 @@
 
 pub(crate) mod actions;
 pub(crate) mod answers;
+pub(crate) mod assertion;
 pub(crate) mod canvas;
 pub(crate) mod context_menu;
 pub(crate) mod copy;

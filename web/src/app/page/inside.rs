@@ -7,7 +7,7 @@ use raft_sim::{Moment, World};
 use super::App;
 use crate::model::ptr_eq::PtrEq;
 use crate::model::simulation::{PhaseMove, Simulation};
-use crate::model::violations::raftstore_culprit;
+use crate::model::violations::culprit_here;
 use crate::session::{Session, SessionAction};
 use crate::ui::shortcuts::ShortcutAction;
 use crate::ui::{Selection, Tool, UiAction};
@@ -68,11 +68,11 @@ impl App {
         }
     }
 
-    /// A recording that opens at a violation of the raftstore shows it inside its peer.
+    /// A recording that opens at a failed assertion or a raftstore's violation shows it inside its peer.
     pub(super) fn open_inside_culprit(&mut self, session: &Session) {
         if !session.is_seeking()
             && std::mem::take(&mut self.is_opening_recording)
-            && let Some(peer) = session.read(|now| raftstore_culprit(now.world()))
+            && let Some(peer) = session.read(|now| culprit_here(now.world()))
         {
             self.selected = Some(Selection::Peer(peer));
             self.show(Tool::Inside);

@@ -218,6 +218,8 @@ impl Component for App {
             listen_for_files(&app.on);
         }
         app.show_opened(session);
+        app.is_opening_recording = session.shows_recording() && app.tool.is_none();
+        app.open_inside_culprit(session);
         app.history.arrive(session, false);
         if app.notices.iter().any(|notice| matches!(notice.kind, NoticeKind::LinkRefused(_))) {
             app.url_sync.keep(session, app.view_settings());

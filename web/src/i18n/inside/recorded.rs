@@ -22,6 +22,7 @@ texts! {
     inside_after(phase: &str) { "after {phase}" "“{phase}”之后" }
     inside_earlier_phases(count: usize) { "{count} earlier" "前面还有 {count} 个" }
     inside_later_phases(count: usize) { "{count} later" "后面还有 {count} 个" }
+    inside_sender { "the sender" "发送方" }
     inside_whole_verdict { "Whole verdict" "完整结论" }
 }
 

@@ -4,13 +4,14 @@ use std::ops::RangeInclusive;
 
 use raft_sim::World;
 use raft_sim::internal::{
-    Notation, RaftstoreFinding, Reaction, RecordedInput, RecordedReady, inputs_of, reaction_of,
+    FailedAssertion, Notation, RaftstoreFinding, Reaction, RecordedInput, RecordedReady, inputs_of,
+    reaction_of,
 };
 use raft_sim::recording::{Action, MessageType, RecordedPeer};
 
 use super::columns::{Cell, Columns, EntryState};
 use crate::model::entry_text::command_text;
-use crate::model::violations::raftstore_finding_here;
+use crate::model::violations::{assertion_here, raftstore_finding_here};
 
 #[derive(Debug)]
 pub(crate) struct RecordedInside<'a> {
@@ -24,6 +25,8 @@ pub(crate) struct RecordedInside<'a> {
     pub(crate) work: Work<'a>,
     /// The violation of this peer at this moment.
     pub(crate) finding: Option<RaftstoreFinding<'a>>,
+    /// The assertion about this peer that fails at this moment.
+    pub(crate) assertion: Option<FailedAssertion>,
 }
 
 #[derive(Debug, PartialEq)]
@@ -74,6 +77,7 @@ impl<'a> RecordedInside<'a> {
             inputs,
             work,
             finding,
+            assertion: assertion_here(world).filter(|it| it.peer == number),
         })
     }
 

@@ -2,7 +2,7 @@
 
 use raft_core::StateRole;
 use raft_core::eraftpb::HardState;
-use raft_sim::internal::{RaftstoreFinding, RecordedDisk};
+use raft_sim::internal::RecordedDisk;
 use raft_sim::recording::RecordedPeer;
 use yew::prelude::*;
 
@@ -14,6 +14,7 @@ use crate::model::inside::columns::Columns;
 use crate::model::inside::names::Name;
 use crate::model::inside::recorded::{RecordedInside, Work};
 use crate::ui::{PanelProps, UiAction};
+use crate::widgets::assertion::{assertion_facts, assertion_message};
 use crate::widgets::icon::{Icon, icon};
 use crate::widgets::raftstore_finding::raftstore_finding;
 use crate::widgets::term_class;
@@ -44,19 +45,27 @@ pub(crate) fn RecordedTool(panel: &PanelProps) -> Html {
         let aside = html! {
             <>
                 { role(view.peer, lang) }
-                if view.finding.is_some() {
+                if view.finding.is_some() || view.assertion.is_some() {
                     <button class="link" onclick={panel.does::<MouseEvent>(UiAction::CloseTool)}>{ lang.inside_whole_verdict() }</button>
                 }
             </>
         };
         html! {
             <ToolFrame panel={panel.clone()} title={lang.inside_peer(view.notation.name(view.number))} {aside}>
-                { view.finding.as_ref().map(|it| headline(it, lang)) }
+                { view.finding.as_ref().map(|it| headline(it.rule.headline(lang.into()))) }
+                if let Some(assertion) = &view.assertion {
+                    { headline(&assertion_message(assertion)) }
+                    { assertion_facts(assertion, lang) }
+                }
                 <div class="inside of-recording" onclick={on_name(id, None, panel)}>
-                    { came_in(&view, lang) }
-                    { memory(&view, lang) }
-                    { work }
-                    { disk(saved, &view.columns, lang) }
+                    if view.assertion.is_some() {
+                        { memory(&view, lang) }
+                    } else {
+                        { came_in(&view, lang) }
+                        { memory(&view, lang) }
+                        { work }
+                        { disk(saved, &view.columns, lang) }
+                    }
                 </div>
                 if let Some(finding) = &view.finding { <div>{ raftstore_finding(finding, lang) }</div> }
             </ToolFrame>
@@ -68,8 +77,8 @@ fn missing(lang: Lang) -> Html {
     html! { <small>{ lang.not_recorded() }</small> }
 }
 
-fn headline(finding: &RaftstoreFinding<'_>, lang: Lang) -> Html {
-    html! { <h3 class="inside-finding">{ icon(Icon::Alert) }{ finding.rule.headline(lang.into()) }</h3> }
+fn headline(text: &str) -> Html {
+    html! { <h3 class="inside-finding">{ icon(Icon::Alert) }{ text }</h3> }
 }
 
 fn role(peer: &RecordedPeer, lang: Lang) -> Html {

@@ -12,9 +12,9 @@ use std::sync::Arc;
 use raft_core::{EntryId, StateRole};
 use raft_sim::internal::verdict::Verdict::{Fail, Inconclusive, Pass};
 use raft_sim::internal::{
-    Panic, PeerName, advice_on, blame_for, caution_on, is_about_clients, is_saved_for_panic,
-    main_finding, named_finding, panic_in, quotes_of, raftstore_findings, stage_of, stall_in,
-    verdict,
+    Panic, PeerName, advice_on, blame_for, caution_on, failed_assertion, is_about_clients,
+    is_about_stall, is_saved_for_panic, main_finding, panic_in, quotes_of, raftstore_findings,
+    stage_of, stall_in, verdict,
 };
 use raft_sim::recording::{Finding, Recording, Sighting};
 use yew::prelude::*;
@@ -28,7 +28,8 @@ use crate::lessons::{lessons_for_output, lessons_for_symptom};
 use crate::model::entry_text::{command_text, shortened};
 use crate::model::violations::finding_here;
 use crate::session::SessionAction;
-use crate::ui::{PanelProps, UiAction};
+use crate::ui::{PanelProps, Selection, Tool, UiAction};
+use crate::widgets::assertion::assertion_message;
 use crate::widgets::copy::copy;
 use crate::widgets::deferred::Deferred;
 use crate::widgets::event_details::log_end;
@@ -56,9 +57,7 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
     let at = here.unwrap_or(if of_run == run_id { last } else { 0 });
     *shown.borrow_mut() = (run_id, at);
     let (style, verdict) = (lang.into(), verdict::Verdict::of(&recording));
-    let is_saved_for_safety =
-        named_finding(&recording).is_some_and(|it| !it.violation.invariant.is_liveness());
-    let is_stalled = stall_in(&recording).is_some() && !is_saved_for_safety;
+    let (is_stalled, assertion) = (is_about_stall(&recording), failed_assertion(&recording));
     let of_clients = findings.get(at).filter(|it| !is_stalled && is_about_clients(&recording, it));
     let is_of_check = panel.session.shows_code_editor();
     let content = match (verdict, findings.get(at)) {
@@ -73,7 +72,7 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
         // The code editor gives its own verdict, which also knows a check that was not reached.
         _ if is_of_check => Html::default(),
         _ if panic_in(&recording).is_some() => stopped(&recording, lang),
-        _ if !raftstore_findings(&recording).is_empty() => Html::default(),
+        _ if assertion.is_some() || !raftstore_findings(&recording).is_empty() => Html::default(),
         (Fail(_), _) => {
             let headline = finding_of_test(&recording).unwrap_or(lang.failed_without_rule());
             html! { <header><h2>{ shortened(headline, OUTPUT_MAX) }</h2></header> }
@@ -89,6 +88,11 @@ pub(super) fn Verdict(panel: &PanelProps) -> Html {
     let caution = caution_on(&recording, style).filter(|_| !findings.is_empty());
     html! {
         <>
+            if let Some(it) = &assertion {
+                <header><h2>{ assertion_message(it) }</h2></header>
+                { it.quote.as_ref().map(|line| quote(line, None, lang)) }
+                { way_inside(it.moment.events, Some(recording.id_of(it.peer)), panel) }
+            }
             { raftstore::violations(&recording, panel) }
             { content }
             { raftstore::timeout(&recording) }
@@ -190,6 +194,19 @@ fn copy_button(recording: &Arc<Recording>, copied: &UseStateHandle<Html>, lang: 
 
 fn go_to(event: u64, panel: &PanelProps) -> Callback<MouseEvent> {
     panel.does(UiAction::Act(SessionAction::GoToEvent(event)))
+}
+
+/// Renders the button that goes to an event, and shows the inside of its peer.
+fn way_inside(event: u64, peer: Option<u64>, panel: &PanelProps) -> Html {
+    let (go, on) = (go_to(event, panel), panel.on.clone());
+    let onclick = move |click| {
+        go.emit(click);
+        if let Some(peer) = peer {
+            on.emit(UiAction::SelectInTool(Selection::Peer(peer)));
+            on.emit(UiAction::Show(Tool::Inside));
+        }
+    };
+    html! { <p class="acts"><button class="main" {onclick}>{ panel.lang.go_to_violation() }</button></p> }
 }
 
 /// Renders the buttons that move the run to this finding and to the next finding. If the run is

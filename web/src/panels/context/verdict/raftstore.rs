@@ -4,9 +4,9 @@ use raft_sim::internal::{RaftstoreFinding, last_timeout, raftstore_findings};
 use raft_sim::recording::Recording;
 use yew::prelude::*;
 
-use super::go_to;
+use super::way_inside;
 use crate::model::entry_text::shortened;
-use crate::ui::{PanelProps, Selection, Tool, UiAction};
+use crate::ui::PanelProps;
 use crate::widgets::raftstore_finding::{LINE_MAX, raftstore_finding};
 
 /// A timeout has a line for the request, and one for each store.
@@ -15,24 +15,12 @@ const TIMEOUT_LINES_MAX: usize = 10;
 pub(super) fn violations(recording: &Recording, panel: &PanelProps) -> Html {
     let lang = panel.lang;
     let violation = |finding: &RaftstoreFinding<'_>| {
-        let (go, on) = (go_to(finding.moment.events, panel), panel.on.clone());
         let peer = finding.peer.map(|number| recording.id_of(number));
-        let onclick = move |event| {
-            go.emit(event);
-            if let Some(peer) = peer {
-                on.emit(UiAction::SelectInTool(Selection::Peer(peer)));
-                on.emit(UiAction::Show(Tool::Inside));
-            }
-        };
         html! {
             <>
                 <header><h2>{ finding.rule.headline(lang.into()) }</h2></header>
                 { raftstore_finding(finding, lang) }
-                <p class="acts">
-                    <button class="main" {onclick}>
-                        { lang.go_to_violation() }
-                    </button>
-                </p>
+                { way_inside(finding.moment.events, peer, panel) }
             </>
         }
     };
