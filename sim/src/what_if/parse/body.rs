@@ -36,19 +36,11 @@ pub(super) struct Body {
     pub(super) is_down: bool,
 }
 
-/// What is known from outside of a body.
-#[derive(Clone, Copy)]
-pub(super) struct Context<'a> {
-    /// True for a row of a table, in which a cell has one entry or the whole log.
-    pub(super) is_table: bool,
-    /// The brackets that enclose single entries in other lines.
-    pub(super) tuple_brackets: &'a [char],
-}
-
 impl Body {
-    pub(super) fn read(text: &str, context: Context<'_>) -> Self {
+    /// In a table, a cell has one entry or the whole log. `tuple_brackets` enclose single entries.
+    pub(super) fn read(text: &str, is_table: bool, tuple_brackets: &[char]) -> Self {
         let mut body = Self::default();
-        match only_list(&items(text), context.tuple_brackets) {
+        match only_list(&items(text), tuple_brackets) {
             Some((list, content)) => {
                 body.is_list = true;
                 body.add_remark(&text[..list.start]);
@@ -61,7 +53,7 @@ impl Body {
                 }
                 body.add_remark(&text[list.end()..]);
             }
-            None => body.add_cells(text, context.is_table),
+            None => body.add_cells(text, is_table),
         }
         body
     }

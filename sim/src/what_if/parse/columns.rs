@@ -4,7 +4,8 @@ use std::ops::Range;
 
 use super::entry::Entry;
 use super::layout::Numbered;
-use super::name::Name;
+use super::line::Line;
+use super::name::{Keyword, Name};
 use super::report::{ParseError, Problem, Reading};
 use super::tokens::{counts_up, is_filler, items, plain, separator_of, split_outside};
 
@@ -35,7 +36,7 @@ pub(super) fn turn_into_lines(texts: &mut Vec<Numbered>) -> Result<Option<Readin
         }
         // Only a role or a column of indexes tells `S1,S2` from the header `Entry 1,Entry 2`.
         let has_role = names.iter().any(|name| Name::read(name).0.has_role());
-        let has_corner = names[0].is_empty() || Name::read(&names[0]).0.is_index();
+        let has_corner = names[0].is_empty() || Name::read(&names[0]).0.is(Keyword::Index);
         let may_be_peer = Name::read(&names[0]).0.has_role();
         if !(has_indexes && !may_be_peer && (has_corner || has_role)
             || peers.start == 0 && has_role)
@@ -55,7 +56,22 @@ pub(super) fn turn_into_lines(texts: &mut Vec<Numbered>) -> Result<Option<Readin
     Ok(None)
 }
 
-pub(super) fn cells(text: &str) -> Vec<String> {
+/// # Errors
+/// A word stands above each column of logs without names, so the columns may be the peers.
+pub(super) fn check_names(peers: &[Line], texts: &[Line]) -> Result<(), ParseError> {
+    let separator = |line: &Line| separator_of(&plain(&line.text));
+    let has_names = |line: &&Line| {
+        let names = cells(&line.text);
+        peers.iter().all(|it| it.name.text.is_empty() && it.numbers().len() <= names.len())
+            && separator(line).is_some_and(|it| Some(it) == separator(&peers[0]))
+            && names.iter().filter(|name| name.contains(char::is_alphabetic)).count() > 1
+    };
+    let above =
+        texts.iter().rfind(|it| it.number < peers[0].number && !it.is_comment && !it.has_full_stop);
+    above.filter(has_names).map_or(Ok(()), |it| Err(Problem::TwoReadings.at(it.number)))
+}
+
+fn cells(text: &str) -> Vec<String> {
     let text = plain(text);
     let text = text.trim_matches(' ');
     let text = text.strip_prefix('|').unwrap_or(text).trim_end_matches('|');
@@ -78,7 +94,7 @@ fn columns_of_peers(cells: &[String]) -> Option<Range<usize>> {
     let pattern = names.iter().rfind(|name| is_numbered(name)).map(Name::pattern);
     let is_peer = |at: &usize| {
         let (name, cell) = (&names[*at], &cells[*at]);
-        let is_word = Entry::of(cell).is_none() && name.words() < 3 && !cell.contains(':');
+        let is_word = Entry::of(cell).is_none() && name.words.len() < 3 && !cell.contains(':');
         is_word && (Some(name.pattern()) == pattern || name.has_role())
     };
     let start = (0..cells.len()).find(is_peer)?;

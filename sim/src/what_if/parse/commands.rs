@@ -3,16 +3,16 @@
 use super::body::is_assignment;
 use super::entry::Entry;
 use super::line::Line;
-use super::name::Name;
+use super::name::{Name, is_variable};
 use super::report::{ParseError, Problem};
-use super::tokens::is_number;
+use super::tokens::{is_number, items, plain};
 use crate::what_if::logs::{Log, common_length};
 
 /// What programs and people write into a cell without an entry.
 const NO_ENTRY: [&str; 7] = ["n/a", "na", "nan", "null", "nil", "none", "missing"];
 
 /// These describe a peer, as its variables do. Any other assignment after a log may be a command.
-const PEER_FIELDS: [&str; 5] = ["role=", "state=", "status=", "len=", "length="];
+const PEER_FIELDS: [&str; 5] = ["role", "state", "status", "len", "length"];
 
 /// # Errors
 /// A word before the terms stands in a column in which another log has an entry.
@@ -38,11 +38,7 @@ pub(super) fn read_ends(peers: &mut [Line]) -> Result<(), ParseError> {
         let lacks_command = has_commands && body.entries().count() == 1 && body.word_cell.is_none();
         let is_bare = !body.has_commands && body.entries().all(Entry::is_number);
         if let Some(text) = body.remarks.first().filter(|_| is_bare).cloned() {
-            let name = Name::new(&text.replace(char::is_numeric, ""));
-            let is_of_peer = name.mentions_variable()
-                || name.has_role()
-                || PEER_FIELDS.iter().any(|it| text.starts_with(it));
-            let is_write = is_assignment(&text) && !is_of_peer;
+            let is_write = is_assignment(&text) && !describes_peer(&text);
             if lacks_command || is_write && !body.is_list {
                 body.add_command(&text);
             }
@@ -57,6 +53,27 @@ pub(super) fn read_ends(peers: &mut [Line]) -> Result<(), ParseError> {
         }
     }
     Ok(())
+}
+
+/// If the line below each log has a word for each entry, these words are the commands.
+pub(super) fn read_rows(peers: &mut [Line], texts: &[Line]) {
+    let commands = |peer: &Line| {
+        let below = texts.iter().find(|it| it.number == peer.number + 1 && !it.is_comment)?;
+        let text = Some(plain(&below.text)).filter(|it| !describes_peer(it))?;
+        let words = Vec::from_iter(items(&text).iter().map(|it| it.text.to_owned()));
+        let label = words.len().checked_sub(peer.numbers().len()).filter(|it| *it <= 1)?;
+        Some(words[label..].to_vec())
+    };
+    let rows: Option<Vec<_>> =
+        peers.iter().map(|it| commands(it).or(it.is_blank().then(Vec::new))).collect();
+    for (peer, row) in peers.iter_mut().zip(rows.unwrap_or_default()) {
+        peer.body.cells.iter_mut().flatten().zip(row).for_each(|(it, word)| it.command += &word);
+    }
+}
+
+fn describes_peer(text: &str) -> bool {
+    let name = Name::new(text);
+    name.has_role() || name.words.iter().any(|it| is_variable(it) || PEER_FIELDS.contains(&&**it))
 }
 
 /// # Errors

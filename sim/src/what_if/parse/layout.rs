@@ -1,10 +1,9 @@
 //! Layouts in which a peer's name does not simply stand before its entries.
 
-use super::entry::Entry;
 use super::line::{Delimiter, Hints, Line};
-use super::name::Name;
+use super::name::{Name, is_noun};
 use super::report::{ParseError, Problem, Reading};
-use super::tokens::counts_up;
+use super::tokens::{counts_up, starts_with_digit};
 
 /// A line's number and its text.
 pub(super) type Numbered = (usize, String);
@@ -12,24 +11,18 @@ pub(super) type Numbered = (usize, String);
 /// The lines in which a number belongs to the name, as in `Server 1 1 2` beside `Server 2 1`.
 ///
 /// # Errors
-/// Another line may have such a number, too.
+/// The first of them may be a header.
 pub(super) fn numbered_names(lines: &[Line]) -> Result<Vec<usize>, ParseError> {
-    let (mut numbered, mut of_roles) = (Vec::new(), Vec::new());
-    for (at, line) in lines.iter().enumerate() {
-        let last_word = line.name.text.rsplit(' ').next();
-        let is_alike = |other: &&Line| {
-            (other.name == line.name
-                || other.name.text.rsplit(' ').next() == last_word && other.name.ends_in_noun())
-                && other.loose_number().is_some()
-        };
-        if lines[..at].iter().any(|earlier| is_alike(&earlier)) {
-            continue;
-        }
-        let mut alike: Vec<&Line> = lines[at..].iter().filter(is_alike).collect();
+    let mut numbered = Vec::new();
+    let loose = Vec::from_iter(lines.iter().filter(|it| it.loose_number().is_some()));
+    for line in &loose {
+        let noun = line.name.words.last().filter(|it| is_noun(it) || *it == "follower");
+        let is_alike = |it: &Name| *it == line.name || noun.is_some() && it.words.last() == noun;
+        let mut alike = Vec::from_iter(loose.iter().filter(|it| is_alike(&it.name)));
         // `Server 1 2 3` may be the header above `Server 1 1 1 2`.
         if let [first, rest @ ..] = &alike[..]
             && first.counts_up()
-            && !first.wide_gaps().starts_with(&[false, true])
+            && !has_gap_after_number(first)
             && !rest.is_empty()
             && rest.iter().all(|it| it.numbers().len() <= first.numbers().len() + 1)
         {
@@ -38,30 +31,24 @@ pub(super) fn numbered_names(lines: &[Line]) -> Result<Vec<usize>, ParseError> {
             }
             alike.remove(0);
         }
-        let ids: Vec<u64> = alike.iter().filter_map(|line| line.loose_number()).collect();
-        let is_distinct = |(at, id): (usize, &u64)| !ids[..at].contains(id);
-        let are_ids = match line.name.has_role() {
-            true => ids.is_sorted_by(|a, b| a < b),
-            false => ids.iter().enumerate().all(is_distinct),
-        };
+        let ids = Vec::from_iter(alike.iter().filter_map(|it| it.loose_number()));
+        let are_distinct = (0..ids.len()).all(|at| !ids[..at].contains(&ids[at]));
+        let are_ids = are_distinct && (ids.is_sorted() || !line.name.has_role());
         // `Server 2 slow 1 1` and `Server 2  1 1` have no other reading.
-        let is_forced = line.name.ends_in_noun()
-            && line.has_terms()
-            && (line.body.problem.is_some() || line.wide_gaps().starts_with(&[false, true, false]));
-        if are_ids && (ids.len() > 1 || is_forced) {
-            numbered.extend(alike.iter().map(|line| line.number));
-            of_roles.extend(ids.into_iter().filter(|_| line.name.has_role()));
+        let is_forced =
+            line.has_terms() && line.body.problem.is_some() || has_gap_after_number(line);
+        if are_ids && (ids.len() > 1 || noun.is_some() && !line.name.has_role() && is_forced) {
+            numbered.extend(alike.iter().map(|it| it.number));
         }
     }
-    // Beside `Follower 2` and `Follower 3`, the line `Leader 1 1 2` has two readings.
-    let may_be_numbered = |line: &&Line| {
-        let is_free = line.loose_number().is_some_and(|id| !of_roles.contains(&id));
-        line.name.has_role() && !of_roles.is_empty() && is_free
-    };
-    lines
-        .iter()
-        .find(may_be_numbered)
-        .map_or(Ok(numbered), |it| Err(Problem::NameOrTerm.at(it.number)))
+    Ok(numbered)
+}
+
+/// Returns true for `Follower 1  1 2`, unlike `Follower 1  1  2`.
+fn has_gap_after_number(line: &Line) -> bool {
+    let start = format!("{} {}  ", line.name.text, line.loose_number().unwrap_or(0));
+    let has_gap = |log: &str| log.trim().split("  ").skip(1).any(|it| starts_with_digit(it.trim()));
+    line.text.split_once(&start).is_some_and(|(_, log)| !has_gap(log))
 }
 
 fn take_number(line: &mut Line) {
@@ -80,20 +67,12 @@ pub(super) fn number_unnamed(
 ) -> Result<Option<Reading>, ParseError> {
     let logs: Vec<Vec<u64>> = peers.iter().map(Line::numbers).collect();
     let id = |line: &Line| {
-        let first =
-            line.body.cells.first()?.as_ref().filter(|_| line.delimiter == Delimiter::NoName);
-        first
-            .filter(|entry| entry.is_number() && !line.body.is_list)?
-            .text
-            .trim_matches(['[', ']'])
-            .parse()
-            .ok()
+        let first = line.body.cells.first()?.as_ref()?.text.trim_matches(['[', ']']);
+        first.parse().ok().filter(|_| line.delimiter == Delimiter::NoName && !line.body.is_list)
     };
     let ids: Option<Vec<u64>> = peers.iter().map(id).collect();
     let Some(ids) = ids.filter(|ids| ids.len() > 1 && counts_up(ids)) else { return Ok(None) };
-    let is_wider = header.is_some_and(|width| {
-        peers.iter().any(|it| it.body.cells.len() > width && it.numbers().len() > width)
-    });
+    let is_wider = header.is_some_and(|width| logs.iter().any(|log| log.len() > width));
     let falls = logs.iter().any(|log| log.get(1).is_some_and(|second| *second < log[0]));
     if is_wider || ids.len() > 2 && falls {
         peers.iter_mut().for_each(take_number);
@@ -124,7 +103,7 @@ pub(super) fn name_by_headings(
         texts
             .iter()
             .filter(is_between)
-            .rfind(|line| !line.is_comment && !line.name.mentions_variable())
+            .rfind(|line| !line.is_comment && !line.name.ends_in_variable())
     };
     let headings: Vec<Option<Line>> = (0..peers.len()).map(|at| heading(at).cloned()).collect();
     if headings.iter().any(Option::is_none) {
@@ -141,7 +120,14 @@ pub(super) fn name_by_headings(
         peer.body.is_down |= heading.body.is_down;
         peer.name = heading.name;
     }
-    Ok(())
+    // A heading without a log may be a peer with an empty one.
+    let is_alike = |name: &Name| peers.iter().any(|it| it.name.pattern() == name.pattern());
+    let is_below =
+        |it: &Line| it.is_row() && it.number > peers[0].number && it.name.is_plain_word();
+    let unused = texts.iter().find(|it| {
+        it.is_blank() && it.name.keyword.is_none() && (is_alike(&it.name) || is_below(it))
+    });
+    unused.map_or(Ok(()), |it| Err(Problem::TwoReadings.at(it.number)))
 }
 
 /// The first log that is drawn under a later index than the others, as after a snapshot.
@@ -159,48 +145,29 @@ pub(super) fn indented_log<'a>(peers: &'a [Line], header: &Line) -> Option<&'a L
     peers.iter().find(is_indented).filter(|_| peers.iter().any(is_aligned))
 }
 
-/// Alone, beside a `Leader` or beside itself, a word such as `Host` may not be the whole name.
+/// The first log whose first number may as well end its name.
 pub(super) fn doubtful_number(peers: &[Line]) -> Option<ParseError> {
-    let is_doubtful = |line: &&Line| {
-        let is_akin = |other: &Line| {
-            other.number != line.number && (other.name.has_role() || other.name == line.name)
-        };
-        // In `Follower 1  1 2`, the spaces set the log apart.
-        let is_apart = line.wide_gaps().starts_with(&[false, true])
-            && !peers.iter().any(|it| it.wide_gaps().ends_with(&[true; 2]));
-        let may_be_value = line.delimiter == Delimiter::Space
-            && line.has_separator
-            && line.body.entries().all(Entry::is_number)
-            && line.name.mentions_variable()
-            && !line.body.is_list
-            && !line.name.text.ends_with('s')
-            && !line.name.is_variable();
-        let is_joined = !matches!(line.wide_gaps()[..], [true] | [true, false, ..]);
-        // Two peers have two numbers, so one that `ann` and `ben` share is a term.
-        let shares_number = |other: &Line| {
-            other.name != line.name
-                && other.name.is_plain_word()
-                && other.loose_number() == line.loose_number()
-        };
-        let is_word = is_joined
-            && line.name.is_plain_word()
-            && !peers.iter().any(shares_number)
-            && (peers.len() == 1 || peers.iter().any(is_akin));
-        may_be_value || line.loose_number().is_some() && (is_word || is_apart)
+    let is_numbered = |it: &&Name| it.has_role() && it.id_pattern().is_some_and(|it| it == "0");
+    let columns = |it: &Line| it.text.split("  ").filter(|it| starts_with_digit(it.trim())).count();
+    let is_doubtful = |line @ Line { name, .. }: &&Line| {
+        let others = || peers.iter().filter(|it| it.number != line.number).map(|it| &it.name);
+        let is_row =
+            line.delimiter == Delimiter::Space && line.has_separator && !line.has_notation();
+        match line.loose_number().map(|it| it.to_string()) {
+            // `S1 at commit 2,1,1`
+            _ if is_row && name.ends_in_variable() => {
+                !name.text.ends_with('s') && !line.is_variable()
+            }
+            None => false,
+            _ if has_gap_after_number(line) && peers.iter().all(|it| columns(it) < 2) => true,
+            // `Leader 1 1 2` beside `Follower 2` and `Follower 3`
+            Some(id) if name.has_role() => {
+                others().filter(is_numbered).map(|it| it.words.contains(&id)).max() == Some(false)
+            }
+            _ if !name.is_plain_word() || line.text.contains(&format!("{}  ", name.text)) => false,
+            // `Host 1 1 2` alone, beside roles or beside itself
+            _ => others().all(Name::has_role) || others().any(|it| it == name),
+        }
     };
     Some(Problem::NameOrTerm.at(peers.iter().find(is_doubtful)?.number))
-}
-
-/// A name that comes again begins a second example. Only followers need no names of their own.
-pub(super) fn repeated_name(peers: &[Line]) -> Option<ParseError> {
-    if peers.iter().all(|line| line.name == peers[0].name) {
-        return None;
-    }
-    let repeats = |(at, line): &(usize, &Line)| {
-        let name = &line.name;
-        let is_own = name.is_leader() || !name.pattern().is_empty();
-        is_own && peers[..*at].iter().any(|earlier| earlier.name == *name)
-    };
-    let (_, line) = peers.iter().enumerate().find(repeats)?;
-    Some(Problem::RepeatedName(line.name.short()).at(line.number))
 }

@@ -1,11 +1,11 @@
 //! One line, read as a name and a body. Whether it is a peer's log depends on the other lines.
 
-use super::body::{Body, Context};
+use super::body::Body;
 use super::entry::{Entry, Field};
-use super::name::Name;
+use super::name::{Keyword, Name, has_field, is_variable};
 use super::tokens::{
-    Item, SEPARATORS, counts_up, group, is_down_mark, is_filler, is_number, items, outside, plain,
-    separator_of, split_outside, starts_with_digit,
+    Item, SEPARATORS, counts_up, group, has_index_label, is_down_mark, is_filler, is_number, items,
+    outside, plain, separator_of, split_outside, starts_with_digit,
 };
 use crate::what_if::logs::TERM_MAX;
 
@@ -18,6 +18,18 @@ pub(super) enum Delimiter {
     Cell,
     Space,
     NoName,
+}
+
+/// What follows a name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Content {
+    /// Several entries, entries in brackets, or a mark such as `-` or `down`.
+    List,
+    /// One entry, which may be the number of a title.
+    Number,
+    Blank,
+    /// Words around at most one entry, or a list with a mistake.
+    Prose,
 }
 
 /// What only the other lines tell about a line.
@@ -57,7 +69,6 @@ impl Line {
         let (text, remark) = split_remark(&whole);
         let is_comment = text.trim().is_empty();
         let is_table = text.trim_start().starts_with('|') || written.contains(['"', '\t']);
-        let context = Context { is_table, tuple_brackets: &hints.tuple_brackets };
         let text = without_bullet(text);
         // A spreadsheet pads a sentence with blank cells. A lone `?` stands for an entry.
         let is_gap = |c| c == ' ' || SEPARATORS.contains(&c);
@@ -66,28 +77,24 @@ impl Line {
         let text = text.strip_suffix('.').filter(|_| has_full_stop).unwrap_or(text);
         let parts = split_peers(text);
         let line = |part: &&str| {
-            let (name, delimiter, rest) = split_name(
-                part,
-                hints.numbered.contains(&number),
-                hints.has_name_cells || part.starts_with('|'),
-            );
+            let has_name_cell = hints.has_name_cells || part.starts_with('|');
+            let (name, delimiter, rest) =
+                split_name(part, hints.numbered.contains(&number), has_name_cell);
             let cells =
                 split_outside(name, separator_of(part).as_slice()).into_iter().map(str::trim);
             let cells = cells.filter(|it| delimiter != Delimiter::Colon && !it.is_empty());
             let name_cells = cells.skip(1).map(String::from).collect();
             let (name, is_down) = Name::read(name);
-            let mut body = Body::read(rest, context);
+            let mut body = Body::read(rest, is_table, &hints.tuple_brackets);
             body.is_down |= is_down;
-            let text = if parts.len() == 1 { written } else { part }.to_owned();
-            let has_separator = rest.contains(SEPARATORS);
             Self {
                 number,
-                text,
+                text: if parts.len() == 1 { written } else { part }.to_owned(),
                 name,
                 name_cells,
                 delimiter,
                 body,
-                has_separator,
+                has_separator: rest.contains(SEPARATORS),
                 is_comment,
                 has_full_stop: has_full_stop
                     && !(delimiter == Delimiter::Colon && rest.chars().all(is_gap)),
@@ -106,7 +113,7 @@ impl Line {
     /// A number that only a space separates from a name without one. It may belong to that name.
     pub(super) fn loose_number(&self) -> Option<u64> {
         let first = self.body.cells.first()?.as_ref().filter(|entry| is_number(&entry.text))?;
-        let is_loose = self.delimiter == Delimiter::Space && !self.name.is_variable();
+        let is_loose = self.delimiter == Delimiter::Space && !self.is_variable();
         let has_id = self.name.text.contains(char::is_numeric) || self.name.text.starts_with('(');
         (is_loose && !has_id).then(|| first.first_number())
     }
@@ -121,6 +128,11 @@ impl Line {
             && self.text.trim_start().starts_with(['|', '│']);
         let is_marked = *has_filler || *is_list || *is_down || is_drawn;
         problem.is_none() && (self.body.entries().next().is_some() || is_marked)
+    }
+
+    /// Like `has_log`, but also true for a log with a mistake.
+    pub(super) fn has_entry(&self) -> bool {
+        self.has_log() || self.body.entries().next().is_some()
     }
 
     /// Returns true if no entry and no word follows the name.
@@ -140,20 +152,6 @@ impl Line {
         self.numbers().len() > 1 || all.windows(2).any(|two| two.iter().all(is_term))
     }
 
-    pub(super) fn has_one_number(&self) -> bool {
-        self.numbers().len() == 1 && !self.body.is_list
-    }
-
-    /// Returns true for `Question 3`.
-    pub(super) fn is_title(&self) -> bool {
-        self.delimiter == Delimiter::Space && self.has_one_number() && self.name.is_title()
-    }
-
-    /// Returns true if the body may be the value of a variable that is no list.
-    pub(super) fn is_value(&self) -> bool {
-        self.has_one_number() && self.body.entries().all(Entry::is_number)
-    }
-
     /// Returns true if a colon or the end of a cell follows the name.
     pub(super) fn is_row(&self) -> bool {
         matches!(self.delimiter, Delimiter::Colon | Delimiter::Cell)
@@ -161,23 +159,23 @@ impl Line {
 
     /// Returns true if the name says nothing but a variable. `terms (S1): 1 2` says more.
     pub(super) fn is_variable(&self) -> bool {
-        self.name.is_variable()
-            && (self.is_value() || self.name.is_progress() || !self.name.text.contains('('))
+        let is_whole = self.is_state() || !self.name.text.contains('(');
+        self.name.is(Keyword::Index) || self.name.is(Keyword::Variable) && is_whole
     }
 
-    /// Returns true for a line such as `S1 commitIndex: 2`, which may be a variable of a peer.
+    /// Returns true for `S1 term: 2` and `term of S1: 2`, which may be a variable of a peer.
     pub(super) fn is_state(&self) -> bool {
-        self.name.mentions_variable() && self.is_value() || self.name.is_progress()
+        let name = &self.name;
+        let has_variable =
+            || name.ends_in_variable() || name.words.first().is_some_and(|it| is_variable(it));
+        has_field(&name.words) || self.content() == Content::Number && has_variable()
     }
 
     /// Returns true for `index: 1 2 3` and `S1 index: 1 2 3`.
     pub(super) fn is_header(&self) -> bool {
         let name = &self.name;
-        let mentions_index = name.has_index()
-            && name.mentions_variable()
-            && !self.is_variable()
-            && !name.is_progress();
-        self.counts_up() && (name.is_index() || mentions_index)
+        let is_of_peer = || name.keyword.is_none() && name.ends_in_variable() && !self.is_state();
+        has_index_label(&name.text) && self.counts_up() && (name.is(Keyword::Index) || is_of_peer())
     }
 
     pub(super) fn counts_up(&self) -> bool {
@@ -186,30 +184,43 @@ impl Line {
         self.has_log() && has_only_numbers && numbers.len() > 1 && counts_up(&numbers)
     }
 
-    /// For each number: whether several spaces precede it, as they do a column.
-    pub(super) fn wide_gaps(&self) -> Vec<bool> {
-        let numbers =
-            items(&self.text).into_iter().filter(|it| is_number(it.text) || it.text == "-");
-        numbers.map(|it| self.text[..it.start].ends_with("  ")).collect()
+    pub(super) fn content(&self) -> Content {
+        let Body { has_loose_words, has_filler, is_down, is_list, .. } = self.body;
+        // `Logs in term 3` and `S3 is down` are sentences.
+        let is_phrase = |it: &Entry| it.text.contains(' ') && !it.text.contains([',', ':', '=']);
+        let has_verb =
+            self.has_full_stop || self.body.cells.is_empty() && self.name.words.len() > 1;
+        let is_sentence = self.delimiter == Delimiter::Space
+            && !self.text.contains('[')
+            && (self.body.entries().any(is_phrase)
+                || has_verb && !is_list && !self.name.is_label());
+        let is_marked = has_filler || is_down || self.has_notation() || self.text.starts_with('|');
+        match self.numbers()[..] {
+            _ if !self.has_log() && self.is_blank() => Content::Blank,
+            _ if !self.has_log() => Content::Prose,
+            [] | [_] if !is_list && has_loose_words || is_sentence => Content::Prose,
+            // `112` stands for three terms.
+            [it] if !is_marked && (it < 111 || !it.to_string().starts_with("11")) => {
+                Content::Number
+            }
+            _ => Content::List,
+        }
     }
 
-    pub(super) fn is_sentence(&self) -> bool {
-        const SHORT_WORDS_MAX: usize = 6;
-        let words =
-            items(&self.text).into_iter().filter(|it| it.text.starts_with(char::is_alphabetic));
-        self.has_full_stop || self.numbers().len() < 2 && words.count() > SHORT_WORDS_MAX
+    /// Returns true for `[1]`, `t1`, `1:x=3` and `(1, a)`, as no title has its number.
+    pub(super) fn has_notation(&self) -> bool {
+        let is_marked = |text: &str| text.starts_with(['t', 'T']) || text.contains(['=', '(', '{']);
+        self.body.is_list || self.body.entries().any(|it| is_marked(&it.text))
     }
 
-    /// Returns true for words around at most one number, such as "Consider 3 servers".
-    pub(super) fn is_phrase(&self) -> bool {
-        let is_long = self.name.words() > 2 && !self.text.contains("  ");
-        let has_long_name = self.delimiter == Delimiter::Space && is_long;
-        let is_remark = |it: &Entry| {
-            it.text.starts_with('(') && it.text.contains(' ') && !it.text.contains([',', ':', '='])
-        };
-        let has_words =
-            self.body.has_loose_words || has_long_name || self.body.entries().any(is_remark);
-        has_words && self.numbers().len() < 2 && !self.body.is_list
+    /// Returns true for a log, and for `S1: 1 and slow`, which is one only with such a name.
+    pub(super) fn may_be_row(&self) -> bool {
+        let is_sentence = !self.is_row() && self.content() == Content::Prose;
+        self.has_log() && !is_sentence && !self.is_variable() && !self.is_header()
+    }
+
+    pub(super) fn may_be_log(&self) -> bool {
+        self.may_be_row() && self.content() != Content::Prose
     }
 }
 

@@ -1,8 +1,7 @@
 //! Finds logs in a text: as people type them, or paste them from slides, forums and spreadsheets.
 //!
-//! The reader goes by the shape that the lines share. It knows only a few words, which are Raft's
-//! own: the roles, the variables of Figure 2, and the marks for an empty log and a peer that is down.
-//! It reports all that it skips, and refuses a line for which two readings remain. Three rules hold:
+//! A line is a name, entries and a remark. The reader reports all that it skips, and refuses a line
+//! that has two readings. Three rules hold:
 //!
 //! - A list of terms beside the logs is never prose.
 //! - Nothing that tells two logs apart is discarded.
@@ -12,7 +11,7 @@
 //! | --- | --- |
 //! | `tokens.rs` | characters, brackets and words |
 //! | `line.rs`, `name.rs`, `body.rs`, `entry.rs` | one line by itself |
-//! | `rows.rs` | which lines are logs |
+//! | `labels.rs`, `rows.rs` | which lines are logs |
 //! | `columns.rs`, `layout.rs` | peers as columns, as numbers, and under headings |
 //! | `commands.rs` | what stands beside the terms |
 //! | `report.rs` | notes and errors as sentences |
@@ -21,6 +20,7 @@ mod body;
 mod columns;
 mod commands;
 mod entry;
+mod labels;
 mod layout;
 mod line;
 mod name;
@@ -87,39 +87,30 @@ pub fn parse(text: &str) -> Result<Parsed, ParseError> {
     if peers.is_empty() {
         return Err(Problem::NoLogs.at(0));
     }
-    if let Some(error) = layout::doubtful_number(&peers).or_else(|| layout::repeated_name(&peers)) {
+    let mistake = peers.iter().find_map(|it| Some(it.body.problem.clone()?.at(it.number)));
+    let excess = peers.get(PEERS_MAX).map(|it| Problem::ManyPeers.at(it.number));
+    if let Some(error) = layout::doubtful_number(&peers).or(mistake).or(excess) {
         return Err(error);
     }
-    if let Some(error) = peers.iter().find_map(|it| Some(it.body.problem.clone()?.at(it.number))) {
-        return Err(error);
-    }
-    if let Some(line) = peers.get(PEERS_MAX) {
-        return Err(Problem::ManyPeers.at(line.number));
-    }
-    let mut readings: Vec<_> = match columns {
-        Some(reading) => vec![reading],
-        None => headers
-            .iter()
-            .filter(|it| !it.name.is_index())
-            .map(|line| Reading::Indexes(line.number))
-            .collect(),
-    };
+    columns::check_names(&peers, &others)?;
+    let unlabelled = headers.iter().filter(|it| !it.name.is(name::Keyword::Index));
+    let mut readings = Vec::from_iter(columns);
+    readings.extend(unlabelled.map(|it| Reading::Indexes(it.number)));
     let width = headers.first().map(|line| line.numbers().len());
     readings.extend(layout::number_unnamed(&mut peers, width)?);
     layout::name_by_headings(&mut peers, &mut others)?;
     readings.extend(split_digits(&mut peers));
     commands::check_starts(&peers)?;
     commands::read_ends(&mut peers)?;
+    commands::read_rows(&mut peers, &others);
     let (logs, first_index) = terms(&peers, &headers, &mut readings)?;
     commands::compare(&peers, &logs)?;
 
-    let whole = others.iter().map(|line| (line.number, line.text.trim()));
-    let remarks = peers
-        .iter()
-        .chain(&headers)
-        .flat_map(|it| it.body.remarks.iter().map(|text| (it.number, &**text)));
-    let mut skipped: Vec<_> =
-        whole.chain(remarks).map(|(line, text)| Skipped { line, text: text.into() }).collect();
+    let skip = |line: &Line, text: &str| Skipped { line: line.number, text: text.trim().into() };
+    let mut skipped = Vec::from_iter(others.iter().map(|it| skip(it, &it.text)));
+    for line in peers.iter().chain(&headers) {
+        skipped.extend(line.body.remarks.iter().map(|text| skip(line, text)));
+    }
     crate::sorting::sort_by_key(&mut skipped, |skipped| skipped.line);
     let peer = |line: &Line| Peer { name: line.name.short(), is_down: line.body.is_down };
     let logs = Logs { logs, peers: peers.iter().map(peer).collect(), first_index };
@@ -176,13 +167,10 @@ fn drop_outer_brackets(texts: &mut Vec<Numbered>) {
     let is_outer = whole.starts_with('{') || whole.starts_with('[') && texts.len() > 1;
     if is_outer && tokens::outside(&whole).count() == 1 && whole[1..].contains('[') {
         let inner = tokens::group(&whole).map_or("", |(_, content)| content);
-        let members = |((number, _), line): (&Numbered, &str)| {
-            Vec::from_iter(
-                tokens::split_outside(line, &[',']).into_iter().map(|it| (*number, it.into())),
-            )
-        };
-        *texts = texts.iter().zip(inner.split('\n')).flat_map(members).collect();
-        texts.retain(|(_, text)| !text.trim().is_empty());
+        for ((number, _), line) in std::mem::take(texts).into_iter().zip(inner.split('\n')) {
+            let members = tokens::split_outside(line, &[',']).into_iter();
+            texts.extend(members.filter(|it| !it.trim().is_empty()).map(|it| (number, it.into())));
+        }
     }
 }
 
@@ -198,13 +186,9 @@ fn read_lines(texts: &[Numbered]) -> Result<Vec<Line>, ParseError> {
     }
     hints.numbered = layout::numbered_names(&lines)?;
     let lines = if hints.numbered.is_empty() { lines } else { read(&hints) };
-    let is_row = |it: &Line| {
-        it.delimiter == Delimiter::Cell
-            && !it.is_header()
-            && (it.has_log() && !it.is_phrase()
-                || it.is_blank() && (it.name.is_label() || it.name.id_pattern().is_some()))
-    };
-    hints.has_name_cells = lines.iter().any(is_row);
+    let is_named = |it: &Line| it.name.is_label() || it.name.id_pattern().is_some();
+    let is_row = |it: &Line| it.may_be_log() || it.is_blank() && is_named(it);
+    hints.has_name_cells = lines.iter().any(|it| it.delimiter == Delimiter::Cell && is_row(it));
     // `(1, 5)` is a whole log, unless another line has several entries in such brackets.
     let logs = lines.into_iter().filter(|line| line.has_log() && !line.body.is_list);
     hints.tuple_brackets =
@@ -281,10 +265,9 @@ fn index_above(peers: &[Line], header: &Line) -> Option<u64> {
 /// The entries of each log. All logs must begin in the same column, and have no blank cell after it.
 fn aligned_entries(peers: &[Line], headers: &[Line]) -> Result<Vec<Vec<Entry>>, ParseError> {
     let hole = |line: &Line| Problem::Hole.at(line.number);
-    if let Some(line) = headers.first().and_then(|header| layout::indented_log(peers, header)) {
-        return Err(hole(line));
-    }
-    if let Some(line) = headers.iter().find(|line| line.numbers()[0] != headers[0].numbers()[0]) {
+    let indented = headers.first().and_then(|header| layout::indented_log(peers, header));
+    let shifted = headers.iter().find(|line| line.numbers()[0] != headers[0].numbers()[0]);
+    if let Some(line) = indented.or(shifted) {
         return Err(hole(line));
     }
     let start = |line: &Line| {

@@ -1,35 +1,58 @@
 //! The name of a line, and the id that it shares with the names of other peers.
 
-use super::tokens::{
-    INDEXES, SEPARATORS, group, has_index_label, is_down_mark, is_number, items, outside,
-};
+use super::tokens::{INDEXES, SEPARATORS, group, is_down_mark, is_number, items, outside};
 
 pub(super) const NAME_CHARS_MAX: usize = 24;
 
 const ROLES: [&str; 7] = ["leader", "领导", "follower", "跟随", "candidate", "候选", "voter"];
-/// The name of a variable consists of one of these, and of `QUALIFIERS`.
+/// With a number or a letter, these name a peer.
+const NOUNS: &str = "server peer node replica host machine member s 节点 服务器";
+/// These may accompany any keyword.
+const FILLERS: &str = "raft log entry entries number no of the es 号 日志 条目";
+const DIGITS: &str = "0 1 2 3 4 5 6 7 8 9";
+const CORNERS: &str = "name id role who process position pos offset lsn seq i 序号 位置";
 const VARIABLES: &str = "term committed commit voted vote applied timeout 任期 提交";
-const QUALIFIERS: &str = "current highest last next match prev log entry entries for the is \
-    number s es 当前 日志 号";
-/// The first cell of a header says what the rows or the columns are.
-const CORNERS: &str = "server peer node replica host machine member name id raft log entry \
-    entries position pos number no of the i s es 号 序号 位置 节点 服务器 日志 条目";
-/// The only variables of a peer that are lists.
-const PROGRESS: [&str; 2] = ["nextindex", "matchindex"];
-const TOTALS: &str = "total totals sum 合计 总计";
-/// A line with one of these words may be a title or a summary.
-const HEADINGS: &str = "question problem exercise homework assignment lab quiz exam part \
-    week figure fig table example scenario case step given sheet task test title lecture \
-    tutorial chapter section page slide points marks score note notes answer result expected \
-    safe majority quorum logs election replication cluster appendentries sends 第 题 图 页 作业 \
-    答案";
+const QUALIFIERS: &str = "current highest last next match prev for is 当前";
+const TITLES: &str = "question problem exercise homework assignment lab quiz exam part week figure \
+    fig table scenario case step sheet task lecture chapter section page slide points marks score \
+    note version election replication cluster 第 题 图 页 作业";
+const ANSWERS: &str = "answer result expected correct final example after safe majority quorum \
+    appendentries their 答案";
+
+/// What a name says that consists only of reserved words.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Keyword {
+    /// The first cell of a header, such as `Server`.
+    Corner,
+    Index,
+    Variable,
+    Total,
+    Title,
+    Answer,
+}
+
+impl Keyword {
+    fn of(text: &str) -> Option<Self> {
+        let kinds: [(&[&str], _); 7] = [
+            (&[CORNERS], Some(Self::Corner)),
+            (&[CORNERS, INDEXES], Some(Self::Index)),
+            (&[QUALIFIERS, "leader", DIGITS], None),
+            (&[QUALIFIERS, "leader", VARIABLES, INDEXES], Some(Self::Variable)),
+            (&["total sum 合计 总计"], Some(Self::Total)),
+            (&[TITLES, DIGITS], Some(Self::Title)),
+            (&[ANSWERS], Some(Self::Answer)),
+        ];
+        kinds.iter().find(|it| consists_of(text, &[it.0, &[NOUNS, FILLERS]].concat()))?.1
+    }
+}
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Name {
     /// Empty if the line has none.
     pub(super) text: String,
     /// In lower case, without an addition in brackets.
-    words: Vec<String>,
+    pub(super) words: Vec<String>,
+    pub(super) keyword: Option<Keyword>,
 }
 
 impl Name {
@@ -49,7 +72,18 @@ impl Name {
             previous = c;
         }
         let words = stem.split(|c: char| !c.is_alphanumeric()).filter(|it| !it.is_empty());
-        Self { text: text.into(), words: words.map(String::from).collect() }
+        // `S1's` has lost its apostrophe.
+        let id = |it: &str| {
+            it.strip_suffix('s').filter(|it| it.ends_with(char::is_numeric)).unwrap_or(it).into()
+        };
+        let words: Vec<String> = words.map(id).collect();
+        // `Leader terms` may name a log, unlike `Leader commitIndex` and `Leader's term`.
+        let may_be_log =
+            matches!(&words[..], [first, rest @ ..] if first == "leader" && !has_field(rest));
+        let keyword = Keyword::of(&words.concat()).filter(|_| !may_be_log);
+        // `nextIndex for S2`
+        let field = words.get(..1).filter(|it| has_field(it)).map(|_| Keyword::Variable);
+        Self { text: text.into(), words, keyword: keyword.or(field) }
     }
 
     /// Also returns true if the name ends in a mark such as `(down)`.
@@ -67,13 +101,13 @@ impl Name {
         (Self::new(&text.unwrap_or_default()), mark.is_some())
     }
 
+    pub(super) fn is(&self, keyword: Keyword) -> bool {
+        self.keyword == Some(keyword)
+    }
+
     /// At most `NAME_CHARS_MAX` characters.
     pub(super) fn short(&self) -> String {
         self.text.chars().take(NAME_CHARS_MAX).collect::<String>().trim_end().into()
-    }
-
-    pub(super) fn words(&self) -> usize {
-        self.words.len()
     }
 
     /// What `S1` shares with `S2`, and `(a)` with `(b)`: `s0` and `a`. Roles are left out.
@@ -87,9 +121,10 @@ impl Name {
         let end = words.iter().position(|it| it.len() == 1 || it.ends_with(char::is_numeric))?;
         let start =
             end.saturating_sub(usize::from(words[end].len() == 1 || is_number(&words[end])));
-        let is_noun =
-            start == 0 && !is_variable(&words[0]) || consists_of(&words[start], &[CORNERS]);
-        (start == end || is_noun).then(|| pattern_of(&words[start..=end]))
+        let has_noun = start == 0 && !is_variable(&words[0])
+            || is_noun(&words[start])
+            || has_role(&words[start]);
+        (start == end || has_noun).then(|| pattern_of(&words[start..=end]))
     }
 
     /// The part of the name that has this pattern: `s3` in `S3 led term 2`.
@@ -104,30 +139,27 @@ impl Name {
         parts.flatten().find(|it| pattern_of(it) == pattern).map(|it| it.join(" "))
     }
 
-    /// Returns true for a letter, a number, or a letter with a number.
-    pub(super) fn is_id(&self) -> bool {
-        matches!(self.pattern().as_bytes(), [b'a' | b'0'] | [_, b'0'])
+    /// Returns true for `Follower`, `Leader of term 2` and `S2`, whatever the other names are.
+    pub(super) fn names_peer(&self) -> bool {
+        let has_noun = |it: String| it.len() > 1 && is_noun(it.trim_end_matches(['0', 'a']));
+        let is_complete = self.is_label() || self.words.iter().any(|it| is_number(it));
+        self.words.first().is_some_and(|it| has_role(it) && is_complete)
+            || self.id_pattern().is_some_and(has_noun)
     }
 
     /// Returns true if the name is only a role or an id, such as `Leader log` or `Server 2`.
     pub(super) fn is_label(&self) -> bool {
-        matches!(self.owner(), [word] if has_role(word))
-            || self.id_pattern() == Some(self.pattern())
+        let is_role = self.has_role() && matches!(&*self.pattern(), "" | "log");
+        is_role && !self.text.ends_with('s') || self.id_pattern() == Some(self.pattern())
     }
 
-    /// Returns true for one word that says nothing of a peer, such as `Total` or `alice`.
+    /// Returns true for one word that is neither a role nor an id, such as `alice`.
     pub(super) fn is_plain_word(&self) -> bool {
-        self.text.chars().all(char::is_alphabetic)
-            && !self.has_role()
-            && self.id_pattern().is_none()
-    }
-
-    pub(super) fn is_lower_case(&self) -> bool {
-        self.text.starts_with(char::is_lowercase)
+        matches!(&self.words[..], [word] if !has_role(word)) && self.id_pattern().is_none()
     }
 
     pub(super) fn has_role(&self) -> bool {
-        has_role(&self.text.to_ascii_lowercase())
+        has_role(&self.text.to_ascii_lowercase()) || self.text == "L"
     }
 
     pub(super) fn is_leader(&self) -> bool {
@@ -136,95 +168,24 @@ impl Name {
 
     /// Returns true for `Leader's term` and `Leader sends` after `Leader` or `Leader log`.
     pub(super) fn extends(&self, other: &Self) -> bool {
-        let (own, theirs) = (self.words.join(" "), other.owner().join(" "));
-        let rest = own.strip_prefix(&theirs).filter(|_| !theirs.is_empty() && self != other);
-        rest.is_some_and(|it| it.starts_with(' ') || it.starts_with("s "))
+        let (own, theirs) = (self.words.join(" "), other.words.join(" "));
+        let rest = own.strip_prefix(theirs.trim_end_matches(" log")).unwrap_or_default();
+        let is_peer = own == theirs || self.is_label() || rest.contains(char::is_numeric);
+        !is_peer && other.keyword.is_none() && rest.trim_start_matches('s').starts_with(' ')
     }
 
-    /// Returns true if a peer's number may follow.
-    pub(super) fn ends_in_noun(&self) -> bool {
-        self.words
-            .last()
-            .is_some_and(|it| ["server", "peer", "node", "节点", "服务器"].contains(&&**it))
+    /// Returns true for `the committed prefix`, but not for `ann is safe`.
+    pub(super) fn begins_as_answer(&self) -> bool {
+        let first = self.words.iter().find(|it| !consists_of(it, &[QUALIFIERS, FILLERS]));
+        let keyword = first.and_then(|it| Keyword::of(it));
+        !matches!(keyword, None | Some(Keyword::Title | Keyword::Corner)) && !self.has_role()
     }
 
-    pub(super) fn is_corner(&self) -> bool {
-        !self.text.is_empty() && consists_of(&self.words.concat(), &[CORNERS])
+    /// Returns true if the line's number may be a variable's value. `led term 2` has its own.
+    pub(super) fn ends_in_variable(&self) -> bool {
+        let last = self.words.iter().rfind(|it| !consists_of(it, &[QUALIFIERS, FILLERS]));
+        last.is_some_and(|it| is_variable(it))
     }
-
-    /// Returns true if the name, such as `log` or `terms`, does not say whose log follows.
-    pub(super) fn is_unspecific(&self) -> bool {
-        self.text.is_empty() || self.is_corner() || self.is_variable()
-    }
-
-    pub(super) fn is_total(&self) -> bool {
-        self.words.len() == 1 && self.has_word(TOTALS)
-    }
-
-    pub(super) fn is_heading(&self) -> bool {
-        self.has_word(HEADINGS) || self.has_word(TOTALS) || self.is_corner()
-    }
-
-    /// Returns true for `Question 3` and `Raft homework`, which say nothing else.
-    pub(super) fn is_title(&self) -> bool {
-        let is_known =
-            |it: &String| is_number(it) || has_word(it, HEADINGS) || consists_of(it, &[CORNERS]);
-        self.has_word(HEADINGS) && !self.is_lower_case() && self.words.iter().all(is_known)
-    }
-
-    pub(super) fn has_index(&self) -> bool {
-        self.words.iter().any(|word| has_index_label(word) && is_variable(word))
-    }
-
-    /// Returns true if the name says nothing but that indexes follow.
-    pub(super) fn is_index(&self) -> bool {
-        self.has_index() && consists_of(&self.words.concat(), &[INDEXES, CORNERS])
-    }
-
-    pub(super) fn is_progress(&self) -> bool {
-        PROGRESS.iter().any(|it| self.words.concat().contains(it)) && self.mentions_variable()
-    }
-
-    /// Returns true if the name says nothing but a variable, such as `currentTerm`.
-    pub(super) fn is_variable(&self) -> bool {
-        // `Leader commit` may name a log, unlike `Leader commitIndex` and `Leader's commit`.
-        let is_progress = |word: &String| PROGRESS.contains(&&**word);
-        let is_short = |word: &String| word.len() <= "committed".len() && !is_progress(word);
-        match self.words.first() {
-            Some(first) if first == "leader" && self.words.iter().all(is_short) => false,
-            first => {
-                first.is_some_and(is_progress)
-                    || self.is_index()
-                    || is_variable(&self.words.concat())
-            }
-        }
-    }
-
-    /// Returns true if the line's numbers may be a variable's value. `led term 2` has its own.
-    pub(super) fn mentions_variable(&self) -> bool {
-        let words = &self.words;
-        let has_value = |at: usize| {
-            words.get(at + 1).is_some_and(|next| {
-                is_number(next) || next == "for" && words[at] == "voted" && at + 2 < words.len()
-            })
-        };
-        words.iter().enumerate().any(|(at, word)| is_variable(word) && !has_value(at))
-    }
-
-    /// The words without a final `log`.
-    fn owner(&self) -> &[String] {
-        &self.words
-            [..self.words.len() - usize::from(self.words.last().is_some_and(|it| it == "log"))]
-    }
-
-    fn has_word(&self, list: &str) -> bool {
-        self.words.iter().any(|word| has_word(word, list))
-    }
-}
-
-/// Chinese has no spaces between its words.
-fn has_word(text: &str, list: &str) -> bool {
-    list.split(' ').any(|known| text == known || !known.is_ascii() && text.contains(known))
 }
 
 fn pattern_of(words: &[String]) -> String {
@@ -242,17 +203,26 @@ fn pattern_of(words: &[String]) -> String {
     pattern
 }
 
-fn is_variable(word: &str) -> bool {
-    let word = word.trim_start_matches("leader");
-    consists_of(word, &[VARIABLES, INDEXES, QUALIFIERS]) && !consists_of(word, &[QUALIFIERS])
+/// Returns true for a word such as `term`, `index` or `commitIndex`.
+pub(super) fn is_variable(word: &str) -> bool {
+    matches!(Keyword::of(word), Some(Keyword::Variable | Keyword::Index))
+}
+
+/// Returns true if the last word is a field of Figure 2.
+pub(super) fn has_field(words: &[String]) -> bool {
+    let fields = "nextindex matchindex commitindex currentterm votedfor lastapplied";
+    fields.split(' ').any(|it| words.concat().ends_with(it))
+}
+
+pub(super) fn is_noun(word: &str) -> bool {
+    consists_of(word, &[NOUNS])
 }
 
 /// Takes the longest known part off the front, until nothing is left.
 fn consists_of(mut text: &str, lists: &[&str]) -> bool {
     let parts = || lists.iter().flat_map(|list| list.split(' '));
-    while let Some(rest) = parts().filter_map(|it| text.strip_prefix(it)).min_by_key(|it| it.len())
-    {
-        text = rest;
+    while let Some(length) = parts().filter(|it| text.starts_with(it)).map(str::len).max() {
+        text = &text[length..];
     }
     text.is_empty()
 }

@@ -127,8 +127,8 @@ impl Problem {
             ),
             Self::TwoReadings => say!(
                 style,
-                "cannot tell whether this is a peer's log. If so, name all peers alike, as in S3: 1 1 2, with - for an empty log. If not, start the line with #.",
-                "无法判断此行是不是节点的日志。如果是，请用同一种方式命名所有节点，例如 S3: 1 1 2，空日志写 -；如果不是，请在行首加 #。"
+                "cannot tell whether this is a peer's log. If so, number the peers, as in S3: 1 1 2, with - for an empty log. If not, start the line with #.",
+                "无法判断此行是不是节点的日志。如果是，请给所有节点编号，例如 S3: 1 1 2，空日志写 -；如果不是，请在行首加 #。"
             ),
             Self::NameOrTerm => say!(
                 style,
@@ -138,8 +138,8 @@ impl Problem {
             Self::RepeatedName(name) => say!(
                 style,
                 "“{name}” already has a log. Provide one log per peer, all from the same cluster \
-                 at the same point in time.",
-                "“{name}”已经有一份日志。请只保留一个集群在同一时刻的日志。"
+                 at the same point in time, or start this line with #.",
+                "“{name}”已经有一份日志。请只保留一个集群在同一时刻的日志，或在此行行首加 #。"
             ),
             Self::TextBetween => say!(
                 style,

@@ -25,7 +25,7 @@ fn typed_logs_are_read() {
         ("leader of term 3  1 3\nold (a) 1 2  <- stale", "leader of term 3: 1 3/old (a): 1 2"),
         ("A (slow, old): 1; B: 1 2  C: 1.", "A (slow, old): 1/B: 1 2/C: 1"),
         ("A (down): 1\nB: 1 <- crashed\nC: 1", "A: 1 down/B: 1 down/C: 1"),
-        ("alice: 1 2 3\nbob: 1 1 3\ncarol: 2", "alice: 1 2 3/bob: 1 1 3/carol: 2"),
+        ("alice: 1 2 3\nbob: 1 1 3\ncarol: 2 2", "alice: 1 2 3/bob: 1 1 3/carol: 2 2"),
         ("L: 1 2\nF1: 1\nF2:", "L: 1 2/F1: 1/F2: -"),
         ("\u{1b}[31m1 2\u{1b}[0m\n1", "1 2/1"),
         ("1114\n11", "1 1 1 4/1 1"),
@@ -57,8 +57,8 @@ fn a_label_may_have_any_words() {
         "(a): 1/(b): 1/(c) missed a term: 1 2",
         "节点1: 1/节点2: 1/节点3任期落后: 1 2",
         "S1: 1/the slow one: 1 2/S3: 1",
-        "ann: 1/terminus: 1 1/committee: 1/slotnik: 1 2",
-        "ann: 1/ben led term 2: 1 2/eve is slow: 1",
+        "ann: 1 1/terminus: 1 1/committee: 1/slotnik: 1 2",
+        "ann: 1 1/ben led term 2: 1 2/eve is slow: 1",
         "Leader of term 3: 3/Follower 1: 1/Follower 2 committed: 1",
     ] {
         check(&[(&text.replace('/', "\n"), text)]);
@@ -70,11 +70,11 @@ fn a_peer_is_not_taken_for_a_variable_or_a_header() {
     check(&[
         ("Leader slow applied  1:put(a,6)\nS2  -\nS3  -", "Leader slow applied: 1/S2: -/S3: -"),
         ("Leader terms: 1 1 2\nS1: 1\nS2: 1", "Leader terms: 1 1 2/S1: 1/S2: 1"),
-        ("ann: 1\nben: 1\neve missed a term: 1 2", "ann: 1/ben: 1/eve missed a term: 1 2"),
+        ("ann: 1 1\nben: 1\neve missed a term: 1 2", "ann: 1 1/ben: 1/eve missed a term: 1 2"),
         ("S1: 1\nS2 with nextIndex 2: 1 1", "S1: 1/S2 with nextIndex 2: 1 1"),
         (
-            "ann: 1\nben has 2 disks: 1\neve has 3 disks: 1",
-            "ann: 1/ben has 2 disks: 1/eve has 3 disks: 1",
+            "ann: 1 1\nben has 2 disks: 1\neve has 3 disks: 1",
+            "ann: 1 1/ben has 2 disks: 1/eve has 3 disks: 1",
         ),
         ("Leader: 1 2\nLeader of term 1: 1 1", "Leader: 1 2/Leader of term 1: 1 1"),
         ("S1: 1\nS2: 1\nLeader nextIndex: 2 2", "S1: 1/S2: 1"),
@@ -91,7 +91,6 @@ fn a_peer_is_not_taken_for_a_variable_or_a_header() {
         ("S1: 1\nS2: 1\nS3 has 1 entry.", 3),
         ("  1 is behind\n  -\n  1", 1),
         ("Leader,,\nben next to index,1,2", 2),
-        ("Host 1,1\nHost 2,1\nHost 3 week,\nHost 4 is slow,", 4),
         ("Leader of old;S2;S3\n1;1;", 1),
         ("primary,1,2,3\nS2,1,1,\nS3,1,,", 1),
     ]);
@@ -125,8 +124,18 @@ fn what_earlier_versions_read_rightly_is_read_again() {
     check(&[
         ("ann: 1 1\nben 1 1", "ann: 1 1/ben: 1 1"),
         ("S1: 1 1\n1 1", "S1: 1 1/: 1 1"),
-        ("ann 1\nben 1 1", "ann: 1/ben: 1 1"),
-        ("Ann: 1\nBen: 1 1", "Ann: 1/Ben: 1 1"),
+        ("quiz: 1 1\nann: 1\nben for exam: 1 2", "quiz: 1 1/ann: 1/ben for exam: 1 2"),
+        ("ann is safe: 1 2 3\nben: 1 2", "ann is safe: 1 2 3/ben: 1 2"),
+        ("S1: 1\nS2: 1\nS3's disk: 1 2", "S1: 1/S2: 1/S3s disk: 1 2"),
+        (
+            "Leader 1 2\nold Follower 1 1\nFollower 2 -",
+            "Leader: 1 2/old Follower 1: 1/Follower 2: -",
+        ),
+        ("ann,2,3\nben,2,", "ann: 2 3/ben: 2"),
+        ("ann: 112\nben: 11\neve: 1", "ann: 1 1 2/ben: 1 1/eve: 1"),
+        ("S1 1 1\nS2 is very slow 1", "S1: 1 1/S2 is very slow: 1"),
+        ("Site,1,2\nSite 1,1,1\nSite 2,1,", "Site 1: 1 1/Site 2: 1"),
+        ("Box: 1 2\nS1: [1, 1]\nS2: [1]", "S1: 1 1/S2: 1"),
         ("Ann,1,\nBen,1,1", "Ann: 1/Ben: 1 1"),
         ("Leader 1 2\nben 1 1\neve 1", "Leader: 1 2/ben: 1 1/eve: 1"),
         ("(a): 1\n(b): 1\nstale (c): 2", "(a): 1/(b): 1/stale (c): 2"),
@@ -137,6 +146,7 @@ fn what_earlier_versions_read_rightly_is_read_again() {
         ("Server 1  2\nServer 2  2", "Server 1: 2/Server 2: 2"),
         ("Leader  1 1\nServer 2 slow  1 1", "Leader: 1 1/Server 2 slow: 1 1"),
         ("index,1,2\nann,,\nben,1,1", "ann: -/ben: 1 1"),
+        ("Host 1,1\nHost 2,1\nHost 3 is slow,", "Host 1: 1/Host 2: 1/Host 3 is slow: -"),
         ("S1 slow,,\nS2,1,1\nS3,1,", "S1 slow: -/S2: 1 1/S3: 1"),
         ("LSN,10,11\nS1,1,1\nS2,1,", "index: 10 11/S1: 1 1/S2: 1"),
         ("S1: 1 1\nS2: 1\nLeader: S1\nLeader commitIndex: 1", "S1: 1 1/S2: 1"),
@@ -151,19 +161,33 @@ fn a_text_that_two_authors_could_write_is_refused() {
         // An odd name, or a title or a summary.
         ("S1: 1 1\nS2: 1\nspare: 1 1", 3),
         ("Backup 2\nS1 1 1\nS2 1", 1),
-        ("Ann 1\nBen 1 1", 1),
-        ("Ann: 1 1\nBen: 1\nEve: 2", 3),
-        ("ann: 1\nben: 1\neve for election: 1 1", 3),
+        ("ann,1,1\nben,1,1\nall,2,2", 3),
+        ("May 1\nBen 1 1", 1),
+        ("Mark: 1\nBen: 1 1", 1),
+        ("Ann: 1 1\nBen: 1\nMax: 2", 3),
+        ("Ann: 1 1\nBen: 1\n\nMax: 1", 4),
+        ("ann: 1 1\nben: 1\nsafe one: 1 1", 3),
+        ("ann: 1 1\nben: 1\neve voted: 1", 3),
         // An empty log, or a title or a note.
         ("Exported data,,\nS1,1,1\nS2,1,", 1),
         ("Ann 1 1\nBen 1\nThanks", 3),
         ("S1,1\nspare,\nS3,1", 2),
+        ("S1:\n1 1\nS2:\nS3:\n1", 3),
+        ("S1: 1\nS2: 1\nS3 is new", 3),
         // A log, or indexes.
-        ("ann,1,2\nben,1,", 1),
+        ("site,1,2\nhome,1,", 1),
+        ("main: 1 2 3 4\nspare: 1 1", 1),
+        ("Follower,1,2\nS1,1,1\nS2,1,", 1),
+        ("\"index\nof entry x\",1,2\nann,1,1\nben,1,", 2),
+        ("Box,1,2\nS1,1,1\nS2,1,", 1),
         ("|ann|1|2|\n|-|-|-|\n|ben|1||", 1),
         // A term, or the number of a peer.
         ("Leader 1 2\nben 1 2", 2),
+        ("S1 1 1\nS2 led term 2 -", 2),
+        ("Leader: 1\nS1: 1 1\nS2: 1", 1),
         // A second peer, or the same one later.
+        ("Leader: 1 2\nFollower: 1\nFollower in sync: 1 2", 3),
+        ("S1: 1\nS2: 1\nLeader appends: 2 2", 3),
         ("S1 before: 1 1\nS1 after: 1 2", 2),
         ("S1: 1 1\nS2: 1\nS2 is down", 3),
         // A command, or a remark.
@@ -189,13 +213,21 @@ fn a_list_of_terms_beside_the_logs_is_never_prose() {
         ("S1: 1\nS2: 1\nThe third one has 1 1 2 since 3 days.", 3),
         ("S1: 1\n\nS2: 1\n\nThe third one has [1, 2] or 3.", 5),
         ("S1: 1\nS2: 1\nlost a term: 1 2", 3),
-        ("ann: 1\nben: 1\ntheir terms: 3 3", 3),
+        ("ann: 1 1\nben: 1\ntheir terms: 3 3", 3),
+        ("ann: 1 1\nben: 1\nthe committed prefix: 1 1", 3),
         ("primary: 1 2 3\nS1: 1 2\nS2: 1", 1),
         ("S1: 1 1 1\nS2: 1 1 1\n2 3", 3),
         ("Leader: [1, 2]\nAppendEntries: [2]\nFollower: [1]", 2),
     ]);
-    for variable in ["nextIndex: 2 2", "S1 matchIndex: [1, 1]", "Leader's term: 3", "当前任期：3"]
-    {
+    for variable in [
+        "nextIndex: 2 2",
+        "nextIndex for S3: 2",
+        "term of S1: 2",
+        "S3 crashes in term 2",
+        "S1 matchIndex: [1, 1]",
+        "Leader's term: 3",
+        "当前任期：3",
+    ] {
         check(&[(&format!("S1: 1\nS2: 1\n{variable}"), "S1: 1/S2: 1")]);
     }
 }
@@ -216,6 +248,8 @@ fn nothing_that_tells_logs_apart_is_discarded() {
         check_refused(&[(&format!("A: {one}\nB: {other}"), 2)]);
         assert!(parse(&format!("A: {one}\nB: {one}")).is_ok(), "{one}");
     }
+    check_refused(&[("A: 1 2\nx=1 x=5\nB: 1 2\nx=1 x=9", 3), ("A: 1 2\nx=1 x=5\nB: 1\nx=1", 4)]);
+    check(&[("A: 1 2\nx=1 x=5\nB: 1 2\nx=1 x=5", "A: 1 2/B: 1 2")]);
     for log in ["[1, P, Q]", "[1 more]", "[1, ...]", "1 P Q", "1 ?", "[1][P]", "1, noop"] {
         check_refused(&[(&format!("A: 1, 3, 3\nB: {log}"), 2)]);
     }

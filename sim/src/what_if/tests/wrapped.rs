@@ -6,7 +6,7 @@ use super::seeds;
 use crate::scenario::rng::WorldRng;
 use crate::what_if::exercise::random_logs;
 use crate::what_if::logs::Log;
-use crate::what_if::parse::{Parsed, parse};
+use crate::what_if::parse::parse;
 
 /// `#` stands for a peer's number, and `@` for its letter.
 const NAMES: [&str; 9] =
@@ -225,17 +225,6 @@ fn check_texts(seeds: Range<u64>) {
     assert!(columns * 10 < seeds.end * 9);
 }
 
-/// The grammar's stated limit: `Sprint: 1` directly above `Ann: 1 1` is also how a log is written.
-fn has_title_like_a_log(text: &str, read: &Parsed) -> bool {
-    let ([title, ..], [line, next, ..]) = (&read.logs.peers[..], &read.lines[..]) else {
-        return false;
-    };
-    let is_plain = |name: &str| name.chars().all(char::is_alphabetic);
-    *next == line + 1
-        && text.lines().nth(line - 1).is_some_and(|it| it.starts_with(&format!("{}: ", title.name)))
-        && read.logs.peers.iter().filter(|peer| is_plain(&peer.name)).count() > 1
-}
-
 /// Adds each text that is misread, or refused without a line, to `wrong`.
 fn refusals(seeds: &Range<u64>, layout: Layout, wrong: &mut Vec<String>) -> u64 {
     let mut refused = 0;
@@ -247,7 +236,6 @@ fn refusals(seeds: &Range<u64>, layout: Layout, wrong: &mut Vec<String>) -> u64 
         match parse(&text) {
             Ok(read)
                 if read.logs.logs == logs && read.logs.rows().all(|(.., is_down)| !is_down) => {}
-            Ok(read) if read.logs.logs[1..] == logs && has_title_like_a_log(&text, &read) => {}
             Ok(read) => wrong.push(format!("seed {seed}:\n{text}\nwas read as\n{}", read.logs)),
             Err(error) if error.line > 0 => refused += 1,
             Err(error) => wrong.push(format!("seed {seed}:\n{text}\n{error:?}")),
