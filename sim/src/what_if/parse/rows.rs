@@ -39,6 +39,7 @@ struct Row<'a> {
     is_alike: bool,
     /// True above the rule of a Markdown table.
     is_head: bool,
+    is_only_line: bool,
 }
 
 /// The kind of each line. `head` is the number of the line above the rule of a Markdown table.
@@ -68,6 +69,7 @@ pub(super) fn kinds(lines: &[Line], head: Option<usize>) -> Result<Vec<Kind>, Pa
             others: logs.iter().filter(|it| **it != at).map(|it| &lines[*it]).collect(),
             is_alike: line.delimiter == delimiter,
             is_head: Some(line.number) == head,
+            is_only_line: lines.len() == 1,
         };
         let problem = || match row.others.iter().find(|it| it.name == line.name) {
             Some(it) if row.label == Repeated => Problem::RepeatedName(it.name.short()),
@@ -148,7 +150,7 @@ impl Row<'_> {
             }
             _ if !self.is_alike || line.has_full_stop && !line.is_row() => false,
 
-            (Plain, Number, First) => self.others.is_empty() || is_cell && self.shares(1),
+            (Plain, Number, First) => self.is_only_line || is_cell && self.shares(1),
             (Plain, Number, place) => place == Between || place == Last && self.fits(),
             (Odd, List | Number, Between) => self.shares(1) || line.numbers().is_empty(),
             (Peer, Prose, _) => line.has_log() && (line.is_row() || name.is_label()),

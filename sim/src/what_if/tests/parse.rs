@@ -99,6 +99,7 @@ fn a_peer_is_not_taken_for_a_variable_or_a_header() {
 #[test]
 fn a_title_or_a_summary_is_not_taken_for_a_peer() {
     check_refused(&[
+        ("Round: 8\n\nann,ben\n,1", 1),
         ("Week: 3\nAnn: 1 1\nBen: 1 2", 1),
         ("Week: 1\nAnn: 1 1\nBen: 1 2", 1),
         ("Sprint: 2\nAnn: 1 1\nBen: 1 2", 1),
