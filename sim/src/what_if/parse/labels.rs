@@ -104,7 +104,7 @@ fn ids(lines: &[Line]) -> Vec<Option<String>> {
         let pattern = row.name.id_pattern()?;
         let count = rows.iter().filter_map(|it| it.name.id(&pattern)).count();
         // Below a `Leader`, one id is enough.
-        let is_below_role = row.name.words.len() == 1 && at > 0 && rows[at - 1].name.has_role();
+        let is_below_role = !row.name.text.contains(' ') && at > 0 && rows[at - 1].name.has_role();
         // Questions and answers are numbered, too, but have no lists.
         let has_lists = count > 1 && lists().any(|it| it.name.id(&pattern).is_some());
         let is_shared = has_lists || count > 1 && !has_plain_list || is_below_role;

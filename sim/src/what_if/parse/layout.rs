@@ -46,9 +46,10 @@ pub(super) fn numbered_names(lines: &[Line]) -> Result<Vec<usize>, ParseError> {
 
 /// Returns true for `Follower 1  1 2`, unlike `Follower 1  1  2`.
 fn has_gap_after_number(line: &Line) -> bool {
-    let start = format!("{} {}  ", line.name.text, line.loose_number().unwrap_or(0));
+    let start = format!("{} {} ", line.name.text, line.loose_number().unwrap_or(0));
     let has_gap = |log: &str| log.trim().split("  ").skip(1).any(|it| starts_with_digit(it.trim()));
-    line.text.split_once(&start).is_some_and(|(_, log)| !has_gap(log))
+    let log = line.text.split_once(&start).map_or("", |it| it.1);
+    log.starts_with(' ') && !has_gap(log) || log.starts_with('(') && has_gap(log)
 }
 
 fn take_number(line: &mut Line) {

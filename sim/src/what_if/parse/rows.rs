@@ -144,10 +144,8 @@ impl Row<'_> {
             (Plain | Unnamed, List, First) if self.may_be_indexes() => self.is_typed_log(),
             (Plain, List, Last) if is_cell => !self.has_sum(),
             (Plain | Unnamed, List, _) | (Unnamed, Number, _) => true,
-            (Peer, Number, place) => {
-                self.is_alike
-                    || name.is_label() && place != Apart && (line.is_row() || !name.has_role())
-            }
+            (Peer, Number, place) if name.pattern().is_empty() => self.is_alike && place != Apart,
+            (Peer, Number, place) => self.is_alike || name.is_label() && place != Apart,
             _ if !self.is_alike || line.has_full_stop && !line.is_row() => false,
 
             (Plain, Number, First) => self.is_only_line || is_cell && self.shares(1),

@@ -100,6 +100,8 @@ fn a_peer_is_not_taken_for_a_variable_or_a_header() {
 fn a_title_or_a_summary_is_not_taken_for_a_peer() {
     check_refused(&[
         ("Round: 8\n\nann,ben\n,1", 1),
+        ("Candidate: 7\n\nS1: 1\nS2: 1", 1),
+        ("Leader: 1 2\ndb-2: 1\nRound: 1", 3),
         ("Week: 3\nAnn: 1 1\nBen: 1 2", 1),
         ("Week: 1\nAnn: 1 1\nBen: 1 2", 1),
         ("Sprint: 2\nAnn: 1 1\nBen: 1 2", 1),
@@ -185,6 +187,7 @@ fn a_text_that_two_authors_could_write_is_refused() {
         // A term, or the number of a peer.
         ("Leader 1 2\nben 1 2", 2),
         ("S1 1 1\nS2 led term 2 -", 2),
+        ("Leader  1 1\nFollower 2 (old)  1 1", 2),
         ("Leader: 1\nS1: 1 1\nS2: 1", 1),
         // A second peer, or the same one later.
         ("Leader: 1 2\nFollower: 1\nFollower in sync: 1 2", 3),
