@@ -78,8 +78,7 @@ impl Name {
         };
         let words: Vec<String> = words.map(id).collect();
         // `Leader terms` may name a log, unlike `Leader commitIndex` and `Leader's term`.
-        let may_be_log =
-            matches!(&words[..], [first, rest @ ..] if first == "leader" && !has_field(rest));
+        let may_be_log = words.iter().any(|it| it == "leader") && !has_field(&words);
         let keyword = Keyword::of(&words.concat()).filter(|_| !may_be_log);
         // `nextIndex for S2`
         let field = words.get(..1).filter(|it| has_field(it)).map(|_| Keyword::Variable);

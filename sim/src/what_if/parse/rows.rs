@@ -142,6 +142,7 @@ impl Row<'_> {
         match (self.label, line.content(), self.place) {
             (Peer, List, _) => name.is_label() || line.is_row() || !line.has_full_stop,
             (Plain | Unnamed, List, First) if self.may_be_indexes() => self.is_typed_log(),
+            (Plain, List, First) if self.is_head && line.numbers() == [1] => !self.is_as_wide(),
             (Plain, List, Last) if is_cell => !self.has_sum(),
             (Plain | Unnamed, List, _) | (Unnamed, Number, _) => true,
             (Peer, Number, place) if name.pattern().is_empty() => self.is_alike && place != Apart,

@@ -53,6 +53,7 @@ fn a_label_may_have_any_words() {
         "S1: 1 3/S2 led term 2: 1 2/S3: 1",
         "S1 lacks index 3: 1 2/S2: 1/S3: 1",
         "S1: 1/S2: 1/S3 voted: 2",
+        "last term leader: 1 1/S2: 1/S3: 1",
         "S1: 1/S2: 1/stale S3: 1 2/S4 at commit 0: -",
         "(a): 1/(b): 1/(c) missed a term: 1 2",
         "节点1: 1/节点2: 1/节点3任期落后: 1 2",
@@ -182,6 +183,7 @@ fn a_text_that_two_authors_could_write_is_refused() {
         ("main: 1 2 3 4\nspare: 1 1", 1),
         ("Follower,1,2\nS1,1,1\nS2,1,", 1),
         ("\"index\nof entry x\",1,2\nann,1,1\nben,1,", 2),
+        ("|Box|1|\n|-|-|\n|ann|1|\n|ben|1|", 1),
         ("Box,1,2\nS1,1,1\nS2,1,", 1),
         ("|ann|1|2|\n|-|-|-|\n|ben|1||", 1),
         // A term, or the number of a peer.
