@@ -165,9 +165,12 @@ pub(super) fn doubtful_number(peers: &[Line]) -> Option<ParseError> {
             Some(id) if name.has_role() => {
                 others().filter(is_numbered).map(|it| it.words.contains(&id)).max() == Some(false)
             }
-            _ if !name.is_plain_word() || line.text.contains(&format!("{}  ", name.text)) => false,
-            // `Host 1 1 2` alone, beside roles or beside itself
-            _ => others().all(Name::has_role) || others().any(|it| it == name),
+            _ if line.text.contains(&format!("{}  ", name.text)) => false,
+            // `old Site 2 1 1` beside `Site 1`
+            _ if others().any(|it| it.words.first() == name.words.last()) => true,
+            _ if !name.is_plain_word() => false,
+            // `Site 1 1 2` alone or beside roles, and `node 1 1 2` anywhere
+            _ => others().all(Name::has_role) || is_noun(&name.words[0]),
         }
     };
     Some(Problem::NameOrTerm.at(peers.iter().find(is_doubtful)?.number))

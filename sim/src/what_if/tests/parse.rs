@@ -190,6 +190,8 @@ fn a_text_that_two_authors_could_write_is_refused() {
         ("Leader 1 2\nben 1 2", 2),
         ("S1 1 1\nS2 led term 2 -", 2),
         ("Leader  1 1\nFollower 2 (old)  1 1", 2),
+        ("node 1 1 2\nprimary 1 2", 1),
+        ("Site 1 1 1\nold Site 2 1\nSite 3 1 1", 2),
         ("Leader: 1\nS1: 1 1\nS2: 1", 1),
         // A second peer, or the same one later.
         ("Leader: 1 2\nFollower: 1\nFollower in sync: 1 2", 3),
