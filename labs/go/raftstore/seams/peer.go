@@ -42,6 +42,8 @@ type region struct {
 	epochs   map[epoch]sighting
 	writes   []uint64 // the indexes of acknowledged puts and deletes, ascending
 	replicas replicas
+
+	firstMembers firstMembers
 }
 
 func regionWith(id uint64) *region {
@@ -68,6 +70,7 @@ type peer struct {
 	state            regionState
 	comparedAt       time.Time
 	doubts           map[string]bool
+	receivers        map[uint64]bool // of its messages, by peer id
 
 	line      *readyLine // of the running HandleRaftReady, from its first phase on
 	disk      *disk      // as it was last read
@@ -89,7 +92,8 @@ func peerOf(handler value) *peer {
 		sayMissing("`RaftGroup.Raft` or `peerStorage.Engines`")
 		return nil
 	}
-	p := &peer{region: regionWith(regionID), store: store, raft: raft, storage: storage}
+	p := &peer{region: regionWith(regionID), store: store, raft: raft, storage: storage, receivers: map[uint64]bool{}}
+	p.region.firstMembers.readFrom(storage)
 	p.raftStates = p.newMetaReader("Raft", storage.get("raftState"))
 	p.applyStates = p.newMetaReader("Kv", storage.get("applyState"))
 	p.entries = p.newMetaReader("Raft", valueOf(Recorder.NewEntry()))
@@ -133,6 +137,9 @@ func recordPanic(handler value, where stack) {
 	defer guard.Unlock()
 	if p := peerOf(handler); p != nil {
 		p.endLine()
+		if raft, ok := Recorder.State(p.raft); ok {
+			p.compareFirstMembers(raft)
+		}
 		// Only Go's output has the reason, and `raft-sim` fills it in.
 		Recorder.Write(p.region.id, fmt.Sprintf(`"peer":%d,"do":"crash","error":"panic"%s`, p.store, where.source()))
 	}
@@ -157,6 +164,7 @@ func (p *peer) afterReady(handler value) {
 		return
 	}
 	p.checkFalls(&p.inMemory, countersOf(p.storage.get("raftState"), p.storage.get("applyState"), p.storage.get("region")), "in memory")
+	p.compareFirstMembers(raft)
 	p.checkCommands(raft)
 	if isDue {
 		p.comparedAt, p.state = time.Now(), regionStateOf(p.storage.get("region"))

@@ -111,11 +111,10 @@ func (p *peer) compareRegion(raft RaftState, meta storeMeta) (doubts []doubt) {
 	if meta.hasRanges && (len(meta.ranges) != 1 || meta.ranges[0] != own.keys) {
 		doubts = append(doubts, doubt{storeMetaDiffers, fmt.Sprintf("the peer has %v, but storeMeta.regionRanges has %v for its region", own.keys, meta.ranges)})
 	}
-	// Before the first change of members, Prs need not name them.
+	// Before the first change of members, Prs need not name them: see members.go.
 	if members := Recorder.Members(p.raft); members != nil && own.epoch.confVer > 1 {
 		judge(membersDiffer)
-		// Prs need not have the peer itself.
-		if !reflect.DeepEqual(sortedWithout(raft.ID, members), sortedWithout(raft.ID, own.members)) {
+		if !haveSameOthers(raft.ID, members, own.members) {
 			doubts = append(doubts, doubt{membersDiffer, fmt.Sprintf("the region has peer ids %v, but Prs has %v", own.members, sortedWithout(0, members))})
 		}
 	}

@@ -50,6 +50,7 @@ func Send(envelope interface{}) {
 		return
 	}
 	name, to := kind.String(), valueOf(envelope).get("ToPeer", "StoreId").number()
+	p.receivers[message.get("To").number()] = true
 	send := p.addSend(name, to, here())
 	isPromise := name == "MsgRequestVote" || name == "MsgRequestVoteResponse" || name == "MsgAppendResponse"
 	if isPromise && !message.get("Reject").isTrue() {

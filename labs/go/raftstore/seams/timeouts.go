@@ -64,6 +64,7 @@ func (o *operation) giveUp(key, kinds string) {
 }
 
 func (r *region) giveUp(what string) {
+	r.firstMembers.reportIfUnknown()
 	var rows []string
 	for _, p := range r.peers {
 		rows = append(rows, fmt.Sprintf("%v: %s", p, p.describe()))

@@ -68,8 +68,8 @@ impl RaftstoreRule {
             ),
             MembersDiffer => say!(
                 style,
-                &"how you apply a membership change or snapshot. Update Region.Peers and call ApplyConfChange together or not at all, even for a duplicate or stale command. A snapshot's ConfState must replace Prs.",
-                &"应用成员变更或快照的地方。Region.Peers 和 ApplyConfChange 要么都改，要么都不改，重复或过期的命令也一样。快照的 ConfState 必须替换 Prs。"
+                &"the code that fills Prs. newRaft must read its members from the ConfState, because the raftstore leaves Config.peers empty. For a membership change, update Region.Peers and call ApplyConfChange together or not at all, even for a duplicate or stale command. A snapshot's ConfState must replace Prs.",
+                &"填写 Prs 的地方。newRaft 必须从 ConfState 读取成员，因为 raftstore 不会填写 Config.peers。应用成员变更时，Region.Peers 和 ApplyConfChange 要么都改，要么都不改，重复或过期的命令也一样。快照的 ConfState 必须替换 Prs。"
             ),
             EpochReused => say!(
                 style,
