@@ -11,15 +11,23 @@ import (
 	"regexp"
 	"runtime"
 	"runtime/debug"
+	"strconv"
 	"strings"
+	"time"
 )
 
 const (
 	maxPlaces     = 4
 	maxTraceBytes = 16 << 20
+	samplingTime  = 700 * time.Millisecond
 )
 
-var frame = regexp.MustCompile(`(?m)^\t(.+\.go:\d+)`)
+var framePattern = regexp.MustCompile(`(?m)^(.+)\(.*\n\t(.+\.go):(\d+)`)
+
+type frame struct {
+	function, file string
+	line           int
+}
 
 // inLab makes a path relative to the student's module. It returns false for Go's files and ours.
 func inLab(place string) (string, bool) {
@@ -29,20 +37,26 @@ func inLab(place string) (string, bool) {
 	return relative, inside && !strings.HasPrefix(place, ours+"/") && !strings.Contains(relative, "labrpc/") && !strings.Contains(relative, "raft_sim_")
 }
 
-// places lists the student's lines in the trace of one goroutine, the innermost first.
-func places(trace string) string {
+// framesIn lists the student's frames in the trace of one goroutine, the innermost first.
+func framesIn(trace string) (frames []frame) {
 	trace, _, _ = strings.Cut(trace, "\ncreated by ")
-	var found []string
-	for _, match := range frame.FindAllStringSubmatch(trace, -1) {
-		if place, ok := inLab(match[1]); ok && len(found) < maxPlaces {
-			found = append(found, place)
+	for _, match := range framePattern.FindAllStringSubmatch(trace, -1) {
+		if file, ok := inLab(match[2]); ok {
+			line, _ := strconv.Atoi(match[3]) // the pattern has only digits there
+			frames = append(frames, frame{path.Base(match[1]), file, line})
 		}
 	}
-	return strings.Join(found, ", called from ")
+	return frames
 }
 
 // Here returns the student's lines that have led to this call.
-func Here() string { return places(string(debug.Stack())) }
+func Here() string {
+	var places []string
+	for _, f := range framesIn(string(debug.Stack())) {
+		places = append(places, fmt.Sprintf("%s:%d", f.file, f.line))
+	}
+	return strings.Join(places[:min(len(places), maxPlaces)], ", called from ")
+}
 
 // PlaceOf returns the file and the line of one of the student's functions.
 func PlaceOf(function any) string {
@@ -60,27 +74,69 @@ func DescribePanic(value any) string {
 	return fmt.Sprint("panic: ", value)
 }
 
-// describeStuck names the goroutine that keeps the answer back.
+// describeStuck says what keeps the answer back. The stack of that goroutine follows, as in a panic.
 func describeStuck() string {
 	buffer := make([]byte, maxTraceBytes)
 	text := "your Raft never goes idle. Look for a loop without time.Sleep."
-	for _, trace := range strings.Split(string(buffer[:runtime.Stack(buffer, true)]), "\n\n") {
+	for _, trace := range allTraces(buffer) {
 		status, _, _ := strings.Cut(trace, "\n")
-		place, virtual := places(trace), strings.Contains(status, "synctest")
+		frames, virtual := framesIn(trace), strings.Contains(status, "synctest")
 		switch running := strings.Contains(status, "[runn") || strings.Contains(status, "[syscall"); {
-		case place == "" || strings.Contains(status, "(durable)") || strings.Contains(status, "waits for its turn"):
+		case frames == nil || strings.Contains(status, "(durable)") || strings.Contains(status, "waits for its turn"):
 		case running && virtual:
-			return "a loop spins without blocking at " + place + ". If it should terminate, its condition never becomes false: " +
+			return "a loop spins without blocking.\nIf it should terminate, its condition never becomes false: " +
 				"check the indexes it compares, including after a restart or a snapshot. If it is meant to poll, " +
-				"add a time.Sleep: virtual time only advances while all goroutines are blocked."
+				"add a time.Sleep: virtual time only advances while all goroutines are blocked." + stack(framesOfLoop(trace, buffer))
 		case running:
-			return "a loop does not terminate at " + place + "."
+			return "a loop does not terminate." + stack(framesOfLoop(trace, buffer))
 		case virtual:
-			text = "virtual time cannot advance because a goroutine is blocked at " + place +
-				". Create channels and timers in Make, not in package variables, and use the locks from package sync."
+			text = "virtual time cannot advance because a goroutine is blocked.\n" +
+				"Create channels and timers in Make, not in package variables, and use the locks from package sync." + stack(frames)
 		case strings.HasPrefix(status, "goroutine 1 "):
-			text = "your Raft blocks forever at " + place + "."
+			text = "your Raft blocks forever." + stack(frames)
 		}
+	}
+	return text
+}
+
+func allTraces(buffer []byte) []string {
+	return strings.Split(string(buffer[:runtime.Stack(buffer, true)]), "\n\n")
+}
+
+// framesOfLoop returns the frames that a running goroutine does not leave. A single trace may end in
+// any function that the loop calls, and would give one loop several names.
+func framesOfLoop(trace string, buffer []byte) []frame {
+	goroutine, _, _ := strings.Cut(trace, "[")
+	frames := framesIn(trace)
+	for start := time.Now(); time.Since(start) < samplingTime; {
+		time.Sleep(time.Millisecond)
+		for _, later := range allTraces(buffer) {
+			if strings.HasPrefix(later, goroutine) {
+				frames = commonFrames(frames, framesIn(later))
+			}
+		}
+	}
+	return frames
+}
+
+// commonFrames returns the outer calls that two stacks share, or the first stack if they share none.
+func commonFrames(first, second []frame) []frame {
+	i, j := len(first), len(second)
+	for i > 0 && j > 0 && first[i-1].function == second[j-1].function {
+		if i, j = i-1, j-1; first[i].line != second[j].line {
+			first[i].line = min(first[i].line, second[j].line)
+			break
+		}
+	}
+	if i == len(first) {
+		return first
+	}
+	return first[i:]
+}
+
+func stack(frames []frame) (text string) {
+	for _, f := range frames[:min(len(frames), maxPlaces)] {
+		text += fmt.Sprintf("\n%s(...)\n\t%s:%d", f.function, f.file, f.line)
 	}
 	return text
 }

@@ -143,7 +143,8 @@ type recApply struct {
 }
 
 var (
-	recApplies sync.Map // from recApply to recCallers
+	// A Raft may send an index again before the first message is recorded, so the sends are queued.
+	recApplies = map[recApply][]recCallers{} // under recMarkGuard
 
 	recSnapshotValidNames = recNamed(recIs(reflect.Bool), `snapshotvalid`)
 	recSnapshotAtNames    = recNamed(recIsNumber, `snapshotindex`)
@@ -165,13 +166,22 @@ func recApplying(channel, message interface{}) interface{} {
 	if fields.isSnapshot.value(v) == true {
 		apply.isSnapshot, apply.index = true, fields.snapshotAt.number(v)
 	}
-	recApplies.Store(apply, recHere())
+	recMarkGuard.Lock()
+	defer recMarkGuard.Unlock()
+	recApplies[apply] = append(recApplies[apply], recHere())
 	return message
 }
 
 func (l *recMarkedLines) ofApply(isSnapshot bool, index int64) string {
-	if callers, ok := recApplies.LoadAndDelete(recApply{l.applyChannel, isSnapshot, index}); ok {
-		return callers.(recCallers).source()
+	recMarkGuard.Lock()
+	defer recMarkGuard.Unlock()
+	apply := recApply{l.applyChannel, isSnapshot, index}
+	sends := recApplies[apply]
+	if len(sends) == 0 {
+		return ""
 	}
-	return ""
+	if recApplies[apply] = sends[1:]; len(sends) == 1 {
+		delete(recApplies, apply)
+	}
+	return sends[0].source()
 }
